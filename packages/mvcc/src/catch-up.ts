@@ -7,7 +7,6 @@
 import type { Store, StoreRecord } from '@understudy/store';
 import { Change } from './change.js';
 import { keyOf } from './key-bytes.js';
-import type { KeyEntry } from './key-entry.js';
 import { firstRevision, type KvState } from './kv-state.js';
 import { MvccError } from './mvcc-error.js';
 import { revisionRange } from './record-key.js';
@@ -101,7 +100,7 @@ export class CatchUp {
     this.beginLong(main, main, this.recordsOf(main), (sub) => {
       const at = begin + sub;
       // The casts are sound: the lists of a segment run in parallel.
-      hub.gatherVersion(segment.keys.at(at) as string, segment.entries.at(at) as KeyEntry, main, sub);
+      hub.gatherVersion(state.index.table.entry(segment.keyIds.at(at) as number), main, sub);
       return segment.sizes.at(at) as number;
     });
   }

@@ -55,7 +55,7 @@ export class CompactionHashes {
       }
       for (const [{ revision, compactRevision }, sum] of this.sums) addVersions(sum, entry, revision, compactRevision);
     }
-    this.resumeAt = `${cursor.key}\0`;
+    this.resumeAt = cursor.resumeAt;
     return false;
   }
 

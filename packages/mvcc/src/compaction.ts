@@ -61,20 +61,16 @@ export class Compaction {
     }
     const cursor = new KeyCursor(this.state.index, this.resumeAt, endOfKeys);
     const emptied: string[] = [];
-    let last: string | null = null;
-    for (let visited = 0; visited < this.limits.compactionStepKeys; visited++) {
+    let isOver = false;
+    for (let visited = 0; visited < this.limits.compactionStepKeys && !isOver; visited++) {
       const entry = cursor.next();
-      if (entry === null) {
-        last = null;
-        break;
-      }
-      last = cursor.key;
-      if (this.compactKey(entry)) emptied.push(cursor.key);
+      if (entry === null) isOver = true;
+      else if (this.compactKey(entry)) emptied.push(entry.key);
       if (this.pendingDeletes >= this.limits.maxPendingDeletes) break;
     }
+    this.resumeAt = isOver ? null : cursor.resumeAt;
     // After the walk, since a removal invalidates the cursor.
     for (const key of emptied) this.state.index.remove(key);
-    this.resumeAt = last === null ? null : `${last}\0`;
     if (this.resumeAt === null) this.scrubbed = this.target;
   }
 

@@ -61,9 +61,10 @@ export function* holdsAt(state: KvState, compare: Compare, revision: number): St
       if (!isMatch) return false;
     }
     if (visited % stepReads !== 0) continue;
+    const { resumeAt } = cursor;
     yield;
     // New keys make the old cursor invalid.
-    cursor = new KeyCursor(state.index, `${cursor.key}\0`, to);
+    cursor = new KeyCursor(state.index, resumeAt, to);
   }
 }
 

@@ -62,7 +62,7 @@ export class FlushWalk {
   /** True if there are no more. */
   private addVersions(writes: StoreWrite[], maxRecords: number): boolean {
     const { segment, prefix } = this;
-    for (; this.at < segment.keys.length && writes.length < maxRecords; this.at++) {
+    for (; this.at < segment.length && writes.length < maxRecords; this.at++) {
       while (segment.startOf(this.main + 1) <= this.at) this.main++;
       const value = segment.view(this.at);
       if (value === null) continue;
@@ -70,7 +70,7 @@ export class FlushWalk {
       writes.push({ type: 'put', key: revisionKey(prefix, this.main, sub), value });
       this.running.add(RecordKind.revision, this.main, sub, checksumOf(value));
     }
-    return this.at === segment.keys.length;
+    return this.at === segment.length;
   }
 
   private addDeletes(writes: StoreWrite[], maxRecords: number): boolean {
@@ -126,10 +126,10 @@ export class Flush {
   finish(maxRecords: number): boolean {
     const { log, reader } = this.state;
     const { written } = log;
-    const end = Math.min(written.keys.length, this.released + maxRecords);
+    const end = Math.min(written.length, this.released + maxRecords);
     reader.release(written, this.released, end);
     this.released = end;
-    if (end < written.keys.length) return false;
+    if (end < written.length) return false;
     this.released = 0;
     this.revision = written.end - 1;
     log.endFlush();

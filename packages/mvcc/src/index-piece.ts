@@ -2,24 +2,39 @@
  * The format of a saved key index: pieces with some thousand keys each, in key order. The checksum of a piece protects
  * what it says of its keys. Which versions there are is proved by the sum over all records.
  *
- * All numbers are little-endian, revisions are doubles. A piece is: format version, CRC32C of everything after it,
- * number of the piece, whether it is the last, and the two revisions of the header; then the keys, each with its newest
- * version, its older ones from the oldest on, and its name.
+ * A piece is a header, the rows and the names of a `KeyPage`, and a note for each key with a lease or older versions.
+ * The last note may be for the row after the last one: it has versions of the next key, whose history does not fit.
+ * All numbers are little-endian, revisions are doubles.
  */
 import { crc32c } from '@understudy/store';
 import { KeyEntry } from './key-entry.js';
+import { maxNameBytes, maxRows, Row, rowBytes } from './key-page.js';
 import type { KvState } from './kv-state.js';
-import { RecordKind, type RunningSum } from './records-sum.js';
+import { RecordKind, RunningSum } from './records-sum.js';
 
-const formatVersion = 1;
-const checksumAt = 4;
-const headerBytes = 32;
-/** Of a key with one version, without its name. */
-const keyBytes = 52;
-const leaseAt = 24;
-const newestAt = 32;
+const formatVersion = 2;
+
+enum Header {
+  formatVersion = 0,
+  /** CRC32C of everything after it. */
+  checksum = 4,
+  piece = 8,
+  isLast = 12,
+  revision = 16,
+  neededRevision = 24,
+  rows = 32,
+  nameBytes = 36,
+  /** These four are over the versions in the piece. */
+  recordBytes = 40,
+  records = 48,
+  sumHigh = 52,
+  sumLow = 56,
+}
+const headerBytes = 60;
+/** Row, number of older versions, lease. */
+const noteBytes = 16;
+/** Main, mark, checksum, size. */
 const versionBytes = 20;
-const firstBytes = 256 * 1024;
 
 export interface PieceHeader {
   /** Counted from 0. */
@@ -31,62 +46,114 @@ export interface PieceHeader {
   readonly neededRevision: number;
 }
 
-export class PieceWriter {
-  private bytes = Buffer.allocUnsafeSlow(firstBytes);
-  private view = viewOf(this.bytes);
-  private end = headerBytes;
+/** Bytes that grow at their end. */
+class Section {
+  bytes = new Uint8Array(4096);
+  view = viewOf(this.bytes);
+  length = 0;
 
-  get length(): number {
-    return this.end;
+  get written(): Uint8Array {
+    return this.bytes.subarray(0, this.length);
   }
 
-  /** Adds the versions of a key from position `from` to below `to`. from < to. Those before it must have been added. */
-  add(key: string, entry: KeyEntry, from: number, to: number): void {
-    const at = this.end;
-    const newest = to - 1;
-    this.end += keyBytes + (newest - from) * versionBytes + key.length;
-    if (this.end > this.bytes.length) this.grow();
-    const { view } = this;
-    view.setUint32(at, key.length, true);
-    view.setUint32(at + 4, newest - from, true);
-    // Of a version that was replaced since, only the numbers of older versions are known, and only those are needed.
-    const isNewest = entry.isNewest(newest);
-    view.setFloat64(at + 8, isNewest ? entry.createRevision : 0, true);
-    view.setFloat64(at + 16, isNewest ? entry.version : 0, true);
-    view.setBigInt64(at + leaseAt, isNewest && entry.lease !== null ? entry.lease.id : 0n, true);
-    this.setVersion(at + newestAt, entry, newest);
-    for (let older = from; older < newest; older++) {
-      this.setVersion(at + keyBytes + (older - from) * versionBytes, entry, older);
+  /** Returns the position of `length` more bytes. May replace `bytes` and `view`. */
+  extend(length: number): number {
+    const at = this.length;
+    this.length += length;
+    if (this.length > this.bytes.length) {
+      const larger = new Uint8Array(2 * this.length);
+      larger.set(this.bytes);
+      this.bytes = larger;
+      this.view = viewOf(larger);
     }
-    this.bytes.write(key, this.end - key.length, 'latin1');
+    return at;
+  }
+}
+
+export class PieceWriter {
+  private readonly rows = new Section();
+  private readonly names = new Section();
+  private readonly notes = new Section();
+  private readonly piece = new Section();
+  private sum = new RunningSum();
+  private recordBytes = 0;
+
+  get hasRoom(): boolean {
+    return this.rows.length < maxRows * rowBytes && this.names.length < maxNameBytes;
   }
 
-  /** Returns the piece, valid until the next call of any method, and begins the next one. */
-  take({ piece, isLast, revision, neededRevision }: PieceHeader): Uint8Array {
-    const { view, end } = this;
-    view.setUint32(0, formatVersion, true);
-    view.setUint32(8, piece, true);
-    view.setUint32(12, isLast ? 1 : 0, true);
-    view.setFloat64(16, revision, true);
-    view.setFloat64(24, neededRevision, true);
-    view.setUint32(checksumAt, crc32c(this.bytes, 0, checksumAt + 4, end), true);
-    this.end = headerBytes;
-    return this.bytes.subarray(0, end);
+  /** Adds a key with its versions from position `from` to `newest`. Those before must be at the end of earlier pieces. */
+  add(entry: KeyEntry, from: number, newest: number): void {
+    // Of a version that was replaced since, only the numbers of older versions are known, and only those are needed.
+    const isCurrent = entry.isNewest(newest);
+    const lease = isCurrent ? entry.lease : null;
+    if (newest > 0 || lease !== null) this.addNote(entry, from, newest, lease?.id);
+    const nameAt = this.names.extend(entry.keyLength);
+    entry.copyKey(this.names.bytes, nameAt);
+    const at = this.rows.extend(rowBytes);
+    const { view } = this.rows;
+    view.setFloat64(at + Row.main, entry.mainAt(newest), true);
+    view.setFloat64(at + Row.createRevision, isCurrent ? entry.createRevision : 0, true);
+    view.setFloat64(at + Row.version, isCurrent ? entry.version : 0, true);
+    view.setUint32(at + Row.mark, entry.markAt(newest), true);
+    view.setInt32(at + Row.checksum, entry.checksumAt(newest), true);
+    view.setUint32(at + Row.size, entry.sizeAt(newest), true);
+    view.setUint32(at + Row.nameAt, nameAt, true);
+    view.setUint32(at + Row.nameLength, entry.keyLength, true);
+    this.count(entry, newest);
   }
 
-  private setVersion(at: number, entry: KeyEntry, position: number): void {
-    const { view } = this;
-    view.setFloat64(at, entry.mainAt(position), true);
-    view.setUint32(at + 8, entry.subAt(position) * 2 + (entry.liveAt(position) ? 0 : 1), true);
-    view.setInt32(at + 12, entry.checksumAt(position), true);
-    view.setUint32(at + 16, entry.sizeAt(position), true);
+  /** Adds the versions from position `from` to below `to` of the key that is added next. */
+  addNote(entry: KeyEntry, from: number, to: number, lease = 0n): void {
+    const noteAt = this.notes.extend(noteBytes + (to - from) * versionBytes);
+    const { view } = this.notes;
+    view.setUint32(noteAt, this.rows.length / rowBytes, true);
+    view.setUint32(noteAt + 4, to - from, true);
+    view.setBigInt64(noteAt + 8, lease, true);
+    for (let position = from, at = noteAt + noteBytes; position < to; position++, at += versionBytes) {
+      view.setFloat64(at, entry.mainAt(position), true);
+      view.setUint32(at + 8, entry.markAt(position), true);
+      view.setInt32(at + 12, entry.checksumAt(position), true);
+      view.setUint32(at + 16, entry.sizeAt(position), true);
+      this.count(entry, position);
+    }
   }
 
-  private grow(): void {
-    const larger = Buffer.allocUnsafeSlow(this.end * 2);
-    larger.set(this.bytes);
-    this.bytes = larger;
-    this.view = viewOf(larger);
+  /** Returns the piece, valid until the next one is taken, and begins that. */
+  take(header: PieceHeader): Uint8Array {
+    const { piece } = this;
+    this.writeHeader(header);
+    piece.length = headerBytes;
+    for (const section of [this.rows, this.names, this.notes]) {
+      const at = piece.extend(section.length);
+      piece.bytes.set(section.written, at);
+      section.length = 0;
+    }
+    piece.view.setUint32(Header.checksum, crc32c(piece.written, 0, Header.piece), true);
+    this.sum = new RunningSum();
+    this.recordBytes = 0;
+    return piece.written;
+  }
+
+  private writeHeader({ piece, isLast, revision, neededRevision }: PieceHeader): void {
+    const { view } = this.piece;
+    const { high, low, records } = this.sum.value();
+    view.setUint32(Header.formatVersion, formatVersion, true);
+    view.setUint32(Header.piece, piece, true);
+    view.setUint32(Header.isLast, isLast ? 1 : 0, true);
+    view.setFloat64(Header.revision, revision, true);
+    view.setFloat64(Header.neededRevision, neededRevision, true);
+    view.setUint32(Header.rows, this.rows.length / rowBytes, true);
+    view.setUint32(Header.nameBytes, this.names.length, true);
+    view.setFloat64(Header.recordBytes, this.recordBytes, true);
+    view.setUint32(Header.records, records, true);
+    view.setUint32(Header.sumHigh, high, true);
+    view.setUint32(Header.sumLow, low, true);
+  }
+
+  private count(entry: KeyEntry, position: number): void {
+    this.sum.add(RecordKind.revision, entry.mainAt(position), entry.subAt(position), entry.checksumAt(position));
+    this.recordBytes += entry.sizeAt(position);
   }
 }
 
@@ -94,55 +161,56 @@ export class PieceWriter {
 export function readHeader(bytes: Uint8Array): PieceHeader | null {
   if (bytes.length < headerBytes) return null;
   const view = viewOf(bytes);
-  if (view.getUint32(0, true) !== formatVersion) return null;
-  if (view.getUint32(checksumAt, true) !== crc32c(bytes, 0, checksumAt + 4)) return null;
+  if (view.getUint32(Header.formatVersion, true) !== formatVersion) return null;
+  if (view.getUint32(Header.checksum, true) !== crc32c(bytes, 0, Header.piece)) return null;
   return {
-    piece: view.getUint32(8, true),
-    isLast: view.getUint32(12, true) === 1,
-    revision: view.getFloat64(16, true),
-    neededRevision: view.getFloat64(24, true),
+    piece: view.getUint32(Header.piece, true),
+    isLast: view.getUint32(Header.isLast, true) === 1,
+    revision: view.getFloat64(Header.revision, true),
+    neededRevision: view.getFloat64(Header.neededRevision, true),
   };
 }
 
-/** Adds the keys of a valid piece to a state that has the leases already, and their versions to `sum`. */
-export function restorePiece(bytes: Uint8Array, state: KvState, sum: RunningSum): void {
-  const view = viewOf(bytes);
-  const names = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  for (let at = headerBytes; at < bytes.length; ) {
-    const nameAt = at + keyBytes + view.getUint32(at + 4, true) * versionBytes;
-    const end = nameAt + view.getUint32(at, true);
-    const key = names.toString('latin1', nameAt, end);
-    const createRevision = view.getFloat64(at + 8, true);
-    const version = view.getFloat64(at + 16, true);
-    const hasLease = view.getUint32(at + leaseAt, true) !== 0 || view.getUint32(at + leaseAt + 4, true) !== 0;
-    const lease = hasLease ? view.getBigInt64(at + leaseAt, true) : 0n;
-    // Only the first key of a piece can have versions in the piece before.
-    const isNew = at > headerBytes || state.index.get(key) === undefined;
-    const history: number[] = [];
-    for (let older = at + keyBytes; older < nameAt; older += versionBytes) {
-      const { main, mark, checksum, size } = versionAt(view, older, sum);
-      if (isNew) history.push(main, mark, checksum, size);
-      else state.restore(key, main, mark, 0, 0, 0n, checksum, size);
-    }
-    const { main, mark, checksum, size } = versionAt(view, at + newestAt, sum);
-    if (isNew) {
-      const entry = new KeyEntry(main, mark, createRevision, version, checksum, size);
-      state.addRestored(key, entry, history, lease);
-    } else state.restore(key, main, mark, createRevision, version, lease, checksum, size);
-    at = end;
-  }
-}
+/** Adds valid pieces, in their order, to a state that has its leases and no keys yet. */
+export class PieceReader {
+  /** Over the versions that were added. */
+  readonly sum = new RunningSum();
+  /** Of the next key with a note, as in `KeyEntry`. */
+  private readonly history: number[] = [];
 
-function versionAt(
-  view: DataView,
-  at: number,
-  sum: RunningSum,
-): { readonly main: number; readonly mark: number; readonly checksum: number; readonly size: number } {
-  const main = view.getFloat64(at, true);
-  const mark = view.getUint32(at + 8, true);
-  const checksum = view.getInt32(at + 12, true);
-  sum.add(RecordKind.revision, main, mark >>> 1, checksum);
-  return { main, mark, checksum, size: view.getUint32(at + 16, true) };
+  constructor(private readonly state: KvState) {}
+
+  add(bytes: Uint8Array): void {
+    const { state } = this;
+    const view = viewOf(bytes);
+    const namesAt = headerBytes + view.getUint32(Header.rows, true) * rowBytes;
+    const notesAt = namesAt + view.getUint32(Header.nameBytes, true);
+    const page = state.index.append(bytes.subarray(headerBytes, namesAt), bytes.subarray(namesAt, notesAt));
+    for (let at = notesAt; at < bytes.length; ) {
+      const row = view.getUint32(at, true);
+      const end = at + noteBytes + view.getUint32(at + 4, true) * versionBytes;
+      this.readVersions(view, at + noteBytes, end);
+      if (row < page.length) this.complete(new KeyEntry(page, row), view.getBigInt64(at + 8, true));
+      at = end;
+    }
+    const records = view.getUint32(Header.records, true);
+    this.sum.merge({ high: view.getUint32(Header.sumHigh, true), low: view.getUint32(Header.sumLow, true), records });
+    state.records += records;
+    state.bytes += view.getFloat64(Header.recordBytes, true);
+  }
+
+  private readVersions(view: DataView, from: number, to: number): void {
+    for (let at = from; at < to; at += versionBytes) {
+      this.history.push(view.getFloat64(at, true), view.getUint32(at + 8, true));
+      this.history.push(view.getInt32(at + 12, true), view.getUint32(at + 16, true));
+    }
+  }
+
+  private complete(entry: KeyEntry, lease: bigint): void {
+    const { leases } = this.state;
+    if (this.history.length > 0) entry.history = this.history.splice(0);
+    if (lease !== 0n) leases.attach(entry.key, entry, leases.get(lease) ?? null);
+  }
 }
 
 function viewOf(bytes: Uint8Array): DataView {

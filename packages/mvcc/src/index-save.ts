@@ -7,9 +7,6 @@ import { endOfKeys } from './key-bytes.js';
 import { KeyCursor } from './key-cursor.js';
 import type { KvState } from './kv-state.js';
 
-/** A piece of so many bytes is full, also if its keys are few and long. */
-const fullBytes = 512 * 1024;
-
 export class IndexSave {
   private readonly writer = new PieceWriter();
   /** The first key with versions that were not visited; null if there is none. */
@@ -45,19 +42,25 @@ export class IndexSave {
 
   private visit(from: string, maxVersions: number): void {
     const cursor = new KeyCursor(this.state.index, from, endOfKeys);
-    for (let left = maxVersions; left > 0 && this.writer.length < fullBytes; ) {
+    for (let left = maxVersions; left > 0 && this.writer.hasRoom; ) {
       const entry = cursor.next();
       if (entry === null) {
         this.resumeAt = null;
         return;
       }
       const count = entry.positionAt(this.revision) + 1;
-      const end = Math.min(count, this.resumeAfter + left);
       if (entry.main > this.revision && count > 0) this.neededRevision = Math.max(this.neededRevision, entry.main);
-      if (count > 0) this.writer.add(cursor.key, entry, this.resumeAfter, end);
-      left -= Math.max(1, end - this.resumeAfter);
-      this.resumeAfter = end < count ? end : 0;
-      this.resumeAt = end < count ? cursor.key : `${cursor.key}\0`;
+      const first = this.resumeAfter;
+      if (count - first > left) {
+        this.resumeAt = entry.key;
+        this.resumeAfter += left;
+        this.writer.addNote(entry, first, this.resumeAfter);
+        return;
+      }
+      if (count > 0) this.writer.add(entry, first, count - 1);
+      left -= Math.max(1, count - first);
+      this.resumeAfter = 0;
     }
+    this.resumeAt = cursor.resumeAt;
   }
 }

@@ -4,10 +4,10 @@
  * must then be opened without it, whatever was found.
  */
 import type { Store, StoreCursor, StoreRecord } from '@understudy/store';
-import { readHeader, restorePiece } from './index-piece.js';
+import { PieceReader, readHeader } from './index-piece.js';
 import type { KvState } from './kv-state.js';
 import { kindOfKey, revisionKey, stateRange } from './record-key.js';
-import { RecordKind, type RecordsSum, RunningSum } from './records-sum.js';
+import { RecordKind, type RecordsSum, type RunningSum } from './records-sum.js';
 import { decodeMeta } from './state-record.js';
 
 /** Where the host keeps the pieces of `Mvcc.saveIndex`. */
@@ -25,24 +25,24 @@ export class IndexedRecords implements StoreCursor {
   private revision: number | null = null;
   /** Of the store. */
   private storedRevision = -1;
-  /** Over the versions that were restored. */
-  private readonly restored = new RunningSum();
+  private readonly pieces: PieceReader;
 
   constructor(
     private readonly store: Store,
     private readonly prefix: number,
     private readonly index: SavedIndex,
-    private readonly state: KvState,
+    state: KvState,
     /** Over all records; the versions of the index are added to it. */
     private readonly sum: RunningSum,
   ) {
+    this.pieces = new PieceReader(state);
     const { gte } = stateRange(prefix);
     this.cursor = store.cursor({ ...(gte && { gte }), lt: revisionKey(prefix, 0, 0) });
   }
 
   /** The versions that were not read; null if the index was not used. */
   get unread(): { readonly revision: number; readonly sum: RecordsSum } | null {
-    return this.revision === null ? null : { revision: this.revision, sum: this.restored.value() };
+    return this.revision === null ? null : { revision: this.revision, sum: this.pieces.sum.value() };
   }
 
   next(maxRecords: number, done: (error: Error | null, records: readonly StoreRecord[]) => void): void {
@@ -67,12 +67,12 @@ export class IndexedRecords implements StoreCursor {
         done(false);
         return;
       }
-      restorePiece(bytes, this.state, this.restored);
+      this.pieces.add(bytes);
       if (!header.isLast) {
         this.restore(piece + 1, done);
         return;
       }
-      this.sum.merge(this.restored.value());
+      this.sum.merge(this.pieces.sum.value());
       this.revision = header.revision;
       this.cursor.close();
       const { lt } = stateRange(this.prefix);

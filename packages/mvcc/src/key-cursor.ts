@@ -1,36 +1,42 @@
 /** Iterates over the index in key order. Valid until a key is added to the index or removed from it; entries may change. */
 import type { KeyEntry } from './key-entry.js';
-import { type KeyTree, type Leaf, lowerBound } from './key-tree.js';
+import type { KeyTable } from './key-table.js';
+import type { KeyTree, Leaf } from './key-tree.js';
 
 export class KeyCursor {
-  /** The key of the entry that `next` returned last. */
-  key = '';
-  private leaf: Leaf | null;
+  private readonly table: KeyTable;
+  private leaf: Leaf;
+  /** The positions in the leaf that are left. */
   private at: number;
+  private end: number;
+  private last: KeyEntry | null = null;
 
   /** Begins at the first key at or above `from`; ends before `to`. */
   constructor(
     tree: KeyTree,
-    from: string,
+    private readonly from: string,
     private readonly to: string,
   ) {
+    this.table = tree.table;
     this.leaf = tree.leafFor(from);
-    this.at = lowerBound(this.leaf.keys, from);
+    this.at = this.table.lowerBound(this.leaf.ids, from);
+    this.end = this.table.lowerBound(this.leaf.ids, to);
+  }
+
+  /** The `from` of a later cursor that continues this one. */
+  get resumeAt(): string {
+    return this.last === null ? this.from : `${this.last.key}\0`;
   }
 
   /** The next entry, including those of deleted keys; null at the end. */
   next(): KeyEntry | null {
-    while (this.leaf !== null) {
-      const leaf: Leaf = this.leaf;
-      if (this.at < leaf.keys.length) {
-        const key = leaf.keys[this.at] as string;
-        if (key >= this.to) return null;
-        this.key = key;
-        return leaf.entries[this.at++] as KeyEntry;
-      }
-      this.leaf = leaf.next;
+    while (this.at >= this.end) {
+      if (this.end < this.leaf.ids.length || this.leaf.next === null) return null;
+      this.leaf = this.leaf.next;
       this.at = 0;
+      this.end = this.table.lowerBound(this.leaf.ids, this.to);
     }
-    return null;
+    this.last = this.table.entry(this.leaf.ids[this.at++] as number);
+    return this.last;
   }
 }

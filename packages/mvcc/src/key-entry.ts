@@ -1,9 +1,11 @@
 /**
- * The index entry of a key: its stored versions. The newest one is in fields of its own, the older ones are in a flat
- * list of numbers. A tombstone ends a generation; the next version begins a new one.
+ * The index entry of a key: its stored versions. The newest one is in the key's row of a page, the older ones are in a
+ * flat list of numbers. A tombstone ends a generation; the next version begins a new one. The object is only a view of
+ * the row, valid until the key is removed from the index.
  *
  * Versions are addressed by position; the oldest has 0. New versions do not change positions; compaction does.
  */
+import { type KeyPage, maxRows, Row, rowBytes } from './key-page.js';
 import type { Lease } from './lease-table.js';
 
 /** The numbers of an older version: main, mark, checksum, size. */
@@ -12,36 +14,86 @@ const stride = 4;
 const exactLength = 8 * stride;
 
 export class KeyEntry {
-  /** Revision of the newest version. Versions ascend by (main, sub). Only a transaction makes several with one `main`. */
-  main: number;
-  /** 2 * sub, or 2 * sub + 1 for a tombstone. */
-  mark: number;
-  /** Of the newest version; 0 for a tombstone. */
-  createRevision: number;
-  version: number;
-  /** CRC32C of the newest version's record, as an int32. */
-  checksum: number;
-  /** Bytes of the newest version's record. */
-  size: number;
-  /** The older versions, oldest first, `stride` numbers each. */
-  history: number[] | null = null;
-  /** Offset of the newest version's record in the cache; -1 if it is not cached. */
-  cachedAt = -1;
-  /** The lease that the key is attached to. Null for a tombstone. */
-  lease: Lease | null = null;
+  constructor(
+    private readonly page: KeyPage,
+    private readonly row: number,
+  ) {}
 
-  constructor(main: number, mark: number, createRevision: number, version: number, checksum: number, size: number) {
-    this.main = main;
-    this.mark = mark;
-    this.createRevision = createRevision;
-    this.version = version;
-    this.checksum = checksum;
-    this.size = size;
+  /** For `KeyTable`. */
+  get id(): number {
+    return this.page.firstId + this.row;
+  }
+
+  /** A new string each time. */
+  get key(): string {
+    return this.page.name(this.row);
+  }
+
+  get keyLength(): number {
+    return this.page.nameLength(this.row);
+  }
+
+  /** Revision of the newest version. Versions ascend by (main, sub). Only a transaction makes several with one `main`. */
+  get main(): number {
+    return this.page.rows.getFloat64(this.row * rowBytes + Row.main, true);
+  }
+
+  /** 2 * sub, or 2 * sub + 1 for a tombstone. */
+  get mark(): number {
+    return this.page.rows.getUint32(this.row * rowBytes + Row.mark, true);
+  }
+
+  /** Of the newest version; 0 for a tombstone. */
+  get createRevision(): number {
+    return this.page.rows.getFloat64(this.row * rowBytes + Row.createRevision, true);
+  }
+
+  get version(): number {
+    return this.page.rows.getFloat64(this.row * rowBytes + Row.version, true);
+  }
+
+  /** CRC32C of the newest version's record, as an int32. */
+  get checksum(): number {
+    return this.page.rows.getInt32(this.row * rowBytes + Row.checksum, true);
+  }
+
+  /** Bytes of the newest version's record. */
+  get size(): number {
+    return this.page.rows.getUint32(this.row * rowBytes + Row.size, true);
+  }
+
+  /** Offset of the newest version's record in the cache; -1 if it is not cached, which is 0 in the row. */
+  get cachedAt(): number {
+    return this.page.rows.getUint32(this.row * rowBytes + Row.cachedAt, true) - 1;
+  }
+
+  set cachedAt(offset: number) {
+    this.page.rows.setUint32(this.row * rowBytes + Row.cachedAt, offset + 1, true);
+  }
+
+  /** The older versions, oldest first, `stride` numbers each. */
+  get history(): number[] | null {
+    return this.page.histories?.[this.row] ?? null;
+  }
+
+  set history(history: number[] | null) {
+    this.page.histories ??= new Array(maxRows).fill(null);
+    this.page.histories[this.row] = history;
+  }
+
+  /** The lease that the key is attached to. Null for a tombstone. */
+  get lease(): Lease | null {
+    return this.page.leases?.[this.row] ?? null;
+  }
+
+  set lease(lease: Lease | null) {
+    this.page.leases ??= new Array(maxRows).fill(null);
+    this.page.leases[this.row] = lease;
   }
 
   /** Whether the key exists now. */
   get live(): boolean {
-    return (this.mark & 1) === 0;
+    return this.page.isLive(this.row);
   }
 
   /** Position of the newest version. */
@@ -50,19 +102,31 @@ export class KeyEntry {
   }
 
   get count(): number {
-    return this.history === null ? 1 : this.history.length / stride + 1;
+    const { history } = this;
+    return history === null ? 1 : history.length / stride + 1;
+  }
+
+  copyKey(target: Uint8Array, at: number): void {
+    this.page.copyName(this.row, target, at);
+  }
+
+  /** Sets the first version of a new key. */
+  set(main: number, mark: number, createRevision: number, version: number, checksum: number, size: number): void {
+    const { rows } = this.page;
+    const at = this.row * rowBytes;
+    rows.setFloat64(at + Row.main, main, true);
+    rows.setFloat64(at + Row.createRevision, createRevision, true);
+    rows.setFloat64(at + Row.version, version, true);
+    rows.setUint32(at + Row.mark, mark, true);
+    rows.setInt32(at + Row.checksum, checksum, true);
+    rows.setUint32(at + Row.size, size, true);
+    this.cachedAt = -1;
   }
 
   /** Adds a version as the newest. */
   advance(main: number, mark: number, createRevision: number, version: number, checksum: number, size: number): void {
     this.history = extend(this.history, this.main, this.mark, this.checksum, this.size);
-    this.main = main;
-    this.mark = mark;
-    this.createRevision = createRevision;
-    this.version = version;
-    this.checksum = checksum;
-    this.size = size;
-    this.cachedAt = -1;
+    this.set(main, mark, createRevision, version, checksum, size);
   }
 
   isNewest(position: number): boolean {
@@ -73,12 +137,16 @@ export class KeyEntry {
     return this.isNewest(position) ? this.main : this.older(position, 0);
   }
 
+  markAt(position: number): number {
+    return this.isNewest(position) ? this.mark : this.older(position, 1);
+  }
+
   subAt(position: number): number {
-    return (this.isNewest(position) ? this.mark : this.older(position, 1)) >>> 1;
+    return this.markAt(position) >>> 1;
   }
 
   liveAt(position: number): boolean {
-    return ((this.isNewest(position) ? this.mark : this.older(position, 1)) & 1) === 0;
+    return (this.markAt(position) & 1) === 0;
   }
 
   checksumAt(position: number): number {

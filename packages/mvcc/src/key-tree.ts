@@ -4,6 +4,8 @@
  * or dead, call `addLive`.
  */
 import type { KeyEntry } from './key-entry.js';
+import type { KeyPage } from './key-page.js';
+import { KeyTable } from './key-table.js';
 
 /** Entries of a leaf, children of an inner node. */
 const capacity = 64;
@@ -13,9 +15,8 @@ const minimum = capacity / 4;
 const mergedCapacity = (capacity * 3) / 4;
 
 export class Leaf {
-  /** Ascending. keys.length === entries.length <= capacity */
-  keys: string[] = [];
-  entries: KeyEntry[] = [];
+  /** Of the tree's table, in key order. ids.length <= capacity */
+  ids: number[] = [];
   /** The leaf with the next larger keys. */
   next: Leaf | null = null;
   /** Live entries. */
@@ -33,6 +34,7 @@ class Inner {
 type TreeNode = Leaf | Inner;
 
 export class KeyTree {
+  readonly table = new KeyTable();
   private root: TreeNode = new Leaf();
   /** Levels of inner nodes above the leaves. */
   private height = 0;
@@ -48,9 +50,9 @@ export class KeyTree {
   }
 
   get(key: string): KeyEntry | undefined {
-    const leaf = this.leafFor(key);
-    const at = lowerBound(leaf.keys, key);
-    return leaf.keys[at] === key ? leaf.entries[at] : undefined;
+    const { ids } = this.leafFor(key);
+    const at = this.table.search(ids, key);
+    return at < 0 ? undefined : this.table.entry(ids[at] as number);
   }
 
   /** The leaf that contains `key` or would contain it. Greater keys are in this leaf and the following ones. */
@@ -63,25 +65,42 @@ export class KeyTree {
     return node as Leaf;
   }
 
-  /** The key must not be in the tree. */
+  /** The key must not be in the tree. `entry` is from `table.add`, and has its first version. */
   insert(key: string, entry: KeyEntry): void {
     const leaf = this.descend(key);
-    const at = lowerBound(leaf.keys, key);
-    insertAt(leaf.keys, at, key);
-    insertAt(leaf.entries, at, entry);
+    const at = this.table.lowerBound(leaf.ids, key);
+    insertAt(leaf.ids, at, entry.id);
     this.size++;
     if (entry.live) this.countOnPath(leaf, 1);
-    if (leaf.keys.length > capacity) this.splitLeaf(leaf, at === leaf.keys.length - 1);
+    if (leaf.ids.length > capacity) this.splitLeaf(leaf, at === leaf.ids.length - 1);
+  }
+
+  /** Adds a saved page, a leaf at a time. Its keys must ascend, and be above all keys that were ever in the tree. */
+  append(rows: Uint8Array, names: Uint8Array): KeyPage {
+    const page = this.table.load(rows, names);
+    for (let row = 0; row < page.length; row += capacity) {
+      const firstKey = page.name(row);
+      const last = this.descend(firstKey);
+      const leaf = this.size === 0 ? last : new Leaf();
+      leaf.ids = new Array<number>(Math.min(capacity, page.length - row));
+      for (let i = 0; i < leaf.ids.length; i++) leaf.ids[i] = page.firstId + row + i;
+      this.size += leaf.ids.length;
+      this.countOnPath(leaf, this.liveIn(leaf));
+      if (leaf === last) continue;
+      last.next = leaf;
+      this.addChild(this.height - 1, last, firstKey, leaf);
+    }
+    return page;
   }
 
   /** The key must be in the tree, and dead. */
   remove(key: string): void {
-    const leaf = this.descend(key);
-    const at = lowerBound(leaf.keys, key);
-    removeAt(leaf.keys, at);
-    removeAt(leaf.entries, at);
+    const { ids } = this.descend(key);
+    const at = this.table.search(ids, key);
+    this.table.remove(ids[at] as number);
+    removeAt(ids, at);
     this.size--;
-    if (leaf.keys.length < minimum) this.refill();
+    if (ids.length < minimum) this.refill();
   }
 
   /** To be called when the entry of `key` becomes live (1) or dead (-1). */
@@ -100,9 +119,7 @@ export class KeyTree {
       node = inner.children[child] as TreeNode;
     }
     const leaf = node as Leaf;
-    const end = lowerBound(leaf.keys, key);
-    for (let i = 0; i < end; i++) if ((leaf.entries[i] as KeyEntry).live) live++;
-    return live;
+    return live + this.liveIn(leaf, this.table.lowerBound(leaf.ids, key));
   }
 
   /** The live key with `rank` live keys below it. 0 <= rank < live */
@@ -114,10 +131,15 @@ export class KeyTree {
       while (rank >= (inner.children[child] as TreeNode).live) rank -= (inner.children[child++] as TreeNode).live;
       node = inner.children[child] as TreeNode;
     }
-    const leaf = node as Leaf;
-    let at = 0;
-    for (; ; at++) if ((leaf.entries[at] as KeyEntry).live && rank-- === 0) break;
-    return leaf.keys[at] as string;
+    const live = (node as Leaf).ids.filter((id) => this.table.isLive(id));
+    return this.table.entry(live[rank] as number).key;
+  }
+
+  /** Live entries among the first `end` of a leaf. */
+  private liveIn({ ids }: Leaf, end = ids.length): number {
+    let live = 0;
+    for (let i = 0; i < end; i++) if (this.table.isLive(ids[i] as number)) live++;
+    return live;
   }
 
   private descend(key: string): Leaf {
@@ -139,17 +161,15 @@ export class KeyTree {
 
   private splitLeaf(leaf: Leaf, appended: boolean): void {
     // If keys are inserted in ascending order, leaves stay full.
-    const from = appended && leaf.next === null ? leaf.keys.length - 1 : leaf.keys.length >>> 1;
+    const from = appended && leaf.next === null ? leaf.ids.length - 1 : leaf.ids.length >>> 1;
     const right = new Leaf();
-    right.keys = leaf.keys.slice(from);
-    right.entries = leaf.entries.slice(from);
+    right.ids = leaf.ids.slice(from);
     right.next = leaf.next;
-    leaf.keys = leaf.keys.slice(0, from);
-    leaf.entries = leaf.entries.slice(0, from);
+    leaf.ids = leaf.ids.slice(0, from);
     leaf.next = right;
-    right.live = liveOf(right);
+    right.live = this.liveIn(right);
     leaf.live -= right.live;
-    this.addChild(this.height - 1, leaf, right.keys[0] as string, right);
+    this.addChild(this.height - 1, leaf, this.table.entry(right.ids[0] as number).key, right);
   }
 
   /** Inserts `right`, which was split off `left`, into the node at `level` of the path. */
@@ -201,11 +221,8 @@ function mergeChildren(parent: Inner, at: number): boolean {
   const left = parent.children[at] as TreeNode;
   const right = parent.children[at + 1] as TreeNode;
   if (left instanceof Leaf && right instanceof Leaf) {
-    if (!fitTogether(left.keys.length, right.keys.length)) return false;
-    for (let i = 0; i < right.keys.length; i++) {
-      left.keys.push(right.keys[i] as string);
-      left.entries.push(right.entries[i] as KeyEntry);
-    }
+    if (!fitTogether(left.ids.length, right.ids.length)) return false;
+    for (const id of right.ids) left.ids.push(id);
     left.next = right.next;
   } else if (left instanceof Inner && right instanceof Inner) {
     if (!fitTogether(left.children.length, right.children.length)) return false;
@@ -222,24 +239,6 @@ function mergeChildren(parent: Inner, at: number): boolean {
 /** An empty node is always merged. */
 function fitTogether(left: number, right: number): boolean {
   return left + right <= mergedCapacity || left === 0 || right === 0;
-}
-
-function liveOf(leaf: Leaf): number {
-  let live = 0;
-  for (const entry of leaf.entries) if (entry.live) live++;
-  return live;
-}
-
-/** The first position with a key that is not below `key`. */
-export function lowerBound(keys: readonly string[], key: string): number {
-  let low = 0;
-  let high = keys.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((keys[middle] as string) < key) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }
 
 /** The index of the child whose subtree `key` belongs to. */

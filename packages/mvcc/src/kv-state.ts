@@ -6,7 +6,7 @@ import type { Store } from '@understudy/store';
 import { AlarmTable } from './alarm-table.js';
 import { AuthState } from './auth/auth-state.js';
 import { bytesOf, keyOf } from './key-bytes.js';
-import { KeyEntry } from './key-entry.js';
+import type { KeyEntry } from './key-entry.js';
 import { KeyTree } from './key-tree.js';
 import { type Lease, LeaseTable } from './lease-table.js';
 import type { NamedTable } from './named-table.js';
@@ -45,7 +45,7 @@ export class KvState {
   readonly reader: RecordReader;
 
   constructor(store: Store, prefix: number, cacheBytes: number, onDamagedRecord: () => void = () => undefined) {
-    this.reader = new RecordReader(store, prefix, this.log, cacheBytes, onDamagedRecord);
+    this.reader = new RecordReader(store, prefix, this.log, this.index.table, cacheBytes, onDamagedRecord);
   }
 
   /** Begins a read that needs all versions. The returned function ends it, once, and then calls `released`. */
@@ -85,7 +85,7 @@ export class KvState {
     log.reserve(size);
     const checksum = encodePut(log.slab, log.at, main, sub, createRevision, version, leaseId, keyBytes, value);
     const entry = this.addVersion(key, found, main, sub * 2, createRevision, version, checksum, size);
-    if (found !== undefined && !lived) this.index.addLive(key, 1);
+    log.append(main, entry.id, size);
     if (entry.lease !== lease) this.leases.attach(key, entry, lease);
   }
 
@@ -99,7 +99,7 @@ export class KvState {
     log.reserve(size);
     const checksum = encodeTombstone(log.slab, log.at, main, sub, keyBytes);
     this.addVersion(key, entry, main, sub * 2 + 1, 0, 0, checksum, size);
-    this.index.addLive(key, -1);
+    log.append(main, entry.id, size);
     this.leases.attach(key, entry, null);
   }
 
@@ -136,28 +136,8 @@ export class KvState {
     checksum: number,
     size: number,
   ): void {
-    let entry = this.index.get(key);
-    if (entry === undefined) {
-      entry = new KeyEntry(main, mark, createRevision, version, checksum, size);
-      this.index.insert(key, entry);
-    } else {
-      const lived = entry.live;
-      entry.advance(main, mark, createRevision, version, checksum, size);
-      if (lived !== entry.live) this.index.addLive(key, entry.live ? 1 : -1);
-    }
+    const entry = this.addVersion(key, this.index.get(key), main, mark, createRevision, version, checksum, size);
     this.leases.attach(key, entry, lease === 0n ? null : (this.leases.get(lease) ?? null));
-    this.records++;
-    this.bytes += size;
-  }
-
-  /** Adds a key that is not in the index while opening, with the numbers of its older versions, as in `KeyEntry`. */
-  addRestored(key: string, entry: KeyEntry, history: number[], lease: bigint): void {
-    this.records += 1 + history.length / 4;
-    this.bytes += entry.size;
-    for (let at = 3; at < history.length; at += 4) this.bytes += history[at] as number;
-    if (history.length > 0) entry.history = history;
-    this.index.insert(key, entry);
-    if (lease !== 0n) this.leases.attach(key, entry, this.leases.get(lease) ?? null);
   }
 
   private addVersion(
@@ -170,14 +150,15 @@ export class KvState {
     checksum: number,
     size: number,
   ): KeyEntry {
-    let entry = found;
-    if (entry === undefined) {
-      entry = new KeyEntry(main, mark, createRevision, version, checksum, size);
+    const entry = found ?? this.index.table.add(key);
+    if (found === undefined) {
+      entry.set(main, mark, createRevision, version, checksum, size);
       this.index.insert(key, entry);
     } else {
+      const lived = entry.live;
       entry.advance(main, mark, createRevision, version, checksum, size);
+      if (lived !== entry.live) this.index.addLive(key, lived ? -1 : 1);
     }
-    this.log.append(main, key, entry, size);
     this.records++;
     this.bytes += size;
     return entry;

@@ -106,7 +106,7 @@ export function* deleteKeys(state: KvState, request: DeleteRangeRequest): Steps<
     if (visited++ % keysAStep === 0) yield;
     if (!entry.live) continue;
     if (request.prevKv) prevKvs.push(keyValueOf(state.reader.copy(entry, entry.newest), false));
-    state.delete(cursor.key, entry);
+    state.delete(entry.key, entry);
     deleted++;
   }
   return { deleted, prevKvs };

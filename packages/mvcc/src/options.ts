@@ -8,7 +8,7 @@ export interface MvccOptions {
   readonly minLeaseTtl?: number;
   /**
    * Bytes of flushed records cached in memory for reads of current values. Default 8 MiB; 0 caches none. Raise it if
-   * the frequently read keys do not fit, so that reads reach the disk.
+   * the frequently read keys do not fit, so that reads reach the disk. At most 4 GiB are used.
    */
   readonly cacheBytes?: number;
   /** Index entries that one `step` of compaction visits. Default 2,000: about a millisecond. */

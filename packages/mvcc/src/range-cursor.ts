@@ -94,14 +94,14 @@ export class RangeCursor {
         this.walkAt = null;
         break;
       }
-      this.walkAt = `${cursor.key}\0`;
       const position = entry.positionAt(revision);
       if (position < 0 || !entry.liveAt(position)) continue;
       live++;
       if (walked === null || request.countOnly || this.walkLeft === 0) continue;
       this.walkLeft--;
-      found.push(new Candidate(cursor.key, entry, position));
+      found.push(new Candidate(entry, position));
     }
+    if (this.walkAt !== null) this.walkAt = cursor.resumeAt;
     if (!this.counted) this.count += live;
     walked?.add(orderedOf(state, request, found));
     if (this.walkAt !== null) return false;
@@ -200,7 +200,7 @@ export class RangeCursor {
     const found = this.walked === null ? this.nextFound() : this.nextWalked(this.walked);
     if (found === null || !this.moved) return found;
     // Its key still has this version, and so the same entry: the revision is not compacted.
-    return new Candidate(found.key, found.entry, found.entry.positionAt(this.revision));
+    return new Candidate(found.entry, found.entry.positionAt(this.revision));
   }
 
   private nextWalked(walked: SortedRuns<Ordered>): Candidate | null {

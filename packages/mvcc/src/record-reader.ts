@@ -4,6 +4,7 @@
  */
 import type { Store } from '@understudy/store';
 import type { KeyEntry } from './key-entry.js';
+import type { KeyTable } from './key-table.js';
 import { MvccError } from './mvcc-error.js';
 import { RecordCache } from './record-cache.js';
 import { revisionKey } from './record-key.js';
@@ -17,10 +18,11 @@ export class RecordReader {
     private readonly store: Store,
     private readonly prefix: number,
     private readonly log: UnflushedLog,
+    private readonly keys: KeyTable,
     cacheBytes: number,
     private readonly onDamagedRecord: () => void,
   ) {
-    this.cache = new RecordCache(cacheBytes);
+    this.cache = new RecordCache(keys, cacheBytes);
   }
 
   /** A view, valid until the next call of any method. Throws MvccError `damaged-record`, StoreError. */
@@ -37,8 +39,10 @@ export class RecordReader {
   /** Called when records of a segment are flushed, before their memory is reused. Caches the newest record of each key. */
   release(segment: Segment, from: number, to: number): void {
     for (let at = from; at < to; at++) {
-      const entry = segment.entries.at(at) as KeyEntry;
-      if (!entry.live || entry.main < segment.first || entry.main >= segment.end) continue;
+      const id = segment.keyIds.at(at) as number;
+      if (!this.keys.isLive(id)) continue;
+      const entry = this.keys.entry(id);
+      if (entry.main < segment.first || entry.main >= segment.end) continue;
       if (segment.startOf(entry.main) + (entry.mark >>> 1) !== at) continue;
       const view = segment.view(at);
       if (view !== null) this.cache.add(entry, view);
@@ -58,7 +62,7 @@ export class RecordReader {
     if (faultOf(record) !== null || checksumOf(record) !== entry.checksumAt(position)) {
       throw this.damaged(`version ${main}.${sub} in the store is not what was written`);
     }
-    if (entry.isNewest(position)) this.cache.add(entry, record);
+    if (entry.isNewest(position) && entry.live) this.cache.add(entry, record);
     return record;
   }
 

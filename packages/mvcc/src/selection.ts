@@ -2,7 +2,7 @@
  * Selects and orders the versions that a range request returns, with as few reads as possible. The index contains
  * revision and version number of every current key, so that only values and older versions need a read.
  */
-import { bytesOf, endOf, keyOf } from './key-bytes.js';
+import { endOf, keyOf } from './key-bytes.js';
 import { KeyCursor } from './key-cursor.js';
 import type { KeyEntry } from './key-entry.js';
 import type { KeyValue } from './key-value.js';
@@ -15,11 +15,17 @@ const noBytes = new Uint8Array(0);
 
 /** A version that a range found. */
 export class Candidate {
+  private name: string | null = null;
+
   constructor(
-    readonly key: string,
     readonly entry: KeyEntry,
     readonly position: number,
   ) {}
+
+  get key(): string {
+    this.name ??= this.entry.key;
+    return this.name;
+  }
 
   get modRevision(): number {
     return this.entry.mainAt(this.position);
@@ -37,7 +43,7 @@ export class Candidate {
 
   /** Known without a read. */
   get valueLength(): number {
-    return valueLengthOf(this.entry.sizeAt(this.position), this.key.length);
+    return valueLengthOf(this.entry.sizeAt(this.position), this.entry.keyLength);
   }
 
   value(state: KvState): Uint8Array {
@@ -47,20 +53,22 @@ export class Candidate {
   /** Without its value. Valid until the next read. */
   outline(state: KvState): KeyValue {
     const { entry, position } = this;
-    return entry.isNewest(position) ? keyOnly(this.key, entry) : keyValueOf(state.reader.peek(entry, position), true);
+    return entry.isNewest(position) ? keyOnly(entry) : keyValueOf(state.reader.peek(entry, position), true);
   }
 
   keyValue(state: KvState, keysOnly: boolean): KeyValue {
     const { entry, position } = this;
-    if (keysOnly && entry.isNewest(position)) return keyOnly(this.key, entry);
+    if (keysOnly && entry.isNewest(position)) return keyOnly(entry);
     return keyValueOf(state.reader.copy(entry, position), keysOnly);
   }
 }
 
 /** The current version of a live key, without its value. */
-function keyOnly(key: string, entry: KeyEntry): KeyValue {
+function keyOnly(entry: KeyEntry): KeyValue {
+  const key = Buffer.allocUnsafe(entry.keyLength);
+  entry.copyKey(key, 0);
   return {
-    key: bytesOf(key),
+    key,
     createRevision: entry.createRevision,
     modRevision: entry.main,
     version: entry.version,
@@ -96,7 +104,7 @@ export function firstKeys(state: KvState, from: string, to: string, revision: nu
   const cursor = new KeyCursor(state.index, from, to);
   for (let entry = cursor.next(); entry !== null && found.length < limit; entry = cursor.next()) {
     const position = entry.positionAt(revision);
-    if (position >= 0 && entry.liveAt(position)) found.push(new Candidate(cursor.key, entry, position));
+    if (position >= 0 && entry.liveAt(position)) found.push(new Candidate(entry, position));
   }
   return found;
 }
@@ -106,7 +114,7 @@ export function singleKey(state: KvState, key: string, revision: number): Candid
   const entry = state.index.get(key);
   if (entry === undefined) return [];
   const position = entry.positionAt(revision);
-  return position >= 0 && entry.liveAt(position) ? [new Candidate(key, entry, position)] : [];
+  return position >= 0 && entry.liveAt(position) ? [new Candidate(entry, position)] : [];
 }
 
 export interface Selection {

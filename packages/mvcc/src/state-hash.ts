@@ -72,6 +72,6 @@ export class HashWalk implements HashSteps {
       }
       addVersions(this.sum, entry, this.revision, this.compactRevision);
     }
-    this.resumeAt = `${cursor.key}\0`;
+    this.resumeAt = cursor.resumeAt;
   }
 }

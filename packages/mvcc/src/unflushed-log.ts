@@ -4,9 +4,9 @@
  * `endFlush` then drops. Records are returned as views; their memory is reused after the flush.
  */
 import { BlockList } from './block-list.js';
-import type { KeyEntry } from './key-entry.js';
 import { MvccError } from './mvcc-error.js';
 import { SlabPool } from './slab-pool.js';
+import { keyIn } from './version-record.js';
 
 /** In `slabOf`: the record was compacted before it was written. */
 const dropped = -1;
@@ -14,9 +14,8 @@ const dropped = -1;
 export class Segment {
   /** starts[i]: the position of the first record of revision first + i. */
   readonly starts: number[] = [];
-  /** These five lists are indexed by position. */
-  readonly keys = new BlockList<string>();
-  readonly entries = new BlockList<KeyEntry>();
+  /** These four lists are indexed by position. The ids are those of `KeyTable`. */
+  readonly keyIds = new BlockList<number>();
   readonly slabOf = new BlockList<number>();
   readonly offsets = new BlockList<number>();
   readonly sizes = new BlockList<number>();
@@ -26,6 +25,11 @@ export class Segment {
 
   constructor(readonly first: number) {}
 
+  /** The number of records. */
+  get length(): number {
+    return this.keyIds.length;
+  }
+
   /** The revision after the last one in this segment. */
   get end(): number {
     return this.first + this.starts.length;
@@ -33,7 +37,13 @@ export class Segment {
 
   startOf(main: number): number {
     const start = this.starts[main - this.first];
-    return start === undefined ? this.keys.length : start;
+    return start === undefined ? this.length : start;
+  }
+
+  /** Null like `view`. */
+  key(position: number): string | null {
+    const slab = this.slabs[this.slabOf.at(position) ?? dropped];
+    return slab === undefined ? null : keyIn(slab, this.offsets.at(position) as number);
   }
 
   /** Null if there is no such record, or it was compacted before it was written. */
@@ -72,7 +82,7 @@ export class UnflushedLog {
   }
 
   get records(): number {
-    return this.growing.keys.length + (this.flushing === null ? 0 : this.flushing.keys.length);
+    return this.growing.length + (this.flushing === null ? 0 : this.flushing.length);
   }
 
   /** Makes room for a record. Write it to `slab` from `at` on, then call `append`. */
@@ -83,11 +93,10 @@ export class UnflushedLog {
     this.growing.slabs.push(this.slab);
   }
 
-  append(main: number, key: string, entry: KeyEntry, size: number): void {
+  append(main: number, keyId: number, size: number): void {
     const segment = this.growing;
-    if (main === segment.end) segment.starts.push(segment.keys.length);
-    segment.keys.push(key);
-    segment.entries.push(entry);
+    if (main === segment.end) segment.starts.push(segment.length);
+    segment.keyIds.push(keyId);
     segment.slabOf.push(segment.slabs.length - 1);
     segment.offsets.push(this.at);
     segment.sizes.push(size);

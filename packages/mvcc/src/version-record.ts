@@ -113,6 +113,11 @@ export function keyBytesOf(record: Uint8Array): Uint8Array {
   return record.subarray(keyAt, keyAt + keyLengthOf(record));
 }
 
+/** The key of the record at `at`, as in `keyOf`. */
+export function keyIn(records: Buffer, at: number): string {
+  return records.toString('latin1', at + keyAt, at + keyAt + readUint32(records, at + keyLengthAt));
+}
+
 export function valueBytesOf(record: Uint8Array): Uint8Array {
   return record.subarray(keyAt + keyLengthOf(record));
 }

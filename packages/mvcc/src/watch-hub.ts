@@ -97,12 +97,12 @@ export class WatchHub {
     const segment = this.state.log.segmentOf(main);
     let at = segment.startOf(main);
     // It may have changed nothing. Then the next change makes this revision.
-    if (at === segment.keys.length) return;
+    if (at === segment.length) return;
     const long: LongRevision = { main, touched: [] };
     this.long = long;
-    while (at < segment.keys.length) {
+    while (at < segment.length) {
       yield;
-      const end = Math.min(at + stepReads, segment.keys.length);
+      const end = Math.min(at + stepReads, segment.length);
       while (at < end) this.gatherUnflushed(this.synced, segment, at++, main, 0);
       this.setAside(long);
     }
@@ -135,17 +135,17 @@ export class WatchHub {
 
   /** Like `gather`, for a record that is not flushed. It is copied only if a watcher matches. */
   gatherUnflushed(group: WatcherGroup, segment: Segment, position: number, main: number, first: number): void {
-    // The cast is sound: the lists of a segment run in parallel.
-    const key = segment.keys.at(position) as string;
+    const key = segment.key(position);
+    if (key === null) return;
     group.collect(key, this.matched);
     if (this.matched.length === 0) return;
-    const view = segment.view(position);
-    if (view === null) this.matched.length = 0;
-    else this.gatherForMatched(new Change(this.state, key, Buffer.from(view)), main, first);
+    // The cast is sound: the key was read from this record.
+    this.gatherForMatched(new Change(this.state, key, Buffer.from(segment.view(position) as Uint8Array)), main, first);
   }
 
   /** Gathers a change for the watchers that are `reading`. Its record is read only if one matches: it may be flushed by now. */
-  gatherVersion(key: string, entry: KeyEntry, main: number, sub: number): void {
+  gatherVersion(entry: KeyEntry, main: number, sub: number): void {
+    const { key } = entry;
     this.reading.collect(key, this.matched);
     if (this.matched.length === 0) return;
     let position = entry.countBefore(main);

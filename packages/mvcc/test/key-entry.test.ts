@@ -1,11 +1,13 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { KeyEntry } from '../src/key-entry.js';
+import type { KeyEntry } from '../src/key-entry.js';
+import { KeyTable } from '../src/key-table.js';
 
 /** An entry with a version at each revision. A negative number is a deletion. */
 function entryOf(revisions: readonly number[]): KeyEntry {
   const [first = 0, ...rest] = revisions;
-  const entry = new KeyEntry(Math.abs(first), first < 0 ? 1 : 0, 0, 0, first, 10);
+  const entry = new KeyTable().add('key');
+  entry.set(Math.abs(first), first < 0 ? 1 : 0, 0, 0, first, 10);
   for (const main of rest) entry.advance(Math.abs(main), main < 0 ? 1 : 0, 0, 0, main, 10 + entry.count);
   return entry;
 }

@@ -1,10 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { KeyCursor } from '../src/key-cursor.js';
-import { KeyEntry } from '../src/key-entry.js';
+import type { KeyEntry } from '../src/key-entry.js';
 import { KeyTree } from '../src/key-tree.js';
-
-const live = () => new KeyEntry(2, 0, 2, 1, 0, 0);
 
 /** For each number: inserts the key if it is missing, marks it dead if it is live, and removes it if it is dead. */
 function grow(steps: readonly number[]): { tree: KeyTree; model: Map<string, boolean> } {
@@ -14,7 +12,9 @@ function grow(steps: readonly number[]): { tree: KeyTree; model: Map<string, boo
     const key = String(step).padStart(4, '0');
     const alive = model.get(key);
     if (alive === undefined) {
-      tree.insert(key, live());
+      const entry = tree.table.add(key);
+      entry.set(2, 0, 2, 1, 0, 0);
+      tree.insert(key, entry);
       model.set(key, true);
     } else if (alive) {
       const entry = tree.get(key) as KeyEntry;
@@ -34,8 +34,8 @@ function expectSame(tree: KeyTree, model: Map<string, boolean>, from: string, to
   const cursor = new KeyCursor(tree, from, to);
   const walked: string[] = [];
   for (let entry = cursor.next(); entry !== null; entry = cursor.next()) {
-    expect(entry.live).toBe(model.get(cursor.key));
-    walked.push(cursor.key);
+    expect(entry.live).toBe(model.get(entry.key));
+    walked.push(entry.key);
   }
   expect(walked).toEqual(sorted.filter((key) => key >= from && key < to));
   const alive = sorted.filter((key) => model.get(key) === true);

@@ -1,14 +1,16 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { KeyEntry } from '../src/key-entry.js';
+import type { KeyEntry } from '../src/key-entry.js';
+import { KeyTable } from '../src/key-table.js';
 import { RecordCache } from '../src/record-cache.js';
 
 test('the cache returns the last added record of an entry, or none', () => {
   const addition = fc.record({ entry: fc.nat(20), size: fc.integer({ min: 1, max: 70 }) });
   fc.assert(
     fc.property(fc.array(addition, { minLength: 30, maxLength: 200, size: 'max' }), (additions) => {
-      const cache = new RecordCache(1_000);
-      const entries = Array.from({ length: 21 }, () => new KeyEntry(1, 0, 1, 1, 0, 0));
+      const keys = new KeyTable();
+      const cache = new RecordCache(keys, 1_000);
+      const entries = Array.from({ length: 21 }, (_, i) => keys.add(`key ${i}`));
       const last = new Map<KeyEntry, Uint8Array>();
       let hits = 0;
       additions.forEach(({ entry: at, size }, i) => {
@@ -31,8 +33,31 @@ test('the cache returns the last added record of an entry, or none', () => {
 });
 
 test('a cache of 0 bytes contains nothing', () => {
-  const cache = new RecordCache(0);
-  const entry = new KeyEntry(1, 0, 1, 1, 0, 5);
+  const keys = new KeyTable();
+  const cache = new RecordCache(keys, 0);
+  const entry = keys.add('key');
+  entry.set(1, 0, 1, 1, 0, 5);
   cache.add(entry, new Uint8Array(5));
   expect(cache.view(entry)).toBeNull();
+});
+
+test('a key that gets the id of a removed one has its own record, also after that of the other is evicted', () => {
+  const keys = new KeyTable();
+  const cache = new RecordCache(keys, 160);
+  const cached = (fill: number): KeyEntry => {
+    const entry = keys.add(`key ${fill}`);
+    entry.set(1, 0, 1, 1, 0, 10);
+    expect(cache.view(entry)).toBeNull();
+    cache.add(entry, new Uint8Array(10).fill(fill));
+    return entry;
+  };
+  cached(0);
+  const { id } = cached(1);
+  keys.remove(id);
+  const heir = cached(2);
+  expect(heir.id).toBe(id);
+  for (let fill = 3; fill < 18; fill++) cached(fill);
+  expect(cache.view(heir)).toEqual(new Uint8Array(10).fill(2));
+  cached(18);
+  expect(cache.view(heir)).toBeNull();
 });

@@ -21,10 +21,8 @@ import {
   watchOf,
 } from './harness.js';
 
-/** Fewer than some keys have. */
-const versionsAPiece = 3;
-
-function save(mvcc: Mvcc, between: () => void = () => undefined): Uint8Array[] {
+/** By default, a piece has fewer versions than some keys. */
+function save(mvcc: Mvcc, between: () => void = () => undefined, versionsAPiece = 3): Uint8Array[] {
   const walk = mvcc.saveIndex();
   const pieces: Uint8Array[] = [];
   for (let piece = walk.next(versionsAPiece); piece !== null; piece = walk.next(versionsAPiece)) {
@@ -157,6 +155,27 @@ describe('an opening with a saved index', () => {
     await damage(store, mvcc.revision);
     expect(await openOutcome(store, sum, { savedIndex })).toMatchObject({ ok: false, damage: { kind: 'bad-record' } });
   });
+});
+
+it('an index of many pages gives a state that can be changed, compacted and filled again', async () => {
+  const { mvcc, store } = await fresh();
+  const keyOf = (i: number): string => `${(i * 7919) % 10_007}`.padEnd(i % 1000 === 0 ? 100_000 : 0, '-');
+  for (let i = 0; i < 10_000; i++) ok(mvcc.put(putOf(keyOf(i), `${i}`)));
+  ok(mvcc.deleteRange(deleteOf('30', '35')));
+  const sum = await flush(mvcc, store);
+  const indexed = await open(store, sum, { savedIndex: kept(save(mvcc, undefined, 100_000)) });
+  expect(indexed.unread).not.toBeNull();
+  const [expected, found] = [mvcc, indexed].map((each) => {
+    const counted = ok(each.range(rangeOf('2', '8', { countOnly: true }))).count;
+    ok(each.deleteRange(deleteOf('0', '7')));
+    ok(each.compact(ok(each.put(putOf('9', 'last'))).revision));
+    drain(each);
+    for (let i = 1; i < 8_000; i += 2) ok(each.put(putOf(`${keyOf(i)}+`, 'again')));
+    const all = ok(each.range(rangeOf('\0', '\0'))).kvs.map(({ key, value }) => `${text(key)}=${text(value)}`);
+    return { counted, all, hash: each.hashKv(0) };
+  });
+  expect(found?.all.length).toBeGreaterThan(7_000);
+  expect(found).toEqual(expected);
 });
 
 it('a piece has no more versions than asked for, also of one key', async () => {

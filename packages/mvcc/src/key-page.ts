@@ -1,0 +1,146 @@
+/**
+ * The memory of some thousand keys of the index: a row of numbers for each, and their names. Both are bytes outside the
+ * heap. So a key takes half the memory of an object with a string, the garbage collector does not visit it, and a saved
+ * page is loaded by one copy. Rows are in no order, and never move.
+ */
+import type { Lease } from './lease-table.js';
+
+/** The id of a key is the number of its page, followed by so many bits for its row. */
+export const rowBits = 12;
+export const maxRows = 1 << rowBits;
+/** A page with so many bytes of names takes no more keys, since it copies them all when it grows. */
+export const maxNameBytes = 512 * 1024;
+
+/** The offsets of the fields in a row, little-endian. The first three are doubles, the others have 32 bits. */
+export enum Row {
+  main = 0,
+  createRevision = 8,
+  version = 16,
+  mark = 24,
+  checksum = 28,
+  size = 32,
+  cachedAt = 36,
+  nameAt = 40,
+  nameLength = 44,
+}
+export const rowBytes = 48;
+
+const firstRows = 64;
+const noNames: Buffer = Buffer.alloc(0);
+const noRows: DataView = new DataView(new ArrayBuffer(0));
+
+export class KeyPage {
+  rows = noRows;
+  /** Rows in use, and free ones between them. length <= maxRows */
+  length = 0;
+  /** By row; null until a key of this page has older versions, or a lease. */
+  histories: (number[] | null)[] | null = null;
+  leases: (Lease | null)[] | null = null;
+  private free: number[] = [];
+  private names = noNames;
+  /** nameBytes <= namesEnd <= names.length. The difference of the first two are the names of removed keys. */
+  private nameBytes = 0;
+  private namesEnd = 0;
+
+  constructor(readonly firstId: number) {}
+
+  get hasRoom(): boolean {
+    return this.length - this.free.length < maxRows && this.nameBytes < maxNameBytes;
+  }
+
+  /** Fills an empty page with copies of rows and of the names that they refer to. */
+  load(rows: Uint8Array, names: Uint8Array): void {
+    this.rows = new DataView(new Uint8Array(rows).buffer);
+    this.length = rows.length / rowBytes;
+    this.names = Buffer.from(new Uint8Array(names).buffer);
+    this.nameBytes = names.length;
+    this.namesEnd = names.length;
+  }
+
+  /** Returns a row that has this name. Its other fields are to be set. */
+  add(key: string): number {
+    if (this.namesEnd + key.length > this.names.length) this.moveNames(2 * this.nameBytes + key.length);
+    const row = this.free.pop() ?? this.newRow();
+    this.rows.setUint32(row * rowBytes + Row.nameAt, this.namesEnd, true);
+    this.rows.setUint32(row * rowBytes + Row.nameLength, key.length, true);
+    for (let i = 0; i < key.length; i++) this.names[this.namesEnd + i] = key.charCodeAt(i);
+    this.namesEnd += key.length;
+    this.nameBytes += key.length;
+    return row;
+  }
+
+  /** The key must have no lease. The page gives its memory back with its last key. */
+  remove(row: number): void {
+    this.nameBytes -= this.nameLength(row);
+    this.rows.setUint32(row * rowBytes + Row.nameLength, 0, true);
+    if (this.histories !== null) this.histories[row] = null;
+    this.free.push(row);
+    if (this.free.length < this.length) return;
+    this.load(noNames, noNames);
+    this.free = [];
+    this.histories = null;
+    this.leases = null;
+  }
+
+  isLive(row: number): boolean {
+    return (this.rows.getUint8(row * rowBytes + Row.mark) & 1) === 0;
+  }
+
+  name(row: number): string {
+    const at = this.nameAt(row);
+    return this.names.toString('latin1', at, at + this.nameLength(row));
+  }
+
+  nameLength(row: number): number {
+    return this.rows.getUint32(row * rowBytes + Row.nameLength, true);
+  }
+
+  /** Returns the position after the copy. By a loop: names are short, and a view for `set` would cost more. */
+  copyName(row: number, target: Uint8Array, to: number): number {
+    const at = this.nameAt(row);
+    const length = this.nameLength(row);
+    for (let i = 0; i < length; i++) target[to + i] = this.names[at + i] as number;
+    return to + length;
+  }
+
+  /**
+   * Compares a name with `key`, of which the first `equal` bytes are known to match. 0 if they are the same. Else the
+   * number of equal bytes plus one, negative if the name is lower.
+   */
+  compare(row: number, key: string, equal: number): number {
+    const at = this.nameAt(row);
+    const length = this.nameLength(row);
+    const shorter = Math.min(length, key.length);
+    for (let i = equal; i < shorter; i++) {
+      const difference = (this.names[at + i] as number) - key.charCodeAt(i);
+      if (difference !== 0) return difference < 0 ? -i - 1 : i + 1;
+    }
+    return Math.sign(length - key.length) * (shorter + 1);
+  }
+
+  private nameAt(row: number): number {
+    return this.rows.getUint32(row * rowBytes + Row.nameAt, true);
+  }
+
+  private newRow(): number {
+    if (this.length * rowBytes === this.rows.byteLength) {
+      const larger = new Uint8Array(Math.min(maxRows, Math.max(firstRows, 4 * this.length)) * rowBytes);
+      larger.set(new Uint8Array(this.rows.buffer));
+      this.rows = new DataView(larger.buffer);
+    }
+    return this.length++;
+  }
+
+  /** Into new memory, without the names of removed keys. */
+  private moveNames(bytes: number): void {
+    const names = Buffer.allocUnsafeSlow(bytes);
+    let end = 0;
+    for (let row = 0; row < this.length; row++) {
+      const at = end;
+      end = this.copyName(row, names, at);
+      this.rows.setUint32(row * rowBytes + Row.nameAt, at, true);
+    }
+    this.names = names;
+    this.namesEnd = end;
+  }
+}
