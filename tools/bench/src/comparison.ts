@@ -57,5 +57,5 @@ export class Comparison {
 }
 
 export function shown(value: number): string {
-  return value >= 100 ? String(Math.round(value)) : value.toPrecision(3).replace(/\.?0+$/, '');
+  return value >= 100 ? String(Math.round(value)) : String(Number(value.toPrecision(3)));
 }

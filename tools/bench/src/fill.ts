@@ -3,7 +3,7 @@
  * Arguments: ENDPOINTS FIRST_KEY END_KEY VALUE_BYTES, where END_KEY is not stored any more.
  */
 import { Client, op } from '@understudy/client';
-import { keyOf } from './keys.js';
+import { keyOf, randomValue } from './keys.js';
 
 export interface FillResult {
   readonly keys: number;
@@ -14,7 +14,7 @@ const IN_FLIGHT = 16;
 
 const [endpoints = '', first = '', end = '', valueBytes = ''] = process.argv.slice(2);
 const client = new Client({ endpoints: endpoints.split(',') });
-const value = new Uint8Array(Number(valueBytes)).fill(0x76);
+const value = randomValue(Number(valueBytes));
 let next = Number(first);
 
 async function fill(): Promise<void> {

@@ -8,8 +8,8 @@ import { runLoad } from './load-process.js';
 import { type Measurement, measure } from './measure.js';
 import { print } from './print.js';
 import { processUsage } from './process-usage.js';
-import { QUIET } from './quiet.js';
 import { membersToRestart, restart } from './restart.js';
+import { LARGE } from './server-flags.js';
 import type { WatchLoadResult } from './watch-load.js';
 
 export interface GrowthOptions {
@@ -20,7 +20,6 @@ export interface GrowthOptions {
   readonly valueBytes: number;
 }
 
-const FLAGS = [...QUIET, `--quota-backend-bytes=${16 * 1024 ** 3}`];
 /** Puts of one measurement: they overwrite keys, so that their number stays as it is. */
 const PUTS = 10_000;
 const MB = 1024 * 1024;
@@ -117,7 +116,7 @@ async function watchCosts(cluster: TestCluster, watchers: number, valueBytes: nu
 }
 
 async function withVoters(voters: number, work: (cluster: TestCluster) => Promise<void>): Promise<void> {
-  const cluster = await TestCluster.start({ voters, flags: FLAGS });
+  const cluster = await TestCluster.start({ voters, flags: LARGE });
   try {
     await work(cluster);
   } finally {

@@ -11,13 +11,13 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { type ServerKind, TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
-import { median } from './latencies.js';
+import type { Comparison } from './comparison.js';
 import { idleSyncP99Ms, stolenShare } from './machine-noise.js';
 import { measure } from './measure.js';
 import type { Phase } from './paced-load.js';
 import { print, row } from './print.js';
 import { processUsage } from './process-usage.js';
-import { QUIET } from './quiet.js';
+import { LARGE } from './server-flags.js';
 
 export interface LearnerCopyOptions {
   /** Each run uses a cluster of its own. */
@@ -49,36 +49,27 @@ const LOAD = fileURLToPath(new URL('./paced-load.ts', import.meta.url));
 const COPY_TIMEOUT_MS = 300_000;
 /** The load ends with its input; this limit is for the case that the bench has died. */
 const LOAD_TIMEOUT_MS = 2 * COPY_TIMEOUT_MS;
-const SETTLE_MS = 10_000;
-const IDLE_SYNC_MS = 10_000;
+const SETTLE_MS = 3000;
+const IDLE_SYNC_MS = 2000;
 const SAMPLE_MS = 100;
 /** Asking servers for their progress is load too, which the phase before does not have. */
 const POLL_MS = 250;
 /** The log of the initial puts is compacted, so that the learner needs a snapshot. */
-const FLAGS = [...QUIET, '--snapshot-count=5000', `--quota-backend-bytes=${8 * 1024 ** 3}`];
+const FLAGS = [...LARGE, '--snapshot-count=5000'];
 
-export async function benchLearnerCopy(options: LearnerCopyOptions): Promise<void> {
+export async function benchLearnerCopy(comparison: Comparison, options: LearnerCopyOptions): Promise<void> {
+  const name = `a learner copies ${options.megabytes} MB`;
   print();
-  print(`a learner copies ${options.megabytes} MB under ${options.putsPerSecond} puts/s`);
+  print(`${name} under ${options.putsPerSecond} puts/s`);
   print(row(COLUMNS));
   const kinds: ServerKind[] = options.etcd ? ['understudy', 'etcd'] : ['understudy'];
-  const copies = new Map<ServerKind, Copy[]>(kinds.map((kind) => [kind, []]));
   for (let run = 1; run <= options.runs; run += 1) {
     for (const kind of kinds) {
       const copy = await copyTo(kind, options);
-      copies.get(kind)?.push(copy);
+      comparison.add(kind, { name: `${name}: time`, unit: 's', better: 'less' }, copy.copySeconds);
+      comparison.add(kind, { name: `${name}: p99 of puts`, unit: 'ms', better: 'less' }, copy.during.p99Ms);
       print(resultRow(kind, run, copy));
     }
-  }
-  for (const [kind, all] of copies)
-    print(`${kind}: p99 during to before x${median(all.map(ratioOf)).toFixed(2)}, the median of ${all.length}`);
-  const etcds = copies.get('etcd');
-  if (etcds !== undefined) {
-    const ours = copies.get('understudy') ?? [];
-    const toEtcd = (figure: 'copySeconds' | 'learnerCpuSeconds'): string =>
-      `x${median(ours.map((copy, run) => copy[figure] / (etcds[run] as Copy)[figure])).toFixed(2)}`;
-    print(`to etcd, medians of ${ours.length} pairs: time of a copy ${toEtcd('copySeconds')}`);
-    print(`processor time of the learner ${toEtcd('learnerCpuSeconds')}`);
   }
   print(
     'CPU: of the learner; idle sync: p99 of 4 KiB each 5 ms, alone, ms; stolen: % of all processors, by the host, before/during',

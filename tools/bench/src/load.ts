@@ -3,7 +3,7 @@
  * Arguments: PROTOCOL ENDPOINTS IN_FLIGHT COUNT VALUE_BYTES FIRST_KEY CLIENTS KEYS, where PROTOCOL is `native` or `grpc`,
  * and KEYS is the number of distinct keys; after them, the load begins again with the first.
  */
-import { keyOf } from './keys.js';
+import { keyOf, randomValue } from './keys.js';
 import { type LatencySummary, summarize } from './latencies.js';
 import { openWriteClient, type WriteClient } from './write-client.js';
 
@@ -68,7 +68,7 @@ const [
 ] = process.argv.slice(2);
 const clients: WriteClient[] = [];
 while (clients.length < Number(wanted)) clients.push(await openWriteClient(protocol, endpoints.split(',')));
-const value = new Uint8Array(Number(valueBytes)).fill(0x76);
+const value = randomValue(Number(valueBytes));
 // A short warm-up, so that connections exist and the code is compiled when the measurement begins.
 const warmUp = Math.min(2000, Math.ceil(Number(count) / 10));
 await run(clients, Number(inFlight), warmUp, value, Number(firstKey), Number(keys));

@@ -13,6 +13,8 @@ import { Comparison } from './comparison.js';
 import { benchGrowth } from './growth.js';
 import { benchIdle } from './idle.js';
 import { benchLearnerCopy } from './learner-copy.js';
+import { benchLogins } from './logins.js';
+import { benchLongAnswers } from './long-answers.js';
 import { etcdVersion, machineFacts } from './machine.js';
 import { benchMemory } from './memory.js';
 import { print } from './print.js';
@@ -22,8 +24,8 @@ import { benchStandbys } from './standbys.js';
 import { benchWatches } from './watches.js';
 
 const CHART = fileURLToPath(new URL('../../../docs/benchmarks.svg', import.meta.url));
-const COMPARED = ['puts', 'watches', 'restart', 'idle', 'memory'] as const;
-const SCENARIOS = [...COMPARED, 'learner', 'standbys', 'growth'] as const;
+const COMPARED = ['puts', 'watches', 'restart', 'idle', 'memory', 'learner', 'logins', 'answers'] as const;
+const SCENARIOS = [...COMPARED, 'standbys', 'growth'] as const;
 type Scenario = (typeof SCENARIOS)[number];
 
 const command = new Command('bench')
@@ -43,8 +45,10 @@ const command = new Command('bench')
   .option('--idle-seconds <seconds>', 'idle: how long', count, 30)
   .option('--settle-seconds <seconds>', 'idle: how long the servers rest before it is measured again', count, 300)
   .option('--learner-megabytes <count>', 'learner: what it has to copy', count, 500)
-  .option('--learner-runs <count>', 'learner: copies, each on a cluster of its own', count, 3)
+  .option('--learner-runs <count>', 'learner: copies, each on a cluster of its own', count, 5)
   .option('--learner-load <count>', 'learner: puts a second meanwhile', count, 1000)
+  .option('--users <count>', 'logins: how many at once', count, 100)
+  .option('--answer-megabytes <count>', 'answers: size of one by gRPC, up to 1000; a tenth as JSON', count, 1000)
   .option('--standbys <count>', 'standbys: how many', count, 100)
   .option('--standby-seconds <seconds>', 'standbys: how long the leader is watched', count, 60)
   .option('--growth-keys <counts>', 'growth: keys that are stored', counts, [1e3, 1e4, 1e5, 1e6, 1e7])
@@ -67,6 +71,8 @@ const options = command.parse().opts<{
   learnerMegabytes: number;
   learnerRuns: number;
   learnerLoad: number;
+  users: number;
+  answerMegabytes: number;
   standbys: number;
   standbySeconds: number;
   growthKeys: readonly number[];
@@ -94,13 +100,15 @@ const RUN: Readonly<Record<Scenario, () => Promise<void>>> = {
   idle: () => benchIdle(comparison, { seconds: options.idleSeconds, settleSeconds: options.settleSeconds, etcd }),
   memory: () => benchMemory(comparison, { puts: options.rssPuts, valueBytes, etcd }),
   learner: () =>
-    benchLearnerCopy({
+    benchLearnerCopy(comparison, {
       runs: options.learnerRuns,
       megabytes: options.learnerMegabytes,
       putsPerSecond: options.learnerLoad,
-      beforeSeconds: 30,
+      beforeSeconds: 10,
       etcd,
     }),
+  logins: () => benchLogins(comparison, { runs, users: options.users, etcd }),
+  answers: () => benchLongAnswers(comparison, { runs, megabytes: options.answerMegabytes, etcd }),
   standbys: () => benchStandbys({ count: options.standbys, seconds: options.standbySeconds }),
   growth: () =>
     benchGrowth({

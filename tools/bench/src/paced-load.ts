@@ -4,6 +4,7 @@
  * line; the end of the input ends the load. Arguments: PROTOCOL ENDPOINTS PUTS_PER_SECOND VALUE_BYTES.
  */
 import { createInterface } from 'node:readline';
+import { randomValue } from './keys.js';
 import { type LatencySummary, summarize } from './latencies.js';
 import { openWriteClient } from './write-client.js';
 
@@ -18,7 +19,7 @@ const TICK_MS = 2;
 
 const [protocol = '', endpoints = '', rate = '', valueBytes = ''] = process.argv.slice(2);
 const client = await openWriteClient(protocol, endpoints.split(','));
-const value = new Uint8Array(Number(valueBytes)).fill(0x76);
+const value = randomValue(Number(valueBytes));
 const everyMs = 1000 / Number(rate);
 let samples: number[] = [];
 let failures = 0;

@@ -60,8 +60,8 @@ export async function membersToRestart(cluster: TestCluster, what: Restarted): P
 }
 
 /** They are killed: a member that is told to stop may leave less to do for its next start. */
-export async function restart(members: readonly TestMember[]): Promise<number> {
-  await setTimeout(SETTLED_MS);
+export async function restart(members: readonly TestMember[], afterMs = SETTLED_MS): Promise<number> {
+  await setTimeout(afterMs);
   await Promise.all(members.map(({ process }) => process.end('SIGKILL')));
   const began = performance.now();
   for (const { process } of members) process.start();

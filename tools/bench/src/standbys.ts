@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { TestCluster } from '@understudy/testbed';
 import { cpuPercent } from './idle.js';
 import { print } from './print.js';
-import { QUIET } from './quiet.js';
+import { QUIET } from './server-flags.js';
 
 const HOST = fileURLToPath(new URL('./standby-host.ts', import.meta.url));
 
