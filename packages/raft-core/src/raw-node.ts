@@ -19,7 +19,7 @@ import { fail } from './raft-error.js';
 import { requestRead } from './read-index.js';
 import { type Ready, StateType } from './ready.js';
 import { hasRefetched, type RecoveryStatus, recoveryStatus } from './recovery.js';
-import { fillWindow, resumeAppends } from './replication.js';
+import { fillWindow, resumeAppends, sendHeartbeat } from './replication.js';
 import type { ProposeResult, ReadIndexResult, StepResult } from './results.js';
 import type { SnapshotMeta } from './snapshot.js';
 import { type Status, statusOf } from './status.js';
@@ -167,6 +167,12 @@ export class RawNode {
   forgetLeader(): void {
     const { raft } = this;
     if (raft.state === StateType.Follower && raft.options.readOnly !== 'lease-based') raft.lead = 0;
+  }
+
+  /** A connection to this peer has opened. A leader sends it a heartbeat now, instead of at the next interval. */
+  reportConnected(id: number): void {
+    const progress = this.progressOfPeer(id);
+    if (progress !== undefined) sendHeartbeat(this.raft, progress);
   }
 
   /** The last messages to this peer are probably lost. */

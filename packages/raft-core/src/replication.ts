@@ -55,19 +55,19 @@ export function maybeSendAppend(raft: Raft, progress: Progress, sendIfEmpty: boo
 
 /** Sends each member one heartbeat, with the newest read round that waits for confirmation. */
 export function broadcastHeartbeat(raft: Raft): void {
-  const round = raft.reads.newestWaiting();
-  for (const progress of raft.tracker.members) {
-    if (progress.id === raft.id) continue;
-    // At most what the member is known to have: beyond that it may lack entries or have different ones.
-    const commit = Math.min(progress.match, raft.log.committed);
-    const message = raft.message(MessageType.Heartbeat, progress.id);
-    message.commit = commit;
-    message.context = round;
-    message.session = progress.session;
-    message.reject = raft.options.proposalTerms;
-    raft.send(message);
-    progress.sentHeartbeat(commit);
-  }
+  for (const progress of raft.tracker.members) if (progress.id !== raft.id) sendHeartbeat(raft, progress);
+}
+
+export function sendHeartbeat(raft: Raft, progress: Progress): void {
+  // At most what the member is known to have: beyond that it may lack entries or have different ones.
+  const commit = Math.min(progress.match, raft.log.committed);
+  const message = raft.message(MessageType.Heartbeat, progress.id);
+  message.commit = commit;
+  message.context = raft.reads.newestWaiting();
+  message.session = progress.session;
+  message.reject = raft.options.proposalTerms;
+  raft.send(message);
+  progress.sentHeartbeat(commit);
 }
 
 /** Advances the commit index. Only an entry of the leader's own term is committed by counting. Section 3.6.2. */

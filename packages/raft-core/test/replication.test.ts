@@ -75,6 +75,15 @@ describe('replication', () => {
     expect(network.sent.filter(between(MessageType.App, 1, 3))).toHaveLength(2);
   });
 
+  it('a leader sends a heartbeat to a member that connects, and a follower sends none', () => {
+    const network = Network.of([1, 2, 3]);
+    network.campaign(1);
+    network.get(2).node.reportConnected(3);
+    expect(network.get(2).node.hasReady()).toBe(false);
+    network.get(1).node.reportConnected(3);
+    expect(network.get(1).node.ready().messages).toMatchObject([{ type: MessageType.Heartbeat, to: 3 }]);
+  });
+
   it('a follower overwrites what conflicts, and keeps what it already has', () => {
     const network = Network.of([1, 2, 3]);
     network.campaign(1);

@@ -69,6 +69,8 @@ export function openMemberTransport(
       pingTimeoutMs: Math.max(5 * electionTimeoutMs, 5000),
       // Short enough to reconnect to a peer long before an election would be over.
       backoffMaxMs: Math.min(Math.max(Math.floor(electionTimeoutMs / 4), 50), 2000),
+      // The peers of a member that restarts are in their backoff, so it does not wait for them to dial.
+      dialStaggerMs: 0,
       refusedRetryMs: REFUSED_RETRY_MS,
       ...(tls === undefined ? {} : { tls }),
     },

@@ -179,6 +179,7 @@ export class NodeCore<Result, Local> {
   peerConnected(peer: number, lane: Lane): void {
     if (lane === 'control') this.#quorum.connected(peer);
     else this.#parts.proposals.lineRenewed(peer);
+    this.#input(() => this.#parts.raw.reportConnected(peer));
   }
 
   peerDisconnected(peer: number, lane: Lane): void {
