@@ -22,7 +22,7 @@ test('the published check values come out (RFC 3720, B.4)', () => {
 
 test('any bytes give what the definition gives, whole or in two parts', () => {
   fc.assert(
-    fc.property(fc.uint8Array({ maxLength: 200 }), fc.nat(200), (bytes, cut) => {
+    fc.property(fc.uint8Array({ maxLength: 1500, size: 'max' }), fc.nat(700), (bytes, cut) => {
       const at = Math.min(cut, bytes.length);
       const expected = bitwise(bytes);
       expect(crc32c(bytes)).toBe(expected);

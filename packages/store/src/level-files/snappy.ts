@@ -18,9 +18,8 @@ export function decompressSnappy(bytes: Uint8Array): Uint8Array | null {
       const size = 1 + (extra === 0 ? tag >>> 2 : littleEndian(bytes, from, extra));
       from += extra;
       if (from + size > bytes.length || to + size > length) return null;
-      out.set(bytes.subarray(from, from + size), to);
-      from += size;
-      to += size;
+      // Literals of an index are a few bytes, for which a view would cost more than the loop.
+      for (const end = to + size; to < end; to++) out[to] = bytes[from++] as number;
       continue;
     }
     const short = kind === 1;
