@@ -31,8 +31,8 @@ import {
 
 const JOIN_RETRY_MS = 1000;
 
-/** The end of the log that is kept in memory for followers that lag: some 10,000 small entries. */
-const LOG_TAIL_BYTES = 4 * 1024 * 1024;
+/** The end of the log that is kept in memory for followers that lag: some 5,000 small entries. */
+const LOG_TAIL_BYTES = 2 * 1024 * 1024;
 
 /** The reason for a start within a running process; both are null at the start of the process. */
 export interface StartContext {

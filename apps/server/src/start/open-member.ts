@@ -75,6 +75,13 @@ export interface OpenMember {
 /** A smaller state is read in some 50 ms. */
 const INDEXED_RECORDS = 10_000;
 
+/**
+ * Small flushes: each is in memory three times on its way to the disk, the allocator keeps the most that was ever needed,
+ * and a start applies again what was not flushed.
+ */
+const FLUSH_ENTRIES = 1500;
+const FLUSH_BYTES = 1024 * 1024;
+
 /** A proposal may be larger than its request by half: for the structure of a transaction, and headers. */
 const PROPOSAL_HEADROOM = 1.5;
 
@@ -168,6 +175,8 @@ async function startMember(deps: OpenMemberDeps, config: Config, parts: MemberPa
       electionTimeoutMs: config.electionTimeoutMs,
       maxProposalBytes: Math.ceil(config.maxRequestBytes * PROPOSAL_HEADROOM),
       snapshotEntries: config.snapshotCount,
+      flushEntries: Math.min(FLUSH_ENTRIES, config.snapshotCount),
+      flushBytes: FLUSH_BYTES,
       keepEntries: config.catchUpEntries,
       learnerSource: config.learnerSource,
       learnerBytesPerSecond: config.learnerBytesPerSecond,
