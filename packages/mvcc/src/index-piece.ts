@@ -6,7 +6,7 @@
  * The last note may be for the row after the last one: it has versions of the next key, whose history does not fit.
  * All numbers are little-endian, revisions are doubles.
  */
-import { crc32c } from '@understudy/store';
+import { crc32 } from 'node:zlib';
 import { KeyEntry } from './key-entry.js';
 import { maxNameBytes, maxRows, Row, rowBytes } from './key-page.js';
 import type { KvState } from './kv-state.js';
@@ -16,7 +16,7 @@ const formatVersion = 2;
 
 enum Header {
   formatVersion = 0,
-  /** CRC32C of everything after it. */
+  /** CRC-32 of everything after it: Node has that one in native code, which is fast from the first call on. */
   checksum = 4,
   piece = 8,
   isLast = 12,
@@ -129,7 +129,7 @@ export class PieceWriter {
       piece.bytes.set(section.written, at);
       section.length = 0;
     }
-    piece.view.setUint32(Header.checksum, crc32c(piece.written, 0, Header.piece), true);
+    piece.view.setUint32(Header.checksum, crc32(piece.written.subarray(Header.piece)), true);
     this.sum = new RunningSum();
     this.recordBytes = 0;
     return piece.written;
@@ -162,7 +162,7 @@ export function readHeader(bytes: Uint8Array): PieceHeader | null {
   if (bytes.length < headerBytes) return null;
   const view = viewOf(bytes);
   if (view.getUint32(Header.formatVersion, true) !== formatVersion) return null;
-  if (view.getUint32(Header.checksum, true) !== crc32c(bytes, 0, Header.piece)) return null;
+  if (view.getUint32(Header.checksum, true) !== crc32(bytes.subarray(Header.piece))) return null;
   return {
     piece: view.getUint32(Header.piece, true),
     isLast: view.getUint32(Header.isLast, true) === 1,

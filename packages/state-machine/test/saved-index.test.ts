@@ -67,6 +67,18 @@ it('a start does not read the records that the saved index has', async () => {
   await state.close();
 });
 
+it('a state at rest saves its index again, although few records are newer', async () => {
+  const database = await stateWithIndex();
+  const before = await savedBytes(database);
+  const state = await open();
+  // It resolves after the check of the start, which could save the index too.
+  (await state.openExport()).close();
+  for (let index = KEYS + 1; index <= KEYS + 5; index++) put(state, index);
+  await completed((done) => state.flush((error) => done(error)));
+  await expect.poll(() => savedBytes(database), { timeout: 10_000 }).toBeGreaterThan(before);
+  await state.close();
+});
+
 it('a start without the option reads all records', async () => {
   await stateWithIndex();
   const state = await ReplicatedState.open({ directory: await StateDirectory.open(root), mvccOptions: {} });

@@ -7,7 +7,9 @@ import type { Mvcc, SavedIndex } from '@understudy/mvcc';
 import type { Disk, OpenFile } from '@understudy/store';
 
 /** Their encoding takes a few milliseconds. */
-const VERSIONS_A_PIECE = 2000;
+const VERSIONS_A_PIECE = 4096;
+/** Pieces that are read at a time: each takes four calls of the system, and a thread between them. */
+const READ_AHEAD = 4;
 /** Ends the name of the folder of an index that is being saved. */
 const NEXT = '.next';
 /** Overwrites the format version of the first piece. */
@@ -23,6 +25,8 @@ export class IndexFolder implements SavedIndex {
   #first: OpenFile[] = [];
   /** A damaged record was found: there must be no index until the state has been opened again. */
   isInvalid = false;
+  /** Pieces that are read before they are asked for, by their numbers. */
+  readonly #ahead = new Map<number, Promise<Uint8Array | null>>();
 
   constructor(
     private readonly disk: Disk,
@@ -33,7 +37,15 @@ export class IndexFolder implements SavedIndex {
   }
 
   read(piece: number, done: (bytes: Uint8Array | null) => void): void {
-    this.disk.read(join(this.#path, String(piece))).then(done, () => done(null));
+    for (let next = piece; next < piece + READ_AHEAD; next++) {
+      if (!this.#ahead.has(next))
+        this.#ahead.set(
+          next,
+          this.disk.read(join(this.#path, String(next))).catch(() => null),
+        );
+    }
+    void this.#ahead.get(piece)?.then(done);
+    this.#ahead.delete(piece);
   }
 
   /** To be called before `invalidate` can be needed. */

@@ -2,14 +2,17 @@
  * Saves the key index of a large state now and then, and checks in the background the records that a start with a saved
  * index has not read. Both take a small part of the processor, and end when the state closes or is replaced.
  */
-import { setTimeout } from 'node:timers/promises';
+import { setTimeout as delay } from 'node:timers/promises';
 import type { CheckOutcome, Mvcc, UnreadCheck } from '@understudy/mvcc';
 import type { IndexFolder } from './index-folder.js';
 import { nextTurn } from './store-calls.js';
 
-/** Saved again when this share of the records is newer than the index; after a start, which was slow by them, a smaller one. */
+/** Saved again when this share of the records is newer than the index; after a start or at rest, a smaller one. */
 const STALE_SHARE = 0.5;
-const STALE_SHARE_AT_START = 0.1;
+const STALE_SHARE_AT_REST = 0.05;
+/** A state is at rest if it gets no more revisions than these in this time. */
+const REST_REVISIONS = 50;
+const REST_MS = 1000;
 /** After a compaction, the index does not fit any more. */
 const COMPACTED_INTERVAL_MS = 30_000;
 const CHECKED_RECORDS = 256;
@@ -28,6 +31,7 @@ export class IndexUpkeep {
   #compacted: number;
   #savedAtMs = Number.NEGATIVE_INFINITY;
   #stepBeganMs = 0;
+  #rest: NodeJS.Timeout | undefined;
 
   constructor(
     private readonly mvcc: Mvcc,
@@ -58,18 +62,20 @@ export class IndexUpkeep {
         this.#checking = this.#check(unread);
         await this.#checking;
       }
-      if (this.#isDue(STALE_SHARE_AT_START)) await this.#save();
+      if (this.#isDue(STALE_SHARE_AT_REST)) await this.#save();
     });
   }
 
   /** To be called after each flush. */
   flushed(): void {
     if (this.#isDue(STALE_SHARE)) this.#run(() => this.#save());
+    this.#saveAtRest();
   }
 
   /** Resolves when nothing uses the state any more. */
   async end(): Promise<void> {
     this.#end.abort();
+    clearTimeout(this.#rest);
     await this.#work;
     this.folder.close();
   }
@@ -91,6 +97,17 @@ export class IndexUpkeep {
     if (this.#written - this.#covered >= records * staleShare) return true;
     const isCompacted = this.mvcc.compactedRevision !== this.#compacted;
     return isCompacted && performance.now() - this.#savedAtMs >= COMPACTED_INTERVAL_MS;
+  }
+
+  /** Under load, the processor is needed for writes. After it, a save spares the next start the records of that load. */
+  #saveAtRest(): void {
+    clearTimeout(this.#rest);
+    if (this.#end.signal.aborted || !this.#isDue(STALE_SHARE_AT_REST)) return;
+    const { revision } = this.mvcc;
+    this.#rest = setTimeout(() => {
+      if (this.#work !== null || this.mvcc.revision - revision > REST_REVISIONS) this.#saveAtRest();
+      else if (this.#isDue(STALE_SHARE_AT_REST)) this.#run(() => this.#save());
+    }, REST_MS).unref();
   }
 
   #run(work: () => Promise<void>): void {
@@ -149,7 +166,7 @@ export class IndexUpkeep {
 
   async #pause(): Promise<void> {
     const pauseMs = Math.min((performance.now() - this.#stepBeganMs) * PAUSES, MAX_PAUSE_MS);
-    await setTimeout(pauseMs, undefined, { ref: false, signal: this.#end.signal });
+    await delay(pauseMs, undefined, { ref: false, signal: this.#end.signal });
     this.#stepBeganMs = performance.now();
   }
 }
