@@ -6,6 +6,7 @@
 import { CHAIN_START, type Chain } from './chain.js';
 import { NOT_A_NUMBER, readNumber, readU32, writeNumber, writeU32 } from './fields.js';
 import { frameRecord, RecordKind, type RecordRead, unframeRecord } from './record.js';
+import { smallBytes } from './small-bytes.js';
 
 export interface HighWater {
   /** The last acknowledged batch. */
@@ -45,7 +46,7 @@ export type HighWaterRead =
 const BODY_BYTES = 68;
 
 export function encodeHighWater(highWater: HighWater): Uint8Array {
-  const body = new Uint8Array(BODY_BYTES);
+  const body = smallBytes(BODY_BYTES);
   writeNumber(body, 0, highWater.counter);
   writeNumber(body, 8, highWater.lastIndex);
   writeU32(body, 16, highWater.chain.lo);

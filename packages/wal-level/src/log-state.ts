@@ -7,6 +7,7 @@ import type { LogRecovery } from '@understudy/raft-node';
 import { CHAIN_START, type Chain } from './chain.js';
 import { NOT_A_NUMBER, readNumber, readU32, writeNumber, writeU32 } from './fields.js';
 import { frameRecord, RecordKind, type RecordRead, unframeRecord } from './record.js';
+import { smallBytes } from './small-bytes.js';
 
 /** A position in the log, and the chain up to and including it. */
 export interface LogPoint {
@@ -52,7 +53,7 @@ const RECOVERING = 1;
 const VOTE_PROVEN = 2;
 
 export function encodeState(state: LogState): Uint8Array {
-  const body = new Uint8Array(BODY_BYTES);
+  const body = smallBytes(BODY_BYTES);
   writeNumber(body, 0, state.counter);
   writeNumber(body, 8, state.hardState.term);
   writeNumber(body, 16, state.hardState.vote);

@@ -7,6 +7,7 @@ import type { Entry, EntryType } from '@understudy/raft-core';
 import { crc32c } from '@understudy/store';
 import type { RollingChain } from './chain.js';
 import { NOT_A_NUMBER, readNumber, readU32, writeNumber, writeU32 } from './fields.js';
+import { smallBytes } from './small-bytes.js';
 
 export const RECORD_VERSION = 1;
 
@@ -76,7 +77,7 @@ export function readEntry(index: number, bytes: Uint8Array): RecordRead<EntryRea
 
 /** Encodes a record of any other kind with this body. */
 export function frameRecord(kind: RecordKind, body: Uint8Array): Uint8Array {
-  const bytes = new Uint8Array(RECORD_HEADER_BYTES + body.length);
+  const bytes = smallBytes(RECORD_HEADER_BYTES + body.length);
   bytes[0] = RECORD_VERSION;
   bytes[1] = kind;
   writeU32(bytes, 4, body.length);

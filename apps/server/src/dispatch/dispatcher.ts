@@ -63,9 +63,17 @@ export class Dispatcher implements RpcTarget {
       this.#checkRole(method, request);
       this.#table.checks.get(method)?.(request);
       if (this.#awaitsLog(method) && isReadOnlyCall(method, request)) await this.#member.replay.wait();
-      const answer = await (method.permission === 'none'
-        ? handler(request, call)
-        : this.#judged(method, request, call, handler));
+      const { revision } = this.#access;
+      let answer: object;
+      try {
+        answer = await this.#run(method, request, call, handler);
+      } catch (error) {
+        // Users and roles may change while a call runs, or this member may learn of a change through the call itself. A
+        // call that is then refused has changed nothing, and is repeated once, with a new check of its permission.
+        if (method.permission === 'none' || this.#access.revision === revision || !isRefusal(error)) throw error;
+        call.identity = undefined;
+        answer = await this.#judged(method, request, call, handler);
+      }
       rpcs.unary(method, StatusCode.OK, beganMs);
       return answer;
     } catch (error) {
@@ -91,23 +99,17 @@ export class Dispatcher implements RpcTarget {
     });
   }
 
-  /**
-   * Users and roles may change while a call runs, or this member may learn of a change through the call itself. A call
-   * that is then refused has changed nothing. Its permission is checked again, and if it has it, the call is repeated
-   * once.
-   */
-  async #judged(method: MethodDescriptor, request: object, call: Call, handler: UnaryHandler): Promise<object> {
-    const { revision } = this.#access;
-    try {
-      return await this.#judgedOnce(method, request, call, handler);
-    } catch (error) {
-      if (this.#access.revision === revision || !isRefusal(error)) throw error;
-    }
-    call.identity = undefined;
-    return this.#judgedOnce(method, request, call, handler);
+  /** Skips `#judged` if it would check nothing: each async function that a call waits in holds half a kilobyte. */
+  #run(method: MethodDescriptor, request: object, call: Call, handler: UnaryHandler): Promise<object> | object {
+    const isChecked =
+      this.#member.state.mvcc.auth.enabled ||
+      this.#leaderCalls?.has(method) === true ||
+      isReadOnlyCall(method, request);
+    if (isChecked && method.permission !== 'none') return this.#judged(method, request, call, handler);
+    return handler(request, call);
   }
 
-  async #judgedOnce(method: MethodDescriptor, request: object, call: Call, handler: UnaryHandler): Promise<object> {
+  async #judged(method: MethodDescriptor, request: object, call: Call, handler: UnaryHandler): Promise<object> {
     // A member must not check a call for another member with an outdated state, also not with one from before
     // authentication.
     if (this.#leaderCalls?.has(method) === true) await this.#leaderCalls.catchUp(call);

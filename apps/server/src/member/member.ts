@@ -146,8 +146,7 @@ export class Member {
   ): Promise<Result | Refusal> {
     const caller = command.permission === null ? undefined : identity;
     const entry = encodeEntry(command, raw ?? command.codec.encode(request), caller);
-    const timeout = timeoutMs === undefined ? {} : { timeoutMs };
-    const options = command.reusesRequest === true ? { ...timeout, local: request } : timeout;
+    const options = { timeoutMs, local: command.reusesRequest === true ? request : undefined };
     const { operations } = this.metrics;
     const beganMs = performance.now();
     try {
@@ -166,7 +165,7 @@ export class Member {
     const { counts } = this.metrics;
     const began = performance.now();
     try {
-      await this.node.readBarrier(call.timeoutMs === undefined ? {} : { timeoutMs: call.timeoutMs });
+      await this.node.readBarrier({ timeoutMs: call.timeoutMs });
     } catch (error) {
       counts.failedReadIndexes += 1;
       throw fromRaft(error);

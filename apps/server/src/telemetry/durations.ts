@@ -19,7 +19,7 @@ export class Durations {
     this.sumMs += ms;
     const last = this.counts.length - 1;
     const units = Math.ceil(ms / this.#firstMs);
-    const bucket = units <= 1 ? 0 : units > 2 ** (last - 1) ? last : 32 - Math.clz32(units - 1);
+    const bucket = units <= 1 ? 0 : units > 1 << (last - 1) ? last : 32 - Math.clz32(units - 1);
     this.counts[bucket] = (this.counts[bucket] as number) + 1;
   }
 }

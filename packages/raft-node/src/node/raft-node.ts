@@ -60,14 +60,14 @@ export interface RaftNodeEvents {
 /** Options of requests that wait. */
 export interface CallOptions {
   /** Rounded up to whole heartbeat intervals. */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
   readonly signal?: AbortSignal;
 }
 
 /** Options of `RaftNode.propose`. */
 export interface ProposeOptions<Local> extends CallOptions {
   /** Given to `apply` on this member, beside the bytes, so that nothing is decoded twice. */
-  readonly local?: Local;
+  readonly local?: Local | undefined;
 }
 
 /**

@@ -120,7 +120,7 @@ export class HpackDecoder {
 
   /** Section 5.1. */
   #integer(prefix: number): number {
-    const most = 2 ** prefix - 1;
+    const most = (1 << prefix) - 1;
     let value = (this.#block[this.#at] as number) & most;
     this.#at += 1;
     if (value < most) return value;

@@ -40,7 +40,7 @@ export class EntryCursor implements StoreCursor {
       return;
     }
     const start = entries.get(first) as EntryPosition;
-    const found = [{ index: first, ...start }];
+    const found = [start];
     let end = start.offset + start.length;
     if (this.#reverse) this.#to = first;
     else {
@@ -48,7 +48,7 @@ export class EntryCursor implements StoreCursor {
         const position = entries.get(index);
         if (position === null || position.segment !== start.segment || position.offset < end) break;
         if (position.offset + position.length - start.offset > READ_BYTES) break;
-        found.push({ index, ...position });
+        found.push(position);
         end = position.offset + position.length;
       }
       this.#from = first + found.length;
@@ -58,9 +58,9 @@ export class EntryCursor implements StoreCursor {
         done(error, []);
         return;
       }
-      const records = found.map(({ index, offset, length }) => {
+      const records = found.map(({ offset, length }, i) => {
         const at = offset - start.offset;
-        return { key: entryKey(index), value: bytes.subarray(at, at + length) };
+        return { key: entryKey(first + i), value: bytes.subarray(at, at + length) };
       });
       done(null, records);
     });

@@ -99,6 +99,11 @@ export class EntryPositions {
 
   set(index: number, segment: number, offset: number, length: number): void {
     const position = segment * SEGMENT + offset;
+    const last = this.#runs.at(-1);
+    if (last?.end === index) {
+      last.set(index, position, length);
+      return;
+    }
     const at = this.#runs.findLastIndex(({ first }) => first <= index);
     const run = this.#runs[at];
     if (run !== undefined && index <= run.end) {

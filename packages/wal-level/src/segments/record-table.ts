@@ -3,6 +3,7 @@
  * has exactly what the frames on the disk have.
  */
 import { readEntryKey } from '../keys.js';
+import { smallBytes } from '../small-bytes.js';
 import { EntryPositions } from './entry-positions.js';
 import { applyFrame, type Frame, type FrameTarget } from './frame.js';
 
@@ -30,7 +31,9 @@ export class RecordTable implements FrameTarget {
     const index = readEntryKey(bytes, keyAt);
     if (index !== null) this.entries.set(index, this.#segment, this.#offset + valueAt, length);
     else {
-      const value = new Uint8Array(bytes.subarray(valueAt, valueAt + length));
+      const written = bytes.subarray(valueAt, valueAt + length);
+      const value = smallBytes(written.length);
+      value.set(written);
       this.named.set(bytes[keyAt] as number, { value, segment: this.#segment });
     }
   }
