@@ -4,20 +4,21 @@ const ESM: Options = { format: ['esm'], target: 'node20' };
 
 export default defineConfig([
   { ...ESM, entry: ['src/index.ts', 'src/testing/index.ts'], dts: true, clean: ['!program'] },
-  // The program, in one file with its dependencies, which loads in half the time of 430 files. `level` stays outside,
-  // since it has native code.
+  { ...ESM, entry: ['src/launch.ts'], outDir: 'dist/program' },
+  // The program, as one script with its dependencies, whose compiled code can be kept. `level` stays outside, since it
+  // has native code.
   {
-    ...ESM,
-    entry: ['src/main.ts', 'src/stop-signals.ts'],
+    entry: { server: 'src/main.ts' },
+    format: ['cjs'],
+    target: 'node20',
     outDir: 'dist/program',
-    clean: true,
+    clean: ['!launch.js'],
     noExternal: [/^(?!level$)/],
+    // Its text stays in memory.
+    minifyWhitespace: true,
     esbuildOptions(options) {
       options.conditions = ['@understudy/source'];
-      // For CommonJS libraries that load Node's modules.
-      options.banner = {
-        js: "import { createRequire as requireOf } from 'node:module'; const require = requireOf(import.meta.url);",
-      };
+      options.lineLimit = 200;
     },
   },
 ]);

@@ -26,25 +26,40 @@ const sources = {
   },
 };
 
-rmSync(join(ROOT, 'dist'), { recursive: true, force: true });
-await build({
+const common = {
   absWorkingDir: ROOT,
-  entryPoints: ['apps/server/bin/understudy.js', 'apps/ctl/bin/understudyctl.js'],
-  entryNames: '[name]',
   outdir: 'dist',
   bundle: true,
-  splitting: true,
-  format: 'esm',
   platform: 'node',
   target: 'node20',
   external: Object.keys(dependencies),
-  // For CommonJS libraries that load Node's modules.
-  banner: {
-    js: "import { createRequire as requireOf } from 'node:module'; const require = requireOf(import.meta.url);",
-  },
   plugins: [sources],
   logLevel: 'warning',
-});
+};
+
+rmSync(join(ROOT, 'dist'), { recursive: true, force: true });
+await Promise.all([
+  build({ ...common, entryPoints: ['apps/server/bin/understudy.js'], format: 'esm' }),
+  // What that executable loads, as in apps/server/tsup.config.ts.
+  build({
+    ...common,
+    entryPoints: { server: 'apps/server/src/main.ts' },
+    format: 'cjs',
+    outExtension: { '.js': '.cjs' },
+    minifyWhitespace: true,
+    lineLimit: 200,
+  }),
+  build({
+    ...common,
+    entryPoints: ['apps/ctl/bin/understudyctl.js'],
+    format: 'esm',
+    splitting: true,
+    // For CommonJS libraries that load Node's modules.
+    banner: {
+      js: "import { createRequire as requireOf } from 'node:module'; const require = requireOf(import.meta.url);",
+    },
+  }),
+]);
 
 // Makes `npx ctl` work in a clone. A `bin` in the root's package.json would be slow, since npx first installs such a
 // package elsewhere.

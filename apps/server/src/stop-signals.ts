@@ -1,10 +1,10 @@
 /**
  * Handles SIGTERM and SIGINT from the first moment on. The first process of a container has no default action for them:
  * a signal that arrives before there is a handler is lost, and the container is killed after its grace period. So the
- * executable loads this file on its own, before the server, which takes a while to load.
+ * executable loads this file before the server, which takes a while to load.
  */
 
-type StopListener = (signal: NodeJS.Signals) => void;
+export type StopListener = (signal: NodeJS.Signals) => void;
 
 /** A start may be interrupted at any moment: the disk is then in the same state as after a crash. */
 let listener: StopListener = () => process.exit(0);
