@@ -1,6 +1,13 @@
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { type Entry, EntryType, LOCAL_APPEND_THREAD, Message, MessageType } from '@understudy/raft-core';
+import {
+  EMPTY_CONF_STATE,
+  type Entry,
+  EntryType,
+  LOCAL_APPEND_THREAD,
+  Message,
+  MessageType,
+} from '@understudy/raft-core';
 import { describe, expect, test } from 'vitest';
 import type { LogWrite, RaftLog } from '../src/contracts/raft-log.js';
 import { LogWriter } from '../src/log/log-writer.js';
@@ -78,6 +85,21 @@ describe('responses', () => {
     expect(writes.map(({ write }) => write.mustSync)).toEqual([true, true]);
     expect(events).toEqual([]);
   });
+});
+
+test('all messages behind an install go on after it, also if the first has nothing to write', () => {
+  const { writes, events, append, install, writer } = setup();
+  append(1, (message) => {
+    message.snapshot = { index: 50, term: 1, confState: EMPTY_CONF_STATE, data: new Uint8Array(0) };
+  });
+  append(2, () => {});
+  append(3, (message) => {
+    message.entries = [entry(51)];
+  });
+  install();
+  writes[0]?.done(null);
+  expect(events).toEqual(['install 1', 'durable 1', 'durable 2', 'durable 3']);
+  expect(writer.idle).toBe(true);
 });
 
 test('an install waits for the writes before it, and the writes behind it wait for the install', () => {

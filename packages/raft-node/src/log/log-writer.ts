@@ -9,7 +9,6 @@ import type { LogWrite, RaftLog } from '../contracts/raft-log.js';
 interface AppendJob {
   readonly message: Message;
   readonly submittedAt: number;
-  submitted: boolean;
   durable: boolean;
   next: AppendJob | null;
 }
@@ -23,9 +22,11 @@ export interface LogWriterSink {
 }
 
 export class LogWriter {
-  // The jobs that are not durable yet, oldest first; submitted ones first, unless an install holds them up.
+  // The jobs that are not durable yet, oldest first.
   #head: AppendJob | null = null;
   #tail: AppendJob | null = null;
+  // The first of them that was not submitted, because of an install; null if all were.
+  #waiting: AppendJob | null = null;
   // The hard state of the last write; decides whether the next one must be synced.
   #term: number;
   #vote: number;
@@ -49,24 +50,20 @@ export class LogWriter {
   }
 
   append(message: Message, now: number): void {
-    const job: AppendJob = { message, submittedAt: now, submitted: false, durable: false, next: null };
-    const blocked = this.#tail !== null && (!this.#tail.submitted || this.#tail.message.snapshot !== null);
+    const job: AppendJob = { message, submittedAt: now, durable: false, next: null };
     if (this.#tail === null) this.#head = job;
     else this.#tail.next = job;
     this.#tail = job;
-    if (!blocked) this.#submit(job);
+    this.#waiting ??= job;
+    this.#submitWaiting();
   }
 
   #submit(job: AppendJob): void {
     const { message } = job;
     if (message.snapshot !== null) {
-      // Only once everything before it is durable: an install replaces the log.
-      if (job !== this.#head) return;
-      job.submitted = true;
-      this.sink.onInstall(message, this.#writeOf(message), () => this.#onDone(job));
+      this.sink.onInstall(message, this.#writeOf(message), () => this.#onWritten(job));
       return;
     }
-    job.submitted = true;
     const write = this.#writeOf(message);
     if (write.hardState === null && write.entries.length === 0) {
       // It has nothing to write, but its responses depend on earlier writes.
@@ -74,7 +71,7 @@ export class LogWriter {
       return;
     }
     if (write.mustSync) {
-      this.log.append(write, (error) => (error === null ? this.#onDone(job) : this.sink.onLogFailure(error)));
+      this.log.append(write, (error) => (error === null ? this.#onWritten(job) : this.sink.onLogFailure(error)));
       return;
     }
     // The commit index may be lost in a crash: nothing waits for it, so the write counts as done at once.
@@ -101,6 +98,11 @@ export class LogWriter {
     };
   }
 
+  #onWritten(job: AppendJob): void {
+    this.#onDone(job);
+    this.#submitWaiting();
+  }
+
   #onDone(job: AppendJob): void {
     job.durable = true;
     while (this.#head?.durable) {
@@ -110,15 +112,15 @@ export class LogWriter {
       done.next = null;
       if (this.#head === null) this.#tail = null;
       this.sink.onDurable(done.message);
-      if (done.message.snapshot !== null || this.#head?.message.snapshot) this.#submitWaiting();
     }
   }
 
-  /** After an install, or when one is next: the jobs behind it, up to the next install. */
+  /** An install replaces the log, so it begins when everything before it is durable, and nothing passes it. */
   #submitWaiting(): void {
-    for (let job = this.#head; job !== null; job = job.next) {
-      if (!job.submitted) this.#submit(job);
-      if (!job.submitted || job.message.snapshot !== null) return;
+    for (let job = this.#waiting; job !== null; job = this.#waiting) {
+      if (job !== this.#head && (job.message.snapshot !== null || this.#head?.message.snapshot)) return;
+      this.#waiting = job.next;
+      this.#submit(job);
     }
   }
 }

@@ -61,9 +61,14 @@ export function isProposal(payload: Uint8Array): boolean {
  * whole frame in memory.
  */
 export function proposalData(payload: Uint8Array): Uint8Array {
-  // A small copy is from Node's pool, which is several times as fast as memory of its own.
-  const kept = payload.buffer.byteLength - payload.length > MAX_KEPT_BYTES ? Buffer.from(payload) : payload;
-  return new Uint8Array(kept.buffer, kept.byteOffset + PROPOSAL_HEADER_BYTES, kept.length - PROPOSAL_HEADER_BYTES);
+  if (payload.buffer.byteLength - payload.length > MAX_KEPT_BYTES) {
+    return new Uint8Array(payload.subarray(PROPOSAL_HEADER_BYTES));
+  }
+  return new Uint8Array(
+    payload.buffer,
+    payload.byteOffset + PROPOSAL_HEADER_BYTES,
+    payload.length - PROPOSAL_HEADER_BYTES,
+  );
 }
 
 export function proposerOf(payload: Uint8Array): number {
