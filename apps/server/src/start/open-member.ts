@@ -175,6 +175,7 @@ async function startMember(deps: OpenMemberDeps, config: Config, parts: MemberPa
       electionTimeoutMs: config.electionTimeoutMs,
       maxProposalBytes: Math.ceil(config.maxRequestBytes * PROPOSAL_HEADROOM),
       snapshotEntries: config.snapshotCount,
+      applyKeepsData: false,
       flushEntries: Math.min(FLUSH_ENTRIES, config.snapshotCount),
       flushBytes: FLUSH_BYTES,
       keepEntries: config.catchUpEntries,

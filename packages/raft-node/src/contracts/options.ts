@@ -65,6 +65,11 @@ export interface RaftNodeOptions {
   readonly applyTurnBytes?: number;
   /** Time spent applying in one turn, ms. Default 20; well below `heartbeatIntervalMs`. */
   readonly applyTurnMs?: number;
+  /**
+   * Whether `apply` keeps views of a command's data. If so, a command that arrived with many others is copied, so that it
+   * does not hold them all in memory. Default true; false saves the copy.
+   */
+  readonly applyKeepsData?: boolean;
 
   /** The state is flushed after this many applied entries. Default 10,000; at most `snapshotEntries`. */
   readonly flushEntries?: number;
@@ -189,6 +194,7 @@ export function resolveOptions(options: RaftNodeOptions): ResolvedOptions {
     applyTurnEntries: options.applyTurnEntries ?? 1_024,
     applyTurnBytes: options.applyTurnBytes ?? 4 * MIB,
     applyTurnMs: options.applyTurnMs ?? 20,
+    applyKeepsData: options.applyKeepsData ?? true,
     flushEntries: options.flushEntries ?? Math.min(10_000, snapshotEntries),
     flushBytes: options.flushBytes ?? 16 * MIB,
     flushIntervalMs: options.flushIntervalMs ?? 5_000,
@@ -225,7 +231,7 @@ export function toTicks(options: Pick<ResolvedOptions, 'heartbeatIntervalMs'>, m
   return Math.ceil(ms / options.heartbeatIntervalMs);
 }
 
-const FLAGS: ReadonlySet<string> = new Set(['crashFailover', 'stalledLeaderHandover']);
+const FLAGS: ReadonlySet<string> = new Set(['applyKeepsData', 'crashFailover', 'stalledLeaderHandover']);
 const CALLBACKS: ReadonlySet<string> = new Set(['validateConfChange', 'onPeerCall']);
 /** Checked by itself; every other field is a number. */
 const OTHERS: ReadonlySet<string> = new Set(['bootstrap', 'learnerSource']);

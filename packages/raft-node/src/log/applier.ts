@@ -17,12 +17,13 @@ import {
 import type { RaftLog } from '../contracts/raft-log.js';
 import { LongApply, type StateMachine } from '../contracts/state-machine.js';
 import type { PendingProposal, PendingProposals } from '../requests/pending-proposals.js';
-import { isProposal, proposalData } from '../wire/proposal-header.js';
+import { isProposal, proposalData, proposalView } from '../wire/proposal-header.js';
 
-export interface ApplyBudget {
+export interface ApplierOptions {
   readonly applyTurnEntries: number;
   readonly applyTurnBytes: number;
   readonly applyTurnMs: number;
+  readonly applyKeepsData: boolean;
 }
 
 export interface ApplierDeps<Result, Local> {
@@ -79,7 +80,7 @@ export class Applier<Result, Local> {
 
   constructor(
     private readonly deps: ApplierDeps<Result, Local>,
-    private readonly budget: ApplyBudget,
+    private readonly options: ApplierOptions,
     private readonly sink: ApplierSink,
     start: { readonly index: number; readonly term: number; readonly confState: ConfState },
   ) {
@@ -123,7 +124,7 @@ export class Applier<Result, Local> {
 
   #run(): void {
     const { now } = this.deps;
-    const { applyTurnEntries, applyTurnBytes, applyTurnMs } = this.budget;
+    const { applyTurnEntries, applyTurnBytes, applyTurnMs } = this.options;
     const until = now() + applyTurnMs;
     let count = 0;
     let bytes = 0;
@@ -188,7 +189,7 @@ export class Applier<Result, Local> {
       const begun = stateMachine.apply({
         index: entry.index,
         term: entry.term,
-        data: proposalData(entry.data),
+        data: this.options.applyKeepsData ? proposalData(entry.data) : proposalView(entry.data),
         local: proposal === null ? undefined : proposal.local,
       });
       if (begun instanceof LongApply) {

@@ -64,6 +64,11 @@ export function proposalData(payload: Uint8Array): Uint8Array {
   if (payload.buffer.byteLength - payload.length > MAX_KEPT_BYTES) {
     return new Uint8Array(payload.subarray(PROPOSAL_HEADER_BYTES));
   }
+  return proposalView(payload);
+}
+
+/** The data of a proposal, never copied. */
+export function proposalView(payload: Uint8Array): Uint8Array {
   return new Uint8Array(
     payload.buffer,
     payload.byteOffset + PROPOSAL_HEADER_BYTES,

@@ -31,7 +31,8 @@ export function encodeEntry({ kind }: Pick<Command, 'kind'>, request: Uint8Array
 
 export function encodeCommand(kind: number, request: Uint8Array): Uint8Array {
   // From Node's pool: memory of its own would cost more than the rest of a proposal.
-  const bytes = Buffer.allocUnsafe(HEADER_BYTES + request.length);
+  const { buffer, byteOffset, length } = Buffer.allocUnsafe(HEADER_BYTES + request.length);
+  const bytes = new Uint8Array(buffer, byteOffset, length);
   bytes[0] = VERSION;
   bytes[1] = kind;
   bytes.set(request, HEADER_BYTES);
