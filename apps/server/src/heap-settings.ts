@@ -1,15 +1,11 @@
 /** How the server's process collects garbage. For the program, not for the library: V8 has one set of flags. */
 import { setFlagsFromString } from 'node:v8';
+import { paceOldGeneration } from './old-generation.js';
 import { limitYoungGeneration } from './young-generation.js';
 
 /** To be called after the start: once a flag has changed, V8 refuses cached code, also that of Node's own modules. */
 export function tuneHeap(): void {
-  // The old generation of the heap is collected when it has grown by this much. Entries, frames and records live just
-  // long enough to be promoted. By default V8 adapts to the load: under few writes it collects every few seconds, with
-  // threads that compete with the commits for the processors; under many, it lets the heap double. Measured: at 30 %, the
-  // 99th percentile of 1,000 puts a second is 16 ms instead of 11 ms; at 200 %, the leader of 1,000 clients uses 25 MB
-  // more.
-  setFlagsFromString('--heap-growing-percent=60');
+  paceOldGeneration();
   // By default V8 places objects straight into the old generation if many of their kind survived, as those of a long answer
   // may. There they keep what they refer to, so that the young generation is full of garbage. Measured on a range of 400,000
   // keys: the longest turn of the event loop is 30 ms instead of 12 ms; puts cost the same.
