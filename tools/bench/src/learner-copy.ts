@@ -10,7 +10,7 @@ import type { Readable, Writable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { type ServerKind, TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
+import { freePorts, type ServerKind, TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
 import type { Comparison } from './comparison.js';
 import { idleSyncP99Ms, stolenShare } from './machine-noise.js';
 import { measure } from './measure.js';
@@ -164,10 +164,13 @@ async function addLearner(cluster: TestCluster, leader: TestMember): Promise<Tes
     const body = JSON.stringify({ peerURLs: [learner.peerUrl], isLearner: true });
     return (await fetch(`${leader.clientUrl}/v3/cluster/member/add`, { method: 'POST', body })).ok;
   });
-  learner.process.start();
+  // Not by its status: etcd opens its client port some seconds after it has the state.
+  const metricsUrl = `http://127.0.0.1:${(await freePorts(1))[0]}`;
+  learner.process.start([`--listen-metrics-urls=${metricsUrl}`]);
   const hasState = async (): Promise<boolean> => {
-    const [own, all] = [await cluster.status(learner), await cluster.status(leader)];
-    return own.isLearner && own.appliedIndex > 0 && all.appliedIndex - own.appliedIndex < 2000;
+    const metrics = await (await fetch(`${metricsUrl}/metrics`)).text();
+    const applied = Number(/^etcd_server_proposals_applied_total (\S+)$/m.exec(metrics)?.[1]);
+    return applied > 0 && (await cluster.status(leader)).appliedIndex - applied < 2000;
   };
   await waitUntil('the learner has the state', hasState, COPY_TIMEOUT_MS, POLL_MS);
   return learner;
