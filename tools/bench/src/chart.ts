@@ -2,7 +2,7 @@
 import type { Line } from './comparison.js';
 
 const WIDTH = 840;
-const ROW = 26;
+const ROW = 20;
 const TOP = 40;
 const NAMES = 380;
 /** Bars end here, however long they would be. */
@@ -22,7 +22,7 @@ export function chartOf(lines: readonly Line[]): string {
     const good = better === 'more' ? ratio >= 1 : ratio <= 1;
     return [
       text(NAMES - 8, y + 14, 'end', `${name} (${better} is better)`),
-      `<rect x="${NAMES}" y="${y + 3}" width="${length.toFixed(1)}" height="${ROW - 9}" rx="2" fill="${good ? GOOD : BAD}"/>`,
+      `<rect x="${NAMES}" y="${y + 3}" width="${length.toFixed(1)}" height="${ROW - 6}" rx="2" fill="${good ? GOOD : BAD}"/>`,
       text(NAMES + length + 6, y + 14, 'start', ratio.toFixed(2)),
     ].join('\n');
   });

@@ -50,11 +50,8 @@ it('a member that finds damage while it serves builds its state again, and goes 
   await member.process.stop();
   member.process.start();
   const database = await databaseOf(member);
-  const pieces = (TXNS * KEYS_A_TXN) / 2000;
-  await waitUntil('a saved index', async () => {
-    const names = await readdir(`${database}.index`).catch(() => []);
-    return names.length >= pieces;
-  });
+  // The folder gets this name when all its pieces are written.
+  await waitUntil('a saved index', async () => (await readdir(`${database}.index`).catch(() => [])).length > 0);
   await member.process.stop();
   await damageState(database);
   member.process.start();

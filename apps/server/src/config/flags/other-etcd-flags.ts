@@ -68,13 +68,13 @@ export const OTHER_ETCD_FLAGS: readonly OtherEtcdFlag[] = [
   {
     name: 'backend-batch-limit',
     accepted: ['0'],
-    refusal: `${BOLT}; it is flushed as --snapshot-count says`,
+    refusal: `${BOLT}; it is flushed in small batches, in the background`,
     harmless: true,
   },
   {
     name: 'backend-batch-interval',
     accepted: ['0', '0s'],
-    refusal: `${BOLT}; it is flushed as --snapshot-count says`,
+    refusal: `${BOLT}; it is flushed in small batches, in the background`,
     harmless: true,
   },
   { name: 'backend-bbolt-freelist-type', accepted: ['array', 'map'], refusal: BOLT, harmless: true },

@@ -23,7 +23,7 @@ export const STORAGE_FLAGS: FlagGroup = {
       kind: 'count',
       value: 'entries',
       fallback: '10000',
-      help: 'entries applied between two flushes of the state that let the log be compacted',
+      help: 'entries applied between two compactions of the log',
     },
     {
       name: 'snapshot-catchup-entries',
