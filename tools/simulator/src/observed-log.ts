@@ -2,14 +2,14 @@
 import type { Entry, HardState, LogReadFailure } from '@understudy/raft-core';
 import type { InstallIntent, LogRecovery, LogWrite, RaftLog } from '@understudy/raft-node';
 import type { Checks } from './checks/checks.js';
-import type { Process } from './process.js';
+import type { Observed } from './checks/observed.js';
 
 type Done = (error: Error | null) => void;
 
 export class ObservedLog implements RaftLog {
   constructor(
     private readonly log: RaftLog,
-    private readonly process: Process,
+    private readonly process: Observed,
     private readonly checks: Checks,
   ) {}
 

@@ -8,6 +8,7 @@ import type { BootstrapMember, Lane, RaftNodeError, SendResult, StateSnapshot } 
 import { type FrameSink, NodeCore, prepareStart, readFrame, resolveOptions } from '@understudy/raft-node/testing';
 import { type LoadedLog, loadLog, type ResolvedLogOptions, StoreLog } from '@understudy/wal-level';
 import { openMemorySegments } from '@understudy/wal-level/testing';
+import type { Observed } from './checks/observed.js';
 import { DiskHighWater } from './disk/disk-high-water.js';
 import { DiskSegments } from './disk/disk-segments.js';
 import type { Host } from './host.js';
@@ -27,14 +28,12 @@ const HOLD_MS = 1;
 /** The most deferred work that one event may cause. */
 const MAX_DEFERRED = 100_000;
 
-export class Process {
+export class Process implements Observed {
   core: NodeCore<OperationResult, Operation> | null = null;
   state: SimulatedState | null = null;
   alive = true;
   failure: RaftNodeError | null = null;
-  /** The values after the last event, for the invariants to compare with. */
   readonly seen = { term: 0, commit: 0, applied: 0, leaderTerm: 0 };
-  /** The configuration in force before the present event. */
   confBefore: ConfState | null = null;
   pausedUntil = 0;
   // Events that arrived during a pause.
@@ -191,13 +190,7 @@ export class Process {
 
   private stateFor(log: StoreLog, loaded: LoadedLog, bootstrap: readonly BootstrapMember[] | null): void {
     const { checks } = this.world;
-    checks.onLoaded(this, {
-      ...log.hardState,
-      first: log.firstIndex(),
-      last: log.lastIndex(),
-      termAt: (index) => log.term(index),
-      recovering: log.recovering,
-    });
+    checks.onLoaded(this, log);
     this.world.trace(
       () => `member ${this.id} opens its log, ${loaded.verdict}, entries ${log.firstIndex()} to ${log.lastIndex()}`,
     );
@@ -207,7 +200,7 @@ export class Process {
       later: this.later,
       defer: this.defer,
       mvccOptions: { minLeaseTtl: 1, catchUpRecords: 8, compactionStepKeys: 4, cacheBytes: 2_000 },
-      onApply: (...applied: Parameters<typeof checks.onApply> extends [Process, ...infer Rest] ? Rest : never) =>
+      onApply: (...applied: Parameters<typeof checks.onApply> extends [Observed, ...infer Rest] ? Rest : never) =>
         checks.onApply(this, ...applied),
       onDurable: (meta: Parameters<typeof checks.onStateDurable>[1]) => {
         checks.onStateDurable(this, meta);

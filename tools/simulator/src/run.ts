@@ -178,20 +178,7 @@ class Run {
 
   private judgeStates(): void {
     const { checks } = this.world;
-    // The last operations, such as the expiry of a lease, may be applied on some members and not yet on others.
-    const hashes = new Map<string, { readonly hash: number; readonly id: number }>();
-    for (const process of this.members()) {
-      checks.onStateReplaced(process);
-      const outcome = process.state?.mvcc.hashKv(0);
-      if (outcome?.ok !== true) continue;
-      const { compactRevision, hash, revision } = outcome;
-      const at = `revision ${revision}, compacted at ${compactRevision}`;
-      const other = hashes.get(at);
-      if (other === undefined) hashes.set(at, { hash, id: process.id });
-      else if (other.hash !== hash) {
-        checks.fail('state-equality', `members ${other.id} and ${process.id} differ at ${at}`);
-      }
-    }
+    for (const process of this.members()) checks.onEnd(process);
   }
 
   private members() {

@@ -3,26 +3,12 @@
  * nothing itself; the parts find each other here.
  */
 import type { ConfState } from '@understudy/raft-core';
-import { AcknowledgedWrites } from './checks/acknowledged-writes.js';
 import { Checks } from './checks/checks.js';
-import { CommitQuorum } from './checks/commit-quorum.js';
-import { DurableBeforeSent } from './checks/durable-before-sent.js';
-import { ElectionQuorum } from './checks/election-quorum.js';
 import { History } from './checks/history.js';
-import { LeaderCompleteness } from './checks/leader-completeness.js';
 import { LeaseKept } from './checks/lease-kept.js';
 import { Ledger } from './checks/ledger.js';
 import { Linearizable } from './checks/linearizable.js';
-import { LogBehindState } from './checks/log-behind-state.js';
-import { LogMatching } from './checks/log-matching.js';
-import { Monotonic } from './checks/monotonic.js';
-import { OneConfChange } from './checks/one-conf-change.js';
-import { OneLeaderATerm } from './checks/one-leader-a-term.js';
-import { PromotionRules } from './checks/promotion-rules.js';
-import { Recovering } from './checks/recovering.js';
-import { RestartKeepsPromises } from './checks/restart-keeps-promises.js';
-import { StateEquality } from './checks/state-equality.js';
-import { StateMachineSafety } from './checks/state-machine-safety.js';
+import { memberChecks } from './checks/member-checks.js';
 import { WatchOrder } from './checks/watch-order.js';
 import type { DiskEvent } from './disk/disk.js';
 import { Host } from './host.js';
@@ -85,7 +71,12 @@ export class World {
     });
     this.leaseKept = new LeaseKept(this.history, () => this.clock.now);
     this.leases = new Leases(this);
-    this.checks = new Checks(this.ledger, this.allChecks());
+    this.checks = new Checks(this.ledger, [
+      ...memberChecks(this.ledger, this.history),
+      this.linearizable,
+      this.watchOrder,
+      this.leaseKept,
+    ]);
     for (let slot = 0; slot < setup.voters + setup.spares; slot++) this.hosts.push(new Host(this, slot));
   }
 
@@ -266,30 +257,6 @@ export class World {
       process.core?.peerDisconnected(peer, 'bulk');
       process.core?.peerDisconnected(peer, 'control');
     });
-  }
-
-  private allChecks() {
-    const { history, ledger } = this;
-    return [
-      new OneLeaderATerm(),
-      new LogMatching(ledger),
-      new LeaderCompleteness(ledger),
-      new CommitQuorum(ledger),
-      new ElectionQuorum(ledger),
-      new DurableBeforeSent(ledger),
-      new Monotonic(ledger),
-      new RestartKeepsPromises(ledger),
-      new Recovering(ledger),
-      new OneConfChange(ledger),
-      new PromotionRules(ledger),
-      new StateMachineSafety(ledger, history),
-      new StateEquality(history),
-      new LogBehindState(ledger),
-      new AcknowledgedWrites(history),
-      this.linearizable,
-      this.watchOrder,
-      this.leaseKept,
-    ];
   }
 }
 

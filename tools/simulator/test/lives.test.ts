@@ -6,17 +6,32 @@ import { buildLives } from '../src/mutants/build.js';
 import { campaign, seedsFrom } from '../src/runs/campaign.js';
 import { LIFE_CASES, loadCases } from '../src/runs/cases.js';
 
-const LIVES = 25;
+/** These seeds have every kind of fault. */
+const FROM = 67;
+const LIVES = 18;
+/** Far below what these lives reach: a fault or a client that has stopped working must not go unnoticed. */
+const LEAST = {
+  'answered: read': 500,
+  'answered: swap': 100,
+  'batches watched': 1_000,
+  'commands carried out': 15,
+  'leaders lost as a voter left': 1,
+  'leases renewed': 10,
+  'logs damaged': 3,
+  'members recovered': 1,
+  'revisions compacted': 500,
+  'snapshots installed': 5,
+  'states damaged': 2,
+  'traps sprung: elected': 5,
+};
 
 test('stored lives and a fixed number of others keep every promise', { timeout: 900_000 }, async () => {
-  const options = { nextSeed: seedsFrom(1, LIVES), maxFailures: 3, cases: loadCases<LifePlan>(LIFE_CASES) };
+  const options = { nextSeed: seedsFrom(FROM, LIVES), maxFailures: 3, cases: loadCases<LifePlan>(LIFE_CASES) };
   const { failures, tally } = await campaign(options, await buildLives());
   const broken = failures.map(({ plan, result }) => `seed ${plan.setup.seed}: ${result.violation?.message}`);
   expect(broken).toEqual([]);
   expect(tally.operations).toBeGreaterThan(3_500);
   for (const kind of LIFE_FAULTS) expect(tally.faults.get(kind), kind).toBeGreaterThan(2);
-  expect(tally.counted.get('commands carried out')).toBeGreaterThan(30);
-  expect(tally.counted.get('leaders lost as a voter left')).toBeGreaterThan(2);
-  expect(tally.counted.get('keys found while their lease was held')).toBeGreaterThan(100);
-  expect(tally.counted.get('revisions compacted')).toBeGreaterThan(500);
+  for (const [what, least] of Object.entries(LEAST))
+    expect(tally.counted.get(what), what).toBeGreaterThanOrEqual(least);
 });

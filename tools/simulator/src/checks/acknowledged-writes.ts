@@ -30,6 +30,8 @@ export class AcknowledgedWrites implements Check {
       throw new Violation(this.name, `operation ${operation.op} is acknowledged at revision ${revision} and not done`);
     }
     if (carried.result.revision === revision) return;
+    // These change no key, and a server answers them with the revision that it has reached by then.
+    if ((operation.kind === 'grant' || operation.kind === 'compact') && carried.result.revision < revision) return;
     const what = `acknowledged at revision ${revision} and done at ${carried.result.revision}`;
     throw new Violation(this.name, `operation ${operation.op} is ${what}`);
   }

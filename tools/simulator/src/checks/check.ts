@@ -7,8 +7,8 @@ import type { Message, SnapshotMeta } from '@understudy/raft-core';
 import type { Command, LogRecovery, LogWrite } from '@understudy/raft-node';
 import type { StartState } from '@understudy/raft-node/testing';
 import type { ClientOutcome, ClientRequest } from '../clients/request.js';
-import type { Process } from '../process.js';
 import type { Operation, OperationResult } from '../state/operation.js';
+import type { Observed } from './observed.js';
 
 export interface LoadedFacts {
   readonly term: number;
@@ -24,33 +24,35 @@ export interface LoadedFacts {
 export interface Check {
   readonly name: string;
   /** A log was opened; called before anything runs on it. */
-  onLoaded?(process: Process, log: LoadedFacts): void;
+  onLoaded?(process: Observed, log: LoadedFacts): void;
   /**
    * The member has refetched the lost entries and has asked the log to end the recovery. From now on that may become
    * durable at any time.
    */
-  onRecoveryEnding?(process: Process): void;
+  onRecoveryEnding?(process: Observed): void;
   /** The log has ended the recovery, and the member counts again. */
-  onRecovered?(process: Process): void;
-  onStart?(process: Process, start: StartState): void;
+  onRecovered?(process: Observed): void;
+  onStart?(process: Observed, start: StartState): void;
   /** A write was given to the log; the ledger does not have it yet. */
-  onAppend?(process: Process, write: LogWrite): void;
+  onAppend?(process: Observed, write: LogWrite): void;
   /** The log has acknowledged a write; the ledger has it. */
-  onDurable?(process: Process, write: LogWrite): void;
-  onCompact?(process: Process, index: number): void;
-  onSend?(process: Process, message: Message): void;
+  onDurable?(process: Observed, write: LogWrite): void;
+  onCompact?(process: Observed, index: number): void;
+  onSend?(process: Observed, message: Message): void;
   /** The member has become the leader of its term. */
-  onLeader?(process: Process): void;
-  onTerm?(process: Process, before: number): void;
-  onCommit?(process: Process, before: number): void;
+  onLeader?(process: Observed): void;
+  onTerm?(process: Observed, before: number): void;
+  onCommit?(process: Observed, before: number): void;
   /** Called for the first member that considers the entry committed. */
-  onFirstCommit?(process: Process, index: number): void;
-  onApplied?(process: Process, before: number): void;
-  onApply?(process: Process, command: Command<Operation>, operation: Operation, result: OperationResult): void;
-  onStateDurable?(process: Process, meta: SnapshotMeta): void;
+  onFirstCommit?(process: Observed, index: number): void;
+  onApplied?(process: Observed, before: number): void;
+  onApply?(process: Observed, command: Command<unknown>, operation: Operation, result: OperationResult): void;
+  onStateDurable?(process: Observed, meta: SnapshotMeta): void;
   /** The state was replaced, after a start or by an installed snapshot. */
-  onStateReplaced?(process: Process): void;
+  onStateReplaced?(process: Observed): void;
+  /** The run has converged; called for each member. */
+  onEnd?(process: Observed): void;
   onInvoke?(request: ClientRequest): void;
   onOutcome?(request: ClientRequest, outcome: ClientOutcome): void;
-  onPromote?(process: Process, learner: number): void;
+  onPromote?(process: Observed, learner: number): void;
 }

@@ -3,14 +3,14 @@
  * violation ends the run; it is stored, since the code under test may catch exceptions.
  */
 import type { Message, SnapshotMeta } from '@understudy/raft-core';
-import type { Command, LogWrite } from '@understudy/raft-node';
+import type { Command, LogWrite, RaftLog } from '@understudy/raft-node';
 import type { StartState } from '@understudy/raft-node/testing';
 import type { ClientOutcome, ClientRequest } from '../clients/request.js';
-import type { Process } from '../process.js';
 import type { Operation, OperationResult } from '../state/operation.js';
 import { Violation } from '../violation.js';
 import type { Check, LoadedFacts } from './check.js';
 import type { Ledger } from './ledger.js';
+import type { Observed } from './observed.js';
 
 type Hook = Exclude<keyof Check, 'name'>;
 type Listening<H extends Hook> = readonly (Check & Required<Pick<Check, H>>)[];
@@ -51,26 +51,33 @@ export class Checks {
     throw this.violation;
   }
 
-  onLoaded(process: Process, log: LoadedFacts): void {
-    this.tell('onLoaded', (check) => check.onLoaded(process, log));
+  onLoaded(process: Observed, log: RaftLog): void {
+    const facts: LoadedFacts = {
+      ...log.hardState,
+      first: log.firstIndex(),
+      last: log.lastIndex(),
+      termAt: (index) => log.term(index),
+      recovering: log.recovering,
+    };
+    this.tell('onLoaded', (check) => check.onLoaded(process, facts));
   }
 
-  onStart(process: Process, start: StartState): void {
+  onStart(process: Observed, start: StartState): void {
     this.tell('onStart', (check) => check.onStart(process, start));
     // The first entries of a cluster count as committed from the start.
-    this.note(process, process.seen.commit);
+    this.guard(() => this.note(process, process.seen.commit));
   }
 
-  onRecoveryEnding(process: Process): void {
+  onRecoveryEnding(process: Observed): void {
     this.tell('onRecoveryEnding', (check) => check.onRecoveryEnding(process));
   }
 
-  onRecovered(process: Process): void {
+  onRecovered(process: Observed): void {
     this.tell('onRecovered', (check) => check.onRecovered(process));
     this.ledger.member(process.id).before = null;
   }
 
-  onAppend(process: Process, write: LogWrite): void {
+  onAppend(process: Observed, write: LogWrite): void {
     this.asked += this.append.length;
     this.guard(() => {
       for (const check of this.append) check.onAppend(process, write);
@@ -78,7 +85,7 @@ export class Checks {
     this.ledger.queue(process.id, write);
   }
 
-  onDurable(process: Process, write: LogWrite): void {
+  onDurable(process: Observed, write: LogWrite): void {
     this.ledger.acknowledge(process.id, write);
     this.asked += this.durable.length;
     this.guard(() => {
@@ -86,18 +93,18 @@ export class Checks {
     });
   }
 
-  onCompact(process: Process, index: number): void {
+  onCompact(process: Observed, index: number): void {
     this.tell('onCompact', (check) => check.onCompact(process, index));
   }
 
-  onSend(process: Process, message: Message): void {
+  onSend(process: Observed, message: Message): void {
     this.asked += this.send.length;
     this.guard(() => {
       for (const check of this.send) check.onSend(process, message);
     });
   }
 
-  onApply(process: Process, command: Command<Operation>, operation: Operation, result: OperationResult): void {
+  onApply(process: Observed, command: Command<unknown>, operation: Operation, result: OperationResult): void {
     // Entries that commit in this event are also applied in it.
     if (process.core !== null && process.core.commit !== process.seen.commit)
       this.onCommit(process, process.core.commit);
@@ -107,14 +114,18 @@ export class Checks {
     });
   }
 
-  onStateDurable(process: Process, meta: SnapshotMeta): void {
+  onStateDurable(process: Observed, meta: SnapshotMeta): void {
     this.ledger.member(process.id).stateIndex = meta.index;
     this.tell('onStateDurable', (check) => check.onStateDurable(process, meta));
   }
 
-  onStateReplaced(process: Process): void {
+  onStateReplaced(process: Observed): void {
     if (process.state !== null) this.ledger.member(process.id).stateIndex = process.state.durable.index;
     this.tell('onStateReplaced', (check) => check.onStateReplaced(process));
+  }
+
+  onEnd(process: Observed): void {
+    this.tell('onEnd', (check) => check.onEnd(process));
   }
 
   onInvoke(request: ClientRequest): void {
@@ -125,12 +136,12 @@ export class Checks {
     this.tell('onOutcome', (check) => check.onOutcome(request, outcome));
   }
 
-  onPromote(process: Process, learner: number): void {
+  onPromote(process: Observed, learner: number): void {
     this.tell('onPromote', (check) => check.onPromote(process, learner));
   }
 
   /** Called after each event of a process: checks each change once. */
-  afterEvent(process: Process): void {
+  afterEvent(process: Observed): void {
     const { core, seen } = process;
     if (core === null || process.failure !== null) return;
     this.asked++;
@@ -152,7 +163,7 @@ export class Checks {
     }
   }
 
-  private onCommit(process: Process, commit: number): void {
+  private onCommit(process: Observed, commit: number): void {
     const before = process.seen.commit;
     process.seen.commit = commit;
     this.asked += this.commit.length;
@@ -161,10 +172,10 @@ export class Checks {
     });
     if (commit <= this.ledger.commit) return;
     this.tell('onFirstCommit', (check) => check.onFirstCommit(process, commit));
-    this.note(process, commit);
+    this.guard(() => this.note(process, commit));
   }
 
-  private note(process: Process, commit: number): void {
+  private note(process: Observed, commit: number): void {
     const { queued } = this.ledger.member(process.id);
     for (let index = this.ledger.commit + 1; index <= commit; index++) {
       const known = this.ledger.known(index, queued.term(index));

@@ -3,17 +3,18 @@
  * before it commit with it. Learners, standbys and refetched entries of recovering members never count. Dissertation,
  * sections 3.6.2 and 4.3.
  */
-import type { Process } from '../process.js';
+
 import { Violation } from '../violation.js';
 import type { Check } from './check.js';
 import type { Ledger } from './ledger.js';
+import type { Observed } from './observed.js';
 
 export class CommitQuorum implements Check {
   readonly name = 'commit-quorum';
 
   constructor(private readonly ledger: Ledger) {}
 
-  onFirstCommit(process: Process, index: number): void {
+  onFirstCommit(process: Observed, index: number): void {
     const { core, id, seen } = process;
     if (core === null) return;
     const term = this.ledger.member(id).queued.term(index);

@@ -3,17 +3,17 @@
  * figure 3.1.
  */
 import { type Message, MessageType } from '@understudy/raft-core';
-import type { Process } from '../process.js';
 import { Violation } from '../violation.js';
 import type { Check } from './check.js';
 import type { Ledger } from './ledger.js';
+import type { Observed } from './observed.js';
 
 export class DurableBeforeSent implements Check {
   readonly name = 'durable-before-sent';
 
   constructor(private readonly ledger: Ledger) {}
 
-  onSend({ id }: Process, message: Message): void {
+  onSend({ id }: Observed, message: Message): void {
     const { index, reject, term, to, type } = message;
     if (reject || (type !== MessageType.VoteResp && type !== MessageType.AppResp)) return;
     const { durable, durableHard } = this.ledger.member(id);

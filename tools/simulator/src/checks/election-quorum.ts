@@ -1,21 +1,24 @@
 /**
  * A leader is a voter and has the durable votes of a quorum of voters; no member votes for two candidates in one term.
- * Learners and standbys never count and never lead. Dissertation, sections 3.4 and 4.2.1.
+ * Learners and standbys never count, stand or lead. Dissertation, sections 3.4 and 4.2.1.
  */
 import { type ConfState, type Message, MessageType } from '@understudy/raft-core';
 import type { LogWrite } from '@understudy/raft-node';
-import type { Process } from '../process.js';
 import { Violation } from '../violation.js';
 import type { Check } from './check.js';
 import type { Ledger } from './ledger.js';
+import type { Observed } from './observed.js';
 
 export class ElectionQuorum implements Check {
   readonly name = 'election-quorum';
 
   constructor(private readonly ledger: Ledger) {}
 
-  onSend({ id }: Process, message: Message): void {
+  onSend({ confBefore, core, id }: Observed, message: Message): void {
     const { term, to, type } = message;
+    if (type === MessageType.PreVote && ![confBefore, core?.confState].some((conf) => conf && isVoter(conf, id))) {
+      throw new Violation(this.name, `member ${id} stands for term ${term} and is no voter`);
+    }
     if (type !== MessageType.VoteResp || message.reject) return;
     this.voted(term, id, to);
     // The vote was granted and overtaken within one turn: the durable term is later, so the member can no longer vote
@@ -23,11 +26,11 @@ export class ElectionQuorum implements Check {
     if (this.ledger.member(id).durableHard.term > term) this.ledger.recordVote(term, id, to);
   }
 
-  onAppend({ id }: Process, { hardState }: LogWrite): void {
+  onAppend({ id }: Observed, { hardState }: LogWrite): void {
     if (hardState !== null && hardState.vote !== 0) this.voted(hardState.term, id, hardState.vote);
   }
 
-  onLeader({ core, id, seen }: Process): void {
+  onLeader({ core, id, seen }: Observed): void {
     if (core === null) return;
     const { confState } = core;
     if (!isVoter(confState, id)) throw new Violation(this.name, `member ${id} leads term ${seen.term} and is no voter`);

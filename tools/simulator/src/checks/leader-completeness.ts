@@ -1,16 +1,16 @@
 /** A leader has every entry that was ever committed, and no committed entry is replaced. Dissertation, section 3.2. */
 import type { LogWrite } from '@understudy/raft-node';
-import type { Process } from '../process.js';
 import { Violation } from '../violation.js';
 import type { Check } from './check.js';
 import type { Ledger } from './ledger.js';
+import type { Observed } from './observed.js';
 
 export class LeaderCompleteness implements Check {
   readonly name = 'leader-completeness';
 
   constructor(private readonly ledger: Ledger) {}
 
-  onLeader({ id, seen }: Process): void {
+  onLeader({ id, seen }: Observed): void {
     const { commit, committed } = this.ledger;
     const last = committed[commit];
     const { queued } = this.ledger.member(id);
@@ -20,7 +20,7 @@ export class LeaderCompleteness implements Check {
     throw new Violation(this.name, what);
   }
 
-  onAppend({ id }: Process, { entries }: LogWrite): void {
+  onAppend({ id }: Observed, { entries }: LogWrite): void {
     const { queued } = this.ledger.member(id);
     for (const { index, term } of entries) {
       const committed = this.ledger.committed[index];

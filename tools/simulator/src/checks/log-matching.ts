@@ -4,17 +4,17 @@
  */
 import type { Entry } from '@understudy/raft-core';
 import type { LogWrite } from '@understudy/raft-node';
-import type { Process } from '../process.js';
 import { Violation } from '../violation.js';
 import type { Check } from './check.js';
 import type { Ledger } from './ledger.js';
+import type { Observed } from './observed.js';
 
 export class LogMatching implements Check {
   readonly name = 'log-matching';
 
   constructor(private readonly ledger: Ledger) {}
 
-  onAppend({ id }: Process, { entries, snapshot }: LogWrite): void {
+  onAppend({ id }: Observed, { entries, snapshot }: LogWrite): void {
     const first = entries[0];
     if (first === undefined) return;
     const { queued } = this.ledger.member(id);

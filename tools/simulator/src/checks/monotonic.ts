@@ -4,10 +4,10 @@
  */
 import type { LogWrite } from '@understudy/raft-node';
 import type { StartState } from '@understudy/raft-node/testing';
-import type { Process } from '../process.js';
 import { Violation } from '../violation.js';
 import type { Check, LoadedFacts } from './check.js';
 import type { Ledger } from './ledger.js';
+import type { Observed } from './observed.js';
 
 export class Monotonic implements Check {
   readonly name = 'monotonic';
@@ -16,11 +16,11 @@ export class Monotonic implements Check {
 
   constructor(private readonly ledger: Ledger) {}
 
-  onLoaded({ id }: Process, { commit }: LoadedFacts): void {
+  onLoaded({ id }: Observed, { commit }: LoadedFacts): void {
     this.persistedCommit.set(id, commit);
   }
 
-  onStart({ id, seen }: Process, { applied, hardState }: StartState): void {
+  onStart({ id, seen }: Observed, { applied, hardState }: StartState): void {
     const { term, vote } = this.ledger.member(id).durableHard;
     this.ascending(id, term, vote, hardState);
     const persisted = this.persistedCommit.get(id) ?? 0;
@@ -34,23 +34,23 @@ export class Monotonic implements Check {
     seen.applied = applied.index;
   }
 
-  onAppend({ id }: Process, { hardState }: LogWrite): void {
+  onAppend({ id }: Observed, { hardState }: LogWrite): void {
     if (hardState === null) return;
     const { term, vote } = this.ledger.member(id).queuedHard;
     this.ascending(id, term, vote, hardState);
   }
 
-  onTerm({ id, seen }: Process, before: number): void {
+  onTerm({ id, seen }: Observed, before: number): void {
     if (seen.term < before)
       throw new Violation(this.name, `member ${id} goes back from term ${before} to ${seen.term}`);
   }
 
-  onCommit({ id, seen }: Process, before: number): void {
+  onCommit({ id, seen }: Observed, before: number): void {
     if (seen.commit >= before) return;
     throw new Violation(this.name, `member ${id} goes back from commit ${before} to ${seen.commit}`);
   }
 
-  onApplied({ id, seen }: Process, before: number): void {
+  onApplied({ id, seen }: Observed, before: number): void {
     if (seen.applied < before) {
       throw new Violation(this.name, `member ${id} goes back from applied ${before} to ${seen.applied}`);
     }

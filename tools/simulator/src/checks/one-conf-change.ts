@@ -4,10 +4,10 @@
  */
 import { EntryType } from '@understudy/raft-core';
 import type { LogWrite } from '@understudy/raft-node';
-import type { Process } from '../process.js';
 import { Violation } from '../violation.js';
 import type { Check } from './check.js';
 import type { Ledger } from './ledger.js';
+import type { Observed } from './observed.js';
 
 export class OneConfChange implements Check {
   readonly name = 'one-conf-change';
@@ -16,7 +16,7 @@ export class OneConfChange implements Check {
 
   constructor(private readonly ledger: Ledger) {}
 
-  onAppend(process: Process, { entries, snapshot }: LogWrite): void {
+  onAppend(process: Observed, { entries, snapshot }: LogWrite): void {
     const { core, id } = process;
     const changes = this.changes.get(id) ?? [];
     this.changes.set(id, changes);
@@ -35,7 +35,7 @@ export class OneConfChange implements Check {
 
   private readonly proposed = new Set<string>();
 
-  private judge({ core, id }: Process, index: number, term: number, before: number): void {
+  private judge({ core, id }: Observed, index: number, term: number, before: number): void {
     if (core === null) return;
     if (before > core.applied) {
       const what = `the change at ${before} is not applied; applied is ${core.applied}`;

@@ -3,10 +3,10 @@
  * vote is not proven, it never does again under its id. `commit-quorum` checks that refetched entries do not count.
  */
 import { type Message, MessageType } from '@understudy/raft-core';
-import type { Process } from '../process.js';
 import { Violation } from '../violation.js';
 import type { Check, LoadedFacts } from './check.js';
 import type { Ledger } from './ledger.js';
+import type { Observed } from './observed.js';
 
 interface Lost {
   /** The commit index when the recovery began: other members may have relied on this member's copy up to there. */
@@ -24,7 +24,7 @@ export class Recovering implements Check {
 
   constructor(private readonly ledger: Ledger) {}
 
-  onLoaded({ id }: Process, { recovering }: LoadedFacts): void {
+  onLoaded({ id }: Observed, { recovering }: LoadedFacts): void {
     const earlier = this.lost.get(id);
     if (recovering === null) {
       if (earlier?.ending === false) throw new Violation(this.name, `member ${id} has forgotten that it lost entries`);
@@ -38,7 +38,7 @@ export class Recovering implements Check {
     this.lost.set(id, { commit: this.ledger.commit, voteProven, ending: false });
   }
 
-  onRecoveryEnding({ id }: Process): void {
+  onRecoveryEnding({ id }: Observed): void {
     const lost = this.lost.get(id);
     if (lost === undefined) return;
     if (!lost.voteProven) throw new Violation(this.name, `member ${id} is to count again; its vote is not proven`);
@@ -51,20 +51,20 @@ export class Recovering implements Check {
     lost.ending = true;
   }
 
-  onRecovered({ id }: Process): void {
+  onRecovered({ id }: Observed): void {
     if (this.lost.get(id)?.ending === false)
       throw new Violation(this.name, `member ${id} counts again, and its log was not asked to forget the loss`);
     this.lost.delete(id);
   }
 
-  onSend({ id }: Process, { reject, to, type }: Message): void {
+  onSend({ id }: Observed, { reject, to, type }: Message): void {
     const votes = type === MessageType.VoteResp || type === MessageType.PreVoteResp;
     const asks = type === MessageType.Vote || type === MessageType.PreVote;
     if (!this.lost.has(id) || !(asks || (votes && !reject))) return;
     throw new Violation(this.name, `member ${id} ${asks ? 'asks' : 'votes for'} ${to} while it recovers`);
   }
 
-  onLeader({ id, seen }: Process): void {
+  onLeader({ id, seen }: Observed): void {
     if (!this.lost.has(id)) return;
     throw new Violation(this.name, `member ${id} leads term ${seen.term} while it recovers`);
   }

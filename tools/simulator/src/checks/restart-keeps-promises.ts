@@ -3,10 +3,11 @@
  * log that reports a loss may lack entries, but must not have others, and it has its term and vote unless it reports
  * them as unproven. Unacknowledged writes may be there in part, as complete writes, oldest first.
  */
-import type { Process } from '../process.js';
+
 import { Violation } from '../violation.js';
 import type { Check, LoadedFacts } from './check.js';
 import type { Ledger, MemberLedger } from './ledger.js';
+import type { Observed } from './observed.js';
 import { ShadowLog } from './shadow-log.js';
 
 export class RestartKeepsPromises implements Check {
@@ -14,7 +15,7 @@ export class RestartKeepsPromises implements Check {
 
   constructor(private readonly ledger: Ledger) {}
 
-  onLoaded({ id }: Process, log: LoadedFacts): void {
+  onLoaded({ id }: Observed, log: LoadedFacts): void {
     const member = this.ledger.member(id);
     if (log.recovering?.voteProven !== false) this.judgeHardState(member, log);
     const found = log.recovering === null ? this.matchWrites(member, log) : this.whatIsLeft(member, log);

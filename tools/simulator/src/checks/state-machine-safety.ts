@@ -3,15 +3,14 @@
  * for each operation that changes keys, and none for others. Dissertation, section 3.2.
  */
 import type { Command } from '@understudy/raft-node';
-import type { Process } from '../process.js';
 import type { Operation, OperationResult } from '../state/operation.js';
-import { decodeOperation } from '../state/operation.js';
 import { PROPOSAL_HEADER_BYTES } from '../state/proposal-header.js';
 import { Violation } from '../violation.js';
 import type { Check } from './check.js';
 import type { History } from './history.js';
 import type { Ledger } from './ledger.js';
 import { sameBytes } from './log-matching.js';
+import type { Observed } from './observed.js';
 
 export class StateMachineSafety implements Check {
   readonly name = 'state-machine-safety';
@@ -21,7 +20,7 @@ export class StateMachineSafety implements Check {
     private readonly history: History,
   ) {}
 
-  onApply({ id }: Process, command: Command<Operation>, _operation: Operation, result: OperationResult): void {
+  onApply({ id }: Observed, command: Command<unknown>, operation: Operation, result: OperationResult): void {
     const { data, index, term } = command;
     const committed = this.ledger.committed[index];
     if (committed === undefined) {
@@ -32,7 +31,7 @@ export class StateMachineSafety implements Check {
       const what = `of term ${term}, which is not the committed one, of term ${committed.term}`;
       throw new Violation(this.name, `member ${id} applies ${index} ${what}`);
     }
-    const expected = this.history.resultAt(index) ?? this.history.apply(index, term, decodeOperation(data));
+    const expected = this.history.resultAt(index) ?? this.history.apply(index, term, operation);
     const { detail, ok, revision } = expected;
     if (result.ok === ok && result.revision === revision && result.detail === detail) return;
     const [got, wanted] = [JSON.stringify(result), JSON.stringify(expected)];

@@ -23,7 +23,7 @@ export class WatchOrder implements Check {
 
   constructor(private readonly history: History) {}
 
-  onEvents(watch: WatchedRange, member: number, batch: WatchBatch): void {
+  onEvents(watch: WatchedRange, member: number, batch: Pick<WatchBatch, 'events' | 'revision'>): void {
     this.batches++;
     const { reference } = this.history;
     const { from, next, number, to } = watch;

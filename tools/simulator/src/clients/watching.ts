@@ -3,7 +3,7 @@ import type { Watch } from '@understudy/mvcc';
 import type { WatchedRange } from '../checks/watch-order.js';
 import type { Process } from '../process.js';
 import { Random } from '../random.js';
-import { bytesOf } from '../state/simulated-state.js';
+import { bytesOf } from '../state/requests.js';
 import type { World } from '../world.js';
 import { keyName } from './workload.js';
 

@@ -8,8 +8,13 @@ export function keyName(number: number): string {
   return `k${String(number).padStart(2, '0')}`;
 }
 
+interface Write {
+  readonly kind: 'write';
+  readonly operation: Operation;
+}
+
 export type Step =
-  | { readonly kind: 'write'; readonly operation: Operation }
+  | Write
   | { readonly kind: 'read' | 'stale-read'; readonly key: string; readonly end: string }
   | { readonly kind: 'renew'; readonly lease: number };
 
@@ -45,10 +50,10 @@ export class Workload {
     return this.lease();
   }
 
-  put(key: string): Step {
+  put(key: string, leased = this.random.chance(0.2)): Write {
     const { random, view } = this;
     const op = view.newOp();
-    const lease = random.chance(0.2) && this.leases.length > 0 ? random.pick(this.leases) : 0;
+    const lease = leased && this.leases.length > 0 ? random.pick(this.leases) : 0;
     const padding = random.chance(0.05) ? '.'.repeat(random.below(600)) : '';
     return this.write({ kind: 'put', op, key, value: `${op}${padding}`, lease });
   }
@@ -78,7 +83,7 @@ export class Workload {
     return { kind: 'renew', lease };
   }
 
-  private write(operation: Operation): Step {
+  private write(operation: Operation): Write {
     return { kind: 'write', operation };
   }
 }

@@ -32,24 +32,27 @@ const MAX_HOLE = 20;
 /** The remaining content; null if there is nothing to damage. */
 export function damageStore(files: StoreFiles, how: StoreDamage, random: Random): MemoryMedium | 'unopenable' | null {
   const { medium } = files;
-  const records = medium.view();
-  if (records.length === 0) return null;
+  if (medium.view().length === 0) return null;
   switch (how) {
-    case 'flip':
-      return flip(medium, random.pick(records), random) ? medium : null;
-    case 'lose':
-      medium.damage(random.pick(records).key, null);
-      return medium;
-    case 'zero':
-      zeroPage(medium, records, random);
-      return medium;
     case 'hole':
       return lose(files, random, false);
     case 'older':
       return lose(files, random, true);
     case 'unopenable':
       return 'unopenable';
+    default:
+      return damageRecords(medium, how, random) ? medium : null;
   }
+}
+
+/** In place. False if there is nothing to damage. */
+export function damageRecords(medium: MemoryMedium, how: 'flip' | 'lose' | 'zero', random: Random): boolean {
+  const records = medium.view();
+  if (records.length === 0) return false;
+  if (how === 'flip') return flip(medium, random.pick(records), random);
+  if (how === 'lose') medium.damage(random.pick(records).key, null);
+  else zeroPage(medium, records, random);
+  return true;
 }
 
 function flip(medium: MemoryMedium, { key, value }: StoreRecord, random: Random): boolean {

@@ -39,34 +39,7 @@ export class LogFiles {
 
   /** Returns false if there is nothing to damage. */
   damage(how: StoreDamage): boolean {
-    const { random } = this;
-    const { segments } = this.medium;
-    const used = [...segments].filter(([, bytes]) => endOfData(bytes) > 0);
-    if (used.length === 0) return false;
-    const [segment, bytes] = random.pick(used);
-    const at = random.below(endOfData(bytes));
-    const from = at - (at % SECTOR_BYTES);
-    switch (how) {
-      case 'flip':
-        bytes[at] = (bytes[at] as number) ^ (1 << random.below(8));
-        return true;
-      case 'zero':
-        bytes.fill(0, from, from + SECTOR_BYTES);
-        return true;
-      case 'hole':
-        bytes.fill(0, at, at + random.integer(1, MAX_HOLE_BYTES));
-        return true;
-      case 'lose':
-        return segments.delete(segment);
-      case 'older':
-        if (this.older.size === 0) return false;
-        segments.clear();
-        for (const [number, content] of this.older) segments.set(number, content.slice());
-        return true;
-      case 'unopenable':
-        segments.clear();
-        return true;
-    }
+    return damageSegments(this.medium.segments, this.older, how, this.random);
   }
 
   /** Every copy of the identity record. */
@@ -75,6 +48,41 @@ export class LogFiles {
       const content = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
       for (let at = content.indexOf(IDENTITY); at >= 0; at = content.indexOf(IDENTITY, at + 1)) content[at] = 0;
     }
+  }
+}
+
+/** Changes `segments` in place; `older` is a copy from some time ago. Returns false if there is nothing to damage. */
+export function damageSegments<Name>(
+  segments: Map<Name, Uint8Array>,
+  older: ReadonlyMap<Name, Uint8Array>,
+  how: StoreDamage,
+  random: Random,
+): boolean {
+  const used = [...segments].filter(([, bytes]) => endOfData(bytes) > 0);
+  if (used.length === 0) return false;
+  const [segment, bytes] = random.pick(used);
+  const at = random.below(endOfData(bytes));
+  const from = at - (at % SECTOR_BYTES);
+  switch (how) {
+    case 'flip':
+      bytes[at] = (bytes[at] as number) ^ (1 << random.below(8));
+      return true;
+    case 'zero':
+      bytes.fill(0, from, from + SECTOR_BYTES);
+      return true;
+    case 'hole':
+      bytes.fill(0, at, at + random.integer(1, MAX_HOLE_BYTES));
+      return true;
+    case 'lose':
+      return segments.delete(segment);
+    case 'older':
+      if (older.size === 0) return false;
+      segments.clear();
+      for (const [name, content] of older) segments.set(name, content.slice());
+      return true;
+    case 'unopenable':
+      segments.clear();
+      return true;
   }
 }
 

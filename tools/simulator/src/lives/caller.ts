@@ -1,71 +1,101 @@
-/**
- * A client that writes through any member, one write after the other, each with a deadline and a unique value, so that
- * the outcome of each can be checked.
- */
-import { KVService, PutRequest } from '@understudy/protocol';
+/** Sends single requests to the services of a machine, each with a deadline, and has their outcomes checked. */
+import {
+  KVService,
+  type LeaseKeepAliveResponse,
+  LeaseService,
+  type RangeResponse,
+  RpcError,
+  StatusCode,
+} from '@understudy/protocol';
+import { keyStateOf } from '../clients/key-states.js';
+import type { ClientOutcome, ClientRequest } from '../clients/request.js';
+import type { Step } from '../clients/workload.js';
 import type { Fleet } from '../machines/fleet.js';
-import type { Machine } from '../machines/machine.js';
-import type { Random } from '../random.js';
+import type { Machine, Peer } from '../machines/machine.js';
+import { rangeOf } from '../state/requests.js';
+import { detailOf } from './operations.js';
+import type { Promises } from './promises.js';
+import type { Referee } from './referee.js';
 
-const MEAN_PAUSE_MS = 400;
-const DEADLINES_MS = [1_000, 5_000, 30_000];
 /** Beyond its deadline. */
 const GRACE_MS = 2_000;
-
-export type Answer = 'applied' | 'not-applied' | 'unknown';
-
-export interface Write {
-  readonly key: string;
-  readonly machine: Machine;
-  readonly beganMs: number;
-  readonly timeoutMs: number;
-  /** How long the machine had been paused in total when the write began. */
-  readonly stoodStillMs: number;
-  answer: Answer | null;
-}
+const UNKNOWN: ClientOutcome = { kind: 'unknown' };
+/** The state refuses such a command after it is committed; `state-machine-safety` checks that it is right to. */
+const REFUSED_BY_STATE: readonly StatusCode[] = [StatusCode.NOT_FOUND, StatusCode.OUT_OF_RANGE];
 
 export class Caller {
-  private stopped = false;
+  /** Requests that have an outcome. */
+  answered = 0;
+  private requests = 0;
 
   constructor(
     private readonly fleet: Fleet,
-    private readonly random: Random,
-    private readonly name: string,
-    /** Called for every write when it begins. */
-    private readonly onWrite: (write: Write) => void,
+    private readonly referee: Referee,
+    private readonly promises: Promises,
   ) {}
 
-  stop(): void {
-    this.stopped = true;
-  }
-
-  async work(): Promise<void> {
-    for (let number = 1; !this.stopped; number++) {
-      await this.fleet.pause(this.random.between(1, 2 * MEAN_PAUSE_MS));
-      const members = this.fleet.machines.filter(({ peer }) => peer !== null);
-      if (members.length === 0) continue;
-      const machine = this.random.pick(members);
-      await this.write(`${this.name}-${number}`, machine, this.random.pick(DEADLINES_MS));
-    }
-  }
-
-  async write(key: string, machine: Machine, timeoutMs: number): Promise<Answer> {
-    const { stoodStillMs } = machine;
-    const write: Write = { key, machine, beganMs: this.fleet.clock.now, timeoutMs, stoodStillMs, answer: null };
-    this.onWrite(write);
+  async ask(machine: Machine, step: Exclude<Step, { kind: 'renew' }>, timeoutMs: number): Promise<ClientOutcome> {
+    const { checks, linearizable } = this.referee;
+    const request: ClientRequest = {
+      ...(step.kind === 'write' ? { ...step, key: '', end: '' } : { ...step, operation: null }),
+      number: ++this.requests,
+      member: machine.memberId,
+      invokedAt: this.fleet.clock.now,
+      floor: linearizable.told,
+    };
+    checks.onInvoke(request);
+    const ends = step.kind === 'write' ? this.promises.begins(`write ${request.number}`, machine, timeoutMs) : null;
     // A machine without power never answers.
-    const gaveUp = this.fleet.pause(timeoutMs + GRACE_MS).then(() => 'unknown' as const);
-    write.answer = await Promise.race([putInto(machine, key, timeoutMs), gaveUp]);
-    return write.answer;
+    const gaveUp = this.fleet.pause(timeoutMs + GRACE_MS).then(() => UNKNOWN);
+    const answered = machine.call((peer) => this.call(peer, request, timeoutMs)).catch(outcomeOf);
+    const outcome = await Promise.race([answered, gaveUp]);
+    ends?.();
+    this.answered++;
+    if (outcome.kind === 'done') this.referee.count(`answered: ${request.operation?.kind ?? request.kind}`);
+    checks.onOutcome(request, outcome);
+    return outcome;
+  }
+
+  /** Sends a keepalive to the leader. */
+  renew(lease: number): void {
+    const { leader } = this.fleet;
+    const send = (answer: object): boolean => {
+      // The answer of a leader that has already been replaced has no effect.
+      if ((answer as LeaseKeepAliveResponse).ttl <= 0 || this.fleet.leader !== leader) return true;
+      this.referee.leaseKept.renewed(lease);
+      this.referee.count('leases renewed');
+      return true;
+    };
+    const sent = leader?.call(async ({ dispatcher }) => {
+      const call = { raw: null, timeoutMs: undefined };
+      const stream = dispatcher.stream(LeaseService.methods.leaseKeepAlive, { send, end: () => {} }, call);
+      stream.onMessage({ id: BigInt(lease) });
+      stream.onHalfClose();
+    });
+    // A keepalive that fails promises nothing.
+    sent?.catch(() => {});
+  }
+
+  private async call({ dispatcher }: Peer, asked: ClientRequest, timeoutMs: number): Promise<ClientOutcome> {
+    const { end, key, kind, operation } = asked;
+    if (operation === null) {
+      const range = { ...rangeOf(key, end, 0), serializable: kind === 'stale-read' };
+      const read = (await dispatcher.unary(KVService.methods.range, range, { raw: null, timeoutMs })) as RangeResponse;
+      return { kind: 'done', revision: revisionOf(read), kvs: read.kvs.map(keyStateOf), changed: false };
+    }
+    const { method, raw, request } = this.referee.operations.toCall(operation);
+    const answer = await dispatcher.unary(method, request, { raw, timeoutMs });
+    const changed = operation.kind === 'put' || detailOf(answer) > 0;
+    return { kind: 'done', revision: revisionOf(answer), kvs: [], changed };
   }
 }
 
-async function putInto(machine: Machine, key: string, timeoutMs: number): Promise<Answer> {
-  try {
-    const request = PutRequest.create({ key: Buffer.from(key) });
-    await machine.call(({ dispatcher }) => dispatcher.unary(KVService.methods.put, request, { raw: null, timeoutMs }));
-    return 'applied';
-  } catch (error) {
-    return (error as { outcome?: string }).outcome === 'not-applied' ? 'not-applied' : 'unknown';
-  }
+function revisionOf(answer: object): number {
+  return (answer as Pick<RangeResponse, 'header'>).header?.revision ?? 0;
+}
+
+function outcomeOf(error: unknown): ClientOutcome {
+  const isCertain =
+    error instanceof RpcError && error.outcome === 'not-applied' && !REFUSED_BY_STATE.includes(error.code);
+  return isCertain ? { kind: 'not-applied' } : UNKNOWN;
 }

@@ -2,6 +2,14 @@
  * The events of a fleet, as data. Each is independent, so removing one from a schedule does not change the others.
  * Machines are identified by slot, from 0 on.
  */
+import type { LogDamage } from '../disk/damage.js';
+import type { WriteError } from '../machines/drive.js';
+import type { StateDamage } from './file-damage.js';
+import type { Moment } from './moments.js';
+
+/** A slot, or a role at the time of the fault. Of several followers or learners, it is the first. */
+export type Target = number | 'leader' | 'follower' | 'learner';
+export type Ways = 'in' | 'out' | 'both';
 
 interface Timed {
   /** Simulated milliseconds from the start. */
@@ -9,7 +17,7 @@ interface Timed {
 }
 
 interface Aimed extends Timed {
-  readonly target: number | 'leader';
+  readonly target: Target;
 }
 
 export type Mishap =
@@ -22,7 +30,7 @@ export type Mishap =
   | (Timed & {
       readonly kind: 'silence';
       readonly side: readonly number[];
-      readonly ways: 'in' | 'out' | 'both';
+      readonly ways: Ways;
       readonly ms: number;
     })
   /**
@@ -30,26 +38,65 @@ export type Mishap =
    * needs a majority of the former voters too.
    */
   | (Timed & { readonly kind: 'ambush'; readonly power: boolean; readonly ms: number })
+  /** A silence between this machine and all others. */
+  | (Aimed & { readonly kind: 'isolate'; readonly ways: Ways; readonly ms: number })
+  /** Data arrives `byMs` later, on that share of its connections. */
+  | (Aimed & {
+      readonly kind: 'lag';
+      readonly ways: Ways;
+      readonly byMs: number;
+      readonly share: number;
+      readonly ms: number;
+    })
+  /** Its connections break. */
+  | (Aimed & { readonly kind: 'reset' })
+  | (Aimed & { readonly kind: 'stall' | 'slow-disk'; readonly ms: number })
+  | (Aimed & WriteError & { readonly kind: 'write-error' })
   /** It has no file descriptor for a new connection. */
   | (Aimed & { readonly kind: 'exhaust'; readonly ms: number });
 
+/** The process is killed, and starts after `ms` on damaged files. */
+export type Damage =
+  | (Aimed & { readonly kind: 'damage'; readonly how: LogDamage; readonly ms: number })
+  | (Aimed & { readonly kind: 'damage-state'; readonly how: StateDamage; readonly ms: number });
+
+/** Clients send so many more requests within `ms`, most of them to this machine. */
+type Rush = Aimed & { readonly kind: 'rush'; readonly requests: number; readonly ms: number };
+
+/** Waits for a moment of any member. Then its faults hit that member, whatever their target; `at` counts from then. */
+type Trap = Timed & { readonly kind: 'trap'; readonly moment: Moment; readonly faults: readonly AimedFault[] };
+
 /** An operator's command. */
 export type Command =
-  | (Aimed & { readonly kind: 'add' | 'remove' | 'drain' | 'replace' })
+  | (Aimed & { readonly kind: 'add' | 'add-learner' | 'promote' | 'remove' | 'drain' | 'replace' })
+  /** `transfer`: it is to lead. `compact-log`: it keeps no entry that its state has. */
+  | (Aimed & { readonly kind: 'transfer' | 'compact-log' })
+  /** A change of the configuration that changes nothing, sent to this machine once, with hardly any time. */
+  | (Aimed & { readonly kind: 'touch' })
   /** The machine gets another address: the members are told, and it starts there. */
   | (Aimed & { readonly kind: 'move'; readonly ms: number })
   | (Timed & { readonly kind: 'resize'; readonly voters: number });
 
-export type LifeFault = Mishap | Command;
+export type AimedFault = Extract<Mishap | Damage | Command | Rush, Aimed>;
+export type LifeFault = Mishap | Damage | Command | Rush | Trap;
 
-/** Those that are drawn one by one. An ambush comes with a change that it waits for. */
+/** Those that are drawn one by one. The others come together with faults that they depend on. */
 export const LIFE_FAULTS = [
   'stop',
   'kill',
   'pause',
   'silence',
   'exhaust',
+  'lag',
+  'reset',
+  'stall',
+  'slow-disk',
+  'write-error',
+  'damage',
+  'damage-state',
+  'transfer',
   'add',
+  'add-learner',
   'remove',
   'drain',
   'replace',

@@ -5,13 +5,16 @@
 import type { Fleet } from '../machines/fleet.js';
 import { HungUp, type Machine, type Peer } from '../machines/machine.js';
 import type { Command } from './fault.js';
-import type { Injector } from './injector.js';
+import type { Losses } from './losses.js';
+import type { Promises } from './promises.js';
+import { aimed } from './target.js';
 
 const TIMEOUT_MS = 5_000;
 const RETRY_MS = 500;
 const PATIENCE_MS = 15_000;
 const KEEP_MS = 5_000;
 const CALL = { raw: null, timeoutMs: TIMEOUT_MS };
+const HASTY_CALL = { raw: null, timeoutMs: 1 };
 
 export class Operator {
   /** Successful commands. */
@@ -24,7 +27,8 @@ export class Operator {
 
   constructor(
     private readonly fleet: Fleet,
-    private readonly injector: Injector,
+    private readonly promises: Promises,
+    private readonly losses: Losses,
   ) {}
 
   /** True if no command is under way that could still change the fleet. */
@@ -32,10 +36,29 @@ export class Operator {
     return this.underWay === 0;
   }
 
+  /** True while a machine has damaged files. The voters stay as they are meanwhile, so that a quorum is left. */
+  get repairs(): boolean {
+    return this.fleet.machines.some(({ memberId }) => this.losses.has(memberId));
+  }
+
   async executeAction(command: Command): Promise<void> {
+    if (command.kind === 'transfer' || command.kind === 'compact-log' || command.kind === 'touch') {
+      const machine = aimed(this.fleet, command.target);
+      // Their moment matters, so they are not repeated if they fail.
+      if (machine !== null) await this.tryOnce(command.kind, machine).catch(() => {});
+      return;
+    }
+    if (this.repairs) return;
     this.underWay++;
     await this.carryOut(command);
     this.underWay--;
+  }
+
+  private async tryOnce(kind: 'transfer' | 'compact-log' | 'touch', machine: Machine): Promise<unknown> {
+    if (kind === 'transfer') return this.fleet.leader?.call(({ node }) => node.transferLeadership(machine.memberId));
+    if (kind === 'compact-log') return machine.call(({ node }) => node.snapshot({ keepEntries: 0 }));
+    if (this.moving.has(machine)) return;
+    return machine.call(({ id, ladder }) => ladder.commands.update(id, machine.config.advertisePeerUrls, HASTY_CALL));
   }
 
   private async carryOut(command: Command): Promise<void> {
@@ -45,7 +68,7 @@ export class Operator {
       });
       return;
     }
-    const machine = this.injector.aimed(command.target);
+    const machine = aimed(this.fleet, command.target);
     if (machine === null) return;
     const id = machine.memberId;
     if (command.kind === 'move') {
@@ -55,11 +78,13 @@ export class Operator {
       this.moving.delete(machine);
       return;
     }
-    if (command.kind === 'add') {
+    if (command.kind === 'add' || command.kind === 'add-learner') {
+      const role = command.kind === 'add' ? 'join' : 'learner';
       const peerUrls = machine.config.advertisePeerUrls;
-      if (id === 0) await this.ask(({ ladder }) => ladder.commands.add({ role: 'join', peerUrls }, CALL));
+      if (id === 0) await this.ask(({ ladder }) => ladder.commands.add({ role, peerUrls }, CALL));
     } else if (id !== 0) {
       await this.ask(({ ladder: { commands } }) => {
+        if (command.kind === 'promote') return commands.promote(id, CALL);
         if (command.kind === 'remove') return commands.remove(id, CALL);
         return command.kind === 'drain' ? commands.drain(id, true, CALL) : commands.replaceByStandby(id, CALL);
       });
@@ -83,6 +108,19 @@ export class Operator {
     }
   }
 
+  /** Removes members that have lost their vote with their log: they never count again under their id. */
+  async removeUnproven(): Promise<void> {
+    for (;;) {
+      await this.fleet.pause(KEEP_MS);
+      for (const { id, log } of this.fleet.peers()) {
+        if (log.recovering?.voteProven !== false) continue;
+        this.underWay++;
+        await this.ask(({ ladder }) => ladder.commands.remove(id, CALL));
+        this.underWay--;
+      }
+    }
+  }
+
   /** The members are told first; then the machine is stopped, and started at its new address. */
   private async move(machine: Machine, downMs: number): Promise<void> {
     const { fleet } = this;
@@ -92,11 +130,11 @@ export class Operator {
     const told = ({ ladder }: Peer): Promise<unknown> => ladder.commands.update(id, [peerUrl], CALL);
     // An interrupted move would leave the members with a wrong address.
     if (id !== 0 && !(await this.ask(told, Number.POSITIVE_INFINITY))) return;
-    this.injector.disturbed();
+    this.promises.disturbed();
     machine.kill();
     fleet.move(machine, hostName);
     await fleet.pause(downMs);
-    this.injector.disturbed();
+    this.promises.disturbed();
     machine.start();
   }
 

@@ -1,6 +1,10 @@
 /** Draws what happens to a fleet, before anything runs. */
+
+import { LOG_DAMAGES } from '../disk/damage.js';
 import { Random } from '../random.js';
+import { episodeAt } from './episodes.js';
 import { LIFE_FAULTS, type LifeFault } from './fault.js';
+import { STATE_DAMAGES } from './file-damage.js';
 import type { LifeSetup } from './setup.js';
 
 /** Time for the first voters to form a cluster. */
@@ -9,7 +13,17 @@ const LEAST_GAP_MS = 500;
 
 export function lifeScheduleOf({ generations, safetyMs, seed, spares, voters }: LifeSetup): LifeFault[] {
   if (generations) return newGeneration(safetyMs, voters);
+  const random = Random.of(seed, 'episodes');
+  if (random.chance(0.55)) return episodes(random, safetyMs, voters, spares);
   return [...drawnFaults(seed, safetyMs, voters + spares), ...ambushOf(seed, safetyMs, voters)];
+}
+
+function episodes(random: Random, safetyMs: number, voters: number, spares: number): LifeFault[] {
+  const faults: LifeFault[] = [];
+  for (let at = QUIET_MS; at < safetyMs; at += random.integer(2_000, 5_000)) {
+    faults.push(...episodeAt(at, random, { voters, spares }));
+  }
+  return faults;
 }
 
 /** Together with a change from three voters to one, which is a joint step that takes out two that run. */
@@ -29,7 +43,7 @@ function drawnFaults(seed: number, safetyMs: number, machines: number): LifeFaul
   // Each life has only some kinds, so that these occur often.
   const kinds = LIFE_FAULTS.filter(() => random.chance(0.5));
   if (kinds.length === 0) return [];
-  const meanGapMs = random.pick([2_000, 5_000, 12_000]);
+  const meanGapMs = random.pick([700, 2_000, 5_000]);
   const faults: LifeFault[] = [];
   // One machine is down while everything changes.
   if (random.chance(0.3)) {
@@ -63,6 +77,24 @@ function drawn(random: Random, kind: (typeof LIFE_FAULTS)[number], at: number, m
     }
     case 'resize':
       return { at, kind, voters: random.pick([1, 3, 3, 5]) };
+    case 'lag':
+      return {
+        at,
+        kind,
+        target,
+        ways: random.pick(['in', 'out', 'both']),
+        byMs: random.pick([30, 300, 1_500]),
+        share: random.pick([0.5, 1]),
+        ms,
+      };
+    case 'write-error':
+      return { at, kind, target, file: random.pick(['log', 'log', 'state']) };
+    case 'damage':
+      return { at, kind, target, how: random.pick(LOG_DAMAGES), ms };
+    case 'damage-state':
+      return { at, kind, target, how: random.pick(STATE_DAMAGES), ms };
+    case 'stall':
+    case 'slow-disk':
     case 'stop':
     case 'pause':
     case 'exhaust':

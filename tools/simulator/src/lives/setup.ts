@@ -1,5 +1,10 @@
 /** The parameters of a life, drawn from its seed: machines, their flags, the policy, and clients. Plain data. */
+import type { RaftNodeOptions } from '@understudy/raft-node';
 import { Random } from '../random.js';
+import { PROMOTE_MAX_LAG } from '../setup.js';
+
+/** Options of `raft-node` without a flag. With small ones, a few small requests take the paths of many large ones. */
+export type NodeLimits = Pick<RaftNodeOptions, 'applyTurnEntries' | 'maxAppendBytes' | 'maxInflightMessages'>;
 
 export interface LifeSetup {
   readonly seed: number;
@@ -8,7 +13,11 @@ export interface LifeSetup {
   /** Machines that stand by. */
   readonly spares: number;
   readonly flags: readonly string[];
+  readonly limits: NodeLimits;
+  /** Each drive takes up to so long for a step. */
+  readonly diskMs: number;
   readonly clients: number;
+  readonly keys: number;
   /** How long faults are injected, simulated milliseconds. */
   readonly safetyMs: number;
   /** One voter is down while all the others are replaced. */
@@ -20,9 +29,11 @@ export const ELECTION_TIMEOUT_MS = 1_000;
 export function lifeSetupOf(seed: number): LifeSetup {
   const random = Random.of(seed, 'setup');
   const generations = random.chance(0.1);
-  const voters = generations ? 3 : random.pick([1, 2, 3, 3, 3, 3, 4, 5, 5, 7]);
+  const voters = generations ? 3 : random.pick([1, 1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5, 7]);
   const failoverAfter = generations ? '2s' : random.pick(['2s', '5s', '15s', '1h']);
+  const catchUpEntries = random.pick([1, 5, 50]);
   const policy = [
+    `promoteMaxLag=${Math.min(catchUpEntries, PROMOTE_MAX_LAG)}`,
     `failoverAfter=${failoverAfter}`,
     `stabilizationTime=${random.pick(['1s', '3s'])}`,
     `removeDelay=${failoverAfter === '1h' ? '2h' : random.pick(generations ? ['30m'] : ['20s', '30m'])}`,
@@ -38,13 +49,18 @@ export function lifeSetupOf(seed: number): LifeSetup {
       `--policy=${policy.join(' ')}`,
       `--heartbeat-interval=${ELECTION_TIMEOUT_MS / 5}`,
       `--election-timeout=${ELECTION_TIMEOUT_MS}`,
-      `--snapshot-count=${random.pick([60, 300, 10_000])}`,
-      `--snapshot-catchup-entries=${random.pick([5, 50])}`,
+      `--snapshot-count=${random.pick([20, 60, 10_000])}`,
+      `--snapshot-catchup-entries=${catchUpEntries}`,
       '--auto-compaction-mode=periodic',
       `--auto-compaction-retention=${random.pick(['5s', '30s', '0'])}`,
     ],
+    limits: random.chance(0.5)
+      ? {}
+      : { applyTurnEntries: 2, maxAppendBytes: 100, maxInflightMessages: random.pick([2, 8]) },
+    diskMs: random.pick([1, 3, 8]),
+    keys: random.pick([4, 12]),
     clients: random.integer(1, 3),
-    safetyMs: generations ? 50_000 : random.integer(20, 80) * 1_000,
+    safetyMs: generations ? 50_000 : random.integer(20, 60) * 1_000,
     generations,
   };
 }

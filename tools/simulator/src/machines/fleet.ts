@@ -119,6 +119,11 @@ export class Fleet extends EventEmitter<FleetEvents> {
     return machine;
   }
 
+  /** The machine of that member, also if it is down. */
+  member(id: number): Machine | null {
+    return this.machines.find(({ memberId }) => memberId === id) ?? null;
+  }
+
   /** The machine has that name from its next start on. */
   move(machine: Machine, hostName: string): void {
     machine.move(hostName);

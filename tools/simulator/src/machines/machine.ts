@@ -5,12 +5,16 @@
 import type { SnapshotMeta } from '@understudy/raft-core';
 import { type Config, createLogger, type RunningServer, type ServerEnd, startServer } from '@understudy/server';
 import type { OpenMember, OpenServices, PeerMode, StandbyLoop, StandbyMode } from '@understudy/server/testing';
-import { MemoryFiles } from '@understudy/store/testing';
+import { MemoryFile, MemoryFiles } from '@understudy/store/testing';
+import { Drive } from './drive.js';
 import type { Fleet } from './fleet.js';
 import { environmentOf } from './virtual-environment.js';
 import { VirtualProcess } from './virtual-process.js';
 
 const LATENCY_MS = 1;
+/** After a process has ended because of its drive. */
+const RESTART_MS = 500;
+const BOOT_ID = '/proc/sys/kernel/random/boot_id';
 
 const logger = createLogger('simulated', 'silent', 'json');
 
@@ -28,7 +32,10 @@ export class HungUp extends Error {
 
 export class Machine {
   files = new MemoryFiles();
+  readonly drive = new Drive();
   peer: Peer | null = null;
+  /** When `peer` began. */
+  peerSinceMs = 0;
   standby: StandbyLoop | null = null;
   /** 0 if it is no member. Kept while no process runs. */
   memberId = 0;
@@ -38,6 +45,7 @@ export class Machine {
   startedAtMs: number | null = null;
   /** The total time of its past pauses. */
   stoodStillMs = 0;
+  private boots = 0;
   private stillSinceMs = 0;
   private process: VirtualProcess | null = null;
   /** Null until it has started. */
@@ -59,6 +67,11 @@ export class Machine {
 
   get running(): boolean {
     return this.process !== null;
+  }
+
+  /** Its process was told to stop, or its member has failed. */
+  get isEnding(): boolean {
+    return this.stopping || this.peer?.node.failure != null;
   }
 
   /** It is a member and is not paused. */
@@ -86,7 +99,12 @@ export class Machine {
     this.process = process;
     this.startedAtMs = this.fleet.clock.now;
     this.fleet.net.place(this.name, this.hostName);
-    const environment = environmentOf(process, { clock: this.fleet.clock, net: this.fleet.net, files: this.files });
+    const { drive, files } = this;
+    drive.failedWrite = false;
+    // The file is never synced, so a power cut takes it.
+    if (files.get(BOOT_ID) === undefined)
+      files.set(BOOT_ID, new MemoryFile(Buffer.from(`${++this.boots}`.padStart(32, '0'))));
+    const environment = environmentOf(process, { clock: this.fleet.clock, net: this.fleet.net, drive, files });
     this.happens(() => {
       const onMode = (mode: object): void => this.begins(mode as PeerMode | StandbyMode);
       startServer({ logger, environment, onMode }, this.config).then(
@@ -94,7 +112,7 @@ export class Machine {
           this.server = server;
           void server.ended.then((end) => this.ended(end));
         },
-        (error: unknown) => this.fleet.failed(this, error),
+        (error: unknown) => this.failed(error),
       );
     });
   }
@@ -102,7 +120,7 @@ export class Machine {
   /** Stops the server, as a signal does. One that is still starting is killed. */
   stop(): void {
     const { server } = this;
-    this.stopping = true;
+    this.stopping = server !== null;
     if (server === null) this.kill();
     else this.happens(() => void server.stop());
   }
@@ -191,9 +209,21 @@ export class Machine {
   }
 
   private ended(end: ServerEnd): void {
-    if (end.kind === 'failed') this.fleet.failed(this, end.error);
+    if (end.kind === 'failed') this.failed(end.error);
     else if (this.stopping) this.fleet.clock.after(0, () => this.stopped());
     else this.fleet.failed(this, end.reason);
+  }
+
+  /** Only a failed write may end a server; it is then started again, as by a service manager. */
+  private failed(error: unknown): void {
+    if (!this.drive.failedWrite) {
+      this.fleet.failed(this, error);
+      return;
+    }
+    this.happens(() => {
+      this.kill();
+      this.fleet.clock.after(RESTART_MS, () => this.start());
+    });
   }
 
   private stopped(): void {
@@ -215,6 +245,7 @@ export class Machine {
     // The cast is sound: a mode begins when its services are open.
     const { dispatcher, ladder, member: served } = services as OpenServices;
     this.peer = { ...member, dispatcher, ladder, member: served };
+    this.peerSinceMs = this.fleet.clock.now;
     member.node.on('leader-change', (change) => this.fleet.emit('leader', change));
     member.node.on('conf-change', ({ confState }) => this.fleet.emit('configuration', this, confState));
     void mode.ended.then(({ kind }) => {

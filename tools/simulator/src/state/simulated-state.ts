@@ -3,7 +3,7 @@
  * applied index in the same batch. A snapshot is written separately and replaces the state in one step. There are no
  * promises: snapshots are lists of records, which the network passes on.
  */
-import { CompareResult, CompareTarget, Mvcc, type MvccOptions, SortOrder, SortTarget } from '@understudy/mvcc';
+import { Mvcc, type MvccOptions } from '@understudy/mvcc';
 import { type ConfChange, EMPTY_CONF_STATE, type SnapshotMeta } from '@understudy/raft-core';
 import type { Command, StagedSnapshot, StateMachine, StateSnapshot } from '@understudy/raft-node';
 import { crc32c, type StoreRecord, type StoreWrite } from '@understudy/store';
@@ -11,6 +11,7 @@ import { MemoryMedium } from '@understudy/store/testing';
 import type { StagedFile } from '../disk/disk.js';
 import { DiskStore, type DiskStoreDeps } from '../disk/disk-store.js';
 import { decodeOperation, type Operation, type OperationResult } from './operation.js';
+import { bytesOf, putOf, swapOf } from './requests.js';
 
 const APPLIED_KEY = Uint8Array.of(0x01);
 const MVCC_PREFIX = 0x10;
@@ -280,38 +281,6 @@ function decodeApplied(record: Uint8Array): AppliedRecord | null {
   return JSON.parse(body.toString('latin1')) as AppliedRecord;
 }
 
-const NO_BYTES = new Uint8Array(0);
-export const bytesOf = (text: string): Uint8Array => Buffer.from(text, 'latin1');
-
-function putOf(key: string, value: string, lease: number) {
-  return {
-    key: bytesOf(key),
-    value: bytesOf(value),
-    lease: BigInt(lease),
-    prevKv: false,
-    ignoreValue: false,
-    ignoreLease: false,
-  };
-}
-
-export function rangeOf(key: string, end: string, revision: number) {
-  return {
-    key: bytesOf(key),
-    rangeEnd: bytesOf(end),
-    limit: 0,
-    revision,
-    sortOrder: SortOrder.none,
-    sortTarget: SortTarget.key,
-    serializable: true,
-    keysOnly: false,
-    countOnly: false,
-    minModRevision: 0,
-    maxModRevision: 0,
-    minCreateRevision: 0,
-    maxCreateRevision: 0,
-  };
-}
-
 function executeAction(mvcc: Mvcc, operation: Operation, term: number): OperationResult {
   switch (operation.kind) {
     case 'put':
@@ -325,20 +294,7 @@ function executeAction(mvcc: Mvcc, operation: Operation, term: number): Operatio
       return resultOf(mvcc, outcome.ok, outcome.ok ? outcome.deleted : 0);
     }
     case 'swap': {
-      const { key, mod, also, value } = operation;
-      const outcome = mvcc.txn({
-        compare: [
-          {
-            result: CompareResult.equal,
-            target: CompareTarget.mod,
-            key: bytesOf(key),
-            rangeEnd: NO_BYTES,
-            modRevision: mod,
-          },
-        ],
-        success: [{ requestPut: putOf(key, value, 0) }, { requestPut: putOf(also, value, 0) }],
-        failure: [{ requestRange: rangeOf(key, '', 0) }],
-      });
+      const outcome = mvcc.txn(swapOf(operation));
       return resultOf(mvcc, outcome.ok, outcome.ok && outcome.succeeded ? 1 : 0);
     }
     case 'compact':

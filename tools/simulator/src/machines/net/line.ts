@@ -13,6 +13,8 @@ export class LineEnd {
   /** Data that was sent and has not arrived, in order. */
   private unheard: (() => void)[] = [];
   private closed = false;
+  /** When the data that was sent last arrives. */
+  private arrivesAtMs = 0;
 
   constructor(
     private readonly net: Net,
@@ -49,7 +51,7 @@ export class LineEnd {
     if (this.unheard.length === 0) return;
     this.net.clock.after(afterMs, () => {
       if (!this.isHeard) return;
-      for (const arrival of this.unheard.splice(0)) this.net.deliver(this.other.process, arrival);
+      for (const arrival of this.unheard.splice(0)) this.deliver(arrival);
     });
   }
 
@@ -59,7 +61,13 @@ export class LineEnd {
 
   private transmit(arrival: () => void): void {
     if (this.unheard.length > 0 || !this.isHeard) this.unheard.push(arrival);
-    else this.net.deliver(this.other.process, arrival);
+    else this.deliver(arrival);
+  }
+
+  private deliver(arrival: () => void): void {
+    const { clock } = this.net;
+    this.arrivesAtMs = Math.max(this.arrivesAtMs, clock.now + this.net.latencyOf(this));
+    clock.at(this.arrivesAtMs, () => this.other.process.run(arrival));
   }
 }
 

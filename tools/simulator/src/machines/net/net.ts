@@ -41,7 +41,11 @@ export interface ConnectOptions extends Pick<Call, 'host' | 'port'> {
   readonly timeout?: number | undefined;
 }
 
+/** How much longer the data of a connection takes in one direction, milliseconds. */
+export type Lag = (sender: LineEnd) => number;
+
 export class Net {
+  readonly lags = new Set<Lag>();
   /** Hosts with power, by their names. */
   private readonly hosts = new Map<string, string>();
   /** By host and port. */
@@ -140,8 +144,21 @@ export class Net {
     return !this.exhausted.has(host);
   }
 
+  /** Breaks the connections of a host; both sides are told, and data that is on its way is lost. */
+  reset(host: string): void {
+    for (const end of this.endsOf((process) => process.host === host)) {
+      for (const side of [end, end.other]) this.deliver(side.process, () => side.hangUp());
+    }
+  }
+
+  latencyOf(sender: LineEnd): number {
+    let ms = LATENCY_MS;
+    for (const lag of this.lags) ms += lag(sender);
+    return ms;
+  }
+
   /** An event of that process, when the data has arrived there. */
-  deliver(process: VirtualProcess, arrival: () => void): void {
+  private deliver(process: VirtualProcess, arrival: () => void): void {
     this.clock.after(LATENCY_MS, () => process.run(arrival));
   }
 

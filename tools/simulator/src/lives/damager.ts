@@ -1,0 +1,61 @@
+/** Damages the files of one member at a time, and only if the others are enough to repair it. */
+import { isMember } from '@understudy/raft-core';
+import type { Fleet } from '../machines/fleet.js';
+import type { Machine } from '../machines/machine.js';
+import type { Damage } from './fault.js';
+import { damageLog, damageState } from './file-damage.js';
+import type { Operator } from './operator.js';
+import type { Referee } from './referee.js';
+import { aimed } from './target.js';
+
+/** The age of an older copy of the files. */
+const OLDER_MS = 3_000;
+const LEAST_VOTERS = 3;
+
+export class Damager {
+  private stopped = false;
+
+  constructor(
+    private readonly fleet: Fleet,
+    private readonly referee: Referee,
+    private readonly operator: Operator,
+  ) {}
+
+  stop(): void {
+    this.stopped = true;
+  }
+
+  inject(damage: Damage): void {
+    const { clock, random } = this.fleet;
+    const machine = aimed(this.fleet, damage.target);
+    if (machine === null) return;
+    const { files, memberId } = machine;
+    const older = damage.how === 'older' ? files.clone() : files;
+    clock.after(older === files ? 0 : OLDER_MS, () => {
+      if (this.stopped || machine.memberId !== memberId || !this.mayLose(machine)) return;
+      machine.kill();
+      clock.after(damage.ms, () => machine.start());
+      if (damage.kind === 'damage' && damageLog(files, older, damage.how, random)) {
+        this.referee.losses.logs.add(memberId);
+        this.referee.count('logs damaged');
+      } else if (damage.kind === 'damage-state' && damageState(files, older, damage.how, random)) {
+        this.referee.losses.stateDamaged(memberId);
+        this.referee.count('states damaged');
+      }
+    });
+  }
+
+  /** No change of the voters is under way, and each of them would know the present ones after a restart. */
+  private mayLose(machine: Machine): boolean {
+    const leader = this.fleet.leader?.peer;
+    if (leader == null || !this.operator.rests || this.operator.repairs) return false;
+    const { confState } = leader.state;
+    const { voters } = confState;
+    if (voters.length < LEAST_VOTERS || !isMember(confState, machine.memberId)) return false;
+    if (confState.votersOutgoing.length > 0 || leader.ladder.executor.plan().actions.length > 0) return false;
+    return [machine.memberId, ...voters].every((id) => {
+      const known = this.fleet.member(id)?.peer?.state.durable.confState;
+      return known?.votersOutgoing.length === 0 && known.voters.join() === voters.join();
+    });
+  }
+}

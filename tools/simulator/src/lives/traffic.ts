@@ -1,0 +1,97 @@
+/**
+ * Decides when clients ask, and whom. No request waits for an earlier one. Requests cost much of the time of a life, so
+ * there are few, except in a rush and at the members that are most likely to give an old answer.
+ */
+import type { ClientOutcome } from '../clients/request.js';
+import { keyName, type Step, Workload } from '../clients/workload.js';
+import type { Fleet } from '../machines/fleet.js';
+import type { Machine } from '../machines/machine.js';
+import { Random } from '../random.js';
+import type { Caller } from './caller.js';
+import type { Referee } from './referee.js';
+import type { LifeSetup } from './setup.js';
+
+/** Of one client. */
+const MEAN_PAUSE_MS = 500;
+const DEADLINES_MS = [300, 1_000, 3_000, 5_000, 30_000];
+const READ: Step = { kind: 'read', key: keyName(0), end: '' };
+/** The share of writes that are followed at once by a read at any member. */
+const READ_BACK = 0.15;
+/** The share of a rush that goes to its machine. */
+const AIMED = 0.8;
+
+export class Traffic {
+  private readonly random: Random;
+  private readonly workload: Workload;
+  private stopped = false;
+
+  constructor(
+    private readonly fleet: Fleet,
+    private readonly caller: Caller,
+    { history: { reference }, linearizable, moments, operations }: Referee,
+    private readonly setup: LifeSetup,
+  ) {
+    this.random = Random.of(setup.seed, 'traffic');
+    this.workload = new Workload(this.random, {
+      keys: setup.keys,
+      newOp: () => operations.newOp(),
+      get known() {
+        return linearizable.told;
+      },
+      seenModRevision: (key) => reference.at(key, linearizable.told)?.revision ?? 0,
+    });
+    moments.on('elected', (id) => fleet.clock.after(0, () => this.greet(fleet.member(id))));
+  }
+
+  start(): void {
+    this.fleet.clock.after(this.random.between(0, (2 * MEAN_PAUSE_MS) / this.setup.clients), () => {
+      this.send(this.anyMember(), this.workload.next());
+      if (!this.stopped) this.start();
+    });
+  }
+
+  stop(): void {
+    this.stopped = true;
+  }
+
+  /** So many more requests within `ms`, most of them to this machine. */
+  rush(machine: Machine | null, requests: number, ms: number): void {
+    const { random } = this;
+    for (let left = requests; left > 0; left--) {
+      const send = (): void => this.send(random.chance(AIMED) ? machine : this.anyMember(), this.workload.next());
+      this.fleet.clock.after(random.between(0, ms), send);
+    }
+  }
+
+  put(machine: Machine, timeoutMs: number): Promise<ClientOutcome> {
+    return this.caller.ask(machine, this.workload.put(keyName(0), false), timeoutMs);
+  }
+
+  /** A new leader may not know yet what is committed, and the former one may not know of this write. */
+  private greet(leader: Machine | null): void {
+    this.send(leader, READ);
+    this.send(leader, this.workload.put(keyName(0)));
+  }
+
+  private send(machine: Machine | null, step: Step): void {
+    if (machine === null || this.stopped) return;
+    if (step.kind === 'renew') {
+      this.caller.renew(step.lease);
+      return;
+    }
+    void this.caller.ask(machine, step, this.random.pick(DEADLINES_MS)).then((outcome) => {
+      if (outcome.kind === 'done' && outcome.changed) this.readBack();
+    });
+  }
+
+  private readBack(): void {
+    const { leader, machines } = this.fleet;
+    for (const machine of machines) if (machine !== leader && machine.peer?.node.isLeader) this.send(machine, READ);
+    if (this.random.chance(READ_BACK)) this.send(this.anyMember(), READ);
+  }
+
+  private anyMember(): Machine | null {
+    const members = this.fleet.machines.filter(({ peer }) => peer !== null);
+    return members.length === 0 ? null : this.random.pick(members);
+  }
+}
