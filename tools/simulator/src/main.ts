@@ -6,6 +6,7 @@
 import { Command, type CommanderError, InvalidArgumentError, Option } from 'commander';
 import { lifeOf, live } from './lives/life.js';
 import { huntAll } from './mutants/hunt.js';
+import { inLives } from './mutants/mutant.js';
 import { MUTANTS } from './mutants/mutants.js';
 import { type Plan, plainPlanOf, planOf, run } from './run.js';
 import { CLUSTER_CASES, LIFE_CASES } from './runs/cases.js';
@@ -63,18 +64,21 @@ const program = new Command('sim')
 
 program
   .command('mutants')
-  .description('Plants known bugs, one at a time, and prints how many seeds it takes to find each.')
+  .description('Plants known bugs, one at a time, and prints the seed that finds each.')
   .argument('[names...]', 'only these')
   .option('--seeds <count>', 'seeds to look through at most', positiveWholeNumber, 2_000)
   .addOption(threadsOption())
   .option('--lives', 'look for all of them in lives of whole servers', false)
+  .option('--record', 'store the seed of each life that finds one; the next hunt tries it first', false)
   .addHelpText('after', '\nExit codes: 0 all were found, 1 one lives, 2 wrong command line.')
   .exitOverride(leave)
-  .action(async (names: string[], options: { seeds: number; threads: number; lives: boolean }) => {
-    const { lives, seeds, threads } = options;
+  .action(async (names: string[], options: { seeds: number; threads: number; lives: boolean; record: boolean }) => {
+    const { lives, record, seeds, threads } = options;
     const unknown = names.filter((name) => !MUTANTS.some((mutant) => mutant.name === name));
     if (unknown.length > 0) program.error(`error: unknown mutants: ${unknown.join(', ')}`);
-    process.exitCode = (await huntAll(names, { maxSeeds: seeds, threads }, lives)) ? 0 : 1;
+    const named = MUTANTS.filter(({ name }) => names.length === 0 || names.includes(name));
+    const chosen = lives ? named.map(inLives) : named;
+    process.exitCode = (await huntAll(chosen, { maxSeeds: seeds, threads }, record)) ? 0 : 1;
   });
 
 await program.parseAsync();

@@ -1,6 +1,7 @@
-/** Every planted bug is found by the seeds and invariants of an ordinary run. */
+/** Every planted bug is found by the seeds and invariants of an ordinary run: on whole servers, and most in clusters too. */
 import { beforeAll, expect, test } from 'vitest';
 import { huntEach, type Kill } from '../src/mutants/hunt.js';
+import { inLives } from '../src/mutants/mutant.js';
 import { MUTANTS } from '../src/mutants/mutants.js';
 
 const MAX_SEEDS = 2_000;
@@ -13,7 +14,9 @@ interface Awaited {
   readonly failed: (error: unknown) => void;
 }
 
-const hunts = new Map(MUTANTS.map(({ name }) => [name, awaited()]));
+const mutants = [...MUTANTS.filter(({ runs }) => runs !== 'lives'), ...MUTANTS.map(inLives)];
+const hunts = new Map(mutants.map((mutant) => [mutant, awaited()]));
+const rows = [...hunts].map(([{ name, runs = 'clusters' }, { kill }]) => [name, runs, kill] as const);
 
 function awaited(): Awaited {
   let found: Awaited['found'] = () => {};
@@ -27,13 +30,13 @@ function awaited(): Awaited {
 }
 
 beforeAll(() => {
-  huntEach(MUTANTS, { maxSeeds: MAX_SEEDS, threads: THREADS }, (kill) =>
-    hunts.get(kill.mutant.name)?.found(kill),
-  ).catch((error) => {
-    for (const { failed } of hunts.values()) failed(error);
-  });
+  huntEach(mutants, { maxSeeds: MAX_SEEDS, threads: THREADS }, (kill) => hunts.get(kill.mutant)?.found(kill)).catch(
+    (error) => {
+      for (const { failed } of hunts.values()) failed(error);
+    },
+  );
 });
 
-test.each([...hunts])('the mutant %s is found', { timeout: TIMEOUT }, async (_name, { kill }) => {
-  expect((await kill).seeds).not.toBeNull();
+test.each(rows)('the mutant %s is found in %s', { timeout: TIMEOUT }, async (_name, _runs, kill) => {
+  expect((await kill).found).not.toBeNull();
 });

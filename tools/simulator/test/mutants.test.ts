@@ -30,8 +30,8 @@ test("the README's table has every mutant", () => {
 test.each(QUICK)('the mutant %s is found', { timeout: 600_000 }, async (name) => {
   const mutant = MUTANTS.find((candidate) => candidate.name === name);
   if (mutant === undefined) throw new Error(`no mutant ${name}`);
-  const { seeds } = await hunt(mutant, MAX_SEEDS);
-  expect(seeds).not.toBeNull();
+  const { found } = await hunt(mutant, MAX_SEEDS);
+  expect(found).not.toBeNull();
 });
 
 test('a mutant whose text is not in the source any more is refused', async () => {

@@ -106,7 +106,7 @@ async function bundle(mutant: Mutant, entry: string): Promise<Bundle> {
 export function misfits(mutants: readonly Mutant[]): string[] {
   const found: string[] = [];
   for (const mutant of mutants) {
-    for (const edit of mutant.edits) {
+    for (const edit of [...mutant.edits, ...(mutant.serverEdits ?? [])]) {
       try {
         editOnce(mutant, readFileSync(join(ROOT, edit.file), 'utf8'), edit);
       } catch (error) {

@@ -1,15 +1,21 @@
-/** Looks for each mutant with the seeds and invariants of an ordinary campaign, and prints how many seeds it took. */
+/**
+ * Looks for each mutant with the seeds and invariants of an ordinary campaign. A seed has found a mutant only if the
+ * unchanged sources pass it.
+ */
 import { campaignInThreads } from '../runs/campaign-in-threads.js';
-import { bundleWorker } from './build.js';
-import type { Mutant } from './mutant.js';
-import { MUTANTS } from './mutants.js';
+import type { Broken } from '../violation.js';
+import { type Bundle, bundleWorker, SOUND } from './build.js';
+import { loadLifeSeeds, storeLifeSeed } from './life-seeds.js';
+import type { Mutant, RunKind } from './mutant.js';
+
+interface Finding extends Broken {
+  readonly seed: number;
+}
 
 export interface Kill {
   readonly mutant: Mutant;
-  /** Number of seeds until it was found; null if it was not. */
-  readonly seeds: number | null;
-  readonly invariant: string;
-  readonly text: string;
+  /** Null if it was not found. */
+  readonly found: Finding | null;
 }
 
 export interface HuntOptions {
@@ -19,22 +25,46 @@ export interface HuntOptions {
   readonly threads: number;
 }
 
-export const HEADING = '| mutant | the mistake | seeds | found by |\n|---|---|---|---|';
+export const HEADING = '| mutant | the mistake | seed | found by |\n|---|---|---|---|';
 
-export async function hunt(mutant: Mutant, maxSeeds: number, from = 1): Promise<Kill> {
-  const { dispose, path } = await bundleWorker(mutant, mutant.runs);
+/** `clusters 7`: runs that the unchanged sources have passed. Many mutants are found by the same few. */
+const passed = new Set<`${RunKind} ${number}`>();
+
+/** Tries the life that found it last, then the seeds from 1 on. Rejects if a seed also fails without the mutant. */
+export async function hunt(mutant: Mutant, maxSeeds: number): Promise<Kill> {
+  const { name, runs = 'clusters' } = mutant;
+  const last = runs === 'lives' ? loadLifeSeeds()[name] : undefined;
+  const bundle = await bundleWorker(mutant, runs);
   try {
-    const limits = { from, maxSeeds, maxSimulatedMs: Number.POSITIVE_INFINITY };
-    const options = { ...limits, threads: 1, maxFailures: 1, cases: [], plain: false };
-    const { failures } = await campaignInThreads(path, options);
-    const [first] = failures;
-    const violation = first?.result.violation;
-    if (first === undefined || violation == null) return { mutant, seeds: null, invariant: '', text: '' };
-    const { invariant, message } = violation;
-    return { mutant, seeds: first.plan.setup.seed - from + 1, invariant, text: message };
+    const again = last === undefined ? null : await firstFailure(bundle, last, 1);
+    const found = again ?? (await firstFailure(bundle, 1, maxSeeds));
+    if (found !== null) await confirmSound(runs, found.seed);
+    return { mutant, found };
   } finally {
-    dispose();
+    bundle.dispose();
   }
+}
+
+async function confirmSound(runs: RunKind, seed: number): Promise<void> {
+  if (passed.has(`${runs} ${seed}`)) return;
+  const bundle = await bundleWorker(SOUND, runs);
+  const broken = await firstFailure(bundle, seed, 1).finally(bundle.dispose);
+  if (broken !== null)
+    throw new Error(`seed ${seed} of ${runs} breaks ${broken.invariant} without a mutant: ${broken.message}`);
+  passed.add(`${runs} ${seed}`);
+}
+
+async function firstFailure({ path }: Bundle, from: number, maxSeeds: number): Promise<Finding | null> {
+  const limits = { from, maxSeeds, maxSimulatedMs: Number.POSITIVE_INFINITY };
+  const { failures } = await campaignInThreads(path, {
+    ...limits,
+    threads: 1,
+    maxFailures: 1,
+    cases: [],
+    plain: false,
+  });
+  const result = failures[0]?.result;
+  return result?.violation == null ? null : { ...result.violation, seed: result.seed };
 }
 
 /** Calls `onKill` for each, in the order of the list. */
@@ -55,21 +85,21 @@ export async function huntEach(
   await Promise.all(Array.from({ length: threads }, work));
 }
 
-/** True if all of them were found. With `inLives`, only lives look for them. */
-export async function huntAll(names: readonly string[], options: HuntOptions, inLives = false): Promise<boolean> {
-  const named = names.length === 0 ? MUTANTS : MUTANTS.filter(({ name }) => names.includes(name));
-  const chosen = inLives ? named.map((mutant): Mutant => ({ ...mutant, runs: 'lives' })) : named;
+/** Prints the table. True if all of them were found. With `record`, the next hunt begins with the lives that found them. */
+export async function huntAll(chosen: readonly Mutant[], options: HuntOptions, record: boolean): Promise<boolean> {
   let alive = 0;
   console.log(HEADING);
   await huntEach(chosen, options, (kill) => {
-    if (kill.seeds === null) alive++;
+    const { found, mutant } = kill;
+    if (found === null) alive++;
+    else if (record && mutant.runs === 'lives') storeLifeSeed(mutant.name, found.seed);
     console.log(rowOf(kill, options.maxSeeds));
   });
   console.log(`\n${chosen.length - alive} of ${chosen.length} mutants found`);
   return alive === 0;
 }
 
-function rowOf({ invariant, mutant, seeds }: Kill, maxSeeds: number): string {
-  const found = seeds === null ? 'nothing' : `\`${invariant}\``;
-  return `| \`${mutant.name}\` | ${mutant.mistake} | ${seeds ?? `not in ${maxSeeds}`} | ${found} |`;
+function rowOf({ found, mutant }: Kill, maxSeeds: number): string {
+  const outcome = found === null ? `not in ${maxSeeds} | nothing` : `${found.seed} | \`${found.invariant}\``;
+  return `| \`${mutant.name}\` | ${mutant.mistake} | ${outcome} |`;
 }

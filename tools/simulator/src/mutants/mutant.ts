@@ -18,6 +18,13 @@ export interface Mutant {
   /** A description of the mistake. */
   readonly mistake: string;
   readonly edits: readonly Edit[];
-  /** What must find it; default `clusters`. */
+  /** For lives, if `edits` change the state machine of the simulated clusters: the same mistake in the server's. */
+  readonly serverEdits?: readonly Edit[];
+  /** What looks for it, unless lives are asked for; default `clusters`. */
   readonly runs?: RunKind;
+}
+
+/** The same mistake, to be found on whole servers. */
+export function inLives(mutant: Mutant): Mutant {
+  return { ...mutant, edits: mutant.serverEdits ?? mutant.edits, runs: 'lives' };
 }

@@ -2,6 +2,7 @@
 import type { Mutant } from './mutant.js';
 
 const MVCC = 'packages/mvcc/src';
+const STATE = 'packages/state-machine/src';
 
 export const STATE_MUTANTS: readonly Mutant[] = [
   {
@@ -91,6 +92,7 @@ export const STATE_MUTANTS: readonly Mutant[] = [
   {
     name: 'lease-revoked-by-stale-leader',
     mistake: 'a leader that was replaced still ends leases',
+    serverEdits: [{ file: `${STATE}/commands/leases.ts`, find: 'term === entry.term', replace: 'term <= entry.term' }],
     edits: [
       {
         file: 'tools/simulator/src/state/simulated-state.ts',
@@ -157,6 +159,13 @@ export const STATE_MUTANTS: readonly Mutant[] = [
   {
     name: 'flush-without-sync',
     mistake: 'the log is compacted up to a state that is only in the cache of the system',
+    serverEdits: [
+      {
+        file: `${STATE}/database/state-flush.ts`,
+        find: 'first.concat(rest()), true)',
+        replace: 'first.concat(rest()), false)',
+      },
+    ],
     edits: [
       {
         file: 'tools/simulator/src/state/simulated-state.ts',
