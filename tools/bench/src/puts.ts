@@ -7,7 +7,7 @@ import { print, rounded, row } from './print.js';
 
 export interface PutsOptions {
   readonly runs: number;
-  /** In one run, with many clients; a twenty-fifth with one. */
+  /** In one run, with many clients; a tenth with one. */
   readonly puts: number;
   readonly valueBytes: number;
   readonly etcd: boolean;
@@ -34,7 +34,7 @@ export async function benchPuts(comparison: Comparison, options: PutsOptions): P
   await withClusters(options.etcd, async (clusters) => {
     let firstKey = 0;
     for (const { name, inFlight, connections, protocol } of LOADS) {
-      const puts = inFlight === 1 ? Math.ceil(options.puts / 25) : options.puts;
+      const puts = inFlight === 1 ? Math.ceil(options.puts / 10) : options.puts;
       print();
       print(row([name, '', ...COLUMNS]));
       for (let run = 1; run <= runs; run += 1) {
