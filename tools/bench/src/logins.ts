@@ -1,5 +1,5 @@
 /** How long a login takes, alone and among many at once. Each user has a password of its own, hashed at the default cost. */
-import type { TestCluster } from '@understudy/testbed';
+import { type TestCluster, waitUntil } from '@understudy/testbed';
 import { withClusters } from './clusters.js';
 import type { Comparison } from './comparison.js';
 import { post } from './gateway.js';
@@ -34,10 +34,11 @@ export async function benchLogins(comparison: Comparison, { runs, users, etcd }:
   });
 }
 
-/** Resolves with the milliseconds until all have their tokens. */
+/** Resolves with the milliseconds until all have their tokens. A login that times out is repeated, as clients do. */
 async function logIn(url: string, users: readonly string[]): Promise<number> {
   const began = performance.now();
-  await Promise.all(users.map((user) => post(url, 'auth/authenticate', credentials(user))));
+  const attempt = async (user: string): Promise<boolean> => (await post(url, 'auth/authenticate', credentials(user))) > 0;
+  await Promise.all(users.map((user) => waitUntil(`${user} has a token`, () => attempt(user))));
   return performance.now() - began;
 }
 

@@ -118,7 +118,13 @@ const RUN: Readonly<Record<Scenario, () => Promise<void>>> = {
       valueBytes,
     }),
 };
-for (const scenario of options.only) await RUN[scenario]();
+for (const scenario of options.only) {
+  // A whole run takes more than half an hour, so one failure must not cost the figures of the others.
+  await RUN[scenario]().catch((error: unknown) => {
+    console.error(`the scenario ${scenario} failed:`, error);
+    process.exitCode = 1;
+  });
+}
 
 const lines = comparison.lines();
 if (lines.length > 0) comparison.print();
