@@ -37,7 +37,8 @@ export async function benchLogins(comparison: Comparison, { runs, users, etcd }:
 /** Resolves with the milliseconds until all have their tokens. A login that times out is repeated, as clients do. */
 async function logIn(url: string, users: readonly string[]): Promise<number> {
   const began = performance.now();
-  const attempt = async (user: string): Promise<boolean> => (await post(url, 'auth/authenticate', credentials(user))) > 0;
+  const attempt = async (user: string): Promise<boolean> =>
+    (await post(url, 'auth/authenticate', credentials(user))) > 0;
   await Promise.all(users.map((user) => waitUntil(`${user} has a token`, () => attempt(user))));
   return performance.now() - began;
 }
