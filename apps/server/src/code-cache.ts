@@ -31,7 +31,8 @@ export function codeCacheFolder(env: NodeJS.ProcessEnv): string | null {
 /** Like `require`. The file must not use `import()`. */
 export function loadWithCodeCache<Exports>(filename: string, folder: string | null): LoadedFile<Exports> {
   // As globals, the last three are getters, which V8 calls at each use.
-  const source = `(function (module, exports, require, __dirname, Buffer, performance, process) {${fs.readFileSync(filename, 'utf8')}\n})`;
+  const parameters = 'module, exports, require, __dirname, Buffer, performance, process';
+  const source = `(function (${parameters}) {${fs.readFileSync(filename, 'utf8')}\n})`;
   const name = hashOf(filename, process.version).toString('hex', 0, 8);
   const cache = folder !== null && makePrivateFolder(folder) ? join(folder, name) : null;
   const cachedData = cache === null ? undefined : readCode(cache, source);

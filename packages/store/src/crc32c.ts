@@ -6,7 +6,7 @@
 
 const POLYNOMIAL = 0x82f63b78;
 const TABLES = buildTables();
-/** From this length on, the view is worth its cost. Words have the machine's byte order, and the tables are little-endian. */
+/** From this length on, the view is worth its cost. The tables fit only the words of a little-endian machine. */
 const LONG_BYTES = new Uint8Array(Uint16Array.of(1).buffer)[0] === 1 ? 512 : Number.POSITIVE_INFINITY;
 
 /** Table k at offset 256 * k: the checksum of a byte followed by k zero bytes. */
