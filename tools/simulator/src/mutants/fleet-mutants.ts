@@ -93,6 +93,17 @@ const FLEET: readonly Omit<Mutant, 'runs'>[] = [
       },
     ],
   },
+  {
+    name: 'writes-lost-behind-install',
+    mistake: 'of the writes that waited for a snapshot, those behind one without a sync are never made',
+    edits: [
+      {
+        file: 'packages/raft-node/src/log/log-writer.ts',
+        find: '      this.#waiting = job.next;\n      this.#submit(job);',
+        replace: '      this.#submit(job);\n      this.#waiting = job.next;',
+      },
+    ],
+  },
 ];
 
 export const FLEET_MUTANTS: readonly Mutant[] = FLEET.map((mutant) => ({ ...mutant, runs: 'lives' }));
