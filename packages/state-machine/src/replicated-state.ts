@@ -89,7 +89,7 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
   #received: ReceivedSnapshot | null;
   readonly #events: StateEvents = {
     onWork: () => this.#schedule(),
-    onFailure: (error) => this.emit('failure', error),
+    onFailure: (error) => this.#failed(error),
     onDamagedRecord: () => this.#index?.invalidate(),
   };
   /** What the event `damage` has reported, which may be before there is a listener; else null. */
@@ -110,7 +110,9 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
       onWork: () => {
         if (state !== null) state.#schedule();
       },
-      onFailure: (error) => state?.emit('failure', error),
+      onFailure: (error) => {
+        if (state !== null) state.#failed(error);
+      },
       onDamagedRecord: () => {
         if (state !== null) state.#index?.invalidate();
       },
@@ -351,6 +353,11 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
     return received.database;
   }
 
+  /** Background work that is under way when the store closes fails by that, which is no fault. */
+  #failed(error: Error): void {
+    if (!this.#closed) this.emit('failure', error);
+  }
+
   #damaged(damage: string): void {
     this.damage = damage;
     this.emit('damage', damage);
@@ -390,7 +397,7 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
     this.flush((error) => {
       this.#flushingDeletions = false;
       if (error === null) this.#flushDeletions();
-      else if (!this.#closed) this.emit('failure', error);
+      else this.#failed(error);
     });
   }
 }
