@@ -86,7 +86,8 @@ function copyOf(shadow: ShadowLog): ShadowLog {
 
 function agrees(shadow: ShadowLog, log: LoadedFacts): boolean {
   if (shadow.last !== log.last) return false;
-  for (let index = log.first; index <= log.last; index++) {
+  // A log without entries differs from the one before its snapshot only by the term at its end.
+  for (let index = Math.min(log.first, log.last); index <= log.last; index++) {
     if (log.termAt(index) !== shadow.term(index)) return false;
   }
   return true;
