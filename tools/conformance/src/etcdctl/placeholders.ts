@@ -84,8 +84,7 @@ const DIFFERENT: readonly (readonly [RegExp, string])[] = [
   [/((?:true|false), (?:true|false), )\d+, \d+, \d+, /g, '$1<term>, <index>, <index>, '],
   [/((?:true|false) \| +(?:true|false) \| +)\d+ \| +\d+ \| +\d+ /g, '$1<term> | <index> | <index> '],
   // What etcdctl 3.7 adds: the unused part of the files, and how long a member was defragmented.
-  // The share that is not in use. Here it is negative until the first flush: see docs/operating.md.
-  [/-?\b\d+%/g, '<percent>'],
+  [/\b\d+%/g, '<percent>'],
   [/((?:true|false) │ +(?:true|false) │ +)\d+ │ +\d+ │ +\d+ /g, '$1<term> │ <index> │ <index> '],
   [/(?<=\. took )\S+$/, '<time>'],
   [/^(<n\d>, )\d+(, \d+)$/, '$1<hash>$2'],
