@@ -30,7 +30,7 @@ export function encodeEntry({ kind }: Pick<Command, 'kind'>, request: Uint8Array
 }
 
 export function encodeCommand(kind: number, request: Uint8Array): Uint8Array {
-  // From Node's pool: memory of its own would cost more than the rest of a proposal.
+  // From Node's pool: memory of its own would call the allocator for each proposal.
   const { buffer, byteOffset, length } = Buffer.allocUnsafe(HEADER_BYTES + request.length);
   const bytes = new Uint8Array(buffer, byteOffset, length);
   bytes[0] = VERSION;
