@@ -171,10 +171,22 @@ describe('a member that cannot be reached', () => {
 });
 
 describe('the sizes of the state', () => {
-  const status = async (): Promise<{ onDisk: number; inUse: number }> => {
+  const status = async (): Promise<{ total: number; inUse: number }> => {
     const { body } = await jsonCall(lone.clientUrl, '/v3/maintenance/status', {});
-    return { onDisk: Number(body['dbSize']), inUse: Number(body['dbSizeInUse']) };
+    return { total: Number(body['dbSize']), inUse: Number(body['dbSizeInUse']) };
   };
+
+  it('never have more in use than in total, also if the files are smaller than the records', async () => {
+    await begin();
+    for (let i = 0; i < 20; i++) await client.put('key', 'x'.repeat(100_000));
+    await jsonCall(lone.clientUrl, '/v3/maintenance/defragment', {});
+    const { total, inUse } = await status();
+    expect(inUse).toBeGreaterThan(2_000_000);
+    expect(total).toBe(inUse);
+    const values = await metrics();
+    expect(values.get('etcd_mvcc_db_total_size_in_bytes')).toBe(inUse);
+    expect(values.get('understudy_state_disk_bytes')).toBeLessThan(inUse / 2);
+  });
 
   it('are the size of its files, including deleted data, and that of its records', async () => {
     await begin();
@@ -184,16 +196,16 @@ describe('the sizes of the state', () => {
     await jsonCall(lone.clientUrl, '/v3/maintenance/hash', {});
     const full = await status();
     expect(full.inUse).toBeGreaterThan(12_000_000);
-    expect(full.onDisk).toBeGreaterThan(12_000_000);
-    expect(full.onDisk).toBeLessThan(24_000_000);
+    expect(full.total).toBeGreaterThan(12_000_000);
+    expect(full.total).toBeLessThan(24_000_000);
     const { revision } = (await client.get('key')).header;
     await jsonCall(lone.clientUrl, '/v3/kv/compaction', { revision, physical: true });
     const compacted = await status();
     expect(compacted.inUse).toBeLessThan(200_000);
-    expect(compacted.onDisk).toBeGreaterThan(8_000_000);
+    expect(compacted.total).toBeGreaterThan(8_000_000);
     await jsonCall(lone.clientUrl, '/v3/maintenance/defragment', {});
     // What one table of LevelDB holds of both, the record and its deletion, may stay.
-    expect((await status()).onDisk).toBeLessThan(6_000_000);
+    expect((await status()).total).toBeLessThan(6_000_000);
   });
 });
 

@@ -68,7 +68,7 @@ export function statusTable(list: readonly EndpointStatus[]): { titles: readonly
     ),
     rows: list.map(({ status }, at) => {
       const { storageVersion, dbSize, dbSizeInUse, dbSizeQuota, downgradeInfo } = status;
-      // Records may take less on disk than in memory.
+      // An older server may report more in use than in total.
       const unused = dbSize === 0 ? 0 : Math.max(0, 100 - Math.floor((dbSizeInUse * 100) / dbSize));
       return widened(
         rows[at] as string[],

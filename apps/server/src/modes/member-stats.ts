@@ -2,6 +2,7 @@
 import { formatId, isLearner } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
 import { clusterVersion } from '../member/cluster-version.js';
+import { stateSizes } from '../member/state-sizes.js';
 import { nameOfAlarm } from '../services/alarm-text.js';
 import type { OpenMember } from '../start/open-member.js';
 import type { PeerMetrics } from '../telemetry/peer-metrics.js';
@@ -10,6 +11,7 @@ import type { MetricsSource } from '../telemetry/state-metrics.js';
 export function metricsSource({ id, node, state }: OpenMember, config: Config): MetricsSource {
   const status = node.status();
   const stats = state.mvcc.stats();
+  const sizes = stateSizes(state);
   return {
     hasLeader: status.leader !== 0,
     isLeader: node.isLeader,
@@ -24,8 +26,9 @@ export function metricsSource({ id, node, state }: OpenMember, config: Config): 
     keys: stats.keys,
     watchers: stats.watches,
     leases: stats.leases,
-    diskBytes: state.diskUsage.bytes,
-    recordBytes: stats.bytes,
+    diskBytes: sizes.onDisk,
+    recordBytes: sizes.inUse,
+    totalBytes: sizes.total,
     putBytes: stats.putBytes,
     removedVersions: stats.removed,
     openReads: stats.readers,

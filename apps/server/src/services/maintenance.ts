@@ -19,6 +19,7 @@ import type { Access } from '../dispatch/auth/access.js';
 import type { LeaderCalls } from '../dispatch/leader-calls.js';
 import { errorForReason, fromRaft } from '../member/errors.js';
 import type { Member } from '../member/member.js';
+import { stateSizes } from '../member/state-sizes.js';
 import { timed } from '../telemetry/member-metrics.js';
 import { ETCD_API_VERSION, STORAGE_VERSION } from '../version.js';
 import { textOfAlarm } from './alarm-text.js';
@@ -66,15 +67,15 @@ const ANY_USER = { permission: 'user' } as const;
 const LEAST_BYTES = 1;
 
 async function status(member: Member): Promise<StatusResponse> {
-  const dbSize = await member.state.diskUsage.look();
+  await member.state.diskUsage.look();
+  const sizes = stateSizes(member.state);
   const raft = member.node.status();
   const { mvcc } = member.state;
-  const { bytes } = mvcc.stats();
   return StatusResponse.create({
     header: member.header(),
     version: ETCD_API_VERSION,
-    dbSize: Math.max(dbSize, LEAST_BYTES),
-    dbSizeInUse: Math.max(bytes, LEAST_BYTES),
+    dbSize: Math.max(sizes.total, LEAST_BYTES),
+    dbSizeInUse: Math.max(sizes.inUse, LEAST_BYTES),
     leader: raft.leader,
     raftIndex: raft.commit,
     raftTerm: raft.term,

@@ -23,6 +23,8 @@ export interface MetricsSource {
   readonly diskBytes: number;
   /** Size of the state's records. */
   readonly recordBytes: number;
+  /** The larger of these two. */
+  readonly totalBytes: number;
   /** Of keys and values in all puts since the start. */
   readonly putBytes: number;
   /** Versions that compactions removed since the start. */
@@ -57,10 +59,10 @@ const GAUGES: readonly Value[] = [
     '1 while a snapshot is installed.',
     (from) => Number(from.installing),
   ],
-  ['etcd_mvcc_db_total_size_in_bytes', 'Size of the state on disk.', (from) => from.diskBytes],
+  ['etcd_mvcc_db_total_size_in_bytes', 'Size of the state: on disk, or in use if more.', (from) => from.totalBytes],
   ['etcd_mvcc_db_total_size_in_use_in_bytes', 'Size of its records.', (from) => from.recordBytes],
   ['etcd_mvcc_db_open_read_transactions', 'Long reads under way.', (from) => from.openReads],
-  ['etcd_debugging_mvcc_db_total_size_in_bytes', 'As etcd_mvcc_db_total_size_in_bytes.', (from) => from.diskBytes],
+  ['etcd_debugging_mvcc_db_total_size_in_bytes', 'As etcd_mvcc_db_total_size_in_bytes.', (from) => from.totalBytes],
   ['etcd_debugging_mvcc_total_put_size_in_bytes', 'Keys and values of all puts.', (from) => from.putBytes],
   ['etcd_debugging_mvcc_slow_watcher_total', 'Watchers that read history.', (from) => from.watchersBehind],
   ['etcd_debugging_mvcc_keys_total', 'Live keys.', (from) => from.keys],
@@ -68,6 +70,7 @@ const GAUGES: readonly Value[] = [
   ['etcd_debugging_mvcc_current_revision', 'The revision.', (from) => from.revision],
   ['etcd_debugging_mvcc_compact_revision', 'The last compacted revision.', (from) => from.compactedRevision],
   ['etcd_debugging_auth_revision', 'The revision of users and roles.', (from) => from.authRevision],
+  ['understudy_state_disk_bytes', 'Size of the files of the state.', (from) => from.diskBytes],
   ['understudy_leases', 'Leases.', (from) => from.leases],
   ['understudy_raft_term', 'The Raft term.', (from) => from.term],
   ['understudy_state_durable_index', 'Last index whose effect is flushed.', (from) => from.durableIndex],
