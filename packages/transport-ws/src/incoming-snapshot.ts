@@ -2,7 +2,6 @@
  * Receives one snapshot. It passes chunks to the owner at the owner's pace, grants the sender credit for consumed
  * bytes, and lets the iteration end only if length and hash match. The window limits the memory.
  */
-import { createHash, type Hash } from 'node:crypto';
 import type { RawData } from 'ws';
 import type { Channel } from './channel.js';
 import type { PeerCounters } from './counters.js';
@@ -11,6 +10,7 @@ import { TransportError } from './errors.js';
 import { KeepAlive } from './keep-alive.js';
 import { CloseCode } from './protocol.js';
 import { decodeSnapshotMessage, encodeCredit, encodeDone, type SnapshotOutcome } from './snapshot-codec.js';
+import { createSnapshotHash, type SnapshotHash } from './snapshot-hash.js';
 import { closeSocket } from './socket.js';
 
 export interface IncomingSnapshotHandlers {
@@ -30,7 +30,7 @@ export class IncomingSnapshot {
   readonly #handlers: IncomingSnapshotHandlers;
   readonly #keepAlive: KeepAlive;
   readonly #idleTimer: NodeJS.Timeout;
-  readonly #hash: Hash = createHash('sha256');
+  readonly #hash: SnapshotHash;
   readonly #queue: Uint8Array[] = [];
   /** Bytes that the owner has consumed; consumed <= bytes. */
   #consumed = 0;
@@ -51,6 +51,7 @@ export class IncomingSnapshot {
     this.#channel = channel;
     this.#counters = counters;
     this.#handlers = handlers;
+    this.#hash = createSnapshotHash(channel.hello.protocol);
     this.peer = channel.hello.memberId;
     this.startedAt = env.clock.now();
     this.#keepAlive = new KeepAlive(env, channel.ws, channel.socket, {

@@ -2,7 +2,6 @@
  * Sends one snapshot on its own stream: a header, then chunks as the receiver's credit and the rate limit allow, then
  * length and hash. Then it waits for the receiver's answer. It holds at most one chunk beyond the credit.
  */
-import { createHash, type Hash } from 'node:crypto';
 import type { RawData } from 'ws';
 import type { Channel } from './channel.js';
 import type { PeerCounters } from './counters.js';
@@ -18,6 +17,7 @@ import {
   encodeSnapshotHeader,
   type SnapshotOutcome,
 } from './snapshot-codec.js';
+import { createSnapshotHash, type SnapshotHash } from './snapshot-hash.js';
 import { closeSocket } from './socket.js';
 import type { TokenBucket } from './token-bucket.js';
 
@@ -38,7 +38,6 @@ export class OutgoingSnapshot {
   readonly #env: Environment;
   readonly #counters: PeerCounters;
   readonly #bucket: TokenBucket;
-  readonly #hash: Hash = createHash('sha256');
   /**
    * Buffers of sent messages, for reuse: new memory for each would make V8 collect the whole heap again and again
    * during a snapshot. There are as many as the receiver's credit allows in the socket.
@@ -137,9 +136,10 @@ export class OutgoingSnapshot {
     try {
       if (this.#failure !== null) throw this.#failure;
       ws.send(encodeSnapshotHeader(header));
-      this.#hash.update(header);
-      await this.#sendChunks(channel, chunks);
-      ws.send(encodeSnapshotEnd(this.bytes, this.#hash.digest()));
+      const hash = createSnapshotHash(channel.hello.protocol);
+      hash.update(header);
+      await this.#sendChunks(channel, chunks, hash);
+      ws.send(encodeSnapshotEnd(this.bytes, hash.digest()));
       const outcome = await this.#answer();
       if (outcome.kind !== 'staged') {
         throw new TransportError(
@@ -157,7 +157,7 @@ export class OutgoingSnapshot {
     }
   }
 
-  async #sendChunks(channel: Channel, chunks: AsyncIterable<Uint8Array>): Promise<void> {
+  async #sendChunks(channel: Channel, chunks: AsyncIterable<Uint8Array>, hash: SnapshotHash): Promise<void> {
     const chunkBytes = this.#env.options.snapshotChunkBytes;
     const source = chunks[Symbol.asyncIterator]();
     let message = this.#message(chunkBytes);
@@ -173,6 +173,7 @@ export class OutgoingSnapshot {
         }
         for (let taken = 0; taken < next.value.length; ) {
           const part = next.value.subarray(taken, taken + chunkBytes - used);
+          hash.update(part);
           message.set(part, 1 + used);
           used += part.length;
           taken += part.length;
@@ -203,11 +204,9 @@ export class OutgoingSnapshot {
     }
     if (this.#outcome !== null) return;
     this.#bucket.take(bytes);
-    const sent = message.subarray(0, 1 + bytes);
-    this.#hash.update(sent.subarray(1));
     this.bytes += bytes;
     this.#counters.snapshotBytesOut += bytes;
-    channel.ws.send(sent, () => this.#written.push(message));
+    channel.ws.send(message.subarray(0, 1 + bytes), () => this.#written.push(message));
   }
 
   async #answer(): Promise<{ readonly kind: SnapshotOutcome; readonly text: string }> {

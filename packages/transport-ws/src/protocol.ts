@@ -8,11 +8,11 @@ import type { Lane } from '@understudy/raft-node';
 export const HANDSHAKE_FORMAT = 1;
 
 /**
- * The protocol versions of this build. Peers use the highest version that both support. The frames are the same in both
- * versions; members with version 2 can apply the command CheckpointLeases.
+ * The protocol versions of this build. Peers use the highest version that both support. Members with version 2 can
+ * apply the command CheckpointLeases. In version 3, a snapshot ends with a faster hash.
  */
 export const PROTOCOL_MIN = 1;
-export const PROTOCOL_MAX = 2;
+export const PROTOCOL_MAX = 3;
 
 /** First byte after the handshake, second byte within it. */
 export const MessageKind = {

@@ -35,7 +35,7 @@ export function emptyChunk(bytes: number): Buffer {
   return message;
 }
 
-/** `hash` is SHA-256 over the header and all chunks; `totalBytes` counts the chunks alone. */
+/** `hash` is over the header and all chunks; `totalBytes` counts the chunks alone. */
 export function encodeSnapshotEnd(totalBytes: number, hash: Buffer): Buffer {
   const message = Buffer.alloc(9 + HASH_BYTES);
   message[0] = MessageKind.snapshotEnd;

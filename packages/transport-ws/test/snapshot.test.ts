@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { afterEach, expect, test } from 'vitest';
 import type { EndedSnapshot } from '../src/index.js';
 import { emptyChunk, encodeSnapshotEnd, encodeSnapshotHeader } from '../src/snapshot-codec.js';
+import { createSnapshotHash } from '../src/snapshot-hash.js';
 import { bytes, closeMembers, eventually, type Member, member, pair, text } from './cluster.js';
 import { RawPeer } from './raw-peer.js';
 
@@ -151,6 +152,7 @@ test('control frames pass while bulk and a snapshot are flooding', async () => {
 
 async function rawSnapshot(
   setup: Parameters<typeof member>[1] = {},
+  protocolMax = 1,
 ): Promise<{ one: Member; raw: RawPeer; outcome: Promise<string> }> {
   const one = await member(1, setup);
   one.transport.setPeers([{ id: 2, urls: [] }]);
@@ -166,7 +168,7 @@ async function rawSnapshot(
       }
     };
   });
-  const raw = await new RawPeer(one).join({ stream: 'snapshot' });
+  const raw = await new RawPeer(one).join({ stream: 'snapshot', protocolMax });
   return { one, raw, outcome };
 }
 
@@ -176,11 +178,14 @@ function chunk(length: number): Buffer {
   return message;
 }
 
-test('a snapshot with a wrong hash is corrupt for the receiver, and refused', async () => {
-  const { raw, outcome } = await rawSnapshot();
+test.each([1, 3])('a snapshot with a wrong hash is corrupt, and refused, in protocol %i', async (protocol) => {
+  const { raw, outcome } = await rawSnapshot({}, protocol);
   raw.send(encodeSnapshotHeader(bytes('h')));
   raw.send(chunk(100));
-  raw.send(encodeSnapshotEnd(100, createHash('sha256').update('h').update(chunk(100)).digest()));
+  const hash = createSnapshotHash(protocol);
+  hash.update(bytes('h'));
+  hash.update(Buffer.alloc(100, 6));
+  raw.send(encodeSnapshotEnd(100, hash.digest()));
   expect(await outcome).toBe('snapshot-corrupt');
   // Accept, credit, then done with the outcome `corrupt`.
   expect([...(await raw.message(2)).subarray(0, 2)]).toEqual([0x24, 2]);
