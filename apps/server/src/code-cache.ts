@@ -3,16 +3,17 @@
  * code that runs while a module loads, and is not written if the process is killed.
  *
  * V8 checks that cached code is of its version and flags, and trusts the rest. So a file is used only if no other user can
- * have written it, and if its hash fits both the source and the code. Without a usable file, a start only takes longer.
+ * have written it, and if it has the checksums of the source and of the code. Without such a file, a start takes longer.
  */
-import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { Script } from 'node:vm';
+import { crc32 } from 'node:zlib';
+import { withFileBytes } from './with-file-bytes.js';
 
-const HASH_BYTES = 32;
+const HEADER_BYTES = 8;
 const OPEN_TO_OTHERS = 0o077;
 
 export interface LoadedFile<Exports> {
@@ -20,6 +21,12 @@ export interface LoadedFile<Exports> {
   readonly usedCache: boolean;
   /** Saves the code of every function that has run so far, unless it is from the cache. Call it before V8's flags change. */
   readonly saveCode: () => void;
+}
+
+interface Source {
+  readonly filename: string;
+  readonly text: string;
+  readonly checksum: number;
 }
 
 /** Follows the variables of Node's own cache. Null if that is switched off. */
@@ -30,13 +37,10 @@ export function codeCacheFolder(env: NodeJS.ProcessEnv): string | null {
 
 /** Like `require`. The file must not use `import()`. */
 export function loadWithCodeCache<Exports>(filename: string, folder: string | null): LoadedFile<Exports> {
-  // As globals, the last three are getters, which V8 calls at each use.
-  const parameters = 'module, exports, require, __dirname, Buffer, performance, process';
-  const source = `(function (${parameters}) {${fs.readFileSync(filename, 'utf8')}\n})`;
-  const name = hashOf(filename, process.version).toString('hex', 0, 8);
+  const source = readSource(filename);
+  const name = crc32(filename + process.version).toString(16);
   const cache = folder !== null && makePrivateFolder(folder) ? join(folder, name) : null;
-  const cachedData = cache === null ? undefined : readCode(cache, source);
-  const script = new Script(source, { filename, cachedData });
+  const script = (cache === null ? null : loadCode(cache, source)) ?? new Script(source.text, { filename });
   const usedCache = script.cachedDataRejected === false;
   const module = { exports: {} };
   script.runInThisContext()(
@@ -54,6 +58,14 @@ export function loadWithCodeCache<Exports>(filename: string, folder: string | nu
   return { exports: module.exports as Exports, usedCache, saveCode };
 }
 
+function readSource(filename: string): Source {
+  // As globals, the last three are getters, which V8 calls at each use.
+  const opening = '(function (module, exports, require, __dirname, Buffer, performance, process) {';
+  return withFileBytes(filename, (bytes) => {
+    return { filename, text: `${opening}${bytes.toString()}\n})`, checksum: crc32(bytes, crc32(opening)) };
+  });
+}
+
 /** False if it cannot be made, or if something else is in its place. */
 function makePrivateFolder(folder: string): boolean {
   try {
@@ -66,25 +78,31 @@ function makePrivateFolder(folder: string): boolean {
   }
 }
 
-function readCode(cache: string, source: string): Buffer | undefined {
+/** Null if the file is missing, damaged, or for another source. */
+function loadCode(cache: string, source: Source): Script | null {
   try {
-    const saved = fs.readFileSync(cache);
-    const code = saved.subarray(HASH_BYTES);
-    return hashOf(source, code).equals(saved.subarray(0, HASH_BYTES)) ? code : undefined;
+    return withFileBytes(cache, (saved) => {
+      const cachedData = saved.subarray(HEADER_BYTES);
+      const fits = headerOf(source, cachedData).equals(saved.subarray(0, HEADER_BYTES));
+      return fits ? new Script(source.text, { filename: source.filename, cachedData }) : null;
+    });
   } catch {
-    return undefined;
+    return null;
   }
 }
 
-/** In place: if two processes write at once, or one is killed, the hash does not fit, and a later start writes it again. */
-function writeCode(cache: string, source: string, code: Buffer): void {
+/** In place: if two processes write at once, or one is killed, the checksum is wrong, and a later start writes it again. */
+function writeCode(cache: string, source: Source, code: Buffer): void {
   try {
-    fs.writeFileSync(cache, Buffer.concat([hashOf(source, code), code]));
+    fs.writeFileSync(cache, Buffer.concat([headerOf(source, code), code]));
   } catch {
     // The disk is full or read-only.
   }
 }
 
-function hashOf(first: string, second: string | Buffer): Buffer {
-  return createHash('sha256').update(first).update(second).digest();
+function headerOf(source: Source, code: Buffer): Buffer {
+  const header = Buffer.alloc(HEADER_BYTES);
+  header.writeUInt32LE(source.checksum, 0);
+  header.writeUInt32LE(crc32(code), 4);
+  return header;
 }

@@ -3,12 +3,14 @@
  * start again, open its log and its state, and compact. While it is missing, writes that need space are refused. It is
  * made again when there is room for two of it.
  */
+import { randomFillSync } from 'node:crypto';
 import { open, rm, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Logger } from './logger.js';
 
 const FILE = 'ballast';
-const CHUNK_BYTES = 1024 * 1024;
+/** Small: once glibc has freed a large block, it keeps more unused memory. */
+const CHUNK_BYTES = 64 * 1024;
 const CHECK_INTERVAL_MS = 5000;
 
 export class Ballast {
@@ -89,11 +91,10 @@ export class Ballast {
   async #make(): Promise<boolean> {
     const file = await open(this.#path, 'w', 0o600);
     try {
-      // Data that does not compress: some file systems compress files, or do not store zeros.
-      const chunk = Buffer.alloc(CHUNK_BYTES);
-      for (let at = 0; at < chunk.length; at += 4) chunk.writeUInt32LE(Math.imul(at + 1, 0x9e3779b1) >>> 0, at);
+      const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
       for (let left = this.#bytes; left > 0 && !this.#stopped; left -= chunk.length) {
-        await file.write(chunk, 0, Math.min(left, chunk.length));
+        // Random, since some file systems compress files, or store equal blocks once.
+        await file.write(randomFillSync(chunk), 0, Math.min(left, chunk.length));
       }
       if (!this.#stopped) await file.sync();
       return !this.#released;

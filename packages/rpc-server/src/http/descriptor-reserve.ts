@@ -4,6 +4,7 @@
  *
  * A new descriptor has the lowest free number. If that is near the limit, all below it are in use.
  */
+import { readFileSync } from 'node:fs';
 import type { Server, Socket } from 'node:net';
 import type { Logger } from '../calls/logger.js';
 
@@ -78,13 +79,24 @@ export class DescriptorReserve {
 
 let knownLimit: number | null = null;
 
-/** The limit of this process (`ulimit -n`), read once: that takes milliseconds. */
+/** The limit of this process (`ulimit -n`), read once. */
 function descriptorLimit(): number {
-  knownLimit ??= readDescriptorLimit();
+  knownLimit ??= limitFromProc() ?? limitFromReport();
   return knownLimit;
 }
 
-function readDescriptorLimit(): number {
+/** Null if the system has no /proc. */
+function limitFromProc(): number | null {
+  try {
+    const soft = /^Max open files\s+(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1];
+    return soft === undefined ? null : Number(soft);
+  } catch {
+    return null;
+  }
+}
+
+/** A report takes milliseconds, and memory that the process keeps. */
+function limitFromReport(): number {
   const { userLimits } = process.report.getReport() as { userLimits?: { open_files?: { soft: number | 'unlimited' } } };
   const soft = userLimits?.open_files?.soft;
   return typeof soft === 'number' ? soft : Number.POSITIVE_INFINITY;
