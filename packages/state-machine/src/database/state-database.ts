@@ -34,6 +34,11 @@ export interface StateDatabase {
 
 /** Small, since mvcc has a cache of values: LevelDB's cache of blocks would contain most of them a second time. */
 const BLOCK_CACHE_BYTES = 4 * 1024 * 1024;
+/**
+ * Each new table spans from the applied record to the newest version, so LevelDB rewrites all of its first level, some
+ * 10 MB, after every fourth. A larger buffer makes that rarer; a start reads up to this much of LevelDB's log.
+ */
+const WRITE_BUFFER_BYTES = 8 * 1024 * 1024;
 
 /** Callbacks of the state. They may be called within any of its methods. */
 export interface StateEvents {
@@ -83,7 +88,7 @@ export async function loadStateDatabase(
 
 export async function openStateStore(disk: Disk, directory: string): Promise<Store> {
   try {
-    return await disk.openStore(directory, { cacheBytes: BLOCK_CACHE_BYTES });
+    return await disk.openStore(directory, { cacheBytes: BLOCK_CACHE_BYTES, writeBufferBytes: WRITE_BUFFER_BYTES });
   } catch (error) {
     const { code, message } = error as { code?: string; message: string };
     throw code === 'corrupted' ? new StateDamageError(message, { cause: error }) : error;
