@@ -16,6 +16,7 @@ import { benchLearnerCopy } from './learner-copy.js';
 import { benchLogins } from './logins.js';
 import { benchLongAnswers } from './long-answers.js';
 import { etcdVersion, machineFacts } from './machine.js';
+import { stolenShare } from './machine-noise.js';
 import { benchMemory } from './memory.js';
 import { print } from './print.js';
 import { benchPuts } from './puts.js';
@@ -119,11 +120,13 @@ const RUN: Readonly<Record<Scenario, () => Promise<void>>> = {
     }),
 };
 for (const scenario of options.only) {
+  const stolen = stolenShare();
   // A whole run takes more than half an hour, so one failure must not cost the figures of the others.
   await RUN[scenario]().catch((error: unknown) => {
     console.error(`the scenario ${scenario} failed:`, error);
     process.exitCode = 1;
   });
+  print(`${scenario}: the host of this machine took ${stolen().toFixed(1)} % of its processors`);
 }
 
 const lines = comparison.lines();
