@@ -17,7 +17,8 @@ const mutant = (name: string) => {
 test('a failing run is shrunk to a few faults, kept as a case, and replayed from it', {
   timeout: 600_000,
 }, async () => {
-  const { planOf, run } = await buildMutant(mutant('batch-without-sync'));
+  // It shows only after a restart, so a run needs a fault to fail.
+  const { planOf, run } = await buildMutant(mutant('vote-forgotten-at-start'));
   let plan: Plan = planOf(1);
   let result = run(plan);
   for (let seed = 2; result.violation === null; seed++) {
