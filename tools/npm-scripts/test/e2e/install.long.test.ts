@@ -23,7 +23,9 @@ let commit: string;
  * errors to standard output, so a failure shows the end of that too.
  */
 async function run(file: string, args: readonly string[], options: ExecFileOptions = {}): Promise<string> {
-  const env = Object.entries(process.env).filter(([name]) => !/^(npm_|pnpm_|VITEST|NODE_)/i.test(name));
+  const env = Object.entries(process.env).filter(
+    ([name]) => !/^(npm_|pnpm_|VITEST|NODE_(?!EXTRA_CA_CERTS))/i.test(name),
+  );
   const all = { ...options, env: Object.fromEntries(env), maxBuffer: 64 * 1024 * 1024, encoding: 'utf8' } as const;
   try {
     return (await execute(file, [...args], all)).stdout;
