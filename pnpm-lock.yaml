@@ -60,6 +60,9 @@ importers:
       '@types/node':
         specifier: ^20.19.0
         version: 20.19.43
+      asn1js:
+        specifier: ^4.1.0
+        version: 4.1.0
       commander:
         specifier: 14.0.3
         version: 14.0.3
@@ -324,6 +327,9 @@ importers:
       '@understudy/text-files':
         specifier: workspace:*
         version: link:../text-files
+      asn1js:
+        specifier: ^4.1.0
+        version: 4.1.0
       ws:
         specifier: 'catalog:'
         version: 8.23.0

@@ -1,24 +1,15 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { type Manifest, rootVersionFindings } from '../src/root-versions.js';
-
-const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
-
-const manifestIn = (folder: string): Manifest =>
-  JSON.parse(readFileSync(join(ROOT, folder, 'package.json'), 'utf8')) as Manifest;
+import { rootVersionFindings } from '../src/root-versions.js';
+import { manifestIn, packageFolders, ROOT } from './manifests.js';
 
 it('what the root shares with the catalog or a package has one version', () => {
   const { catalog } = parse(readFileSync(join(ROOT, 'pnpm-workspace.yaml'), 'utf8')) as {
     catalog: Record<string, string>;
   };
-  const packages = ['packages', 'apps', 'tools'].flatMap((group) =>
-    readdirSync(join(ROOT, group))
-      .filter((folder) => existsSync(join(ROOT, group, folder, 'package.json')))
-      .map((folder) => manifestIn(join(group, folder))),
-  );
+  const packages = packageFolders('packages', 'apps', 'tools').map(manifestIn);
   expect(packages.length).toBeGreaterThan(15);
   expect(rootVersionFindings(manifestIn('.'), catalog, packages)).toEqual([]);
 });
