@@ -196,7 +196,7 @@ describe('the sizes of the state', () => {
     await jsonCall(lone.clientUrl, '/v3/maintenance/hash', {});
     const full = await status();
     expect(full.inUse).toBeGreaterThan(12_000_000);
-    expect(full.total).toBeGreaterThan(12_000_000);
+    expect((await metrics()).get('understudy_state_disk_bytes')).toBeGreaterThan(12_000_000);
     expect(full.total).toBeLessThan(24_000_000);
     const { revision } = (await client.get('key')).header;
     await jsonCall(lone.clientUrl, '/v3/kv/compaction', { revision, physical: true });
