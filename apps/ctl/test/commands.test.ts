@@ -605,6 +605,6 @@ it.each([
   expect([code, stderr]).toEqual([128, expect.stringMatching(text)]);
 });
 
-it('version tells the version of the tool and of its API', async () => {
+it('version prints the version of the tool and of its API', async () => {
   expect((await capture(['version'])).stdout).toMatch(/^understudyctl version: \d+\.\d+\.\d+\nAPI version: 3\.7\n$/);
 });

@@ -118,7 +118,7 @@ describe('leases', () => {
     );
   });
 
-  it('tell what is left of them, and their keys', () => {
+  it('are printed with their remaining time and their keys', () => {
     const answer = LeaseTimeToLiveResponse.create({
       header: HEADER,
       id,
@@ -211,7 +211,7 @@ describe('endpoints', () => {
     errors: ['etcdserver: no leader'],
   });
 
-  it('tell their status', () => {
+  it('are printed with their status', () => {
     const list = [{ endpoint: '127.0.0.1:2379', status }];
     expect(printed('simple', (p) => p.endpointStatus(list))).toBe(
       '127.0.0.1:2379, 00000000000000a1, 3.4.0, 25 kB, true, false, 2, 33, 32, etcdserver: no leader\n',
@@ -234,7 +234,7 @@ describe('endpoints', () => {
     );
   });
 
-  it('tell what servers have told since 3.6, but for the simple format, whose columns scripts know', () => {
+  it('have the fields of etcd 3.6, except in the simple format, whose columns scripts depend on', () => {
     const recent = {
       ...status,
       version: '3.7.4',
@@ -268,7 +268,7 @@ describe('endpoints', () => {
     );
   });
 
-  it('tell their health, on stderr in the simple format', () => {
+  it('are printed with their health, on stderr in the simple format', () => {
     const list = [
       { endpoint: 'a:1', healthy: true, tookMs: 1.446696, error: '' },
       { endpoint: 'b:1', healthy: false, tookMs: 5001.217113, error: 'context deadline exceeded' },

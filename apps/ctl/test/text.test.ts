@@ -158,7 +158,7 @@ describe('a call that took too long', () => {
       new ClientError('DEADLINE_EXCEEDED', `the call took longer than 5000 ms${reason}`, { outcome: 'unknown' }),
     );
 
-  it('is told as etcdctl does, with the cause if there is one', () => {
+  it('is printed as by etcdctl, with the cause if there is one', () => {
     expect(late()).toBe('context deadline exceeded');
     expect(late(': a:1: connect ECONNREFUSED')).toBe('context deadline exceeded (a:1: connect ECONNREFUSED)');
   });

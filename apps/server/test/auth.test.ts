@@ -400,7 +400,7 @@ describe('every method of the table', () => {
     return Buffer.from(first?.value ?? new Uint8Array(0)).toString();
   };
 
-  it('is closed to who has no name but for three, and to who has no permission but for those of any user', async () => {
+  it('needs a user, except for three, and a permission, except for those that are open to any user', async () => {
     const { root } = await begin();
     await must('lease/grant', { ID: 9, TTL: 600 }, root);
     await must('kv/put', put('z', { lease: 9 }), root);

@@ -13,15 +13,15 @@ describe('the version of a cluster', () => {
     newMemberRecord({ id, peerUrls: [], protocol });
   const speaks = (api: string) => ({ min: 1, max: 1, api });
 
-  it('is the lowest that a member speaks, without its patch', () => {
+  it('is the lowest version of a member, without its patch', () => {
     expect(clusterVersion([member(1, speaks('3.12.1')), member(2, speaks('3.9.4'))])).toBe('3.9.0');
   });
 
-  it('is 3.4 while a member runs a release that does not say what it speaks', () => {
+  it('is 3.4 while a member runs a release that reports no version', () => {
     expect(clusterVersion([member(1, speaks('3.7.4')), member(2, { min: 1, max: 1 })])).toBe('3.4.0');
   });
 
-  it('leaves out who was added and has never started', () => {
+  it('ignores a member that was added and has never started', () => {
     expect(clusterVersion([member(1, speaks('3.7.4')), member(2, null)])).toBe('3.7.0');
     expect(clusterVersion([member(2, null)])).toBe(OWN);
   });
@@ -40,7 +40,7 @@ describe('a server', () => {
     return status === 200 ? answer['version'] : answer['message'];
   };
 
-  it('says on both ports and in its status which API it speaks', async () => {
+  it('reports the version of its API on both ports and in its status', async () => {
     const body = { etcdserver: ETCD_API_VERSION, etcdcluster: OWN, storage: OWN };
     for (const url of [lone.clientUrl, lone.peerUrl]) {
       expect(await (await fetch(`${url}/version`)).json()).toEqual(body);

@@ -70,7 +70,7 @@ describe('command line', () => {
     ],
     ['a URL with a path', ['--listen-client-urls=http://a:1/x'], /must not have a path/],
     [
-      'port 0 that nobody could be told',
+      'port 0, which cannot be advertised',
       ['--advertise-client-urls=http://127.0.0.1:0'],
       /--advertise-client-urls: http:\/\/127.0.0.1:0 must be one of the URLs listened on/,
     ],
@@ -167,7 +167,7 @@ describe('command line', () => {
     expect(() => configOf([], { ETCD_WAL_DIR: '/x' })).toThrow(/^ETCD_WAL_DIR: --wal-dir: /);
   });
 
-  it('tells the cluster of no unix socket, unless there is nothing else', () => {
+  it('advertises no unix socket, unless there is nothing else', () => {
     const socket = 'unix:///run/s.sock';
     expect(configOf([`--listen-client-urls=${socket},http://a:1`]).advertiseClientUrls).toEqual(['http://a:1']);
     expect(configOf([`--listen-client-urls=${socket}`]).advertiseClientUrls).toEqual([socket]);

@@ -54,7 +54,7 @@ async function memberNames(server: RunningServer): Promise<string[]> {
   return ((body['members'] ?? []) as { name?: string }[]).map(({ name = '' }) => name).sort();
 }
 
-it('members that come first make the cluster, later ones are refused, and a restart asks nobody', async () => {
+it('members that come first make the cluster, later ones are refused, and a restart sends no request', async () => {
   await put('/_etcd/registry/t-1/_config/size', '2');
   const [one, two, three] = (await freePorts(3)) as [number, number, number];
   const [first] = await Promise.all([start('d1', 't-1', one), start('d2', 't-1', two)]);
@@ -80,7 +80,7 @@ it('members with the same name are refused, also at the next start', async () =>
   }
 });
 
-it('a token that nobody made is refused', async () => {
+it('an unknown token is refused', async () => {
   const [port] = (await freePorts(1)) as [number];
   await expect(start('d4', 'unknown', port)).rejects.toThrow(
     /is not in the key \/_etcd\/registry\/unknown\/_config\/size/,

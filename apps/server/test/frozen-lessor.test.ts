@@ -62,7 +62,7 @@ it('an overdue lease is gone when its revocation is applied', async () => {
   expect(looks).toBe(3);
 });
 
-it('an overdue lease that the CORRUPT alarm keeps from being revoked is not renewed, and the caller is told at once', async () => {
+it('an overdue lease that the CORRUPT alarm keeps from being revoked is not renewed, and the call fails at once', async () => {
   corrupt = true;
   await expect(ask(leaseKeepAlive)).rejects.toMatchObject({ text: 'etcdserver: corrupt cluster', retryable: false });
 });

@@ -109,7 +109,7 @@ describe('a gRPC call', () => {
     expect((await answerOf(stream)).trailers).toMatchObject({ 'grpc-status': '12', 'grpc-message': text });
   });
 
-  it('with a compression that is not spoken is unimplemented, and says which are', async () => {
+  it('with an unknown compression is unimplemented, and gets the list of known ones', async () => {
     const answer = await unaryCall(session, put, putRequest('x'), { 'grpc-encoding': 'snappy' });
     expect(answer.trailers).toMatchObject({ 'grpc-status': '12', 'grpc-accept-encoding': 'identity,gzip' });
   });
@@ -162,7 +162,7 @@ describe('a gRPC call', () => {
     expect((await answerOf(stream)).trailers['grpc-status']).toBe('12');
   });
 
-  it('whose time is over is told so, and a timeout that is none is refused', async () => {
+  it('fails at its deadline, and an invalid timeout is refused', async () => {
     const late = await unaryCall(session, put, putRequest('late'), { 'grpc-timeout': '0S' });
     expect(late.trailers['grpc-status']).toBe('4');
     const stream = openWatch('late', { 'grpc-timeout': '50m' });
@@ -211,7 +211,7 @@ describe('answers that a client asks for and does not read', () => {
 });
 
 describe('a gRPC stream', () => {
-  it('tells events as they come, and ends with OK once nothing can come any more', async () => {
+  it('sends events as they come, and ends with OK once nothing can come any more', async () => {
     const stream = openWatch('watched');
     const answer = answerOf(stream);
     await once(stream, 'response');
@@ -412,7 +412,7 @@ describe('an HTTP/2 connection', () => {
     await own.end();
   });
 
-  it('that says nothing is pinged, and ended where no answer comes', async () => {
+  it('that is idle is pinged, and closed if no answer comes', async () => {
     const own = await startLoneServer(['--grpc-keepalive-interval=100ms', '--grpc-keepalive-timeout=200ms']);
     const alive = connectHttp2(own.clientUrl);
     let pinged = 0;
@@ -454,7 +454,7 @@ describe('an HTTP/2 connection', () => {
     await own.end();
   });
 
-  it('is told to go elsewhere when the server stops, after its calls are answered', async () => {
+  it('gets GOAWAY when the server stops, after its calls are answered', async () => {
     const own = await startLoneServer();
     const client = connectHttp2(own.clientUrl);
     const stream = openCall(client, WatchService.methods.watch);

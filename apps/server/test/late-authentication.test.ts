@@ -118,8 +118,8 @@ function ask(method: object, request: object = {}, call: Partial<Call> = {}): Pr
   return dispatcher.unary(method as MethodDescriptor, request, { raw: null, timeoutMs: 2000, ...call });
 }
 
-describe('a member that has not heard that authentication is on', () => {
-  it('tells nobody without a name what it reads, by whatever method', async () => {
+describe('a member that has not yet applied the entry that enables authentication', () => {
+  it('refuses anonymous reads, by every method', async () => {
     const reading = services
       .flatMap((service) => Object.values<MethodDescriptor>(service.methods))
       .filter((method) => method.kind === 'unary' && method.permission !== 'none')
@@ -136,7 +136,7 @@ describe('a member that has not heard that authentication is on', () => {
     }
   });
 
-  it('hears of it before it lists members, also for who does not ask for the newest list', async () => {
+  it('applies it before it lists members, even if the list need not be linearizable', async () => {
     addClusterService(table, member, calls, {} as MemberCommands);
     const { memberList } = ClusterService.methods;
     expect(await ask(memberList)).toHaveProperty('members');
@@ -147,7 +147,7 @@ describe('a member that has not heard that authentication is on', () => {
     expect(await ask(memberList)).toHaveProperty('members');
   });
 
-  it('hears of it before it passes a call on to the leader', async () => {
+  it('applies it before it forwards a call to the leader', async () => {
     const passedOn: object[] = [];
     const { leaseTimeToLive } = LeaseService.methods;
     table.add(
@@ -160,7 +160,7 @@ describe('a member that has not heard that authentication is on', () => {
     expect(passedOn).toEqual([]);
   });
 
-  it('proposes once more, by its name, what was refused since it was proposed without one', async () => {
+  it('proposes a command again with its user if it was refused for having none', async () => {
     const { token, grant } = grantToken();
     const callers: (string | undefined)[] = [];
     table.add(KVService.methods.put, async (_request, { identity }) => {
@@ -174,7 +174,7 @@ describe('a member that has not heard that authentication is on', () => {
     expect(callers).toEqual([undefined, 'root']);
   });
 
-  it('renews no lease for nobody, on a stream that is older than authentication', async () => {
+  it('renews no lease for an anonymous caller, on a stream that is older than authentication', async () => {
     addLeaseService(table, member, calls, access);
     Object.assign(member.node, { callPeer: () => new Promise(() => undefined) });
     const ended = new Promise((resolve) => {
@@ -192,7 +192,7 @@ describe('a member that has not heard that authentication is on', () => {
 });
 
 describe('a refusal', () => {
-  it('counts what others have granted, which this member has not heard of', async () => {
+  it('considers grants that this member has not yet applied', async () => {
     enable();
     const { token, grant } = grantToken();
     table.add(KVService.methods.range, async () => KVService.methods.range.output.create());
@@ -205,7 +205,7 @@ describe('a refusal', () => {
     await ask(KVService.methods.range);
   });
 
-  it('is no refusal if nobody can say whether it still holds', async () => {
+  it('is not final if the cluster cannot confirm it', async () => {
     enable();
     Object.assign(member, {
       readBarrier: () => Promise.reject(RpcError.from({ code: 14, text: 'no leader' } as never)),
@@ -237,7 +237,7 @@ describe('a watch that is older than authentication', () => {
     told.flatMap(({ events }) => events.map(({ kv }) => Buffer.from(kv?.value ?? []).toString()));
   afterEach(() => stream.onClose());
 
-  it('ends before it tells anything more to who has no name', async () => {
+  it('ends before it sends another event to an anonymous caller', async () => {
     watch();
     put('public');
     enable();
@@ -247,7 +247,7 @@ describe('a watch that is older than authentication', () => {
     expect(told.at(-1)?.cancelReason).toContain('user name is empty');
   });
 
-  it('goes on, without a gap, for who has a token that this member hears of later', async () => {
+  it('goes on, without a gap, for a caller whose token this member applies later', async () => {
     const { token, grant } = grantToken();
     watch({ token });
     put('public');

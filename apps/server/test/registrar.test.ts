@@ -140,7 +140,7 @@ describe('the registrar of a leader', { timeout: 30_000 }, () => {
     await machine.close();
   });
 
-  it('tells a standby that it is a member after an operator has added one with its peer URLs', async () => {
+  it('answers a standby that it is a member after an operator has added one with its peer URLs', async () => {
     const machine = new Machine();
     machine.report();
     await machine.hear();
@@ -191,7 +191,7 @@ describe('the registrar of a leader', { timeout: 30_000 }, () => {
     ['a client URL of another scheme', { clientUrls: ['file:///etc'] }, /client URLs cannot be used/],
     ['a name without end', { name: 'x'.repeat(1000) }, /too long/],
     ['another cluster', { clusterId: 77 }, /it stands by for cluster 000000000000004d, and this is/],
-    ['no protocol', { minProtocol: 0, maxProtocol: 0 }, /it speaks protocol 0 to 0/],
+    ['no protocol', { minProtocol: 0, maxProtocol: 0 }, /it supports protocol 0 to 0/],
   ];
   it.each(bad)('refuses %s, and registers nothing', async (_what, report, text) => {
     const machine = new Machine();

@@ -277,7 +277,7 @@ describe('the client port of a standby, over HTTP/2', () => {
     given.on('error', () => undefined);
     await once(given, 'data');
     given.close(8);
-    await waitUntil('the member hears of it', () => closed.includes('/given-up'));
+    await waitUntil('the call ends at the member', () => closed.includes('/given-up'));
     const cut = open.request({ ...GRPC, ':path': '/cut' });
     cut.on('error', () => undefined);
     cut.resume();

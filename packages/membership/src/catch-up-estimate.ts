@@ -27,7 +27,7 @@ function timeLeft(left: number, done: number, passedMs: number): number | null {
 /** The end of a sentence about a member that is behind. */
 export function describeEstimate(view: ClusterView, member: MemberView, policy: Policy): string {
   const leftMs = estimateCatchUpMs(view, member, policy);
-  if (leftMs === null) return 'it cannot be told yet when it will be ready';
+  if (leftMs === null) return 'it is not known yet when it will be ready';
   // Whole seconds: the estimate is not more exact than that.
   const left = formatDuration(Math.max(1, Math.ceil(leftMs / 1_000)) * 1_000);
   return member.replication === 'snapshot' ? `about ${left} more, then the entries since` : `about ${left} more`;

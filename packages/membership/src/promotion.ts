@@ -52,11 +52,11 @@ export function holdLearner(situation: Situation, learner: MemberView): Hold | u
     return holdMember(learner, 'slow', `${who} took ${formatAge(lastRoundMs)} to catch up last time; ${limit}`);
   }
   if (learner.protocol === null) {
-    return holdMember(learner, 'protocol', `${who} has not said which protocol versions it speaks`);
+    return holdMember(learner, 'protocol', `${who} has not reported its protocol versions`);
   }
   const { min, max } = learner.protocol;
   if (view.protocol < min || view.protocol > max) {
-    const text = `${who} speaks protocol ${min} to ${max}, and the cluster uses ${view.protocol}`;
+    const text = `${who} supports protocol ${min} to ${max}, and the cluster uses ${view.protocol}`;
     return holdMember(learner, 'protocol', text);
   }
   return undefined;

@@ -168,6 +168,6 @@ function release(situation: Situation, { standby, reservation }: Reserved): Acti
 
 function forget(situation: Situation, standbys: readonly StandbyView[]): Action {
   const registrationIds = standbys.map(({ registrationId }) => registrationId).sort((a, b) => a - b);
-  const text = `forget ${standbys.length} standbys that were not heard of for removeDelay`;
+  const text = `forget ${standbys.length} standbys that were silent for removeDelay`;
   return { type: 'forget', registrationIds, ...stamp(situation, text) };
 }

@@ -38,7 +38,7 @@ function attempt(run: () => readonly string[]): readonly string[] {
 }
 
 describe('the checks of the planner', () => {
-  it('find nothing where there is no mistake', () => {
+  it('find nothing if there is no mistake', () => {
     expect(firstCaught(plan)).toBeUndefined();
   }, 120_000);
 

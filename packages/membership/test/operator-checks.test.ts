@@ -54,7 +54,7 @@ describe('promoting', () => {
     });
     const unknown = { ...sending, snapshot: null };
     expect(checkPromote(view([...TRIO, unknown]), 4, policy())).toMatchObject({
-      text: 'n4 (0000000000000004) is still being sent a snapshot: nothing is known of how far it is; it cannot be told yet when it will be ready',
+      text: 'n4 (0000000000000004) is still being sent a snapshot: nothing is known of how far it is; it is not known yet when it will be ready',
     });
   });
 

@@ -4,7 +4,7 @@
  * interval later, and again at every interval until an election timeout has passed. From then on the ordinary timeout
  * decides.
  *
- * This only brings a pre-vote forward. A voter that still hears from the leader refuses it, so a member that merely
+ * This only brings a pre-vote forward. A voter whose leader is still active refuses it, so a member that merely
  * lost its own connection changes nothing.
  */
 export class CrashFailover {

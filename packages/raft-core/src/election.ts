@@ -1,6 +1,6 @@
 /**
  * Campaigns and votes. Dissertation, section 3.4; 3.6.1 (who may be voted for), 9.6 (pre-vote), 6.2 and 4.2.3 (members
- * that hear from a leader ignore candidates), 3.10 (transfer).
+ * with an active leader ignore candidates), 3.10 (transfer).
  */
 import { Campaign } from './campaign.js';
 import { isConfChange } from './conf-change-codec.js';
@@ -56,7 +56,7 @@ function rankWithout(raft: Raft, dead: number): number {
   return rank;
 }
 
-/** True if a vote or pre-vote request must be dropped, since this member hears from a leader. */
+/** True if a vote or pre-vote request must be dropped, since this member has an active leader. */
 export function ignoresCandidate(raft: Raft, message: Message): boolean {
   if (message.context === Campaign.Transfer) return false;
   return raft.options.checkQuorum && raft.lead !== 0 && raft.electionElapsed < raft.options.electionTicks;

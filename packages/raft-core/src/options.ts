@@ -55,7 +55,7 @@ export interface RaftOptions {
   /** Read requests that a leader holds until they are confirmed; further requests are dropped. Default 65536. */
   readonly maxPendingReads?: number;
   /**
-   * A leader steps down if it does not hear from a quorum for an election timeout, and a member that hears from a
+   * A leader steps down if no quorum answers for an election timeout, and a member with an active
    * leader ignores candidates. Dissertation, section 6.2. Default false.
    */
   readonly checkQuorum?: boolean;

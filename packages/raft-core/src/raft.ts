@@ -52,7 +52,7 @@ export class Raft {
 
   /** Leader only: the target of a leadership transfer; 0 for none. No proposals are accepted meanwhile. */
   leadTransferee = 0;
-  /** Leader only: a member was told to campaign in this term regardless of leases, so leases no longer hold. */
+  /** Leader only: TimeoutNow was sent in this term. Its receiver ignores leases, so they no longer hold. */
   leaseVoid = false;
   /** Leader only: there may be a config change up to this index, so none is proposed until it is applied. */
   pendingConfIndex = 0;

@@ -161,7 +161,7 @@ export class RawNode {
   }
 
   /**
-   * Forgets the leader, so that this member grants votes that it would refuse while it hears from one. The election
+   * Forgets the leader, so that this member grants votes that it would refuse while one is active. The election
    * timer goes on. No effect on leaders and candidates, nor with `lease-based` reads.
    */
   forgetLeader(): void {

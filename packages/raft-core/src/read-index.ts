@@ -147,7 +147,7 @@ export function handleReadIndexResponse(raft: Raft, message: Message): void {
 }
 
 /**
- * No other member can be leader yet, if the clocks run at the same speed and none was told to campaign regardless of
+ * No other member can be leader yet, if the clocks run at the same speed and none was asked to campaign regardless of
  * the lease.
  */
 function holdsLease(raft: Raft): boolean {

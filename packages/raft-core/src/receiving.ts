@@ -31,7 +31,7 @@ export function handleAppend(raft: Raft, message: Message): void {
 }
 
 export function handleHeartbeat(raft: Raft, message: Message): void {
-  // A recovering member may have less than the leader believes, until its new session begins.
+  // A recovering member may have less than the leader has recorded, until its new session begins.
   const known = raft.options.replicationSessions ? Math.min(message.commit, raft.log.lastIndex()) : message.commit;
   raft.log.commitTo(known);
   const answer = raft.answer(MessageType.HeartbeatResp, message);

@@ -171,7 +171,7 @@ function handleOldTerm(raft: Raft, message: Message): void {
     case MessageType.Heartbeat:
     case MessageType.App:
       // An outdated leader must learn the new term. Otherwise it would neither be replaced nor step down: members that
-      // pre-vote, or that hear from a leader, do not raise its term.
+      // pre-vote, or that have an active leader, do not raise its term.
       if (checkQuorum || preVote) raft.sendAfterAppend(raft.message(MessageType.AppResp, message.from));
       return;
     case MessageType.PreVote: {

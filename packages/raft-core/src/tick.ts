@@ -51,7 +51,7 @@ function tickLeader(raft: Raft): void {
   broadcastHeartbeat(raft);
 }
 
-/** Steps down without a quorum; otherwise begins a new period in which every member must be heard from again. */
+/** Steps down without a quorum; otherwise begins a new period in which every member must answer again. */
 function keepsQuorum(raft: Raft): boolean {
   const active = raft.tracker.quorumActive();
   if (!active) becomeFollower(raft, raft.term, 0);

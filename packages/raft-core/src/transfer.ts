@@ -1,5 +1,5 @@
 /**
- * Leadership transfer: the target is brought up to date, then told to campaign at once. Dissertation, section 3.10. No
+ * Leadership transfer: the target is brought up to date, then asked to campaign at once. Dissertation, section 3.10. No
  * proposals are accepted meanwhile. The transfer is given up after an election timeout, and never goes to a learner.
  */
 import { maybeAutoLeave } from './membership.js';

@@ -159,7 +159,7 @@ describe('asynchronous storage writes', () => {
     expect(node.ready().committedEntries.map(({ index }) => index)).toEqual([11]);
   });
 
-  it('a snapshot is applied when it is written, also where the term moved on meanwhile', () => {
+  it('a snapshot is applied when it is written, even if the term moved on meanwhile', () => {
     const { log, node } = start();
     const install = new Message(MessageType.Snap, 1, 2, 2);
     install.snapshot = { index: 50, term: 2, confState: VOTERS, data: bytes('state') };
@@ -173,7 +173,7 @@ describe('asynchronous storage writes', () => {
     expect(node.status()).toMatchObject({ firstIndex: 51, lastIndex: 50, commit: 50 });
   });
 
-  it('while a snapshot is written, nothing is applied and nobody campaigns', () => {
+  it('while a snapshot is written, nothing is applied and no campaign begins', () => {
     const { log, node } = start();
     const install = new Message(MessageType.Snap, 1, 2, 2);
     install.snapshot = { index: 50, term: 2, confState: VOTERS, data: bytes('state') };

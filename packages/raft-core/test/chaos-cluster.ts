@@ -2,7 +2,7 @@
  * A cluster to which everything happens that may happen to one: messages lost, doubled and out of order, crashes at any
  * point between two writes, members added and removed, reads from disk that take their time. A list of numbers says
  * what; so a failure replays, and shrinks. After every step the properties of Raft are checked (dissertation, figure
- * 3.2), and that no read is stale. Where `damage` is on, members lose what they had acknowledged, too, as long as a quorum
+ * 3.2), and that no read is stale. If `damage` is on, members lose what they had acknowledged, too, as long as a quorum
  * did not.
  */
 import {
@@ -409,8 +409,8 @@ function isQuorumWithout({ voters, votersOutgoing }: ConfState, ids: readonly nu
 }
 
 /**
- * A limit of config changes that take effect at apply: a voter in somebody's configuration knows already that it is none.
- * Where its log is the longer one, it refuses a vote that the other needs. It takes a leader that removed itself; hosts
+ * A limit of config changes that take effect at apply: a member has applied its demotion or removal, others have not.
+ * If its log is the longer one, it refuses a vote that the other needs. It takes a leader that removed itself; hosts
  * hand over first.
  */
 export function isTornByRemoval(members: readonly { id: number; state: Snapshot }[]): boolean {

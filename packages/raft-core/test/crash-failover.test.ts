@@ -21,7 +21,7 @@ describe('crash failover', () => {
     expect(network.get(2).node.term).toBe(3);
   });
 
-  it('a flaky link changes nothing: voters that hear from the leader refuse', () => {
+  it('a flaky link changes nothing: voters with an active leader refuse', () => {
     const network = Network.of([1, 2, 3], options);
     network.campaign(1);
     network.lose = ({ from, to }) => (from === 1 && to === 3) || (from === 3 && to === 1);

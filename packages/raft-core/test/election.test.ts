@@ -120,7 +120,7 @@ describe('pre-vote', () => {
 });
 
 describe('check-quorum', () => {
-  it('a leader that hears from no quorum for an election timeout steps down', () => {
+  it('a leader without answers from a quorum for an election timeout steps down', () => {
     const network = Network.of([1, 2, 3], { checkQuorum: true });
     network.campaign(1);
     network.isolate(1);
@@ -131,7 +131,7 @@ describe('check-quorum', () => {
     expect(network.get(1).node.lead).toBe(0);
   });
 
-  it('a leader that hears from one of two others stays', () => {
+  it('a leader with answers from one of two others stays', () => {
     const network = Network.of([1, 2, 3], { checkQuorum: true });
     network.campaign(1);
     network.isolate(3);
@@ -139,7 +139,7 @@ describe('check-quorum', () => {
     expect(network.get(1).leads).toBe(true);
   });
 
-  it('a candidate with a higher term is ignored by members that hear from the leader', () => {
+  it('a candidate with a higher term is ignored by members with an active leader', () => {
     const network = Network.of([1, 2, 3], { checkQuorum: true });
     network.campaign(1);
     network.campaign(3);
@@ -148,7 +148,7 @@ describe('check-quorum', () => {
     expect(network.get(2).node.term).toBe(2);
   });
 
-  it('the candidate that went ahead brings the old leader to its term when it hears from it', () => {
+  it('the candidate that went ahead brings the old leader to its term by answering its message', () => {
     const network = Network.of([1, 2, 3], { checkQuorum: true });
     network.campaign(1);
     network.campaign(3);

@@ -220,7 +220,7 @@ describe('leaving a joint configuration by itself', () => {
 });
 
 describe('learners', () => {
-  it('never campaign, neither by themselves nor when told to', () => {
+  it('never campaign, neither by themselves nor on request', () => {
     const network = Network.of([1, 2], {}, { learners: [3] });
     network.lose = () => true;
     network.tick(100, [3]);

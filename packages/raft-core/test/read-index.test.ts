@@ -95,7 +95,7 @@ describe('ReadIndex', () => {
     expect(leader.readStates).toEqual([{ index: 12, context: 4 }]);
   });
 
-  it('also where the leader is the only voter', () => {
+  it('even if the leader is the only voter', () => {
     const network = Network.of([1]);
     const { node } = network.get(1);
     node.campaign();
@@ -242,7 +242,7 @@ describe('reads under a lease', () => {
     expect(heartbeats(network)).toEqual([]);
   });
 
-  it('need a round after a member was told to campaign regardless of the lease', () => {
+  it('need a round after TimeoutNow, whose receiver ignores the lease', () => {
     const network = Network.of([1, 2, 3], options);
     network.campaign(1);
     network.lose = ({ type }) => type === MessageType.TimeoutNow;

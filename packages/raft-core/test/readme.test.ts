@@ -11,7 +11,7 @@ it('the example of the README is the one in examples, and runs', () => {
   expect(example()).toEqual(['hi', 'hi', 'hi']);
 });
 
-it('the README tells every option and its default', () => {
+it('the README lists every option and its default', () => {
   const readme = read('README.md');
   const shown = (value: unknown): string => (value === Number.MAX_SAFE_INTEGER ? 'no limit' : String(value));
   for (const [name, value] of Object.entries(resolveOptions({ id: 1 }))) {

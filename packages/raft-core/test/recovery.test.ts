@@ -61,7 +61,7 @@ describe('a member that recovers', () => {
     expect(network.get(1).node.commitIndex).toBe(18);
   });
 
-  it('gives no vote and no pre-vote, and does not campaign, also when told to', () => {
+  it('gives no vote and no pre-vote, and does not campaign, even on request', () => {
     const network = settled();
     network.get(3).damage(12);
     network.isolate(1);
@@ -148,7 +148,7 @@ describe('a member that recovers', () => {
     }
   });
 
-  it('does not keep a leader in office that hears from no other member', () => {
+  it('does not keep a leader from stepping down if no other member answers', () => {
     const network = settled();
     network.get(3).damage(12);
     network.isolate(2);

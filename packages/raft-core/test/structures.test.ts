@@ -138,7 +138,7 @@ describe('the unstable tail', () => {
     );
   });
 
-  it('lets go of what is durable at once', () => {
+  it('releases durable entries at once', () => {
     const tail = new UnstableTail(1);
     tail.append([entry(1, 1), entry(2, 1), entry(3, 1)], 0);
     tail.stableTo(2, 1);

@@ -98,7 +98,7 @@ describe('leadership transfer', () => {
     expect(network.get(1).node.leadTransferee).toBe(0);
   });
 
-  it('the target campaigns when it is told to, even while all members hear from the leader', () => {
+  it('the target campaigns on TimeoutNow, even while all members have an active leader', () => {
     const network = Network.of([1, 2, 3], { checkQuorum: true });
     network.campaign(1);
     network.get(1).node.transferLeadership(2);

@@ -115,7 +115,7 @@ describe('whatever the embedder throws or gives', () => {
     ['throws', boom, 'boom'],
     ['rejects', async () => boom(), 'boom'],
     ['gives no bytes', async () => 'text', 'onPeerCall gave string, not bytes'],
-  ])('an onPeerCall that %s is told to the peer', async (_, onPeerCall, text) => {
+  ])('an onPeerCall that %s is reported to the peer', async (_, onPeerCall, text) => {
     const hub = new MemoryHub({ defer });
     const { node } = await start({}, {}, hub);
     const { node: peer } = await start(
@@ -140,7 +140,7 @@ describe('a state machine that', () => {
     ['throws', boom, 'boom'],
     ['gives nothing', () => undefined, 'is none at that index'],
     ['gives another index', async () => ({ meta: { ...meta, index: 6 }, hash: 'a' }), 'is none at that index'],
-  ])('%s where it is to stage a snapshot refuses it by a rejection', async (_, stageSnapshot, text) => {
+  ])('%s when it is to stage a snapshot refuses it by a rejection', async (_, stageSnapshot, text) => {
     await expect(guarded({ stageSnapshot }).stageSnapshot(meta, nothing)).rejects.toThrow(text);
   });
 

@@ -10,7 +10,7 @@ class BrokenMachine extends ListMachine {
   }
 }
 
-test('a member that fails in its first turn keeps the failure for those who ask, also before there could be a listener', async () => {
+test('a member that fails in its first turn keeps the failure, although it has no listener yet', async () => {
   const hub = new MemoryHub({ defer });
   const node = await RaftNode.start(
     {

@@ -226,7 +226,7 @@ describe('malformed frames', () => {
     ['with flags that are not known', bytes(1, 1, MessageType.Heartbeat, 128, 128, 1)],
     ['with an answer without a term', bytes(1, 1, MessageType.AppResp, 8, 1)],
     ['with a proposal without entries', bytes(1, 1, MessageType.Prop, 0)],
-    ['that speaks for another member in a vote', bytes(1, 1, MessageType.Vote, 3, 5, 1)],
+    ['that has another member as the sender of a vote', bytes(1, 1, MessageType.Vote, 3, 5, 1)],
     ['with more entries than bytes', bytes(1, 1, MessageType.App, 34, 1, 127, 1)],
     ['with an integer beyond 2^53', bytes(1, 1, MessageType.Heartbeat, 2, 255, 255, 255, 255, 255, 255, 255, 127)],
   ])('a frame %s is refused', (_what, frame) => {

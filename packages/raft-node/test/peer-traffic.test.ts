@@ -77,7 +77,7 @@ test('writes one after the other cost the leader one frame a follower each, and 
   expect(cluster.member(follower).machine.list.length).toBe(writes + 1);
 });
 
-test('a follower that passed on a write is told at once that it is committed', () => {
+test('a follower that forwarded a write gets its commit index at once', () => {
   const { cluster, leader, follower } = three();
   cluster.time.run(2_000);
   cluster.settle(cluster.propose(follower, 'passed on'));

@@ -43,7 +43,7 @@ describe('a leader that dies', () => {
   });
 });
 
-test('everybody dies at once, and everything acknowledged is there again', () => {
+test('all members crash at once, and no acknowledged write is lost', () => {
   const { cluster, leader } = three({ node: { flushEntries: 7 } });
   for (let i = 0; i < 20; i++) cluster.settle(cluster.propose(leader.id, `${i}`));
   for (const id of [1, 2, 3]) cluster.crash(id);

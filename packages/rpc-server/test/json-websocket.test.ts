@@ -21,7 +21,7 @@ let server: Server;
 let client: WebSocket;
 let sink: StreamSink;
 let sent: MockInstance<WebSocket['send']>;
-/** What the service was told. */
+/** What the service has received. */
 let told: string[];
 
 beforeEach(async () => {

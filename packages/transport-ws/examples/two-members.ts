@@ -14,7 +14,7 @@ async function member(memberId: number, port: number, otherId: number, otherPort
   await once(server.listen(port, '127.0.0.1'), 'listening');
   transport.start({
     onConnected: (peer, lane) => void transport.send(peer, lane, Buffer.from(`hello on ${lane}`)),
-    onFrame: (from, lane, frame) => console.log(`${memberId} heard from ${from}: ${Buffer.from(frame)} (${lane})`),
+    onFrame: (from, lane, frame) => console.log(`${memberId} received from ${from}: ${Buffer.from(frame)} (${lane})`),
     onDisconnected: (peer, lane, cause) => console.log(`${memberId} lost ${lane} of ${peer}: ${cause}`),
     onPeerDead: (peer) => console.log(`the process of ${peer} is gone`),
     onSnapshot: async () => Promise.reject(new Error('not today')),

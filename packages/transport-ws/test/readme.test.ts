@@ -25,10 +25,10 @@ test('the example of the README does what the README says', async () => {
     });
     while (printed.split('\n').length <= 4) await once(child.stdout, 'data');
     expect(printed.trim().split('\n').sort()).toEqual([
-      '1 heard from 2: hello on bulk (bulk)',
-      '1 heard from 2: hello on control (control)',
-      '2 heard from 1: hello on bulk (bulk)',
-      '2 heard from 1: hello on control (control)',
+      '1 received from 2: hello on bulk (bulk)',
+      '1 received from 2: hello on control (control)',
+      '2 received from 1: hello on bulk (bulk)',
+      '2 received from 1: hello on control (control)',
     ]);
   } finally {
     child.kill('SIGKILL');

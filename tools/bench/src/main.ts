@@ -30,7 +30,7 @@ const SCENARIOS = [...COMPARED, 'standbys', 'growth'] as const;
 type Scenario = (typeof SCENARIOS)[number];
 
 const command = new Command('bench')
-  .description('Measures clusters of real processes, beside etcd where it is installed.')
+  .description('Measures clusters of real processes, beside etcd if it is installed.')
   .addOption(
     new Option('--only <scenarios...>', 'some of the scenarios')
       .choices(SCENARIOS)

@@ -59,7 +59,7 @@ export async function membersToRestart(cluster: TestCluster, what: Restarted): P
   return [cluster.members.find((member) => member !== leader) as TestMember];
 }
 
-/** They are killed: a member that is told to stop may leave less to do for its next start. */
+/** They are killed: a graceful stop may leave less to do for its next start. */
 export async function restart(members: readonly TestMember[], afterMs = SETTLED_MS): Promise<number> {
   await setTimeout(afterMs);
   await Promise.all(members.map(({ process }) => process.end('SIGKILL')));

@@ -161,7 +161,7 @@ describe('layers', () => {
     expect(rules()).toEqual(['packages/top/src/a.ts:1 undeclared']);
   });
 
-  it('takes a development dependency in src where it is bundled', () => {
+  it('takes a development dependency in src if it is bundled', () => {
     const both = { '@understudy/upper': 'workspace:*', '@understudy/base': 'workspace:*' };
     manifest('top', { devDependencies: both });
     write(

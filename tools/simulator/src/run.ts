@@ -118,7 +118,7 @@ class Run {
     for (const client of this.clients) client.stopped = true;
     this.serve(until);
     this.await(until, 'the members did not converge', () => this.converged());
-    this.await(until, 'the watches were not told everything', () => this.watchesTold());
+    this.await(until, 'the watches did not get every change', () => this.watchesTold());
     this.judgeStates();
   }
 

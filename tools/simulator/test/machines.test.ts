@@ -39,7 +39,7 @@ test('the same seed is the same run, with promises and timers', async () => {
   expect(await run(7)).not.toBe(await run(8));
 });
 
-test('nothing of virtual time is left behind, also where a run fails', async () => {
+test('nothing of virtual time is left behind, even if a run fails', async () => {
   const before = [setTimeout, setInterval, setImmediate, Date.now, performance.now, Math.random];
   const failing = withFleet({ voters: 1 }, async (fleet) => {
     fleet.add(1);

@@ -74,7 +74,7 @@ test('a process that ends closes its connections; a host without power does so w
   });
 });
 
-test('a dial tells a closed port from silence and from a host without descriptors', async () => {
+test('a dial distinguishes a closed port from silence and from a host without descriptors', async () => {
   await virtually(async () => {
     net.listen(host, PORT, noting());
     const failure = async (ms = 100): Promise<string | undefined> => {

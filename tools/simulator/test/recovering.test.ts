@@ -35,7 +35,7 @@ test('a log that was asked, and whose process ended before it answered, is found
   }
 });
 
-test('what was asked of the log is over where it is found to recover still', () => {
+test('what was asked of the log is over if it is found to recover still', () => {
   const { check, ledger } = afterLoss();
   refetch(ledger.member(1));
   check.onRecoveryEnding(member);
@@ -48,7 +48,7 @@ test('a log is not to be asked before everything is here that was committed', ()
   expect(() => check.onRecoveryEnding(member)).toThrow('2 was committed when it began');
 });
 
-test('nobody counts again whose log was not asked', () => {
+test('no member counts again without a request to its log', () => {
   const { check } = afterLoss();
   expect(() => check.onRecovered(member)).toThrow('not asked');
 });

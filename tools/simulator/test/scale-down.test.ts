@@ -1,4 +1,4 @@
-/** Voters that a joint step takes out are needed to end it: whoever goes before leaves a cluster that cannot elect. */
+/** Voters that a joint step takes out are needed to end it: if one stops earlier, the cluster cannot elect. */
 import { expect, test, vi } from 'vitest';
 import { type Fleet, withFleet } from '../src/machines/fleet.js';
 import { begin, MINUTE_MS, SECOND_MS } from './fleets.js';

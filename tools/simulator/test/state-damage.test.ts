@@ -1,4 +1,4 @@
-/** A damaged state is told from a whole one, or is an older one that is whole: it is never opened as anything else. */
+/** Damage to a state is detected, or leaves an older state that is whole. */
 import { EMPTY_CONF_STATE } from '@understudy/raft-core';
 import { describe, expect, test } from 'vitest';
 import { STORE_DAMAGES } from '../src/disk/damage.js';
@@ -85,7 +85,7 @@ function flushed(): Set<string> {
 }
 
 describe.each(STORE_DAMAGES)('%s', (how) => {
-  test('is told, or leaves a state that was once flushed', () => {
+  test('is detected, or leaves a state that was once flushed', () => {
     const known = flushed();
     expect(known.size).toBe(ENTRIES / FLUSH_EVERY + 1);
     let told = 0;

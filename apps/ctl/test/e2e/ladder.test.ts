@@ -73,7 +73,7 @@ describe('the ladder', { timeout: 180_000 }, () => {
     });
   });
 
-  it('is paused and resumed, and a plan tells what would be done', async () => {
+  it('is paused and resumed, and a plan shows what would be done', async () => {
     expect(await ctl('pause')).toBe('automation paused\n');
     expect(await ctl('pause')).toBe('automation was paused already\n');
     expect(await ctl('cluster', 'status')).toContain('automation is paused');

@@ -1,4 +1,4 @@
-// The tool as a process of its own: the built one, where `npm test` names it, or its sources.
+// The tool as a process of its own: the built one, if `npm test` names it, or its sources.
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 

@@ -155,7 +155,7 @@ describe('the client', () => {
       acknowledged.filter((key) => !stored.has(key)),
     );
     const last = Math.max(...kvs.map((kv) => kv.modRevision));
-    await waitUntil('the watch has told the last', () => heard.at(-1) === last);
+    await waitUntil('the watch has printed the last', () => heard.at(-1) === last);
     expect(heard).toEqual(Array.from({ length: last - revision }, (_, i) => revision + 1 + i));
     await client.close();
     await hearing;

@@ -167,7 +167,7 @@ describe('with a real server', { timeout: START_MS }, () => {
     });
   });
 
-  it.skipIf(lacks('etcd'))('a mirror is made into an etcd, which is told by its version', async () => {
+  it.skipIf(lacks('etcd'))('a mirror is made into an etcd, which is detected by its version', async () => {
     const etcd = await TestCluster.start({ kind: 'etcd', voters: 1, flags: ['--log-level=error'] });
     try {
       const [target = ''] = etcd.endpoints;

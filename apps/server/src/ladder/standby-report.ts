@@ -41,7 +41,7 @@ function refuse(raw: StandbyReport, clusterId: number): string | null {
   if (peerUrls.length === 0 || !areUrls(peerUrls)) return 'its peer URLs cannot be used';
   if (!areUrls(clientUrls)) return 'its client URLs cannot be used';
   if (raw.name.length > MAX_CHARACTERS || raw.zone.length > MAX_CHARACTERS) return 'its name or its zone is too long';
-  if (minProtocol < 1 || maxProtocol < minProtocol) return `it speaks protocol ${minProtocol} to ${maxProtocol}`;
+  if (minProtocol < 1 || maxProtocol < minProtocol) return `it supports protocol ${minProtocol} to ${maxProtocol}`;
   return null;
 }
 

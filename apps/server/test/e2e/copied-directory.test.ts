@@ -7,7 +7,7 @@ import { afterEach, expect, it } from 'vitest';
 import { base64, jsonCall } from '../json-call.js';
 import { expectNothingLost, WriteLoad } from './write-load.js';
 
-/** A pause of a slow machine makes no election: that the leader stays is told of the copy. */
+/** A pause of a slow machine must not cause an election: the test checks that the copy causes none. */
 const UNHURRIED = '--election-timeout=5000';
 
 let cluster: TestCluster | null = null;

@@ -70,7 +70,7 @@ describe.skipIf(obstacle !== null)(`a failed sync${obstacle === null ? '' : ` (N
     for (const { process } of cluster.members) process.start();
     await Promise.all(cluster.members.map(({ process, clientUrl }) => process.answers(`${clientUrl}/health`)));
     const leader = await cluster.leader();
-    // Which one that is nobody knew before: it gets its bad disk by a restart, and leads once more when asked to.
+    // The leader is not known in advance: it gets its bad disk by a restart, and leads once more when asked to.
     const { clientUrl, process } = leader;
     await process.stop();
     startOnBadDisk(leader);

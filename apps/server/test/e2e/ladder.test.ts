@@ -6,7 +6,7 @@ import { ladderStatus, namesIn, seen, setPolicy, voted, warmedUp } from './ladde
 import { expectNothingLost, WriteLoad } from './write-load.js';
 
 const { methods } = LadderService;
-/** A pause of a slow machine makes no election, and nobody count as silent. */
+/** A pause of a slow machine must not cause an election, or make a member count as silent. */
 const UNHURRIED = '--election-timeout=5000';
 
 let cluster: TestCluster;

@@ -27,7 +27,7 @@ afterEach(async () => {
 });
 
 it.skipIf(lacks('python3', 'systemd-notify'))(
-  'systemd and the log are told that a member has started once there is a leader',
+  'a member reports its start to systemd and the log once there is a leader',
   async () => {
     cluster = await TestCluster.prepare({ voters: 2 });
     const socket = join(cluster.directory, 'notify');

@@ -64,7 +64,7 @@ describe('a reader', { timeout: 180_000 }, () => {
     const acknowledgedMs = performance.now();
     while (performance.now() < acknowledgedMs + 500) expect(await aged('unheard', acknowledgedMs)).toBe(false);
     cluster.links.healAll();
-    await waitUntil('it has heard', () => aged('unheard', acknowledgedMs));
+    await waitUntil('it has the new value', () => aged('unheard', acknowledgedMs));
   });
 
   it('accepts no writes, and never votes', async () => {

@@ -20,7 +20,7 @@ afterEach(async () => {
 
 /**
  * How many voters more than a quorum run, again and again; keeps the lowest, and what the cluster looked like then. Who
- * runs is what the processes say: a leader that has just been elected has not heard of everybody yet. They are looked at
+ * runs is what the processes say: a leader that has just been elected still lacks some answers. They are looked at
  * first: once the answer is here, a voter of it may have been replaced, and have ended.
  */
 class SlackWatch {

@@ -135,7 +135,7 @@ describe('a standby', { timeout: 180_000 }, () => {
     await standby.process.end('SIGKILL');
     for (const member of cluster.members) if (member !== standby) member.process.signal('SIGSTOP');
     standby.process.start();
-    const { headers } = await waitUntil('it redirects from what it remembers', async () => {
+    const { headers } = await waitUntil('it redirects by its stored list of members', async () => {
       const response = await fetch(`${standby.clientUrl}/health`, manually);
       return response.status === 307 && response;
     });

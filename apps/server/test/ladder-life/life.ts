@@ -61,7 +61,7 @@ export class Life {
     if (left.length > 0) throw new Error(left.join('\n'));
   }
 
-  /** Time passes, and the leader does what it finds to do. Throws where something is broken. */
+  /** Time passes, and the leader does what it finds to do. Throws if something is broken. */
   async pass(durationMs: number): Promise<Plan> {
     this.cluster.pass(durationMs);
     return this.tend();

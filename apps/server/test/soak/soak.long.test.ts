@@ -27,7 +27,7 @@ interface Victim {
 /** What was killed and frozen when; shown with a failure. */
 const events: string[] = [];
 
-/** Kills one after the other, then freezes them, and so on until `isOver`; then everybody serves. */
+/** Kills one after the other, then freezes them, and so on until `isOver`; then all members serve. */
 async function disturb(victims: readonly Victim[], isOver: () => boolean): Promise<void> {
   for (let turn = 0; !isOver(); turn++) {
     const victim = victims[turn % victims.length] as Victim;

@@ -36,7 +36,7 @@ export class FakeMember {
   refuseWatch: ((request: WatchCreateRequest) => string | undefined) | undefined = undefined;
   /**
    * What it does with renewals of leases: `ignored`, as by a frozen process, or `too-late`, as by a leader that was frozen
-   * and has not heard of the next one; or answered after so many milliseconds.
+   * and has no message from the next one; or answered after so many milliseconds.
    */
   renewals: 'ignored' | 'too-late' | number | undefined = undefined;
   port = 0;

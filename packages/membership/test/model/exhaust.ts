@@ -11,7 +11,7 @@ export interface Exhausted {
   readonly broken: string;
 }
 
-/** Every `healEvery`-th is also followed after everybody got well, which takes as long again. */
+/** Every `healEvery`-th is also followed after all members have recovered, which takes as long again. */
 export function exhaust(clusters: Iterable<Cluster>, healEvery: number): Exhausted {
   let count = 0;
   let plans = 0;

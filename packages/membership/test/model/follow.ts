@@ -1,4 +1,4 @@
-// Follows the planner: carries out what it plans until it plans nothing, then lets everybody get well and follows again.
+// Follows the planner: carries out what it plans until it plans nothing, then heals all members and follows again.
 // What is broken on the way, an action without end, or a place left empty though somebody is there for it, is reported.
 import { MemberRole, type Plan, plan } from '../../src/index.js';
 import { NOW_MS } from '../views.js';
@@ -16,7 +16,7 @@ export interface Followed {
   readonly plans: number;
 }
 
-/** `heal`: also what comes after everybody got well. */
+/** `heal`: also what comes after all members have recovered. */
 export function follow(start: Cluster, planner: Planner = plan, heal = true): Followed {
   const first = toRest(start, NOW_MS, false, planner);
   if (first.broken.length > 0 || !heal) return first;
@@ -50,7 +50,7 @@ function toRest(start: Cluster, nowMs: number, heal: boolean, planner: Planner):
   }
 }
 
-/** With everybody well, what could still be done and is not. */
+/** What could still be done, and is not, when all members are healthy. */
 function unfinished({ view, policy }: Cluster, last: Plan): string[] {
   const inRole = (role: MemberRole) => view.members.filter((member) => member.role === role);
   const voters = inRole(MemberRole.Voter);

@@ -5019,7 +5019,7 @@ export const StatusRequest: MessageType<StatusRequest> = {
 export interface StatusResponse {
   header: ResponseHeader | undefined;
   version: string;
-  /** bytes on disk */
+  /** bytes on disk, or dbSizeInUse if that is more */
   dbSize: number;
   /** a member id; 0: none known */
   leader: number;

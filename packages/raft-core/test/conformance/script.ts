@@ -55,7 +55,7 @@ export function parseLine(directive: string): Pick<Block, 'command' | 'args'> {
   return { command, args: rest.map(parseArgument) };
 }
 
-/** Words, where what stands in parentheses is one. */
+/** Splits into words; text in parentheses is one word. */
 function tokens(directive: string): string[] {
   return directive.match(/[^\s=]+=\([^)]*\)|\S+/g) ?? [];
 }

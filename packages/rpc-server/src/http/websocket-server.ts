@@ -101,7 +101,7 @@ export class WebSocketRpcServer {
         this.#server.handleUpgrade(request, socket, head, (accepted) => this.#openJson(method, request, accepted));
         return;
       }
-      closeWith(socket, rawHttpResponse('400 Bad Request', `WebSocket clients speak subprotocol ${SUBPROTOCOL}`));
+      closeWith(socket, rawHttpResponse('400 Bad Request', `WebSocket clients must use subprotocol ${SUBPROTOCOL}`));
       return;
     }
     const client = addressOf(socket);

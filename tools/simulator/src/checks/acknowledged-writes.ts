@@ -41,6 +41,6 @@ export class AcknowledgedWrites implements Check {
   }
 
   private fail(operation: Operation, { index }: Carried): never {
-    throw new Violation(this.name, `operation ${operation.op} is done at ${index}; its client was told that it is not`);
+    throw new Violation(this.name, `operation ${operation.op} is done at ${index}; its client got a definite failure`);
   }
 }

@@ -16,7 +16,7 @@ export class PromotionRules implements Check {
   onPromote({ id }: Observed, learner: number): void {
     const last = this.ledger.member(id).durable.last;
     const { before, durable } = this.ledger.member(learner);
-    // The leader may not have heard of a loss yet.
+    // The leader may not have the report of a loss yet.
     const has = Math.max(durable.last, before?.last ?? 0);
     if (last - has <= PROMOTE_MAX_LAG) return;
     const what = `${last - has} entries behind leader ${id}; at most ${PROMOTE_MAX_LAG} are allowed`;

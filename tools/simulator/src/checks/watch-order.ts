@@ -51,7 +51,7 @@ export class WatchOrder implements Check {
       watch.next = revision;
       return;
     }
-    const what = `is told by member ${member} that ${revision} is compacted; the reference has ${compacted}`;
+    const what = `gets the answer of member ${member} that ${revision} is compacted; the reference has ${compacted}`;
     throw new Violation(this.name, `watch ${watch.number} from ${watch.next} ${what}`);
   }
 

@@ -60,8 +60,8 @@ export type Fault = Timed &
       }
     | { readonly kind: 'damage-state'; readonly target: Target; readonly how: StoreDamage; readonly downMs: number }
     /**
-     * `lateMs`: during this time the transferring leader receives nothing, and then everything, so it still believes
-     * that it leads.
+     * `lateMs`: during this time the transferring leader receives nothing, and then everything, so it still acts
+     * as leader.
      */
     | { readonly kind: 'transfer'; readonly to: number; readonly lateMs?: number }
     | { readonly kind: 'role'; readonly target: Target; readonly wanted: 'voter' | 'learner' | 'none' }

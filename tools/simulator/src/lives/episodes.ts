@@ -12,7 +12,7 @@ import type { LifeSetup } from './setup.js';
 type Size = Pick<LifeSetup, 'spares' | 'voters'>;
 type Episode = (random: Random, size: Size) => LifeFault[];
 
-/** The leader hears everything late, also that another one has taken over. */
+/** All messages reach the leader late, including those of the next leader. */
 const lateHandOver: Episode = (random) => [
   { at: 0, kind: 'lag', target: 'leader', ways: 'in', byMs: random.integer(200, 600), share: 1, ms: 2_000 },
   rush(0, 'leader', 12, 1_500),

@@ -73,7 +73,7 @@ export type Command =
   | (Aimed & { readonly kind: 'transfer' | 'compact-log' })
   /** A change of the configuration that changes nothing, sent to this machine once, with hardly any time. */
   | (Aimed & { readonly kind: 'touch' })
-  /** The machine gets another address: the members are told, and it starts there. */
+  /** The machine gets another address: its member is updated, and it starts there. */
   | (Aimed & { readonly kind: 'move'; readonly ms: number })
   | (Timed & { readonly kind: 'resize'; readonly voters: number });
 

@@ -226,7 +226,7 @@ class Life {
       if (machine.isEnding) return `${name} has not ended yet`;
       if (this.referee.losses.has(memberId)) return `${name} is not repaired`;
       if (peer === null && standby?.connected !== true) return `${name} is neither a member nor a standby`;
-      if (peer !== null && member?.answers !== true) return `${name} is a peer, and the leader does not hear it`;
+      if (peer !== null && member?.answers !== true) return `${name} is a peer, and does not answer the leader`;
       if (peer !== null && peer.node.leader !== node.id) return `${name} does not follow`;
       // It may catch up by a snapshot, which leaves the outcome of its writes unknown.
       if (peer !== null && peer.node.appliedIndex < node.appliedIndex) return `${name} is behind`;

@@ -121,7 +121,7 @@ export class Operator {
     }
   }
 
-  /** The members are told first; then the machine is stopped, and started at its new address. */
+  /** The member is updated first; then the machine is stopped, and started at its new address. */
   private async move(machine: Machine, downMs: number): Promise<void> {
     const { fleet } = this;
     const hostName = `${machine.name}-${++this.moves}`;

@@ -69,7 +69,7 @@ export class Machine {
     return this.process !== null;
   }
 
-  /** Its process was told to stop, or its member has failed. */
+  /** Its process is stopping, or its member has failed. */
   get isEnding(): boolean {
     return this.stopping || this.peer?.node.failure != null;
   }

@@ -88,7 +88,7 @@ export const CORE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'learner-refuses-vote',
-    mistake: 'a member that believes itself a learner gives no vote, though the candidate knows it was promoted',
+    mistake: 'a learner that has not yet applied its promotion gives no vote',
     edits: [
       {
         file: `${CORE}/election.ts`,

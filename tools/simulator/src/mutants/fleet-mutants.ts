@@ -62,7 +62,7 @@ const FLEET: readonly Omit<Mutant, 'runs'>[] = [
   },
   {
     name: 'removed-not-told',
-    mistake: 'a member that was removed while it was away is never told',
+    mistake: 'a member that was removed while it was away is never notified',
     edits: [
       {
         file: `${SERVER}/peers/rejection.ts`,

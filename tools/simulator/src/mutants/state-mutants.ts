@@ -36,7 +36,7 @@ export const STATE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'watch-loses-refused-batch',
-    mistake: 'what a slow receiver did not take is not told again',
+    mistake: 'what a slow receiver did not take is not sent again',
     edits: [
       {
         file: `${MVCC}/watch-hub.ts`,
@@ -58,7 +58,7 @@ export const STATE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'watch-repeats',
-    mistake: 'a watch that caught up is told its last revision again',
+    mistake: 'a watch that caught up gets its last revision again',
     edits: [
       {
         file: `${MVCC}/watch-hub.ts`,

@@ -144,7 +144,7 @@ export class Net {
     return !this.exhausted.has(host);
   }
 
-  /** Breaks the connections of a host; both sides are told, and data that is on its way is lost. */
+  /** Breaks the connections of a host; both sides notice it, and data that is on its way is lost. */
   reset(host: string): void {
     for (const end of this.endsOf((process) => process.host === host)) {
       for (const side of [end, end.other]) this.deliver(side.process, () => side.hangUp());
