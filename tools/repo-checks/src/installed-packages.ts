@@ -6,6 +6,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeTypedProjects } from './installed-types.js';
+import { releasedNamesProgram } from './released-names.js';
 import { type PackedPackage, publishablePackages, readPublished } from './tarball.js';
 
 const INSTALL_DEADLINE_MS = 180_000;
@@ -42,6 +43,8 @@ export function checkInstalled(root: string, packages: readonly PackedPackage[],
       findings.push(runIn(folder, file, ['--help'], START_DEADLINE_MS) ?? '');
     }
   }
+  writeFileSync(join(folder, 'released-names.js'), releasedNamesProgram('javascript'));
+  findings.push(runIn(folder, process.execPath, ['released-names.js'], START_DEADLINE_MS) ?? '');
   const tsc = join(root, 'node_modules', 'typescript', 'bin', 'tsc');
   for (const project of writeTypedProjects(folder, entryPoints, publishablePackages(root))) {
     findings.push(runIn(project, process.execPath, [tsc], TYPES_DEADLINE_MS) ?? '');

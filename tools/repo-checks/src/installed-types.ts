@@ -2,6 +2,7 @@
 // projects that also check the declarations of libraries. The workspace itself does not use the published declarations.
 import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { releasedNamesProgram } from './released-names.js';
 
 interface Project {
   readonly folder: string;
@@ -41,6 +42,7 @@ export function writeTypedProjects(root: string, entryPoints: readonly string[],
     const found = entryPoints.filter((name) => module === 'nodenext' || name.split('/').length === 2);
     const lines = found.map((name, at) => `export * as entry${at} from '${name}';\n`);
     writeFileSync(join(path, 'every-entry-point.ts'), lines.join(''));
+    if (module === 'nodenext') writeFileSync(join(path, 'released-names.ts'), releasedNamesProgram('typescript'));
     // Some examples use top-level await.
     if (type === 'module') for (const source of sources) copyExamples(source, path);
     return path;
