@@ -29,6 +29,7 @@ export class DiskHighWater implements HighWaterDevice {
 
   write(slot: HighWaterSlot, bytes: Uint8Array, durable: boolean, done: Done): void {
     this.file.write(slot, bytes, durable, () => {});
+    this.deps.disk.highWaterWritten();
     this.deps.defer(() => done(null));
     if (durable || this.syncPlanned) return;
     this.syncPlanned = true;

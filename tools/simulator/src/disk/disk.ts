@@ -53,6 +53,8 @@ export interface DiskSpeed {
 export class Disk {
   readonly log: LogFiles;
   readonly highWater = new HighWaterMedium();
+  /** The record as it was before a power cut, until it is written again. */
+  private highWaterBeforeCut: Uint8Array | null = null;
   /** The file; the log has the other copy. */
   identity: LoadOptions['identityFile'] = null;
   state = new MemoryMedium();
@@ -138,6 +140,8 @@ export class Disk {
    * left out: wal-level's README describes it.
    */
   damageLog(how: LogDamage): boolean {
+    this.highWater.content = this.highWaterBeforeCut ?? this.highWater.content;
+    this.highWaterWritten();
     this.highWater.sync();
     const done =
       how === 'high-water'
@@ -157,6 +161,10 @@ export class Disk {
     else this.state = left;
     this.stateDamaged = true;
     return true;
+  }
+
+  highWaterWritten(): void {
+    this.highWaterBeforeCut = null;
   }
 
   /** A store has been opened on this medium. */
@@ -220,6 +228,7 @@ export class Disk {
   /** Its two files are written separately. */
   private loseUnsyncedHighWater(): void {
     const written = this.highWater.content;
+    this.highWaterBeforeCut ??= written;
     this.highWater.crash();
     const { content } = this.highWater;
     if (written === null || content === null) return;
