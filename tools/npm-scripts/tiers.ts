@@ -16,7 +16,7 @@ const vitest = (tier: string, ...args: string[]): Pick<Step, 'bin' | 'args' | 'e
   },
 });
 
-/** Some long tests check durations. */
+/** Some long end-to-end tests check durations, and a campaign of the simulator has a thread for each of two cores. */
 const ONE_BY_ONE = '--no-file-parallelism';
 
 const QUICK: readonly Step[] = [
@@ -35,7 +35,8 @@ const TIERS: Readonly<Record<string, readonly Step[]>> = {
   quick: QUICK,
   full: [
     ...PACKAGES,
-    { name: 'long tests', ...vitest('full-unit'), counted: true },
+    { name: 'long tests', ...vitest('full-unit', '--project=packages'), counted: true },
+    { name: 'long simulations', ...vitest('full-unit', '--project=@understudy/simulator', ONE_BY_ONE), counted: true },
     { name: 'long end-to-end tests', ...vitest('full-e2e', ONE_BY_ONE), counted: true },
   ],
   ci: [
