@@ -1,8 +1,24 @@
-import { test } from 'vitest';
-import { oneSlotForFifty } from './activations.js';
+import { once } from 'node:events';
+import { fileURLToPath } from 'node:url';
+import { Worker } from 'node:worker_threads';
+import { expect, onTestFinished, test } from 'vitest';
+import { bundle, SOUND } from '../src/mutants/build.js';
+import { clustersFor } from './activations.js';
+
+const PROGRAM = fileURLToPath(new URL('./activations-thread.ts', import.meta.url));
+const TRIALS_A_THREAD = 500;
 
 test('fifty standbys for one slot, a thousand times: exactly one is activated each time', {
   timeout: 600_000,
 }, async () => {
-  await oneSlotForFifty(1_000);
+  const { dispose, path } = await bundle(SOUND, PROGRAM);
+  onTestFinished(dispose);
+  const exitCodes = [1, 1 + clustersFor(TRIALS_A_THREAD)].map(async (firstSeed) => {
+    const thread = new Worker(path, { workerData: { trials: TRIALS_A_THREAD, firstSeed }, execArgv: [] });
+    onTestFinished(async () => void (await thread.terminate()));
+    // Rejects with the error of the thread, if it has one.
+    const [code] = await once(thread, 'exit');
+    return code;
+  });
+  expect(await Promise.all(exitCodes)).toEqual([0, 0]);
 });

@@ -1,5 +1,5 @@
 /** At least fifty standbys for one slot: played over and over, with another chance each time. */
-import { expect } from 'vitest';
+import assert from 'node:assert/strict';
 import { type Fleet, withFleet } from '../src/machines/fleet.js';
 import { Random } from '../src/random.js';
 import { begin, SECOND_MS } from './fleets.js';
@@ -10,9 +10,13 @@ const MACHINES = MAX_VOTERS - 1 + 50;
 /** Slots that one cluster opens, one after another. */
 const SLOTS = MAX_VOTERS - FIRST_VOTERS;
 
+export function clustersFor(trials: number): number {
+  return Math.ceil(trials / SLOTS);
+}
+
 /** So many slots, in as many clusters as that takes. */
-export async function oneSlotForFifty(trials: number): Promise<void> {
-  for (let seed = 1; seed * SLOTS - SLOTS < trials; seed++) {
+export async function oneSlotForFifty(trials: number, firstSeed = 1): Promise<void> {
+  for (let seed = firstSeed; seed < firstSeed + clustersFor(trials); seed++) {
     await withFleet({ voters: FIRST_VOTERS, seed, flags: ['--policy=stabilizationTime=1s'] }, async (fleet) => {
       fleet.add(MACHINES);
       await begin(fleet, FIRST_VOTERS);
@@ -37,8 +41,8 @@ async function openSlot(fleet: Fleet, random: Random, size: number): Promise<voi
   await fleet.until(`${size} vote`, 20 * SECOND_MS, () => fleet.leader !== null && fleet.voters.length === size);
   await fleet.run(SECOND_MS);
   const { members, standbys } = fleet.view;
-  expect([members.length, standbys.length]).toEqual([size, MACHINES - size]);
+  assert.deepEqual([members.length, standbys.length], [size, MACHINES - size]);
   // It was added as a learner, and promoted.
-  expect(await fleet.configEntries()).toBe(FIRST_VOTERS + 2 * (size - FIRST_VOTERS));
-  expect(fleet.machines.filter(({ memberId }) => memberId !== 0)).toHaveLength(size);
+  assert.equal(await fleet.configEntries(), FIRST_VOTERS + 2 * (size - FIRST_VOTERS));
+  assert.equal(fleet.machines.filter(({ memberId }) => memberId !== 0).length, size);
 }

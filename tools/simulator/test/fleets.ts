@@ -1,5 +1,5 @@
 /** What tests of many machines share: how they begin, and flags that make half an hour short to simulate. */
-import { expect } from 'vitest';
+import assert from 'node:assert/strict';
 import type { Fleet } from '../src/machines/fleet.js';
 
 /** Members say less often that they are there: nothing else is slower. */
@@ -16,7 +16,7 @@ export async function begin(fleet: Fleet, voters: number): Promise<void> {
   await fleet.until('every voter has said who it is', 30 * SECOND_MS, () =>
     fleet.view.members.every(({ started }) => started),
   );
-  expect(fleet.voters).toEqual(names(1, voters));
+  assert.deepEqual(fleet.voters, names(1, voters));
 }
 
 export async function allStandBy(fleet: Fleet, count: number): Promise<void> {

@@ -68,8 +68,8 @@ export function bundleWorker(mutant: Mutant, runs: RunKind = 'clusters'): Promis
   return bundle(mutant, WORKERS[runs]);
 }
 
-/** Throws if an edit does not fit the present source. */
-async function bundle(mutant: Mutant, entry: string): Promise<Bundle> {
+/** Of the program at the path `entry`. Throws if an edit does not fit the present source. */
+export async function bundle(mutant: Mutant, entry: string): Promise<Bundle> {
   const folder = mkdtempSync(join(tmpdir(), 'understudy-mutant-'));
   const dispose = (): void => rmSync(folder, { recursive: true, force: true });
   const path = join(folder, 'bundle', 'simulator.mjs');
