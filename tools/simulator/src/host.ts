@@ -96,6 +96,9 @@ export class Host {
    * replaced.
    */
   logOpened(recovery: { readonly voteProven: boolean } | null): void {
+    if (recovery !== null && !this.disk.damaged) {
+      this.world.checks.fail('no-loss-without-damage', `member ${this.id} has lost entries of an undamaged log`);
+    }
     // If damaged files open as intact, nothing was lost; otherwise an invariant reports it.
     this.disk.damaged = recovery !== null;
     if (recovery === null) return;

@@ -8,7 +8,7 @@ import type { OperationResult } from '../state/operation.js';
 import type { World } from '../world.js';
 import { keyStates } from './key-states.js';
 import type { ClientOutcome, ClientRequest } from './request.js';
-import { type Step, Workload } from './workload.js';
+import { keyName, type Step, Workload } from './workload.js';
 
 const PATIENCE_MS = 8_000;
 
@@ -41,6 +41,14 @@ export class Client {
     this.think();
   }
 
+  /** Puts a key at one member, and then reads it at another. */
+  writeThenRead(writer: Process, reader: Process): void {
+    const key = keyName(0);
+    this.ask(writer, this.workload.put(key), () => {
+      this.world.clock.after(0, () => this.ask(reader, { kind: 'read', key, end: '' }, () => {}));
+    });
+  }
+
   private think(): void {
     const { clients, opsPerSecond } = this.world.setup;
     const mean = (1_000 * clients) / opsPerSecond;
@@ -62,10 +70,10 @@ export class Client {
       this.think();
       return;
     }
-    this.ask(process, step);
+    this.ask(process, step, () => this.think());
   }
 
-  private ask(process: Process, step: Exclude<Step, { kind: 'renew' }>): void {
+  private ask(process: Process, step: Exclude<Step, { kind: 'renew' }>, next: () => void): void {
     const { checks, clock } = this.world;
     const asks = step.kind === 'write' ? { operation: step.operation, key: '', end: '' } : { ...step, operation: null };
     const request: ClientRequest = {
@@ -86,7 +94,7 @@ export class Client {
       this.world.trace(() => `client ${this.number}: ${describe(request)}: ${describeOutcome(result)}`);
       this.world.mix(result.kind === 'done' ? result.revision : 1);
       checks.guard(() => checks.onOutcome(request, result));
-      this.think();
+      next();
     };
     clock.after(PATIENCE_MS, () => outcome({ kind: 'unknown' }));
     if (step.kind === 'write') {

@@ -61,9 +61,10 @@ export type Fault = Timed &
     | { readonly kind: 'damage-state'; readonly target: Target; readonly how: StoreDamage; readonly downMs: number }
     /**
      * `lateMs`: during this time the transferring leader receives nothing, and then everything, so it still acts
-     * as leader.
+     * as leader. `probe`: meanwhile one more client writes at the next leader, and then reads at this one,
+     * which gets the old answers to its heartbeats before any message of the next term.
      */
-    | { readonly kind: 'transfer'; readonly to: number; readonly lateMs?: number }
+    | { readonly kind: 'transfer'; readonly to: number; readonly lateMs?: number; readonly probe?: boolean }
     | { readonly kind: 'role'; readonly target: Target; readonly wanted: 'voter' | 'learner' | 'none' }
     /**
      * Waits for a short moment and ends a process in it. `change`: when a change of the configuration is proposed; the

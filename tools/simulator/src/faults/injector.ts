@@ -2,8 +2,10 @@
  * Carries out a schedule of faults. It leaves out faults that would end the cluster for good: a disk is only lost while
  * a majority of the voters keep theirs, and at least two machines stay voters.
  */
+import { Client } from '../clients/client.js';
 import type { Host } from '../host.js';
 import type { Operator } from '../operator.js';
+import type { Process } from '../process.js';
 import type { World } from '../world.js';
 import { type Fault, sortOf, type Target } from './fault.js';
 
@@ -13,16 +15,21 @@ const LATE_MS = 150;
 const ITS_ANSWER_MS = 700;
 /** The approximate time of a leadership transfer to a member that is in sync. */
 const HANDED_OVER_MS = 5;
+/** Messages that arrive so far apart are handled in different turns. */
+const APART_MS = 15;
 
 export class Injector {
   /** By sort. */
   readonly injected = new Map<string, number>();
+  private readonly prober: Client;
   private over = false;
 
   constructor(
     private readonly world: World,
     private readonly operator: Operator,
-  ) {}
+  ) {
+    this.prober = new Client(world, world.setup.clients);
+  }
 
   plan(faults: readonly Fault[]): void {
     for (const fault of faults) {
@@ -73,7 +80,7 @@ export class Injector {
       case 'reset':
         return this.onLink(fault, untilMs);
       case 'transfer':
-        return this.transfer(fault.to, fault.lateMs ?? 0);
+        return this.transfer(fault);
       case 'ambush':
         if (fault.moment === 'change') this.operator.whenAsked = (leader) => this.ambush(leader.host, fault);
         else world.whenStaged = (process) => this.ambush(process.host, fault);
@@ -240,7 +247,7 @@ export class Injector {
     return true;
   }
 
-  private transfer(slot: number, lateMs: number): boolean {
+  private transfer({ to: slot, lateMs = 0, probe = false }: Extract<Fault, { readonly kind: 'transfer' }>): boolean {
     const { clock, hosts, network } = this.world;
     const leader = this.world.leader();
     const to = hosts[slot % hosts.length]?.id ?? 0;
@@ -253,15 +260,26 @@ export class Injector {
     // First the answers to its heartbeats are delayed, then every message of the next leader.
     const untilMs = clock.now + LATE_MS + lateMs;
     const peers = hosts.filter(({ id }) => id !== 0 && id !== leader.id);
-    for (const { id } of peers) network.clog(id, leader.id, untilMs, ['control']);
+    for (const [at, { id }] of peers.entries()) {
+      network.clog(id, leader.id, untilMs - (probe ? (at + 1) * APART_MS : 0), ['control']);
+    }
     clock.after(LATE_MS, () => {
       if (this.over) return;
+      for (const { id } of peers) network.clog(id, leader.id, untilMs, ['control']);
       handOver();
       clock.after(HANDED_OVER_MS, () => {
         if (!this.over) for (const { id } of peers) network.clog(id, leader.id, untilMs);
       });
     });
+    if (probe) clock.at(untilMs - lateMs / 2, () => this.probe(leader));
     return true;
+  }
+
+  /** The ordinary clients seldom do this: by now most of them wait for an answer of the former leader. */
+  private probe(former: Process): void {
+    const next = this.world.leader();
+    if (this.over || next === null || next === former) return;
+    this.prober.writeThenRead(next, former);
   }
 
   private want(host: Host, wanted: Host['wanted']): boolean {
