@@ -69,7 +69,7 @@ program
   .option('--seeds <count>', 'seeds to look through at most', positiveWholeNumber, 2_000)
   .addOption(threadsOption())
   .option('--lives', 'look for all of them in lives of whole servers', false)
-  .option('--record', 'store the seed of each life that finds one; the next hunt tries it first', false)
+  .option('--record', 'store the seed that finds each; the next hunt tries it first', false)
   .addHelpText('after', '\nExit codes: 0 all were found, 1 one lives, 2 wrong command line.')
   .exitOverride(leave)
   .action(async (names: string[], options: { seeds: number; threads: number; lives: boolean; record: boolean }) => {

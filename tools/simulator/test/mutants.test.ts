@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { buildMutant, misfits } from '../src/mutants/build.js';
-import { hunt } from '../src/mutants/hunt.js';
+import { hunt, huntEach } from '../src/mutants/hunt.js';
 import { MUTANTS } from '../src/mutants/mutants.js';
 
 const QUICK = [
@@ -37,4 +37,12 @@ test.each(QUICK)('the mutant %s is found', { timeout: 600_000 }, async (name) =>
 test('a mutant whose text is not in the source any more is refused', async () => {
   const edit = { file: 'packages/raft-core/src/raft.ts', find: 'no such text', replace: '' };
   await expect(buildMutant({ name: 'gone', mistake: '', edits: [edit] })).rejects.toThrow('not once');
+});
+
+test('a hunt that fails does not affect the next', async () => {
+  const edit = { file: 'packages/raft-core/src/raft.ts', find: 'no such text', replace: '' };
+  const mutants = [{ name: 'gone', mistake: '', edits: [edit] }, ...MUTANTS.slice(0, 1)];
+  const [failed, next] = huntEach(mutants, { maxSeeds: MAX_SEEDS, threads: 1 });
+  await expect(failed).rejects.toThrow('not once');
+  expect((await next)?.found?.invariant).toBe('durable-before-sent');
 });

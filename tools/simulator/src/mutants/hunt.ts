@@ -5,7 +5,7 @@
 import { campaignInThreads } from '../runs/campaign-in-threads.js';
 import type { Broken } from '../violation.js';
 import { type Bundle, bundleWorker, SOUND } from './build.js';
-import { loadLifeSeeds, storeLifeSeed } from './life-seeds.js';
+import { lastSeed, storeLastSeed } from './last-seeds.js';
 import type { Mutant, RunKind } from './mutant.js';
 
 interface Finding extends Broken {
@@ -30,10 +30,10 @@ export const HEADING = '| mutant | the mistake | seed | found by |\n|---|---|---
 /** `clusters 7`: runs that the unchanged sources have passed. Many mutants are found by the same few. */
 const passed = new Set<`${RunKind} ${number}`>();
 
-/** Tries the life that found it last, then the seeds from 1 on. Rejects if a seed also fails without the mutant. */
+/** Tries the seed that found it last, then the seeds from 1 on. Rejects if a seed also fails without the mutant. */
 export async function hunt(mutant: Mutant, maxSeeds: number): Promise<Kill> {
-  const { name, runs = 'clusters' } = mutant;
-  const last = runs === 'lives' ? loadLifeSeeds()[name] : undefined;
+  const { runs = 'clusters' } = mutant;
+  const last = lastSeed(mutant);
   const bundle = await bundleWorker(mutant, runs);
   try {
     const again = last === undefined ? null : await firstFailure(bundle, last, 1);
@@ -67,34 +67,33 @@ async function firstFailure({ path }: Bundle, from: number, maxSeeds: number): P
   return result?.violation == null ? null : { ...result.violation, seed: result.seed };
 }
 
-/** Calls `onKill` for each, in the order of the list. */
-export async function huntEach(
-  mutants: readonly Mutant[],
-  { maxSeeds, threads }: HuntOptions,
-  onKill: (kill: Kill) => void,
-): Promise<void> {
-  const kills: (Kill | undefined)[] = [];
-  let next = 0;
-  let told = 0;
-  const work = async (): Promise<void> => {
-    for (let at = next++; at < mutants.length; at = next++) {
-      kills[at] = await hunt(mutants[at] as Mutant, maxSeeds);
-      for (let kill = kills[told]; kill !== undefined; kill = kills[++told]) onKill(kill);
-    }
-  };
-  await Promise.all(Array.from({ length: threads }, work));
+/** Starts the hunts in the order of the list. One that fails does not affect the others. */
+export function huntEach(mutants: readonly Mutant[], { maxSeeds, threads }: HuntOptions): Promise<Kill>[] {
+  const waiting: (() => void)[] = [];
+  const startNext = (): void => waiting.shift()?.();
+  return mutants.map((mutant, at) => {
+    const turn = at < threads ? Promise.resolve() : new Promise<void>((start) => waiting.push(start));
+    const kill = turn.then(() => hunt(mutant, maxSeeds));
+    kill.then(startNext, startNext);
+    return kill;
+  });
 }
 
-/** Prints the table. True if all of them were found. With `record`, the next hunt begins with the lives that found them. */
+/** Prints the table. True if all of them were found. With `record`, the next hunt begins with the seeds that found them. */
 export async function huntAll(chosen: readonly Mutant[], options: HuntOptions, record: boolean): Promise<boolean> {
   let alive = 0;
   console.log(HEADING);
-  await huntEach(chosen, options, (kill) => {
-    const { found, mutant } = kill;
-    if (found === null) alive++;
-    else if (record && mutant.runs === 'lives') storeLifeSeed(mutant.name, found.seed);
-    console.log(rowOf(kill, options.maxSeeds));
-  });
+  for (const [at, hunted] of huntEach(chosen, options).entries()) {
+    try {
+      const kill = await hunted;
+      if (kill.found === null) alive++;
+      else if (record) storeLastSeed(kill.mutant, kill.found.seed);
+      console.log(rowOf(kill, options.maxSeeds));
+    } catch (error) {
+      alive++;
+      console.error(`the hunt for ${chosen[at]?.name} has failed: ${(error as Error).message}`);
+    }
+  }
   console.log(`\n${chosen.length - alive} of ${chosen.length} mutants found`);
   return alive === 0;
 }
