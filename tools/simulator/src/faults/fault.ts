@@ -62,7 +62,8 @@ export type Fault = Timed &
     /**
      * `lateMs`: during this time the transferring leader receives nothing, and then everything, so it still acts
      * as leader. `probe`: meanwhile one more client writes at the next leader, and then reads at this one,
-     * which gets the old answers to its heartbeats before any message of the next term.
+     * which gets the old answers to its heartbeats before any message of the next term. Every drawn late transfer has
+     * it; stored cases without it replay as they were found.
      */
     | { readonly kind: 'transfer'; readonly to: number; readonly lateMs?: number; readonly probe?: boolean }
     | { readonly kind: 'role'; readonly target: Target; readonly wanted: 'voter' | 'learner' | 'none' }
