@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { type Disk, type Done, type LogFile, type Store, StoreError } from '@understudy/store';
 import type { ReadDone, SegmentDevice } from './segment-device.js';
 
-const NAME = /^(\d{10})-([0-9a-f]{16})\.segment$/;
+const NAME = /^(\d{10,16})-([0-9a-f]{16})\.segment$/;
 const SPARE = /^spare-\d+$/;
 /** A compaction removes several segments at once. */
 const MAX_SPARES = 4;

@@ -1,10 +1,8 @@
 /**
  * Where the record of each entry is. Indexes are nearly always contiguous, so there is one run of them, or a few, each
- * with its numbers in typed arrays: 12 bytes an entry.
+ * with its numbers in typed arrays: 16 bytes an entry.
  */
 
-/** Multiplies the number of a segment in a position; an offset is below it. */
-const SEGMENT = 0x1_0000_0000;
 const FIRST_CAPACITY = 1024;
 
 export interface EntryPosition {
@@ -18,8 +16,9 @@ class Run {
   first: number;
   #head = 0;
   #count = 0;
-  // A position of 0 has no record: segments are counted from 1.
-  #positions = new Float64Array(FIRST_CAPACITY);
+  // A slot with segment 0 has no record: segments are counted from 1. Their numbers grow for as long as the log lives.
+  #segments = new Float64Array(FIRST_CAPACITY);
+  #offsets = new Uint32Array(FIRST_CAPACITY);
   #lengths = new Uint32Array(FIRST_CAPACITY);
 
   constructor(first: number) {
@@ -31,22 +30,28 @@ class Run {
     return this.first + this.#count;
   }
 
-  positionAt(index: number): number {
-    return this.#positions[this.#head + index - this.first] as number;
+  segmentAt(index: number): number {
+    return this.#segments[this.#slotOf(index)] as number;
   }
 
-  lengthAt(index: number): number {
-    return this.#lengths[this.#head + index - this.first] as number;
+  positionAt(index: number): EntryPosition {
+    const slot = this.#slotOf(index);
+    return {
+      segment: this.#segments[slot] as number,
+      offset: this.#offsets[slot] as number,
+      length: this.#lengths[slot] as number,
+    };
   }
 
   /** `index` is in the run, or follows it. */
-  set(index: number, position: number, length: number): void {
+  set(index: number, segment: number, offset: number, length: number): void {
     if (index === this.end) {
-      if (this.#head + this.#count === this.#positions.length) this.#makeRoom();
+      if (this.#head + this.#count === this.#segments.length) this.#makeRoom();
       this.#count += 1;
     }
-    const slot = this.#head + index - this.first;
-    this.#positions[slot] = position;
+    const slot = this.#slotOf(index);
+    this.#segments[slot] = segment;
+    this.#offsets[slot] = offset;
     this.#lengths[slot] = length;
   }
 
@@ -55,23 +60,29 @@ class Run {
     const start = Math.max(from, this.first);
     const end = Math.min(to, this.end);
     if (start >= end) return;
-    this.#positions.fill(0, this.#head + start - this.first, this.#head + end - this.first);
-    while (this.#count > 0 && this.#positions[this.#head + this.#count - 1] === 0) this.#count -= 1;
-    while (this.#count > 0 && this.#positions[this.#head] === 0) {
+    this.#segments.fill(0, this.#slotOf(start), this.#slotOf(end));
+    while (this.#count > 0 && this.#segments[this.#head + this.#count - 1] === 0) this.#count -= 1;
+    while (this.#count > 0 && this.#segments[this.#head] === 0) {
       this.#head += 1;
       this.first += 1;
       this.#count -= 1;
     }
   }
 
+  #slotOf(index: number): number {
+    return this.#head + (index - this.first);
+  }
+
   #makeRoom(): void {
     const used = this.#head + this.#count;
     const capacity = Math.max(FIRST_CAPACITY, 2 * this.#count);
-    const [positions, lengths] = [new Float64Array(capacity), new Uint32Array(capacity)];
-    positions.set(this.#positions.subarray(this.#head, used));
-    lengths.set(this.#lengths.subarray(this.#head, used));
-    this.#positions = positions;
-    this.#lengths = lengths;
+    const moved = <Column extends Float64Array | Uint32Array>(from: Column, to: Column): Column => {
+      to.set(from.subarray(this.#head, used));
+      return to;
+    };
+    this.#segments = moved(this.#segments, new Float64Array(capacity));
+    this.#offsets = moved(this.#offsets, new Uint32Array(capacity));
+    this.#lengths = moved(this.#lengths, new Uint32Array(capacity));
     this.#head = 0;
   }
 }
@@ -83,36 +94,33 @@ export class EntryPositions {
   /** The segment of the first entry; null if there is no entry. */
   get firstSegment(): number | null {
     const run = this.#runs[0];
-    return run === undefined ? null : Math.floor(run.positionAt(run.first) / SEGMENT);
+    return run === undefined ? null : run.segmentAt(run.first);
   }
 
   get(index: number): EntryPosition | null {
     for (let at = this.#runs.length - 1; at >= 0; at--) {
       const run = this.#runs[at] as Run;
       if (index < run.first) continue;
-      const position = index < run.end ? run.positionAt(index) : 0;
-      if (position === 0) return null;
-      return { segment: Math.floor(position / SEGMENT), offset: position % SEGMENT, length: run.lengthAt(index) };
+      return index < run.end && run.segmentAt(index) !== 0 ? run.positionAt(index) : null;
     }
     return null;
   }
 
   set(index: number, segment: number, offset: number, length: number): void {
-    const position = segment * SEGMENT + offset;
     const last = this.#runs.at(-1);
     if (last?.end === index) {
-      last.set(index, position, length);
+      last.set(index, segment, offset, length);
       return;
     }
     const at = this.#runs.findLastIndex(({ first }) => first <= index);
     const run = this.#runs[at];
     if (run !== undefined && index <= run.end) {
-      run.set(index, position, length);
+      run.set(index, segment, offset, length);
       this.#join(at);
       return;
     }
     const begun = new Run(index);
-    begun.set(index, position, length);
+    begun.set(index, segment, offset, length);
     this.#runs = [...this.#runs.slice(0, at + 1), begun, ...this.#runs.slice(at + 1)];
     this.#join(at + 1);
   }
@@ -131,7 +139,7 @@ export class EntryPositions {
   next(index: number, end: number): number | null {
     for (const run of this.#runs) {
       for (let at = Math.max(index, run.first); at < Math.min(end, run.end); at++) {
-        if (run.positionAt(at) !== 0) return at;
+        if (run.segmentAt(at) !== 0) return at;
       }
     }
     return null;
@@ -142,7 +150,7 @@ export class EntryPositions {
     for (let i = this.#runs.length - 1; i >= 0; i--) {
       const run = this.#runs[i] as Run;
       for (let at = Math.min(end, run.end) - 1; at >= Math.max(index, run.first); at--) {
-        if (run.positionAt(at) !== 0) return at;
+        if (run.segmentAt(at) !== 0) return at;
       }
     }
     return null;
@@ -153,7 +161,8 @@ export class EntryPositions {
     const [run, next] = [this.#runs[at] as Run, this.#runs[at + 1]];
     if (next === undefined || next.first !== run.end) return;
     for (let index = next.first; index < next.end; index++) {
-      run.set(index, next.positionAt(index), next.lengthAt(index));
+      const { segment, offset, length } = next.positionAt(index);
+      run.set(index, segment, offset, length);
     }
     this.#runs = this.#runs.filter((other) => other !== next);
   }

@@ -24,8 +24,8 @@ export interface OpenSegmentsOptions {
 
 /** The segments in a folder, oldest first. */
 export async function listSegments(disk: Disk, folder: string): Promise<readonly SegmentName[]> {
-  const names = [...(await disk.list(folder))].sort();
-  return names.map(readSegmentName).filter((name) => name !== null);
+  const names = (await disk.list(folder)).map(readSegmentName).filter((name) => name !== null);
+  return names.sort((a, b) => a.segment - b.segment || (a.mark < b.mark ? -1 : 1));
 }
 
 /** Makes the first segment if there is none. */

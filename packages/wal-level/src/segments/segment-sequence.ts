@@ -6,6 +6,8 @@ import type { SegmentDevice } from './segment-device.js';
 
 /** The next segment is made once this part of the present one is used. */
 const MAKE_AT = 0.75;
+/** How far a segment may grow if no other can be made. A start reads each file at once, which works up to 2 GiB. */
+const MAX_GROWN_BYTES = 2 ** 30;
 
 export interface SegmentSize {
   readonly segment: number;
@@ -74,7 +76,7 @@ export class SegmentSequence {
     return !this.#making && !this.#removing;
   }
 
-  /** A removal has failed. */
+  /** A removal has failed, or the segment that is written is at its limit and no other can be made. */
   get failure(): Error | null {
     return this.#failure;
   }
@@ -127,6 +129,7 @@ export class SegmentSequence {
       this.#making = false;
       this.#lacksRoom = error !== null;
       if (error === null) this.#next = { segment, bytes };
+      else if (this.#end >= MAX_GROWN_BYTES) this.#failure ??= error;
       // If the disk is full, the present segment goes on, until a write fails too, or there is room for a small one.
       else this.#makeAt = this.#end + firstBytes / 4;
       this.#onIdle();
