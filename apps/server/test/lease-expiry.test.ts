@@ -1,11 +1,10 @@
 import { EventEmitter } from 'node:events';
 import { Mvcc } from '@understudy/mvcc';
-import { EMPTY_CONF_STATE } from '@understudy/raft-core';
 import { ApplyCounts, applyCommand, type Command, encodeEntry } from '@understudy/state-machine';
 import { MemoryStore } from '@understudy/store/testing';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { LeaseExpiry } from '../src/background/lease-expiry.js';
-import type { Member } from '../src/member/member.js';
+import { Member } from '../src/member/member.js';
 import { renewLease } from '../src/member/renew-lease.js';
 import { createLogger } from '../src/telemetry/logger.js';
 
@@ -14,7 +13,7 @@ const HOUR = 3600;
 const LEASE = 7n;
 
 /** What it uses of a member, alone with another one, whose commands are applied at once. */
-async function leader(otherSpeaks: number) {
+async function leader(version: number) {
   const mvcc = await new Promise<Mvcc>((resolve, reject) => {
     const deps = { store: new MemoryStore(), prefix: 1, expectedSum: null };
     Mvcc.open(deps, {}, (error, outcome) => (outcome?.ok ? resolve(outcome.mvcc) : reject(error)));
@@ -22,16 +21,14 @@ async function leader(otherSpeaks: number) {
   const readBarrier = () => new Promise<void>(() => undefined);
   const node = Object.assign(new EventEmitter(), { isLeader: true, term: 2, readBarrier });
   setInterval(() => node.emit('tick', 0), 100);
-  const members = new Map([1, 2].map((id) => [id, { protocol: { min: 1, max: id === 1 ? 2 : otherSpeaks } }]));
-  const confState = { ...EMPTY_CONF_STATE, voters: [1, 2] };
-  const state = { mvcc, members, confState, applied: { term: 2 } };
+  const state = { mvcc, version, applied: { term: 2 } };
   const propose = async <Request extends object>(command: Command<Request>, request: Request): Promise<unknown> => {
     const data = encodeEntry(command, command.codec.encode(request));
     const observers = { counts: new ApplyCounts(), listener: { changed: vi.fn(), granted: vi.fn() } };
     return applyCommand({ index: 1, term: node.term, data, local: undefined }, state as never, observers);
   };
   const config = { electionTimeoutMs: 1000, heartbeatIntervalMs: 100 };
-  const member = { node, state, config, propose } as unknown as Member;
+  const member = { node, state, config, propose, supports: Member.prototype.supports } as unknown as Member;
   const expiry = new LeaseExpiry(member, createLogger('n', 'silent', 'json'));
   expiry.leadershipChanged();
   return { member, mvcc, node, state, expiry };
@@ -73,11 +70,14 @@ it('a renewal clears the checkpoint before it is answered', async () => {
   cluster.expiry.stop();
 });
 
-it('no checkpoints are written while a member does not support them', async () => {
+it('no checkpoints are written or cleared in a cluster of version 1', async () => {
   const cluster = await leader(1);
   cluster.mvcc.leaseGrant(LEASE, HOUR);
   await vi.advanceTimersByTimeAsync(32 * MINUTE_MS);
   expect(cluster.mvcc.lease(LEASE)?.remainingTtl).toBe(0);
+  const propose = vi.spyOn(cluster.member, 'propose');
+  expect(await renewLease(cluster.member, LEASE)).toMatchObject({ ok: true, ttl: HOUR });
+  expect(propose).not.toHaveBeenCalled();
   cluster.expiry.stop();
 });
 

@@ -13,6 +13,7 @@ export { readText, renameDurably, writeDurably } from './database/durable-file.j
 export { type FirstState, restoreState } from './database/restore-state.js';
 export { StateDirectory } from './database/state-directory.js';
 export { closeStore, nextTurn } from './database/store-calls.js';
+export { commonVersion, NEWEST_CLUSTER_VERSION, versionsOf } from './records/cluster-version.js';
 export {
   type ConfChangeContext,
   decodeConfChangeContext,

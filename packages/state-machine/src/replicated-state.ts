@@ -21,6 +21,7 @@ import { flushDatabase } from './database/state-flush.js';
 import { exportOf, type StateExport, snapshotOf } from './database/state-views.js';
 import { StepGate } from './database/step-gate.js';
 import { closeStore, nextTurn, reclaimSpace } from './database/store-calls.js';
+import { impliedVersion } from './records/cluster-version.js';
 import type { TokenGrant } from './records/token-grant.js';
 import { applyChange, refuseChange } from './tables/conf-changes.js';
 import type { LadderTable } from './tables/ladder-table.js';
@@ -152,6 +153,11 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
 
   get standbys(): StandbyTable {
     return this.#database.standbys;
+  }
+
+  /** The version of the cluster, which says what members may propose, send and store. */
+  get version(): number {
+    return this.ladder.version || impliedVersion(this.members.list());
   }
 
   get durable(): SnapshotMeta {

@@ -30,6 +30,7 @@ describe('commands in the log', () => {
       changeAlarms: 43,
       raiseAlarm: 44,
       compactByPolicy: 45,
+      raiseVersion: 50,
     });
   });
 

@@ -4,8 +4,7 @@
  * none expires earlier than its holder expects.
  */
 import { AlarmType, type LeaseCheckpoint } from '@understudy/mvcc';
-import { memberIds } from '@understudy/raft-core';
-import { CHECKPOINTS_SINCE, commands } from '@understudy/state-machine';
+import { commands } from '@understudy/state-machine';
 import type { Member } from '../member/member.js';
 import { repeat } from '../member/repeat.js';
 import type { Logger } from '../telemetry/logger.js';
@@ -57,16 +56,10 @@ export class LeaseExpiry {
     const { lessor } = state.mvcc;
     if (!lessor.primary) return;
     const checkpoints = lessor.checkpoints(performance.now(), MAX_CHECKPOINTS);
-    if (checkpoints.length > 0 && this.#allSupportCheckpoints()) this.#store(checkpoints);
+    if (checkpoints.length > 0 && this.#member.supports(commands.checkpointLeases)) this.#store(checkpoints);
     // The alarm refuses revocations; overdue leases are revoked when it is disarmed.
     if (state.mvcc.alarms.active(AlarmType.corrupt)) return;
     for (const id of lessor.expired(performance.now(), MAX_REVOKES)) this.#revoke(id);
-  }
-
-  /** A member of an older version would stop at the unknown command. */
-  #allSupportCheckpoints(): boolean {
-    const { members, confState } = this.#member.state;
-    return memberIds(confState).every((id) => (members.get(id)?.protocol?.max ?? 0) >= CHECKPOINTS_SINCE);
   }
 
   #store(checkpoints: readonly LeaseCheckpoint[]): void {

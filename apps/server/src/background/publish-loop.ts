@@ -1,8 +1,9 @@
 /**
  * A member publishes its record through the log: name, client URLs, zone, data directory, incarnation and the versions
- * of protocol and API. It tries again at every change of leader and every second, until the record is applied.
+ * that it supports. It tries again at every change of leader and every second, until the record is applied.
  */
-import { commands, type Incarnation, type MemberRecord } from '@understudy/state-machine';
+import { isDeepStrictEqual } from 'node:util';
+import { commands, type Incarnation, type MemberRecord, NEWEST_CLUSTER_VERSION } from '@understudy/state-machine';
 import { PROTOCOL_MAX, PROTOCOL_MIN } from '@understudy/transport-ws';
 import type { Member } from '../member/member.js';
 import { repeat } from '../member/repeat.js';
@@ -14,6 +15,8 @@ const RETRY_MS = 1000;
 export interface PublishedDirectory {
   readonly id: string;
   readonly life: Incarnation;
+  /** The version of the oldest release that opens it; default 2. */
+  readonly version?: number;
 }
 
 export class PublishLoop {
@@ -64,9 +67,7 @@ export class PublishLoop {
       // The record of a later incarnation is never replaced by an earlier one.
       (known.life?.bootCount ?? 0) >= this.#directory.life.bootCount &&
       known.zone === this.#zone(known) &&
-      known.protocol?.min === PROTOCOL_MIN &&
-      known.protocol.max === PROTOCOL_MAX &&
-      known.protocol.api === ETCD_API_VERSION &&
+      isDeepStrictEqual(known.protocol, this.#protocol(known)) &&
       known.clientUrls.join() === config.advertiseClientUrls.join()
     );
   }
@@ -75,6 +76,18 @@ export class PublishLoop {
   #zone(known: MemberRecord): string {
     const { zone } = this.#member.config;
     return zone === '' ? known.zone : zone;
+  }
+
+  #protocol({ protocol, addedAtMs }: MemberRecord): MemberRecord['protocol'] {
+    const { maxClusterVersion = NEWEST_CLUSTER_VERSION } = this.#member.config;
+    const isFounder = protocol === null && addedAtMs === 0;
+    const sinceMs = protocol?.max === PROTOCOL_MAX ? protocol.versions?.sinceMs : undefined;
+    const versions = {
+      min: Math.min(this.#directory.version ?? 2, maxClusterVersion),
+      max: maxClusterVersion,
+      sinceMs: sinceMs ?? (isFounder ? 0 : Date.now()),
+    };
+    return { min: PROTOCOL_MIN, max: PROTOCOL_MAX, api: ETCD_API_VERSION, versions };
   }
 
   async #publish(known: MemberRecord): Promise<void> {
@@ -86,7 +99,7 @@ export class PublishLoop {
       directoryId: this.#directory.id,
       life: this.#directory.life,
       zone: this.#zone(known),
-      protocol: { min: PROTOCOL_MIN, max: PROTOCOL_MAX, api: ETCD_API_VERSION },
+      protocol: this.#protocol(known),
     };
     const outcome = await this.#member.propose(commands.publishMember, record);
     if (outcome.ok) {

@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import { ConfigError, DEFAULT_CLUSTER_TOKEN, type InitialMember } from '@understudy/data-dir';
 import type { PolicySettings } from '@understudy/membership';
 import type { TlsFiles } from '@understudy/rpc-server';
+import { NEWEST_CLUSTER_VERSION } from '@understudy/state-machine';
 import { type JwtConfig, parseAuthToken } from './auth-token.js';
 import type { ParsedFlags } from './command-line.js';
 import { type DiscoveredHosts, NO_HOSTS } from './discovered-hosts.js';
@@ -79,6 +80,10 @@ export interface Config {
   readonly maxStalenessMs: number;
   readonly autoCompaction: AutoCompaction;
   readonly strictReconfigCheck: boolean;
+  /** The cluster does not raise its version beyond this while this process is a member. */
+  readonly maxClusterVersion?: number;
+  /** How long all members must have run a release before this member, as the leader, raises the version to it. */
+  readonly clusterVersionDelayMs?: number;
   /** 0 for no ballast. */
   readonly ballastBytes: number;
   readonly forceNewCluster: boolean;
@@ -110,6 +115,7 @@ export interface Config {
 /** The longest delay of a timer. */
 const MAX_DURATION_MS = 2 ** 31 - 1;
 const DEFAULT_QUOTA_BYTES = 2 * 1024 ** 3;
+export const CLUSTER_VERSION_DELAY_MS = 3_600_000;
 
 /** `hosts` is the result of `discoverHosts`; without it, this machine is `localhost`, and no peers come from DNS. */
 export function resolveConfig(flags: ParsedFlags, terminal: boolean, hosts: DiscoveredHosts = NO_HOSTS): Config {
@@ -164,6 +170,8 @@ export function resolveConfig(flags: ParsedFlags, terminal: boolean, hosts: Disc
     newMember: oneOf(flags, 'new-member', ['join', 'voter'], 'join') as 'join' | 'voter',
     autoCompaction: autoCompaction(flags),
     strictReconfigCheck: flags.boolean('strict-reconfig-check') ?? true,
+    maxClusterVersion: inRange(flags, 'max-cluster-version', NEWEST_CLUSTER_VERSION, 1, NEWEST_CLUSTER_VERSION),
+    clusterVersionDelayMs: flags.count('cluster-version-delay') ?? CLUSTER_VERSION_DELAY_MS,
     ballastBytes: flags.count('ballast-bytes') ?? 16 * 1024 * 1024,
     forceNewCluster: flags.boolean('force-new-cluster') ?? false,
     walParanoid: flags.boolean('wal-paranoid') ?? false,

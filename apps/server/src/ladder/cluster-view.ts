@@ -14,7 +14,7 @@ import {
 } from '@understudy/membership';
 import type { PeerProgress, RaftNodeStatus } from '@understudy/raft-node';
 import { isLearner, type MemberRecord } from '@understudy/state-machine';
-import { PROTOCOL_MAX } from '@understudy/transport-ws';
+import { protocolOf } from '../member/cluster-version.js';
 import type { Member } from '../member/member.js';
 import type { HealthHistory, Observation } from './health-history.js';
 
@@ -85,7 +85,7 @@ export function clusterView(
     configInFlight: confState.votersOutgoing.length > 0,
     lastIndex,
     electionTimeoutMs: config.electionTimeoutMs,
-    protocol: commonProtocol(records, confState.voters),
+    protocol: protocolOf(state.version),
     members,
     outgoingVoters: confState.votersOutgoing,
     standbys,
@@ -129,10 +129,4 @@ function isConfirmed(member: Member, status: RaftNodeStatus, answering: (id: num
   const confirms = (voters: readonly number[]): boolean => voters.filter(answering).length >= quorumSize(voters.length);
   const { voters, votersOutgoing } = status.confState;
   return confirms(voters) && (votersOutgoing.length === 0 || confirms(votersOutgoing));
-}
-
-/** The newest protocol version that all voters with a known version support. */
-function commonProtocol(records: readonly MemberRecord[], voters: readonly number[]): number {
-  const newest = records.filter(({ id }) => voters.includes(id)).map(({ protocol }) => protocol?.max ?? PROTOCOL_MAX);
-  return Math.min(PROTOCOL_MAX, ...newest);
 }

@@ -1,6 +1,6 @@
 /**
- * The API version that every member of the cluster supports, as in etcd: the lowest of their versions, without its
- * patch. Each member publishes its own in its record.
+ * What follows from the releases of the members, which each publishes in its record: the peer protocol that a new member
+ * needs, and the version of etcd's API.
  */
 import type { MemberRecord } from '@understudy/state-machine';
 import { ETCD_API_VERSION, minorVersion } from '../version.js';
@@ -8,7 +8,18 @@ import { ETCD_API_VERSION, minorVersion } from '../version.js';
 /** Releases that do not publish a version have this one. */
 const UNPUBLISHED = '3.4.0';
 
-/** `members` are those of the replicated state. Who has never started does not count. */
+/** The newest peer protocol of the release that brought each version of the cluster. */
+const PROTOCOLS = [1, 3, 4] as const;
+
+/** The peer protocol that a machine must support to become a member of a cluster of this version. */
+export function protocolOf(version: number): number {
+  return PROTOCOLS[version - 1] as number;
+}
+
+/**
+ * The API version that every member supports, as in etcd: the lowest of their versions, without its patch. A member that
+ * has never started does not count.
+ */
 export function clusterVersion(members: readonly MemberRecord[]): string {
   let lowest: string | null = null;
   for (const { protocol } of members) {

@@ -2,7 +2,7 @@
  * The parts that all services use: this member's node, its state and its limits, and the header of every answer.
  */
 import { AlarmType as StateAlarm } from '@understudy/mvcc';
-import { AlarmAction, AlarmType, etcdErrors, type ResponseHeader, RpcError } from '@understudy/protocol';
+import { AlarmAction, AlarmType, etcdErrors, type ResponseHeader, RpcError, StatusCode } from '@understudy/protocol';
 import type { RaftNode } from '@understudy/raft-node';
 import type { Call } from '@understudy/rpc-server';
 import {
@@ -10,6 +10,7 @@ import {
   bytesNeeded,
   type Command,
   commands,
+  commonVersion,
   encodeEntry,
   isLearner,
   type Refusal,
@@ -92,6 +93,14 @@ export class Member {
     return { clusterId: this.clusterId, memberId: this.id, revision, raftTerm: this.node.term };
   }
 
+  /** True if every member applies this command, also after going back to its former release. */
+  supports(command: Pick<Command, 'since'>): boolean {
+    const { since = 1 } = command;
+    if (since === 1) return true;
+    // The raise is what brings the cluster to a version, so it asks what the members support instead.
+    return since <= (command === commands.raiseVersion ? commonVersion(this.state.members.list()) : this.state.version);
+  }
+
   /** True if there is room for so many more bytes, and no alarm is active. */
   hasSpace(bytes: number): boolean {
     const { mvcc } = this.state;
@@ -124,8 +133,9 @@ export class Member {
   }
 
   /**
-   * Replicates a command. Resolves with its result once it is applied here; throws RpcError if there is no room for it, or
-   * if Raft fails. `raw` are the request's bytes as the client sent them, null if they are not the same request.
+   * Replicates a command. Resolves with its result once it is applied here; throws RpcError if it is newer than the
+   * cluster, if there is no room for it, or if Raft fails. `raw` are the request's bytes as the client sent them, null if
+   * they are not the same request.
    */
   propose<Request extends object, Result extends object>(
     command: Command<Request, Result>,
@@ -133,9 +143,15 @@ export class Member {
     call: Pick<Call, 'timeoutMs' | 'identity'> = NO_CALL,
     raw: Uint8Array | null = null,
   ): Promise<Result | Refusal> {
+    if (!this.supports(command)) return Promise.reject(this.#tooNew(command));
     const bytes = bytesNeeded(command, request);
     if (bytes === 0 || this.hasSpace(bytes)) return this.#replicate(command, request, call, raw);
     return this.demandSpace(bytes).then(() => this.#replicate(command, request, call, raw));
+  }
+
+  #tooNew({ since }: Pick<Command, 'since'>): RpcError {
+    const text = `understudy: this needs cluster version ${since}, and the cluster has ${this.state.version}; "ctl cluster status" says when it is raised`;
+    return new RpcError(StatusCode.FAILED_PRECONDITION, text, { outcome: 'not-applied' });
   }
 
   async #replicate<Request extends object, Result extends object>(

@@ -9,7 +9,7 @@ import type { Member } from './member.js';
  */
 export async function renewLease(member: Member, id: bigint): Promise<ReturnType<Lessor['renew']>> {
   const renewed = member.state.mvcc.lessor.renew(id, performance.now());
-  if (renewed.ok && renewed.clearCheckpoint) {
+  if (renewed.ok && renewed.clearCheckpoint && member.supports(commands.checkpointLeases)) {
     await member.propose(commands.checkpointLeases, [{ id, remainingTtl: 0 }]);
   }
   return renewed;

@@ -13,6 +13,7 @@ import { AutoCompaction } from '../background/auto-compaction.js';
 import { CorruptionCheck } from '../background/corruption-check.js';
 import { LeaseExpiry } from '../background/lease-expiry.js';
 import { PublishLoop } from '../background/publish-loop.js';
+import { VersionRaiser } from '../background/version-raiser.js';
 import type { Config } from '../config/config.js';
 import { hostGuard } from '../config/host-names.js';
 import { Access } from '../dispatch/auth/access.js';
@@ -106,6 +107,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
   const publish = new PublishLoop(member, { id: deps.directoryId, life: deps.life }, logger, () =>
     deps.onRejected('other-directory'),
   );
+  const version = new VersionRaiser(member);
   const compaction =
     config.autoCompaction.mode === 'off' ? null : new AutoCompaction(member, config.autoCompaction, logger);
   const corruption = new CorruptionCheck(member, leaderCalls, config);
@@ -152,6 +154,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
   });
   state.on('members', () => {
     publish.poke();
+    version.check();
     const why = rejectionByState(deps.id, deps.life, state);
     if (why !== null) deps.onRejected(why);
   });
@@ -173,6 +176,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
     stop: () => {
       expiry.stop();
       publish.stop();
+      version.stop();
       ladder.executor.stop();
       standbys.stop();
       compaction?.stop();

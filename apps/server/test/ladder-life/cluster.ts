@@ -237,7 +237,7 @@ export class Cluster {
       },
     });
     const member = {
-      ...{ config: CONFIG, logger: SILENT, state: this.tables, node },
+      ...{ config: CONFIG, logger: SILENT, state: Object.assign(this.tables, { version: 1 }), node },
       get id() {
         return cluster.leaderId;
       },

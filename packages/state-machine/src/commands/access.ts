@@ -6,6 +6,7 @@ import { command } from './command.js';
 
 export const changeAuth = command({
   kind: 41,
+  since: 1,
   codec: { encode: encodeAuthChange, decode: decodeAuthChange },
   permission: ({ method }) => method.permission,
   needsSpace: 'exempt',
@@ -19,6 +20,7 @@ export type GrantOutcome =
 
 export const grantToken = command({
   kind: 42,
+  since: 1,
   codec: { encode: encodeTokenGrant, decode: decodeTokenGrant },
   permission: null,
   needsSpace: 'exempt',

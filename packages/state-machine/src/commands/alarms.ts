@@ -11,6 +11,7 @@ export interface AlarmsChanged {
 
 export const changeAlarms = command({
   kind: 43,
+  since: 1,
   codec: AlarmRequest,
   permission: MaintenanceService.methods.alarm.permission,
   needsSpace: 'exempt',
@@ -18,7 +19,7 @@ export const changeAlarms = command({
 });
 
 /** Proposed by members. */
-export const raiseAlarm = command({ ...changeAlarms, kind: 44, permission: null });
+export const raiseAlarm = command({ ...changeAlarms, kind: 44, since: 1, permission: null });
 
 function change({ alarms }: Mvcc, { action, memberId, alarm }: AlarmRequest): AlarmsChanged {
   if (action === AlarmAction.GET) return { ok: true, alarms: alarms.list(alarm) };

@@ -11,6 +11,8 @@ import type { ApplyCounts } from './apply-counts.js';
 export interface Command<Request extends object = object, Result extends object = object> {
   /** The byte in the log. It is never reused, even if the command is removed. */
   readonly kind: number;
+  /** The version of the cluster from which it may be proposed. Every row of the table has one; default 1. */
+  readonly since?: number;
   readonly codec: Codec<Request>;
   /**
    * The permission that a client needs, checked when the request arrives and again when it is applied. Null if only
@@ -29,6 +31,8 @@ export interface Command<Request extends object = object, Result extends object 
    */
   observe?(result: Result | Refusal, observers: Observers, request: Request): void;
 }
+
+type Row<Request extends object, Result extends object> = Command<Request, Result> & { readonly since: number };
 
 export interface Codec<Value> {
   encode(value: Value): Uint8Array;
@@ -70,7 +74,7 @@ export interface ApplyListener {
 export const tableCommand =
   (table: keyof Tables) =>
   <Request extends object, Result extends object>(
-    row: Pick<Command<Request, Result>, 'kind' | 'codec' | 'apply'>,
+    row: Pick<Row<Request, Result>, 'kind' | 'since' | 'codec' | 'apply'>,
   ): Command<Request, Result> => ({
     ...row,
     permission: null,
@@ -80,7 +84,7 @@ export const tableCommand =
 
 /** Checks the types of a row. */
 export function command<Request extends object, Result extends object>(
-  row: Command<Request, Result>,
+  row: Row<Request, Result>,
 ): Command<Request, Result> {
   return row;
 }

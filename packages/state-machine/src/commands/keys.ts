@@ -7,6 +7,7 @@ const { methods } = KVService;
 
 export const put = command({
   kind: 1,
+  since: 1,
   codec: PutRequest,
   permission: methods.put.permission,
   needsSpace: bytesOfPut,
@@ -20,6 +21,7 @@ export const put = command({
 
 export const deleteRange = command({
   kind: 2,
+  since: 1,
   codec: DeleteRangeRequest,
   permission: methods.deleteRange.permission,
   // Deleting must be possible when there is no space.
@@ -33,6 +35,7 @@ export const deleteRange = command({
 
 export const txn = command({
   kind: 3,
+  since: 1,
   codec: TxnRequest,
   permission: methods.txn.permission,
   needsSpace: bytesOfTxn,
@@ -45,6 +48,7 @@ export const txn = command({
 
 export const compact = command({
   kind: 4,
+  since: 1,
   codec: CompactionRequest,
   permission: methods.compact.permission,
   needsSpace: 0,
@@ -55,4 +59,4 @@ export const compact = command({
 });
 
 /** Proposed by the leader, by `--auto-compaction-mode`. */
-export const compactByPolicy = command({ ...compact, kind: 45, permission: null });
+export const compactByPolicy = command({ ...compact, kind: 45, since: 1, permission: null });

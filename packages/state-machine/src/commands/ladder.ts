@@ -6,18 +6,21 @@ const ladderCommand = tableCommand('ladder');
 
 export const setPolicy = ladderCommand({
   kind: 20,
+  since: 1,
   codec: ladderCodec<SetPolicy>(),
   apply: (request, { ladder }) => ladder.setPolicy(request),
 });
 
 export const setDrain = ladderCommand({
   kind: 21,
+  since: 1,
   codec: ladderCodec<SetDrain>(),
   apply: (request, { ladder, members }) => ladder.setDrain(request, members),
 });
 
 export const setSilences = ladderCommand({
   kind: 22,
+  since: 1,
   codec: ladderCodec<SetSilences>(),
   apply: (request, { ladder, members }, { term }) => ladder.setSilences(request, term, members),
 });

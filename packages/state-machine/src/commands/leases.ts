@@ -9,6 +9,7 @@ const { methods } = LeaseService;
 
 export const leaseGrant = command({
   kind: 5,
+  since: 1,
   codec: LeaseGrantRequest,
   permission: methods.leaseGrant.permission,
   needsSpace: LEASE_BYTES,
@@ -22,6 +23,7 @@ export const leaseGrant = command({
 
 export const leaseRevoke = command({
   kind: 6,
+  since: 1,
   codec: LeaseRevokeRequest,
   permission: methods.leaseRevoke.permission,
   needsSpace: 0,
@@ -41,6 +43,7 @@ const STALE: StaleExpiry = { ok: false, reason: 'stale-term' };
 /** Ends a lease whose time is over. Proposed by the leader. */
 export const expireLease = command({
   kind: 8,
+  since: 1,
   codec: { encode: encodeExpiry, decode: decodeExpiry },
   permission: null,
   needsSpace: 0,
@@ -53,9 +56,10 @@ export const expireLease = command({
   },
 });
 
-/** Stores the remaining time of leases. Proposed only if every member supports this command. */
+/** Stores the remaining time of leases. */
 export const checkpointLeases = command({
   kind: 9,
+  since: 2,
   codec: { encode: encodeCheckpoints, decode: decodeCheckpoints },
   permission: null,
   needsSpace: 'exempt',

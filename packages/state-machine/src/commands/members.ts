@@ -8,6 +8,7 @@ export type PublishOutcome =
 
 export const publishMember = command({
   kind: 7,
+  since: 1,
   codec: { encode: encodeMemberRecord, decode: decodeMemberRecord },
   permission: null,
   needsSpace: 'exempt',

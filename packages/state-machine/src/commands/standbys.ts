@@ -12,24 +12,28 @@ const registerCommand = tableCommand('standbys');
 
 export const registerStandbys = registerCommand({
   kind: 30,
+  since: 1,
   codec: standbyCodec<RegisterStandbys>(),
   apply: (request, { standbys, members }) => standbys.register(request, members),
 });
 
 export const forgetStandbys = registerCommand({
   kind: 31,
+  since: 1,
   codec: standbyCodec<ForgetStandbys>(),
   apply: (request, { standbys }) => standbys.forget(request),
 });
 
 export const reserveStandby = registerCommand({
   kind: 32,
+  since: 1,
   codec: standbyCodec<ReserveStandby>(),
   apply: (request, { standbys }) => standbys.reserve(request),
 });
 
 export const releaseStandby = registerCommand({
   kind: 33,
+  since: 1,
   codec: standbyCodec<ReleaseStandby>(),
   apply: (request, { standbys }) => standbys.release(request),
 });

@@ -8,6 +8,7 @@ import { setDrain, setPolicy, setSilences } from './ladder.js';
 import { checkpointLeases, expireLease, leaseGrant, leaseRevoke } from './leases.js';
 import { publishMember } from './members.js';
 import { forgetStandbys, registerStandbys, releaseStandby, reserveStandby } from './standbys.js';
+import { raiseVersion } from './version.js';
 
 export const commands = {
   put,
@@ -24,6 +25,7 @@ export const commands = {
   changeAlarms,
   raiseAlarm,
   publishMember,
+  raiseVersion,
   setPolicy,
   setDrain,
   setSilences,

@@ -35,11 +35,16 @@ export interface Silence {
   readonly fallsAgoMs: readonly number[];
 }
 
-export function encodeLadderCommand(command: SetPolicy | SetDrain | SetSilences): Uint8Array {
+/** Raises the version of the cluster. */
+export interface RaiseVersion {
+  readonly version: number;
+}
+
+export function encodeLadderCommand(command: SetPolicy | SetDrain | SetSilences | RaiseVersion): Uint8Array {
   return withVersion(COMMAND_VERSION, command);
 }
 
-export function ladderCodec<C extends SetPolicy | SetDrain | SetSilences>(): {
+export function ladderCodec<C extends SetPolicy | SetDrain | SetSilences | RaiseVersion>(): {
   encode(command: C): Uint8Array;
   decode(bytes: Uint8Array): C;
 } {

@@ -4,7 +4,7 @@
  */
 import type { LeaseCheckpoint } from '@understudy/mvcc';
 
-/** The first version of the peer protocol that supports this command. An older member would stop at it. */
+/** The first version of the peer protocol whose members apply this command. */
 export const CHECKPOINTS_SINCE = 2;
 
 const CHECKPOINT_BYTES = 16;

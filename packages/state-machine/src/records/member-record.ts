@@ -20,6 +20,18 @@ export interface ProtocolRange {
   readonly max: number;
   /** The release of etcd whose API the member supports. Absent if its release did not publish that yet. */
   readonly api?: string;
+  /** Absent before version 3. It is in this field because earlier releases store the field whole. */
+  readonly versions?: MemberVersions;
+}
+
+/** The versions of the cluster that a member takes part in. */
+export interface MemberVersions {
+  /** That of the oldest release that could open its data directory when it published this. */
+  readonly min: number;
+  /** That of its release, or less if the operator holds it back. */
+  readonly max: number;
+  /** When it began to run its release, in milliseconds since 1970; 0 if the cluster was founded with it. */
+  readonly sinceMs: number;
 }
 
 /** One run of a process on its data directory. A member that returns with a lower count has an older copy of its data. */

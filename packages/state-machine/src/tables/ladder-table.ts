@@ -1,6 +1,6 @@
 /**
  * The replicated table of the ladder, the automation of membership: its policy, the members to be replaced, how long
- * members have been silent, and past removals. Changes make no revision and no watch event.
+ * members have been silent, past removals, and the version of the cluster. Changes make no revision and no watch event.
  */
 import type { StoreRecord, StoreWrite } from '@understudy/store';
 import type { SetDrain, SetPolicy, SetSilences, Silence } from '../records/ladder-requests.js';
@@ -14,7 +14,7 @@ export const LADDER_PREFIX = 0x04;
 export const LADDER_TABLE_END = 0x05;
 
 const ROW_VERSION = 1;
-const ROWS = { policy: 1, draining: 2, silences: 3, removals: 4 } as const;
+const ROWS = { policy: 1, draining: 2, silences: 3, removals: 4, version: 5 } as const;
 /** Far more removals than the policy allows in any time window. */
 const REMOVALS_KEPT = 64;
 type Row = keyof typeof ROWS;
@@ -48,6 +48,8 @@ export class LadderTable {
   #silences: readonly Silence[] = [];
   /** Oldest first. */
   #removals: readonly AutomaticRemoval[] = [];
+  /** 0 until it is raised to 3: earlier releases do not know the row. */
+  #version = 0;
   /** Rows that differ from the database. */
   #dirty = new Set<Row>();
   #commands = 0;
@@ -55,6 +57,17 @@ export class LadderTable {
   /** Counts commands on policy or drains since the process started. A plan made at a lower count is outdated. */
   get commands(): number {
     return this.#commands;
+  }
+
+  /** The version to which the cluster was raised; 0 if it never was. */
+  get version(): number {
+    return this.#version;
+  }
+
+  /** It never falls. */
+  raiseVersion(version: number): void {
+    this.#version = Math.max(this.#version, version);
+    this.#dirty.add('version');
   }
 
   get policyVersion(): number {
@@ -149,11 +162,13 @@ export class LadderTable {
     else if (key[1] === ROWS.draining) this.#draining = new Set(content as number[]);
     else if (key[1] === ROWS.silences) this.#silences = content as Silence[];
     else if (key[1] === ROWS.removals) this.#removals = content as AutomaticRemoval[];
+    else if (key[1] === ROWS.version) this.#version = content as number;
     else throw new Error(`the ladder table has no row ${key[1]}`);
   }
 
   #valueOf(row: Row): unknown {
     if (row === 'policy') return this.#policy;
+    if (row === 'version') return this.#version;
     if (row === 'removals') return this.#removals;
     return row === 'draining' ? [...this.#draining] : this.#silences;
   }

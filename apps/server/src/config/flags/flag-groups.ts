@@ -6,12 +6,14 @@ import { LADDER_FLAGS } from './ladder-flags.js';
 import { MEMBER_FLAGS } from './member-flags.js';
 import { SECURITY_FLAGS } from './security-flags.js';
 import { STORAGE_FLAGS } from './storage-flags.js';
+import { UPGRADE_FLAGS } from './upgrade-flags.js';
 
 export const FLAG_GROUPS: readonly FlagGroup[] = [
   MEMBER_FLAGS,
   CLUSTER_FLAGS,
   LADDER_FLAGS,
   STORAGE_FLAGS,
+  UPGRADE_FLAGS,
   CLIENT_FLAGS,
   SECURITY_FLAGS,
 ];

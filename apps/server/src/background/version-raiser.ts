@@ -1,0 +1,83 @@
+/**
+ * The leader raises the version of the cluster once every member has run the new release for a while. That ends the way
+ * back, so it never happens while a member is silent: that member may be on its way back.
+ */
+import { formatDuration } from '@understudy/membership';
+import { commands, commonVersion, NEWEST_CLUSTER_VERSION, versionsOf } from '@understudy/state-machine';
+import { CLUSTER_VERSION_DELAY_MS } from '../config/config.js';
+import type { Member } from '../member/member.js';
+import { repeat } from '../member/repeat.js';
+
+const CHECK_INTERVAL_MS = 1000;
+/** A member that answers for so many checks in a row has had the time to publish that it went back. */
+const STEADY_CHECKS = 5;
+
+export class VersionRaiser {
+  readonly #member: Member;
+  readonly stop: () => void;
+  #steadyChecks = 0;
+  #raising = false;
+
+  constructor(member: Member) {
+    this.#member = member;
+    this.stop = repeat(member, CHECK_INTERVAL_MS, () => {
+      if (!this.#isPending) return;
+      this.#steadyChecks = this.#silent().length === 0 ? this.#steadyChecks + 1 : 0;
+      this.check();
+    });
+  }
+
+  /** To be called when a member has published itself. */
+  check(): void {
+    if (this.#raising || !this.#isPending || this.waitsFor() !== '') return;
+    const { state, logger } = this.#member;
+    this.#raising = true;
+    this.#member
+      .propose(commands.raiseVersion, {
+        version: Math.min(commonVersion(state.members.list()), NEWEST_CLUSTER_VERSION),
+      })
+      .catch((error: unknown) => logger.debug({ err: error }, 'could not raise the version of the cluster yet'))
+      .finally(() => {
+        this.#raising = false;
+      });
+  }
+
+  /** On the leader: why the version is not raised yet; empty if nothing is in the way. */
+  waitsFor(): string {
+    const { state, config } = this.#member;
+    if (state.version >= NEWEST_CLUSTER_VERSION) return '';
+    let latestMs = 0;
+    for (const record of state.members.list()) {
+      const versions = versionsOf(record);
+      if (versions === null) return `the member at ${record.peerUrls.join(', ')} has not started`;
+      if (record.protocol?.versions === undefined) return `${record.name} runs an earlier release`;
+      if (versions.max < NEWEST_CLUSTER_VERSION) return `${record.name} has --max-cluster-version=${versions.max}`;
+      latestMs = Math.max(latestMs, versions.sinceMs);
+    }
+    // No member has ever run another release.
+    if (latestMs === 0) return '';
+    const leftMs = latestMs + (config.clusterVersionDelayMs ?? CLUSTER_VERSION_DELAY_MS) - Date.now();
+    if (leftMs > 0) return `members may go back for another ${formatDuration(Math.ceil(leftMs / 1000) * 1000)}`;
+    const [silent] = this.#silent();
+    if (silent !== undefined) return `${state.members.get(silent)?.name} does not answer or is behind`;
+    return this.#steadyChecks < STEADY_CHECKS ? 'all members must answer for some seconds' : '';
+  }
+
+  get #isPending(): boolean {
+    const { node, state } = this.#member;
+    // Before an entry of its own term is applied, a leader may not know that a member has gone back.
+    if (node.isLeader && state.applied.term === node.term) return state.version < NEWEST_CLUSTER_VERSION;
+    this.#steadyChecks = 0;
+    return false;
+  }
+
+  /** A member that receives a snapshot cannot publish anything either. */
+  #silent(): number[] {
+    const { node, config, id: own } = this.#member;
+    const answers = (answeredMs: number | null): boolean => (answeredMs ?? Infinity) <= config.electionTimeoutMs;
+    const { peers } = node.status();
+    return peers
+      .filter(({ id, answeredMs, state }) => id !== own && !(answers(answeredMs) && state === 'replicate'))
+      .map(({ id }) => id);
+  }
+}

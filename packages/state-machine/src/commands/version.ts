@@ -1,0 +1,23 @@
+/**
+ * The command that raises the version of the cluster. It is never refused: a member of an earlier release stops at the
+ * entry whatever its result, so the way back ends when it is committed.
+ */
+import { NEWEST_CLUSTER_VERSION } from '../records/cluster-version.js';
+import { ladderCodec, type RaiseVersion } from '../records/ladder-requests.js';
+import { tableCommand } from './command.js';
+import { UnknownCommandError } from './unknown-command-error.js';
+
+export const raiseVersion = tableCommand('ladder')({
+  kind: 50,
+  since: 3,
+  codec: ladderCodec<RaiseVersion>(),
+  apply: ({ version }, { ladder }) => {
+    if (version > NEWEST_CLUSTER_VERSION) {
+      throw new UnknownCommandError(
+        `the cluster has raised its version to ${version}; this release supports ${NEWEST_CLUSTER_VERSION}`,
+      );
+    }
+    ladder.raiseVersion(version);
+    return { ok: true as const };
+  },
+});
