@@ -30,7 +30,10 @@ export interface LogFile {
   close(done: Done): void;
 }
 
-/** Paths are those of `node:path`. Errors have the system's codes. */
+/**
+ * Paths are those of `node:path`. Errors have the system's codes. A disk has all three of `freeBytes`, `sizeOf` and
+ * `reserve`, or none.
+ */
 export interface Disk {
   /** Null if the file does not exist. */
   read(path: string): Promise<Uint8Array | null>;
@@ -62,4 +65,13 @@ export interface Disk {
   lockStore(folder: string): Promise<() => Promise<void>>;
   /** Describes a fault in the store's own log, like `findLogFault`; null if none is found. */
   findStoreFault(folder: string): Promise<string | null>;
+  /** The bytes that this process may still write to the volume of `folder`, which must exist. */
+  freeBytes?(folder: string): Promise<number>;
+  /** The length of a file; null if it does not exist. */
+  sizeOf?(path: string): Promise<number | null>;
+  /**
+   * Makes or replaces a file that takes `length` bytes of the volume, also if that compresses files. The file is durable
+   * when this resolves; if it rejects, as it does after `signal`, there is none.
+   */
+  reserve?(path: string, length: number, signal?: AbortSignal): Promise<void>;
 }

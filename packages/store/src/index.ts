@@ -17,4 +17,5 @@ export type {
   StoreWrite,
 } from './store.js';
 export { StoreError, type StoreErrorCode } from './store-error.js';
+export { syncFile, syncFolder } from './sync.js';
 export { systemDisk } from './system-disk.js';

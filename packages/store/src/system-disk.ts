@@ -1,6 +1,6 @@
 /** The disk of this machine: the system's files, and stores on LevelDB. */
 import { close as closeFile, fdatasync, open as openFile, writeSync } from 'node:fs';
-import { mkdir, open, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, open, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import type { Disk, OpenFile } from './disk.js';
@@ -8,6 +8,8 @@ import { findLogFault } from './level-files/verify.js';
 import { lockLevel } from './level-lock.js';
 import { openLevelStore } from './level-store.js';
 import { allocateFile, openLogFile } from './log-file.js';
+import { syncFolder } from './sync.js';
+import { freeBytes, reserveFile } from './volume.js';
 
 const FILE_MODE = 0o600;
 const openDescriptor = promisify(openFile);
@@ -51,6 +53,9 @@ export const systemDisk: Disk = {
   openStore: openLevelStore,
   lockStore: lockLevel,
   findStoreFault: findLogFault,
+  freeBytes,
+  sizeOf: async (path) => (await unlessMissing(stat(path), null))?.size ?? null,
+  reserve: (path, length, signal) => reserveFile(path, length, FILE_MODE, signal),
 };
 
 function openFileAt(descriptor: number): OpenFile {
@@ -73,17 +78,6 @@ async function renameDurably(from: string, to: string): Promise<void> {
 async function syncAbove(path: string, first: string): Promise<void> {
   const top = resolve(first);
   for (let made = resolve(path); made.length >= top.length; made = dirname(made)) await syncFolder(dirname(made));
-}
-
-async function syncFolder(path: string): Promise<void> {
-  // Windows cannot open a folder to sync it; its file system orders the rename itself.
-  if (process.platform === 'win32') return;
-  const folder = await open(path, 'r');
-  try {
-    await folder.sync();
-  } finally {
-    await folder.close();
-  }
 }
 
 async function unlessMissing<Found, Else>(work: Promise<Found>, otherwise: Else): Promise<Found | Else> {

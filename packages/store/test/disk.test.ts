@@ -44,6 +44,25 @@ test('a power cut loses unsynced content, and the end of a process loses nothing
   expect(await after(disk.files)).toEqual(['old', null, null]);
 });
 
+test('a disk in memory refuses what its capacity has no room for, and takes it once there is room', async () => {
+  const disk = new MemoryDisk();
+  disk.files.capacityBytes = 100;
+  await disk.reserve('/reserved', 60);
+  await disk.allocate('/log', 30);
+  const [log, store] = [await disk.openLog('/log'), await disk.openStore('/store')];
+  expect(await disk.freeBytes('/')).toBe(10);
+  const writes = [
+    () => disk.write('/file', new Uint8Array(11), { sync: true }),
+    () => completed((done) => log.write(30, new Uint8Array(11), done)),
+    () => writeBatch(store, [{ type: 'put', key: Uint8Array.of(1), value: new Uint8Array(10) }], true),
+  ];
+  for (const write of writes) await expect(write()).rejects.toThrow('no space left');
+  await completed((done) => log.write(0, new Uint8Array(30), done));
+  await disk.remove('/reserved');
+  for (const write of writes) await write();
+  expect(await disk.freeBytes('/')).toBe(100 - 30 - 3 * 11);
+});
+
 test('nothing happens on a disk in memory before its step is taken', async () => {
   const steps = new StepQueue();
   const disk = new MemoryDisk({ dispatch: steps.dispatch });

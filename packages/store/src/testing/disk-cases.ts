@@ -64,6 +64,19 @@ export const diskCases: readonly DiskCase[] = [
     },
   },
   {
+    title: 'room is reserved by a file of that size, and a reservation that is aborted leaves none',
+    async run(disk, folder) {
+      if (disk.reserve === undefined) return;
+      const path = join(folder, 'reserved');
+      assert.equal(await disk.sizeOf?.(path), null);
+      await disk.reserve(path, 100_000);
+      assert.equal(await disk.sizeOf?.(path), 100_000);
+      assert.ok(((await disk.freeBytes?.(folder)) ?? 0) > 0);
+      await assert.rejects(disk.reserve(path, 200_000, AbortSignal.abort()), { name: 'AbortError' });
+      assert.deepEqual(await disk.list(folder), []);
+    },
+  },
+  {
     title: 'folders are made with their parents, list their own names, and are empty if they are not there',
     async run(disk, folder) {
       await disk.makeFolder(join(folder, 'a', 'b'));

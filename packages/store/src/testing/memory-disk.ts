@@ -36,6 +36,8 @@ export class MemoryDisk implements Disk {
   write(path: string, content: Uint8Array | string, { sync }: { readonly sync: boolean }): Promise<void> {
     const file = new MemoryFile(copyOfBytes(typeof content === 'string' ? Buffer.from(content) : content));
     return this.#step(() => {
+      // With `sync`, the old content stays until the new one is complete.
+      if (file.content.length - (sync ? 0 : (this.#sizeOf(path) ?? 0)) > this.files.freeBytes) throw full(path);
       if (sync) file.sync();
       this.files.set(path, file);
     });
@@ -69,6 +71,10 @@ export class MemoryDisk implements Disk {
         copyOfBytes(file.content.subarray(position, position + length));
       return {
         write: (position: number, bytes: Uint8Array, done: Done) => {
+          if (position + bytes.length - file.content.length > this.files.freeBytes) {
+            this.#dispatch(() => done(full(path)));
+            return;
+          }
           file.startWrite(position, bytes);
           this.#dispatch(() => {
             file.finishWrite();
@@ -104,7 +110,8 @@ export class MemoryDisk implements Disk {
   }
 
   openStore(folder: string): Promise<Store> {
-    return this.#step(() => new MemoryStore({ medium: this.#mediumAt(folder), dispatch: this.#dispatch }));
+    const freeBytes = (): number => this.files.freeBytes;
+    return this.#step(() => new MemoryStore({ medium: this.#mediumAt(folder), dispatch: this.#dispatch, freeBytes }));
   }
 
   lockStore(folder: string): Promise<() => Promise<void>> {
@@ -121,6 +128,25 @@ export class MemoryDisk implements Disk {
 
   async findStoreFault(): Promise<null> {
     return null;
+  }
+
+  freeBytes(_folder: string): Promise<number> {
+    return this.#step(() => this.files.freeBytes);
+  }
+
+  sizeOf(path: string): Promise<number | null> {
+    return this.#step(() => this.#sizeOf(path));
+  }
+
+  async reserve(path: string, length: number, signal?: AbortSignal): Promise<void> {
+    await this.remove(path);
+    signal?.throwIfAborted();
+    await this.allocate(path, length);
+  }
+
+  #sizeOf(path: string): number | null {
+    const found = this.files.get(path);
+    return found instanceof MemoryFile ? found.content.length : null;
   }
 
   #mediumAt(folder: string): MemoryMedium {
@@ -142,6 +168,10 @@ export class MemoryDisk implements Disk {
       });
     });
   }
+}
+
+function full(path: string): Error {
+  return Object.assign(new Error(`ENOSPC: no space left for ${path}`), { code: 'ENOSPC' });
 }
 
 function missing(path: string): Error {

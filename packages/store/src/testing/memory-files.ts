@@ -64,6 +64,22 @@ type Entry = 'folder' | MemoryFile | MemoryMedium;
 
 export class MemoryFiles {
   readonly #entries = new Map<string, Entry>();
+  /** The size of the volume. A write that needs more than is free fails, and changes nothing. */
+  capacityBytes = Number.POSITIVE_INFINITY;
+
+  /** Of all files, and of the keys and values of all stores. */
+  get usedBytes(): number {
+    let bytes = 0;
+    for (const entry of this.#entries.values()) {
+      if (entry !== 'folder') bytes += entry instanceof MemoryFile ? entry.content.length : entry.bytes;
+    }
+    return bytes;
+  }
+
+  get freeBytes(): number {
+    const { capacityBytes } = this;
+    return Number.isFinite(capacityBytes) ? Math.max(0, capacityBytes - this.usedBytes) : capacityBytes;
+  }
 
   get(path: string): Entry | undefined {
     return this.#entries.get(path);
@@ -118,6 +134,7 @@ export class MemoryFiles {
   /** An independent copy, like an image of the disk. */
   clone(): MemoryFiles {
     const copy = new MemoryFiles();
+    copy.capacityBytes = this.capacityBytes;
     for (const [path, entry] of this.#entries) copy.#entries.set(path, entry === 'folder' ? entry : entry.clone());
     return copy;
   }

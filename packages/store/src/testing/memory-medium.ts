@@ -25,6 +25,11 @@ export class MemoryMedium {
   /** Whether an open store uses it. */
   inUse = false;
 
+  /** Of all keys and values. */
+  get bytes(): number {
+    return this.#records.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
+  }
+
   get unsyncedBatches(): number {
     return this.#batches.filter(({ synced }) => !synced).length;
   }

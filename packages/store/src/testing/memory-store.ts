@@ -25,17 +25,21 @@ export interface MemoryStoreDeps {
   readonly medium?: MemoryMedium;
   /** Runs each step at once by default. */
   readonly dispatch?: Dispatch;
+  /** A batch that puts more bytes fails with code `full`. No limit by default. */
+  readonly freeBytes?: () => number;
 }
 
 export class MemoryStore implements Store {
   readonly medium: MemoryMedium;
   readonly #dispatch: Dispatch;
+  readonly #freeBytes: () => number;
   #closed = false;
 
   /** Throws StoreError `locked` if another store uses the medium. */
   constructor(deps: MemoryStoreDeps = {}) {
     this.medium = deps.medium ?? new MemoryMedium();
     this.#dispatch = deps.dispatch ?? runNow;
+    this.#freeBytes = deps.freeBytes ?? (() => Number.POSITIVE_INFINITY);
     if (this.medium.inUse) throw new StoreError('locked', 'open: the medium is in use by another store');
     this.medium.inUse = true;
     this.medium.settle();
@@ -55,8 +59,10 @@ export class MemoryStore implements Store {
     const copies = writes.map(copyOf);
     const { sync } = options;
     this.#dispatch(() => {
-      this.medium.apply(copies, sync);
-      this.#dispatch(() => done(null));
+      const bytes = copies.reduce((sum, write) => sum + bytesOf(write), 0);
+      const fits = bytes <= this.#freeBytes();
+      if (fits) this.medium.apply(copies, sync);
+      this.#dispatch(() => done(fits ? null : new StoreError('full', `batch of ${bytes} bytes: no space left`)));
     });
   }
 
@@ -153,6 +159,10 @@ export class MemoryStore implements Store {
 
 function closedError(what: string): StoreError {
   return new StoreError('closed', `${what} on a closed store`);
+}
+
+function bytesOf(write: StoreWrite): number {
+  return write.type === 'put' ? write.key.length + write.value.length : 0;
 }
 
 function copyOf(write: StoreWrite): StoreWrite {

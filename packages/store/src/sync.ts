@@ -1,0 +1,31 @@
+/** Syncs by path, as each system allows them. On macOS, Node's sync is `F_FULLFSYNC`, which also empties the drive's cache. */
+import { open } from 'node:fs/promises';
+
+/** What a file system answers if it has no sync for folders, as shared folders and some on a network. */
+const NO_FOLDER_SYNC: ReadonlySet<unknown> = new Set(['EINVAL', 'ENOTSUP']);
+
+/** Makes the content of a file durable. */
+export function syncFile(path: string): Promise<void> {
+  // Windows flushes only a handle that may write. Elsewhere that is not needed, and may not be permitted.
+  return sync(path, process.platform === 'win32' ? 'r+' : 'r');
+}
+
+/** Makes the names in a folder durable: those of files that were made, renamed or deleted. */
+export async function syncFolder(path: string): Promise<void> {
+  // Windows cannot flush a folder; its file system orders changes of names itself.
+  if (process.platform === 'win32') return;
+  try {
+    await sync(path, 'r');
+  } catch (error) {
+    if (!NO_FOLDER_SYNC.has((error as NodeJS.ErrnoException).code)) throw error;
+  }
+}
+
+async function sync(path: string, flags: string): Promise<void> {
+  const handle = await open(path, flags);
+  try {
+    await handle.sync();
+  } finally {
+    await handle.close();
+  }
+}
