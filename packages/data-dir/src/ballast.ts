@@ -3,14 +3,11 @@
  * start again, open its log and its state, and compact. While it is missing, writes that need space are refused. It is
  * made again when there is room for two of it.
  */
-import { randomFillSync } from 'node:crypto';
-import { open, rm, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
+import { type Disk, systemDisk } from '@understudy/store';
 import type { Logger } from './logger.js';
 
 const FILE = 'ballast';
-/** Small: once glibc has freed a large block, it keeps more unused memory. */
-const CHUNK_BYTES = 64 * 1024;
 const CHECK_INTERVAL_MS = 5000;
 
 export class Ballast {
@@ -18,14 +15,18 @@ export class Ballast {
   readonly #directory: string;
   readonly #bytes: number;
   readonly #logger: Logger;
+  readonly #disk: Required<Disk>;
+  readonly #stopping = new AbortController();
   #timer: NodeJS.Timeout | null = null;
   #present = true;
   #checking: Promise<void> | null = null;
-  #stopped = false;
-  #released = false;
 
-  /** If `bytes` is 0, there is no ballast, and `missing` is never true. */
-  constructor(directory: string, bytes: number, logger: Logger) {
+  /**
+   * If `bytes` is 0, there is no ballast, and `missing` is never true. If `disk` cannot reserve room, the system's disk
+   * is used.
+   */
+  constructor(directory: string, bytes: number, logger: Logger, disk: Disk = systemDisk) {
+    this.#disk = (disk.reserve === undefined ? systemDisk : disk) as Required<Disk>;
     this.#directory = directory;
     this.#path = join(directory, FILE);
     this.#bytes = bytes;
@@ -45,9 +46,9 @@ export class Ballast {
     await this.#checkOnce();
   }
 
-  /** Resolves when the file does not change any more; an incomplete one stays as it is. Never rejects. */
+  /** Resolves when the file does not change any more; an incomplete one is deleted. Never rejects. */
   async stop(): Promise<void> {
-    this.#stopped = true;
+    this.#stopping.abort();
     if (this.#timer !== null) clearInterval(this.#timer);
     this.#timer = null;
     await this.#checking;
@@ -55,56 +56,39 @@ export class Ballast {
 
   /** Deletes the file; true if that made room. */
   async release(): Promise<boolean> {
-    this.#released = true;
-    void this.stop();
-    const found = await stat(this.#path).catch(() => null);
-    await rm(this.#path, { force: true });
-    return found !== null && found.size > 0;
+    const bytes = await this.#disk.sizeOf(this.#path).catch(() => null);
+    await this.stop();
+    await this.#disk.remove(this.#path);
+    return bytes !== null && bytes > 0;
   }
 
   #checkOnce(): Promise<void> {
-    if (this.#stopped) return Promise.resolve();
+    if (this.#stopping.signal.aborted) return Promise.resolve();
     this.#checking ??= this.#check();
     return this.#checking;
   }
 
   async #check(): Promise<void> {
     try {
-      const found = await stat(this.#path).catch(() => null);
-      const there = found?.size === this.#bytes;
-      const present = there || ((await this.#hasRoom()) && (await this.#make()));
+      const present = (await this.#disk.sizeOf(this.#path)) === this.#bytes || (await this.#make());
       if (present !== this.#present) this.#logChange(present);
       this.#present = present;
     } catch (error) {
-      this.#logger.warn({ err: error }, 'could not check or make the ballast');
+      if (!this.#stopping.signal.aborted) this.#logger.warn({ err: error }, 'could not check or make the ballast');
     } finally {
       this.#checking = null;
     }
   }
 
-  async #hasRoom(): Promise<boolean> {
-    const { bavail, bsize } = await statfs(this.#directory);
-    return bavail * bsize >= 2 * this.#bytes;
-  }
-
-  /** Writes the whole file, since a sparse one reserves no room. False if the disk is full after all. */
+  /** False if there is no room for it. */
   async #make(): Promise<boolean> {
-    const file = await open(this.#path, 'w', 0o600);
+    if ((await this.#disk.freeBytes(this.#directory)) < 2 * this.#bytes) return false;
     try {
-      const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
-      for (let left = this.#bytes; left > 0 && !this.#stopped; left -= chunk.length) {
-        // Random, since some file systems compress files, or store equal blocks once.
-        await file.write(randomFillSync(chunk), 0, Math.min(left, chunk.length));
-      }
-      if (!this.#stopped) await file.sync();
-      return !this.#released;
+      await this.#disk.reserve(this.#path, this.#bytes, this.#stopping.signal);
+      return true;
     } catch (error) {
-      await rm(this.#path, { force: true });
       if (isDiskFull(error)) return false;
       throw error;
-    } finally {
-      await file.close();
-      if (this.#released) await rm(this.#path, { force: true });
     }
   }
 
