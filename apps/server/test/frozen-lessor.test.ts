@@ -8,27 +8,31 @@ import { addLeaseService } from '../src/services/lease.js';
 const { leaseKeepAlive, leaseTimeToLive } = LeaseService.methods;
 const NOT_LEADER = { text: 'etcdserver: not leader' };
 
-/** A leader whose clock says that the only lease is overdue. */
+/** A leader with one lease, which its clock says is overdue unless `secondsLeft` is changed. */
 let handlers: Map<object, (request: object, call: Call) => Promise<object>>;
 let primary: boolean;
 let exists: boolean;
 let corrupt: boolean;
+let secondsLeft: number;
+let node: { isLeader: boolean; term: number };
 /** Changes what the member learns when it asks a quorum. */
-let news: () => void;
+let news: () => unknown;
 
 beforeEach(() => {
   [handlers, primary, exists, corrupt, news] = [new Map(), true, true, false, () => undefined];
+  [secondsLeft, node] = [-3, { isLeader: true, term: 2 }];
   const lessor = {
     get primary() {
       return primary;
     },
-    renew: () => ({ ok: false }),
-    remaining: () => (primary && exists ? -3 : undefined),
+    renew: () => ({ ok: secondsLeft > 0, ttl: 5 }),
+    remaining: () => (primary && exists ? secondsLeft : undefined),
   };
   const alarms = { active: () => corrupt };
   const mvcc = { lessor, alarms, lease: () => (exists ? { grantedTtl: 5, keys: [] } : undefined) };
   const whenWhole = async (read: (state: object) => object) => read(mvcc);
-  const member = { state: { mvcc, whenWhole }, header: () => ({}), readBarrier: async () => news() };
+  const metrics = { counts: { leasesRenewed: 0 } };
+  const member = { node, metrics, state: { mvcc, whenWhole }, header: () => ({}), readBarrier: async () => news() };
   const calls = {
     add: (method: MethodDescriptor, handler: (request: object, call: Call) => Promise<object>) =>
       handlers.set(method, handler),
@@ -50,6 +54,43 @@ it('a leader that stood still, and leads no more, does not say that a lease is g
     };
     await expect(ask(method)).rejects.toMatchObject(NOT_LEADER);
   }
+});
+
+it.each([
+  ['another member leads', () => ({ isLeader: false, term: node.term + 1 })],
+  ['it was elected again', () => ({ isLeader: true, term: node.term + 2 })],
+])('a leader that stood still neither renews a lease nor tells its time if %s', async (_what, learned) => {
+  secondsLeft = 3;
+  news = () => Object.assign(node, learned());
+  for (const method of [leaseKeepAlive, leaseTimeToLive]) {
+    node.isLeader = true;
+    await expect(ask(method)).rejects.toMatchObject(NOT_LEADER);
+  }
+});
+
+it('a lease whose revocation was acknowledged but not applied here is not renewed', async () => {
+  secondsLeft = 3;
+  news = () => {
+    exists = false;
+  };
+  expect(await ask(leaseKeepAlive)).toMatchObject({ ttl: 0 });
+});
+
+it('renewals share a round, but never one that began before them', async () => {
+  secondsLeft = 3;
+  const rounds: (() => void)[] = [];
+  news = () => new Promise<void>((confirm) => rounds.push(confirm));
+  const first = ask(leaseKeepAlive);
+  await vi.waitFor(() => expect(rounds).toHaveLength(1));
+  const answered = vi.fn();
+  const later = Array.from({ length: 1000 }, () => ask(leaseKeepAlive)?.then(answered));
+  rounds[0]?.();
+  expect(await first).toMatchObject({ ttl: 5 });
+  await vi.waitFor(() => expect(rounds).toHaveLength(2));
+  expect(answered).not.toHaveBeenCalled();
+  rounds[1]?.();
+  await Promise.all(later);
+  expect(rounds).toHaveLength(2);
 });
 
 it('an overdue lease is gone when its revocation is applied', async () => {

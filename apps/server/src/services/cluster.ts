@@ -21,6 +21,7 @@ import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
 import { isLearner } from '@understudy/state-machine';
 import type { LeaderCalls } from '../dispatch/leader-calls.js';
 import { type MemberCommands, RefusedChange } from '../ladder/member-commands.js';
+import { Leadership } from '../member/leadership.js';
 import type { Member } from '../member/member.js';
 
 interface MembersAnswer {
@@ -67,10 +68,13 @@ export function addClusterService(
 class ClusterAnswers {
   readonly #member: Member;
   readonly #commands: MemberCommands;
+  /** A refusal does not pass through the log. */
+  readonly #leadership: Leadership;
 
   constructor(member: Member, commands: MemberCommands) {
     this.#member = member;
     this.#commands = commands;
+    this.#leadership = new Leadership(member);
   }
 
   async list(request: MemberListRequest, call: Call): Promise<MemberListResponse> {
@@ -93,12 +97,14 @@ class ClusterAnswers {
   async add(request: MemberAddRequest, call: Call): Promise<MemberAddResponse> {
     const peerUrls = canonicalPeerUrls(request.peerUrls);
     const role = request.isLearner ? 'learner' : this.#member.config.newMember;
+    await this.#leadership.confirm();
     const id = await inEtcdWords(() => this.#commands.add({ role, peerUrls }, call));
     const { header, members } = this.answer();
     return { header, member: members.find((candidate) => candidate.id === id), members };
   }
 
   async after(command: () => Promise<void>): Promise<MembersAnswer> {
+    await this.#leadership.confirm();
     await inEtcdWords(command);
     return this.answer();
   }

@@ -24,6 +24,7 @@ import type { MemberPromotion, MemberTriggers } from '@understudy/state-machine'
 import type { LeaderCalls } from '../dispatch/leader-calls.js';
 import type { Ladder } from '../ladder/ladder.js';
 import { RefusedChange } from '../ladder/member-commands.js';
+import { Leadership } from '../member/leadership.js';
 import type { Member } from '../member/member.js';
 import { canonicalPeerUrls, STATUS_BY_REASON } from './cluster.js';
 import {
@@ -45,16 +46,15 @@ export function addLadderService(
 ): void {
   const service = new LadderAnswers(member, ladder);
   const { methods } = LadderService;
+  const leadership = new Leadership(member);
   /** The leader answers, whichever member receives the call. */
   const add = <I extends object, O extends object>(
     method: MethodDescriptor<I, O, 'unary'>,
     handler: (request: I, call: Call) => Promise<O>,
     repeatable = false,
   ): void => {
-    table.add(
-      method,
-      leader.add(method, (request, call) => inOurWords(() => handler(request, call)), { repeatable }),
-    );
+    const confirmed = leadership.before((request: I, call) => inOurWords(() => handler(request, call)));
+    table.add(method, leader.add(method, confirmed, { repeatable }));
   };
   add(methods.clusterStatus, async () => service.status(), true);
   add(methods.plan, async (request) => service.plan(request), true);

@@ -20,6 +20,7 @@ import { commands } from '@understudy/state-machine';
 import type { Access } from '../dispatch/auth/access.js';
 import type { LeaderCalls } from '../dispatch/leader-calls.js';
 import { errorForReason } from '../member/errors.js';
+import { Leadership } from '../member/leadership.js';
 import type { Member } from '../member/member.js';
 import { renewLease } from '../member/renew-lease.js';
 import { listLeases } from './lease-list.js';
@@ -47,8 +48,18 @@ export function addLeaseService(
 ): LeaseCalls {
   const { methods } = LeaseService;
   const repeatable = { repeatable: true };
-  const keepAlive = leader.add(methods.leaseKeepAlive, (request, call) => renew(member, request, call), repeatable);
-  const timeToLive = leader.add(methods.leaseTimeToLive, async (request) => remaining(member, request), repeatable);
+  const leadership = new Leadership(member);
+  const keepAlive = leader.add(
+    methods.leaseKeepAlive,
+    (request, call) => renew(member, leadership, request, call),
+    repeatable,
+  );
+  const timeToLive = leader.add(
+    methods.leaseTimeToLive,
+    // Its keys may be about to be deleted.
+    leadership.before((request) => member.state.whenWhole((mvcc) => remaining(member, mvcc, request))),
+    repeatable,
+  );
   table.add(methods.leaseGrant, (request, call) => grant(member, request, call));
   table.add(methods.leaseRevoke, (request, call) => revoke(member, request, call));
   table.add(methods.leaseTimeToLive, async (request, call) => {
@@ -92,24 +103,28 @@ async function revoke(member: Member, request: LeaseRevokeRequest, call: Call): 
 }
 
 /**
- * A leader that was paused may consider leases expired that its successor has extended, and does not know the leases
- * that the successor has granted. So a lease is gone only if this member certainly leads, and has applied the
- * revocation. If that does not happen, the errors are ones that `LeaderCalls` does not repeat.
+ * The lease is renewed first and the leader confirmed then: a successor is elected later still, and gives the lease its
+ * whole time again. A lease is gone only if this member has applied the revocation. If that does not happen, the errors
+ * are ones that `LeaderCalls` does not repeat.
  */
-async function renew(member: Member, { id }: LeaseKeepAliveRequest, { signal }: Call): Promise<LeaseKeepAliveResponse> {
+async function renew(
+  member: Member,
+  leadership: Leadership,
+  { id }: LeaseKeepAliveRequest,
+  { signal }: Call,
+): Promise<LeaseKeepAliveResponse> {
   const until = performance.now() + REVOCATION_WAIT_MS;
   for (;;) {
     if (!member.state.mvcc.lessor.primary) throw RpcError.from(etcdErrors.notLeader);
-    const renewed = await renewLease(member, id);
+    const [renewed] = await Promise.all([renewLease(member, id), leadership.confirm()]);
+    const { mvcc } = member.state;
+    if (!mvcc.lessor.primary) continue;
+    // No error in etcd: the answer has no time left.
+    if (mvcc.lessor.remaining(id, performance.now()) === undefined) return { header: member.header(), id, ttl: 0 };
     if (renewed.ok) {
       member.metrics.counts.leasesRenewed += 1;
       return { header: member.header(), id, ttl: renewed.ttl };
     }
-    await member.readBarrier(NO_TIMEOUT);
-    const { mvcc } = member.state;
-    if (!mvcc.lessor.primary) continue;
-    // No error in etcd: the answer has no time left.
-    if (mvcc.lease(id) === undefined) return { header: member.header(), id, ttl: 0 };
     // The lease stays overdue until the alarm is disarmed.
     if (mvcc.alarms.active(AlarmType.corrupt)) throw errorForReason('corrupt');
     if (signal?.aborted) throw RpcError.from(etcdErrors.canceled);
@@ -118,15 +133,7 @@ async function renew(member: Member, { id }: LeaseKeepAliveRequest, { signal }: 
   }
 }
 
-async function remaining(member: Member, request: LeaseTimeToLiveRequest): Promise<LeaseTimeToLiveResponse> {
-  // As above.
-  if ((member.state.mvcc.lessor.remaining(request.id, performance.now()) ?? -1) < 0)
-    await member.readBarrier(NO_TIMEOUT);
-  // Its keys may be about to be deleted.
-  return member.state.whenWhole((mvcc) => remainingNow(member, mvcc, request));
-}
-
-function remainingNow(member: Member, mvcc: Mvcc, { id, keys }: LeaseTimeToLiveRequest): LeaseTimeToLiveResponse {
+function remaining(member: Member, mvcc: Mvcc, { id, keys }: LeaseTimeToLiveRequest): LeaseTimeToLiveResponse {
   if (!mvcc.lessor.primary) throw RpcError.from(etcdErrors.notLeader);
   const lease = mvcc.lease(id);
   const left = mvcc.lessor.remaining(id, performance.now());

@@ -18,6 +18,7 @@ import { type AlarmsChanged, commands } from '@understudy/state-machine';
 import type { Access } from '../dispatch/auth/access.js';
 import type { LeaderCalls } from '../dispatch/leader-calls.js';
 import { errorForReason, fromRaft } from '../member/errors.js';
+import { Leadership } from '../member/leadership.js';
 import type { Member } from '../member/member.js';
 import { stateSizes } from '../member/state-sizes.js';
 import { timed } from '../telemetry/member-metrics.js';
@@ -137,6 +138,8 @@ class Defragmentation {
 
 async function moveLeader(member: Member, { targetId }: MoveLeaderRequest): Promise<MoveLeaderResponse> {
   if (!member.node.isLeader) throw RpcError.from(etcdErrors.notLeader);
+  // Nothing is sent for a transfer to the leader itself.
+  if (targetId === member.id) await new Leadership(member).confirm();
   const { voters } = member.state.confState;
   if (!voters.includes(targetId)) throw RpcError.from(etcdErrors.badLeaderTransferee);
   try {
