@@ -81,7 +81,7 @@ export interface ClusterStatusResponse {
   quorum: number;
   /** answering voters less the quorum */
   slack: number;
-  /** how many more voters may fail now; the slack, and never below 0 */
+  /** how many more voters may fail now; at most the slack, and never below 0 */
   failureTolerance: number;
   paused: boolean;
   policyVersion: number;
@@ -441,6 +441,10 @@ export interface LadderMember {
   promotionTriggers: string[];
   /** an operator made it a voter: it is never removed as surplus */
   pinned: boolean;
+  /** why it is down although its process answers; empty: it has none */
+  fault: string;
+  /** of the automation, raised for this member */
+  alarms: string[];
 }
 
 export function sizeLadderMember(m: LadderMember): number {
@@ -473,6 +477,8 @@ export function sizeLadderMember(m: LadderMember): number {
   if (m.maxProtocol !== 0) n += 2 + sizeOfUint64(m.maxProtocol);
   for (const item of m.promotionTriggers) n += 2 + sizeOfString(item);
   if (m.pinned) n += 3;
+  if (m.fault !== '') n += 2 + sizeOfString(m.fault);
+  for (const item of m.alarms) n += 2 + sizeOfString(item);
   return n;
 }
 
@@ -589,6 +595,14 @@ export function writeLadderMember(m: LadderMember, w: WireWriter): void {
     w.varint32(224);
     w.bool(m.pinned);
   }
+  if (m.fault !== '') {
+    w.varint32(234);
+    w.string(m.fault);
+  }
+  for (const item of m.alarms) {
+    w.varint32(242);
+    w.string(item);
+  }
 }
 
 export function readLadderMember(r: WireReader, end: number): LadderMember {
@@ -620,6 +634,8 @@ export function readLadderMember(r: WireReader, end: number): LadderMember {
   let maxProtocol: number = 0;
   const promotionTriggers: string[] = [];
   let pinned: boolean = false;
+  let fault: string = '';
+  const alarms: string[] = [];
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -708,6 +724,12 @@ export function readLadderMember(r: WireReader, end: number): LadderMember {
       case 224:
         pinned = r.bool(end);
         break;
+      case 234:
+        fault = r.string(end);
+        break;
+      case 242:
+        alarms.push(r.string(end));
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.LadderMember', LadderMember.fields);
     }
@@ -742,6 +764,8 @@ export function readLadderMember(r: WireReader, end: number): LadderMember {
     maxProtocol,
     promotionTriggers,
     pinned,
+    fault,
+    alarms,
   };
 }
 
@@ -776,6 +800,8 @@ export const LadderMember: MessageType<LadderMember> = {
     describeField(26, 'max_protocol', 'maxProtocol', 'maxProtocol', 'uint64'),
     describeField(27, 'promotion_triggers', 'promotionTriggers', 'promotionTriggers', 'string', { repeated: true }),
     describeField(28, 'pinned', 'pinned', 'pinned', 'bool'),
+    describeField(29, 'fault', 'fault', 'fault', 'string'),
+    describeField(30, 'alarms', 'alarms', 'alarms', 'string', { repeated: true }),
   ],
   create(init?: Partial<LadderMember>): LadderMember {
     return {
@@ -807,6 +833,8 @@ export const LadderMember: MessageType<LadderMember> = {
       maxProtocol: init?.maxProtocol ?? 0,
       promotionTriggers: init?.promotionTriggers ?? [],
       pinned: init?.pinned ?? false,
+      fault: init?.fault ?? '',
+      alarms: init?.alarms ?? [],
     };
   },
   sizeOf: sizeLadderMember,
