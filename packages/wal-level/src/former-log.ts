@@ -1,25 +1,93 @@
-/** The LevelDB of a directory, where earlier versions keep the log. */
+/**
+ * Decides whether the log of a directory is in its LevelDB or in its segments. Format 1 has only the LevelDB. Its release
+ * does not see segments: it takes them for a lost log, and begins a recovering one in the LevelDB. That must never be
+ * believed instead of the segments.
+ */
 import type { Store } from '@understudy/store';
 import { done } from './done.js';
+import { encodeIdentity } from './identity.js';
 import { IDENTITY_KEY, STATE_KEY } from './keys.js';
+import { decodeState, encodeState, type LogState } from './log-state.js';
+import type { LogStore } from './log-store.js';
+import { readRecord } from './scan.js';
 
-/**
- * Whether the log is still there. If there are segments, only a state record means that: other records may be left of a
- * move. It is also there if an earlier version has used the directory since.
- */
+/** The only record of a LevelDB beside segments: the identity of no member. The release of format 1 stops at it. */
+const NOBODY = encodeIdentity({
+  memberId: 0,
+  clusterId: 0,
+  directoryId: '0'.repeat(32),
+  bootCount: 0,
+  formerClusterId: 0,
+});
+
+/** True if the LevelDB has a log. If there are segments, only a state record means that: others may be left of a move. */
 export async function isFormerLog(level: Store, hasSegments: boolean): Promise<boolean> {
-  return level.getSync(STATE_KEY) !== undefined || (!hasSegments && (await hasRecords(level)));
+  if (stateOf(level) !== undefined) return true;
+  return !hasSegments && !isOnlyLock(level) && (await hasRecords(level));
 }
 
 /**
- * Deletes the records of a log that was moved, and gives their room back. The record with the highest key goes last: as
- * long as it is there, a later start does this again.
+ * For a LevelDB that has a log beside segments: the segments, if that log is recovering and they have everything that it
+ * has or misses; else null. `open` is only called if it is recovering; what it opened is closed unless it is returned.
+ */
+export async function segmentsInstead(level: Store, open: () => Promise<LogStore>): Promise<LogStore | null> {
+  const begun = stateOf(level);
+  const acknowledged = begun?.recovery?.highWaterIndex ?? 0;
+  if (begun == null || acknowledged === 0) return null;
+  const segments = await open();
+  const kept = stateOf(segments);
+  if (kept != null && kept.last.index >= Math.max(acknowledged, begun.last.index))
+    return continued(segments, kept, begun);
+  await done((then) => segments.close(then));
+  return null;
+}
+
+/** The segments with the batch counter, term and vote of the other log, which the high-water record has followed. */
+function continued(segments: LogStore, kept: LogState, begun: LogState): LogStore {
+  // After a start that ended before it had emptied the LevelDB.
+  if (kept.counter > begun.counter) return segments;
+  const { term, vote } = begun.hardState.term >= kept.hardState.term ? begun.hardState : kept.hardState;
+  let state: Uint8Array | null = encodeState({
+    ...kept,
+    counter: begun.counter + 1,
+    hardState: { term, vote, commit: kept.hardState.commit },
+  });
+  return {
+    getSync: (key) => (state !== null && Buffer.compare(key, STATE_KEY) === 0 ? state : segments.getSync(key)),
+    batch: (writes, options, then) => {
+      state = null;
+      segments.batch(writes, options, then);
+    },
+    cursor: (range) => segments.cursor(range),
+    clear: (range, then) => segments.clear(range, then),
+    close: (then) => segments.close(then),
+  };
+}
+
+/**
+ * Leaves the LevelDB beside segments as nothing but their lock, and gives the room of its records back. The state record
+ * goes first, since it decides where the log is. The identity is replaced last: until then, a later start does this again.
  */
 export async function emptyFormerLog(level: Store): Promise<void> {
-  if (!(await hasRecords(level))) return;
-  await done((then) => level.clear({ lt: IDENTITY_KEY }, then));
-  await done((then) => level.reclaim({}, then));
-  await done((then) => level.clear({}, then));
+  if (isOnlyLock(level)) return;
+  if (await hasRecords(level)) {
+    await done((then) => level.batch([{ type: 'del', key: STATE_KEY }], { sync: true }, then));
+    await done((then) => level.clear({ lt: IDENTITY_KEY }, then));
+    await done((then) => level.reclaim({}, then));
+  }
+  await done((then) => level.batch([{ type: 'put', key: IDENTITY_KEY, value: NOBODY }], { sync: true }, then));
+}
+
+function isOnlyLock(level: Store): boolean {
+  const identity = level.getSync(IDENTITY_KEY);
+  return identity !== undefined && Buffer.compare(identity, NOBODY) === 0;
+}
+
+/** Undefined if there is no state record, null if it is damaged. */
+function stateOf(store: LogStore): LogState | null | undefined {
+  const record = readRecord(store, STATE_KEY, decodeState);
+  if (record === null) return undefined;
+  return record.ok ? record.value : null;
 }
 
 function hasRecords(level: Store): Promise<boolean> {

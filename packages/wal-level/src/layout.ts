@@ -2,7 +2,7 @@
 
 /** The records of the log. */
 export const SEGMENTS_DIRECTORY = 'segments';
-/** A LevelDB: the lock of the directory, and the log of earlier versions. */
+/** A LevelDB: the lock of the directory, and the log of format 1. */
 export const STORE_DIRECTORY = 'log';
 /** The common part of the two names; each adds its slot. */
 export const HIGH_WATER_FILES = 'high-water';

@@ -1,5 +1,5 @@
 /**
- * Moves a log from LevelDB, where earlier versions keep it, to segments. The copy is complete and on the disk before it
+ * Moves a log from LevelDB to segments. The copy is complete and on the disk before it
  * gets its name; then LevelDB's state record is deleted, which makes the segments the log. After a crash at any moment,
  * one of the two is whole, and the next start knows which.
  */
@@ -28,7 +28,7 @@ export interface MoveRecordsOptions {
   readonly newMark: string;
 }
 
-/** The store with the log from now on: `level` if the disk has no room for a copy, so a later start moves it. */
+/** The store with the log from now on: `level` if the disk has no room for a copy. */
 export async function moveRecords(deps: MoveRecordsDeps, options: MoveRecordsOptions): Promise<LogStore> {
   const { disk, defer, level } = deps;
   const { directory, firstIndex, newMark } = options;
@@ -44,7 +44,6 @@ export async function moveRecords(deps: MoveRecordsDeps, options: MoveRecordsOpt
     throw error;
   }
   await disk.rename(building, folder);
-  await done((then) => level.batch([{ type: 'del', key: STATE_KEY }], { sync: true }, then));
   await emptyFormerLog(level);
   return openSegments({ disk, defer, lock: level }, { folder, newMark });
 }

@@ -1,6 +1,6 @@
 /**
  * Reads the log in a directory while no member runs on it, and changes nothing. LevelDB, which has the lock and the logs
- * of earlier versions, cannot open a store without writing to it: its files are copied, and the copy is opened.
+ * of format 1, cannot open a store without writing to it: its files are copied, and the copy is opened.
  */
 import { constants } from 'node:fs';
 import { cp, stat } from 'node:fs/promises';
@@ -17,13 +17,15 @@ import {
   systemDisk,
 } from '@understudy/store';
 import { type Damage, withLogFault } from './damage.js';
-import { isFormerLog } from './former-log.js';
+import { done } from './done.js';
+import { isFormerLog, segmentsInstead } from './former-log.js';
 import { type HighWater, type HighWaterRead, readHighWater } from './high-water.js';
 import { systemScheduler } from './high-water-device.js';
 import { readHighWaterFiles } from './high-water-file.js';
 import { type DirectoryIdentity, decodeIdentity, type IdentityCopy, judgeIdentity } from './identity.js';
+import { readIdentityFile } from './identity-file.js';
 import { IDENTITY_KEY } from './keys.js';
-import { HIGH_WATER_FILES, IDENTITY_FILE, OPENED_BY_NOTE, SEGMENTS_DIRECTORY, STORE_DIRECTORY } from './layout.js';
+import { HIGH_WATER_FILES, OPENED_BY_NOTE, SEGMENTS_DIRECTORY, STORE_DIRECTORY } from './layout.js';
 import { type LogState, NEW_LOG_STATE, type StoredRecovery } from './log-state.js';
 import type { LogStore } from './log-store.js';
 import { describeHolder } from './opened-by.js';
@@ -70,8 +72,8 @@ export interface InspectLogOptions {
 }
 
 /**
- * Checks the log of a directory as a start would, and changes nothing in it. For a log of an earlier version, it needs
- * room in the system's temporary directory for a copy. Rejects with WalError: `locked` if a process has it open, `io` if it cannot be read.
+ * Checks the log of a directory as a start would, and changes nothing in it. For a log in LevelDB, it needs room in the
+ * system's temporary directory for a copy. Rejects with WalError: `locked` if a process has it open, `newer-format`, `io`.
  */
 export async function inspectLog(directory: string, options: InspectLogOptions = {}): Promise<LogReport> {
   try {
@@ -105,8 +107,7 @@ async function inspectCopy(
   onEntry: (entry: LoggedEntry) => void,
 ): Promise<LogReport> {
   const highWater = readHighWater(await readHighWaterFiles(join(directory, HIGH_WATER_FILES)));
-  const file = await systemDisk.read(join(directory, IDENTITY_FILE));
-  const identityFile = file === null ? null : decodeIdentity(file);
+  const { copy: identityFile } = await readIdentityFile(systemDisk, directory);
   const { store: opened, describeFault } = await openRecords(directory, places);
   if ('what' in opened) return reportOf({ highWater, scan: null, damage: opened, identityFile, record: null });
   try {
@@ -119,7 +120,7 @@ async function inspectCopy(
   }
 }
 
-/** The store with the log, and a fault of its files; or the reason why LevelDB cannot open a log of an earlier version. */
+/** The store with the log, and a fault of its files; or the reason why LevelDB cannot open its log. */
 async function openRecords(
   directory: string,
   places: StorePlaces,
@@ -128,10 +129,21 @@ async function openRecords(
   const hasSegments = (await listSegments(systemDisk, folder)).length > 0;
   const fault = await findLogFault(places.copy);
   const level = await openCopy(places);
-  const isFormer = !hasSegments || (!('what' in level) && (await isFormerLog(level, true)));
-  if (isFormer) return { store: level, describeFault: () => fault };
-  if (!('what' in level)) await new Promise<void>((resolve) => level.close(() => resolve()));
-  const segments = await readSegments({ disk: systemDisk, defer: systemScheduler.defer }, folder);
+  const read = () => readSegments({ disk: systemDisk, defer: systemScheduler.defer }, folder);
+  if ('what' in level && !hasSegments) return { store: level, describeFault: () => fault };
+  if (!('what' in level)) {
+    const isFormer = await isFormerLog(level, hasSegments);
+    const instead = isFormer && hasSegments ? await segmentsInstead(level, read) : null;
+    if (isFormer && instead === null) return { store: level, describeFault: () => fault };
+    if (!hasSegments) {
+      // The one record of a LevelDB that is only a lock is no part of a log. This is the copy.
+      await done((then) => level.clear({}, then));
+      return { store: level, describeFault: () => fault };
+    }
+    await done((then) => level.close(then));
+    if (instead !== null) return { store: instead, describeFault: () => null };
+  }
+  const segments = await read();
   return { store: segments, describeFault: () => segments.describeFault() };
 }
 

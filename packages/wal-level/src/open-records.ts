@@ -1,11 +1,11 @@
 /**
- * Opens the records of a log: segments in a folder of their own. Earlier versions keep them in a LevelDB. That store
- * stays, empty, since its lock keeps out other processes, those of earlier versions too.
+ * Opens the records of a log: segments in a folder of their own, or, in a directory of format 1, a LevelDB. Beside
+ * segments there is a LevelDB too, since its lock keeps out other processes, those of earlier releases too.
  */
 import { join } from 'node:path';
 import { type Disk, type LevelStoreOptions, type Store, StoreError } from '@understudy/store';
 import type { Damage } from './damage.js';
-import { emptyFormerLog, isFormerLog } from './former-log.js';
+import { isFormerLog, segmentsInstead } from './former-log.js';
 import type { IdentityCopy } from './identity.js';
 import { IDENTITY_FILE, OPENED_BY_NOTE, SEGMENTS_DIRECTORY, STORE_DIRECTORY } from './layout.js';
 import type { LogStore } from './log-store.js';
@@ -33,7 +33,7 @@ export interface OpenRecordsOptions {
 
 export interface OpenedRecords {
   readonly store: LogStore;
-  /** Set if the records are in this LevelDB, which is `store` then: they have to be moved to segments. */
+  /** The LevelDB of the directory; it is `store` if it has the records. Closing `store` closes it. */
   readonly level: Store | null;
   /** LevelDB's files could not be opened and were renamed; the log is new. */
   readonly damage: Damage | null;
@@ -49,12 +49,18 @@ export async function openRecords(deps: OpenRecordsDeps, options: OpenRecordsOpt
   const { store: level, damage, fault } = await openLevel(disk, options, folder);
   try {
     // Listed again under the lock: another process may have just moved the log.
-    const isFormer = await isFormerLog(level, await hasSegments(disk, folder));
-    if (isFormer) return { store: level, level, damage, describeFault: () => fault };
-    // A move may have been interrupted at its end.
-    await emptyFormerLog(level);
-    const store = await openSegments({ disk, defer, lock: level }, { folder, newMark });
-    return { store, level: null, damage, describeFault: () => store.describeFault() };
+    const found = await hasSegments(disk, folder);
+    if (!(await isFormerLog(level, found))) {
+      const store = await openSegments({ disk, defer, lock: level }, { folder, newMark });
+      return { store, level, damage, describeFault: () => store.describeFault() };
+    }
+    // They get the lock only if they are the log.
+    let lock: Store | null = null;
+    const close: Store['close'] = (then) => (lock === null ? then(null) : lock.close(then));
+    const open = (): Promise<LogStore> => openSegments({ disk, defer, lock: { close } }, { folder, newMark });
+    const segments = found ? await segmentsInstead(level, open) : null;
+    lock = level;
+    return { store: segments ?? level, level, damage, describeFault: () => fault };
   } catch (error) {
     await new Promise<void>((resolve) => level.close(() => resolve()));
     throw toWalError(error, `open ${folder}`);

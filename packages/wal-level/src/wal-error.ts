@@ -7,6 +7,8 @@ export type WalErrorCode =
   | IdentityRefusal
   /** Another process has the directory open; the message names it if it is known. */
   | 'locked'
+  /** A later release has raised the format of the directory. */
+  | 'newer-format'
   /** The data on disk is not what was written; `damage` has the details. */
   | 'damaged'
   /** A write failed. The content of the disk is unknown, so the process must stop; the next start reads it. */

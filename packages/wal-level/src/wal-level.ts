@@ -5,12 +5,14 @@
  */
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
-import { type Disk, type LevelStoreOptions, type Store, systemDisk } from '@understudy/store';
+import { type Disk, type Done, type LevelStoreOptions, type Store, systemDisk } from '@understudy/store';
+import { emptyFormerLog } from './former-log.js';
 import { type Scheduler, systemScheduler } from './high-water-device.js';
 import { type HighWaterFile, openHighWaterFile } from './high-water-file.js';
-import { decodeIdentity, encodeIdentity, type MemberIdentity } from './identity.js';
+import type { MemberIdentity } from './identity.js';
+import { FORMAT, raiseIdentityFile, readIdentityFile, writeIdentityFile } from './identity-file.js';
 import { STATE_KEY } from './keys.js';
-import { HIGH_WATER_FILES, IDENTITY_FILE, OPENED_BY_NOTE } from './layout.js';
+import { HIGH_WATER_FILES, OPENED_BY_NOTE } from './layout.js';
 import { type LoadDeps, type LoadedLog, type LoadOptions, loadLog } from './load.js';
 import type { LogStore } from './log-store.js';
 import { moveRecords } from './move-records.js';
@@ -44,11 +46,23 @@ export interface WalLevelOptions extends LogOptions {
   /** The owner of the log: required for a new directory, compared for an existing one. */
   readonly identity?: MemberIdentity;
   /**
-   * Options of the LevelDB in the directory, which has its lock, and the log of an earlier version.
+   * Moves a log that is in LevelDB to segments, which are faster, if the disk has room for a copy. The release of format
+   * 1 does not open the directory afterwards. Default false: a directory keeps its engine.
+   */
+  readonly convert?: boolean;
+  /**
+   * Options of the LevelDB in the directory, which has its lock, and the log of format 1.
    *
    * @deprecated New logs do not use them.
    */
   readonly level?: LevelStoreOptions;
+}
+
+interface Place {
+  readonly disk: Disk;
+  readonly directory: string;
+  readonly engine: WalLevel['engine'];
+  readonly isRaised: boolean;
 }
 
 /** A Raft log in a directory of its own. */
@@ -59,17 +73,32 @@ export class WalLevel extends StoreLog {
   readonly verdict: LoadedLog['verdict'];
   /** The lost copy of the identity that was written again, if any. */
   readonly restoredIdentity: LoadedLog['restoredIdentity'];
+  /** What has the records: `level` in a directory of format 1 that was not converted, and with `deps.store`. */
+  readonly engine: 'level' | 'segments';
+  readonly #place: Place;
+  #format: number;
+  /** Null unless the format is being raised. */
+  #raising: Promise<void> | null = null;
+  #closing = false;
 
-  private constructor(deps: StoreLogDeps, options: StoreLogOptions, loaded: LoadedLog) {
+  private constructor(deps: StoreLogDeps, options: StoreLogOptions, loaded: LoadedLog, place: Place) {
     super(deps, options, loaded);
     this.verdict = loaded.verdict;
     this.restoredIdentity = loaded.restoredIdentity;
+    this.engine = place.engine;
+    this.#place = place;
+    this.#format = place.isRaised ? FORMAT : place.engine === 'level' ? 1 : 2;
+  }
+
+  /** That of the oldest release that opens the directory: 1 with the engine `level`, else 2; 3 after `raiseFormat`. */
+  get format(): number {
+    return this.#format;
   }
 
   /**
    * Opens the log, or makes it if the directory is new, and counts a boot. Rejects with WalError: `locked`, `damaged`,
-   * `identity-required`, `identity-mismatch`, `identity-conflict`, `identity-lost`, `full`, `io`, `invalid-argument`. A
-   * damaged log is left unchanged.
+   * `identity-required`, `identity-mismatch`, `identity-conflict`, `identity-lost`, `newer-format`, `full`, `io`,
+   * `invalid-argument`. A damaged log is left unchanged.
    */
   static async open(deps: WalLevelDeps, options: WalLevelOptions = {}): Promise<WalLevel> {
     const log = resolveLogOptions(options);
@@ -77,9 +106,9 @@ export class WalLevel extends StoreLog {
     const { directory, disk = systemDisk } = deps;
     const scheduler = deps.scheduler ?? systemScheduler;
     const systemBootId = await readSystemBootId(disk);
-    const identityPath = join(directory, IDENTITY_FILE);
-    const identityBytes = await disk.read(identityPath);
-    const identityFile = identityBytes === null ? null : decodeIdentity(identityBytes);
+    const { copy: identityFile, isRaised } = await readIdentityFile(disk, directory).catch((error: unknown) => {
+      throw toWalError(error, `open ${directory}`);
+    });
     const newMark = randomBytes(MARK_BYTES).toString('hex');
     const records: OpenedRecords =
       deps.store === undefined
@@ -106,21 +135,51 @@ export class WalLevel extends StoreLog {
         ...(records.damage === null ? {} : { damage: records.damage }),
       };
       const loaded = await load({ store, highWater: file }, loadOptions);
-      await disk.write(identityPath, encodeIdentity(loaded.identity), { sync: true });
-      if (records.level !== null) {
+      await writeIdentityFile(disk, directory, loaded.identity, { isRaised });
+      const { level } = records;
+      if (store === level && options.convert === true) {
         const firstIndex = loaded.state.anchor.index + 1;
-        const moving = { disk, defer: scheduler.defer, level: records.level };
-        store = await moveRecords(moving, { directory, firstIndex, newMark });
+        store = await moveRecords({ disk, defer: scheduler.defer, level }, { directory, firstIndex, newMark });
       }
+      const engine = level === null || store === level ? 'level' : 'segments';
+      if (level !== null && engine === 'segments') await emptyFormerLog(level);
       return new WalLevel(
         { store, highWater: file, scheduler, onSync: deps.onSync },
         { log, name: directory, systemBootId },
         loaded,
+        { disk, directory, engine, isRaised },
       );
     } catch (error) {
       await closeQuietly(file, store);
       throw toWalError(error, `open ${directory}`);
     }
+  }
+
+  /**
+   * Raises the format of the directory to 3: from now on, earlier releases stop at it without changing anything. Call it
+   * once the log or its state machine has something that they do not know. Rejects with WalError `closed`, `full`, `io`.
+   */
+  async raiseFormat(): Promise<void> {
+    const { disk, directory } = this.#place;
+    if (this.#format === FORMAT) return;
+    if (this.#closing) throw new WalError('closed', `${directory} is closed`);
+    try {
+      this.#raising ??= raiseIdentityFile(disk, directory, this.identity);
+      await this.#raising;
+      this.#format = FORMAT;
+    } catch (error) {
+      throw toWalError(error, `raise the format of ${directory}`);
+    } finally {
+      this.#raising = null;
+    }
+  }
+
+  /** The lock is kept until the format is raised, if that is under way. */
+  override close(done: Done): void {
+    this.#closing = true;
+    const close = (): void => super.close(done);
+    if (this.#raising === null) close();
+    else this.#raising.then(close, close);
   }
 
   /** Like `close`, for `await using`. */

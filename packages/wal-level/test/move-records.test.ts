@@ -1,4 +1,4 @@
-/** Logs that older versions kept in LevelDB: moved to segments at the first start, whatever interrupts it. */
+/** Logs in LevelDB: they stay there, or are moved to segments on request, whatever interrupts it. */
 import { cp, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Disk, type Done, openLevelStore, type StoreRange, systemDisk } from '@understudy/store';
@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { WalLevel } from '../src/index.js';
 import { closedLog, outcomeOf } from './closed-log.js';
 import { appendOf, MEMBER, snapshotAt, writeOf } from './memory-log.js';
-import { append, close, openFormerLog, openLog, readWholeLog, temporaryDirectory } from './wal-directory.js';
+import { append, close, openFormerLog, openLog, temporaryDirectory } from './wal-directory.js';
 
 async function recordsInLevel(directory: string): Promise<number> {
   const store = await openLevelStore(join(directory, 'log'));
@@ -16,11 +16,23 @@ async function recordsInLevel(directory: string): Promise<number> {
   return length;
 }
 
-test('a log in LevelDB is moved whole, and LevelDB is empty afterwards', async () => {
+const CONVERT = { identity: MEMBER, convert: true };
+
+test('a start leaves a log in LevelDB where it is', async () => {
   const directory = await closedLog('former');
+  const log = await openLog(directory);
+  expect([log.engine, log.format]).toEqual(['level', 1]);
+  await close(log);
+  expect(await readdir(directory)).not.toContain('segments');
+  expect(await outcomeOf(directory)).toEqual({ error: null, same: true });
+});
+
+test('a log in LevelDB is moved whole, and LevelDB keeps one record', async () => {
+  const directory = await closedLog('former');
+  await close(await openLog(directory, CONVERT));
   expect(await outcomeOf(directory)).toEqual({ error: null, same: true });
   expect(await readdir(directory)).toContain('segments');
-  expect(await recordsInLevel(directory)).toBe(0);
+  expect(await recordsInLevel(directory)).toBe(1);
   expect(await outcomeOf(directory)).toEqual({ error: null, same: true });
 });
 
@@ -32,7 +44,7 @@ test('its snapshot and announced install are moved too', async () => {
   const intent = { ...snapshotAt(900, 3), hash: new Uint8Array([1, 2]) };
   await completed((done) => former.beginInstall(intent as never, done));
   await close(former);
-  const moved = await openLog(directory);
+  const moved = await openLog(directory, CONVERT);
   await close(moved);
   const log = await openLog(directory);
   expect([log.firstIndex(), log.lastIndex(), log.snapshot?.index, log.pendingInstall?.index]).toEqual([
@@ -83,7 +95,7 @@ test('a move that ends anywhere is done again, and loses nothing', async () => {
   for (let changes = 0; !finished; changes += 1) {
     const directory = await temporaryDirectory();
     await cp(former, directory, { recursive: true });
-    finished = await WalLevel.open({ directory, disk: endingDisk(changes) }, { identity: MEMBER }).then(
+    finished = await WalLevel.open({ directory, disk: endingDisk(changes) }, CONVERT).then(
       async (log) => {
         await close(log);
         return true;
@@ -91,7 +103,9 @@ test('a move that ends anywhere is done again, and loses nothing', async () => {
       () => false,
     );
     expect(await outcomeOf(directory), `after ${changes} changes`).toEqual({ error: null, same: true });
-    expect(await recordsInLevel(directory), `after ${changes} changes`).toBe(0);
+    await close(await openLog(directory, CONVERT));
+    expect(await outcomeOf(directory), `after ${changes} changes`).toEqual({ error: null, same: true });
+    expect(await recordsInLevel(directory), `after ${changes} changes`).toBe(1);
     expect(changes).toBeLessThan(40);
   }
 });
@@ -111,13 +125,13 @@ test('a start that ends before the room of a moved log is given back leaves that
     });
   };
   const disk = { ...systemDisk, openStore };
-  await expect(WalLevel.open({ directory, disk }, { identity: MEMBER })).rejects.toThrow('the process has ended');
-  for (let start = 0; start < 2; start++) await close(await WalLevel.open({ directory, disk }, { identity: MEMBER }));
+  await expect(WalLevel.open({ directory, disk }, CONVERT)).rejects.toThrow('the process has ended');
+  for (let start = 0; start < 2; start++) await close(await WalLevel.open({ directory, disk }, CONVERT));
   expect(calls).toBe(2);
-  expect(await recordsInLevel(directory)).toBe(0);
+  expect(await recordsInLevel(directory)).toBe(1);
 });
 
-test('if the disk has no room for a move, the log goes on in LevelDB, and a later start moves it', async () => {
+test('if the disk has no room for a move, the log goes on in LevelDB, and can be moved later', async () => {
   const directory = await closedLog('former');
   const full = Object.assign(new Error('ENOSPC: no space left on device, write'), { code: 'ENOSPC' });
   const openLogFile: Disk['openLog'] = async (path, options) => {
@@ -127,24 +141,11 @@ test('if the disk has no room for a move, the log goes on in LevelDB, and a late
   const disk = { ...systemDisk, openLog: openLogFile };
   // As after a move that ended before LevelDB's state record was deleted.
   await cp(join(await closedLog(), 'segments'), join(directory, 'segments'), { recursive: true });
-  const log = await WalLevel.open({ directory, disk }, { identity: MEMBER });
+  const log = await WalLevel.open({ directory, disk }, CONVERT);
   await append(log, appendOf(121, 1));
   await close(log);
   expect((await readdir(directory)).filter((name) => name.startsWith('segments'))).toEqual([]);
-  const moved = await openLog(directory);
+  const moved = await openLog(directory, CONVERT);
   expect([moved.verdict, moved.lastIndex()]).toEqual(['clean', 121]);
   expect(await readdir(directory)).toContain('segments');
-});
-
-test('if an earlier version has begun a log in LevelDB again, that is the log', async () => {
-  const directory = await closedLog('former');
-  await close(await openLog(directory));
-  const store = await openLevelStore(join(directory, 'log'));
-  const older = await WalLevel.open({ directory, store }, { identity: MEMBER, recover: true });
-  expect(older.recovering).toMatchObject({ highWaterIndex: 120 });
-  await append(older, appendOf(1, 7));
-  await close(older);
-  const log = await openLog(directory);
-  expect((await readWholeLog(log)).length).toBe(7);
-  expect(log.recovering).toMatchObject({ highWaterIndex: 120 });
 });

@@ -1,5 +1,4 @@
-// wal verify and dump: check and print the log of a stopped member. They read a copy of the log, and refuse a running
-// member.
+// wal verify, dump and convert: check, print and convert the log of a stopped member. They refuse a running member.
 import type { LoggedEntry, LogReport } from '@understudy/wal-level';
 import type { Command } from 'commander';
 import { CtlError, ExitCode } from '../exit-code.js';
@@ -12,9 +11,10 @@ import { commandGroup } from './command-group.js';
 import { reportJson, reportLines } from './wal-report.js';
 
 export function addWalCommands(program: Command, context: RunContext): void {
-  const group = commandGroup(program, 'wal', 'look at the log of a member that does not run');
+  const group = commandGroup(program, 'wal', 'check, print or convert the log of a member that does not run');
   addVerify(group, context);
   addDump(group, context);
+  addConvert(group, context);
 }
 
 function addVerify(group: Command, context: RunContext): void {
@@ -58,6 +58,27 @@ function addDump(group: Command, context: RunContext): void {
     if (healthy(report)) return;
     const [, verdict = ''] = reportLines(wal, report);
     throw new CtlError(ExitCode.error, `${verdict}; "wal verify" prints the details`);
+  });
+}
+
+function addConvert(group: Command, context: RunContext): void {
+  const command = group
+    .command('convert')
+    .description('move a log from LevelDB to segments, which are faster; the first release does not open it afterwards')
+    .argument('<data-dir>', 'the --data-dir of the member');
+  command.action(async (dataDir: string) => {
+    const { wal, report } = await inspect(dataDir);
+    if (!healthy(report)) {
+      const [, verdict = ''] = reportLines(wal, report);
+      throw new CtlError(ExitCode.error, `${verdict}; nothing was converted`);
+    }
+    const { WalLevel } = await import('@understudy/wal-level');
+    const log = await WalLevel.open({ directory: wal }, { convert: true });
+    await log[Symbol.asyncDispose]();
+    if (log.engine === 'level') {
+      throw new CtlError(ExitCode.io, `the disk has no room for a copy of ${wal}; the log stays in LevelDB`);
+    }
+    lineWriter(context.io.stdout)(`${wal}: the log is in segments, up to entry ${report.lastIndex}`);
   });
 }
 

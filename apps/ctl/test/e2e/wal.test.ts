@@ -91,7 +91,7 @@ it('say so if there is no log, or no identity', async () => {
   const wal = join(dataDir, 'member', 'wal');
   rmSync(join(wal, 'segments'), { recursive: true });
   expect((await capture(['wal', 'verify', dataDir])).stdout).toContain('damaged: missing state at index 1');
-  rmSync(join(wal, 'identity'));
+  rmSync(join(wal, 'identity'), { recursive: true });
   const lost = await capture(['wal', 'verify', dataDir]);
   expect(lost.code).toBe(1);
   expect(lost.stdout).toContain('add it again');

@@ -11,6 +11,7 @@ import {
 import { formatId } from '@understudy/state-machine';
 import { AutoCompaction } from '../background/auto-compaction.js';
 import { CorruptionCheck } from '../background/corruption-check.js';
+import { followClusterVersion } from '../background/directory-format.js';
 import { LeaseExpiry } from '../background/lease-expiry.js';
 import { PublishLoop } from '../background/publish-loop.js';
 import { VersionRaiser } from '../background/version-raiser.js';
@@ -104,10 +105,14 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
   deps.setPeerCallHandler((body) => leaderCalls.answer(body));
   deps.setStandbyHandler(standbys.onUpgrade);
   const expiry = new LeaseExpiry(member, logger);
-  const publish = new PublishLoop(member, { id: deps.directoryId, life: deps.life }, logger, () =>
-    deps.onRejected('other-directory'),
+  const publish = new PublishLoop(
+    member,
+    { id: deps.directoryId, life: deps.life, version: deps.log.format },
+    logger,
+    () => deps.onRejected('other-directory'),
   );
   const version = new VersionRaiser(member);
+  const stopFollowingVersion = followClusterVersion(member, deps.log);
   const compaction =
     config.autoCompaction.mode === 'off' ? null : new AutoCompaction(member, config.autoCompaction, logger);
   const corruption = new CorruptionCheck(member, leaderCalls, config);
@@ -177,6 +182,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
       expiry.stop();
       publish.stop();
       version.stop();
+      stopFollowingVersion();
       ladder.executor.stop();
       standbys.stop();
       compaction?.stop();

@@ -137,7 +137,7 @@ it(`${DAMAGES} damages to members of a live cluster: all heal from their peers, 
   // Counted apart: without either copy of the identity it is not known which member this was.
   const lost = cluster.member('n2');
   await lost.process.end('SIGKILL');
-  await rm(join(lost.dataDir, 'member', 'wal', 'identity'));
+  await rm(join(lost.dataDir, 'member', 'wal', 'identity'), { recursive: true });
   await rm(join(lost.dataDir, 'member', 'wal', 'segments'), { recursive: true });
   lost.process.start();
   expect(await lost.process.exited()).toMatchObject({ code: 1 });

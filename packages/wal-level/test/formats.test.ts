@@ -1,0 +1,88 @@
+/** What releases of other formats find in a directory, and what they leave in it. */
+import { mkdir, readFile, rename, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { openLevelStore } from '@understudy/store';
+import { completed } from '@understudy/store/testing';
+import { describe, expect, test } from 'vitest';
+import { inspectLog, WalLevel } from '../src/index.js';
+import { closedLog, outcomeOf } from './closed-log.js';
+import { appendOf, hardStateOf, MEMBER, writeOf } from './memory-log.js';
+import { append, close, openLog } from './wal-directory.js';
+
+/** As the release of format 1 opens a directory: it knows only the LevelDB. */
+async function openAsFirstRelease(directory: string, { emptied }: { emptied: boolean }): Promise<WalLevel> {
+  const store = await openLevelStore(join(directory, 'log'));
+  // As the release of format 2 leaves it.
+  if (emptied) await completed((done) => store.clear({}, done));
+  return WalLevel.open({ directory, store }, { recover: true });
+}
+
+describe('the release of format 1, started on segments,', () => {
+  test('stops', async () => {
+    const directory = await closedLog();
+    await expect(openAsFirstRelease(directory, { emptied: false })).rejects.toMatchObject({
+      code: 'identity-conflict',
+    });
+    expect(await outcomeOf(directory)).toEqual({ error: null, same: true });
+  });
+
+  test('loses nothing by the log that it begins, however often it starts', async () => {
+    const directory = await closedLog();
+    for (const emptied of [true, false, false]) await close(await openAsFirstRelease(directory, { emptied }));
+    expect(await inspectLog(directory)).toMatchObject({ verdict: 'clean', lastIndex: 120, recovery: null });
+    for (let start = 0; start < 2; start++) expect(await outcomeOf(directory)).toEqual({ error: null, same: true });
+  });
+
+  test('keeps the term that it has seen', async () => {
+    const directory = await closedLog();
+    const older = await openAsFirstRelease(directory, { emptied: true });
+    await append(older, appendOf(1, 7));
+    await append(older, writeOf({ hardState: hardStateOf(4, 0, 7) }));
+    await close(older);
+    const log = await openLog(directory);
+    expect([log.verdict, log.engine, log.lastIndex()]).toEqual(['clean', 'segments', 120]);
+    expect(log.hardState).toEqual({ term: 4, vote: 0, commit: 117 });
+  });
+
+  test('has the log once it has got further than the segments', async () => {
+    const directory = await closedLog();
+    const older = await openAsFirstRelease(directory, { emptied: true });
+    await append(older, appendOf(1, 121));
+    await close(older);
+    const log = await openLog(directory);
+    expect([log.engine, log.firstIndex(), log.lastIndex()]).toEqual(['level', 1, 121]);
+  });
+});
+
+describe.each(['present', 'former'] as const)('a raised format of a %s log', (kind) => {
+  async function raised(): Promise<string> {
+    const directory = await closedLog(kind);
+    const log = await openLog(directory);
+    expect(log.format).toBeLessThan(3);
+    // Not awaited: the close waits for it.
+    void log.raiseFormat();
+    await close(log);
+    return directory;
+  }
+
+  test('makes the first read of earlier releases fail, and stays', async () => {
+    const directory = await raised();
+    expect(await outcomeOf(directory)).toEqual({ error: null, same: true });
+    await expect(readFile(join(directory, 'identity'))).rejects.toMatchObject({ code: 'EISDIR' });
+    expect(await openLog(directory)).toMatchObject({ format: 3, restoredIdentity: null, identity: MEMBER });
+  });
+
+  test('stays if the file in the folder is lost', async () => {
+    const directory = await raised();
+    await rm(join(directory, 'identity'), { recursive: true });
+    await mkdir(join(directory, 'identity'));
+    expect(await openLog(directory)).toMatchObject({ format: 3, restoredIdentity: 'file' });
+  });
+
+  test('is refused if a later release has raised it further', async () => {
+    const directory = await raised();
+    await rename(join(directory, 'identity', 'format-3'), join(directory, 'identity', 'format-4'));
+    await expect(openLog(directory)).rejects.toMatchObject({ code: 'newer-format' });
+    await expect(inspectLog(directory)).rejects.toMatchObject({ code: 'newer-format' });
+  });
+});
