@@ -1,28 +1,27 @@
 /**
- * A list that grows in blocks. An array copies all that it has when it outgrows its memory: with hundreds of thousands of
- * elements, as after a large deletion, that would block the event loop.
+ * A list of 32-bit integers that grows in blocks outside the heap. An array copies all that it has when it outgrows its
+ * memory, and a deletion of all keys would need more heap than the keys themselves.
  */
 
-const blockBits = 12;
+const blockBits = 11;
 const blockMask = (1 << blockBits) - 1;
 
-export class BlockList<T> {
-  private readonly blocks: T[][] = [];
+export class BlockList {
+  private readonly blocks: Int32Array[] = [];
   length = 0;
 
-  push(value: T): void {
-    const at = this.length++;
-    if ((at & blockMask) === 0) this.blocks.push([value]);
-    else (this.blocks[at >>> blockBits] as T[]).push(value);
+  push(value: number): void {
+    if ((this.length & blockMask) === 0) this.blocks.push(new Int32Array(blockMask + 1));
+    this.replace(this.length++, value);
   }
 
   /** Undefined if there is no such position. */
-  at(position: number): T | undefined {
-    return this.blocks[position >>> blockBits]?.[position & blockMask];
+  at(position: number): number | undefined {
+    return position < this.length ? this.blocks[position >>> blockBits]?.[position & blockMask] : undefined;
   }
 
   /** The position must be in the list. */
-  replace(position: number, value: T): void {
-    (this.blocks[position >>> blockBits] as T[])[position & blockMask] = value;
+  replace(position: number, value: number): void {
+    (this.blocks[position >>> blockBits] as Int32Array)[position & blockMask] = value;
   }
 }

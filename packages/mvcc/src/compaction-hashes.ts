@@ -3,11 +3,10 @@
  * same when that revision is compacted. They are computed some keys at a time, before the compaction removes anything,
  * and are only in memory.
  */
-import { endOfKeys } from './key-bytes.js';
-import { KeyCursor } from './key-cursor.js';
 import type { KeyTree } from './key-tree.js';
 import { RunningSum } from './records-sum.js';
 import { addVersions, type KvHash } from './state-hash.js';
+import { VersionWalk } from './version-walk.js';
 
 /** As many as in etcd. */
 const maxKept = 10;
@@ -23,9 +22,9 @@ export interface CompactedSpan {
 export class CompactionHashes {
   /** Ascending by revision. */
   private readonly spans: CompactedSpan[] = [];
-  /** The spans that are hashed now, each with its sum so far, and the first key that was not visited. */
+  /** The spans that are hashed now, each with its sum so far. */
   private sums: ReadonlyMap<CompactedSpan, RunningSum> = new Map();
-  private resumeAt = '';
+  private walk = new VersionWalk();
 
   /** To be called when `revision` is compacted, with the revision of the compaction before. */
   add(revision: number, compactRevision: number): void {
@@ -46,23 +45,17 @@ export class CompactionHashes {
   step(index: KeyTree, maxKeys: number): boolean {
     if (this.sums.size === 0) this.begin();
     if (this.sums.size === 0) return true;
-    const cursor = new KeyCursor(index, this.resumeAt, endOfKeys);
-    for (let visited = 0; visited < maxKeys; visited++) {
-      const entry = cursor.next();
-      if (entry === null) {
-        this.end();
-        return true;
-      }
-      for (const [{ revision, compactRevision }, sum] of this.sums) addVersions(sum, entry, revision, compactRevision);
-    }
-    this.resumeAt = cursor.resumeAt;
-    return false;
+    const isDone = this.walk.step(index, maxKeys, (entry, from, to) => {
+      for (const [span, sum] of this.sums) addVersions(sum, span, entry, from, to);
+    });
+    if (isDone) this.end();
+    return isDone;
   }
 
   private begin(): void {
     const waiting = this.spans.filter(({ found }) => found === null);
     this.sums = new Map(waiting.map((span) => [span, new RunningSum()]));
-    this.resumeAt = '';
+    this.walk = new VersionWalk();
   }
 
   private end(): void {

@@ -1,7 +1,7 @@
 /**
  * Removes compacted versions from index and store in the background, some keys at a time. Reads cannot observe the
- * progress: the compacted revision changes when the request is applied. All compacted versions of a key are removed in
- * one flush, so that a tombstone is never removed before the versions that it hides.
+ * progress: the compacted revision changes when the request is applied. The versions of a key are removed oldest
+ * first, so that a tombstone is never removed before the versions that it hides.
  */
 import { CompactionHashes } from './compaction-hashes.js';
 import { endOfKeys } from './key-bytes.js';
@@ -61,14 +61,15 @@ export class Compaction {
     }
     const cursor = new KeyCursor(this.state.index, this.resumeAt, endOfKeys);
     const emptied: string[] = [];
-    let isOver = false;
-    for (let visited = 0; visited < this.limits.compactionStepKeys && !isOver; visited++) {
-      const entry = cursor.next();
-      if (entry === null) isOver = true;
-      else if (this.compactKey(entry)) emptied.push(entry.key);
-      if (this.pendingDeletes >= this.limits.maxPendingDeletes) break;
+    let entry = cursor.next();
+    for (let visited = 1; entry !== null; visited++) {
+      const left = this.compactKey(entry);
+      if (left === 'nothing') emptied.push(entry.key);
+      if (left === 'compacted-versions') break;
+      entry = cursor.next();
+      if (visited === this.limits.compactionStepKeys || this.pendingDeletes >= this.limits.maxPendingDeletes) break;
     }
-    this.resumeAt = isOver ? null : cursor.resumeAt;
+    this.resumeAt = entry?.key ?? null;
     // After the walk, since a removal invalidates the cursor.
     for (const key of emptied) this.state.index.remove(key);
     if (this.resumeAt === null) this.scrubbed = this.target;
@@ -81,20 +82,21 @@ export class Compaction {
     return taken;
   }
 
-  /** True if no version of the key is left. */
-  private compactKey(entry: KeyEntry): boolean {
+  /** Removes at most `maxPendingDeletes` versions. Returns what is left of the key. */
+  private compactKey(entry: KeyEntry): 'nothing' | 'kept-versions' | 'compacted-versions' {
     const dropped = entry.countDroppedBy(this.target);
-    if (dropped === 0) return false;
-    this.removed += dropped;
-    for (let position = 0; position < dropped; position++) {
+    if (dropped === 0) return 'kept-versions';
+    const removed = Math.min(dropped, this.limits.maxPendingDeletes);
+    this.removed += removed;
+    for (let position = 0; position < removed; position++) {
       const main = entry.mainAt(position);
       const sub = entry.subAt(position);
       if (!this.state.log.drop(main, sub)) this.deletes.push(main, sub, entry.checksumAt(position));
       this.state.records--;
       this.state.bytes -= entry.sizeAt(position);
     }
-    if (dropped === entry.count) return true;
-    entry.dropOldest(dropped);
-    return false;
+    if (removed === entry.count) return 'nothing';
+    entry.dropOldest(removed);
+    return removed < dropped ? 'compacted-versions' : 'kept-versions';
   }
 }

@@ -1,6 +1,7 @@
 /**
  * The format of a saved key index: pieces with some thousand keys each, in key order. The checksum of a piece protects
- * what it says of its keys. Which versions there are is proved by the sum over all records.
+ * what it says of its keys. Which versions there are is proved by the sum over all records. Each piece has the checksum
+ * of the one before it, so that pieces of two saves do not fit together.
  *
  * A piece is a header, the rows and the names of a `KeyPage`, and a note for each key with a lease or older versions.
  * The last note may be for the row after the last one: it has versions of the next key, whose history does not fit.
@@ -9,10 +10,11 @@
 import { crc32 } from 'node:zlib';
 import { KeyEntry } from './key-entry.js';
 import { maxNameBytes, maxRows, Row, rowBytes } from './key-page.js';
+import type { KeyValue } from './key-value.js';
 import type { KvState } from './kv-state.js';
 import { RecordKind, RunningSum } from './records-sum.js';
 
-const formatVersion = 2;
+const formatVersion = 3;
 
 enum Header {
   formatVersion = 0,
@@ -21,16 +23,16 @@ enum Header {
   piece = 8,
   isLast = 12,
   revision = 16,
-  neededRevision = 24,
-  rows = 32,
-  nameBytes = 36,
+  previous = 24,
+  rows = 28,
+  nameBytes = 32,
   /** These four are over the versions in the piece. */
-  recordBytes = 40,
-  records = 48,
-  sumHigh = 52,
-  sumLow = 56,
+  recordBytes = 36,
+  records = 44,
+  sumHigh = 48,
+  sumLow = 52,
 }
-const headerBytes = 60;
+const headerBytes = 56;
 /** Row, number of older versions, lease. */
 const noteBytes = 16;
 /** Main, mark, checksum, size. */
@@ -42,9 +44,10 @@ export interface PieceHeader {
   readonly isLast: boolean;
   /** The index has all versions up to this revision, and none after it. */
   readonly revision: number;
-  /** A store that ends before this revision lacks versions that replaced some in this piece, or in one before it. */
-  readonly neededRevision: number;
 }
+
+/** What a row has of a key's newest version, beyond what is known of every version. */
+export type Newest = Pick<KeyValue, 'createRevision' | 'version' | 'lease'>;
 
 /** Bytes that grow at their end. */
 class Section {
@@ -77,24 +80,23 @@ export class PieceWriter {
   private readonly piece = new Section();
   private sum = new RunningSum();
   private recordBytes = 0;
+  /** The checksum of the last piece. */
+  private previous = 0;
 
   get hasRoom(): boolean {
     return this.rows.length < maxRows * rowBytes && this.names.length < maxNameBytes;
   }
 
   /** Adds a key with its versions from position `from` to `newest`. Those before must be at the end of earlier pieces. */
-  add(entry: KeyEntry, from: number, newest: number): void {
-    // Of a version that was replaced since, only the numbers of older versions are known, and only those are needed.
-    const isCurrent = entry.isNewest(newest);
-    const lease = isCurrent ? entry.lease : null;
-    if (newest > 0 || lease !== null) this.addNote(entry, from, newest, lease?.id);
+  add(entry: KeyEntry, from: number, newest: number, { createRevision, version, lease }: Newest): void {
+    if (newest > 0 || lease !== 0n) this.addNote(entry, from, newest, lease);
     const nameAt = this.names.extend(entry.keyLength);
     entry.copyKey(this.names.bytes, nameAt);
     const at = this.rows.extend(rowBytes);
     const { view } = this.rows;
     view.setFloat64(at + Row.main, entry.mainAt(newest), true);
-    view.setFloat64(at + Row.createRevision, isCurrent ? entry.createRevision : 0, true);
-    view.setFloat64(at + Row.version, isCurrent ? entry.version : 0, true);
+    view.setFloat64(at + Row.createRevision, createRevision, true);
+    view.setFloat64(at + Row.version, version, true);
     view.setUint32(at + Row.mark, entry.markAt(newest), true);
     view.setInt32(at + Row.checksum, entry.checksumAt(newest), true);
     view.setUint32(at + Row.size, entry.sizeAt(newest), true);
@@ -129,20 +131,21 @@ export class PieceWriter {
       piece.bytes.set(section.written, at);
       section.length = 0;
     }
-    piece.view.setUint32(Header.checksum, crc32(piece.written.subarray(Header.piece)), true);
+    this.previous = crc32(piece.written.subarray(Header.piece));
+    piece.view.setUint32(Header.checksum, this.previous, true);
     this.sum = new RunningSum();
     this.recordBytes = 0;
     return piece.written;
   }
 
-  private writeHeader({ piece, isLast, revision, neededRevision }: PieceHeader): void {
+  private writeHeader({ piece, isLast, revision }: PieceHeader): void {
     const { view } = this.piece;
     const { high, low, records } = this.sum.value();
     view.setUint32(Header.formatVersion, formatVersion, true);
     view.setUint32(Header.piece, piece, true);
     view.setUint32(Header.isLast, isLast ? 1 : 0, true);
     view.setFloat64(Header.revision, revision, true);
-    view.setFloat64(Header.neededRevision, neededRevision, true);
+    view.setUint32(Header.previous, this.previous, true);
     view.setUint32(Header.rows, this.rows.length / rowBytes, true);
     view.setUint32(Header.nameBytes, this.names.length, true);
     view.setFloat64(Header.recordBytes, this.recordBytes, true);
@@ -157,30 +160,22 @@ export class PieceWriter {
   }
 }
 
-/** Null if it is damaged, or has another format. */
-export function readHeader(bytes: Uint8Array): PieceHeader | null {
-  if (bytes.length < headerBytes) return null;
-  const view = viewOf(bytes);
-  if (view.getUint32(Header.formatVersion, true) !== formatVersion) return null;
-  if (view.getUint32(Header.checksum, true) !== crc32(bytes.subarray(Header.piece))) return null;
-  return {
-    piece: view.getUint32(Header.piece, true),
-    isLast: view.getUint32(Header.isLast, true) === 1,
-    revision: view.getFloat64(Header.revision, true),
-    neededRevision: view.getFloat64(Header.neededRevision, true),
-  };
-}
-
-/** Adds valid pieces, in their order, to a state that has its leases and no keys yet. */
+/** Adds pieces, in their order, to a state that has its leases and no keys yet. */
 export class PieceReader {
   /** Over the versions that were added. */
   readonly sum = new RunningSum();
-  /** Of the next key with a note, as in `KeyEntry`. */
-  private readonly history: number[] = [];
+  /** The header and the checksum of the last piece. */
+  private last: PieceHeader | null = null;
+  private previous = 0;
+  /** Versions of the next key that were at the end of earlier pieces. */
+  private carried: DataView[] = [];
 
   constructor(private readonly state: KvState) {}
 
-  add(bytes: Uint8Array): void {
+  /** Null, and nothing is added, if the piece is damaged, has another format, or is not the next one of the same save. */
+  add(bytes: Uint8Array): PieceHeader | null {
+    const header = this.nextHeader(bytes);
+    if (header === null) return null;
     const { state } = this;
     const view = viewOf(bytes);
     const namesAt = headerBytes + view.getUint32(Header.rows, true) * rowBytes;
@@ -189,27 +184,47 @@ export class PieceReader {
     for (let at = notesAt; at < bytes.length; ) {
       const row = view.getUint32(at, true);
       const end = at + noteBytes + view.getUint32(at + 4, true) * versionBytes;
-      this.readVersions(view, at + noteBytes, end);
-      if (row < page.length) this.complete(new KeyEntry(page, row), view.getBigInt64(at + 8, true));
+      if (row < page.length) this.complete(new KeyEntry(page, row), view, at, end);
+      else this.carried.push(viewOf(new Uint8Array(bytes.subarray(at + noteBytes, end))));
       at = end;
     }
     const records = view.getUint32(Header.records, true);
     this.sum.merge({ high: view.getUint32(Header.sumHigh, true), low: view.getUint32(Header.sumLow, true), records });
     state.records += records;
     state.bytes += view.getFloat64(Header.recordBytes, true);
+    this.last = header;
+    this.previous = view.getUint32(Header.checksum, true);
+    return header;
   }
 
-  private readVersions(view: DataView, from: number, to: number): void {
-    for (let at = from; at < to; at += versionBytes) {
-      this.history.push(view.getFloat64(at, true), view.getUint32(at + 8, true));
-      this.history.push(view.getInt32(at + 12, true), view.getUint32(at + 16, true));
+  private nextHeader(bytes: Uint8Array): PieceHeader | null {
+    if (bytes.length < headerBytes) return null;
+    const view = viewOf(bytes);
+    if (view.getUint32(Header.formatVersion, true) !== formatVersion) return null;
+    if (view.getUint32(Header.checksum, true) !== crc32(bytes.subarray(Header.piece))) return null;
+    if (view.getUint32(Header.previous, true) !== this.previous) return null;
+    const piece = view.getUint32(Header.piece, true);
+    const revision = view.getFloat64(Header.revision, true);
+    const follows = this.last === null ? piece === 0 : piece === this.last.piece + 1 && revision === this.last.revision;
+    return follows ? { piece, isLast: view.getUint32(Header.isLast, true) === 1, revision } : null;
+  }
+
+  /** Gives a key what the note from `at` to `end` has. */
+  private complete(entry: KeyEntry, view: DataView, at: number, end: number): void {
+    if (this.carried.length > 0) {
+      for (const versions of this.carried.splice(0)) addVersions(entry, versions, 0, versions.byteLength);
     }
-  }
-
-  private complete(entry: KeyEntry, lease: bigint): void {
+    addVersions(entry, view, at + noteBytes, end);
     const { leases } = this.state;
-    if (this.history.length > 0) entry.history = this.history.splice(0);
-    if (lease !== 0n) leases.attach(entry.key, entry, leases.get(lease) ?? null);
+    const lease = view.getBigInt64(at + 8, true);
+    if (lease !== 0n) leases.attach(entry, leases.get(lease) ?? null);
+  }
+}
+
+function addVersions(entry: KeyEntry, view: DataView, from: number, to: number): void {
+  for (let at = from; at < to; at += versionBytes) {
+    const mark = view.getUint32(at + 8, true);
+    entry.addOlder(view.getFloat64(at, true), mark, view.getInt32(at + 12, true), view.getUint32(at + 16, true));
   }
 }
 

@@ -1,11 +1,14 @@
 /**
  * Saves the key index in pieces, so that the next opening need not read every record. The pieces contain the versions
- * that were in the store when it began; requests may be applied in between. Until it is closed, compaction waits.
+ * that were in the store when it began; requests may be applied in between, and leave no trace in it, since a crash
+ * may undo them. Until it is closed, compaction waits.
  */
-import { type PieceHeader, PieceWriter } from './index-piece.js';
+import { type Newest, PieceWriter } from './index-piece.js';
 import { endOfKeys } from './key-bytes.js';
 import { KeyCursor } from './key-cursor.js';
+import type { KeyEntry } from './key-entry.js';
 import type { KvState } from './kv-state.js';
+import { keyValueOf } from './version-record.js';
 
 export class IndexSave {
   private readonly writer = new PieceWriter();
@@ -14,7 +17,6 @@ export class IndexSave {
   /** How many versions of that key are in earlier pieces. */
   private resumeAfter = 0;
   private piece = 0;
-  private neededRevision = 0;
   private readonly release: () => void;
 
   constructor(
@@ -26,14 +28,14 @@ export class IndexSave {
     this.release = state.pin(released);
   }
 
-  /** The next piece, with at most `maxVersions` versions; null after the last one. Valid until the next call. */
+  /**
+   * The next piece, with at most `maxVersions` versions; null after the last one. Valid until the next call. Throws the
+   * errors of a read.
+   */
   next(maxVersions: number): Uint8Array | null {
     if (this.resumeAt === null) return null;
     this.visit(this.resumeAt, maxVersions);
-    const { revision, neededRevision } = this;
-    const header: PieceHeader = { piece: this.piece, isLast: this.resumeAt === null, revision, neededRevision };
-    this.piece++;
-    return this.writer.take(header);
+    return this.writer.take({ piece: this.piece++, isLast: this.resumeAt === null, revision: this.revision });
   }
 
   close(): void {
@@ -49,7 +51,6 @@ export class IndexSave {
         return;
       }
       const count = entry.positionAt(this.revision) + 1;
-      if (entry.main > this.revision && count > 0) this.neededRevision = Math.max(this.neededRevision, entry.main);
       const first = this.resumeAfter;
       if (count - first > left) {
         this.resumeAt = entry.key;
@@ -57,10 +58,16 @@ export class IndexSave {
         this.writer.addNote(entry, first, this.resumeAfter);
         return;
       }
-      if (count > 0) this.writer.add(entry, first, count - 1);
+      if (count > 0) this.writer.add(entry, first, count - 1, this.asNewest(entry, count - 1));
       left -= Math.max(1, count - first);
       this.resumeAfter = 0;
     }
     this.resumeAt = cursor.resumeAt;
+  }
+
+  private asNewest(entry: KeyEntry, position: number): Newest {
+    // Of a version that was replaced since, only its record has these numbers.
+    if (!entry.isNewest(position)) return keyValueOf(this.state.reader.peek(entry, position), true);
+    return { createRevision: entry.createRevision, version: entry.version, lease: entry.lease?.id ?? 0n };
   }
 }

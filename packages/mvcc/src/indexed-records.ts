@@ -4,11 +4,10 @@
  * must then be opened without it, whatever was found.
  */
 import type { Store, StoreCursor, StoreRecord } from '@understudy/store';
-import { PieceReader, readHeader } from './index-piece.js';
+import { PieceReader } from './index-piece.js';
 import type { KvState } from './kv-state.js';
-import { kindOfKey, revisionKey, stateRange } from './record-key.js';
-import { RecordKind, type RecordsSum, type RunningSum } from './records-sum.js';
-import { decodeMeta } from './state-record.js';
+import { revisionKey, stateRange } from './record-key.js';
+import type { RecordsSum, RunningSum } from './records-sum.js';
 
 /** Where the host keeps the pieces of `Mvcc.saveIndex`. */
 export interface SavedIndex {
@@ -23,8 +22,6 @@ export class IndexedRecords implements StoreCursor {
   private cursor: StoreCursor;
   /** The last revision of the index; null until it is restored. */
   private revision: number | null = null;
-  /** Of the store. */
-  private storedRevision = -1;
   private readonly pieces: PieceReader;
 
   constructor(
@@ -47,10 +44,6 @@ export class IndexedRecords implements StoreCursor {
 
   next(maxRecords: number, done: (error: Error | null, records: readonly StoreRecord[]) => void): void {
     this.cursor.next(maxRecords, (error, records) => {
-      const [first] = records;
-      if (first !== undefined && kindOfKey(first.key) === RecordKind.meta) {
-        this.storedRevision = decodeMeta(first.value).revision;
-      }
       if (error !== null || records.length > 0 || this.revision !== null) done(error, records);
       else this.restore(0, (isRestored) => (isRestored ? this.next(maxRecords, done) : done(null, noRecords)));
     });
@@ -62,12 +55,11 @@ export class IndexedRecords implements StoreCursor {
 
   private restore(piece: number, done: (isRestored: boolean) => void): void {
     this.index.read(piece, (bytes) => {
-      const header = bytes === null ? null : readHeader(bytes);
-      if (bytes === null || header === null || header.piece !== piece || this.storedRevision < header.neededRevision) {
+      const header = bytes === null ? null : this.pieces.add(bytes);
+      if (header === null) {
         done(false);
         return;
       }
-      this.pieces.add(bytes);
       if (!header.isLast) {
         this.restore(piece + 1, done);
         return;

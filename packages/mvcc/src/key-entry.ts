@@ -1,17 +1,14 @@
 /**
- * The index entry of a key: its stored versions. The newest one is in the key's row of a page, the older ones are in a
- * flat list of numbers. A tombstone ends a generation; the next version begins a new one. The object is only a view of
+ * The index entry of a key: its stored versions. The newest one is in the key's row of a page, the older ones are in
+ * its histories. A tombstone ends a generation; the next version begins a new one. The object is only a view of
  * the row, valid until the key is removed from the index.
  *
  * Versions are addressed by position; the oldest has 0. New versions do not change positions; compaction does.
  */
 import { type KeyPage, maxRows, Row, rowBytes } from './key-page.js';
 import type { Lease } from './lease-table.js';
-
-/** The numbers of an older version: main, mark, checksum, size. */
-const stride = 4;
-/** Lists up to this length have no spare capacity, which saves memory: most keys have few versions. */
-const exactLength = 8 * stride;
+import { Word } from './long-history.js';
+import { PageHistories } from './page-histories.js';
 
 export class KeyEntry {
   constructor(
@@ -71,16 +68,6 @@ export class KeyEntry {
     this.page.rows.setUint32(this.row * rowBytes + Row.cachedAt, offset + 1, true);
   }
 
-  /** The older versions, oldest first, `stride` numbers each. */
-  get history(): number[] | null {
-    return this.page.histories?.[this.row] ?? null;
-  }
-
-  set history(history: number[] | null) {
-    this.page.histories ??= new Array(maxRows).fill(null);
-    this.page.histories[this.row] = history;
-  }
-
   /** The lease that the key is attached to. Null for a tombstone. */
   get lease(): Lease | null {
     return this.page.leases?.[this.row] ?? null;
@@ -88,7 +75,25 @@ export class KeyEntry {
 
   set lease(lease: Lease | null) {
     this.page.leases ??= new Array(maxRows).fill(null);
+    this.page.links ??= new Int32Array(2 * maxRows);
     this.page.leases[this.row] = lease;
+  }
+
+  /** The ids of its neighbours among the keys of its lease. Only while it has one. */
+  get previousOnLease(): number {
+    return (this.page.links as Int32Array)[2 * this.row] as number;
+  }
+
+  set previousOnLease(id: number) {
+    (this.page.links as Int32Array)[2 * this.row] = id;
+  }
+
+  get nextOnLease(): number {
+    return (this.page.links as Int32Array)[2 * this.row + 1] as number;
+  }
+
+  set nextOnLease(id: number) {
+    (this.page.links as Int32Array)[2 * this.row + 1] = id;
   }
 
   /** Whether the key exists now. */
@@ -102,8 +107,8 @@ export class KeyEntry {
   }
 
   get count(): number {
-    const { history } = this;
-    return history === null ? 1 : history.length / stride + 1;
+    const { histories } = this.page;
+    return histories === null ? 1 : histories.count(this.row) + 1;
   }
 
   copyKey(target: Uint8Array, at: number): void {
@@ -125,8 +130,14 @@ export class KeyEntry {
 
   /** Adds a version as the newest. */
   advance(main: number, mark: number, createRevision: number, version: number, checksum: number, size: number): void {
-    this.history = extend(this.history, this.main, this.mark, this.checksum, this.size);
+    this.addOlder(this.main, this.mark, this.checksum, this.size);
     this.set(main, mark, createRevision, version, checksum, size);
+  }
+
+  /** Adds a version after the older ones, and before the newest. */
+  addOlder(main: number, mark: number, checksum: number, size: number): void {
+    this.page.histories ??= new PageHistories(maxRows);
+    this.page.histories.push(this.row, main, mark, checksum, size);
   }
 
   isNewest(position: number): boolean {
@@ -134,11 +145,12 @@ export class KeyEntry {
   }
 
   mainAt(position: number): number {
-    return this.isNewest(position) ? this.main : this.older(position, 0);
+    if (this.isNewest(position)) return this.main;
+    return this.older(position, Word.mainHigh) * 2 ** 32 + this.older(position, Word.mainLow);
   }
 
   markAt(position: number): number {
-    return this.isNewest(position) ? this.mark : this.older(position, 1);
+    return this.isNewest(position) ? this.mark : this.older(position, Word.mark);
   }
 
   subAt(position: number): number {
@@ -150,11 +162,11 @@ export class KeyEntry {
   }
 
   checksumAt(position: number): number {
-    return this.isNewest(position) ? this.checksum : this.older(position, 2);
+    return this.isNewest(position) ? this.checksum : this.older(position, Word.checksum) | 0;
   }
 
   sizeAt(position: number): number {
-    return this.isNewest(position) ? this.size : this.older(position, 3);
+    return this.isNewest(position) ? this.size : this.older(position, Word.size);
   }
 
   /** Position of the newest version at or before `revision`; -1 if there is none. It may be a tombstone. */
@@ -188,27 +200,11 @@ export class KeyEntry {
 
   /** Removes the `dropped` oldest versions, never the newest. */
   dropOldest(dropped: number): void {
-    const left = this.history === null ? null : this.history.slice(dropped * stride);
-    this.history = left === null || left.length === 0 ? null : left;
+    this.page.dropOlder(this.row, dropped);
   }
 
   // The cast is sound: callers pass positions of this key.
-  private older(position: number, field: number): number {
-    return (this.history as number[])[position * stride + field] as number;
+  private older(position: number, word: Word): number {
+    return (this.page.histories as PageHistories).word(this.row, position, word);
   }
-}
-
-function extend(history: number[] | null, main: number, mark: number, checksum: number, size: number): number[] {
-  if (history === null) return [main, mark, checksum, size];
-  if (history.length >= exactLength) {
-    history.push(main, mark, checksum, size);
-    return history;
-  }
-  const longer = new Array<number>(history.length + stride);
-  for (let i = 0; i < history.length; i++) longer[i] = history[i] as number;
-  longer[history.length] = main;
-  longer[history.length + 1] = mark;
-  longer[history.length + 2] = checksum;
-  longer[history.length + 3] = size;
-  return longer;
 }

@@ -4,6 +4,7 @@
  * page is loaded by one copy. Rows are in no order, and never move.
  */
 import type { Lease } from './lease-table.js';
+import type { PageHistories } from './page-histories.js';
 
 /** The id of a key is the number of its page, followed by so many bits for its row. */
 export const rowBits = 12;
@@ -33,9 +34,12 @@ export class KeyPage {
   rows = noRows;
   /** Rows in use, and free ones between them. length <= maxRows */
   length = 0;
-  /** By row; null until a key of this page has older versions, or a lease. */
-  histories: (number[] | null)[] | null = null;
+  /** Null while no key of this page has older versions. */
+  histories: PageHistories | null = null;
+  /** By row; null until a key of this page has a lease. */
   leases: (Lease | null)[] | null = null;
+  /** Two ids for each row, of the keys before and after it on its lease. Null with `leases`. */
+  links: Int32Array | null = null;
   private free: number[] = [];
   private names = noNames;
   /** nameBytes <= namesEnd <= names.length. The difference of the first two are the names of removed keys. */
@@ -73,13 +77,19 @@ export class KeyPage {
   remove(row: number): void {
     this.nameBytes -= this.nameLength(row);
     this.rows.setUint32(row * rowBytes + Row.nameLength, 0, true);
-    if (this.histories !== null) this.histories[row] = null;
+    this.dropOlder(row, this.histories?.count(row) ?? 0);
     this.free.push(row);
     if (this.free.length < this.length) return;
     this.load(noNames, noNames);
     this.free = [];
-    this.histories = null;
     this.leases = null;
+    this.links = null;
+  }
+
+  /** Removes so many of a key's older versions, the oldest first. */
+  dropOlder(row: number, dropped: number): void {
+    this.histories?.dropOldest(row, dropped);
+    if (this.histories?.isEmpty === true) this.histories = null;
   }
 
   isLive(row: number): boolean {
@@ -116,6 +126,18 @@ export class KeyPage {
       if (difference !== 0) return difference < 0 ? -i - 1 : i + 1;
     }
     return Math.sign(length - key.length) * (shorter + 1);
+  }
+
+  /** Negative if the name in `row` is below that in `otherRow` of `other`, positive if it is above. */
+  compareRows(row: number, other: KeyPage, otherRow: number): number {
+    const at = this.nameAt(row);
+    const otherAt = other.nameAt(otherRow);
+    const shorter = Math.min(this.nameLength(row), other.nameLength(otherRow));
+    for (let i = 0; i < shorter; i++) {
+      const difference = (this.names[at + i] as number) - (other.names[otherAt + i] as number);
+      if (difference !== 0) return difference;
+    }
+    return this.nameLength(row) - other.nameLength(otherRow);
   }
 
   private nameAt(row: number): number {

@@ -8,12 +8,15 @@ export class KeyTable {
   private readonly pages: KeyPage[] = [];
   /** Exactly the pages that have room. */
   private readonly open: KeyPage[] = [];
+  /** The length of all keys together. */
+  nameBytes = 0;
 
   /** The entry needs its first version: see `KeyEntry.set`. */
   add(key: string): KeyEntry {
     if (this.open.length === 0) this.open.push(this.newPage());
     const page = this.open[this.open.length - 1] as KeyPage;
     const row = page.add(key);
+    this.nameBytes += key.length;
     if (!page.hasRoom) this.open.pop();
     return new KeyEntry(page, row);
   }
@@ -22,6 +25,7 @@ export class KeyTable {
   load(rows: Uint8Array, names: Uint8Array): KeyPage {
     const page = this.newPage();
     page.load(rows, names);
+    this.nameBytes += names.length;
     if (page.hasRoom) this.open.push(page);
     return page;
   }
@@ -29,6 +33,7 @@ export class KeyTable {
   remove(id: number): void {
     const page = this.pageOf(id);
     const hadRoom = page.hasRoom;
+    this.nameBytes -= page.nameLength(rowOf(id));
     page.remove(rowOf(id));
     if (!hadRoom && page.hasRoom) this.open.push(page);
   }
@@ -42,6 +47,11 @@ export class KeyTable {
   isLive(id: number): boolean {
     const page = this.pageOf(id);
     return rowOf(id) < page.length && page.isLive(rowOf(id));
+  }
+
+  /** The order of two keys. */
+  compare(a: number, b: number): number {
+    return this.pageOf(a).compareRows(rowOf(a), this.pageOf(b), rowOf(b));
   }
 
   /** The position of `key` among ids in key order. If it is missing, the complement (`~`) of where it belongs. */

@@ -36,7 +36,7 @@ export class KvState {
   paused = false;
   /** The number of readers that need all versions: while it is not 0, compaction removes nothing. */
   pins = 0;
-  readonly leases = new LeaseTable();
+  readonly leases = new LeaseTable(this.index.table);
   readonly auth = new AuthState();
   readonly alarms = new AlarmTable();
   /** The tables of named rows, by the kind of their records. */
@@ -86,7 +86,7 @@ export class KvState {
     const checksum = encodePut(log.slab, log.at, main, sub, createRevision, version, leaseId, keyBytes, value);
     const entry = this.addVersion(key, found, main, sub * 2, createRevision, version, checksum, size);
     log.append(main, entry.id, size);
-    if (entry.lease !== lease) this.leases.attach(key, entry, lease);
+    this.leases.attach(entry, lease);
   }
 
   /** The key must be live. */
@@ -100,13 +100,7 @@ export class KvState {
     const checksum = encodeTombstone(log.slab, log.at, main, sub, keyBytes);
     this.addVersion(key, entry, main, sub * 2 + 1, 0, 0, checksum, size);
     log.append(main, entry.id, size);
-    this.leases.attach(key, entry, null);
-  }
-
-  /** The key must be attached to a lease, and so is live. */
-  deleteLeased(key: string): void {
-    const entry = this.index.get(key);
-    if (entry !== undefined) this.delete(key, entry);
+    this.leases.attach(entry, null);
   }
 
   /** Ends a request. If it changed keys, they get a new revision. Returns the current revision. */
@@ -137,7 +131,7 @@ export class KvState {
     size: number,
   ): void {
     const entry = this.addVersion(key, this.index.get(key), main, mark, createRevision, version, checksum, size);
-    this.leases.attach(key, entry, lease === 0n ? null : (this.leases.get(lease) ?? null));
+    this.leases.attach(entry, lease === 0n ? null : (this.leases.get(lease) ?? null));
   }
 
   private addVersion(

@@ -2,6 +2,7 @@
 import type { StoreWrite } from '@understudy/store';
 import { bytesOf } from './key-bytes.js';
 import type { KeyEntry } from './key-entry.js';
+import type { KeyTable } from './key-table.js';
 import { maxLeaseTtl } from './options.js';
 import type { Refusal } from './outcome.js';
 import { leaseKey } from './record-key.js';
@@ -18,9 +19,15 @@ export interface LeaseView {
   readonly keys: readonly Uint8Array[];
 }
 
+/** In place of the id of a key. */
+const noKey = -1;
+
 export class Lease {
-  /** The attached keys. The index entry of each refers to this lease. */
-  readonly keys = new Set<string>();
+  /** The id of the key that was attached last. The index entries of the keys form a list, and refer to this lease. */
+  firstKey = noKey;
+  keyCount = 0;
+  /** How often a key was attached. */
+  attachments = 0;
   /** When it expires, by the lessor's clock; Infinity if this member is not the leader. */
   expiryMs = Number.POSITIVE_INFINITY;
   /** When its next checkpoint is due, unless it is renewed before; Infinity if this member is not the leader. */
@@ -54,6 +61,10 @@ export class LeaseTable {
   /** Leases that the next flush writes or deletes, with the checksums of their stored records. */
   private readonly changed = new Map<bigint, number | null>();
   listener: LeaseListener | null = null;
+  /** The number of keys that have a lease. */
+  leasedKeys = 0;
+
+  constructor(private readonly keys: KeyTable) {}
 
   get size(): number {
     return this.leases.size;
@@ -106,16 +117,25 @@ export class LeaseTable {
   }
 
   /** Attaches the key to `lease`, or detaches it. */
-  attach(key: string, entry: KeyEntry, lease: Lease | null): void {
+  attach(entry: KeyEntry, lease: Lease | null): void {
     if (entry.lease === lease) return;
-    entry.lease?.keys.delete(key);
-    lease?.keys.add(key);
+    if (entry.lease !== null) this.unlink(entry, entry.lease);
     entry.lease = lease;
+    if (lease !== null) this.link(entry, lease);
+  }
+
+  /** The keys of a lease, the last attached first. None may be attached or detached meanwhile. */
+  *keysOf(lease: Lease): Generator<KeyEntry> {
+    for (let id = lease.firstKey; id !== noKey; ) {
+      const entry = this.keys.entry(id);
+      id = entry.nextOnLease;
+      yield entry;
+    }
   }
 
   view(lease: Lease): LeaseView {
-    const keys = sortedKeys(lease).map(bytesOf);
-    return { id: lease.id, grantedTtl: lease.ttl, remainingTtl: lease.remainingTtl, keys };
+    const keys = Array.from(this.keysOf(lease), ({ key }) => key).sort();
+    return { id: lease.id, grantedTtl: lease.ttl, remainingTtl: lease.remainingTtl, keys: keys.map(bytesOf) };
   }
 
   /** Adds the changed leases to a flush and to the sum. */
@@ -137,12 +157,26 @@ export class LeaseTable {
     this.changed.clear();
   }
 
+  private link(entry: KeyEntry, lease: Lease): void {
+    entry.previousOnLease = noKey;
+    entry.nextOnLease = lease.firstKey;
+    if (lease.firstKey !== noKey) this.keys.entry(lease.firstKey).previousOnLease = entry.id;
+    lease.firstKey = entry.id;
+    lease.keyCount++;
+    lease.attachments++;
+    this.leasedKeys++;
+  }
+
+  private unlink({ previousOnLease, nextOnLease }: KeyEntry, lease: Lease): void {
+    if (previousOnLease === noKey) lease.firstKey = nextOnLease;
+    else this.keys.entry(previousOnLease).nextOnLease = nextOnLease;
+    if (nextOnLease !== noKey) this.keys.entry(nextOnLease).previousOnLease = previousOnLease;
+    lease.keyCount--;
+    this.leasedKeys--;
+  }
+
   private markChanged(lease: Lease): void {
     // If a lease with this id was revoked since the last flush, the stored record is that one's.
     if (!this.changed.has(lease.id)) this.changed.set(lease.id, lease.stored);
   }
-}
-
-function sortedKeys(lease: Lease): string[] {
-  return [...lease.keys].sort();
 }

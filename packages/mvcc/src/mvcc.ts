@@ -263,7 +263,7 @@ export class Mvcc {
   /** Like `leaseRevoke`, in steps as with `startDeleteRange`. */
   startLeaseRevoke(id: bigint): MaybeLong<Outcome<{ readonly revision: number }>> {
     const lease = this.state.leases.get(id);
-    const isLong = lease !== undefined && lease.keys.size > longKeys;
+    const isLong = lease !== undefined && lease.keyCount > longKeys;
     return isLong ? this.begin(revokeInSteps(this.state, lease, this.gatherEvents)) : this.leaseRevoke(id);
   }
 
@@ -286,7 +286,8 @@ export class Mvcc {
   /** Whether `holds` is true for every key on the lease; true if there is no such lease. */
   everyLeasedKey(id: bigint, holds: (key: Uint8Array) => boolean): boolean {
     const lease = this.state.leases.get(id);
-    if (lease !== undefined) for (const key of lease.keys) if (!holds(bytesOf(key))) return false;
+    if (lease === undefined) return true;
+    for (const { key } of this.state.leases.keysOf(lease)) if (!holds(bytesOf(key))) return false;
     return true;
   }
 

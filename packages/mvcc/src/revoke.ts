@@ -11,10 +11,11 @@ export function* revokeInSteps(
   lease: Lease,
   beforeEnd: () => Steps<void> = noSteps,
 ): Steps<Outcome<{ readonly revision: number }>> {
-  const keys = yield* inOrder(lease);
+  const keys = yield* inOrder(state, lease);
   let deleted = 0;
-  for (let key = keys.next(); key !== undefined; key = keys.next()) {
-    state.deleteLeased(key);
+  for (let id = keys.next(); id !== undefined; id = keys.next()) {
+    const entry = state.index.table.entry(id);
+    state.delete(entry.key, entry);
     if (++deleted % stepKeys === 0) yield;
   }
   yield* beforeEnd();
@@ -22,11 +23,12 @@ export function* revokeInSteps(
   return { ok: true, revision: state.endRevision() };
 }
 
-function* inOrder(lease: Lease): Steps<SortedRuns<string>> {
-  const keys = new SortedRuns<string>((a, b) => (a === b ? 0 : a < b ? -1 : 1));
-  let part: string[] = [];
-  for (const key of lease.keys) {
-    part.push(key);
+/** The ids of the keys: their names would need more heap than the index. */
+function* inOrder({ index, leases }: KvState, lease: Lease): Steps<SortedRuns<number>> {
+  const keys = new SortedRuns<number>((a, b) => index.table.compare(a, b));
+  let part: number[] = [];
+  for (const { id } of leases.keysOf(lease)) {
+    part.push(id);
     if (part.length < stepKeys) continue;
     keys.add(part);
     part = [];

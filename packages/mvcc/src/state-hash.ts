@@ -4,11 +4,10 @@
  * the same compacted revision have different hashes, they have diverged. It is computed in steps; until it is closed,
  * compaction waits.
  */
-import { endOfKeys } from './key-bytes.js';
-import { KeyCursor } from './key-cursor.js';
 import type { KeyEntry } from './key-entry.js';
 import type { KvState } from './kv-state.js';
 import { RecordKind, RunningSum } from './records-sum.js';
+import { VersionWalk } from './version-walk.js';
 
 export interface KvHash {
   /** uint32 */
@@ -19,10 +18,19 @@ export interface KvHash {
   readonly compactRevision: number;
 }
 
-/** Adds the versions of a key that belong to the hash of `revision` if `compactRevision` was compacted last. */
-export function addVersions(sum: RunningSum, entry: KeyEntry, revision: number, compactRevision: number): void {
-  const end = entry.positionAt(revision) + 1;
-  for (let position = entry.countDroppedBy(compactRevision); position < end; position++) {
+/**
+ * Of a key's versions from position `from` to below `to`, adds those that belong to the hash of `revision` if
+ * `compactRevision` was compacted last.
+ */
+export function addVersions(
+  sum: RunningSum,
+  { revision, compactRevision }: Omit<KvHash, 'hash'>,
+  entry: KeyEntry,
+  from: number,
+  to: number,
+): void {
+  const end = Math.min(to, entry.positionAt(revision) + 1);
+  for (let position = Math.max(from, entry.countDroppedBy(compactRevision)); position < end; position++) {
     const minor = entry.subAt(position) * 2 + (entry.liveAt(position) ? 0 : 1);
     sum.add(RecordKind.revision, entry.mainAt(position), minor, entry.checksumAt(position));
   }
@@ -38,8 +46,7 @@ export interface HashSteps {
 
 export class HashWalk implements HashSteps {
   private readonly sum = new RunningSum();
-  /** The first key that was not visited; null if all were. */
-  private resumeAt: string | null = '';
+  private readonly walk = new VersionWalk();
   private readonly release: () => void;
 
   constructor(
@@ -53,25 +60,15 @@ export class HashWalk implements HashSteps {
   }
 
   step(maxKeys: number): KvHash | null {
-    if (this.resumeAt !== null) this.visit(this.resumeAt, maxKeys);
-    if (this.resumeAt !== null) return null;
-    return { hash: this.sum.fold(), revision: this.revision, compactRevision: this.compactRevision };
+    const { sum, revision, compactRevision } = this;
+    const span = { revision, compactRevision };
+    const isDone = this.walk.step(this.state.index, maxKeys, (entry, from, to) =>
+      addVersions(sum, span, entry, from, to),
+    );
+    return isDone ? { hash: sum.fold(), ...span } : null;
   }
 
   close(): void {
     this.release();
-  }
-
-  private visit(from: string, maxKeys: number): void {
-    const cursor = new KeyCursor(this.state.index, from, endOfKeys);
-    for (let visited = 0; visited < maxKeys; visited++) {
-      const entry = cursor.next();
-      if (entry === null) {
-        this.resumeAt = null;
-        return;
-      }
-      addVersions(this.sum, entry, this.revision, this.compactRevision);
-    }
-    this.resumeAt = cursor.resumeAt;
   }
 }

@@ -15,10 +15,10 @@ export class Segment {
   /** starts[i]: the position of the first record of revision first + i. */
   readonly starts: number[] = [];
   /** These four lists are indexed by position. The ids are those of `KeyTable`. */
-  readonly keyIds = new BlockList<number>();
-  readonly slabOf = new BlockList<number>();
-  readonly offsets = new BlockList<number>();
-  readonly sizes = new BlockList<number>();
+  readonly keyIds = new BlockList();
+  readonly slabOf = new BlockList();
+  readonly offsets = new BlockList();
+  readonly sizes = new BlockList();
   readonly slabs: Buffer[] = [];
   /** The total size of the records. */
   bytes = 0;

@@ -95,12 +95,31 @@ describe('an opening with a saved index', () => {
     expect(contentOf(indexed)).toEqual(contentOf(mvcc));
   });
 
-  it('ignores an index with keys whose newest versions the store lacks', async () => {
+  it('has nothing of changes that a crash has undone, whatever was written in their place', async () => {
     const { mvcc, store, sum } = await written();
-    const savedIndex = kept(save(mvcc, () => ok(mvcc.put(putOf('k\xff9', 'lost')))));
-    const indexed = await open(store, sum, { savedIndex });
-    expect(indexed.unread).toBeNull();
-    expect(contentOf(indexed)).toEqual(contentOf(await open(store, sum)));
+    for (let i = 0; i < 20; i++) ok(mvcc.put(putOf(`k\xff${i}`, 'lost')));
+    const savedIndex = kept(save(mvcc, () => ok(mvcc.deleteRange(deleteOf('b')))));
+    const afterCrash = await open(store, sum);
+    while (afterCrash.revision <= mvcc.revision) ok(afterCrash.put(putOf('other', 'x')));
+    const indexed = await open(store, await flush(afterCrash, store), { savedIndex });
+    expect(indexed.unread).not.toBeNull();
+    for (const each of [indexed, afterCrash]) ok(each.put(putOf('b', 'its second version')));
+    expect(contentOf(indexed)).toEqual(contentOf(afterCrash));
+  });
+
+  it('ignores pieces of two saves, even if they have every version once', async () => {
+    const { mvcc, store } = await written();
+    const earlier = save(mvcc);
+    ok(mvcc.put(putOf('z', 'the last key')));
+    const sum = await flush(mvcc, store);
+    const later = save(mvcc);
+    const mixtures = [earlier.with(0, later[0] as Uint8Array), later.with(0, earlier[0] as Uint8Array)];
+    for (const size of [2, 4]) mixtures.push(later.with(1, save(mvcc, undefined, size)[1] as Uint8Array));
+    for (const pieces of mixtures) {
+      const opened = await open(store, sum, { savedIndex: kept(pieces) });
+      expect(opened.unread).toBeNull();
+      expect(contentOf(opened)).toEqual(contentOf(mvcc));
+    }
   });
 
   it('ignores an index from before a compaction, and uses one from after it', async () => {
