@@ -3,6 +3,7 @@
  * member that was removed; 1 after any error. An unusable configuration is reported in one line on stderr.
  */
 import { ConfigError, DiskFullError } from '@understudy/data-dir';
+import { addressWarnings } from './config/address-warnings.js';
 import { type ParsedCommandLine, parseCommandLine } from './config/command-line.js';
 import { type Config, resolveConfig } from './config/config.js';
 import { discoverHosts } from './config/discovered-hosts.js';
@@ -44,6 +45,9 @@ async function serve({ onStopSignal, onStarted }: Launcher): Promise<number> {
     logger.info({ variables: parsed.etcdVariables }, "flags were set by etcd's environment variables");
   }
   for (const reason of parsed.ignored) logger.warn(`ignored: ${reason}`);
+  void addressWarnings(config).then((warnings) => {
+    for (const warning of warnings) logger.warn(warning);
+  });
   // The process still ends; this puts the reason in the log.
   process.on('uncaughtExceptionMonitor', (error) => logger.fatal({ err: error }, 'an error that was not handled'));
   onStopSignal((signal) => {

@@ -1,5 +1,6 @@
 /** The URLs that a server listens on, and those that it advertises to the cluster. */
 import { ConfigError, type ExtraUrls, parseUrls } from '@understudy/data-dir';
+import { isLocalOnly, isLoopback, isOfThisMachine, isWildcard, withHost } from './address-kinds.js';
 import type { ParsedFlags } from './command-line.js';
 import type { Config } from './config.js';
 
@@ -21,17 +22,56 @@ const LOCAL: ExtraUrls = { anyPort: true, sockets: true };
 /** `host` is the one of the defaults. */
 export function urlFlags(flags: ParsedFlags, host: string): Urls {
   const listenClientUrls = urlsOf(flags, 'listen-client-urls', [`http://${host}:2379`], LOCAL);
-  const listenPeerUrls = urlsOf(flags, 'listen-peer-urls', [`http://${host}:2380`], { anyPort: true });
+  const listenPeerUrls = urlsOf(flags, 'listen-peer-urls', defaultPeerUrls(flags, host), { anyPort: true });
   refuseSharedPort('listen-client-urls', listenClientUrls);
   refuseSharedPort('listen-peer-urls', listenPeerUrls);
+  const peerUrls = reachedAs(listenPeerUrls, `http://${host}`);
+  const advertisePeerUrls = advertised(flags, 'initial-advertise-peer-urls', listenPeerUrls) ?? peerUrls;
+  const ownUrl = advertisePeerUrls.find((url) => !isLocalOnly(url));
+  const clientUrls = forOtherMachines(reachedAs(listenClientUrls, ownUrl));
   return {
     listenClientUrls,
-    listenClientHttpUrls: urlsOf(flags, 'listen-client-http-urls', [], LOCAL),
+    listenClientHttpUrls: urlsOf(flags, 'listen-client-http-urls', loopbackBeside(flags, host), LOCAL),
     listenMetricsUrls: urlsOf(flags, 'listen-metrics-urls', [], LOCAL),
     listenPeerUrls,
-    advertiseClientUrls: advertised(flags, 'advertise-client-urls', listenClientUrls),
-    advertisePeerUrls: advertised(flags, 'initial-advertise-peer-urls', listenPeerUrls),
+    advertiseClientUrls: advertised(flags, 'advertise-client-urls', listenClientUrls) ?? clientUrls,
+    advertisePeerUrls,
   };
+}
+
+/** A machine that has found its own address serves loopback too: `ctl` and etcdctl look there. */
+function loopbackBeside(flags: ParsedFlags, host: string): string[] {
+  const isFound = flags.text('listen-client-urls') === undefined && !isLoopback(`http://${host}`);
+  return isFound ? ['http://127.0.0.1:2379'] : [];
+}
+
+/**
+ * A member listens where it tells the others to dial. A name, or an address that is translated on its way here, may
+ * lead to any interface.
+ */
+function defaultPeerUrls(flags: ParsedFlags, host: string): string[] {
+  const dialled = urlsOf(flags, 'initial-advertise-peer-urls', [], LOCAL).filter(
+    (url) => url.startsWith('http') && !url.endsWith(':0'),
+  );
+  if (dialled.length === 0) return [`http://${host}:2380`];
+  const everywhere = (url: string): string => withHost(url, url.includes('[') ? '[::]' : '0.0.0.0');
+  const port = (url: string): string => url.slice(url.lastIndexOf(':'));
+  const foreignPorts = new Set(dialled.filter((url) => !isOfThisMachine(url)).map(port));
+  return [...new Set(dialled.map((url) => (foreignPorts.has(port(url)) ? everywhere(url) : url)))];
+}
+
+/** Nobody can dial 0.0.0.0: it is replaced by the host of `ownUrl`, at which other machines reach this one. */
+function reachedAs(listened: readonly string[], ownUrl: string | undefined): readonly string[] {
+  if (ownUrl === undefined || isLocalOnly(ownUrl)) return listened;
+  const { hostname } = new URL(ownUrl);
+  return [...new Set(listened.map((url) => (isWildcard(url) && !url.endsWith(':0') ? withHost(url, hostname) : url)))];
+}
+
+/** Loopback and unix sockets are left out, unless there is nothing better. */
+function forOtherMachines(urls: readonly string[]): readonly string[] {
+  const remote = urls.filter((url) => !isLocalOnly(url));
+  const tcp = urls.filter((url) => url.startsWith('http'));
+  return [remote, tcp].find(({ length }) => length > 0) ?? urls;
 }
 
 export function urlsOf(
@@ -52,13 +92,10 @@ function refuseSharedPort(flag: string, urls: readonly string[]): void {
   throw new ConfigError(`--${flag}: ${shared} and https need ports of their own`);
 }
 
-/** Those listened on, unless the flag is given; of these, unix sockets only if there is nothing else. */
-function advertised(flags: ParsedFlags, flag: string, listened: readonly string[]): readonly string[] {
+/** Undefined if the flag is not given. */
+function advertised(flags: ParsedFlags, flag: string, listened: readonly string[]): readonly string[] | undefined {
   const text = flags.text(flag);
-  if (text === undefined) {
-    const reachable = listened.filter((url) => url.startsWith('http'));
-    return reachable.length > 0 ? reachable : listened;
-  }
+  if (text === undefined) return undefined;
   const given = parseUrls(text, flag, LOCAL);
   const unknown = given.find((url) => !listened.includes(url) && (url.endsWith(':0') || !url.startsWith('http')));
   if (unknown === undefined) return given;

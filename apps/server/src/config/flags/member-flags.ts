@@ -29,14 +29,13 @@ export const MEMBER_FLAGS: FlagGroup = {
       name: 'advertise-client-urls',
       kind: 'text',
       value: 'urls',
-      help: 'client URLs published to the cluster (default: those listened on)',
+      help: 'client URLs published to the cluster (default: those listened on, with the peer host for 0.0.0.0, and without loopback if there are others)',
     },
     {
       name: 'listen-peer-urls',
       kind: 'text',
       value: 'urls',
-      fallback: 'http://localhost:2380',
-      help: 'where to listen for other members',
+      help: 'where to listen for other members (default: at --initial-advertise-peer-urls, or else http://localhost:2380)',
     },
     {
       name: 'initial-advertise-peer-urls',
