@@ -35,7 +35,8 @@ export function removalDueAt(member: MemberView, policy: Policy): number | null 
 
 /** How long its present silence has lasted, for an operator. */
 export function describeSilence({ started, track, addedAtMs }: MemberView, nowMs: number): string {
-  if (!started) return `has not started for ${formatAge(nowMs - addedAtMs)}`;
+  // A founder has no time at which it was added.
+  if (!started) return `has not started for ${formatAge(nowMs - Math.max(addedAtMs, track.silentSinceMs ?? nowMs))}`;
   return `has been silent for ${formatAge(nowMs - (track.quietSinceMs ?? nowMs))}`;
 }
 
