@@ -150,8 +150,9 @@ interface HttpRule {
 function httpPaths(method: protobuf.Method): string[] {
   const options: Record<string, unknown>[] = method.parsedOptions ?? [];
   const rule = options.map((option) => option['(google.api.http)']).find((found) => found !== undefined);
-  // Not at the gateway: gRPC's own services, and the stream of a range, as in etcd.
-  if (rule === undefined && (plainName(method).startsWith('grpc.') || method.name === 'RangeStream')) return [];
+  // Not at the gateway: gRPC's own services, the stream of a range, as in etcd, and what only balancers ask.
+  const isLeftOut = plainName(method).startsWith('grpc.') || ['RangeStream', 'MemberView'].includes(method.name);
+  if (rule === undefined && isLeftOut) return [];
   if (rule === undefined) throw new Error(`${method.fullName}: no google.api.http option`);
   const more = (rule as HttpRule).additional_bindings ?? [];
   return [rule as HttpRule, ...(Array.isArray(more) ? more : [more as HttpRule])].map(({ post }) => {

@@ -31,6 +31,7 @@ const READING: ReadonlySet<string> = /* @__PURE__ */ new Set([
   AuthService.methods.roleList.path,
   ElectionService.methods.leader.path,
   LadderService.methods.clusterStatus.path,
+  LadderService.methods.memberView.path,
   LadderService.methods.plan.path,
   LadderService.methods.policyGet.path,
   LadderService.methods.standbyList.path,

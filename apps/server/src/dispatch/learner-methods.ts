@@ -5,6 +5,7 @@
 import {
   etcdErrors,
   KVService,
+  LadderService,
   MaintenanceService,
   type MethodDescriptor,
   type RangeRequest,
@@ -13,7 +14,7 @@ import {
 } from '@understudy/protocol';
 
 const { defragment, status } = MaintenanceService.methods;
-const OF_ITSELF: ReadonlySet<string> = new Set([status.path, defragment.path]);
+const OF_ITSELF: ReadonlySet<string> = new Set([status.path, defragment.path, LadderService.methods.memberView.path]);
 const { range, rangeStream } = KVService.methods;
 
 /** The method is about the process and its disk, not about the replicated state. */

@@ -36,6 +36,7 @@ import { addLeaseService } from '../services/lease.js';
 import { addLockService } from '../services/lock.js';
 import { LockQueue } from '../services/lock-queue.js';
 import { addMaintenanceService } from '../services/maintenance.js';
+import { addMemberView } from '../services/member-view.js';
 import { addRangeStream } from '../services/range-stream.js';
 import { notReady, readyChecks, whyNotReady } from '../services/readiness.js';
 import { addReflectionService } from '../services/reflection.js';
@@ -208,6 +209,7 @@ function openTable(
   addClusterService(table, member, leaderCalls, ladder.commands);
   addLadderService(table, member, leaderCalls, ladder);
   addMaintenanceService(table, member, leaderCalls, access);
+  addMemberView(table, member, access);
   addHealthService(table, () => whyNotReady(member));
   addReflectionService(table);
   addSnapshotService(table, member, access);

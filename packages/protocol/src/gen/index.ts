@@ -134,6 +134,8 @@ export {
   ClusterStatusRequest,
   ClusterStatusResponse,
   LadderMember,
+  MemberViewRequest,
+  MemberViewResponse,
   MemberRef,
   PlannedAction,
   PlanHold,

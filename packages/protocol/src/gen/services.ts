@@ -100,6 +100,8 @@ import {
 import {
   ClusterStatusRequest,
   ClusterStatusResponse,
+  MemberViewRequest,
+  MemberViewResponse,
   PlanRequest,
   PlanResponse,
   PolicyGetRequest,
@@ -819,6 +821,7 @@ export const LadderService: {
   readonly typeName: 'understudy.v1.Ladder';
   readonly methods: {
     readonly clusterStatus: MethodDescriptor<ClusterStatusRequest, ClusterStatusResponse, 'unary'>;
+    readonly memberView: MethodDescriptor<MemberViewRequest, MemberViewResponse, 'unary'>;
     readonly plan: MethodDescriptor<PlanRequest, PlanResponse, 'unary'>;
     readonly policyGet: MethodDescriptor<PolicyGetRequest, PolicyGetResponse, 'unary'>;
     readonly policySet: MethodDescriptor<PolicySetRequest, PolicySetResponse, 'unary'>;
@@ -844,6 +847,17 @@ export const LadderService: {
       http: [{ method: 'POST', path: '/understudy/v1/cluster/status' }],
       id: 60,
       permission: 'user',
+    },
+    memberView: {
+      service: 'understudy.v1.Ladder',
+      name: 'MemberView',
+      path: '/understudy.v1.Ladder/MemberView',
+      kind: 'unary',
+      input: MemberViewRequest,
+      output: MemberViewResponse,
+      http: [],
+      id: 74,
+      permission: 'none',
     },
     plan: {
       service: 'understudy.v1.Ladder',

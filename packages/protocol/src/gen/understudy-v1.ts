@@ -854,6 +854,173 @@ export const LadderMember: MessageType<LadderMember> = {
   },
 };
 
+export type MemberViewRequest = Record<never, never>;
+
+export function sizeMemberViewRequest(_m: MemberViewRequest): number {
+  return 0;
+}
+
+export function writeMemberViewRequest(_m: MemberViewRequest, _w: WireWriter): void {}
+
+export function readMemberViewRequest(r: WireReader, end: number): MemberViewRequest {
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    r.unexpected(tag, end, 'understudy.v1.MemberViewRequest', MemberViewRequest.fields);
+  }
+
+  return {};
+}
+
+export const MemberViewRequest: MessageType<MemberViewRequest> = {
+  typeName: 'understudy.v1.MemberViewRequest',
+  fields: [],
+  create(): MemberViewRequest {
+    return {};
+  },
+  sizeOf: sizeMemberViewRequest,
+  encode(m: MemberViewRequest): Uint8Array {
+    const w = beginMessage(sizeMemberViewRequest(m));
+    writeMemberViewRequest(m, w);
+    return w.take();
+  },
+  write: writeMemberViewRequest,
+  encodeInto(m: MemberViewRequest, w: WireWriter): void {
+    w.reserve(sizeMemberViewRequest(m));
+    writeMemberViewRequest(m, w);
+  },
+  decode(bytes: Uint8Array): MemberViewRequest {
+    const r = new WireReader(bytes);
+    return readMemberViewRequest(r, r.end);
+  },
+};
+
+export interface MemberViewResponse {
+  header: ResponseHeader | undefined;
+  /** 0: this member knows none */
+  leader: number;
+  /** of its own log */
+  lastIndex: number;
+  appliedIndex: number;
+  /** with ID, name, role and clientURLs only */
+  members: LadderMember[];
+  /** why it cannot reach other members, in words; for users only */
+  faults: string[];
+}
+
+export function sizeMemberViewResponse(m: MemberViewResponse): number {
+  let n = 0;
+  if (m.header !== undefined) n += 1 + sizeOfLength(sizeResponseHeader(m.header));
+  if (m.leader !== 0) n += 1 + sizeOfUint64(m.leader);
+  if (m.lastIndex !== 0) n += 1 + sizeOfUint64(m.lastIndex);
+  if (m.appliedIndex !== 0) n += 1 + sizeOfUint64(m.appliedIndex);
+  for (const item of m.members) n += 1 + sizeOfLength(sizeLadderMember(item));
+  for (const item of m.faults) n += 1 + sizeOfString(item);
+  return n;
+}
+
+export function writeMemberViewResponse(m: MemberViewResponse, w: WireWriter): void {
+  if (m.header !== undefined) {
+    w.byte(10);
+    w.varint32(sizeResponseHeader(m.header));
+    writeResponseHeader(m.header, w);
+  }
+  if (m.leader !== 0) {
+    w.byte(16);
+    w.uint64(m.leader);
+  }
+  if (m.lastIndex !== 0) {
+    w.byte(24);
+    w.uint64(m.lastIndex);
+  }
+  if (m.appliedIndex !== 0) {
+    w.byte(32);
+    w.uint64(m.appliedIndex);
+  }
+  for (const item of m.members) {
+    w.byte(42);
+    w.varint32(sizeLadderMember(item));
+    writeLadderMember(item, w);
+  }
+  for (const item of m.faults) {
+    w.byte(50);
+    w.string(item);
+  }
+}
+
+export function readMemberViewResponse(r: WireReader, end: number): MemberViewResponse {
+  let header: ResponseHeader | undefined = undefined;
+  let leader: number = 0;
+  let lastIndex: number = 0;
+  let appliedIndex: number = 0;
+  const members: LadderMember[] = [];
+  const faults: string[] = [];
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        header = readResponseHeader(r, r.nested(end));
+        break;
+      case 16:
+        leader = r.uint64(end);
+        break;
+      case 24:
+        lastIndex = r.uint64(end);
+        break;
+      case 32:
+        appliedIndex = r.uint64(end);
+        break;
+      case 42:
+        members.push(readLadderMember(r, r.nested(end)));
+        break;
+      case 50:
+        faults.push(r.string(end));
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.MemberViewResponse', MemberViewResponse.fields);
+    }
+  }
+
+  return { header, leader, lastIndex, appliedIndex, members, faults };
+}
+
+export const MemberViewResponse: MessageType<MemberViewResponse> = {
+  typeName: 'understudy.v1.MemberViewResponse',
+  fields: [
+    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    describeField(2, 'leader', 'leader', 'leader', 'uint64'),
+    describeField(3, 'last_index', 'lastIndex', 'lastIndex', 'uint64'),
+    describeField(4, 'applied_index', 'appliedIndex', 'appliedIndex', 'uint64'),
+    describeField(5, 'members', 'members', 'members', 'message', { repeated: true, messageType: () => LadderMember }),
+    describeField(6, 'faults', 'faults', 'faults', 'string', { repeated: true }),
+  ],
+  create(init?: Partial<MemberViewResponse>): MemberViewResponse {
+    return {
+      header: init?.header,
+      leader: init?.leader ?? 0,
+      lastIndex: init?.lastIndex ?? 0,
+      appliedIndex: init?.appliedIndex ?? 0,
+      members: init?.members ?? [],
+      faults: init?.faults ?? [],
+    };
+  },
+  sizeOf: sizeMemberViewResponse,
+  encode(m: MemberViewResponse): Uint8Array {
+    const w = beginMessage(sizeMemberViewResponse(m));
+    writeMemberViewResponse(m, w);
+    return w.take();
+  },
+  write: writeMemberViewResponse,
+  encodeInto(m: MemberViewResponse, w: WireWriter): void {
+    w.reserve(sizeMemberViewResponse(m));
+    writeMemberViewResponse(m, w);
+  },
+  decode(bytes: Uint8Array): MemberViewResponse {
+    const r = new WireReader(bytes);
+    return readMemberViewResponse(r, r.end);
+  },
+};
+
 export interface MemberRef {
   id: number;
   name: string;

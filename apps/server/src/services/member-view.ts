@@ -1,0 +1,43 @@
+/**
+ * understudy.v1.Ladder/MemberView: the cluster as this member knows it. It needs no leader and no quorum, so that a
+ * client finds the voters from a learner, and an operator sees what is left of a cluster.
+ */
+import { LadderMember, LadderService, type MemberViewResponse } from '@understudy/protocol';
+import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
+import { isLearner } from '@understudy/state-machine';
+import type { Access } from '../dispatch/auth/access.js';
+import type { Member } from '../member/member.js';
+
+const ANY_USER = { permission: 'user' } as const;
+
+export function addMemberView(table: ServiceTableBuilder, member: Member, access: Access): void {
+  const isUser = (call: Call): boolean => {
+    try {
+      access.check(ANY_USER, {}, call);
+      return true;
+    } catch {
+      return false;
+    }
+  };
+  table.add(LadderService.methods.memberView, async (_request, call) => {
+    // A login needs a voter that has a leader.
+    if (!member.isLearner && member.node.leader !== 0) await access.demand(ANY_USER, {}, call);
+    return viewOf(member, isUser(call));
+  });
+}
+
+function viewOf(member: Member, withFaults: boolean): MemberViewResponse {
+  const { members, confState } = member.state;
+  const { leader, lastIndex, applied } = member.node.status();
+  return {
+    header: member.header(),
+    leader,
+    lastIndex,
+    appliedIndex: applied,
+    members: members.list().map(({ id, name, clientUrls, reader }) => {
+      const role = isLearner(confState, id) ? (reader ? 'reader' : 'learner') : 'voter';
+      return LadderMember.create({ id, name, role, clientUrls: [...clientUrls] });
+    }),
+    faults: withFaults ? member.unreachable() : [],
+  };
+}
