@@ -25,13 +25,18 @@ export async function* decodeLines(chunks: AsyncIterable<Uint8Array | string>): 
   let decoding: Decoding | null = null;
   let head = Buffer.alloc(0);
   let rest = '';
+  // `rest` ends with `\r`
+  let mayEnd = false;
   for await (const chunk of chunks) {
     head = Buffer.concat([head, Buffer.from(chunk as Uint8Array)]);
     // The encoding is known from the first bytes, or at the latest when a line ends.
     if (decoding === null && head.length < MARK_BYTES && !head.includes('\n')) continue;
     decoding ??= new Decoding(head);
-    const lines = splitLines(rest + decoding.add(head, false));
+    const text = decoding.add(head, false);
     head = Buffer.alloc(0);
+    // A long line is not searched again for each of its pieces.
+    const lines = mayEnd || /[\r\n]/.test(text) ? splitLines(rest + text) : [rest + text];
+    mayEnd = text === '' ? mayEnd : text.endsWith('\r');
     rest = lines.pop() as string;
     yield* lines;
   }
