@@ -31,6 +31,11 @@ export interface ClientOptions {
   /** Send nothing to learners and standbys unless a call names the endpoint. Default true. */
   readonly excludeLearners?: boolean;
   /**
+   * If no voter is connected and an endpoint turns out to be a learner, ask it for the voters, and add their client
+   * URLs to the endpoints. Default false.
+   */
+  readonly findVoters?: boolean;
+  /**
    * Which reads go to endpoints that do not vote, as long as one of them is connected, to take load off the voters.
    * `none`; `serializable`: those reads, which any learner serves; `all`: linearizable ones too, which readers serve
    * (`member add --reader`); a learner that refuses one is not asked for another. Needs `excludeLearners` and
@@ -76,6 +81,7 @@ const DEFAULTS: ResolvedClientOptions = {
   retry: 'safe',
   followLeader: true,
   excludeLearners: true,
+  findVoters: false,
   readers: 'none',
   roleRecheckMs: 10_000,
   syncIntervalMs: 0,
@@ -121,6 +127,7 @@ export function resolveOptions(options: ClientOptions = {}): ResolvedClientOptio
   choice('readers', resolved.readers, READERS_MODES);
   flag('followLeader', resolved.followLeader);
   flag('excludeLearners', resolved.excludeLearners);
+  flag('findVoters', resolved.findVoters);
   if (resolved.readers !== 'none' && !(resolved.excludeLearners && resolved.followLeader)) {
     throw invalidArgument(`readers is ${resolved.readers}, which needs excludeLearners and followLeader`);
   }

@@ -8,7 +8,7 @@ import { type ClientOptions, type ResolvedClientOptions, resolveOptions } from '
 import { Cluster } from './cluster.js';
 import { ConnectionWatch } from './connection-watch.js';
 import { Dispatcher } from './dispatcher.js';
-import { type Endpoint, parseEndpoint } from './endpoint.js';
+import { type Endpoint, offeredEndpoint, parseEndpoint } from './endpoint.js';
 import { type Credentials, EndpointPool } from './endpoint-pool.js';
 import { Keyspace, type KeyspaceDeps } from './keyspace.js';
 import type { LeaseKeeper } from './lease-keeper.js';
@@ -22,11 +22,13 @@ import { startedEndpoints, votingEndpoints } from './voting-endpoints.js';
 
 /** The endpoints and credentials of a client. */
 export interface ClientDeps {
-  /** `127.0.0.1:2379`, `http://host:2379`, `https://host:2379`; at least one. */
+  /** `127.0.0.1:2379`, `http://host:2379`, `https://host:2379`, `unix://path`; at least one. */
   readonly endpoints: readonly string[];
   /** For `https` endpoints. */
   readonly tls?: TlsOptions | undefined;
   readonly auth?: Credentials | undefined;
+  /** In place of `auth`: a token that was issued elsewhere, such as a JWT. It is never renewed. */
+  readonly token?: string | undefined;
   /** Random numbers in [0, 1), for jitter and the choice of the first endpoint. Default `Math.random`. */
   readonly random?: (() => number) | undefined;
 }
@@ -44,13 +46,14 @@ export interface CloseOptions {
 
 interface Core extends KeyspaceDeps {
   readonly options: ResolvedClientOptions;
+  readonly platform: Platform;
   readonly keepers: Set<LeaseKeeper>;
   readonly connections: ConnectionWatch;
 }
 
 const { methods } = KVService;
 const CLOSE: Names<CloseOptions> = { finish: true };
-const DEPS: Names<ClientDeps> = { endpoints: true, tls: true, auth: true, random: true };
+const DEPS: Names<ClientDeps> = { endpoints: true, tls: true, auth: true, token: true, random: true };
 
 /** The keyspace of all keys, and the connections to the members. `Client` is this class on a given platform. */
 export abstract class ClientBase extends Keyspace implements AsyncDisposable {
@@ -109,7 +112,7 @@ export abstract class ClientBase extends Keyspace implements AsyncDisposable {
    * @throws ClientError INVALID_ARGUMENT
    */
   setEndpoints(endpoints: readonly string[]): void {
-    this.core.pool.setEndpoints(parseEndpoints(endpoints));
+    this.core.pool.setEndpoints(parseEndpoints(endpoints, this.core.platform));
   }
 
   /**
@@ -119,10 +122,7 @@ export abstract class ClientBase extends Keyspace implements AsyncDisposable {
   async sync(options: CallOptions = NO_OPTIONS): Promise<void> {
     const { members } = await this.cluster.memberList(options);
     const urls = this.core.options.readers === 'none' ? votingEndpoints(members) : startedEndpoints(members);
-    const usable = urls.filter((url) => {
-      const parsed = parseEndpoint(url);
-      return parsed.ok && (parsed.endpoint.secure || !this.core.pool.isSecure);
-    });
+    const usable = urls.filter((url) => offeredEndpoint(url, this.core.pool.isSecure) !== undefined);
     // If no member advertises a usable URL, the endpoints stay.
     if (usable.length > 0) this.setEndpoints(usable);
   }
@@ -154,19 +154,21 @@ export abstract class ClientBase extends Keyspace implements AsyncDisposable {
 }
 
 function assemble(
-  { openSocket }: Platform,
-  { endpoints, tls, auth, random = Math.random }: ClientDeps,
+  platform: Platform,
+  { endpoints, tls, auth, token, random = Math.random }: ClientDeps,
   options: ResolvedClientOptions,
 ): Core {
+  if (token !== undefined && auth !== undefined) throw invalidArgument('auth and token exclude each other');
   const connections = new ConnectionWatch();
   const pool: EndpointPool = new EndpointPool(
     {
-      endpoints: parseEndpoints(endpoints),
+      endpoints: parseEndpoints(endpoints, platform),
       tls,
       auth,
+      token: token === undefined ? undefined : text('token', token),
       random,
       connections,
-      openSocket,
+      openSocket: platform.openSocket,
       onChange: () => dispatcher.drainSoon(),
       onRefused: (error) => dispatcher.refuseWaiting(error),
     },
@@ -175,16 +177,19 @@ function assemble(
   const dispatcher = new Dispatcher({ pool, random }, options);
   const keepers = new Set<LeaseKeeper>();
   const lease = new Leases({ pool, dispatcher, random, options }, keepers);
-  return { pool, dispatcher, random, options, connections, lease, keepers, watchers: new Set() };
+  return { platform, pool, dispatcher, random, options, connections, lease, keepers, watchers: new Set() };
 }
 
-function parseEndpoints(texts: readonly string[]): Endpoint[] {
+function parseEndpoints(texts: readonly string[], { hasUnixSockets = false }: Platform): Endpoint[] {
   // A string would be taken for a list of its letters.
   if (!Array.isArray(texts)) throw wrong('endpoints', texts, 'a list of texts');
   const byUrl = new Map<string, Endpoint>();
   for (const each of texts) {
     const parsed = parseEndpoint(text('an endpoint', each));
     if (!parsed.ok) throw invalidArgument(`endpoints: ${parsed.reason}`);
+    if (parsed.endpoint.socketPath !== undefined && !hasUnixSockets) {
+      throw invalidArgument(`endpoints: a browser cannot reach the socket ${parsed.endpoint.name}`);
+    }
     if (!byUrl.has(parsed.endpoint.url)) byUrl.set(parsed.endpoint.url, parsed.endpoint);
   }
   if (byUrl.size === 0) throw invalidArgument('endpoints: at least one is needed');

@@ -25,6 +25,7 @@ import { CALL, optionsOf } from './option-names.js';
 import { rawMethod } from './raw-method.js';
 import {
   type CallKind,
+  classifyServerError,
   classifyWithToken,
   type Failure,
   outcomeFor,
@@ -296,8 +297,10 @@ export class Dispatcher implements CallOwner {
     if (call.settled) return;
     const { spec, state, lastError } = call;
     this.giveUp(call);
-    // The server's error explains more than the timeout.
-    if (state === undefined && lastError !== undefined && call.avoid?.connection?.isOpen === true) {
+    // The server's error explains more than the timeout. A server without a leader holds each attempt for a while.
+    const awaitsLeader =
+      state === call.avoid && lastError !== undefined && classifyServerError(lastError).hint === 'leader-lost';
+    if ((state === undefined || awaitsLeader) && lastError !== undefined && call.avoid?.connection?.isOpen === true) {
       this.settle(call, true).reject(failureOf(call, lastError));
       return;
     }

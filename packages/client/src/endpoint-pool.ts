@@ -1,13 +1,13 @@
 // The endpoints of one client: their connections, their roles, and which one leads. The pool dials and backs off,
 // leaves out endpoints that do not vote, and notifies its owner when waiting calls can be sent.
-import { AuthService, etcdErrorName, MaintenanceService, RpcError } from '@understudy/protocol';
+import { AuthService, etcdErrorName, LadderService, MaintenanceService, RpcError } from '@understudy/protocol';
 import { backoffMs } from './backoff.js';
 import { pickEndpoint, takesTraffic } from './balancer.js';
 import type { ResolvedClientOptions } from './client-options.js';
 import { type CloseReason, Connection } from './connection.js';
 import type { ConnectionWatch } from './connection-watch.js';
 import { emitEvent } from './emit-event.js';
-import { type Endpoint, parseEndpoint } from './endpoint.js';
+import { type Endpoint, offeredEndpoint, parseEndpoint } from './endpoint.js';
 import { EndpointState } from './endpoint-state.js';
 import { LeaderTracker } from './leader-tracker.js';
 import type { Platform } from './platform.js';
@@ -24,6 +24,7 @@ export interface EndpointPoolDeps {
   readonly endpoints: readonly Endpoint[];
   readonly tls: TlsOptions | undefined;
   readonly auth: Credentials | undefined;
+  readonly token: string | undefined;
   readonly random: () => number;
   readonly connections: ConnectionWatch;
   readonly openSocket: Platform['openSocket'];
@@ -35,7 +36,7 @@ export interface EndpointPoolDeps {
 
 // While no connection is open, another endpoint is dialled too if the first has not answered for this long.
 const DIAL_STAGGER_MS = 250;
-// Standbys may redirect a client to members that it was not configured with. This limits how many.
+// Standbys and learners may name members that the client was not configured with. This limits how many.
 const MAX_ENDPOINTS = 64;
 // Servers check passwords slowly on purpose, and one after the other. Waiting calls have their own timeouts, and a dead
 // member is detected by its silence earlier.
@@ -190,8 +191,33 @@ export class EndpointPool {
   /** Updates what is known of a member or of the leader after a failure. */
   applyHint(hint: FailureHint, state: EndpointState): void {
     if (hint === 'leader-lost') this.tracker.forget();
-    else if (hint === 'not-a-voter') this.tracker.notAVoter(state);
     else if (hint === 'bad-token') this.renewToken(state);
+    else if (hint === 'not-a-voter') {
+      this.tracker.notAVoter(state);
+      void this.findVoters(state);
+    }
+  }
+
+  private async findVoters(learner: EndpointState): Promise<void> {
+    const { connection, endpoint } = learner;
+    if (!this.options.findVoters || connection === undefined || learner.index === -1) return;
+    if (this.states.some(({ open, role }) => open && takesTraffic(role))) return;
+    try {
+      const { members } = await connection.ask(LadderService.methods.memberView, {}, this.options.timeoutMs);
+      for (const { role, clientUrls } of members) {
+        if (role === 'voter') for (const url of clientUrls) this.offer(url, endpoint);
+      }
+      this.deps.onChange();
+    } catch {
+      // A member of an earlier release does not tell. Calls fail with its refusal.
+    }
+  }
+
+  private offer(url: string, from: Endpoint): void {
+    const endpoint = offeredEndpoint(url, from.secure);
+    if (endpoint === undefined || this.states.length >= MAX_ENDPOINTS) return;
+    if (this.states.some((state) => state.endpoint.url === endpoint.url)) return;
+    this.states.push(new EndpointState(endpoint, this.states.length));
   }
 
   // A member refused the token: requests a new one.
@@ -235,10 +261,8 @@ export class EndpointPool {
     const { auth } = this.deps;
     const { dialTimeoutMs, followLeader, excludeLearners } = this.options;
     try {
-      if (auth !== undefined) {
-        const token = await authenticate(connection, { name: auth.user, password: auth.password });
-        if (token !== undefined) connection.session.setToken(token);
-      }
+      const token = auth === undefined ? this.deps.token : await this.logIn(state, connection, auth);
+      if (token !== undefined) connection.session.setToken(token);
       if (followLeader || excludeLearners) {
         const status = await connection.ask(MaintenanceService.methods.status, {}, dialTimeoutMs);
         if (state.connection === connection) this.tracker.learn(state, status);
@@ -258,6 +282,20 @@ export class EndpointPool {
     emitEvent(this.deps.connections, 'open', state.endpoint.name);
     this.deps.onChange();
     if (followLeader) this.dialIdle();
+    if (state.role === 'learner') void this.findVoters(state);
+  }
+
+  // Undefined if authentication is off, and at a learner, which logs nobody in but still tells its status.
+  private async logIn(state: EndpointState, connection: Connection, auth: Credentials): Promise<string | undefined> {
+    const request = { name: auth.user, password: auth.password };
+    try {
+      return (await connection.ask(AuthService.methods.authenticate, request, LOGIN_MS)).token;
+    } catch (error) {
+      const name = error instanceof RpcError ? etcdErrorName(error.text) : undefined;
+      if (name === 'notSupportedForLearner') state.role = 'learner';
+      else if (name !== 'authNotEnabled') throw error;
+      return undefined;
+    }
   }
 
   // Accepts no new calls; those in flight may finish on this connection.
@@ -307,13 +345,7 @@ export class EndpointPool {
   private redirected(state: EndpointState, location: string): void {
     state.role = 'standby';
     state.retryAtMs = performance.now() + this.options.roleRecheckMs;
-    const parsed = parseEndpoint(URL.canParse(location) ? new URL(location).origin : '');
-    if (!parsed.ok || this.states.length >= MAX_ENDPOINTS) return;
-    const { endpoint } = parsed;
-    // Never redirect from an encrypted connection to one that is not.
-    if (state.endpoint.secure && !endpoint.secure) return;
-    if (this.states.some(({ endpoint: { url } }) => url === endpoint.url)) return;
-    this.states.push(new EndpointState(endpoint, this.states.length));
+    if (URL.canParse(location)) this.offer(new URL(location).origin, state.endpoint);
   }
 
   private dialIdle(): void {
@@ -336,19 +368,6 @@ export class EndpointPool {
       },
       Math.max(1, Math.ceil(atMs - nowMs)),
     );
-  }
-}
-
-// Undefined if authentication is off: calls then need no token.
-async function authenticate(
-  connection: Connection,
-  credentials: { name: string; password: string },
-): Promise<string | undefined> {
-  try {
-    return (await connection.ask(AuthService.methods.authenticate, credentials, LOGIN_MS)).token;
-  } catch (error) {
-    if (error instanceof RpcError && etcdErrorName(error.text) === 'authNotEnabled') return undefined;
-    throw error;
   }
 }
 

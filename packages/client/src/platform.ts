@@ -5,6 +5,8 @@ export interface Platform {
   readonly openSocket: (deps: SocketDeps, options: SocketOptions) => Socket;
   /** Undefined if the platform cannot hash in pieces; then there are no snapshots. */
   readonly sha256: (() => PieceHash) | undefined;
+  /** Default false. */
+  readonly hasUnixSockets?: boolean;
 }
 
 export interface PieceHash {

@@ -12,3 +12,6 @@ export interface TlsOptions {
   /** The name that the server's certificate must have. Default: the endpoint's host. */
   readonly servername?: string;
 }
+
+/** As in Go, a trusted intermediate authority counts without its root. */
+export const TRUST = { allowPartialTrustChain: true } as const;

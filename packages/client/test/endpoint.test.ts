@@ -12,15 +12,25 @@ describe('parseEndpoint', () => {
     ['https://db.example/tenant', 'wss://db.example/tenant'],
     ['[::1]:2379', 'ws://[::1]:2379/'],
     ['ws://h:1', 'ws://h:1/'],
+    ['unix:2379', 'ws://unix:2379/'],
   ])('dials %s at %s', (text, url) => {
     const parsed = parseEndpoint(text);
     expect(parsed).toMatchObject({ ok: true, endpoint: { name: text.trim(), url, secure: url.startsWith('wss') } });
   });
 
   it.each([
+    ['unix:///run/a.sock', '/run/a.sock', false],
+    ['unix:/run/a.sock', '/run/a.sock', false],
+    ['unix://localhost:2379', 'localhost:2379', false],
+    ['unixs:a b.sock', 'a b.sock', true],
+  ])('takes %s for a socket', (text, socketPath, secure) => {
+    expect(parseEndpoint(text)).toMatchObject({ ok: true, endpoint: { socketPath, secure } });
+  });
+
+  it.each([
     ['', 'an endpoint is empty'],
     ['ftp://h:1', '"ftp://h:1" has the scheme "ftp:"'],
-    ['unix:///tmp/sock', '"unix:///tmp/sock" has the scheme "unix:"'],
+    ['unix://', '"unix://" has no path'],
     ['http://u:p@h:1', '"http://u:p@h:1" may have no user, password, query or fragment'],
     ['http://h:1/?a=b', '"http://h:1/?a=b" may have no user, password, query or fragment'],
     ['h:99999', '"h:99999" is neither host:port nor a url'],

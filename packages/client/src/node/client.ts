@@ -5,7 +5,7 @@ import type { ClientOptions } from '../client-options.js';
 import type { Platform } from '../platform.js';
 import { openSocket } from './socket.js';
 
-const NODE: Platform = { openSocket, sha256: () => createHash('sha256') };
+const NODE: Platform = { openSocket, sha256: () => createHash('sha256'), hasUnixSockets: true };
 
 /** A connection to a cluster: the keyspace of all keys, and calls about leases, members and users. */
 export class Client extends ClientBase {

@@ -23,7 +23,7 @@ import type { Bytes, KeyRange } from '../key-range.js';
 import { type RangeFields, rangeRequest } from '../kv-requests.js';
 import { type RangeResult, rangeResult, type TxnResult, txnResult } from '../kv-results.js';
 import { limitTime } from '../time-limit.js';
-import type { TlsOptions } from '../tls-options.js';
+import { type TlsOptions, TRUST } from '../tls-options.js';
 import { type TxnSpec, txnRequest } from '../txn.js';
 
 export interface EtcdGatewayDeps {
@@ -71,7 +71,9 @@ export class EtcdGateway {
     this.maxAnswerBytes = options.maxAnswerBytes ?? MAX_ANSWER_BYTES;
     const keepAlive = { keepAlive: true, maxSockets: 4 };
     this.agent =
-      this.base.protocol === 'https:' ? new HttpsAgent({ ...keepAlive, ...deps.tls }) : new HttpAgent(keepAlive);
+      this.base.protocol === 'https:'
+        ? new HttpsAgent({ ...keepAlive, ...TRUST, ...deps.tls })
+        : new HttpAgent(keepAlive);
   }
 
   /**

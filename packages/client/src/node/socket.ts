@@ -1,36 +1,54 @@
 // A WebSocket of the package `ws`.
 import type { Socket as TcpSocket } from 'node:net';
-import { WebSocket } from 'ws';
+import { type ClientOptions, WebSocket } from 'ws';
 import type { Socket, SocketDeps, SocketOptions } from '../socket.js';
+import { TRUST } from '../tls-options.js';
+import { explainFailure, explainRefusal } from './failed-handshake.js';
+import { connectToSocket } from './unix-socket.js';
 
 const SEND_OPTIONS = { binary: true, compress: false };
 const TEMPORARY_REDIRECT = 307;
 
 export function openSocket({ endpoint, protocol, tls, events }: SocketDeps, options: SocketOptions): Socket {
-  const socket = new WebSocket(endpoint.url, protocol, {
+  const { socketPath, secure } = endpoint;
+  const tlsOptions = secure ? { ...TRUST, ...tls } : undefined;
+  const dial: ClientOptions =
+    socketPath === undefined
+      ? { ...tlsOptions }
+      : { createConnection: () => connectToSocket(socketPath, tlsOptions, options.dialTimeoutMs) };
+  const socket = new WebSocket(socketPath === undefined ? endpoint.url : 'ws://localhost/', protocol, {
     perMessageDeflate: false,
     maxPayload: options.maxFrameBytes,
     handshakeTimeout: options.dialTimeoutMs,
     skipUTF8Validation: true,
-    ...(endpoint.secure ? tls : undefined),
+    ...dial,
   });
+  const ended = new AbortController();
   let tcp: TcpSocket | undefined;
+  // The handshake has failed, and is reported when its cause is known.
+  let explaining = false;
   socket.on('upgrade', (response) => {
     tcp = response.socket;
   });
   socket.on('open', () => events.opened());
   socket.on('message', (data, isBinary) => events.message(isBinary ? (data as Buffer) : undefined));
-  socket.on('unexpected-response', (request, { statusCode, headers }) => {
-    const error = new Error(`${endpoint.name} answered the handshake with HTTP ${statusCode}`);
+  socket.on('unexpected-response', async (request, response) => {
+    explaining = true;
+    const error = await explainRefusal(endpoint, response);
     request.destroy();
-    events.closed({ error, redirect: statusCode === TEMPORARY_REDIRECT ? headers.location : undefined });
+    const redirect = response.statusCode === TEMPORARY_REDIRECT ? response.headers.location : undefined;
+    events.closed({ error, redirect });
   });
   // A failed handshake does not always emit a close event.
-  socket.on('error', (error) => {
-    events.closed({ error });
+  socket.on('error', async (error) => {
+    if (explaining) return;
+    explaining = tcp === undefined && !ended.signal.aborted;
+    events.closed({ error: explaining ? await explainFailure(endpoint, error, ended.signal) : error });
     socket.terminate();
   });
-  socket.on('close', () => events.closed({}));
+  socket.on('close', () => {
+    if (!explaining) events.closed({});
+  });
   return {
     get isOpen() {
       return socket.readyState === WebSocket.OPEN;
@@ -44,6 +62,9 @@ export function openSocket({ endpoint, protocol, tls, events }: SocketDeps, opti
     send: (frame, sent) => socket.send(frame, SEND_OPTIONS, sent),
     pauseReading: () => socket.pause(),
     resumeReading: () => socket.resume(),
-    terminate: () => socket.terminate(),
+    terminate() {
+      ended.abort();
+      socket.terminate();
+    },
   };
 }

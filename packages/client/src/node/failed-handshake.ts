@@ -1,0 +1,93 @@
+// Says why an endpoint took no WebSocket. The usual causes look alike to the system: the wrong scheme, and a proxy that
+// passes only gRPC.
+import { once } from 'node:events';
+import type { IncomingMessage } from 'node:http';
+import { connect } from 'node:tls';
+import type { Endpoint } from '../endpoint.js';
+
+const PROXY = 'a proxy before a member must pass WebSocket (HTTP/1.1 upgrades) or plain TCP, not only gRPC';
+/** How long the search for a cause may delay the failure. */
+const LOOK_MS = 1000;
+const MAX_REASON_CHARACTERS = 200;
+/** Answers of our own servers, which say why. */
+const OURS: ReadonlySet<number | undefined> = new Set([307, 403, 503]);
+/** The type of the frame with which every HTTP/2 server begins, and that of the frame with which it gives up. */
+const HTTP2_FRAMES: ReadonlySet<number | undefined> = new Set([4, 7]);
+
+/** For a handshake that was answered by something else than an upgrade. Never rejects. */
+export async function explainRefusal(endpoint: Endpoint, response: IncomingMessage): Promise<Error> {
+  const { statusCode, headers } = response;
+  const body = await beginningOf(response);
+  // The words of Go, of nginx and of Apache.
+  if (!endpoint.secure && statusCode === 400 && /HTTPS|TLS|SSL/.test(body)) return new Error(servesTls(endpoint));
+  const [reason = ''] = /html/.test(headers['content-type'] ?? '') ? [] : body.trim().split('\n');
+  const said = reason === '' ? '' : ` (${reason.slice(0, MAX_REASON_CHARACTERS)})`;
+  const hint = OURS.has(statusCode) && reason !== '' ? '' : `; it is no client port of Understudy, or ${PROXY}`;
+  return new Error(`${endpoint.name} answered the handshake with HTTP ${statusCode}${said}${hint}`);
+}
+
+/** For a handshake without an answer in HTTP/1.1; `error` itself if it says enough. Never rejects. */
+export async function explainFailure(endpoint: Endpoint, error: Error, signal: AbortSignal): Promise<Error> {
+  const { code = '', rawPacket } = error as NodeJS.ErrnoException & { rawPacket?: Buffer };
+  const { name, secure } = endpoint;
+  const because = (text: string): Error => new Error(text, { cause: error });
+  const isUnreadable = code.startsWith('HPE_');
+  if (
+    (isUnreadable && rawPacket?.[0] === 0 && HTTP2_FRAMES.has(rawPacket[3])) ||
+    /no application protocol/.test(error.message)
+  ) {
+    return because(`${name} speaks only HTTP/2; ${PROXY}`);
+  }
+  if (secure && /wrong version number|packet length too long/.test(error.message)) {
+    return because(`${name} does not serve TLS; write it with ${schemeOf(endpoint)}://`);
+  }
+  if (!isUnreadable && error.message !== 'socket hang up' && !/^(read|write) E(CONNRESET|PIPE)/.test(error.message)) {
+    return error;
+  }
+  if (!secure && (await answersTls(endpoint, signal))) return because(servesTls(endpoint));
+  return because(`${name} closed the connection without an answer (${error.message}); if it is up, ${PROXY}`);
+}
+
+function schemeOf({ socketPath }: Endpoint): string {
+  return socketPath === undefined ? 'http' : 'unix';
+}
+
+function servesTls(endpoint: Endpoint): string {
+  return `${endpoint.name} serves TLS; write it with ${schemeOf(endpoint)}s://`;
+}
+
+/** Nothing is sent after the handshake, so the certificate need not be checked. */
+async function answersTls({ url, socketPath }: Endpoint, signal: AbortSignal): Promise<boolean> {
+  const address = (): { host: string; port: number } => {
+    const { hostname, port } = new URL(url);
+    return { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port || 80) };
+  };
+  const socket = connect({
+    ...(socketPath === undefined ? address() : { path: socketPath }),
+    rejectUnauthorized: false,
+  });
+  const timer = setTimeout(() => socket.destroy(new Error('no answer')), LOOK_MS);
+  try {
+    await once(socket, 'secureConnect', { signal });
+    return true;
+  } catch (error) {
+    // Only TLS sends an alert, as when it wants a certificate.
+    return /alert/i.test((error as Error).message);
+  } finally {
+    clearTimeout(timer);
+    socket.on('error', () => {}).destroy();
+  }
+}
+
+/** The first piece of the body; empty if none comes. */
+async function beginningOf(response: IncomingMessage): Promise<string> {
+  const timer = setTimeout(() => response.destroy(), LOOK_MS);
+  try {
+    for await (const chunk of response) return String(chunk);
+  } catch {
+    // The status is enough.
+  } finally {
+    clearTimeout(timer);
+  }
+  return '';
+}
