@@ -28,6 +28,7 @@ export { type ClientBackend, ClientPort } from './port/client-port.js';
 export type { NamedChecks } from './port/named-checks.js';
 export type { HealthQuestion, ProbeSource } from './port/probes.js';
 export { type RpcBackend, type RpcBackendDeps, rpcBackend } from './port/rpc-backend.js';
+export { type DialDeadline, dialDeadline } from './proxy/dial-deadline.js';
 export { forwardRequest } from './proxy/forward-http.js';
 export { Http2Forwarding } from './proxy/forward-http2.js';
 export { forwardUpgrade } from './proxy/forward-socket.js';

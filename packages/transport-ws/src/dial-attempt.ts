@@ -72,7 +72,7 @@ export class DialAttempt {
     this.#url = url;
     let ws: WebSocket;
     try {
-      ws = openClient(url, this.#env.options, this.#env.connect);
+      ws = openClient(url, this.#env);
     } catch (error) {
       this.#env.warn(`url/${this.#peer}/${url}`, 'peer url is not usable', { peer: this.#peer, url, error });
       this.#failedUrl(error);

@@ -1,4 +1,6 @@
 /** What the parts of a transport share: identity, options, clock, randomness, log. It has no state of peers. */
+import dns from 'node:dns';
+import type { LookupFunction } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
 import type { DuplicateVerdict } from './duplicate-member-watch.js';
@@ -48,6 +50,8 @@ export interface WsTransportDeps {
   readonly onSnapshotEnded?: (ended: EndedSnapshot) => void;
   /** In place of the system's connections. */
   readonly connect?: Connect;
+  /** In place of `dns.lookup`, which runs on the threads that write files. It must end by itself. */
+  readonly lookup?: LookupFunction;
   readonly clock?: Clock;
   /** Returns an integer in [0, exclusiveMax). */
   readonly random?: (exclusiveMax: number) => number;
@@ -68,6 +72,7 @@ export class Environment {
   readonly snapshotEnded: (ended: EndedSnapshot) => void;
   readonly options: ResolvedOptions;
   readonly connect: Connect | undefined;
+  readonly lookup: LookupFunction;
   readonly clock: Clock;
   readonly random: (exclusiveMax: number) => number;
   /** For messages that need no limit, since their caller does not repeat them. */
@@ -92,6 +97,7 @@ export class Environment {
     this.options = options;
     this.pings = new SharedInterval(options.pingIntervalMs);
     this.connect = deps.connect;
+    this.lookup = deps.lookup ?? dns.lookup;
     this.clock = deps.clock ?? { now: () => performance.now() };
     this.random = deps.random ?? ((exclusiveMax) => Math.floor(Math.random() * exclusiveMax));
     this.logger = deps.logger;

@@ -2,9 +2,12 @@
  * The settings of all WebSockets here, and facts about sockets that `ws` does not provide. Compression is off: Raft
  * frames are small or already compact, and the memory of compression is a well-known cause of crashed servers.
  */
+import type { ClientRequest } from 'node:http';
+import type { LookupFunction } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { type ClientOptions, WebSocket, WebSocketServer } from 'ws';
-import type { Connect } from './environment.js';
+import { DialDeadline } from './dial-deadline.js';
+import type { Environment } from './environment.js';
 import { maxMessageBytes } from './frame-batch.js';
 import type { ResolvedOptions } from './options.js';
 import type { CloseCode } from './protocol.js';
@@ -33,19 +36,29 @@ export function createUpgrader(options: ResolvedOptions): WebSocketServer {
 }
 
 /** Throws if `url` is invalid. */
-export function openClient(url: string, options: ResolvedOptions, connect?: Connect): WebSocket {
+export function openClient(url: string, { options, connect, lookup }: Environment): WebSocket {
   const target = new URL(url);
   target.pathname = target.pathname.replace(/\/+$/, '') + options.path;
-  const client: ClientOptions = {
+  let request: ClientRequest | undefined;
+  const deadline = new DialDeadline(options.connectTimeoutMs, lookup, (error) => request?.destroy(error));
+  const client: ClientOptions & { readonly lookup: LookupFunction } = {
     ...limits(options),
     ...options.tls,
     followRedirects: false,
-    handshakeTimeout: options.connectTimeoutMs,
+    lookup: deadline.lookup,
+    finishRequest: (made) => {
+      request = made.end();
+    },
   };
   if (!options.maskFrames) client.generateMask = zeroMask;
   // The cast is sound: `ws` accepts any duplex stream.
   if (connect !== undefined) client.createConnection = connect as NonNullable<ClientOptions['createConnection']>;
-  return new WebSocket(target, client);
+  try {
+    return new WebSocket(target, client).once('open', deadline.cancel).once('close', deadline.cancel);
+  } catch (error) {
+    deadline.cancel();
+    throw error;
+  }
 }
 
 function zeroMask(mask: Buffer): void {
