@@ -3,9 +3,13 @@
  * and random numbers are not here: `ws` and Node's HTTP use those of Node, so the simulator has to replace Node's functions
  * for the whole process anyway. A clock that every package passes on would add a parameter to each, and replace nothing.
  */
+import type { LookupFunction } from 'node:net';
 import { type Listen, listenOnSystem } from '@understudy/rpc-server';
 import { type Disk, systemDisk } from '@understudy/store';
 import type { Connect } from '@understudy/transport-ws';
+import { systemNames } from './peers/names/names.js';
+
+export { systemNames };
 
 export interface Environment {
   readonly disk: Disk;
@@ -16,9 +20,11 @@ export interface Network {
   readonly listen: Listen;
   /** Opens the connections to other machines; undefined for `net.connect`. */
   readonly connect: Connect | undefined;
+  /** Looks up the names of other machines; without it, `dns.lookup` does. */
+  readonly lookup?: LookupFunction;
 }
 
 export const systemEnvironment: Environment = {
   disk: systemDisk,
-  network: { listen: listenOnSystem, connect: undefined },
+  network: { listen: listenOnSystem, connect: undefined, lookup: systemNames.lookup },
 };

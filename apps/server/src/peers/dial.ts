@@ -1,12 +1,16 @@
 /** How this machine connects to others. */
+import type { LookupFunction } from 'node:net';
 import type { DialTls } from '@understudy/rpc-server';
 import type { Connect } from '@understudy/transport-ws';
+import { systemNames } from './names/names.js';
 
 export interface Dial {
   /** For https; if undefined, Node's default authorities are trusted and no client certificate is sent. */
   readonly tls: DialTls | undefined;
   /** Undefined for the system's network. */
   readonly connect: Connect | undefined;
+  /** Undefined for `dns.lookup`. Its time is no part of that for the dial: see `dialDeadline`. */
+  readonly lookup?: LookupFunction | undefined;
 }
 
-export const SYSTEM_DIAL: Dial = { tls: undefined, connect: undefined };
+export const SYSTEM_DIAL: Dial = { tls: undefined, connect: undefined, lookup: systemNames.lookup };
