@@ -1,6 +1,10 @@
+import { execFile } from 'node:child_process';
 import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, createServer, type Server } from 'node:net';
-import { networkInterfaces } from 'node:os';
+import { networkInterfaces, tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { freePorts } from '@understudy/testbed';
 import { afterEach, describe, expect, it } from 'vitest';
 import { listenOnUrls } from '../src/http/listeners.js';
@@ -49,5 +53,32 @@ describe('a URL to listen on', () => {
     await expect(listen(`http://127.0.0.1:${free}`, `http://localhost:${port}`)).rejects.toThrow(text);
     taken.close();
     await listen(`http://127.0.0.1:${free}`);
+  });
+
+  it('is refused if it is a socket whose path the system would cut', async () => {
+    const url = `unix://${tmpdir()}/${'s'.repeat(110)}`;
+    await expect(listen(url)).rejects.toThrow(/the path has \d+ bytes; that of a socket may have 10\d/);
+  });
+
+  it('is served by one worker of node:cluster only', { timeout: 60_000 }, async ({ onTestFinished }) => {
+    const [port] = await freePorts(1);
+    const directory = mkdtempSync(join(tmpdir(), 'workers-'));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const program = join(directory, 'workers.mjs');
+    writeFileSync(
+      program,
+      `import cluster from 'node:cluster';
+      import { once } from 'node:events';
+      import { createServer } from 'node:net';
+      if (cluster.isPrimary) {
+        for (const _ of [1, 2]) console.log(...(await once(cluster.fork(), 'message')).slice(0, 1));
+        process.exit();
+      }
+      const { listenOnSystem } = await import('${new URL('../src/http/listeners.ts', import.meta.url)}');
+      const outcome = listenOnSystem(createServer(), { host: '127.0.0.1', port: ${port} });
+      process.send(await outcome.then(() => 'serves', ({ code }) => code));`,
+    );
+    const { stdout } = await promisify(execFile)(process.execPath, ['--import=tsx', program]);
+    expect(stdout).toBe('serves\nEADDRINUSE\n');
   });
 });

@@ -30,6 +30,7 @@ export interface BoundUrls {
 
 /** How often the system is asked for another port if the one that it chose is in use on another address of the host. */
 const PORT_ATTEMPTS = 10;
+const MAX_SOCKET_PATH_BYTES = process.platform === 'linux' ? 107 : 103;
 
 /** Listens on every URL; on failure closes what was opened and throws PortError. */
 export async function listenOnUrls(...args: Parameters<typeof bindUrls>): Promise<readonly Server[]> {
@@ -120,10 +121,14 @@ function portOf(server: Server): number | null {
 
 /** On the network of this machine. */
 export const listenOnSystem: Listen = async (server, { host, port, path }) => {
-  if (path !== undefined) await removeLeftSocket(path);
+  if (path !== undefined) {
+    refuseLongPath(path);
+    await removeLeftSocket(path);
+  }
   return new Promise((resolve, reject) => {
     server.once('error', reject);
-    server.listen(path === undefined ? { host, port, noDelay: true } : { path }, () => {
+    // Workers of node:cluster would otherwise share the port, each with a store of its own.
+    server.listen({ ...(path === undefined ? { host, port, noDelay: true } : { path }), exclusive: true }, () => {
       server.removeListener('error', reject);
       // If a connection cannot be accepted, for instance without file descriptors, only that client is affected.
       server.on('error', () => undefined);
@@ -131,6 +136,13 @@ export const listenOnSystem: Listen = async (server, { host, port, path }) => {
     });
   });
 };
+
+/** Node 20 would cut the path, and listen at the shorter one. */
+function refuseLongPath(path: string): void {
+  const bytes = Buffer.byteLength(path);
+  if (bytes <= MAX_SOCKET_PATH_BYTES || process.platform === 'win32') return;
+  throw new Error(`the path has ${bytes} bytes; that of a socket may have ${MAX_SOCKET_PATH_BYTES}`);
+}
 
 /** The socket file of a killed process stays behind, without a listener. */
 async function removeLeftSocket(path: string): Promise<void> {
