@@ -1,124 +1,230 @@
-import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import type { AddressInfo, Server } from 'node:net';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type ConnectionOptions, connect, createServer, type TLSSocket } from 'node:tls';
-import { Authority, type KeyPair, lacks, waitUntil } from '@understudy/testbed';
+import { Authority, type KeyPair, lacks, waitUntil, withChain } from '@understudy/testbed';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { TlsFiles } from '../src/tls/load-tls-files.js';
-import { readRevocationList } from '../src/tls/revocation-list.js';
+import { RefusalLog } from '../src/tls/refusal-log.js';
+import { readRevocationLists } from '../src/tls/revocation-list.js';
 import { ensureSelfSigned } from '../src/tls/self-signed.js';
 import { TlsCertificates } from '../src/tls/tls-certificates.js';
 
-const LOGGER = { debug: () => undefined, info: () => undefined, warn: () => undefined, error: () => undefined };
+/** The fields and the text of each warning. */
+const warnings: string[] = [];
+const LOGGER = { info: () => undefined, warn: (...parts: unknown[]) => warnings.push(JSON.stringify(parts)) } as never;
+afterEach(() => void warnings.splice(0));
 
 describe.skipIf(lacks('openssl'))('certificates of others', () => {
   let directory: string;
-  let authority: Authority;
+  let root: Authority;
+  let team: Authority;
   let own: KeyPair;
   let alice: KeyPair;
-  let crlFile: string;
+  let ofTeam: KeyPair;
+  let heard = 0;
   const opened: { stop(): void }[] = [];
 
   beforeAll(() => {
     directory = mkdtempSync(join(tmpdir(), 'certificate-rules-'));
-    authority = new Authority(directory);
-    own = authority.sign('server');
-    alice = authority.sign('alice');
-    crlFile = join(directory, 'revoked.pem');
+    root = new Authority(directory, 'root', { serial: '01' });
+    team = new Authority(directory, 'team', { parent: root, serial: '02' });
+    own = root.sign('server');
+    alice = root.sign('alice', 'alice', { serial: 'A1' });
+    ofTeam = team.sign('bob');
   });
   afterEach(() => {
     for (const one of opened.splice(0)) one.stop();
   });
   afterAll(() => rmSync(directory, { recursive: true }));
 
-  async function serve(
-    rules: Partial<TlsFiles>,
-    prefix: '' | 'peer-' = 'peer-',
-  ): Promise<{ port: number; certificates: TlsCertificates }> {
-    const files = { ...own, trustedCaFile: authority.caFile, clientCertAuth: false, ciphers: '', ...rules };
-    const certificates = await TlsCertificates.open(files, prefix, LOGGER as never);
-    const server: Server = createServer(certificates.serverOptions(), (socket) => socket.end('welcome'));
-    server.on('tlsClientError', (_error, socket) => socket.destroy());
-    certificates.follow(server as never);
+  async function serve(rules: Partial<TlsFiles>, prefix: '' | 'peer-' = 'peer-') {
+    const files = { ...own, trustedCaFile: root.caFile, clientCertAuth: true, ciphers: '', ...rules };
+    const certificates = await TlsCertificates.open(files, prefix, LOGGER);
+    const server = createServer(certificates.serverOptions(), (socket) => {
+      socket.on('error', () => undefined);
+      socket.once('data', () => {
+        heard += 1;
+        socket.end(`welcome, ${certificates.commonName(socket)}`);
+      });
+    });
+    certificates.follow(server);
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     opened.push({ stop: () => server.close() }, certificates);
     return { port: (server.address() as AddressInfo).port, certificates };
   }
 
-  /** What the server sends; empty if it cuts the client off. */
-  function ask(port: number, pair: KeyPair, more: ConnectionOptions = {}, onSocket?: (socket: TLSSocket) => void) {
-    const files = {
-      ca: readFileSync(authority.caFile),
-      cert: readFileSync(pair.certFile),
-      key: readFileSync(pair.keyFile),
-    };
+  /** What the server sends, or the error. Unless `more` has authorities, the client sends only what is in its file. */
+  function ask(port: number, pair: KeyPair | null, more: ConnectionOptions = {}, see?: (socket: TLSSocket) => void) {
+    const files = pair === null ? {} : { cert: readFileSync(pair.certFile), key: readFileSync(pair.keyFile) };
     return new Promise<string>((resolve) => {
-      let text = '';
-      const socket = connect({ host: '127.0.0.1', port, ...files, ...more });
-      onSocket?.(socket);
-      socket.on('data', (chunk) => {
-        text += chunk;
-      });
-      socket.on('error', () => undefined);
-      socket.on('close', () => resolve(text));
+      const socket = connect({ host: '127.0.0.1', port, rejectUnauthorized: 'ca' in more, ...files, ...more });
+      see?.(socket);
+      socket.write('hello');
+      socket.on('data', (chunk) => resolve(String(chunk)));
+      socket.on('error', ({ reason, message }) => resolve(reason ?? message));
+      socket.on('close', () => resolve('closed'));
     });
   }
 
-  it('are accepted by common name, or by host', async () => {
-    const byName = await serve({ allowedCommonNames: ['bob', 'alice'] });
-    expect(await ask(byName.port, alice)).toBe('welcome');
-    expect(await ask(byName.port, own)).toBe('');
-    expect(await ask((await serve({ allowedHosts: ['other.test', '127.0.0.1'] })).port, alice)).toBe('welcome');
-    expect(await ask((await serve({ allowedHosts: ['other.test'] })).port, alice)).toBe('');
+  const answer = async (rules: Partial<TlsFiles>, pair: KeyPair): Promise<string> =>
+    ask((await serve(rules)).port, pair);
+  const both = (): string => withChain({ certFile: root.caFile, keyFile: '' }, team).certFile;
+
+  it('are accepted by their last common name, which is also the user', async () => {
+    const twice = root.sign('twice', 'twice', { subject: '/CN=alice/CN=carol' });
+    expect(await answer({ allowedCommonNames: ['bob', 'alice'] }, alice)).toBe('welcome, alice');
+    expect(await answer({ allowedCommonNames: ['carol'] }, twice)).toBe('welcome, carol');
+    expect(await answer({ allowedCommonNames: ['alice'] }, twice)).toMatch(/alert bad certificate/);
+  });
+
+  it('are accepted by the hosts among their alternative names', async () => {
+    const names = 'subjectAltName=DNS:One.test,DNS:*.all.test,DNS:*.short,DNS:g*.part.test,IP:::1';
+    const pair = root.sign('common.test', 'hosts', { extensions: [names] });
+    const allows = async (host: string, one = pair): Promise<boolean> =>
+      (await answer({ allowedHosts: ['other.test', host] }, one)).startsWith('welcome');
+    for (const host of ['one.TEST', 'one.test.', 'a.all.test', '*.all.test', 'a.short', '::1', '[0:0::1]']) {
+      expect(await allows(host), host).toBe(true);
+    }
+    for (const host of ['common.test', 'all.test', 'a.b.all.test', 'go.part.test', '.test', '127.0.0.1']) {
+      expect(await allows(host), host).toBe(false);
+    }
+    expect(
+      await allows('bare.test', root.sign('bare.test', 'bare', { extensions: ['keyUsage=digitalSignature'] })),
+    ).toBe(false);
   });
 
   it('are judged by the same rules when this process dials them, if they are members', async () => {
     const { port } = await serve({});
-    const dial = async (rules: Partial<TlsFiles>): Promise<string> =>
-      ask(port, alice, (await serve(rules)).certificates.dial as ConnectionOptions);
-    expect(await dial({ allowedCommonNames: ['server'] })).toBe('welcome');
-    expect(await dial({ allowedCommonNames: ['alice'] })).toBe('');
-    const { certificates } = await serve({ allowedCommonNames: ['alice'] }, '');
-    expect(await ask(port, alice, certificates.dial as ConnectionOptions)).toBe('welcome');
+    const dial = async (rules: Partial<TlsFiles>, prefix: '' | 'peer-' = 'peer-'): Promise<string> =>
+      ask(port, null, (await serve(rules, prefix)).certificates.dial);
+    expect(await dial({ allowedCommonNames: ['server'] })).toBe('welcome, server');
+    expect(await dial({ allowedCommonNames: ['alice'] })).toMatch(/its common name "server" is not allowed/);
+    expect(await dial({ allowedCommonNames: ['alice'] }, '')).toBe('welcome, server');
   });
 
-  it('are refused once they are revoked, also in a session that is resumed', { timeout: 30_000 }, async () => {
-    const revoke = (...pairs: KeyPair[]): void => writeFileSync(crlFile, revocationList(directory, authority, pairs));
-    revoke(own);
+  it('are trusted by an intermediate without its root, in both directions and after a reload', async () => {
+    const trustedCaFile = join(directory, 'trusted.crt');
+    writeFileSync(trustedCaFile, readFileSync(team.caFile));
+    const { port, certificates } = await serve({ ...ofTeam, trustedCaFile });
+    expect(await ask(port, null, certificates.dial)).toBe('welcome, bob');
+    writeFileSync(trustedCaFile, `renewed\n${readFileSync(team.caFile)}`);
+    expect(await ask(port, null, certificates.dial)).toBe('welcome, bob');
+    expect(await ask(port, withChain(alice, root))).toMatch(/alert unknown ca/);
+    const old = new Authority(directory, 'old', { parent: root, days: -1 });
+    expect(await answer({ trustedCaFile: old.caFile }, old.sign('dan'))).toMatch(/alert certificate expired/);
+  });
+
+  it('are refused as soon as a long list has them, also in a session that is resumed', async () => {
+    const crlFile = root.revoke([]);
     const { port } = await serve({ crlFile });
     let session: Buffer | undefined;
     const keep = (socket: TLSSocket): unknown => socket.on('session', (ticket) => (session = ticket));
-    expect(await ask(port, alice, {}, keep)).toBe('welcome');
+    expect(await ask(port, alice, {}, keep)).toBe('welcome, alice');
     expect(session).toBeDefined();
-    revoke(own, alice);
-    await waitUntil('the new list', async () => (await ask(port, alice)) === '', 20_000);
-    expect(await ask(port, alice, { session: session as Buffer })).toBe('');
+    root.revoke([...Array.from({ length: 50_000 }, (_, at) => String(100_000 + at)), 'A1']);
+    expect(await ask(port, alice, { session: session as Buffer })).toMatch(/alert certificate revoked/);
+    expect(await ask(port, own)).toBe('welcome, server');
   });
+
+  it('stay revoked if the list is damaged later, and are revoked although the new key is wrong', async () => {
+    const [pair, crlFile] = [root.sign('renewed'), root.revoke([])];
+    const { port } = await serve({ ...pair, crlFile });
+    writeFileSync(pair.keyFile, readFileSync(alice.keyFile));
+    root.revoke(['A1']);
+    expect(await ask(port, alice)).toMatch(/alert certificate revoked/);
+    writeFileSync(crlFile, '0 damaged');
+    expect(await ask(port, alice)).toMatch(/alert certificate revoked/);
+    expect(warnings.join()).toMatch(/changed lists of revoked certificates cannot be used.*is damaged/);
+  });
+
+  it('are refused with a revoked intermediate that they send, but not for the number of a trusted authority', async () => {
+    const crlFile = root.revoke(['01', '02']);
+    expect(await answer({ crlFile }, withChain(ofTeam, team))).toMatch(/alert certificate revoked/);
+    expect(await answer({ crlFile, trustedCaFile: both() }, withChain(ofTeam, team))).toMatch(/revoked/);
+    expect(await answer({ crlFile, trustedCaFile: both() }, ofTeam)).toBe('welcome, bob');
+    expect(await answer({ crlFile }, withChain(alice, root))).toBe('welcome, alice');
+    const sameNumber = { crlFile: team.revoke(['02']), trustedCaFile: both() };
+    expect(await answer(sameNumber, withChain(ofTeam, team))).toBe('welcome, bob');
+  });
+
+  it('cannot hide a revoked intermediate behind one with its name', async () => {
+    const elsewhere = mkdtempSync(join(directory, 'forged-'));
+    const extensions = ['subjectKeyIdentifier=none'];
+    const forged = new Authority(elsewhere, 'team', { parent: new Authority(elsewhere), days: -1, extensions });
+    expect(await answer({}, withChain(ofTeam, forged, team))).toBe('welcome, bob');
+    const pair = team.sign('eve', 'eve', { extensions: ['authorityKeyIdentifier=none'] });
+    expect(await answer({ crlFile: root.revoke(['02']) }, withChain(pair, forged, team))).toMatch(/revoked/);
+  });
+
+  it.each([
+    ['TLS 1.2', { maxVersion: 'TLSv1.2' }, 'handshake failure'],
+    ['TLS 1.3 with AES-128', { ciphers: 'TLS_AES_128_GCM_SHA256' }, 'certificate required'],
+    ['TLS 1.3 with AES-256', { ciphers: 'TLS_AES_256_GCM_SHA384' }, 'certificate required'],
+    ['TLS 1.3 with ChaCha20', { ciphers: 'TLS_CHACHA20_POLY1305_SHA256' }, 'certificate required'],
+  ] as const)(
+    'that are refused get an alert in %s, have a line in the log, and are not heard',
+    async (_, tls, none) => {
+      const { port } = await serve({ allowedCommonNames: ['carol'], crlFile: root.revoke(['A1']) });
+      const forServers = root.sign('carol', 'for-servers', { extensions: ['extendedKeyUsage=serverAuth'] });
+      const before = heard;
+      for (const [pair, alert, line] of [
+        [null, none, /has sent none/],
+        [ofTeam, 'unknown ca', /CN=bob.*no trusted authority/],
+        [root.sign('carol', 'expired', { days: -1 }), 'certificate expired', /CN=carol.*has expired/],
+        [forServers, 'bad certificate', /do not allow client authentication/],
+        [alice, 'certificate revoked', /CN=alice.*is revoked, by the serial number A1/],
+        [own, 'bad certificate', /127.0.0.1.*its common name .*server.* is not allowed/],
+      ] as const) {
+        expect(await ask(port, pair, tls)).toContain(`alert ${alert}`);
+        expect(warnings.at(-1)).toMatch(line);
+      }
+      expect(heard).toBe(before);
+    },
+  );
 
   it('of a list that is none, or not there, the start says so', async () => {
     await expect(serve({ crlFile: own.certFile })).rejects.toThrow(/--peer-crl-file: .*: no list of revoked/);
-    await expect(serve({ crlFile: '/none' })).rejects.toThrow('--peer-crl-file: /none: no such file');
+    await expect(serve({ crlFile: '/none' }, '')).rejects.toThrow('--client-crl-file: /none: no such file');
+    const crlFile = root.revoke(['A1'], 'cut', 'DER');
+    writeFileSync(crlFile, readFileSync(crlFile).subarray(0, -1));
+    await expect(serve({ crlFile })).rejects.toThrow('is damaged');
   });
 
-  it('a list may be in DER, or in PEM as text editors save it', async () => {
-    writeFileSync(crlFile, revocationList(directory, authority, [alice]));
-    const der = join(directory, 'revoked.der');
-    execFileSync('openssl', ['crl', '-in', crlFile, '-outform', 'DER', '-out', der]);
-    expect((await readRevocationList(der)).size).toBe(1);
-    expect(await readRevocationList(der)).toEqual(await readRevocationList(crlFile));
+  it('a list may be in DER, or in PEM as text editors save it', () => {
+    const lists = readRevocationLists(root.revoke(['A1'], 'binary', 'DER'));
+    expect(lists.map(({ serials }) => [...serials])).toEqual([['a1']]);
+    const crlFile = root.revoke(['A1']);
     const saved = `\ufeffOur list\r\n${readFileSync(crlFile, 'utf8').replaceAll('\n', '\r\n')}`;
     writeFileSync(crlFile, Buffer.from(saved, 'utf16le'));
-    expect(await readRevocationList(crlFile)).toEqual(await readRevocationList(der));
+    expect(readRevocationLists(crlFile)).toEqual(lists);
   });
 
   it('are spoken to in the versions of TLS that are allowed', async () => {
     const { port } = await serve({ minVersion: 'TLSv1.3' });
-    expect(await ask(port, alice)).toBe('welcome');
-    expect(await ask(port, alice, { maxVersion: 'TLSv1.2' })).toBe('');
-    expect(await ask((await serve({ maxVersion: 'TLSv1.2' })).port, alice, { minVersion: 'TLSv1.3' })).toBe('');
+    expect(await ask(port, alice)).toBe('welcome, alice');
+    expect(await ask(port, alice, { maxVersion: 'TLSv1.2' })).toMatch(/protocol version/);
+    await waitUntil('the line', async () => /unsupported protocol.*handshake has failed/.test(warnings.join()));
+    const older = await serve({ maxVersion: 'TLSv1.2' });
+    expect(await ask(older.port, alice, { minVersion: 'TLSv1.3' })).toMatch(/protocol version/);
   });
+});
+
+it('the log has equal refusals once, a limited number in all, and later the number of those left out', () => {
+  vi.useFakeTimers({ toFake: ['performance'] });
+  try {
+    const refusals = new RefusalLog(LOGGER);
+    for (let at = 0; at < 50; at += 1) refusals.log({ client: 'a', reason: 'the same' }, 'refused');
+    expect(warnings).toHaveLength(1);
+    for (let at = 0; at < 50; at += 1) refusals.log({ client: 'a', reason: String(at) }, 'refused');
+    expect(warnings).toHaveLength(20);
+    vi.advanceTimersByTime(10_000);
+    refusals.log({ client: 'a', reason: 'the same' }, 'refused');
+    expect(warnings.at(-1)).toContain('"othersBefore":31');
+  } finally {
+    vi.useRealTimers();
+  }
 });
 
 describe('a certificate that a process makes for itself', () => {
@@ -159,23 +265,3 @@ describe('a certificate that a process makes for itself', () => {
     expect(readFileSync(files.certFile, 'utf8')).not.toBe(before);
   });
 });
-
-/** In PEM. */
-function revocationList(directory: string, authority: Authority, pairs: readonly KeyPair[]): string {
-  const at = (name: string): string => join(directory, name);
-  writeFileSync(at('index.txt'), '');
-  writeFileSync(at('ca.cnf'), `[ca]\ndefault_ca=x\n[x]\ndatabase=${at('index.txt')}\ndefault_md=sha256\n`);
-  const by = [
-    'ca',
-    '-config',
-    at('ca.cnf'),
-    '-cert',
-    authority.caFile,
-    '-keyfile',
-    authority.caFile.replace('.crt', '.key'),
-  ];
-  for (const { certFile } of pairs) execFileSync('openssl', [...by, '-revoke', certFile], { stdio: 'ignore' });
-  return execFileSync('openssl', [...by, '-gencrl', '-crldays', '1'], {
-    stdio: ['ignore', 'pipe', 'ignore'],
-  }).toString();
-}

@@ -27,7 +27,11 @@ describe.skipIf(lacks('openssl'))('the files of TLS', () => {
     wrong({ keyFile: two.keyFile }, `--peer-key-file: ${two.keyFile}: the private key does not belong`);
     wrong({ certFile: one.keyFile }, `--peer-cert-file: ${one.keyFile}: a private key and no certificate`);
     wrong({ trustedCaFile: two.keyFile }, `--peer-trusted-ca-file: ${two.keyFile}: a private key and no certificate`);
-    wrong({ trustedCaFile: two.certFile }, `--peer-trusted-ca-file: ${two.certFile}: no certificate of an authority`);
+  });
+
+  it('may trust single certificates, with a warning', () => {
+    const { warnings } = load({ trustedCaFile: two.certFile });
+    expect(warnings).toEqual([expect.stringContaining(`${two.certFile}: no certificate of an authority`)]);
   });
 
   it('may be one file for all', () => {

@@ -1,5 +1,5 @@
 export { cacheFolder } from './cache-folder.js';
-export { Authority, type KeyPair } from './certificates.js';
+export { Authority, type KeyPair, withChain } from './certificates.js';
 export { etcdTools } from './etcd-tools.js';
 export { expectSafe } from './expect-safe.js';
 export { freePorts } from './free-ports.js';

@@ -1,45 +1,42 @@
-/** Which certificates of others are accepted, beyond what TLS checks itself: by name, and by lists of revoked ones. */
-import { checkServerIdentity, type DetailedPeerCertificate, type PeerCertificate } from 'node:tls';
+/** Which certificates of others are refused, and why: by what TLS has found, by name, and by lists of revoked ones. */
+import { commonNameOf, isForHost } from './certificate-names.js';
 import type { TlsFiles } from './load-tls-files.js';
-import { type RevokedSerials, serialText } from './revocation-list.js';
+import { type Presented, type Revocation, revocationOf } from './revoked-chain.js';
+import type { Alert } from './tls-alert.js';
 
-/** The conditions for a certificate. */
-export interface CertificateRules extends Pick<TlsFiles, 'allowedCommonNames' | 'allowedHosts'> {
-  /** Null while it is not known. */
-  readonly revoked: RevokedSerials | null;
+export interface CertificateFault {
+  readonly alert: Alert;
+  readonly reason: string;
 }
 
-/** Why the certificate is refused; null if it is not, or if there is none. */
-export function certificateFault(
-  certificate: PeerCertificate,
-  { allowedCommonNames = [], allowedHosts = [], revoked }: CertificateRules,
-): string | null {
-  // Node has an empty object for a client that has shown none.
-  if (certificate.subject === undefined) return null;
-  if (revoked === null) return 'the list of revoked certificates is not read yet';
-  const serial = serialsOf(certificate).find((one) => revoked.has(one));
-  if (serial !== undefined) return `the certificate with serial number ${serial} is revoked`;
-  const { CN } = certificate.subject;
-  const name = String([CN].flat()[0] ?? '');
-  if (allowedCommonNames.length > 0 && !allowedCommonNames.includes(name)) {
-    return `the common name "${name}" of its certificate is not allowed`;
+/** The conditions for a certificate that a trusted authority has signed. */
+export type CertificateRules = Revocation & Pick<TlsFiles, 'allowedCommonNames' | 'allowedHosts'>;
+
+/** For the code with which OpenSSL has refused a chain. */
+export function chainFault(code: string): CertificateFault {
+  if (code === 'CERT_HAS_EXPIRED') return { alert: 'expired', reason: 'it has expired, or one of its authorities has' };
+  if (code === 'CERT_NOT_YET_VALID') {
+    return { alert: 'expired', reason: 'it is not valid yet, or one of its authorities is not; compare the clocks' };
   }
-  if (allowedHosts.length > 0 && allowedHosts.every((host) => checkServerIdentity(host, certificate) !== undefined)) {
-    return `its certificate, for ${certificate.subjectaltname ?? 'no host'}, is for none of the allowed hosts`;
+  if (/^UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)|SELF_SIGNED/.test(code)) {
+    return { alert: 'unknown-authority', reason: 'no trusted authority has signed it, or an intermediate is missing' };
+  }
+  const reason = code === 'INVALID_PURPOSE' ? 'its key usages do not allow client authentication' : code;
+  return { alert: 'bad', reason };
+}
+
+/** Null if the certificate is accepted. */
+export function certificateFault(presented: Presented, rules: CertificateRules): CertificateFault | null {
+  const { certificate } = presented;
+  const { allowedCommonNames = [], allowedHosts = [] } = rules;
+  const revocation = revocationOf(presented, rules);
+  if (revocation !== null) return { alert: 'revoked', reason: revocation };
+  const name = commonNameOf(certificate) ?? '';
+  if (allowedCommonNames.length > 0 && !allowedCommonNames.includes(name)) {
+    return { alert: 'bad', reason: `its common name "${name}" is not allowed` };
+  }
+  if (allowedHosts.length > 0 && !allowedHosts.some((host) => isForHost(certificate, host))) {
+    return { alert: 'bad', reason: `it is for ${certificate.subjectaltname ?? 'no host'}, not for an allowed host` };
   }
   return null;
-}
-
-/** Of the certificate and of the authorities that come with it. */
-function serialsOf(certificate: PeerCertificate): string[] {
-  const serials: string[] = [];
-  let next: Partial<DetailedPeerCertificate> | undefined = certificate;
-  while (next?.serialNumber !== undefined) {
-    const serial = serialText(next.serialNumber);
-    // An authority that signs itself is its own issuer.
-    if (serials.includes(serial)) break;
-    serials.push(serial);
-    next = next.issuerCertificate;
-  }
-  return serials;
 }

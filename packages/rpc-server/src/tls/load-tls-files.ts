@@ -44,6 +44,8 @@ export interface LoadedTls extends Identity {
   readonly dialling: Identity;
   /** In PEM. */
   readonly ca: string | null;
+  /** The certificates in `ca`. */
+  readonly trusted: readonly X509Certificate[];
   readonly warnings: readonly string[];
 }
 
@@ -55,21 +57,20 @@ export function loadTlsFiles(files: TlsFiles, prefix: '' | 'peer-'): LoadedTls {
     const { certificate, cert, key } = readKeyPair(certFile, keyFile);
     const dialling = clientCertFile === '' ? { cert, key } : readKeyPair(clientCertFile, clientKeyFile);
     const authorities = trustedCaFile === '' ? [] : readCertificates(trustedCaFile);
-    if (trustedCaFile !== '' && !authorities.some(canSign)) {
-      throw new PortError(`${flag('trusted-ca-file')}: ${trustedCaFile}: no certificate of an authority in it`);
-    }
+    const noAuthority = `${flag('trusted-ca-file')}: ${trustedCaFile}: no certificate of an authority in it`;
     return {
       cert,
       key,
       dialling: { cert: dialling.cert, key: dialling.key },
       ca: trustedCaFile === '' ? null : authorities.map(String).join(''),
+      trusted: authorities,
       warnings: [
+        ...(trustedCaFile === '' || authorities.some(canSign) ? [] : [`${noAuthority}; only its own are accepted`]),
         ...outOfDate(certificate, `${flag('cert-file')}: ${certFile}`),
         ...authorities.flatMap((authority) => outOfDate(authority, `${flag('trusted-ca-file')}: ${trustedCaFile}`)),
       ],
     };
   } catch (error) {
-    if (error instanceof PortError) throw error;
     const { file, message } = error as TextFileError;
     const flags = { 'cert-file': certFile, 'key-file': keyFile, 'trusted-ca-file': trustedCaFile };
     const others = { 'client-cert-file': clientCertFile, 'client-key-file': clientKeyFile };
@@ -78,7 +79,7 @@ export function loadTlsFiles(files: TlsFiles, prefix: '' | 'peer-'): LoadedTls {
   }
 }
 
-/** A self-signed certificate can be trusted directly. */
+/** An old root may not say that it is an authority. */
 function canSign({ ca, issuer, subject }: X509Certificate): boolean {
   return ca || issuer === subject;
 }

@@ -1,54 +1,75 @@
 /**
- * Lists of revoked certificates (RFC 5280, section 5) in DER or PEM, also several in one file. As in etcd, a
- * certificate is revoked if its serial number is in a list. Neither the list's signature nor its age is checked, so an
- * outdated list does not lock anyone out.
+ * Lists of revoked certificates (RFC 5280, section 5) in DER or PEM, also several in one file. As in etcd, neither a
+ * list's signature nor its age is checked, so an outdated list does not lock anyone out.
  */
-import { readFile } from 'node:fs/promises';
+import { readFileSync } from 'node:fs';
 import { decodeText } from '@understudy/text-files';
+import { contentOf, type DerElement, elementsOf, INTEGER, SEQUENCE } from './der.js';
 
-/** The first byte of a list in DER. */
-const DER_SEQUENCE = 0x30;
 const PEM = /-----BEGIN X509 CRL-----([^-]+)-----END X509 CRL-----/g;
 
-/** Serial numbers as Node has them in certificates: hexadecimal, in capitals. */
-export type RevokedSerials = ReadonlySet<string>;
+export interface RevocationList {
+  /** The name of the authority, in DER. */
+  readonly issuer: Buffer;
+  /** In hexadecimal, without leading zeros. */
+  readonly serials: ReadonlySet<string>;
+}
 
 /** Throws an Error that names the file and the cause. */
-export async function readRevocationList(file: string): Promise<RevokedSerials> {
-  const bytes = await readFile(file).catch((error: NodeJS.ErrnoException) => {
-    throw new Error(`${file}: ${error.code === 'ENOENT' ? 'no such file' : error.message}`);
-  });
-  const lists = bytes[0] === DER_SEQUENCE ? [bytes] : listsInPem(file, bytes);
-  // Loaded only if it is needed, since that takes a while.
-  const [{ AsnConvert }, { CertificateList }] = await Promise.all([
-    import('@peculiar/asn1-schema'),
-    import('@peculiar/asn1-x509'),
-  ]);
+export function readRevocationLists(file: string): readonly RevocationList[] {
   try {
-    const revoked = lists.flatMap(
-      (der) => AsnConvert.parse(der, CertificateList).tbsCertList.revokedCertificates ?? [],
-    );
-    return new Set(revoked.map(({ userCertificate }) => serialText(Buffer.from(userCertificate))));
+    const bytes = readFileSync(file);
+    return (bytes[0] === SEQUENCE ? [bytes] : listsInPem(bytes)).flatMap(listsInDer);
   } catch (cause) {
-    throw new Error(`${file}: the list of revoked certificates is damaged`, { cause });
+    const { code, message } = cause as NodeJS.ErrnoException;
+    throw new Error(`${file}: ${code === 'ENOENT' ? 'no such file' : message}`, { cause });
   }
+}
+
+/** The two fields by which a list names a certificate, which is given in DER. */
+export function issuerAndSerialOf(certificate: Buffer): { readonly issuer: Buffer; readonly serial: string } {
+  const fields = signedFieldsOf(elementsOf(certificate).next().value);
+  // A certificate of version 1 does not begin with its version.
+  const [serial, , issuer] = fields[0]?.tag === INTEGER ? fields : fields.slice(1);
+  return { issuer: contentOf(issuer, SEQUENCE), serial: serialOf(serial) };
 }
 
 /** In text as people save it, which may have something around the lists. */
-function listsInPem(file: string, bytes: Buffer): Buffer[] {
-  let text: string;
-  try {
-    text = decodeText(bytes);
-  } catch (cause) {
-    throw new Error(`${file}: ${(cause as Error).message}`, { cause });
-  }
-  const lists = [...text.matchAll(PEM)].map(([, body = '']) => Buffer.from(body, 'base64'));
-  if (lists.length === 0) throw new Error(`${file}: no list of revoked certificates in it, in DER or PEM`);
+function listsInPem(bytes: Buffer): Buffer[] {
+  const lists = [...decodeText(bytes).matchAll(PEM)].map(([, body = '']) => Buffer.from(body, 'base64'));
+  if (lists.length === 0) throw new Error('no list of revoked certificates in it, in DER or PEM');
   return lists;
 }
 
-/** Without leading zeros, with which a list and a certificate may have the same number. */
-export function serialText(serial: Buffer | string): string {
-  const digits = typeof serial === 'string' ? serial : serial.toString('hex');
-  return digits.toUpperCase().replace(/^0+(?=.)/, '');
+function listsInDer(bytes: Buffer): RevocationList[] {
+  try {
+    if (bytes.length === 0) throw new RangeError('it is empty');
+    return [...elementsOf(bytes)].map(parseList);
+  } catch (cause) {
+    throw new Error('the list of revoked certificates is damaged', { cause });
+  }
+}
+
+function parseList(list: DerElement): RevocationList {
+  const fields = signedFieldsOf(list);
+  // The version is optional. After the issuer come one or two dates, then the entries, if there are any.
+  const [algorithm, issuer, ...rest] = fields[0]?.tag === INTEGER ? fields.slice(1) : fields;
+  contentOf(algorithm, SEQUENCE);
+  const serials = new Set<string>();
+  for (const entry of elementsOf(rest.find(({ tag }) => tag === SEQUENCE)?.content ?? Buffer.alloc(0))) {
+    serials.add(serialOf(elementsOf(contentOf(entry, SEQUENCE)).next().value));
+  }
+  return { issuer: contentOf(issuer, SEQUENCE), serials };
+}
+
+/** Certificates and lists both begin with the part that is signed. */
+function signedFieldsOf(element: DerElement | undefined): DerElement[] {
+  const [signed] = elementsOf(contentOf(element, SEQUENCE));
+  return [...elementsOf(contentOf(signed, SEQUENCE))];
+}
+
+function serialOf(element: DerElement | undefined): string {
+  return contentOf(element, INTEGER)
+    .toString('hex')
+    .replace(/^0+(?=.)/, '');
 }

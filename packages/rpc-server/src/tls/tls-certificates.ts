@@ -1,18 +1,27 @@
 /**
- * The certificate of this process and the authorities that it trusts. Their files are read at the start, and again when
- * they change, so that certificates are renewed without a restart. If the new files cannot be used, the old ones stay
- * in use.
+ * The certificate of this process, the authorities that it trusts, and the certificates that are revoked. Their files
+ * are read at the start, and again when they change, so that certificates are renewed without a restart. If the new
+ * files cannot be used, the old ones stay in use.
  */
-import { statSync } from 'node:fs';
-import { checkServerIdentity, type PeerCertificate, type SecureContextOptions, type TLSSocket } from 'node:tls';
+import {
+  checkServerIdentity,
+  type PeerCertificate,
+  type SecureContextOptions,
+  type Server,
+  type TLSSocket,
+} from 'node:tls';
 import type { Logger } from '../calls/logger.js';
-import { certificateFault } from './certificate-fault.js';
+import { type CertificateRules, certificateFault } from './certificate-fault.js';
+import { commonNameOf, isForHost } from './certificate-names.js';
+import { ChangingFiles } from './changing-files.js';
+import { judgeClients, logFailedHandshakes } from './judge-clients.js';
 import { type LoadedTls, loadTlsFiles, type TlsFiles } from './load-tls-files.js';
 import { PortError } from './port-error.js';
-import { type RevokedSerials, readRevocationList } from './revocation-list.js';
+import { RefusalLog } from './refusal-log.js';
+import { type RevocationList, readRevocationLists } from './revocation-list.js';
 import { ensureSelfSigned } from './self-signed.js';
 
-/** How often the files are checked for changes. */
+/** How often the files are checked for changes, besides before each connection that a server accepts. */
 const CHECK_INTERVAL_MS = 2000;
 /** The longest time for a handshake. */
 const TLS_HANDSHAKE_TIMEOUT_MS = 10_000;
@@ -22,6 +31,8 @@ export interface DialTls {
   readonly cert: string;
   readonly key: string;
   readonly ca?: string;
+  /** An intermediate in `ca` is trusted without its root. */
+  readonly allowPartialTrustChain?: boolean;
   /** False with a certificate of our own making: the others have the same. */
   readonly rejectUnauthorized?: boolean;
   readonly minVersion?: SecureContextOptions['minVersion'];
@@ -40,14 +51,13 @@ export class TlsCertificates {
   readonly #logger: Logger;
   readonly #servers: TlsServer[] = [];
   readonly #timer: NodeJS.Timeout;
-  #loaded: LoadedTls;
-  #stamp: string;
-  /** Null until the list of revoked certificates is loaded: until then, every certificate is refused. */
-  #revoked: RevokedSerials | null = new Set();
+  readonly #refusals: RefusalLog;
+  readonly #loaded: ChangingFiles<LoadedTls>;
+  readonly #revoked: ChangingFiles<readonly RevocationList[]>;
 
   /**
-   * With what takes a while: a certificate that this process makes for itself, and the list of revoked ones. Throws
-   * PortError if the files cannot be used. `prefix` is the prefix of the flags in errors.
+   * Also makes the certificate, if this process signs it itself. Throws PortError if the files cannot be used. `prefix`
+   * is the prefix of the flags in errors.
    */
   static async open(files: TlsFiles, prefix: '' | 'peer-', logger: Logger): Promise<TlsCertificates> {
     const { certFile, keyFile, selfSigned } = files;
@@ -57,25 +67,20 @@ export class TlsCertificates {
       });
       if (made) logger.info({ file: certFile }, 'made a certificate, signed by itself');
     }
-    const certificates = new TlsCertificates(files, prefix, logger);
-    try {
-      await certificates.#readRevoked();
-    } catch (error) {
-      certificates.stop();
-      throw new PortError(`--${prefix === '' ? 'client-' : prefix}crl-file: ${(error as Error).message}`);
-    }
-    return certificates;
+    return new TlsCertificates(files, prefix, logger);
   }
 
-  /** As `open`, for files without a list of revoked certificates that exist. */
+  /** As `open`, for files that exist. */
   constructor(files: TlsFiles, prefix: '' | 'peer-', logger: Logger, checkIntervalMs = CHECK_INTERVAL_MS) {
+    const { certFile, keyFile, trustedCaFile, clientCertFile = '', clientKeyFile = '', crlFile = '' } = files;
     this.files = files;
     this.#prefix = prefix;
     this.#logger = logger;
-    this.#stamp = stampOf(files);
-    this.#loaded = this.#load();
-    if (hasRevocationList(files)) this.#revoked = null;
-    this.#timer = setInterval(() => void this.#reloadIfChanged(), checkIntervalMs);
+    this.#refusals = new RefusalLog(logger);
+    const names = [certFile, keyFile, trustedCaFile, clientCertFile, clientKeyFile];
+    this.#loaded = new ChangingFiles(names, () => this.#load());
+    this.#revoked = new ChangingFiles([crlFile], () => this.#readRevoked(crlFile));
+    this.#timer = setInterval(() => this.#refresh(), checkIntervalMs);
     this.#timer.unref();
   }
 
@@ -91,73 +96,61 @@ export class TlsCertificates {
     };
   }
 
-  /** Later certificates are used too, and clients with certificates that are not accepted are cut off. */
+  /** Later certificates are used too. A client whose certificate is refused gets an alert, and the log says why. */
   follow(server: TlsServer): void {
+    const events = server as Server;
     this.#servers.push(server);
-    if (!this.#hasRules) return;
-    server.prependListener('secureConnection', (socket) => {
-      const fault = this.#faultOf(socket.getPeerCertificate(true));
-      if (fault === null) return;
-      this.#logger.warn({ address: socket.remoteAddress }, `refused a connection: ${fault}`);
-      socket.destroy();
-    });
+    this.#trustIntermediates(server);
+    events.prependListener('connection', () => this.#refresh());
+    logFailedHandshakes(events, this.#refusals);
+    if (this.files.trustedCaFile !== '') judgeClients(events, () => this.#rules(this.files), this.#refusals);
   }
 
   /** Its properties are getters, so that each spread has the present certificates. */
   get dial(): DialTls {
-    const loaded = (): LoadedTls => this.#loaded;
+    const loaded = this.#loaded;
     const { selfSigned, minVersion, maxVersion } = this.files;
     const own = {
       get cert() {
-        return loaded().dialling.cert;
+        return loaded.value.dialling.cert;
       },
       get key() {
-        return loaded().dialling.key;
+        return loaded.value.dialling.key;
       },
       ...(selfSigned === undefined ? {} : { rejectUnauthorized: false }),
       ...(minVersion === undefined ? {} : { minVersion }),
       ...(maxVersion === undefined ? {} : { maxVersion }),
-      ...(this.#hasRules ? { checkServerIdentity: this.#checkServer } : {}),
+      ...(loaded.value.ca === null ? {} : { allowPartialTrustChain: true }),
+      checkServerIdentity: this.#checkServer,
     };
-    if (this.#loaded.ca === null) return own;
-    return Object.defineProperty(own, 'ca', { enumerable: true, get: () => loaded().ca ?? undefined });
+    if (loaded.value.ca === null) return own;
+    return Object.defineProperty(own, 'ca', { enumerable: true, get: () => loaded.value.ca ?? undefined });
   }
 
   /** The common name of the client's certificate; undefined without `--client-cert-auth`. */
   commonName(socket: TLSSocket): string | undefined {
-    if (!this.files.clientCertAuth || !socket.authorized) return undefined;
-    const name = socket.getPeerCertificate().subject?.CN;
-    return Array.isArray(name) ? name[0] : name;
+    return this.files.clientCertAuth && socket.authorized ? commonNameOf(socket.getPeerCertificate()) : undefined;
   }
 
   stop(): void {
     clearInterval(this.#timer);
   }
 
-  /** Whether certificates are judged by more than their authority. */
-  get #hasRules(): boolean {
-    const { allowedCommonNames = [], allowedHosts = [] } = this.files;
-    return hasRevocationList(this.files) || allowedCommonNames.length + allowedHosts.length > 0;
-  }
-
   /** The allowed names are those of clients: only between members, which are both, do they hold for a server too. */
   readonly #checkServer = (host: string, certificate: PeerCertificate): Error | undefined => {
-    const names = this.#prefix === 'peer-' ? this.files : {};
-    const fault = certificateFault(certificate, { ...names, revoked: this.#revoked });
-    return fault === null ? checkServerIdentity(host, certificate) : new Error(fault);
+    // The other side is one of our servers, and those send all the authorities of their chain.
+    const presented = { certificate, isResumed: false, wasSent: () => true };
+    const fault = certificateFault(presented, this.#rules(this.#prefix === 'peer-' ? this.files : {}));
+    if (fault !== null) return new Error(`refused the certificate of ${host}: ${fault.reason}`);
+    return isForHost(certificate, host) ? undefined : checkServerIdentity(host, certificate);
   };
 
-  #faultOf(certificate: PeerCertificate): string | null {
-    return certificateFault(certificate, { ...this.files, revoked: this.#revoked });
-  }
-
-  async #readRevoked(): Promise<void> {
-    const { crlFile } = this.files;
-    if (hasRevocationList(this.files)) this.#revoked = await readRevocationList(crlFile as string);
+  #rules(names: Pick<TlsFiles, 'allowedCommonNames' | 'allowedHosts'>): CertificateRules {
+    return { ...names, revoked: this.#revoked.value, trusted: this.#loaded.value.trusted };
   }
 
   #context(): SecureContextOptions {
-    const { cert, key, ca } = this.#loaded;
+    const { cert, key, ca } = this.#loaded.value;
     const { minVersion = 'TLSv1.2', maxVersion } = this.files;
     return {
       cert,
@@ -175,39 +168,37 @@ export class TlsCertificates {
     return loaded;
   }
 
-  async #reloadIfChanged(): Promise<void> {
-    const stamp = stampOf(this.files);
-    if (stamp === this.#stamp) return;
-    // After a failure, tried again only at the next change: certificate and key may be replaced one after the other.
-    this.#stamp = stamp;
+  #readRevoked(file: string): readonly RevocationList[] {
     try {
-      const loaded = this.#load();
-      await this.#readRevoked();
-      this.#loaded = loaded;
-      for (const server of this.#servers) server.setSecureContext(this.#context());
-      this.#logger.info({ file: this.files.certFile }, 'reloaded certificates');
+      return file === '' ? [] : readRevocationLists(file);
     } catch (error) {
-      this.#logger.warn(`changed certificates cannot be used, the old ones stay: ${(error as Error).message}`);
+      throw new PortError(`--${this.#prefix || 'client-'}crl-file: ${(error as Error).message}`);
     }
   }
-}
 
-function hasRevocationList({ crlFile = '' }: TlsFiles): boolean {
-  return crlFile !== '';
-}
+  /** Each by itself, so that a certificate that cannot be used does not hold back a revocation. */
+  #refresh(): void {
+    this.#reload(this.#loaded, 'certificates', this.files.certFile);
+    this.#reload(this.#revoked, 'lists of revoked certificates', this.files.crlFile);
+  }
 
-function stampOf(files: TlsFiles): string {
-  const { certFile, keyFile, trustedCaFile, clientCertFile = '', clientKeyFile = '', crlFile = '' } = files;
-  return [certFile, keyFile, trustedCaFile, clientCertFile, clientKeyFile, crlFile].map(stampOfFile).join();
-}
+  #reload(files: ChangingFiles<unknown>, what: string, file: string | undefined): void {
+    try {
+      if (!files.refresh()) return;
+      for (const server of this.#servers) {
+        // This also ends the sessions that could be resumed, of which the chain is not kept.
+        server.setSecureContext(this.#context());
+        this.#trustIntermediates(server);
+      }
+      this.#logger.info({ file }, `reloaded ${what}`);
+    } catch (error) {
+      this.#logger.warn(`changed ${what} cannot be used, the old ones stay: ${(error as Error).message}`);
+    }
+  }
 
-function stampOfFile(file: string): string {
-  if (file === '') return '';
-  try {
-    const { mtimeMs, ino, size } = statSync(file);
-    return `${mtimeMs}/${ino}/${size}`;
-  } catch (error) {
-    // Reported once, by the reading that follows a change.
-    return String((error as NodeJS.ErrnoException).code);
+  /** Node's servers do not pass the option `allowPartialTrustChain` on to their context. */
+  #trustIntermediates(server: TlsServer): void {
+    const { _sharedCreds } = server as { _sharedCreds?: { context?: { setAllowPartialTrustChain?(): void } } };
+    if (this.#loaded.value.ca !== null) _sharedCreds?.context?.setAllowPartialTrustChain?.();
   }
 }
