@@ -2,11 +2,11 @@
 // the environment is read: UNDERSTUDYCTL_<FLAG>, then ETCDCTL_<FLAG>, so that a shell set up for etcdctl works
 // unchanged.
 import { Client, type Credentials, EtcdGateway, type TlsOptions } from '@understudy/client';
+import { parseDuration } from '@understudy/membership';
 import { readCertificates, readKeyPair, type TextFileError } from '@understudy/text-files';
 import { type Command, Option } from 'commander';
 import { discoverEndpoints, withScheme } from './client-endpoints.js';
 import { badArgs, CtlError, ExitCode } from './exit-code.js';
-import { parseDuration } from './go-duration.js';
 import { type Io, lineWriter } from './io.js';
 import { createPrinter, FORMATS } from './output/formats.js';
 import type { Printer } from './output/printer.js';
@@ -167,14 +167,10 @@ function fromEnvironment(env: Io['env'], flag: string): string | undefined {
 }
 
 function durationFlag(flag: string, text: string): number {
-  const parsed = parseDuration(text);
-  if (!parsed.ok) {
-    throw new CtlError(
-      ExitCode.error,
-      `invalid argument ${JSON.stringify(text)} for "--${flag}" flag: ${parsed.reason}`,
-    );
+  const ms = parseDuration(text);
+  if (ms === undefined) {
+    throw new CtlError(ExitCode.error, `--${flag}: ${JSON.stringify(text)} is not a duration; write 500ms, 5s or 30m`);
   }
-  const ms = Math.ceil(parsed.ms);
   if (ms < 1) throw badArgs(`--${flag} is ${text}; it must be longer than 0`);
   return ms;
 }

@@ -98,11 +98,7 @@ describe('put, get and del', () => {
       1,
       'invalid argument "x" for "--limit" flag: strconv.ParseInt: parsing "x": invalid syntax',
     ],
-    [
-      ['get', 'a', '--command-timeout=5'],
-      1,
-      'invalid argument "5" for "--command-timeout" flag: time: missing unit in duration "5"',
-    ],
+    [['get', 'a', '--command-timeout=5'], 1, '--command-timeout: "5" is not a duration; write 500ms, 5s or 30m'],
     [['del'], 128, 'del command needs one argument as key and an optional argument as range_end'],
     [['compaction'], 128, 'compaction command needs 1 argument'],
     [['compaction', 'x'], 1, 'strconv.ParseInt: parsing "x": invalid syntax'],

@@ -2,7 +2,7 @@ import { ClientError } from '@understudy/client';
 import type { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { describeError } from '../src/exit-code.js';
-import { formatDuration, parseDuration } from '../src/go-duration.js';
+import { formatDuration } from '../src/go-duration.js';
 import { goStyleArguments } from '../src/go-style-arguments.js';
 import { parseInt64, parseUint64Hex, saturate } from '../src/number-argument.js';
 import { quoted } from '../src/output/byte-text.js';
@@ -11,28 +11,6 @@ import { stringify } from '../src/output/json-value.js';
 import { buildProgram } from '../src/program.js';
 
 describe('durations', () => {
-  it.each([
-    ['5s', 5000],
-    ['1.5s', 1500],
-    ['300ms', 300],
-    ['1h2m3s', 3_723_000],
-    ['-1s', -1000],
-    ['250us', 0.25],
-    ['0', 0],
-    ['.5s', 500],
-  ])('%s is %d ms', (text, ms) => {
-    expect(parseDuration(text)).toEqual({ ok: true, ms });
-  });
-
-  it.each([
-    ['', 'time: invalid duration ""'],
-    ['x', 'time: invalid duration "x"'],
-    ['5', 'time: missing unit in duration "5"'],
-    ['5x', 'time: unknown unit "x" in duration "5x"'],
-  ])('%j is none', (text, reason) => {
-    expect(parseDuration(text)).toEqual({ ok: false, reason });
-  });
-
   it.each([
     [0, '0s'],
     [0.000_5, '500ns'],

@@ -1,21 +1,31 @@
-/** Durations as operators write them: `500ms`, `15s`, `1m30s`, `2h`. Whole milliseconds in code. */
+/**
+ * Durations as operators write them, in flags, in the policy and for the command line tool: `500ms`, `1.5s`, `1m30s`,
+ * `2h`. The grammar is that of etcd's flags. Whole milliseconds in code.
+ */
 
 const UNITS_MS = { h: 3_600_000, m: 60_000, s: 1_000, ms: 1 } as const;
-const WRITTEN = /^(?:(\d{1,6})h)?(?:(\d{1,8})m(?!s))?(?:(\d{1,10})(?:\.(\d{1,3}))?s)?(?:(\d{1,13})ms)?$/;
+/** These are read, but never printed. The micro sign and the Greek letter look the same. */
+const SMALL_UNITS_MS = { us: 1e-3, '\u00b5s': 1e-3, '\u03bcs': 1e-3, ns: 1e-6 } as const;
+const UNIT_MS: ReadonlyMap<string, number> = new Map(Object.entries({ ...UNITS_MS, ...SMALL_UNITS_MS }));
+/** An amount and its unit, directly after the part before. */
+const PART = /(\d+(?:\.\d*)?|\.\d+)([^\d.]*)/gy;
 
-/** Undefined if the text is not a duration. A number needs a unit, except `0`. */
+/**
+ * Milliseconds, rounded up; undefined if the text is not a duration, or is negative. A duration is one or more decimal
+ * numbers, each with a unit: `h`, `m`, `s`, `ms`, `us` or `ns`. Only `0` needs none.
+ */
 export function parseDuration(text: string): number | undefined {
-  if (text === '0') return 0;
-  const match = WRITTEN.exec(text);
-  if (match === null || text === '') return undefined;
-  const [, hours = '0', minutes = '0', seconds = '0', fraction = '', milliseconds = '0'] = match;
-  return (
-    Number(hours) * UNITS_MS.h +
-    Number(minutes) * UNITS_MS.m +
-    Number(seconds) * UNITS_MS.s +
-    Number(fraction.padEnd(3, '0')) +
-    Number(milliseconds)
-  );
+  const unsigned = text.replace(/^\+/, '');
+  if (unsigned === '0') return 0;
+  let totalMs = 0;
+  let length = 0;
+  for (const [part, amount, unit = ''] of unsigned.matchAll(PART)) {
+    totalMs += Number(amount) * (UNIT_MS.get(unit) ?? Number.NaN);
+    length += part.length;
+  }
+  // To nanoseconds first, or the rounding error of 1.1h would add a millisecond.
+  const wholeMs = Math.ceil(Number(totalMs.toFixed(6)));
+  return length > 0 && length === unsigned.length && Number.isSafeInteger(wholeMs) ? wholeMs : undefined;
 }
 
 export function formatDuration(durationMs: number): string {

@@ -103,12 +103,21 @@ describe('durations', () => {
     ['1m30s', 90_000],
     ['2h', 7_200_000],
     ['1h1m1s1ms', 3_661_001],
+    ['1.5m', 90_000],
+    ['1.1h', 3_960_000],
+    ['.5s', 500],
+    ['+5.s', 5_000],
+    ['1s1m', 61_000],
+    ['1.2345s', 1_235],
+    ['500us', 1],
+    ['2000µs', 2],
+    ['3000000ns', 3],
   ])('%s is %i ms', (text, durationMs) => {
     expect(parseDuration(text)).toBe(durationMs);
     expect(parseDuration(formatDuration(durationMs))).toBe(durationMs);
   });
 
-  it.each(['', '5', 's', '-5s', '5 s', '1s1m', '1.5m', '5S', 'Infinity', '1e3s', '1.2345s'])('%j is none', (text) => {
+  it.each(['', '5', 's', '-5s', '5 s', '1m5', '.s', '1d', '5S', 'Infinity', '1e3s', '1s.'])('%j is none', (text) => {
     expect(parseDuration(text)).toBeUndefined();
   });
 });
