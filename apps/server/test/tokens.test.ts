@@ -1,6 +1,6 @@
 import { createHmac, generateKeyPairSync, type KeyPairKeyObjectResult } from 'node:crypto';
 import type { AuthState } from '@understudy/mvcc';
-import { describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { JWT_METHODS, parseAuthToken } from '../src/config/auth-token.js';
 import { Jwt } from '../src/dispatch/auth/jwt.js';
 import { type HashCost, hashCost, PasswordHash } from '../src/dispatch/auth/password-hash.js';
@@ -30,17 +30,44 @@ const now = 1_000_000;
 const part = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url');
 
 describe('a JSON Web Token', () => {
+  beforeEach(() => void vi.useFakeTimers({ toFake: ['Date'], now }));
+  afterEach(() => void vi.useRealTimers());
+
   it.each(JWT_METHODS)('of %s returns the signed claims, until it expires', (method) => {
     const jwt = new Jwt({ method, ...pems(method) }, 5000);
-    const token = jwt.sign(claims, now);
-    expect(jwt.verify(token, now)).toEqual(claims);
-    expect(jwt.verify(token, now + 4999)).toEqual(claims);
-    expect(jwt.verify(token, now + 5000)).toBeNull();
+    const token = jwt.sign(claims);
+    expect(jwt.verify(token)).toEqual(claims);
+    vi.setSystemTime(now + 4999);
+    expect(jwt.verify(token)).toEqual(claims);
+    vi.setSystemTime(now + 5001);
+    expect(jwt.verify(token)).toBeNull();
+  });
+
+  it.each([
+    ['without an end', {}, 7],
+    ['that has begun', { nbf: 1000 }, 7],
+    ['with claims that mean nothing here', { iss: 'them', aud: ['others'], iat: 9e9 }, 7],
+    ['with a revision beyond what a double holds', { revision: 1e19 }, Number.MAX_SAFE_INTEGER],
+    ['with a fraction as its revision', { revision: 7.5 }, 7],
+    ['that has not begun', { nbf: 1001 }, undefined],
+    ['with text as its end', { exp: '9999999999' }, undefined],
+    ['with text as its revision', { revision: '7' }, undefined],
+    ['with a negative revision', { revision: -1 }, undefined],
+    ['without a user', { username: undefined, sub: 'u' }, undefined],
+  ])('of another issuer %s is judged by its claims', (_, more, revision) => {
+    const body = `${part({ alg: 'HS256', kid: 'one' })}.${part({ ...claims, ...more })}`;
+    const token = `${body}.${createHmac('sha256', 'secret').update(body).digest('base64url')}`;
+    expect(new Jwt({ method: 'HS256', ...pems('HS256') }, 5000).verify(token)?.revision).toBe(revision);
+  });
+
+  it('may have any bytes as its secret, also those of a key file', () => {
+    const jwt = new Jwt({ ...pems('ES256'), method: 'HS256' }, 5000);
+    expect(jwt.verify(jwt.sign(claims))).toEqual(claims);
   });
 
   it('is refused if anything in it was altered, or if another key has signed it', () => {
     const jwt = new Jwt({ method: 'RS256', ...pems('RS256') }, 5000);
-    const [header, payload, signature] = jwt.sign(claims, now).split('.') as [string, string, string];
+    const [header, payload, signature] = jwt.sign(claims).split('.') as [string, string, string];
     const root = part({ exp: 9e9, revision: 7, username: 'root' });
     for (const token of [
       `${header}.${root}.${signature}`,
@@ -49,12 +76,12 @@ describe('a JSON Web Token', () => {
       `${header}.${payload}.`,
       `${header}.${payload}`,
       `${header}.${payload}.${signature}.`,
-      new Jwt({ method: 'RS256', ...pems('RS256', true) }, 5000).sign(claims, now),
+      new Jwt({ method: 'RS256', ...pems('RS256', true) }, 5000).sign(claims),
       '',
       '..',
       'x.y.z',
     ]) {
-      expect([token, jwt.verify(token, now)]).toEqual([token, null]);
+      expect([token, jwt.verify(token)]).toEqual([token, null]);
     }
   });
 
@@ -65,14 +92,14 @@ describe('a JSON Web Token', () => {
     const none = `${part({ alg: 'none' })}.${payload}.`;
     const body = `${part({ alg: 'HS256' })}.${payload}`;
     const confused = `${body}.${createHmac('sha256', publicKey).update(body).digest('base64url')}`;
-    expect([jwt.verify(none, now), jwt.verify(confused, now)]).toEqual([null, null]);
+    expect([jwt.verify(none), jwt.verify(confused)]).toEqual([null, null]);
   });
 
   it('is verified by a member that has the public key alone, and signed by none such', () => {
     const { publicKey, privateKey } = pems('ES256');
     const shown = new Jwt({ method: 'ES256', publicKey, privateKey: null }, 5000);
-    const token = new Jwt({ method: 'ES256', publicKey, privateKey }, 5000).sign(claims, now);
-    expect([shown.canSign, shown.verify(token, now)]).toEqual([false, claims]);
+    const token = new Jwt({ method: 'ES256', publicKey, privateKey }, 5000).sign(claims);
+    expect([shown.canSign, shown.verify(token)]).toEqual([false, claims]);
   });
 
   it.each([
@@ -84,6 +111,7 @@ describe('a JSON Web Token', () => {
       'do not belong',
     ],
     ['no key', { method: 'RS256', publicKey: null, privateKey: null }, 'needs pub-key'],
+    ['a file that is no key', { ...pems('HS256'), method: 'RS256' }, 'priv-key is not a key in PEM'],
     ['no secret', { method: 'HS256', publicKey: null, privateKey: null }, 'needs a secret'],
     ['an unknown method', { method: 'none', publicKey: null, privateKey: null }, 'is not one of'],
   ])('is not configured with %s', (_, keys, message) => {

@@ -167,5 +167,5 @@ function signToken({ jwt }: Access, claims: { username: string; revision: number
       outcome: 'not-applied',
     });
   }
-  return jwt.sign(claims, Date.now());
+  return jwt.sign(claims);
 }

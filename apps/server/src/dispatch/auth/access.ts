@@ -94,7 +94,7 @@ export class Access {
   }
 
   #fromJwt(jwt: Jwt, token: string): Caller {
-    const claims = jwt.verify(token, Date.now());
+    const claims = jwt.verify(token);
     if (claims === null) throw RpcError.from(etcdErrors.invalidAuthToken);
     return { user: claims.username, revision: claims.revision, lasting: false };
   }
