@@ -3,9 +3,10 @@
  * unchanged, or opened as recovering. Uses callbacks only, so that a simulator starts logs with the same code.
  */
 import type { SnapshotMeta } from '@understudy/raft-core';
-import type { InstallIntent } from '@understudy/raft-node';
+import type { InstallIntent, RaftLog } from '@understudy/raft-node';
 import type { StoreWrite } from '@understudy/store';
 import { type Damage, describeDamage, withLogFault } from './damage.js';
+import { EntrySizes } from './entry-sizes.js';
 import { encodeHighWater, type HighWaterRead, type HighWaterSlot, readHighWater } from './high-water.js';
 import type { HighWaterDevice } from './high-water-device.js';
 import {
@@ -59,6 +60,7 @@ export interface LoadedLog {
   readonly pendingInstall: InstallIntent | null;
   readonly tail: Tail;
   readonly terms: TermTable;
+  readonly sizes?: RaftLog['sizesAtOpen'];
   readonly leftovers: Leftovers | null;
   /** The older slot. */
   readonly nextSlot: HighWaterSlot;
@@ -78,6 +80,7 @@ class LogLoader {
   readonly #done: Loaded;
   readonly #tail: Tail;
   readonly #terms = new TermTable();
+  readonly #sizes = new EntrySizes();
   readonly #highWater: HighWaterRead;
   // Set before `done` is called.
   #finished = false;
@@ -99,6 +102,7 @@ class LogLoader {
       onEntry: (entry: Parameters<Tail['append']>[0]): void => {
         this.#tail.append(entry);
         this.#terms.append(entry.index, entry.term);
+        this.#sizes.add(entry);
       },
     };
     scanLog(deps, (error, scan) => {
@@ -132,6 +136,7 @@ class LogLoader {
       pendingInstall: damage === null ? scan.pendingInstall : null,
       tail: this.#tail,
       terms: this.#terms,
+      sizes: this.#sizes.runs,
       leftovers: scan.leftovers,
       nextSlot: this.#highWater.kind === 'read' && this.#highWater.slot === 0 ? 1 : 0,
     };

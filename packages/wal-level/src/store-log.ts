@@ -46,6 +46,7 @@ export interface StoreLogOptions {
 /** The log on any ordered store. */
 export class StoreLog implements RaftLog {
   readonly identity: DirectoryIdentity;
+  readonly sizesAtOpen: NonNullable<RaftLog['sizesAtOpen']>;
   readonly #store: LogStore;
   readonly #device: HighWaterDevice;
   readonly #scheduler: Scheduler;
@@ -87,6 +88,7 @@ export class StoreLog implements RaftLog {
     this.#onSync = deps.onSync;
     this.#options = options;
     this.identity = loaded.identity;
+    this.sizesAtOpen = loaded.sizes ?? [];
     this.#snapshot = loaded.snapshot;
     this.#pendingInstall = loaded.pendingInstall;
     this.#recoveryReason = loaded.recoveryReason;

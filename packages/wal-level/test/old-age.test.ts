@@ -55,3 +55,16 @@ test('a segment that no other can follow fails the log while its file can still 
   sequence.advance(2 ** 29);
   expect(sequence.failure).toBe(noFiles);
 });
+
+test('a log tells the sizes of the entries that it was opened with', async () => {
+  const directory = await temporaryDirectory();
+  const log = await openLog(directory);
+  await append(log, writeOf({ entries: entriesFrom(1, 9, 1, 100_000) }));
+  await compact(log, 2);
+  await close(log);
+  expect((await openLog(directory)).sizesAtOpen).toEqual([
+    { lastIndex: 5, bytes: 300_000 },
+    { lastIndex: 8, bytes: 300_000 },
+    { lastIndex: 9, bytes: 100_000 },
+  ]);
+});

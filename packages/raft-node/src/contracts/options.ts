@@ -98,6 +98,11 @@ export interface RaftNodeOptions {
    * MiB.
    */
   readonly maxHeldBytes?: number;
+  /**
+   * Returns the free bytes of the log's volume; called after each flush. Of those and its own, the log then takes at most
+   * a quarter, and half for peers that catch up, though never less than 4 and 8 MiB. Absent: the volume sets no limit.
+   */
+  readonly freeBytes?: () => number;
   /** Snapshots sent at a time, to all peers together. Default 2. */
   readonly maxSnapshotStreams?: number;
   /**
@@ -158,12 +163,13 @@ export interface RaftNodeOptions {
   readonly drainTimeoutMs?: number;
 }
 
-type Defaulted = Required<Omit<RaftNodeOptions, 'bootstrap' | 'validateConfChange' | 'onPeerCall'>>;
+type Defaulted = Required<Omit<RaftNodeOptions, 'bootstrap' | 'validateConfChange' | 'onPeerCall' | 'freeBytes'>>;
 
 export interface ResolvedOptions extends Defaulted {
   readonly bootstrap: RaftNodeOptions['bootstrap'] | null;
   readonly validateConfChange: ((change: ConfChange, confState: ConfState) => string | null) | null;
   readonly onPeerCall: ((from: number, body: Uint8Array) => Promise<Uint8Array>) | null;
+  readonly freeBytes?: (() => number) | null;
 }
 
 const KIB = 1024;
@@ -202,6 +208,7 @@ export function resolveOptions(options: RaftNodeOptions): ResolvedOptions {
     keepEntries: options.keepEntries ?? 5_000,
     maxLogBytes: options.maxLogBytes ?? 256 * MIB,
     maxHeldBytes: options.maxHeldBytes ?? 256 * MIB,
+    freeBytes: options.freeBytes ?? null,
     maxSnapshotStreams: options.maxSnapshotStreams ?? 2,
     learnerSource: options.learnerSource ?? 'leader',
     maxLearnerSnapshots: options.maxLearnerSnapshots ?? 1,
@@ -232,7 +239,7 @@ export function toTicks(options: Pick<ResolvedOptions, 'heartbeatIntervalMs'>, m
 }
 
 const FLAGS: ReadonlySet<string> = new Set(['applyKeepsData', 'crashFailover', 'stalledLeaderHandover']);
-const CALLBACKS: ReadonlySet<string> = new Set(['validateConfChange', 'onPeerCall']);
+const CALLBACKS: ReadonlySet<string> = new Set(['validateConfChange', 'onPeerCall', 'freeBytes']);
 /** Checked by itself; every other field is a number. */
 const OTHERS: ReadonlySet<string> = new Set(['bootstrap', 'learnerSource']);
 /** Fields that may be 0; every other number is at least 1. */

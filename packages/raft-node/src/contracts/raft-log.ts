@@ -57,6 +57,11 @@ export interface RaftLog {
   readonly recovering: LogRecovery | null;
   /** Set at open when a crash interrupted a snapshot install. */
   readonly pendingInstall: InstallIntent | null;
+  /**
+   * The entries that the log was opened with, as runs in their order, each with the bytes of its payloads. Without this,
+   * they do not count for `maxLogBytes`.
+   */
+  readonly sizesAtOpen?: readonly { readonly lastIndex: number; readonly bytes: number }[];
   firstIndex(): number;
   lastIndex(): number;
   term(index: number): number | 'compacted' | 'unavailable';

@@ -2,10 +2,11 @@
  * Decides when the state is flushed and the log compacted. Flushes are rare and in the background, and members do them
  * at different times. The log is compacted only up to the durable index of the state machine. Some entries before it
  * are kept for peers that were down for a short time, and more for a peer that catches up by a snapshot, within a
- * limit.
+ * limit. Of the room that its volume has for it, the log takes a quarter, and half for such a peer.
  */
 import type { RaftLog } from '../contracts/raft-log.js';
 import type { StateMachine } from '../contracts/state-machine.js';
+import { LogSizes } from './log-sizes.js';
 
 export interface UpkeepLimits {
   readonly flushEntries: number;
@@ -29,12 +30,14 @@ export interface UpkeepDeps {
   readonly heldFrom: () => number;
   /** The size of the state. Keeping that much of the log costs no more than sending the state once more. */
   readonly snapshotBytes: () => number;
+  /** On the volume of the log. */
+  readonly freeBytes: () => number;
   /** A flush or a compaction failed, so the content of the disk is unknown. */
   readonly fail: (error: Error) => void;
 }
 
-/** The cost of an entry besides its payload, in the log and in memory. */
-const ENTRY_BYTES = 100;
+/** With less of a log, peers would need a snapshot after every delay, and that takes more room. */
+const MIN_ROOM_BYTES = 16 * 1024 * 1024;
 
 type Done = (error: Error | null) => void;
 
@@ -42,12 +45,10 @@ export class LogCompaction {
   // Entries applied since the last flush began.
   #entries = 0;
   #bytes = 0;
-  // The size of all entries applied since the start, including `ENTRY_BYTES` for each.
-  #totalBytes = 0;
-  // `totalBytes` at the index of each flush, from the beginning of the log on.
-  #marks: { readonly index: number; readonly totalBytes: number }[] = [];
   // Ticks since the first of those.
   #ticks = 0;
+  // It has a mark at the index of each flush.
+  readonly #sizes: LogSizes;
   // The part of the limits that applies until the next flush; in (0, 1].
   #share: number;
   #flushing = false;
@@ -63,12 +64,13 @@ export class LogCompaction {
     private readonly limits: UpkeepLimits,
   ) {
     this.#share = 1 - limits.flushPhase;
+    this.#sizes = new LogSizes(deps.log, deps.stateMachine.durable.index);
   }
 
   onApplied(entries: number, bytes: number): void {
     this.#entries += entries;
     this.#bytes += bytes;
-    this.#totalBytes += bytes + entries * ENTRY_BYTES;
+    this.#sizes.add(entries, bytes);
     const { flushBytes, flushEntries } = this.limits;
     if (this.#entries >= flushEntries * this.#share || this.#bytes >= flushBytes * this.#share) this.#start();
   }
@@ -117,11 +119,11 @@ export class LogCompaction {
     this.#waiting = [];
     this.#resetCounters();
     this.#flushing = true;
-    const totalBytes = this.#totalBytes;
+    const { totalBytes } = this.#sizes;
     this.deps.stateMachine.flush((error) => {
       this.#flushing = false;
       if (error !== null) this.deps.fail(error);
-      else this.#marks.push({ index: this.deps.stateMachine.durable.index, totalBytes });
+      else this.#sizes.mark(this.deps.stateMachine.durable.index, totalBytes);
       for (const done of waiting) done(error);
       if (error === null) this.#afterFlush();
     });
@@ -137,28 +139,16 @@ export class LogCompaction {
 
   #compactIfLong(): void {
     const { maxHeldBytes, maxLogBytes, snapshotEntries, keepEntries } = this.limits;
-    const logBytes = this.#logBytes();
+    const { freeBytes, heldFrom, snapshotBytes } = this.deps;
+    const logBytes = this.#sizes.logBytes();
+    const roomBytes = Math.max(logBytes + freeBytes(), MIN_ROOM_BYTES);
+    const maxBytes = Math.min(maxLogBytes, roomBytes / 4);
     let index = this.deps.stateMachine.durable.index - keepEntries;
-    if (logBytes > maxLogBytes) index = Math.max(index, this.#indexBehind(maxLogBytes / 2));
+    if (logBytes > maxBytes) index = Math.max(index, this.#sizes.indexBehind(maxBytes / 2));
     else if (index - this.deps.log.firstIndex() + 1 < snapshotEntries) return;
-    const { heldFrom, snapshotBytes } = this.deps;
-    const mayHold = logBytes < Math.max(maxHeldBytes, snapshotBytes());
+    const mayHold = logBytes < Math.min(Math.max(maxHeldBytes, snapshotBytes()), roomBytes / 2);
     const held = mayHold ? heldFrom() : Number.POSITIVE_INFINITY;
     this.#compactTo(Math.min(index, held), () => {});
-  }
-
-  /** Size of the log up to the applied index, as far as this process has written it. */
-  #logBytes(): number {
-    const first = this.deps.log.firstIndex();
-    this.#marks = this.#marks.filter(({ index }) => index >= first);
-    return this.#totalBytes - (this.#marks[0]?.totalBytes ?? 0);
-  }
-
-  /** Index of the last flush after which so many bytes were applied; 0 if there was none. */
-  #indexBehind(bytes: number): number {
-    let found = 0;
-    for (const { index, totalBytes } of this.#marks) if (this.#totalBytes - totalBytes >= bytes) found = index;
-    return found;
   }
 
   #compactTo(index: number, done: Done): void {

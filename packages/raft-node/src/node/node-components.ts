@@ -186,6 +186,7 @@ export function assembleParts<Result, Local>(
       stateMachine,
       heldFrom: () => hold.heldFrom(),
       snapshotBytes: () => sender.lastBytes,
+      freeBytes: options.freeBytes ?? (() => Number.POSITIVE_INFINITY),
       fail: (error) => hooks.fail('flushing the state or compacting the log failed', error),
     },
     { ...options, flushTicks: toTicks(options, options.flushIntervalMs), flushPhase: flushPhaseOf(self) },

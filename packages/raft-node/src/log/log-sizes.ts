@@ -1,0 +1,52 @@
+/** The size of the log up to the applied index, from marks: indexes at which the sum of all entries so far is known. */
+import type { RaftLog } from '../contracts/raft-log.js';
+
+/** The cost of an entry besides its payload, in the log and in memory. */
+const ENTRY_BYTES = 100;
+
+export class LogSizes {
+  readonly #log: RaftLog;
+  #totalBytes = 0;
+  // Ascending, from the beginning of the log on.
+  #marks: { readonly index: number; readonly totalBytes: number }[] = [];
+
+  /** The entries up to `applied` are not applied again, so their size is taken from the log. */
+  constructor(log: RaftLog, applied: number) {
+    this.#log = log;
+    let index = log.firstIndex() - 1;
+    this.mark(index, 0);
+    for (const { lastIndex, bytes } of log.sizesAtOpen ?? []) {
+      const end = Math.min(lastIndex, applied);
+      if (end <= index) continue;
+      this.add(end - index, bytes);
+      index = end;
+      this.mark(index, this.#totalBytes);
+    }
+  }
+
+  /** Of all entries that were counted, also those that are compacted. */
+  get totalBytes(): number {
+    return this.#totalBytes;
+  }
+
+  add(entries: number, payloadBytes: number): void {
+    this.#totalBytes += payloadBytes + entries * ENTRY_BYTES;
+  }
+
+  /** `totalBytes` is what it was at `index`. */
+  mark(index: number, totalBytes: number): void {
+    this.#marks.push({ index, totalBytes });
+  }
+
+  /** Without the entries before the first mark. */
+  logBytes(): number {
+    const compacted = this.#log.firstIndex() - 1;
+    this.#marks = this.#marks.filter(({ index }) => index >= compacted);
+    return this.#totalBytes - (this.#marks[0]?.totalBytes ?? this.#totalBytes);
+  }
+
+  /** The last mark that so many bytes follow; 0 if there is none. */
+  indexBehind(bytes: number): number {
+    return this.#marks.findLast(({ totalBytes }) => this.#totalBytes - totalBytes >= bytes)?.index ?? 0;
+  }
+}
