@@ -7,6 +7,7 @@ import { Level } from 'level';
 import { toStoreError } from './level-errors.js';
 import { findLevelFault, findManifestFault } from './level-files/verify.js';
 import { type LevelStoreOptions, type ResolvedLevelStoreOptions, resolveLevelStoreOptions } from './level-options.js';
+import { demandRoom } from './rewrite-room.js';
 import type {
   Done,
   Store,
@@ -25,6 +26,8 @@ type Snapshot = ReturnType<RawLevel['snapshot']>;
 const FIRST = Uint8Array.of(0);
 /** No key starts with this many bytes of 255. */
 const BEHIND_ALL = new Uint8Array(64).fill(0xff);
+/** What a table needs for a record besides its key and value. */
+const RECORD_BYTES = 16;
 const NO_RECORDS: readonly StoreRecord[] = Object.freeze([]);
 
 /**
@@ -45,6 +48,22 @@ class RawLevel extends Level<Uint8Array, Uint8Array> {
   async mergeTables(from: Uint8Array, to: Uint8Array): Promise<void> {
     const native = this as unknown as { compactRange(start: Uint8Array, end: Uint8Array): Promise<void> };
     await native.compactRange(from, to);
+  }
+
+  /** Of the tables in a range, with the data that was deleted since they were written. */
+  tableBytes(from: Uint8Array, to: Uint8Array): Promise<number> {
+    const native = this as unknown as { approximateSize(start: Uint8Array, end: Uint8Array): Promise<number> };
+    return native.approximateSize(from, to);
+  }
+
+  /** Of all records, without compression. It stops counting beyond `limit`. */
+  async recordBytes(limit: number): Promise<number> {
+    let bytes = 0;
+    for await (const [key, value] of this.iterator({ fillCache: false } as object)) {
+      bytes += key.length + value.length + RECORD_BYTES;
+      if (bytes > limit) break;
+    }
+    return bytes;
   }
 
   /** Deletes keys that do not exist: for each given key, the first unused one from there on. No other batch may run. */
@@ -115,6 +134,8 @@ export class LevelStore implements Store {
   // The number of running and waiting batches, and a promise that settles after the last of them and never rejects.
   #batches = 0;
   #lastBatch: Promise<void> = Promise.resolve();
+  // The open snapshots and cursors: a rewrite keeps what they can read.
+  readonly #views = new Set<Snapshot | Iterator>();
 
   constructor(level: RawLevel, directory: string, options: ResolvedLevelStoreOptions) {
     this.#level = level;
@@ -182,9 +203,10 @@ export class LevelStore implements Store {
   snapshot(): StoreSnapshot {
     this.#assertOpen('snapshot');
     const snapshot = this.#level.snapshot();
+    this.#views.add(snapshot);
     return {
       cursor: (range) => this.#openCursor(range, snapshot),
-      close: () => release(snapshot),
+      close: () => this.#release(snapshot),
     };
   }
 
@@ -204,6 +226,10 @@ export class LevelStore implements Store {
    */
   async #rewrite({ gte = FIRST, lt = BEHIND_ALL }: StoreRange): Promise<void> {
     const level = this.#level;
+    await demandRoom(this.#directory, {
+      rangeBytes: await level.tableBytes(gte, lt),
+      keptBytes: async (limit) => (this.#views.size > 0 ? Number.POSITIVE_INFINITY : level.recordBytes(limit)),
+    });
     await level.mergeTables(FIRST, FIRST);
     await this.#follow(this.#lastBatch.then(() => level.deleteNothing(gte, lt)));
     await level.mergeTables(gte, lt);
@@ -220,10 +246,17 @@ export class LevelStore implements Store {
     const options = { ...bounds(range), highWaterMarkBytes: this.#options.readAheadBytes, fillCache: false };
     try {
       const iterator = this.#level.iterator(snapshot === undefined ? options : { ...options, snapshot });
-      return new LevelCursor(iterator, this.#directory);
+      this.#views.add(iterator);
+      return new LevelCursor(iterator, this.#directory, () => this.#release(iterator));
     } catch (error) {
       throw toStoreError(error, `cursor in ${this.#directory}`);
     }
+  }
+
+  /** Closing a cursor or snapshot releases memory. Nobody waits for the result; closing the store reports a failure. */
+  #release(view: Snapshot | Iterator): void {
+    this.#views.delete(view);
+    view.close().catch(() => {});
   }
 
   #assertOpen(what: string): void {
@@ -239,7 +272,11 @@ class LevelCursor implements StoreCursor {
   readonly #iterator: Iterator;
   readonly #directory: string;
 
-  constructor(iterator: Iterator, directory: string) {
+  constructor(
+    iterator: Iterator,
+    directory: string,
+    readonly close: () => void,
+  ) {
     this.#iterator = iterator;
     this.#directory = directory;
   }
@@ -257,10 +294,6 @@ class LevelCursor implements StoreCursor {
       (error: unknown) => done(toStoreError(error, `read from ${this.#directory}`), NO_RECORDS),
     );
   }
-
-  close(): void {
-    release(this.#iterator);
-  }
 }
 
 function bounds(range: StoreRange): { gte?: Uint8Array; lt?: Uint8Array; reverse: boolean } {
@@ -276,9 +309,4 @@ function settle(promise: Promise<void>, doing: string, done: Done): void {
     () => done(null),
     (error: unknown) => done(toStoreError(error, doing)),
   );
-}
-
-/** Closing a cursor or snapshot releases memory. Nobody waits for the result; closing the store reports a failure. */
-function release(resource: { close(): Promise<void> }): void {
-  resource.close().catch(() => {});
 }

@@ -72,7 +72,7 @@ export interface Store {
   clear(range: StoreRange, done: Done): void;
   /**
    * Releases the disk space of deleted and overwritten records in a range. Changes no record. May take long, and delays
-   * no other call.
+   * no other call. It needs free space for a while; without that, it fails with code `full`, and the store stays usable.
    */
   reclaim(range: StoreRange, done: Done): void;
   /** Waits for running calls. Closing twice is no error. */

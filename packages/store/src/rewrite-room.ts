@@ -1,0 +1,45 @@
+/**
+ * Whether a volume has room for LevelDB to rewrite a range. It writes new tables before it deletes the old ones, and if
+ * that fails, it refuses every later write. So a rewrite must not begin unless it can end.
+ */
+import { readdir, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { StoreError } from './store-error.js';
+import { freeBytes } from './volume.js';
+
+const MIB = 1024 * 1024;
+
+/** The newest levels are merged as a whole, and tables at the ends of the range reach beyond it. */
+const NEIGHBOUR_BYTES = 48 * MIB;
+/** For what is written meanwhile, by this store and others. */
+const SPARE_BYTES = 4 * MIB;
+
+export interface RewriteSizes {
+  /** Of the tables in the range. */
+  readonly rangeBytes: number;
+  /** Of all records that a rewrite keeps. It may return any larger number once it is beyond `limit`. */
+  readonly keptBytes: (limit: number) => Promise<number>;
+}
+
+/** Rejects with StoreError `full`. */
+export async function demandRoom(directory: string, { rangeBytes, keptBytes }: RewriteSizes): Promise<void> {
+  const free = await freeBytes(directory);
+  const room = free - SPARE_BYTES;
+  // The writes in LevelDB's log become a table first.
+  const logBytes = await sizeOfFiles(directory, '.log');
+  let needed = logBytes + Math.min(await sizeOfFiles(directory, '.ldb'), rangeBytes + NEIGHBOUR_BYTES);
+  // If most was deleted, little is written. That takes longer to find out.
+  if (needed > room) needed = Math.min(needed, Math.max(logBytes, await keptBytes(needed)));
+  if (needed <= room) return;
+  const sizes = `up to ${Math.ceil((needed + SPARE_BYTES) / MIB)} MiB are needed, and ${Math.floor(free / MIB)} MiB are free`;
+  throw new StoreError('full', `the disk of ${directory} has too little room to rewrite its files: ${sizes}`);
+}
+
+/** LevelDB may delete files meanwhile. */
+async function sizeOfFiles(directory: string, ending: string): Promise<number> {
+  let bytes = 0;
+  for (const name of await readdir(directory)) {
+    if (name.endsWith(ending)) bytes += (await stat(join(directory, name)).catch(() => null))?.size ?? 0;
+  }
+  return bytes;
+}
