@@ -1,64 +1,107 @@
 /**
  * Automatic compaction: the leader deletes history that is older than a duration or a number of revisions. The modes
- * are etcd's: `periodic` checks ten times per retention, and at least every six minutes; `revision` every five minutes.
+ * are etcd's: `periodic` notes the revision ten times per retention, and at least every six minutes; `revision` every
+ * five minutes. Every member keeps such a timeline, so that neither a restart nor a new leader begins the wait anew.
  */
 import { commands } from '@understudy/state-machine';
 import type { AutoCompaction as Policy } from '../config/config.js';
 import type { Member } from '../member/member.js';
 import type { Logger } from '../telemetry/logger.js';
+import { RevisionTimeline, type TimelinePlace } from './revision-timeline.js';
 
 const REVISION_INTERVAL_MS = 5 * 60 * 1000;
 const MAX_PERIODIC_INTERVAL_MS = 6 * 60 * 1000;
 const MIN_PERIODIC_INTERVAL_MS = 10;
 const PERIODIC_SAMPLES = 10;
+/** Of a long retention. */
+const MAX_SAMPLES = 1000;
+const MIN_SAVE_INTERVAL_MS = 250;
+/** Time that was not saved does not count after a restart. So a young process checks more often, and loses at most this part. */
+const UNSAVED_PART = 0.2;
 
 export class AutoCompaction {
   readonly #member: Member;
-  readonly #policy: Exclude<Policy, { mode: 'off' }>;
   readonly #logger: Logger;
-  readonly #timer: NodeJS.Timeout;
-  /** For periodic mode: the revision at each check within the last retention, oldest first. */
-  readonly #samples: { readonly atMs: number; readonly revision: number }[] = [];
+  readonly #timeline: RevisionTimeline;
+  readonly #retentionMs: number;
+  readonly #retentionRevisions: number;
+  readonly #intervalMs: number;
+  readonly #startedAtMs = performance.now();
+  #timer: NodeJS.Timeout | undefined;
+  // On the timeline.
+  #sampleAtMs = 0;
+  #saveAtMs = 0;
+  #stopped = false;
 
-  constructor(member: Member, policy: Exclude<Policy, { mode: 'off' }>, logger: Logger) {
+  constructor(member: Member, policy: Exclude<Policy, { mode: 'off' }>, logger: Logger, place: TimelinePlace) {
     this.#member = member;
-    this.#policy = policy;
     this.#logger = logger;
-    const interval =
+    this.#timeline = new RevisionTimeline(place);
+    this.#retentionMs = policy.mode === 'periodic' ? policy.retentionMs : 0;
+    this.#retentionRevisions = policy.mode === 'revision' ? policy.retentionRevisions : 0;
+    this.#intervalMs =
       policy.mode === 'revision'
         ? REVISION_INTERVAL_MS
-        : clamp(policy.retentionMs / PERIODIC_SAMPLES, MIN_PERIODIC_INTERVAL_MS, MAX_PERIODIC_INTERVAL_MS);
-    this.#timer = setInterval(() => this.#check(), interval);
+        : clamp(Math.floor(policy.retentionMs / PERIODIC_SAMPLES), MIN_PERIODIC_INTERVAL_MS, MAX_PERIODIC_INTERVAL_MS);
+    void this.#timeline
+      .load()
+      .catch((error: unknown) => logger.warn({ err: error }, 'automatic compaction counts its retention from now'))
+      .then(() => this.#schedule(this.#timeline.nowMs));
   }
 
   stop(): void {
-    clearInterval(this.#timer);
+    this.#stopped = true;
+    clearTimeout(this.#timer);
+  }
+
+  /** `checkedAtMs` is on the timeline. */
+  #schedule(checkedAtMs: number): void {
+    if (this.#stopped) return;
+    this.#sampleAtMs = (Math.floor(checkedAtMs / this.#intervalMs) + 1) * this.#intervalMs;
+    const soonMs = Math.max(MIN_SAVE_INTERVAL_MS, (performance.now() - this.#startedAtMs) * UNSAVED_PART);
+    this.#timer = setTimeout(() => this.#check(), Math.ceil(clamp(this.#sampleAtMs - checkedAtMs, 1, soonMs)));
   }
 
   #check(): void {
-    const target = this.#target(performance.now());
-    const { node, state } = this.#member;
-    if (target === null || !node.isLeader || target <= state.mvcc.compactedRevision || target < 1) return;
-    this.#member.propose(commands.compactByPolicy, { revision: target, physical: false }).then(
-      (result) => {
-        // It is refused if a client has compacted to that revision or further meanwhile.
-        if (result.ok) this.#logger.info({ revision: target }, 'compacted automatically');
-      },
-      (error: unknown) => this.#logger.warn({ err: error, revision: target }, 'automatic compaction failed'),
-    );
+    const timeline = this.#timeline;
+    const { nowMs, newest } = timeline;
+    const { revision } = this.#member.state.mvcc;
+    const isNews =
+      newest === undefined || (revision > newest[1] && nowMs - newest[0] >= this.#retentionMs / MAX_SAMPLES);
+    const samples = isNews && nowMs >= this.#sampleAtMs;
+    if (samples) timeline.add(revision);
+    const due = timeline.revisionBefore(this.#retentionMs);
+    // Otherwise nothing waits for time to pass.
+    if (samples || due !== revision) this.#save(nowMs);
+    this.#compact(due - this.#retentionRevisions);
+    this.#schedule(nowMs);
   }
 
-  /** The revision to compact to; null if there is none yet. */
-  #target(nowMs: number): number | null {
-    const { revision } = this.#member.state.mvcc;
-    if (this.#policy.mode === 'revision') return revision - this.#policy.retentionRevisions;
-    this.#samples.push({ atMs: nowMs, revision });
-    const { retentionMs } = this.#policy;
-    const firstKept = this.#samples.findIndex(({ atMs }) => nowMs - atMs < retentionMs);
-    const due = firstKept === -1 ? this.#samples.length : firstKept;
-    if (due === 0) return null;
-    const [last] = this.#samples.splice(0, due).slice(-1);
-    return last?.revision ?? null;
+  #save(nowMs: number): void {
+    if (nowMs < this.#saveAtMs) return;
+    this.#saveAtMs = Number.POSITIVE_INFINITY;
+    void this.#timeline
+      .save()
+      .catch((error: unknown) => {
+        if (!this.#stopped) this.#logger.warn({ err: error }, 'could not save the timeline of automatic compaction');
+      })
+      .then(() => {
+        this.#saveAtMs = nowMs + MIN_SAVE_INTERVAL_MS;
+      });
+  }
+
+  #compact(revision: number): void {
+    const { node, state } = this.#member;
+    if (!node.isLeader || revision <= state.mvcc.compactedRevision || revision < 1) return;
+    // After a start, the state may not be there yet.
+    if (revision > state.mvcc.revision) return;
+    this.#member.propose(commands.compactByPolicy, { revision, physical: false }).then(
+      (result) => {
+        // It is refused if a client has compacted to that revision or further meanwhile.
+        if (result.ok) this.#logger.info({ revision }, 'compacted automatically');
+      },
+      (error: unknown) => this.#logger.warn({ err: error, revision }, 'automatic compaction failed'),
+    );
   }
 }
 

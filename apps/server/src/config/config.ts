@@ -84,6 +84,8 @@ export interface Config {
   readonly maxClusterVersion?: number;
   /** How long all members must have run a release before this member, as the leader, raises the version to it. */
   readonly clusterVersionDelayMs?: number;
+  /** 0: it follows the quota. */
+  readonly maxLogBytes?: number;
   /** 0 for no ballast. */
   readonly ballastBytes: number;
   readonly forceNewCluster: boolean;
@@ -172,6 +174,7 @@ export function resolveConfig(flags: ParsedFlags, terminal: boolean, hosts: Disc
     strictReconfigCheck: flags.boolean('strict-reconfig-check') ?? true,
     maxClusterVersion: inRange(flags, 'max-cluster-version', NEWEST_CLUSTER_VERSION, 1, NEWEST_CLUSTER_VERSION),
     clusterVersionDelayMs: flags.count('cluster-version-delay') ?? CLUSTER_VERSION_DELAY_MS,
+    maxLogBytes: flags.count('max-log-bytes') ? inRange(flags, 'max-log-bytes', 0, 1024 * 1024, 2 ** 40) : 0,
     ballastBytes: flags.count('ballast-bytes') ?? 16 * 1024 * 1024,
     forceNewCluster: flags.boolean('force-new-cluster') ?? false,
     walParanoid: flags.boolean('wal-paranoid') ?? false,

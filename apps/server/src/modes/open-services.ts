@@ -115,7 +115,9 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
   const version = new VersionRaiser(member);
   const stopFollowingVersion = followClusterVersion(member, deps.log);
   const compaction =
-    config.autoCompaction.mode === 'off' ? null : new AutoCompaction(member, config.autoCompaction, logger);
+    config.autoCompaction.mode === 'off'
+      ? null
+      : new AutoCompaction(member, config.autoCompaction, logger, { ...deps.files, clusterId: deps.clusterId });
   const corruption = new CorruptionCheck(member, leaderCalls, config);
   state.counts.onGranted = (ttl) => metrics.works.leaseTtl.observe(ttl);
   state.counts.onApplied = (command, ok, durationMs) => metrics.operations.applied(command, ok, durationMs);

@@ -11,6 +11,7 @@ import {
   type MoveLeaderRequest,
   type MoveLeaderResponse,
   RpcError,
+  StatusCode,
   StatusResponse,
 } from '@understudy/protocol';
 import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
@@ -126,6 +127,11 @@ class Defragmentation {
     counts.defragmenting = 1;
     this.#running ??= timed(works.defragment, () => state.defragment())
       .then(() => logger.info({ ms: Math.round(performance.now() - began) }, 'gave disk space back'))
+      .catch((error: unknown) => {
+        if ((error as { code?: unknown }).code !== 'full') throw error;
+        logger.warn({ err: error }, 'the disk has too little room for a defragmentation');
+        throw new RpcError(StatusCode.RESOURCE_EXHAUSTED, (error as Error).message);
+      })
       .finally(() => {
         this.#running = null;
         counts.defragmenting = 0;

@@ -18,6 +18,7 @@ import {
   type Incarnation,
   type ReplicatedState,
 } from '@understudy/state-machine';
+import type { Disk } from '@understudy/store';
 import type { WsTransport } from '@understudy/transport-ws';
 import type { WalLevel } from '@understudy/wal-level';
 import type { Config } from '../config/config.js';
@@ -30,6 +31,7 @@ import { libraryLogger } from '../telemetry/logger.js';
 import { PeerTimings } from '../telemetry/peer-timings.js';
 import { versionReport } from '../version.js';
 import { forceByFlag } from './force-by-flag.js';
+import { logBounds } from './log-bounds.js';
 import { MembershipWatch } from './membership-watch.js';
 import { closeLog, openMemberLog, type StartContext } from './open-member-log.js';
 import { type MemberTransportDeps, openMemberTransport } from './open-member-transport.js';
@@ -64,6 +66,8 @@ export interface OpenMember {
   readonly peerTimings: PeerTimings;
   readonly ballast: Ballast;
   readonly knownFile: KnownMembersFile;
+  /** For further files of the member. */
+  readonly files: { readonly disk: Disk; readonly folder: string };
   /** Connects a removed member to those that are members by now. */
   meet(contacts: MemberPlan['contacts']): void;
   /** `handler` answers calls that other members send to the leader. They fail until it is set. */
@@ -89,7 +93,7 @@ export async function openMember(deps: OpenMemberDeps, config: Config, context: 
   const directory = await openDataDirectory(config.dataDir, deps.environment.disk);
   if (config.forceNewCluster) await forceByFlag(config, deps.logger);
   const disk = new DiskTimings();
-  const ballast = new Ballast(config.dataDir, config.ballastBytes, deps.logger);
+  const ballast = new Ballast(config.dataDir, config.ballastBytes, deps.logger, deps.environment.disk);
   try {
     return await openParts(deps, config, context, { directory, disk, ballast });
   } catch (error) {
@@ -179,6 +183,7 @@ async function startMember(deps: OpenMemberDeps, config: Config, parts: MemberPa
       flushEntries: Math.min(FLUSH_ENTRIES, config.snapshotCount),
       flushBytes: FLUSH_BYTES,
       keepEntries: config.catchUpEntries,
+      ...logBounds(config, deps.environment.disk, parts.directory.member),
       learnerSource: config.learnerSource,
       learnerBytesPerSecond: config.learnerBytesPerSecond,
       validateConfChange: (change) => state.refuseConfChange(change),
@@ -218,6 +223,7 @@ async function startMember(deps: OpenMemberDeps, config: Config, parts: MemberPa
     peerTimings,
     ballast,
     knownFile,
+    files: { disk: deps.environment.disk, folder: parts.directory.member },
     meet: (contacts) => membership.meet(contacts),
     setPeerCallHandler: (handler) => {
       onPeerCall = handler;

@@ -33,6 +33,14 @@ export const STORAGE_FLAGS: FlagGroup = {
       help: 'entries kept in the log for slow members when it is compacted',
     },
     {
+      name: 'max-log-bytes',
+      own: true,
+      kind: 'count',
+      value: 'bytes',
+      fallback: '0',
+      help: 'size at which the log is compacted, however few its entries; 0 for a quarter of the quota, within 16 and 256 MiB; it is less on a disk with little room',
+    },
+    {
       name: 'quota-backend-bytes',
       kind: 'integer',
       value: 'bytes',
