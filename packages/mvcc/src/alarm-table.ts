@@ -20,7 +20,9 @@ export class AlarmTable {
   }
 
   active(type: AlarmType): boolean {
-    return this.rows.size > 0 && this.list(type).length > 0;
+    if (this.rows.size === 0) return false;
+    for (const alarm of this.rows.values()) if (type === AlarmType.none || alarm.type === type) return true;
+    return false;
   }
 
   /** Null if the type is unknown. Raising an alarm again has no effect. */

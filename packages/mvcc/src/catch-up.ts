@@ -1,7 +1,8 @@
 /**
  * Reads history for watchers that are behind, a limited number of records and bytes at a time, in whole revisions. For
  * a single key, the index gives its versions directly. For ranges, history is read in order, once for all watchers that
- * need the same revisions. The watchers take turns. The events of a large revision are gathered in several steps, and sent
+ * need the same revisions. The watchers take turns, and every fourth turn of a range goes to the range that is furthest
+ * behind: so all meet, and history is not read once for each. The events of a large revision are gathered in several steps, and sent
  * in the last one.
  */
 import type { Store, StoreRecord } from '@understudy/store';
@@ -43,6 +44,8 @@ export class CatchUp {
   private reading = false;
   private closed = false;
   private long: LongRead | null = null;
+  /** How often history was read for ranges. */
+  private turns = 0;
   /** Records read in this step, plus one for each watcher that it served. */
   private records = 0;
   private bytes = 0;
@@ -70,15 +73,29 @@ export class CatchUp {
         this.continueLong(this.long);
         continue;
       }
-      const watcher = this.deps.hub.behind.first() as Watcher;
+      const watcher = this.deps.hub.behind.first as Watcher;
       this.records++;
       if (this.deps.hub.endIfCompacted(watcher)) continue;
-      const first = watcher.minRevision;
       if (watcher.to === null) this.followKey(watcher);
-      else if (first < this.deps.state.log.first) this.followStore(first);
-      else if (this.isLong(this.recordsOf(first))) this.followLongRevision(first);
-      else this.advanceFrom(first, this.gatherMemory(first, first));
+      else this.followRanges(++this.turns % 4 === 0 ? this.earliest(watcher) : watcher.minRevision);
     }
+  }
+
+  private followRanges(first: number): void {
+    if (first < this.deps.state.log.first) this.followStore(first);
+    else if (this.isLong(this.recordsOf(first))) this.followLongRevision(first);
+    else this.advanceFrom(first, this.gatherMemory(first, first));
+  }
+
+  /** The lowest revision that a range from `watcher` on needs, and that can be read now. */
+  private earliest(watcher: Watcher): number {
+    const { state, unread } = this.deps;
+    const readable = Math.max(state.compacted, unread === null || unread.isPassed ? 0 : unread.revision + 1);
+    let first = watcher.minRevision;
+    for (let other = watcher.next; other !== null; other = other.next) {
+      if (other.to !== null && other.minRevision >= readable) first = Math.min(first, other.minRevision);
+    }
+    return first;
   }
 
   /** A read of the store ends with fewer records, unless a revision has more. */

@@ -17,6 +17,16 @@ export class Change {
     this.deletion = isTombstone(record);
   }
 
+  /** Whether the key may have had a version before this change that is compacted. */
+  get lacksPrevKv(): boolean {
+    return !this.creates && mainOf(this.record) <= this.state.compacted;
+  }
+
+  /** A put that creates the key has no previous version, even if the same revision deleted the key first: as in etcd. */
+  private get creates(): boolean {
+    return !this.deletion && createRevisionOf(this.record) === mainOf(this.record);
+  }
+
   event(withPrevKv: boolean): Event {
     if (withPrevKv) {
       this.withPrevKv ??= this.make(this.before());
@@ -33,13 +43,10 @@ export class Change {
 
   /** The key's version before the revision of the change, if it is not compacted. */
   private before(): KeyValue | undefined {
-    // A put that creates the key has no previous version, even if the same revision deleted the key first: as in etcd.
-    if (!this.deletion && createRevisionOf(this.record) === mainOf(this.record)) return undefined;
-    const revision = mainOf(this.record) - 1;
-    if (revision < this.state.compacted) return undefined;
+    if (this.creates || this.lacksPrevKv) return undefined;
     const entry = this.state.index.get(this.key);
     if (entry === undefined) return undefined;
-    const position = entry.positionAt(revision);
+    const position = entry.positionAt(mainOf(this.record) - 1);
     if (position < 0 || !entry.liveAt(position)) return undefined;
     return keyValueOf(this.state.reader.copy(entry, position), false);
   }

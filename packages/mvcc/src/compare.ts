@@ -4,7 +4,7 @@ import { KeyCursor } from './key-cursor.js';
 import type { KeyEntry } from './key-entry.js';
 import type { KeyValue } from './key-value.js';
 import type { KvState } from './kv-state.js';
-import { atOnce, type Steps, stepKeys, stepReads } from './long-change.js';
+import { atOnce, Pace, type Steps } from './long-change.js';
 import { type Compare, CompareResult, CompareTarget } from './request.js';
 import { keyValueOf, valueBytesOf } from './version-record.js';
 
@@ -20,20 +20,20 @@ const noVersion: KeyValue = {
 };
 
 export function holds(state: KvState, compare: Compare): boolean {
-  if (compare.rangeEnd.length > 0) return atOnce(holdsForRange(state, compare));
+  if (compare.rangeEnd.length > 0) return atOnce(holdsInSteps(state, compare, new Pace()));
   const entry = state.index.get(keyOf(compare.key));
   return entry?.live === true ? holdsFor(state, compare, entry) : holdsForNone(compare);
 }
 
 /** A comparison over a range must hold for every key. If there is no key, it is made with zeros. */
-export function* holdsForRange(state: KvState, compare: Compare): Steps<boolean> {
-  const keysAStep = compare.target === CompareTarget.value ? stepReads : stepKeys;
+export function* holdsInSteps(state: KvState, compare: Compare, pace: Pace): Steps<boolean> {
+  if (pace.isDue('read')) yield;
+  if (compare.rangeEnd.length === 0) return holds(state, compare);
+  const work = compare.target === CompareTarget.value ? 'read' : 'visit';
   const cursor = new KeyCursor(state.index, keyOf(compare.key), endOf(compare.rangeEnd));
   let found = false;
-  let visited = 0;
-  for (let entry = cursor.next(); entry !== null; entry = cursor.next()) {
-    if (++visited % keysAStep === 0) yield;
-    if (!entry.live) continue;
+  for (let entry = cursor.nextLive(); entry !== null; entry = cursor.nextLive()) {
+    if (pace.isDue(work)) yield;
     found = true;
     if (!holdsFor(state, compare, entry)) return false;
   }
@@ -44,12 +44,13 @@ export function* holdsForRange(state: KvState, compare: Compare): Steps<boolean>
  * Like `holds`, in steps, for the state at `revision`. Keys may change between the steps, but compaction must remove
  * nothing.
  */
-export function* holdsAt(state: KvState, compare: Compare, revision: number): Steps<boolean> {
+export function* holdsAt(state: KvState, compare: Compare, revision: number, pace: Pace): Steps<boolean> {
+  if (pace.isDue('read')) yield;
   const from = keyOf(compare.key);
   const to = compare.rangeEnd.length === 0 ? `${from}\0` : endOf(compare.rangeEnd);
   let found = false;
   let cursor = new KeyCursor(state.index, from, to);
-  for (let visited = 1; ; visited++) {
+  for (;;) {
     const entry = cursor.next();
     if (entry === null) return found || holdsForNone(compare);
     const position = entry.positionAt(revision);
@@ -60,7 +61,7 @@ export function* holdsAt(state: KvState, compare: Compare, revision: number): St
         : holdsForVersion(compare, keyValueOf(state.reader.peek(entry, position), false));
       if (!isMatch) return false;
     }
-    if (visited % stepReads !== 0) continue;
+    if (!pace.isDue('read')) continue;
     const { resumeAt } = cursor;
     yield;
     // New keys make the old cursor invalid.

@@ -9,6 +9,7 @@ export { EventType } from './key-value.js';
 export type { LeaseView } from './lease-table.js';
 export type { LeaseCheckpoint, Lessor } from './lessor.js';
 export { LongChange } from './long-change.js';
+export type { Memory, MemoryUse } from './memory-use.js';
 export type { OpenOutcome } from './mvcc.js';
 export { Mvcc } from './mvcc.js';
 export type { MvccDeps } from './mvcc-deps.js';

@@ -13,7 +13,7 @@ export class KeyCursor {
 
   /** Begins at the first key at or above `from`; ends before `to`. */
   constructor(
-    tree: KeyTree,
+    private readonly tree: KeyTree,
     private readonly from: string,
     private readonly to: string,
   ) {
@@ -38,5 +38,28 @@ export class KeyCursor {
     }
     this.last = this.table.entry(this.leaf.ids[this.at++] as number);
     return this.last;
+  }
+
+  /** Like `next`, for the keys that exist now. Any number of deleted keys in a row costs one descent of the tree. */
+  nextLive(): KeyEntry | null {
+    for (;;) {
+      if (this.leaf.live === 0 && !this.leaveDeadLeaf()) return null;
+      const entry = this.next();
+      if (entry === null || entry.live) return entry;
+    }
+  }
+
+  /** False if no live key follows. */
+  private leaveDeadLeaf(): boolean {
+    const { tree, table } = this;
+    const [first] = this.leaf.ids;
+    if (first === undefined) return this.leaf.next !== null;
+    const rank = tree.liveBefore(table.entry(first).key);
+    if (rank === tree.live) return false;
+    const key = tree.liveKeyAt(rank);
+    this.leaf = tree.leafFor(key);
+    this.at = table.lowerBound(this.leaf.ids, key);
+    this.end = table.lowerBound(this.leaf.ids, this.to);
+    return true;
   }
 }

@@ -63,7 +63,9 @@ export class KeyPage {
 
   /** Returns a row that has this name. Its other fields are to be set. */
   add(key: string): number {
-    if (this.namesEnd + key.length > this.names.length) this.moveNames(2 * this.nameBytes + key.length);
+    if (this.namesEnd + key.length > this.names.length) {
+      this.moveNames(Math.min(2 * this.nameBytes, 1.25 * maxNameBytes) + key.length);
+    }
     const row = this.free.pop() ?? this.newRow();
     this.rows.setUint32(row * rowBytes + Row.nameAt, this.namesEnd, true);
     this.rows.setUint32(row * rowBytes + Row.nameLength, key.length, true);

@@ -133,8 +133,8 @@ export class LeaseTable {
     }
   }
 
-  view(lease: Lease): LeaseView {
-    const keys = Array.from(this.keysOf(lease), ({ key }) => key).sort();
+  view(lease: Lease, withKeys: boolean): LeaseView {
+    const keys = withKeys ? Array.from(this.keysOf(lease), ({ key }) => key).sort() : [];
     return { id: lease.id, grantedTtl: lease.ttl, remainingTtl: lease.remainingTtl, keys: keys.map(bytesOf) };
   }
 

@@ -16,6 +16,19 @@ export const stepReads = 500;
 /** Each `yield` ends a step. */
 export type Steps<Result> = Generator<undefined, Result>;
 
+/** Spreads work over steps that consists of many short parts, as a transaction does. */
+export class Pace {
+  private keys = 0;
+
+  /** Counts the visit of a key, or a read, which costs more. True if the step has done its share, and must end. */
+  isDue(work: 'visit' | 'read'): boolean {
+    this.keys += work === 'visit' ? 1 : stepKeys / stepReads;
+    if (this.keys < stepKeys) return false;
+    this.keys = 0;
+    return true;
+  }
+}
+
 export function* noSteps(): Steps<void> {
   // There is nothing to do.
 }

@@ -6,17 +6,18 @@
  */
 import type { StoreRange } from '@understudy/store';
 import type { AlarmTable } from './alarm-table.js';
-import type { AuthState } from './auth/auth-state.js';
+import type { Access, AuthState } from './auth/auth-state.js';
 import { CatchUp } from './catch-up.js';
 import { Compaction } from './compaction.js';
 import { Flush, type FlushBatch, type FlushWalk } from './flush.js';
 import { IndexSave } from './index-save.js';
 import { bytesOf } from './key-bytes.js';
-import { isLongDecision, keysInSpan, longComparisons } from './keys-concerned.js';
+import { hasLongComparisons, isLongDecision, keysInSpan } from './keys-concerned.js';
 import type { KvState } from './kv-state.js';
 import { Lease, type LeaseView } from './lease-table.js';
 import { Lessor } from './lessor.js';
 import { atOnce, LongChange, longKeys, type MaybeLong, type Steps } from './long-change.js';
+import { type Memory, type MemoryUse, memoryOfResponse, memoryOfState } from './memory-use.js';
 import type { MvccDeps } from './mvcc-deps.js';
 import { type Damage, MvccError } from './mvcc-error.js';
 import { type MvccStats, statsOf } from './mvcc-stats.js';
@@ -223,7 +224,7 @@ export class Mvcc {
 
   /** Like `txn`, in steps as with `startDeleteRange`. */
   startTxn(request: TxnRequest): MaybeLong<Outcome<TxnResponse>> {
-    if (longComparisons(this.state, request).length > 0 && checkAppliedTxn(request) === null) {
+    if (hasLongComparisons(this.state, request) && checkAppliedTxn(request) === null) {
       return this.begin(compareInSteps(this.state, request, this.gatherEvents));
     }
     const decision = this.decideTxn(request);
@@ -240,6 +241,8 @@ export class Mvcc {
     this.assertNoLongChange();
     if (revision <= this.state.compacted) return refuse('compacted');
     if (revision > this.state.revision) return refuse('future-revision');
+    // Watches that are up to date get their previous versions while these can still be read.
+    this.endApply();
     this.compaction.hashes.add(revision, this.state.compacted);
     this.state.compacted = revision;
     this.signal();
@@ -278,9 +281,10 @@ export class Mvcc {
     return { ok: true, remainingTtl: lease.remainingTtl };
   }
 
-  lease(id: bigint): LeaseView | undefined {
+  /** Listing the keys sorts them all. With `withKeys` false, the list is empty. */
+  lease(id: bigint, withKeys = true): LeaseView | undefined {
     const lease = this.state.leases.get(id);
-    return lease === undefined ? undefined : this.state.leases.view(lease);
+    return lease === undefined ? undefined : this.state.leases.view(lease, withKeys);
   }
 
   /** Whether `holds` is true for every key on the lease; true if there is no such lease. */
@@ -289,6 +293,14 @@ export class Mvcc {
     if (lease === undefined) return true;
     for (const { key } of this.state.leases.keysOf(lease)) if (!holds(bytesOf(key))) return false;
     return true;
+  }
+
+  /** Whether a user may read, or write, every key on the lease; true if there is no such lease. */
+  mayAccessLease(user: string, access: Access, id: bigint): boolean {
+    const { auth, leases, index } = this.state;
+    const lease = leases.get(id);
+    if (lease === undefined || lease.keyCount === 0 || auth.isRoot(user)) return true;
+    return auth.permitted(user)[access].hasAllOf(lease, leases, (key) => index.get(key)?.lease === lease);
   }
 
   /** Ascending. */
@@ -405,6 +417,16 @@ export class Mvcc {
   /** Ranges of the store that together contain all records, with a similar number of versions in each. */
   recordRanges(pieces: number): StoreRange[] {
     return piecesOf(this.deps.prefix, this.state.revision, pieces);
+  }
+
+  /** Estimates what the state keeps in memory, apart from caches and records that are not flushed. */
+  memory(): MemoryUse {
+    return memoryOfState(this.state);
+  }
+
+  /** Estimates what the response to a transaction would take, whichever branches are chosen. */
+  memoryOfResponse(request: TxnRequest): Memory {
+    return memoryOfResponse(this.state, request);
   }
 
   stats(): MvccStats {

@@ -3,14 +3,21 @@
  * own, which is part of the sum over all records.
  */
 import { crc32c, type StoreWrite } from '@understudy/store';
+import { keyOf } from './key-bytes.js';
 import { namedKey } from './record-key.js';
 import type { NamedKind, RunningSum } from './records-sum.js';
 import { decodeRow, encodeRow, stateChecksumOf } from './state-record.js';
 
 interface Row<T> {
   readonly value: T;
+  readonly heapBytes: number;
   /** Checksum of the stored record; null if none is stored. */
   stored: number | null;
+}
+
+interface Estimate<T> {
+  /** The heap that a row takes. */
+  heapBytesOf(value: T): number;
 }
 
 export class NamedTable<T extends object> {
@@ -18,7 +25,13 @@ export class NamedTable<T extends object> {
   /** Rows that the next flush writes or deletes, with the checksums of their stored records. */
   private readonly changed = new Map<string, number | null>();
 
-  constructor(private readonly kind: NamedKind) {}
+  /** The estimate for all rows. */
+  heapBytes = 0;
+
+  constructor(
+    private readonly kind: NamedKind,
+    private readonly estimate: Estimate<T> = { heapBytesOf: () => 0 },
+  ) {}
 
   get size(): number {
     return this.rows.size;
@@ -34,17 +47,25 @@ export class NamedTable<T extends object> {
   }
 
   names(): string[] {
-    return [...this.rows.keys()].sort((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)));
+    // As latin-1, the bytes of a name compare natively.
+    const encoded = Array.from(this.rows.keys(), (name) => ({ name, bytes: keyOf(Buffer.from(name)) }));
+    return encoded.sort((a, b) => (a.bytes < b.bytes ? -1 : 1)).map(({ name }) => name);
+  }
+
+  /** In any order. Rows may be replaced meanwhile. */
+  *values(): Generator<T> {
+    for (const { value } of this.rows.values()) yield value;
   }
 
   set(name: string, value: T): void {
-    const stored = this.markChanged(name);
-    this.rows.set(name, { value, stored });
+    this.place(name, value, this.markChanged(name));
   }
 
   delete(name: string): void {
-    if (!this.rows.has(name)) return;
+    const row = this.rows.get(name);
+    if (row === undefined) return;
     this.markChanged(name);
+    this.heapBytes -= row.heapBytes;
     this.rows.delete(name);
   }
 
@@ -53,7 +74,7 @@ export class NamedTable<T extends object> {
     const { name, value } = decodeRow(record);
     if (Buffer.compare(namedKey(0, this.kind, name).subarray(1), key.subarray(1)) !== 0) return false;
     const stored = stateChecksumOf(record);
-    this.rows.set(name, { value: value as T, stored });
+    this.place(name, value as T, stored);
     sum.add(this.kind, hashOf(name), 0, stored);
     return true;
   }
@@ -73,6 +94,12 @@ export class NamedTable<T extends object> {
       }
     }
     this.changed.clear();
+  }
+
+  private place(name: string, value: T, stored: number | null): void {
+    const heapBytes = this.estimate.heapBytesOf(value);
+    this.heapBytes += heapBytes - (this.rows.get(name)?.heapBytes ?? 0);
+    this.rows.set(name, { value, heapBytes, stored });
   }
 
   private markChanged(name: string): number | null {

@@ -7,7 +7,7 @@ import { KeyCursor } from './key-cursor.js';
 import type { KeyEntry } from './key-entry.js';
 import type { KeyValue } from './key-value.js';
 import type { KvState } from './kv-state.js';
-import { noSteps, type Steps, stepKeys, stepReads } from './long-change.js';
+import { noSteps, Pace, type Steps, stepKeys, stepReads } from './long-change.js';
 import type { Outcome, Refusal } from './outcome.js';
 import { RangeCursor } from './range-cursor.js';
 import type { DeleteRangeRequest, PutRequest, RangeRequest } from './request.js';
@@ -94,17 +94,13 @@ export function deleteKey(state: KvState, request: DeleteRangeRequest): Deleted 
 }
 
 /** For a range that is not a single key. */
-export function* deleteKeys(state: KvState, request: DeleteRangeRequest): Steps<Deleted> {
+export function* deleteKeys(state: KvState, request: DeleteRangeRequest, pace: Pace): Steps<Deleted> {
   const prevKvs: KeyValue[] = [];
   let deleted = 0;
-  let visited = 0;
-  const keysAStep = request.prevKv ? stepReads : stepKeys;
   // Valid for all steps, since deletions do not add keys to the index or remove them from it.
   const cursor = new KeyCursor(state.index, keyOf(request.key), endOf(request.rangeEnd));
-  for (let entry = cursor.next(); entry !== null; entry = cursor.next()) {
-    // Also before the first key: a transaction may have many short ranges.
-    if (visited++ % keysAStep === 0) yield;
-    if (!entry.live) continue;
+  for (let entry = cursor.nextLive(); entry !== null; entry = cursor.nextLive()) {
+    if (pace.isDue(request.prevKv ? 'read' : 'visit')) yield;
     if (request.prevKv) prevKvs.push(keyValueOf(state.reader.copy(entry, entry.newest), false));
     state.delete(entry.key, entry);
     deleted++;
@@ -118,7 +114,7 @@ export function* deleteRangeInSteps(
   request: DeleteRangeRequest,
   beforeEnd: () => Steps<void> = noSteps,
 ): Steps<Outcome<DeleteRangeResponse>> {
-  const deleted = yield* deleteKeys(state, request);
+  const deleted = yield* deleteKeys(state, request, new Pace());
   yield* beforeEnd();
   return endDeletion(state, deleted);
 }

@@ -48,6 +48,7 @@ export class PageHistories {
       this.longOf(row).push(main, mark, checksum, size);
     }
     this.counts[row] = count + 1;
+    if (count === shortVersions) this.shrink();
   }
 
   /** dropped <= count(row) */
@@ -62,6 +63,10 @@ export class PageHistories {
       this.used -= roomFor(count) - roomFor(left);
     }
     this.counts[row] = left;
+    this.shrink();
+  }
+
+  private shrink(): void {
     if (this.shared.length > 4 * (this.used + leastRoom * versionWords)) this.pack(0);
   }
 

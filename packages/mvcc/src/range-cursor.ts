@@ -81,15 +81,21 @@ export class RangeCursor {
     state.pins++;
   }
 
+  /** Keys that `prepare` has put in order so far. They are in the heap until the cursor is closed. */
+  get orderedKeys(): number {
+    return this.walked?.size ?? 0;
+  }
+
   /** Continues the walk that an order, a bound or an old revision needs, by at most `maxKeys` keys. True if it is done. */
   prepare(maxKeys: number): boolean {
     if (this.walkAt === null) return true;
     const { state, request, revision, walked } = this;
     const cursor = new KeyCursor(state.index, this.walkAt, endOf(request.rangeEnd));
     const found: Candidate[] = [];
+    const isIndexed = state.isIndexedAt(revision);
     let live = 0;
     for (let visited = 0; visited < maxKeys; visited++) {
-      const entry = cursor.next();
+      const entry = isIndexed ? cursor.nextLive() : cursor.next();
       if (entry === null) {
         this.walkAt = null;
         break;

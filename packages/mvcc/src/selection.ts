@@ -102,7 +102,10 @@ export function countKeys(state: KvState, from: string, to: string, revision: nu
 export function firstKeys(state: KvState, from: string, to: string, revision: number, limit: number): Candidate[] {
   const found: Candidate[] = [];
   const cursor = new KeyCursor(state.index, from, to);
-  for (let entry = cursor.next(); entry !== null && found.length < limit; entry = cursor.next()) {
+  const isIndexed = state.isIndexedAt(revision);
+  while (found.length < limit) {
+    const entry = isIndexed ? cursor.nextLive() : cursor.next();
+    if (entry === null) break;
     const position = entry.positionAt(revision);
     if (position >= 0 && entry.liveAt(position)) found.push(new Candidate(entry, position));
   }
@@ -180,7 +183,7 @@ export function findLastKeys(
   revision: number,
 ): { readonly count: number; readonly from: string } | null {
   const { limit, countOnly, rangeEnd } = request;
-  if (limit === 0 || countOnly || rangeEnd.length === 0 || !isLastKeys(request) || !state.isIndexedAt(revision)) {
+  if (limit <= 0 || countOnly || rangeEnd.length === 0 || !isLastKeys(request) || !state.isIndexedAt(revision)) {
     return null;
   }
   const from = keyOf(request.key);

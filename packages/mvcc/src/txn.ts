@@ -3,11 +3,10 @@
  * transaction. Then the operations of the chosen branches are checked, so that a refused transaction changes nothing.
  * Then they run. All changes make one revision.
  */
-import { holds, holdsAt, holdsForRange } from './compare.js';
+import { holds, holdsAt, holdsInSteps } from './compare.js';
 import type { KeyValue } from './key-value.js';
-import { longComparisons } from './keys-concerned.js';
 import type { KvState } from './kv-state.js';
-import { atOnce, type Steps } from './long-change.js';
+import { atOnce, Pace, type Steps } from './long-change.js';
 import {
   type Deleted,
   deleteKey,
@@ -33,17 +32,14 @@ export interface Decision {
 
 const none: readonly Decision[] = [];
 
-/** Comparisons that are made already, and whether they hold. */
-type Compared = ReadonlyMap<Compare, boolean>;
-
-export function decide(state: KvState, request: TxnRequest, compared: Compared | null = null): Decision {
-  const succeeded = request.compare.every((compare) => compared?.get(compare) ?? holds(state, compare));
+export function decide(state: KvState, request: TxnRequest): Decision {
+  const succeeded = request.compare.every((compare) => holds(state, compare));
   const ops = succeeded ? request.success : request.failure;
   let nested: Decision[] | null = null;
   for (const op of ops) {
     if (op.requestTxn === undefined) continue;
     nested ??= [];
-    nested.push(decide(state, op.requestTxn, compared));
+    nested.push(decide(state, op.requestTxn));
   }
   return { succeeded, ops, nested: nested ?? none };
 }
@@ -111,7 +107,8 @@ export class Comparisons {
   ) {
     this.revision = state.revision;
     this.compacted = state.compacted;
-    this.steps = decideAt(state, request, this.revision);
+    const pace = new Pace();
+    this.steps = decideInSteps(request, (compare) => holdsAt(state, compare, this.revision, pace));
     this.release = state.pin(released);
   }
 
@@ -142,29 +139,30 @@ export function openTxn(
   const responses = ops.map(({ requestRange }) => {
     // The cast is sound: the operation is a nested transaction, and `nested` has a decision for each.
     if (requestRange === undefined) return { txn: openTxn(state, nested[next++] as Decision, revision, released) };
-    return { range: new RangeCursor(state, requestRange, requestRange.revision || revision, released) };
+    const readAt = requestRange.revision > 0 ? requestRange.revision : revision;
+    return { range: new RangeCursor(state, requestRange, readAt, released) };
   });
   return { revision, succeeded, responses };
 }
 
-/** Like `decide`, in steps, for the state at `revision`. */
-function* decideAt(state: KvState, request: TxnRequest, revision: number): Steps<Decision> {
+/** Like `decide`, in steps. */
+function* decideInSteps(request: TxnRequest, test: (compare: Compare) => Steps<boolean>): Steps<Decision> {
   let succeeded = true;
   for (const compare of request.compare) {
-    succeeded = yield* holdsAt(state, compare, revision);
+    succeeded = yield* test(compare);
     if (!succeeded) break;
   }
   const ops = succeeded ? request.success : request.failure;
   const nested: Decision[] = [];
   for (const { requestTxn } of ops) {
-    if (requestTxn !== undefined) nested.push(yield* decideAt(state, requestTxn, revision));
+    if (requestTxn !== undefined) nested.push(yield* decideInSteps(requestTxn, test));
   }
   return { succeeded, ops, nested };
 }
 
 /** Runs the transaction, and ends its revision. */
 export function txnAtOnce(state: KvState, decision: Decision): Outcome<TxnResponse> {
-  return endTxn(state, decision, atOnce(runOps(state, decision)));
+  return endTxn(state, decision, atOnce(runOps(state, decision, new Pace())));
 }
 
 /** Like `decide` and `txnInSteps`, for a transaction that compares very many keys. */
@@ -173,9 +171,8 @@ export function* compareInSteps(
   request: TxnRequest,
   beforeEnd: () => Steps<void>,
 ): Steps<Outcome<TxnResponse>> {
-  const compared = new Map<Compare, boolean>();
-  for (const compare of longComparisons(state, request)) compared.set(compare, yield* holdsForRange(state, compare));
-  const decision = decide(state, request, compared);
+  const pace = new Pace();
+  const decision = yield* decideInSteps(request, (compare) => holdsInSteps(state, compare, pace));
   const reason = refusalOfDecision(state, decision);
   return reason === null ? yield* txnInSteps(state, decision, beforeEnd) : { ok: false, reason };
 }
@@ -186,7 +183,7 @@ export function* txnInSteps(
   decision: Decision,
   beforeEnd: () => Steps<void>,
 ): Steps<Outcome<TxnResponse>> {
-  const responses = yield* runOps(state, decision);
+  const responses = yield* runOps(state, decision, new Pace());
   yield* beforeEnd();
   return endTxn(state, decision, responses);
 }
@@ -195,16 +192,17 @@ function endTxn(state: KvState, { succeeded }: Decision, responses: ResponseOp[]
   return { ok: true, header: undefined, revision: state.endRevision(), succeeded, responses };
 }
 
-function* runOps(state: KvState, decision: Decision): Steps<ResponseOp[]> {
+function* runOps(state: KvState, decision: Decision, pace: Pace): Steps<ResponseOp[]> {
   const responses = new Array<ResponseOp>(decision.ops.length);
   let next = 0;
   for (let i = 0; i < responses.length; i++) {
+    if (pace.isDue('read')) yield;
     const { requestPut, requestDeleteRange, requestRange } = decision.ops[i] as RequestOp;
     if (requestPut !== undefined) {
       responses[i] = putAnswer(state, runPut(state, requestPut));
     } else if (requestDeleteRange !== undefined) {
       const isKey = requestDeleteRange.rangeEnd.length === 0;
-      const found = isKey ? deleteKey(state, requestDeleteRange) : yield* deleteKeys(state, requestDeleteRange);
+      const found = isKey ? deleteKey(state, requestDeleteRange) : yield* deleteKeys(state, requestDeleteRange, pace);
       responses[i] = deleteAnswer(state, found);
     } else if (requestRange !== undefined) {
       const isKey = requestRange.rangeEnd.length === 0;
@@ -214,7 +212,7 @@ function* runOps(state: KvState, decision: Decision): Steps<ResponseOp[]> {
     } else {
       // The cast is sound: the operation is a nested transaction, and `nested` has a decision for each.
       const nested = decision.nested[next++] as Decision;
-      responses[i] = txnAnswer(nested, yield* runOps(state, nested));
+      responses[i] = txnAnswer(nested, yield* runOps(state, nested, pace));
     }
   }
   return responses;

@@ -161,9 +161,25 @@ export class WatchHub {
   }
 
   gatherFor(watcher: Watcher, change: Change): void {
-    if (change.deletion ? watcher.request.noDelete : watcher.request.noPut) return;
-    if (watcher.gathered.length === 0 && watcher.status === 'synced') this.touched.push(watcher);
-    watcher.gathered.push(change.event(watcher.request.prevKv));
+    const { request, gathered } = watcher;
+    if (!watcher.active || (change.deletion ? request.noDelete : request.noPut)) return;
+    if (request.prevKv && request.requiresPrevKv === true && change.lacksPrevKv) {
+      this.endUpTo(watcher, this.state.compacted);
+      return;
+    }
+    if (gathered.length === 0 && watcher.status === 'synced') this.touched.push(watcher);
+    const event = change.event(request.prevKv);
+    const beyond = gathered.push(event) - 1 - (request.maxEvents ?? gathered.length);
+    if (beyond >= 0 && gathered[beyond]?.kv.modRevision === event.kv.modRevision) {
+      this.endUpTo(watcher, event.kv.modRevision);
+    }
+  }
+
+  /** Ends a watcher that cannot get its events up to and including `revision`. */
+  private endUpTo(watcher: Watcher, revision: number): void {
+    this.cancel(watcher);
+    watcher.gathered = [];
+    watcher.sink.compacted(revision + 1);
   }
 
   /** Before history from revision `first` to `last` is read in several steps, for all watchers that need nothing before it. */
@@ -246,14 +262,9 @@ export class WatchHub {
   }
 
   private leave(watcher: Watcher): void {
-    if (watcher.status === 'synced') this.synced.remove(watcher);
-    else if (watcher.status === 'waiting') this.waiting.delete(watcher);
+    if (watcher.status === 'waiting') this.waiting.delete(watcher);
     else if (watcher.status === 'blocked') this.blocked.delete(watcher);
-    else if (watcher.status === 'behind') {
-      // It is in one of them.
-      this.behind.remove(watcher);
-      this.reading.remove(watcher);
-    }
+    else watcher.group?.remove(watcher);
   }
 
   private offer(watcher: Watcher, revision: number): void {

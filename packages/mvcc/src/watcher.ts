@@ -1,6 +1,7 @@
 /** The types of a watch: its request, its batches of events, and the flow control for slow receivers. */
 import type { Event } from './key-value.js';
 import type { WatchHub } from './watch-hub.js';
+import type { WatcherGroup } from './watcher-group.js';
 
 export interface WatchRequest {
   /** Empty: from the first key on. */
@@ -10,6 +11,10 @@ export interface WatchRequest {
   /** The first revision to receive, in the past or in the future. 0 or below: the next one. */
   readonly startRevision: number;
   readonly prevKv: boolean;
+  /** With `prevKv`: if the previous version of an event is compacted, the watch ends. Default: the event comes without it. */
+  readonly requiresPrevKv?: boolean | undefined;
+  /** The watch ends at a revision with more events for it, which would all be in the heap at once. Default: no limit. */
+  readonly maxEvents?: number | undefined;
   /** Without puts. */
   readonly noPut: boolean;
   /** Without deletions. */
@@ -30,7 +35,10 @@ export interface WatchSink {
    * history, or the watch ends if they are compacted.
    */
   events(batch: WatchBatch): boolean;
-  /** The watch has ended, since the history that it needs is compacted. This cannot be refused. */
+  /**
+   * The watch has ended, since the history that it needs is compacted, or by `requiresPrevKv` or `maxEvents`. The same
+   * watch can begin again at `compactRevision`. This cannot be refused.
+   */
   compacted(compactRevision: number): void;
 }
 
@@ -58,6 +66,11 @@ export class Watcher implements Watch {
   status: WatcherStatus = 'synced';
   /** Events for the next batch. Empty between calls of the hub. */
   gathered: Event[] = [];
+  /** For `WatcherGroup`: its neighbours there, and its position among the watchers of the same single key. */
+  group: WatcherGroup | null = null;
+  previous: Watcher | null = null;
+  next: Watcher | null = null;
+  slot = 0;
 
   constructor(
     /** Replaced when a snapshot is installed. */

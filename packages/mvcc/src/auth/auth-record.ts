@@ -1,4 +1,5 @@
 /** The stored form of users, roles and permissions: plain data, with bytes as base64. Passwords are stored as hashes. */
+import { lowerBound } from '../sorted-list.js';
 
 export const PermissionType = { read: 0, write: 1, readWrite: 2 } as const;
 
@@ -53,9 +54,33 @@ export function permissionOf({ type, key, end }: StoredPermission): Permission {
   return { permType: type, key: Buffer.from(key, 'base64'), rangeEnd: Buffer.from(end, 'base64') };
 }
 
-export function comparePermissions(a: StoredPermission, b: StoredPermission): number {
+/** The position at which a role has the permission for the same keys, or would have it. */
+export function findPermission({ permissions }: RoleRecord, wanted: StoredPermission): { at: number; isHeld: boolean } {
+  const at = lowerBound(permissions, (held) => comparePermissions(held, wanted) < 0);
+  return { at, isHeld: permissions[at]?.key === wanted.key && permissions[at]?.end === wanted.end };
+}
+
+function comparePermissions(a: StoredPermission, b: StoredPermission): number {
   return (
     Buffer.compare(Buffer.from(a.key, 'base64'), Buffer.from(b.key, 'base64')) ||
     Buffer.compare(Buffer.from(a.end, 'base64'), Buffer.from(b.end, 'base64'))
   );
+}
+
+/** Measured: the objects of a user or a role, and of a permission or a role that is granted. */
+const rowBytes = 320;
+export const itemBytes = 112;
+/** A character takes two bytes in memory, and as JSON up to six. So no record is twice as large as its estimate. */
+const bytesACharacter = 4;
+
+export function heapBytesOfUser({ name, passwordHash, roles }: UserRecord): number {
+  let characters = name.length;
+  for (const role of roles) characters += role.length;
+  return rowBytes + passwordHash.length + roles.length * itemBytes + characters * bytesACharacter;
+}
+
+export function heapBytesOfRole({ name, permissions }: RoleRecord): number {
+  let bytes = rowBytes + name.length * bytesACharacter;
+  for (const { key, end } of permissions) bytes += itemBytes + key.length + end.length;
+  return bytes;
 }

@@ -2,13 +2,16 @@
  * The replicated state of users, roles and permissions, with etcd 3.4's rules. A change increments the auth revision,
  * not the revision of the keys, and makes no watch event. Checking passwords and tokens is up to the host.
  */
-import { endOf, keyOf } from '../key-bytes.js';
 import { NamedTable } from '../named-table.js';
 import type { AuthReason } from '../outcome.js';
 import { type NamedKind, RecordKind } from '../records-sum.js';
+import { lowerBound } from '../sorted-list.js';
 import {
   type AuthRecord,
-  comparePermissions,
+  findPermission,
+  heapBytesOfRole,
+  heapBytesOfUser,
+  itemBytes,
   type Permission,
   PermissionType,
   permissionOf,
@@ -16,7 +19,7 @@ import {
   storedPermission,
   type UserRecord,
 } from './auth-record.js';
-import { KeySpans, type Span } from './key-spans.js';
+import { PermittedKeys } from './permitted-keys.js';
 
 export type AuthOutcome = { readonly ok: true } | { readonly ok: false; readonly reason: AuthReason };
 
@@ -38,17 +41,19 @@ const settings = 'settings';
 const firstRevision = 1;
 const done: AuthOutcome = { ok: true };
 
-interface Spans {
-  readonly read: KeySpans;
-  readonly write: KeySpans;
-}
+/** Many users may have one large role beside others. So the cache has a limit: this, and twice the permissions of all roles. */
+const spareCachedPermissions = 20_000;
+
+export type Access = 'read' | 'write';
 
 export class AuthState {
   private readonly settings = new NamedTable<AuthRecord>(RecordKind.auth);
-  private readonly users = new NamedTable<UserRecord>(RecordKind.user);
-  private readonly roles = new NamedTable<RoleRecord>(RecordKind.role);
-  /** A cache of each user's permitted key ranges. */
-  private spans = new Map<string, Spans>();
+  private readonly users = new NamedTable<UserRecord>(RecordKind.user, { heapBytesOf: heapBytesOfUser });
+  private readonly roles = new NamedTable<RoleRecord>(RecordKind.role, { heapBytesOf: heapBytesOfRole });
+  /** A cache by the roles of a user, and the same by its name. */
+  private byRoles = new Map<string, Record<Access, PermittedKeys>>();
+  private byUser = new Map<string, Record<Access, PermittedKeys>>();
+  private cachedPermissions = 0;
   readonly tables: readonly (readonly [NamedKind, NamedTable<object>])[] = [
     [RecordKind.auth, this.settings],
     [RecordKind.user, this.users],
@@ -124,8 +129,8 @@ export class AuthState {
     const user = this.users.get(name);
     if (user === undefined) return refuse('user-not-found');
     if (role !== root && this.roles.get(role) === undefined) return refuse('role-not-found');
-    if (user.roles.includes(role)) return done;
-    this.users.set(name, { ...user, roles: [...user.roles, role].sort() });
+    if (holds(user, role)) return done;
+    this.users.set(name, { ...user, roles: user.roles.toSpliced(placeOf(user, role), 0, role) });
     return this.commit();
   }
 
@@ -150,8 +155,8 @@ export class AuthState {
     if (this.enabled && name === root) return refuse('auth-management');
     if (this.roles.get(name) === undefined) return refuse('role-not-found');
     this.roles.delete(name);
-    for (const user of this.users.list()) {
-      if (!user.roles.includes(name)) continue;
+    for (const user of this.users.values()) {
+      if (!holds(user, name)) continue;
       this.users.set(user.name, { ...user, roles: user.roles.filter((held) => held !== name) });
     }
     return this.commit();
@@ -163,18 +168,17 @@ export class AuthState {
     const role = this.roles.get(name);
     if (role === undefined) return refuse('role-not-found');
     const granted = storedPermission(permission);
-    const others = role.permissions.filter((held) => comparePermissions(held, granted) !== 0);
-    this.roles.set(name, { name, permissions: [...others, granted].sort(comparePermissions) });
+    const { at, isHeld } = findPermission(role, granted);
+    this.roles.set(name, { name, permissions: role.permissions.toSpliced(at, isHeld ? 1 : 0, granted) });
     return this.commit();
   }
 
   revokePermission(name: string, key: Uint8Array, rangeEnd: Uint8Array): AuthOutcome {
     const role = this.roles.get(name);
     if (role === undefined) return refuse('role-not-found');
-    const revoked = storedPermission({ permType: PermissionType.read, key, rangeEnd });
-    const permissions = role.permissions.filter((held) => comparePermissions(held, revoked) !== 0);
-    if (permissions.length === role.permissions.length) return refuse('permission-not-granted');
-    this.roles.set(name, { name, permissions });
+    const { at, isHeld } = findPermission(role, storedPermission({ permType: PermissionType.read, key, rangeEnd }));
+    if (!isHeld) return refuse('permission-not-granted');
+    this.roles.set(name, { name, permissions: role.permissions.toSpliced(at, 1) });
     return this.commit();
   }
 
@@ -201,51 +205,59 @@ export class AuthState {
   }
 
   hasRole(name: string, role: string): boolean {
-    return this.users.get(name)?.roles.includes(role) === true;
+    const user = this.users.get(name);
+    return user !== undefined && holds(user, role);
   }
 
   mayRead(name: string, key: Uint8Array, rangeEnd: Uint8Array): boolean {
-    return this.isRoot(name) || covers(this.spansOf(name).read, key, rangeEnd);
+    return this.isRoot(name) || this.permitted(name).read.hasRange(key, rangeEnd);
   }
 
   mayWrite(name: string, key: Uint8Array, rangeEnd: Uint8Array): boolean {
-    return this.isRoot(name) || covers(this.spansOf(name).write, key, rangeEnd);
+    return this.isRoot(name) || this.permitted(name).write.hasRange(key, rangeEnd);
   }
 
-  private spansOf(name: string): Spans {
-    let spans = this.spans.get(name);
-    if (spans !== undefined) return spans;
-    const read: Span[] = [];
-    const write: Span[] = [];
-    for (const role of this.users.get(name)?.roles ?? []) {
-      for (const { permType, key, rangeEnd } of this.permissions(role) ?? []) {
-        const span = spanOf(key, rangeEnd);
-        if (permType === PermissionType.read || permType === PermissionType.readWrite) read.push(span);
-        if (permType === PermissionType.write || permType === PermissionType.readWrite) write.push(span);
-      }
-    }
-    spans = { read: new KeySpans(read), write: new KeySpans(write) };
-    this.spans.set(name, spans);
-    return spans;
+  /** What the roles of a user permit, apart from the role root. For `Mvcc`. */
+  permitted(name: string): Record<Access, PermittedKeys> {
+    let permitted = this.byUser.get(name);
+    if (permitted !== undefined) return permitted;
+    const roles = this.users.get(name)?.roles ?? [];
+    const key = JSON.stringify(roles);
+    permitted = this.byRoles.get(key) ?? this.permittedBy(roles);
+    this.byRoles.set(key, permitted);
+    this.byUser.set(name, permitted);
+    return permitted;
+  }
+
+  private permittedBy(roles: readonly string[]): Record<Access, PermittedKeys> {
+    const all = roles.flatMap((role) => this.permissions(role) ?? []);
+    if (this.cachedPermissions > spareCachedPermissions + (2 * this.roles.heapBytes) / itemBytes) this.emptyCache();
+    this.cachedPermissions += all.length;
+    const of = (type: number): PermittedKeys =>
+      new PermittedKeys(all.filter(({ permType }) => permType === type || permType === PermissionType.readWrite));
+    return { read: of(PermissionType.read), write: of(PermissionType.write) };
   }
 
   private commit(): AuthOutcome {
     const { enabled, enabledSince } = this.settings.get(settings) ?? { enabled: false, enabledSince: 0 };
     this.settings.set(settings, { enabled, revision: this.revision + 1, enabledSince });
-    this.spans = new Map();
+    this.emptyCache();
     return done;
+  }
+
+  private emptyCache(): void {
+    this.byRoles = new Map();
+    this.byUser = new Map();
+    this.cachedPermissions = 0;
   }
 }
 
-function spanOf(key: Uint8Array, rangeEnd: Uint8Array): Span {
-  const from = keyOf(key);
-  return { from, to: rangeEnd.length === 0 ? `${from}\0` : endOf(rangeEnd) };
+function holds(user: UserRecord, role: string): boolean {
+  return user.roles[placeOf(user, role)] === role;
 }
 
-/** A request whose range is empty still needs permission for its first key. */
-function covers(spans: KeySpans, key: Uint8Array, rangeEnd: Uint8Array): boolean {
-  const { from, to } = spanOf(key, rangeEnd);
-  return spans.covers(from, to > from ? to : `${from}\0`);
+function placeOf({ roles }: UserRecord, role: string): number {
+  return lowerBound(roles, (held) => held < role);
 }
 
 function refuse(reason: AuthReason): AuthOutcome {

@@ -1,4 +1,5 @@
 /** A set of key ranges. Overlapping and adjacent ranges are merged, so that several of them can cover one range. */
+import { lowerBound } from '../sorted-list.js';
 
 export interface Span {
   readonly from: string;
@@ -23,14 +24,7 @@ export class KeySpans {
 
   /** Whether all keys in [from, to) are in the set. */
   covers(from: string, to: string): boolean {
-    let low = 0;
-    let high = this.merged.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.merged[middle] as Span).from <= from) low = middle + 1;
-      else high = middle;
-    }
-    const span = this.merged[low - 1];
+    const span = this.merged[lowerBound(this.merged, (each) => each.from <= from) - 1];
     return span !== undefined && from < span.to && to <= span.to;
   }
 }

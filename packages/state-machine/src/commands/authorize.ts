@@ -41,9 +41,8 @@ const RULES: Readonly<Record<MethodPermission, Rule>> = {
   delete_range: mayDelete,
   txn: mayTxn,
   write_all: ({ auth }, user) => auth.mayWrite(user, FIRST_KEY, NO_END),
-  lease_revoke: (mvcc, user, { id }: LeaseRevokeRequest) => mayWriteLeased(mvcc, user, id),
-  lease_keys: (mvcc, user, { id, keys }: LeaseTimeToLiveRequest) =>
-    !keys || mvcc.everyLeasedKey(id, (key) => mvcc.auth.mayRead(user, key, NO_KEY)),
+  lease_revoke: (mvcc, user, { id }: LeaseRevokeRequest) => mvcc.mayAccessLease(user, 'write', id),
+  lease_keys: (mvcc, user, { id, keys }: LeaseTimeToLiveRequest) => !keys || mvcc.mayAccessLease(user, 'read', id),
   lease_list: mayReadLeased,
   alarm: (_mvcc, _user, { action }: AlarmRequest) => action === AlarmAction.GET,
   own_user: (_mvcc, user, { name }: AuthUserGetRequest) => name === user,
@@ -78,7 +77,7 @@ function mayPut(mvcc: Mvcc, user: string, { key, prevKv, lease }: PutRequest): b
   const { auth } = mvcc;
   if (!auth.mayWrite(user, key, NO_KEY)) return false;
   if (prevKv && !auth.mayRead(user, key, NO_KEY)) return false;
-  return lease === 0n || mayWriteLeased(mvcc, user, lease);
+  return lease === 0n || mvcc.mayAccessLease(user, 'write', lease);
 }
 
 function mayDelete({ auth }: Mvcc, user: string, { key, rangeEnd, prevKv }: DeleteRangeRequest): boolean {
@@ -97,11 +96,6 @@ function mayTxn(mvcc: Mvcc, user: string, { compare, success, failure }: TxnRequ
 }
 
 function mayReadLeased(mvcc: Mvcc, user: string): boolean {
-  const { auth } = mvcc;
-  if (auth.mayRead(user, FIRST_KEY, NO_END)) return true;
-  return mvcc.leaseIds().every((id) => mvcc.everyLeasedKey(id, (key) => auth.mayRead(user, key, NO_KEY)));
-}
-
-function mayWriteLeased(mvcc: Mvcc, user: string, lease: bigint): boolean {
-  return mvcc.everyLeasedKey(lease, (key) => mvcc.auth.mayWrite(user, key, NO_KEY));
+  if (mvcc.auth.mayRead(user, FIRST_KEY, NO_END)) return true;
+  return mvcc.sortedLeaseIds().every((id) => mvcc.mayAccessLease(user, 'read', id));
 }

@@ -1,0 +1,51 @@
+/** The keys that a user may read, or may write: in ranges, and on leases. It is valid until a user or a role changes. */
+import { endOf, keyOf } from '../key-bytes.js';
+import type { Lease, LeaseTable } from '../lease-table.js';
+import type { Permission } from './auth-record.js';
+import { KeySpans, type Span } from './key-spans.js';
+
+/** For a lease with fewer keys, the result of a check is not worth its memory. */
+const manyKeys = 16;
+
+interface LeaseCheck {
+  /** Of the lease when it was checked. */
+  readonly attachments: number;
+  /** A key that is not permitted; null if all were. */
+  readonly denied: string | null;
+}
+
+export class PermittedKeys {
+  private readonly spans: KeySpans;
+  private readonly checks = new WeakMap<Lease, LeaseCheck>();
+
+  constructor(permissions: readonly Permission[]) {
+    this.spans = new KeySpans(permissions.map(({ key, rangeEnd }) => spanOf(key, rangeEnd)));
+  }
+
+  /** A request whose range is empty still needs permission for its first key. */
+  hasRange(key: Uint8Array, rangeEnd: Uint8Array): boolean {
+    const { from, to } = spanOf(key, rangeEnd);
+    return this.spans.covers(from, to > from ? to : `${from}\0`);
+  }
+
+  /** Every put with a lease asks this. So only the keys that were attached since the last time are checked. */
+  hasAllOf(lease: Lease, leases: LeaseTable, isAttached: (key: string) => boolean): boolean {
+    const last = this.checks.get(lease);
+    if (last !== undefined && last.denied !== null && isAttached(last.denied)) return false;
+    let unchecked = lease.attachments - (last?.denied === null ? last.attachments : 0);
+    let denied: string | null = null;
+    for (const { key } of leases.keysOf(lease)) {
+      if (unchecked-- === 0) break;
+      if (this.spans.covers(key, `${key}\0`)) continue;
+      denied = key;
+      break;
+    }
+    if (lease.keyCount >= manyKeys) this.checks.set(lease, { attachments: lease.attachments, denied });
+    return denied === null;
+  }
+}
+
+function spanOf(key: Uint8Array, rangeEnd: Uint8Array): Span {
+  const from = keyOf(key);
+  return { from, to: rangeEnd.length === 0 ? `${from}\0` : endOf(rangeEnd) };
+}
