@@ -46,7 +46,7 @@ async function whole(init: Partial<RangeRequest>): Promise<RangeResponse> {
 }
 
 describe('a streamed range', () => {
-  it.each([{}, { limit: 25 }, { keysOnly: true }, { countOnly: true }, { rangeEnd: bytes('a') }])(
+  it.each([{}, { limit: 25 }, { limit: -1 }, { keysOnly: true }, { countOnly: true }, { rangeEnd: bytes('a') }])(
     'adds up to the answer of a range: %j',
     async (init) => {
       const { parts, status } = await streamed(init);

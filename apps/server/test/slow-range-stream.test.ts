@@ -1,5 +1,6 @@
 import { EventEmitter, once } from 'node:events';
-import { PutRequest, RangeRequest } from '@understudy/protocol';
+import type { Mvcc } from '@understudy/mvcc';
+import { PutRequest, RangeRequest, type RangeStreamResponse, SortTarget } from '@understudy/protocol';
 import type { TypedStreamHandler } from '@understudy/rpc-server';
 import { expect, it, vi } from 'vitest';
 import { addRangeStream } from '../src/services/range-stream.js';
@@ -8,9 +9,7 @@ import { openMemoryMvcc } from './memory-mvcc.js';
 const KEYS = 300;
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 
-it('a client that takes a stream slowly, but is never idle, does not delay compaction for long', async () => {
-  const { mvcc } = await openMemoryMvcc();
-  for (let at = 0; at < KEYS; at++) mvcc.put(PutRequest.create({ key: bytes(`k${at}`) }));
+function openStream(mvcc: Mvcc, sink: object): TypedStreamHandler<RangeRequest> {
   const member = {
     state: { mvcc },
     header: () => undefined,
@@ -21,10 +20,16 @@ it('a client that takes a stream slowly, but is never idle, does not delay compa
   const openers: Opener[] = [];
   const table = { addStream: (_method: object, opener: Opener) => openers.push(opener) };
   addRangeStream(table as never, member as never, { demand: () => undefined, checkOngoing: () => undefined } as never);
+  return (openers[0] as Opener)(sink);
+}
+
+it('a client that takes a stream slowly, but is never idle, does not delay compaction for long', async () => {
+  const { mvcc } = await openMemoryMvcc();
+  for (let at = 0; at < KEYS; at++) mvcc.put(PutRequest.create({ key: bytes(`k${at}`) }));
   let clockMs = 0;
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => clockMs);
   const calls = new EventEmitter();
-  const handler = (openers[0] as Opener)({
+  const handler = openStream(mvcc, {
     send: () => {
       calls.emit('sent');
       return false;
@@ -50,4 +55,38 @@ it('a client that takes a stream slowly, but is never idle, does not delay compa
     handler.onClose();
     clock.mockRestore();
   }
+});
+
+it.each([
+  [{ limit: -1 }, KEYS],
+  [{ limit: 100 }, 100],
+  [{ sortTarget: SortTarget.MOD }, KEYS],
+])('a stream of %j goes on with the next key after its client was idle', async (init, count) => {
+  const { mvcc } = await openMemoryMvcc();
+  for (let at = 0; at < KEYS; at++) mvcc.put(PutRequest.create({ key: bytes(`k${at}`) }));
+  const request = RangeRequest.create({ key: bytes('k'), rangeEnd: bytes('l'), serializable: true, ...init });
+  const keys: string[] = [];
+  let ended: unknown = null;
+  const handler = openStream(mvcc, {
+    send: ({ rangeResponse }: RangeStreamResponse) => {
+      for (const { key } of rangeResponse?.kvs ?? []) keys.push(String(key));
+      return false;
+    },
+    end: (error: unknown) => {
+      ended = error;
+    },
+  });
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  try {
+    handler.onMessage(request);
+    while (ended === null) {
+      await vi.advanceTimersByTimeAsync(31_000);
+      handler.onDrain();
+    }
+  } finally {
+    vi.useRealTimers();
+  }
+  const whole = mvcc.range(request);
+  expect([ended, keys.length]).toEqual([undefined, count]);
+  expect(keys).toEqual(whole.ok && whole.kvs.map(({ key }) => String(key)));
 });

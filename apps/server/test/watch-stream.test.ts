@@ -101,6 +101,36 @@ describe('a watch stream', () => {
     expect(door.sent.at(-1)).toMatchObject({ watchId: 0, header: { revision: next }, canceled: false });
   });
 
+  it('refuses a watch from a negative revision, as etcd does', () => {
+    create({ startRevision: -1 });
+    put('a');
+    const cancelReason = 'etcdserver: mvcc: required revision has been compacted';
+    expect(door.sent).toMatchObject([{ watchId: -1, created: true, canceled: true, cancelReason }]);
+  });
+
+  it('tells a watch with previous versions that one is compacted, and where it can begin', async () => {
+    put('a');
+    const revision = put('a');
+    state.mvcc.compact(revision);
+    create({ startRevision: revision, prevKv: true });
+    await waitUntil('the end of the watch', () => door.sent.length === 2);
+    expect(door.sent[1]).toMatchObject({ canceled: true, compactRevision: revision + 1, events: [] });
+  });
+
+  it('reports no progress for a watch that was made since the last report and is behind', async () => {
+    const revision = put('a');
+    ask({ progressRequest: {} });
+    create({ startRevision: revision });
+    ask({ progressRequest: {} });
+    await waitUntil('the second report', () => door.sent.length === 4);
+    expect(door.sent.map(({ watchId, events }) => `${watchId}: ${events.length}`)).toEqual([
+      '-1: 0',
+      '0: 0',
+      '0: 1',
+      '-1: 0',
+    ]);
+  });
+
   it('gives each watch a unique id, and accepts requested ones', () => {
     create({ watchId: 1 });
     create();

@@ -68,7 +68,7 @@ export class LockQueue {
   async join(name: Uint8Array, lease: bigint, value: Uint8Array | null, call: Call): Promise<QueueEntry> {
     const { txn } = this.#deps;
     const held = lease === 0n ? await this.#ownLease(call) : lease;
-    const key = Buffer.concat([name, Buffer.from(`/${BigInt.asUintN(64, held).toString(16)}`)]);
+    const key = Buffer.concat([name, Buffer.from(`/${held.toString(16)}`)]);
     const put = PutRequest.create({ key, value: value ?? NO_BYTES, lease: held, prevKv: true });
     const putAgain = PutRequest.create({ key, ignoreValue: true, ignoreLease: true, prevKv: true });
     const answer = await txn(

@@ -73,7 +73,8 @@ async function send(
   let cursor = await openCursor(member, request);
   try {
     const { count, more, revision } = cursor;
-    let left = request.countOnly ? 0 : Math.min(count, request.limit || count);
+    const total = request.countOnly ? 0 : Math.min(count, request.limit > 0 ? request.limit : count);
+    let left = total;
     for (let keys = FIRST_KEYS; !stream.closed; keys = Math.min(2 * keys, MAX_KEYS)) {
       const kvs = readSome(cursor, keys, maxBytes);
       const last = kvs.at(-1);
@@ -91,8 +92,7 @@ async function send(
         // The client may take nothing for hours: the state behind the cursor is not kept in memory for it.
         cursor.close();
         await stream.drained();
-        const key = Buffer.concat([last.key, Uint8Array.of(0)]);
-        cursor = await openCursor(member, { ...request, key, revision, limit: request.limit === 0 ? 0 : left });
+        cursor = await reopenCursor(member, { ...request, revision }, last.key, total - left);
       }
       if (!cursor.hold()) throw errorForReason('compacted');
     }
@@ -106,6 +106,22 @@ async function openCursor(member: Member, request: RangeRequest): Promise<RangeC
   if (!opened.ok) throw errorForReason(opened.reason);
   while (!opened.cursor.prepare(KEYS_A_STEP)) await shareTurn();
   return opened.cursor;
+}
+
+/** After `sent` keys, of which the last one was `last`. */
+async function reopenCursor(
+  member: Member,
+  request: RangeRequest,
+  last: Uint8Array,
+  sent: number,
+): Promise<RangeCursor> {
+  if (request.sortTarget === SortTarget.key) {
+    const limit = request.limit > 0 ? request.limit - sent : 0;
+    return openCursor(member, { ...request, key: Buffer.concat([last, Uint8Array.of(0)]), limit });
+  }
+  const cursor = await openCursor(member, request);
+  for (let left = sent; left > 0 && cursor.skip(Math.min(left, KEYS_A_STEP)); left -= KEYS_A_STEP) await shareTurn();
+  return cursor;
 }
 
 /** As etcd: what needs all keys before the first can be sent is not streamed. */

@@ -17,6 +17,7 @@ import { type Call, type ServiceTableBuilder, type TypedStreamHandler, toRpcErro
 import type { Access } from '../dispatch/auth/access.js';
 import { JUDGED_AS, OngoingRead } from '../dispatch/auth/ongoing-read.js';
 import type { Member } from '../member/member.js';
+import { BlockedWatches } from './blocked-watches.js';
 import { WatchAnswers } from './watch-answers.js';
 
 /** How soon a request for progress is checked again while a watch of the stream is behind. */
@@ -54,11 +55,14 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
   #nextId = 0;
   #progressTimer: NodeJS.Timeout | null = null;
   #progressRetry: NodeJS.Timeout | null = null;
+  /** The revision at which all watches were last found up to date; null if one may not be any more. */
+  #upToDateAt: number | null = null;
   readonly #wantsProgress = new Set<WatchId>();
   /** The connection's buffer is full: nothing is sent until it drains. */
   #full = false;
   /** Events that were taken from the state before the buffer was full: the rest of a batch, and what followed it. */
   #backlog: WatchResponse[] = [];
+  readonly #blocked = new BlockedWatches(() => !this.#full);
   #halfClosed = false;
 
   constructor(member: Member, sink: Sink, access: Access, call: Call, answers: WatchAnswers) {
@@ -82,7 +86,7 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
     const waiting = this.#takeBacklog();
     for (const response of waiting) this.#send(response);
     if (this.#full) return;
-    for (const watch of [...this.#watches.values()]) watch.resume();
+    this.#blocked.resume();
     this.#endIfOver();
   }
 
@@ -99,6 +103,7 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
     if (this.#progressRetry !== null) clearTimeout(this.#progressRetry);
     for (const watch of this.#watches.values()) watch.cancel();
     this.#watches.clear();
+    this.#blocked.clear();
     this.#takeBacklog();
   }
 
@@ -111,6 +116,10 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
 
   /** If this member would refuse the caller, it first makes sure that its state is up to date. */
   #admit(request: WatchCreateRequest): void {
+    if (request.startRevision < 0) {
+      this.#refuse(etcdErrors.compacted.text);
+      return;
+    }
     try {
       this.#access.check(JUDGED_AS, request, this.#call);
     } catch {
@@ -149,6 +158,7 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
         rangeEnd: request.rangeEnd,
         startRevision: request.startRevision,
         prevKv: request.prevKv,
+        requiresPrevKv: true,
         noPut: request.filters.includes(FilterType.NOPUT),
         noDelete: request.filters.includes(FilterType.NODELETE),
       },
@@ -169,6 +179,7 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
     }
     id = chosen;
     this.#watches.set(id, opened.watch);
+    if (opened.watch.progress() !== this.#upToDateAt) this.#upToDateAt = null;
     // The state sends a watch nothing before its next turn, so this comes before the first event.
     this.#send({ ...this.#response(id), created: true });
     if (request.progressNotify) this.#notifyProgress(id);
@@ -201,7 +212,10 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
   }
 
   #events(id: WatchId, batch: WatchBatch, fragments: boolean): boolean {
-    if (this.#full || this.#backlog.length > 0) return false;
+    if (this.#full || this.#backlog.length > 0) {
+      this.#blocked.add(this.#watches.get(id) as Watch);
+      return false;
+    }
     for (const answer of this.#answers.to(id, batch, fragments)) {
       this.#member.metrics.counts.watchEvents += answer.events.length;
       this.#send(answer);
@@ -221,6 +235,7 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
   }
 
   #forget(id: WatchId): void {
+    this.#blocked.remove(this.#watches.get(id) as Watch);
     this.#watches.delete(id);
     this.#wantsProgress.delete(id);
   }
@@ -233,20 +248,25 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
   /** One answer for the whole stream, when all its watches are up to date. */
   #progressNow(): void {
     if (this.#progressRetry !== null) return;
-    let revision: number | null = this.#member.state.mvcc.revision;
-    for (const watch of this.#watches.values()) {
-      const reached = watch.progress();
-      revision = reached === null ? null : Math.min(revision, reached);
-      if (revision === null) break;
-    }
-    if (revision !== null) {
-      this.#send(this.#response(NO_WATCH, revision));
+    if (this.#upToDateAt !== this.#member.state.mvcc.revision) this.#upToDateAt = this.#progressOfAll();
+    if (this.#upToDateAt !== null) {
+      this.#send(this.#response(NO_WATCH, this.#upToDateAt));
       return;
     }
     this.#progressRetry = setTimeout(() => {
       this.#progressRetry = null;
       this.#progressNow();
     }, PROGRESS_RETRY_MS);
+  }
+
+  #progressOfAll(): number | null {
+    let { revision } = this.#member.state.mvcc;
+    for (const watch of this.#watches.values()) {
+      const reached = watch.progress();
+      if (reached === null) return null;
+      revision = Math.min(revision, reached);
+    }
+    return revision;
   }
 
   #notifyProgress(id: WatchId): void {
