@@ -1,7 +1,8 @@
-/** One server, used by a gRPC client: unary calls one after the other, and one stream of watches. */
+/** One server, used by a gRPC client: calls one after the other, and one stream of watches. */
 import { Client, type ClientDuplexStream, credentials, type ServiceError, status } from '@grpc/grpc-js';
-import { findMethodByPath, fromJson, type JsonObject, type MethodDescriptor, toJson } from '@understudy/protocol';
+import { findMethodByPath, type JsonObject, type MethodDescriptor, toJson } from '@understudy/protocol';
 import { waitUntil } from '@understudy/testbed';
+import { encodeExactly } from './exact-encoding.js';
 import type { Json } from './operations.js';
 
 export type Answer =
@@ -13,7 +14,7 @@ const WATCH_PATH = '/etcdserverpb.Watch/Watch';
 
 export class Caller {
   readonly #client: Client;
-  readonly #watches: ClientDuplexStream<object, object>;
+  readonly #watches: ClientDuplexStream<Json, object>;
   readonly #told: JsonObject[] = [];
   #broken: Error | null = null;
 
@@ -23,7 +24,7 @@ export class Caller {
     const { input, output } = methodOf(WATCH_PATH);
     this.#watches = this.#client.makeBidiStreamRequest(
       WATCH_PATH,
-      (request) => Buffer.from(input.encode(request)),
+      (request: Json) => encodeExactly(input, request),
       (bytes) => output.decode(bytes),
     );
     this.#watches.on('data', (message: object) => this.#told.push(toJson(output, message)));
@@ -32,29 +33,30 @@ export class Caller {
     });
   }
 
-  unary(path: string, request: Json): Promise<Answer> {
+  /** Sends one request. The answers of a stream are joined: the last one, with the keys of all. */
+  call(path: string, request: Json): Promise<Answer> {
     const { input, output } = methodOf(path);
-    return new Promise((resolve, reject) => {
-      this.#client.makeUnaryRequest(
-        path,
-        (message: object) => Buffer.from(input.encode(message)),
-        (bytes) => output.decode(bytes),
-        fromJson(input, request as JsonObject),
-        { deadline: Date.now() + DEADLINE_MS },
-        (error: ServiceError | null, response?: object) => {
-          if (error === null) resolve({ ok: true, response: toJson(output, response as object) });
-          // A missing answer cannot be compared.
-          else if (error.code === status.UNAVAILABLE || error.code === status.DEADLINE_EXCEEDED) reject(error);
-          else resolve({ ok: false, code: status[error.code] as string, text: error.details });
-        },
-      );
-    });
+    const stream = this.#client.makeBidiStreamRequest(
+      path,
+      (message: Json) => encodeExactly(input, message),
+      (bytes) => toJson(output, output.decode(bytes)),
+      { deadline: Date.now() + DEADLINE_MS },
+    );
+    stream.end(request);
+    return stream.toArray().then(
+      (responses: JsonObject[]) => ({ ok: true, response: joined(responses) }),
+      (error: ServiceError) => {
+        // A missing answer cannot be compared.
+        if (error.code === status.UNAVAILABLE || error.code === status.DEADLINE_EXCEEDED) throw error;
+        return { ok: false, code: status[error.code] as string, text: error.details };
+      },
+    );
   }
 
   /** Sends the request and waits for the confirmation, the refusal or the cancellation. */
   async watch(request: Json): Promise<JsonObject> {
     const from = this.#told.length;
-    this.#watches.write(fromJson(methodOf(WATCH_PATH).input, request as JsonObject));
+    this.#watches.write(request);
     return waitUntil('an answer of the watch', () => {
       if (this.#broken !== null) throw this.#broken;
       return (
@@ -73,6 +75,12 @@ export class Caller {
     this.#watches.cancel();
     this.#client.close();
   }
+}
+
+function joined(responses: readonly JsonObject[]): JsonObject {
+  const parts = responses.map((response) => (response['range_response'] ?? response) as JsonObject);
+  const kvs = parts.flatMap((part) => (part['kvs'] ?? []) as JsonObject[]);
+  return { ...parts.at(-1), ...(kvs.length > 0 && { kvs }) };
 }
 
 function methodOf(path: string): MethodDescriptor {

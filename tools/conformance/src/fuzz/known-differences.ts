@@ -25,6 +25,7 @@ interface Known {
 export const FIELDS_BY_CHANCE: readonly (Known & { readonly path: RegExp })[] = [
   { path: /\.header\.cluster_id$/, reason: 'each cluster has its own id' },
   { path: /\.header\.member_id$/, reason: 'each member has its own id' },
+  { path: /^response\.hash$/, reason: 'the hash of keys is made in another way' },
   { path: /\.header\.raft_term$/, reason: 'how often an election was needed at the start is chance' },
 ];
 
@@ -40,6 +41,24 @@ const IN_ANSWERS: readonly (Known & { readonly without: (exchange: Exchange) => 
     }),
   },
   {
+    since: 7,
+    reason:
+      'a streamed range with a sort target and no order has each key once; etcd sorts each part, and repeats keys',
+    without: equalIf(({ path, request }) => path.endsWith('/RangeStream') && request['sort_target'] === 'MOD'),
+  },
+  {
+    reason: 'the hash of a negative revision is that of the current one, as with a range; etcd hashes no key',
+    without: equalIf(({ path, request }) => path.endsWith('/HashKV') && Number(request['revision']) < 0),
+  },
+  {
+    reason: 'a lock or a campaign with an unknown lease has the code NOT_FOUND, as a put has; etcd has UNKNOWN',
+    without: (exchange) => {
+      const { path, theirs } = exchange;
+      const isConcerned = /\/(Lock|Campaign)$/.test(path) && !theirs.ok && theirs.text.endsWith('lease not found');
+      return isConcerned ? { ...exchange, theirs: { ...theirs, code: 'NOT_FOUND' } } : exchange;
+    },
+  },
+  {
     before: 5,
     reason: 'a transaction with several faults is refused for the first; etcd 3.4 looks for those of puts first',
     without: (exchange) => {
@@ -51,24 +70,49 @@ const IN_ANSWERS: readonly (Known & { readonly without: (exchange: Exchange) => 
   },
 ];
 
-/** etcd 3.4 does not send what was deleted in the compacted revision itself to a watch that begins there. */
-export const WATCH_FROM_COMPACTED: Known = {
-  before: 5,
-  reason: 'a watch from the compacted revision on gets the deletions in it; etcd 3.4 loses them',
-};
+/** Watches that are not made. `compacted` is the compacted revision, 0 if there is none. */
+const IN_WATCHES: readonly (Known & { readonly is: (create: Json, compacted: number) => boolean })[] = [
+  {
+    before: 5,
+    reason: 'a watch from the compacted revision on gets the deletions in it; etcd 3.4 loses them',
+    is: beginsAtCompacted,
+  },
+  {
+    reason: 'a watch with prev_kv ends as compacted if a previous version is; etcd sends the event without it',
+    is: (create, compacted) => create['prev_kv'] === true && beginsAtCompacted(create, compacted),
+  },
+  {
+    before: 5,
+    reason: 'a watch from a negative revision is refused, as in etcd 3.7; etcd 3.4 accepts it',
+    is: (create) => Number(create['start_revision']) < 0,
+  },
+];
 
-export function concerns({ since = 0, before = Number.POSITIVE_INFINITY }: Known, minor: number): boolean {
+function beginsAtCompacted(create: Json, compacted: number): boolean {
+  return compacted > 0 && create['start_revision'] === String(compacted);
+}
+
+export function watchDiffers(create: Json, compacted: number, minor: number): boolean {
+  return IN_WATCHES.some((known) => concerns(known, minor) && known.is(create, compacted));
+}
+
+function concerns({ since = 0, before = Number.POSITIVE_INFINITY }: Known, minor: number): boolean {
   return minor >= since && minor < before;
 }
 
 /** All that concerns this version, in words. */
 export function reasonsFor(minor: number): string[] {
-  const all: readonly Known[] = [...FIELDS_BY_CHANCE, ...IN_ANSWERS, WATCH_FROM_COMPACTED];
+  const all: readonly Known[] = [...FIELDS_BY_CHANCE, ...IN_ANSWERS, ...IN_WATCHES];
   return all.filter((known) => concerns(known, minor)).map(({ reason }) => reason);
 }
 
 export function withoutKnown(exchange: Exchange, minor: number): Exchange {
   return IN_ANSWERS.filter((known) => concerns(known, minor)).reduce((left, { without }) => without(left), exchange);
+}
+
+/** For requests whose answers have nothing in common. They must still not fail. */
+function equalIf(isConcerned: (exchange: Exchange) => boolean): (exchange: Exchange) => Exchange {
+  return (exchange) => (exchange.ours.ok && isConcerned(exchange) ? { ...exchange, theirs: exchange.ours } : exchange);
 }
 
 const FAULTS = ['lease not found', 'key not found', 'has been compacted', 'is a future revision'];

@@ -6,11 +6,12 @@ import { parseArgs } from 'node:util';
 import { reasonsFor } from './known-differences.js';
 import { fuzz } from './run.js';
 
-const USAGE = `usage: fuzz [--seed N] [--seeds N] [--operations N] [--trace] [--etcd]
+const USAGE = `usage: fuzz [--seed N] [--seeds N] [--operations N] [--extremes] [--trace] [--etcd]
 
   --seed N         the first seed (1)
   --seeds N        how many seeds, each with fresh servers (20)
   --operations N   how many operations a seed (1000)
+  --extremes       instead of random calls: every number of every request at its extremes; needs etcd 3.7
   --trace          print each operation
   --etcd           hold a second etcd against etcd: shows that the comparison is fair
   --help           print this
@@ -21,6 +22,7 @@ const FLAGS = {
   seed: { type: 'string', default: '1' },
   seeds: { type: 'string', default: '20' },
   operations: { type: 'string', default: '1000' },
+  extremes: { type: 'boolean', default: false },
   trace: { type: 'boolean', default: false },
   etcd: { type: 'boolean', default: false },
   help: { type: 'boolean', default: false },
@@ -39,10 +41,10 @@ async function main(): Promise<number> {
   ];
   let total = 0;
   let minor = 0;
-  for (let at = seed; at < seed + seeds; at += 1) {
+  for (let at = seed; at < seed + (values.extremes ? 1 : seeds); at += 1) {
     const result = await fuzz({
       seed: at,
-      operations,
+      operations: values.extremes ? 'extremes' : operations,
       kind: values.etcd ? 'etcd' : 'understudy',
       ...(values.trace ? { onOperation: (n, op) => console.log(`${n} ${JSON.stringify(op)}`) } : {}),
     });

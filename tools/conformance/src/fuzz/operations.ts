@@ -6,7 +6,7 @@
 import type { Random } from './random.js';
 
 export interface Json {
-  readonly [name: string]: Json | readonly Json[] | string | number | boolean;
+  readonly [name: string]: Json | readonly (Json | string | number)[] | string | number | boolean;
 }
 
 export type Operation =
@@ -152,9 +152,8 @@ export class Operations {
     const random = this.#random;
     if (random.chance(0.25)) return { cancel_request: { watch_id: String(1 + random.below(WATCHES)) } };
     const create: Record<string, unknown> = { ...this.#keys(), watch_id: String(1 + random.below(WATCHES)) };
-    // Below 0 has no meaning: etcd then sends no history, and ends the watch if anything is compacted.
     const start = this.#revision(aim);
-    if (random.chance(0.6) && start !== '-1') create['start_revision'] = start;
+    if (random.chance(0.6)) create['start_revision'] = start;
     if (random.chance(0.4)) create['prev_kv'] = true;
     if (random.chance(0.2)) create['filters'] = [random.pick(['NOPUT', 'NODELETE'])];
     return { create_request: create as Json };
@@ -175,11 +174,11 @@ export class Operations {
   }
 }
 
-function call(path: string, request: Json): Operation {
+export function call(path: string, request: Json): Operation {
   return { kind: 'call', path, request };
 }
 
-function base64(text: string): string {
+export function base64(text: string): string {
   return Buffer.from(text, 'latin1').toString('base64');
 }
 

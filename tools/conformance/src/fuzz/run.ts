@@ -6,14 +6,16 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type ServerKind, TestCluster, waitUntil } from '@understudy/testbed';
 import { Caller } from './caller.js';
 import { compare, differences } from './differences.js';
-import { concerns, WATCH_FROM_COMPACTED } from './known-differences.js';
+import { extremes } from './extremes.js';
+import { watchDiffers } from './known-differences.js';
 import { type Aim, type Json, type Operation, Operations } from './operations.js';
 import { Random } from './random.js';
 import { compactionEnded, openWatches, watchNotes } from './watch-notes.js';
 
 export interface FuzzOptions {
   readonly seed: number;
-  readonly operations: number;
+  /** How many random ones; or every number of every request at its extremes, which needs etcd 3.7. */
+  readonly operations: number | 'extremes';
   /** The kind of server that is compared with etcd; `etcd` checks the comparison itself. */
   readonly kind: ServerKind;
   /** Called before each operation. */
@@ -67,7 +69,7 @@ function startOne(kind: ServerKind): Promise<TestCluster> {
 }
 
 async function minorOf(etcd: Caller): Promise<number> {
-  const status = await etcd.unary('/etcdserverpb.Maintenance/Status', {});
+  const status = await etcd.call('/etcdserverpb.Maintenance/Status', {});
   const version = status.ok ? String(status.response['version']) : '';
   const [, minor] = /^3\.(\d+)\./.exec(version) ?? [];
   if (minor === undefined) throw new Error(`not a version of etcd 3: '${version}'`);
@@ -94,10 +96,14 @@ class Run {
   }
 
   async go(): Promise<FuzzResult> {
-    const { seed, operations, onOperation } = this.#options;
+    const { seed, operations: wanted, onOperation } = this.#options;
     this.#minor = await minorOf(this.#theirs);
+    if (wanted === 'extremes' && this.#minor < 7) throw new Error(`the extremes need etcd 3.7, not 3.${this.#minor}`);
+    const fixed = wanted === 'extremes' ? extremes() : [];
+    const operations = wanted === 'extremes' ? fixed.length : wanted;
     for (let number = 0; number <= operations; number += 1) {
-      const operation: Operation = number === operations ? { kind: 'settle' } : this.#operations.next(this.#aim);
+      const operation: Operation =
+        number === operations ? { kind: 'settle' } : (fixed[number] ?? this.#operations.next(this.#aim));
       onOperation?.(number, operation);
       const lines = await this.#carryOut(operation);
       if (lines.length > 0) return this.#result(seed, number, { operation, lines });
@@ -133,7 +139,7 @@ class Run {
       const unsettled = await this.#settle();
       if (unsettled.length > 0) return unsettled;
     }
-    const [ours, theirs] = await Promise.all([this.#ours.unary(path, request), this.#theirs.unary(path, request)]);
+    const [ours, theirs] = await Promise.all([this.#ours.call(path, request), this.#theirs.call(path, request)]);
     if (theirs.ok) {
       const header = theirs.response['header'] as { revision?: string } | undefined;
       const compacted = path.endsWith('/Compact') ? Number(request['revision'] ?? 0) : this.#aim.compacted;
@@ -151,10 +157,9 @@ class Run {
     const cancel = request['cancel_request'] as { watch_id: string } | undefined;
     // A request to cancel a watch that does not exist gets no answer.
     if (cancel !== undefined && !openWatches(watchNotes(this.#theirs.told)).has(cancel.watch_id)) return [];
-    const create = request['create_request'] as { watch_id: string; start_revision?: string } | undefined;
+    const create = request['create_request'] as (Json & { watch_id: string }) | undefined;
     if (create !== undefined && compactionEnded(watchNotes(this.#theirs.told), create.watch_id)) return [];
-    const fromCompacted = this.#aim.compacted > 0 && create?.start_revision === String(this.#aim.compacted);
-    if (fromCompacted && concerns(WATCH_FROM_COMPACTED, this.#minor)) return [];
+    if (create !== undefined && watchDiffers(create, this.#aim.compacted, this.#minor)) return [];
     const [ours, theirs] = await Promise.all([this.#ours.watch(request), this.#theirs.watch(request)]);
     this.#catchingUp = true;
     this.#mayBeBehind = true;

@@ -16,6 +16,8 @@ describe.skipIf(lacks('go'))('15,000 random calls have the same answers from etc
     vi.unstubAllEnvs();
   });
 
+  test('so has every number of every request at its extremes', { timeout: 300_000 }, () => expectEqual(1, 'extremes'));
+
   test.each(SEEDS.slice(0, TO_ETCD_3_7))('seed %i', { timeout: 180_000 }, (seed) => expectEqual(seed, 1000));
 });
 
