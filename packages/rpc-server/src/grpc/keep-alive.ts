@@ -11,6 +11,8 @@ import { ErrorCode } from '../http2/http2-errors.js';
  */
 const MAX_PING_STRIKES = 2;
 const IDLE_PING_MS = 2 * 60 * 60 * 1000;
+/** Input only sets a flag, which is looked at so often in each interval: a ping is late by at most one such part. */
+const LOOKS = 10;
 
 export interface KeepAliveOptions {
   /** The shortest interval between a client's pings, milliseconds. */
@@ -26,6 +28,7 @@ export class KeepAlive {
   readonly #options: KeepAliveOptions;
   #lastPingMs = Number.NEGATIVE_INFINITY;
   #strikes = 0;
+  #silentLooks = 0;
   /** Runs if silent clients are pinged. */
   readonly #silence: NodeJS.Timeout | null;
   /** Runs from a ping to the end of the time for its answer. */
@@ -37,7 +40,7 @@ export class KeepAlive {
     const { keepAliveIntervalMs, keepAliveTimeoutMs } = options;
     // As in etcd, either of them turns it off.
     const pings = keepAliveIntervalMs > 0 && keepAliveTimeoutMs > 0;
-    this.#silence = pings ? setInterval(() => this.#listen(), keepAliveIntervalMs) : null;
+    this.#silence = pings ? setInterval(() => this.#listen(), Math.ceil(keepAliveIntervalMs / LOOKS)) : null;
   }
 
   stop(): void {
@@ -62,11 +65,13 @@ export class KeepAlive {
 
   #listen(): void {
     const connection = this.#connection;
-    if (this.#deadline !== null) return;
-    if (connection.alive) {
-      connection.alive = false;
-      return;
-    }
+    // A client that has answered its ping is silent from then on, not from the end of its time.
+    if (this.#deadline !== null && !connection.alive) return;
+    clearTimeout(this.#deadline ?? undefined);
+    this.#deadline = null;
+    this.#silentLooks = connection.alive ? 0 : this.#silentLooks + 1;
+    connection.alive = false;
+    if (this.#silentLooks < LOOKS) return;
     // If this process was blocked, the answer may have arrived already: the socket is read before the client is
     // disconnected.
     this.#deadline = setTimeout(() => setImmediate(() => this.#judge()), this.#options.keepAliveTimeoutMs);
@@ -75,6 +80,7 @@ export class KeepAlive {
 
   /** After a long answer on a slow connection, the pong arrives late, so any other input counts too. */
   #judge(): void {
+    if (this.#deadline === null) return;
     this.#deadline = null;
     if (!this.#connection.alive) this.#connection.fail(ErrorCode.NO_ERROR, 'no answer to a ping');
   }
