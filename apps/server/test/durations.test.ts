@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { DurationHistogram, Durations } from '../src/telemetry/durations.js';
 
 it('a duration is in the first bucket whose bound it does not exceed', () => {
-  const durations = new Durations(0.1, 4);
+  const durations = new Durations([0.1, 0.2, 0.4, 0.8]);
   for (const ms of [0, 0.1, 0.11, 0.2, 0.21, 0.4, 0.8, 0.81, 1e12]) durations.observe(ms);
   expect(durations.counts).toEqual([2, 2, 2, 1, 2]);
 });

@@ -16,7 +16,7 @@ export class DiskTimings {
       help: 'Time of one synced batch of the log.',
       labelNames: [],
       firstMs: 0.25,
-      bounds: 15,
+      bounds: 16,
       registers,
     }).add({});
     this.#stateFlush = new DurationHistogram({

@@ -102,14 +102,14 @@ export class RpcCounts {
   }
 }
 
-/** With the bounds of Prometheus' middleware for gRPC in Go, as near as doubling comes to them. */
+/** With the bounds of Prometheus' middleware for gRPC in Go. */
 function handlingSeconds(registry: Registry): DurationHistogram {
   return new DurationHistogram({
     name: 'grpc_server_handling_seconds',
     help: 'From the arrival of a call to its end.',
     labelNames: LABELS,
     firstMs: 5,
-    bounds: 12,
+    bounds: [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000],
     registers: [registry],
   });
 }
