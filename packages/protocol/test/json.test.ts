@@ -229,6 +229,17 @@ describe('reading', () => {
     }
   });
 
+  it('refuses brackets without end before it parses them, but not those within a string', () => {
+    const tooDeep = expect.objectContaining({ code: 'too-deep' });
+    expect(() => parseJson(TxnRequest, '['.repeat(3_000_000))).toThrow(tooDeep);
+    expect(() => parseJson(TxnRequest, `{"a":"\\\\","b":${'['.repeat(200)}`)).toThrow(tooDeep);
+    expect(parseJson(TxnRequest, `{"a":"\\"${'['.repeat(200)}"}`).success).toEqual([]);
+  });
+
+  it('skips a byte-order mark', () => {
+    expect(parseJson(TxnRequest, '\ufeff{"success":[{}]}').success).toHaveLength(1);
+  });
+
   it('takes a value of megabytes', () => {
     const value = Buffer.alloc(3_000_000, 'abc');
     const text = `{"lease":1234567890123456789,"value":"${value.toString('base64')}"}`;

@@ -1,6 +1,7 @@
 /** Reads the path and the body of an HTTP request; the body whole or value by value, with limits on size and time. */
 import type { IncomingMessage } from 'node:http';
 import { etcdErrors, RpcError, StatusCode } from '@understudy/protocol';
+import { decodeJson, JsonDecoder } from './json-bytes.js';
 import { JsonValues } from './json-values.js';
 
 /** A body that is one message arrives within this time. */
@@ -29,7 +30,7 @@ export function readBody(request: IncomingMessage, maxBytes: number, timeoutMs =
     });
     request.on('end', () => {
       clearTimeout(late);
-      resolve(Buffer.concat(chunks).toString('utf8'));
+      resolve(decodeJson(Buffer.concat(chunks)));
     });
     request.on('error', () => refuse(cancelled('the request was cut off')));
     request.on('close', () => refuse(cancelled('the request was cut off')));
@@ -52,11 +53,11 @@ export interface ValueReader {
 /** Reads JSON values that follow each other. An incomplete one at the end is passed on too. */
 export function readValues(request: IncomingMessage, maxBytes: number, reader: ValueReader): void {
   const values = new JsonValues();
+  const decoder = new JsonDecoder();
   let wanted = true;
-  request.setEncoding('utf8');
-  request.on('data', (chunk: string) => {
+  request.on('data', (chunk: Buffer) => {
     if (!wanted) return;
-    const complete = values.push(chunk);
+    const complete = values.push(decoder.push(chunk));
     if (values.pending > maxBytes || complete.some((value) => value.length > maxBytes)) {
       wanted = false;
       reader.onTooLong();
@@ -66,7 +67,7 @@ export function readValues(request: IncomingMessage, maxBytes: number, reader: V
   });
   request.on('end', () => {
     if (!wanted) return;
-    const rest = values.rest();
+    const rest = values.rest() + decoder.end();
     if (rest === '' || reader.onValue(rest)) reader.onEnd();
   });
 }

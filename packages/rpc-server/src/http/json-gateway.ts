@@ -18,12 +18,9 @@ import { toRpcError } from '../calls/errors.js';
 import type { RpcTarget } from '../calls/service-table.js';
 import { answer, answerInPieces, answerJson, answerText } from './http-answer.js';
 import { readBody } from './http-request.js';
+import { maxJsonBytes } from './json-bytes.js';
 import { jsonCall } from './json-call.js';
 import { serveJsonStream } from './json-stream.js';
-
-/** JSON is larger than the request in protobuf: base64, names, quotes. */
-const JSON_OVERHEAD = 2;
-const ENVELOPE_BYTES = 512 * 1024;
 
 export class JsonGateway {
   readonly #dispatcher: RpcTarget;
@@ -33,7 +30,7 @@ export class JsonGateway {
 
   constructor(dispatcher: RpcTarget, maxRequestBytes: number) {
     this.#dispatcher = dispatcher;
-    this.#maxBodyBytes = maxRequestBytes * JSON_OVERHEAD + ENVELOPE_BYTES;
+    this.#maxBodyBytes = maxJsonBytes(maxRequestBytes);
   }
 
   /** False if the path does not belong to the gateway. */

@@ -4,6 +4,8 @@
  */
 const OUTSIDE_STRINGS = /["{}[\]\s]/g;
 const WITHIN_STRINGS = /["\\]/g;
+/** Far more than a message may have. Such a value is passed on before its end, so that it is refused at once. */
+const MAX_DEPTH = 1000;
 
 export class JsonValues {
   /** The text of the incomplete value. */
@@ -26,6 +28,7 @@ export class JsonValues {
     while (this.#at < this.#text.length) {
       const next = this.#inString ? this.#skipString() : this.#skipToMark();
       if (next === null) break;
+      if (this.#depth > MAX_DEPTH) return [...values, this.#text.slice(start, this.#at)];
       const isSpace = /\s/.test(next);
       const closes = next === '}' || next === ']';
       if (this.#depth > 0 || !(isSpace || closes)) continue;

@@ -10,6 +10,7 @@ import { toRpcError } from '../calls/errors.js';
 import { MessageOrder, type MessageSender } from '../calls/message-order.js';
 import type { RpcTarget, StreamHandler, StreamSink } from '../calls/service-table.js';
 import { shareTurn } from '../calls/share-turn.js';
+import { decodeJson } from './json-bytes.js';
 import { jsonCall } from './json-call.js';
 
 /** If more than this waits, the sender has to pause. */
@@ -32,7 +33,7 @@ export function serveJsonSocket(
   socket.on('close', () => handler?.onClose());
   socket.on('message', (data: Buffer) => {
     try {
-      if (!answers.ended) handler?.onMessage(parseJson(method.input, data.toString()));
+      if (!answers.ended) handler?.onMessage(parseJson(method.input, decodeJson(data)));
     } catch (error) {
       answers.end(error);
     }

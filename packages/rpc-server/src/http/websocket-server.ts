@@ -28,6 +28,7 @@ import { AbuseLog, addressOf } from './abuse-log.js';
 import { closeWith, rawHttpResponse } from './closing-response.js';
 import type { HostGuard } from './host-guard.js';
 import { pathOf } from './http-request.js';
+import { maxJsonBytes } from './json-bytes.js';
 import { serveJsonSocket } from './json-websocket.js';
 
 /** How often connections are pinged. */
@@ -66,6 +67,8 @@ export class WebSocketRpcServer {
   readonly #deps: WebSocketRpcServerDeps;
   readonly #maxFrameBytes: number;
   readonly #server: WebSocketServer;
+  /** For the streams of the JSON gateway, whose messages have the limit of its bodies. */
+  readonly #jsonServer: WebSocketServer;
   readonly #connections = new Set<Connection>();
   /** Functions that end the open JSON streams. */
   readonly #jsonStreams = new Set<(error: unknown) => void>();
@@ -84,6 +87,10 @@ export class WebSocketRpcServer {
       skipUTF8Validation: true,
       handleProtocols: () => SUBPROTOCOL,
     });
+    this.#jsonServer = new WebSocketServer({
+      ...this.#server.options,
+      maxPayload: maxJsonBytes(options.maxRequestBytes),
+    });
     this.#pings = setInterval(() => this.#pingAll(), PING_INTERVAL_MS);
   }
 
@@ -98,7 +105,7 @@ export class WebSocketRpcServer {
     if (!offered.includes(SUBPROTOCOL)) {
       const method = findMethodByHttpPath(pathOf(request));
       if (method !== undefined && method.kind !== 'unary') {
-        this.#server.handleUpgrade(request, socket, head, (accepted) => this.#openJson(method, request, accepted));
+        this.#jsonServer.handleUpgrade(request, socket, head, (accepted) => this.#openJson(method, request, accepted));
         return;
       }
       closeWith(socket, rawHttpResponse('400 Bad Request', `WebSocket clients must use subprotocol ${SUBPROTOCOL}`));

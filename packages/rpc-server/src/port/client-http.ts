@@ -1,10 +1,15 @@
-/** Plain HTTP on the client port: the host guard first, then probes, then the JSON gateway; everything else is 404. */
+/** Plain HTTP on the client port: the host guard first, then probes, then the JSON gateway. `/` lists those paths. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { HostGuard } from '../http/host-guard.js';
 import { answerText } from '../http/http-answer.js';
 import { pathOf } from '../http/http-request.js';
 import type { JsonGateway } from '../http/json-gateway.js';
 import { answerProbe, type ProbeSource } from './probes.js';
+
+/** For a person who has opened the address to see what is there. */
+const PATHS = `This port serves gRPC, WebSocket and these paths:
+  POST /v3/...   JSON, such as /v3/kv/range with the body {"key":"Zm9v"}; keys and values are in base64
+  GET  /health, /livez, /readyz, /version, /metrics`;
 
 export class ClientHttp {
   readonly #guard: HostGuard;
@@ -52,6 +57,10 @@ export class ClientHttp {
     const path = pathOf(request);
     if (this.#gateway.handle(path, request, response)) return;
     request.resume();
+    if (path === '/' && (request.method === 'GET' || request.method === 'HEAD')) {
+      answerText(response, 200, `${this.#probes.version.server}\n\n${PATHS}`);
+      return;
+    }
     // The same texts as in etcd, whose gateway and port differ.
     answerText(response, 404, /^\/v3(?:beta)?\//.test(path) ? 'Not Found' : '404 page not found');
   }
