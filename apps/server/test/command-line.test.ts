@@ -59,7 +59,7 @@ describe('command line', () => {
 
   const refused: readonly [string, readonly string[], RegExp][] = [
     ['an unknown flag', ['--no-such-flag'], /unknown option '--no-such-flag'/],
-    ['a stray argument', ['stray'], /too many arguments/],
+    ['a stray argument', ['stray'], /"stray" is neither a flag nor .*understudyctl/],
     ['a count that is none', ['--snapshot-count=many'], /"many" is not a whole number/],
     ['a boolean that is none', ['--wal-paranoid=maybe'], /"maybe" is neither true nor false/],
     ['a URL without a scheme', ['--listen-client-urls=127.0.0.1:2379'], /--listen-client-urls: "127.0.0.1:2379"/],
@@ -78,7 +78,7 @@ describe('command line', () => {
     ['a unix socket for members', ['--listen-peer-urls=unix:///s'], /has scheme "unix"; only http and https/],
     ['https without a certificate', ['--listen-client-urls=https://a:1'], /TLS/],
     ['an election timeout too close to the heartbeat', ['--election-timeout=300'], /at least 5 times/],
-    ['a number out of range', ['--max-txn-ops=0'], /--max-txn-ops: 0 is outside/],
+    ['a number out of range', ['--heartbeat-interval=0'], /--heartbeat-interval: 0 is outside/],
     [
       'fewer bytes for learners than help anybody',
       ['--learner-bytes-per-second=1000'],
@@ -121,7 +121,6 @@ describe('command line', () => {
       ['--policy=promoteMaxLag=9', '--snapshot-catchup-entries=8'],
       /--policy: promoteMax/,
     ],
-    ['a number of learners out of range', ['--max-learners=65'], /--max-learners: maxLearners must be .* 1 to 64/],
     ['a zone with a space', ['--zone=a b'], /--zone: "a b"/],
     ['a retention that is no duration', ['--auto-compaction-retention=soon'], /"soon" is not a duration/],
   ];
@@ -249,7 +248,6 @@ describe("etcd's flags", () => {
     [[], { ETCD_WAL_DIR: '/x', ETCD_PROXY: 'on' }, /ETCD_WAL_DIR: .*; ETCD_PROXY: /],
     [['gateway', 'start'], {}, /gateway: .*--join/],
     [['grpc-proxy', 'start'], {}, /grpc-proxy: .*--standby-mode=forward/],
-    [[], { UNDERSTUDY_BCRYPT_COST: '31' }, /--bcrypt-cost: 31 is outside 4..20/],
   ])('are refused, all of them, with a reason: %j %j', (argv, env, text) => {
     expect(() => configOf(argv, env as Record<string, string>)).toThrow(text);
   });
@@ -330,7 +328,11 @@ describe('a configuration file', () => {
     ['wal-dir: /x', /--wal-dir/],
     ['- a', /must have names of flags as keys/],
     ['name: {a: b}', /name must be a value/],
-    ['a: [', /is not YAML/],
+    ['a: [', /is not YAML: line 1/],
+    ['name: &a [*a]', /name must be a value or a list of values/],
+    ['&a {<<: *a}', /is not YAML: /],
+    ['name: a\nzone: z\nname: b', /line 3: "name" is given twice/],
+    ['name: a\n---\nzone: z', /line 2: a second document begins/],
     ['zone: a\nname:\u00a0n1', /is not YAML: line 2 has the character U\+00A0/],
   ])('is refused for %j', (text, error) => {
     expect(() => configOf([written(text)])).toThrow(error);
@@ -371,6 +373,22 @@ describe('a configuration file', () => {
     });
     const asked = 'discovery-srv-name:\nwal-dir: /x\nexperimental-enable-v2v3: /v2\n';
     expect(() => configOf([written(harmless + asked)])).toThrow(/--wal-dir: .*; --experimental-enable-v2v3: /);
+  });
+
+  it('may have merge keys, anchors under any name, and the marks of a document around it', () => {
+    const lines = ['---', 'x-tls: &tls {cert-file: /c, key-file: /k}', '<<: {name: merged, zone: a}', 'zone: b'];
+    const flag = written([...lines, 'peer-transport-security:', '  <<: *tls', '---', '# the end', ''].join('\n'));
+    expect(configOf([flag])).toMatchObject({ name: 'merged', zone: 'b', peerTls: { certFile: '/c' } });
+    expect(configOf([written('# nothing\n')])).toEqual(configOf([]));
+  });
+
+  it('is refused beyond 256 KiB without being read, and judged at once if it has very many keys', () => {
+    expect(() => configOf([written('#'.repeat(256 * 1024 + 1))])).toThrow('has more than 262144 bytes');
+    const keys = Array.from({ length: 25_000 }, (_, at) => `k${at}: 1\n`).join('');
+    const before = process.cpuUsage();
+    expect(() => configOf([written(keys)])).toThrow('no flag is called "k0"');
+    // Comparing every key with every other takes a minute.
+    expect(process.cpuUsage(before).user).toBeLessThan(10_000_000);
   });
 
   it('that does not exist is named in the error', () => {

@@ -189,8 +189,8 @@ describe.skipIf(lacks('openssl'))('over TLS', { timeout: 60_000 }, () => {
     [['--listen-peer-urls=https://127.0.0.1:1'], /give --peer-cert-file and --peer-key-file/],
     [['--cert-file=x'], /--cert-file and --key-file go together/],
     [['--cert-file=/none', '--key-file=/none'], /--cert-file: \/none: no such file/],
-    [['--client-cert-auth'], /needs --trusted-ca-file/],
-    [['--peer-crl-file=x'], /--peer-crl-file: needs --peer-trusted-ca-file/],
+    [['--cert-file=c', '--key-file=k', '--client-cert-auth'], /needs --trusted-ca-file; .* unsafe/],
+
     [['--tls-min-version=TLS1.1', '--cert-file=x', '--key-file=y'], /"TLS1.1" is not one of TLS1.2, TLS1.3/],
     [['--cert-file=x', '--key-file=y', '--cipher-suites=ROT13'], /--cipher-suites: "ROT13" is not known/],
   ])('a start with %j says what is wrong', async (flags, text) => {

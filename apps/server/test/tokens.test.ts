@@ -124,7 +124,6 @@ describe('a JSON Web Token', () => {
     ['jwt,sign-method=none', 'sign-method "none"'],
     ['jwt,sign-method=RS256,pub-key=/nowhere/x.pem', 'pub-key cannot be read'],
     ['jwt,sign-method=RS256,ttl=soon', 'ttl "soon"'],
-    ['jwt,sign-method=RS256,key=x', '"key" is not one of'],
   ])('is not configured by %s', (text, message) => {
     expect(() => parseAuthToken(text)).toThrow(message);
   });

@@ -21,11 +21,12 @@ export function parseUrls(text: string, flag: string, extra: ExtraUrls = {}): st
   return urls.map((url) => parseUrl(url, flag, extra));
 }
 
-/** The path of a unix socket, with its scheme. */
-const SOCKET = /^unixs?:\/\/[^?#]+$/;
+/** The scheme and the path of a unix socket; the two slashes between them may be left out. */
+const SOCKET = /^(unixs?):(?:\/\/|(?!\/\/))([^?#]+)$/;
 
 function parseUrl(text: string, flag: string, { anyPort = false, sockets = false }: ExtraUrls): string {
-  if (SOCKET.test(text) && sockets) return text;
+  if (SOCKET.test(text) && sockets) return text.replace(SOCKET, '$1://$2');
+  if (/^unixs?:/.test(text) && sockets) throw new ConfigError(`--${flag}: "${text}" needs a path, without "?" or "#"`);
   let url: URL;
   try {
     url = new URL(text);

@@ -4,7 +4,7 @@
  * handshake.
  */
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
-import { readBytes, readTextFile } from './read-text-file.js';
+import { decodeFile, readBytes } from './read-text-file.js';
 import { TextFileError } from './text-file-error.js';
 
 /** A certificate chain and its private key, both in PEM. */
@@ -26,6 +26,8 @@ const BLOCK = /-----BEGIN ([A-Z0-9 ]+)-----\n[\s\S]*?-----END \1-----/g;
 const KEY_LABEL = /PRIVATE KEY$/;
 /** The first bytes of a file in DER: a sequence of more than 127 bytes. */
 const DER_BEGIN = [0x30, 0x82];
+/** The bundle of all public authorities has 200 KiB. */
+const MAX_BYTES = 16 * 1024 * 1024;
 
 /** All certificates of a file, at least one. Throws a TextFileError. */
 export function readCertificates(file: string): readonly X509Certificate[] {
@@ -81,11 +83,11 @@ export function readKeyPair(certFile: string, keyFile: string): KeyPair {
 }
 
 function readBlocks(file: string): readonly PemBlock[] {
-  const bytes = readBytes(file);
+  const bytes = readBytes(file, MAX_BYTES);
   if (DER_BEGIN.every((byte, at) => bytes[at] === byte)) {
     throw new TextFileError('no-pem', 'is in DER, not PEM; convert it with openssl', { file });
   }
   // Indented as in YAML, or with spaces at line ends.
-  const text = readTextFile(file).replace(/^[ \t]+|[ \t]+$/gm, '');
+  const text = decodeFile(file, bytes).replace(/^[ \t]+|[ \t]+$/gm, '');
   return [...text.matchAll(BLOCK)].map(([block, label = '']) => ({ label, text: block }));
 }

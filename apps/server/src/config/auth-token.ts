@@ -27,22 +27,23 @@ export interface JwtConfig {
   readonly ttlMs: number;
 }
 
-/** Null for simple tokens. */
-export function parseAuthToken(text: string): JwtConfig | null {
-  if (text === 'simple') return null;
+const JWT_OPTIONS = ['sign-method', 'pub-key', 'priv-key', 'ttl'];
+
+/** Null for simple tokens. As in etcd, an unknown option only gets a warning. */
+export function parseAuthToken(text: string, warn?: (text: string) => void): JwtConfig | null {
   const [kind, ...parts] = text.split(',');
-  if (kind !== 'jwt') throw new ConfigError(`--auth-token: "${kind}" is not one of simple, jwt`);
+  if (kind !== 'simple' && kind !== 'jwt') throw new ConfigError(`--auth-token: "${kind}" is not one of simple, jwt`);
   const given = new Map(parts.map((part) => splitOnce(part)));
   for (const name of given.keys()) {
-    if (!['sign-method', 'pub-key', 'priv-key', 'ttl'].includes(name)) {
-      throw new ConfigError(`--auth-token: "${name}" is not one of sign-method, pub-key, priv-key, ttl`);
-    }
+    if (kind === 'simple') warn?.(`--auth-token: "${name}", since simple tokens have no options`);
+    else if (!JWT_OPTIONS.includes(name)) warn?.(`--auth-token: "${name}" is not one of ${JWT_OPTIONS.join(', ')}`);
   }
+  if (kind === 'simple') return null;
   const method = given.get('sign-method') ?? '';
   if (!(JWT_METHODS as readonly string[]).includes(method)) {
     throw new ConfigError(`--auth-token: sign-method "${method}" is not one of ${JWT_METHODS.join(', ')}`);
   }
-  const ttl = given.get('ttl') ?? '5m';
+  const ttl = given.get('ttl') || '5m';
   const ttlMs = parseDurationMs(ttl, 1000);
   if (ttlMs === null || ttlMs < 1000) throw new ConfigError(`--auth-token: ttl "${ttl}" is no duration of at least 1s`);
   return { method, publicKey: key(given, 'pub-key'), privateKey: key(given, 'priv-key'), ttlMs };

@@ -4,6 +4,7 @@
  */
 import { ConfigError } from '@understudy/data-dir';
 import { Command, CommanderError, Option } from 'commander';
+import { asFlags, explainMistake } from './command-words.js';
 import { addFromFile } from './config-file.js';
 import { addFromEnvironment, type Environment } from './environment.js';
 import { type FlagValue, optionOf } from './flags/flag.js';
@@ -12,17 +13,13 @@ import { FLAGS, ownNameOf } from './flags/flag-names.js';
 import { OTHER_ETCD_FLAGS, refusalOf } from './flags/other-etcd-flags.js';
 import { refuseDamagedText } from './text.js';
 
-/** Subcommands of etcd's binary, with what replaces them here. */
-const ETCD_COMMANDS: Readonly<Record<string, string>> = {
-  gateway: 'a standby sends clients on to the cluster, see --join',
-  'grpc-proxy': 'a standby forwards gRPC to the cluster, see --join and --standby-mode=forward',
-};
-
 /** The values by flag name, with `experimental-` in front or without it; undefined if a flag was not set. */
 export interface ParsedFlags {
   text(name: string): string | undefined;
   count(name: string): number | undefined;
   boolean(name: string): boolean | undefined;
+  /** Reports a value that is not used as it was given, with the reason. */
+  readonly warn?: (text: string) => void;
 }
 
 export type ParsedCommandLine =
@@ -33,7 +30,7 @@ export type ParsedCommandLine =
       readonly unknownVariables: readonly string[];
       /** Environment variables of etcd's that set a flag. */
       readonly etcdVariables: readonly string[];
-      /** Flags of etcd in its variables or in the configuration file that have no effect here, each with the reason. */
+      /** Flags and values that have no effect here, each with the reason. `resolveConfig` adds to them, by `warn`. */
       readonly ignored: readonly string[];
     }
   | { readonly kind: 'done'; readonly exitCode: number };
@@ -45,6 +42,7 @@ export function parseCommandLine(argv: readonly string[], env: Environment, vers
   const { unknown, fromEtcd, ignored } = addFromEnvironment(env, given);
   const file = given.get('config-file');
   const ignoredInFile = file === undefined || file === '' ? [] : addFromFile(String(file), given);
+  const warnings = [...ignored, ...ignoredInFile];
   const find = (name: string): FlagValue | undefined => {
     const value = given.get(ownNameOf(name) ?? name);
     // As in etcd, an empty value means the default.
@@ -52,24 +50,24 @@ export function parseCommandLine(argv: readonly string[], env: Environment, vers
   };
   return {
     kind: 'run',
-    ignored: [...ignored, ...ignoredInFile],
+    ignored: warnings,
     unknownVariables: unknown,
     etcdVariables: [...fromEtcd.values()],
     flags: {
       text: (name) => find(name) as string | undefined,
       count: (name) => find(name) as number | undefined,
       boolean: (name) => find(name) as boolean | undefined,
+      warn: (text) => void (warnings.includes(text) || warnings.push(text)),
     },
   };
 }
 
 /** The values by flag name, also empty ones; null if help or version was asked for. */
 function parseArguments(argv: readonly string[], version: string): Map<string, FlagValue> | null {
-  const [first = ''] = argv;
   for (const word of argv) refuseDamagedText(word, 'the command line');
-  if (Object.hasOwn(ETCD_COMMANDS, first)) throw new ConfigError(`${first}: is etcd's; here ${ETCD_COMMANDS[first]}`);
   const command = new Command('understudy')
     .description('A replicated key-value store that speaks the etcd v3 API.')
+    .usage('[start] [flags] | help | version')
     .version(version, '-v, --version')
     .helpOption('-h, --help')
     .allowExcessArguments(false)
@@ -80,11 +78,11 @@ function parseArguments(argv: readonly string[], version: string): Map<string, F
   }
   for (const { name } of OTHER_ETCD_FLAGS) command.addOption(new Option(`--${name} [value]`).preset('true').hideHelp());
   try {
-    command.parse(argv.map(asNamedHere), { from: 'user' });
+    command.parse(asFlags(argv).map(asNamedHere), { from: 'user' });
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode === 0) return null;
-    throw new ConfigError(error.message.replace(/^error: /, ''));
+    throw new ConfigError(explainMistake(error, command.args));
   }
   const options = command.opts<Record<string, FlagValue>>();
   const parsed = (name: string): FlagValue | undefined => options[new Option(`--${name}`).attributeName()];

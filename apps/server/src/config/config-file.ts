@@ -1,10 +1,9 @@
 /** `--config-file`: YAML with flag names as keys, as in etcd. */
 import { ConfigError } from '@understudy/data-dir';
-import { readTextFile } from '@understudy/text-files';
-import { parse } from 'yaml';
-import { type Flag, type FlagValue, parseValue } from './flags/flag.js';
-import { flagOf, otherEtcdFlagOf } from './flags/flag-names.js';
+import { type Flag, type FlagValue, parseInteger, parseValue } from './flags/flag.js';
+import { flagOf, otherEtcdFlagOf, ownNameOf } from './flags/flag-names.js';
 import { type OtherEtcdFlag, refusalOf } from './flags/other-etcd-flags.js';
+import { readYaml } from './yaml-file.js';
 
 /** The sections, by their path, each with the flags of its keys. */
 const SECTIONS: Readonly<Record<string, (key: string) => string>> = {
@@ -26,9 +25,6 @@ const PEER_TLS: Readonly<Record<string, string>> = {
   'allowed-cn': 'cert-allowed-cn',
   'allowed-hostname': 'cert-allowed-hostname',
 };
-const MAX_ALIASES = 100;
-/** Invisible characters that are pasted with text from web pages or documents. YAML treats them as letters. */
-const INVISIBLE = /[\u00a0\u2000-\u200f\u2028\u2029\u202f\u205f\u2060\u3000\ufeff]/;
 
 /** More words for booleans, which etcd's YAML parser accepts. */
 const YAML_BOOLEANS: Readonly<Record<string, string>> = { yes: 'true', on: 'true', no: 'false', off: 'false' };
@@ -47,7 +43,7 @@ export function addFromFile(file: string, given: Map<string, FlagValue>): readon
       const refusal = refusalOf(other, isDuration(other) ? withUnit(text) : text);
       if (refusal !== null) (other.harmless === true ? ignored : refused).push(refusal);
     } else if (flag === undefined) {
-      throw new ConfigError(`--config-file: ${file}: no flag is called "${written}"`);
+      throw new ConfigError(`--config-file: ${file}: no flag is called ${JSON.stringify(written.slice(0, 80))}`);
     } else if (!given.has(flag.name)) {
       try {
         given.set(flag.name, parseValue(flag, asOnCommandLine(flag, text)));
@@ -66,7 +62,8 @@ function asOnCommandLine({ kind, value }: Flag, text: string): string {
 }
 
 function withUnit(text: string): string {
-  return /^\d+$/.test(text) && Number(text) >= LEAST_NANOSECONDS ? `${Number(text) / 1e6}ms` : text;
+  const nanoseconds = parseInteger(text) ?? 0;
+  return nanoseconds >= LEAST_NANOSECONDS ? `${nanoseconds}ns` : text;
 }
 
 function isDuration({ accepted }: OtherEtcdFlag): boolean {
@@ -79,12 +76,15 @@ function isDuration({ accepted }: OtherEtcdFlag): boolean {
  */
 function readConfigFile(file: string): ReadonlyMap<string, string> {
   const values = new Map<string, string>();
-  const content = parseFile(file);
+  const { content, anchored } = readYaml(file);
   if (content === null || content === undefined) return values;
   if (typeof content !== 'object' || Array.isArray(content)) {
     throw new ConfigError(`--config-file: ${file} must have names of flags as keys`);
   }
-  addSection(file, '', content, values);
+  // A key that only holds values for `<<` or an alias may have any name.
+  const isSetting = (key: string): boolean => Object.hasOwn(SECTIONS, key) || ownNameOf(key) !== null;
+  const settings = Object.entries(content).filter(([key]) => !anchored.has(key) || isSetting(key));
+  addSection(file, '', Object.fromEntries(settings), values);
   return values;
 }
 
@@ -99,32 +99,10 @@ function addSection(file: string, path: string, content: object, values: Map<str
   }
 }
 
-function parseFile(file: string): unknown {
-  let text: string;
-  try {
-    text = readTextFile(file);
-  } catch (error) {
-    throw new ConfigError(`--config-file: ${(error as Error).message}`);
-  }
-  try {
-    return parse(text, { schema: 'failsafe', customTags: ['null'], maxAliasCount: MAX_ALIASES });
-  } catch (error) {
-    const [line = ''] = (error as Error).message.split('\n');
-    throw new ConfigError(`--config-file: ${file} is not YAML: ${invisibleCharacterIn(text) ?? line}`);
-  }
-}
-
-/** The position of an invisible character, in words; null if there is none. */
-function invisibleCharacterIn(text: string): string | null {
-  const at = text.search(INVISIBLE);
-  if (at < 0) return null;
-  const code = text.charCodeAt(at).toString(16).toUpperCase().padStart(4, '0');
-  return `line ${text.slice(0, at).split('\n').length} has the character U+${code}, which looks like a space or like nothing`;
-}
-
 function textOf(file: string, key: string, value: unknown): string {
-  if (value === null || value === undefined) return '';
-  if (Array.isArray(value)) return value.map((one) => textOf(file, key, one)).join(',');
-  if (typeof value === 'object') throw new ConfigError(`--config-file: ${file}: ${key} must be a value, not a section`);
-  return String(value);
+  const items: readonly unknown[] = Array.isArray(value) ? value.flat() : [value];
+  if (items.some((item) => typeof item === 'object' && item !== null)) {
+    throw new ConfigError(`--config-file: ${file}: ${key} must be a value or a list of values`);
+  }
+  return items.join(',');
 }

@@ -116,6 +116,8 @@ export interface Config {
 
 /** The longest delay of a timer. */
 const MAX_DURATION_MS = 2 ** 31 - 1;
+/** With its envelope and the entries before it, a request must fit into one message between members. */
+const MAX_REQUEST_BYTES = 10 * 1024 ** 2;
 const DEFAULT_QUOTA_BYTES = 2 * 1024 ** 3;
 export const CLUSTER_VERSION_DELAY_MS = 3_600_000;
 
@@ -124,13 +126,17 @@ export function resolveConfig(flags: ParsedFlags, terminal: boolean, hosts: Disc
   const { peers: discovered } = hosts;
   const host = hosts.ownHost ?? 'localhost';
   const name = flags.text('name') ?? 'default';
-  if (name === '' || /[,=\s]/.test(name)) throw new ConfigError(`--name: "${name}" must have no comma, "=" or space`);
+  if (name === '' || /[,=]|[^\S ]|^ | $/.test(name)) {
+    throw new ConfigError(
+      `--name: ${JSON.stringify(name)} must have no comma, "=", tab or line end, and no space at its ends`,
+    );
+  }
   const dataDir = resolve(flags.text('data-dir') ?? `${name}.understudy`);
   const urls = urlFlags(flags, host);
   const { listenClientUrls, advertiseClientUrls, listenPeerUrls, advertisePeerUrls } = urls;
   const join = discovered.length > 0 ? discovered : urlsOf(flags, 'join', []);
   const role = oneOf(flags, 'role', ['any', 'standby-only'], 'any') as MachineRole;
-  const heartbeatIntervalMs = inRange(flags, 'heartbeat-interval', 100, 10, 10_000);
+  const heartbeatIntervalMs = inRange(flags, 'heartbeat-interval', 100, 1, 10_000);
   const electionTimeoutMs = inRange(flags, 'election-timeout', 1000, 50, 50_000);
   if (electionTimeoutMs < 5 * heartbeatIntervalMs) {
     throw new ConfigError(
@@ -159,8 +165,8 @@ export function resolveConfig(flags: ParsedFlags, terminal: boolean, hosts: Disc
     snapshotCount,
     catchUpEntries,
     quotaBackendBytes: quotaOf(flags.count('quota-backend-bytes') ?? 0),
-    maxRequestBytes: inRange(flags, 'max-request-bytes', 1_572_864, 1024, 64 * 1024 * 1024),
-    maxTxnOps: inRange(flags, 'max-txn-ops', 128, 1, 100_000),
+    maxRequestBytes: inRange(flags, 'max-request-bytes', 1_572_864, 1024, MAX_REQUEST_BYTES),
+    maxTxnOps: inRange(flags, 'max-txn-ops', 128, 0, Number.MAX_SAFE_INTEGER),
     maxConcurrentStreams: inRange(flags, 'max-concurrent-streams', 10_000, 1, 2 ** 32 - 1),
     grpcKeepAliveMinTimeMs: inRange(flags, 'grpc-keepalive-min-time', 5000, 0, MAX_DURATION_MS),
     grpcKeepAliveIntervalMs: inRange(flags, 'grpc-keepalive-interval', 7_200_000, 0, MAX_DURATION_MS),
@@ -178,7 +184,7 @@ export function resolveConfig(flags: ParsedFlags, terminal: boolean, hosts: Disc
     ballastBytes: flags.count('ballast-bytes') ?? 16 * 1024 * 1024,
     forceNewCluster: flags.boolean('force-new-cluster') ?? false,
     walParanoid: flags.boolean('wal-paranoid') ?? false,
-    jwt: parseAuthToken(flags.text('auth-token') ?? 'simple'),
+    jwt: parseAuthToken(flags.text('auth-token') ?? 'simple', flags.warn),
     authTokenTtlMs: inRange(flags, 'auth-token-ttl', 300, 1, 10_000_000) * 1000,
     bcryptCost: inRange(flags, 'bcrypt-cost', 10, 4, 20),
     watchProgressIntervalMs: durationOf(flags, 'watch-progress-notify-interval', 10 * 60 * 1000, 100),

@@ -5,16 +5,22 @@
 import { ConfigError } from '@understudy/data-dir';
 import { type PolicyBasis, type PolicySettings, parsePolicySettings, resolvePolicy } from '@understudy/membership';
 import type { ParsedFlags } from './command-line.js';
+import { inRange } from './flag-values.js';
+
+/** The range of the policy's `maxLearners`. Every member that is added is a learner first, so one is the least. */
+const LEARNERS = [1, 64] as const;
 
 /** `basis` has the settings of this server on which the policy's defaults and limits depend. */
 export function policyOfFlags(flags: ParsedFlags, basis: PolicyBasis): PolicySettings {
   const words = (flags.text('policy') ?? '').split(/\s+/).filter((word) => word !== '');
-  const maxLearners = flags.count('max-learners');
-  const parsed = parsePolicySettings(words, maxLearners === undefined ? {} : { maxLearners });
+  const isGiven = flags.count('max-learners') !== undefined;
+  const parsed = parsePolicySettings(
+    words,
+    isGiven ? { maxLearners: inRange(flags, 'max-learners', 1, ...LEARNERS) } : {},
+  );
   if (!parsed.ok) throw new ConfigError(`--policy: ${parsed.text}`);
   const { settings } = parsed;
   const result = resolvePolicy(settings, basis);
   if (result.ok) return settings;
-  const isMaxLearners = result.field === 'maxLearners' && !words.some((word) => word.startsWith('maxLearners='));
-  throw new ConfigError(`--${isMaxLearners ? 'max-learners' : 'policy'}: ${result.text}`);
+  throw new ConfigError(`--policy: ${result.text}`);
 }

@@ -1,10 +1,11 @@
 /** The TLS flags for clients, and those for members. */
-import { join } from 'node:path';
-import { getCiphers, type SecureVersion } from 'node:tls';
+import { basename, join } from 'node:path';
+import type { SecureVersion } from 'node:tls';
 import { ConfigError } from '@understudy/data-dir';
 import type { TlsFiles } from '@understudy/rpc-server';
+import { cipherSuites } from './cipher-suites.js';
 import type { ParsedFlags } from './command-line.js';
-import { listOf } from './flag-values.js';
+import { inRange, listOf } from './flag-values.js';
 
 /** The folder of the data directory for certificates that the server makes itself. */
 export const CERTIFICATES = 'fixtures';
@@ -23,6 +24,11 @@ const NAMES = {
     ...{ commonNames: 'peer-cert-allowed-cn', hosts: 'peer-cert-allowed-hostname' },
   },
 } as const;
+const MAX_VALIDITY_YEARS = 100;
+
+type Side = keyof typeof NAMES;
+/** How the certificates of others are judged. */
+type Checks = Pick<TlsFiles, 'trustedCaFile' | 'clientCertAuth' | 'crlFile' | 'allowedCommonNames' | 'allowedHosts'>;
 
 /**
  * Null without TLS. `urls` has the URLs to listen on and to advertise, by flag: those with https need a certificate. One
@@ -30,33 +36,18 @@ const NAMES = {
  */
 export function tlsFiles(
   flags: ParsedFlags,
-  side: 'client' | 'peer',
+  side: Side,
   dataDir: string,
   urls: Readonly<Record<string, readonly string[]>>,
 ): TlsFiles | null {
   const names = NAMES[side];
   const text = (flag: string): string => flags.text(flag) ?? '';
-  const [certFile, keyFile, trustedCaFile] = [text(names.cert), text(names.key), text(names.ca)];
+  const [certFile, keyFile] = [text(names.cert), text(names.key)];
   // As in etcd, a certificate that is given counts.
   const isAuto = certFile === '' && keyFile === '' && flags.boolean(names.auto) === true;
-  const clientCertAuth = flags.boolean(names.auth) ?? false;
   if ((certFile === '') !== (keyFile === '')) throw new ConfigError(`--${names.cert} and --${names.key} go together`);
   if ((text(names.dialCert) === '') !== (text(names.dialKey) === '')) {
     throw new ConfigError(`--${names.dialCert} and --${names.dialKey} go together`);
-  }
-  if (clientCertAuth && trustedCaFile === '') {
-    throw new ConfigError(`--${names.auth}: needs --${names.ca}, the authorities that sign certificates`);
-  }
-  if (trustedCaFile !== '' && certFile === '') {
-    throw new ConfigError(`--${names.ca}: needs --${names.cert} and --${names.key}; without them there is no TLS`);
-  }
-  for (const flag of [names.crl, names.commonNames, names.hosts]) {
-    if (text(flag) !== '' && trustedCaFile === '') {
-      throw new ConfigError(`--${flag}: needs --${names.ca}, without which nobody has to show a certificate`);
-    }
-  }
-  if (text(names.commonNames) !== '' && text(names.hosts) !== '') {
-    throw new ConfigError(`--${names.commonNames}: goes without --${names.hosts}`);
   }
   for (const [flag, list] of Object.entries(urls)) {
     const secure = list.find((url) => url.startsWith('https:') || url.startsWith('unixs:'));
@@ -64,6 +55,7 @@ export function tlsFiles(
       throw new ConfigError(`--${flag}: ${secure} asks for TLS; give --${names.cert} and --${names.key}`);
     }
   }
+  const checks = checksOf(flags, names, whyUnchecked(flags, side, isAuto));
   if (certFile === '' && !isAuto) return null;
   const made = join(dataDir, CERTIFICATES, side);
   return {
@@ -71,26 +63,49 @@ export function tlsFiles(
       ? {
           ...{ certFile: join(made, 'cert.pem'), keyFile: join(made, 'key.pem') },
           selfSigned: {
-            hosts: [...new Set(Object.values(urls).flatMap((list) => list.flatMap(hostOf)))],
-            validityYears: validityYears(flags),
+            hosts: [...new Set(Object.values(urls).flatMap((list) => list.flatMap(hostsOf)))],
+            validityYears: inRange(flags, 'self-signed-cert-validity', 1, 1, MAX_VALIDITY_YEARS),
           },
         }
       : { certFile, keyFile }),
-    trustedCaFile,
-    clientCertAuth,
-    ciphers: ciphers(flags.text('cipher-suites')),
-    ...{ clientCertFile: text(names.dialCert), clientKeyFile: text(names.dialKey), crlFile: text(names.crl) },
-    ...{ allowedCommonNames: listOf(text(names.commonNames)), allowedHosts: listOf(text(names.hosts)) },
+    ciphers: cipherSuites(flags.text('cipher-suites')),
+    ...{ clientCertFile: text(names.dialCert), clientKeyFile: text(names.dialKey) },
+    ...checks,
     ...versions(flags),
   };
 }
 
-const MAX_VALIDITY_YEARS = 100;
+/** Why the certificates of others cannot be checked; null if they can. */
+function whyUnchecked(flags: ParsedFlags, side: Side, isAuto: boolean): string | null {
+  const names = NAMES[side];
+  if (!isAuto) return flags.text(names.cert) === undefined ? `without --${names.cert} there is no TLS` : null;
+  if (side === 'peer') return `with --${names.auto} no authority signs the certificates of members`;
+  return flags.text(names.ca) === undefined ? `--${names.auto} is given without --${names.ca}` : null;
+}
 
-function validityYears(flags: ParsedFlags): number {
-  const years = flags.count('self-signed-cert-validity') ?? 1;
-  if (years >= 1 && years <= MAX_VALIDITY_YEARS) return years;
-  throw new ConfigError(`--self-signed-cert-validity: ${years} is outside 1..${MAX_VALIDITY_YEARS}`);
+/** As in etcd, the flags have no effect if `unchecked` gives a reason. Unlike there, the log says so. */
+function checksOf(flags: ParsedFlags, names: (typeof NAMES)[Side], unchecked: string | null): Checks {
+  const text = (flag: string): string => flags.text(flag) ?? '';
+  const clientCertAuth = flags.boolean(names.auth) ?? false;
+  const asking = [...(clientCertAuth ? [names.auth] : []), ...[names.commonNames, names.hosts].filter(text)];
+  if (unchecked !== null) {
+    const given = [...asking, ...[names.ca, names.crl].filter(text)].map((flag) => `--${flag}`);
+    if (given.length > 0) flags.warn?.(`${given.join(', ')}: ${unchecked}, so anybody may connect`);
+    return { trustedCaFile: '', clientCertAuth: false, crlFile: '', allowedCommonNames: [], allowedHosts: [] };
+  }
+  if (asking.length > 0 && text(names.ca) === '') {
+    throw new ConfigError(`--${asking[0]}: needs --${names.ca}; to trust every public authority would be unsafe`);
+  }
+  if (text(names.commonNames) !== '' && text(names.hosts) !== '') {
+    throw new ConfigError(`--${names.commonNames}: goes without --${names.hosts}`);
+  }
+  if (text(names.crl) !== '' && text(names.ca) === '') {
+    flags.warn?.(`--${names.crl}: without --${names.ca} nobody has to show a certificate, so anybody may connect`);
+  }
+  return {
+    ...{ trustedCaFile: text(names.ca), clientCertAuth, crlFile: text(names.crl) },
+    ...{ allowedCommonNames: listOf(text(names.commonNames)), allowedHosts: listOf(text(names.hosts)) },
+  };
 }
 
 const VERSIONS: ReadonlyMap<string, SecureVersion> = new Map([
@@ -112,32 +127,9 @@ function versions(flags: ParsedFlags): Pick<TlsFiles, 'minVersion' | 'maxVersion
   return { ...(min === undefined ? {} : { minVersion: min }), ...(max === undefined ? {} : { maxVersion: max }) };
 }
 
-/** Who connects to a unix socket has no host to compare; etcd's clients take `localhost`. */
-function hostOf(url: string): string[] {
-  return url.startsWith('unix') ? ['localhost'] : [new URL(url).hostname.replace(/^\[|\]$/g, '')];
-}
-
-/** OpenSSL's names of cipher suites by Go's names; those of TLS 1.3 are the same in both. */
-const OPENSSL_NAMES: Readonly<Record<string, string>> = {
-  TLS_RSA_WITH_AES_128_GCM_SHA256: 'AES128-GCM-SHA256',
-  TLS_RSA_WITH_AES_256_GCM_SHA384: 'AES256-GCM-SHA384',
-  TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256: 'ECDHE-RSA-AES128-GCM-SHA256',
-  TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384: 'ECDHE-RSA-AES256-GCM-SHA384',
-  TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256: 'ECDHE-ECDSA-AES128-GCM-SHA256',
-  TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384: 'ECDHE-ECDSA-AES256-GCM-SHA384',
-  TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256: 'ECDHE-RSA-CHACHA20-POLY1305',
-  TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256: 'ECDHE-ECDSA-CHACHA20-POLY1305',
-  TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305: 'ECDHE-RSA-CHACHA20-POLY1305',
-  TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305: 'ECDHE-ECDSA-CHACHA20-POLY1305',
-};
-
-function ciphers(text: string | undefined): string {
-  const known = new Set(getCiphers().map((cipher) => cipher.toUpperCase()));
-  return listOf(text)
-    .map((part) => {
-      const cipher = OPENSSL_NAMES[part] ?? part;
-      if (!known.has(cipher.toUpperCase())) throw new ConfigError(`--cipher-suites: "${part}" is not known here`);
-      return cipher;
-    })
-    .join(':');
+/** A unix socket has no host. etcdctl checks the name of its file, up to a colon; other clients check `localhost`. */
+function hostsOf(url: string): string[] {
+  if (!url.startsWith('unix')) return [new URL(url).hostname.replace(/^\[|\]$/g, '')];
+  const [file = ''] = basename(url).split(':');
+  return /^[!-~]+$/.test(file) ? ['localhost', file] : ['localhost'];
 }

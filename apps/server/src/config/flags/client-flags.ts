@@ -4,7 +4,13 @@ import type { FlagGroup } from './flag.js';
 export const CLIENT_FLAGS: FlagGroup = {
   heading: 'Clients',
   flags: [
-    { name: 'max-request-bytes', kind: 'count', value: 'bytes', fallback: '1572864', help: 'largest request accepted' },
+    {
+      name: 'max-request-bytes',
+      kind: 'count',
+      value: 'bytes',
+      fallback: '1572864',
+      help: 'largest request accepted, up to 10 MiB',
+    },
     { name: 'max-txn-ops', kind: 'count', value: 'count', fallback: '128', help: 'most operations in a transaction' },
     {
       name: 'max-concurrent-streams',

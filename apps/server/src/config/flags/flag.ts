@@ -1,6 +1,6 @@
 /** The definition of a flag: its name, the kind of its value, and its help text. */
+import { parseDuration } from '@understudy/membership';
 import { InvalidArgumentError, Option } from 'commander';
-import { parseDurationMs } from '../duration.js';
 
 /** A `count` is not negative. `milliseconds` may have no unit; a `duration` must have one, as in etcd. */
 type FlagKind = 'text' | 'count' | 'integer' | 'boolean' | 'milliseconds' | 'duration';
@@ -34,6 +34,17 @@ export function parseBoolean(text: string): boolean | null {
   return FALSE.has(text) ? false : null;
 }
 
+/** Decimal, also with an exponent as Helm prints large numbers, or after `0x`, `0o` or `0b`. */
+const INTEGER = /^([+-]?)(\d+(?:(?:\.\d+)?e\+?\d+)?|0x[\da-f]+|0o[0-7]+|0b[01]+)$/i;
+
+/** Null if it is none. As in Go, underscores may group the digits. Beyond 2^53 it saturates. */
+export function parseInteger(text: string): number | null {
+  const [, sign, digits] = INTEGER.exec(text.replace(/(?<=[\da-fxo])_(?=[\da-f])/gi, '')) ?? [];
+  const value = Math.min(Number(digits), Number.MAX_SAFE_INTEGER);
+  if (!Number.isInteger(value)) return null;
+  return sign === '-' ? 0 - value : value;
+}
+
 export function optionOf(flag: Flag): Option {
   const value = flag.kind === 'boolean' ? `[${flag.value}]` : `<${flag.value}>`;
   const shown = flag.fallback === undefined ? flag.help : `${flag.help} (default: ${flag.fallback})`;
@@ -52,15 +63,16 @@ export function parseValue(flag: Flag, text: string): FlagValue {
       return value;
     }
     case 'count':
-      if (!/^\d{1,15}$/.test(text)) throw new InvalidArgumentError(`"${text}" is not a whole number`);
-      return Number(text);
-    case 'integer':
-      if (!/^-?\d{1,15}$/.test(text)) throw new InvalidArgumentError(`"${text}" is not a whole number`);
-      return Number(text);
+    case 'integer': {
+      const value = parseInteger(text);
+      if (value !== null && (value >= 0 || flag.kind === 'integer')) return value;
+      throw new InvalidArgumentError(`"${text}" is ${value === null ? 'not a whole number' : 'negative'}`);
+    }
     default: {
-      const bare = flag.kind === 'duration' && /^\d+$/.test(text) && Number(text) !== 0;
-      const ms = bare ? null : parseDurationMs(text, 1);
-      if (ms === null) throw new InvalidArgumentError(`"${text}" is not a duration; write 500ms, 5s or 30m`);
+      const bare = parseInteger(text);
+      const ms = bare === 0 || (bare !== null && flag.kind === 'milliseconds') ? bare : parseDuration(text);
+      if (ms === undefined || ms < 0)
+        throw new InvalidArgumentError(`"${text}" is not a duration; write 500ms, 5s or 30m`);
       return ms;
     }
   }

@@ -1,0 +1,72 @@
+/** Reads the YAML of `--config-file`, within limits: the path may be that of a log, or of something without an end. */
+import { ConfigError } from '@understudy/data-dir';
+import { readTextFile } from '@understudy/text-files';
+import { type Document, isMap, isNode, isScalar, LineCounter, parseAllDocuments, visit } from 'yaml';
+
+/** A file with every flag and a comment on each has a tenth of this. */
+const MAX_BYTES = 256 * 1024;
+const MAX_ALIASES = 100;
+/** Invisible characters that are pasted with text from web pages or documents. YAML treats them as letters. */
+const INVISIBLE = /[\u00a0\u2000-\u200f\u2028\u2029\u202f\u205f\u2060\u3000\ufeff]/;
+
+export interface YamlFile {
+  /** Every scalar is text as it was typed, or null. */
+  readonly content: unknown;
+  /** The keys of the outermost map whose values have an anchor. */
+  readonly anchored: ReadonlySet<string>;
+}
+
+/** Throws ConfigError. */
+export function readYaml(file: string): YamlFile {
+  let text: string;
+  try {
+    text = readTextFile(file, MAX_BYTES);
+  } catch (error) {
+    throw new ConfigError(`--config-file: ${(error as Error).message}`);
+  }
+  try {
+    return parse(text);
+  } catch (error) {
+    const why = error instanceof RangeError ? 'it is nested without an end' : (error as Error).message.split('\n')[0];
+    throw new ConfigError(`--config-file: ${file} is not YAML: ${invisibleCharacterIn(text) ?? why?.slice(0, 200)}`);
+  }
+}
+
+function parse(text: string): YamlFile {
+  const lineCounter = new LineCounter();
+  const faultAt = (offset: number, why: string): Error => new Error(`line ${lineCounter.linePos(offset).line}: ${why}`);
+  // The library's check of keys, and its excerpts for errors, take time that grows with the square of the file.
+  const quick = { uniqueKeys: false, prettyErrors: false, lineCounter };
+  const all = parseAllDocuments(text, { schema: 'failsafe', customTags: ['null'], merge: true, ...quick });
+  const [error] = all.flatMap(({ errors }) => errors);
+  if (error !== undefined) throw faultAt(error.pos[0], error.message);
+  const [document, second] = all.filter(({ contents }) => !(isScalar(contents) && contents.value === null));
+  if (second !== undefined) throw faultAt(second.range[0], 'a second document begins; the file must have one');
+  if (document === undefined) return { content: null, anchored: new Set() };
+  refuseEqualKeys(document, faultAt);
+  const pairs = isMap(document.contents) ? document.contents.items : [];
+  return {
+    content: document.toJS({ maxAliasCount: MAX_ALIASES }),
+    anchored: new Set(pairs.flatMap(({ key, value }) => (isNode(value) && value.anchor ? [String(key)] : []))),
+  };
+}
+
+function refuseEqualKeys(document: Document, faultAt: (offset: number, why: string) => Error): void {
+  visit(document, {
+    Map(_, { items }) {
+      const seen = new Set<unknown>();
+      for (const key of items.map((pair) => pair.key).filter(isScalar)) {
+        if (seen.has(key.value)) throw faultAt(key.range?.[0] ?? 0, `"${String(key.value)}" is given twice`);
+        seen.add(key.value);
+      }
+    },
+  });
+}
+
+/** The position of an invisible character, in words; null if there is none. */
+function invisibleCharacterIn(text: string): string | null {
+  const at = text.search(INVISIBLE);
+  if (at < 0) return null;
+  const code = text.charCodeAt(at).toString(16).toUpperCase().padStart(4, '0');
+  return `line ${text.slice(0, at).split('\n').length} has the character U+${code}, which looks like a space or like nothing`;
+}
