@@ -19,6 +19,7 @@ import type { Config } from './config/config.js';
 import { hostGuard } from './config/host-names.js';
 import { withServedUrls } from './config/served-urls.js';
 import { type Environment, systemEnvironment } from './environment.js';
+import { type FoundingMode, openFoundingMode } from './modes/founding-mode.js';
 import type { ModeEnd } from './modes/mode.js';
 import { openPeerMode, type PeerMode, type PeerModeDeps } from './modes/peer-mode.js';
 import { openStandbyMode, type StandbyMode } from './modes/standby-mode.js';
@@ -28,7 +29,7 @@ import type { StartContext } from './start/open-member.js';
 import type { Logger } from './telemetry/logger.js';
 import { VERSION_REPORT } from './version.js';
 
-type Mode = PeerMode | StandbyMode;
+type Mode = PeerMode | StandbyMode | FoundingMode;
 
 /** Why a server has ended. */
 export type ServerEnd =
@@ -41,7 +42,7 @@ export interface RunningServer {
   readonly memberId: number;
   /** Where it listens for clients, with the ports that the system chose. */
   readonly clientUrls: readonly string[];
-  /** Null between two modes, and after the end. */
+  /** Null while it waits to found a cluster, between two modes, and after the end. */
   readonly mode: 'peer' | 'standby' | null;
   /** Resolves when the process takes part in its cluster, which needs a leader; a standby does at once. */
   readonly joined: Promise<void>;
@@ -116,7 +117,7 @@ class Server implements RunningServer {
   }
 
   get mode(): 'peer' | 'standby' | null {
-    return this.#mode?.kind ?? null;
+    return this.#mode === null || this.#mode.kind === 'founding' ? null : this.#mode.kind;
   }
 
   async start(): Promise<void> {
@@ -196,16 +197,17 @@ class Server implements RunningServer {
   #begin(mode: Mode): void {
     this.#mode = mode;
     void mode.joined.then(this.#joined);
-    this.#onMode?.(mode);
+    if (mode.kind !== 'founding') this.#onMode?.(mode);
   }
 
   /** Null if the process is to end. */
   async #openNext(end: ModeEnd, memberId: number): Promise<Mode | null> {
     if (end.kind === 'activated') return this.#openFromDisk({ activation: end.plan, rolledBack: null });
-    if (end.kind === 'damaged') return this.#openFromDisk({ activation: null, rolledBack: null });
+    if (end.kind === 'damaged' || end.kind === 'exists')
+      return this.#openFromDisk({ activation: null, rolledBack: null });
     if (end.kind === 'rolled-back') return this.#openFromDisk({ activation: null, rolledBack: end.forgotten });
-    if (end.kind !== 'removed' || this.#config.onRemoval === 'exit') return null;
-    return this.#standByAfter(memberId, end.cluster);
+    if (end.kind !== 'removed' || (this.#config.onRemoval === 'exit' && end.reason === undefined)) return null;
+    return this.#standByAfter(memberId, end.cluster, end.reason);
   }
 
   /** Peer mode if there is a log, or if one is to be created; else standby mode. */
@@ -217,6 +219,8 @@ class Server implements RunningServer {
         return opened;
       case 'standby':
         return openStandbyMode(this.#deps(), this.#config, opened.cluster);
+      case 'wait':
+        return openFoundingMode(this.#deps(), this.#config);
       case 'removed':
         if (this.#config.onRemoval === 'exit') {
           throw new RemovedError(
@@ -228,10 +232,13 @@ class Server implements RunningServer {
   }
 
   /** The standby file is written first: after a crash before the log is archived there are both, and the log counts. */
-  async #standByAfter(memberId: number, cluster: Parameters<typeof newStandbyInfo>[0]): Promise<Mode> {
+  async #standByAfter(
+    memberId: number,
+    cluster: Parameters<typeof newStandbyInfo>[0],
+    reason = `member ${formatId(memberId)} was removed from the cluster`,
+  ): Promise<Mode> {
     const { dataDir } = this.#config;
     const { disk } = this.#environment;
-    const reason = `member ${formatId(memberId)} was removed from the cluster`;
     const info = newStandbyInfo(cluster);
     await writeStandbyInfo(dataDir, info, disk);
     const directory = await archiveMember(dataDir, memberId, disk);

@@ -14,7 +14,8 @@ function watched() {
   const state = Object.assign(new EventEmitter(), { members, confState: EMPTY_CONF_STATE, durable, flush });
   const node = Object.assign(new EventEmitter(), { setPeerAddresses: vi.fn() });
   const knownFile = { keep: vi.fn() };
-  const watch = new MembershipWatch({ plan, node, state, knownFile } as unknown as MembershipWatchDeps, 1000);
+  const founding = { founders: {}, learn: vi.fn() };
+  const watch = new MembershipWatch({ plan, node, state, knownFile, founding } as unknown as MembershipWatchDeps, 1000);
   return { watch, members, state, node, knownFile };
 }
 
@@ -42,5 +43,11 @@ it('passes changes of the members to the transport and to the file of known memb
       { id: 2, urls: ['http://b:1'] },
     ],
   ]);
-  expect(knownFile.keep).toHaveBeenCalledTimes(1);
+  expect(knownFile.keep.mock.lastCall).toMatchObject([{ members: [{ id: 1 }, { id: 2 }] }]);
+});
+
+it('connects to members that were found by a search, although its own state still lists this one', () => {
+  const { watch, node } = watched();
+  watch.meet([{ id: 7, peerUrls: ['http://g:1'] }]);
+  expect(node.setPeerAddresses.mock.lastCall?.[0]).toContainEqual({ id: 7, urls: ['http://g:1'] });
 });

@@ -203,18 +203,14 @@ describe('a start without data, by --join', () => {
     expect(await planStandby(joining(join), [lost])).toMatchObject({ kind: 'standby' });
   });
 
-  it('makes the first machines of the list the voters of a new cluster, and the others standbys', async () => {
-    const flags = ['--bootstrap-expect=2', all];
-    const first = await plan(joining(...flags), null, []);
-    const second = await plan(joining(...flags, '--name=n2', `--listen-peer-urls=${URLS.n2}`), null, []);
-    expect(first.bootstrap.map(({ peerUrls }) => peerUrls)).toHaveLength(2);
-    expect(second).toMatchObject({ clusterId: first.clusterId, bootstrap: first.bootstrap });
-    expect(new Set([first.memberId, second.memberId])).toEqual(new Set(IDS.slice(0, 2)));
-    const third = joining(...flags, '--name=n3', `--listen-peer-urls=${URLS.n3}`);
-    expect(await planStandby(third, [])).toEqual({ kind: 'standby', cluster: null });
+  it('does not take a voter that was made for another data directory, or that one report knows as started', async () => {
+    const founder = report([{ ...view(4, URLS.n1), registration: '00000000000000aa' }]);
+    expect(await planStandby(joining(join), [founder])).toMatchObject({ kind: 'standby' });
+    const behind = [report([view(4, URLS.n1)]), report([view(4, URLS.n1, 'lost')])];
+    expect(await planStandby(joining(join), behind)).toMatchObject({ kind: 'standby' });
   });
 
-  it('joins a bootstrap that the others have begun, and starts none if there is another cluster', async () => {
+  it('joins a bootstrap that an earlier release has begun, and starts none if there is another cluster', async () => {
     const flags = ['--bootstrap-expect=3', all];
     expect(await plan(joining(...flags), null, [report(WHOLE)])).toMatchObject({
       kind: 'bootstrap',
@@ -277,7 +273,7 @@ describe('a start with data', () => {
 
   it('is refused if all that answer belong to another cluster', async () => {
     await expect(plan(configOf(), stored, [report(WHOLE, 77)])).rejects.toThrow(
-      /belongs to cluster .* are cluster 0+4d/,
+      /belongs to cluster .* are cluster 0+4d.*same snapshot file/,
     );
     // Another machine has the address of a former member.
     expect(await plan(configOf(), stored, [report(WHOLE, 77), report(WHOLE)])).toMatchObject({ kind: 'restart' });

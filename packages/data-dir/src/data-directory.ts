@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { formatId } from '@understudy/state-machine';
 import { type Disk, systemDisk } from '@understudy/store';
 import { ConfigError } from './config-error.js';
-import { STANDBY_FILE } from './standby-info.js';
+import { readStandbyInfo, STANDBY_FILE } from './standby-info.js';
 
 export interface DataDirectory {
   /** The folder that contains the other two and the file of known members. */
@@ -53,10 +53,11 @@ export async function refuseEtcdDirectory(path: string, disk: Disk = systemDisk)
   );
 }
 
-/** Whether no member and no standby has run in this directory. Other files may be in it, and what a start left that failed. */
+/** Whether the directory has never belonged to a cluster. Other files may be in it, and what a start left that failed. */
 export async function isUnused(path: string, disk: Disk = systemDisk): Promise<boolean> {
   const names = await namesIn(path, disk);
-  if (names.some((name) => name === STANDBY_FILE || name === NEXT || ARCHIVE_NAME.test(name))) return false;
+  if (names.some((name) => name === NEXT || ARCHIVE_NAME.test(name))) return false;
+  if (names.includes(STANDBY_FILE) && (await readStandbyInfo(path, disk))?.cluster !== null) return false;
   return !(await namesIn(dataDirectoryOf(path).wal, disk)).includes('identity');
 }
 

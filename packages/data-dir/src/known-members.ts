@@ -20,6 +20,10 @@ export interface KnownMembers {
   /** The member that wrote this; 0 if unknown. */
   readonly self: number;
   readonly members: readonly KnownMember[];
+  /** The directory ids of the first members, by member id. Kept after they were removed. */
+  readonly founders?: Readonly<Record<string, string>>;
+  /** The first members of a new cluster, until they are in the log. */
+  readonly bootstrap?: readonly MemberRecord[];
 }
 
 export function knownMembers(self: number, records: readonly MemberRecord[], confState: ConfState): KnownMembers {

@@ -1,7 +1,7 @@
 /**
  * A file in which a standby stores its registration and the last report about its cluster, which has the peers to
- * contact after a restart. It also marks the machine as a standby, which never bootstraps a cluster. If there is a log,
- * the file has no effect.
+ * contact after a restart. A machine that has such a report never founds a cluster. A founder that waits for the others
+ * has the file too, without a report. If there is a log, the file has no effect.
  */
 import { join } from 'node:path';
 import { type ClusterReport, formatId, randomId, readText, writeDurably } from '@understudy/state-machine';

@@ -29,6 +29,7 @@ export function ownGreeting(env: Environment, to: number, stream: StreamKind, pr
     directoryId: env.identity.directoryId,
     life: env.identity.life ?? UNKNOWN_LIFE,
     configIndex: env.configIndex(),
+    founding: env.founding(),
   };
 }
 
@@ -39,6 +40,7 @@ export function helloOf(greeting: Greeting, protocol: number, dialledBy: 'peer' 
     bootCount: greeting.bootCount,
     life: greeting.life,
     configIndex: greeting.configIndex,
+    founding: greeting.founding,
     stream: greeting.stream,
     protocol,
     dialledBy,

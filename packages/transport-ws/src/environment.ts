@@ -38,6 +38,11 @@ export interface WsTransportDeps {
   readonly admit: (hello: PeerHello) => Verdict;
   /** The index of the configuration in force here, sent in the hello. If absent, peers do not get it. */
   readonly configIndex?: () => number;
+  /**
+   * A text of at most 2 KiB for the peer's `admit`, which tells two clusters with the same id apart. It is sent only
+   * together with `configIndex`.
+   */
+  readonly founding?: () => string;
   /** A stream with this member has opened; its hello replaces earlier ones. Must not throw. */
   readonly onGreeted?: (hello: PeerHello) => void;
   /** A stream with this member has ended; another one may still be open. Must not throw. */
@@ -66,6 +71,7 @@ export class Environment {
   /** Set by the transport, which knows all streams. */
   duplicate: (hello: PeerHello) => DuplicateVerdict = () => 'none';
   readonly configIndex: () => number | undefined;
+  readonly founding: () => string | undefined;
   readonly greeted: (hello: PeerHello) => void;
   readonly parted: (hello: PeerHello) => void;
   readonly roundTrip: (peer: number, durationMs: number) => void;
@@ -90,6 +96,7 @@ export class Environment {
     this.identity = deps.identity;
     this.admit = deps.admit;
     this.configIndex = deps.configIndex ?? (() => undefined);
+    this.founding = deps.founding ?? (() => undefined);
     this.greeted = deps.onGreeted ?? ignore;
     this.parted = deps.onParted ?? ignore;
     this.roundTrip = deps.onRoundTrip ?? ignore;

@@ -35,6 +35,8 @@ export interface Greeting {
   readonly life: LifeClaim;
   /** The index of the configuration that the sender has in force; undefined if its version does not send it. */
   readonly configIndex: number | undefined;
+  /** The owner's text about its founding. It follows `configIndex`, and is not sent without it. */
+  readonly founding?: string | undefined;
 }
 
 export interface RefusalMessage {
@@ -60,6 +62,8 @@ const GREETING_BYTES = 40;
 const LIFE_BYTES = 25;
 /** Follows the incarnation, with the same rule. */
 const CONFIG_INDEX_BYTES = 8;
+/** The length of the text about the founding, which follows it. */
+const FOUNDING_LENGTH_BYTES = 2;
 const RECOVERING = 1;
 const VOTE_LOST = 2;
 const REFUSE_BYTES = 16;
@@ -81,8 +85,23 @@ export function encodeGreeting(kind: 'hello' | 'accept', greeting: Greeting): Bu
   writeUint53(bytes, greeting.bootCount, 32);
   bytes.set(directory, GREETING_BYTES);
   writeLife(bytes, greeting.life, lifeAt);
-  if (greeting.configIndex !== undefined) writeUint53(bytes, greeting.configIndex, configAt);
+  if (greeting.configIndex === undefined) return bytes;
+  writeUint53(bytes, greeting.configIndex, configAt);
+  return greeting.founding === undefined ? bytes : Buffer.concat([bytes, encodeFounding(greeting.founding)]);
+}
+
+function encodeFounding(founding: string): Buffer {
+  const bytes = Buffer.alloc(FOUNDING_LENGTH_BYTES + Buffer.byteLength(founding));
+  bytes.writeUInt16BE(bytes.write(founding, FOUNDING_LENGTH_BYTES));
   return bytes;
+}
+
+/** Undefined if the message ends before the text does. */
+function readFounding(bytes: Buffer, at: number): string | undefined {
+  const textAt = at + FOUNDING_LENGTH_BYTES;
+  if (bytes.length < textAt) return undefined;
+  const end = textAt + bytes.readUInt16BE(at);
+  return end === textAt || bytes.length < end ? undefined : bytes.toString('utf8', textAt, end);
 }
 
 export function encodeConfirm(): Buffer {
@@ -138,6 +157,7 @@ function decodeGreeting(kind: 'hello' | 'accept', bytes: Buffer): HandshakeDecod
     directoryId: bytes.toString('utf8', GREETING_BYTES, lifeAt),
     life: readLife(bytes, lifeAt),
     configIndex: bytes.length < configAt + CONFIG_INDEX_BYTES ? undefined : readUint53(bytes, configAt),
+    founding: readFounding(bytes, configAt + CONFIG_INDEX_BYTES),
   };
   if (greeting.protocolMin > greeting.protocolMax) {
     return bad(`protocol range ${greeting.protocolMin} to ${greeting.protocolMax}`);

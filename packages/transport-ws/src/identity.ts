@@ -44,6 +44,8 @@ export interface PeerHello {
   readonly life: LifeClaim;
   /** The index of its configuration in force; undefined if its version does not send it. */
   readonly configIndex?: number | undefined;
+  /** What its owner says about the founding of its cluster; undefined if it says nothing. */
+  readonly founding?: string | undefined;
   readonly stream: StreamKind;
   /** The protocol version that both use. */
   readonly protocol: number;
@@ -61,7 +63,7 @@ export type Verdict =
   | { readonly ok: true; readonly guest?: boolean }
   | {
       readonly ok: false;
-      readonly reason: 'unknown-member' | 'removed' | 'wiped' | 'busy' | 'rolled-back';
+      readonly reason: 'unknown-member' | 'removed' | 'wiped' | 'busy' | 'rolled-back' | 'wrong-cluster';
       readonly configIndex?: number;
     };
 

@@ -89,7 +89,9 @@ test('a hello decodes to its fields, even with bytes of a later version behind i
       greetings,
       fc.constantFrom('hello', 'accept'),
       fc.uint8Array({ maxLength: 9 }),
-      (greeting, kind, more) => {
+      fc.string({ unit: 'grapheme', minLength: 1 }),
+      (fields, kind, more, founding) => {
+        const greeting = { ...fields, founding };
         const bytes = Buffer.concat([encodeGreeting(kind, greeting), more]);
         expect(decodeHandshake(bytes)).toEqual({ ok: true, message: { kind, greeting } });
       },

@@ -11,12 +11,19 @@ export type ModeEnd =
   /** The outcome of a write or an apply is unknown: the next start continues from what is on disk. */
   | { readonly kind: 'failed'; readonly error: unknown }
   /** Of a peer: it was removed from the cluster. `cluster` is what it knew last; null if it knew nothing. */
-  | { readonly kind: 'removed'; readonly cluster: ClusterReport | null }
+  | {
+      readonly kind: 'removed';
+      readonly cluster: ClusterReport | null;
+      /** Set if it was not removed, but its data directory has no place in the cluster. */
+      readonly reason?: string;
+    }
   /** Of a peer: its data directory is an older copy of itself. It must be opened again as such. */
   | { readonly kind: 'rolled-back'; readonly forgotten: string }
   /** Of a peer: its state on disk is damaged. Opened again, it is built again. */
   | { readonly kind: 'damaged' }
-  /** Of a standby: a committed configuration contains it as a member. */
+  /** Of a founder: the cluster exists already, and the standby file says so. */
+  | { readonly kind: 'exists' }
+  /** Of a standby or a founder: a committed configuration contains it as a member. */
   | { readonly kind: 'activated'; readonly plan: MemberPlan };
 
 export interface Mode {

@@ -5,19 +5,18 @@
 import { setTimeout } from 'node:timers/promises';
 import { explainDiskFull } from '@understudy/data-dir';
 import type { ClientPort } from '@understudy/rpc-server';
-import { type ClusterReport, clusterReport, formatId } from '@understudy/state-machine';
+import { type ClusterReport, formatId } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
 import type { Environment } from '../environment.js';
+import { bareReport } from '../peers/cluster-memory.js';
 import type { PeerPort } from '../peers/peer-port.js';
 import { type MemberRejection, rejectionByState } from '../peers/rejection.js';
-import { type OpenMember, openMember, type StartContext, type StartedMember } from '../start/open-member.js';
-import { findSuccessors } from '../start/successors.js';
+import { IsolationWatch } from '../start/isolation-watch.js';
+import { type OpenMember, openMember, reportOf, type StartContext, type StartedMember } from '../start/open-member.js';
+import { markWiped, wipedText } from '../start/wiped-mark.js';
 import type { Logger } from '../telemetry/logger.js';
 import type { Mode, ModeEnd } from './mode.js';
 import { type OpenServices, openServices } from './open-services.js';
-
-/** How often a removed member looks for others that can confirm its removal, in election timeouts. */
-const SEARCH_TIMEOUTS = 2;
 
 export interface PeerModeDeps {
   readonly environment: Environment;
@@ -73,6 +72,7 @@ export class PeerMode implements Mode {
   readonly member: OpenMember;
   /** Null until they are open. */
   services: OpenServices | null = null;
+  #isolation: IsolationWatch | null = null;
   #stopping: Promise<void> | null = null;
   /** Its own state says that it was removed. */
   #leaving = false;
@@ -100,7 +100,7 @@ export class PeerMode implements Mode {
 
   /** To be called once, before anything else. */
   async open(onRejected: (why: MemberRejection) => void): Promise<void> {
-    const { logger, clientPort } = this.#deps;
+    const { logger, clientPort, peerPort } = this.#deps;
     const { id, clusterId, node, state } = this.member;
     node.on('fatal', (error) => void this.#fail(error));
     state.on('failure', (error) => void this.#fail(error));
@@ -112,6 +112,14 @@ export class PeerMode implements Mode {
       services.stop();
       throw error;
     }
+    this.#isolation = new IsolationWatch(
+      {
+        ...{ member: this.member, logger, dial: peerPort.dial },
+        isLeaving: () => this.#leaving,
+        onStillborn: (cluster) => this.#setAside(cluster, `the other machines are cluster ${cluster.clusterId}`),
+      },
+      this.#config,
+    );
     if (rejectionByState(id, this.member.life, state) === 'leaving') this.rejected('leaving');
     if (this.#leaving) return;
     clientPort.open(services.backend, services.probes);
@@ -136,9 +144,8 @@ export class PeerMode implements Mode {
 
   rejected(why: MemberRejection): void {
     if (why === 'leaving' || why === 'removed') {
-      const { clusterId, state, node } = this.member;
       // Read while the state is open and a leader is known: the standby mode starts with this report.
-      this.#lastCluster ??= clusterReport(clusterId, state, node.leader);
+      this.#lastCluster ??= reportOf(this.member) ?? this.#bareReport;
       if (why === 'removed') this.#stopping ??= this.#stop({ kind: 'removed', cluster: this.#lastCluster }, false);
       else if (!this.#leaving && this.#stopping === null) void this.#leave();
     } else if (why === 'rolled-back') {
@@ -147,9 +154,8 @@ export class PeerMode implements Mode {
       const forgotten = 'another member knows of a later state of this data directory';
       this.#stopping ??= this.#stop({ kind: 'rolled-back', forgotten }, false);
     } else if (why === 'other-directory') {
-      void this.#fail(
-        new MemberRejectedError('the cluster has seen this member with another data directory; it must not serve'),
-      );
+      if (this.#config.join.length === 0) this.#stopping ??= this.#failAsWiped();
+      else this.#setAside(this.#bareReport, 'the cluster knows this member with another data directory');
     } else if (!this.#isPublished) {
       const { dataDir } = this.#config;
       const text = `another process that lives runs on a copy of the data directory ${dataDir}, under the same member id; this one stops. Give it an empty directory and add it as a new member`;
@@ -173,27 +179,35 @@ export class PeerMode implements Mode {
     this.services?.backend.drain();
     await setTimeout(this.#config.electionTimeoutMs);
     if (this.#stopping === null) this.#deps.clientPort.release();
-    await this.#meetSuccessors();
   }
 
-  /** The members that it knows may have left too before one of them could confirm its removal. */
-  async #meetSuccessors(): Promise<void> {
-    const pauseMs = SEARCH_TIMEOUTS * this.#config.electionTimeoutMs;
-    while (true) {
-      await setTimeout(pauseMs, undefined, { ref: false });
-      if (this.#stopping !== null || this.#failing) return;
-      const found = await findSuccessors(this.member, this.#config, this.#deps.peerPort.dial);
-      if (this.#stopping !== null || this.#failing) return;
-      if (found.length > 0) this.member.meet(found);
-    }
+  get #bareReport(): ClusterReport {
+    return bareReport(formatId(this.member.clusterId));
+  }
+
+  /** The process goes on as a standby. */
+  #setAside(cluster: ClusterReport, reason: string): void {
+    this.#stopping ??= this.#stop({ kind: 'removed', cluster, reason }, false);
+  }
+
+  async #failAsWiped(): Promise<void> {
+    const { dataDir } = this.#config;
+    const { identity } = this.member.log;
+    this.#deps.clientPort.release();
+    await markWiped(dataDir, identity, this.#deps.environment.disk).catch((error: unknown) =>
+      this.#deps.logger.warn({ err: error }, 'could not mark the data directory'),
+    );
+    await this.#fail(new MemberRejectedError(wipedText(dataDir, identity)));
   }
 
   async #stop(end: ModeEnd, handOver: boolean): Promise<void> {
+    this.#isolation?.stop();
     this.services?.drain();
     // The background loops need a member that accepts proposals.
     this.services?.stop();
     // If the process continues in another mode, its client port stays open.
-    const exits = end.kind === 'stopped' || (end.kind === 'removed' && this.#config.onRemoval === 'exit');
+    const isRemoved = end.kind === 'removed' && end.reason === undefined;
+    const exits = end.kind === 'stopped' || (isRemoved && this.#config.onRemoval === 'exit');
     if (exits) this.#deps.clientPort.drain();
     try {
       await this.member.node.stop({ handOver });
@@ -207,6 +221,7 @@ export class PeerMode implements Mode {
   async #fail(error: unknown): Promise<void> {
     if (this.#failing) return;
     this.#failing = true;
+    this.#isolation?.stop();
     this.services?.failed();
     this.services?.stop();
     const explained = await explainDiskFull(error, this.#config.dataDir, this.member.ballast);

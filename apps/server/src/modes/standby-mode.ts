@@ -8,6 +8,7 @@ import type { ClusterReport } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
 import { hostGuard } from '../config/host-names.js';
 import type { Environment } from '../environment.js';
+import { standbyMemory } from '../peers/cluster-memory.js';
 import { findCluster } from '../peers/discovery.js';
 import type { PeerPort } from '../peers/peer-port.js';
 import { clientTargets } from '../standby/client-target.js';
@@ -75,7 +76,7 @@ export class StandbyMode implements Mode {
     this.#unlock = unlock;
     const guard = hostGuard(config);
     const targets = (): string[] => clientTargets(loop.cluster, config.advertiseClientUrls);
-    deps.peerPort.standBy();
+    deps.peerPort.standBy(() => standbyMemory(loop.cluster));
     deps.clientPort.open(
       new StandbyBackend(
         {

@@ -2,13 +2,14 @@
  * Decides whether another member may open a stream to this one, from the handshake, the replicated state and earlier
  * handshakes. Pure; no promise, timer or socket.
  *
- * A caller that was removed, has another data directory or an older copy of its own is always refused. An unknown
- * caller is refused only if this member's state is as new as the caller's configuration. A member that was offline
- * while others were added accepts them: it learns the new configuration from them, and they may be all that is left of
- * the cluster.
+ * A caller that is of another founding, was removed, has another data directory or an older copy of its own is always
+ * refused. An unknown caller is refused only if this member's state is as new as the caller's configuration. A member
+ * that was offline while others were added accepts them: it learns the new configuration from them, and they may be all
+ * that is left of the cluster.
  */
 import { hasLeft, type KnownMembership } from '@understudy/state-machine';
 import type { PeerHello, Verdict } from '@understudy/transport-ws';
+import type { Founding } from './founding.js';
 import type { IncarnationHistory } from './incarnation-history.js';
 import { type KnownAtStart, knownPeers } from './known-peers.js';
 
@@ -19,12 +20,16 @@ export interface Host {
   /** The index of the configuration in force. */
   readonly configIndex: number;
   readonly witness: Pick<IncarnationHistory, 'admits'>;
+  readonly founding?: Pick<Founding, 'objection'>;
   /** 0 if it knows none. */
   readonly leader: number;
 }
 
 export function admit(host: Host, hello: PeerHello): Verdict {
   const { plan, state, witness } = host;
+  // First: a member of another founding must not be told that it was removed, or it would set its data aside.
+  const objection = host.founding?.objection(hello) ?? null;
+  if (objection !== null) return { ok: false, reason: objection };
   if (hasLeft(hello.memberId, state)) return { ok: false, reason: canConfirmRemoval(host) ? 'removed' : 'busy' };
   const { directoryId = '' } = state.members.get(hello.memberId) ?? {};
   if (directoryId !== '' && directoryId !== hello.directoryId) return { ok: false, reason: 'wiped' };

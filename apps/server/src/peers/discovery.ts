@@ -4,8 +4,10 @@
  * first.
  */
 import type { ClusterReport, MemberView } from '@understudy/state-machine';
+import { type ClusterMemory, memoryInHeaders } from './cluster-memory.js';
 import { type Dial, SYSTEM_DIAL } from './dial.js';
-import { fetchJson } from './fetch-json.js';
+import { type Fetched, fetchAnswer, fetchJson } from './fetch-json.js';
+import { asFounders } from './founders.js';
 
 export const MEMBERS_PATH = '/members';
 /** On the client port of every server with etcd's JSON gateway; a standby redirects it to a member. */
@@ -14,33 +16,84 @@ const ASK_TIMEOUT_MS = 2000;
 /** The target of a redirect may have become a standby itself. */
 const MAX_REDIRECTS = 3;
 
+/** What the machine at `url` says about its cluster. */
+export type Answer = { readonly url: string } & (
+  | { readonly kind: 'member'; readonly report: ClusterReport }
+  | ClusterMemory
+  /** `unsure`: something runs there, and does not say whether it had a cluster. */
+  | { readonly kind: 'unsure' | 'silent'; readonly cause: string }
+);
+
+/** One answer for each of `urls`. Never rejects. */
+export function survey(
+  urls: readonly string[],
+  dial: Dial = SYSTEM_DIAL,
+  timeoutMs = ASK_TIMEOUT_MS,
+): Promise<Answer[]> {
+  const ask = (url: string): Promise<Answer> =>
+    fetchAnswer(`${url}${MEMBERS_PATH}`, { dial, timeoutMs }).then(
+      (fetched) => answerIn(url, fetched),
+      (error: Error) => ({ url, kind: 'silent', cause: causeOf(error, timeoutMs) }),
+    );
+  return Promise.all([...new Set(urls)].map(ask));
+}
+
+export function reportsIn(answers: readonly Answer[]): ClusterReport[] {
+  return answers.flatMap((answer) => (answer.kind === 'member' ? [answer.report] : []));
+}
+
 /** The reports of those `urls` that answer with one. Never rejects. */
 export async function askCluster(
   urls: readonly string[],
   dial: Dial = SYSTEM_DIAL,
   timeoutMs = ASK_TIMEOUT_MS,
 ): Promise<ClusterReport[]> {
-  const answers = await Promise.all(urls.map((url) => askOne(url, dial, timeoutMs)));
-  return answers.filter((answer) => answer !== null);
+  return reportsIn(await survey(urls, dial, timeoutMs));
 }
 
-/** The same, but `urls` may also be client URLs of members or standbys. Never rejects. */
+/** The same, but `urls` may also be peer URLs of standbys, and client URLs of members or standbys. Never rejects. */
 export async function findCluster(
   urls: readonly string[],
   dial: Dial = SYSTEM_DIAL,
   timeoutMs = ASK_TIMEOUT_MS,
 ): Promise<ClusterReport[]> {
-  const reports = await askCluster(urls, dial, timeoutMs);
-  if (reports.length > 0) return reports;
-  const lists = await Promise.all(urls.map((url) => askForPeers(url, dial, timeoutMs)));
-  return askCluster([...new Set(lists.flat())], dial, timeoutMs);
+  return followAnswers(await survey(urls, dial, timeoutMs), dial, timeoutMs);
 }
 
-async function askOne(url: string, dial: Dial, timeoutMs: number): Promise<ClusterReport | null> {
-  const report = await fetchJson(`${url}${MEMBERS_PATH}`, { dial, timeoutMs });
-  return isReport(report)
-    ? { ...report, leaderId: report.leaderId ?? '', appliedIndex: report.appliedIndex ?? 0 }
-    : null;
+/** The reports in the answers. If none names a leader, also those of the members that the other answers point to. */
+export async function followAnswers(
+  answers: readonly Answer[],
+  dial: Dial,
+  timeoutMs = ASK_TIMEOUT_MS,
+): Promise<ClusterReport[]> {
+  const reports = reportsIn(answers);
+  if (reports.some(({ leaderId }) => leaderId !== '')) return reports;
+  const lists = await Promise.all(
+    answers.map((answer) => {
+      if (answer.kind === 'remembers') return answer.peerUrls;
+      return answer.kind === 'unsure' ? askForPeers(answer.url, dial, timeoutMs) : [];
+    }),
+  );
+  const unasked = lists.flat().filter((url) => !answers.some((answer) => answer.url === url));
+  return [...reports, ...(await askCluster(unasked, dial, timeoutMs))];
+}
+
+function answerIn(url: string, { status, headers, json }: Fetched): Answer {
+  if (isReport(json)) {
+    const { leaderId = '', appliedIndex = 0, founders } = json;
+    const checked = founders === undefined ? {} : { founders: asFounders(founders) };
+    return { url, kind: 'member', report: { ...json, leaderId, appliedIndex, ...checked } };
+  }
+  const memory = memoryInHeaders(headers);
+  if (memory !== null) return { url, ...memory };
+  const cause =
+    status === 503 ? 'it is starting' : `status ${status}: a standby of an earlier release, or no peer port`;
+  return { url, kind: 'unsure', cause };
+}
+
+function causeOf(error: Error, timeoutMs: number): string {
+  if (error instanceof AggregateError) return causeOf(error.errors[0], timeoutMs);
+  return error.name === 'AbortError' ? `no answer within ${timeoutMs} ms` : error.message;
 }
 
 /** The peer URLs of the members that a client URL lists; empty if `url` is not a client URL. */

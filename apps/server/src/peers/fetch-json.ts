@@ -1,5 +1,5 @@
 /** One HTTP request to another machine, answered in JSON, with limits on bytes, time and redirects. */
-import { type IncomingMessage, request as requestHttp } from 'node:http';
+import { type IncomingHttpHeaders, type IncomingMessage, request as requestHttp } from 'node:http';
 import { request as requestHttps } from 'node:https';
 import type { DialTls } from '@understudy/rpc-server';
 import type { Dial } from './dial.js';
@@ -16,29 +16,37 @@ export interface FetchOptions {
   readonly redirects?: number;
 }
 
-/** Null if there is no usable answer: no connection, not JSON over HTTP, too large, too late. Never rejects. */
-export async function fetchJson(url: string, options: FetchOptions): Promise<unknown> {
-  try {
-    return await ask(new URL(url), options, AbortSignal.timeout(options.timeoutMs));
-  } catch {
-    return null;
-  }
+export interface Fetched {
+  readonly status: number;
+  readonly headers: IncomingHttpHeaders;
+  /** Null unless the status is 200 and the body is within the limit. */
+  readonly json: unknown;
 }
 
-async function ask(url: URL, options: FetchOptions, signal: AbortSignal): Promise<unknown> {
+/** Null if there is no usable answer: no connection, not JSON over HTTP, too large, too late. Never rejects. */
+export async function fetchJson(url: string, options: FetchOptions): Promise<unknown> {
+  return (await fetchAnswer(url, options).catch(() => null))?.json ?? null;
+}
+
+/** Rejects if there is no answer in time, or if it has status 200 and is not JSON. */
+export async function fetchAnswer(url: string, options: FetchOptions): Promise<Fetched> {
+  return ask(new URL(url), options, AbortSignal.timeout(options.timeoutMs));
+}
+
+async function ask(url: URL, options: FetchOptions, signal: AbortSignal): Promise<Fetched> {
   const response = await send(url, options, signal);
-  const { statusCode = 0, headers } = response;
+  const { statusCode: status = 0, headers } = response;
   const redirectsLeft = options.redirects ?? 0;
-  if (statusCode >= 300 && statusCode < 400 && headers.location !== undefined && redirectsLeft > 0) {
+  if (status >= 300 && status < 400 && headers.location !== undefined && redirectsLeft > 0) {
     response.resume();
     return ask(new URL(headers.location, url), { ...options, redirects: redirectsLeft - 1 }, signal);
   }
-  if (statusCode !== 200) {
+  if (status !== 200) {
     response.resume();
-    return null;
+    return { status, headers, json: null };
   }
   const body = await readBounded(response);
-  return body === null ? null : JSON.parse(body);
+  return { status, headers, json: body === null ? null : JSON.parse(body) };
 }
 
 function send(

@@ -11,6 +11,7 @@ import {
 import type { ClusterReport } from '@understudy/state-machine';
 import type { Network } from '../environment.js';
 import { VERSION_REPORT } from '../version.js';
+import type { ClusterMemory } from './cluster-memory.js';
 import type { Dial } from './dial.js';
 import { createPeerServer, type PeerPortDeps } from './peer-routes.js';
 
@@ -23,7 +24,9 @@ export interface PeerBackend {
 export class PeerPort {
   #servers: readonly Server[] = [];
   #tls: TlsCertificates | null = null;
-  #backend: PeerBackend | 'standby' | null = null;
+  /** At most one of the two is set. */
+  #backend: PeerBackend | null = null;
+  #memory: (() => ClusterMemory) | null = null;
   readonly #network: Network;
 
   constructor(network: Network) {
@@ -40,13 +43,13 @@ export class PeerPort {
     const createServer = (secure: boolean): Server =>
       createPeerServer(
         {
-          standby: () => this.#backend === 'standby',
-          clusterReport: () => (typeof this.#backend === 'object' ? (this.#backend?.clusterReport() ?? null) : null),
-          version: () => (typeof this.#backend === 'object' ? this.#backend?.version() : null) ?? VERSION_REPORT.body,
+          memory: () => this.#memory?.() ?? null,
+          clusterReport: () => this.#backend?.clusterReport() ?? null,
+          version: () => this.#backend?.version() ?? VERSION_REPORT.body,
           onUpgrade: (request, socket, head) => {
-            if (this.#backend === null) closeWith(socket, rawHttpResponse('503 Service Unavailable', 'starting'));
-            else if (this.#backend === 'standby') closeWith(socket, rawHttpResponse('404 Not Found', 'not found'));
-            else this.#backend.onUpgrade(request, socket, head);
+            if (this.#backend !== null) this.#backend.onUpgrade(request, socket, head);
+            else if (this.#memory !== null) closeWith(socket, rawHttpResponse('404 Not Found', 'not found'));
+            else closeWith(socket, rawHttpResponse('503 Service Unavailable', 'starting'));
           },
         },
         secure ? tls : null,
@@ -63,20 +66,23 @@ export class PeerPort {
 
   open(backend: PeerBackend): void {
     this.#backend = backend;
+    this.#memory = null;
   }
 
   /** From now on all requests are answered with 404. */
-  standBy(): void {
-    this.#backend = 'standby';
+  standBy(memory: () => ClusterMemory): void {
+    this.#backend = null;
+    this.#memory = memory;
   }
 
   /** Detaches the member; the port stays bound. */
   release(): void {
     this.#backend = null;
+    this.#memory = null;
   }
 
   close(): void {
-    this.#backend = null;
+    this.release();
     for (const server of this.#servers) {
       server.close();
       (server as HttpServer).closeAllConnections();

@@ -1,6 +1,7 @@
 /**
  * The routes of the peer port: WebSocket streams for Raft, snapshots and standbys; GET /members and GET /version over
- * HTTP. Everything else is answered with 404; in standby mode, everything.
+ * HTTP. Everything else is answered with 404; in standby mode, everything, with headers that say what the machine
+ * remembers.
  */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import {
@@ -13,14 +14,15 @@ import {
   type UpgradeListener,
 } from '@understudy/rpc-server';
 import type { ClusterReport } from '@understudy/state-machine';
+import { type ClusterMemory, memoryHeaders } from './cluster-memory.js';
 import { MEMBERS_PATH } from './discovery.js';
 
 /** A standby opens its WebSocket to the leader here. */
 export const REGISTER_PATH = '/standby';
 
 export interface PeerPortDeps {
-  /** Whether this process is a standby now. */
-  readonly standby: () => boolean;
+  /** Null unless this process is a standby now, or waits to found a cluster. */
+  readonly memory: () => ClusterMemory | null;
   /** Null until this member knows a cluster. */
   readonly clusterReport: () => ClusterReport | null;
   /** The body of GET /version. */
@@ -42,7 +44,9 @@ export function createPeerServer(deps: PeerPortDeps, tls: TlsCertificates | null
 
 function route(deps: PeerPortDeps, request: IncomingMessage, response: ServerResponse): void {
   const path = pathOf(request);
-  if (deps.standby()) {
+  const memory = deps.memory();
+  if (memory !== null) {
+    for (const [name, value] of Object.entries(memoryHeaders(memory))) response.setHeader(name, value);
     answerText(response, 404, 'not found');
   } else if (request.method === 'GET' && path === MEMBERS_PATH) {
     const report = deps.clusterReport();

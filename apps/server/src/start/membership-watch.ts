@@ -4,7 +4,9 @@
  */
 import { type KnownMembersFile, knownMembers } from '@understudy/data-dir';
 import type { RaftNode } from '@understudy/raft-node';
-import type { ApplyResult, ReplicatedState } from '@understudy/state-machine';
+import { type ApplyResult, hasLeft, type ReplicatedState } from '@understudy/state-machine';
+import { foundersAmong } from '../peers/founders.js';
+import type { Founding } from '../peers/founding.js';
 import { knownPeers } from '../peers/known-peers.js';
 import { PeerAddresses } from '../peers/peer-addresses.js';
 import type { MemberPlan } from './start-plan.js';
@@ -14,6 +16,7 @@ export interface MembershipWatchDeps {
   readonly node: Pick<RaftNode<ApplyResult, object>, 'on' | 'setPeerAddresses'>;
   readonly state: Pick<ReplicatedState, 'on' | 'emit' | 'flush' | 'members' | 'confState' | 'durable'>;
   readonly knownFile: Pick<KnownMembersFile, 'keep'>;
+  readonly founding: Pick<Founding, 'founders' | 'learn'>;
 }
 
 export class MembershipWatch {
@@ -21,13 +24,13 @@ export class MembershipWatch {
   configIndex: number;
   readonly #deps: MembershipWatchDeps;
   readonly #peers: PeerAddresses;
-  #contacts: MemberPlan['contacts'];
+  /** Members that were found by a search, until the membership changes. */
+  #met: MemberPlan['contacts'] = [];
 
   /** The addresses of removed members are kept for `lingerMs`. */
   constructor(deps: MembershipWatchDeps, lingerMs: number) {
     const { node, state } = deps;
     this.#deps = deps;
-    this.#contacts = deps.plan.contacts;
     this.configIndex = state.durable.index;
     this.#peers = new PeerAddresses((all) => node.setPeerAddresses(all), lingerMs);
     state.on('members', () => this.#membersChanged());
@@ -35,24 +38,32 @@ export class MembershipWatch {
       this.configIndex = index;
       this.#flush();
     });
-    this.#updatePeers();
+    this.#membersChanged();
   }
 
-  /** A removed member also connects to these, which are members by now: one of them can confirm its removal. */
+  /** Also connects to these, which are members by now: if this member was removed, one of them can confirm that. */
   meet(contacts: MemberPlan['contacts']): void {
-    this.#contacts = [...contacts, ...this.#deps.plan.contacts];
+    this.#met = contacts;
     this.#updatePeers();
   }
 
   #membersChanged(): void {
-    const { plan, state, knownFile } = this.#deps;
+    const { plan, state, knownFile, founding } = this.#deps;
+    const members = state.members.list();
+    this.#met = [];
     this.#updatePeers();
-    knownFile.keep(knownMembers(plan.memberId, state.members.list(), state.confState));
+    founding.learn(foundersAmong(members));
+    knownFile.keep({ ...knownMembers(plan.memberId, members, state.confState), founders: founding.founders });
   }
 
   #updatePeers(): void {
     const { plan, state } = this.#deps;
-    this.#peers.set(knownPeers({ memberId: plan.memberId, contacts: this.#contacts }, state));
+    const peers = new Map(knownPeers(plan, state).map((peer) => [peer.id, peer]));
+    for (const { id, peerUrls } of this.#met) {
+      const isReachable = (peers.get(id)?.urls.length ?? 0) > 0;
+      if (!isReachable && !hasLeft(id, state)) peers.set(id, { id, urls: peerUrls });
+    }
+    this.#peers.set([...peers.values()]);
   }
 
   /**

@@ -3,6 +3,7 @@ import { setTimeout } from 'node:timers/promises';
 import {
   ConfigError,
   type DataDirectory,
+  isUnused,
   type KnownMembers,
   openExistingLog,
   readKnownMembers,
@@ -10,24 +11,29 @@ import {
   writeKnownMembers,
 } from '@understudy/data-dir';
 import { type ClusterReport, formatId } from '@understudy/state-machine';
-import { WalLevel } from '@understudy/wal-level';
+import { WalLevel, type WalLevelDeps, type WalLevelOptions } from '@understudy/wal-level';
 import type { Config } from '../config/config.js';
 import type { Environment } from '../environment.js';
-import { findCluster } from '../peers/discovery.js';
+import { type Answer, findCluster, followAnswers, survey } from '../peers/discovery.js';
 import { markVoteLost } from '../peers/incarnation.js';
+import { relationTo } from '../peers/own-cluster.js';
 import type { PeerPort } from '../peers/peer-port.js';
 import { findRollbackInReports } from '../peers/rollback-check.js';
 import type { DiskTimings } from '../telemetry/disk-timings.js';
 import type { Logger } from '../telemetry/logger.js';
+import { isFounder, planFounding, type WaitPlan } from './founding-plan.js';
 import {
   type MemberPlan,
   otherUrls,
   planRestart,
   planStart,
+  refuseRemembered,
   type StandbyPlan,
+  type StartPlan,
   type StartPlanDeps,
   type StoredIdentity,
 } from './start-plan.js';
+import { markWiped, refuseMarked, WipedError } from './wiped-mark.js';
 
 const JOIN_RETRY_MS = 1000;
 
@@ -50,70 +56,126 @@ export interface OpenedLog {
   readonly isUnlisted: boolean;
 }
 
+export interface MemberLogDeps {
+  readonly environment: Environment;
+  readonly logger: Logger;
+  readonly peerPort: Pick<PeerPort, 'dial'>;
+}
+
+/** The arguments of `WalLevel.open`, and the folder around the log. */
+interface LogPlace {
+  readonly wal: WalLevelDeps;
+  readonly options: WalLevelOptions;
+  readonly memberDirectory: string;
+}
+
 /** If there is a log, the process is the member that the log names, whatever the flags say. */
 export async function openMemberLog(
   directory: DataDirectory,
-  disk: DiskTimings,
+  timings: DiskTimings,
   config: Config,
-  {
-    environment: { disk: files },
-    logger,
-    peerPort,
-  }: { readonly environment: Environment; readonly logger: Logger; readonly peerPort: Pick<PeerPort, 'dial'> },
+  deps: MemberLogDeps,
   { activation, rolledBack }: StartContext,
-): Promise<OpenedLog | StandbyPlan> {
-  const wal = {
-    directory: directory.wal,
-    disk: files,
-    onSync: (durationMs: number, bytes: number) => disk.walSynced(durationMs, bytes),
-  };
-  const options = { paranoid: config.walParanoid, tailBytes: LOG_TAIL_BYTES };
-  let reports: readonly ClusterReport[] = [];
-  const deps: StartPlanDeps = {
-    ask: async (urls) => {
-      reports = await findCluster(urls, peerPort.dial);
-      return reports;
-    },
-    onWait: (text) => logger.info(text),
-    pause: () => setTimeout(JOIN_RETRY_MS),
+): Promise<OpenedLog | StandbyPlan | WaitPlan> {
+  const onSync = (durationMs: number, bytes: number): void => timings.walSynced(durationMs, bytes);
+  const place: LogPlace = {
+    wal: { directory: directory.wal, disk: deps.environment.disk, onSync },
+    options: { paranoid: config.walParanoid, tailBytes: LOG_TAIL_BYTES },
+    memberDirectory: directory.member,
   };
   try {
-    const memberDirectory = directory.member;
-    const ask = (): Promise<readonly ClusterReport[]> => deps.ask(otherUrls(config));
-    const log = await openExistingLog({ wal, memberDirectory, logger, ask }, config, options);
-    try {
-      const last = await readKnownMembers(memberDirectory, files);
-      const plan = await planRestart(deps, config, log.identity, last?.members);
-      const forgotten = rolledBack ?? findRollbackInReports(log.identity, reports);
-      if (forgotten !== null) await markVoteLost(log, logger, forgotten);
-      const known = last ?? contactsOf(plan);
-      const contacts = plan.contacts.length > 0 ? plan.contacts : known.members;
-      return { log, known, isUnlisted: isUnlisted(log.identity, reports), plan: { ...plan, contacts } };
-    } catch (error) {
-      await closeLog(log);
-      throw error;
-    }
+    return await reopenLog(deps, config, place, rolledBack);
   } catch (error) {
     if ((error as { code?: string }).code !== 'identity-required') throw explainLog(error, config);
   }
-  const plan = activation ?? (await planStart(deps, config, await readStandbyInfo(config.dataDir, files)));
-  if (plan.kind === 'standby') return plan;
-  logger.info(
-    { kind: plan.kind, member: formatId(plan.memberId), cluster: formatId(plan.clusterId), directory: directory.wal },
-    'a new data directory',
-  );
-  // A restart may come before the first entries, and would then know no member.
-  if (plan.kind === 'join') await writeKnownMembers(directory.member, contactsOf(plan), files);
-  try {
-    const log = await WalLevel.open(wal, { ...options, identity: plan });
-    return { log, plan, known: { self: plan.memberId, members: [] }, isUnlisted: false };
-  } catch (error) {
+  const plan = activation ?? (await planFirstStart(deps, config));
+  if (plan.kind === 'standby' || plan.kind === 'wait') return plan;
+  return createLog(deps, config, place, plan).catch((error: unknown) => {
     throw explainLog(error, config);
+  });
+}
+
+async function reopenLog(
+  { environment: { disk }, logger, peerPort }: MemberLogDeps,
+  config: Config,
+  { wal, options, memberDirectory }: LogPlace,
+  rolledBack: string | null,
+): Promise<OpenedLog> {
+  const ask = (): Promise<ClusterReport[]> => findCluster(otherUrls(config), peerPort.dial);
+  const log = await openExistingLog({ wal, memberDirectory, logger, ask }, config, options);
+  try {
+    await refuseMarked(config.dataDir, log.identity, disk);
+    const last = await readKnownMembers(memberDirectory, disk);
+    const own = { clusterId: formatId(log.identity.clusterId), founders: last?.founders ?? {} };
+    let reports: readonly ClusterReport[] = [];
+    const deps = planDeps(logger, async (urls) => {
+      // Another founding has the same ids: nothing that it says is about this member.
+      const found = await findCluster(urls, peerPort.dial);
+      reports = found.filter((report) => relationTo(own, report) !== 'other-founding');
+      return reports;
+    });
+    const plan = await planRestart(deps, config, log.identity, last?.members);
+    const forgotten = rolledBack ?? findRollbackInReports(log.identity, reports);
+    if (forgotten !== null) await markVoteLost(log, logger, forgotten);
+    const known = last ?? contactsOf(plan);
+    const contacts = plan.contacts.length > 0 ? plan.contacts : known.members;
+    // A crash may have come between the creation of the log and its first entries.
+    const bootstrap = log.recovering === null ? (last?.bootstrap ?? []) : [];
+    const resumed = { ...plan, contacts, bootstrap, founders: own.founders };
+    return { log, known, isUnlisted: isUnlisted(log.identity, reports), plan: resumed };
+  } catch (error) {
+    await closeLog(log);
+    throw error;
   }
 }
 
+async function planFirstStart(
+  { environment: { disk }, logger, peerPort: { dial } }: MemberLogDeps,
+  config: Config,
+): Promise<StartPlan | WaitPlan> {
+  const info = await readStandbyInfo(config.dataDir, disk);
+  if (isFounder(config) && (await isUnused(config.dataDir, disk))) {
+    return planFounding(config, info?.registration ?? '', await survey(otherUrls(config), dial));
+  }
+  let answers: readonly Answer[] = [];
+  const deps = planDeps(logger, async (urls) => {
+    answers = await survey(urls, dial);
+    return followAnswers(answers, dial);
+  });
+  try {
+    const plan = await planStart(deps, config, info);
+    if (plan.kind === 'bootstrap') refuseRemembered(plan, answers);
+    return plan;
+  } catch (error) {
+    if (error instanceof WipedError) await markWiped(config.dataDir, error.seat, disk);
+    throw error;
+  }
+}
+
+function planDeps(logger: Logger, ask: StartPlanDeps['ask']): StartPlanDeps {
+  return { ask, onWait: (text) => logger.info(text), pause: () => setTimeout(JOIN_RETRY_MS) };
+}
+
+async function createLog(
+  { environment: { disk }, logger }: MemberLogDeps,
+  config: Config,
+  { wal, options, memberDirectory }: LogPlace,
+  plan: MemberPlan,
+): Promise<OpenedLog> {
+  await refuseMarked(config.dataDir, plan, disk);
+  logger.info(
+    { kind: plan.kind, member: formatId(plan.memberId), cluster: formatId(plan.clusterId), directory: wal.directory },
+    'a new data directory',
+  );
+  // A restart may come before the first entries, and would then know no member.
+  const { bootstrap, founders = {} } = plan;
+  await writeKnownMembers(memberDirectory, { ...contactsOf(plan), bootstrap, founders }, disk);
+  const log = await WalLevel.open(wal, { ...options, identity: plan });
+  return { log, plan, known: { self: plan.memberId, members: [] }, isUnlisted: false };
+}
+
 function contactsOf({ contacts, memberId }: MemberPlan): KnownMembers {
-  return { self: memberId, members: contacts.map(({ voter = true, ...contact }) => ({ ...contact, voter })) };
+  return { self: memberId, members: contacts.map(({ id, peerUrls, voter = true }) => ({ id, peerUrls, voter })) };
 }
 
 function isUnlisted({ clusterId, memberId }: StoredIdentity, reports: readonly ClusterReport[]): boolean {

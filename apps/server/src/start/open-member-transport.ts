@@ -1,10 +1,12 @@
 /** Opens a member's transport: the handshake that it sends, the streams that it admits, and how it handles refusals. */
 import type { RaftNode } from '@understudy/raft-node';
-import type { Incarnation, ReplicatedState } from '@understudy/state-machine';
+import { formatId, hasLeft, type Incarnation, type ReplicatedState } from '@understudy/state-machine';
 import { WsTransport } from '@understudy/transport-ws';
 import type { WalLevel } from '@understudy/wal-level';
 import type { Config } from '../config/config.js';
 import { admit } from '../peers/admission.js';
+import { foundersAmong, mergeFounders } from '../peers/founders.js';
+import { Founding } from '../peers/founding.js';
 import { newIncarnation } from '../peers/incarnation.js';
 import { acknowledgedTo, IncarnationHistory } from '../peers/incarnation-history.js';
 import type { PeerPort } from '../peers/peer-port.js';
@@ -15,6 +17,9 @@ import type { MemberPlan } from './start-plan.js';
 
 /** Most refusals end as soon as one of the two members has caught up. */
 const REFUSED_RETRY_MS = 1000;
+
+const OTHER_FOUNDING =
+  'a member with another store is refused: this cluster was founded or restored twice, with the same ids. Keep the machines of one of the two, and start the others with empty data directories';
 
 export interface MemberTransportDeps {
   readonly logger: Logger;
@@ -39,7 +44,7 @@ export function openMemberTransport(
   { logger, peerPort, onRejected }: MemberTransportDeps,
   { electionTimeoutMs }: Config,
   { log, plan, state, peerTimings, running, configIndex }: TransportSource,
-): { readonly transport: WsTransport; readonly life: Incarnation } {
+): { readonly transport: WsTransport; readonly life: Incarnation; readonly founding: Founding } {
   const { memberId, clusterId, directoryId, bootCount } = log.identity;
   const { connect, tls } = peerPort.dial;
   const life = newIncarnation(log);
@@ -48,13 +53,26 @@ export function openMemberTransport(
     published: (member) => state.members.get(member)?.life ?? null,
     acknowledged: (member) => acknowledgedTo(running(), member),
   });
+  const founding = new Founding(
+    {
+      own: log.identity,
+      hasLeft: (member) => hasLeft(member, state),
+      onWiped: () => onRejected('other-directory'),
+      onOtherFounding: (member) => logger.error({ member: formatId(member) }, OTHER_FOUNDING),
+    },
+    mergeFounders(plan.founders ?? {}, foundersAmong(state.members.list())),
+  );
+  const host = { plan, state, witness: history, founding };
   const transport = new WsTransport(
     {
       identity: { clusterId, memberId, directoryId, bootCount, life },
       configIndex,
-      admit: (hello) =>
-        admit({ plan, state, witness: history, configIndex: configIndex(), leader: running()?.leader ?? 0 }, hello),
-      onGreeted: (hello) => history.greeted(hello),
+      founding: () => founding.text,
+      admit: (hello) => admit({ ...host, configIndex: configIndex(), leader: running()?.leader ?? 0 }, hello),
+      onGreeted: (hello) => {
+        history.greeted(hello);
+        founding.greeted(hello);
+      },
       onParted: (hello) => history.parted(hello),
       onRoundTrip: (peer, durationMs) => peerTimings.roundTrip(peer, durationMs),
       onSnapshotEnded: (ended) => peerTimings.snapshotEnded(ended),
@@ -75,5 +93,5 @@ export function openMemberTransport(
       ...(tls === undefined ? {} : { tls }),
     },
   );
-  return { transport, life: { bootCount, lifeId: life.lifeId } };
+  return { transport, founding, life: { bootCount, lifeId: life.lifeId } };
 }

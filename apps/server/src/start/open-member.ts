@@ -14,6 +14,7 @@ import {
   type ClusterReport,
   clusterReport,
   encodeConfChangeContext,
+  formatId,
   hasLeft,
   type Incarnation,
   type ReplicatedState,
@@ -24,6 +25,7 @@ import type { WalLevel } from '@understudy/wal-level';
 import type { Config } from '../config/config.js';
 import type { Environment } from '../environment.js';
 import { clusterVersion } from '../member/cluster-version.js';
+import type { Founding } from '../peers/founding.js';
 import type { PeerBackend, PeerPort } from '../peers/peer-port.js';
 import { REGISTER_PATH } from '../peers/peer-routes.js';
 import { DiskTimings } from '../telemetry/disk-timings.js';
@@ -35,6 +37,7 @@ import { logBounds } from './log-bounds.js';
 import { MembershipWatch } from './membership-watch.js';
 import { closeLog, openMemberLog, type StartContext } from './open-member-log.js';
 import { type MemberTransportDeps, openMemberTransport } from './open-member-transport.js';
+import { checkRestoredAlone } from './restored-alone.js';
 import type { MemberPlan } from './start-plan.js';
 
 export type { StartContext } from './open-member-log.js';
@@ -49,6 +52,8 @@ export type StartedMember =
   | { readonly kind: 'member'; readonly member: OpenMember }
   /** There is no log, and this machine is not a member. `cluster` is null if no cluster answers yet. */
   | { readonly kind: 'standby'; readonly cluster: ClusterReport | null }
+  /** There is no log, and this machine is a founder that has to wait for others. */
+  | { readonly kind: 'wait' }
   /** Both its own state and another member say that it was removed. */
   | { readonly kind: 'removed'; readonly cluster: ClusterReport | null; readonly memberId: number };
 
@@ -58,6 +63,7 @@ export interface OpenMember {
   readonly directoryId: string;
   /** The incarnation of this run. */
   readonly life: Incarnation;
+  readonly founding: Founding;
   readonly node: MemberNode;
   readonly state: ReplicatedState;
   readonly log: WalLevel;
@@ -127,6 +133,7 @@ async function openParts(
     };
     const state = await openState(place, config, { log, known });
     try {
+      checkRestoredAlone({ log, state }, config, deps.logger);
       return await startMember(deps, config, { log, plan, state, isUnlisted, ...storage });
     } catch (error) {
       await state.close();
@@ -162,7 +169,7 @@ async function startMember(deps: OpenMemberDeps, config: Config, parts: MemberPa
   let running: MemberNode | null = null;
   let watch: MembershipWatch | null = null;
   const peerTimings = new PeerTimings();
-  const { transport, life } = openMemberTransport(deps, config, {
+  const { transport, life, founding } = openMemberTransport(deps, config, {
     ...parts,
     peerTimings,
     running: () => running,
@@ -199,10 +206,10 @@ async function startMember(deps: OpenMemberDeps, config: Config, parts: MemberPa
     (error) => logger.warn({ err: error }, 'could not write the file of known members'),
     deps.environment.disk,
   );
-  const membership = new MembershipWatch({ plan, node, state, knownFile }, config.electionTimeoutMs);
+  const membership = new MembershipWatch({ plan, node, state, knownFile, founding }, config.electionTimeoutMs);
   watch = membership;
   peerPort.open({
-    clusterReport: () => (hasLeft(id, state) ? null : clusterReport(clusterId, state, node.leader)),
+    clusterReport: () => (hasLeft(id, state) ? null : reportOf({ log, state, node, founding })),
     version: () => versionReport(clusterVersion(state.members.list())).body,
     onUpgrade: (request, socket, head) => {
       if (onStandby !== null && pathOf(request) === REGISTER_PATH) onStandby(request, socket, head);
@@ -215,6 +222,7 @@ async function startMember(deps: OpenMemberDeps, config: Config, parts: MemberPa
     clusterId,
     directoryId,
     life,
+    founding,
     node,
     state,
     log,
@@ -233,6 +241,19 @@ async function startMember(deps: OpenMemberDeps, config: Config, parts: MemberPa
     },
   };
   return { kind: 'member', member };
+}
+
+/** Null until a configuration is applied. */
+export function reportOf({
+  log,
+  state,
+  node,
+  founding,
+}: Pick<OpenMember, 'log' | 'state' | 'node' | 'founding'>): ClusterReport | null {
+  const { clusterId, formerClusterId } = log.identity;
+  const report = clusterReport(clusterId, state, node.leader);
+  const former = formerClusterId === 0 ? {} : { formerClusterId: formatId(formerClusterId) };
+  return report === null ? null : { ...report, founders: founding.founders, ...former };
 }
 
 function bootstrapMembers(plan: MemberPlan): { id: number; context: Uint8Array }[] {

@@ -1,12 +1,18 @@
 /**
  * Decides how a process starts, before it opens anything of Raft. If the data directory has a log, the process restarts
  * as the member that the log names. If it is empty, the machines named by the flags are asked first: an existing
- * cluster is joined, followed as a standby, or refused, but never bootstrapped again.
+ * cluster is joined, followed as a standby, or refused, but never bootstrapped again. A new cluster is made here
+ * only for `--initial-cluster`; see `founding-plan.ts` for `--bootstrap-expect` and DNS.
  */
 import { ConfigError, clusterFromFlags, refuseOtherPlace, type StandbyInfo, sameUrls } from '@understudy/data-dir';
 import { type ClusterReport, formatId, type MemberRecord, type MemberView } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
+import { type Answer, reportsIn } from '../peers/discovery.js';
+import { type Founders, foundersIn } from '../peers/founders.js';
 import type { KnownAtStart } from '../peers/known-peers.js';
+import { describeOther, JOIN_ADVICE } from '../peers/own-cluster.js';
+import { firstMembersIn } from './first-members.js';
+import { WipedError } from './wiped-mark.js';
 
 export interface StoredIdentity {
   readonly memberId: number;
@@ -26,8 +32,10 @@ export interface StandbyPlan {
 export interface MemberPlan extends KnownAtStart {
   readonly kind: 'restart' | 'bootstrap' | 'join';
   readonly clusterId: number;
-  /** The initial members, in the same order on all of them; empty unless `kind` is `bootstrap`. */
+  /** The initial members, in the same order on all of them, if they are to be written to an empty log. */
   readonly bootstrap: readonly MemberRecord[];
+  /** Of the cluster that it joins. */
+  readonly founders?: Founders;
 }
 
 export interface StartPlanDeps {
@@ -49,7 +57,7 @@ export async function planStart(deps: StartPlanDeps, config: Config, info: Stand
   const others = otherUrls(config);
   if (config.join.length === 0 && config.initialClusterState === 'existing') return join(deps, config, others);
   const reports = await deps.ask(others);
-  return config.join.length > 0 ? startByJoin(config, reports) : bootstrap(config, reports);
+  return config.join.length > 0 ? planByJoin(config, reports) : bootstrap(config, reports);
 }
 
 /**
@@ -81,25 +89,29 @@ export function otherUrls(config: Config): string[] {
   return urls.filter((url) => !config.advertisePeerUrls.includes(url));
 }
 
-/** With `--join`: a member if the cluster lists it, or if it is an initial member of a new cluster; else a standby. */
-function startByJoin(config: Config, reports: readonly ClusterReport[]): StartPlan {
+/** With `--join`: a member if the cluster has one for this machine that has never started; else a standby. */
+export function planByJoin(config: Config, reports: readonly ClusterReport[]): StartPlan {
   refuseTwoClusters('--join', reports);
-  const [first] = reports;
-  if (first === undefined) {
-    return config.initialCluster.length > 0 ? bootstrap(config, []) : { kind: 'standby', cluster: null };
-  }
-  const own = reports.flatMap((report) => {
-    const member = report.members.find((candidate) => isOwn(config, candidate));
-    return member === undefined ? [] : [{ member, report }];
-  })[0];
-  if (own === undefined) return { kind: 'standby', cluster: first };
-  const ours = config.initialCluster.length > 0 && first.clusterId === formatId(clusterFromFlags(config).clusterId);
-  return ours ? bootstrap(config, [own.report]) : joinAs(config, own.member, own.report);
+  const [first = null] = reports;
+  const listed = reports.flatMap((report) =>
+    report.members
+      .filter(({ peerUrls }) => sameUrls(peerUrls, config.advertisePeerUrls))
+      .map((own) => ({ own, report })),
+  );
+  // A report that is behind may not know that the member has run.
+  const taken = listed.filter(({ own }) => !isVacant(own)).map(({ own }) => own.id);
+  const vacant = listed.find(({ own }) => !taken.includes(own.id));
+  if (vacant === undefined) return { kind: 'standby', cluster: first };
+  const { own, report } = vacant;
+  const isByFlags =
+    config.initialCluster.length > 0 && report.clusterId === formatId(clusterFromFlags(config).clusterId);
+  const isFirst = isByFlags && clusterFromFlags(config).members.some(({ id }) => formatId(id) === own.id);
+  return isFirst ? bootstrap(config, [report]) : joinAs(config, own, report);
 }
 
-/** True if the member was added with the peer URLs of this machine and has never started. */
-function isOwn(config: Config, member: MemberView): boolean {
-  return member.directoryId === '' && sameUrls(member.peerUrls, config.advertisePeerUrls);
+/** A voter with a registration was made for one data directory, which may have voted without publishing itself. */
+function isVacant({ directoryId, registration, isLearner }: MemberView): boolean {
+  return directoryId === '' && (!registration || isLearner);
 }
 
 function restart(config: Config, stored: StoredIdentity, reports: readonly ClusterReport[]): MemberPlan {
@@ -108,7 +120,7 @@ function restart(config: Config, stored: StoredIdentity, reports: readonly Clust
   const [first] = reports;
   if (first !== undefined && !reports.some(({ clusterId }) => own.includes(clusterId))) {
     throw new ConfigError(
-      `--data-dir: ${config.dataDir} belongs to cluster ${formatId(stored.clusterId)}, but the members of --initial-cluster are cluster ${first.clusterId}; use the directory or the members of one cluster`,
+      `--data-dir: ${config.dataDir}: ${describeOther({ clusterId: formatId(stored.clusterId) }, first)}; ${JOIN_ADVICE}`,
     );
   }
   // Needed if the replicated state, which contains the members, has to be rebuilt.
@@ -125,7 +137,7 @@ function bootstrap(config: Config, reports: readonly ClusterReport[]): StartPlan
   const other = reports.find((report) => report.clusterId !== formatId(clusterId));
   if (other !== undefined) {
     throw new ConfigError(
-      `--initial-cluster: its members are cluster ${other.clusterId} already, not ${formatId(clusterId)}; to join it, run "member add" there and start with --initial-cluster-state=existing`,
+      `--initial-cluster: its members are cluster ${other.clusterId} already, not ${formatId(clusterId)}; if they were restored from a snapshot, restore the same file here. Else run "member add" there and start with --initial-cluster-state=existing`,
     );
   }
   const known = reports.flatMap((report) => report.members.filter((member) => member.id === formatId(own.id)));
@@ -134,7 +146,7 @@ function bootstrap(config: Config, reports: readonly ClusterReport[]): StartPlan
     if (config.onRemoval === 'standby') return { kind: 'standby', cluster: report };
     throw new ConfigError(`member ${formatId(own.id)} was removed from the cluster; add it again as a new member`);
   }
-  refuseWiped(config, known);
+  refuseWiped(config, clusterId, known);
   // All members create the same bootstrap entries. One that starts late creates them too, and then catches up.
   return {
     kind: 'bootstrap',
@@ -142,7 +154,17 @@ function bootstrap(config: Config, reports: readonly ClusterReport[]): StartPlan
     clusterId,
     bootstrap: members,
     contacts: members.map(({ id, peerUrls }) => ({ id, peerUrls })),
+    founders: report === undefined ? {} : foundersIn(report),
   };
+}
+
+/** With `--initial-cluster`, silence lets a machine found the cluster. A standby that remembers it does not. */
+export function refuseRemembered({ clusterId }: MemberPlan, answers: readonly Answer[]): void {
+  const standby = answers.find((answer) => answer.kind === 'remembers' && answer.clusterId === formatId(clusterId));
+  if (standby === undefined || reportsIn(answers).length > 0) return;
+  throw new ConfigError(
+    `--initial-cluster: cluster ${formatId(clusterId)} exists already, says the standby at ${standby.url}, and is not founded again. Start its members; or, for a new cluster, use another --initial-cluster-token`,
+  );
 }
 
 async function join(deps: StartPlanDeps, config: Config, urls: readonly string[]): Promise<MemberPlan> {
@@ -174,18 +196,20 @@ async function join(deps: StartPlanDeps, config: Config, urls: readonly string[]
 }
 
 function joinAs(config: Config, own: MemberView, report: ClusterReport): MemberPlan {
-  refuseWiped(config, [own]);
+  refuseWiped(config, Number.parseInt(report.clusterId, 16), [own]);
   return planJoin(Number.parseInt(own.id, 16), report);
 }
 
-/** For a member of a committed configuration that receives its log from the others. */
+/** For a member of a committed configuration. It gets its log from the others; a founder writes the first entries. */
 export function planJoin(memberId: number, report: ClusterReport): MemberPlan {
+  const bootstrap = firstMembersIn(report);
   return {
-    kind: 'join',
+    kind: bootstrap.length > 0 ? 'bootstrap' : 'join',
     memberId,
     clusterId: Number.parseInt(report.clusterId, 16),
-    bootstrap: [],
+    bootstrap,
     contacts: contactsIn(report),
+    founders: foundersIn(report),
   };
 }
 
@@ -203,10 +227,8 @@ function refuseTwoClusters(flag: string, reports: readonly ClusterReport[]): voi
 }
 
 /** A member that has lost its data directory has lost its votes and acknowledgements: it must not vote again. */
-function refuseWiped(config: Config, known: readonly MemberView[]): void {
+function refuseWiped(config: Config, clusterId: number, known: readonly MemberView[]): void {
   const started = known.find(({ directoryId }) => directoryId !== '');
   if (started === undefined) return;
-  throw new ConfigError(
-    `member ${started.id} has run with another data directory; ${config.dataDir} is empty. Remove the member and add it again: it then catches up under a new id`,
-  );
+  throw new WipedError(config.dataDir, { clusterId, memberId: Number.parseInt(started.id, 16) });
 }

@@ -25,6 +25,10 @@ export interface ClusterReport {
   readonly leaderId: string;
   /** The answering member's applied index. The report with the higher one is newer. */
   readonly appliedIndex: number;
+  /** The directory ids of the first members, by member id: they tell two foundings with the same ids apart. */
+  readonly founders?: Readonly<Record<string, string>>;
+  /** Set if the answering member was the survivor of that cluster, and was made a new cluster by force. */
+  readonly formerClusterId?: string;
 }
 
 export function isLearner(confState: ConfState, id: number): boolean {

@@ -1,0 +1,96 @@
+/**
+ * The process as a founder that waits for the other machines of its list: see `founding-plan.ts`. It has no log and is
+ * not ready. Its peer port answers 404, and says that it never had a cluster.
+ */
+import { setTimeout } from 'node:timers/promises';
+import { lockStandby, newStandbyInfo, readStandbyInfo, writeStandbyInfo } from '@understudy/data-dir';
+import type { Config } from '../config/config.js';
+import type { Environment } from '../environment.js';
+import { survey } from '../peers/discovery.js';
+import type { PeerPort } from '../peers/peer-port.js';
+import { planFounding } from '../start/founding-plan.js';
+import { otherUrls, type StartPlan } from '../start/start-plan.js';
+import type { Logger } from '../telemetry/logger.js';
+import type { ModeEnd } from './mode.js';
+
+const ASK_INTERVAL_MS = 200;
+/** Machines that are started together need about this long. A longer wait is logged. */
+const PATIENCE_MS = 2000;
+
+export interface FoundingModeDeps {
+  readonly environment: Environment;
+  readonly logger: Logger;
+  readonly peerPort: PeerPort;
+}
+
+/** Throws if the disk cannot be used. */
+export async function openFoundingMode(deps: FoundingModeDeps, config: Config): Promise<FoundingMode> {
+  const { disk } = deps.environment;
+  const unlock = await lockStandby(config.dataDir, disk);
+  try {
+    // Durable before anybody hears of it: after a crash, this machine must find the member that was made for it.
+    const info = (await readStandbyInfo(config.dataDir, disk)) ?? newStandbyInfo(null);
+    await writeStandbyInfo(config.dataDir, info, disk);
+    return new FoundingMode(deps, config, info.registration, unlock);
+  } catch (error) {
+    await unlock();
+    throw error;
+  }
+}
+
+export class FoundingMode {
+  readonly kind = 'founding';
+  readonly memberId = 0;
+  /** Never resolves: the next mode joins the cluster. */
+  readonly joined = new Promise<void>(() => undefined);
+  readonly ended: Promise<ModeEnd>;
+  readonly #deps: FoundingModeDeps;
+  readonly #config: Config;
+  readonly #registration: string;
+  readonly #abort = new AbortController();
+
+  constructor(deps: FoundingModeDeps, config: Config, registration: string, unlock: () => Promise<void>) {
+    this.#deps = deps;
+    this.#config = config;
+    this.#registration = registration;
+    deps.peerPort.standBy(() => ({ kind: 'none', registration }));
+    deps.logger.info({ machines: otherUrls(config) }, 'asking the other machines whether there is a cluster');
+    this.ended = this.#run()
+      .catch((error: unknown): ModeEnd => ({ kind: 'failed', error }))
+      // A lock that cannot be released ends with the process.
+      .finally(() => unlock().catch(() => undefined));
+  }
+
+  stop(): void {
+    this.#abort.abort();
+  }
+
+  async #run(): Promise<ModeEnd> {
+    const { environment, peerPort } = this.#deps;
+    const plan = await this.#wait().finally(() => peerPort.release());
+    if (plan === null) return { kind: 'stopped' };
+    if (plan.kind !== 'standby') return { kind: 'activated', plan };
+    const info = { registration: this.#registration, cluster: plan.cluster };
+    await writeStandbyInfo(this.#config.dataDir, info, environment.disk);
+    return { kind: 'exists' };
+  }
+
+  /** Null if the mode is stopped. */
+  async #wait(): Promise<StartPlan | null> {
+    const { signal } = this.#abort;
+    const speaksAtMs = performance.now() + PATIENCE_MS;
+    const said = new Set<string>();
+    while (true) {
+      const answers = await survey(otherUrls(this.#config), this.#deps.peerPort.dial);
+      if (signal.aborted) return null;
+      const plan = planFounding(this.#config, this.#registration, answers);
+      if (plan.kind !== 'wait') return plan;
+      if (performance.now() >= speaksAtMs && !said.has(plan.topic)) {
+        said.add(plan.topic);
+        this.#deps.logger.warn(`waiting: ${plan.reason}`);
+      }
+      await setTimeout(ASK_INTERVAL_MS, undefined, { signal }).catch(() => undefined);
+      if (signal.aborted) return null;
+    }
+  }
+}

@@ -1,0 +1,45 @@
+/**
+ * What a machine that is not a member remembers of a cluster. Its peer port answers 404, with this in the headers, so
+ * that a machine with an empty disk does not found a cluster that exists already.
+ */
+import type { IncomingHttpHeaders } from 'node:http';
+import type { ClusterReport } from '@understudy/state-machine';
+
+export type ClusterMemory =
+  /** It never had a cluster. `registration` is empty unless it waits to found one. */
+  | { readonly kind: 'none'; readonly registration: string }
+  /** `peerUrls` are of the members that it knew last. */
+  | { readonly kind: 'remembers'; readonly clusterId: string; readonly peerUrls: readonly string[] };
+
+const CLUSTER = 'understudy-cluster';
+const PEERS = 'understudy-peers';
+const FOUNDER = 'understudy-founder';
+/** Headers are limited in size. */
+const MAX_PEERS = 16;
+const ID = /^[0-9a-f]{16}$/;
+
+export function standbyMemory(cluster: ClusterReport | null): ClusterMemory {
+  if (cluster === null) return { kind: 'none', registration: '' };
+  const peerUrls = cluster.members.flatMap((member) => member.peerUrls);
+  return { kind: 'remembers', clusterId: cluster.clusterId, peerUrls };
+}
+
+/** For a machine that knows that the cluster exists, and nothing else about it. */
+export function bareReport(clusterId: string): ClusterReport {
+  return { clusterId, members: [], leaderId: '', appliedIndex: 0 };
+}
+
+export function memoryHeaders(memory: ClusterMemory): Record<string, string> {
+  if (memory.kind === 'none') return { [CLUSTER]: 'none', [FOUNDER]: memory.registration };
+  const peers = new URLSearchParams(memory.peerUrls.slice(0, MAX_PEERS).map((url): [string, string] => ['url', url]));
+  return { [CLUSTER]: memory.clusterId, [PEERS]: peers.toString() };
+}
+
+/** Null if the headers do not say it, as those of earlier releases. */
+export function memoryInHeaders(headers: IncomingHttpHeaders): ClusterMemory | null {
+  const [cluster = '', peers = '', founder = ''] = [CLUSTER, PEERS, FOUNDER].map((name) => headers[name]?.toString());
+  if (cluster === 'none') return { kind: 'none', registration: ID.test(founder) ? founder : '' };
+  if (!ID.test(cluster)) return null;
+  const peerUrls = new URLSearchParams(peers).getAll('url').filter((url) => URL.canParse(url));
+  return { kind: 'remembers', clusterId: cluster, peerUrls: peerUrls.slice(0, MAX_PEERS) };
+}

@@ -1,0 +1,106 @@
+/**
+ * Finds out why a member is alone: it has no leader, or it was removed and nobody has confirmed that. The members that
+ * it knows may all have been replaced, or may belong to another cluster by now. So it asks at their addresses, where
+ * standbys point to the cluster, and at those of the flags. It says each finding once.
+ */
+import { type ClusterReport, formatId } from '@understudy/state-machine';
+import type { Config } from '../config/config.js';
+import { repeat } from '../member/repeat.js';
+import type { Dial } from '../peers/dial.js';
+import { findCluster } from '../peers/discovery.js';
+import { describeOther, JOIN_ADVICE, relationTo } from '../peers/own-cluster.js';
+import type { Logger } from '../telemetry/logger.js';
+import type { OpenMember } from './open-member.js';
+import { contactsIn, otherUrls } from './start-plan.js';
+
+/** The time between two searches, in election timeouts. */
+const SEARCH_TIMEOUTS = 2;
+/** After so many searches without an answer, the others are not just restarting. */
+const PATIENT_SEARCHES = 5;
+
+export interface IsolationWatchDeps {
+  readonly member: OpenMember;
+  readonly logger: Logger;
+  readonly dial: Dial;
+  /** Its own state says that it was removed. */
+  readonly isLeaving: () => boolean;
+  /** Its founding never had a leader, and the machines of `--join` are a working cluster. */
+  readonly onStillborn: (cluster: ClusterReport) => void;
+}
+
+export class IsolationWatch {
+  readonly #deps: IsolationWatchDeps;
+  readonly #config: Config;
+  readonly #stopLooking: () => void;
+  readonly #said = new Set<string>();
+  /** Looks in a row at which the member was alone. */
+  #looks = 0;
+  #searching = false;
+  #stopped = false;
+
+  constructor(deps: IsolationWatchDeps, config: Config) {
+    this.#deps = deps;
+    this.#config = config;
+    const intervalMs = SEARCH_TIMEOUTS * config.electionTimeoutMs;
+    this.#stopLooking = repeat({ node: deps.member.node, config }, intervalMs, () => void this.#look());
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    this.#stopLooking();
+  }
+
+  get #isAlone(): boolean {
+    return !this.#stopped && (this.#deps.member.node.leader === 0 || this.#deps.isLeaving());
+  }
+
+  async #look(): Promise<void> {
+    this.#looks = this.#isAlone ? this.#looks + 1 : 0;
+    if (this.#looks === 0) this.#said.clear();
+    if (this.#looks === 0 || this.#searching) return;
+    this.#searching = true;
+    const reports = await this.#search();
+    this.#searching = false;
+    if (this.#isAlone) this.#judge(reports);
+  }
+
+  async #search(): Promise<ClusterReport[]> {
+    const { member, dial } = this.#deps;
+    const others = member.state.members.list().filter(({ id }) => id !== member.id);
+    const peerUrls = [...new Set([...otherUrls(this.#config), ...others.flatMap((other) => other.peerUrls)])];
+    const clientUrls = others.flatMap((other) => other.clientUrls);
+    return (await Promise.all([findCluster(peerUrls, dial), findCluster(clientUrls, dial)])).flat();
+  }
+
+  #judge(reports: readonly ClusterReport[]): void {
+    const { member, onStillborn } = this.#deps;
+    const own = { clusterId: formatId(member.clusterId), founders: member.founding.founders };
+    const ours = reports.filter((report) => relationTo(own, report) === 'same');
+    const others = reports.filter((report) => !ours.includes(report));
+    // Only a handshake can confirm the removal: see `MemberRejection`.
+    const unlisting = ours.filter(({ members }) => !members.some(({ id }) => id === formatId(member.id)));
+    if (unlisting.length > 0) {
+      member.meet(unlisting.sort((one, other) => other.appliedIndex - one.appliedIndex).flatMap(contactsIn));
+      return;
+    }
+    const working = others.find(({ leaderId }) => leaderId !== '');
+    if (working !== undefined && this.#config.join.length > 0 && this.#hasOnlyFirstEntries) onStillborn(working);
+    else for (const other of others) this.#say('error', `${describeOther(own, other)}; ${JOIN_ADVICE}`);
+    if (others.length === 0 && this.#looks >= PATIENT_SEARCHES) this.#say('warn', NOBODY_LEADS);
+  }
+
+  /** The first entries are of term 1; every leader has a higher one. A restored log begins after entry 1. */
+  get #hasOnlyFirstEntries(): boolean {
+    const { log } = this.#deps.member;
+    return log.recovering === null && log.firstIndex() === 1 && log.term(log.lastIndex()) === 1;
+  }
+
+  #say(level: 'warn' | 'error', text: string): void {
+    if (this.#said.has(text)) return;
+    this.#said.add(text);
+    this.#deps.logger[level](text);
+  }
+}
+
+const NOBODY_LEADS =
+  'this member finds no leader among the machines that it knows. If they were replaced while it was away, start it with --join=URL of a present member, in place of --initial-cluster or --bootstrap-expect';

@@ -1,0 +1,200 @@
+// Machines lose their disks and start again. No empty store may serve under the identity of a cluster that had data.
+import { readdir, rm } from 'node:fs/promises';
+import { recoverSurvivor } from '@understudy/data-dir';
+import type { ClusterReport } from '@understudy/state-machine';
+import { TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
+import { afterEach, describe, expect, it } from 'vitest';
+import { equalMachines } from './equal-machines.js';
+import { LadderView } from './ladder-view.js';
+
+type Three = [TestMember, TestMember, TestMember];
+
+const PATIENCE_MS = 90_000;
+const KEY = Buffer.from('kept').toString('base64');
+const QUICK = 'activeSize=3 failoverAfter=2s stabilizationTime=500ms standbySyncInterval=500ms';
+
+let cluster: TestCluster;
+afterEach(() => cluster.stop());
+
+async function call({ clientUrl }: TestMember, path: string, body: object): Promise<Record<string, unknown>> {
+  const response = await fetch(`${clientUrl}/v3/${path}`, { method: 'POST', body: JSON.stringify(body) });
+  if (!response.ok) throw new Error(await response.text());
+  return (await response.json()) as Record<string, unknown>;
+}
+
+const put = (machine: TestMember) => waitUntil('a put', () => call(machine, 'kv/put', { key: KEY }), PATIENCE_MS);
+const hasKey = async (machine: TestMember, serializable = false): Promise<boolean> =>
+  'kvs' in (await waitUntil('a read', () => call(machine, 'kv/range', { key: KEY, serializable }), PATIENCE_MS));
+const reportOf = async ({ peerUrl }: TestMember) => (await (await fetch(`${peerUrl}/members`)).json()) as ClusterReport;
+const memoryOf = async ({ peerUrl }: TestMember) => (await fetch(peerUrl)).headers.get('understudy-cluster');
+const says = ({ name, process }: TestMember, text: RegExp) =>
+  waitUntil(`${name} says ${text}`, async () => text.test(process.output), PATIENCE_MS);
+
+function start(...machines: TestMember[]): void {
+  for (const { process } of machines) process.start();
+}
+
+async function kill(...machines: TestMember[]): Promise<void> {
+  await Promise.all(machines.map(({ process }) => process.end('SIGKILL')));
+}
+
+async function wipe(...machines: TestMember[]): Promise<void> {
+  await kill(...machines);
+  for (const { dataDir } of machines) await rm(dataDir, { recursive: true });
+}
+
+/** Resolves when each has the key, and knows the directories of all. */
+async function fill(...voters: Three): Promise<void> {
+  await put(voters[0]);
+  for (const voter of voters) {
+    const knowsAll = async () => (await reportOf(voter)).members.every(({ directoryId }) => directoryId !== '');
+    await waitUntil('all are published', knowsAll, PATIENCE_MS);
+    await put(voter);
+  }
+}
+
+async function equalThree(expected: number): Promise<Three> {
+  const begun = await equalMachines(3, expected, QUICK);
+  cluster = begun.cluster;
+  return [...begun.machines] as Three;
+}
+
+describe('with --bootstrap-expect', { timeout: 240_000 }, () => {
+  it('founders wait for the last one and say so once; the same flags on new disks give other ids', async () => {
+    const [a, b, c] = await equalThree(3);
+    start(a, b);
+    await says(a, new RegExp(`never had one: ${c.peerUrl} \\(connect ECONNREFUSED`));
+    expect((await fetch(`${a.clientUrl}/readyz`)).status).toBe(503);
+    expect((await fetch(`${a.peerUrl}/members`)).status).toBe(404);
+    await kill(b);
+    start(b, c);
+    await fill(a, b, c);
+    expect(a.process.output.split(`never had one: ${c.peerUrl}`)).toHaveLength(2);
+    const first = await reportOf(a);
+    await wipe(a, b, c);
+    start(a, b, c);
+    expect(await hasKey(a)).toBe(false);
+    expect((await reportOf(a)).clusterId).not.toBe(first.clusterId);
+  });
+
+  it('machines that lose their disks one after the other found nothing', async () => {
+    const begun = await equalMachines(3, 3, 'activeSize=3');
+    cluster = begun.cluster;
+    const machines = [...begun.machines] as Three;
+    start(...machines);
+    await fill(...machines);
+    const { clusterId } = await reportOf(machines[0]);
+    for (const machine of machines) {
+      await wipe(machine);
+      start(machine);
+      await waitUntil('it remembers the cluster', async () => (await memoryOf(machine)) === clusterId, PATIENCE_MS);
+    }
+    for (const { dataDir } of machines) expect(await readdir(dataDir)).toContain('standby.json');
+  });
+
+  it('the only founder, back first and empty, waits for the others and gets the keys from them', async () => {
+    const [a, b, c] = await equalThree(1);
+    start(a, b, c);
+    await new LadderView(cluster).voters(['m1', 'm2', 'm3'], PATIENCE_MS);
+    await fill(a, b, c);
+    await kill(b, c);
+    await wipe(a);
+    start(a);
+    await says(a, /never had one/);
+    start(b, c);
+    await waitUntil('it is a member again', () => reportOf(a), PATIENCE_MS);
+    expect(await hasKey(a)).toBe(true);
+  });
+});
+
+describe('with --initial-cluster', { timeout: 240_000 }, () => {
+  async function three(): Promise<Three> {
+    cluster = await TestCluster.start({ voters: 3 });
+    await fill(...(cluster.members as Three));
+    return [...cluster.members] as Three;
+  }
+
+  it('two wiped voters that found again stop when the third returns, and its keys can be recovered', async () => {
+    const [a, b, c] = await three();
+    await kill(c);
+    await wipe(a, b);
+    start(a, b);
+    expect(await hasKey(a)).toBe(false);
+    start(c);
+    for (const { process } of [a, b]) {
+      expect(await process.exited()).toMatchObject({ code: 1 });
+      expect(process.output).toContain('has run with another data directory');
+    }
+    await kill(c);
+    start(a);
+    expect(await a.process.exited()).toMatchObject({ code: 1 });
+    await recoverSurvivor(c.dataDir);
+    start(c);
+    expect(await hasKey(c)).toBe(true);
+  });
+
+  it('a survivor that the second founding has removed keeps its data, and both sides say why', async () => {
+    const [a, b, c] = await three();
+    const { id } = await cluster.status(c);
+    await kill(c);
+    await wipe(a, b);
+    start(a, b);
+    await waitUntil('it is removed', () => call(a, 'cluster/member/remove', { ID: id }), PATIENCE_MS);
+    // Members dial a removed one for a moment longer.
+    await put(b);
+    await Promise.all([a.process.stop(), b.process.stop()]);
+    start(a, b);
+    await put(a);
+    start(c);
+    await says(c, /founded or restored twice/);
+    await says(a, /founded or restored twice/);
+    expect(await hasKey(c, true)).toBe(true);
+    expect(await hasKey(a)).toBe(false);
+  });
+
+  it('a wiped voter that was refused founds nothing later, when no other answers', async () => {
+    const [a, b, c] = await three();
+    await wipe(a);
+    start(a);
+    expect(await a.process.exited()).toMatchObject({ code: 1 });
+    await kill(b, c);
+    start(a);
+    expect(await a.process.exited()).toMatchObject({ code: 1 });
+    expect(a.process.output).toMatch(/delete \S+wiped/);
+  });
+});
+
+it('a member that was removed while away says how it finds members that it never knew', {
+  timeout: 240_000,
+}, async () => {
+  cluster = await TestCluster.start({ voters: 2, flags: ['--election-timeout=500', '--strict-reconfig-check=false'] });
+  const [a, away] = cluster.members as Three;
+  const [aId, awayId] = [(await cluster.status(a)).id, (await cluster.status(away)).id];
+  const c = await cluster.prepareMachine('c');
+  await waitUntil('it is added', () => call(a, 'cluster/member/add', { peerURLs: [c.peerUrl], isLearner: true }));
+  start(c);
+  const cId = (await waitUntil('it runs', async () => (await reportOf(c)) && cluster.status(c), PATIENCE_MS)).id;
+  await waitUntil('it votes', () => call(a, 'cluster/member/promote', { ID: cId }), PATIENCE_MS);
+  await kill(away);
+  await waitUntil('it is removed', () => call(a, 'cluster/member/remove', { ID: awayId }), PATIENCE_MS);
+  const d = await cluster.prepareMachine('d');
+  await waitUntil('it is added', () => call(a, 'cluster/member/add', { peerURLs: [d.peerUrl], isLearner: true }));
+  start(d);
+  const dId = (await waitUntil('it runs', async () => (await reportOf(d)) && cluster.status(d), PATIENCE_MS)).id;
+  await waitUntil('it votes', () => call(a, 'cluster/member/promote', { ID: dId }), PATIENCE_MS);
+  for (const [machine, ID] of [
+    [a, aId],
+    [c, cId],
+  ] as const) {
+    const isGone = async () => !(await reportOf(d)).members.some(({ peerUrls }) => peerUrls.includes(machine.peerUrl));
+    await waitUntil('it is removed', () => call(d, 'cluster/member/remove', { ID }).then(isGone, isGone), PATIENCE_MS);
+    await says(machine, /stands by/);
+    await kill(machine);
+  }
+  start(away);
+  await says(away, /start it with --join=URL of a present member/);
+  await kill(away);
+  const told = cluster.addMachine(away.name, away.clientUrl, away.peerUrl, [`--join=${d.clientUrl}`]);
+  start(told);
+  await says(told, /was removed from the cluster; its data is set aside/);
+});
