@@ -1,5 +1,5 @@
 import { readAll } from '@understudy/store/testing';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { AlarmType, readSnapshot, writeSnapshot } from '../src/index.js';
 import { deleteOf, flush, fresh, prefix, putOf } from './harness.js';
 
@@ -66,6 +66,35 @@ test('a truncated file is refused as damaged, wherever it ends', async () => {
   await expect(readSnapshot(one(longer), prefix)).rejects.toMatchObject({ code: 'damaged-snapshot' });
 });
 
+test('a file is read wherever in a block its last record ends', async () => {
+  const { records, header } = await file();
+  for (let length = 0; length < 512; length++) {
+    const chunks = writeSnapshot({ ...header, memberId: 'm'.repeat(length) }, one(records));
+    await expect(readSnapshot(chunks, prefix), `${length}`).resolves.toMatchObject({ keys: 49 });
+  }
+});
+
+test('a wrong length of a record costs no more copying than the file is long', async () => {
+  const { bytes } = await file();
+  const long = Buffer.concat([bytes, Buffer.alloc(1024 * 1024)]);
+  long.writeUInt32LE(200_000_000, 12 + bytes.readUInt32LE(8) + 4);
+  const concat = vi.spyOn(Buffer, 'concat');
+  const outcome = await readSnapshot(inPieces(long, 4096), prefix).catch((error: Error) => error.message);
+  const copied = concat.mock.results.reduce((sum, { value }) => sum + value.length, 0);
+  concat.mockRestore();
+  expect(outcome).toContain(`it ends after ${long.length} bytes`);
+  expect(copied).toBeLessThan(2 * long.length);
+});
+
+test('what follows the end of a file is not read', async () => {
+  const { bytes } = await file();
+  async function* withMore(): AsyncGenerator<Uint8Array> {
+    yield* [bytes, Buffer.alloc(4096)];
+    throw new Error('it was read');
+  }
+  await expect(readSnapshot(withMore(), prefix)).rejects.toThrow('it goes on after its end');
+});
+
 test('a file with a flipped bit is refused as damaged, wherever the bit is', async () => {
   const { bytes } = await file();
   for (let at = 0; at < bytes.length; at += 17) {
@@ -83,7 +112,11 @@ test('a file is refused as damaged if its header does not match its records, eve
     return Buffer.concat(chunks);
   };
   await readSnapshot(one(await rewritten({})), prefix);
-  for (const wrong of [await rewritten({ revision: 3 }), await rewritten({}, records.slice(0, -1))]) {
+  for (const wrong of [
+    await rewritten({ revision: 3 }),
+    await rewritten({ sum: null }),
+    await rewritten({}, records.slice(0, -1)),
+  ]) {
     await expect(readSnapshot(one(wrong), prefix)).rejects.toMatchObject({ code: 'damaged-snapshot' });
   }
 });

@@ -63,11 +63,19 @@ export async function readSnapshot(
   return parser.end();
 }
 
+const END_MARK_BYTES = 4;
+/** The end mark with its padding, which may reach into a second block, and the trailer. */
+const MAX_TAIL_BYTES = 2 * blockBytes + trailerBytes;
+
 class SnapshotParser {
   private readonly hash: Hash = createHash('sha256');
   private readonly sum = new RunningSum();
   private readonly live = new Set<string>();
   private rest: Buffer = Buffer.alloc(0);
+  /** Chunks that follow `rest`. They are joined only when they complete a record, so that no byte is copied often. */
+  private waiting: Buffer[] = [];
+  /** The bytes that the record at the beginning of `rest` still lacks. */
+  private missing = 0;
   private header: SnapshotHeader | null = null;
   /** Bytes of the file that are processed and removed from `rest`. */
   private bytes = 0;
@@ -81,11 +89,18 @@ class SnapshotParser {
   ) {}
 
   push(chunk: Uint8Array): StoreRecord[] {
-    this.rest = this.rest.length === 0 ? Buffer.from(chunk) : Buffer.concat([this.rest, chunk]);
+    if (chunk.length < this.missing) {
+      this.waiting.push(Buffer.from(chunk));
+      this.missing -= chunk.length;
+      return [];
+    }
+    this.rest = Buffer.concat([this.rest, ...this.waiting, chunk]);
+    this.waiting = [];
+    this.missing = 0;
     if (this.header === null && !this.takeHeader()) return [];
     const records: StoreRecord[] = [];
     let at = 0;
-    while (!this.ended && this.rest.length - at >= 4) {
+    while (!this.ended && this.rest.length - at >= END_MARK_BYTES) {
       const keyBytes = this.rest.readUInt32LE(at);
       if (keyBytes === endMark) {
         this.ended = true;
@@ -95,7 +110,8 @@ class SnapshotParser {
       const valueBytes = this.rest.readUInt32LE(at + 4);
       const size = recordHeaderBytes + keyBytes + valueBytes;
       if (size > maxRecordBytes) throw damaged(`a record of ${size} bytes at ${this.bytes + at}`);
-      if (this.rest.length - at < size) break;
+      this.missing = Math.max(0, at + size - this.rest.length);
+      if (this.missing > 0) break;
       const key = Buffer.alloc(1 + keyBytes, this.prefix);
       key.set(this.rest.subarray(at + recordHeaderBytes, at + recordHeaderBytes + keyBytes), 1);
       const value = this.rest.subarray(at + recordHeaderBytes + keyBytes, at + size);
@@ -104,13 +120,17 @@ class SnapshotParser {
       at += size;
     }
     this.take(at);
+    if (this.ended && this.rest.length > MAX_TAIL_BYTES) throw damaged(`it goes on after its end at ${this.bytes}`);
     return records;
   }
 
   end(): SnapshotStatus {
     const { header } = this;
-    if (header === null || !this.ended) throw damaged(`it ends after ${this.bytes + this.rest.length} bytes`);
-    const tail = blockBytes - (this.bytes % blockBytes || blockBytes) || blockBytes;
+    if (header === null || !this.ended) {
+      const read = this.waiting.reduce((sum, chunk) => sum + chunk.length, this.bytes + this.rest.length);
+      throw damaged(`it ends after ${read} bytes`);
+    }
+    const tail = Math.ceil((this.bytes + END_MARK_BYTES) / blockBytes) * blockBytes - this.bytes;
     if (this.rest.length !== tail + trailerBytes) {
       throw damaged(`${this.rest.length} bytes follow its last record, not ${tail + trailerBytes}`);
     }
@@ -151,6 +171,7 @@ class SnapshotParser {
     } catch (cause) {
       throw damaged('its header cannot be read', cause);
     }
+    if (typeof this.header?.sum?.records !== 'number') throw damaged('its header has no sum of the records');
     this.take(preambleBytes + size);
     return true;
   }
