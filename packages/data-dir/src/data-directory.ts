@@ -57,7 +57,9 @@ export async function refuseEtcdDirectory(path: string, disk: Disk = systemDisk)
 export async function isUnused(path: string, disk: Disk = systemDisk): Promise<boolean> {
   const names = await namesIn(path, disk);
   if (names.some((name) => name === NEXT || ARCHIVE_NAME.test(name))) return false;
-  if (names.includes(STANDBY_FILE) && (await readStandbyInfo(path, disk))?.cluster !== null) return false;
+  if (names.includes(STANDBY_FILE) && (await readStandbyInfo(path, disk).catch(() => null))?.cluster !== null) {
+    return false;
+  }
   return !(await namesIn(dataDirectoryOf(path).wal, disk)).includes('identity');
 }
 

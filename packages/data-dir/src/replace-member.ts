@@ -3,8 +3,9 @@
  * and durable. After a failure or a crash, there is either the old member or the new one.
  */
 import { constants } from 'node:fs';
-import { chown, copyFile, link, mkdir, open, readdir, rm, stat } from 'node:fs/promises';
+import { chown, copyFile, link, mkdir, readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { syncFile, syncFolder } from '@understudy/store';
 import {
   commitCopy,
   copyPath,
@@ -23,11 +24,9 @@ export async function replaceMember<T>(dataDir: string, change: (copy: DataDirec
   const building = copyPath(dataDir);
   const release = await lockMember(dataDir);
   try {
-    const { uid, gid } = await stat(member);
     await copyTree(member, building);
     const outcome = await change(partsOf(building));
-    // If root runs this, the files must still belong to the member's user.
-    await syncTree(building, process.getuid?.() === 0 ? { uid, gid } : null);
+    await finishTree(building, member);
     await commitCopy(dataDir);
     await installCopy(dataDir);
     return outcome;
@@ -48,22 +47,14 @@ async function copyTree(from: string, to: string): Promise<void> {
   }
 }
 
-/** Gives all files the owner, if it is not null, and makes them durable. */
-async function syncTree(path: string, owner: { readonly uid: number; readonly gid: number } | null): Promise<void> {
-  for (const entry of await readdir(path, { withFileTypes: true })) {
-    const inside = join(path, entry.name);
-    if (entry.isDirectory()) await syncTree(inside, owner);
-    else await syncPath(inside, owner);
-  }
-  await syncPath(path, owner);
-}
-
-async function syncPath(path: string, owner: { readonly uid: number; readonly gid: number } | null): Promise<void> {
-  if (owner !== null) await chown(path, owner.uid, owner.gid);
-  const file = await open(path, 'r');
-  try {
-    await file.sync();
-  } finally {
-    await file.close();
-  }
+/** Makes all files in `path` durable. If root runs this, they get the owner of `model`, who has to use them. */
+export async function finishTree(path: string, model: string): Promise<void> {
+  const owner = process.getuid?.() === 0 ? await stat(model) : null;
+  const finish = async (inside: string, isFolder: boolean): Promise<void> => {
+    const entries = isFolder ? await readdir(inside, { withFileTypes: true }) : [];
+    for (const entry of entries) await finish(join(inside, entry.name), entry.isDirectory());
+    if (owner !== null) await chown(inside, owner.uid, owner.gid);
+    await (isFolder ? syncFolder(inside) : syncFile(inside));
+  };
+  await finish(path, true);
 }

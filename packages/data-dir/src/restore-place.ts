@@ -1,17 +1,21 @@
 /**
- * The folder in which a restore builds a data directory, next to its final place. The restoring process locks it, so
- * that the next restore of the same directory can delete leftovers of a killed process, and nothing that is in use.
+ * The folder in which a restore builds a member, until one rename puts it in its place. If the data directory exists,
+ * the folder is inside it, since it may be a mounted volume; else it is next to it. The restoring process locks the
+ * folder, so that the next restore can delete leftovers of a killed process, and nothing that is in use.
  */
 import { randomBytes } from 'node:crypto';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { renameDurably } from '@understudy/state-machine';
 import { lockLevel } from '@understudy/store';
+import { ConfigError } from './config-error.js';
+import { type DataDirectory, dataDirectoryOf } from './data-directory.js';
+import { finishTree } from './replace-member.js';
 
 export interface RestorePlace {
-  /** An empty folder, which `publish` makes the data directory. */
-  readonly path: string;
-  /** Renames `path` to the data directory, durably. */
+  /** Where the member is built. */
+  readonly directory: DataDirectory;
+  /** Moves the member to the data directory, durably. Rejects with ConfigError if that is in use by now. */
   publish(): Promise<void>;
   /** Deletes leftovers, and releases the lock. */
   close(): Promise<void>;
@@ -19,17 +23,29 @@ export interface RestorePlace {
 
 const MARK = '.restoring-';
 const RANDOM = /^[0-9a-f]{8}$/;
+/** A file system has it on a new volume. */
+const LOST_AND_FOUND = 'lost+found';
 
+/** Rejects with ConfigError if `dataDir` exists and is not empty. */
 export async function openRestorePlace(dataDir: string): Promise<RestorePlace> {
-  const folder = `${dataDir}${MARK}${randomBytes(4).toString('hex')}`;
+  await removeUnfinished(dirname(dataDir), `${basename(dataDir)}${MARK}`);
+  await removeUnfinished(dataDir, MARK);
+  const exists = await isEmptyDirectory(dataDir);
+  const name = `${MARK}${randomBytes(4).toString('hex')}`;
+  const folder = exists ? join(dataDir, name) : `${dataDir}${name}`;
   const path = join(folder, 'data');
-  await mkdir(dirname(dataDir), { recursive: true });
+  await mkdir(dirname(folder), { recursive: true });
   await mkdir(folder, { mode: 0o700 });
   const release = await lockLevel(folder);
-  await mkdir(path, { mode: 0o700 });
+  const directory = dataDirectoryOf(path);
+  await mkdir(directory.member, { recursive: true, mode: 0o700 });
   return {
-    path,
-    publish: () => renameDurably(path, dataDir),
+    directory,
+    publish: async () => {
+      if (!(await isEmptyDirectory(dataDir))) return renameDurably(path, dataDir);
+      await finishTree(directory.member, dataDir);
+      return renameDurably(directory.member, dataDirectoryOf(dataDir).member);
+    },
     close: async () => {
       await rm(folder, { recursive: true, force: true });
       await release();
@@ -37,12 +53,25 @@ export async function openRestorePlace(dataDir: string): Promise<RestorePlace> {
   };
 }
 
-/** Deletes the folders of interrupted restores of `dataDir`. */
-export async function removeUnfinishedRestores(dataDir: string): Promise<void> {
-  const parent = dirname(dataDir);
-  const beginning = `${basename(dataDir)}${MARK}`;
+/** False if there is nothing of that name. Throws ConfigError if there is something else. */
+async function isEmptyDirectory(dataDir: string): Promise<boolean> {
+  const names = await readdir(dataDir).catch((error: NodeJS.ErrnoException) => {
+    if (error.code === 'ENOENT') return null;
+    throw new ConfigError(`data-dir "${dataDir}" cannot be used: ${error.message}`);
+  });
+  if (names === null) return false;
+  if (names.every((name) => name === LOST_AND_FOUND || isRestoreFolder(name, MARK))) return true;
+  throw new ConfigError(`data-dir "${dataDir}" exists`);
+}
+
+function isRestoreFolder(name: string, beginning: string): boolean {
+  return name.startsWith(beginning) && RANDOM.test(name.slice(beginning.length));
+}
+
+/** Deletes the folders of interrupted restores. */
+async function removeUnfinished(parent: string, beginning: string): Promise<void> {
   for (const name of await readdir(parent).catch(() => [])) {
-    if (!name.startsWith(beginning) || !RANDOM.test(name.slice(beginning.length))) continue;
+    if (!isRestoreFolder(name, beginning)) continue;
     const folder = join(parent, name);
     const release = await lockLevel(folder).catch((error: { code?: string }) => {
       if (error.code === 'locked') return null;

@@ -1,16 +1,22 @@
 /**
  * Makes the data directory of a member of a new cluster from a snapshot file. The state is that of the file, the log
  * begins after it, and the members are those of the flags. All members of the new cluster must be made from the same
- * file with the same flags. The directory gets its name only when it is complete, checked and durable.
+ * file with the same flags: the id of the cluster follows from both, so that any others refuse each other. The member
+ * gets its place only when it is complete, checked and durable.
  */
-import { readdir, stat } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import type { SnapshotStatus } from '@understudy/mvcc';
 import { EMPTY_CONF_STATE, type SnapshotMeta } from '@understudy/raft-core';
-import { type FirstState, formatId, type MemberRecord, restoreState, StateDirectory } from '@understudy/state-machine';
+import {
+  bootstrapClusterId,
+  type FirstState,
+  formatId,
+  randomId,
+  restoreState,
+  StateDirectory,
+} from '@understudy/state-machine';
 import { WalLevel } from '@understudy/wal-level';
 import { ConfigError } from './config-error.js';
-import { dataDirectoryOf } from './data-directory.js';
 import {
   type ClusterFlags,
   clusterFromFlags,
@@ -19,7 +25,7 @@ import {
   refuseOtherPlace,
 } from './initial-cluster.js';
 import { parseUrls } from './peer-urls.js';
-import { openRestorePlace, removeUnfinishedRestores } from './restore-place.js';
+import { openRestorePlace } from './restore-place.js';
 
 export interface RestoreOptions {
   readonly name: string;
@@ -27,7 +33,7 @@ export interface RestoreOptions {
   /** The same format as the server's flag. */
   readonly initialCluster: string;
   readonly initialAdvertisePeerUrls: string;
-  /** Undefined: the default; or one made from the snapshot, if the default gives the id of the snapshot's cluster. */
+  /** Undefined for the server's default. */
   readonly initialClusterToken: string | undefined;
   /** False: the hash at the end of the file is not checked. */
   readonly checkHash: boolean;
@@ -60,33 +66,19 @@ export async function restoreSnapshot(
   // Checked before a large file is read.
   const flags = flagsOf(options);
   refuseOtherPlace(flags);
-  await removeUnfinishedRestores(dataDir);
-  await refuseExisting(dataDir);
   const place = await openRestorePlace(dataDir);
   try {
-    const { state, wal } = dataDirectoryOf(place.path);
+    const { state, wal } = place.directory;
     const states = await StateDirectory.open(state);
     const { status, revision, first } = await restoreState(states.current, chunks, options, (status) =>
       firstState(flags, options, status),
     );
     const { memberId, clusterId } = first;
     await beginLog(wal, first, status.hash);
-    await refuseExisting(dataDir);
     await place.publish();
     return { memberId: formatId(memberId), clusterId: formatId(clusterId), snapshot: status, revision };
   } finally {
     await place.close();
-  }
-}
-
-/** An empty directory is replaced, unless another disk is mounted there. */
-async function refuseExisting(dataDir: string): Promise<void> {
-  const found = await readdir(dataDir).catch(({ code }: NodeJS.ErrnoException) => (code === 'ENOENT' ? null : [code]));
-  if (found === null) return;
-  if (found.length > 0) throw new ConfigError(`data-dir "${dataDir}" exists`);
-  const [own, parent] = await Promise.all([stat(dataDir), stat(dirname(dataDir))]);
-  if (own.dev !== parent.dev) {
-    throw new ConfigError(`data-dir "${dataDir}" exists: a disk is mounted there; name a new directory on it`);
   }
 }
 
@@ -104,26 +96,21 @@ function findOwn<T extends { readonly name: string }>(members: readonly T[], nam
 
 /** The identity of the member, and the members and the first entry of the new cluster. */
 function firstState(flags: ClusterFlags, options: RestoreOptions, status: SnapshotStatus): Identity & FirstState {
-  const { clusterId, members } = newCluster(flags, options, status);
+  const { members } = clusterFromFlags(flags);
+  const voters = members.map(({ id }) => id);
   const own = findOwn(members, flags.name);
-  const meta = { ...START, confState: { ...EMPTY_CONF_STATE, voters: members.map(({ id }) => id) } };
-  return { memberId: own.id, clusterId, members, meta };
+  const meta = { ...START, confState: { ...EMPTY_CONF_STATE, voters } };
+  return { memberId: own.id, clusterId: restoredClusterId(voters, options, status), members, meta };
 }
 
-/** The new cluster never has the id of the snapshot's cluster, whose members may still run. */
-function newCluster(
-  flags: ClusterFlags,
-  { initialClusterToken }: RestoreOptions,
-  status: SnapshotStatus,
-): { clusterId: number; members: readonly MemberRecord[] } {
-  const described = clusterFromFlags(flags);
-  if (formatId(described.clusterId) !== status.clusterId) return described;
-  if (initialClusterToken === undefined) {
-    return clusterFromFlags({ ...flags, clusterToken: `restored-${status.hash}` });
-  }
-  throw new ConfigError(
-    `--initial-cluster-token: with these members it gives the id ${status.clusterId} of the snapshot's own cluster; use another token`,
-  );
+/** Never the id of the snapshot's cluster, nor that of empty machines with the same flags. */
+function restoredClusterId(
+  voters: readonly number[],
+  { bumpRevision = 0 }: RestoreOptions,
+  { hash }: SnapshotStatus,
+): number {
+  // One member has nobody to agree with.
+  return voters.length === 1 ? randomId() : bootstrapClusterId(voters, `restored ${hash} ${bumpRevision}`);
 }
 
 /** Parses the flags as the server does. */

@@ -1,12 +1,13 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ReplicatedState, StateDirectory } from '@understudy/state-machine';
+import { formatId, ReplicatedState, StateDirectory } from '@understudy/state-machine';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { dataDirectoryOf } from '../src/data-directory.js';
-import { restoreSnapshot } from '../src/restore-snapshot.js';
+import { clusterFromFlags, DEFAULT_CLUSTER_TOKEN, namedMembers } from '../src/initial-cluster.js';
+import { type RestoreOptions, restoreSnapshot } from '../src/restore-snapshot.js';
 import { smallSnapshot } from './small-snapshot.js';
 
 let directory: string;
@@ -74,10 +75,30 @@ it('does not disturb another running restore, and deletes its leftovers after it
   expect((await readdir(directory)).sort()).toEqual(['x', 'x.restoring-notes']);
 });
 
-it('fills a directory that is there and empty', async () => {
+it('fills a directory that is there and empty but for lost+found, and does not replace it: it may be a volume', async () => {
   const dataDir = join(directory, 'x');
-  await mkdir(dataDir);
+  await mkdir(join(dataDir, 'lost+found'), { recursive: true });
+  await mkdir(join(dataDir, '.restoring-0badf00d'));
+  const { ino } = await stat(dataDir);
   await restoreSnapshot(smallSnapshot(), { ...options, dataDir });
-  expect(await readdir(dataDir)).not.toEqual([]);
+  expect((await readdir(dataDir)).sort()).toEqual(['lost+found', 'member']);
+  expect(await stat(dataDir)).toMatchObject({ ino });
   expect(await readdir(directory)).toEqual(['x']);
+});
+
+it('gives members the same cluster only if file and raised revision are the same, and never that of the flags', async () => {
+  const initialCluster = 'a=http://127.0.0.1:1,b=http://127.0.0.1:2';
+  let count = 0;
+  const clusterOf = async (text: string, more: Partial<RestoreOptions>): Promise<string> => {
+    const dataDir = join(directory, `${count++}`);
+    return (await restoreSnapshot(smallSnapshot(text), { ...options, initialCluster, dataDir, ...more })).clusterId;
+  };
+  const b = { name: 'b', initialAdvertisePeerUrls: 'http://127.0.0.1:2' };
+  const ofA = await clusterOf('v', {});
+  expect(await clusterOf('v', b)).toBe(ofA);
+  const flags = { initialCluster: namedMembers(initialCluster, false), clusterToken: DEFAULT_CLUSTER_TOKEN };
+  const ofEmpty = formatId(clusterFromFlags(flags).clusterId);
+  expect([await clusterOf('w', b), await clusterOf('v', { ...b, bumpRevision: 5 }), ofEmpty]).not.toContain(ofA);
+  const alone = { initialCluster: options.initialCluster };
+  expect(await clusterOf('v', alone)).not.toBe(await clusterOf('v', alone));
 });

@@ -107,7 +107,8 @@ export class Peer implements LinkOwner {
   /** Called for refusals by either side, whichever dialled. */
   refused({ by, reason }: Refusal): void {
     const mayPass = reason === 'unknown-member' || reason === 'busy';
-    this.#failed(by === 'peer' ? `it refuses this member: ${reason}` : `it is refused: ${reason}`, !mayPass);
+    const why = reason === 'wrong-cluster' ? `${reason} (the two were founded or restored separately)` : reason;
+    this.#failed(by === 'peer' ? `it refuses this member: ${why}` : `it is refused: ${why}`, !mayPass);
   }
 
   heard(): void {

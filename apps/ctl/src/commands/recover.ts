@@ -31,6 +31,7 @@ export function addRecoverCommand(program: Command, context: RunContext): void {
       const { clusterId } = await reached(() => recoverSurvivor(dataDir));
       line(`done: ${dataDir} is cluster ${hexId(clusterId)} now, of member ${hexId(survivor.memberId)} alone`);
       line('start it with its flags as they were, then add new members with empty directories');
+      line('standbys follow it if they know its address; any other machine needs an empty directory and --join');
     });
 }
 

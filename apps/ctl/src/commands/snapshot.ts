@@ -16,6 +16,8 @@ import { commandGroup } from './command-group.js';
 /** The prefix that the records would get in a store; without effect, since the file is only read. */
 const ANY_PREFIX = 0;
 const PROGRESS_BYTES = 64 * 1024 * 1024;
+const CLUSTER_OF_ONE =
+  'Warning: without --initial-cluster, this is a cluster of one at http://localhost:2380, whatever flags the server gets. For several members, restore the file on each with --name, --initial-advertise-peer-urls and the same --initial-cluster';
 
 export function addSnapshotCommands(program: Command, context: RunContext): void {
   const group = commandGroup(program, 'snapshot', 'save the state of a member to a file, and look at such files');
@@ -70,7 +72,7 @@ function addRestore(group: Command, context: RunContext): void {
     .argument('[words...]')
     .usage('[options] <file>')
     .option('--name <name>', 'of the member', 'default')
-    .option('--data-dir <directory>', 'to be made; it may exist if it is empty (default: <name>.understudy)')
+    .option('--data-dir <directory>', 'to be made; it may be an empty volume (default: <name>.understudy)')
     .option(
       '--initial-cluster <list>',
       'name=peer-url of every member, comma separated',
@@ -92,7 +94,7 @@ function addRestore(group: Command, context: RunContext): void {
     .option('--wal-dir <directory>', 'refused: log and state live in one directory')
     .addHelpText(
       'after',
-      '\nRun it for every member, with the same file and --initial-cluster, and start them all with these flags.',
+      '\nRun it for every member, with the same file and --initial-cluster, and start them all with these flags.\nWithout --initial-cluster, the result is a cluster of one. A snapshot has neither the members nor the policy.',
     );
   command.action(async (words: string[], flags: RestoreFlags) => {
     const [file] = words;
@@ -122,6 +124,7 @@ function addRestore(group: Command, context: RunContext): void {
       lineWriter(context.io.stdout)(
         `Restored ${snapshot.keys} keys at revision ${revision} to ${dataDir}: member ${memberId} of cluster ${clusterId}`,
       );
+      if (command.getOptionValueSource('initialCluster') === 'default') lineWriter(context.io.stderr)(CLUSTER_OF_ONE);
     } catch (cause) {
       throw new CtlError(ExitCode.error, (cause as Error).message, { cause });
     }
