@@ -13,9 +13,11 @@ import { stamp } from './step.js';
 
 const MEANING: Readonly<Record<AlarmKind, string>> = {
   flapping: 'falls silent again and again',
-  'no-replacement': 'is silent, and nobody can take its place',
+  'no-replacement': 'is down, and nobody can take its place',
   stalled: 'makes no progress',
   'never-started': 'was added and has not started',
+  'cannot-write': 'cannot write',
+  'vote-lost': 'never votes again',
 };
 
 /** `unmet`: needs that no learner and no standby can meet. */
@@ -24,7 +26,10 @@ export function planAlarms(situation: Situation, unmet: readonly Need[]): AlarmA
   const raise = (alarm: AlarmKind, memberId: number): void => {
     causes.set(`${memberId} ${alarm}`, { alarm, memberId });
   };
-  for (const member of situation.view.members) for (const alarm of alarmsOf(situation, member)) raise(alarm, member.id);
+  for (const member of situation.view.members) {
+    for (const alarm of alarmsOf(situation, member)) raise(alarm, member.id);
+    if (member.fault != null) raise(member.fault === 'vote-lost' ? 'vote-lost' : 'cannot-write', member.id);
+  }
   for (const { purpose, due, forMemberId } of unmet) {
     // For a flapping voter, the alarm `flapping` is enough.
     if (purpose === 'failover' && due && !causes.has(`${forMemberId} flapping`)) raise('no-replacement', forMemberId);

@@ -10,7 +10,11 @@ export type AlarmKind =
   /** A learner or reader has made no progress for `learnerStallMs`. */
   | 'stalled'
   /** A member was added and has never started. */
-  | 'never-started';
+  | 'never-started'
+  /** A member answers, but stores no entries: see `MemberFault`. */
+  | 'cannot-write'
+  /** A member never votes again under its id. */
+  | 'vote-lost';
 
 export interface RaisedAlarm {
   readonly alarm: AlarmKind;

@@ -4,6 +4,7 @@
  */
 import { lagOf, type MemberView } from './cluster-view.js';
 import { waitedForUntil } from './down-time.js';
+import { isLost } from './fault.js';
 import { flappingUntil } from './flapping.js';
 import type { Hold } from './hold.js';
 import type { Need } from './need.js';
@@ -55,7 +56,7 @@ function suits(situation: Situation, learner: MemberView, need: Need): boolean {
 /** It answers, or may soon: it was just added, or it makes progress. */
 export function isHopeful({ view, policy, nowMs }: Situation, learner: MemberView): boolean {
   const isWaitedFor = nowMs < waitedForUntil(learner, policy, view.electionTimeoutMs);
-  return isWaitedFor && !learner.lost && flappingUntil(learner, policy, nowMs) === null;
+  return isWaitedFor && !isLost(learner) && flappingUntil(learner, policy, nowMs) === null;
 }
 
 /** How many learners get a copy of the log from the leader, now or soon. `maxLearners` limits this number. */

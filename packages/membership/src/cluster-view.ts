@@ -3,6 +3,7 @@
  * so one view always gives one answer. All times are of the clock that also gives the planner its `nowMs`.
  */
 import type { RaisedAlarm } from './alarm.js';
+import type { MemberFault } from './fault.js';
 import type { MemberHealth } from './member-health.js';
 import type { StandbyView } from './standby-view.js';
 
@@ -57,8 +58,10 @@ export interface MemberView {
   readonly zone: string;
   /** It has started once and published its name; etcd's strict checks count such members. */
   readonly started: boolean;
-  /** It answered the leader within the last election timeout. Always true for the leader itself. */
+  /** It answered the leader within the last election timeout, and has no `fault`. Always true for the leader itself. */
   readonly answers: boolean;
+  /** Why it cannot do its work although its process answers; null or missing if it can, or if it is silent. */
+  readonly fault?: MemberFault | null;
   /** It lost a part of its log. Until it has refetched it, it does not vote and its match does not count. */
   readonly recovering: boolean;
   readonly replication: ReplicationState;

@@ -1,5 +1,6 @@
 /** Counts the machines that could replace a voter without a command: the present learners, and standbys. */
 import { type ClusterView, MemberRole, type MemberView, type PromoteTriggers } from './cluster-view.js';
+import { isLost } from './fault.js';
 import type { Policy } from './policy.js';
 import { triggersOf } from './promotion.js';
 import { describeIneligible, whyIneligible } from './standby-choice.js';
@@ -19,7 +20,7 @@ export function countJoining(view: ClusterView, policy: Policy): number {
 }
 
 function comesFor(member: MemberView, policy: Policy): PromoteTriggers {
-  const isFree = member.role === MemberRole.Learner && !member.draining && !member.lost && member.replaces === 0;
+  const isFree = member.role === MemberRole.Learner && !member.draining && !isLost(member) && member.replaces === 0;
   return isFree ? triggersOf(member, policy) : { join: false, size: false, failover: false };
 }
 

@@ -34,17 +34,18 @@ export function removalDueAt(member: MemberView, policy: Policy): number | null 
 }
 
 /** How long its present silence has lasted, for an operator. */
-export function describeSilence({ started, track, addedAtMs }: MemberView, nowMs: number): string {
+export function describeSilence({ started, track, addedAtMs, fault }: MemberView, nowMs: number): string {
   // A founder has no time at which it was added.
   if (!started) return `has not started for ${formatAge(nowMs - Math.max(addedAtMs, track.silentSinceMs ?? nowMs))}`;
-  return `has been silent for ${formatAge(nowMs - (track.quietSinceMs ?? nowMs))}`;
+  const age = formatAge(nowMs - (track.quietSinceMs ?? nowMs));
+  return fault == null ? `has been silent for ${age}` : `has been down for ${age} (${fault})`;
 }
 
 /** How long its down-time has lasted, for an operator. Short answers are mentioned, since they do not end it. */
 export function describeDownTime(member: MemberView, nowMs: number): string {
   const { quietSinceMs, silentSinceMs } = member.track;
   const isBroken = silentSinceMs !== null && (quietSinceMs ?? nowMs) - silentSinceMs >= 1_000;
-  if (!member.started || !isBroken) return describeSilence(member, nowMs);
+  if (!member.started || member.fault != null || !isBroken) return describeSilence(member, nowMs);
   return `has been silent for ${formatAge(nowMs - silentSinceMs)}, but for short answers`;
 }
 

@@ -32,6 +32,7 @@ export {
 } from './cluster-view.js';
 export { checkDrain, checkDrainCancel } from './drain-check.js';
 export { formatDuration, parseDuration } from './duration.js';
+export { describeFault, type MemberFault } from './fault.js';
 export type { Hold, HoldReason } from './hold.js';
 export type { CheckOptions, CheckResult, RefusalReason } from './member-check.js';
 export {

@@ -8,6 +8,7 @@ import type { Assignment } from './assignment.js';
 import { describeMember, isAutomations, type MemberView } from './cluster-view.js';
 import { describeDownTime, removalDueAt, stallDueAt } from './down-time.js';
 import { formatAge, formatDuration } from './duration.js';
+import { describeLoss, isLost } from './fault.js';
 import { flappingUntil } from './flapping.js';
 import { holdMember, replacedBy, type Situation, takesPlaceOf } from './situation.js';
 import { act, firstOf, hold, NOTHING, type Step, stamp } from './step.js';
@@ -26,8 +27,8 @@ function planOne(situation: Situation, assignments: readonly Assignment[], membe
     const text = `remove ${who}: ${describeMember(successor)} votes in its place`;
     return remove(situation, member, 'replaced', false, text);
   }
-  if (member.lost && !member.answers && situation.sized) {
-    return remove(situation, member, 'lost', true, `remove ${who}: its machine is back without its data`);
+  if (isLost(member) && !member.answers && situation.sized) {
+    return remove(situation, member, 'lost', true, `remove ${who}: ${describeLoss(member, 'it')}`);
   }
   return isAutomations(member) ? planOwn(situation, assignments, member) : planOperators(situation, member);
 }
@@ -70,7 +71,7 @@ function planOperators(situation: Situation, member: MemberView): Step {
   const who = describeMember(member);
   const silence = describeDownTime(member, nowMs);
   if (!sized) {
-    const why = member.lost ? `the machine of ${who} is back without its data` : `${who} ${silence}`;
+    const why = isLost(member) ? describeLoss(member, who) : `${who} ${silence}`;
     return hold(holdMember(member, 'size', `${why}; while activeSize is auto, only a command removes it`));
   }
   const dueAtMs = removalDueAt(member, policy);

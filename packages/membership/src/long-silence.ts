@@ -3,11 +3,13 @@
  * it comes back, it is still a member and has its own log. Its removal never lowers the slack.
  *
  * If its machine came back without its data, the voter cannot return. It is removed after `failoverAfterMs`, so that
- * the machine can register and be activated under a new id.
+ * the machine can register and be activated under a new id. So is a voter that never votes again, also while
+ * `activeSize` is `auto`: its machine is there, and becomes a standby that can take the free place.
  */
 import { describeMember, type MemberView } from './cluster-view.js';
 import { describeDownTime, failoverDueAt, removalDueAt } from './down-time.js';
 import { formatDuration } from './duration.js';
+import { describeLoss } from './fault.js';
 import { flappingUntil } from './flapping.js';
 import { worstFirst } from './over-size.js';
 import { holdMember, type Situation } from './situation.js';
@@ -23,14 +25,14 @@ function planOne(situation: Situation, voter: MemberView): Step {
   const { policy, nowMs, sized } = situation;
   const who = describeMember(voter);
   const silence = `${who} ${describeDownTime(voter, nowMs)}`;
-  if (voter.lost && sized) return removeLost(situation, voter);
+  if (voter.fault === 'vote-lost' || (voter.lost && sized)) return removeLost(situation, voter);
   const flapsUntilMs = flappingUntil(voter, policy, nowMs);
   if (flapsUntilMs !== null) {
     const text = `${who} falls silent again and again, and is not removed for it`;
     return hold(holdMember(voter, 'flapping', text, flapsUntilMs));
   }
   if (!sized) {
-    const why = voter.lost ? `the machine of ${who} is back without its data` : silence;
+    const why = voter.lost ? describeLoss(voter, who) : silence;
     const text = `${why}; while activeSize is auto, only a command removes it`;
     return hold(holdMember(voter, 'size', text));
   }
@@ -45,14 +47,14 @@ function planOne(situation: Situation, voter: MemberView): Step {
 
 function removeLost(situation: Situation, voter: MemberView): Step {
   const { policy, nowMs } = situation;
-  const why = `the machine of ${describeMember(voter)} is back without its data`;
+  const why = describeLoss(voter, describeMember(voter));
   const dueAtMs = failoverDueAt(voter, policy);
   if (dueAtMs === null || nowMs < dueAtMs) {
-    const text = `${why}; after ${formatDuration(policy.failoverAfterMs)} of silence, it is removed`;
+    const text = `${why}; after ${formatDuration(policy.failoverAfterMs)}${voter.lost ? ' of silence' : ''}, it is removed`;
     return hold(holdMember(voter, 'silent-delay', text, dueAtMs));
   }
   return removeVoters(situation, {
     ...{ members: [voter], cause: 'lost', automatic: true, slackFloor: 0 },
-    text: `remove ${describeMember(voter)}: its machine is back without its data`,
+    text: `remove ${describeMember(voter)}: ${describeLoss(voter, 'it')}`,
   });
 }

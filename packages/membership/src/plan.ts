@@ -6,8 +6,9 @@
 import { type Action, changesConfig } from './action.js';
 import { planAlarms } from './alarm-step.js';
 import { assignLearners, readinessOf } from './assignment.js';
-import type { ClusterView } from './cluster-view.js';
+import { type ClusterView, describeMember, MemberRole } from './cluster-view.js';
 import { planDeparture } from './departure.js';
+import { describeFault } from './fault.js';
 import { planFixSize } from './fix-size.js';
 import type { Hold, HoldReason } from './hold.js';
 import { planLearnerRemoval } from './learner-removal.js';
@@ -17,7 +18,7 @@ import { needsOf } from './need.js';
 import { planOverSize } from './over-size.js';
 import type { Policy } from './policy.js';
 import { planPromotion } from './promote-step.js';
-import { quorumSize, slack } from './quorum.js';
+import { canCommit, quorumSize } from './quorum.js';
 import { assess, holdMember, type Situation } from './situation.js';
 import { planStandbys } from './standby-step.js';
 import { firstOf } from './step.js';
@@ -35,7 +36,7 @@ export interface Plan {
   readonly nextCheckAtMs: number | null;
   /** How many more voters may fall silent now; negative when the quorum is lost. */
   readonly slack: number;
-  /** The plan in words, one line each: the state, the actions, the holds. */
+  /** The plan in words, one line each: the state, the faults, the actions, the holds. */
   readonly explain: readonly string[];
 }
 
@@ -73,7 +74,11 @@ function decide(situation: Situation): { readonly actions: Action[]; readonly ho
 function holdEverything(view: ClusterView, policy: Policy): Hold | undefined {
   const held = (reason: HoldReason, text: string): Hold => holdMember({ id: 0 }, reason, text);
   if (policy.paused) return held('paused', 'automation is paused');
-  if (!view.leadershipConfirmed || slack(view) < 0) {
+  const hasQuorum = canCommit(view);
+  if (!hasQuorum && view.members.some(({ fault, role }) => fault != null && role === MemberRole.Voter)) {
+    return held('leadership-unconfirmed', 'the voters that answer and can write are no quorum');
+  }
+  if (!view.leadershipConfirmed || !hasQuorum) {
     const whose = view.outgoingVoters.length > 0 ? 'of the voters before the change or after it ' : '';
     return held('leadership-unconfirmed', `no quorum ${whose}has just answered this leader`);
   }
@@ -100,6 +105,7 @@ function finish(
     slack: spare,
     explain: [
       describeState(situation),
+      ...describeFaults(situation),
       ...actions.map(({ text }) => text),
       ...dry,
       ...sorted.map(({ text }) => `hold: ${text}`),
@@ -116,6 +122,15 @@ function describeState({ view, voters, slack: spare }: Situation): string {
     return `the voters are being changed: ${before} before and ${now} after answer, and both need a quorum to finish it`;
   }
   return `${now} voters answer; quorum ${quorumSize(voters.length)}, slack ${spare}`;
+}
+
+/** The members that answer but do not count. */
+function describeFaults({ voters, learners, readers }: Situation): string[] {
+  return [...voters, ...learners, ...readers].flatMap((member) => {
+    const who = describeMember(member);
+    if (member.fault != null) return [`${who} ${describeFault(member.fault)}`];
+    return member.answers && member.recovering ? [`${who} counts in no quorum until it has refetched its log`] : [];
+  });
 }
 
 const STOPPING: ReadonlySet<HoldReason> = new Set<HoldReason>([

@@ -5,6 +5,7 @@
  */
 import { describeEstimate, describeSnapshot } from './catch-up-estimate.js';
 import { type ClusterView, describeMember, findMember, lagOf, MemberRole, membersInRole } from './cluster-view.js';
+import { describeFault } from './fault.js';
 import { ALLOWED, type CheckOptions, type CheckResult, refuse, STRICT } from './member-check.js';
 import type { Policy } from './policy.js';
 import { quorumSize } from './quorum.js';
@@ -21,6 +22,7 @@ export function checkPromote(
   if (member.role !== MemberRole.Learner) {
     return refuse('not-learner', `${who} is a ${member.role}; only learners can be promoted`);
   }
+  if (member.fault != null) return refuse('silent', `${who} ${describeFault(member.fault)}`);
   if (!member.answers) return refuse('silent', `${who} has not answered within an election timeout`);
   if (member.recovering) return refuse('recovering', `${who} lost a part of its log and is fetching it again`);
   if (member.replication === 'snapshot') {

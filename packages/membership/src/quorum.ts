@@ -1,6 +1,6 @@
 /**
  * The arithmetic of quorums. Slack is how many more voters may fail before the cluster stops; no repair may lower it. A
- * recovering voter answers but does not count: it neither votes nor acknowledges.
+ * recovering voter answers but does not count: it neither votes nor acknowledges. Nor does one with a fault.
  */
 import { type ClusterView, MemberRole, type MemberView, membersInRole } from './cluster-view.js';
 
@@ -15,8 +15,17 @@ export function toleranceOf(voters: number): number {
 }
 
 /** It counts towards a quorum now. */
-export function countsNow(member: Pick<MemberView, 'answers' | 'recovering'>): boolean {
-  return member.answers && !member.recovering;
+export function countsNow(member: Pick<MemberView, 'answers' | 'recovering' | 'fault'>): boolean {
+  return member.answers && !member.recovering && member.fault == null;
+}
+
+/**
+ * The voters can commit a change now. Those with a full disk count here, though not in the slack: disks of one size fill
+ * together, and only a change brings in a larger one.
+ */
+export function canCommit(view: ClusterView): boolean {
+  const members = view.members.map((one) => (one.fault === 'disk-full' ? { ...one, answers: true, fault: null } : one));
+  return slack({ ...view, members }) >= 0;
 }
 
 /**

@@ -54,7 +54,7 @@ export class Message {
   vote = 0;
   /** App, Heartbeat: this leader refuses proposals that were forwarded in another term. */
   reject = false;
-  /** The last index at which the logs may agree, as the rejecting follower estimates it. */
+  /** The last index at which the logs may agree, as the rejecting follower estimates it. Free in a HeartbeatResp. */
   rejectHint = 0;
   /**
    * Vote, PreVote: 1 if the campaign is a leadership transfer. ReadIndex, ReadIndexResp: the request number of the

@@ -4,6 +4,7 @@
  */
 import {
   type ClusterView,
+  type MemberFault,
   MemberRole,
   type MemberView,
   type Policy,
@@ -15,6 +16,7 @@ import {
 import type { PeerProgress, RaftNodeStatus } from '@understudy/raft-node';
 import { isLearner, type MemberRecord } from '@understudy/state-machine';
 import { protocolOf } from '../member/cluster-version.js';
+import { ownFault, peerFault } from '../member/faults.js';
 import type { Member } from '../member/member.js';
 import type { HealthHistory, Observation } from './health-history.js';
 
@@ -45,7 +47,10 @@ export function clusterView(
   const records = state.members.list();
   const ageMs = (atMs: number): number => Math.max(0, epochMs - atMs);
   const observations = new Map(observeMembers(member, status).map((observation) => [observation.id, observation]));
-  const answering = (id: number): boolean => observations.get(id)?.answers ?? false;
+  const answering = (id: number): boolean => {
+    const observation = observations.get(id);
+    return observation !== undefined && (observation.answers || observation.fault === 'disk-full');
+  };
   const members = records.map((record): MemberView => {
     const observation = observations.get(record.id) as Observation;
     // Before the first look a track is as old as the log's.
@@ -60,6 +65,7 @@ export function clusterView(
       zone: record.zone,
       started: record.directoryId !== '',
       answers: observation.answers,
+      fault: observation.fault ?? null,
       recovering: observation.recovering,
       replication: observation.replication,
       match: observation.match,
@@ -104,12 +110,16 @@ function roleOf({ id, reader }: MemberRecord, { confState }: RaftNodeStatus): Me
 /** How each member is doing, from the leader's own progress. */
 export function observeMembers(member: Member, status: RaftNodeStatus): Observation[] {
   const progress = new Map(status.peers.map((peer) => [peer.id, peer]));
-  return member.state.members.list().map(({ id }): Observation => {
+  return member.state.members.list().map(({ id, reader }): Observation => {
     const peer = progress.get(id);
     const isHere = id === member.id;
+    const found = isHere ? ownFault(member.node) : faultNow(peer, member);
+    // A reader needs no vote.
+    const fault = reader && found === 'vote-lost' ? null : found;
     return {
       id,
-      answers: isHere || (peer !== undefined && answersNow(peer, member)),
+      answers: isHere || (peer !== undefined && answersNow(peer, member) && fault === null),
+      fault,
       replication: isHere ? 'replicate' : (peer?.state ?? 'probe'),
       match: isHere ? status.lastIndex : (peer?.match ?? 0),
       snapshot: peer?.snapshot ?? null,
@@ -117,6 +127,10 @@ export function observeMembers(member: Member, status: RaftNodeStatus): Observat
       recovering: isHere ? status.recovering !== null : (peer?.recovering ?? false),
     };
   });
+}
+
+function faultNow(peer: PeerProgress | undefined, member: Member): MemberFault | null {
+  return peer !== undefined && answersNow(peer, member) ? peerFault(peer, member.config.electionTimeoutMs) : null;
 }
 
 function answersNow({ answeredMs }: PeerProgress, { config }: Member): boolean {

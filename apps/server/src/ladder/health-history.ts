@@ -5,6 +5,7 @@
 import type { TrackContext } from '@understudy/membership';
 import {
   isTrackNews,
+  type MemberFault,
   type MemberHealth,
   type MemberObservation,
   restoreTrack,
@@ -31,13 +32,14 @@ export interface Observation extends MemberObservation {
   readonly silentMs: number | null;
   /** It lost entries, and counts in no quorum until it has them again. */
   readonly recovering: boolean;
+  readonly fault?: MemberFault | null;
 }
 
 export class HealthHistory {
   readonly #electionTimeoutMs: number;
   readonly #tracks = new Map<number, MemberHealth>();
-  /** The members that were recovering at the last observation. */
-  readonly #recovering = new Set<number>();
+  /** Why each member that answered did not count at the last observation. */
+  readonly #troubles = new Map<number, MemberFault | 'recovering'>();
   /** The record in the log, on this process's clock. */
   readonly #saved = new Map<number, MemberHealth>();
   #toldAtMs = Number.NEGATIVE_INFINITY;
@@ -89,12 +91,13 @@ export class HealthHistory {
     const seen = new Set(observations.map(({ id }) => id));
     for (const id of this.#tracks.keys()) if (!seen.has(id)) this.#tracks.delete(id);
     for (const observation of observations) {
-      const { id, silentMs, recovering } = observation;
+      const { id, silentMs, recovering, fault } = observation;
+      const trouble = fault ?? (recovering ? 'recovering' : undefined);
       const before = this.#tracks.get(id);
       const after = sinceHeard(trackMember(before, observation, context, nowMs), silentMs ?? unheardMs, nowMs);
-      changed ||= before === undefined || this.#differ(before, after) || this.#recovering.has(id) !== recovering;
-      if (recovering) this.#recovering.add(id);
-      else this.#recovering.delete(id);
+      changed ||= before === undefined || this.#differ(before, after) || this.#troubles.get(id) !== trouble;
+      if (trouble === undefined) this.#troubles.delete(id);
+      else this.#troubles.set(id, trouble);
       this.#tracks.set(id, after);
     }
     return changed;

@@ -36,3 +36,17 @@ export function repeat({ node, config }: TickSource, intervalMs: number, work: (
   node.on('tick', onTick);
   return () => node.off('tick', onTick);
 }
+
+/** A call that is later than this was held up: by a pause of the process, or by a very long turn. */
+const MAX_STEP_INTERVALS = 2.5;
+
+/** Like `repeat`; `work` gets the time since its last call, without the time in which the process stood still. */
+export function repeatWithTime(source: TickSource, intervalMs: number, work: (elapsedMs: number) => void): () => void {
+  let calledAtMs = performance.now();
+  return repeat(source, intervalMs, () => {
+    const nowMs = performance.now();
+    const elapsedMs = Math.min(nowMs - calledAtMs, MAX_STEP_INTERVALS * intervalMs);
+    calledAtMs = nowMs;
+    work(elapsedMs);
+  });
+}

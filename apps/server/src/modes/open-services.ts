@@ -13,6 +13,7 @@ import { AutoCompaction } from '../background/auto-compaction.js';
 import { CorruptionCheck } from '../background/corruption-check.js';
 import { followClusterVersion } from '../background/directory-format.js';
 import { LeaseExpiry } from '../background/lease-expiry.js';
+import { OwnHealth } from '../background/own-health.js';
 import { PublishLoop } from '../background/publish-loop.js';
 import { VersionRaiser } from '../background/version-raiser.js';
 import type { Config } from '../config/config.js';
@@ -22,8 +23,10 @@ import { Jwt } from '../dispatch/auth/jwt.js';
 import { hashCost, PasswordHash } from '../dispatch/auth/password-hash.js';
 import { Dispatcher } from '../dispatch/dispatcher.js';
 import { LeaderCalls } from '../dispatch/leader-calls.js';
+import type { Environment } from '../environment.js';
 import { type Ladder, openLadder } from '../ladder/ladder.js';
 import { clusterVersion } from '../member/cluster-version.js';
+import { diskFault } from '../member/faults.js';
 import { Member } from '../member/member.js';
 import { type MemberRejection, rejectionByState } from '../peers/rejection.js';
 import { addAuthService } from '../services/auth.js';
@@ -71,6 +74,7 @@ export interface OpenServices {
 }
 
 export interface ServicesDeps extends OpenMember {
+  readonly environment: Environment;
   readonly logger: Logger;
   /** The cluster has rejected this member. */
   readonly onRejected: (why: MemberRejection) => void;
@@ -105,6 +109,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
   const { dispatcher, leaderCalls } = openTable(member, ladder, openJwt(config));
   deps.setPeerCallHandler((body) => leaderCalls.answer(body));
   deps.setStandbyHandler(standbys.onUpgrade);
+  const health = new OwnHealth(member, deps, deps.environment.disk);
   const expiry = new LeaseExpiry(member, logger);
   const publish = new PublishLoop(
     member,
@@ -145,7 +150,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
     },
     checked: (probe, name, good) => metrics.probes.checked(probe, name, good),
     metrics: async () => {
-      await state.diskUsage.look();
+      if (diskFault(node) !== 'disk-stalled') await state.diskUsage.look();
       return { contentType: metrics.contentType, text: await metrics.text() };
     },
   };
@@ -182,6 +187,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
       live = false;
     },
     stop: () => {
+      health.stop();
       expiry.stop();
       publish.stop();
       version.stop();

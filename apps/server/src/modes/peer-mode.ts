@@ -100,11 +100,11 @@ export class PeerMode implements Mode {
 
   /** To be called once, before anything else. */
   async open(onRejected: (why: MemberRejection) => void): Promise<void> {
-    const { logger, clientPort, peerPort } = this.#deps;
+    const { logger, clientPort, environment, peerPort } = this.#deps;
     const { id, clusterId, node, state } = this.member;
     node.on('fatal', (error) => void this.#fail(error));
     state.on('failure', (error) => void this.#fail(error));
-    const services = openServices({ logger, onRejected, ...this.member }, this.#config);
+    const services = openServices({ logger, environment, onRejected, ...this.member }, this.#config);
     this.services = services;
     try {
       await services.checkBeforeServing();

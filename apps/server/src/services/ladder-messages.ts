@@ -43,6 +43,8 @@ export function memberMessage(view: ClusterView, member: MemberView, record: Mem
     minProtocol: protocol?.min ?? 0,
     maxProtocol: protocol?.max ?? 0,
     pinned: member.pinned,
+    fault: member.fault ?? '',
+    alarms: view.alarms.filter(({ memberId }) => memberId === member.id).map(({ alarm }) => alarm),
   });
 }
 

@@ -2,7 +2,7 @@
  * understudy.v1.Ladder: the leader's view, its plan and its past decisions, and an operator's commands. Refusals have
  * etcd's codes and our own texts, which name the reason.
  */
-import { type ClusterView, type Plan, parseTriggers, quorumSize } from '@understudy/membership';
+import { type ClusterView, type Plan, parseTriggers, quorumSize, slack } from '@understudy/membership';
 import {
   AddedRole,
   type AddMemberRequest,
@@ -98,7 +98,7 @@ class LadderAnswers {
       answeringVoters: voters.filter(({ answers }) => answers).length,
       quorum: quorumSize(voters.length),
       slack: plan.slack,
-      failureTolerance: Math.max(0, plan.slack),
+      failureTolerance: failureTolerance(view),
       paused: policy.policy.paused,
       policyVersion: policy.version,
       lastIndex: view.lastIndex,
@@ -187,6 +187,12 @@ class LadderAnswers {
       return record === undefined ? [] : [memberMessage(view, member, record, holdOf(plan, member.id))];
     });
   }
+}
+
+/** Unlike the slack, without the voters that are being sent a snapshot: writes would wait for all of it. */
+function failureTolerance(view: ClusterView): number {
+  const members = view.members.map((one) => (one.replication === 'snapshot' ? { ...one, answers: false } : one));
+  return Math.max(0, slack({ ...view, members }));
 }
 
 const ROLES: ReadonlyMap<number, 'join' | 'learner' | 'reader' | 'voter'> = new Map([

@@ -1,4 +1,5 @@
 /** etcdserverpb.Maintenance: status, alarms, hashes, disk space, moving the leader. Snapshots are in `snapshot-save.ts`. */
+import { describeFault } from '@understudy/membership';
 import {
   AlarmAction,
   type AlarmRequest,
@@ -19,6 +20,7 @@ import { type AlarmsChanged, commands } from '@understudy/state-machine';
 import type { Access } from '../dispatch/auth/access.js';
 import type { LeaderCalls } from '../dispatch/leader-calls.js';
 import { errorForReason, fromRaft } from '../member/errors.js';
+import { ownFault } from '../member/faults.js';
 import { Leadership } from '../member/leadership.js';
 import type { Member } from '../member/member.js';
 import { stateSizes } from '../member/state-sizes.js';
@@ -69,7 +71,8 @@ const ANY_USER = { permission: 'user' } as const;
 const LEAST_BYTES = 1;
 
 async function status(member: Member): Promise<StatusResponse> {
-  await member.state.diskUsage.look();
+  const fault = ownFault(member.node);
+  if (fault !== 'disk-stalled') await member.state.diskUsage.look();
   const sizes = stateSizes(member.state);
   const raft = member.node.status();
   const { mvcc } = member.state;
@@ -85,6 +88,7 @@ async function status(member: Member): Promise<StatusResponse> {
     errors: [
       ...(raft.leader === 0 ? [etcdErrors.noLeader.text] : []),
       ...mvcc.alarms.list().map(textOfAlarm),
+      ...(fault === null ? [] : [`this member ${describeFault(fault)}`]),
       ...member.unreachable(),
     ],
     isLearner: member.isLearner,

@@ -4,9 +4,16 @@
  */
 import { AlarmType } from '@understudy/mvcc';
 import { type HealthQuestion, type NamedChecks, toRpcError } from '@understudy/rpc-server';
+import { type DiskFault, diskFault } from '../member/faults.js';
 import type { Member } from '../member/member.js';
 
 const READ_TIMEOUT_MS = 1000;
+
+const DISK_REASONS: Readonly<Record<DiskFault, string>> = {
+  'disk-stalled': 'DISK STALLED',
+  'disk-full': 'DISK NOSPACE',
+  'disk-failed': 'DISK FAILED',
+};
 
 /** All checks, unless the request excludes some. */
 const ALL: HealthQuestion = { exclude: [], serializable: false };
@@ -18,11 +25,18 @@ export async function notReady(member: Member, question = ALL): Promise<string |
   const isLeftOut = (alarm: string): boolean => exclude.includes(alarm);
   if (!serializable && node.leader === 0) return 'RAFT NO LEADER';
   if (!serializable && member.isLearner) return 'LEARNER';
-  if (member.diskFull() && !isLeftOut('NOSPACE')) return 'DISK NOSPACE';
+  const disk = whyNoWrite(member);
+  // The serializable question is that of liveness probes, and a restart does not mend a disk.
+  if (disk === DISK_REASONS['disk-full'] ? !isLeftOut('NOSPACE') : disk !== null && !serializable) return disk;
   const alarms = state.mvcc.alarms.list().map(({ type }) => (type === AlarmType.corrupt ? 'CORRUPT' : 'NOSPACE'));
   const alarm = alarms.find((name) => !isLeftOut(name));
   if (alarm !== undefined) return `ALARM ${alarm}`;
   return serializable ? null : whyNoRead(member);
+}
+
+function whyNoWrite(member: Member): string | null {
+  const fault = diskFault(member.node) ?? (member.diskFull() ? 'disk-full' : null);
+  return fault === null ? null : DISK_REASONS[fault];
 }
 
 /** The reason why a linearizable read fails now; null if it does not. Never rejects. */
@@ -35,11 +49,12 @@ async function whyNoRead(member: Member): Promise<string | null> {
   }
 }
 
-/** The checks of /readyz, with etcd's names. A member without space still serves reads, and is ready. */
+/** The checks of /readyz: etcd's, and one of the disk. A member beyond its quota still serves reads, and is ready. */
 export function readyChecks(member: Member): NamedChecks {
   const { node, state } = member;
   return {
     data_corruption: async () => (state.mvcc.alarms.active(AlarmType.corrupt) ? 'ALARM CORRUPT' : null),
+    disk_writable: async () => whyNoWrite(member),
     // Answered from memory, as long as the process is live.
     serializable_read: async () => null,
     linearizable_read: async () => (node.leader === 0 ? 'RAFT NO LEADER' : whyNoRead(member)),

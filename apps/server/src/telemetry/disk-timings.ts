@@ -1,5 +1,5 @@
-/** Latencies of the disk: syncs of the log and flushes of the state, as metrics with etcd's names. */
-import { Registry } from 'prom-client';
+/** Metrics of the disk: latencies of the log's syncs and the state's flushes, with etcd's names, and whether it works. */
+import { Gauge, Registry } from 'prom-client';
 import { DurationHistogram, type Durations } from './durations.js';
 
 export class DiskTimings {
@@ -8,6 +8,9 @@ export class DiskTimings {
   readonly #stateFlush: Durations;
   /** Bytes written to the log since the start. */
   walBytes = 0;
+  /** Since the start. */
+  stateFlushes = 0;
+  writable = true;
 
   constructor() {
     const registers = [this.registry];
@@ -27,6 +30,12 @@ export class DiskTimings {
       bounds: 14,
       registers,
     }).add({});
+    const writable: Gauge = new Gauge({
+      name: 'understudy_disk_writable',
+      help: '0 while the disk of this member hangs, fails or is full.',
+      registers,
+      collect: () => writable.set(Number(this.writable)),
+    });
   }
 
   walSynced(durationMs: number, bytes: number): void {
@@ -35,6 +44,7 @@ export class DiskTimings {
   }
 
   stateFlushed(durationMs: number): void {
+    this.stateFlushes += 1;
     this.#stateFlush.observe(durationMs);
   }
 }

@@ -9,6 +9,8 @@ import { expectNothingLost, WriteLoad } from './write-load.js';
 
 /** A pause of a slow machine must not cause an election: the test checks that the copy causes none. */
 const UNHURRIED = '--election-timeout=5000';
+/** The leader does not replace the member that never votes again. */
+const KEPT = '--policy=failoverAfter=10m';
 
 let cluster: TestCluster | null = null;
 afterEach(() => cluster?.stop());
@@ -71,7 +73,7 @@ async function caughtUp(member: TestMember, load: WriteLoad): Promise<void> {
 }
 
 it('a member that was restored from an older copy refetches and no longer votes, and no acknowledged write is lost', async () => {
-  cluster = await TestCluster.start({ voters: 3 });
+  cluster = await TestCluster.start({ voters: 3, flags: [KEPT] });
   const victim = cluster.member('n3');
   const others = cluster.members.filter((member) => member !== victim);
   const client = new Client({ endpoints: others.map(({ clientUrl }) => clientUrl) }, { timeoutMs: 20_000 });
@@ -108,7 +110,7 @@ it('a member that was restored from an older copy refetches and no longer votes,
 }, 240_000);
 
 it('an older copy that starts before all other members is detected as soon as one of them starts', async () => {
-  cluster = await TestCluster.start({ voters: 3 });
+  cluster = await TestCluster.start({ voters: 3, flags: [KEPT] });
   const victim = cluster.member('n1');
   const others = cluster.members.filter((member) => member !== victim);
   const client = new Client({ endpoints: cluster.endpoints }, { timeoutMs: 20_000 });
@@ -142,7 +144,7 @@ it('an older copy that starts before all other members is detected as soon as on
 }, 240_000);
 
 it('a disk that is reverted while its member runs is detected by the leader from earlier acknowledgements', async () => {
-  cluster = await TestCluster.start({ voters: 3, flags: [UNHURRIED] });
+  cluster = await TestCluster.start({ voters: 3, flags: [UNHURRIED, KEPT] });
   const leader = await cluster.leader();
   const victim = cluster.members.find((member) => member !== leader) as TestMember;
   const client = new Client({ endpoints: [leader.clientUrl] }, { timeoutMs: 20_000 });

@@ -9,6 +9,9 @@ import type { Command, LongApply, StagedSnapshot, StateMachine, StateSnapshot } 
 type Done<T> = (error: Error | null, value: T | null) => void;
 
 export class GuardedStateMachine<Result, Local> implements StateMachine<Result, Local> {
+  /** Flushes that have begun and not ended. */
+  flushes = 0;
+
   constructor(private readonly machine: StateMachine<Result, Local>) {}
 
   get durable(): SnapshotMeta {
@@ -32,7 +35,14 @@ export class GuardedStateMachine<Result, Local> implements StateMachine<Result, 
   }
 
   flush(done: Done<SnapshotMeta>): void {
-    answeredOnce((answer) => this.machine.flush(answer), done);
+    this.flushes++;
+    answeredOnce<SnapshotMeta>(
+      (answer) => this.machine.flush(answer),
+      (error, durable) => {
+        this.flushes--;
+        done(error, durable);
+      },
+    );
   }
 
   openSnapshot(done: Done<StateSnapshot>): void {

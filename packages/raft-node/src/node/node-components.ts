@@ -21,6 +21,7 @@ import { DelegatedSender } from '../snapshots/delegated-sender.js';
 import { SnapshotDelegation } from '../snapshots/snapshot-delegation.js';
 import { SnapshotReceiver } from '../snapshots/snapshot-receiver.js';
 import { SnapshotSender } from '../snapshots/snapshot-sender.js';
+import { MemberFaults } from './member-faults.js';
 import type { NodeEffects } from './node-effects.js';
 import { PeerTraffic } from './peer-traffic.js';
 import { coreOptions } from './raft-core-options.js';
@@ -60,6 +61,7 @@ export interface NodeComponents<Result, Local> {
   readonly reads: PendingReads;
   readonly requests: LeaderRequests;
   readonly traffic: PeerTraffic;
+  readonly faults: MemberFaults;
   readonly writer: LogWriter;
   readonly applier: Applier<Result, Local>;
   readonly upkeep: LogCompaction;
@@ -128,11 +130,13 @@ export function assembleParts<Result, Local>(
     },
     start.applied,
   );
+  const faults = new MemberFaults(self, raw);
   const traffic = new PeerTraffic(
     {
       self,
       raw,
       wheel,
+      faults,
       proposals,
       run,
       callHandler: deps.callHandler,
@@ -174,6 +178,7 @@ export function assembleParts<Result, Local>(
     wheel,
     isLive: (peer) => traffic.isLive(peer),
     silence: (peer) => traffic.silence(peer),
+    hasFault: (peer) => faults.of(peer) !== 0,
     appliedTerm: () => applier.appliedTerm,
   });
   const hold: LogRetention = new LogRetention(
@@ -241,6 +246,7 @@ export function assembleParts<Result, Local>(
     reads,
     requests,
     traffic,
+    faults,
     writer,
     applier,
     upkeep,

@@ -74,6 +74,20 @@ export class NodeCore<Result, Local> {
     return this.#refusal?.code === 'failed' ? this.#refusal : null;
   }
 
+  /** See `RaftNode.reportFault`. */
+  get fault(): number {
+    return this.#parts.faults.own;
+  }
+
+  set fault(fault: number) {
+    this.#parts.faults.own = fault;
+  }
+
+  /** Everything that was handed to the state machine is applied. */
+  get isApplied(): boolean {
+    return this.#parts.applier.idle;
+  }
+
   /** Proposals and reads that wait for their answer. */
   get pendingRequests(): number {
     return this.#parts.proposals.count + this.#parts.reads.count;
@@ -167,6 +181,7 @@ export class NodeCore<Result, Local> {
       learners.tick();
       sources.tick();
       source.tick();
+      this.#parts.faults.tick((id) => this.#parts.traffic.isLive(id));
       const age = writer.oldestAge(wheel.now);
       if (age > 0) raw.reportSlowDisk(age);
     });

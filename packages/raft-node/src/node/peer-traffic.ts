@@ -14,11 +14,13 @@ import { type DelegationHandler, decodeDelegation } from '../wire/delegation-mes
 import { type FrameSink, type RefusalReason, readFrame, refusalItem, sourceItem } from '../wire/frame.js';
 import { Outbox } from '../wire/outbox.js';
 import { isProposal, PROPOSAL_HEADER_BYTES, proposerOf, runOf, sequenceOf } from '../wire/proposal-header.js';
+import type { MemberFaults } from './member-faults.js';
 
 export interface PeerTrafficDeps {
   readonly self: number;
   readonly raw: RawNode;
   readonly wheel: TimerWheel;
+  readonly faults: MemberFaults;
   readonly proposals: Pick<PendingProposals<unknown, unknown>, 'refuseSequence'>;
   /** Random in [0, 2^32), of this run of the process. */
   readonly run: number;
@@ -102,6 +104,7 @@ export class PeerTraffic implements FrameSink {
   /** Deletes everything about peers that left the configuration. */
   retain(ids: ReadonlySet<number>): void {
     this.outbox.retain(ids);
+    this.deps.faults.retain(ids);
     for (const seen of [this.#heard, this.#answered, this.#asked]) {
       for (const id of seen.keys()) if (!ids.has(id)) seen.delete(id);
     }
@@ -111,6 +114,7 @@ export class PeerTraffic implements FrameSink {
     const { from, type } = message;
     if (type === MessageType.AppResp || type === MessageType.HeartbeatResp)
       this.#answered.set(from, this.deps.wheel.now);
+    if (type === MessageType.HeartbeatResp) this.deps.faults.read(message);
     if (type === MessageType.Prop || type === MessageType.ReadIndex) this.#asked.set(from, this.deps.wheel.now);
     if (type === MessageType.Prop) this.#onForwarded(message);
     else this.deps.raw.step(message);

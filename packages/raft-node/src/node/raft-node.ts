@@ -76,11 +76,15 @@ export interface ProposeOptions<Local> extends CallOptions {
  */
 const HOLD_MS = 1;
 
+type GuardedDeps<Result, Local> = RaftNodeDeps<Result, Local> & {
+  readonly stateMachine: GuardedStateMachine<Result, Local>;
+};
+
 type Answer<T> = (error: Error | null, value: T | undefined) => void;
 
 /** One member of a replicated state machine. It drives the Raft core with a log, a transport and a clock. */
 export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<RaftNodeEvents> {
-  readonly #deps: RaftNodeDeps<Result, Local>;
+  readonly #deps: GuardedDeps<Result, Local>;
   readonly #options: ResolvedOptions;
   readonly #clock: Clock;
   readonly #core: NodeCore<Result, Local>;
@@ -109,7 +113,7 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
     return node;
   }
 
-  private constructor(deps: RaftNodeDeps<Result, Local>, options: ResolvedOptions, start: StartState) {
+  private constructor(deps: GuardedDeps<Result, Local>, options: ResolvedOptions, start: StartState) {
     super();
     this.#deps = deps;
     this.#options = options;
@@ -160,6 +164,25 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
 
   get confState(): ConfState {
     return this.#core.confState;
+  }
+
+  /** A flush of the state has begun, and waits for nothing but the state machine: not for the steps of a `LongApply`. */
+  get isFlushing(): boolean {
+    return this.#deps.stateMachine.flushes > 0 && this.#core.isApplied;
+  }
+
+  /** The number last given to `reportFault`; 0 at first. */
+  get fault(): number {
+    return this.#core.fault;
+  }
+
+  /**
+   * Says that this member cannot do its work, by a number whose meaning the host defines; 0 says that it can again. The
+   * leader shows it in `status().peers` after the next heartbeat, and `transferLeadership` does not choose this member.
+   */
+  reportFault(fault: number): void {
+    checkCount('fault', fault);
+    this.#core.fault = fault;
   }
 
   /** Resolves with what `apply` returned for these bytes, on this member. Works on every member, while there is a leader. */

@@ -138,7 +138,7 @@ export class ReadyLoop<Result, Local> {
 
   #route(message: Message): void {
     const { to } = message;
-    const { applier, learners, receiver, sender, traffic, wheel, writer } = this.parts;
+    const { applier, faults, learners, receiver, sender, traffic, wheel, writer } = this.parts;
     if (to === LOCAL_APPEND_THREAD) {
       if (message.snapshot !== null) receiver.taken();
       writer.append(message, wheel.now);
@@ -147,6 +147,7 @@ export class ReadyLoop<Result, Local> {
     else if (message.type === MessageType.Snap) sender.send(message);
     else {
       if (message.type === MessageType.App) learners.onAppend(message);
+      else if (message.type === MessageType.HeartbeatResp) faults.stamp(message);
       traffic.outbox.add(message);
     }
   }

@@ -37,6 +37,13 @@ export interface PeerProgress {
    * it.
    */
   readonly recovering: boolean;
+  /** The number that it last gave to `reportFault`; 0 for none. */
+  readonly fault?: number;
+  /**
+   * For how long it has sent messages and lacked entries without acknowledging one, in whole heartbeat intervals; 0 if
+   * it has all of them, or is being sent a snapshot.
+   */
+  readonly unacknowledgedMs?: number;
 }
 
 /** The lost entries of a recovering member, and its progress. */
@@ -94,7 +101,7 @@ export interface RaftNodeStatus extends NodeCoreStatus {
 }
 
 interface StatusParts
-  extends Pick<NodeComponents<unknown, unknown>, 'raw' | 'reads' | 'receiver' | 'sender' | 'traffic'> {
+  extends Pick<NodeComponents<unknown, unknown>, 'faults' | 'raw' | 'reads' | 'receiver' | 'sender' | 'traffic'> {
   readonly applier: { readonly applied: number; readonly confState: ConfState; readonly confIndex: number };
   readonly proposals: { readonly count: number; readonly bytes: number };
 }
@@ -137,7 +144,7 @@ function recoveryStatus({ recovery }: Status, { recovering }: RaftLog): Recovery
 function peerProgress(
   progress: ProgressStatus,
   status: Status,
-  { sender, traffic }: StatusParts,
+  { faults, sender, traffic }: StatusParts,
   intervalMs: number,
 ): PeerProgress {
   const { id, match, next, state, isLearner, pendingSnapshot, recovering, session } = progress;
@@ -156,5 +163,7 @@ function peerProgress(
     answeredMs: inMs(traffic.unanswered(id)),
     session,
     recovering,
+    fault: faults.of(id),
+    unacknowledgedMs: faults.unacknowledgedTicks(id) * intervalMs,
   };
 }

@@ -1,0 +1,41 @@
+/** The faults that a member finds in itself, as the numbers that its node reports to the leader. */
+import type { MemberFault } from '@understudy/membership';
+import type { PeerProgress } from '@understudy/raft-node';
+
+export type DiskFault = Extract<MemberFault, `disk-${string}`>;
+export type OwnFault = DiskFault | 'vote-lost';
+
+// The position in this list is the number on the wire: only ever append to it.
+const FAULTS = [null, 'disk-stalled', 'disk-full', 'disk-failed', 'vote-lost'] as const;
+
+/** A client's request has timed out by then, so a disk that needs longer for one write is of no use. */
+const LEAST_STALL_MS = 5000;
+const STALL_ELECTION_TIMEOUTS = 5;
+
+/** How long a write may take before the disk counts as hung. */
+export function stallLimitMs(electionTimeoutMs: number): number {
+  return Math.max(LEAST_STALL_MS, STALL_ELECTION_TIMEOUTS * electionTimeoutMs);
+}
+
+export function faultNumber(fault: OwnFault | null): number {
+  return FAULTS.indexOf(fault);
+}
+
+/** A number of a later release is a fault too. */
+export function ownFault({ fault = 0 }: { readonly fault?: number }): OwnFault | null {
+  return fault < FAULTS.length ? (FAULTS[fault] ?? null) : 'disk-failed';
+}
+
+export function diskFault(node: { readonly fault: number }): DiskFault | null {
+  const fault = ownFault(node);
+  return fault === 'vote-lost' ? null : fault;
+}
+
+/**
+ * What the member reports, or else what the leader sees of it: an earlier release reports nothing, and neither does a
+ * member that gets heartbeats but no entries. A learner may get none for long, since its rate is limited.
+ */
+export function peerFault(peer: PeerProgress, electionTimeoutMs: number): MemberFault | null {
+  const isStuck = !peer.isLearner && (peer.unacknowledgedMs ?? 0) > stallLimitMs(electionTimeoutMs);
+  return ownFault(peer) ?? (isStuck ? 'not-acknowledging' : null);
+}
