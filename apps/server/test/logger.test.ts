@@ -50,6 +50,20 @@ describe('the log', () => {
     expect(failure).toMatchObject({ error: 'broken', stacktrace: expect.stringContaining('logger.test') });
   });
 
+  it.each(['json', 'pretty'] as const)('has no control character of a user, in the format %s', (format) => {
+    const file = join(directory, `controls-${format}`);
+    const name = 'a\nFORGED\r\u001b[2J\u009b\u007f\u2028\u202e\u0000z';
+    const logger = createLogger(name, 'info', format, [file]);
+    logger.info({ name, zone: name, keys: { [name]: [name] } }, `added ${name}`);
+    logger.error({ err: new Error(name, { cause: new Error(name) }) }, 'no luck');
+    const text = readFileSync(file, 'utf8');
+    expect(text.replaceAll('\n', '')).not.toMatch(/[\p{Cc}\u2028\u202e]/u);
+    expect(text).not.toMatch(/^\s*FORGED/m);
+    expect(text).toContain('added a\\nFORGED');
+    if (format === 'json') expect(JSON.parse(text.split('\n')[0] as string)).toMatchObject({ name });
+    else expect(text).toMatch(/^\s+at .*logger\.test/m);
+  });
+
   it('that cannot be written is refused with the cause', () => {
     const file = join(directory, 'no', 'such');
     expect(() => createLogger('n1', 'info', 'json', [file])).toThrow(`--log-outputs: ${file}: ENOENT`);

@@ -1,15 +1,12 @@
 /** The process's log: JSON lines with etcd's names of fields, or short coloured lines for people. */
-import { openSync } from 'node:fs';
 import { ConfigError } from '@understudy/data-dir';
 import { formatId } from '@understudy/state-machine';
 import pino from 'pino';
-import pretty from 'pino-pretty';
 import type { LogLevel } from '../config/config.js';
+import { LogOutput, openLogDestination, type WriteBytes } from './log-output.js';
+import { jsonLine, type LineFormat, prettyLines } from './log-text.js';
 
 export type Logger = pino.Logger;
-
-const STANDARD_OUTPUT = 1;
-const STANDARD_ERROR = 2;
 
 /** `outputs` are those of `--log-outputs`. Throws ConfigError if a file cannot be written. */
 export function createLogger(
@@ -18,44 +15,51 @@ export function createLogger(
   format: 'json' | 'pretty',
   outputs: readonly string[] = ['stderr'],
 ): Logger {
-  const streams = outputs.map((output) => streamTo(descriptorOf(output), format));
-  const [first] = streams;
-  // Each stream has a level of its own, which is to let everything through.
-  const target = streams.length === 1 ? first : pino.multistream(streams.map((stream) => ({ level: 'trace', stream })));
+  const options = optionsOf(name, format);
+  const streams = outputs.map((output) => {
+    const formatLine = format === 'json' ? jsonLine : prettyLines(hasColours(output));
+    const out = new LogOutput(destinationOf(output), noticeOf(options, formatLine));
+    return { write: (json: string) => out.write(formatLine(json)) };
+  });
+  const write = (json: string): void => {
+    for (const stream of streams) stream.write(json);
+  };
+  return pino({ ...options, level }, { write });
+}
+
+function optionsOf(name: string, format: 'json' | 'pretty'): pino.LoggerOptions {
   // Not `member`, which many lines have for another one.
   const base = { node: name };
-  if (format === 'pretty') return pino({ level, base, timestamp: pino.stdTimeFunctions.isoTime }, target);
-  return pino(
-    {
-      ...{ level, base, errorKey: 'err', timestamp: () => `,"ts":"${new Date().toISOString()}"` },
-      formatters: { level: (label) => ({ level: label }), log: withErrorText },
-    },
-    target,
-  );
+  if (format === 'pretty') return { base, timestamp: pino.stdTimeFunctions.isoTime };
+  return {
+    ...{ base, errorKey: 'err', timestamp: () => `,"ts":"${new Date().toISOString()}"` },
+    formatters: { level: (label) => ({ level: label }), log: withErrorText },
+  };
 }
 
-/** What is written is written at once, so that the last lines before a fatal exit are not lost. */
-function streamTo(fd: number, format: 'json' | 'pretty'): pino.DestinationStream {
-  if (format === 'json') return pino.destination({ fd, sync: true });
-  const colorize = process.env['NO_COLOR'] === undefined && fd === STANDARD_ERROR && process.stderr.isTTY === true;
-  return pretty({
-    destination: fd,
-    sync: true,
-    colorize,
-    singleLine: true,
-    ignore: 'pid,hostname,node',
-    translateTime: 'SYS:HH:MM:ss.l',
-  });
+function hasColours(output: string): boolean {
+  return process.env['NO_COLOR'] === undefined && output === 'stderr' && process.stderr.isTTY === true;
 }
 
-function descriptorOf(output: string): number {
-  if (output === 'stdout') return STANDARD_OUTPUT;
-  if (output === 'stderr') return STANDARD_ERROR;
+function destinationOf(output: string): WriteBytes {
   try {
-    return openSync(output, 'a', 0o600);
+    return openLogDestination(output);
   } catch (error) {
     throw new ConfigError(`--log-outputs: ${output}: ${(error as Error).message}`);
   }
+}
+
+/** The notice goes to one output only, and whatever the level is. */
+function noticeOf(options: pino.LoggerOptions, formatLine: LineFormat): (dropped: number) => string {
+  let line = '';
+  const write = (json: string): void => {
+    line = formatLine(json);
+  };
+  const logger = pino(options, { write });
+  return (dropped) => {
+    logger.warn({ dropped }, 'lines of the log were dropped, since they could not be written');
+    return line;
+  };
 }
 
 /** In etcd's lines, an error is its text. */

@@ -2,6 +2,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { collectDefaultMetrics, Gauge, type Registry } from 'prom-client';
 import type { EventLoopLag } from './event-loop-lag.js';
+import { droppedLogLines } from './log-output.js';
 import { Scraped } from './scraped.js';
 
 /** The longest interval of a timer. */
@@ -58,5 +59,6 @@ export function usualFigures(lag: EventLoopLag): Scraped {
     registry.removeSingleMetric(name);
     scraped.gauge(name, `Lateness of the event loop since the last scrape: ${figure}.`, () => lag.figures[figure]);
   }
+  scraped.counter('understudy_log_lines_dropped_total', 'Lines of the log that could not be written.', droppedLogLines);
   return scraped;
 }
