@@ -1,8 +1,6 @@
 // `npm start`: three voters, a failover learner and a standby on loopback, as five real processes, for trying
-// Understudy out. It starts them, shows their logs, prints their roles whenever these change, and stops them all on
-// Ctrl-C. It never restarts a process that ended.
-import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+// Understudy out. It starts them, shows what they decide and warn of, prints their roles whenever these change, and
+// stops them all on Ctrl-C. It never restarts a process that ended.
 import { setTimeout as delay } from 'node:timers/promises';
 import { ROOT } from '../npm-scripts/src/root.mjs';
 import {
@@ -11,15 +9,17 @@ import {
   HOST,
   type MemberPlan,
   parseClusterOptions,
+  USUAL_PORT,
 } from './src/cluster-options.js';
-import { addFailoverLearner, isHealthy, type MemberStatus, readClusterStatus } from './src/cluster-status.js';
+import { addFailoverLearner, type MemberStatus, readClusterStatus } from './src/cluster-status.js';
+import { DataFolder, shellPath } from './src/data-folder.js';
+import { openFrontPort } from './src/front-port.js';
+import { readable, shownLine } from './src/log-lines.js';
 import { type MemberExit, MemberProcess } from './src/member-process.js';
 import { formatTable, tableSignature } from './src/member-table.js';
 import { type Colour, createPaint } from './src/paint.js';
 import { isPortFree } from './src/ports.js';
 
-/** A file in the data folder: the failover learner was already set up, and its later role is up to the cluster. */
-const LADDER_MARK = 'failover-learner-added';
 const SLOW_START_MS = 30_000;
 /** A Ctrl-C in a terminal reaches the members too; this is how long they may take to end by themselves. */
 const TERMINAL_GRACE_MS = 5_000;
@@ -53,7 +53,7 @@ export async function main(args: readonly string[], timings = TIMINGS): Promise<
     console.error(parsed.text);
     return 2;
   }
-  const taken = await findTakenPort(parsed.options.members);
+  const taken = await findTakenPort(parsed.options);
   if (taken !== undefined) {
     console.error(taken);
     return 1;
@@ -61,25 +61,16 @@ export async function main(args: readonly string[], timings = TIMINGS): Promise<
   return new LocalCluster(parsed.options, timings).run();
 }
 
-async function findTakenPort(members: readonly MemberPlan[]): Promise<string | undefined> {
-  for (const { name, clientPort, peerPort } of members) {
-    for (const [kind, port] of [['client', clientPort] as const, ['peer', peerPort] as const]) {
-      if (await isPortFree(HOST, port)) continue;
-      return `port ${port}, the ${kind} port of ${name}, is in use on ${HOST}: is another cluster running here?`;
-    }
+async function findTakenPort({ members, port: front }: ClusterOptions): Promise<string | undefined> {
+  const ports = members.flatMap(({ name, clientPort, peerPort }) => [
+    { port: clientPort, use: `the client port of ${name}` },
+    { port: peerPort, use: `the peer port of ${name}` },
+  ]);
+  for (const { port, use } of front === undefined ? ports : [{ port: front, use: 'the port for clients' }, ...ports]) {
+    if (await isPortFree(HOST, port)) continue;
+    return `port ${port}, ${use}, is in use on ${HOST}: is another cluster running here?`;
   }
   return undefined;
-}
-
-/** Relative to the user's current folder, unless the path would then begin with `..`. */
-function shownPath(path: string): string {
-  const short = relative(process.cwd(), path);
-  return short.startsWith('..') ? path : `./${short}`;
-}
-
-/** Quoted as one word for a shell. */
-function quoted(argument: string): string {
-  return /[\s"']/.test(argument) ? `'${argument.replaceAll("'", "'\\''")}'` : argument;
 }
 
 class LocalCluster {
@@ -87,17 +78,18 @@ class LocalCluster {
   private readonly stopped = new AbortController();
   private forced: string[] = [];
   private stopping = false;
-  /** The failover learner was set up, by this process or at the first start of this data. */
-  private asked = false;
+  private readonly folder: DataFolder;
+  /** As they were last read; empty before. */
+  private roles: readonly MemberStatus[] = [];
 
   constructor(
     private readonly options: ClusterOptions,
     private readonly timings: ClusterTimings,
   ) {
     const { dataDir, server } = options;
-    mkdirSync(dataDir, { recursive: true });
-    const age = readdirSync(dataDir).length > 0 ? 'carrying on with the' : 'new';
-    console.log(`three voters, a failover learner and a standby on ${HOST}; ${age} data in ${shownPath(dataDir)}`);
+    this.folder = new DataFolder(dataDir);
+    const age = this.folder.isNew ? 'new' : 'carrying on with the';
+    console.log(`five machines on ${HOST}; ${age} data in ${shellPath(dataDir)}, with the logs in NAME.log`);
     const deps = {
       printLine: (name: string, line: string) => this.printLine(name, line),
       onExit: (member: MemberProcess, exit: MemberExit) => this.onExit(member, exit),
@@ -109,12 +101,16 @@ class LocalCluster {
     const allExited = Promise.all(this.members.map(({ exited }) => exited));
     const onSignal = this.signalHandler();
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, onSignal);
+    const { port } = this.options;
+    const front = port === undefined ? undefined : openFrontPort(HOST, port, () => this.clientPorts());
     try {
       const watching = this.watch();
       await allExited;
       this.stopped.abort();
       await watching;
     } finally {
+      front?.close();
+      this.folder.noteLeader(undefined);
       for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.off(signal, onSignal);
     }
     if (!this.stopping) {
@@ -122,90 +118,99 @@ class LocalCluster {
       return 1;
     }
     if (this.forced.length > 0) console.log(`killed, since they did not stop in time: ${this.forced.join(', ')}`);
-    console.log(`stopped; npm start carries on with the data in ${shownPath(this.options.dataDir)}`);
+    console.log(`stopped; npm start carries on with the data in ${shellPath(this.options.dataDir)}`);
     return 0;
   }
 
-  /**
-   * Waits until the members are healthy, then prints the table and the commands to try, and the table again whenever a
-   * role changes.
-   */
+  /** Prints the table and the commands to try when all machines are there, and the table again whenever a role changes. */
   private async watch(): Promise<void> {
-    const urls = this.options.members.map(({ clientUrl }) => clientUrl);
-    const voters = this.options.members.filter(({ firstRole }) => firstRole === 'voter');
     const startedAt = Date.now();
-    let warned = false;
-    let ready = false;
     let seen = '';
-    let printed = '';
-    let explained = false;
+    let printed: string | undefined;
     while (!this.stopped.signal.aborted && !this.stopping) {
-      if (!ready) ready = (await Promise.all(voters.map(({ clientUrl }) => isHealthy(clientUrl)))).every(Boolean);
-      const members = ready ? await readClusterStatus(urls) : undefined;
-      if (members !== undefined) await this.completeLadder(members);
-      if (members !== undefined && !this.stopping) {
-        // A role is printed when two status requests agree, since an election passes through short-lived states.
-        const signature = tableSignature(members);
-        if (signature === seen && signature !== printed) {
-          const pids = new Map(this.members.map(({ plan, pid }) => [plan.clientUrl, pid]));
-          console.log(`\n${formatTable(members, pids, paint)}\n`);
-          // When all members are there, or at once if they were there at an earlier start.
-          if (!explained && members.length >= urls.length) {
-            this.printWhatToTry();
-            explained = true;
-          }
-          printed = signature;
-        }
-        seen = signature;
-      } else if (!ready && !warned && Date.now() - startedAt > SLOW_START_MS) {
-        warned = true;
-        console.log(paint('red', `not all members are healthy after ${SLOW_START_MS / 1000}s; still waiting`));
+      this.roles = (await readClusterStatus(this.options.members)) ?? [];
+      const pids = new Map(this.members.map(({ plan, pid }) => [plan.clientUrl, pid]));
+      this.folder.noteLeader(pids.get(this.leader?.clientUrl ?? ''));
+      const isSlow = Date.now() - startedAt > SLOW_START_MS;
+      const isDue = printed !== undefined || isSlow || this.isComplete();
+      await this.completeLadder();
+      // A role is printed when two status requests agree, since an election passes through short-lived states.
+      const signature = tableSignature(this.roles);
+      if (isDue && signature === seen && signature !== printed && !this.stopping) {
+        console.log(
+          `\n${signature === '' ? paint('red', 'no voter answers') : formatTable(this.roles, pids, paint)}\n`,
+        );
+        if (printed === undefined) this.printWhatToTry();
+        printed = signature;
       }
+      seen = signature;
       await delay(this.timings.pollMs, undefined, { signal: this.stopped.signal }).catch(() => undefined);
     }
   }
 
+  private get leader(): MemberStatus | undefined {
+    return this.roles.find(({ role }) => role === 'leader');
+  }
+
+  /** Every machine that runs has the role that it keeps. */
+  private isComplete(): boolean {
+    const hasRole = ({ plan, pid }: MemberProcess): boolean =>
+      pid === undefined || this.roles.some(({ name, role }) => name === plan.name && !role.startsWith('no'));
+    return this.leader !== undefined && this.folder.hasLearner && this.members.every(hasRole);
+  }
+
   /** The cluster first treats this machine as a standby; it is made a learner once, at the first start. */
-  private async completeLadder(members: readonly MemberStatus[]): Promise<void> {
+  private async completeLadder(): Promise<void> {
+    const { leader, folder, roles } = this;
     const learner = this.options.members.find(({ firstRole }) => firstRole === 'failover learner');
-    if (learner === undefined || this.asked) return;
-    const known = members.find(({ clientUrl }) => clientUrl === learner.clientUrl);
-    if (known?.role !== 'standby') return;
-    this.asked = existsSync(join(this.options.dataDir, LADDER_MARK));
-    if (this.asked) return;
-    const [voter] = this.options.members;
-    this.asked = voter !== undefined && (await addFailoverLearner(voter.clientUrl, learner.peerUrl));
-    if (this.asked) writeFileSync(join(this.options.dataDir, LADDER_MARK), '');
+    const role = roles.find(({ name }) => name === learner?.name)?.role;
+    if (folder.hasLearner || leader === undefined || learner === undefined || role === undefined) return;
+    // The answer to an earlier request may have come too late.
+    if (role !== 'standby' || (await addFailoverLearner(leader.clientUrl, learner.peerUrl))) folder.noteLearner();
+  }
+
+  /** Those that are best for clients first. */
+  private clientPorts(): number[] {
+    const order = ['leader', 'voter', 'no leader'];
+    const rank = ({ name }: MemberPlan): number => {
+      const at = order.indexOf(this.roles.find((member) => member.name === name)?.role ?? '');
+      return at < 0 ? order.length : at;
+    };
+    return [...this.options.members].sort((a, b) => rank(a) - rank(b)).map(({ clientPort }) => clientPort);
   }
 
   private printWhatToTry(): void {
-    const voters = this.options.members.filter(({ firstRole }) => firstRole === 'voter');
-    const endpoints = voters.map(({ clientUrl }) => clientUrl.replace('http://', '')).join(',');
-    const flag = `--endpoints=${endpoints}`;
-    console.log(`try in a second terminal (Ctrl-C here stops all five):
-
-  npx ctl ${flag} put hello world
-  npx ctl ${flag} get hello
-  npx ctl ${flag} watch hello
-  npx ctl ${flag} member list
-  npx ctl ${flag} endpoint status --write-out=table
-  kill -9 <pid of a voter>        and see the learner take its place; kill another, and the standby does
-`);
+    const { port, members } = this.options;
+    const ports = port === undefined ? members.map(({ clientPort }) => clientPort) : [port];
+    const endpoints = `export UNDERSTUDYCTL_ENDPOINTS=${ports.map((each) => `${HOST}:${each}`).join(',')}`;
+    const lines = [
+      ...(port === USUAL_PORT ? [] : [endpoints]),
+      'npx ctl put hello world',
+      'npx ctl get hello',
+      'npx ctl status',
+      `kill -9 $(cat ${shellPath(this.folder.leaderFile)})     # another machine takes its place`,
+    ];
+    console.log('try in a second terminal, in this folder (Ctrl-C here stops all five):\n');
+    console.log(lines.map((line) => `  ${line}\n`).join(''));
   }
 
   private printLine(name: string, line: string): void {
+    this.folder.log(name, line);
+    const shown = shownLine(line);
     const index = this.options.members.findIndex((plan) => plan.name === name);
-    console.log(`${paint(COLOURS[index] ?? 'dim', `${name} |`)} ${line}`);
+    if (shown !== undefined) console.log(`${paint(COLOURS[index] ?? 'dim', `${name} |`)} ${shown}`);
   }
 
-  private onExit(member: MemberProcess, exit: MemberExit): void {
+  private onExit({ plan }: MemberProcess, { how, lastLines }: MemberExit): void {
     if (this.stopping) return;
-    const { name, args } = member.plan;
-    const lines = exit.lastLines.map((line) => `    ${line}`).join('\n');
-    const command = ['node', shownPath(this.options.server), ...args.map(quoted)].join(' ');
-    console.error(paint('red', `\n${name} ended by itself: ${exit.how}`));
-    if (lines !== '') console.error(`  its last lines:\n${lines}`);
-    console.error(`  to start it again, in a second terminal:\n    ${command}\n`);
+    // The system may give its pid to another process.
+    if (this.leader?.name === plan.name) this.folder.noteLeader(undefined);
+    const file = shellPath(this.folder.writeConfig(plan));
+    console.error(paint('red', `\n${plan.name} ended by itself: ${how}`));
+    if (lastLines.length > 0)
+      console.error(`  its last lines:\n${lastLines.map((line) => `    ${readable(line)}`).join('\n')}`);
+    console.error('  to start it again, in another terminal:');
+    console.error(`    node ${shellPath(this.options.server)} --name=${plan.name} --config-file=${file}\n`);
   }
 
   private signalHandler(): (signal: NodeJS.Signals) => void {

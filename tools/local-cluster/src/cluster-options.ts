@@ -9,6 +9,8 @@ export interface ClusterOptions {
   /** The server's executable module. */
   readonly server: string;
   readonly members: readonly MemberPlan[];
+  /** The port that leads to a running machine, whichever is killed; undefined if there is none. */
+  readonly port: number | undefined;
 }
 
 /** The role at the first start; later the data decides. */
@@ -22,7 +24,8 @@ export interface MemberPlan {
   readonly clientUrl: string;
   readonly peerUrl: string;
   readonly dataDir: string;
-  readonly args: readonly string[];
+  /** By their names. */
+  readonly flags: Readonly<Record<string, string>>;
 }
 
 export const HOST = '127.0.0.1';
@@ -35,7 +38,9 @@ const ROLES: Readonly<Record<string, FirstRole>> = {
   n5: 'standby',
 };
 const NAMES = Object.keys(ROLES);
-const CLIENT_PORTS = '2379,22379,32379,24379,25379';
+/** Where ctl and etcdctl look by default. */
+export const USUAL_PORT = 2379;
+const CLIENT_PORTS = '12379,22379,32379,24379,25379';
 const PEER_PORTS = '2380,22380,32380,24380,25380';
 /** Short enough to be watched; the defaults are for real clusters. */
 const POLICY = 'activeSize=3 failoverAfter=3s stabilizationTime=2s';
@@ -43,6 +48,7 @@ const POLICY = 'activeSize=3 failoverAfter=3s stabilizationTime=2s';
 export const CLUSTER_HELP = `npm start [-- options]: three voters, a failover learner and a standby, until Ctrl-C
 
   --data-dir <folder>        where the members keep their data (default ./data, or UNDERSTUDY_DATA)
+  --port <port>              leads to a machine that runs; default ${USUAL_PORT}, none with --client-ports
   --client-ports <a,b,...>   five; default ${CLIENT_PORTS}
   --peer-ports <a,b,...>     five; default ${PEER_PORTS}
   --server <file>            the server to run (default apps/server/bin/understudy.js)
@@ -69,9 +75,13 @@ export function parseClusterOptions(
   const peerPorts = parsePorts(values['peer-ports'] ?? PEER_PORTS);
   if (clientPorts === undefined) return { kind: 'refused', text: `--client-ports takes five ports: ${CLIENT_PORTS}` };
   if (peerPorts === undefined) return { kind: 'refused', text: `--peer-ports takes five ports: ${PEER_PORTS}` };
+  const usual = values['client-ports'] === undefined ? USUAL_PORT : undefined;
+  const port = values.port === undefined ? usual : Number(values.port);
+  if (port !== undefined && !isPort(port))
+    return { kind: 'refused', text: `--port takes a port, such as ${USUAL_PORT}` };
   const dataDir = absolute(values['data-dir'] ?? env['UNDERSTUDY_DATA'] ?? 'data', root);
   const server = absolute(values.server ?? join('apps', 'server', 'bin', 'understudy.js'), root);
-  return { kind: 'run', options: { dataDir, server, members: planMembers(dataDir, clientPorts, peerPorts) } };
+  return { kind: 'run', options: { dataDir, server, port, members: planMembers(dataDir, clientPorts, peerPorts) } };
 }
 
 function readFlags(args: readonly string[]) {
@@ -79,6 +89,7 @@ function readFlags(args: readonly string[]) {
     args: [...args],
     options: {
       'data-dir': { type: 'string' },
+      port: { type: 'string' },
       'client-ports': { type: 'string' },
       'peer-ports': { type: 'string' },
       server: { type: 'string' },
@@ -90,8 +101,11 @@ function readFlags(args: readonly string[]) {
 
 function parsePorts(text: string): number[] | undefined {
   const ports = text.split(',').map(Number);
-  const valid = ports.every((port) => Number.isInteger(port) && port > 0 && port < 65536);
-  return ports.length === NAMES.length && valid ? ports : undefined;
+  return ports.length === NAMES.length && ports.every(isPort) ? ports : undefined;
+}
+
+function isPort(port: number): boolean {
+  return Number.isInteger(port) && port > 0 && port < 65536;
 }
 
 function planMembers(dataDir: string, clientPorts: readonly number[], peerPorts: readonly number[]): MemberPlan[] {
@@ -104,7 +118,7 @@ function planMembers(dataDir: string, clientPorts: readonly number[], peerPorts:
     ['policy', POLICY],
   ];
   const joining: readonly (readonly [string, string])[] = [
-    ['join', voters.map((_, index) => `http://${HOST}:${clientPorts[index]}`).join(',')],
+    ['join', voters.map((_, index) => peerUrl(index)).join(',')],
   ];
   return NAMES.map((name, index) => {
     const clientUrl = `http://${HOST}:${clientPorts[index]}`;
@@ -118,7 +132,6 @@ function planMembers(dataDir: string, clientPorts: readonly number[], peerPorts:
       ['listen-peer-urls', peerUrl(index)],
       ['initial-advertise-peer-urls', peerUrl(index)],
       ...(firstRole === 'voter' ? founding : joining),
-      ['log-format', 'pretty'],
     ];
     return {
       firstRole,
@@ -128,7 +141,7 @@ function planMembers(dataDir: string, clientPorts: readonly number[], peerPorts:
       clientUrl,
       peerUrl: peerUrl(index),
       dataDir: memberDir,
-      args: flags.map(([flag, value]) => `--${flag}=${value}`),
+      flags: Object.fromEntries(flags),
     };
   });
 }

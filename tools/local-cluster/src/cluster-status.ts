@@ -1,5 +1,6 @@
 // Asks a running cluster through its JSON gateway for its members, their roles, and the standbys. Every request has a
 // deadline; a member that does not answer is shown as such.
+import type { MemberPlan } from './cluster-options.js';
 
 const ANSWER_DEADLINE_MS = 800;
 
@@ -11,13 +12,13 @@ export interface MemberStatus {
   readonly id: string;
   readonly role: MemberRole;
   readonly clientUrl: string;
-  readonly version: string;
 }
 
 interface MemberListAnswer {
   readonly members?: readonly {
     readonly ID?: string;
     readonly name?: string;
+    readonly peerURLs?: readonly string[];
     readonly clientURLs?: readonly string[];
     readonly isLearner?: boolean;
   }[];
@@ -35,26 +36,15 @@ interface StandbyListAnswer {
 interface StatusAnswer {
   readonly header?: { readonly member_id?: string };
   readonly leader?: string;
-  readonly version?: string;
   readonly isLearner?: boolean;
-}
-
-/** A member reports itself healthy only if it knows a leader. */
-export async function isHealthy(clientUrl: string): Promise<boolean> {
-  try {
-    const response = await fetch(`${clientUrl}/health`, { signal: AbortSignal.timeout(ANSWER_DEADLINE_MS) });
-    const body = (await response.json()) as { health?: unknown };
-    return response.ok && String(body.health) === 'true';
-  } catch {
-    return false;
-  }
 }
 
 /**
  * The member list of the first endpoint that answers, with the role that each member reports, and the standbys after
  * it; both sorted by name.
  */
-export async function readClusterStatus(clientUrls: readonly string[]): Promise<MemberStatus[] | undefined> {
+export async function readClusterStatus(plans: readonly MemberPlan[]): Promise<MemberStatus[] | undefined> {
+  const clientUrls = plans.map(({ clientUrl }) => clientUrl);
   const lists = await Promise.all(clientUrls.map((url) => post<MemberListAnswer>(url, '/v3/cluster/member/list')));
   const members = lists.find((list) => list?.members !== undefined)?.members;
   if (members === undefined) return undefined;
@@ -64,15 +54,16 @@ export async function readClusterStatus(clientUrls: readonly string[]): Promise<
       const status =
         clientUrl === undefined ? undefined : await post<StatusAnswer>(clientUrl, '/v3/maintenance/status');
       return {
-        name: member.name ?? '',
+        // A member publishes its name at its first start.
+        name: member.name ?? plans.find(({ peerUrl }) => member.peerURLs?.includes(peerUrl))?.name ?? '',
         id: formatId(member.ID),
         role: clientUrl === undefined ? 'not started' : roleOf(member.isLearner === true, status),
         clientUrl: clientUrl ?? '',
-        version: status?.version ?? '',
       };
     }),
   );
-  return [...statuses.sort(byName), ...(await readStandbys(clientUrls)).sort(byName)];
+  const standbys = (await readStandbys(clientUrls)).filter(({ name }) => statuses.every((each) => each.name !== name));
+  return [...statuses.sort(byName), ...standbys.sort(byName)];
 }
 
 async function readStandbys(clientUrls: readonly string[]): Promise<MemberStatus[]> {
@@ -85,7 +76,6 @@ async function readStandbys(clientUrls: readonly string[]): Promise<MemberStatus
       id: registration,
       role: 'standby',
       clientUrl: clientURLs[0] ?? '',
-      version: '',
     }));
 }
 

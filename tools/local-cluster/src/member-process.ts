@@ -9,6 +9,7 @@ const KEPT_LINES = 12;
 export interface MemberExit {
   /** `exit code 1`, `signal SIGKILL`, or why it could not be started. */
   readonly how: string;
+  /** Empty if it was killed: its lines do not explain that. */
   readonly lastLines: readonly string[];
 }
 
@@ -29,7 +30,8 @@ export class MemberProcess {
     server: string,
   ) {
     const { UNDERSTUDY_DATA: _ours, ...env } = process.env;
-    this.child = spawn(process.execPath, [server, ...plan.args], { stdio: ['ignore', 'pipe', 'pipe'], env });
+    const args = Object.entries(plan.flags).map(([flag, value]) => `--${flag}=${value}`);
+    this.child = spawn(process.execPath, [server, ...args], { stdio: ['ignore', 'pipe', 'pipe'], env });
     this.readLines(this.child.stdout);
     this.readLines(this.child.stderr);
     this.exited = new Promise((resolve) => {
@@ -37,7 +39,7 @@ export class MemberProcess {
         if (!this.running) return;
         this.running = false;
         resolve();
-        deps.onExit(this, { how, lastLines: this.lastLines });
+        deps.onExit(this, { how, lastLines: how === 'signal SIGKILL' ? [] : this.lastLines });
       };
       this.child.on('error', (error) => finish(`it could not be started: ${error.message}`));
       this.child.on('close', (code, signal) => finish(signal === null ? `exit code ${code}` : `signal ${signal}`));

@@ -12,15 +12,14 @@ export function formatTable(
   pids: ReadonlyMap<string, number | undefined>,
   paint: Paint,
 ): string {
-  const rows = members.map(({ name, id, role, clientUrl, version }) => [
-    name,
+  const rows = members.map(({ name, id, role, clientUrl }) => [
+    name || '-',
     id,
     role,
     String(pids.get(clientUrl) ?? '-'),
     clientUrl,
-    version,
   ]);
-  const head = ['member', 'id', 'role', 'pid', 'client url', 'version'];
+  const head = ['member', 'id', 'role', 'pid', 'client url'];
   const widths = head.map((title, column) => Math.max(title.length, ...rows.map((row) => row[column]!.length)));
   const line = (cells: readonly string[]): string =>
     `  ${cells.map((cell, column) => cell.padEnd(widths[column]!)).join('  ')}`.trimEnd();
