@@ -13,14 +13,25 @@ export interface Discovery {
 
 type Resolver = (name: string) => Promise<readonly SrvRecord[]>;
 
+const HAS_SCHEME = /:\/\/|^unixs?:(?!\d+$)/;
+
 /** With `https://` if an endpoint has no scheme and TLS is wanted. */
 export function withScheme(endpoint: string, tls: boolean): string {
-  return tls && !endpoint.includes('://') ? `https://${endpoint}` : endpoint;
+  return tls && !HAS_SCHEME.test(endpoint) ? `https://${endpoint}` : endpoint;
 }
 
 /** Converts an endpoint to a URL; it may have the form HOST:PORT. */
 export function endpointUrl(endpoint: string, tls: boolean): string {
-  return endpoint.includes('://') ? endpoint : `${tls ? 'https' : 'http'}://${endpoint}`;
+  return HAS_SCHEME.test(endpoint) ? endpoint : `${tls ? 'https' : 'http'}://${endpoint}`;
+}
+
+/** The client URLs of members that may be dialled: no sockets, and none without TLS if a given endpoint has it. */
+export function memberEndpoints(
+  members: readonly { clientUrls: readonly string[] }[],
+  given: readonly string[],
+): string[] {
+  const scheme = given.some((endpoint) => /^(https|wss|unixs):/.test(endpoint)) ? 'https:' : 'http';
+  return members.flatMap(({ clientUrls }) => clientUrls).filter((url) => url.startsWith(scheme));
 }
 
 /**

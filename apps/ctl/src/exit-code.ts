@@ -1,6 +1,7 @@
 // The exit codes, which are etcdctl's, and the error that ends a run with one of them. Every error is one line on
 // stderr, `Error: ...`.
 import { ClientError } from '@understudy/client';
+import { shortened, visible } from './output/visible-text.js';
 
 export const ExitCode = {
   ok: 0,
@@ -41,14 +42,20 @@ export function badArgs(message: string): CtlError {
 /** The client's message for a call that timed out, with the cause. */
 const TOOK_TOO_LONG = /^the call took longer than \d+ ms(?:: (.*))?$/s;
 
+/** An error may repeat its input, which can be megabytes long. */
+const MAX_ERROR_CHARACTERS = 2000;
+
 /** The text for a failure. A timeout is reported as in etcdctl, followed by its cause if that is known. */
 export function describeError(error: unknown): string {
+  return visible(shortened(wholeText(error), MAX_ERROR_CHARACTERS).replaceAll('\n', ' '));
+}
+
+function wholeText(error: unknown): string {
   if (error instanceof ClientError && error.code === 'DEADLINE_EXCEEDED') {
     const [, reason] = TOOK_TOO_LONG.exec(error.message) ?? [];
-    return `context deadline exceeded${reason === undefined ? '' : ` (${reason.replaceAll('\n', ' ')})`}`;
+    return `context deadline exceeded${reason === undefined ? '' : ` (${reason})`}`;
   }
-  const text = error instanceof Error ? error.message : String(error);
-  return text.replaceAll('\n', ' ');
+  return error instanceof Error ? error.message : String(error);
 }
 
 export function exitCodeOf(error: unknown): number {

@@ -1,13 +1,14 @@
 // The flags that every command takes, and the client and printer that follow from them. For a flag that is not given,
 // the environment is read: UNDERSTUDYCTL_<FLAG>, then ETCDCTL_<FLAG>, so that a shell set up for etcdctl works
 // unchanged.
-import { Client, type Credentials, EtcdGateway, type TlsOptions } from '@understudy/client';
+import { Client, type ClientOptions, type Credentials, EtcdGateway, type TlsOptions } from '@understudy/client';
 import { parseDuration } from '@understudy/membership';
 import { readCertificates, readKeyPair, type TextFileError } from '@understudy/text-files';
 import { type Command, Option } from 'commander';
 import { discoverEndpoints, withScheme } from './client-endpoints.js';
 import { badArgs, CtlError, ExitCode } from './exit-code.js';
 import { type Io, lineWriter } from './io.js';
+import { integerFlag } from './number-argument.js';
 import { createPrinter, FORMATS } from './output/formats.js';
 import type { Printer } from './output/printer.js';
 import { askPassword } from './password.js';
@@ -31,6 +32,8 @@ interface RawFlags {
   insecureSkipTlsVerify?: boolean;
   user?: string;
   password?: string | boolean;
+  authJwtToken?: string;
+  maxRequestBytes?: string;
 }
 
 export interface GlobalFlags {
@@ -46,23 +49,34 @@ export interface GlobalFlags {
   readonly user: string;
   /** Undefined if the user must type it, which happens only if there is a user name. */
   readonly password: string | undefined;
+  /** Empty if there is none. It counts before a user. */
+  readonly token: string;
+  /** The most that is read from stdin for one request. */
+  readonly maxRequestBytes: number;
 }
 
 const DEFAULT_ENDPOINT = '127.0.0.1:2379';
+/** Far above the default of a server, which refuses what is too large for it. */
+const DEFAULT_REQUEST_BYTES = 64 * 1024 * 1024;
 
 export function addGlobalFlags(program: Command): void {
   program
     .addOption(
-      new Option('--endpoints <list>', `client endpoints, comma separated (default: ${DEFAULT_ENDPOINT})`).argParser(
-        endpointList,
-      ),
+      new Option(
+        '--endpoints <list>',
+        `host:port, URLs or unix://PATH, comma separated (default: ${DEFAULT_ENDPOINT})`,
+      ).argParser(endpointList),
     )
     .option('-w, --write-out <format>', `output format: ${FORMATS.join(', ')} (default: simple)`)
     .option('--hex', 'print keys and values as hex escapes')
     .option('--dial-timeout <duration>', 'how long one connection attempt may take (default: 2s)')
     .option('--command-timeout <duration>', 'how long a command may take, except watch and keep-alive (default: 5s)')
-    .option('--keepalive-time <duration>', 'silence after which a connection is pinged (default: 2s)')
-    .option('--keepalive-timeout <duration>', 'taken for etcdctl; a connection is closed after as much silence again')
+    .option(
+      '--keepalive-time <duration>',
+      'a silent connection is pinged after this time, and closed after twice as much (default: 2s)',
+    )
+    .option('--keepalive-timeout <duration>', 'accepted as in etcdctl, without effect')
+    .option('--max-request-bytes <bytes>', 'the most that put and txn read from stdin (default: 64 MiB)')
     .option('--debug', 'print the flags of this run on stderr')
     .option('-d, --discovery-srv <domain>', 'endpoints by DNS, from SRV records')
     .option('--discovery-srv-name <name>', 'a suffix of the service that is looked up')
@@ -75,7 +89,8 @@ export function addGlobalFlags(program: Command): void {
     .option('--key <file>', 'key of the client certificate')
     .option('--insecure-skip-tls-verify', 'do not verify the server certificate (for tests only)')
     .option('--user <name[:password]>', 'who to authenticate as; without a password it is asked for')
-    .option('--password <password>', 'the password, when --user has none');
+    .option('--password <password>', 'the password, if --user has none')
+    .option('--auth-jwt-token <token>', 'authenticate by a JSON Web Token instead of a user');
 }
 
 function endpointList(text: string, previous: string[] | undefined): string[] {
@@ -96,7 +111,10 @@ export function resolveGlobalFlags(command: Command, env: Io['env']): GlobalFlag
     return durationFlag(name, text(name, given, fallback));
   };
   const given = flags.endpoints ?? endpointList(text('endpoints', undefined, DEFAULT_ENDPOINT), undefined);
-  const [user = '', ...rest] = text('user', flags.user, '').split(':');
+  const token = text('auth-jwt-token', flags.authJwtToken, '').trim();
+  const maxRequestBytes = integerFlag('max-request-bytes')(text('max-request-bytes', flags.maxRequestBytes, '0'));
+  if (maxRequestBytes < 0) throw badArgs(`--max-request-bytes is ${maxRequestBytes}; it cannot be negative`);
+  const [user = '', ...rest] = (token === '' ? text('user', flags.user, '') : '').split(':');
   const secured = ['cacert', 'cert', 'key'].some((name) => text(name, flags[name as 'cert'], '') !== '');
   const on = (name: string, value: boolean | undefined): boolean => {
     return value ?? fromEnvironment(env, name)?.toLowerCase() !== 'false';
@@ -124,6 +142,8 @@ export function resolveGlobalFlags(command: Command, env: Io['env']): GlobalFlag
     },
     user,
     password: rest.length > 0 ? rest.join(':') : (givenPassword(flags) ?? fromEnvironment(env, 'password')),
+    token,
+    maxRequestBytes: maxRequestBytes || DEFAULT_REQUEST_BYTES,
   };
 }
 
@@ -178,25 +198,31 @@ function durationFlag(flag: string, text: string): number {
 export function printerFor(flags: GlobalFlags, io: Io, valueOnly = false): Printer {
   const options = { hex: flags.hex, valueOnly };
   const write = (bytes: Uint8Array): void => io.stdout(bytes);
-  const output = { line: lineWriter(io.stdout), errorLine: lineWriter(io.stderr), write };
+  const output = { line: lineWriter(io.stdout), errorLine: lineWriter(io.stderr), write, columns: io.columns };
   return createPrinter(flags.writeOut, output, options);
 }
 
 /** A command may request the whole key space. */
 const MAX_ANSWER_BYTES = 1024 ** 3;
 
-/** A client for these endpoints only: it looks for neither the leader nor other members. */
-export function clientFor(flags: GlobalFlags, endpoints: readonly string[] = flags.endpoints): Client {
+/** A client for these endpoints. It looks for other members only if those that it reaches do not vote. */
+export function clientFor(
+  flags: GlobalFlags,
+  endpoints: readonly string[] = flags.endpoints,
+  options: ClientOptions = {},
+): Client {
   return new Client(
-    { endpoints, ...proofFor(flags) },
+    { endpoints, ...proofFor(flags), token: flags.token === '' ? undefined : flags.token },
     {
       timeoutMs: flags.commandTimeoutMs,
       dialTimeoutMs: flags.dialTimeoutMs,
       keepAliveMs: Math.max(10, flags.keepAliveMs),
       maxFrameBytes: MAX_ANSWER_BYTES,
       followLeader: false,
-      // A single endpoint means exactly that member, whatever its role.
+      // A single endpoint gets whatever it serves, as a learner does serializable reads.
       excludeLearners: endpoints.length > 1,
+      findVoters: true,
+      ...options,
     },
   );
 }

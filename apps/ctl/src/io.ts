@@ -16,6 +16,8 @@ export interface Io {
   stderr(bytes: Uint8Array): void;
   /** Asks the user for a secret without showing it; undefined if there is no terminal. */
   readonly askSecret?: (prompt: string) => Promise<string>;
+  /** The width of the terminal; undefined if stdout is none. */
+  readonly columns?: number;
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Aborted when the user interrupts, so that commands that run until then can end cleanly. */
   readonly interrupted: AbortSignal;
@@ -41,17 +43,42 @@ export function drainedOf(stream: Writable, interrupted: AbortSignal): () => Pro
   };
 }
 
+/** The most bytes of a line that is no request: a password, or a watch. */
+export const MAX_LINE_BYTES = 1024 * 1024;
+
+export interface InputLimit {
+  readonly bytes: number;
+  /** Of all of stdin, which is one request, or of each line. */
+  readonly of: 'request' | 'line';
+}
+
+/** The content of stdin. @throws CtlError as soon as the limit is passed; the rest is not read */
+export async function* readLimited(io: Io, { bytes, of }: InputLimit): AsyncGenerator<Buffer, void, void> {
+  let count = 0;
+  for await (const piece of io.stdin) {
+    const chunk = Buffer.from(piece as Uint8Array);
+    const lineEnd = of === 'line' ? chunk.indexOf('\n') : -1;
+    count += lineEnd < 0 ? chunk.length : lineEnd;
+    if (count > bytes) {
+      const text = `standard input: a ${of} has at most ${bytes} bytes`;
+      throw new CtlError(ExitCode.invalidInput, of === 'line' ? text : `${text}; see --max-request-bytes`);
+    }
+    if (lineEnd >= 0) count = chunk.length - chunk.lastIndexOf('\n') - 1;
+    yield chunk;
+  }
+}
+
 /** Everything on stdin. */
-export async function readAll(io: Io): Promise<Buffer> {
+export async function readAll(io: Io, maxBytes: number): Promise<Buffer> {
   const chunks: Buffer[] = [];
-  for await (const chunk of io.stdin) chunks.push(Buffer.from(chunk as Uint8Array));
+  for await (const chunk of readLimited(io, { bytes: maxBytes, of: 'request' })) chunks.push(chunk);
   return Buffer.concat(chunks);
 }
 
 /** The lines of a text on stdin, each as soon as it is complete, without its end. */
-export async function* readLines(io: Io): AsyncGenerator<string, void, void> {
+export async function* readLines(io: Io, limit: InputLimit): AsyncGenerator<string, void, void> {
   try {
-    yield* decodeLines(io.stdin);
+    yield* decodeLines(readLimited(io, limit));
   } catch (cause) {
     if (!(cause instanceof TextFileError)) throw cause;
     throw new CtlError(ExitCode.invalidInput, `standard input: ${cause.message}`, { cause });
@@ -60,7 +87,7 @@ export async function* readLines(io: Io): AsyncGenerator<string, void, void> {
 
 /** The first line on stdin; undefined if there is none. */
 export async function readLine(io: Io): Promise<string | undefined> {
-  for await (const line of readLines(io)) return line;
+  for await (const line of readLines(io, { bytes: MAX_LINE_BYTES, of: 'line' })) return line;
   return undefined;
 }
 

@@ -33,15 +33,20 @@ for (const output of [process.stdout, process.stderr]) {
   });
 }
 
+let readsStdin = false;
 process.exitCode = await run(args, {
   // Opened only by a command that reads it.
   get stdin() {
+    readsStdin = true;
     return process.stdin;
   },
   stdout: (bytes) => void process.stdout.write(bytes),
   drained: drainedOf(process.stdout, interrupted.signal),
   stderr: (bytes) => void process.stderr.write(bytes),
   ...(process.stdin.isTTY === true ? { askSecret } : {}),
+  ...(process.stdout.isTTY === true && process.stdout.columns > 0 ? { columns: process.stdout.columns } : {}),
   env: process.env,
   interrupted: interrupted.signal,
 });
+// A terminal or a pipe that stays open would keep the process running.
+if (readsStdin) process.stdin.destroy();

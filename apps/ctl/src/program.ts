@@ -1,5 +1,6 @@
 // The command line: all commands with their flags, and one run of it from arguments to exit code.
 import { Command, CommanderError } from 'commander';
+import { commandWords } from './called-command.js';
 import { addAlarmCommands } from './commands/alarm.js';
 import { addAuthCommands } from './commands/auth.js';
 import { addCheckCommands } from './commands/check.js';
@@ -17,6 +18,7 @@ import { addMoveLeaderCommand } from './commands/move-leader.js';
 import { addRecoverCommand } from './commands/recover.js';
 import { addRoleCommands } from './commands/role.js';
 import { addSnapshotCommands } from './commands/snapshot.js';
+import { addStatusCommand } from './commands/status.js';
 import { addTxnCommand } from './commands/txn.js';
 import { addUserCommands } from './commands/user.js';
 import { addVersionCommand } from './commands/version.js';
@@ -25,8 +27,10 @@ import { addWatchCommand } from './commands/watch.js';
 import { badArgs, CtlError, describeError, ExitCode, exitCodeOf } from './exit-code.js';
 import { addGlobalFlags } from './global-flags.js';
 import { goStyleArguments } from './go-style-arguments.js';
+import { addHelpCommand, type CommandPath, commandAt, configureHelp } from './help.js';
 import { type Io, lineWriter } from './io.js';
 import type { RunContext } from './run-context.js';
+import { unknownCommand, unknownFlag } from './suggestions.js';
 import { versionText } from './version.js';
 
 const NAME = 'understudyctl';
@@ -34,9 +38,11 @@ const NAME = 'understudyctl';
 export function buildProgram(context: RunContext): Command {
   const { io } = context;
   const program = new Command(NAME).description('the command line of Understudy, in the shape of etcdctl');
+  configureHelp(program, io.columns);
   program.version(versionText(), '--version', 'print the version of this tool and of its API');
-  program.exitOverride().showHelpAfterError(false).helpCommand(true);
-  program.configureHelp({ showGlobalOptions: true, subcommandTerm: (command) => command.name() });
+  // The command `version` is listed.
+  program.options.at(-1)?.hideHelp();
+  program.exitOverride().showHelpAfterError(false);
   program.configureOutput({
     writeOut: (text) => io.stdout(Buffer.from(text)),
     // Errors are printed once, at the end of the run.
@@ -47,6 +53,7 @@ export function buildProgram(context: RunContext): Command {
   addTxnCommand(program, context);
   addWatchCommand(program, context);
   addLeaseCommands(program, context);
+  addStatusCommand(program, context);
   addMemberCommands(program, context);
   addEndpointCommands(program, context);
   addMoveLeaderCommand(program, context);
@@ -65,16 +72,12 @@ export function buildProgram(context: RunContext): Command {
   addWalCommands(program, context);
   addRecoverCommand(program, context);
   addVersionCommand(program, context);
+  addHelpCommand(program);
   program
     .argument('[words...]')
     .usage('<command> [options]')
     .action((words: string[]) => {
-      if (words[0] === 'migrate') {
-        throw badArgs("migrate: there is no v2 store here; move keys from an etcd with etcdctl's make-mirror");
-      }
-      if (words.length > 0) {
-        throw new CtlError(ExitCode.error, `unknown command ${JSON.stringify(words[0])} for "${NAME}"; see --help`);
-      }
+      if (words[0] !== undefined) throw unknownCommand(program, words[0]);
       program.outputHelp();
     });
   return program;
@@ -88,25 +91,37 @@ export function buildProgram(context: RunContext): Command {
 export async function run(args: readonly string[], io: Io): Promise<number> {
   const { words, execWords } = goStyleArguments(args);
   const context: RunContext = { io, execWords, exitCode: ExitCode.ok };
+  const program = buildProgram(context);
+  const called = commandAt(program, commandWords(words));
   try {
     // Node has replaced bytes that are not UTF-8, so wrong bytes would be written.
     const damaged = args.find((word) => word.includes('\ufffd'));
     if (damaged !== undefined) throw badArgs(`${JSON.stringify(damaged)} is not UTF-8; put takes any bytes from stdin`);
-    await buildProgram(context).parseAsync(words, { from: 'user' });
+    refuseUnknownCommand(called);
+    await program.parseAsync(words, { from: 'user' });
     return context.exitCode;
   } catch (error) {
-    if (error instanceof CommanderError) return commanderFailed(error, io);
+    if (error instanceof CommanderError) return commanderFailed(error, called.command, io);
     const prefix = error instanceof CtlError && error.cause === 'program' ? '' : 'Error: ';
     lineWriter(io.stderr)(`${prefix}${describeError(error)}`);
     return exitCodeOf(error);
   }
 }
 
+// Before the parse, which would blame the flags of a mistyped command.
+function refuseUnknownCommand({ command, rest: [word] }: CommandPath): void {
+  if (word === undefined || command.commands.length === 0) return;
+  if (command.parent === null && word === 'migrate') {
+    throw badArgs("migrate: there is no v2 store here; move keys from an etcd with etcdctl's make-mirror");
+  }
+  throw unknownCommand(command, word);
+}
+
 // Help and similar output end the parse with exit code 0; otherwise the command line is invalid.
-function commanderFailed(error: CommanderError, io: Io): number {
+function commanderFailed(error: CommanderError, command: Command, io: Io): number {
   if (error.exitCode === 0) return ExitCode.ok;
   const flag = /^error: unknown option '([^']*)'/.exec(error.message)?.[1];
-  const text = flag === undefined ? error.message.replace(/^error: /, '') : `unknown flag: ${flag}`;
-  lineWriter(io.stderr)(`Error: ${text.split('\n')[0]}`);
+  const text = flag === undefined ? error.message.replace(/^error: /, '') : unknownFlag(command, flag);
+  lineWriter(io.stderr)(`Error: ${describeError(text)}`);
   return ExitCode.error;
 }

@@ -1,6 +1,8 @@
 // The context of a command: its flags, a printer, and a client that is closed when the command is done.
-import type { Client } from '@understudy/client';
+import { type Client, ClientError } from '@understudy/client';
+import { etcdErrorName } from '@understudy/protocol';
 import type { Command } from 'commander';
+import { CtlError, ExitCode } from './exit-code.js';
 import { clientFor, type GlobalFlags, prepareFlags, printerFor, resolveGlobalFlags } from './global-flags.js';
 import type { Io } from './io.js';
 import type { Printer } from './output/printer.js';
@@ -43,8 +45,27 @@ export async function withClient(
   if (!keepOpen) interrupted.addEventListener('abort', interrupt, { once: true });
   try {
     await body({ flags, printer, client });
+  } catch (error) {
+    throw await explained(error, client);
   } finally {
     interrupted.removeEventListener('abort', interrupt);
     await client.close();
   }
+}
+
+const DIAGNOSIS_MS = 500;
+
+/** The error with what to do, if the member that was asked is up and not to blame. */
+async function explained(error: unknown, client: Client): Promise<unknown> {
+  if (!(error instanceof ClientError) || error.endpoint === undefined) return error;
+  const { endpoint, message, code } = error;
+  const told = (text: string): CtlError => new CtlError(ExitCode.error, text, { cause: error });
+  if (etcdErrorName(message) === 'notSupportedForLearner') {
+    return told(`${message} (${endpoint} is a learner, and no voter was reached; name one in --endpoints)`);
+  }
+  if (code !== 'DEADLINE_EXCEEDED' || !message.endsWith('has not answered')) return error;
+  const status = await client.maintenance.status(endpoint, { timeoutMs: DIAGNOSIS_MS }).catch(() => undefined);
+  if (status === undefined) return error;
+  const state = status.leader === 0 ? 'has no leader' : 'did not finish the call in time';
+  return told(`context deadline exceeded (${endpoint} is up, but ${state}; see "ctl status")`);
 }

@@ -13,7 +13,7 @@ import { CtlError, ExitCode } from './exit-code.js';
 import { parseInt64, saturate } from './number-argument.js';
 import { quoted } from './output/byte-text.js';
 
-const QUOTED = /^"(?:[^"\\]|\\.)*"/;
+const QUOTED = /^"[^"\\]*(?:\\.[^"\\]*)*"/;
 const OPERATORS: readonly string[] = ['=', '!=', '>', '<'];
 
 function invalid(message: string): CtlError {
@@ -78,7 +78,7 @@ function comparisonOf(
  */
 export function splitWords(line: string): string[] {
   const words: string[] = [];
-  for (const [word] of line.matchAll(/"(?:[^"\\]|\\.)*"|'[^']*'|\S+/g)) {
+  for (const [word] of line.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"|'[^']*'|\S+/g)) {
     if (word.startsWith("'") && word.endsWith("'") && word.length > 1) {
       words.push(Buffer.from(word.slice(1, -1), 'utf8').toString('latin1'));
     } else if (word.startsWith('"')) {

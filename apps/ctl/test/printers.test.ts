@@ -178,6 +178,7 @@ describe('members', () => {
         'UNDERSTUDY_INITIAL_CLUSTER="n2=http://p:2,n1=http://p:1,n1=http://q:1"',
         'UNDERSTUDY_INITIAL_ADVERTISE_PEER_URLS="http://p:2"',
         'UNDERSTUDY_INITIAL_CLUSTER_STATE="existing"',
+        'UNDERSTUDY_LISTEN_CLIENT_URLS="http://0.0.0.0:2379"',
         '',
       ].join('\n'),
     );

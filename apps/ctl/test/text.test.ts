@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { describeError } from '../src/exit-code.js';
 import { formatDuration } from '../src/go-duration.js';
 import { goStyleArguments } from '../src/go-style-arguments.js';
-import { parseInt64, parseUint64Hex, saturate } from '../src/number-argument.js';
+import { parseInt64, saturate } from '../src/number-argument.js';
 import { quoted } from '../src/output/byte-text.js';
 import { humanBytes } from '../src/output/human-bytes.js';
 import { stringify } from '../src/output/json-value.js';
@@ -29,17 +29,15 @@ describe('numbers', () => {
   it('are 64 bits wide, in decimal or hexadecimal', () => {
     expect(parseInt64('7fffffffffffffff', 16)).toEqual({ ok: true, value: 0x7fff_ffff_ffff_ffffn });
     expect(parseInt64('-12', 10)).toEqual({ ok: true, value: -12n });
-    expect(parseUint64Hex('ffffffffffffffff')).toEqual({ ok: true, value: 0xffff_ffff_ffff_ffffn });
   });
 
-  it('that are none are refused in the words of Go', () => {
-    expect(parseInt64('zz', 16)).toEqual({ ok: false, reason: 'strconv.ParseInt: parsing "zz": invalid syntax' });
+  it('that are none are refused with the reason', () => {
+    expect(parseInt64('zz', 16)).toEqual({ ok: false, reason: '"zz" is not a hexadecimal number' });
     expect(parseInt64('0x12', 16)).toMatchObject({ ok: false });
     expect(parseInt64('9223372036854775808', 10)).toEqual({
       ok: false,
-      reason: 'strconv.ParseInt: parsing "9223372036854775808": value out of range',
+      reason: '"9223372036854775808" does not fit in 64 bits',
     });
-    expect(parseUint64Hex('-1')).toEqual({ ok: false, reason: 'strconv.ParseUint: parsing "-1": invalid syntax' });
   });
 
   it('beyond what a number holds saturate', () => {

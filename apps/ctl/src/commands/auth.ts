@@ -10,7 +10,7 @@ import { commandGroup } from './command-group.js';
 const ROOT = 'root';
 
 export function addAuthCommands(program: Command, context: RunContext): void {
-  const group = commandGroup(program, 'auth', 'whether everybody has to say who it is');
+  const group = commandGroup(program, 'auth', 'turn authentication on or off');
   const line = lineWriter(context.io.stdout);
   const enable = group.command('enable').description('turn authentication on; there must be a user root');
   enable.argument('[words...]').usage('[options]');

@@ -1,8 +1,15 @@
 // completion: scripts for shells. They call this tool with the hidden command `__complete` to get the possible next
 // words.
-import type { Command } from 'commander';
+import { LadderService } from '@understudy/protocol';
+import { Command } from 'commander';
+import { commandWords } from '../called-command.js';
+import { addGlobalFlags, clientFor, resolveGlobalFlags } from '../global-flags.js';
+import { commandAt } from '../help.js';
 import { lineWriter } from '../io.js';
+import { hexId } from '../output/byte-text.js';
+import { FORMATS } from '../output/formats.js';
 import type { RunContext } from '../run-context.js';
+import { flagsOf, subcommandsOf } from '../suggestions.js';
 import { commandGroup } from './command-group.js';
 
 const NAMES = ['understudyctl', 'ctl'] as const;
@@ -48,27 +55,59 @@ export function addCompletionCommands(program: Command, context: RunContext): vo
     command.action(() => context.io.stdout(Buffer.from(script)));
   }
   const complete = program.command('__complete', { hidden: true }).argument('[words...]');
-  complete.action((words: string[]) => {
+  complete.action(async (words: string[]) => {
     const line = lineWriter(context.io.stdout);
-    for (const candidate of candidates(program, words)) line(candidate);
+    const last = words.at(-1) ?? '';
+    const all = await candidates(program, context, words);
+    for (const candidate of [...new Set(all)].sort()) if (candidate.startsWith(last)) line(candidate);
   });
 }
 
-/** The possible values of the last word. Flags are offered only if it begins with a dash. */
-export function candidates(program: Command, words: readonly string[]): string[] {
-  const last = words.at(-1) ?? '';
-  let command = program;
-  for (const word of words.slice(0, -1)) {
-    command = command.commands.find((each) => each.name() === word) ?? command;
-  }
-  const flags = [...command.options, ...(command === program ? [] : program.options)].flatMap(
-    (option) => option.long ?? [],
-  );
-  const all = last.startsWith('-') ? flags : visible(command);
-  return [...new Set(all)].filter((each) => each.startsWith(last)).sort();
+const FLAG_VALUES: Readonly<Record<string, readonly string[]>> = {
+  '--consistency': ['l', 's'],
+  '--load': ['s', 'm', 'l', 'xl'],
+  '--order': ['ASCEND', 'DESCEND'],
+  '--promote': ['manual', 'auto', 'join', 'size', 'failover'],
+  '--sort-by': ['CREATE', 'KEY', 'MODIFY', 'VALUE', 'VERSION'],
+  '--write-out': FORMATS,
+};
+/** A shell waits for the answer. */
+const ASK_MS = 1000;
+
+/** What may stand in the place of the last word. Flags are offered only if it begins with a dash. */
+async function candidates(program: Command, context: RunContext, words: readonly string[]): Promise<readonly string[]> {
+  // bash makes three words of `--flag=value`.
+  const before = words.slice(0, -1).filter((word) => word !== '=');
+  const { command, rest } = commandAt(program, commandWords(before));
+  const options = [...command.options, ...program.options];
+  const flag = options.find(({ short, long }) => before.length > 0 && [short, long].includes(before.at(-1)));
+  if (flag?.required === true) return FLAG_VALUES[flag.long ?? ''] ?? [];
+  if (words.at(-1)?.startsWith('-') === true) return flagsOf(command);
+  const parent = command.name() === 'help' ? commandAt(program, rest).command : command;
+  if (parent.commands.length > 0) return subcommandsOf(parent).map((each) => each.name());
+  return namesOfCluster(command, context, before).catch(() => []);
 }
 
-function visible(command: Command): string[] {
-  const shown = command.createHelp().visibleCommands(command);
-  return shown.map((each) => each.name());
+/** Members or settings of the policy, if the command takes them. No password is asked for. */
+async function namesOfCluster(command: Command, { io }: RunContext, before: readonly string[]): Promise<string[]> {
+  const takesMember = command.usage().includes('<name or id>');
+  const takesSettings = /name=value|\[name\.\.\.\]/.test(command.usage());
+  if (!takesMember && !takesSettings) return [];
+  const typed = new Command().exitOverride().configureOutput({ writeErr: () => {} });
+  addGlobalFlags(typed);
+  typed.parseOptions([...before]);
+  const flags = resolveGlobalFlags(typed, io.env);
+  if (flags.user !== '' && flags.password === undefined) return [];
+  const client = clientFor({ ...flags, commandTimeoutMs: ASK_MS });
+  try {
+    if (takesMember) {
+      const { members } = await client.cluster.memberList();
+      // A shell inserts the word as it is.
+      return members.map(({ id, name }) => (/^[\w.-]+$/.test(name) ? name : hexId(id)));
+    }
+    const { settings } = await client.call(LadderService.methods.policyGet, {});
+    return settings.map(({ name }) => (command.usage().includes('=') ? `${name}=` : name));
+  } finally {
+    await client.close();
+  }
 }

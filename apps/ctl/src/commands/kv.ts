@@ -2,6 +2,7 @@
 import { KVService } from '@understudy/protocol';
 import type { Command } from 'commander';
 import { badArgs, CtlError, ExitCode } from '../exit-code.js';
+import { resolveGlobalFlags } from '../global-flags.js';
 import { readAll } from '../io.js';
 import { parseInt64, saturate } from '../number-argument.js';
 import { type RunContext, withClient } from '../run-context.js';
@@ -32,7 +33,9 @@ function addPut(program: Command, context: RunContext): void {
   addPutFlags(command.argument('[words...]').usage('[options] <key> [value]'));
   command.action(async (words: string[], flags: PutFlags) => {
     const fromStdin = words.length === 1 && flags.ignoreValue !== true;
-    const input = fromStdin ? await readAll(context.io) : undefined;
+    const input = fromStdin
+      ? await readAll(context.io, resolveGlobalFlags(command, context.io.env).maxRequestBytes)
+      : undefined;
     // An empty stdin is no value; for an empty value, the argument is ''.
     const request = putRequest(words, flags, utf8Bytes, input?.length === 0 ? undefined : input);
     await withClient(context, command, async ({ client, printer }) => {
@@ -71,14 +74,17 @@ function addDel(program: Command, context: RunContext): void {
 }
 
 function addCompaction(program: Command, context: RunContext): void {
-  const command = program.command('compaction').description('forget the history of keys before a revision');
+  const command = program
+    .command('compaction')
+    .alias('compact')
+    .description('forget the history of keys before a revision');
   command.argument('[words...]').usage('[options] <revision>');
   command.option('--physical', 'wait until the space is given back');
   command.action(async (words: string[], flags: { physical?: boolean }) => {
     const [word] = words;
     if (word === undefined || words.length > 1) throw badArgs('compaction command needs 1 argument');
     const revision = parseInt64(word, 10);
-    if (!revision.ok) throw new CtlError(ExitCode.error, revision.reason);
+    if (!revision.ok) throw new CtlError(ExitCode.error, `bad revision (${revision.reason})`);
     await withClient(context, command, async ({ client, printer }) => {
       const request = { revision: saturate(revision.value), physical: flags.physical ?? false };
       printer.compaction(request.revision, await client.call(methods.compact, request));

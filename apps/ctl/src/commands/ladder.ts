@@ -2,7 +2,8 @@
 import { DrainResponse, LadderService, PauseResponse, PolicyGetResponse, ResumeResponse } from '@understudy/protocol';
 import type { Command } from 'commander';
 import { badArgs } from '../exit-code.js';
-import { integerFlag, memberIdArgument } from '../number-argument.js';
+import { memberIdOf, memberWord } from '../member-argument.js';
+import { integerFlag } from '../number-argument.js';
 import { hexId } from '../output/byte-text.js';
 import { planReport, policyReport, standbyReport, statusReport } from '../output/ladder-reports.js';
 import type { Report } from '../output/report.js';
@@ -34,10 +35,10 @@ function noArguments(words: readonly string[], name: string): void {
 }
 
 function addClusterStatus(program: Command, context: RunContext): void {
-  const group = commandGroup(program, 'cluster', 'the cluster as a whole');
+  const group = commandGroup(program, 'cluster', 'the status of the cluster, for scripts');
   const command = group
     .command('status')
-    .description('quorum, failure tolerance, every member, and what the leader is about to do and why');
+    .description('the leader\'s view and its last hundred actions, as lines for scripts; people use "status"');
   command.argument('[words...]').usage('[options]');
   command.action(async (words: string[]) => {
     noArguments(words, 'cluster status');
@@ -74,10 +75,11 @@ function addDrain(program: Command, context: RunContext): void {
   const command = program
     .command('drain')
     .description('have a member replaced and removed as soon as that costs no failure tolerance');
-  command.argument('[words...]').usage('[options] <memberID>').option('--cancel', 'let it stay after all');
+  command.argument('[words...]').usage('[options] <name or id>').option('--cancel', 'let it stay after all');
   command.action(async (words: string[], { cancel = false }: { cancel?: boolean }) => {
-    const id = memberIdArgument(words);
+    const word = memberWord(words);
     await reporting(context, command, async ({ client }) => {
+      const id = await memberIdOf(client, word);
       const answer = await client.call(methods.drain, { id, cancel });
       const lines = [`Member ${hexId(id)} ${cancel ? 'stays' : 'is drained'}`];
       return { type: DrainResponse, answer, lines, tables: [] };

@@ -9,7 +9,7 @@ import { type CommandScope, type RunContext, withClient } from '../run-context.j
 import { commandGroup } from './command-group.js';
 
 export function addLeaseCommands(program: Command, context: RunContext): void {
-  const group = commandGroup(program, 'lease', 'leases: time that keys live');
+  const group = commandGroup(program, 'lease', 'leases, whose keys are deleted when they expire');
   addGrant(group, context);
   addRevoke(group, context);
   addTimeToLive(group, context);

@@ -100,6 +100,7 @@ function destinationFlags(global: GlobalFlags, flags: MirrorFlags): GlobalFlags 
     tls: { cacert, cert, key, insecure: flags.destInsecureSkipTlsVerify ?? false },
     user,
     password: rest.length > 0 ? rest.join(':') : flags.destPassword,
+    token: '',
   };
 }
 

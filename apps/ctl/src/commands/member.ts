@@ -13,9 +13,12 @@ import {
 } from '@understudy/protocol';
 import type { Command } from 'commander';
 import { badArgs } from '../exit-code.js';
-import { memberIdArgument } from '../number-argument.js';
+import { lineWriter } from '../io.js';
+import { memberIdOf, memberWord } from '../member-argument.js';
+import { addressProblems, urlList } from '../member-urls.js';
 import { hexId } from '../output/byte-text.js';
-import { joinEnvironment } from '../output/simple.js';
+import { joinEnvironment, type Newcomer } from '../output/join-environment.js';
+import { visible } from '../output/visible-text.js';
 import { type CommandScope, type RunContext, withClient } from '../run-context.js';
 import { commandGroup } from './command-group.js';
 import { CONSISTENCY, type ConsistencyFlag, isSerializable } from './consistency-flag.js';
@@ -49,6 +52,7 @@ function addList(group: Command, context: RunContext): void {
 
 interface PeerUrlFlags {
   peerUrls?: string;
+  clientUrls?: string;
 }
 
 interface AddFlags extends PeerUrlFlags {
@@ -59,34 +63,75 @@ interface AddFlags extends PeerUrlFlags {
   zone?: string;
 }
 
-const PEER_URLS = ['--peer-urls <list>', 'peer urls of the member, comma separated'] as const;
+const PEER_URLS = ['--peer-urls <list>', 'where other members reach it: http://HOST:PORT, comma separated'] as const;
+const CLIENT_URLS = [
+  '--client-urls <list>',
+  'where clients reach it (default: the host of its peer URL, the port of the others)',
+] as const;
+
+const ADD_HELP = `
+Example:
+  ctl member add n4 --learner --peer-urls=http://10.0.0.4:2380 | grep ^UNDERSTUDY_ > n4.env
+  set -a; . ./n4.env; understudy      # on the new machine
+  ctl member promote n4               # when "ctl status" shows it in sync
+`;
 
 function addAdd(group: Command, context: RunContext): void {
   const command = group
     .command('add')
-    .description('add a member that votes once it is in sync; start it afterwards with the environment printed');
+    .description('add a member that votes once it is in sync, and print the environment that starts it');
   command
     .argument('[words...]')
     .usage('[options] <name>')
     .option(...PEER_URLS)
+    .option(...CLIENT_URLS)
     .option('--learner', 'add it as a learner: it gets the log and does not vote until it is promoted')
     .option('--reader', 'add it as a reader: it gets the log, serves reads and never votes')
     .option('--voter', 'add it as a voter that counts in the quorum at once')
     .option('--promote <when>', 'of a learner: manual, auto, or some of join,size,failover (default: manual)')
-    .option('--zone <name>', 'machines of one zone may fail together');
+    .option('--zone <name>', 'machines of one zone may fail together')
+    .addHelpText('after', ADD_HELP);
   command.action(async (words: string[], flags: AddFlags) => {
     const [name] = words;
     if (name === undefined) throw badArgs('member name not provided');
     if (words.length > 1) throw badArgs('too many arguments');
     const peerUrls = peerUrlList(flags);
+    const newcomer = newcomerOf(name, flags);
     const role = addedRole(flags);
     await withClient(context, command, async ({ client, printer }) => {
       const answer = isEtcds(flags)
         ? await client.call(methods.memberAdd, { peerUrls, isLearner: role === AddedRole.LEARNER })
         : await addByLadder({ client }, { peerUrls, role, promote: flags.promote ?? '', zone: flags.zone ?? '' });
-      printer.memberAdd(name, answer);
+      printer.memberAdd(name, answer, newcomer.clientUrls);
+      warn(context, startNotes(newcomer, answer));
     });
   });
+}
+
+/** @throws CtlError if no server would start with this name or these URLs */
+function newcomerOf(name: string, { clientUrls }: PeerUrlFlags): Newcomer {
+  if (name === '' || name !== visible(name.trim()) || /[,=]/.test(name)) {
+    throw badArgs(
+      `${JSON.stringify(name)} cannot be a name: it must have no comma, "=", control character or space at its ends`,
+    );
+  }
+  return { name, clientUrls: urlList('client-urls', clientUrls) };
+}
+
+/** What the printed environment cannot provide. */
+function startNotes(newcomer: Newcomer, answer: MemberAddResponse): string[] {
+  const urls = (kind: 'peerUrls' | 'clientUrls'): string[] => answer.members.flatMap((member) => member[kind]);
+  const hasTls = (list: readonly string[]): boolean => list.some((url) => url.startsWith('https:'));
+  const files = [
+    ...(hasTls(urls('peerUrls')) ? ['--peer-cert-file, --peer-key-file, --peer-trusted-ca-file'] : []),
+    ...(hasTls([...urls('clientUrls'), ...(newcomer.clientUrls ?? [])]) ? ['--cert-file, --key-file'] : []),
+  ];
+  const tls = `the cluster uses TLS, so ${newcomer.name} also needs the flags for it, as the others have them: ${files.join(', ')}`;
+  return [...addressProblems(answer.members), ...(files.length > 0 ? [tls] : [])];
+}
+
+function warn({ io }: RunContext, warnings: readonly string[]): void {
+  for (const warning of warnings) lineWriter(io.stderr)(`Warning: ${visible(warning)}`);
 }
 
 /** True if etcd's own method can express the request. */
@@ -117,10 +162,11 @@ function asEtcds({ id, name, peerUrls, clientUrls, role }: LadderMember): Member
 
 function addPromote(group: Command, context: RunContext): void {
   const command = group.command('promote').description('make a learner that has caught up a voter');
-  command.argument('[words...]').usage('[options] <memberID>');
+  command.argument('[words...]').usage('[options] <name or id>');
   command.action(async (words: string[]) => {
-    const id = memberIdArgument(words);
+    const word = memberWord(words);
     await withClient(context, command, async (scope) => {
+      const id = await memberIdOf(scope.client, word);
       scope.printer.memberPromote(id, await promote(scope, id));
     });
   });
@@ -139,10 +185,11 @@ async function promote({ client }: CommandScope, id: number): Promise<MemberProm
 
 function addDemote(group: Command, context: RunContext): void {
   const command = group.command('demote').description('make a voter a learner, which only a command promotes again');
-  command.argument('[words...]').usage('[options] <memberID>');
+  command.argument('[words...]').usage('[options] <name or id>');
   command.action(async (words: string[]) => {
-    const id = memberIdArgument(words);
+    const word = memberWord(words);
     await withClient(context, command, async ({ client, printer }) => {
+      const id = await memberIdOf(client, word);
       const answer = await client.call(ladder.memberDemote, { id });
       const lines = [done(id, answer.changed ? 'demoted in' : 'does not vote in', answer.header)];
       printer.report({ type: DemoteMemberResponse, answer, lines, tables: [] });
@@ -158,21 +205,25 @@ function addReplace(group: Command, context: RunContext): void {
     );
   command
     .argument('[words...]')
-    .usage('[options] <memberID> [name]')
+    .usage('[options] <name or id> [new name]')
     .option(...PEER_URLS)
+    .option(...CLIENT_URLS)
     .option('--zone <name>', 'of the machine that comes');
   command.action(async (words: string[], flags: PeerUrlFlags & { zone?: string }) => {
-    const id = memberIdArgument(words.slice(0, 1));
+    const word = memberWord(words.slice(0, 1));
     const [, name] = words;
     if (words.length > 2) throw badArgs('too many arguments');
     const peerUrls = flags.peerUrls === undefined ? [] : peerUrlList(flags);
     if (peerUrls.length > 0 && name === undefined) throw badArgs('name of the new member not provided');
+    const newcomer = name === undefined ? undefined : newcomerOf(name, flags);
     await withClient(context, command, async ({ client, printer }) => {
+      const id = await memberIdOf(client, word);
       const answer = await client.call(ladder.memberReplace, { id, peerUrls, zone: flags.zone ?? '' });
       const lines = [done(id, 'is replaced in', answer.header)];
-      if (answer.member !== undefined && name !== undefined) {
+      if (answer.member !== undefined && newcomer !== undefined) {
         const added = { header: answer.header, member: asEtcds(answer.member), members: answer.members.map(asEtcds) };
-        lines.push(done(answer.member.id, 'added to', answer.header), '', ...joinEnvironment(name, added));
+        lines.push(done(answer.member.id, 'added to', answer.header), '', ...joinEnvironment(newcomer, added));
+        warn(context, startNotes(newcomer, added));
       }
       printer.report({ type: ReplaceMemberResponse, answer, lines, tables: [] });
     });
@@ -185,10 +236,11 @@ function done(id: number, what: string, header: ResponseHeader | undefined): str
 
 function addRemove(group: Command, context: RunContext): void {
   const command = group.command('remove').description('remove a member');
-  command.argument('[words...]').usage('[options] <memberID>');
+  command.argument('[words...]').usage('[options] <name or id>');
   command.action(async (words: string[]) => {
-    const id = memberIdArgument(words);
+    const word = memberWord(words);
     await withClient(context, command, async ({ client, printer }) => {
+      const id = await memberIdOf(client, word);
       printer.memberRemove(id, await client.call(methods.memberRemove, { id }));
     });
   });
@@ -198,19 +250,22 @@ function addUpdate(group: Command, context: RunContext): void {
   const command = group.command('update').description('change the peer urls of a member');
   command
     .argument('[words...]')
-    .usage('[options] <memberID>')
+    .usage('[options] <name or id>')
     .option(...PEER_URLS);
   command.action(async (words: string[], flags: PeerUrlFlags) => {
-    const id = memberIdArgument(words);
+    const word = memberWord(words);
     const peerUrls = peerUrlList(flags);
     await withClient(context, command, async ({ client, printer }) => {
-      printer.memberUpdate(id, await client.call(methods.memberUpdate, { id, peerUrls }));
+      const id = await memberIdOf(client, word);
+      const answer = await client.call(methods.memberUpdate, { id, peerUrls });
+      printer.memberUpdate(id, answer);
+      warn(context, addressProblems(answer.members));
     });
   });
 }
 
-function peerUrlList({ peerUrls = '' }: PeerUrlFlags): string[] {
-  const urls = peerUrls.split(',').filter((url) => url !== '');
+function peerUrlList({ peerUrls }: PeerUrlFlags): string[] {
+  const urls = urlList('peer-urls', peerUrls);
   if (urls.length === 0) throw badArgs('member peer urls not provided');
   return urls;
 }

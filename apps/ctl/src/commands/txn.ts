@@ -2,6 +2,7 @@
 import { KVService, type RequestOp, type TxnRequest } from '@understudy/protocol';
 import { Command } from 'commander';
 import { badArgs, CtlError, ExitCode } from '../exit-code.js';
+import { resolveGlobalFlags } from '../global-flags.js';
 import { type Io, lineWriter, readLines } from '../io.js';
 import { type RunContext, withClient } from '../run-context.js';
 import { parseComparison, splitWords } from '../txn-grammar.js';
@@ -24,7 +25,8 @@ export function addTxnCommand(program: Command, context: RunContext): void {
   command.addHelpText('after', HELP);
   command.action(async (words: string[], flags: { interactive?: boolean }) => {
     if (words.length > 0) throw badArgs('txn command does not accept argument');
-    const request = await readTransaction(context.io, flags.interactive ?? false);
+    const { maxRequestBytes } = resolveGlobalFlags(command, context.io.env);
+    const request = await readTransaction(context.io, flags.interactive ?? false, maxRequestBytes);
     await withClient(context, command, async ({ client, printer }) => {
       printer.txn(await client.call(KVService.methods.txn, request));
     });
@@ -32,7 +34,8 @@ export function addTxnCommand(program: Command, context: RunContext): void {
 }
 
 const HELP = `
-Three lists of lines, each ended by an empty line, the last one also by the end of the text: comparisons, requests when all hold, requests when one does not.
+Three lists of lines, each ended by an empty line, the last one also by the end of the text:
+comparisons, requests if all of them hold, requests if one does not.
   mod("key") > "0"          also version, create, value, lease; also =, != and <
 
   put key "new value"
@@ -40,9 +43,9 @@ Three lists of lines, each ended by an empty line, the last one also by the end 
   get key
 `;
 
-async function readTransaction(io: Io, interactive: boolean): Promise<TxnRequest> {
+async function readTransaction(io: Io, interactive: boolean, maxBytes: number): Promise<TxnRequest> {
   const prompt = interactive ? lineWriter(io.stdout) : () => {};
-  const lines = readLines(io);
+  const lines = readLines(io, { bytes: maxBytes, of: 'request' });
   const section = async <T>(title: string, parse: (line: string) => T, isLast = false): Promise<T[]> => {
     prompt(title);
     const items: T[] = [];

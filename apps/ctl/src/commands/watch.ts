@@ -9,10 +9,11 @@ import { EventType, type KeyValue } from '@understudy/protocol';
 import { Command } from 'commander';
 import { badArgs, CtlError, describeError, ExitCode } from '../exit-code.js';
 import { goStyleArguments } from '../go-style-arguments.js';
-import { lineWriter } from '../io.js';
+import { lineWriter, MAX_LINE_BYTES, readLimited } from '../io.js';
 import { integerFlag } from '../number-argument.js';
 import { quoted } from '../output/byte-text.js';
 import type { WatchPrint } from '../output/printer.js';
+import { shortened, visible } from '../output/visible-text.js';
 import { passOutput } from '../program-output.js';
 import { type CommandScope, type RunContext, withClient } from '../run-context.js';
 import { splitWords } from '../txn-grammar.js';
@@ -61,21 +62,27 @@ function wordsOfEnvironment(env: RunContext['io']['env']): string[] {
   return to === undefined || to === '' ? [key] : [key, to];
 }
 
+const MAX_ECHO_CHARACTERS = 200;
+
 /** Each line starts another watch. An invalid line is reported; the end of the input ends all watches. */
 async function watchLines(context: RunContext, scope: CommandScope): Promise<void> {
   const { io } = context;
-  const complain = lineWriter(io.stderr);
-  const lines = createInterface({ input: Readable.from(io.stdin), crlfDelay: Number.POSITIVE_INFINITY });
+  const complain = (line: string, why: string): void =>
+    lineWriter(io.stderr)(`Invalid command ${visible(shortened(line, MAX_ECHO_CHARACTERS))} (${why})`);
+  const input = Readable.from(readLimited(io, { bytes: MAX_LINE_BYTES, of: 'line' }));
+  const lines = createInterface({ input, crlfDelay: Number.POSITIVE_INFINITY });
   io.interrupted.addEventListener('abort', () => lines.close(), { once: true });
   const failed = new Promise<never>((_, reject) => {
+    // Also of the input itself: it fails when stdin is closed after an interrupt.
+    for (const each of [input, lines]) each.on('error', reject);
     lines.on('line', (line) => {
       if (line.trim() === '') return;
       try {
         const begun = beginLine(context, scope, line);
-        if (begun === null) complain(`Invalid command ${line} (only support watch)`);
+        if (begun === null) complain(line, 'only support watch');
         else begun.catch(reject);
       } catch (error) {
-        complain(`Invalid command ${line} (${describeError(error)})`);
+        complain(line, describeError(error));
       }
     });
   });

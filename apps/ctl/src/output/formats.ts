@@ -13,19 +13,21 @@ export interface PrinterOutput {
   readonly line: WriteLine;
   readonly errorLine: WriteLine;
   readonly write: (bytes: Uint8Array) => void;
+  /** Of the terminal, if the output is one. */
+  readonly columns?: number | undefined;
 }
 
 /** @throws CtlError when there is no such format */
 export function createPrinter(
   format: string,
-  { line, errorLine, write }: PrinterOutput,
+  { line, errorLine, write, columns }: PrinterOutput,
   options: SimpleOptions,
 ): Printer {
   switch (format) {
     case 'simple':
       return simplePrinter(line, errorLine, options);
     case 'table':
-      return tablePrinter(line);
+      return tablePrinter(line, columns);
     case 'json':
       return jsonPrinter(line);
     case 'fields':
@@ -33,6 +35,9 @@ export function createPrinter(
     case 'protobuf':
       return protobufPrinter(write);
     default:
-      throw new CtlError(ExitCode.badFeature, 'unsupported output format');
+      throw new CtlError(
+        ExitCode.badFeature,
+        `unsupported output format ${JSON.stringify(format)}; there are ${FORMATS.join(', ')}`,
+      );
   }
 }

@@ -75,7 +75,7 @@ export interface Printer {
   leaseKeepAlive(answer: LeaseKeepAliveResponse): void;
   leaseTimeToLive(answer: LeaseTimeToLiveResponse, withKeys: boolean): void;
   leases(answer: LeaseLeasesResponse): void;
-  memberAdd(name: string, answer: MemberAddResponse): void;
+  memberAdd(name: string, answer: MemberAddResponse, clientUrls?: readonly string[]): void;
   memberRemove(id: number, answer: MemberRemoveResponse): void;
   memberUpdate(id: number, answer: MemberUpdateResponse): void;
   memberPromote(id: number, answer: MemberPromoteResponse): void;

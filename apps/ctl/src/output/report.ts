@@ -5,6 +5,7 @@ import { quoted } from './byte-text.js';
 import { type JsonValue, messageValue, stringify } from './json-value.js';
 import type { WriteLine } from './printer.js';
 import { textTable } from './text-table.js';
+import { visible } from './visible-text.js';
 
 export interface Report<T extends object = object> {
   readonly type: MessageType<T>;
@@ -20,11 +21,11 @@ export interface Table {
 }
 
 export function printReportLines({ lines }: Report, line: WriteLine): void {
-  for (const text of lines) line(text);
+  for (const text of lines) line(visible(text));
 }
 
-export function printReportTables({ tables }: Report, line: WriteLine): void {
-  for (const { titles, rows } of tables) for (const text of textTable(titles, rows)) line(text);
+export function printReportTables({ tables }: Report, line: WriteLine, columns: number): void {
+  for (const { titles, rows } of tables) for (const text of textTable(titles, rows, columns)) line(text);
 }
 
 export function printReportJson({ type, answer }: Report, line: WriteLine): void {

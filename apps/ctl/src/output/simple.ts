@@ -1,11 +1,13 @@
 // The format for people and shell scripts, and the default.
-import type { KeyValue, MemberAddResponse, ResponseHeader, ResponseOp } from '@understudy/protocol';
+import type { KeyValue, ResponseHeader, ResponseOp } from '@understudy/protocol';
 import { EventType } from '@understudy/protocol';
 import { formatDuration } from '../go-duration.js';
 import { hexEscaped, hexId, leaseHex } from './byte-text.js';
+import { joinEnvironment } from './join-environment.js';
 import type { Printer, WriteLine } from './printer.js';
 import { printReportLines } from './report.js';
 import { memberRow, snapshotRow, statusRow } from './rows.js';
+import { visible } from './visible-text.js';
 
 export interface SimpleOptions {
   /** Keys and values as `\x61` escapes. */
@@ -70,19 +72,19 @@ export function simplePrinter(line: WriteLine, errorLine: WriteLine, options: Si
       line(`found ${answer.leases.length} leases`);
       for (const lease of answer.leases) line(leaseHex(lease.id));
     },
-    memberAdd(name, answer) {
+    memberAdd(name, answer, clientUrls = []) {
       member(answer.member?.id ?? 0, 'added to', answer.header);
       line('');
-      for (const setting of joinEnvironment(name, answer)) line(setting);
+      for (const setting of joinEnvironment({ name, clientUrls }, answer)) line(setting);
     },
     memberRemove: (id, answer) => member(id, 'removed from', answer.header),
     memberUpdate: (id, answer) => member(id, 'updated in', answer.header),
     memberPromote: (id, answer) => member(id, 'promoted in', answer.header),
     memberList(answer) {
-      for (const entry of answer.members) line(memberRow(entry).join(', '));
+      for (const entry of answer.members) line(visible(memberRow(entry).join(', ')));
     },
     endpointStatus(list) {
-      for (const entry of list) line(statusRow(entry).join(', '));
+      for (const entry of list) line(visible(statusRow(entry).join(', ')));
     },
     endpointHealth(list) {
       for (const { endpoint, healthy, tookMs, error } of list) {
@@ -97,28 +99,11 @@ export function simplePrinter(line: WriteLine, errorLine: WriteLine, options: Si
       for (const { endpoint, hash } of list) line(`${endpoint}, ${hash.hash}`);
     },
     plain({ lines }) {
-      for (const text of lines) line(text);
+      for (const text of lines) line(text.split('\t').map(visible).join('\t'));
     },
     snapshotStatus: (status) => line(snapshotRow(status).join(', ')),
     report: (report) => printReportLines(report, line),
     moveLeader: (from, to) => line(`Leadership transferred from ${hexId(from)} to ${hexId(to)}`),
   };
   return printer;
-}
-
-/** The environment variables with which the new member joins: every member's peer URLs, its own first. */
-export function joinEnvironment(name: string, answer: MemberAddResponse): string[] {
-  const added = answer.member;
-  const own = added?.peerUrls ?? [];
-  const cluster = own.map((url) => `${name}=${url}`);
-  for (const member of answer.members) {
-    if (member.id === added?.id) continue;
-    for (const url of member.peerUrls) cluster.push(`${member.name}=${url}`);
-  }
-  return [
-    `UNDERSTUDY_NAME="${name}"`,
-    `UNDERSTUDY_INITIAL_CLUSTER="${cluster.join(',')}"`,
-    `UNDERSTUDY_INITIAL_ADVERTISE_PEER_URLS="${own.join(',')}"`,
-    'UNDERSTUDY_INITIAL_CLUSTER_STATE="existing"',
-  ];
 }

@@ -1,18 +1,51 @@
 // Tables in a frame of +, - and |: titles in the middle, cells to the right, as etcdctl draws them.
+import { type Column, gapAfter, linesOf, measure, share } from './columns.js';
+import { visible } from './visible-text.js';
 
-export function textTable(titles: readonly string[], rows: readonly (readonly string[])[]): string[] {
-  const widths = titles.map((title, column) => {
-    return Math.max(title.length, ...rows.map((row) => (row[column] ?? '').length));
+/** The characters of the frame for each column; there is one more for each line. */
+const FRAME = 3;
+
+/**
+ * A table that is wider than `maxWidth` gets cells of several lines. If that is not enough, it is cut into several
+ * tables, each with the first column.
+ */
+export function textTable(
+  titles: readonly string[],
+  given: readonly (readonly string[])[],
+  maxWidth = Number.POSITIVE_INFINITY,
+): string[] {
+  const rows = given.map((row) => row.map(visible));
+  const columns = measure(titles, rows);
+  return parts(columns, maxWidth).flatMap((part) => {
+    const pick = <T>(all: readonly T[]): T[] => part.map((at) => all[at] as T);
+    return framed(pick(titles), rows.map(pick), share(pick(columns), maxWidth - 1 - FRAME * part.length));
   });
+}
+
+/** The positions of the columns of each table. */
+function parts(columns: readonly Column[], maxWidth: number): number[][] {
+  const leastOf = (part: readonly number[]): number =>
+    part.reduce((sum, at) => sum + FRAME + (columns[at] as Column).least, 1);
+  const all = [[0]];
+  for (let at = 1; at < columns.length; at++) {
+    const part = all.at(-1) as number[];
+    if (part.length === 1 || leastOf([...part, at]) <= maxWidth) part.push(at);
+    else all.push([0, at]);
+  }
+  return all;
+}
+
+function framed(titles: readonly string[], rows: readonly (readonly string[])[], widths: readonly number[]): string[] {
   const rule = `+${widths.map((width) => '-'.repeat(width + 2)).join('+')}+`;
-  const line = (cells: readonly string[]): string => `|${cells.map((cell) => ` ${cell} `).join('|')}|`;
-  const head = line(widths.map((width, column) => centred(titles[column] ?? '', width)));
-  const body = rows.map((row) => line(widths.map((width, column) => (row[column] ?? '').padStart(width))));
-  return [rule, head, rule, ...body, rule];
+  const drawn = (row: readonly string[], place: (cell: string, gap: string) => string): string[] =>
+    linesOf(row, widths).map((cells) => {
+      return `|${cells.map((cell, at) => ` ${place(cell, gapAfter(cell, widths[at] as number))} `).join('|')}|`;
+    });
+  return [rule, ...drawn(titles, centred), rule, ...rows.flatMap((row) => drawn(row, (cell, gap) => gap + cell)), rule];
 }
 
 // An odd gap leaves the smaller half on the left.
-function centred(text: string, width: number): string {
-  const left = Math.floor((width - text.length) / 2);
-  return text.padStart(text.length + left).padEnd(width);
+function centred(text: string, gap: string): string {
+  const left = Math.floor(gap.length / 2);
+  return gap.slice(0, left) + text + gap.slice(left);
 }

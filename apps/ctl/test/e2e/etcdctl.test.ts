@@ -55,6 +55,15 @@ describe.skipIf(lacks('etcd', 'etcdctl'))('the same line prints the same in etcd
     const comparable = ({ code, stdout, stderr }: typeof expected): object => {
       return { code, stdout: normal(stdout), stderr: normal(stderr) };
     };
+    // Errors of Go's library are in our own words.
+    if (expected.stderr.includes('strconv.')) {
+      expect(actual).toEqual({
+        code: expected.code,
+        stdout: '',
+        stderr: expect.stringMatching(/^Error: (?!.*strconv).*"x".*\n$/),
+      });
+      return;
+    }
     // One that does not differ any more is to be taken off the list.
     const differs = knownDifference([...args, ...(stdin ?? '').split('\n')].join(' ').trim()) !== undefined;
     if (differs) expect(comparable(actual)).not.toEqual(comparable(expected));

@@ -1,0 +1,60 @@
+// The help: commands by topic and before the flags, and `help` with any path of commands.
+import { type Command, Help } from 'commander';
+import { PAGE_COLUMNS } from './output/columns.js';
+import { unknownCommand } from './suggestions.js';
+
+/** In the order in which they are shown. */
+const TOPICS: Readonly<Record<string, readonly string[]>> = {
+  'Key Commands:': ['put', 'get', 'del', 'txn', 'watch', 'lease', 'lock', 'elect', 'compaction'],
+  'Cluster Commands:': ['status', 'member', 'standby', 'endpoint', 'move-leader', 'drain', 'cluster'],
+  'Automation Commands:': ['policy', 'plan', 'pause', 'resume'],
+  'User Commands:': ['auth', 'user', 'role'],
+  'Maintenance Commands:': ['snapshot', 'recover', 'wal', 'alarm', 'defrag', 'downgrade', 'make-mirror', 'check'],
+};
+const OTHER_TOPIC = 'Other Commands:';
+const GLOBAL_FLAGS = 'Global Options:';
+
+/** To be called before commands are added, since they copy the settings. */
+export function configureHelp(program: Command, columns = PAGE_COLUMNS): void {
+  program.helpCommand(false).optionsGroup(GLOBAL_FLAGS);
+  program.configureHelp({
+    showGlobalOptions: true,
+    helpWidth: Math.min(columns, PAGE_COLUMNS),
+    subcommandTerm: (command) => command.name(),
+    formatHelp: (command, helper) => inOrder(Help.prototype.formatHelp.call(helper, command, helper)),
+  });
+}
+
+function inOrder(help: string): string {
+  const order = ['Commands:', ...Object.keys(TOPICS), OTHER_TOPIC, 'Options:', GLOBAL_FLAGS];
+  const rank = (section: string): number => order.findIndex((heading) => section.startsWith(heading));
+  const sections = help.trimEnd().split('\n\n');
+  return `${sections.sort((a, b) => rank(a) - rank(b)).join('\n\n')}\n`;
+}
+
+/** To be called when all other commands are there. */
+export function addHelpCommand(program: Command): void {
+  const help = program.command('help').description('print the help of a command, as in: help member add');
+  help.argument('[words...]').usage('[command...]');
+  help.action((words: string[]) => {
+    const { command, rest } = commandAt(program, words);
+    if (rest[0] !== undefined && command.commands.length > 0) throw unknownCommand(command, rest[0]);
+    command.outputHelp();
+  });
+  for (const command of program.commands) {
+    command.helpGroup(Object.keys(TOPICS).find((topic) => TOPICS[topic]?.includes(command.name())) ?? OTHER_TOPIC);
+  }
+}
+
+export interface CommandPath {
+  readonly command: Command;
+  /** The words after it. */
+  readonly rest: readonly string[];
+}
+
+/** The command that the first words name. */
+export function commandAt(parent: Command, words: readonly string[]): CommandPath {
+  const [word = '', ...rest] = words;
+  const child = parent.commands.find((each) => each.name() === word || each.aliases().includes(word));
+  return child === undefined ? { command: parent, rest: words } : commandAt(child, rest);
+}

@@ -1,0 +1,42 @@
+// The member that an argument means: by its id in hexadecimal, or by its name.
+import type { Client } from '@understudy/client';
+import type { Member } from '@understudy/protocol';
+import { badArgs } from './exit-code.js';
+import { saturate } from './number-argument.js';
+import { hexId } from './output/byte-text.js';
+
+/** The one argument of a command that takes a member. */
+export function memberWord(words: readonly string[]): string {
+  const [word] = words;
+  if (word === undefined || word === '' || words.length > 1) throw badArgs('member ID is not provided');
+  return word;
+}
+
+/**
+ * An id counts before a name. An id that no member has is returned, for the server to refuse in etcd's words; one beyond
+ * 2^53 saturates.
+ * @throws CtlError if no member has this name, or several have
+ */
+export async function memberIdOf(client: Client, word: string): Promise<number> {
+  const id = /^[0-9a-f]{1,16}$/i.test(word) ? saturate(BigInt(`0x${word}`)) : undefined;
+  // As this tool prints it: scripts need no further call.
+  if (id !== undefined && word.length === 16) return id;
+  const { members } = await client.cluster.memberList();
+  if (id !== undefined && members.some((member) => member.id === id)) return id;
+  const named = members.filter(({ name }) => name === word).map((member) => member.id);
+  if (named.length > 1) {
+    throw badArgs(
+      `${named.length} members are named ${JSON.stringify(word)}; give the id: ${named.map(hexId).join(', ')}`,
+    );
+  }
+  const found = named[0] ?? id;
+  if (found === undefined) throw badArgs(unknownName(word, members));
+  return found;
+}
+
+function unknownName(word: string, members: readonly Member[]): string {
+  const names = members.map(({ name }) => name).filter((name) => name !== '');
+  const unnamed = members.filter(({ name }) => name === '').map(({ id, peerUrls }) => `${hexId(id)} at ${peerUrls[0]}`);
+  const text = `no member has the name or id ${JSON.stringify(word)}; there are ${names.sort().join(', ')}`;
+  return unnamed.length === 0 ? text : `${text}, and without a name until the first start: ${unnamed.join(', ')}`;
+}

@@ -1,0 +1,73 @@
+// The environment with which a member that was just added is started. A shell, systemd and `docker --env-file` read
+// these lines, so they have nothing but assignments, and no value can end its quotes.
+import { isIP } from 'node:net';
+import type { Member, MemberAddResponse } from '@understudy/protocol';
+import { hostOf, isLocalOnly, portOf } from '../member-urls.js';
+import { hexId } from './byte-text.js';
+import { visible } from './visible-text.js';
+
+const USUAL_CLIENT_PORT = 2379;
+
+/** The machine that is to be the new member. */
+export interface Newcomer {
+  readonly name: string;
+  /** None: as those of the other members. */
+  readonly clientUrls?: readonly string[];
+}
+
+/**
+ * etcdctl's four lines, and where to listen for clients. The server listens for members at the URLs that it advertises,
+ * and publishes the client URLs that other machines can use.
+ */
+export function joinEnvironment({ name, clientUrls = [] }: Newcomer, { member, members }: MemberAddResponse): string[] {
+  const own = member?.peerUrls ?? [];
+  const others = members.filter(({ id }) => id !== member?.id);
+  const names = [name, ...others.map((other) => other.name)];
+  // Only the URLs of the others count, but those of one name would be taken for one member.
+  const label = ({ id, name: text }: Member): string =>
+    text === '' || (visible(text) === text && names.indexOf(text) === names.lastIndexOf(text)) ? text : hexId(id);
+  const cluster = [
+    ...own.map((url) => `${name}=${url}`),
+    ...others.flatMap((other) => other.peerUrls.map((url) => `${label(other)}=${url}`)),
+  ];
+  const served = clientUrls.length > 0 ? clientUrls : own.slice(0, 1).map((url) => likelyClientUrl(url, others));
+  return Object.entries({
+    NAME: name,
+    INITIAL_CLUSTER: cluster.join(','),
+    INITIAL_ADVERTISE_PEER_URLS: own.join(','),
+    INITIAL_CLUSTER_STATE: 'existing',
+    LISTEN_CLIENT_URLS: [...new Set(served.flatMap(listenedFor))].join(','),
+    ...(clientUrls.length > 0 ? { ADVERTISE_CLIENT_URLS: clientUrls.join(',') } : {}),
+  }).map(([variable, value]) => `UNDERSTUDY_${variable}=${shellWord(value)}`);
+}
+
+/** On the host of the peer URL, with TLS if a member serves its clients with it. */
+function likelyClientUrl(peerUrl: string, others: readonly Member[]): string {
+  const published = others.flatMap(({ clientUrls }) => clientUrls).filter((url) => url.startsWith('http'));
+  const scheme = published.some((url) => url.startsWith('https:')) ? 'https' : 'http';
+  const { hostname } = new URL(peerUrl);
+  const isHere = (url: string): boolean =>
+    hostOf(url) === hostOf(peerUrl) || (isLocalOnly(url) && isLocalOnly(peerUrl));
+  const neighbours = others.filter(({ peerUrls }) => peerUrls.some(isHere));
+  const taken = new Set([peerUrl, ...neighbours.flatMap((each) => [...each.peerUrls, ...each.clientUrls])].map(portOf));
+  // Members of one machine tend to keep a distance between their two ports.
+  const atDistance = neighbours.flatMap(({ peerUrls, clientUrls }) =>
+    clientUrls.map((url) => portOf(peerUrl) + portOf(url) - portOf(peerUrls[0] as string)),
+  );
+  const wanted = [...atDistance.filter((port) => port > 1024 && port < 65_536), ...published.map(portOf)];
+  let port = wanted.find((each) => !taken.has(each)) ?? USUAL_CLIENT_PORT;
+  while (taken.has(port)) port += 1;
+  return `${scheme}://${hostname}:${port}`;
+}
+
+/** With loopback, for `ctl` on that machine. A name may mean loopback there, so all interfaces are served for it. */
+function listenedFor(url: string): string[] {
+  if (isLocalOnly(url)) return [url];
+  const at = (host: string): string => `${new URL(url).protocol}//${host}:${portOf(url)}`;
+  return isIP(hostOf(url)) === 0 ? [at('0.0.0.0')] : [url, at('127.0.0.1')];
+}
+
+/** In etcdctl's double quotes, unless a shell would act on something between them. */
+function shellWord(text: string): string {
+  return /[$`"\\!]/.test(text) ? `'${text.replaceAll("'", "'\\''")}'` : `"${text}"`;
+}

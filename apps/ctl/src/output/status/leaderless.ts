@@ -1,0 +1,107 @@
+// The status of a cluster whose leader does not answer: who is left, and what an operator can do. It claims only what
+// this machine has seen, since a member that it cannot reach may be up.
+import { ClusterStatusResponse } from '@understudy/protocol';
+import type { Survey, SurveyedMember } from '../../cluster-survey.js';
+import { hexId } from '../byte-text.js';
+import type { Report } from '../report.js';
+import { answerCount, endpointOf, inLadderOrder, nameOf, screen } from './screen.js';
+
+interface Count {
+  readonly up: readonly SurveyedMember[];
+  readonly down: readonly SurveyedMember[];
+  readonly quorum: number;
+  /** A member whom another one follows, or who says that it leads. */
+  readonly claimed: SurveyedMember | undefined;
+}
+
+export function leaderlessReport(
+  { clusterId, members: found }: Survey,
+  columns: number,
+): Report<ClusterStatusResponse> {
+  const members = [...found].sort((a, b) => inLadderOrder(a.member, b.member));
+  const voters = members.filter(({ member }) => member.role === 'voter');
+  const count: Count = {
+    up: voters.filter(({ view }) => view !== undefined),
+    down: voters.filter(({ view }) => view === undefined),
+    quorum: Math.floor(voters.length / 2) + 1,
+    claimed: members.find(({ member }) => members.some(({ view }) => view?.leader === member.id)),
+  };
+  const lastIndex = Math.max(...members.map(({ view }) => view?.lastIndex ?? 0));
+  const lagOf = ({ view }: SurveyedMember): number => lastIndex - (view?.lastIndex ?? lastIndex);
+  const rows = members.map((each) => {
+    const { member, view } = each;
+    const lag = view === undefined ? '-' : String(lagOf(each));
+    return [member.name || '-', member.role, stateOf(each), lag, endpointOf(member), hexId(member.id)];
+  });
+  const machines = { titles: ['NAME', 'ROLE', 'STATE', 'LAG', 'ENDPOINT', 'ID'], rows };
+  const lines = screen(
+    [
+      ['CLUSTER', summary(clusterId, count)],
+      ['MACHINES', machines],
+      ['PROBLEMS', members.flatMap(problemsOf)],
+      [
+        'WHAT TO DO',
+        advice(
+          count,
+          members.find((each) => each.view?.lastIndex === lastIndex),
+        ),
+      ],
+    ],
+    columns,
+  );
+  const answer = ClusterStatusResponse.create({
+    header: { clusterId, memberId: 0, revision: 0, raftTerm: 0 },
+    voters: voters.length,
+    answeringVoters: count.up.length,
+    quorum: count.quorum,
+    slack: count.up.length - count.quorum,
+    lastIndex,
+    members: members.map((each) => ({
+      ...each.member,
+      started: each.member.clientUrls.length > 0,
+      answers: each.view !== undefined,
+      lag: lagOf(each),
+    })),
+    explain: members.flatMap(problemsOf),
+  });
+  return { type: ClusterStatusResponse, answer, lines, tables: [machines] };
+}
+
+function summary(clusterId: number, { up, down, quorum, claimed }: Count): string[] {
+  const cluster = `cluster ${hexId(clusterId)}`;
+  const counted = `${answerCount(up.length, up.length + down.length)}, and a leader needs ${quorum}.`;
+  if (claimed !== undefined) {
+    return [`NO ANSWER FROM THE LEADER of ${cluster}, which was last known to be ${nameOf(claimed.member)}.`, counted];
+  }
+  return [
+    `${up.length < quorum ? 'NO QUORUM' : 'NO LEADER'} in ${cluster}: no member that answers has a leader.`,
+    `${counted} Until then, only serializable reads work.`,
+  ];
+}
+
+function stateOf({ member, view }: SurveyedMember): string {
+  if (view === undefined) return member.clientUrls.length === 0 ? 'not started' : 'no answer';
+  return view.leader === 0 ? 'up, no leader' : 'up';
+}
+
+function problemsOf({ member, view, failure }: SurveyedMember): string[] {
+  const name = nameOf(member);
+  return view === undefined ? [`${name}: ${failure}`] : view.faults.map((fault) => `${name}: ${fault}`);
+}
+
+/** @param fullest the member with the longest log */
+function advice({ up, down, quorum, claimed }: Count, fullest: SurveyedMember | undefined): string[] {
+  const again = 'Run this again: an election takes a few seconds.';
+  const peers = 'If it stays so, check that the voters reach each other at their peer URLs, and read their logs.';
+  if (up.length >= quorum) return [again, peers];
+  const names = down.map(({ member }) => nameOf(member));
+  const missing = quorum - up.length;
+  const which = missing === names.length ? names.join(' and ') : `${missing} of ${names.join(', ')}`;
+  const start = `Start ${which} again with the same data directory, or mend the network. No write is lost then.`;
+  if (claimed !== undefined) return [again, `If voters are down: ${start}`];
+  const survivor = fullest === undefined ? 'a member' : nameOf(fullest.member);
+  return [
+    `1. ${start}`,
+    `2. Only if they are gone for good: stop all members, and run "ctl recover DATA-DIR" on ${survivor}, which has the longest log here. It says what may be lost, and asks first. Or restore a snapshot.`,
+  ];
+}

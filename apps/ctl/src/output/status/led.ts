@@ -1,0 +1,167 @@
+// The status of a cluster whose leader answers.
+import {
+  ClusterStatusResponse,
+  type Decision,
+  type LadderMember,
+  type PlanHold,
+  type StandbyEntry,
+} from '@understudy/protocol';
+import { addressProblems } from '../../member-urls.js';
+import { hexId } from '../byte-text.js';
+import { humanBytes } from '../human-bytes.js';
+import type { Report, Table } from '../report.js';
+import { answerCount, endpointOf, inLadderOrder, nameOf, screen } from './screen.js';
+
+export interface LeaderView {
+  readonly status: ClusterStatusResponse;
+  readonly standbys: readonly StandbyEntry[];
+  /** Of the status of one member, which has the alarms of the store. */
+  readonly errors: readonly string[];
+}
+
+/** More would not fit on a screen. */
+const MAX_STANDBYS = 6;
+const MAX_DECISIONS = 3;
+
+const ALARMS: Readonly<Record<string, string>> = {
+  NOSPACE:
+    'Writes are refused: the store is full (NOSPACE). Delete keys, then run "ctl compact REVISION", "ctl defrag --cluster" and "ctl alarm disarm".',
+  CORRUPT:
+    'The data of a member differs from that of the others (CORRUPT). "ctl alarm list" names it; replace it, then run "ctl alarm disarm".',
+};
+
+export function ledReport(view: LeaderView, columns: number, nowMs: number): Report<ClusterStatusResponse> {
+  const { status, standbys } = view;
+  const machines = machineTable(view);
+  const unlisted = status.standbys - Math.min(standbys.length, MAX_STANDBYS);
+  // The table has the ids.
+  const plain = (text: string): string => text.replace(/(?<=\S) \([0-9a-f]{16}\)/g, '');
+  const recent = status.decisions.slice(-MAX_DECISIONS).map((decision) => pastAction(decision, nowMs));
+  const lines = screen(
+    [
+      ['CLUSTER', summary(status)],
+      ['MACHINES', machines],
+      ['MORE STANDBYS', unlisted > 0 ? [`${unlisted} more; "ctl standby list" has all.`] : []],
+      ['PROBLEMS', problems(view).map(plain)],
+      ['NEXT', nextSteps(status).map(plain)],
+      ['RECENT', recent.map(plain)],
+    ],
+    columns,
+  );
+  return { type: ClusterStatusResponse, answer: status, lines, tables: [machines] };
+}
+
+function summary(status: ClusterStatusResponse): string[] {
+  const { members, header, term, voters, answeringVoters, quorum, failureTolerance } = status;
+  const leader = members.find(({ isLeader }) => isLeader) ?? { id: status.leader, name: '' };
+  const tolerance =
+    failureTolerance === 0
+      ? 'NO VOTER MAY FAIL'
+      : `${failureTolerance} ${failureTolerance === 1 ? 'voter' : 'voters'} may fail`;
+  return [
+    `${nameOf(leader)} leads cluster ${hexId(header?.clusterId ?? 0)} in term ${term}, at revision ${header?.revision ?? 0}.`,
+    `${answerCount(answeringVoters, voters)}, and a write needs ${quorum}: ${tolerance}.`,
+  ];
+}
+
+function machineTable({ status, standbys }: LeaderView): Table {
+  const members = [...status.members].sort(inLadderOrder).map((member) => {
+    const { id, name, role, isLeader, answers, lag, zone } = member;
+    return [
+      name || '-',
+      isLeader ? 'leader' : role,
+      memberState(member),
+      answers ? String(lag) : '-',
+      zone,
+      endpointOf(member),
+      hexId(id),
+    ];
+  });
+  // Those that are about to be used, or that need an operator, come first.
+  const urgency = ({ reserved, connected }: StandbyEntry): number => (reserved ? 0 : connected ? 2 : 1);
+  const waiting = [...standbys]
+    .sort((a, b) => urgency(a) - urgency(b) || a.name.localeCompare(b.name, 'en', { numeric: true }))
+    .slice(0, MAX_STANDBYS)
+    .map((each) => [each.name, 'standby', standbyState(each), '-', each.zone, endpointOf(each), each.registration]);
+  return { titles: ['NAME', 'ROLE', 'STATE', 'LAG', 'ZONE', 'ENDPOINT', 'ID'], rows: [...members, ...waiting] };
+}
+
+function memberState(member: LadderMember): string {
+  return [
+    condition(member),
+    ...(member.draining ? ['draining'] : []),
+    ...(member.alarms?.includes('flapping') ? ['flapping'] : []),
+  ].join(', ');
+}
+
+function condition(member: LadderMember): string {
+  const { started, answers, silentMs, replication, snapshotSent, snapshotSize, recovering, closeMs, lag } = member;
+  if (member.fault) return member.fault.replaceAll('-', ' ');
+  if (replication === 'snapshot' && (answers || snapshotSent > 0)) {
+    return `snapshot: ${humanBytes(snapshotSent)}${snapshotSize === 0 ? '' : ` of ${humanBytes(snapshotSize)}`}`;
+  }
+  if (!answers) return started ? `silent for ${age(silentMs)}` : 'not started';
+  if (recovering) return 'recovering';
+  return member.isLeader || closeMs > 0 || lag === 0 ? 'in sync' : 'catching up';
+}
+
+function standbyState({ connected, silentMs, reserved, standbyOnly, drained }: StandbyEntry): string {
+  if (!connected) return `silent for ${age(silentMs)}`;
+  if (reserved) return 'reserved';
+  return drained ? 'drained' : standbyOnly ? 'standby only' : 'ready';
+}
+
+function problems({ status, errors }: LeaderView): string[] {
+  const { explain, actions, members } = status;
+  // The leader's words begin with the quorum and the plan; the rest are faults.
+  const isPlan = (line: string): boolean =>
+    /^(hold|but for the pause): /.test(line) || actions.some(({ text }) => text === line);
+  return [
+    ...Object.entries(ALARMS).flatMap(([name, text]) =>
+      errors.some((error) => error.includes(`alarm:${name}`)) ? text : [],
+    ),
+    ...explain.slice(1).filter((line) => !isPlan(line)),
+    ...addressProblems(members),
+  ];
+}
+
+function nextSteps({ actions, holds, explain, members }: ClusterStatusResponse): string[] {
+  // By what they begin with, so that "n1 has been silent for 2s" is said once.
+  const bySubject = new Map<string, string[]>();
+  // The table says who is silent.
+  for (const hold of holds.filter(({ reason }) => reason !== 'silent').sort((a, b) => a.waitMs - b.waitMs)) {
+    const [subject = '', ...rest] = holdText(hold, members).split('; ');
+    bySubject.set(subject, [...(bySubject.get(subject) ?? []), ...rest]);
+  }
+  const waits = [...bySubject].map(([subject, rest]) => [subject, ...rest].join('; '));
+  const steps = [
+    ...actions.map(({ text }) => `now: ${text}`),
+    ...waits,
+    ...explain.filter((line) => line.startsWith('but for the pause: ')),
+  ];
+  return steps.length > 0 ? steps : ['Nothing is to be done.'];
+}
+
+function holdText({ reason, text, waitMs, memberId }: PlanHold, members: readonly LadderMember[]): string {
+  const member = members.find(({ id }) => id === memberId);
+  if (reason === 'paused') return `${text}; "ctl resume" ends the pause`;
+  if (reason === 'manual' && member?.answers === true) return `${text}: "ctl member promote ${nameOf(member)}"`;
+  return waitMs === 0 ? text : `${text} (in ${age(waitMs)})`;
+}
+
+function pastAction({ timeMs, outcome, text, detail }: Decision, nowMs: number): string {
+  const result = outcome === 'done' ? '' : ` (${[outcome, detail].filter((part) => part !== '').join(': ')})`;
+  return `${age(nowMs - timeMs)} ago: ${text}${result}`;
+}
+
+/** In its largest unit, of which there are at least two. */
+function age(ms: number): string {
+  const seconds = Math.max(1, Math.round(ms / 1000));
+  const units = [
+    ['d', 86_400],
+    ['h', 3600],
+    ['m', 60],
+  ] as const;
+  const [unit, size] = units.find(([, each]) => seconds >= 2 * each) ?? ['s', 1];
+  return `${Math.floor(seconds / size)}${unit}`;
+}

@@ -1,0 +1,64 @@
+// The layout of `status`: sections under headings, with sentences that wrap and a table without a frame.
+import type { LadderMember } from '@understudy/protocol';
+import { hexId } from '../byte-text.js';
+import { gapAfter, linesOf, measure, share, wrapped } from '../columns.js';
+import type { Table } from '../report.js';
+import { visible } from '../visible-text.js';
+
+const INDENT = '  ';
+const GAP = '  ';
+
+/** One without content is left out. */
+export type Section = readonly [heading: string, content: readonly string[] | Table];
+
+export function screen(sections: readonly Section[], columns: number): string[] {
+  const room = columns - INDENT.length;
+  return sections
+    .map(([heading, content]) => ({
+      heading,
+      lines: 'titles' in content ? table(content, room) : prose(content, room),
+    }))
+    .filter(({ lines }) => lines.length > 0)
+    .flatMap(({ heading, lines }) => ['', heading, ...lines.map((line) => (INDENT + line).trimEnd())])
+    .slice(1);
+}
+
+/** The further lines of a sentence are indented. */
+function prose(sentences: readonly string[], room: number): string[] {
+  return sentences.flatMap((sentence) => {
+    const [first = '', ...rest] = wrapped(visible(sentence), room - INDENT.length);
+    return [first, ...rest.map((line) => INDENT + line)];
+  });
+}
+
+/** Columns without a value are left out. */
+function table({ titles, rows }: Table, room: number): string[] {
+  const isFilled = (_: string, at: number): boolean => rows.some((row) => row[at] !== '');
+  const [head = [], ...body] = [titles, ...rows].map((row) => row.filter(isFilled).map(visible));
+  const widths = share(measure(head, body), room - GAP.length * (head.length - 1));
+  return [head, ...body]
+    .flatMap((row) => linesOf(row, widths))
+    .map((cells) => cells.map((cell, at) => cell + gapAfter(cell, widths[at] as number)).join(GAP));
+}
+
+/** A member has no name before its first start. */
+export function nameOf({ id, name }: Pick<LadderMember, 'id' | 'name'>): string {
+  return name === '' ? hexId(id) : name;
+}
+
+const ROLES = ['voter', 'learner', 'reader'];
+
+/** Voters first, then by name. */
+export function inLadderOrder(a: LadderMember, b: LadderMember): number {
+  return ROLES.indexOf(a.role) - ROLES.indexOf(b.role) || nameOf(a).localeCompare(nameOf(b), 'en', { numeric: true });
+}
+
+/** The first URL as `--endpoints` takes it. */
+export function endpointOf({ clientUrls }: Pick<LadderMember, 'clientUrls'>): string {
+  return clientUrls[0]?.replace(/^http:\/\//, '') ?? '';
+}
+
+/** `2 of 3 voters answer` */
+export function answerCount(answering: number, voters: number): string {
+  return `${answering} of ${voters} ${voters === 1 ? 'voter' : 'voters'} ${answering === 1 ? 'answers' : 'answer'}`;
+}

@@ -1,0 +1,54 @@
+import { ClusterStatusResponse, LadderMember, PlanHold, StandbyEntry } from '@understudy/protocol';
+import { expect, it } from 'vitest';
+import { type LeaderView, ledReport } from '../src/output/status/led.js';
+
+function member(id: number, fields: Partial<LadderMember> = {}): LadderMember {
+  const urls = { peerUrls: [`http://10.0.0.${id}:2380`], clientUrls: [`http://10.0.0.${id}:2379`] };
+  return LadderMember.create({ id, name: `n${id}`, role: 'voter', started: true, answers: true, ...urls, ...fields });
+}
+
+function screenOf(fields: Partial<ClusterStatusResponse>, more: Partial<LeaderView> = {}): string {
+  const status = ClusterStatusResponse.create({ voters: 3, answeringVoters: 2, quorum: 2, ...fields });
+  return ledReport({ status, standbys: [], errors: [], ...more }, 100, 0).lines.join('\n');
+}
+
+it('says of each machine how it is, and each cause once', () => {
+  const silence = 'n2 (0000000000000002) has been silent for 9s';
+  const screen = screenOf(
+    {
+      members: [
+        member(4, { role: 'learner', replication: 'snapshot', snapshotSent: 5e6, snapshotSize: 2e7, lag: 900 }),
+        member(1, { isLeader: true }),
+        member(2, { answers: false, silentMs: 9000, lag: 900 }),
+        member(3, { answers: false, fault: 'disk-stalled' }),
+      ],
+      holds: [
+        PlanHold.create({ memberId: 2, text: `${silence}; after 30m, it is removed`, waitMs: 1_791_000 }),
+        PlanHold.create({ memberId: 2, text: `${silence}; n4 is to take its place` }),
+      ],
+      explain: ['the quorum', `hold: ${silence}`, 'the disk of n3 has not answered for 4s'],
+    },
+    { errors: ['memberID:1 alarm:NOSPACE '] },
+  );
+  expect(screen).toContain('NO VOTER MAY FAIL');
+  expect(screen).toMatch(
+    /n2 +voter +silent for 9s +- .*\n +n3 +voter +disk stalled.*\n +n4 +learner +snapshot: 5.0 MB of 20 MB +900/,
+  );
+  expect(screen).toMatch(/PROBLEMS\n +Writes are refused.*\n.*\n +the disk of n3 has not answered for 4s\n\n/);
+  expect(screen).toContain(
+    'NEXT\n  n2 has been silent for 9s; n4 is to take its place; after 30m, it is removed (in 29m)',
+  );
+});
+
+it('stays one screen of text with long or hostile names and a thousand standbys', () => {
+  const long = {
+    name: 'x'.repeat(60),
+    zone: '\x1b]0;title\x07',
+    clientUrls: [`https://${'a.'.repeat(30)}example:2379`],
+  };
+  const standbys = Array.from({ length: 1000 }, (_, at) => StandbyEntry.create({ name: `s${at}`, connected: true }));
+  const lines = screenOf({ members: [member(1, long)], standbys: 1000 }, { standbys }).split('\n');
+  expect(lines.length).toBeLessThan(25);
+  expect(lines.filter((line) => line.length > 100 || /\p{Cc}/u.test(line))).toEqual([]);
+  expect(lines.join('\n')).toContain('994 more');
+});
