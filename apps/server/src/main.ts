@@ -6,7 +6,7 @@ import { ConfigError, DiskFullError } from '@understudy/data-dir';
 import { addressWarnings } from './config/address-warnings.js';
 import { type ParsedCommandLine, parseCommandLine } from './config/command-line.js';
 import { type Config, resolveConfig } from './config/config.js';
-import { discoverHosts } from './config/discovered-hosts.js';
+import { discoverOwnHost } from './config/discovered-hosts.js';
 import { namingVariables, TRACE_VARIABLE } from './config/environment.js';
 import { refuseForgottenData } from './config/forgotten-directory.js';
 import { tuneHeap } from './heap-settings.js';
@@ -26,7 +26,7 @@ export interface Launcher {
 
 async function configOf({ flags, etcdVariables }: ParsedCommandLine & { kind: 'run' }): Promise<Config> {
   try {
-    return resolveConfig(flags, process.stderr.isTTY === true, await discoverHosts(flags));
+    return resolveConfig(flags, process.stderr.isTTY === true, await discoverOwnHost(flags));
   } catch (error) {
     throw error instanceof ConfigError ? namingVariables(error, etcdVariables) : error;
   }

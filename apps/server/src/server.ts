@@ -7,7 +7,6 @@ import {
   archiveMember,
   ConfigError,
   clearStandbyInfo,
-  isUnused,
   makeDirectory,
   newStandbyInfo,
   refuseEtcdDirectory,
@@ -23,7 +22,7 @@ import { type FoundingMode, openFoundingMode } from './modes/founding-mode.js';
 import type { ModeEnd } from './modes/mode.js';
 import { openPeerMode, type PeerMode, type PeerModeDeps } from './modes/peer-mode.js';
 import { openStandbyMode, type StandbyMode } from './modes/standby-mode.js';
-import { discoverMembers } from './peers/discovery-service.js';
+import { withDiscovered } from './peers/discovered-cluster.js';
 import { PeerPort } from './peers/peer-port.js';
 import type { StartContext } from './start/open-member.js';
 import type { Logger } from './telemetry/logger.js';
@@ -150,11 +149,7 @@ class Server implements RunningServer {
       listenClientHttpUrls: served.http,
       listenMetricsUrls: served.metrics,
     });
-    const { discovery = null } = this.#config;
-    if (discovery !== null && (await isUnused(dataDir, disk))) {
-      const initialCluster = await discoverMembers(this.#logger, this.#config, discovery);
-      this.#config = { ...this.#config, initialCluster };
-    }
+    this.#config = await withDiscovered({ logger: this.#logger, disk, dial: this.#peerPort.dial }, this.#config);
     await makeDirectory(dataDir, dataDir, disk);
     const mode = await this.#openFromDisk({ activation: null, rolledBack: null });
     this.#begin(mode);

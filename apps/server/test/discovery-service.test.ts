@@ -1,9 +1,11 @@
 /** Several members of a new cluster find each other through a running one, which is one of ours here. */
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
+import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePorts, waitUntil } from '@understudy/testbed';
+import { pipeline } from 'node:stream';
+import { Authority, freePorts, lacks, waitUntil } from '@understudy/testbed';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { parseCommandLine } from '../src/config/command-line.js';
 import { resolveConfig } from '../src/config/config.js';
@@ -33,14 +35,13 @@ async function start(name: string, token: string, peerPort: number, ...more: str
     ...[`--name=${name}`, `--data-dir=${join(directory, name)}`, '--listen-client-urls=http://127.0.0.1:0'],
     ...[`--listen-peer-urls=http://127.0.0.1:${peerPort}`, `--discovery-token=${token}`],
     `--discovery-endpoints=${new URL(service.clientUrl).host}`,
+    '--log-level=silent',
     ...more,
   ];
   const parsed = parseCommandLine(flags, {}, '0.0.0');
   if (parsed.kind !== 'run') throw new Error('the flags do not run a server');
-  const server = await startServer(
-    { logger: createLogger(name, 'silent', 'json') },
-    resolveConfig(parsed.flags, false),
-  );
+  const config = resolveConfig(parsed.flags, false);
+  const server = await startServer({ logger: createLogger(name, config.logLevel, 'json', config.logOutputs) }, config);
   servers.push(server);
   return server;
 }
@@ -87,6 +88,70 @@ it('an unknown token is refused', async () => {
   );
 });
 
+/** Starts a member whose warnings are read. */
+function startWatched(name: string, token: string, peerPort: number, ...more: string[]) {
+  const logFile = join(directory, `${name}.log`);
+  const started = start(name, token, peerPort, '--log-level=warn', `--log-outputs=${logFile}`, ...more);
+  return { started, log: () => (existsSync(logFile) ? readFileSync(logFile, 'utf8') : '') };
+}
+
+it('a member that waits for the service says why, once, and is not ready', async ({ onTestFinished }) => {
+  const [peerPort, clientPort, servicePort] = (await freePorts(3)) as [number, number, number];
+  const flags = [
+    `--discovery-endpoints=127.0.0.1:${servicePort}`,
+    `--listen-client-urls=http://127.0.0.1:${clientPort}`,
+  ];
+  const { started, log } = startWatched('d6', 't-4', peerPort, ...flags);
+  await waitUntil('it says so', async () => /waiting for the discovery service: .*ECONNREFUSED/.test(log()));
+  expect((await fetch(`http://127.0.0.1:${clientPort}/readyz`)).status).toBe(503);
+  await put('/_etcd/registry/t-4/_config/size', '1');
+  let attempts = 0;
+  const proxy = createServer((socket) => {
+    socket.on('error', () => undefined);
+    if (++attempts <= 3) socket.destroy();
+    else pipeline(socket, connect(Number(new URL(service.clientUrl).port), '127.0.0.1'), socket, () => undefined);
+  }).listen(servicePort, '127.0.0.1');
+  onTestFinished(() => void proxy.close());
+  await started;
+  expect(log().match(/ECONNREFUSED|closed without an answer/g)).toEqual(['ECONNREFUSED', 'closed without an answer']);
+});
+
+it.skipIf(lacks('openssl'))('flags of TLS switch it on, and a certificate is a user', async ({ onTestFinished }) => {
+  const team = new Authority(directory, 'team', { parent: new Authority(directory) });
+  const { certFile, keyFile } = team.sign('root');
+  const [port, peerPort] = (await freePorts(2)) as [number, number];
+  const secured = await startLoneServer([
+    ...[`--listen-client-http-urls=https://127.0.0.1:${port}`, `--cert-file=${certFile}`, `--key-file=${keyFile}`],
+    ...[`--trusted-ca-file=${team.caFile}`, '--client-cert-auth'],
+  ]);
+  onTestFinished(() => secured.end());
+  const call = (path: string, body: object) => jsonCall(secured.clientUrl, `/v3/${path}`, body);
+  await call('kv/put', { key: base64('/_etcd/registry/t-5/_config/size'), value: base64('1') });
+  await call('auth/user/add', { name: 'root', password: 'x' });
+  await call('auth/user/grant', { user: 'root', role: 'root' });
+  expect((await call('auth/enable', {})).status).toBe(200);
+  const tls = [`--discovery-cacert=${team.caFile}`, `--discovery-cert=${certFile}`, `--discovery-key=${keyFile}`];
+  const inPlainText = start(
+    'd7',
+    't-5',
+    peerPort,
+    `--discovery-endpoints=${secured.clientUrl}`,
+    '--discovery-user=root:x',
+    ...tls,
+  );
+  await expect(inPlainText).rejects.toThrow('the password would go out in plain text');
+  const server = await start('d7', 't-5', peerPort, `--discovery-endpoints=127.0.0.1:${port}`, ...tls);
+  await waitUntil('it is the member', async () => (await memberNames(server)).join() === 'd7');
+});
+
+it('a user is not needed at a service without users', async () => {
+  await put('/_etcd/registry/a b/_config/size', '1');
+  await put('/_etcd/registry/a b/members/other', 'no member');
+  const [port] = (await freePorts(1)) as [number];
+  const server = await start('d8', 'a b', port, '--discovery-user=root:x');
+  await waitUntil('it is the member', async () => (await memberNames(server)).join() === 'd8');
+});
+
 // The last one: it leaves authentication on.
 it('a service with users is asked by one of them', async () => {
   await put('/_etcd/registry/t-2/_config/size', '1');
@@ -95,6 +160,9 @@ it('a service with users is asked by one of them', async () => {
   await auth('user/grant', { user: 'root', role: 'root' });
   expect((await auth('enable', {})).status).toBe(200);
   const [port] = (await freePorts(1)) as [number];
+  await expect(start('d5', 't-2', port, '--discovery-user=root:a')).rejects.toThrow(
+    /--discovery-user: .*invalid user ID/,
+  );
   const server = await start('d5', 't-2', port, '--discovery-user=root:a:b');
   await waitUntil('it is the member', async () => (await memberNames(server)).join() === 'd5');
 });

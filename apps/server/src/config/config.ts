@@ -14,6 +14,7 @@ import { autoCompaction, corruptCheckInterval } from './history-flags.js';
 import { initialCluster } from './initial-cluster.js';
 import { logFlags } from './log-flags.js';
 import { policyOfFlags } from './policy-flags.js';
+import { type SrvConfig, srvFlags } from './srv-discovery.js';
 import { tlsFiles } from './tls-flags.js';
 import { urlFlags, urlsOf } from './url-flags.js';
 
@@ -43,6 +44,8 @@ export interface Config {
   readonly initialCluster: readonly InitialMember[];
   /** Where the members of a new cluster find each other; null if the flags name them. For a first start only. */
   readonly discovery?: DiscoveryConfig | null;
+  /** The SRV records that list the machines of the cluster; null without `--discovery-srv`. For a first start only. */
+  readonly srv?: SrvConfig | null;
   readonly initialClusterState: 'new' | 'existing';
   /** Client or peer URLs of the cluster to join; empty without `--join`. */
   readonly join: readonly string[];
@@ -121,7 +124,7 @@ const MAX_REQUEST_BYTES = 10 * 1024 ** 2;
 const DEFAULT_QUOTA_BYTES = 2 * 1024 ** 3;
 export const CLUSTER_VERSION_DELAY_MS = 3_600_000;
 
-/** `hosts` is the result of `discoverHosts`; without it, this machine is `localhost`, and no peers come from DNS. */
+/** `hosts` is the result of `discoverHosts`; without it, this machine is `localhost`, and the start looks for peers in DNS. */
 export function resolveConfig(flags: ParsedFlags, terminal: boolean, hosts: DiscoveredHosts = NO_HOSTS): Config {
   const { peers: discovered } = hosts;
   const host = hosts.ownHost ?? 'localhost';
@@ -152,6 +155,7 @@ export function resolveConfig(flags: ParsedFlags, terminal: boolean, hosts: Disc
     ...urls,
     initialCluster: initialCluster(flags, { name, advertisePeerUrls, advertiseClientUrls, join, discovered, role }),
     discovery: discoveryFlags(flags),
+    srv: srvFlags(flags),
     initialClusterState: oneOf(flags, 'initial-cluster-state', ['new', 'existing'], 'new') as 'new' | 'existing',
     join,
     role,

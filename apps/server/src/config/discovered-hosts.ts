@@ -3,10 +3,14 @@
  * reaches the cluster that it joins.
  */
 import { createSocket } from 'node:dgram';
-import { lookup } from 'node:dns/promises';
+import type { LookupAddress } from 'node:dns';
 import { isIPv6 } from 'node:net';
+import { networkInterfaces } from 'node:os';
+import { ConfigError } from '@understudy/data-dir';
+import { systemNames } from '../environment.js';
 import type { ParsedFlags } from './command-line.js';
-import { discoverPeers } from './srv-discovery.js';
+import { listOf } from './flag-values.js';
+import { lookUpPeers, srvFlags, whyNoPeers } from './srv-discovery.js';
 
 export interface DiscoveredHosts {
   /** Peer URLs found by `--discovery-srv`, in their order; they are used in place of `--join`. */
@@ -19,9 +23,32 @@ export const NO_HOSTS: DiscoveredHosts = { peers: [], ownHost: null };
 
 /** Throws ConfigError if `--discovery-srv` finds no peers. */
 export async function discoverHosts(flags: ParsedFlags): Promise<DiscoveredHosts> {
-  const peers = await discoverPeers(flags);
-  const [first] = peers.length > 0 ? peers : (flags.text('join') ?? '').split(',');
-  return { peers, ownHost: await localAddressFor(first ?? '') };
+  const srv = srvFlags(flags);
+  if (srv === null) return { peers: [], ownHost: await localAddressFor(listOf(flags.text('join'))[0] ?? '') };
+  const answer = await lookUpPeers(srv);
+  const [first] = answer.urls;
+  if (first === undefined) throw new ConfigError(`--discovery-srv: ${whyNoPeers(srv, answer)}`);
+  return { peers: answer.urls, ownHost: await localAddressFor(first) };
+}
+
+/**
+ * The same for a start that must not depend on DNS. It has no peers: the server waits for those at its first start. The
+ * records are looked up here only if the flags leave this machine's address open.
+ */
+export async function discoverOwnHost(flags: ParsedFlags): Promise<DiscoveredHosts> {
+  const srv = srvFlags(flags);
+  if (srv === null) return discoverHosts(flags);
+  const isGiven = (flag: string): boolean => flags.text(flag) !== undefined;
+  const hasAddress =
+    isGiven('initial-advertise-peer-urls') || /\/\/(?!0\.0\.0\.0|\[::\])/.test(flags.text('listen-peer-urls') ?? '');
+  if (isGiven('listen-client-urls') && hasAddress) return NO_HOSTS;
+  const [first = ''] = (await lookUpPeers(srv)).urls;
+  return { peers: [], ownHost: (await localAddressFor(first)) ?? firstNetworkAddress() };
+}
+
+function firstNetworkAddress(): string | null {
+  const all = Object.values(networkInterfaces()).flat();
+  return all.find((one) => one?.family === 'IPv4' && !one.internal)?.address ?? null;
 }
 
 /** The local address from which the system would send to `url`; nothing is sent. Null if there is no route. */
@@ -29,7 +56,7 @@ export async function localAddressFor(url: string): Promise<string | null> {
   if (!URL.canParse(url)) return null;
   const { hostname, port } = new URL(url);
   try {
-    const { address, family } = await lookup(hostname.replace(/^\[|\]$/g, ''));
+    const [{ address, family }] = (await systemNames.addresses(hostname.replace(/^\[|\]$/g, ''))) as [LookupAddress];
     const own = await sendingAddress(address, family, Number(port || 80));
     return isIPv6(own) ? `[${own}]` : own;
   } catch {

@@ -1,6 +1,6 @@
 /** The flags of etcd's v3 discovery: a running cluster through which the first members of a new one find each other. */
 import { ConfigError } from '@understudy/data-dir';
-import { readCertificates, readKeyPair } from '@understudy/text-files';
+import { readCertificates, readKeyPair, type TextFileError } from '@understudy/text-files';
 import type { ParsedFlags } from './command-line.js';
 import { durationOf, listOf } from './flag-values.js';
 
@@ -11,6 +11,7 @@ export interface DiscoveryConfig {
   readonly requestTimeoutMs: number;
   readonly tls: {
     readonly ca?: string;
+    readonly allowPartialTrustChain?: boolean;
     readonly cert?: string;
     readonly key?: string;
     readonly rejectUnauthorized?: boolean;
@@ -27,19 +28,22 @@ export function discoveryFlags(flags: ParsedFlags): DiscoveryConfig | null {
   if (token === '' || given.length === 0) {
     throw new ConfigError('--discovery-token and --discovery-endpoints go together');
   }
-  if (!/^[\w.-]+$/.test(token))
-    throw new ConfigError(`--discovery-token: "${token}" has other characters than a-z, 0-9, ".", "-"`);
   for (const flag of ['join', 'initial-cluster', 'discovery-srv', 'bootstrap-expect']) {
     if (flags.text(flag) !== undefined) throw new ConfigError(`--discovery-token: goes without --${flag}`);
   }
-  const scheme = (flags.boolean('discovery-insecure-transport') ?? true) ? 'http' : 'https';
-  return {
-    token,
-    endpoints: given.map((text) => endpoint(text, scheme)),
-    requestTimeoutMs: durationOf(flags, 'discovery-request-timeout', 5000, 100),
-    tls: discoveryTls(flags),
-    user: discoveryUser(flags),
-  };
+  const tls = discoveryTls(flags);
+  const user = discoveryUser(flags);
+  // As in etcd, any flag of TLS switches it on.
+  const wantsTls = Object.keys(tls).length > 0 || flags.boolean('discovery-insecure-transport') === false;
+  const endpoints = given.map((text) => endpoint(text, wantsTls ? 'https' : 'http'));
+  const plain = wantsTls ? endpoints.find((url) => url.startsWith('http:')) : undefined;
+  if (plain !== undefined && user !== null) {
+    throw new ConfigError(
+      `--discovery-endpoints: ${plain} is unsafe: other flags ask for TLS, and the password would go out in plain text; write https://`,
+    );
+  }
+  if (plain !== undefined) flags.warn?.(`the flags of TLS for the discovery service, since ${plain} has no TLS`);
+  return { token, endpoints, requestTimeoutMs: durationOf(flags, 'discovery-request-timeout', 5000, 100), tls, user };
 }
 
 /** Clients of etcd also take `host:port`. */
@@ -59,12 +63,14 @@ function discoveryTls(flags: ParsedFlags): DiscoveryConfig['tls'] {
   try {
     const pair = certFile === '' ? null : readKeyPair(certFile, keyFile);
     return {
-      ...(caFile === '' ? {} : { ca: readCertificates(caFile).map(String).join('') }),
+      ...(caFile === '' ? {} : { ca: readCertificates(caFile).map(String).join(''), allowPartialTrustChain: true }),
       ...(pair === null ? {} : { cert: pair.cert, key: pair.key }),
       ...(flags.boolean('discovery-insecure-skip-tls-verify') === true ? { rejectUnauthorized: false } : {}),
     };
   } catch (error) {
-    throw new ConfigError(`--discovery-token: ${(error as Error).message}`, { cause: error });
+    const { file, message } = error as TextFileError;
+    const flag = file === caFile ? 'cacert' : file === certFile ? 'cert' : 'key';
+    throw new ConfigError(`--discovery-${flag}: ${message}`, { cause: error });
   }
 }
 

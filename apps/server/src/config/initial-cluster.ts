@@ -22,10 +22,11 @@ export function initialCluster(flags: ParsedFlags, own: LocalMember): readonly I
   const text = flags.text('initial-cluster');
   const expect = flags.count('bootstrap-expect') ?? (own.discovered.length > 0 ? own.discovered.length : undefined);
   if (flags.text('discovery-srv') !== undefined) {
-    if (own.discovered.length === 0) throw new ConfigError('--discovery-srv: has not been looked up');
     if (flags.text('join') !== undefined || text !== undefined) {
       throw new ConfigError('--discovery-srv: goes without --join and --initial-cluster');
     }
+    // The start looks the records up.
+    if (own.discovered.length === 0) return [];
   }
   if (text !== undefined && own.join.length > 0) {
     throw new ConfigError(
@@ -42,7 +43,7 @@ export function initialCluster(flags: ParsedFlags, own: LocalMember): readonly I
 }
 
 /** The same on every machine. The names are not known yet: the members publish them later. */
-function expectedMembers(expect: number, own: LocalMember): InitialMember[] {
+export function expectedMembers(expect: number, own: Omit<LocalMember, 'discovered'>): InitialMember[] {
   const { join, advertisePeerUrls, advertiseClientUrls } = own;
   if (expect < 1 || expect > MAX_EXPECTED) {
     throw new ConfigError(`--bootstrap-expect: ${expect} is outside 1..${MAX_EXPECTED}`);

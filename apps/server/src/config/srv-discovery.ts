@@ -1,45 +1,87 @@
 /**
  * Finds peers by DNS, as etcd does: from the SRV records `_etcd-server._tcp` of a domain, and `_etcd-server-ssl._tcp`
- * for peers with TLS. Every machine gets the same list in the same order, as a bootstrap requires.
+ * for peers with TLS. Every machine gets the same list in the same order, as a founding requires.
  */
 import type { SrvRecord } from 'node:dns';
 import { resolveSrv } from 'node:dns/promises';
 import { ConfigError, canonicalUrl } from '@understudy/data-dir';
+import { systemNames } from '../environment.js';
 import type { ParsedFlags } from './command-line.js';
 
-type Resolver = (name: string) => Promise<readonly SrvRecord[]>;
+export interface SrvConfig {
+  /** The names of the records, for peers with TLS and without. */
+  readonly names: { readonly https: string; readonly http: string };
+  /** `--bootstrap-expect`; without it, all machines of the records are founders. */
+  readonly expect: number | undefined;
+}
 
-const NO_RECORDS: ReadonlySet<string> = new Set(['ENOTFOUND', 'ENODATA']);
+export type SrvResolver = (name: string) => Promise<readonly SrvRecord[]>;
 
-/** The peer URLs found by `--discovery-srv`; empty without the flag. Throws ConfigError if it finds none. */
-export async function discoverPeers(flags: ParsedFlags, resolve: Resolver = resolveSrv): Promise<readonly string[]> {
+export interface SrvAnswer {
+  readonly urls: readonly string[];
+  /** Why the records of a scheme are not known. A name without records is no failure. */
+  readonly failures: { readonly https?: string; readonly http?: string };
+}
+
+/** The second one also tries the search list of resolv.conf, which the first does not know. */
+const RESOLVERS: readonly SrvResolver[] = [(name) => resolveSrv(name), (name) => systemNames.services(name)];
+const NO_RECORDS: ReadonlySet<unknown> = new Set(['ENOTFOUND', 'ENODATA']);
+/** Long enough to pass over a name server that is down. */
+const TIMEOUT_MS = 7000;
+
+/** Null without `--discovery-srv`. */
+export function srvFlags(flags: ParsedFlags): SrvConfig | null {
   const domain = flags.text('discovery-srv');
-  if (domain === undefined) return [];
+  if (domain === undefined) return null;
+  if (!/^[\w-]+(\.[\w-]+)*\.?$/.test(domain)) throw new ConfigError(`--discovery-srv: "${domain}" is not a domain`);
   const suffix = flags.text('discovery-srv-name');
   const service = (base: string): string => `_${base}${suffix === undefined ? '' : `-${suffix}`}._tcp.${domain}`;
-  const [secure, plain] = await Promise.all([
-    records(service('etcd-server-ssl'), resolve),
-    records(service('etcd-server'), resolve),
-  ]);
-  const urls = [...urlsOf('https:', secure), ...urlsOf('http:', plain)];
-  if (urls.length > 0) return urls;
-  throw new ConfigError(`--discovery-srv: ${domain} has no SRV records ${service('etcd-server')}`);
+  return {
+    names: { https: service('etcd-server-ssl'), http: service('etcd-server') },
+    expect: flags.count('bootstrap-expect'),
+  };
 }
 
-async function records(name: string, resolve: Resolver): Promise<readonly SrvRecord[]> {
-  try {
-    return await resolve(name);
-  } catch (error) {
-    const { code = '', message } = error as NodeJS.ErrnoException;
-    if (NO_RECORDS.has(code)) return [];
-    throw new ConfigError(`--discovery-srv: could not look up ${name}: ${message}`);
+/** The peer URLs of the records. Never rejects. */
+export async function lookUpPeers({ names }: SrvConfig, resolvers = RESOLVERS): Promise<SrvAnswer> {
+  for (const resolve of resolvers) {
+    const failures: Record<string, string> = {};
+    const found = (['https', 'http'] as const).map(async (scheme) => {
+      try {
+        return urlsOf(scheme, await inTime(resolve(names[scheme])));
+      } catch (error) {
+        const { code, message } = error as NodeJS.ErrnoException;
+        if (!NO_RECORDS.has(code)) failures[scheme] = `could not look up ${names[scheme]}: ${message}`;
+        return [];
+      }
+    });
+    const urls = [...new Set((await Promise.all(found)).flat())];
+    if (urls.length > 0 || Object.keys(failures).length > 0) return { urls, failures };
   }
+  return { urls: [], failures: {} };
 }
 
-function urlsOf(protocol: string, found: readonly SrvRecord[]): string[] {
-  return [...found]
-    .sort((a, b) => a.priority - b.priority || b.weight - a.weight || compareText(a.name, b.name) || a.port - b.port)
-    .map(({ name, port }) => canonicalUrl(new URL(`${protocol}//${name.replace(/\.$/, '')}:${port}`)));
+/** For an answer without URLs. */
+export function whyNoPeers({ names }: SrvConfig, { failures }: SrvAnswer): string {
+  return failures.http ?? failures.https ?? `there are no SRV records ${names.http} or ${names.https}`;
+}
+
+function inTime<T>(answer: Promise<T>): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(() => reject(new Error('the name servers do not answer')), TIMEOUT_MS);
+    answer.then(resolve, reject).finally(() => clearTimeout(timer));
+  });
+}
+
+function urlsOf(scheme: string, found: readonly SrvRecord[]): string[] {
+  return (
+    found
+      .map((record) => ({ ...record, name: record.name.toLowerCase().replace(/\.$/, '') }))
+      // The target "." means that there is no such service.
+      .filter(({ name }) => name !== '')
+      .sort((a, b) => a.priority - b.priority || b.weight - a.weight || compareText(a.name, b.name) || a.port - b.port)
+      .map(({ name, port }) => canonicalUrl(new URL(`${scheme}://${name}:${port}`)))
+  );
 }
 
 function compareText(a: string, b: string): number {

@@ -42,7 +42,7 @@ export const CLUSTER_FLAGS: FlagGroup = {
       name: 'discovery-srv',
       kind: 'text',
       value: 'domain',
-      help: 'find the peers by DNS: the SRV records _etcd-server._tcp of this domain, in place of --join',
+      help: 'at the first start, find the peers by DNS, in place of --join: the SRV records _etcd-server._tcp and _etcd-server-ssl._tcp of this domain',
     },
     {
       name: 'discovery-srv-name',
@@ -74,7 +74,7 @@ export const CLUSTER_FLAGS: FlagGroup = {
       kind: 'boolean',
       value: 'bool',
       fallback: 'true',
-      help: 'for endpoints without a scheme: http, not https',
+      help: 'endpoints without a scheme have no TLS, unless one of the next four flags is given',
     },
     {
       name: 'discovery-insecure-skip-tls-verify',
