@@ -43,7 +43,7 @@ export interface RunningServer {
   readonly clientUrls: readonly string[];
   /** Null while it waits to found a cluster, between two modes, and after the end. */
   readonly mode: 'peer' | 'standby' | null;
-  /** Resolves when the process takes part in its cluster, which needs a leader; a standby does at once. */
+  /** Resolves when the process takes part in its cluster, as a member or a registered standby; that needs a leader. */
   readonly joined: Promise<void>;
   /** Resolves when the server has ended, for whatever reason; never rejects. */
   readonly ended: Promise<ServerEnd>;

@@ -14,6 +14,7 @@ const IDEMPOTENT: ReadonlySet<string> = new Set([
   LadderService.methods.drain.path,
   LadderService.methods.pause.path,
   LadderService.methods.resume.path,
+  LadderService.methods.standbyApprove.path,
 ]);
 
 /** Every method that is not known to be harmless counts as a write. */

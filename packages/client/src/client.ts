@@ -11,6 +11,7 @@ import { Dispatcher } from './dispatcher.js';
 import { type Endpoint, offeredEndpoint, parseEndpoint } from './endpoint.js';
 import { type Credentials, EndpointPool } from './endpoint-pool.js';
 import { Keyspace, type KeyspaceDeps } from './keyspace.js';
+import { Ladder } from './ladder.js';
 import type { LeaseKeeper } from './lease-keeper.js';
 import { Leases } from './leases.js';
 import { Maintenance } from './maintenance.js';
@@ -58,6 +59,7 @@ const DEPS: Names<ClientDeps> = { endpoints: true, tls: true, auth: true, token:
 /** The keyspace of all keys, and the connections to the members. `Client` is this class on a given platform. */
 export abstract class ClientBase extends Keyspace implements AsyncDisposable {
   readonly cluster: Cluster;
+  readonly ladder: Ladder;
   readonly auth: Auth;
   readonly maintenance: Maintenance;
   /** Reports when endpoints connect and disconnect. */
@@ -75,6 +77,7 @@ export abstract class ClientBase extends Keyspace implements AsyncDisposable {
     this.core = core;
     this.connections = core.connections;
     this.cluster = new Cluster(core.dispatcher);
+    this.ladder = new Ladder(core.dispatcher);
     this.maintenance = new Maintenance(core.dispatcher, platform, core.options.timeoutMs);
     this.auth = new Auth(core.dispatcher);
     this.syncTimer = this.startSync();

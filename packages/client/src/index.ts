@@ -44,6 +44,9 @@ export type {
   RangeRequest,
   RequestOp,
   ResponseHeader,
+  StandbyApproveResponse,
+  StandbyEntry,
+  StandbyListResponse,
   StatusResponse,
   TxnRequest,
 } from '@understudy/protocol';
@@ -68,6 +71,7 @@ export type {
 } from './keyspace.js';
 export type { DeleteFields, LeaseId, PutFields, RangeFields, ReadFields } from './kv-requests.js';
 export type { DeleteResult, GetResult, OpResult, PutResult, RangeResult, TxnResult } from './kv-results.js';
+export type { Ladder } from './ladder.js';
 export type { LeaseKeeper, LeaseKeeperEvents, LeaseKeeperOptions } from './lease-keeper.js';
 export type { GrantOptions, Leases, TimeToLiveOptions } from './leases.js';
 export type { Lock } from './lock.js';

@@ -4,7 +4,7 @@
  * is rounded up: it tolerates no more failures than the odd number below it, and may be what is left while one voter is
  * being replaced.
  *
- * A machine that an operator removed does not fix the size: it is registered, but never activated.
+ * A machine that an operator removed, or that is not trusted, does not fix the size: it is not activated.
  */
 import type { Action } from './action.js';
 import type { Hold } from './hold.js';
@@ -19,7 +19,8 @@ export function planFixSize(situation: Situation): {
   readonly holds: readonly Hold[];
 } {
   const { sized, view } = situation;
-  if (sized || view.standbys.every(({ drained }) => drained)) return { actions: [], holds: [] };
+  const isWanted = view.standbys.some(({ drained, untrusted }) => !drained && untrusted === undefined);
+  if (sized || !isWanted) return { actions: [], holds: [] };
   const voters = countPlaces(situation);
   const size = voters % 2 === 0 ? voters + 1 : voters;
   if (size > MAX_ACTIVE_SIZE) {

@@ -8,11 +8,12 @@ import type { StandbyView } from './standby-view.js';
 import type { ZoneSpread } from './zone-spread.js';
 
 /** Why a standby cannot be activated. */
-export type Ineligible = 'standby-only' | 'drained' | 'not connected' | 'of another protocol';
+export type Ineligible = 'standby-only' | 'drained' | 'not approved' | 'not connected' | 'of another protocol';
 
 export function whyIneligible({ view }: Pick<Situation, 'view'>, standby: StandbyView): Ineligible | undefined {
   if (standby.standbyOnly) return 'standby-only';
   if (standby.drained) return 'drained';
+  if (standby.untrusted !== undefined) return 'not approved';
   if (!standby.connected) return 'not connected';
   const { protocol } = standby;
   return protocol !== null && protocol.min <= view.protocol && view.protocol <= protocol.max

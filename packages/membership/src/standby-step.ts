@@ -31,9 +31,9 @@ interface Reserved {
 }
 
 export function planStandbys(situation: Situation, assignments: readonly Assignment[]): StandbyPlan {
-  const forgotten = overdue(situation);
+  const forgotten = situation.view.standbys.filter((standby) => isOverdue(situation, standby));
   const present = situation.view.standbys
-    .filter((standby) => !forgotten.includes(standby))
+    .filter((standby) => !isOverdue(situation, standby))
     .sort((a, b) => a.registrationId - b.registrationId);
   const { open, holds } = openNeeds(situation, assignments);
   const reserved = present.flatMap((standby): Reserved[] =>
@@ -72,9 +72,8 @@ export function planStandbys(situation: Situation, assignments: readonly Assignm
   return { registry, step: activation(situation, kept, holds), unmet, awaited };
 }
 
-/** Standbys that have been silent for `removeDelayMs`. */
-function overdue({ view, policy, nowMs }: Situation): StandbyView[] {
-  return view.standbys.filter(({ connected, lastSeenMs }) => !connected && nowMs - lastSeenMs >= policy.removeDelayMs);
+function isOverdue({ policy, nowMs }: Situation, { connected, lastSeenMs }: StandbyView): boolean {
+  return !connected && nowMs - lastSeenMs >= policy.removeDelayMs;
 }
 
 /** The needs that a standby may meet: no learner is assigned, and the policy allows a promotion for it. */

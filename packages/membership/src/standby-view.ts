@@ -38,6 +38,8 @@ export interface StandbyView {
   readonly standbyOnly: boolean;
   /** An operator drained or removed this machine: the automation never activates it. */
   readonly drained: boolean;
+  /** Why the cluster does not trust this machine with its data: it is not activated. Absent if it is trusted. */
+  readonly untrusted?: string | undefined;
   /** Its connection to this leader is up. */
   readonly connected: boolean;
   /** When it last reported; for a new leader, not before it began to lead. */

@@ -23,6 +23,15 @@ describe('standbys', () => {
     expect(planned(PAIR, { activeSize: 3 }, { standbys }).does).toEqual(['release 9', 'reserve 9 size 0']);
   });
 
+  it('are not taken, and fix no size, while they are not trusted', () => {
+    const standbys = [standby(9, { untrusted: 'it has proved nothing' })];
+    const { does, full } = planned(PAIR, { activeSize: 3 }, { standbys });
+    expect([does, full.holds[0]?.text]).toEqual([[], expect.stringContaining('1 not approved')]);
+    expect(planned(PAIR, { activeSize: 'auto' }, { standbys }).does).toEqual([]);
+    const reserved = [standby(9, { untrusted: 'it has proved nothing', reservation: RESERVED })];
+    expect(planned(PAIR, { activeSize: 3 }, { standbys: reserved }).does).toEqual(['release 9']);
+  });
+
   it('are never taken when they are standby-only, drained, away or of another protocol', () => {
     const standbys = [
       standby(5, { standbyOnly: true }),

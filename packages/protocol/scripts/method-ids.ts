@@ -63,6 +63,8 @@ export const methodIds: Readonly<Record<string, number>> = {
   'understudy.v1.Ladder/Pause': 69,
   'understudy.v1.Ladder/Resume': 70,
   'understudy.v1.Ladder/StandbyList': 71,
+  'understudy.v1.Ladder/StandbyApprove': 72,
+  'understudy.v1.Standby/Locate': 73,
   'understudy.v1.Ladder/MemberView': 74,
   'understudy.v1.Standby/Register': 80,
   'grpc.health.v1.Health/Check': 90,

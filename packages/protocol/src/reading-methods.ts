@@ -10,6 +10,7 @@ import {
   LeaseService,
   MaintenanceService,
   type RequestOp,
+  StandbyService,
   type TxnRequest,
 } from './gen/index.js';
 import type { MethodDescriptor } from './service.js';
@@ -35,6 +36,7 @@ const READING: ReadonlySet<string> = /* @__PURE__ */ new Set([
   LadderService.methods.plan.path,
   LadderService.methods.policyGet.path,
   LadderService.methods.standbyList.path,
+  StandbyService.methods.locate.path,
 ]);
 
 /** True if this unary call changes nothing. For some methods that depends on the request. */

@@ -218,7 +218,10 @@ test('a flapping voter is replaced by a standby, and stays a learner with an ala
       await fleet.run(5 * SECOND_MS);
     }
     const alarmed = (): boolean => fleet.view.alarms.some(({ alarm }) => alarm === 'flapping');
-    expect(fleet.voters).toEqual([...names(1, 3).filter((name) => name !== flapping.name), 'm4']);
+    expect(fleet.voters).toEqual([
+      ...names(1, 3).filter((name) => name !== flapping.name),
+      expect.stringMatching(/^m[4-8]$/),
+    ]);
     // A minute after its last message before the last kill, which was ten seconds ago, the alarm is lowered.
     await fleet.always('it learns, with an alarm', 49 * SECOND_MS, () => alarmed() && fleet.learners.length === 1);
     await fleet.until('the alarm is lowered', 5 * SECOND_MS, () => !alarmed());

@@ -9,6 +9,7 @@ import { planReport, policyReport, standbyReport, statusReport } from '../output
 import type { Report } from '../output/report.js';
 import { type CommandScope, type RunContext, withClient } from '../run-context.js';
 import { commandGroup } from './command-group.js';
+import { addStandbyApprove } from './standby-approve.js';
 
 const { methods } = LadderService;
 
@@ -159,4 +160,5 @@ function addStandbyList(program: Command, context: RunContext): void {
     noArguments(words, 'standby list');
     await reporting(context, command, async ({ client }) => standbyReport(await client.call(methods.standbyList, {})));
   });
+  addStandbyApprove(group, context);
 }

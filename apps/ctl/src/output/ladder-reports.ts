@@ -132,6 +132,7 @@ function standbyRow(standby: StandbyEntry): string[] {
     connected ? 'connected' : `silent for ${duration(silentMs)}`,
     ...(reserved ? [`reserved for ${purpose}`] : []),
     ...(standby.standbyOnly ? ['standby only'] : []),
+    ...(standby.untrusted === undefined ? [] : ['not approved']),
     ...(standby.drained ? ['drained'] : []),
     ...(standby.failedActivations === 0 ? [] : [`${standby.failedActivations} activations failed`]),
   ];

@@ -5,6 +5,7 @@ import type { PolicySettings } from '@understudy/membership';
 import type { TlsFiles } from '@understudy/rpc-server';
 import { NEWEST_CLUSTER_VERSION } from '@understudy/state-machine';
 import { type JwtConfig, parseAuthToken } from './auth-token.js';
+import { clusterSecret } from './cluster-secret.js';
 import type { ParsedFlags } from './command-line.js';
 import { type DiscoveredHosts, NO_HOSTS } from './discovered-hosts.js';
 import { type DiscoveryConfig, discoveryFlags } from './discovery-flags.js';
@@ -55,6 +56,8 @@ export interface Config {
   readonly zone: string;
   readonly onRemoval: 'standby' | 'exit';
   readonly standbyMode: StandbyMode;
+  /** With it, a machine proves that it may become a member while users are on; null if there is none. */
+  readonly clusterSecret?: Uint8Array | null;
   readonly clusterToken: string;
   /** True if the token was set: then a data directory with another token is refused. */
   readonly clusterTokenGiven: boolean;
@@ -162,6 +165,7 @@ export function resolveConfig(flags: ParsedFlags, terminal: boolean, hosts: Disc
     zone: zone(flags),
     onRemoval: oneOf(flags, 'on-removal', ['standby', 'exit'], 'standby') as 'standby' | 'exit',
     standbyMode: oneOf(flags, 'standby-mode', ['auto', 'redirect', 'forward'], 'auto') as StandbyMode,
+    clusterSecret: clusterSecret(flags),
     clusterToken: flags.text('initial-cluster-token') ?? DEFAULT_CLUSTER_TOKEN,
     clusterTokenGiven: flags.text('initial-cluster-token') !== undefined,
     heartbeatIntervalMs,

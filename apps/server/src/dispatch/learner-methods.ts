@@ -10,6 +10,7 @@ import {
   type MethodDescriptor,
   type RangeRequest,
   type RpcStatus,
+  StandbyService,
   StatusCode,
 } from '@understudy/protocol';
 
@@ -32,7 +33,7 @@ export function refusalByLearner({ kind }: MethodDescriptor): RpcStatus {
 }
 
 export function isServedByLearner(method: MethodDescriptor, request: object, isReader: boolean): boolean {
-  if (isOfItself(method)) return true;
+  if (isOfItself(method) || method.service === StandbyService.typeName) return true;
   const { path } = method;
   // Opened before its request is known, which `range-stream.ts` judges as a range.
   if (path === rangeStream.path) return true;

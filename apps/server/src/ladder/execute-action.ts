@@ -6,7 +6,7 @@
 import { setTimeout } from 'node:timers/promises';
 import type { Action } from '@understudy/membership';
 import type { PeerProgress } from '@understudy/raft-node';
-import { commands } from '@understudy/state-machine';
+import { commands, formatId } from '@understudy/state-machine';
 import type { Member } from '../member/member.js';
 import type { Alarms } from './alarms.js';
 import type { Outcome } from './decision-log.js';
@@ -75,7 +75,8 @@ async function untilFollowing({ node, config }: Member, ids: readonly number[]):
   while (node.status().peers.some(isBehind) && performance.now() < untilMs) await setTimeout(heartbeatIntervalMs);
 }
 
-function whatMoved({ member, commands }: ExecuteActionDeps, { term, configIndex }: Action): string | null {
+function whatMoved({ member, commands }: ExecuteActionDeps, action: Action): string | null {
+  const { term, configIndex } = action;
   const { node, state } = member;
   const status = node.status();
   if (!node.isLeader) return 'this member does not lead any more';
@@ -84,6 +85,8 @@ function whatMoved({ member, commands }: ExecuteActionDeps, { term, configIndex 
     return `planned for the configuration of index ${configIndex}, and it is that of ${status.confIndex}`;
   }
   if (state.ladder.commands !== commands) return 'an operator has changed the policy or a drain since it was planned';
+  const standby = action.type === 'activate' ? state.standbys.get(formatId(action.registrationId)) : undefined;
+  if (standby?.untrusted === true && state.mvcc.auth.enabled) return 'users are on, and the standby is not trusted';
   return null;
 }
 

@@ -1,13 +1,12 @@
 /**
- * The leader's connections to the standbys. It writes new ones to the register and sends each standby its instructions.
- * The register is replicated; the connections and the times of the last reports belong to this leader. A member that
- * does not lead answers with the leader's address, and ends the stream.
+ * The streams of standbys to this member. The leader writes new ones to the register and sends each its instructions.
+ * The register is replicated; the streams and the times of the last reports belong to this leader. A member that does
+ * not lead answers with the leader's address, and ends the stream, unless the standby only watches for a new leader.
  */
-import { performance } from 'node:perf_hooks';
-import { sameUrls } from '@understudy/data-dir';
-import { type Policy, type StandbyPurpose, type StandbyView, standbyCheckIntervalMs } from '@understudy/membership';
-import { StandbyInstruction, type StandbyReport } from '@understudy/protocol';
-import type { StreamSink, TypedStreamHandler } from '@understudy/rpc-server';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Policy, StandbyPurpose, StandbyView } from '@understudy/membership';
+import type { StandbyInstruction, StandbyReport } from '@understudy/protocol';
+import type { TypedStreamHandler } from '@understudy/rpc-server';
 import {
   type Command,
   commands,
@@ -17,88 +16,97 @@ import {
   type StandbyReportRecord,
 } from '@understudy/state-machine';
 import type { Member } from '../member/member.js';
+import { type Admission, StandbyAdmission } from './standby-admission.js';
+import { gathered, gatherMs, TurnQueue } from './standby-batches.js';
+import { instructionFor } from './standby-instruction.js';
 import type { NewReservation, StandbyRegistry } from './standby-registry.js';
-import { sameReport, validateReport } from './standby-report.js';
-import { WipedMembers } from './wiped-members.js';
+import { reportOf, sameReport, validateReport } from './standby-report.js';
+import { type InstructionSink, StandbyStream } from './standby-stream.js';
+import { explainDistrust } from './standby-trust.js';
 
-interface Connected {
-  readonly sink: { send(message: StandbyInstruction): boolean; end(error?: unknown): void };
-  /** Null until it has reported. */
-  report: StandbyReportRecord | null;
-  /** The value in the last instruction. */
-  reserved: boolean;
-}
-
-/**
- * Reports that arrive within this time are written together, so that a thousand machines that start at once need only a
- * few entries of the log.
- */
+/** Reports that arrive within this time are written together, in entries of `BATCH_SIZE`. */
 const BATCH_MS = 100;
 const BATCH_SIZE = 256;
-/** Instructions pushed in one turn of the event loop. */
-const PUSHES_A_TURN = 64;
-/**
- * A machine that may not register yet reports again within the policy's sync interval; its claim is valid for so many
- * intervals.
- */
-const CLAIM_INTERVALS = 3;
+const NO_HISTORY = { drained: false, failedActivations: 0, reservation: null } as const;
 
 export class Registrar implements StandbyRegistry {
   readonly #member: Member;
   readonly #policy: () => Policy;
-  readonly #streams = new Set<Connected>();
-  readonly #byRegistration = new Map<string, Connected>();
-  /** The time of each standby's last report, on the clock of `performance.now()`; kept after it disconnects. */
+  readonly #admission: StandbyAdmission;
+  readonly #streams = new Set<StandbyStream>();
+  /** A machine has one stream: the last one on which it was admitted. */
+  readonly #byRegistration = new Map<string, StandbyStream>();
+  /** The streams that only watch for a new leader, with the registration that each named. */
+  readonly #watchers = new Map<StandbyStream, string>();
+  /** When each registered standby was last connected, on the clock of `performance.now()`. */
   readonly #heardAtMs = new Map<string, number>();
-  readonly #waiting = new Map<string, StandbyReportRecord>();
-  readonly #lost: WipedMembers;
-  #writing: Promise<void> | null = null;
+  /** Their reports are not in the register yet. They are answered after the write. */
+  readonly #unwritten = new Set<StandbyStream>();
+  readonly #pushes = new TurnQueue<StandbyStream>((stream) => this.#push(stream));
+  readonly #connectionsChanged: () => void;
+  #onConnections: () => void = () => undefined;
+  #isWriting = false;
   #leadingSinceMs = performance.now();
-  readonly #toPush = new Set<Connected>();
   #toldPolicy = '';
   #wasLeader = false;
-  #stopped = false;
-  #connectionsChanged: () => void = () => undefined;
 
   constructor(member: Member, policy: () => Policy) {
+    const { node, state } = member;
+    const gatheringMs = (): number => gatherMs(state.standbys.size);
     this.#member = member;
     this.#policy = policy;
-    this.#lost = new WipedMembers((id) => {
-      const ms = member.node.status().peers.find((peer) => peer.id === id)?.answeredMs;
-      return ms == null ? null : performance.now() - ms;
-    });
-    const { node, state } = member;
+    this.#connectionsChanged = gathered(gatheringMs, () => this.#onConnections());
+    this.#admission = new StandbyAdmission(member, policy, this.#connectionsChanged);
     node.on('leader-change', () => this.#leadershipChanged());
-    state.on('members', () => this.#push([...this.#byRegistration.values()]));
-    state.on('standbys', () => this.#push(this.#changed()));
+    state.on('members', () => this.#pushes.add(this.#byRegistration.values()));
+    state.on(
+      'standbys',
+      gathered(gatheringMs, () => this.#pushes.add(this.#outdated())),
+    );
     state.on('ladder', () => this.#policyChanged());
     this.#leadershipChanged();
   }
 
-  /** A stream of StandbyService.Register. */
-  open(
-    sink: Pick<StreamSink, 'end'> & { send(message: StandbyInstruction): boolean },
-  ): TypedStreamHandler<StandbyReport> {
-    const connected: Connected = { sink, report: null, reserved: false };
-    this.#streams.add(connected);
+  /** A stream of StandbyService.Register. `certified`: its connection has a checked peer certificate. */
+  open(sink: InstructionSink, certified = false): TypedStreamHandler<StandbyReport> {
+    const stream = new StandbyStream(sink, certified);
+    this.#streams.add(stream);
     return {
-      onMessage: (report) => this.#reported(connected, report),
+      onMessage: (report) => this.#reported(stream, report),
       onDrain: () => undefined,
-      onHalfClose: () => this.#end(connected),
-      onClose: () => this.#forgetStream(connected),
+      onHalfClose: () => this.#end(stream),
+      onClose: () => this.#forgetStream(stream),
     };
   }
 
   whenConnected(listener: () => void): void {
-    this.#connectionsChanged = listener;
+    this.#onConnections = listener;
   }
 
   views(nowMs: number): readonly StandbyView[] {
     return this.#member.state.standbys.list().map((record) => this.#view(record, nowMs));
   }
 
-  lostMembers(nowMs: number): ReadonlySet<number> {
-    return this.#lost.since(nowMs - CLAIM_INTERVALS * this.#policy().standbySyncIntervalMs);
+  /** Untrusted machines that cannot even register, since they would take the place of another: see `StandbyTrust`. */
+  applicants(nowMs: number): readonly StandbyView[] {
+    return this.#admission.trust.applicants(nowMs - this.#admission.claimMs).map(({ report, evidence, heardAtMs }) => ({
+      ...this.#view({ ...report, ...NO_HISTORY }, nowMs),
+      ...{ connected: false, lastSeenMs: heardAtMs, untrusted: explainDistrust(report, evidence) },
+    }));
+  }
+
+  lostMembers(_nowMs?: number): ReadonlySet<number> {
+    return this.#admission.lostMembers();
+  }
+
+  /** Trusts this standby or applicant from now on. Rejects if the register could not be written. */
+  async approve(standby: StandbyView): Promise<void> {
+    const report = reportOf(standby);
+    const { trust } = this.#admission;
+    const isRegistered = this.#member.state.standbys.get(report.registration) !== undefined;
+    if (isRegistered && trust.displacedBy(report) === undefined) {
+      await this.#propose(commands.registerStandbys, { standbys: [report] });
+    } else trust.approve(report);
   }
 
   async reserve({ registrationId, ...reservation }: NewReservation): Promise<void> {
@@ -116,101 +124,118 @@ export class Registrar implements StandbyRegistry {
   }
 
   stop(): void {
-    this.#stopped = true;
-    for (const connected of [...this.#streams]) this.#end(connected);
+    this.#onConnections = () => undefined;
+    for (const stream of [...this.#streams]) this.#end(stream);
   }
 
-  #reported(connected: Connected, raw: StandbyReport): void {
-    if (!this.#member.node.isLeader) {
-      connected.sink.send(this.#instruction(null));
-      this.#end(connected);
+  #reported(stream: StandbyStream, raw: StandbyReport): void {
+    const { node, clusterId } = this.#member;
+    if (!this.#streams.has(stream)) return;
+    if (raw.watch === true && stream.report === null) this.#watchers.set(stream, raw.registration);
+    if (this.#watchers.has(stream) || !node.isLeader) {
+      this.#push(stream);
       return;
     }
-    const checked = validateReport(raw, this.#member.clusterId);
-    if (!checked.ok) {
-      this.#remove(connected, 'refused', checked.text);
+    const checked = validateReport(raw, clusterId, stream.report);
+    const challenge = stream.examine(raw, this.#member.config.clusterSecret ?? null);
+    if (!checked.ok) this.#remove(stream, 'refused', checked.text);
+    else if (challenge !== null) this.#send(stream, { challenge, nextCheckMs: 0 });
+    else this.#register(stream, checked.report, raw.leaving);
+  }
+
+  #register(stream: StandbyStream, report: StandbyReportRecord, isLeaving: boolean): void {
+    const admission = this.#admit(stream, report);
+    if (admission.kind !== 'standby') {
+      this.#turnAway(stream, admission);
       return;
     }
-    const { report } = checked;
-    this.#claim(connected, report);
+    this.#attach(stream, report);
     const known = this.#member.state.standbys.get(report.registration);
-    if (raw.leaving) void this.#leave(connected, report.registration);
-    else if (known !== undefined && sameReport(known, report)) this.#instruct(connected);
-    else this.#enlist(report);
+    if (isLeaving) void this.#leave(stream, report.registration);
+    else if (known !== undefined && sameReport(known, admission.record)) this.#instruct(stream, known);
+    else this.#enlist(stream);
   }
 
-  #view(record: StandbyRecord, nowMs: number): StandbyView {
-    const { registration, reservation, drained, failedActivations } = record;
-    const { name, peerUrls, clientUrls, zone, standbyOnly, protocol } = record;
-    const connected = this.#byRegistration.has(registration);
-    return {
-      ...{ name, peerUrls, clientUrls, zone, standbyOnly, protocol, connected, drained, failedActivations },
-      registrationId: Number.parseInt(registration, 16),
-      lastSeenMs: connected ? nowMs : Math.max(this.#heardAtMs.get(registration) ?? 0, this.#leadingSinceMs),
-      reservation: reservation === null ? null : { ...reservation, purpose: reservation.purpose as StandbyPurpose },
-    };
+  #admit(stream: StandbyStream, report: StandbyReportRecord): Admission {
+    const { trust } = this.#admission;
+    const admission = this.#admission.judge(report, stream.evidence);
+    const earlier = this.#byRegistration.get(report.registration) ?? stream;
+    const isWeaker = trust.isProven(earlier.evidence) && !trust.isProven(stream.evidence);
+    if (admission.kind !== 'standby' || !isWeaker) return admission;
+    return { kind: 'refused', text: 'a machine that has proved itself is connected with this registration' };
   }
 
-  /** A machine has one stream: the last one on which it reported. */
-  #claim(connected: Connected, report: StandbyReportRecord): void {
-    const { registration } = report;
-    const earlier = this.#byRegistration.get(registration);
-    if (earlier !== undefined && earlier !== connected) this.#end(earlier);
-    connected.report = report;
-    this.#byRegistration.set(registration, connected);
-    this.#heardAtMs.set(registration, performance.now());
-    if (earlier !== connected) this.#connectionsChanged();
+  #turnAway(stream: StandbyStream, admission: Exclude<Admission, { kind: 'standby' }>): void {
+    if (admission.kind === 'refused') {
+      this.#remove(stream, 'refused', admission.text);
+      return;
+    }
+    const configIndex = this.#member.node.status().confIndex;
+    this.#send(stream, { activation: { memberId: admission.memberId, token: '', configIndex } });
+    this.#end(stream);
   }
 
-  #enlist(report: StandbyReportRecord): void {
-    this.#waiting.set(report.registration, report);
-    this.#writing ??= this.#writeWaiting().finally(() => {
-      this.#writing = null;
-    });
+  #attach(stream: StandbyStream, report: StandbyReportRecord): void {
+    const earlier = this.#byRegistration.get(report.registration);
+    stream.report = report;
+    if (earlier === stream) return;
+    if (earlier !== undefined) this.#end(earlier);
+    this.#byRegistration.set(report.registration, stream);
+    this.#connectionsChanged();
   }
 
-  /** A standby that could not be registered is registered at its next report. */
-  async #writeWaiting(): Promise<void> {
-    while (this.#waiting.size > 0 && this.#member.node.isLeader && !this.#stopped) {
-      await new Promise((resolve) => setTimeout(resolve, BATCH_MS));
-      const standbys = [...this.#waiting.values()].slice(0, BATCH_SIZE);
-      for (const { registration } of standbys) this.#waiting.delete(registration);
+  #enlist(stream: StandbyStream): void {
+    this.#unwritten.add(stream);
+    if (!this.#isWriting) void this.#writeAll();
+  }
+
+  /** A standby that could not be registered connects again. */
+  async #writeAll(): Promise<void> {
+    const { node, state, logger, config } = this.#member;
+    this.#isWriting = true;
+    while (this.#unwritten.size > 0) {
+      await delay(Math.max(BATCH_MS, gatherMs(state.standbys.size)));
+      const streams = [...this.#unwritten];
       try {
-        await this.#propose(commands.registerStandbys, { standbys });
+        // A new leader may not have applied the entry that turned users on.
+        if (streams.length > 0) await node.readBarrier({ timeoutMs: config.electionTimeoutMs });
+        for (let at = 0; at < streams.length; at += BATCH_SIZE) await this.#write(streams.slice(at, at + BATCH_SIZE));
       } catch (error) {
-        this.#member.logger.warn({ err: error, standbys: standbys.length }, 'could not register standbys');
+        logger.warn({ err: error, standbys: streams.length }, 'could not register standbys');
       }
-      for (const { registration } of standbys) this.#enlisted(registration);
+      for (const stream of streams) this.#unwritten.delete(stream);
+      this.#pushes.add(streams);
     }
-    this.#waiting.clear();
+    this.#isWriting = false;
   }
 
-  #enlisted(registration: string): void {
-    const connected = this.#byRegistration.get(registration);
-    if (connected === undefined) return;
-    const { standbys, members } = this.#member.state;
-    const urls = connected.report?.peerUrls ?? [];
-    const owner = members.list().find(({ peerUrls }) => peerUrls.some((url) => urls.includes(url)));
-    if (standbys.get(registration) !== undefined) this.#instruct(connected);
-    else if (owner !== undefined && owner.directoryId !== '') {
-      // The machine has lost its data: its former member must be removed first, by the planner or by an operator.
-      if (sameUrls(owner.peerUrls, urls)) {
-        const news = this.#lost.claimed(owner.id, registration, performance.now());
-        if (news) this.#connectionsChanged();
-      }
-      this.#remove(connected, 'refused', `member ${formatId(owner.id)} has its peer URLs; it is to be removed first`);
-    }
-    // The machine is a member by now, or the register is full. It checks that itself, and reports again if necessary.
-    else this.#end(connected);
+  /** The reports are judged again in the turn that proposes them. */
+  async #write(streams: readonly StandbyStream[]): Promise<void> {
+    const standbys = streams.flatMap(({ report, evidence }) => {
+      const admission = report === null ? null : this.#admission.judge(report, evidence);
+      return admission?.kind === 'standby' ? [admission.record] : [];
+    });
+    if (standbys.length === 0 || !this.#member.node.isLeader) return;
+    await this.#propose(commands.registerStandbys, { standbys });
+    for (const record of standbys) this.#admission.trust.registered(record);
+    const waiting = standbys.filter(({ untrusted, standbyOnly }) => untrusted === true && !standbyOnly);
+    const [first] = waiting;
+    if (first === undefined) return;
+    const why = explainDistrust(first, this.#byRegistration.get(first.registration)?.evidence);
+    const fields = { standby: first.name, peerUrls: first.peerUrls, others: waiting.length - 1 };
+    this.#member.logger.warn(fields, `a standby has registered, and is not activated: ${why}`);
   }
 
-  async #leave(connected: Connected, registration: string): Promise<void> {
+  async #leave(stream: StandbyStream, registration: string): Promise<void> {
+    if (!this.#admission.trust.isProven(stream.evidence)) {
+      return this.#remove(stream, 'refused', 'users are on, and it has proved nothing: its registration stays');
+    }
     try {
-      await this.#propose(commands.forgetStandbys, { registrations: [registration] });
-      this.#remove(connected, 'left', 'it said that it goes');
+      await this.forget([Number.parseInt(registration, 16)]);
+      this.#remove(stream, 'left', 'it said that it goes');
     } catch (error) {
       this.#member.logger.warn({ err: error, registration }, 'could not forget a standby that left');
-      this.#end(connected);
+      this.#end(stream);
     }
   }
 
@@ -220,129 +245,100 @@ export class Registrar implements StandbyRegistry {
     if (!outcome.ok) throw new Error(`the register of standbys refused it: ${outcome.reason}`);
   }
 
+  #view(record: StandbyRecord, nowMs: number): StandbyView {
+    const { registration, reservation, drained, failedActivations } = record;
+    const { name, peerUrls, clientUrls, zone, standbyOnly, protocol } = record;
+    const stream = this.#byRegistration.get(registration);
+    const connected = stream !== undefined;
+    const isUntrusted = record.untrusted === true && this.#member.state.mvcc.auth.enabled;
+    return {
+      ...{ name, peerUrls, clientUrls, zone, standbyOnly, protocol, connected, drained, failedActivations },
+      registrationId: Number.parseInt(registration, 16),
+      lastSeenMs: connected ? nowMs : Math.max(this.#heardAtMs.get(registration) ?? 0, this.#leadingSinceMs),
+      reservation: reservation === null ? null : { ...reservation, purpose: reservation.purpose as StandbyPurpose },
+      untrusted: isUntrusted ? explainDistrust(record, stream?.evidence) : undefined,
+    };
+  }
+
   #leadershipChanged(): void {
     const { isLeader } = this.#member.node;
     if (isLeader && !this.#wasLeader) {
       this.#leadingSinceMs = performance.now();
-      this.#lost.clear();
+      this.#heardAtMs.clear();
+      this.#admission.clear();
     }
     this.#wasLeader = isLeader;
-    this.#push([...this.#byRegistration.values()]);
+    this.#pushes.add([...this.#watchers.keys(), ...this.#byRegistration.values()]);
   }
 
   #policyChanged(): void {
     const policy = JSON.stringify(this.#policy());
     if (policy === this.#toldPolicy) return;
     this.#toldPolicy = policy;
-    this.#push([...this.#byRegistration.values()]);
+    this.#pushes.add(this.#byRegistration.values());
   }
 
-  /** Standbys that are no longer registered, or were reserved or released since their last instruction. */
-  #changed(): Connected[] {
-    const { standbys } = this.#member.state;
-    return [...this.#byRegistration.values()].filter(({ report, reserved }) => {
-      const known = standbys.get(report?.registration ?? '');
-      return known === undefined || (known.reservation !== null) !== reserved;
-    });
-  }
-
-  /** Sends changed instructions, a limited number each turn, so that heartbeats never wait. */
-  #push(connected: readonly Connected[]): void {
-    const idle = this.#toPush.size === 0;
-    for (const one of connected) this.#toPush.add(one);
-    if (idle && this.#toPush.size > 0) setImmediate(() => this.#pushSome());
-  }
-
-  #pushSome(): void {
-    let pushed = 0;
-    for (const connected of this.#toPush) {
-      if (pushed === PUSHES_A_TURN) {
-        setImmediate(() => this.#pushSome());
-        return;
-      }
-      this.#toPush.delete(connected);
-      this.#pushTo(connected);
-      pushed += 1;
+  /** The streams of standbys that are no longer registered, or were reserved, released or approved since they were told. */
+  *#outdated(): Iterable<StandbyStream> {
+    for (const [registration, stream] of this.#byRegistration) {
+      const { told } = stream;
+      const known = this.#member.state.standbys.get(registration);
+      if (told === null) continue;
+      const isApproved = told.untrusted !== undefined && known?.untrusted !== true;
+      if (known === undefined || isApproved || (known.reservation !== null) !== told.reserved) yield stream;
     }
   }
 
-  #pushTo(connected: Connected): void {
-    const { report } = connected;
-    if (report === null || !this.#streams.has(connected)) return;
-    if (!this.#member.node.isLeader) {
-      connected.sink.send(this.#instruction(null));
-      this.#end(connected);
-    } else if (this.#member.state.standbys.get(report.registration) !== undefined) this.#instruct(connected);
-    else if (!this.#waiting.has(report.registration) && this.#writing === null) this.#unregistered(connected, report);
-  }
-
-  /** The standby became a member, or an operator removed it from the register. */
-  #unregistered(connected: Connected, report: StandbyReportRecord): void {
-    const members = this.#member.state.members.list();
-    const own =
-      members.find(({ registration }) => registration === report.registration) ??
-      // An operator added the member by its peer URLs, and it has not started yet.
-      members.find(
-        ({ registration, directoryId, peerUrls }) =>
-          registration === '' && directoryId === '' && sameUrls(peerUrls, report.peerUrls),
-      );
-    if (own === undefined) {
-      this.#remove(connected, 'expired', 'it is not in the register any more');
-      return;
+  #push(stream: StandbyStream): void {
+    const { node, state } = this.#member;
+    const { report } = stream;
+    if (!this.#streams.has(stream)) return;
+    const watching = this.#watchers.get(stream);
+    const known = state.standbys.get(watching ?? report?.registration ?? '');
+    if (watching !== undefined) this.#instruct(stream, known);
+    else if (!node.isLeader || report === null) {
+      this.#send(stream, {});
+      this.#end(stream);
+    } else if (this.#unwritten.has(stream)) return;
+    else if (known !== undefined && this.#admission.trust.displacedBy(report) === undefined)
+      this.#instruct(stream, known);
+    else {
+      const admission = this.#admission.judge(report, stream.evidence);
+      if (admission.kind === 'standby') this.#remove(stream, 'expired', 'the register does not have this machine');
+      else this.#turnAway(stream, admission);
     }
-    const activation = { memberId: own.id, token: '', configIndex: this.#member.node.status().confIndex };
-    connected.sink.send({ ...this.#instruction(report), activation });
-    this.#end(connected);
   }
 
-  #instruct(connected: Connected): void {
-    const instruction = this.#instruction(connected.report);
-    connected.reserved = instruction.reserved;
-    connected.sink.send(instruction);
-  }
-
-  #remove(connected: Connected, reason: 'refused' | 'expired' | 'left', text: string): void {
-    connected.sink.send({ ...this.#instruction(connected.report), removal: { reason, text } });
-    this.#end(connected);
-  }
-
-  #instruction(report: StandbyReportRecord | null): StandbyInstruction {
-    const policy = this.#policy();
-    const { state, node, clusterId } = this.#member;
-    const known = report === null ? undefined : state.standbys.get(report.registration);
+  #instruct(stream: StandbyStream, known: StandbyRecord | undefined): void {
     const view = known === undefined ? undefined : this.#view(known, performance.now());
-    const { learners, learnersNext } = state.confState;
-    return StandbyInstruction.create({
-      header: this.#member.header(),
-      clusterId,
-      members: state.members.list().map(({ id, name, peerUrls, clientUrls }) => ({
-        ...{ id, name, peerUrls: [...peerUrls], clientUrls: [...clientUrls] },
-        isLearner: learners.includes(id) || learnersNext.includes(id),
-      })),
-      leader: node.leader,
-      policy: {
-        activeSize: policy.activeSize === 'auto' ? 0 : policy.activeSize,
-        syncIntervalMs: policy.standbySyncIntervalMs,
-        removeDelayMs: policy.removeDelayMs,
-      },
-      nextCheckMs:
-        view === undefined ? policy.standbySyncIntervalMs : standbyCheckIntervalMs(view, state.standbys.size, policy),
-      reserved: known !== undefined && known.reservation !== null,
-      configIndex: state.applied.index,
-    });
+    const instruction = instructionFor(this.#member, this.#policy(), view);
+    stream.told = { reserved: instruction.reserved, untrusted: instruction.untrusted };
+    stream.sink.send(instruction);
   }
 
-  #end(connected: Connected): void {
-    this.#forgetStream(connected);
-    connected.sink.end();
+  #send(stream: StandbyStream, more: Partial<StandbyInstruction>): void {
+    stream.sink.send({ ...instructionFor(this.#member, this.#policy()), ...more });
   }
 
-  #forgetStream(connected: Connected): void {
-    this.#streams.delete(connected);
-    const registration = connected.report?.registration;
-    if (registration === undefined || this.#byRegistration.get(registration) !== connected) return;
+  #remove(stream: StandbyStream, reason: 'refused' | 'expired' | 'left', text: string): void {
+    this.#send(stream, { removal: { reason, text } });
+    this.#end(stream);
+  }
+
+  #end(stream: StandbyStream): void {
+    this.#forgetStream(stream);
+    stream.sink.end();
+  }
+
+  #forgetStream(stream: StandbyStream): void {
+    this.#streams.delete(stream);
+    this.#watchers.delete(stream);
+    this.#unwritten.delete(stream);
+    const registration = stream.report?.registration;
+    if (registration === undefined || this.#byRegistration.get(registration) !== stream) return;
     this.#byRegistration.delete(registration);
-    this.#heardAtMs.set(registration, performance.now());
-    if (!this.#stopped) this.#connectionsChanged();
+    if (this.#member.state.standbys.get(registration) === undefined) this.#heardAtMs.delete(registration);
+    else this.#heardAtMs.set(registration, performance.now());
+    this.#connectionsChanged();
   }
 }

@@ -1,4 +1,5 @@
 /** Checks the report of a standby, since any process that reaches the peer port can send one. */
+import type { StandbyView } from '@understudy/membership';
 import type { StandbyReport } from '@understudy/protocol';
 import { formatId, type StandbyReportRecord } from '@understudy/state-machine';
 
@@ -9,18 +10,32 @@ export type CheckedReport =
 const MAX_URLS = 8;
 const MAX_CHARACTERS = 256;
 
-export function validateReport(raw: StandbyReport, clusterId: number): CheckedReport {
-  const problem = refuse(raw, clusterId);
+/** `earlier` is the last report on the same connection. */
+export function validateReport(
+  raw: StandbyReport,
+  clusterId: number,
+  earlier: StandbyReportRecord | null,
+): CheckedReport {
+  const isSameMachine = earlier === null || earlier.registration === raw.registration;
+  const problem = isSameMachine ? refuse(raw, clusterId) : 'it has changed its registration on one connection';
   if (problem !== null) return { ok: false, text: problem };
   const { registration, name, peerUrls, clientUrls, zone, standbyOnly, minProtocol, maxProtocol } = raw;
   const protocol = { min: minProtocol, max: maxProtocol };
   return { ok: true, report: { registration, name, peerUrls, clientUrls, zone, standbyOnly, protocol } };
 }
 
+/** The report that led to this view. */
+export function reportOf(standby: StandbyView): StandbyReportRecord {
+  const { name, peerUrls, clientUrls, zone, standbyOnly } = standby;
+  const protocol = standby.protocol ?? { min: 0, max: 0 };
+  return { registration: formatId(standby.registrationId), name, peerUrls, clientUrls, zone, standbyOnly, protocol };
+}
+
 /** Whether the register has it as it is. */
 export function sameReport(known: StandbyReportRecord, report: StandbyReportRecord): boolean {
   const { name, peerUrls, clientUrls, zone, standbyOnly, protocol } = report;
   return (
+    known.untrusted === report.untrusted &&
     known.name === name &&
     known.zone === zone &&
     known.standbyOnly === standbyOnly &&

@@ -3,35 +3,54 @@
  * member will never answer again. The claim counts only as long as the member is silent. If the member answers later,
  * the claim came from another machine with the same URLs, and is ignored from then on. Only the present leader has this
  * data.
+ *
+ * All times here are in the node's ticks, as its silences are. A process that is paused loses ticks: on any other clock,
+ * the last answer of a dead member would seem to move forward.
  */
+export interface TickClock {
+  now(): number;
+  /** Since the member's last answer; null if it never answered. */
+  silence(memberId: number): number | null;
+}
+
+interface Claim {
+  readonly registration: string;
+  readonly firstTick: number;
+  readonly lastTick: number;
+}
+
+/** An answer that the member sent before its end may be read this much later than the claim. */
+const LATE_ANSWER_TICKS = 2;
+
 export class WipedMembers {
-  /** The time of each member's last answer, on the clock of the caller; null if it never answered. */
-  readonly #answeredAtMs: (memberId: number) => number | null;
-  /** When a machine first and last reported with the member's URLs. */
-  readonly #claims = new Map<number, { readonly firstMs: number; readonly lastMs: number }>();
-  /** Registrations that turned out to be other machines; there are few. */
-  readonly #impostors = new Set<string>();
+  readonly #clock: TickClock;
+  readonly #claims = new Map<number, Claim>();
+  /** By member: the last registration that turned out to be another machine. */
+  readonly #impostors = new Map<number, string>();
 
-  constructor(answeredAtMs: (memberId: number) => number | null) {
-    this.#answeredAtMs = answeredAtMs;
+  constructor(clock: TickClock) {
+    this.#clock = clock;
   }
 
-  /** The machine with this registration reports with the member's peer URLs. Returns true if that is new. */
-  claimed(memberId: number, registration: string, nowMs: number): boolean {
-    if (this.#isContested(memberId)) this.#impostors.add(registration);
-    if (this.#impostors.has(registration)) {
-      this.#claims.delete(memberId);
-      return false;
-    }
+  /** The machine with this registration reports with the member's peer URLs. Returns false if the member still runs. */
+  claim(memberId: number, registration: string): boolean {
     const known = this.#claims.get(memberId);
-    this.#claims.set(memberId, { firstMs: known?.firstMs ?? nowMs, lastMs: nowMs });
-    return known === undefined;
+    if (known !== undefined && this.#isContested(memberId, known)) {
+      this.#impostors.set(memberId, known.registration);
+      this.#claims.delete(memberId);
+    }
+    if (this.#impostors.get(memberId) === registration) return false;
+    const now = this.#clock.now();
+    const firstTick = this.#claims.get(memberId)?.firstTick ?? now;
+    this.#claims.set(memberId, { registration, firstTick, lastTick: now });
+    return true;
   }
 
-  /** The members that a machine has claimed since then. */
-  since(sinceMs: number): ReadonlySet<number> {
-    const claims = [...this.#claims].filter(([id, { lastMs }]) => lastMs >= sinceMs && !this.#isContested(id));
-    return new Set(claims.map(([id]) => id));
+  /** The members that a machine has claimed within so many ticks. */
+  within(ticks: number): ReadonlySet<number> {
+    const since = this.#clock.now() - ticks;
+    const valid = [...this.#claims].filter(([id, claim]) => claim.lastTick >= since && !this.#isContested(id, claim));
+    return new Set(valid.map(([id]) => id));
   }
 
   clear(): void {
@@ -39,8 +58,8 @@ export class WipedMembers {
     this.#impostors.clear();
   }
 
-  #isContested(memberId: number): boolean {
-    const claim = this.#claims.get(memberId);
-    return claim !== undefined && (this.#answeredAtMs(memberId) ?? Number.NEGATIVE_INFINITY) > claim.firstMs;
+  #isContested(memberId: number, { firstTick }: Claim): boolean {
+    const silence = this.#clock.silence(memberId);
+    return silence !== null && this.#clock.now() - silence > firstTick + LATE_ANSWER_TICKS;
   }
 }

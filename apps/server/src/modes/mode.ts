@@ -30,7 +30,7 @@ export interface Mode {
   readonly kind: 'peer' | 'standby';
   /** 0 on a standby. */
   readonly memberId: number;
-  /** Resolves when there is a leader that knows this machine as it is now; at once on a standby. Never rejects. */
+  /** Resolves when there is a leader that knows this machine as it is now. Never rejects. */
   readonly joined: Promise<void>;
   /** Resolves when everything but the ports is closed; never rejects. */
   readonly ended: Promise<ModeEnd>;

@@ -25,6 +25,7 @@ import { Dispatcher } from '../dispatch/dispatcher.js';
 import { LeaderCalls } from '../dispatch/leader-calls.js';
 import type { Environment } from '../environment.js';
 import { type Ladder, openLadder } from '../ladder/ladder.js';
+import type { Registrar } from '../ladder/registrar.js';
 import { clusterVersion } from '../member/cluster-version.js';
 import { diskFault } from '../member/faults.js';
 import { Member } from '../member/member.js';
@@ -106,7 +107,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
   });
   const standbys = openRegistrar(member, (): Policy => ladder.policy.policy);
   const ladder: Ladder = openLadder(member, standbys.registrar, ladderMetrics);
-  const { dispatcher, leaderCalls } = openTable(member, ladder, openJwt(config));
+  const { dispatcher, leaderCalls } = openTable(member, ladder, standbys.registrar, openJwt(config));
   deps.setPeerCallHandler((body) => leaderCalls.answer(body));
   deps.setStandbyHandler(standbys.onUpgrade);
   const health = new OwnHealth(member, deps, deps.environment.disk);
@@ -206,6 +207,7 @@ const STOPPING = { ready: async () => 'stopping' };
 function openTable(
   member: Member,
   ladder: Ladder,
+  registrar: Registrar,
   jwt: Jwt | null,
 ): { dispatcher: Dispatcher; leaderCalls: LeaderCalls } {
   const table = new ServiceTableBuilder();
@@ -215,7 +217,7 @@ function openTable(
   addRangeStream(table, member, access);
   const leases = addLeaseService(table, member, leaderCalls, access);
   addClusterService(table, member, leaderCalls, ladder.commands);
-  addLadderService(table, member, leaderCalls, ladder);
+  addLadderService(table, member, leaderCalls, ladder, registrar);
   addMaintenanceService(table, member, leaderCalls, access);
   addMemberView(table, member, access);
   addHealthService(table, () => whyNotReady(member));

@@ -9,9 +9,10 @@ import type { Config } from '../config/config.js';
 import { hostGuard } from '../config/host-names.js';
 import type { Environment } from '../environment.js';
 import { standbyMemory } from '../peers/cluster-memory.js';
-import { findCluster } from '../peers/discovery.js';
 import type { PeerPort } from '../peers/peer-port.js';
 import { clientTargets } from '../standby/client-target.js';
+import { searchCluster } from '../standby/cluster-search.js';
+import { watchVoter } from '../standby/leader-watch.js';
 import { linkToLeader } from '../standby/registration-link.js';
 import { StandbyBackend } from '../standby/standby-backend.js';
 import { type Activation, StandbyLoop } from '../standby/standby-loop.js';
@@ -49,11 +50,14 @@ async function openLoop(deps: StandbyModeDeps, config: Config, cluster: ClusterR
   const info = stored === null ? newStandbyInfo(cluster) : { ...stored, cluster: cluster ?? stored.cluster };
   await writeStandbyInfo(config.dataDir, info, disk);
   const machine = standbyFromConfig(config, await formerMemberIds(config.dataDir, disk));
+  const { dial } = deps.peerPort;
+  const { dialTls } = deps.clientPort;
   return new StandbyLoop(
     {
       logger: deps.logger,
-      link: linkToLeader(machine, deps.peerPort.dial),
-      find: (urls) => findCluster(urls, deps.peerPort.dial),
+      link: linkToLeader(machine, dial),
+      find: searchCluster(dial, dialTls === undefined ? dial : { ...dial, tls: dialTls }),
+      watch: watchVoter(dial),
       save: (changed) => writeStandbyInfo(config.dataDir, changed, disk),
     },
     machine,
@@ -64,7 +68,7 @@ async function openLoop(deps: StandbyModeDeps, config: Config, cluster: ClusterR
 export class StandbyMode implements Mode {
   readonly kind = 'standby';
   readonly memberId = 0;
-  readonly joined = Promise.resolve();
+  readonly joined: Promise<void>;
   readonly ended: Promise<ModeEnd>;
   readonly #deps: StandbyModeDeps;
   readonly loop: StandbyLoop;
@@ -73,6 +77,7 @@ export class StandbyMode implements Mode {
   constructor(deps: StandbyModeDeps, config: Config, loop: StandbyLoop, unlock: () => Promise<void>) {
     this.#deps = deps;
     this.loop = loop;
+    this.joined = loop.joined;
     this.#unlock = unlock;
     const guard = hostGuard(config);
     const targets = (): string[] => clientTargets(loop.cluster, config.advertiseClientUrls);

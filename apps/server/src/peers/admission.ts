@@ -23,6 +23,8 @@ export interface Host {
   readonly founding?: Pick<Founding, 'objection'>;
   /** 0 if it knows none. */
   readonly leader: number;
+  /** True while users are on. */
+  readonly usersOn?: boolean;
 }
 
 export function admit(host: Host, hello: PeerHello): Verdict {
@@ -35,8 +37,19 @@ export function admit(host: Host, hello: PeerHello): Verdict {
   if (directoryId !== '' && directoryId !== hello.directoryId) return { ok: false, reason: 'wiped' };
   const isKnown = knownPeers(plan, state).some(({ id }) => id === hello.memberId);
   if (!isKnown && !isAhead(hello, host)) return { ok: false, reason: 'unknown-member' };
+  if (mustBeDialled(hello, host)) return { ok: false, reason: 'busy' };
   if (!witness.admits(hello)) return { ok: false, reason: 'rolled-back' };
   return isKnown ? { ok: true } : { ok: true, guest: true };
+}
+
+/**
+ * Any machine can learn the id of a member that has not started yet, and call with it. So while users are on, the others
+ * dial such a member, and reach the machine that has its URLs. A follower that lags behind may not know that it has started.
+ */
+function mustBeDialled(hello: PeerHello, host: Host): boolean {
+  if (host.usersOn !== true || hello.dialledBy === 'us' || hello.stream === 'snapshot') return false;
+  const isCurrent = host.leader === host.plan.memberId || !isAhead(hello, host);
+  return isCurrent && host.state.members.get(hello.memberId)?.directoryId === '';
 }
 
 /** The caller then leaves for good. So only a member that stays, and has the removal on disk, may answer `removed`. */

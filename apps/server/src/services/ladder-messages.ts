@@ -113,6 +113,7 @@ export function standbyMessage(standby: StandbyView, nowMs: number): StandbyEntr
     purpose: reservation?.purpose ?? '',
     drained: standby.drained,
     failedActivations: standby.failedActivations,
+    untrusted: standby.untrusted,
   });
 }
 

@@ -24,27 +24,22 @@ import type { MemberPromotion, MemberTriggers } from '@understudy/state-machine'
 import type { LeaderCalls } from '../dispatch/leader-calls.js';
 import type { Ladder } from '../ladder/ladder.js';
 import { RefusedChange } from '../ladder/member-commands.js';
+import type { Registrar } from '../ladder/registrar.js';
 import { Leadership } from '../member/leadership.js';
 import type { Member } from '../member/member.js';
 import { canonicalPeerUrls, STATUS_BY_REASON } from './cluster.js';
-import {
-  actionMessage,
-  decisionMessage,
-  holdMessage,
-  holdOf,
-  memberMessage,
-  standbyMessage,
-  waitOf,
-} from './ladder-messages.js';
+import { actionMessage, decisionMessage, holdMessage, holdOf, memberMessage, waitOf } from './ladder-messages.js';
 import { addPolicyMethods } from './ladder-policy.js';
+import { addStandbyMethods, explainUntrusted } from './standbys.js';
 
 export function addLadderService(
   table: ServiceTableBuilder,
   member: Member,
   leader: LeaderCalls,
   ladder: Ladder,
+  registrar: Registrar,
 ): void {
-  const service = new LadderAnswers(member, ladder);
+  const service = new LadderAnswers(member, ladder, registrar);
   const { methods } = LadderService;
   const leadership = new Leadership(member);
   /** The leader answers, whichever member receives the call. */
@@ -63,7 +58,7 @@ export function addLadderService(
   add(methods.memberDemote, ({ id }, call) => service.demote(id, call));
   add(methods.memberReplace, (request, call) => service.replace(request, call));
   add(methods.drain, (request, call) => service.drain(request, call), true);
-  add(methods.standbyList, async () => service.standbys(), true);
+  addStandbyMethods(table, add, member, registrar);
   addPolicyMethods(add, member, ladder);
 }
 
@@ -76,8 +71,10 @@ export type AddLadderMethod = <I extends object, O extends object>(
 class LadderAnswers {
   readonly #member: Member;
   readonly #ladder: Ladder;
+  readonly #registrar: Registrar;
 
-  constructor(member: Member, ladder: Ladder) {
+  constructor(member: Member, ladder: Ladder, registrar: Registrar) {
+    this.#registrar = registrar;
     this.#member = member;
     this.#ladder = ladder;
   }
@@ -105,7 +102,7 @@ class LadderAnswers {
       members: this.#members(view, plan),
       actions: plan.actions.map((action) => actionMessage(action, view)),
       holds: plan.holds.map((hold) => holdMessage(hold, nowMs)),
-      explain: [...plan.explain, ...this.#member.unreachable()],
+      explain: [...plan.explain, ...this.#member.unreachable(), ...explainUntrusted(this.#registrar)],
       nextCheckMs: waitOf(plan, nowMs),
       decisions: executor.decisions.list().map(decisionMessage),
       standbys: view.standbys.length,
@@ -167,12 +164,6 @@ class LadderAnswers {
   async drain({ id, cancel }: DrainRequest, call: Call) {
     await this.#ladder.commands.drain(id, !cancel, call);
     return { header: this.#member.header(), members: this.members() };
-  }
-
-  standbys() {
-    const nowMs = performance.now();
-    const standbys = this.#ladder.executor.view().standbys.map((standby) => standbyMessage(standby, nowMs));
-    return { header: this.#member.header(), standbys };
   }
 
   members(): LadderMember[] {

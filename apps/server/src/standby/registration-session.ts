@@ -1,37 +1,38 @@
 /**
- * The exchange between a standby and the leader: the standby sends reports at the interval that the leader sets, and
- * receives changes of the cluster at once. The session ends when the leader loses its leadership or does not answer,
- * and when the machine has become a member: `StandbyLoop` then asks the members. The caller opens and closes the
- * connection.
+ * What a standby and the leader say to each other. The session ends when the leader loses its leadership, refuses the
+ * machine or does not answer, and when the machine has become a member: `StandbyLoop` then asks the members. The caller
+ * opens and closes the connection.
  */
 import type { StandbyInstruction, StandbyReport } from '@understudy/protocol';
-import { type ClusterReport, formatId } from '@understudy/state-machine';
+import type { ClusterReport } from '@understudy/state-machine';
 import { PROTOCOL_MAX, PROTOCOL_MIN } from '@understudy/transport-ws';
+import { proofOf } from '../peers/secret-proof.js';
+import { clusterOf, ReportExchange, type ReportStream } from './report-exchange.js';
 import type { LinkOwner, StandbyMachine } from './standby-loop.js';
 
-/** Ends when the connection is closed; throws if it breaks. */
-export interface ReportStream extends AsyncIterable<StandbyInstruction> {
-  send(report: StandbyReport): Promise<void>;
-}
+export type { ReportStream } from './report-exchange.js';
 
-/** A leader that has not answered a report after this time counts as failed. */
-const ANSWER_TIMEOUT_MS = 5000;
+const ASKS_FOR_CHALLENGE = new Uint8Array(0);
 
 export class RegistrationSession {
   readonly #machine: StandbyMachine;
   readonly #owner: LinkOwner;
-  readonly #onSilence: () => void;
+  readonly #exchange: ReportExchange;
   #cluster: ClusterReport;
   #registered = false;
-  /** For the next report, or for the answer to the last one. */
-  #timer: NodeJS.Timeout | undefined;
+  /** Null until the leader has sent one. */
+  #challenge: Uint8Array | null = null;
 
   /** `onSilence` is called when an answer is overdue; it must close the connection. */
   constructor(machine: StandbyMachine, owner: LinkOwner, cluster: ClusterReport, onSilence: () => void) {
     this.#machine = machine;
     this.#owner = owner;
     this.#cluster = cluster;
-    this.#onSilence = onSilence;
+    this.#exchange = new ReportExchange({
+      report: () => this.#report(),
+      handle: (instruction) => this.#handle(instruction),
+      onSilence,
+    });
   }
 
   /** The leader has accepted the registration. */
@@ -40,48 +41,33 @@ export class RegistrationSession {
   }
 
   /** Resolves with the reason for the end. Never rejects. */
-  async run(stream: ReportStream): Promise<string> {
-    const report = (): void => {
-      // An error in sending also ends the stream, and is handled there.
-      stream.send(this.#report()).catch(() => undefined);
-      this.#timer = setTimeout(this.#onSilence, ANSWER_TIMEOUT_MS);
-    };
-    report();
-    try {
-      for await (const instruction of stream) {
-        clearTimeout(this.#timer);
-        const endReason = this.#handle(instruction);
-        if (endReason !== null) return endReason;
-        this.#timer = setTimeout(report, Math.max(1, instruction.nextCheckMs));
-      }
-      return 'the leader ended the stream';
-    } catch (error) {
-      return (error as Error).message;
-    } finally {
-      this.stop();
-    }
+  run(stream: ReportStream): Promise<string> {
+    return this.#exchange.run(stream);
   }
 
   /** No more reports are sent. */
   stop(): void {
-    clearTimeout(this.#timer);
+    this.#exchange.stop();
   }
 
-  /** The reason to end the session; null to continue. */
   #handle(instruction: StandbyInstruction): string | null {
-    const { leader, header, removal, activation } = instruction;
+    const { leader, header, removal, activation, challenge } = instruction;
     if (leader !== header?.memberId) return 'the member is not the leader any more';
     if (activation !== undefined) return 'this machine is a member';
-    if (removal !== undefined) return `${removal.reason}: ${removal.text}`;
+    if (removal !== undefined) return removal.text;
+    if (challenge !== undefined) {
+      this.#challenge = challenge;
+      return null;
+    }
     this.#registered = true;
     this.#cluster = clusterOf(instruction);
-    this.#owner.onCluster(this.#cluster, instruction.policy?.syncIntervalMs ?? 0);
+    this.#owner.onCluster(this.#cluster, instruction.policy?.syncIntervalMs ?? 0, instruction.untrusted);
     return null;
   }
 
   #report(): StandbyReport {
-    const { name, peerUrls, clientUrls, zone, standbyOnly } = this.#machine;
-    return {
+    const { name, peerUrls, clientUrls, zone, standbyOnly, secret = null } = this.#machine;
+    const report: StandbyReport = {
       registration: this.#owner.registration,
       ...{ name, zone, standbyOnly, peerUrls: [...peerUrls], clientUrls: [...clientUrls] },
       minProtocol: PROTOCOL_MIN,
@@ -90,19 +76,10 @@ export class RegistrationSession {
       leaving: false,
       configIndex: this.#cluster.appliedIndex,
     };
+    if (secret === null) return report;
+    return {
+      ...report,
+      proof: this.#challenge === null ? ASKS_FOR_CHALLENGE : proofOf(secret, this.#challenge, report),
+    };
   }
-}
-
-/** `directoryId` is set so that `findOwnRecord` ignores these records: only the members' own reports count. */
-function clusterOf({ clusterId, members, leader, configIndex }: StandbyInstruction): ClusterReport {
-  return {
-    clusterId: formatId(clusterId),
-    leaderId: formatId(leader),
-    appliedIndex: configIndex,
-    members: members.map(({ id, name, peerUrls, clientUrls, isLearner }) => ({
-      ...{ id: formatId(id), name, peerUrls, clientUrls, isLearner },
-      directoryId: 'unknown',
-      registration: '',
-    })),
-  };
 }

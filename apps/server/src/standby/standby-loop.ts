@@ -1,13 +1,16 @@
 /**
  * The main loop of a standby: it finds its cluster, registers with the leader and follows the changes that the leader
- * sends. When the connection ends, it asks any member for the present leader. It never asks to join: it ends only when
- * a committed configuration contains this machine as a member. It listens on no port, so that a process can run many.
+ * sends. It learns of a new leader from the other voters, or asks any member when the connection ends. It never asks to
+ * join: it ends only when a committed configuration contains this machine as a member. It listens on no port, so that a
+ * process can run many.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { StandbyInfo } from '@understudy/data-dir';
 import type { ClusterReport, MemberView } from '@understudy/state-machine';
 import type { Logger } from '../telemetry/logger.js';
+import { VoterWatches } from './leader-watch.js';
 import { findOwnRecord } from './own-record.js';
+import { WaitLog } from './wait-log.js';
 
 export interface StandbyMachine {
   readonly name: string;
@@ -19,6 +22,8 @@ export interface StandbyMachine {
   readonly formerIds: readonly string[];
   /** More URLs at which to look for the cluster if no known member answers. */
   readonly join: readonly string[];
+  /** The cluster's secret, if it has it. */
+  readonly secret?: Uint8Array | null;
 }
 
 /** How a link to the leader ended. */
@@ -31,18 +36,32 @@ export interface LinkEnd {
 /** The standby that a link belongs to. */
 export interface LinkOwner {
   readonly registration: string;
-  /** Called with each cluster that the leader sends; `syncIntervalMs` is the policy's. */
-  onCluster(cluster: ClusterReport, syncIntervalMs: number): void;
+  /** Called with each cluster that the leader sends; `syncIntervalMs` is the policy's; `untrusted` is why it is not activated. */
+  onCluster(cluster: ClusterReport, syncIntervalMs: number, untrusted?: string): void;
 }
 
 /** Opens a connection to the leader and resolves when it has ended. Never rejects. */
 export type Link = (cluster: ClusterReport, owner: LinkOwner, signal: AbortSignal) => Promise<LinkEnd>;
 
+/** Calls `onLeader` whenever the voter at these URLs names a leader, until `signal` aborts. Never rejects. */
+export type Watch = (
+  peerUrls: readonly string[],
+  registration: string,
+  onLeader: (cluster: ClusterReport, term: number) => void,
+  signal: AbortSignal,
+) => Promise<void>;
+
+/** The reports of those URLs that answer; `onFailure` gets a sentence for each of the others. Never rejects. */
+export type Find = (urls: readonly string[], onFailure?: (cause: string) => void) => Promise<ClusterReport[]>;
+
 export interface StandbyLoopDeps {
   readonly logger: Logger;
   readonly link: Link;
-  /** The reports of those URLs that answer. Never rejects. */
-  readonly find: (urls: readonly string[]) => Promise<ClusterReport[]>;
+  readonly find: Find;
+  /** Without it, a silent leader is noticed only when a report is not answered. */
+  readonly watch?: Watch;
+  /** Called when `cluster` names another leader than before, or none. */
+  readonly onLeaderChange?: () => void;
   /** Resolves when the info is durable. */
   readonly save: (info: StandbyInfo) => Promise<void>;
 }
@@ -60,16 +79,33 @@ export class StandbyLoop {
   readonly #deps: StandbyLoopDeps;
   readonly #machine: StandbyMachine;
   readonly #abort = new AbortController();
+  readonly #waits: WaitLog;
+  readonly #watches: VoterWatches;
+  /** Aborted when a voter names another leader. */
+  #round = new AbortController();
+  /** The highest that a voter of the present cluster has named. */
+  #term = 0;
   #info: StandbyInfo;
   #registered = false;
+  /** As the leader said last. */
+  #untrusted: string | undefined;
   #syncedAtMs: number | null = null;
   #syncIntervalMs = DEFAULT_SYNC_INTERVAL_MS;
   #saves: Promise<void> = Promise.resolve();
+  #joined: () => void = () => undefined;
+  /** Resolves when a leader has registered this machine for the first time. */
+  readonly joined = new Promise<void>((resolve) => {
+    this.#joined = resolve;
+  });
 
   constructor(deps: StandbyLoopDeps, machine: StandbyMachine, info: StandbyInfo) {
     this.#deps = deps;
     this.#machine = machine;
     this.#info = info;
+    this.#waits = new WaitLog(deps.logger);
+    this.#watches = new VoterWatches((peerUrls, signal) => {
+      void deps.watch?.(peerUrls, this.registration, (cluster, term) => this.#heard(cluster, term), signal);
+    });
   }
 
   /** The last known state of the cluster. */
@@ -86,6 +122,11 @@ export class StandbyLoop {
     return this.#registered;
   }
 
+  /** What it waits for, in words; null if it is registered, or does not know yet. */
+  get waitsFor(): string | null {
+    return this.#waits.reason;
+  }
+
   /** Milliseconds since the last report of the cluster; null if there was none. */
   get sinceSyncMs(): number | null {
     return this.#syncedAtMs === null ? null : performance.now() - this.#syncedAtMs;
@@ -93,47 +134,91 @@ export class StandbyLoop {
 
   stop(): void {
     this.#abort.abort();
+    this.#round.abort();
+    this.#watches.follow(null);
   }
 
   /** Resolves when this machine is a member, or with null when it was stopped. Rejects if the disk fails. */
   async run(): Promise<Activation | null> {
-    const { signal } = this.#abort;
     await this.#deps.save(this.#info);
+    try {
+      return await this.#standBy();
+    } finally {
+      this.stop();
+      await this.#saves;
+    }
+  }
+
+  async #standBy(): Promise<Activation | null> {
+    const { signal } = this.#abort;
     let pauseMs = FIRST_PAUSE_MS;
     while (!signal.aborted) {
-      const cluster = await this.#sync();
+      const hasNews = this.#round.signal.aborted;
+      const round = new AbortController();
+      this.#round = round;
+      const cluster = hasNews ? this.cluster : await this.#sync();
       const member = cluster === null ? null : findOwnRecord(cluster, this.#own());
       if (cluster !== null && member !== null) {
-        await this.#saves;
         return { member, cluster };
       }
-      if (cluster !== null && cluster.leaderId !== '') {
-        const end = await this.#follow(cluster, signal);
-        if (end.registered) pauseMs = FIRST_PAUSE_MS;
-      }
-      await delay(jittered(pauseMs), undefined, { signal }).catch(() => undefined);
+      const registered = cluster !== null && (await this.#follow(cluster, round.signal));
+      if (registered || round.signal.aborted) pauseMs = FIRST_PAUSE_MS;
+      // The pause after news is not cut short, so that the standbys do not all dial the new leader at once.
+      const pause = { signal: round.signal.aborted ? signal : round.signal };
+      await delay(jittered(pauseMs), undefined, pause).catch(() => undefined);
       pauseMs = Math.min(2 * pauseMs, this.#syncIntervalMs);
     }
-    await this.#saves;
     return null;
   }
 
-  async #follow(cluster: ClusterReport, signal: AbortSignal): Promise<LinkEnd> {
-    const end = await this.#deps.link(
+  /** Resolves when the connection to the leader has ended: with true if the machine was registered on it. */
+  async #follow(cluster: ClusterReport, signal: AbortSignal): Promise<boolean> {
+    if (cluster.leaderId === '') {
+      this.#waits.say(`waiting for cluster ${cluster.clusterId} to elect a leader: the members that answer know none`);
+      return false;
+    }
+    const { registered, reason } = await this.#deps.link(
       cluster,
       {
         registration: this.#info.registration,
-        onCluster: (latest, syncIntervalMs) => {
-          this.#registered = true;
+        onCluster: (latest, syncIntervalMs, untrusted) => {
           if (syncIntervalMs > 0) this.#syncIntervalMs = syncIntervalMs;
           this.#learn(latest);
+          this.#accepted(latest, untrusted);
         },
       },
       signal,
     );
     this.#registered = false;
-    if (!signal.aborted) this.#deps.logger.info({ reason: end.reason }, 'the connection to the leader ended');
-    return end;
+    if (signal.aborted) return registered;
+    if (registered) this.#deps.logger.info({ reason }, 'the connection to the leader ended');
+    else this.#waits.say(`waiting to be registered: ${reason}`);
+    return registered;
+  }
+
+  #accepted({ clusterId, leaderId }: ClusterReport, untrusted: string | undefined): void {
+    const { logger } = this.#deps;
+    const { registration } = this.#info;
+    if (!this.#registered)
+      logger.info({ registration, cluster: clusterId, leader: leaderId }, 'registered as a standby');
+    if (untrusted !== this.#untrusted && !this.#machine.standbyOnly) {
+      if (untrusted === undefined) logger.info('the cluster trusts this machine now: it may become a member');
+      else logger.warn(`this machine forwards clients, but does not become a member: ${untrusted}`);
+    }
+    this.#untrusted = untrusted;
+    this.#registered = true;
+    this.#waits.over();
+    this.#joined();
+  }
+
+  /** A voter names its leader. Only a later term is news, since a voter may lag behind. */
+  #heard(cluster: ClusterReport, term: number): void {
+    const known = this.#info.cluster;
+    if (cluster.clusterId !== known?.clusterId || term <= this.#term) return;
+    this.#term = term;
+    if (cluster.leaderId === known.leaderId) return;
+    this.#learn(cluster);
+    this.#round.abort();
   }
 
   /**
@@ -148,13 +233,17 @@ export class StandbyLoop {
       known.flatMap(({ clientUrls }) => clientUrls),
       this.#machine.join,
     ];
+    const failures = new Set<string>();
     let reports: readonly ClusterReport[] = [];
     for (const urls of candidates) {
       if (reports.some(({ leaderId }) => leaderId !== '')) break;
-      reports = [...reports, ...this.#ours(await this.#deps.find(urls))];
+      reports = [...reports, ...this.#ours(await this.#deps.find(urls, (cause) => failures.add(cause)))];
     }
     const best = newestReport(reports);
+    // News that came meanwhile is newer than these reports.
+    if (this.#round.signal.aborted) return null;
     if (best !== null) this.#learn(best);
+    else if (failures.size > 0) this.#waits.say(`waiting for a cluster: ${[...failures].sort().join('; ')}`);
     return best;
   }
 
@@ -174,9 +263,12 @@ export class StandbyLoop {
 
   #learn(cluster: ClusterReport): void {
     this.#syncedAtMs = performance.now();
-    const changed = storedFields(cluster) !== storedFields(this.#info.cluster);
+    const known = this.#info.cluster;
     this.#info = { ...this.#info, cluster };
-    if (!changed) return;
+    if (!this.#abort.signal.aborted) this.#watches.follow(cluster);
+    if (cluster.clusterId !== known?.clusterId) this.#term = 0;
+    if (cluster.leaderId !== known?.leaderId) this.#deps.onLeaderChange?.();
+    if (storedFields(cluster) === storedFields(known)) return;
     const info = this.#info;
     this.#saves = this.#saves
       .then(() => this.#deps.save(info))

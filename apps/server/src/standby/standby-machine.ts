@@ -11,6 +11,7 @@ export function standbyFromConfig(config: Config, formerIds: readonly string[]):
     zone: config.zone,
     standbyOnly: config.role === 'standby-only',
     formerIds,
+    secret: config.clusterSecret ?? null,
     join: [...config.join, ...config.initialCluster.flatMap(({ peerUrls }) => [...peerUrls])].filter(
       (url) => !config.advertisePeerUrls.includes(url) && !config.advertiseClientUrls.includes(url),
     ),

@@ -30,6 +30,6 @@ export function standbyProbes(loop: StandbyLoop): ProbeSource {
 
 /** A standby is ready if it can send clients to a member and is registered with the leader. */
 function notReady(loop: StandbyLoop): string | null {
-  if (loop.cluster === null) return 'no cluster is known yet';
-  return loop.registered ? null : 'not registered with a leader';
+  if (loop.registered) return null;
+  return loop.waitsFor ?? (loop.cluster === null ? 'no cluster is known yet' : 'not registered with a leader');
 }

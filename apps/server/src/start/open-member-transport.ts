@@ -68,7 +68,11 @@ export function openMemberTransport(
       identity: { clusterId, memberId, directoryId, bootCount, life },
       configIndex,
       founding: () => founding.text,
-      admit: (hello) => admit({ ...host, configIndex: configIndex(), leader: running()?.leader ?? 0 }, hello),
+      admit: (hello) =>
+        admit(
+          { ...host, configIndex: configIndex(), leader: running()?.leader ?? 0, usersOn: state.mvcc.auth.enabled },
+          hello,
+        ),
       onGreeted: (hello) => {
         history.greeted(hello);
         founding.greeted(hello);

@@ -1,9 +1,11 @@
 /**
- * Runs many standbys in one process, with the loop and connection of real ones, to measure their cost for the leader.
+ * Runs many standbys in one process, with the loop and connections of real ones, to measure their cost for the leader.
  * They have no ports and no files, so they are registered as standby-only and never activated.
  */
 import { formatId, randomId } from '@understudy/state-machine';
-import { findCluster } from '../peers/discovery.js';
+import { SYSTEM_DIAL } from '../peers/dial.js';
+import { searchCluster } from '../standby/cluster-search.js';
+import { watchVoter } from '../standby/leader-watch.js';
 import { linkToLeader } from '../standby/registration-link.js';
 import { StandbyLoop, type StandbyMachine } from '../standby/standby-loop.js';
 import type { Logger } from '../telemetry/logger.js';
@@ -31,7 +33,8 @@ export function hostStandbys(
       {
         logger: deps.logger,
         link: linkToLeader(machine),
-        find: (urls) => findCluster(urls),
+        find: searchCluster(SYSTEM_DIAL),
+        watch: watchVoter(),
         save: async () => undefined,
       },
       machine,

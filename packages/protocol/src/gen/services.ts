@@ -124,6 +124,10 @@ import {
   ResumeResponse,
   StandbyListRequest,
   StandbyListResponse,
+  StandbyApproveRequest,
+  StandbyApproveResponse,
+  LocateRequest,
+  LocateResponse,
   StandbyReport,
   StandbyInstruction,
 } from './understudy-v1.js';
@@ -833,6 +837,7 @@ export const LadderService: {
     readonly pause: MethodDescriptor<PauseRequest, PauseResponse, 'unary'>;
     readonly resume: MethodDescriptor<ResumeRequest, ResumeResponse, 'unary'>;
     readonly standbyList: MethodDescriptor<StandbyListRequest, StandbyListResponse, 'unary'>;
+    readonly standbyApprove: MethodDescriptor<StandbyApproveRequest, StandbyApproveResponse, 'unary'>;
   };
 } = {
   typeName: 'understudy.v1.Ladder',
@@ -980,12 +985,26 @@ export const LadderService: {
       id: 71,
       permission: 'user',
     },
+    standbyApprove: {
+      service: 'understudy.v1.Ladder',
+      name: 'StandbyApprove',
+      path: '/understudy.v1.Ladder/StandbyApprove',
+      kind: 'unary',
+      input: StandbyApproveRequest,
+      output: StandbyApproveResponse,
+      http: [{ method: 'POST', path: '/understudy/v1/standby/approve' }],
+      id: 72,
+      permission: 'admin',
+    },
   },
 };
 
 export const StandbyService: {
   readonly typeName: 'understudy.v1.Standby';
-  readonly methods: { readonly register: MethodDescriptor<StandbyReport, StandbyInstruction, 'bidi'> };
+  readonly methods: {
+    readonly register: MethodDescriptor<StandbyReport, StandbyInstruction, 'bidi'>;
+    readonly locate: MethodDescriptor<LocateRequest, LocateResponse, 'unary'>;
+  };
 } = {
   typeName: 'understudy.v1.Standby',
   methods: {
@@ -998,6 +1017,17 @@ export const StandbyService: {
       output: StandbyInstruction,
       http: [{ method: 'POST', path: '/understudy/v1/standby/register' }],
       id: 80,
+      permission: 'none',
+    },
+    locate: {
+      service: 'understudy.v1.Standby',
+      name: 'Locate',
+      path: '/understudy.v1.Standby/Locate',
+      kind: 'unary',
+      input: LocateRequest,
+      output: LocateResponse,
+      http: [{ method: 'POST', path: '/understudy/v1/standby/locate' }],
+      id: 73,
       permission: 'none',
     },
   },

@@ -3223,6 +3223,8 @@ export interface StandbyEntry {
   failedActivations: number;
   /** why it is reserved: size, failover or drain */
   purpose: string;
+  /** why it is not activated until it is approved; absent if it is trusted */
+  untrusted?: string | undefined;
 }
 
 export function sizeStandbyEntry(m: StandbyEntry): number {
@@ -3242,6 +3244,7 @@ export function sizeStandbyEntry(m: StandbyEntry): number {
   if (m.drained) n += 2;
   if (m.failedActivations !== 0) n += 1 + sizeOfUint64(m.failedActivations);
   if (m.purpose !== '') n += 1 + sizeOfString(m.purpose);
+  if (m.untrusted !== undefined) n += 2 + sizeOfString(m.untrusted);
   return n;
 }
 
@@ -3306,6 +3309,10 @@ export function writeStandbyEntry(m: StandbyEntry, w: WireWriter): void {
     w.byte(122);
     w.string(m.purpose);
   }
+  if (m.untrusted !== undefined) {
+    w.varint32(130);
+    w.string(m.untrusted);
+  }
 }
 
 export function readStandbyEntry(r: WireReader, end: number): StandbyEntry {
@@ -3324,6 +3331,7 @@ export function readStandbyEntry(r: WireReader, end: number): StandbyEntry {
   let drained: boolean = false;
   let failedActivations: number = 0;
   let purpose: string = '';
+  let untrusted: string | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -3373,6 +3381,9 @@ export function readStandbyEntry(r: WireReader, end: number): StandbyEntry {
       case 122:
         purpose = r.string(end);
         break;
+      case 130:
+        untrusted = r.string(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.StandbyEntry', StandbyEntry.fields);
     }
@@ -3394,6 +3405,7 @@ export function readStandbyEntry(r: WireReader, end: number): StandbyEntry {
     drained,
     failedActivations,
     purpose,
+    untrusted,
   };
 }
 
@@ -3415,6 +3427,7 @@ export const StandbyEntry: MessageType<StandbyEntry> = {
     describeField(13, 'drained', 'drained', 'drained', 'bool'),
     describeField(14, 'failed_activations', 'failedActivations', 'failedActivations', 'uint64'),
     describeField(15, 'purpose', 'purpose', 'purpose', 'string'),
+    describeField(16, 'untrusted', 'untrusted', 'untrusted', 'string', { oneof: '_untrusted' }),
   ],
   create(init?: Partial<StandbyEntry>): StandbyEntry {
     return {
@@ -3433,6 +3446,7 @@ export const StandbyEntry: MessageType<StandbyEntry> = {
       drained: init?.drained ?? false,
       failedActivations: init?.failedActivations ?? 0,
       purpose: init?.purpose ?? '',
+      untrusted: init?.untrusted,
     };
   },
   sizeOf: sizeStandbyEntry,
@@ -3452,6 +3466,246 @@ export const StandbyEntry: MessageType<StandbyEntry> = {
   },
 };
 
+export interface StandbyApproveRequest {
+  /** its name, its registration or one of its peer URLs; refused unless exactly one machine has it */
+  standby: string;
+}
+
+export function sizeStandbyApproveRequest(m: StandbyApproveRequest): number {
+  let n = 0;
+  if (m.standby !== '') n += 1 + sizeOfString(m.standby);
+  return n;
+}
+
+export function writeStandbyApproveRequest(m: StandbyApproveRequest, w: WireWriter): void {
+  if (m.standby !== '') {
+    w.byte(10);
+    w.string(m.standby);
+  }
+}
+
+export function readStandbyApproveRequest(r: WireReader, end: number): StandbyApproveRequest {
+  let standby: string = '';
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        standby = r.string(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.StandbyApproveRequest', StandbyApproveRequest.fields);
+    }
+  }
+
+  return { standby };
+}
+
+export const StandbyApproveRequest: MessageType<StandbyApproveRequest> = {
+  typeName: 'understudy.v1.StandbyApproveRequest',
+  fields: [describeField(1, 'standby', 'standby', 'standby', 'string')],
+  create(init?: Partial<StandbyApproveRequest>): StandbyApproveRequest {
+    return { standby: init?.standby ?? '' };
+  },
+  sizeOf: sizeStandbyApproveRequest,
+  encode(m: StandbyApproveRequest): Uint8Array {
+    const w = beginMessage(sizeStandbyApproveRequest(m));
+    writeStandbyApproveRequest(m, w);
+    return w.take();
+  },
+  write: writeStandbyApproveRequest,
+  encodeInto(m: StandbyApproveRequest, w: WireWriter): void {
+    w.reserve(sizeStandbyApproveRequest(m));
+    writeStandbyApproveRequest(m, w);
+  },
+  decode(bytes: Uint8Array): StandbyApproveRequest {
+    const r = new WireReader(bytes);
+    return readStandbyApproveRequest(r, r.end);
+  },
+};
+
+export interface StandbyApproveResponse {
+  header: ResponseHeader | undefined;
+  standby: StandbyEntry | undefined;
+  /** false: it was trusted already */
+  changed: boolean;
+}
+
+export function sizeStandbyApproveResponse(m: StandbyApproveResponse): number {
+  let n = 0;
+  if (m.header !== undefined) n += 1 + sizeOfLength(sizeResponseHeader(m.header));
+  if (m.standby !== undefined) n += 1 + sizeOfLength(sizeStandbyEntry(m.standby));
+  if (m.changed) n += 2;
+  return n;
+}
+
+export function writeStandbyApproveResponse(m: StandbyApproveResponse, w: WireWriter): void {
+  if (m.header !== undefined) {
+    w.byte(10);
+    w.varint32(sizeResponseHeader(m.header));
+    writeResponseHeader(m.header, w);
+  }
+  if (m.standby !== undefined) {
+    w.byte(18);
+    w.varint32(sizeStandbyEntry(m.standby));
+    writeStandbyEntry(m.standby, w);
+  }
+  if (m.changed) {
+    w.byte(24);
+    w.bool(m.changed);
+  }
+}
+
+export function readStandbyApproveResponse(r: WireReader, end: number): StandbyApproveResponse {
+  let header: ResponseHeader | undefined = undefined;
+  let standby: StandbyEntry | undefined = undefined;
+  let changed: boolean = false;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        header = readResponseHeader(r, r.nested(end));
+        break;
+      case 18:
+        standby = readStandbyEntry(r, r.nested(end));
+        break;
+      case 24:
+        changed = r.bool(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.StandbyApproveResponse', StandbyApproveResponse.fields);
+    }
+  }
+
+  return { header, standby, changed };
+}
+
+export const StandbyApproveResponse: MessageType<StandbyApproveResponse> = {
+  typeName: 'understudy.v1.StandbyApproveResponse',
+  fields: [
+    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    describeField(2, 'standby', 'standby', 'standby', 'message', { messageType: () => StandbyEntry }),
+    describeField(3, 'changed', 'changed', 'changed', 'bool'),
+  ],
+  create(init?: Partial<StandbyApproveResponse>): StandbyApproveResponse {
+    return { header: init?.header, standby: init?.standby, changed: init?.changed ?? false };
+  },
+  sizeOf: sizeStandbyApproveResponse,
+  encode(m: StandbyApproveResponse): Uint8Array {
+    const w = beginMessage(sizeStandbyApproveResponse(m));
+    writeStandbyApproveResponse(m, w);
+    return w.take();
+  },
+  write: writeStandbyApproveResponse,
+  encodeInto(m: StandbyApproveResponse, w: WireWriter): void {
+    w.reserve(sizeStandbyApproveResponse(m));
+    writeStandbyApproveResponse(m, w);
+  },
+  decode(bytes: Uint8Array): StandbyApproveResponse {
+    const r = new WireReader(bytes);
+    return readStandbyApproveResponse(r, r.end);
+  },
+};
+
+export type LocateRequest = Record<never, never>;
+
+export function sizeLocateRequest(_m: LocateRequest): number {
+  return 0;
+}
+
+export function writeLocateRequest(_m: LocateRequest, _w: WireWriter): void {}
+
+export function readLocateRequest(r: WireReader, end: number): LocateRequest {
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    r.unexpected(tag, end, 'understudy.v1.LocateRequest', LocateRequest.fields);
+  }
+
+  return {};
+}
+
+export const LocateRequest: MessageType<LocateRequest> = {
+  typeName: 'understudy.v1.LocateRequest',
+  fields: [],
+  create(): LocateRequest {
+    return {};
+  },
+  sizeOf: sizeLocateRequest,
+  encode(m: LocateRequest): Uint8Array {
+    const w = beginMessage(sizeLocateRequest(m));
+    writeLocateRequest(m, w);
+    return w.take();
+  },
+  write: writeLocateRequest,
+  encodeInto(m: LocateRequest, w: WireWriter): void {
+    w.reserve(sizeLocateRequest(m));
+    writeLocateRequest(m, w);
+  },
+  decode(bytes: Uint8Array): LocateRequest {
+    const r = new WireReader(bytes);
+    return readLocateRequest(r, r.end);
+  },
+};
+
+export interface LocateResponse {
+  /** of all members */
+  peerUrls: string[];
+}
+
+export function sizeLocateResponse(m: LocateResponse): number {
+  let n = 0;
+  for (const item of m.peerUrls) n += 1 + sizeOfString(item);
+  return n;
+}
+
+export function writeLocateResponse(m: LocateResponse, w: WireWriter): void {
+  for (const item of m.peerUrls) {
+    w.byte(10);
+    w.string(item);
+  }
+}
+
+export function readLocateResponse(r: WireReader, end: number): LocateResponse {
+  const peerUrls: string[] = [];
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        peerUrls.push(r.string(end));
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.LocateResponse', LocateResponse.fields);
+    }
+  }
+
+  return { peerUrls };
+}
+
+export const LocateResponse: MessageType<LocateResponse> = {
+  typeName: 'understudy.v1.LocateResponse',
+  fields: [describeField(1, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true })],
+  create(init?: Partial<LocateResponse>): LocateResponse {
+    return { peerUrls: init?.peerUrls ?? [] };
+  },
+  sizeOf: sizeLocateResponse,
+  encode(m: LocateResponse): Uint8Array {
+    const w = beginMessage(sizeLocateResponse(m));
+    writeLocateResponse(m, w);
+    return w.take();
+  },
+  write: writeLocateResponse,
+  encodeInto(m: LocateResponse, w: WireWriter): void {
+    w.reserve(sizeLocateResponse(m));
+    writeLocateResponse(m, w);
+  },
+  decode(bytes: Uint8Array): LocateResponse {
+    const r = new WireReader(bytes);
+    return readLocateResponse(r, r.end);
+  },
+};
+
 export interface StandbyReport {
   /** random, chosen once by the machine and kept */
   registration: string;
@@ -3468,6 +3722,10 @@ export interface StandbyReport {
   leaving: boolean;
   /** the newest configuration that it knows */
   configIndex: number;
+  /** HMAC of the challenge by the cluster's secret; empty: it asks for a challenge */
+  proof?: Uint8Array | undefined;
+  /** it does not register: any member keeps the stream, and names each new leader */
+  watch?: boolean | undefined;
 }
 
 export function sizeStandbyReport(m: StandbyReport): number {
@@ -3483,6 +3741,8 @@ export function sizeStandbyReport(m: StandbyReport): number {
   if (m.clusterId !== 0) n += 1 + sizeOfUint64(m.clusterId);
   if (m.leaving) n += 2;
   if (m.configIndex !== 0) n += 1 + sizeOfUint64(m.configIndex);
+  if (m.proof !== undefined) n += 1 + sizeOfLength(m.proof.length);
+  if (m.watch !== undefined) n += 2;
   return n;
 }
 
@@ -3531,6 +3791,14 @@ export function writeStandbyReport(m: StandbyReport, w: WireWriter): void {
     w.byte(88);
     w.uint64(m.configIndex);
   }
+  if (m.proof !== undefined) {
+    w.byte(98);
+    w.bytes(m.proof);
+  }
+  if (m.watch !== undefined) {
+    w.byte(104);
+    w.bool(m.watch);
+  }
 }
 
 export function readStandbyReport(r: WireReader, end: number): StandbyReport {
@@ -3545,6 +3813,8 @@ export function readStandbyReport(r: WireReader, end: number): StandbyReport {
   let clusterId: number = 0;
   let leaving: boolean = false;
   let configIndex: number = 0;
+  let proof: Uint8Array | undefined = undefined;
+  let watch: boolean | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -3582,6 +3852,12 @@ export function readStandbyReport(r: WireReader, end: number): StandbyReport {
       case 88:
         configIndex = r.uint64(end);
         break;
+      case 98:
+        proof = r.bytes(end);
+        break;
+      case 104:
+        watch = r.bool(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.StandbyReport', StandbyReport.fields);
     }
@@ -3599,6 +3875,8 @@ export function readStandbyReport(r: WireReader, end: number): StandbyReport {
     clusterId,
     leaving,
     configIndex,
+    proof,
+    watch,
   };
 }
 
@@ -3616,6 +3894,8 @@ export const StandbyReport: MessageType<StandbyReport> = {
     describeField(9, 'cluster_ID', 'clusterID', 'clusterId', 'uint64'),
     describeField(10, 'leaving', 'leaving', 'leaving', 'bool'),
     describeField(11, 'config_index', 'configIndex', 'configIndex', 'uint64'),
+    describeField(12, 'proof', 'proof', 'proof', 'bytes', { oneof: '_proof' }),
+    describeField(13, 'watch', 'watch', 'watch', 'bool', { oneof: '_watch' }),
   ],
   create(init?: Partial<StandbyReport>): StandbyReport {
     return {
@@ -3630,6 +3910,8 @@ export const StandbyReport: MessageType<StandbyReport> = {
       clusterId: init?.clusterId ?? 0,
       leaving: init?.leaving ?? false,
       configIndex: init?.configIndex ?? 0,
+      proof: init?.proof,
+      watch: init?.watch,
     };
   },
   sizeOf: sizeStandbyReport,
@@ -3664,6 +3946,10 @@ export interface StandbyInstruction {
   removal: StandbyRemoval | undefined;
   /** of `members` */
   configIndex: number;
+  /** nothing is registered yet: report again at once, with the proof */
+  challenge?: Uint8Array | undefined;
+  /** why the standby is not activated until it is approved */
+  untrusted?: string | undefined;
 }
 
 export function sizeStandbyInstruction(m: StandbyInstruction): number {
@@ -3678,6 +3964,8 @@ export function sizeStandbyInstruction(m: StandbyInstruction): number {
   if (m.activation !== undefined) n += 1 + sizeOfLength(sizeStandbyActivation(m.activation));
   if (m.removal !== undefined) n += 1 + sizeOfLength(sizeStandbyRemoval(m.removal));
   if (m.configIndex !== 0) n += 1 + sizeOfUint64(m.configIndex);
+  if (m.challenge !== undefined) n += 1 + sizeOfLength(m.challenge.length);
+  if (m.untrusted !== undefined) n += 1 + sizeOfString(m.untrusted);
   return n;
 }
 
@@ -3727,6 +4015,14 @@ export function writeStandbyInstruction(m: StandbyInstruction, w: WireWriter): v
     w.byte(80);
     w.uint64(m.configIndex);
   }
+  if (m.challenge !== undefined) {
+    w.byte(90);
+    w.bytes(m.challenge);
+  }
+  if (m.untrusted !== undefined) {
+    w.byte(98);
+    w.string(m.untrusted);
+  }
 }
 
 export function readStandbyInstruction(r: WireReader, end: number): StandbyInstruction {
@@ -3740,6 +4036,8 @@ export function readStandbyInstruction(r: WireReader, end: number): StandbyInstr
   let activation: StandbyActivation | undefined = undefined;
   let removal: StandbyRemoval | undefined = undefined;
   let configIndex: number = 0;
+  let challenge: Uint8Array | undefined = undefined;
+  let untrusted: string | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -3774,12 +4072,31 @@ export function readStandbyInstruction(r: WireReader, end: number): StandbyInstr
       case 80:
         configIndex = r.uint64(end);
         break;
+      case 90:
+        challenge = r.bytes(end);
+        break;
+      case 98:
+        untrusted = r.string(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.StandbyInstruction', StandbyInstruction.fields);
     }
   }
 
-  return { header, clusterId, members, leader, policy, nextCheckMs, reserved, activation, removal, configIndex };
+  return {
+    header,
+    clusterId,
+    members,
+    leader,
+    policy,
+    nextCheckMs,
+    reserved,
+    activation,
+    removal,
+    configIndex,
+    challenge,
+    untrusted,
+  };
 }
 
 export const StandbyInstruction: MessageType<StandbyInstruction> = {
@@ -3795,6 +4112,8 @@ export const StandbyInstruction: MessageType<StandbyInstruction> = {
     describeField(8, 'activation', 'activation', 'activation', 'message', { messageType: () => StandbyActivation }),
     describeField(9, 'removal', 'removal', 'removal', 'message', { messageType: () => StandbyRemoval }),
     describeField(10, 'config_index', 'configIndex', 'configIndex', 'uint64'),
+    describeField(11, 'challenge', 'challenge', 'challenge', 'bytes', { oneof: '_challenge' }),
+    describeField(12, 'untrusted', 'untrusted', 'untrusted', 'string', { oneof: '_untrusted' }),
   ],
   create(init?: Partial<StandbyInstruction>): StandbyInstruction {
     return {
@@ -3808,6 +4127,8 @@ export const StandbyInstruction: MessageType<StandbyInstruction> = {
       activation: init?.activation,
       removal: init?.removal,
       configIndex: init?.configIndex ?? 0,
+      challenge: init?.challenge,
+      untrusted: init?.untrusted,
     };
   },
   sizeOf: sizeStandbyInstruction,

@@ -14,6 +14,11 @@ export interface StandbyReportRecord {
   /** It must never become a member. */
   readonly standbyOnly: boolean;
   readonly protocol: ProtocolRange;
+  /**
+   * Set by the leader: it registered while users were on, and proved nothing. Every release stores the field as it
+   * comes, so it needs no version of the cluster.
+   */
+  readonly untrusted?: true;
 }
 
 /** Reserves a standby for one planned change of members. */

@@ -62,6 +62,11 @@ export class StandbyTable {
     return this.#standbys.get(registration);
   }
 
+  /** The standby with exactly these peer URLs. */
+  at(peerUrls: readonly string[]): StandbyRecord | undefined {
+    return this.#standbys.get(this.#byUrls.get(machineKey(peerUrls)) ?? '');
+  }
+
   /** Ascending by registration. */
   list(): readonly StandbyRecord[] {
     this.#sorted ??= [...this.#standbys.values()].sort((a, b) => (a.registration < b.registration ? -1 : 1));

@@ -20,6 +20,13 @@ export const LADDER_FLAGS: FlagGroup = {
       help: 'where this machine is; voters are spread over zones',
     },
     {
+      name: 'cluster-secret-file',
+      own: true,
+      kind: 'text',
+      value: 'file',
+      help: 'a secret of at least 16 bytes, the same on all machines; while users are on, a new standby becomes a member only with it, with a checked peer certificate, or after "ctl standby approve"',
+    },
+    {
       name: 'on-removal',
       own: true,
       kind: 'text',

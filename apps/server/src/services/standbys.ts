@@ -1,0 +1,78 @@
+/** The methods about standbys on the client port: their list, their approval, and where a new machine registers. */
+import type { StandbyView } from '@understudy/membership';
+import { LadderService, RpcError, StandbyService, StatusCode } from '@understudy/protocol';
+import type { ServiceTableBuilder } from '@understudy/rpc-server';
+import { formatId } from '@understudy/state-machine';
+import type { Registrar } from '../ladder/registrar.js';
+import type { Member } from '../member/member.js';
+import type { AddLadderMethod } from './ladder.js';
+import { standbyMessage } from './ladder-messages.js';
+
+/** The most machines that a text names. */
+const MAX_NAMED = 5;
+
+export function addStandbyMethods(
+  table: ServiceTableBuilder,
+  add: AddLadderMethod,
+  member: Member,
+  registrar: Registrar,
+): void {
+  const { standbyList, standbyApprove } = LadderService.methods;
+  const list = async () => {
+    const nowMs = performance.now();
+    const standbys = machines(registrar).map((standby) => standbyMessage(standby, nowMs));
+    return { header: member.header(), standbys };
+  };
+  const approve = async ({ standby: given }: { standby: string }) => {
+    const standby = theOne(machines(registrar), given);
+    const changed = standby.untrusted !== undefined;
+    if (changed) {
+      await registrar.approve(standby);
+      member.logger.info({ standby: standby.name, peerUrls: standby.peerUrls }, 'a standby was approved');
+    }
+    const approved = standbyMessage({ ...standby, untrusted: undefined }, performance.now());
+    return { header: member.header(), standby: approved, changed };
+  };
+  add(standbyList, list, true);
+  add(standbyApprove, approve, true);
+  table.add(StandbyService.methods.locate, async () => ({
+    peerUrls: member.state.members.list().flatMap(({ peerUrls }) => peerUrls),
+  }));
+}
+
+/** For the status of the cluster: the machines that wait for an approval, a line each. */
+export function explainUntrusted(registrar: Registrar): string[] {
+  const waiting = machines(registrar).filter(({ untrusted, standbyOnly }) => untrusted !== undefined && !standbyOnly);
+  const lines = waiting.slice(0, MAX_NAMED).map((one) => `standby ${describe(one)} is not activated: ${one.untrusted}`);
+  const more = waiting.length - lines.length;
+  return more === 0 ? lines : [...lines, `${more} more standbys wait for an approval: see "ctl standby list"`];
+}
+
+function machines(registrar: Registrar): StandbyView[] {
+  const nowMs = performance.now();
+  return [...registrar.views(nowMs), ...registrar.applicants(nowMs)];
+}
+
+/** Any machine may report any name, so an approval never chooses between two. */
+function theOne(standbys: readonly StandbyView[], given: string): StandbyView {
+  const refuse = (code: StatusCode, text: string): RpcError =>
+    new RpcError(code, `understudy: ${text}`, { outcome: 'not-applied' });
+  if (given === '') throw refuse(StatusCode.INVALID_ARGUMENT, 'give the name, registration or peer URL of a standby');
+  const matching = standbys.filter(({ name, registrationId, peerUrls }) =>
+    [name, formatId(registrationId), ...peerUrls].includes(given),
+  );
+  const [first, second] = matching;
+  const quoted = JSON.stringify(given.slice(0, 256));
+  if (first === undefined)
+    throw refuse(StatusCode.NOT_FOUND, `no standby has the name, registration or peer URL ${quoted}`);
+  if (second === undefined) return first;
+  const named = matching.slice(0, MAX_NAMED).map((one) => `${formatId(one.registrationId)} at ${one.peerUrls}`);
+  throw refuse(
+    StatusCode.FAILED_PRECONDITION,
+    `${matching.length} machines are ${quoted}: ${named.join(', ')}; give a registration or peer URL that only one has`,
+  );
+}
+
+function describe({ name, peerUrls }: StandbyView): string {
+  return `${name} at ${peerUrls}`;
+}

@@ -1,0 +1,59 @@
+/** Asks machines for their cluster, by peer URLs or client URLs, and does not wait for silent ones if another has answered. */
+import { StandbyService } from '@understudy/protocol';
+import type { ClusterReport } from '@understudy/state-machine';
+import type { Dial } from '../peers/dial.js';
+import { type Answer, followAnswers, reportsIn, survey } from '../peers/discovery.js';
+import { fetchJson } from '../peers/fetch-json.js';
+import type { Find } from './standby-loop.js';
+
+/** After a report that names a leader, others may still come for so long: they may be newer. */
+const GRACE_MS = 200;
+const LOCATE = { timeoutMs: 2000, body: '{}', redirects: 3 } as const;
+const LOCATE_PATH = StandbyService.methods.locate.http[0]?.path;
+
+/** `clientDial` is for client ports, which may have other certificates than peer ports. */
+export function searchCluster(peerDial: Dial, clientDial: Dial = peerDial): Find {
+  const askOne = async (url: string, onFailure: (cause: string) => void): Promise<ClusterReport[]> => {
+    const [answer] = (await survey([url], peerDial)) as [Answer];
+    const reports = await followAnswers([answer], peerDial);
+    if (reports.length > 0) return reports;
+    // A client port with other certificates looks silent.
+    const mayBeClientUrl = answer.kind === 'unsure' || (answer.kind === 'silent' && clientDial !== peerDial);
+    const peerUrls = mayBeClientUrl ? await locate(url, answer.kind === 'unsure' ? peerDial : clientDial) : [];
+    const answers = await survey(peerUrls, peerDial);
+    for (const failed of answers.length > 0 ? answers : [answer]) {
+      if (failed.kind !== 'member')
+        onFailure(`${failed.url}${failed === answer ? '' : `, which ${url} names`}: ${causeIn(failed)}`);
+    }
+    return reportsIn(answers);
+  };
+  return (urls, onFailure = () => undefined) => gather(urls.map((url) => askOne(url, onFailure)));
+}
+
+function causeIn(answer: Answer): string {
+  if ('cause' in answer) return answer.cause;
+  return answer.kind === 'remembers' ? 'it is no member, and those that it knows do not answer' : 'it has no cluster';
+}
+
+/** The peer URLs that a client port names, also while users are on; empty if it names none. */
+async function locate(url: string, dial: Dial): Promise<string[]> {
+  const answer = await fetchJson(`${url}${LOCATE_PATH}`, { ...LOCATE, dial });
+  const urls = (answer as { peerURLs?: unknown } | null)?.peerURLs;
+  return Array.isArray(urls) ? urls.filter((peer) => typeof peer === 'string' && URL.canParse(peer)) : [];
+}
+
+function gather(asked: readonly Promise<ClusterReport[]>[]): Promise<ClusterReport[]> {
+  return new Promise((resolve) => {
+    const reports: ClusterReport[] = [];
+    let grace: NodeJS.Timeout | undefined;
+    const finish = (): void => {
+      clearTimeout(grace);
+      resolve([...reports]);
+    };
+    const take = (answered: readonly ClusterReport[]): void => {
+      reports.push(...answered);
+      if (answered.some(({ leaderId }) => leaderId !== '')) grace ??= setTimeout(finish, GRACE_MS);
+    };
+    void Promise.all(asked.map((one) => one.then(take))).then(finish);
+  });
+}
