@@ -4,7 +4,7 @@
 import { crc32c } from '../crc32c.js';
 import { readU32, unmaskChecksum } from './byte-reader.js';
 
-const BLOCK_BYTES = 32 * 1024;
+export const BLOCK_BYTES = 32 * 1024;
 const HEADER_BYTES = 7;
 const RecordPart = { Full: 1, First: 2, Middle: 3, Last: 4 } as const;
 
@@ -21,18 +21,17 @@ interface Piece {
 
 /**
  * Yields the complete records in order. If one is broken, its position in the file is yielded last. An unfinished last
- * record is left out.
+ * record is left out, and its beginning stays in `parts`: so a file can be read in runs of whole blocks.
  */
-export function* readLogRecords(log: Uint8Array): Generator<Uint8Array | number> {
+export function* readLogRecords(log: Uint8Array, parts: Uint8Array[] = []): Generator<Uint8Array | number> {
   const pieces = readPieces(log);
-  let parts: Uint8Array[] = [];
   for (let next = pieces.next(); ; next = pieces.next()) {
     if (next.done) {
       if (next.value.how === 'broken') yield next.value.at;
       return;
     }
     const { bytes, part } = next.value;
-    if (part === RecordPart.Full || part === RecordPart.First) parts = [];
+    if (part === RecordPart.Full || part === RecordPart.First) parts.length = 0;
     parts.push(bytes);
     if (part === RecordPart.Full || part === RecordPart.Last) yield Buffer.concat(parts);
   }

@@ -2,7 +2,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { endOfLog } from './log-records.js';
-import { type Manifest, readManifest } from './manifest.js';
+import { type Manifest, readManifest, readManifestFile } from './manifest.js';
 import { findTableFault } from './table.js';
 
 /** Any other content of CURRENT is damage, and may not even be a file name. */
@@ -36,8 +36,7 @@ async function findManifest(directory: string): Promise<Manifest | 'no-current' 
   if (current === null) return 'no-current';
   const name = manifestName(current);
   if (name === null) return 'no-name';
-  const bytes = await readIfAny(join(directory, name));
-  return bytes && readManifest(bytes);
+  return ifAny(readManifestFile(join(directory, name)));
 }
 
 function manifestName(current: Uint8Array): string | null {
@@ -79,7 +78,9 @@ async function findOrphans(directory: string): Promise<string | null> {
  */
 export async function findLogFault(directory: string): Promise<string | null> {
   const names = await readdir(directory).catch(() => []);
-  const logs = names.filter((file) => file.endsWith('.log')).sort();
+  const logs = names
+    .filter((file) => file.endsWith('.log'))
+    .sort((a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10));
   const manifest = await findManifest(directory).catch(() => null);
   if (typeof manifest === 'object' && manifest !== null && manifest.log > 0) {
     const name = `${numberOf(manifest.log)}.log`;
@@ -99,9 +100,13 @@ function findRecordFault(log: Uint8Array): string | null {
   return how === 'torn' ? `it ends within the record at byte ${at}` : null;
 }
 
-async function readIfAny(path: string): Promise<Uint8Array | null> {
+function readIfAny(path: string): Promise<Uint8Array | null> {
+  return ifAny(readFile(path));
+}
+
+async function ifAny<Content>(reading: Promise<Content>): Promise<Content | null> {
   try {
-    return await readFile(path);
+    return await reading;
   } catch (error) {
     if (error instanceof Error && 'code' in error && (error.code === 'ENOENT' || error.code === 'EISDIR')) return null;
     throw error;
