@@ -1,6 +1,9 @@
 // Timeouts for work, and waits; a signal ends both early.
 import { linkSignals, onAbort } from './abort-signals.js';
 
+/** A timer with a longer delay fires at once. */
+const MAX_TIMER_MS = 2 ** 31 - 1;
+
 export interface TimeLimit {
   /** Aborted when the time is over, or with the given signal. */
   readonly signal: AbortSignal;
@@ -10,9 +13,9 @@ export interface TimeLimit {
 
 export function limitTime(ms: number, follows: AbortSignal | undefined): TimeLimit {
   const { signal, abort, unlink } = linkSignals(follows);
-  const timer = setTimeout(abort, ms);
+  const cancel = after(ms, abort);
   const end = (): void => {
-    clearTimeout(timer);
+    cancel();
     unlink();
   };
   return { signal, end };
@@ -25,13 +28,23 @@ export function sleep(ms: number, signal: AbortSignal): Promise<boolean> {
       resolve(false);
       return;
     }
-    const timer = setTimeout(() => {
+    const cancel = after(ms, () => {
       unlisten();
       resolve(true);
-    }, ms);
+    });
     const unlisten = onAbort(signal, () => {
-      clearTimeout(timer);
+      cancel();
       resolve(false);
     });
   });
+}
+
+/** Returns the function that cancels it. */
+function after(ms: number, task: () => void): () => void {
+  let timer: ReturnType<typeof setTimeout>;
+  const wait = (leftMs: number): void => {
+    timer = leftMs > MAX_TIMER_MS ? setTimeout(wait, MAX_TIMER_MS, leftMs - MAX_TIMER_MS) : setTimeout(task, leftMs);
+  };
+  wait(ms);
+  return () => clearTimeout(timer);
 }

@@ -2,6 +2,7 @@
  * Pings of one connection, in both directions. A client that sends nothing for a long time is pinged, and disconnected
  * if it does not answer. One that pings too often is disconnected too, as by gRPC's own servers.
  */
+import { MAX_TIMER_MS } from '../calls/deadline-timer.js';
 import type { Http2Connection } from '../http2/http2-connection.js';
 import { ErrorCode } from '../http2/http2-errors.js';
 
@@ -40,7 +41,8 @@ export class KeepAlive {
     const { keepAliveIntervalMs, keepAliveTimeoutMs } = options;
     // As in etcd, either of them turns it off.
     const pings = keepAliveIntervalMs > 0 && keepAliveTimeoutMs > 0;
-    this.#silence = pings ? setInterval(() => this.#listen(), Math.ceil(keepAliveIntervalMs / LOOKS)) : null;
+    const lookMs = Math.min(Math.ceil(keepAliveIntervalMs / LOOKS), MAX_TIMER_MS);
+    this.#silence = pings ? setInterval(() => this.#listen(), lookMs) : null;
   }
 
   stop(): void {
@@ -74,7 +76,10 @@ export class KeepAlive {
     if (this.#silentLooks < LOOKS) return;
     // If this process was blocked, the answer may have arrived already: the socket is read before the client is
     // disconnected.
-    this.#deadline = setTimeout(() => setImmediate(() => this.#judge()), this.#options.keepAliveTimeoutMs);
+    this.#deadline = setTimeout(
+      () => setImmediate(() => this.#judge()),
+      Math.min(this.#options.keepAliveTimeoutMs, MAX_TIMER_MS),
+    );
     connection.ping();
   }
 

@@ -9,6 +9,7 @@
  */
 import type { Duplex } from 'node:stream';
 import { IdTable } from '@understudy/protocol';
+import { MAX_TIMER_MS } from '../calls/deadline-timer.js';
 import { EndedStreams } from './ended-streams.js';
 import { FloodLimit } from './flood-limit.js';
 import { encodeFields } from './hpack-encoder.js';
@@ -48,6 +49,8 @@ export interface Http2Options {
   readonly handshakeTimeoutMs: number;
 }
 
+/** Stream ids end at 2^31, after a day of a busy client. From here on it is told to make a new connection. */
+const LAST_STREAM_IDS = 2 ** 31 - 2 ** 16;
 const SETTINGS_COST = 20;
 const PING_BODY = new Uint8Array(8);
 const TOO_LARGE = encodeFields({ ':status': '431' });
@@ -85,7 +88,7 @@ export class Http2Connection implements Http2Events {
     this.#host = host;
     this.#options = options;
     this.#receiveWindow = options.connectionWindowBytes;
-    this.#handshake = setTimeout(() => socket.destroy(), options.handshakeTimeoutMs);
+    this.#handshake = setTimeout(() => socket.destroy(), Math.min(options.handshakeTimeoutMs, MAX_TIMER_MS));
     socket.on('data', (chunk: Buffer) => this.#receive(chunk));
     // Nothing is read while too much waits to be sent: then only this shows that the client is alive.
     socket.on('drain', () => {
@@ -243,6 +246,7 @@ export class Http2Connection implements Http2Events {
       this.output.reset(streamId, ErrorCode.PROTOCOL_ERROR);
     } else {
       this.#open(streamId, endStream, headers);
+      if (streamId >= LAST_STREAM_IDS) this.goAway();
     }
   }
 
