@@ -25,6 +25,9 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   });
 }
 
+// Ignored, as by etcdctl. Otherwise Node opens its debugger to every local user at the first, and ends at the second.
+for (const signal of ['SIGUSR1', 'SIGUSR2'] as const) process.on(signal, () => undefined);
+
 // With `get --prefix | head`, the reader may end first.
 for (const output of [process.stdout, process.stderr]) {
   output.on('error', (error: NodeJS.ErrnoException) => {
