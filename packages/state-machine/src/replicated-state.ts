@@ -71,7 +71,7 @@ const DEFRAGMENT_PIECES = 16;
 export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> implements StateMachine<ApplyResult, object> {
   readonly counts = new ApplyCounts();
   /** Of the files of the current database. */
-  readonly diskUsage = new DiskUsage(() => this.#deps.directory.current);
+  readonly diskUsage = new DiskUsage(() => this.#deps.directory);
   readonly #deps: ReplicatedStateDeps;
   #database: StateDatabase;
   #durable: SnapshotMeta;

@@ -10,6 +10,7 @@ import {
 } from '@understudy/rpc-server';
 import { formatId } from '@understudy/state-machine';
 import { AutoCompaction } from '../background/auto-compaction.js';
+import { AutoDefragmentation } from '../background/auto-defragmentation.js';
 import { CorruptionCheck } from '../background/corruption-check.js';
 import { followClusterVersion } from '../background/directory-format.js';
 import { LeaseExpiry } from '../background/lease-expiry.js';
@@ -124,6 +125,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
     config.autoCompaction.mode === 'off'
       ? null
       : new AutoCompaction(member, config.autoCompaction, logger, { ...deps.files, clusterId: deps.clusterId });
+  const defragmentation = new AutoDefragmentation(member, () => deps.files.disk.freeBytes?.(deps.files.folder));
   const corruption = new CorruptionCheck(member, leaderCalls, config);
   state.counts.onGranted = (ttl) => metrics.works.leaseTtl.observe(ttl);
   state.counts.onApplied = (command, ok, durationMs) => metrics.operations.applied(command, ok, durationMs);
@@ -196,6 +198,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
       ladder.executor.stop();
       standbys.stop();
       compaction?.stop();
+      defragmentation.stop();
       corruption.stop();
     },
   };

@@ -63,6 +63,14 @@ describe.skipIf(!canMount())('a small volume', () => {
     }
   });
 
+  it('is not filled by history that was compacted', async () => {
+    const server = await serverOn(160, [`--quota-backend-bytes=${48 * MIB}`]);
+    for (let count = 1; count <= 700; count++) {
+      const revision = await server.put(`key ${count % 60}`);
+      if (count % 10 === 0) await server.call('kv/compaction', { revision });
+    }
+  });
+
   it('fails a defragmentation alone, and has room for one after a compaction', async () => {
     const server = await serverOn(150, [`--max-log-bytes=${MIB}`]);
     for (let key = 0; key < 60; key++) await server.put(`key ${key}`);

@@ -1,18 +1,24 @@
 /** The disk space that the files of the state take. Measured on demand, at most once a second. */
-import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { type Disk, systemDisk } from '@understudy/store';
 
 const FRESH_MS = 1000;
 
+interface Place {
+  /** The folder of the database. */
+  readonly current: string;
+  readonly disk: Disk;
+}
+
 export class DiskUsage {
-  readonly #directory: () => string;
+  readonly #directory: () => Place;
   /** The last measurement; 0 before the first one. */
   bytes = 0;
   #measuredAtMs = Number.NEGATIVE_INFINITY;
   #measuring: Promise<number> | null = null;
 
   /** `directory` is called for each measurement, since an installed snapshot has a directory of its own. */
-  constructor(directory: () => string) {
+  constructor(directory: () => Place) {
     this.#directory = directory;
   }
 
@@ -38,15 +44,9 @@ export class DiskUsage {
 }
 
 /** LevelDB may delete files meanwhile: those count as 0 bytes. */
-async function sizeOf(directory: string): Promise<number> {
-  const names = await readdir(directory).catch(() => []);
-  const sizes = await Promise.all(
-    names.map((name) =>
-      stat(join(directory, name)).then(
-        ({ size }) => size,
-        () => 0,
-      ),
-    ),
-  );
-  return sizes.reduce((sum, size) => sum + size, 0);
+async function sizeOf({ current, disk }: Place): Promise<number> {
+  const measuring = disk.sizeOf === undefined ? systemDisk : disk;
+  const names = await measuring.list(current).catch(() => []);
+  const sizes = await Promise.all(names.map((name) => measuring.sizeOf?.(join(current, name)).catch(() => null)));
+  return sizes.reduce((sum: number, size) => sum + (size ?? 0), 0);
 }
