@@ -148,6 +148,9 @@ importers:
       '@understudy/mvcc':
         specifier: workspace:*
         version: link:../../packages/mvcc
+      '@understudy/store':
+        specifier: workspace:*
+        version: link:../../packages/store
       '@understudy/testbed':
         specifier: workspace:*
         version: link:../../tools/testbed

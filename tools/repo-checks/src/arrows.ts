@@ -64,8 +64,8 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
   },
   'packages/client': { imports: ['protocol'], testImports: ['testbed'] },
   'apps/ctl': {
-    imports: ['client', 'data-dir', 'membership', 'mvcc', 'protocol', 'text-files', 'wal-level'],
-    bundled: ['data-dir', 'membership', 'mvcc', 'wal-level'],
+    imports: ['client', 'data-dir', 'membership', 'mvcc', 'protocol', 'store', 'text-files', 'wal-level'],
+    bundled: ['data-dir', 'membership', 'mvcc', 'store', 'wal-level'],
     testImports: ['server', 'testbed'],
   },
   'apps/server': {

@@ -159,7 +159,8 @@ async function saveSnapshot(context: RunContext, client: Client, endpoint: strin
     await handle.sync();
     await handle.close();
     await rename(part, file).catch(ioFailed);
-    await syncDirectory(dirname(file));
+    const { syncFolder } = await import('../server-parts.js');
+    await syncFolder(dirname(file)).catch(ioFailed);
   } catch (error) {
     await handle.close().catch(() => {});
     await rm(part, { force: true });
@@ -183,15 +184,6 @@ async function receive({ io }: RunContext, client: Client, endpoint: string, han
     for (let at = 0; at < blob.length; ) {
       at += (await handle.write(blob, at).catch(ioFailed)).bytesWritten;
     }
-  }
-}
-
-async function syncDirectory(path: string): Promise<void> {
-  const directory = await open(path, 'r').catch(ioFailed);
-  try {
-    await directory.sync();
-  } finally {
-    await directory.close();
   }
 }
 

@@ -90,9 +90,14 @@ export async function writeImage(path: string, image: Uint8Array): Promise<void>
 
 export async function moveImage(from: string, to: string): Promise<void> {
   await rename(from, to);
+  // As `syncFolder` of the store's package, on which this one does not depend: Windows cannot flush a directory.
+  if (process.platform === 'win32') return;
   const directory = await open(dirname(to), 'r');
   try {
     await directory.sync();
+  } catch (error) {
+    // Some file systems have no sync for directories.
+    if (!['EINVAL', 'ENOTSUP'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
   } finally {
     await directory.close();
   }
