@@ -2,8 +2,9 @@
  * Finds published URLs that other machines cannot use. They are not refused, since a proxy or a translated address can
  * make almost any of them right.
  */
-import { lookup } from 'node:dns/promises';
+
 import { isIP, isIPv6 } from 'node:net';
+import { systemNames } from '../environment.js';
 import { hostOf, isLocalOnly, isLoopback, isOfThisMachine, isWildcard, withHost } from './address-kinds.js';
 import type { Config } from './config.js';
 
@@ -84,5 +85,5 @@ async function byAddress(url: string, resolve: Resolver): Promise<string[]> {
 }
 
 async function systemResolver(name: string): Promise<string[]> {
-  return (await lookup(name, { all: true })).map(({ address }) => address);
+  return (await systemNames.addresses(name)).map(({ address }) => address);
 }

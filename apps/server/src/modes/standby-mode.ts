@@ -85,7 +85,7 @@ export class StandbyMode implements Mode {
     deps.clientPort.open(
       new StandbyBackend(
         {
-          ...{ guard, targets, tls: deps.clientPort.dialTls },
+          ...{ guard, targets, tls: deps.clientPort.dialTls, lookup: deps.peerPort.dial.lookup },
           onDefect: (error) =>
             deps.logger.error({ err: error }, 'a call could not be forwarded because of an internal error'),
         },

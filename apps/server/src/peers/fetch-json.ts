@@ -1,14 +1,15 @@
 /** One HTTP request to another machine, answered in JSON, with limits on bytes, time and redirects. */
 import { type IncomingHttpHeaders, type IncomingMessage, request as requestHttp } from 'node:http';
 import { request as requestHttps } from 'node:https';
-import type { DialTls } from '@understudy/rpc-server';
+import { type DialTls, dialDeadline } from '@understudy/rpc-server';
 import type { Dial } from './dial.js';
 
 const MAX_ANSWER_BYTES = 4 * 1024 * 1024;
 
 export interface FetchOptions {
+  /** Without the look-up of the name. */
   readonly timeoutMs: number;
-  readonly dial: Pick<Dial, 'connect'> & { readonly tls: Partial<DialTls> | undefined };
+  readonly dial: Pick<Dial, 'connect' | 'lookup'> & { readonly tls: Partial<DialTls> | undefined };
   /** If given, the request is a POST. */
   readonly body?: string;
   readonly headers?: Readonly<Record<string, string>>;
@@ -30,7 +31,13 @@ export async function fetchJson(url: string, options: FetchOptions): Promise<unk
 
 /** Rejects if there is no answer in time, or if it has status 200 and is not JSON. */
 export async function fetchAnswer(url: string, options: FetchOptions): Promise<Fetched> {
-  return ask(new URL(url), options, AbortSignal.timeout(options.timeoutMs));
+  const late = new AbortController();
+  const { lookup, cancel } = dialDeadline(options.timeoutMs, () => late.abort(), options.dial.lookup);
+  try {
+    return await ask(new URL(url), { ...options, dial: { ...options.dial, lookup } }, late.signal);
+  } finally {
+    cancel();
+  }
 }
 
 async function ask(url: URL, options: FetchOptions, signal: AbortSignal): Promise<Fetched> {
@@ -51,7 +58,7 @@ async function ask(url: URL, options: FetchOptions, signal: AbortSignal): Promis
 
 function send(
   url: URL,
-  { body, headers = {}, dial: { connect, tls } }: FetchOptions,
+  { body, headers = {}, dial: { connect, lookup, tls } }: FetchOptions,
   signal: AbortSignal,
 ): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
@@ -60,6 +67,7 @@ function send(
       method,
       headers,
       signal,
+      lookup,
       ...(connect === undefined ? { agent: false } : { createConnection: connect }),
     };
     const request =

@@ -61,7 +61,7 @@ export class PeerPort {
 
   /** For connections to peers. */
   get dial(): Dial {
-    return { tls: this.#tls?.dial, connect: this.#network.connect };
+    return { tls: this.#tls?.dial, connect: this.#network.connect, lookup: this.#network.lookup };
   }
 
   open(backend: PeerBackend): void {

@@ -4,6 +4,7 @@
  * change that to forward everything, or nothing. If no member is known, the answer is 503 with Retry-After.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { LookupFunction } from 'node:net';
 import type { Duplex } from 'node:stream';
 import {
   answerText,
@@ -23,6 +24,7 @@ export interface StandbyBackendDeps {
   readonly guard: HostGuard;
   /** For members with https URLs. */
   readonly tls: DialTls | undefined;
+  readonly lookup?: LookupFunction | undefined;
   /** Client URLs of members, in the order in which to try them. */
   readonly targets: () => readonly string[];
   /** An internal error, not caused by a client. */
@@ -48,6 +50,7 @@ export class StandbyBackend implements ClientBackend {
     this.#http2 = new Http2Forwarding({
       guard: deps.guard,
       tls: deps.tls,
+      lookup: deps.lookup,
       targets: (isGrpc) => this.#http2Targets(isGrpc),
       onDefect: deps.onDefect,
       refusal: () => {
@@ -76,7 +79,7 @@ export class StandbyBackend implements ClientBackend {
       response.setHeader('retry-after', RETRY_AFTER_SECONDS);
       answerText(response, 503, isForwarded ? ALREADY_FORWARDED : NO_MEMBER);
     } else if (this.#mode === 'forward') {
-      forwardRequest(request, response, targets.map(toUrl), this.#deps.tls);
+      forwardRequest(request, response, targets.map(toUrl), this.#deps.tls, this.#deps.lookup);
     } else {
       request.resume();
       response.setHeader('location', locationOf(request, target));
@@ -103,7 +106,7 @@ export class StandbyBackend implements ClientBackend {
         rawHttpResponse('307 Temporary Redirect', 'this machine stands by', { Location: locationOf(request, target) }),
       );
     } else {
-      const pipe = forwardUpgrade(request, socket, head, targets.map(toUrl), this.#deps.tls);
+      const pipe = forwardUpgrade(request, socket, head, targets.map(toUrl), this.#deps.tls, this.#deps.lookup);
       this.#forwarded.add(pipe);
       socket.once('close', () => this.#forwarded.delete(pipe));
     }

@@ -46,7 +46,7 @@ export function openMemberTransport(
   { log, plan, state, peerTimings, running, configIndex }: TransportSource,
 ): { readonly transport: WsTransport; readonly life: Incarnation; readonly founding: Founding } {
   const { memberId, clusterId, directoryId, bootCount } = log.identity;
-  const { connect, tls } = peerPort.dial;
+  const { connect, lookup, tls } = peerPort.dial;
   const life = newIncarnation(log);
   const history = new IncarnationHistory({
     logger,
@@ -86,6 +86,7 @@ export function openMemberTransport(
       },
       logger: libraryLogger(logger),
       ...(connect === undefined ? {} : { connect }),
+      ...(lookup === undefined ? {} : { lookup }),
     },
     {
       pingTimeoutMs: Math.max(5 * electionTimeoutMs, 5000),

@@ -3,8 +3,9 @@
  * before, so it is always safe to try the next. The connection is closed when the member does not answer any more.
  */
 import { type ClientHttp2Session, connect } from 'node:http2';
-import type { Socket } from 'node:net';
+import type { LookupFunction, Socket } from 'node:net';
 import type { DialTls } from '../tls/tls-certificates.js';
+import { dialDeadline } from './dial-deadline.js';
 
 /** A member that has not accepted the connection by then, including TLS, counts as gone. */
 const CONNECT_TIMEOUT_MS = 2000;
@@ -19,27 +20,33 @@ export interface MemberSession {
 }
 
 /** Null if none of them accepts a connection. Never rejects. */
-export async function dialFirst(targets: readonly URL[], tls: DialTls | undefined): Promise<MemberSession | null> {
+export async function dialFirst(
+  targets: readonly URL[],
+  tls: DialTls | undefined,
+  lookup?: LookupFunction,
+): Promise<MemberSession | null> {
   const [preferred] = targets;
   for (const target of targets) {
-    const session = await dial(target, tls);
+    const session = await dial(target, tls, lookup);
     if (session !== null) return { session, target, preferred: preferred ?? target };
   }
   return null;
 }
 
-function dial(target: URL, tls: DialTls | undefined): Promise<ClientHttp2Session | null> {
+function dial(target: URL, tls: DialTls | undefined, lookup?: LookupFunction): Promise<ClientHttp2Session | null> {
   return new Promise((resolve) => {
-    const session = connect(target.origin, { ...tls, settings: { enablePush: false } });
-    const timer = setTimeout(() => session.destroy(), CONNECT_TIMEOUT_MS);
+    const deadline = dialDeadline(CONNECT_TIMEOUT_MS, () => giveUp(), lookup);
+    let giveUp = (): void => undefined;
+    const session = connect(target.origin, { ...tls, lookup: deadline.lookup, settings: { enablePush: false } });
+    giveUp = () => session.destroy();
     // An error is followed by 'close', on the session and its streams, which is handled.
     session.on('error', () => undefined);
     session.once('close', () => {
-      clearTimeout(timer);
+      deadline.cancel();
       resolve(null);
     });
     session.once('connect', (_session, socket) => {
-      clearTimeout(timer);
+      deadline.cancel();
       closeWhenSilent(session, socket as Socket);
       resolve(session);
     });

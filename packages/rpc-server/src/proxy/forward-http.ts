@@ -4,9 +4,11 @@
  */
 import { type ClientRequest, type IncomingMessage, request as requestHttp, type ServerResponse } from 'node:http';
 import { request as requestHttps } from 'node:https';
+import type { LookupFunction } from 'node:net';
 import { FORWARDED_HEADER } from '../http/forwarded.js';
 import { answerText } from '../http/http-answer.js';
 import type { DialTls } from '../tls/tls-certificates.js';
+import { dialDeadline } from './dial-deadline.js';
 
 /** A member that has not accepted the connection by then counts as gone. */
 const CONNECT_TIMEOUT_MS = 2000;
@@ -40,6 +42,7 @@ export function forwardRequest(
   response: ServerResponse,
   targets: readonly URL[],
   tls: DialTls | undefined,
+  lookup?: LookupFunction,
 ): void {
   let onward: ClientRequest | null = null;
   response.on('close', () => onward?.destroy());
@@ -51,7 +54,7 @@ export function forwardRequest(
       answerText(response, 503, 'no member of the cluster takes a connection');
       return;
     }
-    onward = passOn(request, response, target, tls, () => attempt(position + 1));
+    onward = passOn(request, response, target, { tls, lookup }, () => attempt(position + 1));
   };
   attempt(0);
 }
@@ -61,13 +64,16 @@ function passOn(
   request: IncomingMessage,
   response: ServerResponse,
   target: URL,
-  tls: DialTls | undefined,
+  { tls, lookup }: { readonly tls: DialTls | undefined; readonly lookup: LookupFunction | undefined },
   onUnreachable: () => void,
 ): ClientRequest {
   const secure = target.protocol === 'https:';
   const { hostname, port } = target;
+  const deadline = dialDeadline(CONNECT_TIMEOUT_MS, () => giveUp(), lookup);
+  let giveUp = (): void => undefined;
   const onward = (secure ? requestHttps : requestHttp)({
     ...tls,
+    lookup: deadline.lookup,
     hostname: hostname.replace(/^\[|\]$/g, ''),
     port,
     method: request.method,
@@ -75,10 +81,10 @@ function passOn(
     headers: forwardedHeaders(request, target),
   });
   let connected = false;
-  const timer = setTimeout(() => onward.destroy(new Error('no connection in time')), CONNECT_TIMEOUT_MS);
+  giveUp = () => onward.destroy(new Error('no connection in time'));
   const begin = (): void => {
     connected = true;
-    clearTimeout(timer);
+    deadline.cancel();
     request.pipe(onward);
   };
   onward.once('socket', (socket) => {
@@ -92,7 +98,7 @@ function passOn(
     answer.on('error', () => response.destroy());
   });
   onward.on('error', (error) => {
-    clearTimeout(timer);
+    deadline.cancel();
     if (!connected) {
       onUnreachable();
       return;

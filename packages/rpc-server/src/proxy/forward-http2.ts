@@ -7,6 +7,7 @@
  * clients send. The member's side uses Node's client: `Http2Connection` is only a server. That costs more CPU per call,
  * but a standby has nothing else to do.
  */
+import type { LookupFunction } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { StatusCode } from '@understudy/protocol';
 import { trailersOf, trailersOnly } from '../grpc/grpc-answer.js';
@@ -26,6 +27,8 @@ export interface Http2ForwardingDeps {
   /** The members to try, in order; empty if the request must not be forwarded, or no member is known. */
   readonly targets: (isGrpc: boolean) => readonly URL[];
   readonly tls: DialTls | undefined;
+  /** In place of `dns.lookup`. */
+  readonly lookup?: LookupFunction | undefined;
   /** For a request that is not forwarded: the reason, and the URL of a member to redirect to. */
   readonly refusal: () => { readonly text: string; readonly redirect: string | null };
   readonly onDefect: (error: unknown) => void;
@@ -121,7 +124,7 @@ class ForwardedClient implements Http2Host {
   }
 
   async #dialFor(forwarded: ForwardedStream, targets: readonly URL[]): Promise<void> {
-    this.#dialling ??= dialFirst(targets, this.#deps.tls).then((member) => {
+    this.#dialling ??= dialFirst(targets, this.#deps.tls, this.#deps.lookup).then((member) => {
       this.#dialling = null;
       this.#member = member;
       if (this.#gone) member?.session.destroy();

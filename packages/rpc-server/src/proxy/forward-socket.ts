@@ -3,11 +3,12 @@
  * unchanged.
  */
 import type { IncomingMessage } from 'node:http';
-import { connect as connectTcp, isIP, type Socket } from 'node:net';
+import { connect as connectTcp, isIP, type LookupFunction, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
 import { closeWith, rawHttpResponse } from '../http/closing-response.js';
 import type { DialTls } from '../tls/tls-certificates.js';
+import { dialDeadline } from './dial-deadline.js';
 import { forwardedHeaders } from './forward-http.js';
 
 const CONNECT_TIMEOUT_MS = 2000;
@@ -19,6 +20,7 @@ export function forwardUpgrade(
   head: Buffer,
   targets: readonly URL[],
   tls: DialTls | undefined,
+  lookup?: LookupFunction,
 ): { close(): void } {
   let member: Socket | null = null;
   socket.on('error', () => socket.destroy());
@@ -30,17 +32,22 @@ export function forwardUpgrade(
       closeWith(socket, rawHttpResponse('503 Service Unavailable', 'no member of the cluster takes a connection'));
       return;
     }
-    const onward = connect(target, tls);
+    const deadline = dialDeadline(
+      CONNECT_TIMEOUT_MS,
+      () => member?.destroy(new Error('no connection in time')),
+      lookup,
+    );
+    const onward = connect(target, tls, deadline.lookup);
     member = onward;
     const next = (): void => {
+      deadline.cancel();
       onward.destroy();
       attempt(position + 1);
     };
-    onward.setTimeout(CONNECT_TIMEOUT_MS, next);
+    onward.once('close', deadline.cancel);
     onward.once('error', next);
     onward.once(target.protocol === 'https:' ? 'secureConnect' : 'connect', () => {
-      onward.setTimeout(0);
-      onward.removeAllListeners('timeout');
+      deadline.cancel();
       onward.off('error', next);
       onward.on('error', () => socket.destroy());
       onward.once('close', () => socket.destroy());
@@ -53,12 +60,12 @@ export function forwardUpgrade(
   return { close: () => socket.destroy() };
 }
 
-function connect(target: URL, tls: DialTls | undefined): Socket {
+function connect(target: URL, tls: DialTls | undefined, lookup: LookupFunction): Socket {
   const host = target.hostname.replace(/^\[|\]$/g, '');
   const port = Number(target.port || (target.protocol === 'https:' ? 443 : 80));
   if (target.protocol === 'https:')
-    return connectTls({ ...tls, host, port, ...(isIP(host) === 0 ? { servername: host } : {}) });
-  return connectTcp({ host, port, noDelay: true });
+    return connectTls({ ...tls, host, port, lookup, ...(isIP(host) === 0 ? { servername: host } : {}) });
+  return connectTcp({ host, port, lookup, noDelay: true });
 }
 
 function handshake(request: IncomingMessage, target: URL): string {
