@@ -9,6 +9,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Access } from '../src/dispatch/auth/access.js';
 import { Dispatcher } from '../src/dispatch/dispatcher.js';
 import { LeaderCalls } from '../src/dispatch/leader-calls.js';
+import { LeaseCheckpoints } from '../src/member/lease-checkpoints.js';
 import type { Member } from '../src/member/member.js';
 import { addLeaseService } from '../src/services/lease.js';
 import { RpcCounts } from '../src/telemetry/rpc-counts.js';
@@ -52,7 +53,7 @@ beforeEach(async () => {
   const calls = new LeaderCalls(member);
   const table = new ServiceTableBuilder();
   access = new Access(member, null, 60_000);
-  addLeaseService(table, member, calls, access);
+  addLeaseService(table, member, calls, access, new LeaseCheckpoints(member));
   table.add(
     memberRemove,
     calls.add(memberRemove, () => Promise.reject(new Error('it does not lead'))),

@@ -2,6 +2,7 @@ import { LeaseService, type MethodDescriptor } from '@understudy/protocol';
 import { type Call, ServiceTableBuilder } from '@understudy/rpc-server';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { LeaderCalls } from '../src/dispatch/leader-calls.js';
+import { LeaseCheckpoints } from '../src/member/lease-checkpoints.js';
 import type { Member } from '../src/member/member.js';
 import { addLeaseService } from '../src/services/lease.js';
 
@@ -38,7 +39,14 @@ beforeEach(() => {
       handlers.set(method, handler),
   };
   const access = { revision: 0, check: () => undefined, demand: async () => undefined };
-  addLeaseService(new ServiceTableBuilder(), member as unknown as Member, calls as unknown as LeaderCalls, access);
+  const leader = member as unknown as Member;
+  addLeaseService(
+    new ServiceTableBuilder(),
+    leader,
+    calls as unknown as LeaderCalls,
+    access,
+    new LeaseCheckpoints(leader),
+  );
 });
 
 afterEach(() => vi.useRealTimers());

@@ -35,6 +35,7 @@ import { Dispatcher } from '../src/dispatch/dispatcher.js';
 import { LeaderCalls } from '../src/dispatch/leader-calls.js';
 import type { MemberCommands } from '../src/ladder/member-commands.js';
 import { errorForReason } from '../src/member/errors.js';
+import { LeaseCheckpoints } from '../src/member/lease-checkpoints.js';
 import type { Member } from '../src/member/member.js';
 import { addClusterService } from '../src/services/cluster.js';
 import { addLeaseService } from '../src/services/lease.js';
@@ -175,7 +176,7 @@ describe('a member that has not yet applied the entry that enables authenticatio
   });
 
   it('renews no lease for an anonymous caller, on a stream that is older than authentication', async () => {
-    addLeaseService(table, member, calls, access);
+    addLeaseService(table, member, calls, access, new LeaseCheckpoints(member));
     Object.assign(member.node, { callPeer: () => new Promise(() => undefined) });
     const ended = new Promise((resolve) => {
       const sink = { send: () => true, end: resolve };

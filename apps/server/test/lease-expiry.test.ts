@@ -1,93 +1,147 @@
-import { EventEmitter } from 'node:events';
-import { Mvcc } from '@understudy/mvcc';
-import { ApplyCounts, applyCommand, type Command, encodeEntry } from '@understudy/state-machine';
-import { MemoryStore } from '@understudy/store/testing';
+import { commands } from '@understudy/state-machine';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { LeaseExpiry } from '../src/background/lease-expiry.js';
-import { Member } from '../src/member/member.js';
-import { renewLease } from '../src/member/renew-lease.js';
-import { createLogger } from '../src/telemetry/logger.js';
+import { LeaseCluster } from './lease-cluster.js';
 
 const MINUTE_MS = 60_000;
 const HOUR = 3600;
-const LEASE = 7n;
+const LEASE = 1n;
 
-/** What it uses of a member, alone with another one, whose commands are applied at once. */
-async function leader(version: number) {
-  const mvcc = await new Promise<Mvcc>((resolve, reject) => {
-    const deps = { store: new MemoryStore(), prefix: 1, expectedSum: null };
-    Mvcc.open(deps, {}, (error, outcome) => (outcome?.ok ? resolve(outcome.mvcc) : reject(error)));
-  });
-  const readBarrier = () => new Promise<void>(() => undefined);
-  const node = Object.assign(new EventEmitter(), { isLeader: true, term: 2, readBarrier });
-  setInterval(() => node.emit('tick', 0), 100);
-  const state = { mvcc, version, applied: { term: 2 } };
-  const propose = async <Request extends object>(command: Command<Request>, request: Request): Promise<unknown> => {
-    const data = encodeEntry(command, command.codec.encode(request));
-    const observers = { counts: new ApplyCounts(), listener: { changed: vi.fn(), granted: vi.fn() } };
-    return applyCommand({ index: 1, term: node.term, data, local: undefined }, state as never, observers);
-  };
-  const config = { electionTimeoutMs: 1000, heartbeatIntervalMs: 100 };
-  const member = { node, state, config, propose, supports: Member.prototype.supports } as unknown as Member;
-  const expiry = new LeaseExpiry(member, createLogger('n', 'silent', 'json'));
-  expiry.leadershipChanged();
-  return { member, mvcc, node, state, expiry };
+const pass = (ms: number) => vi.advanceTimersByTimeAsync(ms);
+const left = ({ leader }: LeaseCluster) => leader.state.mvcc.lessor.remaining(LEASE, performance.now());
+const leases = ({ leader }: LeaseCluster) => leader.state.mvcc.leaseIds();
+
+async function withLeases(ttl: number, count = 1, version = 3, size = 3): Promise<LeaseCluster> {
+  const cluster = await LeaseCluster.start(version, size);
+  for (let id = 1n; id <= count; id++) cluster.commit(commands.leaseGrant, { id, ttl });
+  return cluster;
 }
 
-/** Another member leads for a moment. */
-function changeLeader({ node, expiry }: Awaited<ReturnType<typeof leader>>): void {
-  node.isLeader = false;
-  expiry.leadershipChanged();
-  node.isLeader = true;
-  expiry.leadershipChanged();
+/** Changes the leader after each `tenureMs` until no lease is left, or `limitMs` is over. Returns the time. */
+async function rotate(cluster: LeaseCluster, tenureMs: number, limitMs: number, restarts = false): Promise<number> {
+  const beganMs = performance.now();
+  for (let next = 1; ; next++) {
+    for (let ledMs = 0; ledMs < tenureMs; ledMs += 100) {
+      const passedMs = performance.now() - beganMs;
+      if (leases(cluster).length === 0 || passedMs > limitMs) return passedMs;
+      await pass(100);
+    }
+    if (restarts) await cluster.restart(next % cluster.members.length);
+    cluster.elect(next % cluster.members.length);
+  }
 }
-
-const left = (mvcc: Mvcc): number | undefined => mvcc.lessor.remaining(LEASE, performance.now());
 
 beforeEach(() => {
   vi.useFakeTimers();
 });
 afterEach(() => vi.useRealTimers());
 
-it('a new leader extends a lease by the time since its last checkpoint, and no more', async () => {
-  const cluster = await leader(2);
-  cluster.mvcc.leaseGrant(LEASE, HOUR);
-  await vi.advanceTimersByTimeAsync(32 * MINUTE_MS);
-  changeLeader(cluster);
-  expect(left(cluster.mvcc)).toBeLessThanOrEqual(HOUR - 30 * 60 + 2);
-  expect(left(cluster.mvcc)).toBeGreaterThanOrEqual(HOUR - 32 * 60);
-  cluster.expiry.stop();
+it.each([
+  [2, 100],
+  [2, 1900],
+  [10, 300],
+  [10, 9900],
+  [60, 1000],
+  [60, 23_000],
+])(
+  'a lease of %i s ends within three times that, and not early, if the leader changes every %i ms',
+  async (ttl, ms) => {
+    const endedMs = await rotate(await withLeases(ttl), ms, 3000 * ttl);
+    expect(endedMs).toBeGreaterThanOrEqual(1000 * ttl);
+    expect(endedMs).toBeLessThanOrEqual(3000 * ttl);
+  },
+);
+
+it.each([2500, 7000, 29_000])('a lease also ends if the only member restarts every %i ms', async (ms) => {
+  const endedMs = await rotate(await withLeases(30, 1, 3, 1), ms, 90_000, true);
+  expect(endedMs).toBeGreaterThanOrEqual(30_000);
+  expect(endedMs).toBeLessThanOrEqual(90_000);
 });
 
-it('a renewal clears the checkpoint before it is answered', async () => {
-  const cluster = await leader(2);
-  cluster.mvcc.leaseGrant(LEASE, HOUR);
-  await vi.advanceTimersByTimeAsync(32 * MINUTE_MS);
-  expect(cluster.mvcc.lease(LEASE)?.remainingTtl).toBeGreaterThan(0);
-  expect(await renewLease(cluster.member, LEASE)).toMatchObject({ ok: true, ttl: HOUR });
-  changeLeader(cluster);
-  expect(left(cluster.mvcc)).toBeGreaterThanOrEqual(HOUR);
-  cluster.expiry.stop();
+it.each([300, 1700, 6000])('a lease lasts from its last renewal, if the leader changes every %i ms', async (ms) => {
+  const cluster = await withLeases(10);
+  for (let renewals = 0; renewals < 6; renewals++) {
+    await rotate(cluster, ms, 9700);
+    const renewed = cluster.leader.checkpoints.renew(LEASE);
+    await pass(20);
+    expect(await renewed).toMatchObject({ ok: true });
+    cluster.elect(0);
+  }
 });
 
-it('no checkpoints are written or cleared in a cluster of version 1', async () => {
-  const cluster = await leader(1);
-  cluster.mvcc.leaseGrant(LEASE, HOUR);
-  await vi.advanceTimersByTimeAsync(32 * MINUTE_MS);
-  expect(cluster.mvcc.lease(LEASE)?.remainingTtl).toBe(0);
-  const propose = vi.spyOn(cluster.member, 'propose');
-  expect(await renewLease(cluster.member, LEASE)).toMatchObject({ ok: true, ttl: HOUR });
-  expect(propose).not.toHaveBeenCalled();
-  cluster.expiry.stop();
+it('time without a leader does not count', async () => {
+  const cluster = await withLeases(10);
+  cluster.elect(1);
+  await pass(2000);
+  cluster.elect(null);
+  await pass(MINUTE_MS);
+  cluster.elect(2);
+  expect(left(cluster)).toBeGreaterThanOrEqual(8);
+});
+
+it('many leases end in time too, for few entries besides their revocations', async () => {
+  const count = 20_000;
+  const cluster = await withLeases(5, count, 3, 2);
+  expect(await rotate(cluster, 2000, 15_000)).toBeLessThanOrEqual(15_000);
+  expect(cluster.log.length - 2 * count).toBeLessThan(200);
+}, 60_000);
+
+it('leases that are renewed cost no entry, also at a single change of the leader', async () => {
+  const cluster = await withLeases(30, 50);
+  for (let round = 0; round < 12; round++) {
+    await pass(10_000);
+    await Promise.all(leases(cluster).map((id) => cluster.leader.checkpoints.renew(id)));
+    if (round === 5) cluster.elect(1);
+  }
+  expect([leases(cluster).length, cluster.log.length]).toEqual([50, 50]);
+});
+
+it('renewals that clear checkpoints share their entries', async () => {
+  const cluster = await withLeases(30, 500);
+  cluster.elect(1);
+  await pass(100);
+  const before = cluster.log.length;
+  const renewed = Promise.all(leases(cluster).map((id) => cluster.leader.checkpoints.renew(id)));
+  await pass(50);
+  await renewed;
+  expect(cluster.log.length - before).toBe(2);
+  expect(cluster.leader.state.mvcc.lease(500n)?.remainingTtl).toBe(0);
+});
+
+it('the checkpoints of a leader that was replaced do not reach the log', async () => {
+  const cluster = await withLeases(10);
+  cluster.elect(1);
+  cluster.elect(null);
+  await pass(1000);
+  expect(cluster.log).toHaveLength(1);
+});
+
+it('a new leader continues a long lease from its last checkpoint, which a renewal clears', async () => {
+  const cluster = await withLeases(HOUR);
+  await pass(7 * MINUTE_MS);
+  cluster.elect(1);
+  expect(left(cluster)).toBeLessThanOrEqual(HOUR - 7 * 60 + 3);
+  expect(left(cluster)).toBeGreaterThanOrEqual(HOUR - 7 * 60);
+  const renewed = cluster.leader.checkpoints.renew(LEASE);
+  await pass(50);
+  expect(await renewed).toMatchObject({ ok: true, ttl: HOUR });
+  cluster.elect(2);
+  expect(left(cluster)).toBeGreaterThanOrEqual(HOUR);
+});
+
+it('a cluster of the first version gets no checkpoints, and its leases are renewed all the same', async () => {
+  const cluster = await withLeases(HOUR, 1, 1);
+  cluster.elect(1);
+  await pass(6 * MINUTE_MS);
+  expect(await cluster.leader.checkpoints.renew(LEASE)).toMatchObject({ ok: true, ttl: HOUR });
+  expect(cluster.log).toHaveLength(1);
 });
 
 it('a new leader takes over the leases once an entry of its term is applied', async () => {
-  const cluster = await leader(2);
-  cluster.node.term = 3;
-  changeLeader(cluster);
-  expect(cluster.mvcc.lessor.primary).toBe(false);
-  cluster.state.applied.term = 3;
-  await vi.advanceTimersByTimeAsync(1000);
-  expect(cluster.mvcc.lessor.primary).toBe(true);
-  cluster.expiry.stop();
+  const cluster = await withLeases(HOUR);
+  cluster.elect(1, false);
+  const { state, node } = cluster.leader;
+  expect(state.mvcc.lessor.primary).toBe(false);
+  state.applied.term = node.term;
+  await pass(1000);
+  expect(state.mvcc.lessor.primary).toBe(true);
 });

@@ -30,6 +30,10 @@ export class Lease {
   attachments = 0;
   /** When it expires, by the lessor's clock; Infinity if this member is not the leader. */
   expiryMs = Number.POSITIVE_INFINITY;
+  /** The part of `expiryMs` that a new primary has added to what the holder was promised. */
+  graceMs = 0;
+  /** When the time of its checkpoints is over, by the lessor's `elapse`; Infinity if it has none. */
+  checkpointEndMs: number;
   /** When its next checkpoint is due, unless it is renewed before; Infinity if this member is not the leader. */
   checkpointMs = Number.POSITIVE_INFINITY;
   /** The lease is in the lessor's queue of checkpoints. */
@@ -44,7 +48,9 @@ export class Lease {
     /** Seconds. */
     readonly ttl: number,
     public remainingTtl: number,
-  ) {}
+  ) {
+    this.checkpointEndMs = remainingTtl > 0 ? remainingTtl * 1_000 : Number.POSITIVE_INFINITY;
+  }
 
   /** The time that the lease gets when a new leader takes over, in seconds. */
   get effectiveTtl(): number {
@@ -54,6 +60,7 @@ export class Lease {
 
 export interface LeaseListener {
   granted(lease: Lease): void;
+  checkpointed(lease: Lease): void;
 }
 
 export class LeaseTable {
@@ -107,6 +114,7 @@ export class LeaseTable {
     lease.remainingTtl = Math.max(0, Math.trunc(remainingTtl) || 0);
     lease.checkpointPending = false;
     this.markChanged(lease);
+    this.listener?.checkpointed(lease);
   }
 
   /** Adds a stored lease while opening. */

@@ -1,14 +1,19 @@
 /**
- * Decides when leases expire. Its state is volatile and only on the leader: a new leader calls `promote`, which extends
- * every lease, so that none expires earlier than its holder expects. Each call gets the time of a monotonic clock in
- * milliseconds. The time of a new lease starts at the first call after its grant.
+ * Decides when leases expire. Its state is volatile: a new leader calls `promote`, which gives every lease its whole time
+ * again, or what is left since its checkpoint, so that none expires earlier than its holder expects. Each call gets the
+ * time of a monotonic clock in milliseconds. The time of a new lease starts at the first call after its grant.
  */
+import { CheckpointSchedule } from './checkpoint-schedule.js';
 import { LeaseHeap } from './lease-heap.js';
 import type { Lease, LeaseTable } from './lease-table.js';
 import type { Outcome } from './outcome.js';
 
 /** A promotion spreads expiries to at most this many in a second, so that revocations do not accumulate. */
 const maxExpiriesPerSecond = 750;
+/** It delays none by more than this part of its time-to-live. */
+const maxSpread = 0.25;
+/** The most that one call of `elapse` counts. */
+const maxStepMs = 250;
 /** `expired` returns a lease again after this time, in case its revocation was lost. */
 const retryMs = 3_000;
 /** A heap may contain this many revoked leases, in addition to as many as there are leases. */
@@ -29,26 +34,46 @@ export class Lessor {
   private readonly dueCheckpoints = new LeaseHeap();
   /** Leases granted since the last call with a time. */
   private fresh: Lease[] = [];
+  private readonly checkpointSchedule: CheckpointSchedule;
+  /** The sum of `elapse`. */
+  private elapsedMs = 0;
 
   constructor(
     private readonly leases: LeaseTable,
-    private readonly checkpointIntervalMs: number,
+    checkpointIntervalMs: number,
   ) {
+    this.checkpointSchedule = new CheckpointSchedule(checkpointIntervalMs);
     leases.listener = this;
   }
 
-  /** Gives each lease its remaining time plus `extendMs`, an election timeout: it may have been renewed just before. */
-  promote(nowMs: number, extendMs: number): void {
+  /**
+   * Call it on every member, at least four times a second, with the time that has passed while leases could be renewed.
+   * `promote` then takes the time since a checkpoint into account.
+   */
+  elapse(ms: number): void {
+    this.elapsedMs += Math.min(ms, maxStepMs);
+  }
+
+  /**
+   * Gives each lease its remaining time plus `extendMs`, an election timeout, in which its holder finds the new leader.
+   * With `formerTenureMs`, the time that the leader before this one lasted (0 if unknown), checkpoints are taken so early
+   * that a lease ends within three times its time-to-live, however often the leader changes.
+   */
+  promote(nowMs: number, extendMs: number, formerTenureMs?: number): void {
     this.demote();
     this.primary = true;
+    this.checkpointSchedule.takeover = formerTenureMs === undefined ? null : { atMs: nowMs, extendMs, formerTenureMs };
     const all = [...this.leases.all()];
-    for (const lease of all) lease.expiryMs = nowMs + extendMs + lease.effectiveTtl * 1_000;
+    for (const lease of all) lease.expiryMs = nowMs + extendMs + this.leftMs(lease);
     all.sort((a, b) => a.expiryMs - b.expiryMs);
-    for (let i = maxExpiriesPerSecond; i < all.length; i++) {
-      const lease = all[i] as Lease;
-      lease.expiryMs = Math.max(lease.expiryMs, (all[i - maxExpiriesPerSecond] as Lease).expiryMs + 1_000);
-    }
-    for (const lease of all) this.schedule(lease, nowMs);
+    all.forEach((lease, place) => {
+      const turnMs =
+        place < maxExpiriesPerSecond ? -never : (all[place - maxExpiriesPerSecond] as Lease).expiryMs + 1_000;
+      const delayMs = Math.min(Math.max(0, turnMs - lease.expiryMs), maxSpread * lease.ttl * 1_000);
+      lease.expiryMs += delayMs;
+      lease.graceMs = extendMs + delayMs;
+      this.schedule(lease, nowMs + this.checkpointSchedule.first(lease, all.length));
+    });
   }
 
   demote(): void {
@@ -68,6 +93,13 @@ export class Lessor {
     if (this.primary) this.fresh.push(lease);
   }
 
+  /** Called by the lease table. An earlier checkpoint holds until it is cleared, and may be the more exact one. */
+  checkpointed(lease: Lease): void {
+    // The next step of `elapse` began before this moment.
+    const endMs = this.elapsedMs + maxStepMs + lease.remainingTtl * 1_000;
+    lease.checkpointEndMs = lease.remainingTtl === 0 ? never : Math.min(lease.checkpointEndMs, endMs);
+  }
+
   /**
    * Gives the lease its full time-to-live again. If `clearCheckpoint` is true, a checkpoint of 0 must be applied before
    * the response, or the next leader would use the remaining time of the old checkpoint. Refused if the lease does not
@@ -79,7 +111,8 @@ export class Lessor {
     if (lease === undefined || lease.expiryMs <= nowMs) return { ok: false, reason: 'lease-not-found' };
     if (this.primary) {
       lease.expiryMs = nowMs + lease.ttl * 1_000;
-      this.scheduleCheckpoint(lease, nowMs);
+      lease.graceMs = 0;
+      this.scheduleCheckpoint(lease, nowMs + this.checkpointSchedule.intervalMs);
     }
     return { ok: true, ttl: lease.ttl, clearCheckpoint: lease.remainingTtl > 0 || lease.checkpointPending };
   }
@@ -110,8 +143,9 @@ export class Lessor {
   }
 
   /**
-   * At most `limit` due checkpoints, to be proposed in this order. They are for long leases that were not renewed for
-   * an interval, so that a change of leader extends them by less than one interval.
+   * At most `limit` due checkpoints, to be proposed in this order. They are for leases that were not renewed for an
+   * interval, or since `promote`, so that the next primary does not start them anew. Take no more of them until these
+   * are applied or refused.
    */
   checkpoints(nowMs: number, limit: number): LeaseCheckpoint[] {
     this.startFresh(nowMs);
@@ -124,9 +158,10 @@ export class Lessor {
         this.queueCheckpoint(lease);
         continue;
       }
-      this.scheduleCheckpoint(lease, nowMs);
-      const remainingTtl = Math.ceil((lease.expiryMs - nowMs) / 1_000);
-      if (remainingTtl >= lease.ttl) continue;
+      this.scheduleCheckpoint(lease, nowMs + this.checkpointSchedule.next(nowMs, this.leases.size));
+      const promisedMs = lease.expiryMs - lease.graceMs - nowMs;
+      const remainingTtl = Math.min(lease.ttl, Math.max(1, Math.ceil(promisedMs / 1_000)));
+      if (lease.remainingTtl > 0 && remainingTtl >= lease.remainingTtl) continue;
       lease.checkpointPending = true;
       due.push({ id: lease.id, remainingTtl });
     }
@@ -145,18 +180,23 @@ export class Lessor {
     this.fresh = [];
     for (const lease of fresh) {
       if (!this.exists(lease)) continue;
-      lease.expiryMs = nowMs + lease.effectiveTtl * 1_000;
-      this.schedule(lease, nowMs);
+      lease.expiryMs = nowMs + lease.ttl * 1_000;
+      this.schedule(lease, nowMs + this.checkpointSchedule.intervalMs);
     }
   }
 
-  private schedule(lease: Lease, nowMs: number): void {
-    this.push(this.expiries, lease.expiryMs, lease);
-    this.scheduleCheckpoint(lease, nowMs);
+  /** Negative if it has been overdue under earlier primaries: each would otherwise extend it again. */
+  private leftMs(lease: Lease): number {
+    return Math.min(lease.effectiveTtl * 1_000, lease.checkpointEndMs - this.elapsedMs);
   }
 
-  private scheduleCheckpoint(lease: Lease, nowMs: number): void {
-    lease.checkpointMs = nowMs + this.checkpointIntervalMs;
+  private schedule(lease: Lease, checkpointMs: number): void {
+    this.push(this.expiries, lease.expiryMs, lease);
+    this.scheduleCheckpoint(lease, checkpointMs);
+  }
+
+  private scheduleCheckpoint(lease: Lease, atMs: number): void {
+    lease.checkpointMs = atMs;
     this.queueCheckpoint(lease);
   }
 

@@ -1,78 +1,98 @@
 /**
- * The leader revokes expired leases through the log, and stores the remaining time of long leases in it at intervals
- * (checkpoints). A new leader gives every lease the time of its last checkpoint and an election timeout more, so that
- * none expires earlier than its holder expects.
+ * The leader revokes expired leases through the log. A new leader gives a lease its whole time again, or what is left
+ * since its checkpoint, and an election timeout more, so that none expires earlier than its holder expects. Every member
+ * counts the time since the checkpoints, but only while there is a leader: without one, no holder can renew.
  */
-import { AlarmType, type LeaseCheckpoint } from '@understudy/mvcc';
+import { AlarmType } from '@understudy/mvcc';
 import { commands } from '@understudy/state-machine';
+import type { LeaseCheckpoints } from '../member/lease-checkpoints.js';
 import type { Member } from '../member/member.js';
-import { repeat } from '../member/repeat.js';
-import type { Logger } from '../telemetry/logger.js';
+import { repeatWithTime } from '../member/repeat.js';
 
-const CHECK_INTERVAL_MS = 500;
-/** The most leases revoked in one check; the others are revoked in the next. */
-const MAX_REVOKES = 1000;
-/** The most leases in one command. */
-const MAX_CHECKPOINTS = 1000;
+const CHECK_INTERVAL_MS = 100;
+/** The most revocations under way; the requests of clients come between two such batches. */
+const MAX_REVOKES = 250;
 
 export class LeaseExpiry {
   readonly #member: Member;
-  readonly #logger: Logger;
-  readonly stop: () => void;
+  readonly #checkpoints: LeaseCheckpoints;
+  readonly #endChecks: () => void;
+  /** The last term in which this member knew a leader, and for how long it did. */
+  #tenure = { term: 0, ms: 0 };
+  /** The same time of the leader before that one. */
+  #formerTenureMs = 0;
+  #revoking = false;
+  #stopped = false;
 
-  constructor(member: Member, logger: Logger) {
+  constructor(member: Member, checkpoints: LeaseCheckpoints) {
     this.#member = member;
-    this.#logger = logger;
-    this.stop = repeat(member, CHECK_INTERVAL_MS, () => this.#check());
+    this.#checkpoints = checkpoints;
+    this.#endChecks = repeatWithTime(member, CHECK_INTERVAL_MS, (elapsedMs) => {
+      this.#count(elapsedMs);
+      this.#check();
+    });
   }
 
   /** To be called at every change of leader, and after a snapshot was installed. */
   leadershipChanged(): void {
     const { node } = this.#member;
-    this.#takeOver();
+    this.#count(0);
+    this.#check();
     // When the barrier resolves, an entry of this term is applied. If it fails, the next check tries again.
     if (node.isLeader)
       node.readBarrier().then(
-        () => this.#takeOver(),
+        () => this.#check(),
         () => undefined,
       );
   }
 
+  stop(): void {
+    this.#stopped = true;
+    this.#endChecks();
+  }
+
+  #count(elapsedMs: number): void {
+    const { node, state } = this.#member;
+    if (node.leader === 0) return;
+    if (node.term !== this.#tenure.term) {
+      this.#formerTenureMs = this.#tenure.ms;
+      this.#tenure = { term: node.term, ms: 0 };
+    }
+    this.#tenure.ms += elapsedMs;
+    state.mvcc.lessor.elapse(elapsedMs);
+  }
+
   /**
-   * Only once an entry of this term is applied: until then, the previous leader's revocation of a lease may still be
-   * committed, and would end a lease that was renewed here.
+   * A leader takes the leases over only once an entry of its term is applied: until then, the previous leader's
+   * revocation of a lease may still be committed, and would end a lease that was renewed here.
    */
-  #takeOver(): void {
+  #check(): void {
     const { node, state, config } = this.#member;
     const { lessor } = state.mvcc;
-    const settled = state.applied.term === node.term;
-    if (node.isLeader && settled && !lessor.primary) lessor.promote(performance.now(), config.electionTimeoutMs);
-    else if (!node.isLeader && lessor.primary) lessor.demote();
+    if (!node.isLeader && lessor.primary) lessor.demote();
+    if (!node.isLeader || state.applied.term !== node.term) return;
+    if (!lessor.primary) lessor.promote(performance.now(), config.electionTimeoutMs, this.#formerTenureMs);
+    if (this.#stopped) return;
+    this.#checkpoints.storeDue();
+    if (!this.#revoking) void this.#revokeExpired();
   }
 
-  #check(): void {
-    this.#takeOver();
-    const { state } = this.#member;
-    const { lessor } = state.mvcc;
-    if (!lessor.primary) return;
-    const checkpoints = lessor.checkpoints(performance.now(), MAX_CHECKPOINTS);
-    if (checkpoints.length > 0 && this.#member.supports(commands.checkpointLeases)) this.#store(checkpoints);
-    // The alarm refuses revocations; overdue leases are revoked when it is disarmed.
-    if (state.mvcc.alarms.active(AlarmType.corrupt)) return;
-    for (const id of lessor.expired(performance.now(), MAX_REVOKES)) this.#revoke(id);
-  }
-
-  #store(checkpoints: readonly LeaseCheckpoint[]): void {
-    this.#member
-      .propose(commands.checkpointLeases, checkpoints)
-      .catch((error: unknown) => this.#logger.debug({ err: error }, 'could not store the remaining time of leases'));
-  }
-
-  #revoke(id: bigint): void {
-    const expiry = { lease: id, term: this.#member.node.term };
-    this.#member.propose(commands.expireLease, expiry).catch((error: unknown) => {
-      // The lease stays overdue, and the next check revokes it.
-      this.#logger.debug({ err: error, lease: id.toString(16) }, 'could not revoke an expired lease');
-    });
+  async #revokeExpired(): Promise<void> {
+    const { node, state, logger } = this.#member;
+    this.#revoking = true;
+    try {
+      // The alarm refuses revocations; overdue leases are revoked when it is disarmed.
+      while (!this.#stopped && !state.mvcc.alarms.active(AlarmType.corrupt)) {
+        const { term } = node;
+        const expired = state.mvcc.lessor.expired(performance.now(), MAX_REVOKES);
+        if (expired.length === 0) return;
+        await Promise.all(expired.map((lease) => this.#member.propose(commands.expireLease, { lease, term })));
+      }
+    } catch (error) {
+      // They stay overdue, and a later check revokes them.
+      logger.debug({ err: error }, 'could not revoke expired leases');
+    } finally {
+      this.#revoking = false;
+    }
   }
 }

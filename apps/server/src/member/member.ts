@@ -41,6 +41,9 @@ export interface MemberDeps {
 /** After a start, how long reads from the own state wait for the log. */
 const REPLAY_TIMEOUT_MS = 5000;
 
+/** For `leaderTerm`, see raft-node's `ProposeOptions`. */
+type ProposalCall = Pick<Call, 'timeoutMs' | 'identity'> & { readonly leaderTerm?: number };
+
 /** Of a member's own. */
 const NO_CALL = { timeoutMs: undefined } as const;
 
@@ -140,7 +143,7 @@ export class Member {
   propose<Request extends object, Result extends object>(
     command: Command<Request, Result>,
     request: Request,
-    call: Pick<Call, 'timeoutMs' | 'identity'> = NO_CALL,
+    call: ProposalCall = NO_CALL,
     raw: Uint8Array | null = null,
   ): Promise<Result | Refusal> {
     if (!this.supports(command)) return Promise.reject(this.#tooNew(command));
@@ -157,12 +160,12 @@ export class Member {
   async #replicate<Request extends object, Result extends object>(
     command: Command<Request, Result>,
     request: Request,
-    { identity, timeoutMs }: Pick<Call, 'timeoutMs' | 'identity'>,
+    { identity, timeoutMs, leaderTerm }: ProposalCall,
     raw: Uint8Array | null,
   ): Promise<Result | Refusal> {
     const caller = command.permission === null ? undefined : identity;
     const entry = encodeEntry(command, raw ?? command.codec.encode(request), caller);
-    const options = { timeoutMs, local: command.reusesRequest === true ? request : undefined };
+    const options = { timeoutMs, leaderTerm, local: command.reusesRequest === true ? request : undefined };
     const { operations } = this.metrics;
     const beganMs = performance.now();
     try {

@@ -29,6 +29,7 @@ import { type Ladder, openLadder } from '../ladder/ladder.js';
 import type { Registrar } from '../ladder/registrar.js';
 import { clusterVersion } from '../member/cluster-version.js';
 import { diskFault } from '../member/faults.js';
+import { LeaseCheckpoints } from '../member/lease-checkpoints.js';
 import { Member } from '../member/member.js';
 import { type MemberRejection, rejectionByState } from '../peers/rejection.js';
 import { addAuthService } from '../services/auth.js';
@@ -108,11 +109,12 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
   });
   const standbys = openRegistrar(member, (): Policy => ladder.policy.policy);
   const ladder: Ladder = openLadder(member, standbys.registrar, ladderMetrics);
-  const { dispatcher, leaderCalls } = openTable(member, ladder, standbys.registrar, openJwt(config));
+  const checkpoints = new LeaseCheckpoints(member);
+  const { dispatcher, leaderCalls } = openTable(member, ladder, standbys.registrar, checkpoints, openJwt(config));
   deps.setPeerCallHandler((body) => leaderCalls.answer(body));
   deps.setStandbyHandler(standbys.onUpgrade);
   const health = new OwnHealth(member, deps, deps.environment.disk);
-  const expiry = new LeaseExpiry(member, logger);
+  const expiry = new LeaseExpiry(member, checkpoints);
   const publish = new PublishLoop(
     member,
     { id: deps.directoryId, life: deps.life, version: deps.log.format },
@@ -211,6 +213,7 @@ function openTable(
   member: Member,
   ladder: Ladder,
   registrar: Registrar,
+  checkpoints: LeaseCheckpoints,
   jwt: Jwt | null,
 ): { dispatcher: Dispatcher; leaderCalls: LeaderCalls } {
   const table = new ServiceTableBuilder();
@@ -218,7 +221,7 @@ function openTable(
   const access = new Access(member, jwt, member.config.authTokenTtlMs);
   const kv = addKvService(table, member);
   addRangeStream(table, member, access);
-  const leases = addLeaseService(table, member, leaderCalls, access);
+  const leases = addLeaseService(table, member, leaderCalls, access, checkpoints);
   addClusterService(table, member, leaderCalls, ladder.commands);
   addLadderService(table, member, leaderCalls, ladder, registrar);
   addMaintenanceService(table, member, leaderCalls, access);

@@ -21,8 +21,8 @@ import type { Access } from '../dispatch/auth/access.js';
 import type { LeaderCalls } from '../dispatch/leader-calls.js';
 import { errorForReason } from '../member/errors.js';
 import { Leadership } from '../member/leadership.js';
+import type { LeaseCheckpoints } from '../member/lease-checkpoints.js';
 import type { Member } from '../member/member.js';
-import { renewLease } from '../member/renew-lease.js';
 import { listLeases } from './lease-list.js';
 
 const RANGE = KVService.methods.range;
@@ -45,13 +45,14 @@ export function addLeaseService(
   member: Member,
   leader: LeaderCalls,
   access: Pick<Access, 'check' | 'demand' | 'revision'>,
+  checkpoints: LeaseCheckpoints,
 ): LeaseCalls {
   const { methods } = LeaseService;
   const repeatable = { repeatable: true };
   const leadership = new Leadership(member);
   const keepAlive = leader.add(
     methods.leaseKeepAlive,
-    (request, call) => renew(member, leadership, request, call),
+    (request, call) => renew({ member, leadership, checkpoints }, request, call),
     repeatable,
   );
   const timeToLive = leader.add(
@@ -102,21 +103,26 @@ async function revoke(member: Member, request: LeaseRevokeRequest, call: Call): 
   return { header: member.header(result.revision) };
 }
 
+interface RenewalDeps {
+  readonly member: Member;
+  readonly leadership: Leadership;
+  readonly checkpoints: LeaseCheckpoints;
+}
+
 /**
  * The lease is renewed first and the leader confirmed then: a successor is elected later still, and gives the lease its
  * whole time again. A lease is gone only if this member has applied the revocation. If that does not happen, the errors
  * are ones that `LeaderCalls` does not repeat.
  */
 async function renew(
-  member: Member,
-  leadership: Leadership,
+  { member, leadership, checkpoints }: RenewalDeps,
   { id }: LeaseKeepAliveRequest,
   { signal }: Call,
 ): Promise<LeaseKeepAliveResponse> {
   const until = performance.now() + REVOCATION_WAIT_MS;
   for (;;) {
     if (!member.state.mvcc.lessor.primary) throw RpcError.from(etcdErrors.notLeader);
-    const [renewed] = await Promise.all([renewLease(member, id), leadership.confirm()]);
+    const [renewed] = await Promise.all([checkpoints.renew(id), leadership.confirm()]);
     const { mvcc } = member.state;
     if (!mvcc.lessor.primary) continue;
     // No error in etcd: the answer has no time left.

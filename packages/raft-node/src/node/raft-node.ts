@@ -68,6 +68,11 @@ export interface CallOptions {
 export interface ProposeOptions<Local> extends CallOptions {
   /** Given to `apply` on this member, beside the bytes, so that nothing is decoded twice. */
   readonly local?: Local | undefined;
+  /**
+   * For what a leader has decided from its own memory: the proposal is never forwarded, and fails with `not-leader`
+   * unless this member appends it as the leader of this term.
+   */
+  readonly leaderTerm?: number | undefined;
 }
 
 /**
@@ -191,7 +196,11 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
     return request<Result>(options.signal, (answer) => {
       checkBytes('data', data);
       checkTimeout(timeoutMs);
-      return this.#core.propose(data, options.local, timeoutMs, answer);
+      const { local, leaderTerm = 0 } = options;
+      checkCount('leaderTerm', leaderTerm);
+      const proposal = this.#core.propose(data, local, timeoutMs, answer);
+      if (proposal !== null) proposal.leaderTerm = leaderTerm;
+      return proposal;
     });
   }
 

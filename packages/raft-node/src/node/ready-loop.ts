@@ -72,9 +72,9 @@ export class ReadyLoop<Result, Local> {
   }
 
   #submitProposals(): void {
-    const { proposals } = this.parts;
+    const { proposals, raw } = this.parts;
     if (!proposals.due) return;
-    const queue = proposals.takeQueue();
+    const queue = proposals.takeQueue(raw.state === StateType.Leader ? raw.term : 0);
     let batch: Uint8Array[] = [];
     let bytes = 0;
     let first = 0;

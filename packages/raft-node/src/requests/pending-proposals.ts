@@ -26,6 +26,8 @@ export class PendingProposal<Result, Local> extends Waiter {
    * awaited for so long.
    */
   callerDeadline = 0;
+  /** If not 0, only this member may append it, as the leader of this term. */
+  leaderTerm = 0;
   /** The tick until which the proposal waits for a leader. */
   patientUntil = 0;
 
@@ -121,16 +123,19 @@ export class PendingProposals<Result, Local> {
     return proposal;
   }
 
-  /** Everything queued and still wanted, in order. */
-  takeQueue(): PendingProposal<Result, Local>[] {
+  /** Everything queued and still wanted, in order. `ledTerm` is the term that this member leads; 0 if it does not. */
+  takeQueue(ledTerm = 0): PendingProposal<Result, Local>[] {
     const queue = this.#queue;
     this.#queue = [];
+    let allPending = true;
     for (let i = 0; i < queue.length; i++) {
-      if (!this.#isPending(queue[i] as PendingProposal<Result, Local>)) {
-        return queue.filter((proposal) => this.#isPending(proposal));
+      const proposal = queue[i] as PendingProposal<Result, Local>;
+      if (proposal.leaderTerm !== 0 && proposal.leaderTerm !== ledTerm) {
+        this.refuse(proposal, 'not-leader', `this member does not lead term ${proposal.leaderTerm}`);
       }
+      allPending &&= this.#isPending(proposal);
     }
-    return queue;
+    return allPending ? queue : queue.filter((proposal) => this.#isPending(proposal));
   }
 
   /** The pending proposal of the entry with this payload; null if another member proposed it, or if it has ended. */

@@ -67,9 +67,9 @@ export const RUNTIME_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: `${NODE}/requests/pending-proposals.ts`,
-        find: '  takeQueue(): PendingProposal<Result, Local>[] {\n',
+        find: '  takeQueue(ledTerm = 0): PendingProposal<Result, Local>[] {\n',
         replace:
-          '  takeQueue(): PendingProposal<Result, Local>[] {\n    for (const old of this.#bySequence.values()) if (old.term !== 0 && old.deadline - this.wheel.now === 12) this.#queue.push(old);\n',
+          '  takeQueue(ledTerm = 0): PendingProposal<Result, Local>[] {\n    for (const old of this.#bySequence.values()) if (old.term !== 0 && old.deadline - this.wheel.now === 12) this.#queue.push(old);\n',
       },
     ],
   },

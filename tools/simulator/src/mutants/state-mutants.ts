@@ -73,7 +73,7 @@ export const STATE_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: `${MVCC}/lessor.ts`,
-        find: 'for (const lease of all) lease.expiryMs = nowMs + extendMs + lease.effectiveTtl * 1_000;',
+        find: 'for (const lease of all) lease.expiryMs = nowMs + extendMs + this.leftMs(lease);',
         replace: 'for (const lease of all) lease.expiryMs = nowMs + extendMs;',
       },
     ],
