@@ -117,9 +117,14 @@ export class LogOutput {
 
 const { O_APPEND, O_CREAT, O_NOCTTY = 0, O_NONBLOCK = 0, O_RDWR, O_WRONLY } = constants;
 
+/** Descriptors that all loggers of the process share. */
+const standard: { stdout?: number; stderr?: number } = {};
+
 /** `output` is one of `--log-outputs`. Throws if it cannot be opened. */
 export function openLogDestination(output: string): WriteBytes {
-  const descriptor = output === 'stdout' || output === 'stderr' ? openStandard(output) : openPath(output);
+  const isStandard = output === 'stdout' || output === 'stderr';
+  if (isStandard) standard[output] ??= openStandard(output);
+  const descriptor = isStandard ? (standard[output] as number) : openPath(output);
   return (bytes) => writeSync(descriptor, bytes);
 }
 
@@ -141,7 +146,6 @@ function openStandard(name: 'stdout' | 'stderr'): number {
     return openSync(`/proc/self/fd/${descriptor}`, O_WRONLY | O_NONBLOCK | O_NOCTTY);
   } catch {
     // Node makes a pipe or a socket non-blocking when it creates the stream.
-    process[name].on('error', () => undefined);
-    return descriptor;
+    return process[name].fd ?? descriptor;
   }
 }
