@@ -33,7 +33,8 @@ import { Lock } from './lock.js';
 import { CALL, DELETE, optionsOf, PUT, RANGE, SCAN } from './option-names.js';
 import { readPages } from './pages.js';
 import { type OwnershipOptions, QueueEntry } from './queue-entry.js';
-import { TxnBuilder, type TxnResultOf, type TxnSpec, txnRequest } from './txn.js';
+import { TxnBuilder, type TxnSpec, txnRequest } from './txn.js';
+import type { TxnResultOf } from './txn-types.js';
 import type { WatchStreamDeps } from './watch-stream.js';
 import { Watcher, type WatchOptions } from './watcher.js';
 

@@ -6,16 +6,7 @@
 //     .do(op.put('leader', 'me'))
 //     .otherwise(op.get('leader'))
 //     .commit();
-import {
-  Compare,
-  CompareResult,
-  CompareTarget,
-  type DeleteRangeRequest,
-  type PutRequest,
-  type RangeRequest,
-  type RequestOp,
-  type TxnRequest,
-} from '@understudy/protocol';
+import { Compare, CompareResult, CompareTarget, type RequestOp, type TxnRequest } from '@understudy/protocol';
 import { choice, known, leaseId, type Names, whole, wrong } from './arguments.js';
 import type { CallOptions } from './call-options.js';
 import { type Bytes, type KeyRange, toBytes, toWireRange } from './key-range.js';
@@ -28,7 +19,8 @@ import {
   type RangeFields,
   rangeRequest,
 } from './kv-requests.js';
-import type { OpResult, TxnResult } from './kv-results.js';
+import type { TxnResult } from './kv-results.js';
+import type { DeleteOp, GetOp, Ops, PutOp, TxnOp, TxnResultOf } from './txn-types.js';
 
 export type CompareOperator = '=' | '!=' | '>' | '<';
 
@@ -65,36 +57,17 @@ export const compare = {
 
 /** Operations of a transaction; each has its own type of result. */
 export const op = {
-  put: (key: Bytes, value: Bytes, fields: PutFields = {}): { requestPut: PutRequest } => ({
+  put: (key: Bytes, value: Bytes, fields: PutFields = {}): PutOp => ({
     requestPut: putRequest(key, value, fields),
   }),
-  get: (keys: Bytes | KeyRange, fields: RangeFields = {}): { requestRange: RangeRequest } => ({
+  get: (keys: Bytes | KeyRange, fields: RangeFields = {}): GetOp => ({
     requestRange: rangeRequest(keys, fields),
   }),
-  delete: (keys: Bytes | KeyRange, fields: DeleteFields = {}): { requestDeleteRange: DeleteRangeRequest } => ({
+  delete: (keys: Bytes | KeyRange, fields: DeleteFields = {}): DeleteOp => ({
     requestDeleteRange: deleteRequest(keys, fields),
   }),
-  txn: (txn: TxnSpec): { requestTxn: TxnRequest } => ({ requestTxn: txnRequest(txn) }),
+  txn: (txn: TxnSpec): TxnOp => ({ requestTxn: txnRequest(txn) }),
 } as const;
-
-type Ops = readonly RequestOp[];
-
-type ResultOf<O> = O extends { requestPut: PutRequest }
-  ? Extract<OpResult, { type: 'put' }>
-  : O extends { requestRange: RangeRequest }
-    ? Extract<OpResult, { type: 'range' }>
-    : O extends { requestDeleteRange: DeleteRangeRequest }
-      ? Extract<OpResult, { type: 'delete' }>
-      : O extends { requestTxn: TxnRequest }
-        ? Extract<OpResult, { type: 'txn' }>
-        : OpResult;
-
-type ResultsOf<O extends Ops> = { readonly [I in keyof O]: ResultOf<O[I]> };
-
-/** The result of a transaction with these operations: `succeeded` tells whose results they are. */
-export type TxnResultOf<S extends Ops, F extends Ops> =
-  | (TxnResult & { readonly succeeded: true; readonly responses: ResultsOf<S> })
-  | (TxnResult & { readonly succeeded: false; readonly responses: ResultsOf<F> });
 
 export interface TxnSpec<S extends Ops = Ops, F extends Ops = Ops> {
   /** All must hold. Default none: `success` is executed. */
@@ -132,8 +105,11 @@ function isOperation(part: RequestOp): boolean {
   return (part?.requestPut ?? part?.requestRange ?? part?.requestDeleteRange ?? part?.requestTxn) !== undefined;
 }
 
-/** Builds a transaction; each method adds to the earlier calls. */
-export class TxnBuilder<S extends Ops = Ops, F extends Ops = Ops> {
+/**
+ * Builds a transaction; each method adds to the earlier calls. The methods take its operations so far from `this`, and no
+ * member has their types: so one variable can hold builders with different operations.
+ */
+export class TxnBuilder<_Success extends Ops = Ops, _Failure extends Ops = Ops> {
   private readonly send: (txn: TxnSpec, options: CallOptions | undefined) => Promise<TxnResult>;
   private readonly compares: Compare[] = [];
   private readonly success: RequestOp[] = [];
@@ -150,19 +126,25 @@ export class TxnBuilder<S extends Ops = Ops, F extends Ops = Ops> {
   }
 
   /** Adds operations for the case that every comparison holds. */
-  do<O extends Ops>(...ops: O): TxnBuilder<[...S, ...O], F> {
+  do<O extends Ops, S extends Ops = Ops, F extends Ops = Ops>(
+    this: TxnBuilder<S, F>,
+    ...ops: O
+  ): TxnBuilder<[...S, ...O], F> {
     this.success.push(...ops);
-    return this as unknown as TxnBuilder<[...S, ...O], F>;
+    return this;
   }
 
   /** Adds operations for the case that a comparison does not hold. */
-  otherwise<O extends Ops>(...ops: O): TxnBuilder<S, [...F, ...O]> {
+  otherwise<O extends Ops, S extends Ops = Ops, F extends Ops = Ops>(
+    this: TxnBuilder<S, F>,
+    ...ops: O
+  ): TxnBuilder<S, [...F, ...O]> {
     this.failure.push(...ops);
-    return this as unknown as TxnBuilder<S, [...F, ...O]>;
+    return this;
   }
 
   /** Executes the transaction. @throws ClientError */
-  commit(options?: CallOptions): Promise<TxnResultOf<S, F>> {
+  commit<S extends Ops, F extends Ops>(this: TxnBuilder<S, F>, options?: CallOptions): Promise<TxnResultOf<S, F>> {
     const txn = { compare: this.compares, success: this.success, failure: this.failure };
     return this.send(txn, options) as Promise<TxnResultOf<S, F>>;
   }

@@ -5,6 +5,7 @@ export { expectSafe } from './expect-safe.js';
 export { freePorts } from './free-ports.js';
 export { lacks, type Program } from './lacks.js';
 export { type LinkedMember, Links } from './links.js';
+export { lacksReleases, RELEASES, type Release, releasedServer, unpackRelease } from './releases.js';
 export { repeats } from './repeats.js';
 export { type Exit, ServerProcess } from './server-process.js';
 export { slowness, timed } from './slowness.js';

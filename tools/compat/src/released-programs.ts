@@ -1,0 +1,78 @@
+/**
+ * Programs that were written against a release, set up on today's packages: its examples, and those of its tests that
+ * import only what its packages export.
+ */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { mkdir, rm, symlink, writeFile } from 'node:fs/promises';
+import { dirname, join, relative, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { type Release, unpackRelease } from '@understudy/testbed';
+
+const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
+const IMPORT = /(?:from|import)\s*\(?'([^']+)'/g;
+
+export interface ReleasedPrograms {
+  /** It has a `tsconfig.json` for all programs, and a `vitest.config.mjs` for the tests. */
+  readonly folder: string;
+  readonly examples: readonly string[];
+  readonly tests: readonly string[];
+}
+
+/** `more` are the paths of further programs for the compiler. */
+export async function setUpPrograms(release: Release, more: readonly string[] = []): Promise<ReleasedPrograms> {
+  // Within the repository, so that its compiler and its test runner are found.
+  const folder = join(ROOT, '.results', 'released', release.commit);
+  await unpackRelease(release, folder);
+  const packages = ['packages', 'apps'].flatMap((group) =>
+    readdirSync(join(folder, group)).map((name) => join(group, name)),
+  );
+  await mkdir(join(folder, 'node_modules', '@understudy'), { recursive: true });
+  for (const path of packages) await replaceSources(folder, path);
+
+  const programsIn = (part: string, pattern: RegExp): string[] =>
+    packages
+      .flatMap((path) => filesBelow(join(folder, path, part)))
+      .filter((file) => pattern.test(file) && importsOnlyExports(file))
+      .map((file) => relative(folder, file));
+  const examples = programsIn('examples', /\.ts$/);
+  const tests = programsIn('test', /(?<!\.long)\.test\.ts$/);
+  const compiler = { extends: './tsconfig.base.json', files: [...examples, ...tests, ...more] };
+  await writeFile(join(folder, 'tsconfig.json'), JSON.stringify(compiler));
+  const resolve = { conditions: ['@understudy/source'] };
+  const runner = { resolve, ssr: { resolve }, test: { include: tests, testTimeout: 120_000, isolate: false } };
+  await writeFile(join(folder, 'vitest.config.mjs'), `export default ${JSON.stringify(runner)};`);
+  return { folder, examples, tests };
+}
+
+/** Leaves of the package's sources only its entry points, each of which exports today's. */
+async function replaceSources(folder: string, path: string): Promise<void> {
+  const manifest = join(folder, path, 'package.json');
+  const { name, exports = {} } = JSON.parse(readFileSync(manifest, 'utf8')) as { name: string; exports?: object };
+  await rm(join(folder, path, 'src'), { recursive: true });
+  for (const [entry, conditions] of Object.entries(exports)) {
+    const source: string | undefined = conditions['@understudy/source'];
+    if (source === undefined) continue;
+    await mkdir(dirname(join(folder, path, source)), { recursive: true });
+    await writeFile(join(folder, path, source), `export * from '${name}${entry.slice(1)}';\n`);
+  }
+  // Without exports, the package's own name leads to today's too.
+  await writeFile(manifest, JSON.stringify({ type: 'module' }));
+  await symlink(join(ROOT, path), join(folder, 'node_modules', name));
+  await symlink(join(ROOT, path, 'node_modules'), join(folder, path, 'node_modules'));
+}
+
+function filesBelow(folder: string): string[] {
+  if (!existsSync(folder)) return [];
+  return readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => join(folder, name));
+}
+
+/** Imports of other sources lead nowhere by now. Tests that start processes would start today's, which have their own. */
+function importsOnlyExports(file: string, seen = new Set<string>()): boolean {
+  if (seen.has(file)) return true;
+  seen.add(file);
+  if (!existsSync(file) || file.includes('/e2e/')) return false;
+  return [...readFileSync(file, 'utf8').matchAll(IMPORT)].every(([, specifier = '']) => {
+    if (!specifier.startsWith('.')) return specifier !== '@understudy/testbed';
+    return importsOnlyExports(resolve(dirname(file), specifier.replace(/\.js$/, '.ts')), seen);
+  });
+}

@@ -1,0 +1,56 @@
+/** The released commits, from the history of this repository: their sources, and their servers. */
+import { execFile, spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { cacheFolder } from './cache-folder.js';
+
+const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
+const run = promisify(execFile);
+
+export interface Release {
+  /** Of its data directories and of its clusters. */
+  readonly version: number;
+  readonly commit: string;
+}
+
+/** Oldest first. */
+export const RELEASES: readonly Release[] = [
+  { version: 1, commit: '11490d5' },
+  { version: 2, commit: 'bb635334' },
+];
+
+/** For `skipIf`: true if git or a released commit is missing, as in a shallow clone. */
+export function lacksReleases(): boolean {
+  const has = ({ commit }: Release): boolean =>
+    spawnSync('git', ['cat-file', '-e', commit], { cwd: ROOT }).status === 0;
+  if (RELEASES.every(has)) return false;
+  console.warn('SKIPPED: what needs the released commits; "git fetch --unshallow" brings them');
+  return true;
+}
+
+/** Replaces `folder` with the files of the release. */
+export async function unpackRelease({ commit }: Release, folder: string): Promise<void> {
+  await rm(folder, { recursive: true, force: true });
+  await mkdir(folder, { recursive: true });
+  const archive = join(folder, 'release.tar');
+  await run('git', ['archive', `--output=${archive}`, commit], { cwd: ROOT });
+  await run('tar', ['-xf', archive], { cwd: folder });
+  await rm(archive);
+}
+
+/** Resolves to the executable of its server, which is installed and built as that release has it, once. */
+export async function releasedServer(release: Release): Promise<string> {
+  const folder = join(cacheFolder('releases'), release.commit);
+  const built = join(folder, 'built');
+  if (!existsSync(built)) {
+    await unpackRelease(release, folder);
+    const pnpm = (...args: string[]) => run(join(ROOT, 'node_modules', '.bin', 'pnpm'), args, { cwd: folder });
+    await pnpm('install', '--frozen-lockfile');
+    await pnpm('--filter', '@understudy/server...', 'exec', 'tsup', '--no-dts');
+    await writeFile(built, '');
+  }
+  return join(folder, 'apps', 'server', 'bin', 'understudy.js');
+}
