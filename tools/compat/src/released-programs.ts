@@ -18,8 +18,7 @@ export interface ReleasedPrograms {
   readonly tests: readonly string[];
 }
 
-/** `more` are the paths of further programs for the compiler. */
-export async function setUpPrograms(release: Release, more: readonly string[] = []): Promise<ReleasedPrograms> {
+export async function setUpPrograms(release: Release): Promise<ReleasedPrograms> {
   // Within the repository, so that its compiler and its test runner are found.
   const folder = join(ROOT, '.results', 'released', release.commit);
   await unpackRelease(release, folder);
@@ -36,7 +35,7 @@ export async function setUpPrograms(release: Release, more: readonly string[] = 
       .map((file) => relative(folder, file));
   const examples = programsIn('examples', /\.ts$/);
   const tests = programsIn('test', /(?<!\.long)\.test\.ts$/);
-  const compiler = { extends: './tsconfig.base.json', files: [...examples, ...tests, ...more] };
+  const compiler = { extends: './tsconfig.base.json', files: [...examples, ...tests] };
   await writeFile(join(folder, 'tsconfig.json'), JSON.stringify(compiler));
   const resolve = { conditions: ['@understudy/source'] };
   const runner = { resolve, ssr: { resolve }, test: { include: tests, testTimeout: 120_000, isolate: false } };

@@ -49,7 +49,7 @@ export async function releasedServer(release: Release): Promise<string> {
     await unpackRelease(release, folder);
     const pnpm = (...args: string[]) => run(join(ROOT, 'node_modules', '.bin', 'pnpm'), args, { cwd: folder });
     await pnpm('install', '--frozen-lockfile');
-    await pnpm('--filter', '@understudy/server...', 'exec', 'tsup', '--no-dts');
+    await pnpm('--filter-prod', '@understudy/server...', 'exec', 'tsup', '--no-dts');
     await writeFile(built, '');
   }
   return join(folder, 'apps', 'server', 'bin', 'understudy.js');

@@ -15,7 +15,7 @@ export interface Exit {
 
 export class ServerProcess {
   readonly #command: string;
-  readonly #args: readonly string[];
+  #args: readonly string[];
   readonly #lines: string[] = [];
   #child: ChildProcess | null = null;
   #exit: Promise<Exit> | null = null;
@@ -39,6 +39,11 @@ export class ServerProcess {
   /** The last lines of standard output and error, oldest first. */
   get output(): string {
     return this.#lines.join('\n');
+  }
+
+  /** From the next start on, Node runs this script instead of the first argument: the server of another release. */
+  useScript(path: string): void {
+    this.#args = this.#args.with(0, path);
   }
 
   start(extraArgs: readonly string[] = [], extraEnv: Readonly<Record<string, string>> = {}): void {

@@ -1,4 +1,4 @@
-/** The parts of one member's automation: the policy, the leader's executor, and an operator's commands. */
+/** The parts of one member's automation: the policy, the leader's executor, an operator's commands, the version. */
 import type { Member } from '../member/member.js';
 import type { LadderMetrics } from '../telemetry/ladder-metrics.js';
 import { CurrentPolicy } from './current-policy.js';
@@ -6,12 +6,14 @@ import { LadderExecutor } from './executor.js';
 import { MemberCommands } from './member-commands.js';
 import { PolicyChanges } from './policy-changes.js';
 import type { StandbyRegistry } from './standby-registry.js';
+import { VersionRaiser } from './version-raiser.js';
 
 export interface Ladder {
   readonly policy: CurrentPolicy;
   readonly changes: PolicyChanges;
   readonly executor: LadderExecutor;
   readonly commands: MemberCommands;
+  readonly version: VersionRaiser;
 }
 
 /** Throws ConfigError if the flags have an invalid policy. */
@@ -23,5 +25,6 @@ export function openLadder(member: Member, standbys: StandbyRegistry, figures: L
     changes: new PolicyChanges(member, policy),
     executor,
     commands: new MemberCommands({ member, policy, executor }),
+    version: new VersionRaiser(member),
   };
 }

@@ -16,7 +16,6 @@ import { followClusterVersion } from '../background/directory-format.js';
 import { LeaseExpiry } from '../background/lease-expiry.js';
 import { OwnHealth } from '../background/own-health.js';
 import { PublishLoop } from '../background/publish-loop.js';
-import { VersionRaiser } from '../background/version-raiser.js';
 import type { Config } from '../config/config.js';
 import { hostGuard } from '../config/host-names.js';
 import { Access } from '../dispatch/auth/access.js';
@@ -121,7 +120,6 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
     logger,
     () => deps.onRejected('other-directory'),
   );
-  const version = new VersionRaiser(member);
   const stopFollowingVersion = followClusterVersion(member, deps.log);
   const compaction =
     config.autoCompaction.mode === 'off'
@@ -172,7 +170,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
   });
   state.on('members', () => {
     publish.poke();
-    version.check();
+    ladder.version.check();
     const why = rejectionByState(deps.id, deps.life, state);
     if (why !== null) deps.onRejected(why);
   });
@@ -195,7 +193,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
       health.stop();
       expiry.stop();
       publish.stop();
-      version.stop();
+      ladder.version.stop();
       stopFollowingVersion();
       ladder.executor.stop();
       standbys.stop();

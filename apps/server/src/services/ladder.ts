@@ -102,7 +102,12 @@ class LadderAnswers {
       members: this.#members(view, plan),
       actions: plan.actions.map((action) => actionMessage(action, view)),
       holds: plan.holds.map((hold) => holdMessage(hold, nowMs)),
-      explain: [...plan.explain, ...this.#member.unreachable(), ...explainUntrusted(this.#registrar)],
+      explain: [
+        ...plan.explain,
+        ...this.#member.unreachable(),
+        ...explainUntrusted(this.#registrar),
+        ...this.#ladder.version.explain(),
+      ],
       nextCheckMs: waitOf(plan, nowMs),
       decisions: executor.decisions.list().map(decisionMessage),
       standbys: view.standbys.length,

@@ -29,7 +29,7 @@ export class VersionRaiser {
 
   /** To be called when a member has published itself. */
   check(): void {
-    if (this.#raising || !this.#isPending || this.waitsFor() !== '') return;
+    if (this.#raising || !this.#isPending || this.#waitsFor() !== '') return;
     const { state, logger } = this.#member;
     this.#raising = true;
     this.#member
@@ -42,10 +42,17 @@ export class VersionRaiser {
       });
   }
 
-  /** On the leader: why the version is not raised yet; empty if nothing is in the way. */
-  waitsFor(): string {
+  /** On the leader, for the status: a sentence while the cluster has an older version than this release. */
+  explain(): string[] {
+    const { version } = this.#member.state;
+    if (version >= NEWEST_CLUSTER_VERSION) return [];
+    const why = this.#waitsFor() || 'it is being raised';
+    return [`the cluster has version ${version}, not yet ${NEWEST_CLUSTER_VERSION}: ${why}`];
+  }
+
+  /** Empty if nothing is in the way. */
+  #waitsFor(): string {
     const { state, config } = this.#member;
-    if (state.version >= NEWEST_CLUSTER_VERSION) return '';
     let latestMs = 0;
     for (const record of state.members.list()) {
       const versions = versionsOf(record);

@@ -1,0 +1,135 @@
+/** Upgrades from each released commit, built from git, and the ways back. It prints what was found after each step. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { lacksReleases, RELEASES, releasedServer, SERVER_BIN, type TestMember } from '@understudy/testbed';
+import { afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { ladderStatus, seen, setPolicy, voted } from './ladder-status.js';
+import { filesIn, MixedCluster, run } from './mixed-releases.js';
+
+const TIMEOUT_MS = 600_000;
+const AT_ONCE = '--cluster-version-delay=0';
+
+let mixed: MixedCluster;
+const scripts = new Map<number, string>();
+const scriptOf = (version: number): string => scripts.get(version) ?? SERVER_BIN;
+const rows: string[] = [];
+
+async function check(step: string): Promise<void> {
+  rows.push(await mixed.check(step));
+}
+
+async function statusSays(text: RegExp): Promise<void> {
+  await seen(`the status says ${text}`, async () =>
+    (await ladderStatus(mixed.client)).explain.some((line) => text.test(line)),
+  );
+}
+
+function isMarked({ dataDir }: TestMember): boolean {
+  return existsSync(join(dataDir, 'member', 'wal', 'identity', 'format-3'));
+}
+
+/** Starts a release that must stop by itself. */
+async function expectStop({ process }: TestMember, version: number): Promise<void> {
+  process.useScript(scriptOf(version));
+  process.start();
+  expect((await process.exited()).code).toBeGreaterThan(0);
+}
+
+describe.skipIf(lacksReleases())('a cluster', { timeout: TIMEOUT_MS }, () => {
+  beforeAll(async () => {
+    for (const release of RELEASES) scripts.set(release.version, await releasedServer(release));
+  }, TIMEOUT_MS);
+
+  afterEach(async () => {
+    console.log(rows.splice(0).join('\n'));
+    await mixed.stop();
+  });
+
+  it.each(RELEASES)('of version $version goes forward and back until its version is raised', async ({ version }) => {
+    const earlier = scriptOf(version);
+    mixed = await MixedCluster.start(earlier);
+    const { members } = mixed.cluster;
+    const [first, second, third] = members as [TestMember, TestMember, TestMember];
+
+    await mixed.roll([first], SERVER_BIN, 'SIGTERM', [AT_ONCE]);
+    await mixed.useFeatures(first);
+    await statusSays(new RegExp(`has version ${version}, not yet 3: n[23] runs an earlier release`));
+    await mixed.useFeatures(second);
+    await check(`${version} → 3, one member`);
+    await mixed.roll([first], earlier, 'SIGKILL');
+    await check(`3 → ${version}, that member, killed`);
+
+    await mixed.roll(members, SERVER_BIN, 'SIGTERM');
+    await mixed.useFeatures(third);
+    await statusSays(/members may go back for another/);
+    await check(`${version} → 3, all in turn`);
+    await mixed.roll([third, first, second], earlier, 'SIGTERM');
+    await mixed.useFeatures(first);
+    await check(`3 → ${version}, all in turn`);
+
+    await mixed.restartAll(SERVER_BIN, 'SIGKILL', [AT_ONCE, `--max-cluster-version=${version}`]);
+    await mixed.useFeatures(second);
+    await statusSays(/has --max-cluster-version=/);
+    await check(`${version} → 3, all killed at once, version held`);
+    await mixed.restartAll(earlier, 'SIGKILL');
+    await check(`3 → ${version}, all killed at once`);
+
+    await mixed.roll(members, SERVER_BIN, 'SIGKILL', [AT_ONCE]);
+    await seen('all directories are marked', async () => members.every(isMarked));
+    await mixed.useFeatures(first);
+    await check(`${version} → 3, all killed in turn, version raised`);
+    await mixed.stopAll('SIGKILL');
+    const before = filesIn(mixed.cluster.directory);
+    for (const release of RELEASES) await Promise.all(members.map((member) => expectStop(member, release.version)));
+    expect(filesIn(mixed.cluster.directory)).toEqual(before);
+    await mixed.restartAll(SERVER_BIN, 'SIGKILL');
+    await check('3 → 1 and 2, which stop and change no byte, → 3');
+  });
+
+  it.each(RELEASES)(
+    'of version $version activates standbys of both releases during an upgrade',
+    async ({ version }) => {
+      mixed = await MixedCluster.start(scriptOf(version));
+      const { cluster, client } = mixed;
+      const join = `--join=${cluster.members.map(({ peerUrl }) => peerUrl).join(',')}`;
+      const machines = [await cluster.prepareMachine('n4', [join]), await cluster.prepareMachine('n5', [join])];
+      await setPolicy(client, { activeSize: '3', stabilizationTime: '1s' });
+      for (const [at, { process }] of machines.entries()) {
+        process.useScript(at === 0 ? scriptOf(version) : SERVER_BIN);
+        process.start();
+      }
+      await seen('both stand by', async () => (await ladderStatus(client)).standbys === 2);
+      await mixed.roll(cluster.members.slice(0, 3), SERVER_BIN, 'SIGTERM');
+      await setPolicy(client, { activeSize: '5' });
+      await voted(client, ['n1', 'n2', 'n3', 'n4', 'n5']);
+      await mixed.useFeatures(cluster.member('n5'));
+      await mixed.useFeatures(cluster.member('n4'));
+      await check(`${version} → 3, with a standby of each release activated`);
+    },
+  );
+
+  it('keeps its log if all members go from version 2 back to 1, which does not work, and then to 3', async () => {
+    mixed = await MixedCluster.start(scriptOf(1));
+    const { members } = mixed.cluster;
+    await mixed.roll(members, scriptOf(2), 'SIGTERM');
+    await check('1 → 2, all in turn');
+    await mixed.stopAll('SIGKILL');
+    for (const { process } of members) {
+      process.useScript(scriptOf(1));
+      process.start();
+    }
+    await seen('version 1 has begun empty logs', async () =>
+      members.every(({ process }) => /the log is damaged/.test(process.output)),
+    );
+    await Promise.all(members.map(({ process, peerUrl }) => process.answers(`${peerUrl}/members`)));
+    await mixed.restartAll(SERVER_BIN, 'SIGKILL');
+    await check('2 → 1, all killed at once, → 3');
+
+    // Now the directory says that it is not for that release.
+    const [first] = members as [TestMember];
+    await first.process.end('SIGKILL');
+    await expectStop(first, 1);
+    await run(first);
+    await check('3 → 1, which stops, → 3');
+  });
+});
