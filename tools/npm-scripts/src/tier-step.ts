@@ -4,6 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterSecondAttempt, worthASecondAttempt } from './second-attempt.js';
+import { total } from './tier-summary.js';
 import { type FileCounts, readReport } from './vitest-report.js';
 
 export interface Step {
@@ -25,6 +26,7 @@ export interface StepResult {
   readonly passed: number;
   /** At least 1 unless `ok`, also if the step could not start. */
   readonly failed: number;
+  readonly skipped: number;
   /** Tests that failed at first and passed when they were run again. */
   readonly passedAgain: readonly string[];
 }
@@ -42,14 +44,9 @@ export async function runStep(step: Step, place: StepPlace): Promise<StepResult>
   const { ok, files, passedAgain } = step.counted
     ? await runTests(step, place)
     : { ...NO_TESTS, ok: await run(step, place) };
-  let passed = 0;
-  let failed = 0;
-  for (const file of files) {
-    passed += file.passed;
-    failed += file.failed;
-  }
+  const { passed, failed, skipped } = total(files);
   const durationMs = Date.now() - startedAt;
-  return { name: step.name, ok, durationMs, passed, failed: ok ? failed : Math.max(1, failed), passedAgain };
+  return { name: step.name, ok, durationMs, passed, failed: ok ? failed : Math.max(1, failed), skipped, passedAgain };
 }
 
 interface TestsRun {

@@ -1,20 +1,19 @@
 // The closing counts of a tier.
-import type { StepResult } from './tier-step.js';
 
-export interface TierSummary {
+export interface Counts {
   readonly passed: number;
   readonly failed: number;
-  readonly steps: readonly StepResult[];
+  readonly skipped: number;
 }
 
-export function summarize(steps: readonly StepResult[]): TierSummary {
-  let passed = 0;
-  let failed = 0;
-  for (const step of steps) {
-    passed += step.passed;
-    failed += step.failed;
-  }
-  return { passed, failed, steps };
+export function total(parts: readonly Counts[]): Counts {
+  const sum = (field: keyof Counts): number => parts.reduce((count, part) => count + part[field], 0);
+  return { passed: sum('passed'), failed: sum('failed'), skipped: sum('skipped') };
+}
+
+/** The last line of a run. */
+export function formatCounts({ passed, failed, skipped }: Counts): string {
+  return `${passed} passed, ${failed} failed, ${skipped} skipped`;
 }
 
 export function formatDuration(durationMs: number): string {

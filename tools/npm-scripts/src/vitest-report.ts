@@ -5,6 +5,7 @@ export interface FileCounts {
   readonly passed: number;
   /** A file that could not be loaded has no tests to count, and counts as one failure. */
   readonly failed: number;
+  readonly skipped: number;
   /** The full names of the tests that failed. */
   readonly failures: readonly string[];
   /** The messages of the failures. */
@@ -35,10 +36,12 @@ export function readReport(json: string): readonly FileCounts[] | null {
   return report.testResults.map(({ name, status, message, assertionResults }) => {
     const failed = assertionResults.filter((test) => test.status === 'failed');
     const broken = status === 'failed' && failed.length === 0;
+    const passed = assertionResults.filter((test) => test.status === 'passed').length;
     return {
       path: name,
-      passed: assertionResults.filter((test) => test.status === 'passed').length,
+      passed,
       failed: broken ? 1 : failed.length,
+      skipped: assertionResults.length - passed - failed.length,
       failures: broken ? [name] : failed.map(({ fullName }) => fullName),
       messages: broken ? [message ?? ''] : failed.flatMap(({ failureMessages }) => failureMessages ?? []),
     };

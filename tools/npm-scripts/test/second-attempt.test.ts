@@ -54,17 +54,25 @@ describe('a second attempt', { timeout: 120_000 }, () => {
   });
 
   it('is not given to many', () => {
-    const files = ['a', 'b', 'c', 'd'].map((path) => ({ path, passed: 0, failed: 1, failures: [path], messages: [] }));
+    const files = ['a', 'b', 'c', 'd'].map((path) => ({
+      path,
+      passed: 0,
+      failed: 1,
+      skipped: 0,
+      failures: [path],
+      messages: [],
+    }));
     expect(worthASecondAttempt(files.slice(1))).toHaveLength(3);
     expect(worthASecondAttempt(files)).toEqual([]);
   });
 });
 
 describe('a report', () => {
-  it('counts a file that did not load as one failure', async () => {
+  it('counts skipped tests, and a file that did not load as one failure', async () => {
     const assertionResults = [
       { status: 'failed', fullName: 'x', failureMessages: ['why'] },
       { status: 'passed', fullName: 'y', failureMessages: [] },
+      { status: 'skipped', fullName: 'z', failureMessages: [] },
     ];
     const testResults = [
       { name: 'a', status: 'failed', assertionResults },
@@ -72,9 +80,9 @@ describe('a report', () => {
       { name: 'c', status: 'passed', assertionResults: assertionResults.slice(1) },
     ];
     expect(readReport(JSON.stringify({ testResults }))).toEqual([
-      { path: 'a', passed: 1, failed: 1, failures: ['x'], messages: ['why'] },
-      { path: 'b', passed: 0, failed: 1, failures: ['b'], messages: ['no such module'] },
-      { path: 'c', passed: 1, failed: 0, failures: [], messages: [] },
+      { path: 'a', passed: 1, failed: 1, skipped: 1, failures: ['x'], messages: ['why'] },
+      { path: 'b', passed: 0, failed: 1, skipped: 0, failures: ['b'], messages: ['no such module'] },
+      { path: 'c', passed: 1, failed: 0, skipped: 1, failures: [], messages: [] },
     ]);
   });
 

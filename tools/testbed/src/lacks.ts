@@ -1,5 +1,5 @@
 /** Programs other than Node that tests need. A test that starts one of them must check here first. */
-import { accessSync, constants } from 'node:fs';
+import { accessSync, appendFileSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
 /** Each with the Debian package that has it. */
@@ -21,16 +21,18 @@ const PACKAGES = {
 
 export type Program = keyof typeof PACKAGES;
 
-/**
- * For `skipIf`: true if one of them is not on PATH. Each missing program is printed on standard error, since a skip is
- * silent.
- */
+/** For `skipIf`: true if one of them is not on PATH. Each missing program is reported, since a skip is silent. */
 export function lacks(...programs: readonly Program[]): boolean {
   const missing = programs.filter((program) => !isOnPath(program));
-  for (const program of missing) {
-    console.warn(`SKIPPED: what needs ${program}, which is not installed (Debian package ${PACKAGES[program]})`);
-  }
+  for (const program of missing) reportLack(`what needs ${program}; install it (Debian package ${PACKAGES[program]})`);
   return missing.length > 0;
+}
+
+/** Says which tests are skipped and why: at once, and in the summary of `npm test`. */
+export function reportLack(text: string): void {
+  console.warn(`SKIPPED: ${text}`);
+  const file = process.env['LACKING_FILE'];
+  if (file !== undefined) appendFileSync(file, `${text}\n`);
 }
 
 function isOnPath(program: Program): boolean {

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { cacheFolder } from './cache-folder.js';
+import { reportLack } from './lacks.js';
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 const run = promisify(execFile);
@@ -27,7 +28,7 @@ export function lacksReleases(): boolean {
   const has = ({ commit }: Release): boolean =>
     spawnSync('git', ['cat-file', '-e', commit], { cwd: ROOT }).status === 0;
   if (RELEASES.every(has)) return false;
-  console.warn('SKIPPED: what needs the released commits; "git fetch --unshallow" brings them');
+  reportLack('what needs the released commits; "git fetch --unshallow" brings them');
   return true;
 }
 
