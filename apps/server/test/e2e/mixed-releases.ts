@@ -15,7 +15,7 @@ const FLAGS = [
   '--snapshot-catchup-entries=50',
   '--auto-compaction-mode=periodic',
   '--auto-compaction-retention=5s',
-  '--corrupt-check-time=2s',
+  '--experimental-corrupt-check-time=2s',
 ];
 const ROOT = { user: 'root', password: 'secret' };
 
