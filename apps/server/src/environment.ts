@@ -4,9 +4,11 @@
  * for the whole process anyway. A clock that every package passes on would add a parameter to each, and replace nothing.
  */
 import type { LookupFunction } from 'node:net';
+import type { Memory } from '@understudy/mvcc';
 import { type Listen, listenOnSystem } from '@understudy/rpc-server';
 import { type Disk, systemDisk } from '@understudy/store';
 import type { Connect } from '@understudy/transport-ws';
+import { memoryLimitOf, processMemory } from './memory-limit.js';
 import { systemNames } from './peers/names/names.js';
 
 export { systemNames };
@@ -14,6 +16,8 @@ export { systemNames };
 export interface Environment {
   readonly disk: Disk;
   readonly network: Network;
+  /** What a member has for its state; without it, there is no limit. */
+  readonly memoryLimit?: Memory;
 }
 
 export interface Network {
@@ -27,4 +31,5 @@ export interface Network {
 export const systemEnvironment: Environment = {
   disk: systemDisk,
   network: { listen: listenOnSystem, connect: undefined, lookup: systemNames.lookup },
+  memoryLimit: memoryLimitOf(processMemory()),
 };

@@ -43,6 +43,7 @@ import { addWatchService } from '../src/services/watch-stream.js';
 import { MemberCounts } from '../src/telemetry/member-counts.js';
 import { OperationTimings } from '../src/telemetry/operation-timings.js';
 import { RpcCounts } from '../src/telemetry/rpc-counts.js';
+import { roomOf } from './memory-mvcc.js';
 
 const { methods } = AuthService;
 const NOBODY = { text: 'etcdserver: user name is empty' };
@@ -93,6 +94,7 @@ beforeEach(async () => {
   const header = (revision = state.mvcc.revision) => ({ clusterId: 1, memberId: 1, revision, raftTerm: 1 });
   member = {
     ...{ state, readBarrier, header, isLearner: false, replay: { over: true } },
+    memory: roomOf(state.mvcc),
     config: { electionTimeoutMs: 1000, maxRequestBytes: 1024 * 1024, watchProgressIntervalMs: 50 },
     node: Object.assign(new EventEmitter(), {
       isLeader: false,

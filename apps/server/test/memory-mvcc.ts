@@ -1,6 +1,8 @@
 /** An empty state of keys on a store in memory. */
-import { Mvcc } from '@understudy/mvcc';
+import { type Memory, Mvcc } from '@understudy/mvcc';
 import { MemoryMedium, MemoryStore } from '@understudy/store/testing';
+import { MemoryRoom } from '../src/member/memory-room.js';
+import { createLogger } from '../src/telemetry/logger.js';
 
 export interface MemoryMvcc {
   readonly mvcc: Mvcc;
@@ -24,4 +26,10 @@ export async function flushMvcc({ mvcc, store }: MemoryMvcc): Promise<void> {
     store.batch(writes, { sync: true }, (error) => (error === null ? resolve() : reject(error)));
   });
   mvcc.flushed();
+}
+
+/** Of a member that is alone. Default: it has no limit. */
+export function roomOf(mvcc: Mvcc, memoryLimit?: Memory): MemoryRoom {
+  const state = { mvcc, ladder: { memoryLimits: [] }, members: new Map([[1, { name: 'alone' }]]) };
+  return new MemoryRoom({ id: 1, state: state as never, logger: createLogger('alone', 'silent', 'json'), memoryLimit });
 }

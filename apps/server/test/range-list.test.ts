@@ -4,7 +4,7 @@ import { KeyValue, PutRequest, RangeRequest as RangeMessage } from '@understudy/
 import { StreamedList } from '@understudy/rpc-server';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { readRange } from '../src/services/range-list.js';
-import { flushMvcc, type MemoryMvcc, openMemoryMvcc } from './memory-mvcc.js';
+import { flushMvcc, type MemoryMvcc, openMemoryMvcc, roomOf } from './memory-mvcc.js';
 
 const KEYS = 12_000;
 const HOLD_MS = 60_000;
@@ -34,7 +34,7 @@ function putAll(): void {
 async function listOf(request: RangeRequest): Promise<StreamedList<KeyValue>> {
   const opened = mvcc.openRange(request);
   if (!opened.ok) throw new Error(opened.reason);
-  const list = await readRange({ state: { mvcc } } as never, opened.cursor);
+  const list = await readRange({ state: { mvcc }, memory: roomOf(mvcc) } as never, opened.cursor);
   if (!(list instanceof StreamedList)) throw new Error(`a list of ${list.length} was read at once`);
   return list;
 }
@@ -88,7 +88,7 @@ it.each([
 it('a short range is read at once', async () => {
   const opened = mvcc.openRange({ ...all, limit: 1500 });
   if (!opened.ok) throw new Error(opened.reason);
-  const kvs = await readRange({ state: { mvcc } } as never, opened.cursor);
+  const kvs = await readRange({ state: { mvcc }, memory: roomOf(mvcc) } as never, opened.cursor);
   expect(kvs).toHaveLength(1500);
   expect(mvcc.stats().readers).toBe(0);
 });

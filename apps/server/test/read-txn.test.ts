@@ -4,7 +4,7 @@ import { shareTurn } from '@understudy/rpc-server';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { Member } from '../src/member/member.js';
 import { readTxn } from '../src/services/read-txn.js';
-import { type MemoryMvcc, openMemoryMvcc } from './memory-mvcc.js';
+import { type MemoryMvcc, openMemoryMvcc, roomOf } from './memory-mvcc.js';
 
 const KEYS = 6000;
 /** Longer than the share of long work in a turn. */
@@ -18,7 +18,7 @@ let member: Member;
 beforeEach(async () => {
   ({ mvcc } = await openMemoryMvcc());
   for (let at = 0; at < KEYS; at++) mvcc.put(PutRequest.create({ key: bytes(`k${at}`), value: bytes('value') }));
-  member = { state: { mvcc }, header: () => ({}) } as unknown as Member;
+  member = { state: { mvcc }, memory: roomOf(mvcc), header: () => ({}) } as unknown as Member;
 });
 afterEach(() => {
   vi.useRealTimers();

@@ -4,7 +4,7 @@ import { PutRequest, RangeRequest, type RangeStreamResponse, SortTarget } from '
 import type { TypedStreamHandler } from '@understudy/rpc-server';
 import { expect, it, vi } from 'vitest';
 import { addRangeStream } from '../src/services/range-stream.js';
-import { openMemoryMvcc } from './memory-mvcc.js';
+import { openMemoryMvcc, roomOf } from './memory-mvcc.js';
 
 const KEYS = 300;
 const bytes = (text: string): Uint8Array => Buffer.from(text);
@@ -12,6 +12,7 @@ const bytes = (text: string): Uint8Array => Buffer.from(text);
 function openStream(mvcc: Mvcc, sink: object): TypedStreamHandler<RangeRequest> {
   const member = {
     state: { mvcc },
+    memory: roomOf(mvcc),
     header: () => undefined,
     config: { maxRequestBytes: 20_000 },
     metrics: { counts: { ranges: 0 } },

@@ -10,6 +10,7 @@ import { Access } from '../src/dispatch/auth/access.js';
 import type { Member } from '../src/member/member.js';
 import { addWatchService } from '../src/services/watch-stream.js';
 import { MemberCounts } from '../src/telemetry/member-counts.js';
+import { roomOf } from './memory-mvcc.js';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
@@ -50,7 +51,8 @@ beforeEach(async () => {
   const table = new ServiceTableBuilder();
   const config = { maxRequestBytes: 1024 * 1024, watchProgressIntervalMs: 50 };
   const metrics = { counts: new MemberCounts() };
-  const member = { state, header, config, metrics } as unknown as Member;
+  const memory = roomOf(state.mvcc, { heapBytes: 2 ** 22, totalBytes: 2 ** 30 });
+  const member = { state, header, config, metrics, memory } as unknown as Member;
   addWatchService(table, member, new Access(member, null, 60_000));
   const [open] = [...table.streams.values()];
   openStream = () => {
@@ -129,6 +131,14 @@ describe('a watch stream', () => {
       '0: 1',
       '-1: 0',
     ]);
+  });
+
+  it('refuses more watches than the heap has room for, until one has ended', () => {
+    while (door.sent.at(-1)?.canceled !== true && door.sent.length < 10_000) create();
+    expect(door.sent.at(-1)?.cancelReason).toContain(`has ${state.mvcc.stats().watches} watches`);
+    ask({ cancelRequest: { watchId: 0 } });
+    create();
+    expect(door.sent.at(-1)).toMatchObject({ created: true, canceled: false });
   });
 
   it('gives each watch a unique id, and accepts requested ones', () => {

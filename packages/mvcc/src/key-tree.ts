@@ -43,6 +43,8 @@ export class KeyTree {
   private readonly taken: number[] = [];
   /** All entries, including dead ones. */
   size = 0;
+  /** The length of all dead keys together. */
+  deadNameBytes = 0;
 
   /** Keys that exist now. */
   get live(): number {
@@ -72,12 +74,14 @@ export class KeyTree {
     insertAt(leaf.ids, at, entry.id);
     this.size++;
     if (entry.live) this.countOnPath(leaf, 1);
+    else this.deadNameBytes += key.length;
     if (leaf.ids.length > capacity) this.splitLeaf(leaf, at === leaf.ids.length - 1);
   }
 
   /** Adds a saved page, a leaf at a time. Its keys must ascend, and be above all keys that were ever in the tree. */
   append(rows: Uint8Array, names: Uint8Array): KeyPage {
     const page = this.table.load(rows, names);
+    for (let row = 0; row < page.length; row++) if (!page.isLive(row)) this.deadNameBytes += page.nameLength(row);
     for (let row = 0; row < page.length; row += capacity) {
       const firstKey = page.name(row);
       const last = this.descend(firstKey);
@@ -100,12 +104,14 @@ export class KeyTree {
     this.table.remove(ids[at] as number);
     removeAt(ids, at);
     this.size--;
+    this.deadNameBytes -= key.length;
     if (ids.length < minimum) this.refill();
   }
 
   /** To be called when the entry of `key` becomes live (1) or dead (-1). */
   addLive(key: string, change: 1 | -1): void {
     this.countOnPath(this.descend(key), change);
+    this.deadNameBytes -= change * key.length;
   }
 
   /** Live keys below `key`. */

@@ -18,6 +18,8 @@ export interface Memory {
 }
 
 export interface MemoryUse extends Memory {
+  /** The part for keys that are deleted. A key stays until a compaction at a revision after its deletion. */
+  readonly deleted: Memory;
   /** There must be no more leases, whatever the size of the heap. */
   readonly isFullOfLeases: boolean;
   /** The same for users, roles and permissions. */
@@ -33,26 +35,31 @@ const maxAuthBytes = 128 * 1024 * 1024;
 const inHeap = { key: 24, keyByte: 1 / 8, version: 1 / 4, longHistory: 400, lease: 320, leasedKey: 20, result: 400 };
 const outsideHeap = { key: 64, keyByte: 1.5, version: 48 };
 
-export function memoryOfState({ index, records, leases, tables }: KvState): MemoryUse {
-  const { nameBytes } = index.table;
+export function memoryOfState(state: KvState): MemoryUse {
+  const { index, records, leases, tables } = state;
+  const keys = memoryOfKeys(index.size, index.table.nameBytes);
   const older = records - index.size;
   let authBytes = 0;
   for (const table of tables.values()) authBytes += table.heapBytes;
-  const heapBytes =
-    index.size * inHeap.key +
-    nameBytes * inHeap.keyByte +
+  const otherHeapBytes = Math.ceil(
     older * inHeap.version +
-    Math.min(index.size, older / shortVersions) * inHeap.longHistory +
-    leases.size * inHeap.lease +
-    leases.leasedKeys * inHeap.leasedKey +
-    authBytes;
-  const outside = index.size * outsideHeap.key + nameBytes * outsideHeap.keyByte + older * outsideHeap.version;
+      Math.min(index.size, older / shortVersions) * inHeap.longHistory +
+      leases.size * inHeap.lease +
+      leases.leasedKeys * inHeap.leasedKey +
+      authBytes,
+  );
   return {
-    heapBytes: Math.ceil(heapBytes),
-    totalBytes: Math.ceil(heapBytes + outside),
+    heapBytes: keys.heapBytes + otherHeapBytes,
+    totalBytes: keys.totalBytes + otherHeapBytes + older * outsideHeap.version,
+    deleted: memoryOfKeys(deletedKeys(state), index.deadNameBytes),
     isFullOfLeases: leases.size >= maxLeases,
     isFullOfUsers: authBytes >= maxAuthBytes,
   };
+}
+
+function memoryOfKeys(keys: number, nameBytes: number): Memory {
+  const heapBytes = Math.ceil(keys * inHeap.key + nameBytes * inHeap.keyByte);
+  return { heapBytes, totalBytes: heapBytes + Math.ceil(keys * outsideHeap.key + nameBytes * outsideHeap.keyByte) };
 }
 
 /** The versions in a response, and the size of their records. */

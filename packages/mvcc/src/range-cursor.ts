@@ -32,6 +32,8 @@ export class RangeCursor {
   count = 0;
   /** More keys than the limit. Known once `prepare` is done. */
   more = false;
+  /** The keys that `prepare` has put in order, and the values that it has read for that. They are in memory until `close`. */
+  readonly ordered = { keys: 0, valueBytes: 0 };
   /** Versions that were found; those from `at` on are not returned yet. */
   private candidates: readonly Candidate[] = [];
   private at = 0;
@@ -81,11 +83,6 @@ export class RangeCursor {
     state.pins++;
   }
 
-  /** Keys that `prepare` has put in order so far. They are in the heap until the cursor is closed. */
-  get orderedKeys(): number {
-    return this.walked?.size ?? 0;
-  }
-
   /** Continues the walk that an order, a bound or an old revision needs, by at most `maxKeys` keys. True if it is done. */
   prepare(maxKeys: number): boolean {
     if (this.walkAt === null) return true;
@@ -109,7 +106,7 @@ export class RangeCursor {
     }
     if (this.walkAt !== null) this.walkAt = cursor.resumeAt;
     if (!this.counted) this.count += live;
-    walked?.add(orderedOf(state, request, found));
+    if (walked !== null) this.keep(walked, orderedOf(state, request, found));
     if (this.walkAt !== null) return false;
     if (walked === null) this.setCount(this.count);
     else if (!this.counted) this.more = request.limit > 0 && walked.size > request.limit;
@@ -185,6 +182,12 @@ export class RangeCursor {
     this.walked = null;
     this.walkAt = null;
     this.release();
+  }
+
+  private keep(walked: SortedRuns<Ordered>, part: Ordered[]): void {
+    this.ordered.keys += part.length;
+    for (const { by } of part) if (by instanceof Uint8Array) this.ordered.valueBytes += by.length;
+    walked.add(part);
   }
 
   private setCount(count: number): void {

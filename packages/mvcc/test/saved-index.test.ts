@@ -50,7 +50,17 @@ function contentOf(mvcc: Mvcc): unknown {
   });
   const leases = mvcc.leaseIds().map((id) => ({ ...mvcc.lease(id), keys: mvcc.lease(id)?.keys.map(text) }));
   const { keys, records, bytes } = mvcc.stats();
-  return { all, history, leases, hash: mvcc.hashKv(0), keys, records, bytes, sum: mvcc.recordsSum };
+  return {
+    all,
+    history,
+    leases,
+    hash: mvcc.hashKv(0),
+    keys,
+    records,
+    bytes,
+    memory: mvcc.memory(),
+    sum: mvcc.recordsSum,
+  };
 }
 
 /** Twenty keys with histories, deletions, leases and a transaction. */

@@ -31,6 +31,7 @@ describe('commands in the log', () => {
       raiseAlarm: 44,
       compactByPolicy: 45,
       raiseVersion: 50,
+      setMemoryLimit: 61,
     });
   });
 

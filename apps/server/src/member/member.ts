@@ -22,9 +22,10 @@ import { SLOW_READ_INDEX_MS } from '../telemetry/member-counts.js';
 import type { ServerMetrics } from '../telemetry/metrics.js';
 import { fromRaft } from './errors.js';
 import { LogReplay } from './log-replay.js';
+import { MemoryRoom, type MemoryRoomDeps } from './memory-room.js';
 import { Staleness } from './staleness.js';
 
-export interface MemberDeps {
+export interface MemberDeps extends MemoryRoomDeps {
   readonly id: number;
   readonly clusterId: number;
   readonly config: Config;
@@ -59,6 +60,7 @@ export class Member {
   readonly staleness: Staleness;
   /** Until it is over, the state is older than the log. */
   readonly replay: LogReplay;
+  readonly memory: MemoryRoom;
   readonly diskFull: () => boolean;
   readonly unreachable: () => string[];
   /** An alarm about the quota is being raised. */
@@ -78,6 +80,7 @@ export class Member {
       { maxStalenessMs, timeoutMs: electionTimeoutMs },
     );
     this.replay = new LogReplay(deps.node, REPLAY_TIMEOUT_MS);
+    this.memory = new MemoryRoom(deps);
     this.diskFull = deps.diskFull;
     this.unreachable = deps.unreachable;
   }
@@ -108,7 +111,7 @@ export class Member {
   hasSpace(bytes: number): boolean {
     const { mvcc } = this.state;
     if (this.diskFull() || mvcc.alarms.active(StateAlarm.noSpace)) return false;
-    return mvcc.stats().bytes + bytes <= this.config.quotaBackendBytes;
+    return mvcc.stats().bytes + bytes <= this.config.quotaBackendBytes && this.memory.hasRoom();
   }
 
   /** Throws if there is no room for this many more bytes; the alarm is raised then. */
@@ -147,6 +150,8 @@ export class Member {
     raw: Uint8Array | null = null,
   ): Promise<Result | Refusal> {
     if (!this.supports(command)) return Promise.reject(this.#tooNew(command));
+    const refusal = this.memory.refusal(command, request);
+    if (refusal !== null) return Promise.reject(refusal);
     const bytes = bytesNeeded(command, request);
     if (bytes === 0 || this.hasSpace(bytes)) return this.#replicate(command, request, call, raw);
     return this.demandSpace(bytes).then(() => this.#replicate(command, request, call, raw));

@@ -14,6 +14,7 @@ import { AutoDefragmentation } from '../background/auto-defragmentation.js';
 import { CorruptionCheck } from '../background/corruption-check.js';
 import { followClusterVersion } from '../background/directory-format.js';
 import { LeaseExpiry } from '../background/lease-expiry.js';
+import { giveMemoryNotice } from '../background/memory-notice.js';
 import { OwnHealth } from '../background/own-health.js';
 import { PublishLoop } from '../background/publish-loop.js';
 import type { Config } from '../config/config.js';
@@ -100,6 +101,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
     state,
     metrics,
     logger,
+    memoryLimit: deps.environment.memoryLimit,
     diskFull: () => deps.ballast.missing,
     unreachable: () =>
       peerFaults(deps).map(({ memberId, name, cause }) => {
@@ -120,6 +122,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
     logger,
     () => deps.onRejected('other-directory'),
   );
+  const stopMemoryNotice = giveMemoryNotice(member);
   const stopFollowingVersion = followClusterVersion(member, deps.log);
   const compaction =
     config.autoCompaction.mode === 'off'
@@ -194,6 +197,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
       expiry.stop();
       publish.stop();
       ladder.version.stop();
+      stopMemoryNotice();
       stopFollowingVersion();
       ladder.executor.stop();
       standbys.stop();

@@ -141,7 +141,8 @@ async function renew(
 
 function remaining(member: Member, mvcc: Mvcc, { id, keys }: LeaseTimeToLiveRequest): LeaseTimeToLiveResponse {
   if (!mvcc.lessor.primary) throw RpcError.from(etcdErrors.notLeader);
-  const lease = mvcc.lease(id);
+  if (keys) member.memory.demandForKeysOf(id);
+  const lease = mvcc.lease(id, keys);
   const left = mvcc.lessor.remaining(id, performance.now());
   if (lease === undefined || left === undefined) {
     return { header: member.header(), id, ttl: NO_SUCH_LEASE_TTL, grantedTtl: 0, keys: [] };

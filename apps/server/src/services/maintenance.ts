@@ -75,6 +75,7 @@ async function status(member: Member): Promise<StatusResponse> {
   if (fault !== 'disk-stalled') await member.state.diskUsage.look();
   const sizes = stateSizes(member.state);
   const raft = member.node.status();
+  const shortage = member.memory.shortage();
   const { mvcc } = member.state;
   return StatusResponse.create({
     header: member.header(),
@@ -89,6 +90,7 @@ async function status(member: Member): Promise<StatusResponse> {
       ...(raft.leader === 0 ? [etcdErrors.noLeader.text] : []),
       ...mvcc.alarms.list().map(textOfAlarm),
       ...(fault === null ? [] : [`this member ${describeFault(fault)}`]),
+      ...(shortage === null ? [] : [shortage]),
       ...member.unreachable(),
     ],
     isLearner: member.isLearner,

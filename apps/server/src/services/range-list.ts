@@ -2,7 +2,7 @@
  * The keys of a range as the list of an answer. A short list is read before it is sent. A long one is read while it is sent,
  * a few milliseconds in each turn of the event loop, all at one revision: it is never whole in memory.
  */
-import type { Mvcc, RangeCursor, RangeRequest } from '@understudy/mvcc';
+import type { Memory, Mvcc, RangeCursor, RangeRequest } from '@understudy/mvcc';
 import { KeyValue, sizeOfLength } from '@understudy/protocol';
 import { StreamedList, shareTurn } from '@understudy/rpc-server';
 import { closedAsStopped, errorForReason } from '../member/errors.js';
@@ -30,33 +30,69 @@ const VALUE_TAG_BYTES = 1;
  */
 const HOLD_MS = 30_000;
 
-/** Reads the keys of `cursor`, and closes it when they are read. `share` lets other work run in between. */
+/** Of the heap: a key that was put in order, and one that was read. */
+const ORDERED_KEY_BYTES = 200;
+const READ_KEY_BYTES = 400;
+
+/** What the ranges of one answer keep in memory until it is sent. */
+type Held = { -readonly [Field in keyof Memory]: number };
+
+/**
+ * Reads the keys of `cursor`, and closes it when they are read. `share` lets other work run in between. Throws an RpcError
+ * if the answer would keep too much in memory.
+ */
 export async function readRange(
-  member: Pick<Member, 'state'>,
+  member: Pick<Member, 'state' | 'memory'>,
   cursor: RangeCursor,
   share: () => Promise<void> | undefined = shareTurn,
+  held: Held = { heapBytes: 0, totalBytes: 0 },
 ): Promise<readonly KeyValue[] | StreamedList<KeyValue>> {
   let list: RangeList | null = null;
   try {
-    while (!prepareSome(cursor)) await share();
+    await prepare(member, cursor, share, held);
     await share();
     const { count, request } = cursor;
     const wanted = request.limit > 0 ? Math.min(request.limit, count) : count;
     const kvs = readSome(cursor, MAX_KEYS, MAX_BYTES);
-    if (kvs.length >= wanted) return kvs;
     let bytes = bytesOf(kvs);
+    hold(member, held, kvs.length * READ_KEY_BYTES, bytes);
+    if (kvs.length >= wanted) return kvs;
     while (kvs.length < SHORT_KEYS && bytes < SHORT_BYTES) {
       await share();
       const piece = readSome(cursor, MAX_KEYS, MAX_BYTES);
       if (piece.length === 0) return kvs;
       for (const kv of piece) kvs.push(kv);
       bytes += bytesOf(piece);
+      hold(member, held, piece.length * READ_KEY_BYTES, bytesOf(piece));
     }
     list = new RangeList(member, cursor, kvs);
     return list;
   } finally {
     if (list === null) cursor.close();
   }
+}
+
+/** Visits the keys that must be visited before the first is returned. */
+export async function prepare(
+  member: Pick<Member, 'memory'>,
+  cursor: RangeCursor,
+  share: () => Promise<void> | undefined = shareTurn,
+  held: Held = { heapBytes: 0, totalBytes: 0 },
+): Promise<void> {
+  const { ordered } = cursor;
+  for (;;) {
+    const { keys, valueBytes } = ordered;
+    const isDone = prepareSome(cursor);
+    hold(member, held, (ordered.keys - keys) * ORDERED_KEY_BYTES, ordered.valueBytes - valueBytes);
+    if (isDone) return;
+    await share();
+  }
+}
+
+function hold({ memory }: Pick<Member, 'memory'>, held: Held, heapBytes: number, otherBytes: number): void {
+  held.heapBytes += heapBytes;
+  held.totalBytes += heapBytes + otherBytes;
+  memory.demandForAnswer(held);
 }
 
 /**

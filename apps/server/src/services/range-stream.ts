@@ -18,13 +18,13 @@ import { isServedByLearner } from '../dispatch/learner-methods.js';
 import { errorForReason } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import { AnswerStream } from './answer-stream.js';
-import { readSome } from './range-list.js';
+import { prepare, readSome } from './range-list.js';
 
 /** The first answer is small, so that the client has it soon; each has twice as many keys as the one before. */
 const FIRST_KEYS = 10;
 const MAX_KEYS = 10_000;
 const MAX_BYTES = 1024 * 1024;
-/** Keys visited in one step before the first answer. */
+/** Keys passed over in one step. */
 const KEYS_A_STEP = 2000;
 /**
  * Compaction waits this long for a stream. Then it may continue between any two answers, and the stream fails if its revision
@@ -104,8 +104,13 @@ async function send(
 async function openCursor(member: Member, request: RangeRequest): Promise<RangeCursor> {
   const opened = member.state.mvcc.openRange(request);
   if (!opened.ok) throw errorForReason(opened.reason);
-  while (!opened.cursor.prepare(KEYS_A_STEP)) await shareTurn();
-  return opened.cursor;
+  try {
+    await prepare(member, opened.cursor);
+    return opened.cursor;
+  } catch (error) {
+    opened.cursor.close();
+    throw error;
+  }
 }
 
 /** After `sent` keys, of which the last one was `last`. */

@@ -26,8 +26,9 @@ export async function readTxn(member: Member, request: TxnRequest): Promise<Stre
   const header = member.header(opened.revision);
   const lists: StreamedList<KeyValue>[] = [];
   const share = shareForMany();
+  const held = { heapBytes: 0, totalBytes: 0 };
   const read = async (range: RangeCursor): Promise<Kvs> => {
-    const kvs = await readRange(member, range, share);
+    const kvs = await readRange(member, range, share, held);
     if (kvs instanceof StreamedList) lists.push(kvs);
     return kvs;
   };

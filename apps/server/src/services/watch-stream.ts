@@ -120,6 +120,11 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
       this.#refuse(etcdErrors.compacted.text);
       return;
     }
+    const { state, memory } = this.#member;
+    if (state.mvcc.stats().watches + this.#pending >= memory.maxWatches) {
+      this.#refuse(`understudy: this member has ${memory.maxWatches} watches, which is all that its heap has room for`);
+      return;
+    }
     try {
       this.#access.check(JUDGED_AS, request, this.#call);
     } catch {
@@ -159,6 +164,7 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
         startRevision: request.startRevision,
         prevKv: request.prevKv,
         requiresPrevKv: true,
+        maxEvents: this.#member.memory.maxEvents,
         noPut: request.filters.includes(FilterType.NOPUT),
         noDelete: request.filters.includes(FilterType.NODELETE),
       },

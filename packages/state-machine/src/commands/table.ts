@@ -7,6 +7,7 @@ import { compact, compactByPolicy, deleteRange, put, txn } from './keys.js';
 import { setDrain, setPolicy, setSilences } from './ladder.js';
 import { checkpointLeases, expireLease, leaseGrant, leaseRevoke } from './leases.js';
 import { publishMember } from './members.js';
+import { setMemoryLimit } from './memory.js';
 import { forgetStandbys, registerStandbys, releaseStandby, reserveStandby } from './standbys.js';
 import { raiseVersion } from './version.js';
 
@@ -25,6 +26,7 @@ export const commands = {
   changeAlarms,
   raiseAlarm,
   publishMember,
+  setMemoryLimit,
   raiseVersion,
   setPolicy,
   setDrain,

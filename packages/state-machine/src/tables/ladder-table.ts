@@ -5,6 +5,7 @@
 import type { StoreRecord, StoreWrite } from '@understudy/store';
 import type { SetDrain, SetPolicy, SetSilences, Silence } from '../records/ladder-requests.js';
 import type { MemberRecord } from '../records/member-record.js';
+import type { MemoryLimit } from '../records/memory-limit.js';
 import { readVersioned, withVersion } from '../records/versioned-json.js';
 import type { MemberTable } from './member-table.js';
 
@@ -14,7 +15,7 @@ export const LADDER_PREFIX = 0x04;
 export const LADDER_TABLE_END = 0x05;
 
 const ROW_VERSION = 1;
-const ROWS = { policy: 1, draining: 2, silences: 3, removals: 4, version: 5 } as const;
+const ROWS = { policy: 1, draining: 2, silences: 3, removals: 4, version: 5, memoryLimits: 16 } as const;
 /** Far more removals than the policy allows in any time window. */
 const REMOVALS_KEPT = 64;
 type Row = keyof typeof ROWS;
@@ -50,6 +51,7 @@ export class LadderTable {
   #removals: readonly AutomaticRemoval[] = [];
   /** 0 until it is raised to 3: earlier releases do not know the row. */
   #version = 0;
+  #memoryLimits: readonly MemoryLimit[] = [];
   /** Rows that differ from the database. */
   #dirty = new Set<Row>();
   #commands = 0;
@@ -127,6 +129,18 @@ export class LadderTable {
     return DONE;
   }
 
+  /** Of the members that have published one. Each change makes a new list. */
+  get memoryLimits(): readonly MemoryLimit[] {
+    return this.#memoryLimits;
+  }
+
+  setMemoryLimit(limit: MemoryLimit, members: MemberTable): LadderOutcome {
+    if (members.get(limit.memberId) === undefined) return { ok: false, reason: 'unknown-member' };
+    this.#memoryLimits = [...this.#memoryLimits.filter(({ memberId }) => memberId !== limit.memberId), limit];
+    this.#dirty.add('memoryLimits');
+    return DONE;
+  }
+
   recordRemoval(removal: AutomaticRemoval): void {
     this.#removals = [...this.#removals, removal].slice(-REMOVALS_KEPT);
     this.#dirty.add('removals');
@@ -138,6 +152,10 @@ export class LadderTable {
     if (![...this.#draining].every(stays)) {
       this.#draining = new Set([...this.#draining].filter(stays));
       this.#dirty.add('draining');
+    }
+    if (!this.#memoryLimits.every(({ memberId }) => stays(memberId))) {
+      this.#memoryLimits = this.#memoryLimits.filter(({ memberId }) => stays(memberId));
+      this.#dirty.add('memoryLimits');
     }
     if (!this.#silences.every(({ id }) => stays(id))) {
       this.#silences = this.#silences.filter(({ id }) => stays(id));
@@ -163,12 +181,14 @@ export class LadderTable {
     else if (key[1] === ROWS.silences) this.#silences = content as Silence[];
     else if (key[1] === ROWS.removals) this.#removals = content as AutomaticRemoval[];
     else if (key[1] === ROWS.version) this.#version = content as number;
+    else if (key[1] === ROWS.memoryLimits) this.#memoryLimits = content as MemoryLimit[];
     else throw new Error(`the ladder table has no row ${key[1]}`);
   }
 
   #valueOf(row: Row): unknown {
     if (row === 'policy') return this.#policy;
     if (row === 'version') return this.#version;
+    if (row === 'memoryLimits') return this.#memoryLimits;
     if (row === 'removals') return this.#removals;
     return row === 'draining' ? [...this.#draining] : this.#silences;
   }
