@@ -5,6 +5,7 @@
 import { createHash, type Hash } from 'node:crypto';
 import { crc32c, type StoreRecord } from '@understudy/store';
 import { keyOf } from '../key-bytes.js';
+import { KeySet } from '../key-set.js';
 import { MvccError } from '../mvcc-error.js';
 import { isNamedKind, kindOfKey, readUint32, readUint53 } from '../record-key.js';
 import { equalSums, RecordKind, RunningSum } from '../records-sum.js';
@@ -70,7 +71,7 @@ const MAX_TAIL_BYTES = 2 * blockBytes + trailerBytes;
 class SnapshotParser {
   private readonly hash: Hash = createHash('sha256');
   private readonly sum = new RunningSum();
-  private readonly live = new Set<string>();
+  private readonly live = new KeySet();
   private rest: Buffer = Buffer.alloc(0);
   /** Chunks that follow `rest`. They are joined only when they complete a record, so that no byte is copied often. */
   private waiting: Buffer[] = [];
