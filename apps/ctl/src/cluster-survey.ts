@@ -18,6 +18,8 @@ export interface Survey {
   readonly clusterId: number;
   /** As the member knows them that has applied the most. */
   readonly members: readonly SurveyedMember[];
+  /** The member that is said to lead; undefined if those that answer have no leader. */
+  readonly leader: LadderMember | undefined;
 }
 
 /** Undefined if no endpoint answers. */
@@ -51,10 +53,19 @@ export async function surveyCluster(flags: GlobalFlags, signal: AbortSignal): Pr
   const members = newest.members.map((member) => {
     const view = ours.find(({ header }) => header?.memberId === member.id);
     const [url] = member.clientUrls;
-    const failure = url === undefined ? 'it has never started' : (failures.get(url) ?? `it does not serve ${url}`);
+    const failure =
+      url === undefined ? 'it has not published a client URL yet' : (failures.get(url) ?? `it does not serve ${url}`);
     return { member, view, failure: view === undefined ? failure : '' };
   });
-  return { clusterId, members };
+  return { clusterId, members, leader: claimedLeader(members) };
+}
+
+/** A learner has no election timer, and so it never misses a leader: its word counts only if no voter answers. */
+function claimedLeader(members: readonly SurveyedMember[]): LadderMember | undefined {
+  const up = members.filter(({ view }) => view !== undefined);
+  const voters = up.filter(({ member }) => member.role === 'voter');
+  const witnesses = voters.length > 0 ? voters : up;
+  return members.find(({ member }) => witnesses.some(({ view }) => view?.leader === member.id))?.member;
 }
 
 interface Question {

@@ -1,4 +1,4 @@
-import { ClusterStatusResponse, LadderMember, PlanHold, StandbyEntry } from '@understudy/protocol';
+import { ClusterStatusResponse, Decision, LadderMember, PlanHold, StandbyEntry } from '@understudy/protocol';
 import { expect, it } from 'vitest';
 import { type LeaderView, ledReport } from '../src/output/status/led.js';
 
@@ -32,12 +32,24 @@ it('says of each machine how it is, and each cause once', () => {
   );
   expect(screen).toContain('NO VOTER MAY FAIL');
   expect(screen).toMatch(
-    /n2 +voter +silent for 9s +- .*\n +n3 +voter +disk stalled.*\n +n4 +learner +snapshot: 5.0 MB of 20 MB +900/,
+    /n2 +voter +silent for 9s +- .*\n +n3 +voter +disk stalled.*\n +n4 +learner +snapshot 25% +900/,
   );
   expect(screen).toMatch(/PROBLEMS\n +Writes are refused.*\n.*\n +the disk of n3 has not answered for 4s\n\n/);
   expect(screen).toContain(
     'NEXT\n  n2 has been silent for 9s; n4 is to take its place; after 30m, it is removed (in 29m)',
   );
+});
+
+it('names a standby that climbs, and one that needs an approval', () => {
+  const screen = screenOf(
+    {
+      members: [member(5, { name: '', role: 'learner', registration: '00000000000000a5' })],
+      holds: [PlanHold.create({ memberId: 5, text: 'member 0000000000000005 is behind' })],
+      decisions: [Decision.create({ text: 'activate standby n5 (00000000000000a5) as a learner', outcome: 'done' })],
+    },
+    { standbys: [StandbyEntry.create({ name: 'n6', connected: true, untrusted: 'users are on' })] },
+  );
+  expect(screen).toMatch(/n5 +learner.*\n +n6 +standby +needs approval.*NEXT\n +n5 is behind/s);
 });
 
 it('stays one screen of text with long or hostile names and a thousand standbys', () => {

@@ -54,10 +54,10 @@ function isOfLearner(error: unknown): boolean {
   return error instanceof ClientError && etcdErrorName(error.message) === 'notSupportedForLearner';
 }
 
-function lacksLeader({ members }: Survey): boolean {
+function lacksLeader({ members, leader }: Survey): boolean {
   const voters = members.filter(({ member }) => member.role === 'voter');
   const answering = voters.filter(({ view }) => view !== undefined);
-  return 2 * answering.length <= voters.length && members.every(({ view }) => (view?.leader ?? 0) === 0);
+  return 2 * answering.length <= voters.length && leader === undefined;
 }
 
 async function askLeader(client: Client, signal: AbortSignal): Promise<LeaderView> {

@@ -6,8 +6,8 @@ import { visible } from './visible-text.js';
 const FRAME = 3;
 
 /**
- * A table that is wider than `maxWidth` gets cells of several lines. If that is not enough, it is cut into several
- * tables, each with the first column.
+ * A table that is wider than `maxWidth` gets cells of several lines. If that is not enough, it loses its empty
+ * columns, and is cut into several tables, each with the first column.
  */
 export function textTable(
   titles: readonly string[],
@@ -16,18 +16,21 @@ export function textTable(
 ): string[] {
   const rows = given.map((row) => row.map(visible));
   const columns = measure(titles, rows);
-  return parts(columns, maxWidth).flatMap((part) => {
+  const others = [...titles.keys()].slice(1);
+  const filled = others.filter((at) => rows.some((row) => row[at] !== ''));
+  const whole = parts(columns, others, maxWidth);
+  return (whole.length === 1 ? whole : parts(columns, filled, maxWidth)).flatMap((part) => {
     const pick = <T>(all: readonly T[]): T[] => part.map((at) => all[at] as T);
     return framed(pick(titles), rows.map(pick), share(pick(columns), maxWidth - 1 - FRAME * part.length));
   });
 }
 
 /** The positions of the columns of each table. */
-function parts(columns: readonly Column[], maxWidth: number): number[][] {
+function parts(columns: readonly Column[], others: readonly number[], maxWidth: number): number[][] {
   const leastOf = (part: readonly number[]): number =>
     part.reduce((sum, at) => sum + FRAME + (columns[at] as Column).least, 1);
   const all = [[0]];
-  for (let at = 1; at < columns.length; at++) {
+  for (const at of others) {
     const part = all.at(-1) as number[];
     if (part.length === 1 || leastOf([...part, at]) <= maxWidth) part.push(at);
     else all.push([0, at]);

@@ -17,7 +17,7 @@ export function obstacle(): Promise<string | undefined> {
     ...NEW_NETWORK,
     'sh',
     '-c',
-    'ip link add a type bridge && ip link add b type veth && nsenter -V',
+    'ip link add hub type bridge && ip link add to1 type veth && nsenter -V',
   ]).then(
     () => undefined,
     (error: Error) => error.message.trim().split('\n').at(-1),

@@ -71,12 +71,14 @@ describe('a learner as the only endpoint', { timeout: 180_000 }, () => {
 
 describe('without a quorum', { timeout: 180_000 }, () => {
   it('the status shows who is left and what to do, from a voter and from a learner, with and without a user', async () => {
+    // The learner goes on taking n1 for its leader.
+    await must(learner, ROOT, 'move-leader', 'n1');
     await Promise.all(['n2', 'n3'].map((name) => cluster.member(name).process.end('SIGKILL')));
     await waitUntil('the leader is missed', async () => (await at(learner, 'status')).stdout.includes('NO QUORUM'));
     for (const screen of await Promise.all([must(learner, ROOT, 'status'), must(cluster.member('n1'), 'status')])) {
       expect(screen).toContain('1 of 3 voters answers, and a leader needs 2.');
       expect(screen).toMatch(/n1 +voter +up.*\n +n2 +voter +no answer.*\n +n3 +voter +no answer.*\n +n4 +learner +up/);
-      expect(screen).toMatch(/WHAT TO DO\n +1\. Start 1 of n2, n3 again.*ctl recover/s);
+      expect(screen).toMatch(/WHAT TO DO\n +1\. Start n2 or n3 again.*ctl recover/s);
     }
   });
 });

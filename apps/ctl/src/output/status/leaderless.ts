@@ -10,12 +10,11 @@ interface Count {
   readonly up: readonly SurveyedMember[];
   readonly down: readonly SurveyedMember[];
   readonly quorum: number;
-  /** A member whom another one follows, or who says that it leads. */
-  readonly claimed: SurveyedMember | undefined;
+  readonly leader: Survey['leader'];
 }
 
 export function leaderlessReport(
-  { clusterId, members: found }: Survey,
+  { clusterId, members: found, leader }: Survey,
   columns: number,
 ): Report<ClusterStatusResponse> {
   const members = [...found].sort((a, b) => inLadderOrder(a.member, b.member));
@@ -24,7 +23,7 @@ export function leaderlessReport(
     up: voters.filter(({ view }) => view !== undefined),
     down: voters.filter(({ view }) => view === undefined),
     quorum: Math.floor(voters.length / 2) + 1,
-    claimed: members.find(({ member }) => members.some(({ view }) => view?.leader === member.id)),
+    leader,
   };
   const lastIndex = Math.max(...members.map(({ view }) => view?.lastIndex ?? 0));
   const lagOf = ({ view }: SurveyedMember): number => lastIndex - (view?.lastIndex ?? lastIndex);
@@ -33,19 +32,15 @@ export function leaderlessReport(
     const lag = view === undefined ? '-' : String(lagOf(each));
     return [member.name || '-', member.role, stateOf(each), lag, endpointOf(member), hexId(member.id)];
   });
+  const problems = problemsOf(members);
+  const fullest = members.find(({ view }) => view?.lastIndex === lastIndex);
   const machines = { titles: ['NAME', 'ROLE', 'STATE', 'LAG', 'ENDPOINT', 'ID'], rows };
   const lines = screen(
     [
       ['CLUSTER', summary(clusterId, count)],
       ['MACHINES', machines],
-      ['PROBLEMS', members.flatMap(problemsOf)],
-      [
-        'WHAT TO DO',
-        advice(
-          count,
-          members.find((each) => each.view?.lastIndex === lastIndex),
-        ),
-      ],
+      ['PROBLEMS', problems],
+      ['WHAT TO DO', advice(count, fullest)],
     ],
     columns,
   );
@@ -62,45 +57,54 @@ export function leaderlessReport(
       answers: each.view !== undefined,
       lag: lagOf(each),
     })),
-    explain: members.flatMap(problemsOf),
+    explain: problems,
   });
   return { type: ClusterStatusResponse, answer, lines, tables: [machines] };
 }
 
-function summary(clusterId: number, { up, down, quorum, claimed }: Count): string[] {
+function summary(clusterId: number, { up, down, quorum, leader }: Count): string[] {
   const cluster = `cluster ${hexId(clusterId)}`;
   const counted = `${answerCount(up.length, up.length + down.length)}, and a leader needs ${quorum}.`;
-  if (claimed !== undefined) {
-    return [`NO ANSWER FROM THE LEADER of ${cluster}, which was last known to be ${nameOf(claimed.member)}.`, counted];
+  if (leader !== undefined) {
+    return [`NO ANSWER FROM THE LEADER of ${cluster}, which was last known to be ${nameOf(leader)}.`, counted];
   }
   return [
-    `${up.length < quorum ? 'NO QUORUM' : 'NO LEADER'} in ${cluster}: no member that answers has a leader.`,
-    `${counted} Until then, only serializable reads work.`,
+    `${up.length < quorum ? 'NO QUORUM' : 'NO LEADER'} in ${cluster}: nobody leads.`,
+    `${counted} Without one, only serializable reads work.`,
   ];
 }
 
 function stateOf({ member, view }: SurveyedMember): string {
-  if (view === undefined) return member.clientUrls.length === 0 ? 'not started' : 'no answer';
-  return view.leader === 0 ? 'up, no leader' : 'up';
+  if (view !== undefined) return 'up';
+  return member.clientUrls.length === 0 ? 'not asked' : 'no answer';
 }
 
-function problemsOf({ member, view, failure }: SurveyedMember): string[] {
-  const name = nameOf(member);
-  return view === undefined ? [`${name}: ${failure}`] : view.faults.map((fault) => `${name}: ${fault}`);
+function problemsOf(members: readonly SurveyedMember[]): string[] {
+  const down = members.filter(({ view }) => view === undefined).map(({ member }) => nameOf(member));
+  // It is no news that the others cannot reach a member that is down.
+  const isNews = (fault: string): boolean => !down.some((name) => fault.startsWith(`member ${name} `));
+  return members.flatMap(({ member, view, failure }) =>
+    (view?.faults.filter(isNews) ?? [failure]).map((text) => `${nameOf(member)}: ${text}`),
+  );
 }
 
 /** @param fullest the member with the longest log */
-function advice({ up, down, quorum, claimed }: Count, fullest: SurveyedMember | undefined): string[] {
+function advice({ up, down, quorum, leader }: Count, fullest: SurveyedMember | undefined): string[] {
   const again = 'Run this again: an election takes a few seconds.';
   const peers = 'If it stays so, check that the voters reach each other at their peer URLs, and read their logs.';
   if (up.length >= quorum) return [again, peers];
   const names = down.map(({ member }) => nameOf(member));
   const missing = quorum - up.length;
-  const which = missing === names.length ? names.join(' and ') : `${missing} of ${names.join(', ')}`;
-  const start = `Start ${which} again with the same data directory, or mend the network. No write is lost then.`;
-  if (claimed !== undefined) return [again, `If voters are down: ${start}`];
+  const which =
+    missing === names.length
+      ? names.join(' and ')
+      : missing === 1
+        ? names.join(' or ')
+        : `${missing} of ${names.join(', ')}`;
+  const start = `Start ${which} again with the same data directory, or mend the network. That loses nothing.`;
   const survivor = fullest === undefined ? 'a member' : nameOf(fullest.member);
   return [
+    ...(leader === undefined ? [] : ['The voters may be up, and only out of reach from here. If they are down:']),
     `1. ${start}`,
     `2. Only if they are gone for good: stop all members, and run "ctl recover DATA-DIR" on ${survivor}, which has the longest log here. It says what may be lost, and asks first. Or restore a snapshot.`,
   ];

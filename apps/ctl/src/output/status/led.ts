@@ -8,7 +8,6 @@ import {
 } from '@understudy/protocol';
 import { addressProblems } from '../../member-urls.js';
 import { hexId } from '../byte-text.js';
-import { humanBytes } from '../human-bytes.js';
 import type { Report, Table } from '../report.js';
 import { answerCount, endpointOf, inLadderOrder, nameOf, screen } from './screen.js';
 
@@ -32,10 +31,14 @@ const ALARMS: Readonly<Record<string, string>> = {
 
 export function ledReport(view: LeaderView, columns: number, nowMs: number): Report<ClusterStatusResponse> {
   const { status, standbys } = view;
-  const machines = machineTable(view);
+  const members = status.members.map((member) => ({ ...member, name: member.name || formerName(member, status) }));
+  const machines = machineTable(members, standbys);
   const unlisted = status.standbys - Math.min(standbys.length, MAX_STANDBYS);
   // The table has the ids.
-  const plain = (text: string): string => text.replace(/(?<=\S) \([0-9a-f]{16}\)/g, '');
+  const plain = (text: string): string =>
+    text
+      .replace(/(?<=\S) \([0-9a-f]{16}\)/g, '')
+      .replace(/member ([0-9a-f]{16})/g, (words, hex) => members.find(({ id }) => hexId(id) === hex)?.name || words);
   const recent = status.decisions.slice(-MAX_DECISIONS).map((decision) => pastAction(decision, nowMs));
   const lines = screen(
     [
@@ -51,6 +54,12 @@ export function ledReport(view: LeaderView, columns: number, nowMs: number): Rep
   return { type: ClusterStatusResponse, answer: status, lines, tables: [machines] };
 }
 
+/** A member has no name until it has caught up. If it was a standby, the leader's decisions have that of the standby. */
+function formerName({ registration }: LadderMember, { decisions }: ClusterStatusResponse): string {
+  const named = decisions.flatMap(({ text }) => [...text.matchAll(/standby (.+?) \(([0-9a-f]{16})\)/g)]);
+  return named.find(([, , id]) => id === registration)?.[1] ?? '';
+}
+
 function summary(status: ClusterStatusResponse): string[] {
   const { members, header, term, voters, answeringVoters, quorum, failureTolerance } = status;
   const leader = members.find(({ isLeader }) => isLeader) ?? { id: status.leader, name: '' };
@@ -64,8 +73,8 @@ function summary(status: ClusterStatusResponse): string[] {
   ];
 }
 
-function machineTable({ status, standbys }: LeaderView): Table {
-  const members = [...status.members].sort(inLadderOrder).map((member) => {
+function machineTable(all: readonly LadderMember[], standbys: readonly StandbyEntry[]): Table {
+  const members = [...all].sort(inLadderOrder).map((member) => {
     const { id, name, role, isLeader, answers, lag, zone } = member;
     return [
       name || '-',
@@ -78,7 +87,8 @@ function machineTable({ status, standbys }: LeaderView): Table {
     ];
   });
   // Those that are about to be used, or that need an operator, come first.
-  const urgency = ({ reserved, connected }: StandbyEntry): number => (reserved ? 0 : connected ? 2 : 1);
+  const urgency = ({ reserved, untrusted, connected }: StandbyEntry): number =>
+    reserved || untrusted !== undefined ? 0 : connected ? 2 : 1;
   const waiting = [...standbys]
     .sort((a, b) => urgency(a) - urgency(b) || a.name.localeCompare(b.name, 'en', { numeric: true }))
     .slice(0, MAX_STANDBYS)
@@ -98,15 +108,19 @@ function condition(member: LadderMember): string {
   const { started, answers, silentMs, replication, snapshotSent, snapshotSize, recovering, closeMs, lag } = member;
   if (member.fault) return member.fault.replaceAll('-', ' ');
   if (replication === 'snapshot' && (answers || snapshotSent > 0)) {
-    return `snapshot: ${humanBytes(snapshotSent)}${snapshotSize === 0 ? '' : ` of ${humanBytes(snapshotSize)}`}`;
+    // The size is an estimate.
+    return snapshotSize === 0
+      ? 'snapshot'
+      : `snapshot ${Math.min(99, Math.floor((100 * snapshotSent) / snapshotSize))}%`;
   }
   if (!answers) return started ? `silent for ${age(silentMs)}` : 'not started';
   if (recovering) return 'recovering';
   return member.isLeader || closeMs > 0 || lag === 0 ? 'in sync' : 'catching up';
 }
 
-function standbyState({ connected, silentMs, reserved, standbyOnly, drained }: StandbyEntry): string {
+function standbyState({ connected, silentMs, reserved, standbyOnly, drained, untrusted }: StandbyEntry): string {
   if (!connected) return `silent for ${age(silentMs)}`;
+  if (untrusted !== undefined) return 'needs approval';
   if (reserved) return 'reserved';
   return drained ? 'drained' : standbyOnly ? 'standby only' : 'ready';
 }

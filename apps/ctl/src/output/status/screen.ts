@@ -55,7 +55,7 @@ export function inLadderOrder(a: LadderMember, b: LadderMember): number {
 
 /** The first URL as `--endpoints` takes it. */
 export function endpointOf({ clientUrls }: Pick<LadderMember, 'clientUrls'>): string {
-  return clientUrls[0]?.replace(/^http:\/\//, '') ?? '';
+  return clientUrls[0]?.replace(/^http:\/\//, '') ?? '-';
 }
 
 /** `2 of 3 voters answer` */
