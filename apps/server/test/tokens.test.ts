@@ -39,12 +39,13 @@ describe('a JSON Web Token', () => {
     expect(jwt.verify(token)).toEqual(claims);
     vi.setSystemTime(now + 4999);
     expect(jwt.verify(token)).toEqual(claims);
-    vi.setSystemTime(now + 5001);
+    vi.setSystemTime(now + 5000);
     expect(jwt.verify(token)).toBeNull();
   });
 
   it.each([
     ['without an end', {}, 7],
+    ['with 0 as its end', { exp: 0 }, 7],
     ['that has begun', { nbf: 1000 }, 7],
     ['with claims that mean nothing here', { iss: 'them', aud: ['others'], iat: 9e9 }, 7],
     ['with a revision beyond what a double holds', { revision: 1e19 }, Number.MAX_SAFE_INTEGER],

@@ -46,7 +46,7 @@ export class Authority {
   sign(commonName: string, file = commonName, options: CertificateOptions = {}): KeyPair {
     const { subject = `/CN=${commonName}`, extensions = FOR_THIS_MACHINE, serial = randomSerial(), days = 2 } = options;
     const at = (ending: string): string => join(this.#directory, `${file}.${ending}`);
-    openssl('req', '-new', '-subj', subject, ...newKey(at('key')), '-out', at('csr'));
+    openssl('req', '-new', '-utf8', '-subj', subject, ...newKey(at('key')), '-out', at('csr'));
     writeFileSync(at('ext'), `${extensions.join('\n')}\n`);
     const by = ['-CA', this.caFile, '-CAkey', this.#keyFile, '-set_serial', `0x${serial}`];
     openssl('x509', '-req', '-in', at('csr'), ...by, '-days', String(days), '-extfile', at('ext'), '-out', at('crt'));

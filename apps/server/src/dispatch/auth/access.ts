@@ -96,6 +96,7 @@ export class Access {
   #fromJwt(jwt: Jwt, token: string): Caller {
     const claims = jwt.verify(token);
     if (claims === null) throw RpcError.from(etcdErrors.invalidAuthToken);
+    if (claims.revision === NOBODY_ASKED) throw RpcError.from(etcdErrors.userEmpty);
     return { user: claims.username, revision: claims.revision, lasting: false };
   }
 

@@ -15,7 +15,7 @@ export interface JwtClaims {
 
 export class Jwt {
   readonly #ttlMs: number;
-  /** Throws unless the signature is good. */
+  /** Throws unless the signature is good and the token has begun. */
   readonly #claimsOf: (token: string) => Record<string, unknown>;
   /** Null: this member only verifies. */
   readonly #sign: ((claims: Record<string, unknown>) => string) | null;
@@ -25,7 +25,7 @@ export class Jwt {
     const { verifying, signing } = checkedKeys(keys);
     const algorithm = keys.method as JwtMethod;
     this.#ttlMs = ttlMs;
-    this.#claimsOf = createVerifier({ key: verifying, algorithms: [algorithm] });
+    this.#claimsOf = createVerifier({ key: verifying, algorithms: [algorithm], ignoreExpiration: true });
     this.#sign = signing === null ? null : createSigner({ key: signing, algorithm, noTimestamp: true });
   }
 
@@ -46,7 +46,9 @@ export class Jwt {
     } catch {
       return null;
     }
-    const { username, revision } = claims;
+    // For etcd an `exp` of 0 is none, which issuers in Go write for a field that is not set.
+    const { username, revision, exp = 0 } = claims;
+    if (typeof exp !== 'number' || (exp !== 0 && exp * 1000 <= Date.now())) return null;
     if (typeof username !== 'string' || typeof revision !== 'number' || revision < 0) return null;
     // Other issuers do not know the revision, and write a very large one.
     return { username, revision: Math.min(Math.trunc(revision), Number.MAX_SAFE_INTEGER) };
