@@ -85,7 +85,7 @@ export class MixedCluster {
     await seen('a lease ends', async () => (await client.get(`left/${name}`)).kv === undefined);
     expect((await client.lease.keepAliveOnce(kept.id)).ttl).toBe(20);
     await client.lease.revoke(kept.id);
-    await client.maintenance.defragment(leader.clientUrl);
+    await client.maintenance.defragment(leader.clientUrl, { timeoutMs: 60_000 });
     await this.#load.more(100);
     const ended = this.cluster.members.filter(({ process }) => !process.running);
     expect(ended.map(({ process }) => process.output)).toEqual([]);
