@@ -71,6 +71,11 @@ describe('a standby', () => {
     expect(reportsToFollow(later, [report(7, { founders: founders('d') }), report(8, {}), own])).toEqual([own]);
   });
 
+  it('does not follow a report that lacks a directory that it knows: that founding may be another one', () => {
+    const unstarted = { id: formatId(1), name: '', peerUrls: [], clientUrls: [], isLearner: false, registration: '' };
+    expect(reportsToFollow(own, [report(7, { members: [{ ...unstarted, directoryId: '' }] })])).toEqual([]);
+  });
+
   it('follows the cluster that was recovered from its own, unless that still has a leader', () => {
     const recovered = report(8, { formerClusterId: own.clusterId });
     const led = { ...own, leaderId: formatId(1) };

@@ -4,6 +4,7 @@
  */
 import { setTimeout } from 'node:timers/promises';
 import { lockStandby, newStandbyInfo, readStandbyInfo, writeStandbyInfo } from '@understudy/data-dir';
+import type { ClientPort } from '@understudy/rpc-server';
 import type { Config } from '../config/config.js';
 import type { Environment } from '../environment.js';
 import { survey } from '../peers/discovery.js';
@@ -14,13 +15,14 @@ import type { Logger } from '../telemetry/logger.js';
 import type { ModeEnd } from './mode.js';
 
 const ASK_INTERVAL_MS = 200;
-/** Machines that are started together need about this long. A longer wait is logged. */
+/** Machines that are started together need about this long. A reason that lasts longer is logged, once. */
 const PATIENCE_MS = 2000;
 
 export interface FoundingModeDeps {
   readonly environment: Environment;
   readonly logger: Logger;
   readonly peerPort: PeerPort;
+  readonly clientPort: ClientPort;
 }
 
 /** Throws if the disk cannot be used. */
@@ -66,8 +68,11 @@ export class FoundingMode {
   }
 
   async #run(): Promise<ModeEnd> {
-    const { environment, peerPort } = this.#deps;
-    const plan = await this.#wait().finally(() => peerPort.release());
+    const { environment, peerPort, clientPort } = this.#deps;
+    const plan = await this.#wait().finally(() => {
+      peerPort.release();
+      clientPort.release();
+    });
     if (plan === null) return { kind: 'stopped' };
     if (plan.kind !== 'standby') return { kind: 'activated', plan };
     const info = { registration: this.#registration, cluster: plan.cluster };
@@ -78,14 +83,16 @@ export class FoundingMode {
   /** Null if the mode is stopped. */
   async #wait(): Promise<StartPlan | null> {
     const { signal } = this.#abort;
-    const speaksAtMs = performance.now() + PATIENCE_MS;
+    let wait = { topic: '', sinceMs: 0 };
     const said = new Set<string>();
     while (true) {
       const answers = await survey(otherUrls(this.#config), this.#deps.peerPort.dial);
       if (signal.aborted) return null;
       const plan = planFounding(this.#config, this.#registration, answers);
       if (plan.kind !== 'wait') return plan;
-      if (performance.now() >= speaksAtMs && !said.has(plan.topic)) {
+      this.#deps.clientPort.explainWait(`waiting: ${plan.reason}`);
+      if (plan.topic !== wait.topic) wait = { topic: plan.topic, sinceMs: performance.now() };
+      if (performance.now() - wait.sinceMs >= PATIENCE_MS && !said.has(plan.topic)) {
         said.add(plan.topic);
         this.#deps.logger.warn(`waiting: ${plan.reason}`);
       }

@@ -11,6 +11,7 @@ import type { Environment } from '../environment.js';
 import { bareReport } from '../peers/cluster-memory.js';
 import type { PeerPort } from '../peers/peer-port.js';
 import { type MemberRejection, rejectionByState } from '../peers/rejection.js';
+import { searchCluster } from '../standby/cluster-search.js';
 import { IsolationWatch } from '../start/isolation-watch.js';
 import { type OpenMember, openMember, reportOf, type StartContext, type StartedMember } from '../start/open-member.js';
 import { markWiped, wipedText } from '../start/wiped-mark.js';
@@ -112,11 +113,16 @@ export class PeerMode implements Mode {
       services.stop();
       throw error;
     }
+    const [{ dial }, { dialTls }] = [peerPort, clientPort];
     this.#isolation = new IsolationWatch(
       {
-        ...{ member: this.member, logger, dial: peerPort.dial },
+        ...{
+          member: this.member,
+          logger,
+          find: searchCluster(dial, dialTls === undefined ? dial : { ...dial, tls: dialTls }),
+        },
         isLeaving: () => this.#leaving,
-        onStillborn: (cluster) => this.#setAside(cluster, `the other machines are cluster ${cluster.clusterId}`),
+        onUnused: (cluster) => this.#setAside(cluster, `the other machines are cluster ${cluster.clusterId}`),
       },
       this.#config,
     );

@@ -80,7 +80,7 @@ export class StandbyMode implements Mode {
     this.joined = loop.joined;
     this.#unlock = unlock;
     const guard = hostGuard(config);
-    const targets = (): string[] => clientTargets(loop.cluster, config.advertiseClientUrls);
+    const targets = (): string[] => clientTargets(loop.cluster, [...config.advertiseClientUrls, ...loop.foreignUrls]);
     deps.peerPort.standBy(() => standbyMemory(loop.cluster));
     deps.clientPort.open(
       new StandbyBackend(

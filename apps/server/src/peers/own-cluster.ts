@@ -16,26 +16,34 @@ export function relationTo(own: OwnCluster, report: ClusterReport): Relation {
   return areDifferentFoundings(own.founders ?? {}, foundersIn(report)) ? 'other-founding' : 'same';
 }
 
-/** In words, what the reported cluster is to a machine that does not belong to it. */
-export function describeOther(own: OwnCluster, report: ClusterReport): string {
+const JOIN_ADVICE = 'to let this machine join them, stop it and start it with an empty data directory and --join';
+/** This machine may have the only copy of the data. */
+const CHOICE_ADVICE =
+  'decide which of the two has the data to keep, and start the machines of the other with empty data directories and --join; if the one that you keep has no quorum, run "understudyctl recover" on its member first';
+
+/** In words, what the reported cluster is to a machine that does not belong to it, and what to do. */
+export function explainOther(own: OwnCluster, report: ClusterReport, role: 'member' | 'standby'): string {
+  const advice = role === 'member' ? CHOICE_ADVICE : JOIN_ADVICE;
   switch (relationTo(own, report)) {
     case 'recovered':
-      return `cluster ${own.clusterId} was recovered as cluster ${report.clusterId}, without this machine`;
+      return `the members that answer were recovered from cluster ${own.clusterId} as cluster ${report.clusterId}, without this machine; ${JOIN_ADVICE}`;
     case 'other-founding':
-      return `cluster ${own.clusterId} was founded or restored twice, and the members that answer have another store than this machine knows`;
+      return `cluster ${own.clusterId} was founded or restored twice, and the members that answer have another store than this machine knows; ${advice}`;
     default:
-      return `this machine belongs to cluster ${own.clusterId}, but the members that answer are cluster ${report.clusterId}: they were founded separately, or not restored from the same snapshot file with the same flags`;
+      return `this machine belongs to cluster ${own.clusterId}, but the members that answer are cluster ${report.clusterId}: they were founded or restored separately, or not from the same snapshot file; ${advice}`;
   }
 }
 
-export const JOIN_ADVICE =
-  'to let this machine join them, stop it and start it with an empty data directory and --join';
-
 /** The reports that a standby follows: those of its cluster, or of the one that was recovered from it. */
 export function reportsToFollow(own: OwnCluster, reports: readonly ClusterReport[]): ClusterReport[] {
-  const same = reports.filter((report) => relationTo(own, report) === 'same');
+  const same = reports.filter((report) => relationTo(own, report) === 'same' && !isBehind(own, report));
   const recovered = reports.filter((report) => relationTo(own, report) === 'recovered');
   return recovered.length === 0 || same.some(({ leaderId }) => leaderId !== '') ? same : recovered;
+}
+
+/** It does not know the directory of a founder yet. So it may be of another founding that has only just begun. */
+function isBehind({ founders = {} }: OwnCluster, { members }: ClusterReport): boolean {
+  return members.some(({ id, directoryId }) => directoryId === '' && id in founders);
 }
 
 /** A standby keeps the founders that it has learned: the messages of the leader do not name them. */

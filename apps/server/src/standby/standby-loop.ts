@@ -7,6 +7,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { StandbyInfo } from '@understudy/data-dir';
 import type { ClusterReport, MemberView } from '@understudy/state-machine';
+import { explainOther, relationTo, reportsToFollow, withFounders } from '../peers/own-cluster.js';
 import type { Logger } from '../telemetry/logger.js';
 import { VoterWatches } from './leader-watch.js';
 import { findOwnRecord } from './own-record.js';
@@ -86,6 +87,7 @@ export class StandbyLoop {
   /** The highest that a voter of the present cluster has named. */
   #term = 0;
   #info: StandbyInfo;
+  #foreignUrls: readonly string[] = [];
   #registered = false;
   /** As the leader said last. */
   #untrusted: string | undefined;
@@ -111,6 +113,11 @@ export class StandbyLoop {
   /** The last known state of the cluster. */
   get cluster(): ClusterReport | null {
     return this.#info.cluster;
+  }
+
+  /** Client URLs at which another cluster answers now: no client is sent there. */
+  get foreignUrls(): readonly string[] {
+    return this.#foreignUrls;
   }
 
   get registration(): string {
@@ -156,7 +163,7 @@ export class StandbyLoop {
       const hasNews = this.#round.signal.aborted;
       const round = new AbortController();
       this.#round = round;
-      const cluster = hasNews ? this.cluster : await this.#sync();
+      const cluster = await (hasNews ? this.#checkNews() : this.#sync());
       const member = cluster === null ? null : findOwnRecord(cluster, this.#own());
       if (cluster !== null && member !== null) {
         return { member, cluster };
@@ -234,36 +241,48 @@ export class StandbyLoop {
       this.#machine.join,
     ];
     const failures = new Set<string>();
-    let reports: readonly ClusterReport[] = [];
+    let found: readonly ClusterReport[] = [];
     for (const urls of candidates) {
-      if (reports.some(({ leaderId }) => leaderId !== '')) break;
-      reports = [...reports, ...this.#ours(await this.#deps.find(urls, (cause) => failures.add(cause)))];
+      if (this.#ours(found).some(({ leaderId }) => leaderId !== '')) break;
+      found = [...found, ...(await this.#deps.find(urls, (cause) => failures.add(cause)))];
     }
-    const best = newestReport(reports);
+    const best = newestReport(this.#ours(found));
     // News that came meanwhile is newer than these reports.
     if (this.#round.signal.aborted) return null;
+    this.#noteOthers(found);
     if (best !== null) this.#learn(best);
-    else if (failures.size > 0) this.#waits.say(`waiting for a cluster: ${[...failures].sort().join('; ')}`);
+    else if (found.length === 0 && failures.size > 0)
+      this.#waits.say(`waiting for a cluster: ${[...failures].sort().join('; ')}`);
     return best;
   }
 
   /** Only the reports of the standby's own cluster, once it has one. */
   #ours(reports: readonly ClusterReport[]): readonly ClusterReport[] {
-    const cluster = this.#info.cluster;
-    if (cluster === null) return reports;
-    const ours = reports.filter(({ clusterId }) => clusterId === cluster.clusterId);
-    if (ours.length < reports.length) {
-      this.#deps.logger.warn(
-        { cluster: cluster.clusterId },
-        'ignored former members that belong to another cluster now',
-      );
-    }
-    return ours;
+    return this.#info.cluster === null ? reports : reportsToFollow(this.#info.cluster, reports);
   }
 
-  #learn(cluster: ClusterReport): void {
+  /** The news of a voter does not tell which founding it belongs to. The report of the new leader does. */
+  async #checkNews(): Promise<ClusterReport | null> {
+    const { members = [], leaderId } = this.cluster ?? {};
+    const found = await this.#deps.find(members.find(({ id }) => id === leaderId)?.peerUrls ?? []);
+    this.#noteOthers(found);
+    return this.#ours(found).length < found.length ? null : this.cluster;
+  }
+
+  #noteOthers(found: readonly ClusterReport[]): void {
+    const own = this.#info.cluster;
+    if (own === null) return;
+    const ours = this.#ours(found);
+    const isLed = ours.some(({ leaderId }) => leaderId !== '');
+    const others = isLed ? [] : found.filter((report) => !ours.includes(report) && relationTo(own, report) !== 'same');
+    this.#foreignUrls = others.flatMap(({ members }) => members.flatMap(({ clientUrls }) => clientUrls));
+    if (others[0] !== undefined) this.#waits.say(explainOther(own, others[0], 'standby'));
+  }
+
+  #learn(latest: ClusterReport): void {
     this.#syncedAtMs = performance.now();
     const known = this.#info.cluster;
+    const cluster = withFounders(known, latest);
     this.#info = { ...this.#info, cluster };
     if (!this.#abort.signal.aborted) this.#watches.follow(cluster);
     if (cluster.clusterId !== known?.clusterId) this.#term = 0;
@@ -293,7 +312,9 @@ function newestReport(reports: readonly ClusterReport[]): ClusterReport | null {
 
 /** The fields whose change is worth a write to the disk. */
 function storedFields(cluster: ClusterReport | null): string {
-  return cluster === null ? '' : JSON.stringify([cluster.clusterId, cluster.leaderId, cluster.members]);
+  return cluster === null
+    ? ''
+    : JSON.stringify([cluster.clusterId, cluster.leaderId, cluster.members, cluster.founders]);
 }
 
 /** Between half of the pause and all of it, so that thousands of standbys do not reconnect at once. */

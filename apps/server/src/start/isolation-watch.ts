@@ -6,9 +6,7 @@
 import { type ClusterReport, formatId } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
 import { repeat } from '../member/repeat.js';
-import type { Dial } from '../peers/dial.js';
-import { findCluster } from '../peers/discovery.js';
-import { describeOther, JOIN_ADVICE, relationTo } from '../peers/own-cluster.js';
+import { explainOther, relationTo } from '../peers/own-cluster.js';
 import type { Logger } from '../telemetry/logger.js';
 import type { OpenMember } from './open-member.js';
 import { contactsIn, otherUrls } from './start-plan.js';
@@ -21,11 +19,12 @@ const PATIENT_SEARCHES = 5;
 export interface IsolationWatchDeps {
   readonly member: OpenMember;
   readonly logger: Logger;
-  readonly dial: Dial;
+  /** The reports of the clusters at these peer or client URLs. Never rejects. */
+  readonly find: (urls: readonly string[]) => Promise<ClusterReport[]>;
   /** Its own state says that it was removed. */
   readonly isLeaving: () => boolean;
   /** Its founding never had a leader, and the machines of `--join` are a working cluster. */
-  readonly onStillborn: (cluster: ClusterReport) => void;
+  readonly onUnused: (cluster: ClusterReport) => void;
 }
 
 export class IsolationWatch {
@@ -64,16 +63,15 @@ export class IsolationWatch {
     if (this.#isAlone) this.#judge(reports);
   }
 
-  async #search(): Promise<ClusterReport[]> {
-    const { member, dial } = this.#deps;
+  #search(): Promise<ClusterReport[]> {
+    const { member, find } = this.#deps;
     const others = member.state.members.list().filter(({ id }) => id !== member.id);
-    const peerUrls = [...new Set([...otherUrls(this.#config), ...others.flatMap((other) => other.peerUrls)])];
-    const clientUrls = others.flatMap((other) => other.clientUrls);
-    return (await Promise.all([findCluster(peerUrls, dial), findCluster(clientUrls, dial)])).flat();
+    const known = others.flatMap(({ peerUrls, clientUrls }) => [...peerUrls, ...clientUrls]);
+    return find([...new Set([...otherUrls(this.#config), ...known])]);
   }
 
   #judge(reports: readonly ClusterReport[]): void {
-    const { member, onStillborn } = this.#deps;
+    const { member, onUnused } = this.#deps;
     const own = { clusterId: formatId(member.clusterId), founders: member.founding.founders };
     const ours = reports.filter((report) => relationTo(own, report) === 'same');
     const others = reports.filter((report) => !ours.includes(report));
@@ -84,8 +82,8 @@ export class IsolationWatch {
       return;
     }
     const working = others.find(({ leaderId }) => leaderId !== '');
-    if (working !== undefined && this.#config.join.length > 0 && this.#hasOnlyFirstEntries) onStillborn(working);
-    else for (const other of others) this.#say('error', `${describeOther(own, other)}; ${JOIN_ADVICE}`);
+    if (working !== undefined && this.#config.join.length > 0 && this.#hasOnlyFirstEntries) onUnused(working);
+    else for (const other of others) this.#say('error', explainOther(own, other, 'member'));
     if (others.length === 0 && this.#looks >= PATIENT_SEARCHES) this.#say('warn', NOBODY_LEADS);
   }
 

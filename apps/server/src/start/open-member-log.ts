@@ -104,7 +104,6 @@ async function reopenLog(
   const ask = (): Promise<ClusterReport[]> => findCluster(otherUrls(config), peerPort.dial);
   const log = await openExistingLog({ wal, memberDirectory, logger, ask }, config, options);
   try {
-    await refuseMarked(config.dataDir, log.identity, disk);
     const last = await readKnownMembers(memberDirectory, disk);
     const own = { clusterId: formatId(log.identity.clusterId), founders: last?.founders ?? {} };
     let reports: readonly ClusterReport[] = [];
@@ -115,6 +114,9 @@ async function reopenLog(
       return reports;
     });
     const plan = await planRestart(deps, config, log.identity, last?.members);
+    const unlisted = isUnlisted(log.identity, reports);
+    // One that was removed meanwhile may start, to have that confirmed and to stand by.
+    if (!unlisted) await refuseMarked(config.dataDir, log.identity, disk);
     const forgotten = rolledBack ?? findRollbackInReports(log.identity, reports);
     if (forgotten !== null) await markVoteLost(log, logger, forgotten);
     const known = last ?? contactsOf(plan);
@@ -122,7 +124,7 @@ async function reopenLog(
     // A crash may have come between the creation of the log and its first entries.
     const bootstrap = log.recovering === null ? (last?.bootstrap ?? []) : [];
     const resumed = { ...plan, contacts, bootstrap, founders: own.founders };
-    return { log, known, isUnlisted: isUnlisted(log.identity, reports), plan: resumed };
+    return { log, known, isUnlisted: unlisted, plan: resumed };
   } catch (error) {
     await closeLog(log);
     throw error;

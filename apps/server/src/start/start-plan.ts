@@ -10,7 +10,7 @@ import type { Config } from '../config/config.js';
 import { type Answer, reportsIn } from '../peers/discovery.js';
 import { type Founders, foundersIn } from '../peers/founders.js';
 import type { KnownAtStart } from '../peers/known-peers.js';
-import { describeOther, JOIN_ADVICE } from '../peers/own-cluster.js';
+import { explainOther } from '../peers/own-cluster.js';
 import { firstMembersIn } from './first-members.js';
 import { WipedError } from './wiped-mark.js';
 
@@ -120,7 +120,7 @@ function restart(config: Config, stored: StoredIdentity, reports: readonly Clust
   const [first] = reports;
   if (first !== undefined && !reports.some(({ clusterId }) => own.includes(clusterId))) {
     throw new ConfigError(
-      `--data-dir: ${config.dataDir}: ${describeOther({ clusterId: formatId(stored.clusterId) }, first)}; ${JOIN_ADVICE}`,
+      `--data-dir: ${config.dataDir}: ${explainOther({ clusterId: formatId(stored.clusterId) }, first, 'member')}`,
     );
   }
   // Needed if the replicated state, which contains the members, has to be rebuilt.

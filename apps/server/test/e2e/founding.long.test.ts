@@ -1,7 +1,7 @@
 // Machines lose their disks and start again. No empty store may serve under the identity of a cluster that had data.
 import { readdir, rm } from 'node:fs/promises';
 import { recoverSurvivor } from '@understudy/data-dir';
-import type { ClusterReport } from '@understudy/state-machine';
+import { type ClusterReport, formatId } from '@understudy/state-machine';
 import { TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
 import { afterEach, describe, expect, it } from 'vitest';
 import { equalMachines } from './equal-machines.js';
@@ -64,12 +64,13 @@ describe('with --bootstrap-expect', { timeout: 240_000 }, () => {
     const [a, b, c] = await equalThree(3);
     start(a, b);
     await says(a, new RegExp(`never had one: ${c.peerUrl} \\(connect ECONNREFUSED`));
-    expect((await fetch(`${a.clientUrl}/readyz`)).status).toBe(503);
+    const ready = await fetch(`${a.clientUrl}/readyz`);
+    expect([ready.status, await ready.text()]).toEqual([503, expect.stringContaining(c.peerUrl)]);
     expect((await fetch(`${a.peerUrl}/members`)).status).toBe(404);
     await kill(b);
     start(b, c);
     await fill(a, b, c);
-    expect(a.process.output.split(`never had one: ${c.peerUrl}`)).toHaveLength(2);
+    expect(a.process.output.split(`never had one: ${c.peerUrl} (connect`)).toHaveLength(2);
     const first = await reportOf(a);
     await wipe(a, b, c);
     start(a, b, c);
@@ -141,15 +142,40 @@ describe('with --initial-cluster', { timeout: 240_000 }, () => {
     start(a, b);
     await waitUntil('it is removed', () => call(a, 'cluster/member/remove', { ID: id }), PATIENCE_MS);
     // Members dial a removed one for a moment longer.
-    await put(b);
+    await hasKey(b);
     await Promise.all([a.process.stop(), b.process.stop()]);
     start(a, b);
-    await put(a);
+    await hasKey(a);
     start(c);
     await says(c, /founded or restored twice/);
     await says(a, /founded or restored twice/);
     expect(await hasKey(c, true)).toBe(true);
     expect(await hasKey(a)).toBe(false);
+  });
+
+  async function oneWithStandby(): Promise<[TestMember, TestMember]> {
+    cluster = await TestCluster.start({ voters: 1, flags: ['--policy=standbySyncInterval=500ms'] });
+    const standby = await cluster.prepareMachine('s');
+    start(standby);
+    await says(standby, /registered as a standby/);
+    return [cluster.member('n1'), standby];
+  }
+
+  it('a standby sends no client to a member that was wiped and has founded again, and says why', async () => {
+    const [a, standby] = await oneWithStandby();
+    await put(standby);
+    await wipe(a);
+    start(a);
+    await says(standby, /founded or restored twice.*empty data directory/);
+    await expect(call(standby, 'kv/range', { key: KEY })).rejects.toThrow();
+  });
+
+  it('a standby follows a survivor that was recovered', async () => {
+    const [a, standby] = await oneWithStandby();
+    await kill(a);
+    const clusterId = formatId((await recoverSurvivor(a.dataDir)).clusterId);
+    start(a);
+    await says(standby, new RegExp(`${clusterId}.*registered as a standby`));
   });
 
   it('a wiped voter that was refused founds nothing later, when no other answers', async () => {

@@ -38,10 +38,10 @@ export interface ClientBackend {
 }
 
 /** The probes while nothing is behind the port. */
-const starting = (version: VersionReport): ProbeSource => ({
+const starting = (version: VersionReport, reason: () => string): ProbeSource => ({
   version,
   live: () => true,
-  notReady: async () => 'starting',
+  notReady: async () => reason(),
   // An empty page would mean that there are no metrics.
   metrics: () => Promise.reject(new Error('starting')),
 });
@@ -69,10 +69,11 @@ export class ClientPort {
   #backend: ClientBackend | null = null;
   readonly #starting: ProbeSource;
   #probes: ProbeSource;
+  #waitsFor = 'starting';
   #draining = false;
 
   constructor(version: VersionReport, timeouts: ClientPortTimeouts = CLIENT_PORT_TIMEOUTS) {
-    this.#starting = starting(version);
+    this.#starting = starting(version, () => this.#waitsFor);
     this.#probes = this.#starting;
     this.#timeouts = timeouts;
     this.#handlers = {
@@ -142,10 +143,16 @@ export class ClientPort {
     this.#backend = backend;
   }
 
+  /** What requests and probes are told while there is no backend, until `release`. */
+  explainWait(reason: string): void {
+    this.#waitsFor = reason;
+  }
+
   /** Detaches the backend. The ports stay bound and answer 503 until there is another one. */
   release(): void {
     const backend = this.#backend;
     this.#backend = null;
+    this.#waitsFor = 'starting';
     this.#probes = this.#starting;
     backend?.drain();
     backend?.close();
@@ -181,6 +188,6 @@ export class ClientPort {
       return;
     }
     request.resume();
-    if (!answerProbe(this.#starting, request, response)) answerText(response, 503, 'starting');
+    if (!answerProbe(this.#starting, request, response)) answerText(response, 503, this.#waitsFor);
   }
 }
