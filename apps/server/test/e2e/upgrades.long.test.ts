@@ -102,7 +102,7 @@ describe.skipIf(lacksReleases())('a cluster', { timeout: TIMEOUT_MS }, () => {
       await mixed.roll(cluster.members.slice(0, 3), SERVER_BIN, 'SIGTERM');
       await setPolicy(client, { activeSize: '5' });
       await voted(client, ['n1', 'n2', 'n3', 'n4', 'n5']);
-      await mixed.useFeatures(cluster.member('n5'));
+      await mixed.useFeatures(cluster.member('n1'));
       await mixed.useFeatures(cluster.member('n4'));
       await check(`${version} → 3, with a standby of each release activated`);
     },
