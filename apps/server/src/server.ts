@@ -12,7 +12,7 @@ import {
   refuseEtcdDirectory,
   writeStandbyInfo,
 } from '@understudy/data-dir';
-import { ClientPort, descriptorReserves, PortError, TlsCertificates, type TlsFiles } from '@understudy/rpc-server';
+import { descriptorReserves, PortError, TlsCertificates, type TlsFiles } from '@understudy/rpc-server';
 import { formatId } from '@understudy/state-machine';
 import type { Config } from './config/config.js';
 import { hostGuard } from './config/host-names.js';
@@ -24,9 +24,9 @@ import { openPeerMode, type PeerMode, type PeerModeDeps } from './modes/peer-mod
 import { openStandbyMode, type StandbyMode } from './modes/standby-mode.js';
 import { withDiscovered } from './peers/discovered-cluster.js';
 import { PeerPort } from './peers/peer-port.js';
+import { ForwardingPort } from './standby/forwarding-port.js';
 import type { StartContext } from './start/open-member.js';
 import type { Logger } from './telemetry/logger.js';
-import { VERSION_REPORT } from './version.js';
 
 type Mode = PeerMode | StandbyMode | FoundingMode;
 
@@ -86,7 +86,7 @@ class Server implements RunningServer {
   readonly #onMode: ServerDeps['onMode'];
   readonly #environment: Environment;
   readonly #peerPort: PeerPort;
-  readonly #clientPort = new ClientPort(VERSION_REPORT);
+  readonly #clientPort: ForwardingPort;
   readonly #certificates: TlsCertificates[] = [];
   #mode: Mode | null = null;
   #stopping = false;
@@ -104,6 +104,7 @@ class Server implements RunningServer {
     this.#logger = logger;
     this.#environment = environment;
     this.#peerPort = new PeerPort(environment.network);
+    this.#clientPort = new ForwardingPort(logger, environment.network);
     this.#config = config;
   }
 

@@ -241,6 +241,21 @@ describe('the client port of a standby, over HTTP/2', () => {
     expect(received).toHaveLength(1);
   });
 
+  it('leaves a member that accepts a connection and says nothing, and does not wait for it once another leads', async () => {
+    const mute = createTcpServer((socket) => ends.push(() => socket.destroy()));
+    await new Promise<void>((resolve) => mute.listen(0, '127.0.0.1', resolve));
+    ends.push(() => void mute.close());
+    const { url, received } = await grpcMember();
+    const targets = [`http://127.0.0.1:${(mute.address() as AddressInfo).port}`, url];
+    const open = session(await standby('auto', targets));
+    const early = open.request({ ...GRPC, ':path': '/early' }).end('early');
+    await once(mute, 'connection');
+    targets.reverse();
+    open.request({ ...GRPC, ':path': '/late' }).end('late');
+    expect(String((await once(early, 'data'))[0])).toBe('early');
+    expect(received.map((headers) => headers[':path'])).toEqual(['/late', '/early']);
+  }, 20_000);
+
   it('forwards a call with any authority, as a member accepts it', async () => {
     const { url, received } = await grpcMember();
     const standbyUrl = await standby('auto', [url]);

@@ -28,6 +28,7 @@ import { countStream } from './counted-stream.js';
 import type { LeaderCalls } from './leader-calls.js';
 import { LeaderRequired } from './leader-required.js';
 import { isOfItself, isServedByLearner, refusalByLearner } from './learner-methods.js';
+import { type CallForwarder, refusesClients } from './learner-role.js';
 
 const OPEN_TO_ALL: ReadonlySet<MethodPermission> = new Set(['none', 'watch']);
 
@@ -37,6 +38,8 @@ export class Dispatcher implements RpcTarget {
   readonly #access: Access;
   readonly #leaderCalls: Pick<LeaderCalls, 'has' | 'catchUp'> | null;
   readonly #leaderRequired: LeaderRequired;
+  /** Null if no call is forwarded. */
+  forwarder: CallForwarder | null = null;
 
   /** @param leaderCalls null if no call is passed on to another member. */
   constructor(
@@ -59,6 +62,12 @@ export class Dispatcher implements RpcTarget {
     try {
       const handler = this.#table.unary.get(method);
       if (handler === undefined) throw unimplemented(method);
+      const voter = this.forwarder?.takes(method, request, call) === true ? await this.forwarder.connect() : null;
+      if (voter !== null) {
+        const forwarded = await voter.unary(method, request, call);
+        rpcs.unary(method, StatusCode.OK, beganMs);
+        return forwarded;
+      }
       if (call.requireLeader === true && this.#member.node.leader === 0) throw RpcError.from(etcdErrors.noLeader);
       this.#checkRole(method, request);
       this.#table.checks.get(method)?.(request);
@@ -91,11 +100,16 @@ export class Dispatcher implements RpcTarget {
     const opener = this.#table.streams.get(method);
     if (opener === undefined) throw unimplemented(method);
     return countStream(this.#member.metrics.rpcs, method, sink, (counted) => {
-      this.#checkRole(method, {});
       const open = (guarded: StreamSink): StreamHandler => opener(guarded, call);
       const start = (): StreamHandler =>
         call.requireLeader === true ? this.#leaderRequired.open(counted, open) : open(counted);
-      return this.#admitStream(method, counted, call, start);
+      const serve = (): StreamHandler => {
+        this.#checkRole(method, {});
+        return this.#admitStream(method, counted, call, start);
+      };
+      if (this.forwarder?.takes(method, {}, call) !== true) return serve();
+      const opened = this.forwarder.connect().then((voter) => voter?.stream(method, counted, call) ?? serve());
+      return new DeferredStream(counted, opened);
     });
   }
 
@@ -146,7 +160,7 @@ export class Dispatcher implements RpcTarget {
   }
 
   #checkRole(method: MethodDescriptor, request: object): void {
-    if (!this.#member.isLearner || isServedByLearner(method, request, this.#member.isReader)) return;
+    if (!refusesClients(this.#member) || isServedByLearner(method, request, this.#member.isReader)) return;
     throw RpcError.from(refusalByLearner(method));
   }
 }

@@ -3,19 +3,12 @@
  * The register is replicated; the streams and the times of the last reports belong to this leader. A member that does
  * not lead answers with the leader's address, and ends the stream, unless the standby only watches for a new leader.
  */
-import { setTimeout as delay } from 'node:timers/promises';
 import type { Policy, StandbyPurpose, StandbyView } from '@understudy/membership';
 import type { StandbyInstruction, StandbyReport } from '@understudy/protocol';
 import type { TypedStreamHandler } from '@understudy/rpc-server';
-import {
-  type Command,
-  commands,
-  formatId,
-  type StandbyOutcome,
-  type StandbyRecord,
-  type StandbyReportRecord,
-} from '@understudy/state-machine';
+import { commands, formatId, type StandbyRecord, type StandbyReportRecord } from '@understudy/state-machine';
 import type { Member } from '../member/member.js';
+import { RegisterWriter } from './register-writer.js';
 import { type Admission, StandbyAdmission } from './standby-admission.js';
 import { gathered, gatherMs, TurnQueue } from './standby-batches.js';
 import { instructionFor } from './standby-instruction.js';
@@ -24,9 +17,6 @@ import { reportOf, sameReport, validateReport } from './standby-report.js';
 import { type InstructionSink, StandbyStream } from './standby-stream.js';
 import { explainDistrust } from './standby-trust.js';
 
-/** Reports that arrive within this time are written together, in entries of `BATCH_SIZE`. */
-const BATCH_MS = 100;
-const BATCH_SIZE = 256;
 const NO_HISTORY = { drained: false, failedActivations: 0, reservation: null } as const;
 
 export class Registrar implements StandbyRegistry {
@@ -40,12 +30,11 @@ export class Registrar implements StandbyRegistry {
   readonly #watchers = new Map<StandbyStream, string>();
   /** When each registered standby was last connected, on the clock of `performance.now()`. */
   readonly #heardAtMs = new Map<string, number>();
-  /** Their reports are not in the register yet. They are answered after the write. */
-  readonly #unwritten = new Set<StandbyStream>();
+  /** A stream whose report it writes is answered after the write. */
+  readonly #writer: RegisterWriter;
   readonly #pushes = new TurnQueue<StandbyStream>((stream) => this.#push(stream));
   readonly #connectionsChanged: () => void;
   #onConnections: () => void = () => undefined;
-  #isWriting = false;
   #leadingSinceMs = performance.now();
   #toldPolicy = '';
   #wasLeader = false;
@@ -57,6 +46,7 @@ export class Registrar implements StandbyRegistry {
     this.#policy = policy;
     this.#connectionsChanged = gathered(gatheringMs, () => this.#onConnections());
     this.#admission = new StandbyAdmission(member, policy, this.#connectionsChanged);
+    this.#writer = new RegisterWriter(member, this.#admission, (streams) => this.#pushes.add(streams));
     node.on('leader-change', () => this.#leadershipChanged());
     state.on('members', () => this.#pushes.add(this.#byRegistration.values()));
     state.on(
@@ -105,21 +95,21 @@ export class Registrar implements StandbyRegistry {
     const { trust } = this.#admission;
     const isRegistered = this.#member.state.standbys.get(report.registration) !== undefined;
     if (isRegistered && trust.displacedBy(report) === undefined) {
-      await this.#propose(commands.registerStandbys, { standbys: [report] });
+      await this.#writer.propose(commands.registerStandbys, { standbys: [report] });
     } else trust.approve(report);
   }
 
   async reserve({ registrationId, ...reservation }: NewReservation): Promise<void> {
-    await this.#propose(commands.reserveStandby, { registration: formatId(registrationId), ...reservation });
+    await this.#writer.propose(commands.reserveStandby, { registration: formatId(registrationId), ...reservation });
   }
 
   async release(registrationId: number, token: number): Promise<void> {
-    await this.#propose(commands.releaseStandby, { registration: formatId(registrationId), token });
+    await this.#writer.propose(commands.releaseStandby, { registration: formatId(registrationId), token });
   }
 
   async forget(registrationIds: readonly number[]): Promise<void> {
     const registrations = registrationIds.map(formatId);
-    await this.#propose(commands.forgetStandbys, { registrations });
+    await this.#writer.propose(commands.forgetStandbys, { registrations });
     for (const registration of registrations) this.#heardAtMs.delete(registration);
   }
 
@@ -153,7 +143,7 @@ export class Registrar implements StandbyRegistry {
     const known = this.#member.state.standbys.get(report.registration);
     if (isLeaving) void this.#leave(stream, report.registration);
     else if (known !== undefined && sameReport(known, admission.record)) this.#instruct(stream, known);
-    else this.#enlist(stream);
+    else this.#writer.add(stream);
   }
 
   #admit(stream: StandbyStream, report: StandbyReportRecord): Admission {
@@ -184,48 +174,6 @@ export class Registrar implements StandbyRegistry {
     this.#connectionsChanged();
   }
 
-  #enlist(stream: StandbyStream): void {
-    this.#unwritten.add(stream);
-    if (!this.#isWriting) void this.#writeAll();
-  }
-
-  /** A standby that could not be registered connects again. */
-  async #writeAll(): Promise<void> {
-    const { node, state, logger, config } = this.#member;
-    this.#isWriting = true;
-    while (this.#unwritten.size > 0) {
-      await delay(Math.max(BATCH_MS, gatherMs(state.standbys.size)));
-      const streams = [...this.#unwritten];
-      try {
-        // A new leader may not have applied the entry that turned users on.
-        if (streams.length > 0) await node.readBarrier({ timeoutMs: config.electionTimeoutMs });
-        for (let at = 0; at < streams.length; at += BATCH_SIZE) await this.#write(streams.slice(at, at + BATCH_SIZE));
-      } catch (error) {
-        logger.warn({ err: error, standbys: streams.length }, 'could not register standbys');
-      }
-      for (const stream of streams) this.#unwritten.delete(stream);
-      this.#pushes.add(streams);
-    }
-    this.#isWriting = false;
-  }
-
-  /** The reports are judged again in the turn that proposes them. */
-  async #write(streams: readonly StandbyStream[]): Promise<void> {
-    const standbys = streams.flatMap(({ report, evidence }) => {
-      const admission = report === null ? null : this.#admission.judge(report, evidence);
-      return admission?.kind === 'standby' ? [admission.record] : [];
-    });
-    if (standbys.length === 0 || !this.#member.node.isLeader) return;
-    await this.#propose(commands.registerStandbys, { standbys });
-    for (const record of standbys) this.#admission.trust.registered(record);
-    const waiting = standbys.filter(({ untrusted, standbyOnly }) => untrusted === true && !standbyOnly);
-    const [first] = waiting;
-    if (first === undefined) return;
-    const why = explainDistrust(first, this.#byRegistration.get(first.registration)?.evidence);
-    const fields = { standby: first.name, peerUrls: first.peerUrls, others: waiting.length - 1 };
-    this.#member.logger.warn(fields, `a standby has registered, and is not activated: ${why}`);
-  }
-
   async #leave(stream: StandbyStream, registration: string): Promise<void> {
     if (!this.#admission.trust.isProven(stream.evidence)) {
       return this.#remove(stream, 'refused', 'users are on, and it has proved nothing: its registration stays');
@@ -237,12 +185,6 @@ export class Registrar implements StandbyRegistry {
       this.#member.logger.warn({ err: error, registration }, 'could not forget a standby that left');
       this.#end(stream);
     }
-  }
-
-  /** Rejects if the command was not applied, or if the register refused it. */
-  async #propose<Request extends object>(command: Command<Request, StandbyOutcome>, request: Request): Promise<void> {
-    const outcome = await this.#member.propose(command, request);
-    if (!outcome.ok) throw new Error(`the register of standbys refused it: ${outcome.reason}`);
   }
 
   #view(record: StandbyRecord, nowMs: number): StandbyView {
@@ -299,7 +241,7 @@ export class Registrar implements StandbyRegistry {
     else if (!node.isLeader || report === null) {
       this.#send(stream, {});
       this.#end(stream);
-    } else if (this.#unwritten.has(stream)) return;
+    } else if (this.#writer.unwritten.has(stream)) return;
     else if (known !== undefined && this.#admission.trust.displacedBy(report) === undefined)
       this.#instruct(stream, known);
     else {
@@ -333,7 +275,7 @@ export class Registrar implements StandbyRegistry {
   #forgetStream(stream: StandbyStream): void {
     this.#streams.delete(stream);
     this.#watchers.delete(stream);
-    this.#unwritten.delete(stream);
+    this.#writer.unwritten.delete(stream);
     const registration = stream.report?.registration;
     if (registration === undefined || this.#byRegistration.get(registration) !== stream) return;
     this.#byRegistration.delete(registration);

@@ -64,6 +64,12 @@ export class StandbyAdmission {
     const { members, standbys } = this.#member.state;
     const own = members.list().find((member) => isMachineOf(member, report));
     if (own !== undefined) return { kind: 'member', memberId: own.id };
+    const original = members.list().find(({ registration }) => registration === report.registration);
+    if (original !== undefined) {
+      return refused(
+        `${describe(original)} has the registration of this machine; if this data directory is a copy, empty it`,
+      );
+    }
     const owner = members.list().find(({ peerUrls }) => peerUrls.some((url) => report.peerUrls.includes(url)));
     if (this.trust.trusts(report, evidence)) {
       return owner === undefined ? { kind: 'standby', record: report } : refused(this.#claim(owner, report));
@@ -103,14 +109,14 @@ export class StandbyAdmission {
       : activeSize === 'auto'
         ? 'once the size is set, with "ctl policy set activeSize=NUMBER"'
         : 'when the member has been silent for failoverAfter';
-    return `this machine has the peer URLs of ${who}, but not its data. That member is to be removed first, which the leader does by itself ${when}`;
+    return `this machine has no data, and ${who} has its peer URLs; it is to be removed first, which the leader does by itself ${when}`;
   }
 }
 
 /** The standby was activated as this member, or an operator added the member by its peer URLs and it has not started. */
 function isMachineOf({ registration, directoryId, peerUrls }: MemberRecord, report: StandbyReportRecord): boolean {
-  if (registration !== '') return registration === report.registration;
-  return directoryId === '' && sameUrls(peerUrls, report.peerUrls);
+  const isForIt = registration === '' ? directoryId === '' : registration === report.registration;
+  return isForIt && sameUrls(peerUrls, report.peerUrls);
 }
 
 function describe({ id, name }: MemberRecord): string {

@@ -31,6 +31,7 @@ import { clusterVersion } from '../member/cluster-version.js';
 import { diskFault } from '../member/faults.js';
 import { LeaseCheckpoints } from '../member/lease-checkpoints.js';
 import { Member } from '../member/member.js';
+import type { PeerPort } from '../peers/peer-port.js';
 import { type MemberRejection, rejectionByState } from '../peers/rejection.js';
 import { addAuthService } from '../services/auth.js';
 import { addClusterService } from '../services/cluster.js';
@@ -49,6 +50,8 @@ import { addReflectionService } from '../services/reflection.js';
 import { addSnapshotService } from '../services/snapshot-save.js';
 import { openRegistrar } from '../services/standby-registration.js';
 import { addWatchService } from '../services/watch-stream.js';
+import type { ForwardingPort } from '../standby/forwarding-port.js';
+import { LearnerForwarding } from '../standby/learner-forwarding.js';
 import type { OpenMember } from '../start/open-member.js';
 import { peerFaults } from '../start/peer-faults.js';
 import { EventLoopLag } from '../telemetry/event-loop-lag.js';
@@ -78,6 +81,8 @@ export interface OpenServices {
 
 export interface ServicesDeps extends OpenMember {
   readonly environment: Environment;
+  readonly clientPort: ForwardingPort;
+  readonly peerPort: PeerPort;
   readonly logger: Logger;
   /** The cluster has rejected this member. */
   readonly onRejected: (why: MemberRejection) => void;
@@ -85,6 +90,8 @@ export interface ServicesDeps extends OpenMember {
 
 export function openServices(deps: ServicesDeps, config: Config): OpenServices {
   const { logger, node, state } = deps;
+  // Each periodic task of a member listens to its ticks.
+  node.setMaxListeners(0);
   const { lag, observe } = EventLoopLag.ofTimer();
   const ladderMetrics = new LadderMetrics();
   const metrics = new ServerMetrics(
@@ -112,6 +119,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
   const ladder: Ladder = openLadder(member, standbys.registrar, ladderMetrics);
   const checkpoints = new LeaseCheckpoints(member);
   const { dispatcher, leaderCalls } = openTable(member, ladder, standbys.registrar, checkpoints, openJwt(config));
+  dispatcher.forwarder = new LearnerForwarding(member, deps);
   deps.setPeerCallHandler((body) => leaderCalls.answer(body));
   deps.setStandbyHandler(standbys.onUpgrade);
   const health = new OwnHealth(member, deps, deps.environment.disk);

@@ -4,7 +4,6 @@
  */
 import { setTimeout } from 'node:timers/promises';
 import { explainDiskFull } from '@understudy/data-dir';
-import type { ClientPort } from '@understudy/rpc-server';
 import { type ClusterReport, formatId } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
 import type { Environment } from '../environment.js';
@@ -12,6 +11,7 @@ import { bareReport } from '../peers/cluster-memory.js';
 import type { PeerPort } from '../peers/peer-port.js';
 import { type MemberRejection, rejectionByState } from '../peers/rejection.js';
 import { searchCluster } from '../standby/cluster-search.js';
+import type { ForwardingPort } from '../standby/forwarding-port.js';
 import { IsolationWatch } from '../start/isolation-watch.js';
 import { type OpenMember, openMember, reportOf, type StartContext, type StartedMember } from '../start/open-member.js';
 import { markWiped, wipedText } from '../start/wiped-mark.js';
@@ -23,7 +23,7 @@ export interface PeerModeDeps {
   readonly environment: Environment;
   readonly logger: Logger;
   readonly peerPort: PeerPort;
-  readonly clientPort: ClientPort;
+  readonly clientPort: ForwardingPort;
 }
 
 /**
@@ -105,7 +105,10 @@ export class PeerMode implements Mode {
     const { id, clusterId, node, state } = this.member;
     node.on('fatal', (error) => void this.#fail(error));
     state.on('failure', (error) => void this.#fail(error));
-    const services = openServices({ logger, environment, onRejected, ...this.member }, this.#config);
+    const services = openServices(
+      { logger, environment, clientPort, peerPort, onRejected, ...this.member },
+      this.#config,
+    );
     this.services = services;
     try {
       await services.checkBeforeServing();

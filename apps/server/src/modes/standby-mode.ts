@@ -3,18 +3,15 @@
  * ends when a committed configuration contains this machine as a member.
  */
 import { formerMemberIds, lockStandby, newStandbyInfo, readStandbyInfo, writeStandbyInfo } from '@understudy/data-dir';
-import type { ClientPort } from '@understudy/rpc-server';
 import type { ClusterReport } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
-import { hostGuard } from '../config/host-names.js';
 import type { Environment } from '../environment.js';
 import { standbyMemory } from '../peers/cluster-memory.js';
 import type { PeerPort } from '../peers/peer-port.js';
-import { clientTargets } from '../standby/client-target.js';
 import { searchCluster } from '../standby/cluster-search.js';
+import type { ForwardingPort } from '../standby/forwarding-port.js';
 import { watchVoter } from '../standby/leader-watch.js';
 import { linkToLeader } from '../standby/registration-link.js';
-import { StandbyBackend } from '../standby/standby-backend.js';
 import { type Activation, StandbyLoop } from '../standby/standby-loop.js';
 import { standbyFromConfig } from '../standby/standby-machine.js';
 import { standbyProbes } from '../standby/standby-metrics.js';
@@ -26,7 +23,7 @@ export interface StandbyModeDeps {
   readonly environment: Environment;
   readonly logger: Logger;
   readonly peerPort: PeerPort;
-  readonly clientPort: ClientPort;
+  readonly clientPort: ForwardingPort;
 }
 
 /** `cluster` is what a log or the flags led to; null if nothing is known. Throws if the disk cannot be used. */
@@ -51,13 +48,13 @@ async function openLoop(deps: StandbyModeDeps, config: Config, cluster: ClusterR
   await writeStandbyInfo(config.dataDir, info, disk);
   const machine = standbyFromConfig(config, await formerMemberIds(config.dataDir, disk));
   const { dial } = deps.peerPort;
-  const { dialTls } = deps.clientPort;
   return new StandbyLoop(
     {
       logger: deps.logger,
       link: linkToLeader(machine, dial),
-      find: searchCluster(dial, dialTls === undefined ? dial : { ...dial, tls: dialTls }),
+      find: searchCluster(dial, deps.clientPort.dialTls === undefined ? dial : deps.clientPort.dial),
       watch: watchVoter(dial),
+      onLeaderChange: () => deps.clientPort.leaderChanged(),
       save: (changed) => writeStandbyInfo(config.dataDir, changed, disk),
     },
     machine,
@@ -79,20 +76,8 @@ export class StandbyMode implements Mode {
     this.loop = loop;
     this.joined = loop.joined;
     this.#unlock = unlock;
-    const guard = hostGuard(config);
-    const targets = (): string[] => clientTargets(loop.cluster, [...config.advertiseClientUrls, ...loop.foreignUrls]);
     deps.peerPort.standBy(() => standbyMemory(loop.cluster));
-    deps.clientPort.open(
-      new StandbyBackend(
-        {
-          ...{ guard, targets, tls: deps.clientPort.dialTls, lookup: deps.peerPort.dial.lookup },
-          onDefect: (error) =>
-            deps.logger.error({ err: error }, 'a call could not be forwarded because of an internal error'),
-        },
-        config.standbyMode,
-      ),
-      standbyProbes(loop),
-    );
+    deps.clientPort.standBy(config, loop, standbyProbes(loop));
     deps.logger.info(
       { registration: loop.registration, cluster: loop.cluster?.clusterId, client: config.listenClientUrls },
       'standing by',

@@ -29,6 +29,7 @@ import { ETCD_API_VERSION, STORAGE_VERSION } from '../version.js';
 import { textOfAlarm } from './alarm-text.js';
 import { downgrade } from './downgrade.js';
 import { hashKv, lastingHashKv } from './hash-kv.js';
+import { asSeenAtStandby } from './standbys.js';
 
 export function addMaintenanceService(
   table: ServiceTableBuilder,
@@ -40,7 +41,7 @@ export function addMaintenanceService(
   const defragmentation = new Defragmentation(member);
   table.add(methods.status, async (_request, call) => {
     await demandLogin(access, call);
-    return status(member);
+    return asSeenAtStandby(await status(member), call);
   });
   table.add(methods.alarm, (request, call) => alarm(member, request, call));
   table.add(methods.defragment, () => defragmentation.run());

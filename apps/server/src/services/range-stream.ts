@@ -15,6 +15,7 @@ import {
 import { type Call, type ServiceTableBuilder, shareTurn } from '@understudy/rpc-server';
 import type { Access } from '../dispatch/auth/access.js';
 import { isServedByLearner } from '../dispatch/learner-methods.js';
+import { refusesClients } from '../dispatch/learner-role.js';
 import { errorForReason } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import { AnswerStream } from './answer-stream.js';
@@ -51,7 +52,7 @@ export function addRangeStream(table: ServiceTableBuilder, member: Member, acces
  */
 async function admit(member: Member, access: Access, request: RangeRequest, call: Call): Promise<void> {
   refuseUnordered(request);
-  if (member.isLearner && !isServedByLearner(range, request, member.isReader)) {
+  if (refusesClients(member) && !isServedByLearner(range, request, member.isReader)) {
     throw RpcError.from(etcdErrors.notSupportedForLearner);
   }
   if (!request.serializable) await member.readBarrier(call);

@@ -4,6 +4,7 @@
  */
 import { AlarmType } from '@understudy/mvcc';
 import { type HealthQuestion, type NamedChecks, toRpcError } from '@understudy/rpc-server';
+import { refusesClients } from '../dispatch/learner-role.js';
 import { type DiskFault, diskFault } from '../member/faults.js';
 import type { Member } from '../member/member.js';
 
@@ -24,7 +25,7 @@ export async function notReady(member: Member, question = ALL): Promise<string |
   const { exclude, serializable } = question;
   const isLeftOut = (alarm: string): boolean => exclude.includes(alarm);
   if (!serializable && node.leader === 0) return 'RAFT NO LEADER';
-  if (!serializable && member.isLearner) return 'LEARNER';
+  if (!serializable && refusesClients(member)) return 'LEARNER';
   const disk = whyNoWrite(member);
   // The serializable question is that of liveness probes, and a restart does not mend a disk.
   if (disk === DISK_REASONS['disk-full'] ? !isLeftOut('NOSPACE') : disk !== null && !serializable) return disk;
@@ -58,7 +59,7 @@ export function readyChecks(member: Member): NamedChecks {
     // Answered from memory, as long as the process is live.
     serializable_read: async () => null,
     linearizable_read: async () => (node.leader === 0 ? 'RAFT NO LEADER' : whyNoRead(member)),
-    non_learner: async () => (member.isLearner ? 'LEARNER' : null),
+    non_learner: async () => (refusesClients(member) ? 'LEARNER' : null),
   };
 }
 

@@ -1,7 +1,7 @@
 /** The methods about standbys on the client port: their list, their approval, and where a new machine registers. */
 import type { StandbyView } from '@understudy/membership';
-import { LadderService, RpcError, StandbyService, StatusCode } from '@understudy/protocol';
-import type { ServiceTableBuilder } from '@understudy/rpc-server';
+import { LadderService, RpcError, StandbyService, StatusCode, type StatusResponse } from '@understudy/protocol';
+import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
 import { formatId } from '@understudy/state-machine';
 import type { Registrar } from '../ladder/registrar.js';
 import type { Member } from '../member/member.js';
@@ -46,6 +46,12 @@ export function explainUntrusted(registrar: Registrar): string[] {
   const lines = waiting.slice(0, MAX_NAMED).map((one) => `standby ${describe(one)} is not activated: ${one.untrusted}`);
   const more = waiting.length - lines.length;
   return more === 0 ? lines : [...lines, `${more} more standbys wait for an approval: see "ctl standby list"`];
+}
+
+/** Tools take an endpoint for the member whose id is in its status. A standby has no id, so its registration is there. */
+export function asSeenAtStandby(status: StatusResponse, { forwardedBy = '' }: Call): StatusResponse {
+  const memberId = /^00[01][0-9a-f]{13}$/.test(forwardedBy) ? Number.parseInt(forwardedBy, 16) : 0;
+  return memberId === 0 || status.header === undefined ? status : { ...status, header: { ...status.header, memberId } };
 }
 
 function machines(registrar: Registrar): StandbyView[] {

@@ -1,4 +1,5 @@
 /** One connection of native RPC from this machine to a member: a WebSocket, and the session on it. It is dialled once. */
+import type { Socket } from 'node:net';
 import { ClientSession, SUBPROTOCOL } from '@understudy/protocol';
 import { dialDeadline } from '@understudy/rpc-server';
 import { type ClientOptions, WebSocket } from 'ws';
@@ -27,8 +28,9 @@ export class RpcSocket {
   readonly closed = new Promise<string>((resolve) => {
     this.#settleClosed = resolve;
   });
-  /** Counts the frames that were received. */
-  frames = 0;
+  /** Null until the member has accepted the connection. */
+  #line: Socket | null = null;
+  #frames = 0;
 
   /** `url` is http or https. */
   constructor(url: string, { connect, tls, lookup }: Dial, { maxFrameBytes, headers = {} }: RpcSocketOptions) {
@@ -59,14 +61,22 @@ export class RpcSocket {
       },
       { maxFrameBytes },
     );
+    socket.on('upgrade', (response) => {
+      this.#line = response.socket;
+    });
     socket.on('open', () => this.#heldFlush?.());
     socket.on('message', (frame, isBinary) => {
-      this.frames += 1;
+      this.#frames += 1;
       if (isBinary) this.session.receive(frame as Buffer);
       else this.close('the member sent a text message');
     });
     socket.on('error', (error) => this.close(error.message));
     socket.on('close', () => this.close('the connection closed'));
+  }
+
+  /** Grows with whatever is received, also with a part of a frame if the network counts bytes. */
+  get received(): number {
+    return this.#line?.bytesRead ?? this.#frames;
   }
 
   /** Open calls fail. The first reason counts. */

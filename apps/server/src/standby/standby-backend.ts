@@ -4,13 +4,13 @@
  * change that to forward everything, or nothing. If no member is known, the answer is 503 with Retry-After.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { LookupFunction } from 'node:net';
 import type { Duplex } from 'node:stream';
 import {
   answerText,
   type ClientBackend,
   closeWith,
   type DialTls,
+  type ForwardOptions,
   forwardRequest,
   forwardUpgrade,
   type HostGuard,
@@ -20,11 +20,10 @@ import {
 } from '@understudy/rpc-server';
 import type { StandbyMode } from '../config/config.js';
 
-export interface StandbyBackendDeps {
+export interface StandbyBackendDeps extends ForwardOptions {
   readonly guard: HostGuard;
   /** For members with https URLs. */
   readonly tls: DialTls | undefined;
-  readonly lookup?: LookupFunction | undefined;
   /** Client URLs of members, in the order in which to try them. */
   readonly targets: () => readonly string[];
   /** An internal error, not caused by a client. */
@@ -48,11 +47,8 @@ export class StandbyBackend implements ClientBackend {
     this.#deps = deps;
     this.#mode = mode;
     this.#http2 = new Http2Forwarding({
-      guard: deps.guard,
-      tls: deps.tls,
-      lookup: deps.lookup,
+      ...deps,
       targets: (isGrpc) => this.#http2Targets(isGrpc),
-      onDefect: deps.onDefect,
       refusal: () => {
         const [target] = deps.targets();
         const text = target === undefined ? NO_MEMBER : `this machine stands by; the cluster is at ${target}`;
@@ -79,7 +75,7 @@ export class StandbyBackend implements ClientBackend {
       response.setHeader('retry-after', RETRY_AFTER_SECONDS);
       answerText(response, 503, isForwarded ? ALREADY_FORWARDED : NO_MEMBER);
     } else if (this.#mode === 'forward') {
-      forwardRequest(request, response, targets.map(toUrl), this.#deps.tls, this.#deps.lookup);
+      forwardRequest(request, response, targets.map(toUrl), this.#deps.tls, this.#deps);
     } else {
       request.resume();
       response.setHeader('location', locationOf(request, target));
@@ -106,7 +102,7 @@ export class StandbyBackend implements ClientBackend {
         rawHttpResponse('307 Temporary Redirect', 'this machine stands by', { Location: locationOf(request, target) }),
       );
     } else {
-      const pipe = forwardUpgrade(request, socket, head, targets.map(toUrl), this.#deps.tls, this.#deps.lookup);
+      const pipe = forwardUpgrade(request, socket, head, targets.map(toUrl), this.#deps.tls, this.#deps);
       this.#forwarded.add(pipe);
       socket.once('close', () => this.#forwarded.delete(pipe));
     }

@@ -5,7 +5,7 @@
  * process can run many.
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import type { StandbyInfo } from '@understudy/data-dir';
+import { type StandbyInfo, sameUrls } from '@understudy/data-dir';
 import type { ClusterReport, MemberView } from '@understudy/state-machine';
 import { explainOther, relationTo, reportsToFollow, withFounders } from '../peers/own-cluster.js';
 import type { Logger } from '../telemetry/logger.js';
@@ -89,6 +89,8 @@ export class StandbyLoop {
   #info: StandbyInfo;
   #foreignUrls: readonly string[] = [];
   #registered = false;
+  /** The last connection to a leader ended without a registration. */
+  #wasRefused = false;
   /** As the leader said last. */
   #untrusted: string | undefined;
   #syncedAtMs: number | null = null;
@@ -164,7 +166,7 @@ export class StandbyLoop {
       const round = new AbortController();
       this.#round = round;
       const cluster = await (hasNews ? this.#checkNews() : this.#sync());
-      const member = cluster === null ? null : findOwnRecord(cluster, this.#own());
+      const member = cluster === null ? null : this.#ownRecord(cluster);
       if (cluster !== null && member !== null) {
         return { member, cluster };
       }
@@ -198,6 +200,7 @@ export class StandbyLoop {
     );
     this.#registered = false;
     if (signal.aborted) return registered;
+    this.#wasRefused = !registered;
     if (registered) this.#deps.logger.info({ reason }, 'the connection to the leader ended');
     else this.#waits.say(`waiting to be registered: ${reason}`);
     return registered;
@@ -294,9 +297,11 @@ export class StandbyLoop {
       .catch((error: unknown) => this.#deps.logger.error({ err: error }, 'could not write the standby file'));
   }
 
-  #own(): Parameters<typeof findOwnRecord>[1] {
+  /** A record with other URLs is that of this machine if it has moved, but not if it runs on a copy that was refused. */
+  #ownRecord(cluster: ClusterReport): MemberView | null {
     const { peerUrls, formerIds } = this.#machine;
-    return { registration: this.#info.registration, peerUrls, formerIds };
+    const member = findOwnRecord(cluster, { registration: this.#info.registration, peerUrls, formerIds });
+    return member !== null && this.#wasRefused && !sameUrls(member.peerUrls, peerUrls) ? null : member;
   }
 }
 

@@ -1,13 +1,14 @@
 /** A unary call from the client port. Its signal, which aborts when the caller is gone, is created when first read. */
 import type { Call, Caller } from './service-table.js';
 
-type Given = Pick<Call, 'raw' | 'timeoutMs' | 'token' | 'commonName' | 'native' | 'requireLeader'>;
+type Given = Pick<Call, 'raw' | 'timeoutMs' | 'token' | 'commonName' | 'forwardedBy' | 'native' | 'requireLeader'>;
 
 export class AbortableCall implements Call {
   readonly raw: Uint8Array | null;
   readonly timeoutMs: number | undefined;
   readonly token: string | undefined;
   readonly commonName: string | undefined;
+  readonly forwardedBy: string | undefined;
   readonly native: boolean;
   readonly requireLeader: boolean;
   identity: Caller | null | undefined;
@@ -19,6 +20,7 @@ export class AbortableCall implements Call {
     this.timeoutMs = given.timeoutMs;
     this.token = given.token;
     this.commonName = given.commonName;
+    this.forwardedBy = given.forwardedBy;
     this.native = given.native === true;
     this.requireLeader = given.requireLeader === true;
   }

@@ -21,6 +21,8 @@ export interface Call {
   readonly token?: string | undefined;
   /** The common name of the client's certificate, if clients must have one: the user name, unless there is a token. */
   readonly commonName?: string | undefined;
+  /** Set if another machine has forwarded the call: the registration of a standby, or `1`. Nothing proves it. */
+  readonly forwardedBy?: string | undefined;
   /** True over the subprotocol `understudy.v1`, whose clients ask a member for its status before they log in. */
   readonly native?: boolean;
   /** If true, the call fails if no leader is known, instead of waiting or reading an old state. */

@@ -27,6 +27,7 @@ export abstract class GrpcCall implements Call, StreamListener {
   readonly timeoutMs: number | undefined;
   readonly token: string | undefined;
   readonly commonName: string | undefined;
+  readonly forwardedBy: string | undefined;
   readonly requireLeader: boolean;
   raw: Uint8Array | null = null;
   identity: Caller | null | undefined = undefined;
@@ -52,7 +53,8 @@ export abstract class GrpcCall implements Call, StreamListener {
     this.timeoutMs = head.timeoutMs;
     this.token = head.token;
     this.requireLeader = head.requireLeader;
-    this.commonName = head.forwarded ? undefined : session.commonName;
+    this.commonName = head.forwardedBy === undefined ? session.commonName : undefined;
+    this.forwardedBy = head.forwardedBy;
     this.startedTick = session.server.tick;
     this.#compressed = head.encoding === 'gzip';
     this.#reader = new GrpcMessageReader(session.server.maxMessageBytes);

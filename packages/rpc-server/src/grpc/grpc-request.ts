@@ -11,7 +11,7 @@ import {
   StatusCode,
   services,
 } from '@understudy/protocol';
-import { wasForwarded } from '../http/forwarded.js';
+import { forwardedBy } from '../http/forwarded.js';
 import type { HeaderMap } from '../http2/request-headers.js';
 
 /** How the messages of a request are compressed. */
@@ -26,8 +26,8 @@ export interface GrpcHeaders {
   readonly timeoutMs: number | undefined;
   readonly token: string | undefined;
   readonly requireLeader: boolean;
-  /** By a standby: the connection's certificate is not the caller's. */
-  readonly forwarded: boolean;
+  /** If it is set, the connection's certificate is not the caller's. */
+  readonly forwardedBy: string | undefined;
 }
 
 export type GrpcHeadersOrRefusal = GrpcHeaders | { readonly ok: false; readonly status: RpcStatus };
@@ -57,7 +57,7 @@ export function readGrpcHeaders(path: string, headers: HeaderMap): GrpcHeadersOr
     timeoutMs,
     token: headers['token'] ?? headers['authorization'],
     requireLeader: headers['hasleader'] === 'true',
-    forwarded: wasForwarded(headers),
+    forwardedBy: forwardedBy(headers),
   };
 }
 

@@ -10,3 +10,8 @@ export const FORWARDED_HEADER = 'understudy-forwarded';
 export function wasForwarded(headers: Readonly<Record<string, unknown>>): boolean {
   return headers[FORWARDED_HEADER] !== undefined;
 }
+
+/** See `Call.forwardedBy`. */
+export function forwardedBy(headers: Readonly<Record<string, unknown>>): string | undefined {
+  return wasForwarded(headers) ? String(headers[FORWARDED_HEADER]) : undefined;
+}

@@ -2,6 +2,7 @@
 import type { IncomingMessage } from 'node:http';
 import { parseGrpcTimeout, RpcError, StatusCode } from '@understudy/protocol';
 import type { Call } from '../calls/service-table.js';
+import { forwardedBy } from './forwarded.js';
 
 /** Throws an RpcError if the timeout is invalid. */
 export function jsonCall({ headers }: IncomingMessage): Call {
@@ -9,6 +10,7 @@ export function jsonCall({ headers }: IncomingMessage): Call {
     raw: null,
     timeoutMs: timeoutOf(headers['grpc-timeout']),
     token: text(headers['grpc-metadata-token']) ?? headers.authorization,
+    forwardedBy: forwardedBy(headers),
     requireLeader: headers['grpc-metadata-hasleader'] === 'true',
   };
 }

@@ -22,10 +22,11 @@ import { AbortableCall } from '../calls/abortable-call.js';
 import { AnswerPieces, lengthIfShort } from '../calls/answer-pieces.js';
 import { toRpcError } from '../calls/errors.js';
 import type { Logger } from '../calls/logger.js';
-import type { RpcTarget, StreamHandler } from '../calls/service-table.js';
+import type { Call, RpcTarget, StreamHandler } from '../calls/service-table.js';
 import { shareTurn } from '../calls/share-turn.js';
 import { AbuseLog, addressOf } from './abuse-log.js';
 import { closeWith, rawHttpResponse } from './closing-response.js';
+import { forwardedBy } from './forwarded.js';
 import type { HostGuard } from './host-guard.js';
 import { pathOf } from './http-request.js';
 import { maxJsonBytes } from './json-bytes.js';
@@ -55,6 +56,9 @@ export interface WebSocketRpcServerDeps {
   /** The ids of this member and its cluster, which are sent to every client. */
   readonly member: AnsweringMember;
 }
+
+/** The same for all calls of a connection. */
+type Origin = Pick<Call, 'commonName' | 'forwardedBy'>;
 
 interface Connection {
   readonly socket: WebSocket;
@@ -112,7 +116,8 @@ export class WebSocketRpcServer {
       return;
     }
     const client = addressOf(socket);
-    this.#server.handleUpgrade(request, socket, head, (accepted) => this.#open(accepted, client, commonName));
+    const from = { commonName, forwardedBy: forwardedBy(request.headers) };
+    this.#server.handleUpgrade(request, socket, head, (accepted) => this.#open(accepted, client, from));
   }
 
   /** Asks every client to connect to another member. */
@@ -135,12 +140,12 @@ export class WebSocketRpcServer {
     socket.once('close', () => this.#jsonStreams.delete(end));
   }
 
-  #open(socket: WebSocket, client: string, commonName: string | undefined): void {
+  #open(socket: WebSocket, client: string, from: Origin): void {
     const { member, dispatcher } = this.#deps;
     const session: ServerSession = new ServerSession(
       {
         transport: this.#transport(socket, client, () => session.drained()),
-        handler: new SessionHandler(dispatcher, member, commonName),
+        handler: new SessionHandler(dispatcher, member, from),
       },
       { memberId: member.id, clusterId: member.clusterId, maxFrameBytes: this.#maxFrameBytes },
     );
@@ -219,13 +224,12 @@ async function respondInPieces(call: ServerCall, pieces: AnswerPieces): Promise<
 class SessionHandler implements ServerHandler {
   readonly #dispatcher: RpcTarget;
   readonly #member: AnsweringMember;
-  /** The common name of the client's certificate, if clients must have one. */
-  readonly #commonName: string | undefined;
+  readonly #from: Origin;
 
-  constructor(dispatcher: RpcTarget, member: AnsweringMember, commonName: string | undefined) {
+  constructor(dispatcher: RpcTarget, member: AnsweringMember, from: Origin) {
     this.#dispatcher = dispatcher;
     this.#member = member;
-    this.#commonName = commonName;
+    this.#from = from;
   }
 
   unary(method: MethodDescriptor, raw: Uint8Array, call: ServerCall): void {
@@ -234,7 +238,8 @@ class SessionHandler implements ServerHandler {
       raw,
       timeoutMs: timeoutMs === 0 ? undefined : timeoutMs,
       token,
-      commonName: this.#commonName,
+      commonName: this.#from.commonName,
+      forwardedBy: this.#from.forwardedBy,
       native: true,
       requireLeader,
     });
@@ -272,7 +277,7 @@ class SessionHandler implements ServerHandler {
         raw: null,
         timeoutMs: undefined,
         token: stream.token,
-        commonName: this.#commonName,
+        ...this.#from,
         requireLeader: stream.requireLeader,
       },
     );

@@ -1,56 +1,54 @@
 /**
- * Opens an HTTP/2 connection to the first member that accepts one. Nothing of the client's request has been sent
+ * Opens an HTTP/2 connection to the first member that answers. Nothing of the client's request has been sent
  * before, so it is always safe to try the next. The connection is closed when the member does not answer any more.
  */
 import { type ClientHttp2Session, connect } from 'node:http2';
-import type { LookupFunction, Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import type { DialTls } from '../tls/tls-certificates.js';
-import { dialDeadline } from './dial-deadline.js';
+import { dialSocket, type ForwardOptions } from './member-socket.js';
 
-/** A member that has not accepted the connection by then, including TLS, counts as gone. */
-const CONNECT_TIMEOUT_MS = 2000;
 /** How often a member is asked for a sign of life; it has until the next time to answer. */
 const LIFE_CHECK_MS = 5000;
 
 export interface MemberSession {
   readonly session: ClientHttp2Session;
   readonly target: URL;
-  /** The first of the targets, which is another one if that did not accept a connection. */
-  readonly preferred: URL;
 }
 
-/** Null if none of them accepts a connection. Never rejects. */
+/** Null if none of them answers. Never rejects. */
 export async function dialFirst(
   targets: readonly URL[],
   tls: DialTls | undefined,
-  lookup?: LookupFunction,
+  options: ForwardOptions,
 ): Promise<MemberSession | null> {
-  const [preferred] = targets;
   for (const target of targets) {
-    const session = await dial(target, tls, lookup);
-    if (session !== null) return { session, target, preferred: preferred ?? target };
+    const session = await dial(target, tls, options);
+    if (session !== null) return { session, target };
   }
   return null;
 }
 
-function dial(target: URL, tls: DialTls | undefined, lookup?: LookupFunction): Promise<ClientHttp2Session | null> {
+function dial(target: URL, tls: DialTls | undefined, options: ForwardOptions): Promise<ClientHttp2Session | null> {
   return new Promise((resolve) => {
-    const deadline = dialDeadline(CONNECT_TIMEOUT_MS, () => giveUp(), lookup);
-    let giveUp = (): void => undefined;
-    const session = connect(target.origin, { ...tls, lookup: deadline.lookup, settings: { enablePush: false } });
-    giveUp = () => session.destroy();
-    // An error is followed by 'close', on the session and its streams, which is handled.
-    session.on('error', () => undefined);
-    session.once('close', () => {
-      deadline.cancel();
-      resolve(null);
-    });
-    session.once('connect', (_session, socket) => {
-      deadline.cancel();
-      closeWhenSilent(session, socket as Socket);
-      resolve(session);
+    const { socket, answered } = dialSocket(target, { ...tls, ALPNProtocols: ['h2'] }, options);
+    socket.once('close', () => resolve(null));
+    // A session that is made earlier would not end before its socket has connected.
+    socket.once(target.protocol === 'https:' ? 'secureConnect' : 'connect', () => {
+      const session = connect(target.origin, { createConnection: () => socket, settings: { enablePush: false } });
+      // An error is followed by 'close', on the session and its streams, which is handled.
+      session.on('error', () => undefined);
+      session.once('remoteSettings', () => {
+        answered();
+        closeWhenSilent(session, socket);
+        resolve(session);
+      });
     });
   });
+}
+
+/** Closes it when its calls have ended. A round trip comes first: Node refuses calls that it has not sent by the close. */
+export function closeWhenIdle(session: ClientHttp2Session): void {
+  if (!session.destroyed) session.settings({}, () => session.close());
 }
 
 /**

@@ -4,14 +4,11 @@
  */
 import { type ClientRequest, type IncomingMessage, request as requestHttp, type ServerResponse } from 'node:http';
 import { request as requestHttps } from 'node:https';
-import type { LookupFunction } from 'node:net';
 import { FORWARDED_HEADER } from '../http/forwarded.js';
 import { answerText } from '../http/http-answer.js';
 import type { DialTls } from '../tls/tls-certificates.js';
 import { dialDeadline } from './dial-deadline.js';
-
-/** A member that has not accepted the connection by then counts as gone. */
-const CONNECT_TIMEOUT_MS = 2000;
+import { DIAL_TIMEOUT_MS, type ForwardOptions, markOf } from './member-socket.js';
 
 /** Headers of the connection, which are not forwarded (RFC 9110, section 7.6.1). */
 const HOP_HEADERS: ReadonlySet<string> = new Set([
@@ -27,13 +24,22 @@ const HOP_HEADERS: ReadonlySet<string> = new Set([
 ]);
 
 /** The headers for the member, without Origin: the standby has checked it against its own host names. */
-export function forwardedHeaders(request: IncomingMessage, target: URL): Record<string, string | string[]> {
+export function forwardedHeaders(
+  request: IncomingMessage,
+  target: URL,
+  options: ForwardOptions,
+): Record<string, string | string[]> {
   const kept: Record<string, string | string[]> = {};
   for (const [name, value] of Object.entries(request.headers)) {
     if (value !== undefined && name !== 'origin' && !HOP_HEADERS.has(name)) kept[name] = value;
   }
   const from = [request.headers['x-forwarded-for'], request.socket.remoteAddress].filter(Boolean).join(', ');
-  return { ...kept, host: target.host, [FORWARDED_HEADER]: '1', ...(from === '' ? {} : { 'x-forwarded-for': from }) };
+  return {
+    ...kept,
+    host: target.host,
+    [FORWARDED_HEADER]: markOf(options),
+    ...(from === '' ? {} : { 'x-forwarded-for': from }),
+  };
 }
 
 /** Tries the targets in order until one accepts a connection; nothing of the request has been sent before. */
@@ -42,7 +48,7 @@ export function forwardRequest(
   response: ServerResponse,
   targets: readonly URL[],
   tls: DialTls | undefined,
-  lookup?: LookupFunction,
+  options: ForwardOptions = {},
 ): void {
   let onward: ClientRequest | null = null;
   response.on('close', () => onward?.destroy());
@@ -54,7 +60,7 @@ export function forwardRequest(
       answerText(response, 503, 'no member of the cluster takes a connection');
       return;
     }
-    onward = passOn(request, response, target, { tls, lookup }, () => attempt(position + 1));
+    onward = passOn(request, response, target, { ...options, tls }, () => attempt(position + 1));
   };
   attempt(0);
 }
@@ -64,24 +70,27 @@ function passOn(
   request: IncomingMessage,
   response: ServerResponse,
   target: URL,
-  { tls, lookup }: { readonly tls: DialTls | undefined; readonly lookup: LookupFunction | undefined },
+  options: ForwardOptions & { readonly tls: DialTls | undefined },
   onUnreachable: () => void,
 ): ClientRequest {
   const secure = target.protocol === 'https:';
   const { hostname, port } = target;
-  const deadline = dialDeadline(CONNECT_TIMEOUT_MS, () => giveUp(), lookup);
-  let giveUp = (): void => undefined;
+  const deadline = dialDeadline(
+    DIAL_TIMEOUT_MS,
+    () => onward.destroy(new Error('no connection in time')),
+    options.lookup,
+  );
   const onward = (secure ? requestHttps : requestHttp)({
-    ...tls,
+    ...options.tls,
     lookup: deadline.lookup,
     hostname: hostname.replace(/^\[|\]$/g, ''),
     port,
     method: request.method,
     path: request.url,
-    headers: forwardedHeaders(request, target),
+    headers: forwardedHeaders(request, target, options),
   });
+  options.onConnection?.(target, onward);
   let connected = false;
-  giveUp = () => onward.destroy(new Error('no connection in time'));
   const begin = (): void => {
     connected = true;
     deadline.cancel();

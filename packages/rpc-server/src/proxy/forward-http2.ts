@@ -7,28 +7,26 @@
  * clients send. The member's side uses Node's client: `Http2Connection` is only a server. That costs more CPU per call,
  * but a standby has nothing else to do.
  */
-import type { LookupFunction } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { StatusCode } from '@understudy/protocol';
 import { trailersOf, trailersOnly } from '../grpc/grpc-answer.js';
 import { isGrpcContentType } from '../grpc/grpc-request.js';
-import { wasForwarded } from '../http/forwarded.js';
+import { FORWARDED_HEADER, wasForwarded } from '../http/forwarded.js';
 import type { HostGuard } from '../http/host-guard.js';
 import { encodeFields } from '../http2/hpack-encoder.js';
 import { Http2Connection, type Http2Host, type Http2Options } from '../http2/http2-connection.js';
 import type { Http2Stream } from '../http2/http2-stream.js';
 import type { HeaderMap } from '../http2/request-headers.js';
 import type { DialTls } from '../tls/tls-certificates.js';
-import { dialFirst, type MemberSession } from './dial-member.js';
+import { closeWhenIdle, dialFirst, type MemberSession } from './dial-member.js';
 import { ForwardedStream } from './forwarded-stream.js';
+import { type ForwardOptions, markOf } from './member-socket.js';
 
-export interface Http2ForwardingDeps {
+export interface Http2ForwardingDeps extends ForwardOptions {
   readonly guard: HostGuard;
   /** The members to try, in order; empty if the request must not be forwarded, or no member is known. */
   readonly targets: (isGrpc: boolean) => readonly URL[];
   readonly tls: DialTls | undefined;
-  /** In place of `dns.lookup`. */
-  readonly lookup?: LookupFunction | undefined;
   /** For a request that is not forwarded: the reason, and the URL of a member to redirect to. */
   readonly refusal: () => { readonly text: string; readonly redirect: string | null };
   readonly onDefect: (error: unknown) => void;
@@ -66,15 +64,22 @@ export class Http2Forwarding {
   }
 }
 
+/** A connection to a member, from the beginning of its dial. */
+interface Upstream {
+  /** The member that was tried first. */
+  readonly preferred: URL;
+  readonly dialled: Promise<MemberSession | null>;
+  /** Undefined during the dial; null if no member answered. */
+  member?: MemberSession | null;
+}
+
 /** One connection of a client, with one connection to a member for all new calls. */
 class ForwardedClient implements Http2Host {
   readonly #deps: Http2ForwardingDeps;
   readonly #socket: Duplex;
   readonly #onGone: () => void;
   readonly #connection: Http2Connection;
-  /** Set while a connection to a member is being opened. */
-  #dialling: Promise<MemberSession | null> | null = null;
-  #member: MemberSession | null = null;
+  #upstream: Upstream | null = null;
   #gone = false;
 
   constructor(deps: Http2ForwardingDeps, socket: Duplex, onGone: () => void) {
@@ -91,23 +96,29 @@ class ForwardedClient implements Http2Host {
 
   onStream(stream: Http2Stream, headers: HeaderMap): void {
     const targets = this.#targetsFor(headers);
-    if (targets.length === 0) {
+    const [first] = targets;
+    if (first === undefined) {
       this.#refuse(stream, headers);
       return;
     }
-    const forwarded = new ForwardedStream(stream, headers, (text) => unavailable(stream, headers, text));
+    const marked = { ...headers, [FORWARDED_HEADER]: markOf(this.#deps) };
+    const forwarded = new ForwardedStream(stream, marked, (text) => unavailable(stream, headers, text));
     stream.listener = forwarded;
-    this.#leaveFormer(targets);
-    const member = this.#member;
-    if (member !== null && !member.session.closed && !member.session.destroyed) forwarded.begin(member);
-    else void this.#dialFor(forwarded, targets);
+    const known = this.#upstream;
+    const { member, dialled } = known !== null && this.#isCurrent(known, first) ? known : this.#dial(first, targets);
+    const begin = (to: MemberSession | null): void => {
+      if (to === null) forwarded.fail('no member of the cluster takes a connection');
+      else forwarded.begin(to);
+    };
+    if (member === undefined) void dialled.then(begin);
+    else begin(member);
   }
 
   onPing(): void {}
 
   onClose(): void {
     this.#gone = true;
-    this.#member?.session.destroy();
+    this.#upstream?.member?.session.destroy();
     this.#onGone();
   }
 
@@ -115,24 +126,22 @@ class ForwardedClient implements Http2Host {
     this.#deps.onDefect(error);
   }
 
-  /** If another member is to be tried first now, usually a new leader, the open calls stay with the former one until they end. */
-  #leaveFormer([first]: readonly URL[]): void {
-    const member = this.#member;
-    if (member === null || first?.origin === member.target.origin || first?.origin === member.preferred.origin) return;
-    this.#member = null;
-    member.session.close();
+  /** Whether new calls still go this way. They do not if another member is to be tried first now, usually a new leader. */
+  #isCurrent({ preferred, member }: Upstream, first: URL): boolean {
+    if (member === null || member?.session.closed || member?.session.destroyed) return false;
+    return first.origin === preferred.origin || first.origin === member?.target.origin;
   }
 
-  async #dialFor(forwarded: ForwardedStream, targets: readonly URL[]): Promise<void> {
-    this.#dialling ??= dialFirst(targets, this.#deps.tls, this.#deps.lookup).then((member) => {
-      this.#dialling = null;
-      this.#member = member;
+  /** Open calls, and those that wait for the former dial, stay with the former member until they end. */
+  #dial(preferred: URL, targets: readonly URL[]): Upstream {
+    void this.#upstream?.dialled.then((former) => former !== null && closeWhenIdle(former.session));
+    const upstream: Upstream = { preferred, dialled: dialFirst(targets, this.#deps.tls, this.#deps) };
+    void upstream.dialled.then((member) => {
+      upstream.member = member;
       if (this.#gone) member?.session.destroy();
-      return member;
     });
-    const member = await this.#dialling;
-    if (member === null) forwarded.fail('no member of the cluster takes a connection');
-    else forwarded.begin(member);
+    this.#upstream = upstream;
+    return upstream;
   }
 
   #targetsFor(headers: HeaderMap): readonly URL[] {

@@ -3,24 +3,21 @@
  * unchanged.
  */
 import type { IncomingMessage } from 'node:http';
-import { connect as connectTcp, isIP, type LookupFunction, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { connect as connectTls } from 'node:tls';
 import { closeWith, rawHttpResponse } from '../http/closing-response.js';
 import type { DialTls } from '../tls/tls-certificates.js';
-import { dialDeadline } from './dial-deadline.js';
 import { forwardedHeaders } from './forward-http.js';
+import { dialSocket, type ForwardOptions } from './member-socket.js';
 
-const CONNECT_TIMEOUT_MS = 2000;
-
-/** Tries the targets in order until one accepts a connection; nothing of the request has been sent before. */
+/** Tries the targets in order until one answers the handshake; no call has been sent before. */
 export function forwardUpgrade(
   request: IncomingMessage,
   socket: Duplex,
   head: Buffer,
   targets: readonly URL[],
   tls: DialTls | undefined,
-  lookup?: LookupFunction,
+  options: ForwardOptions = {},
 ): { close(): void } {
   let member: Socket | null = null;
   socket.on('error', () => socket.destroy());
@@ -32,26 +29,15 @@ export function forwardUpgrade(
       closeWith(socket, rawHttpResponse('503 Service Unavailable', 'no member of the cluster takes a connection'));
       return;
     }
-    const deadline = dialDeadline(
-      CONNECT_TIMEOUT_MS,
-      () => member?.destroy(new Error('no connection in time')),
-      lookup,
-    );
-    const onward = connect(target, tls, deadline.lookup);
+    const { socket: onward, answered } = dialSocket(target, tls, options);
     member = onward;
-    const next = (): void => {
-      deadline.cancel();
-      onward.destroy();
-      attempt(position + 1);
-    };
-    onward.once('close', deadline.cancel);
-    onward.once('error', next);
-    onward.once(target.protocol === 'https:' ? 'secureConnect' : 'connect', () => {
-      deadline.cancel();
-      onward.off('error', next);
-      onward.on('error', () => socket.destroy());
-      onward.once('close', () => socket.destroy());
-      onward.write(handshake(request, target));
+    const next = (): void => attempt(position + 1);
+    onward.once('close', next);
+    onward.write(handshake(request, target, options));
+    onward.once('data', (first: Buffer) => {
+      answered();
+      onward.off('close', next).once('close', () => socket.destroy());
+      socket.write(first);
       onward.write(head);
       socket.pipe(onward).pipe(socket);
     });
@@ -60,16 +46,8 @@ export function forwardUpgrade(
   return { close: () => socket.destroy() };
 }
 
-function connect(target: URL, tls: DialTls | undefined, lookup: LookupFunction): Socket {
-  const host = target.hostname.replace(/^\[|\]$/g, '');
-  const port = Number(target.port || (target.protocol === 'https:' ? 443 : 80));
-  if (target.protocol === 'https:')
-    return connectTls({ ...tls, host, port, lookup, ...(isIP(host) === 0 ? { servername: host } : {}) });
-  return connectTcp({ host, port, lookup, noDelay: true });
-}
-
-function handshake(request: IncomingMessage, target: URL): string {
-  const headers = { ...forwardedHeaders(request, target), connection: 'Upgrade', upgrade: 'websocket' };
+function handshake(request: IncomingMessage, target: URL, options: ForwardOptions): string {
+  const headers = { ...forwardedHeaders(request, target, options), connection: 'Upgrade', upgrade: 'websocket' };
   const lines = Object.entries(headers).flatMap(([name, value]) => [value].flat().map((one) => `${name}: ${one}`));
   return `${request.method} ${request.url} HTTP/1.1\r\n${lines.join('\r\n')}\r\n\r\n`;
 }

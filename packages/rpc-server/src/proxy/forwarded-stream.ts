@@ -9,7 +9,6 @@ import {
   type IncomingHttpHeaders,
   type OutgoingHttpHeaders,
 } from 'node:http2';
-import { FORWARDED_HEADER } from '../http/forwarded.js';
 import { encodeFields, type Fields } from '../http2/hpack-encoder.js';
 import type { ErrorCode } from '../http2/http2-errors.js';
 import type { Http2Stream, StreamListener } from '../http2/http2-stream.js';
@@ -119,7 +118,6 @@ function onwardHeaders(headers: HeaderMap, target: URL): OutgoingHttpHeaders {
     ...kept,
     ':authority': target.host,
     ':scheme': target.protocol.slice(0, -1),
-    [FORWARDED_HEADER]: '1',
   };
 }
 

@@ -1,0 +1,150 @@
+/**
+ * Forwards the calls of a member that does not vote, but has clients: a learner that the automation made, and a removed
+ * member that is about to stand by. Its own state may be far behind, so it would make a write wait for all of the log.
+ */
+import { readKnownMembers } from '@understudy/data-dir';
+import { KVService, MaintenanceService, type MethodDescriptor, type RangeRequest } from '@understudy/protocol';
+import type { Call, RpcTarget } from '@understudy/rpc-server';
+import { type ClusterReport, clusterReport, formatId, hasLeft } from '@understudy/state-machine';
+import { isOfItself } from '../dispatch/learner-methods.js';
+import { type CallForwarder, isMadeByAutomation } from '../dispatch/learner-role.js';
+import type { Member } from '../member/member.js';
+import type { PeerPort } from '../peers/peer-port.js';
+import type { OpenMember } from '../start/open-member.js';
+import { searchCluster } from './cluster-search.js';
+import type { ClusterSource, ForwardingPort } from './forwarding-port.js';
+import { SIGN_OF_LIFE_MS } from './silent-members.js';
+import { VoterConnection } from './voter-connection.js';
+
+export interface LearnerForwardingDeps extends Pick<OpenMember, 'files'> {
+  readonly clientPort: ForwardingPort;
+  readonly peerPort: Pick<PeerPort, 'dial'>;
+}
+
+/** A voter that took no connection is left out for so long. */
+const RETRY_MS = 3000;
+
+const { hash, hashKV, moveLeader } = MaintenanceService.methods;
+/** An answer of another member would be taken for this one's. */
+const OF_THIS_MEMBER: ReadonlySet<string> = new Set([hash.path, hashKV.path, moveLeader.path]);
+
+export class LearnerForwarding implements CallForwarder, ClusterSource {
+  readonly #member: Member;
+  readonly #port: ForwardingPort;
+  readonly #connections = new Set<VoterConnection>();
+  /** By client URL, on the clock of `performance.now()`. */
+  readonly #failedAtMs = new Map<string, number>();
+  /** What others report. It counts until the member's own state has this member. */
+  #reported: ClusterReport | null;
+  /** Set while the others are asked, after a restart. */
+  #asking: Promise<void> | null = null;
+
+  constructor(member: Member, deps: LearnerForwardingDeps) {
+    const { node, state, config } = member;
+    this.#member = member;
+    this.#port = deps.clientPort;
+    this.#reported = this.#port.cluster;
+    this.#port.follow(config, this);
+    node.on('leader-change', () => this.#leaderChanged());
+    state.on('members', () => {
+      if (this.#isLeaving) this.#port.forwardNewConnections();
+    });
+    if (this.#record === undefined && this.#reportedSelf === undefined) void this.#askOthers(deps);
+  }
+
+  get cluster(): ClusterReport | null {
+    const { clusterId, state, node, id } = this.#member;
+    const reported = this.#reported;
+    if (this.#record !== undefined || hasLeft(id, state)) return clusterReport(clusterId, state, node.leader);
+    return reported === null || node.leader === 0 ? reported : { ...reported, leaderId: formatId(node.leader) };
+  }
+
+  get forwards(): boolean {
+    const record = this.#record;
+    if (record !== undefined) return this.#member.isLearner && isMadeByAutomation(record);
+    if (hasLeft(this.#member.id, this.#member.state)) return this.#isLeaving;
+    const self = this.#reportedSelf;
+    return self?.isLearner === true && self.registration !== '';
+  }
+
+  /** Once it votes, the connections that are still forwarded may lead back to it: it may be the only member. */
+  get shunnedUrls(): readonly string[] {
+    return this.#record !== undefined && !this.#member.isLearner ? [] : this.#member.config.advertiseClientUrls;
+  }
+
+  takes(method: MethodDescriptor, request: object, call: Call): boolean {
+    if (!this.forwards && this.#asking === null) return false;
+    if (call.forwardedBy !== undefined || isOfItself(method) || OF_THIS_MEMBER.has(method.path)) return false;
+    // Its own record has its directory once it has applied the log up to its first start.
+    if ((this.#record?.directoryId ?? '') === '') return true;
+    if (method.path === KVService.methods.range.path && (request as RangeRequest).serializable) return false;
+    // A certificate cannot be forwarded. Such a caller is served here, as by a follower.
+    const isKnownByCertificate = call.commonName !== undefined && (call.token ?? '') === '';
+    return !(isKnownByCertificate && this.#member.state.mvcc.auth.enabled);
+  }
+
+  async connect(): Promise<RpcTarget | null> {
+    await this.#asking;
+    const tried = new Set<string>();
+    // The leader may change during a dial.
+    for (let url = this.#next(tried); url !== undefined; url = this.#next(tried)) {
+      const connection = this.#connectionTo(url);
+      if (await connection.ready()) return connection;
+      tried.add(url);
+      this.#failedAtMs.set(url, performance.now());
+    }
+    return null;
+  }
+
+  close(): void {
+    for (const connection of this.#connections) connection.close();
+  }
+
+  get #record() {
+    return this.#member.state.members.get(this.#member.id);
+  }
+
+  get #reportedSelf() {
+    return this.#reported?.members.find(({ id }) => id === formatId(this.#member.id));
+  }
+
+  get #isLeaving(): boolean {
+    const { id, state, config } = this.#member;
+    return hasLeft(id, state) && config.onRemoval === 'standby';
+  }
+
+  #next(tried: ReadonlySet<string>): string | undefined {
+    const sinceMs = performance.now() - RETRY_MS;
+    const isDue = (url: string): boolean => (this.#failedAtMs.get(url) ?? sinceMs) <= sinceMs;
+    return this.forwards ? this.#port.targets().find((url) => !tried.has(url) && isDue(url)) : undefined;
+  }
+
+  #connectionTo(url: string): VoterConnection {
+    for (const open of this.#connections) if (open.url === url && open.hasRoom) return open;
+    const connection = new VoterConnection(url, this.#port.dial, this.#member.clusterId);
+    this.#connections.add(connection);
+    void connection.closed.then(() => this.#connections.delete(connection));
+    return connection;
+  }
+
+  #leaderChanged(): void {
+    if (this.#member.node.leader === 0) return;
+    const [leaderUrl] = this.#port.targets();
+    this.#failedAtMs.clear();
+    this.#port.leaderChanged();
+    for (const open of this.#connections) if (open.url !== leaderUrl) open.closeIfSilent(SIGN_OF_LIFE_MS);
+  }
+
+  /** A learner that restarts before it has its own record does not know who has added it, nor where clients go. */
+  async #askOthers({ files, peerPort }: LearnerForwardingDeps): Promise<void> {
+    const { id, clusterId } = this.#member;
+    const known = await readKnownMembers(files.folder, files.disk).catch(() => null);
+    const others = known?.members.filter((member) => member.id !== id) ?? [];
+    if (others.length === 0 || this.#record !== undefined) return;
+    this.#asking = searchCluster(peerPort.dial)(others.flatMap(({ peerUrls }) => peerUrls)).then((reports) => {
+      const ours = reports.filter((report) => report.clusterId === formatId(clusterId));
+      this.#reported = ours.sort((a, b) => b.appliedIndex - a.appliedIndex)[0] ?? null;
+      this.#asking = null;
+    });
+  }
+}

@@ -1,0 +1,49 @@
+/** The connection from a standby to the client port of a member, and what the owner of the standby may add to it. */
+import { connect as connectTcp, isIP, type LookupFunction, type Socket } from 'node:net';
+import { connect as connectTls } from 'node:tls';
+import type { DialTls } from '../tls/tls-certificates.js';
+import { dialDeadline } from './dial-deadline.js';
+
+/** A member that has not answered a dial by then counts as gone. */
+export const DIAL_TIMEOUT_MS = 2000;
+
+export interface ForwardOptions {
+  /** The registration of the standby, which the member gets with each call: see `Call.forwardedBy`. */
+  readonly standby?: () => string;
+  /** Node's by default. */
+  readonly lookup?: LookupFunction | undefined;
+  /** Called with each connection to a member. If it is destroyed, its calls fail; those not sent yet try the next member. */
+  readonly onConnection?: (
+    target: URL,
+    connection: { destroy(): unknown; once(event: 'close', listener: () => void): unknown },
+  ) => void;
+}
+
+/** The value of `FORWARDED_HEADER`. */
+export function markOf({ standby }: ForwardOptions): string {
+  return standby?.() ?? '1';
+}
+
+/**
+ * The socket is destroyed unless `answered` is called in time. A connection alone is no answer: the kernel accepts it
+ * for a process that stands still.
+ */
+export function dialSocket(
+  target: URL,
+  tls: (Partial<DialTls> & { readonly ALPNProtocols?: string[] }) | undefined,
+  { lookup, onConnection }: ForwardOptions,
+): { readonly socket: Socket; answered(): void } {
+  const secure = target.protocol === 'https:';
+  const host = target.hostname.replace(/^\[|\]$/g, '');
+  const deadline = dialDeadline(DIAL_TIMEOUT_MS, () => socket.destroy(), lookup);
+  const address = { host, port: Number(target.port || (secure ? 443 : 80)), lookup: deadline.lookup };
+  const socket = secure
+    ? connectTls({ ...tls, ...address, ...(isIP(host) === 0 ? { servername: host } : {}) })
+    : connectTcp(address);
+  socket.setNoDelay(true);
+  // An error is followed by 'close'.
+  socket.on('error', () => undefined);
+  socket.once('close', deadline.cancel);
+  onConnection?.(target, socket);
+  return { socket, answered: deadline.cancel };
+}
