@@ -16,7 +16,7 @@ import { WatchStream, type WatchStreamDeps, type WatchStreamUpdate } from './wat
 export interface WatchOptions {
   /** The revision of the first event. Default: the next one after the server has begun to watch. */
   readonly startRevision?: number | undefined;
-  /** Add the previous version to each event, if it is not compacted. */
+  /** Add the previous version to each event. If one is compacted, Understudy ends the watch, and etcd leaves it out. */
   readonly prevKv?: boolean | undefined;
   /**
    * Also yield occasional updates without events, so that a reader learns the current revision while nothing changes.
