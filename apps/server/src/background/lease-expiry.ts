@@ -11,7 +11,7 @@ import { repeatWithTime } from '../member/repeat.js';
 
 const CHECK_INTERVAL_MS = 100;
 /** The most revocations under way; the requests of clients come between two such batches. */
-const MAX_REVOKES = 250;
+const MAX_REVOKES = 1000;
 
 export class LeaseExpiry {
   readonly #member: Member;
