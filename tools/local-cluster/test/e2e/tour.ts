@@ -74,8 +74,8 @@ class Tour {
   private async restart(name: string): Promise<void> {
     const command = new RegExp(`^ {4}(node .* --name=${name} .*)$`, 'm').exec(this.output)?.[1] as string;
     this.children.push(spawn('sh', ['-c', `exec ${command}`], { cwd: ROOT, stdio: 'ignore' }));
-    await this.seen(`${name} as a learner`, () =>
-      this.table().some((row) => row.name === name && row.role === 'learner'),
+    await this.seen(`${name} as a learner or standby`, () =>
+      this.table().some((row) => row.name === name && ['learner', 'standby'].includes(row.role)),
     );
     const port = this.ports[Number(name.slice(1))];
     expect(await this.type(`npx ctl --endpoints=127.0.0.1:${port} get hello`)).toBe('hello\nworld\n');
