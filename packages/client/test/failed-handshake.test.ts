@@ -64,6 +64,10 @@ describe('a failed handshake', () => {
     for (const more of [{}, { requestCert: true, maxVersion: 'TLSv1.2' as const }]) {
       expect(await reason(await listen(createHttps({ ...own, ...more })))).toMatch(/serves TLS; write it with https:/);
     }
+    const demanding = await listen(createHttps({ ...own, requestCert: true }));
+    expect(await reason(`https://${demanding}`, { rejectUnauthorized: false })).toMatch(
+      /refused the TLS connection: certificate required; check the client's certificate$/,
+    );
     const grpcOnly = await listen(createTls({ ...own, ALPNProtocols: ['h2'] }, (socket) => socket.resume().end()));
     expect(await reason(`https://${grpcOnly}`, { rejectUnauthorized: false })).toMatch(/must pass WebSocket/);
   });

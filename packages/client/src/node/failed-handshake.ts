@@ -38,6 +38,11 @@ export async function explainFailure(endpoint: Endpoint, error: Error, signal: A
   ) {
     return because(`${name} speaks only HTTP/2; ${PROXY}`);
   }
+  const [, alert] = /alert ([a-z ]+)/.exec(error.message) ?? [];
+  if (alert !== undefined) {
+    const hint = /certificate|unknown ca/.test(alert) ? "; check the client's certificate" : '';
+    return because(`${name} refused the TLS connection: ${alert}${hint}`);
+  }
   if (secure && /wrong version number|packet length too long/.test(error.message)) {
     return because(`${name} does not serve TLS; write it with ${schemeOf(endpoint)}://`);
   }
