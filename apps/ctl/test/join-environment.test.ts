@@ -64,5 +64,6 @@ it('loopback is a problem only beside other machines, and 0.0.0.0 always', () =>
     expect.stringMatching(/^n2 has the peer URL http:\/\/localhost:2380, .*member update n2/),
     expect.stringMatching(/^n2 has the client URL http:\/\/127.0.0.1:2379, /),
   ]);
+  expect(addressProblems([N1, { ...local, name: '$(x)' }])[0]).toContain('member update 0000000000000002 ');
   expect(addressProblems([member(3, '', 'http://0.0.0.0:2380')])).toHaveLength(1);
 });

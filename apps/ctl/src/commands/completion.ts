@@ -6,7 +6,7 @@ import { commandWords } from '../called-command.js';
 import { addGlobalFlags, clientFor, resolveGlobalFlags } from '../global-flags.js';
 import { commandAt } from '../help.js';
 import { lineWriter } from '../io.js';
-import { hexId } from '../output/byte-text.js';
+import { commandWord } from '../output/byte-text.js';
 import { FORMATS } from '../output/formats.js';
 import type { RunContext } from '../run-context.js';
 import { flagsOf, subcommandsOf } from '../suggestions.js';
@@ -102,8 +102,7 @@ async function namesOfCluster(command: Command, { io }: RunContext, before: read
   try {
     if (takesMember) {
       const { members } = await client.cluster.memberList();
-      // A shell inserts the word as it is.
-      return members.map(({ id, name }) => (/^[\w.-]+$/.test(name) ? name : hexId(id)));
+      return members.map(commandWord);
     }
     const { settings } = await client.call(LadderService.methods.policyGet, {});
     return settings.map(({ name }) => (command.usage().includes('=') ? `${name}=` : name));

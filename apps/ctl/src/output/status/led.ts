@@ -7,7 +7,7 @@ import {
   type StandbyEntry,
 } from '@understudy/protocol';
 import { addressProblems } from '../../member-urls.js';
-import { hexId } from '../byte-text.js';
+import { commandWord, hexId } from '../byte-text.js';
 import type { Report, Table } from '../report.js';
 import { answerCount, endpointOf, inLadderOrder, nameOf, screen } from './screen.js';
 
@@ -159,7 +159,7 @@ function nextSteps({ actions, holds, explain, members }: ClusterStatusResponse):
 function holdText({ reason, text, waitMs, memberId }: PlanHold, members: readonly LadderMember[]): string {
   const member = members.find(({ id }) => id === memberId);
   if (reason === 'paused') return `${text}; "ctl resume" ends the pause`;
-  if (reason === 'manual' && member?.answers === true) return `${text}: "ctl member promote ${nameOf(member)}"`;
+  if (reason === 'manual' && member?.answers === true) return `${text}: "ctl member promote ${commandWord(member)}"`;
   return waitMs === 0 ? text : `${text} (in ${age(waitMs)})`;
 }
 
