@@ -55,6 +55,7 @@ it('uses the suffix of --discovery-srv-name, and the search list if the name has
   const zone = { '_etcd-server-two._tcp.example.com': records.slice(0, 1), [PLAIN]: records };
   expect(await peersIn([zone], '--discovery-srv-name=two')).toEqual(['http://c.example:2380']);
   expect(await peersIn([{}, zone])).toEqual(URLS);
+  expect(await peersIn([{ [SECURE]: 'ESERVFAIL' }, zone])).toEqual(URLS);
 });
 
 describe('a first start', () => {

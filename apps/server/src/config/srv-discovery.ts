@@ -44,26 +44,29 @@ export function srvFlags(flags: ParsedFlags): SrvConfig | null {
 
 /** The peer URLs of the records. Never rejects. */
 export async function lookUpPeers({ names }: SrvConfig, resolvers = RESOLVERS): Promise<SrvAnswer> {
+  const failures: Record<string, string> = {};
+  const urlsBy = async (resolve: SrvResolver, scheme: 'https' | 'http'): Promise<string[]> => {
+    try {
+      return scheme in failures ? [] : urlsOf(scheme, await inTime(resolve(names[scheme])));
+    } catch (error) {
+      const { code, message } = error as NodeJS.ErrnoException;
+      if (!NO_RECORDS.has(code)) failures[scheme] = `could not look up ${names[scheme]}: ${message}`;
+      return [];
+    }
+  };
   for (const resolve of resolvers) {
-    const failures: Record<string, string> = {};
-    const found = (['https', 'http'] as const).map(async (scheme) => {
-      try {
-        return urlsOf(scheme, await inTime(resolve(names[scheme])));
-      } catch (error) {
-        const { code, message } = error as NodeJS.ErrnoException;
-        if (!NO_RECORDS.has(code)) failures[scheme] = `could not look up ${names[scheme]}: ${message}`;
-        return [];
-      }
-    });
-    const urls = [...new Set((await Promise.all(found)).flat())];
-    if (urls.length > 0 || Object.keys(failures).length > 0) return { urls, failures };
+    const urls = (await Promise.all([urlsBy(resolve, 'https'), urlsBy(resolve, 'http')])).flat();
+    if (urls.length > 0) return { urls: [...new Set(urls)], failures };
   }
-  return { urls: [], failures: {} };
+  return { urls: [], failures };
 }
 
 /** For an answer without URLs. */
 export function whyNoPeers({ names }: SrvConfig, { failures }: SrvAnswer): string {
-  return failures.http ?? failures.https ?? `there are no SRV records ${names.http} or ${names.https}`;
+  const schemes = ['http', 'https'] as const;
+  const empty = schemes.filter((scheme) => failures[scheme] === undefined).map((scheme) => names[scheme]);
+  const none = empty.length === 0 ? [] : [`there are no SRV records ${empty.join(' or ')}`];
+  return [...none, ...schemes.flatMap((scheme) => failures[scheme] ?? [])].join('; ');
 }
 
 function inTime<T>(answer: Promise<T>): Promise<T> {
