@@ -1,8 +1,10 @@
+import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, connect as connectPlainly, createServer as createPlainServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type ConnectionOptions, connect, createServer, type TLSSocket } from 'node:tls';
+import { promisify } from 'node:util';
 import { Authority, type KeyPair, lacks, waitUntil, withChain } from '@understudy/testbed';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { TlsFiles } from '../src/tls/load-tls-files.js';
@@ -121,6 +123,8 @@ describe.skipIf(lacks('openssl'))('certificates of others', () => {
     const { port } = await serve({ crlFile });
     let session: Buffer | undefined;
     const keep = (socket: TLSSocket): unknown => socket.on('session', (ticket) => (session = ticket));
+    expect(await ask(port, withChain(ofTeam, team), {}, keep)).toBe('welcome, bob');
+    expect(await ask(port, withChain(ofTeam, team), { session: session as Buffer })).toBe('welcome, bob');
     expect(await ask(port, alice, {}, keep)).toBe('welcome, alice');
     expect(session).toBeDefined();
     root.revoke([...Array.from({ length: 50_000 }, (_, at) => String(100_000 + at)), 'A1']);
@@ -181,6 +185,31 @@ describe.skipIf(lacks('openssl'))('certificates of others', () => {
         expect(warnings.at(-1)).toMatch(line);
       }
       expect(heard).toBe(before);
+    },
+  );
+
+  it.each([
+    ['TLSv1.2', 7],
+    ['TLSv1.3', 24],
+  ] as const)(
+    'that are refused in %s get nothing after the alert, and no reset if they send on',
+    async (maxVersion, bytes) => {
+      const { port } = await serve({ allowedCommonNames: ['carol'] });
+      const toServer = connectPlainly({ port, host: '127.0.0.1', allowHalfOpen: true });
+      const received: Buffer[] = [];
+      toServer.on('data', (chunk) => received.push(chunk));
+      const proxy = createPlainServer((socket) => {
+        socket.on('error', () => undefined).pipe(toServer, { end: false });
+        toServer.pipe(socket);
+      }).listen(0, '127.0.0.1');
+      opened.push({ stop: () => proxy.close() }, { stop: () => toServer.destroy() });
+      const [ended] = [once(toServer, 'end'), await once(proxy, 'listening')];
+      expect(await ask((proxy.address() as AddressInfo).port, alice, { maxVersion })).toMatch(/alert bad certificate/);
+      await ended;
+      // The header of the last record, which has the length of an alert.
+      expect([...Buffer.concat(received).subarray(-bytes + 1, -bytes + 5)]).toEqual([3, 3, 0, bytes - 5]);
+      // The beginning of a long record. A closed socket would answer the first byte with a reset.
+      for (const byte of [23, 3, 3]) await promisify<Buffer>(toServer.write.bind(toServer))(Buffer.from([byte]));
     },
   );
 

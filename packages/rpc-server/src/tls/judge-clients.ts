@@ -1,5 +1,6 @@
 /** Judges the certificate of each client of a TLS server. One that is refused gets an alert, and a line in the log. */
 import type { X509Certificate } from 'node:crypto';
+import type { EventEmitter } from 'node:events';
 import type { PeerCertificate, Server, TLSSocket } from 'node:tls';
 import { type CertificateFault, type CertificateRules, certificateFault, chainFault } from './certificate-fault.js';
 import type { RefusalLog } from './refusal-log.js';
@@ -15,19 +16,24 @@ export function judgeClients(server: Server, rules: () => CertificateRules, refu
     const secret = trafficSecretIn(line);
     if (secret !== null) secrets.set(socket, secret);
   });
-  server.prependListener('secureConnection', (socket) => {
+  const admits = (socket: TLSSocket): boolean => {
     const secret = secrets.get(socket);
     secrets.delete(socket);
     const now = rules();
     // Null if the connection has closed; an empty object if the client has sent no certificate.
     const certificate: PeerCertificate | null = socket.getPeerCertificate(now.revoked.length > 0);
-    if (certificate === null) return void socket.destroy();
+    if (certificate === null) return false;
     const fault = faultOf(socket, certificate, now);
-    if (fault === null) return;
+    if (fault === null) return true;
     const refusal = { client: clientOf(socket), subject: subjectOf(certificate), reason: shortened(fault.reason) };
     closeWithAlert(socket, fault.alert, secret);
     refusals.log(refusal, 'refused the certificate of a client');
-  });
+    return false;
+  };
+  // A refused connection stays open for a moment, and a listener cannot keep it from the other listeners.
+  const { emit } = server as EventEmitter;
+  server.emit = (event: string | symbol, ...args: unknown[]): boolean =>
+    (event !== 'secureConnection' || admits(args[0] as TLSSocket)) && emit.call(server, event, ...args);
   // Node would close the connection first, without an alert.
   Object.assign(server, { rejectUnauthorized: false });
 }
@@ -49,7 +55,7 @@ function faultOf(socket: TLSSocket, certificate: PeerCertificate, rules: Certifi
     sent ??= sentBy(socket);
     return sent.some((one) => one.equals(raw));
   };
-  return certificateFault({ certificate, isResumed: socket.isSessionReused(), wasSent }, rules);
+  return certificateFault({ certificate, wasSent }, rules);
 }
 
 /** In DER. Only for rare cases: Node answers once for a connection, and never frees the intermediates. */

@@ -15,8 +15,6 @@ export interface Revocation {
 export interface Presented {
   /** With its chain, which Node completes from the trusted authorities. */
   readonly certificate: PeerCertificate;
-  /** A session that is resumed has no intermediates. They were judged when it began, by the same lists. */
-  readonly isResumed: boolean;
   /** Whether this authority came from the other side. */
   wasSent(authority: X509Certificate): boolean;
 }
@@ -37,7 +35,7 @@ export function revocationOf(presented: Presented, { revoked, trusted }: Revocat
     return `${which} is revoked, by the serial number ${found.serialNumber}`;
   }
   // Without authorities of our own, those of the system have signed it.
-  if (presented.isResumed || trusted.length === 0 || isSigned(chain, trusted)) return null;
+  if (trusted.length === 0 || isSigned(chain, trusted)) return null;
   return 'it came with an authority that has the name of another, so its revocation cannot be checked';
 }
 

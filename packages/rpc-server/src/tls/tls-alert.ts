@@ -13,6 +13,8 @@ export type Alert = keyof typeof DESCRIPTIONS;
 
 /** TLS 1.2 has no alert for a missing certificate. */
 const HANDSHAKE_FAILURE = 40;
+/** How long the client has to read the alert. */
+const LINGER_MS = 1000;
 const FATAL = 2;
 const ALERT_RECORD = 21;
 const ENCRYPTED_RECORD = 23;
@@ -30,12 +32,18 @@ export function trafficSecretIn(line: Buffer): Buffer | null {
   return label === 'SERVER_TRAFFIC_SECRET_0' ? Buffer.from(secret, 'hex') : null;
 }
 
-/** Within the event 'secureConnection'. The connection is closed whether the alert can be sent or not. */
+/** In the turn in which the handshake ends. The connection is closed whether the alert can be sent or not. */
 export function closeWithAlert(socket: TLSSocket, alert: Alert, trafficSecret: Buffer | undefined): void {
   const record = recordOf(socket, alert, trafficSecret);
   const { _parent: connection } = socket as { _parent?: Socket | null };
-  if (record !== null) connection?.on('error', () => undefined).write(record);
-  socket.destroy();
+  if (record === null || !connection) return void socket.destroy();
+  // Only this direction ends now. A request that met a closed socket would reset the connection, and hide the alert.
+  connection.on('error', () => undefined).end(record);
+  const linger = setTimeout(() => socket.destroy(), LINGER_MS);
+  socket.on('error', () => socket.destroy());
+  socket.on('end', () => socket.destroy());
+  socket.on('close', () => clearTimeout(linger));
+  socket.resume();
 }
 
 function recordOf(socket: TLSSocket, alert: Alert, secret: Buffer | undefined): Buffer | null {

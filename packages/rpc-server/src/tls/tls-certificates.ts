@@ -3,6 +3,7 @@
  * are read at the start, and again when they change, so that certificates are renewed without a restart. If the new
  * files cannot be used, the old ones stay in use.
  */
+import { constants } from 'node:crypto';
 import {
   checkServerIdentity,
   type PeerCertificate,
@@ -139,7 +140,7 @@ export class TlsCertificates {
   /** The allowed names are those of clients: only between members, which are both, do they hold for a server too. */
   readonly #checkServer = (host: string, certificate: PeerCertificate): Error | undefined => {
     // The other side is one of our servers, and those send all the authorities of their chain.
-    const presented = { certificate, isResumed: false, wasSent: () => true };
+    const presented = { certificate, wasSent: () => true };
     const fault = certificateFault(presented, this.#rules(this.#prefix === 'peer-' ? this.files : {}));
     if (fault !== null) return new Error(`refused the certificate of ${host}: ${fault.reason}`);
     return isForHost(certificate, host) ? undefined : checkServerIdentity(host, certificate);
@@ -158,6 +159,8 @@ export class TlsCertificates {
       ...(ca === null ? {} : { ca }),
       minVersion,
       ...(maxVersion === undefined ? {} : { maxVersion }),
+      // A session that is resumed has no intermediates to look for in the lists.
+      ...(this.#revoked.value.length === 0 ? {} : { secureOptions: constants.SSL_OP_NO_TICKET }),
       ...(this.files.ciphers === '' ? {} : { ciphers: this.files.ciphers }),
     };
   }
@@ -186,7 +189,6 @@ export class TlsCertificates {
     try {
       if (!files.refresh()) return;
       for (const server of this.#servers) {
-        // This also ends the sessions that could be resumed, of which the chain is not kept.
         server.setSecureContext(this.#context());
         this.#trustIntermediates(server);
       }
