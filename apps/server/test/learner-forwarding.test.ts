@@ -119,15 +119,23 @@ describe('a learner that the automation made', { timeout: 90_000 }, () => {
     const flags = [
       `--initial-cluster=${founders.map(({ name, peerUrl }) => `${name}=${peerUrl}`)}`,
       `--policy=${QUICK_POLICY} activeSize=3 failoverAfter=1s`,
+      `--learner-bytes-per-second=${1024 * 1024}`,
     ];
     await Promise.all(founders.map(async (founder) => (await founder.start(...flags)).server.joined));
     const id = old.server.memberId;
-    await machines.start('n4', `--join=${first.clientUrl}`);
     await old.stop();
     const direct = clientOf(first);
+    await waitUntil('there is a leader', () => direct.put('first', ''));
+    for (let key = 0; key < 5; key += 1) await direct.put(`big${key}`, 'x'.repeat(1_000_000));
+    await machines.start('n4', `--join=${first.clientUrl}`);
     const isSwapped = async () => (await direct.cluster.memberList()).members.some((m) => m.id === id && m.isLearner);
     await waitUntil('it is swapped out', isSwapped);
+    const missed = (await direct.maintenance.status(first.clientUrl)).raftIndex;
     await old.start(...flags);
+    const atOld = clientOf(old);
+    await waitUntil('it knows the leader', async () => (await atOld.maintenance.status(old.clientUrl)).leader !== 0);
+    await waitUntil('it forwards', async () => (await atOld.put('early', '', { timeoutMs: 1000 })) !== undefined);
+    expect((await atOld.maintenance.status(old.clientUrl)).raftAppliedIndex).toBeLessThan(missed);
     await waitUntil('it is ready', () => isReady(old));
     await expectServesAllDoors(old);
     await direct.call(LadderService.methods.pause, {});

@@ -5,7 +5,7 @@ import { request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Client } from '@understudy/client';
-import { KVService, PutRequest } from '@understudy/protocol';
+import { KVService, LadderService, PutRequest } from '@understudy/protocol';
 import { Authority, freePorts, type KeyPair, lacks, waitUntil } from '@understudy/testbed';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { unaryCall } from '../../../packages/rpc-server/test/raw-http2.js';
@@ -90,7 +90,7 @@ describe.skipIf(lacks('openssl'))('a standby with TLS for clients and peers', { 
     session.destroy();
   });
 
-  // The last one: it leaves authentication on.
+  // It leaves authentication on.
   it('gives no client the rights of its own certificate, and forwards tokens', async () => {
     const direct = new Client({ endpoints: [memberUrl], tls: tls() });
     await direct.auth.userAdd('root', { password: 'secret' });
@@ -115,5 +115,24 @@ describe.skipIf(lacks('openssl'))('a standby with TLS for clients and peers', { 
     await known.put('by', 'a token');
     expect((await direct.get('by')).kv?.text()).toBe('a token');
     await Promise.all([direct.close(), through.close(), known.close()]);
+  });
+
+  it('as a learner, serves each client with the rights of its own certificate or token', async () => {
+    const direct = new Client({ endpoints: [memberUrl], tls: tls() });
+    const fields = [{ name: 'activeSize', value: '3' }];
+    await direct.call(LadderService.methods.policySet, { fields, reset: [], version: 0 });
+    await waitUntil('it is ready', async () => (await ask(`${standbyUrl}/readyz`)).status === 200);
+    const bob = authority.sign('bob');
+    const asBob = { ...tls(), cert: readFileSync(bob.certFile), key: readFileSync(bob.keyFile) };
+    const clients = [{ tls: tls() }, { tls: asBob, auth: { user: 'root', password: 'secret' } }, { tls: asBob }].map(
+      (who) => new Client({ endpoints: [standbyUrl], ...who }, { excludeLearners: false }),
+    );
+    const puts = await Promise.allSettled(clients.map((client) => client.put('at', 'a learner')));
+    expect(puts).toMatchObject([
+      { status: 'fulfilled' },
+      { status: 'fulfilled' },
+      { reason: { code: 'PERMISSION_DENIED' } },
+    ]);
+    await Promise.all([direct, ...clients].map((client) => client.close()));
   });
 });

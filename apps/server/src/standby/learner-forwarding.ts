@@ -14,6 +14,7 @@ import type { OpenMember } from '../start/open-member.js';
 import { searchCluster } from './cluster-search.js';
 import type { ClusterSource, ForwardingPort } from './forwarding-port.js';
 import { SIGN_OF_LIFE_MS } from './silent-members.js';
+import type { Find } from './standby-loop.js';
 import { VoterConnection } from './voter-connection.js';
 
 export interface LearnerForwardingDeps extends Pick<OpenMember, 'files'> {
@@ -31,10 +32,11 @@ const OF_THIS_MEMBER: ReadonlySet<string> = new Set([hash.path, hashKV.path, mov
 export class LearnerForwarding implements CallForwarder, ClusterSource {
   readonly #member: Member;
   readonly #port: ForwardingPort;
+  readonly #search: Find;
   readonly #connections = new Set<VoterConnection>();
   /** By client URL, on the clock of `performance.now()`. */
   readonly #failedAtMs = new Map<string, number>();
-  /** What others report. It counts until the member's own state has this member. */
+  /** What others report. It counts until the member's own state is as new. */
   #reported: ClusterReport | null;
   /** Set while the others are asked, after a restart. */
   #asking: Promise<void> | null = null;
@@ -43,25 +45,32 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
     const { node, state, config } = member;
     this.#member = member;
     this.#port = deps.clientPort;
+    this.#search = searchCluster(deps.peerPort.dial);
     this.#reported = this.#port.cluster;
     this.#port.follow(config, this);
     node.on('leader-change', () => this.#leaderChanged());
+    node.on('tick', (lateMs) => {
+      if (lateMs > config.electionTimeoutMs) this.#askWhetherSwappedOut();
+    });
     state.on('members', () => {
       if (this.#isLeaving) this.#port.forwardNewConnections();
     });
-    if (this.#record === undefined && this.#reportedSelf === undefined) void this.#askOthers(deps);
+    if (this.#record === undefined && this.#reportedSelf === undefined) void this.#askWhoAdded(deps);
+    else this.#askWhetherSwappedOut();
   }
 
   get cluster(): ClusterReport | null {
     const { clusterId, state, node, id } = this.#member;
     const reported = this.#reported;
-    if (this.#record !== undefined || hasLeft(id, state)) return clusterReport(clusterId, state, node.leader);
+    const isKnown = this.#record !== undefined || hasLeft(id, state);
+    if (isKnown && !this.#isBehindReport) return clusterReport(clusterId, state, node.leader);
     return reported === null || node.leader === 0 ? reported : { ...reported, leaderId: formatId(node.leader) };
   }
 
   get forwards(): boolean {
     const record = this.#record;
-    if (record !== undefined) return this.#member.isLearner && isMadeByAutomation(record);
+    if (record !== undefined && this.#member.isLearner) return isMadeByAutomation(record);
+    if (record !== undefined) return this.#isBehindReport && this.#reportedSelf?.isLearner === true;
     if (hasLeft(this.#member.id, this.#member.state)) return this.#isLeaving;
     const self = this.#reportedSelf;
     return self?.isLearner === true && self.registration !== '';
@@ -69,7 +78,8 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
 
   /** Once it votes, the connections that are still forwarded may lead back to it: it may be the only member. */
   get shunnedUrls(): readonly string[] {
-    return this.#record !== undefined && !this.#member.isLearner ? [] : this.#member.config.advertiseClientUrls;
+    const votes = this.#record !== undefined && !this.#member.isLearner && !this.forwards;
+    return votes ? [] : this.#member.config.advertiseClientUrls;
   }
 
   takes(method: MethodDescriptor, request: object, call: Call): boolean {
@@ -108,6 +118,10 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
     return this.#reported?.members.find(({ id }) => id === formatId(this.#member.id));
   }
 
+  get #isBehindReport(): boolean {
+    return this.#reported !== null && this.#reported.appliedIndex > this.#member.state.applied.index;
+  }
+
   get #isLeaving(): boolean {
     const { id, state, config } = this.#member;
     return hasLeft(id, state) && config.onRemoval === 'standby';
@@ -131,20 +145,33 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
     if (this.#member.node.leader === 0) return;
     const [leaderUrl] = this.#port.targets();
     this.#failedAtMs.clear();
+    this.#askWhetherSwappedOut();
     this.#port.leaderChanged();
     for (const open of this.#connections) if (open.url !== leaderUrl) open.closeIfSilent(SIGN_OF_LIFE_MS);
   }
 
   /** A learner that restarts before it has its own record does not know who has added it, nor where clients go. */
-  async #askOthers({ files, peerPort }: LearnerForwardingDeps): Promise<void> {
-    const { id, clusterId } = this.#member;
+  async #askWhoAdded({ files }: LearnerForwardingDeps): Promise<void> {
     const known = await readKnownMembers(files.folder, files.disk).catch(() => null);
-    const others = known?.members.filter((member) => member.id !== id) ?? [];
+    const others = known?.members.filter(({ id }) => id !== this.#member.id) ?? [];
     if (others.length === 0 || this.#record !== undefined) return;
-    this.#asking = searchCluster(peerPort.dial)(others.flatMap(({ peerUrls }) => peerUrls)).then((reports) => {
-      const ours = reports.filter((report) => report.clusterId === formatId(clusterId));
-      this.#reported = ours.sort((a, b) => b.appliedIndex - a.appliedIndex)[0] ?? null;
+    this.#asking = this.#ask(others).then(() => {
       this.#asking = null;
     });
+  }
+
+  /** A voter is swapped out while it is silent. Its log tells it so only after everything else that it has missed. */
+  #askWhetherSwappedOut(): void {
+    const { node, state, id, isLearner } = this.#member;
+    if (node.leader === 0 || node.isLeader || isLearner || this.#record === undefined) return;
+    const leader = state.members.get(node.leader);
+    void this.#ask(leader === undefined ? state.members.list().filter((other) => other.id !== id) : [leader]);
+  }
+
+  async #ask(members: readonly { readonly peerUrls: readonly string[] }[]): Promise<void> {
+    for (const report of await this.#search(members.flatMap(({ peerUrls }) => peerUrls))) {
+      const isNewer = report.appliedIndex >= (this.#reported?.appliedIndex ?? 0);
+      if (isNewer && report.clusterId === formatId(this.#member.clusterId)) this.#reported = report;
+    }
   }
 }
