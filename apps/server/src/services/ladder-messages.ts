@@ -44,7 +44,10 @@ export function memberMessage(view: ClusterView, member: MemberView, record: Mem
     maxProtocol: protocol?.max ?? 0,
     pinned: member.pinned,
     fault: member.fault ?? '',
-    alarms: view.alarms.filter(({ memberId }) => memberId === member.id).map(({ alarm }) => alarm),
+    alarms: view.alarms
+      .filter(({ memberId }) => memberId === member.id)
+      .map(({ alarm }) => alarm)
+      .join(),
   });
 }
 

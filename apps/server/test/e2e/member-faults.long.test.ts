@@ -43,7 +43,7 @@ const text = async ({ clientUrl }: TestMember, path: string) => (await fetch(`${
 function alarmed({ name }: TestMember, alarm: string) {
   return seen(`${name} has the alarm ${alarm}`, async () => {
     const status = await ladderStatus(client);
-    return status.members.some((member) => member.name === name && member.alarms.includes(alarm)) && status;
+    return status.members.some((member) => member.name === name && member.alarms?.includes(alarm)) && status;
   });
 }
 

@@ -442,9 +442,9 @@ export interface LadderMember {
   /** an operator made it a voter: it is never removed as surplus */
   pinned: boolean;
   /** why it is down although its process answers; empty: it has none */
-  fault: string;
-  /** of the automation, raised for this member */
-  alarms: string[];
+  fault?: string | undefined;
+  /** of the automation, raised for this member; separated by commas */
+  alarms?: string | undefined;
 }
 
 export function sizeLadderMember(m: LadderMember): number {
@@ -477,8 +477,8 @@ export function sizeLadderMember(m: LadderMember): number {
   if (m.maxProtocol !== 0) n += 2 + sizeOfUint64(m.maxProtocol);
   for (const item of m.promotionTriggers) n += 2 + sizeOfString(item);
   if (m.pinned) n += 3;
-  if (m.fault !== '') n += 2 + sizeOfString(m.fault);
-  for (const item of m.alarms) n += 2 + sizeOfString(item);
+  if (m.fault !== undefined) n += 2 + sizeOfString(m.fault);
+  if (m.alarms !== undefined) n += 2 + sizeOfString(m.alarms);
   return n;
 }
 
@@ -595,13 +595,13 @@ export function writeLadderMember(m: LadderMember, w: WireWriter): void {
     w.varint32(224);
     w.bool(m.pinned);
   }
-  if (m.fault !== '') {
+  if (m.fault !== undefined) {
     w.varint32(234);
     w.string(m.fault);
   }
-  for (const item of m.alarms) {
+  if (m.alarms !== undefined) {
     w.varint32(242);
-    w.string(item);
+    w.string(m.alarms);
   }
 }
 
@@ -634,8 +634,8 @@ export function readLadderMember(r: WireReader, end: number): LadderMember {
   let maxProtocol: number = 0;
   const promotionTriggers: string[] = [];
   let pinned: boolean = false;
-  let fault: string = '';
-  const alarms: string[] = [];
+  let fault: string | undefined = undefined;
+  let alarms: string | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -728,7 +728,7 @@ export function readLadderMember(r: WireReader, end: number): LadderMember {
         fault = r.string(end);
         break;
       case 242:
-        alarms.push(r.string(end));
+        alarms = r.string(end);
         break;
       default:
         r.unexpected(tag, end, 'understudy.v1.LadderMember', LadderMember.fields);
@@ -800,8 +800,8 @@ export const LadderMember: MessageType<LadderMember> = {
     describeField(26, 'max_protocol', 'maxProtocol', 'maxProtocol', 'uint64'),
     describeField(27, 'promotion_triggers', 'promotionTriggers', 'promotionTriggers', 'string', { repeated: true }),
     describeField(28, 'pinned', 'pinned', 'pinned', 'bool'),
-    describeField(29, 'fault', 'fault', 'fault', 'string'),
-    describeField(30, 'alarms', 'alarms', 'alarms', 'string', { repeated: true }),
+    describeField(29, 'fault', 'fault', 'fault', 'string', { oneof: '_fault' }),
+    describeField(30, 'alarms', 'alarms', 'alarms', 'string', { oneof: '_alarms' }),
   ],
   create(init?: Partial<LadderMember>): LadderMember {
     return {
@@ -833,8 +833,8 @@ export const LadderMember: MessageType<LadderMember> = {
       maxProtocol: init?.maxProtocol ?? 0,
       promotionTriggers: init?.promotionTriggers ?? [],
       pinned: init?.pinned ?? false,
-      fault: init?.fault ?? '',
-      alarms: init?.alarms ?? [],
+      fault: init?.fault,
+      alarms: init?.alarms,
     };
   },
   sizeOf: sizeLadderMember,
