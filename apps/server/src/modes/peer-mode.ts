@@ -116,19 +116,7 @@ export class PeerMode implements Mode {
       services.stop();
       throw error;
     }
-    const [{ dial }, { dialTls }] = [peerPort, clientPort];
-    this.#isolation = new IsolationWatch(
-      {
-        ...{
-          member: this.member,
-          logger,
-          find: searchCluster(dial, dialTls === undefined ? dial : { ...dial, tls: dialTls }),
-        },
-        isLeaving: () => this.#leaving,
-        onUnused: (cluster) => this.#setAside(cluster, `the other machines are cluster ${cluster.clusterId}`),
-      },
-      this.#config,
-    );
+    this.#isolation = this.#watchIsolation();
     if (rejectionByState(id, this.member.life, state) === 'leaving') this.rejected('leaving');
     if (this.#leaving) return;
     clientPort.open(services.backend, services.probes);
@@ -138,6 +126,22 @@ export class PeerMode implements Mode {
     logger.info({ id: formatId(id), cluster: formatId(clusterId), client }, 'serving');
     state.on('damage', (damage) => this.#openAgain(damage));
     if (state.damage !== null) this.#openAgain(state.damage);
+  }
+
+  #watchIsolation(): IsolationWatch {
+    const { logger, peerPort, clientPort } = this.#deps;
+    const { dial } = peerPort;
+    const { dialTls } = clientPort;
+    return new IsolationWatch(
+      {
+        member: this.member,
+        logger,
+        find: searchCluster(dial, dialTls === undefined ? dial : { ...dial, tls: dialTls }),
+        isLeaving: () => this.#leaving,
+        onUnused: (cluster) => this.#setAside(cluster, `the other machines are cluster ${cluster.clusterId}`),
+      },
+      this.#config,
+    );
   }
 
   #openAgain(damage: string): void {

@@ -26,7 +26,7 @@ export function explainOther(own: OwnCluster, report: ClusterReport, role: 'memb
   const advice = role === 'member' ? CHOICE_ADVICE : JOIN_ADVICE;
   switch (relationTo(own, report)) {
     case 'recovered':
-      return `the members that answer were recovered from cluster ${own.clusterId} as cluster ${report.clusterId}, without this machine; ${JOIN_ADVICE}`;
+      return `the members that answer are cluster ${report.clusterId}, which was recovered from cluster ${own.clusterId} without this machine; ${JOIN_ADVICE}`;
     case 'other-founding':
       return `cluster ${own.clusterId} was founded or restored twice, and the members that answer have another store than this machine knows; ${advice}`;
     default:

@@ -81,7 +81,9 @@ export class IsolationWatch {
       member.meet(unlisting.sort((one, other) => other.appliedIndex - one.appliedIndex).flatMap(contactsIn));
       return;
     }
-    const working = others.find(({ leaderId }) => leaderId !== '');
+    // The transport says why it cannot connect to that leader.
+    if (ours.some(hasLeader)) return;
+    const working = others.find(hasLeader);
     if (working !== undefined && this.#config.join.length > 0 && this.#hasOnlyFirstEntries) onUnused(working);
     else for (const other of others) this.#say('error', explainOther(own, other, 'member'));
     if (others.length === 0 && this.#looks >= PATIENT_SEARCHES) this.#say('warn', NOBODY_LEADS);
@@ -98,6 +100,10 @@ export class IsolationWatch {
     this.#said.add(text);
     this.#deps.logger[level](text);
   }
+}
+
+function hasLeader({ leaderId }: ClusterReport): boolean {
+  return leaderId !== '';
 }
 
 const NOBODY_LEADS =

@@ -1,9 +1,11 @@
 // Machines lose their disks and start again. No empty store may serve under the identity of a cluster that had data.
 import { readdir, rm } from 'node:fs/promises';
+import { createServer } from 'node:http';
 import { recoverSurvivor } from '@understudy/data-dir';
 import { type ClusterReport, formatId } from '@understudy/state-machine';
 import { TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
 import { afterEach, describe, expect, it } from 'vitest';
+import { memoryHeaders } from '../../src/peers/cluster-memory.js';
 import { equalMachines } from './equal-machines.js';
 import { LadderView } from './ladder-view.js';
 
@@ -91,6 +93,26 @@ describe('with --bootstrap-expect', { timeout: 240_000 }, () => {
       await waitUntil('it remembers the cluster', async () => (await memoryOf(machine)) === clusterId, PATIENCE_MS);
     }
     for (const { dataDir } of machines) expect(await readdir(dataDir)).toContain('standby.json');
+  });
+
+  it('a founder that is wiped after it has answered is replaced, and the others found the cluster', async () => {
+    const machines = await equalThree(3);
+    const [first, second, wiped] = machines.sort((one, other) => (one.peerUrl < other.peerUrl ? -1 : 1));
+    start(second, wiped);
+    for (const machine of [second, wiped])
+      await waitUntil('it answers', async () => (await memoryOf(machine)) === 'none');
+    const founder = (await fetch(wiped.peerUrl)).headers.get('understudy-founder') ?? '';
+    await wipe(wiped);
+    // Stands in for the machine that answers, and never hears of the cluster.
+    const headers = memoryHeaders({ kind: 'none', registration: founder });
+    const answering = createServer((_, response) => response.writeHead(404, headers).end());
+    answering.listen(Number(new URL(wiped.peerUrl).port), '127.0.0.1');
+    start(first);
+    await put(first).finally(() => answering.close().closeAllConnections());
+    const seat = (await reportOf(first)).members.find(({ registration }) => registration === founder);
+    start(wiped);
+    await new LadderView(cluster).voters(['m1', 'm2', 'm3'], PATIENCE_MS);
+    expect((await reportOf(first)).members.map(({ id }) => id)).not.toContain(seat?.id ?? expect.unreachable());
   });
 
   it('the only founder, back first and empty, waits for the others and gets the keys from them', async () => {
