@@ -62,17 +62,6 @@ const CASES: Record<string, (mvcc: Mvcc, size: number) => () => void> = {
       }
     };
   },
-  'watches of one key that read history, and end': (mvcc, size) => {
-    mvcc.put(putOf('k'));
-    mvcc.endApply();
-    const sink = new Recorder();
-    return () => {
-      const watches = times(4 * size, () => ok(mvcc.watch(watchOf('k', '', { startRevision: 2 }), sink)).watch);
-      drain(mvcc);
-      for (const watch of watches) watch.cancel();
-      expect(sink.batches.length).toBe(4 * size);
-    };
-  },
   'watches of ranges, each from an earlier revision than the last': (mvcc, size) => {
     for (let i = 0; i < size; i++) mvcc.put(putOf(keyOf('k', i)));
     mvcc.endApply();

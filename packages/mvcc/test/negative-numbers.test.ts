@@ -1,7 +1,7 @@
 /** A limit or a revision below zero means none, on every path of a read. */
 import { expect, test } from 'vitest';
 import { SortOrder } from '../src/index.js';
-import { fresh, ok, opRange, putOf, rangeOf } from './harness.js';
+import { fresh, ok, opRange, putOf, rangeOf, text } from './harness.js';
 
 test.each([
   { limit: -1 },
@@ -10,7 +10,7 @@ test.each([
   { revision: -1 },
 ])('%j', async (numbers) => {
   const { mvcc } = await fresh();
-  for (const key of 'abc') mvcc.put(putOf(key));
+  for (const key of '0abc') mvcc.put(putOf(key));
   const txn = { compare: [], success: [opRange('a', 'z', numbers)], failure: [] };
   const lists = [
     ok(mvcc.range(rangeOf('a', 'z', numbers))).kvs,
@@ -18,5 +18,6 @@ test.each([
     ok(mvcc.txn(txn)).responses[0]?.responseRange?.kvs,
     ok(mvcc.openTxn(txn)).responses[0]?.range?.next(10, 1000),
   ];
-  expect(lists.map((kvs) => kvs?.length)).toEqual([3, 3, 3, 3]);
+  const expected = 'sortOrder' in numbers ? 'c,b,a' : 'a,b,c';
+  for (const kvs of lists) expect(kvs?.map(({ key }) => text(key)).join()).toBe(expected);
 });
