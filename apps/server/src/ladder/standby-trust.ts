@@ -95,6 +95,6 @@ export function explainDistrust({ registration }: StandbyReportRecord, evidence:
   return `users are on, and ${WHAT_IS_MISSING[missing]}; give all machines one secret, or run "ctl standby approve ${registration}" as root`;
 }
 
-export function identityOf({ registration, peerUrls }: StandbyReportRecord): string {
+function identityOf({ registration, peerUrls }: StandbyReportRecord): string {
   return JSON.stringify([registration, ...[...peerUrls].sort()]);
 }
