@@ -40,6 +40,17 @@ describe('a stream', () => {
     for (const id of [2, 4]) expect(admit(suspicious, hello(id, 99))).toEqual({ ok: false, reason: 'rolled-back' });
   });
 
+  it('from a member that has never started is refused while users are on, unless this one is as new', () => {
+    const guarded = host({ usersOn: true });
+    const forget = (id: number): void =>
+      (guarded.state.members as MemberTable).put(newMemberRecord({ id, peerUrls: [`http://m${id}:1`] }));
+    forget(2);
+    expect(admit(guarded, hello(2, 0))).toEqual({ ok: false, reason: 'busy' });
+    // As after a restore.
+    forget(1);
+    expect(admit(guarded, hello(2, 0))).toEqual({ ok: true });
+  });
+
   it('is refused with `removed` only by members that stay and have the removal on disk', () => {
     const busy = { ok: false, reason: 'busy' };
     expect(admit(host({ configIndex: 9 }), hello(3, 0))).toEqual(busy);

@@ -48,6 +48,8 @@ export function admit(host: Host, hello: PeerHello): Verdict {
  */
 function mustBeDialled(hello: PeerHello, host: Host): boolean {
   if (host.usersOn !== true || hello.dialledBy === 'us' || hello.stream === 'snapshot') return false;
+  // Restored members have users, and none has started: if all of them waited to be the caller, no stream would open.
+  if (host.state.members.get(host.plan.memberId)?.directoryId === '') return false;
   const isCurrent = host.leader === host.plan.memberId || !isAhead(hello, host);
   return isCurrent && host.state.members.get(hello.memberId)?.directoryId === '';
 }

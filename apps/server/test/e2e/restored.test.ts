@@ -1,4 +1,4 @@
-// Restores that a cluster of several machines must not be started from.
+// Restores of a cluster of several machines: those that it must not be started from, and one with users.
 import { createReadStream } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -7,6 +7,8 @@ import { restoreSnapshot } from '@understudy/data-dir';
 import { TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startLoneServer } from '../lone-server.js';
+
+const ROOT = { user: 'root', password: 'secret' };
 
 let cluster: TestCluster;
 
@@ -18,7 +20,12 @@ beforeAll(async () => {
     await client.put(file, '');
     await writeFile(join(cluster.directory, file), client.maintenance.snapshot({ endpoint: source.clientUrl }));
   }
+  await client.auth.userAdd(ROOT.user, { password: ROOT.password });
+  await client.auth.userGrantRole(ROOT.user, 'root');
+  await client.auth.enable();
   await client.close();
+  await using root = new Client({ endpoints: client.endpoints, auth: ROOT });
+  await writeFile(join(cluster.directory, 'users.db'), root.maintenance.snapshot());
   await source.end();
 }, 60_000);
 afterAll(() => cluster.stop());
@@ -50,4 +57,17 @@ it('a cluster of one that was restored for another address is refused with flags
   machine.process.start();
   expect(await machine.process.exited()).toMatchObject({ code: 1 });
   expect(machine.process.output).toContain('was restored as a cluster of one');
+});
+
+it('members that were restored with users on form a cluster', { timeout: 60_000 }, async () => {
+  const restored = await TestCluster.prepare({ voters: 3 });
+  try {
+    for (const member of restored.members) await restore('users.db', member, restored.members);
+    for (const { process } of restored.members) process.start();
+    await Promise.all(restored.members.map(({ process, clientUrl }) => process.answers(`${clientUrl}/health`)));
+    await using client = new Client({ endpoints: restored.endpoints, auth: ROOT });
+    expect((await client.auth.status()).enabled).toBe(true);
+  } finally {
+    await restored.stop();
+  }
 });
