@@ -70,6 +70,18 @@ describe.skipIf(lacks('openssl'))('certificates of others', () => {
     });
   }
 
+  it('end a connection that renegotiates, since its certificate is judged only once', async () => {
+    const { port } = await serve({});
+    const files = { cert: readFileSync(alice.certFile), key: readFileSync(alice.keyFile) };
+    const socket = connect({ host: '127.0.0.1', port, rejectUnauthorized: false, maxVersion: 'TLSv1.2', ...files });
+    const received: string[] = [];
+    socket.on('data', (chunk) => received.push(String(chunk))).on('error', () => undefined);
+    await once(socket, 'secureConnect');
+    socket.renegotiate({}, () => socket.write('hello'));
+    await new Promise((resolve) => socket.on('close', resolve));
+    expect(received).toEqual([]);
+  });
+
   const answer = async (rules: Partial<TlsFiles>, pair: KeyPair): Promise<string> =>
     ask((await serve(rules)).port, pair);
   const both = (): string => withChain({ certFile: root.caFile, keyFile: '' }, team).certFile;

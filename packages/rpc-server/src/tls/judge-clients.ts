@@ -24,7 +24,11 @@ export function judgeClients(server: Server, rules: () => CertificateRules, refu
     const certificate: PeerCertificate | null = socket.getPeerCertificate(now.revoked.length > 0);
     if (certificate === null) return false;
     const fault = faultOf(socket, certificate, now);
-    if (fault === null) return true;
+    if (fault === null) {
+      // A renegotiation of TLS 1.2 may bring another certificate, which Node would not judge. Go has none either.
+      socket.on('secure', () => socket.destroy());
+      return true;
+    }
     const refusal = { client: clientOf(socket), subject: subjectOf(certificate), reason: shortened(fault.reason) };
     closeWithAlert(socket, fault.alert, secret);
     refusals.log(refusal, 'refused the certificate of a client');
