@@ -30,7 +30,7 @@ function leaderOf(...protocols: Protocol[]) {
     members.put(newMemberRecord({ id, name: `n${id}`, peerUrls: [`http://n${id}`], protocol }));
   for (const [at, protocol] of protocols.entries()) publish(at + 1, protocol);
   const state = {
-    ...{ members, ladder, applied: { term: 2 } },
+    ...{ members, ladder, mvcc: { lessor: { hadCheckpoint: false } }, applied: { term: 2 } },
     get version(): number {
       return Reflect.get(ReplicatedState.prototype, 'version', this);
     },
@@ -57,9 +57,15 @@ it('a cluster has the version of the oldest release that a member runs or may go
   const versionOf = (...protocols: Protocol[]): number => leaderOf(...protocols).state.version;
   expect(versionOf(upgraded(), FIRST_RELEASE)).toBe(1);
   expect(versionOf(upgraded(), upgraded({ min: 1 }))).toBe(1);
-  expect(versionOf(upgraded(), null)).toBe(1);
+  expect(versionOf(upgraded(), null)).toBe(2);
   expect(versionOf(upgraded(), SECOND_RELEASE)).toBe(2);
   expect(versionOf(upgraded({ min: 3 }))).toBe(2);
+});
+
+it('a state with a checkpoint of a lease has version 2, so that a renewal clears it', () => {
+  const { state, member } = leaderOf(upgraded(), upgraded({ min: 1 }));
+  state.mvcc.lessor.hadCheckpoint = true;
+  expect(member.supports(commands.checkpointLeases)).toBe(true);
 });
 
 it('no command that is newer than the cluster reaches the log', async () => {
@@ -75,7 +81,7 @@ it('no command that is newer than the cluster reaches the log', async () => {
 it('a cluster that was founded with this release is raised as soon as all have started', async () => {
   const { state, raiser, publish } = leaderOf(upgraded({ sinceMs: 0 }), null);
   raiser.check();
-  expect(raiser.explain()).toEqual(['the cluster has version 1, not yet 3: the member at http://n2 has not started']);
+  expect(raiser.explain()).toEqual(['the cluster has version 2, not yet 3: the member at http://n2 has not started']);
   publish(2, upgraded({ sinceMs: 0 }));
   raiser.check();
   expect([state.version, raiser.explain()]).toEqual([3, []]);

@@ -64,6 +64,8 @@ export interface LeaseListener {
 }
 
 export class LeaseTable {
+  /** A checkpoint was loaded or applied since the state was opened. */
+  hadCheckpoint = false;
   private readonly leases = new Map<bigint, Lease>();
   /** Leases that the next flush writes or deletes, with the checksums of their stored records. */
   private readonly changed = new Map<bigint, number | null>();
@@ -113,6 +115,7 @@ export class LeaseTable {
   checkpoint(lease: Lease, remainingTtl: number): void {
     lease.remainingTtl = Math.max(0, Math.trunc(remainingTtl) || 0);
     lease.checkpointPending = false;
+    this.hadCheckpoint = true;
     this.markChanged(lease);
     this.listener?.checkpointed(lease);
   }
@@ -121,6 +124,7 @@ export class LeaseTable {
   restore(record: LeaseRecord, checksum: number): void {
     const lease = new Lease(record.id, record.ttl, record.remainingTtl);
     lease.stored = checksum;
+    this.hadCheckpoint ||= record.remainingTtl > 0;
     this.leases.set(lease.id, lease);
   }
 

@@ -46,6 +46,11 @@ export class Lessor {
     leases.listener = this;
   }
 
+  /** True if a checkpoint was loaded or applied since the state was opened. */
+  get hadCheckpoint(): boolean {
+    return this.leases.hadCheckpoint;
+  }
+
   /**
    * Call it on every member, at least four times a second, with the time that has passed while leases could be renewed.
    * `promote` then takes the time since a checkpoint into account.

@@ -157,7 +157,8 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
 
   /** The version of the cluster, which says what members may propose, send and store. */
   get version(): number {
-    return this.ladder.version || impliedVersion(this.members.list());
+    // A stored checkpoint is of version 2, and a renewal must be able to clear it.
+    return this.ladder.version || (this.mvcc.lessor.hadCheckpoint ? 2 : impliedVersion(this.members.list()));
   }
 
   get durable(): SnapshotMeta {
@@ -239,7 +240,12 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
   async defragment(): Promise<void> {
     while (!this.#closed && this.#isCompacting) await nextTurn();
     await new Promise<void>((resolve, reject) => {
-      this.flush((error) => (error === null ? resolve() : reject(error)));
+      this.flush((error) => {
+        if (error === null) return resolve();
+        // The outcome is unknown, whoever has asked for the flush.
+        this.#failed(error);
+        reject(error);
+      });
     });
     const { store, mvcc } = this.#database;
     for (const range of mvcc.recordRanges(DEFRAGMENT_PIECES)) await reclaimSpace(store, range);

@@ -20,11 +20,10 @@ export function versionsOf({ protocol }: MemberRecord): MemberVersions | null {
 }
 
 /**
- * The version of a cluster that has not stored one: that of the oldest release that a member runs or may go back to. A
- * founder that has not started yet may be of any release.
+ * The version of a cluster that has not stored one: that of the oldest release that a member runs or may go back to.
  */
 export function impliedVersion(members: readonly MemberRecord[]): number {
-  const oldest = members.flatMap((member) => versionsOf(member)?.min ?? (member.addedAtMs === 0 ? 1 : []));
+  const oldest = members.flatMap((member) => versionsOf(member)?.min ?? []);
   return oldest.length === 0 ? 1 : Math.min(2, ...oldest);
 }
 
