@@ -3,8 +3,7 @@
  * computed from counts: members with the same keys, versions and leases get the same numbers, and whatever is removed
  * makes room at once. The figures are upper bounds, which `memory-use.long.test.ts` measures.
  */
-import { endOf, keyOf } from './key-bytes.js';
-import { KeyCursor } from './key-cursor.js';
+import { keyOf } from './key-bytes.js';
 import { deletedKeys, keysInSpan } from './keys-concerned.js';
 import type { KvState } from './kv-state.js';
 import { shortVersions } from './page-histories.js';
@@ -68,7 +67,7 @@ interface Results {
   bytes: number;
 }
 
-/** The records of a range are taken to be as large as so many of its first ones. */
+/** The records of a range are taken to be as large as so many of them, at even distances. */
 const sampledKeys = 8;
 
 export function memoryOfResponse(state: KvState, request: TxnRequest): Memory {
@@ -93,13 +92,13 @@ function resultsOfOps(state: KvState, ops: readonly RequestOp[], puts: Results):
       if (requestPut.prevKv) add(results, 1, state.index.get(keyOf(requestPut.key))?.size ?? 0);
     } else if (requestDeleteRange?.prevKv === true) {
       const count = keysInSpan(state, requestDeleteRange);
-      add(results, count, count * meanRecordBytes(state, requestDeleteRange));
+      add(results, count, recordBytes(state, requestDeleteRange, count));
     } else if (requestRange !== undefined && !requestRange.countOnly) {
       const { rangeEnd, revision, limit, keysOnly } = requestRange;
       const others = rangeEnd.length === 0 ? 0 : puts.count + (revision > 0 ? deletedKeys(state) : 0);
       const count = Math.min(keysInSpan(state, requestRange) + others, limit > 0 ? limit : Number.POSITIVE_INFINITY);
       const putBytes = rangeEnd.length === 0 ? puts.bytes / Math.max(1, puts.count) : puts.bytes;
-      add(results, count, keysOnly ? 0 : count * meanRecordBytes(state, requestRange) + putBytes);
+      add(results, count, keysOnly ? 0 : recordBytes(state, requestRange, count) + putBytes);
     }
   }
   return results;
@@ -110,12 +109,15 @@ function add(results: Results, count: number, bytes: number): void {
   results.bytes += bytes;
 }
 
-function meanRecordBytes({ index }: KvState, { key, rangeEnd }: { key: Uint8Array; rangeEnd: Uint8Array }): number {
-  if (rangeEnd.length === 0) return index.get(keyOf(key))?.size ?? 0;
-  const cursor = new KeyCursor(index, keyOf(key), endOf(rangeEnd));
-  const sample = { count: 0, bytes: 0 };
-  for (let entry = cursor.nextLive(); entry !== null && sample.count < sampledKeys; entry = cursor.nextLive()) {
-    add(sample, 1, entry.size);
+/** Of `count` records of a range. */
+function recordBytes(state: KvState, span: { key: Uint8Array; rangeEnd: Uint8Array }, count: number): number {
+  const { index } = state;
+  if (span.rangeEnd.length === 0) return index.get(keyOf(span.key))?.size ?? 0;
+  const [first, live] = [index.liveBefore(keyOf(span.key)), Math.min(count, keysInSpan(state, span))];
+  const sampled = Math.min(live, sampledKeys);
+  let bytes = 0;
+  for (let at = 0; at < sampled; at++) {
+    bytes += index.get(index.liveKeyAt(first + Math.floor(((at + 0.5) * live) / sampled)))?.size ?? 0;
   }
-  return sample.bytes / Math.max(1, sample.count);
+  return Math.min(state.bytes, (count * bytes) / Math.max(1, sampled));
 }
