@@ -21,7 +21,9 @@ export function transferTarget(status: Status, to: number | 'any', liveness: Liv
     const peer = status.progress.find((candidate) => candidate.id === to);
     if (peer === undefined) return `member ${to} is not in the configuration`;
     if (peer.recovering) return `member ${to} recovers what its log lost`;
-    if (to !== status.id && hasFault(to)) return `member ${to} reports a fault`;
+    // Equal volumes fill together, and an operator must be able to restart the leader then too.
+    const hasChoice = voters.some((id) => id !== status.id && isLive(id) && !hasFault(id));
+    if (to !== status.id && hasFault(to) && hasChoice) return `member ${to} reports a fault`;
     return electable(peer) ? to : `member ${to} is not a voter`;
   }
   let best: ProgressStatus | null = null;
