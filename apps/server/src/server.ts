@@ -121,7 +121,7 @@ class Server implements RunningServer {
   }
 
   async start(): Promise<void> {
-    const { listenPeerUrls, listenClientUrls, listenClientHttpUrls, listenMetricsUrls } = this.#config;
+    const { listenPeerUrls, listenClientUrls, listenClientHttpUrls = [], listenMetricsUrls } = this.#config;
     const { dataDir, peerTls, clientTls } = this.#config;
     const load = async (files: TlsFiles | null, prefix: '' | 'peer-'): Promise<TlsCertificates | null> => {
       if (files === null) return null;
@@ -142,12 +142,21 @@ class Server implements RunningServer {
       await load(clientTls, ''),
       reserves,
       network.listen,
-      listenClientHttpUrls,
     );
+    const httpUrls = await this.#clientPort
+      .listenAlso(listenClientHttpUrls, reserves, network.listen)
+      .catch((error: unknown) => {
+        if (!(error instanceof PortError) || this.#config.clientHttpUrlsImplied !== true) throw error;
+        this.#logger.warn(
+          { urls: listenClientHttpUrls },
+          'loopback is not served, since its port is taken; give ctl --endpoints',
+        );
+        return [];
+      });
     this.#config = withServedUrls(this.#config, {
       listenPeerUrls: peerUrls,
       listenClientUrls: served.client,
-      listenClientHttpUrls: served.http,
+      listenClientHttpUrls: httpUrls,
       listenMetricsUrls: served.metrics,
     });
     this.#config = await withDiscovered({ logger: this.#logger, disk, dial: this.#peerPort.dial }, this.#config);
@@ -239,6 +248,8 @@ class Server implements RunningServer {
     await writeStandbyInfo(dataDir, info, disk);
     const directory = await archiveMember(dataDir, memberId, disk);
     this.#logger.info({ directory }, `${reason}; its data is set aside, and this machine stands by`);
+    // A member did not look into DNS at its start; a standby may know no other address.
+    this.#config = await withDiscovered({ logger: this.#logger, disk, dial: this.#peerPort.dial }, this.#config);
     return openStandbyMode(this.#deps(), this.#config, cluster);
   }
 

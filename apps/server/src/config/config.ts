@@ -41,6 +41,8 @@ export interface Config {
   readonly listenMetricsUrls: readonly string[];
   /** More URLs for clients, which are not published to the cluster. */
   readonly listenClientHttpUrls?: readonly string[];
+  /** No flag has asked for those, so the start goes on if their port is taken. */
+  readonly clientHttpUrlsImplied?: boolean;
   /** The members of a new cluster, with this one; empty if this machine can only join. */
   readonly initialCluster: readonly InitialMember[];
   /** Where the members of a new cluster find each other; null if the flags name them. For a first start only. */

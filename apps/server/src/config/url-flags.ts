@@ -9,6 +9,7 @@ type Urls = Required<
     Config,
     | 'listenClientUrls'
     | 'listenClientHttpUrls'
+    | 'clientHttpUrlsImplied'
     | 'listenMetricsUrls'
     | 'listenPeerUrls'
     | 'advertiseClientUrls'
@@ -32,6 +33,7 @@ export function urlFlags(flags: ParsedFlags, host: string): Urls {
   return {
     listenClientUrls,
     listenClientHttpUrls: urlsOf(flags, 'listen-client-http-urls', loopbackBeside(flags, host), LOCAL),
+    clientHttpUrlsImplied: flags.text('listen-client-http-urls') === undefined,
     listenMetricsUrls: urlsOf(flags, 'listen-metrics-urls', [], LOCAL),
     listenPeerUrls,
     advertiseClientUrls: advertised(flags, 'advertise-client-urls', listenClientUrls) ?? clientUrls,

@@ -3,12 +3,15 @@ import type { ClusterReport, MemberView } from '@understudy/state-machine';
 
 /**
  * Client URLs in the order in which they are to be tried, one per member: the leader, other voters, learners. Empty if
- * no member is known. The others are for a leader that has just failed. The standby's own URLs are left out.
+ * no member is known. The others are for a leader that has just failed. The standby's own URLs are left out,
+ * and so are unix sockets.
  */
 export function clientTargets(cluster: ClusterReport | null, ownClientUrls: readonly string[]): string[] {
   if (cluster === null) return [];
   const rank = ({ id, isLearner }: MemberView): number => (id === cluster.leaderId ? 0 : isLearner ? 2 : 1);
   return [...cluster.members]
     .sort((a, b) => rank(a) - rank(b))
-    .flatMap(({ clientUrls }) => clientUrls.find((url) => !ownClientUrls.includes(url)) ?? []);
+    .flatMap(
+      ({ clientUrls }) => clientUrls.find((url) => url.startsWith('http') && !ownClientUrls.includes(url)) ?? [],
+    );
 }

@@ -109,17 +109,35 @@ export class ClientPort {
     httpUrls: readonly string[] = [],
   ): Promise<ServedUrls> {
     this.#tls = tls;
-    const createServer = (secure: boolean): Server =>
-      createDetectingServer(this.#http1, this.#handlers, this.#sockets, this.#timeouts, secure ? tls : null);
-    const clients = await bindUrls(clientUrls, 'listen-client-urls', createServer, reserves?.clients, listen);
-    this.#servers = clients.servers;
-    const http = await bindUrls(httpUrls, 'listen-client-http-urls', createServer, reserves?.clients, listen);
-    this.#servers = [...clients.servers, ...http.servers];
+    const client = await this.#bind(clientUrls, 'listen-client-urls', reserves, listen);
+    const http = await this.listenAlso(httpUrls, reserves, listen);
     const createMetricsServer = (secure: boolean): Server =>
       createHttpServer({}, secure ? tls : null, (request, response) => this.#metrics(guard, request, response));
     const metrics = await bindUrls(metricsUrls, 'listen-metrics-urls', createMetricsServer, reserves?.members, listen);
     this.#metricsServers = metrics.servers;
-    return { client: clients.urls, http: http.urls, metrics: metrics.urls };
+    return { client, http, metrics: metrics.urls };
+  }
+
+  /** After `listen`: serves more URLs, as its `httpUrls`. Resolves to them as they are served; throws PortError. */
+  listenAlso(
+    urls: readonly string[],
+    reserves: DescriptorReserves | null = null,
+    listen: Listen = listenOnSystem,
+  ): Promise<readonly string[]> {
+    return this.#bind(urls, 'listen-client-http-urls', reserves, listen);
+  }
+
+  async #bind(
+    urls: readonly string[],
+    flag: string,
+    reserves: DescriptorReserves | null,
+    listen: Listen,
+  ): Promise<readonly string[]> {
+    const createServer = (secure: boolean): Server =>
+      createDetectingServer(this.#http1, this.#handlers, this.#sockets, this.#timeouts, secure ? this.#tls : null);
+    const bound = await bindUrls(urls, flag, createServer, reserves?.clients, listen);
+    this.#servers = [...this.#servers, ...bound.servers];
+    return bound.urls;
   }
 
   /** The TLS options for connections to the client ports of other members; undefined without TLS. */
