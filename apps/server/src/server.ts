@@ -159,7 +159,10 @@ class Server implements RunningServer {
       listenClientHttpUrls: httpUrls,
       listenMetricsUrls: served.metrics,
     });
-    this.#config = await withDiscovered({ logger: this.#logger, disk, dial: this.#peerPort.dial }, this.#config);
+    const onWait = (text: string): void => this.#clientPort.explainWait(text);
+    const { dial } = this.#peerPort;
+    this.#config = await withDiscovered({ logger: this.#logger, onWait, disk, dial }, this.#config);
+    onWait('starting');
     await makeDirectory(dataDir, dataDir, disk);
     const mode = await this.#openFromDisk({ activation: null, rolledBack: null });
     this.#begin(mode);

@@ -196,7 +196,7 @@ describe('bad JSON changes nothing', () => {
   const bodies: readonly [string, string, string, RegExp][] = [
     ['nested beyond the limit', '/v3/kv/txn', nested(200), /nested deeper than/],
     ['nested until a stack would end', '/v3/kv/txn', nested(20_000), /nested deeper than/],
-    ['an array of arrays without end', '/v3/kv/put', '['.repeat(200_000), /not JSON/],
+    ['an array of arrays without end', '/v3/kv/put', '['.repeat(200_000), /nested deeper than/],
     ['a key of another prototype', '/v3/kv/put', `{"__proto__":{"key":"${key}"}}`, /key is not provided/],
     ['a negative limit of a kind that has none', '/v3/lease/grant', '{"TTL":"-9223372036854775809"}', /TTL/],
     ['a fraction', '/v3/kv/range', `{"key":"${key}","limit":1.5}`, /no whole number/],

@@ -103,7 +103,8 @@ it('a member that waits for the service says why, once, and is not ready', async
   ];
   const { started, log } = startWatched('d6', 't-4', peerPort, ...flags);
   await waitUntil('it says so', async () => /waiting for the discovery service: .*ECONNREFUSED/.test(log()));
-  expect((await fetch(`http://127.0.0.1:${clientPort}/readyz`)).status).toBe(503);
+  const probe = await fetch(`http://127.0.0.1:${clientPort}/readyz`);
+  expect([probe.status, await probe.text()]).toEqual([503, expect.stringContaining('ECONNREFUSED')]);
   await put('/_etcd/registry/t-4/_config/size', '1');
   let attempts = 0;
   const proxy = createServer((socket) => {

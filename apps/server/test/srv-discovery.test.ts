@@ -65,6 +65,7 @@ describe('a first start', () => {
   let warnings: string[];
   const deps: SrvDeps = {
     logger: { info: () => undefined, warn: (text: string) => warnings.push(text) } as never,
+    onWait: () => undefined,
     lookUp: (srv) => lookUpPeers(srv, [resolver(zone)]),
     addresses: async (host) => hosts[host] ?? (host.endsWith('example') ? [] : [host]),
     ask: async () => (members.length === 0 ? [] : [{ members } as never]),
@@ -148,7 +149,7 @@ describe('a first start', () => {
     await mkdir(wal, { recursive: true });
     await writeFile(join(wal, 'identity'), '');
     const config = configOf(`--data-dir=${dataDir}`);
-    const ofMember = await withDiscovered({ logger: deps.logger, disk: systemDisk, dial: SYSTEM_DIAL }, config);
+    const ofMember = await withDiscovered({ ...deps, disk: systemDisk, dial: SYSTEM_DIAL }, config);
     expect(ofMember).toMatchObject({ join: config.advertisePeerUrls, initialCluster: [] });
     expect(await refreshSrvPeers(deps, config, config.srv as SrvConfig)).toMatchObject({ join: URLS });
     zone = { [PLAIN]: 'silent' };

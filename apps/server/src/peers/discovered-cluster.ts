@@ -5,30 +5,29 @@
 import { isUnused, readStandbyInfo } from '@understudy/data-dir';
 import type { Disk } from '@understudy/store';
 import type { Config } from '../config/config.js';
-import type { Logger } from '../telemetry/logger.js';
 import type { Dial } from './dial.js';
 import { discoverMembers } from './discovery-service.js';
 import { awaitSrvPeers, refreshSrvPeers, srvDeps } from './srv-peers.js';
+import type { WaitingDeps } from './waiting.js';
 
-export interface DiscoveryDeps {
-  readonly logger: Logger;
+export interface DiscoveryDeps extends WaitingDeps {
   readonly disk: Disk;
   /** For connections to peers. */
   readonly dial: Dial;
 }
 
 /** To be called when the ports are bound, so that probes are answered while it waits. Throws ConfigError. */
-export async function withDiscovered({ logger, disk, dial }: DiscoveryDeps, config: Config): Promise<Config> {
+export async function withDiscovered({ disk, dial, ...waiting }: DiscoveryDeps, config: Config): Promise<Config> {
   const { discovery = null, srv = null, dataDir } = config;
   if (discovery !== null && (await isUnused(dataDir, disk))) {
     return {
       ...config,
-      initialCluster: await discoverMembers(logger, config, discovery),
+      initialCluster: await discoverMembers(waiting, config, discovery),
       clusterToken: discovery.token,
     };
   }
   if (srv === null) return config;
-  const deps = srvDeps(logger, dial);
+  const deps = srvDeps(waiting, dial);
   if (await isUnused(dataDir, disk)) return { ...config, ...(await awaitSrvPeers(deps, config, srv)) };
   // The machine goes on as one with `--join`. Its list has only itself, since its directory knows the others.
   const known = { ...config, join: config.advertisePeerUrls, initialCluster: [] };

@@ -7,21 +7,20 @@ import { ConfigError, type InitialMember, namedMembers } from '@understudy/data-
 import { bootstrapMemberId, formatId } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
 import type { DiscoveryConfig } from '../config/discovery-flags.js';
-import type { Logger } from '../telemetry/logger.js';
 import { DiscoveryRegistry, type StoredKey } from './discovery-registry.js';
-import { Waiting } from './waiting.js';
+import { Waiting, type WaitingDeps } from './waiting.js';
 
 /**
  * Registers this machine, and resolves with all members once they are there. A service that does not answer is asked
  * again. Throws ConfigError if the token is unknown, if the password is wrong, or if the cluster is complete without this machine.
  */
 export async function discoverMembers(
-  logger: Logger,
+  deps: WaitingDeps,
   { name, advertisePeerUrls }: Pick<Config, 'name' | 'advertisePeerUrls'>,
   discovery: DiscoveryConfig,
 ): Promise<readonly InitialMember[]> {
   const { token } = discovery;
-  const registry = new DiscoveryRegistry(discovery, new Waiting(logger, 'the discovery service'));
+  const registry = new DiscoveryRegistry(discovery, new Waiting(deps, 'the discovery service'));
   const [stored] = await registry.range('_config/size');
   const size = Number(stored?.value);
   if (!Number.isInteger(size) || size < 1) {
@@ -43,7 +42,7 @@ export async function discoverMembers(
   };
   refuseIfFull(await firstMembers());
   await registry.put(ownKey, advertisePeerUrls.map((url) => `${name}=${url}`).join(','));
-  const waiting = new Waiting(logger, 'the other members');
+  const waiting = new Waiting(deps, 'the other members');
   for (;;) {
     const members = await firstMembers();
     refuseIfFull(members);

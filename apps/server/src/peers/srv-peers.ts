@@ -10,13 +10,11 @@ import type { Config } from '../config/config.js';
 import { expectedMembers } from '../config/initial-cluster.js';
 import { lookUpPeers, type SrvAnswer, type SrvConfig, whyNoPeers } from '../config/srv-discovery.js';
 import { systemNames } from '../environment.js';
-import type { Logger } from '../telemetry/logger.js';
 import type { Dial } from './dial.js';
 import { askCluster } from './discovery.js';
-import { Waiting } from './waiting.js';
+import { Waiting, type WaitingDeps } from './waiting.js';
 
-export interface SrvDeps {
-  readonly logger: Logger;
+export interface SrvDeps extends WaitingDeps {
   readonly lookUp: (srv: SrvConfig) => Promise<SrvAnswer>;
   /** The addresses of a host; empty if they are not known. */
   readonly addresses: (host: string) => Promise<readonly string[]>;
@@ -28,9 +26,10 @@ type Place = Pick<Config, 'join' | 'advertisePeerUrls' | 'initialCluster'>;
 /** How long a standby that knows its cluster waits for the records. */
 const REFRESH_MS = 1000;
 
-export function srvDeps(logger: Logger, dial: Dial): SrvDeps {
+export function srvDeps({ logger, onWait }: WaitingDeps, dial: Dial): SrvDeps {
   return {
     logger,
+    onWait,
     lookUp: lookUpPeers,
     addresses: async (host) => (await systemNames.addresses(host).catch(() => [])).map(({ address }) => address),
     ask: (urls) => askCluster(urls, dial),
@@ -39,7 +38,7 @@ export function srvDeps(logger: Logger, dial: Dial): SrvDeps {
 
 /** For a first start. Resolves when the records tell what this machine is. Throws ConfigError. */
 export async function awaitSrvPeers(deps: SrvDeps, config: Config, srv: SrvConfig): Promise<Place> {
-  const waiting = new Waiting(deps.logger, 'the machines of --discovery-srv');
+  const waiting = new Waiting(deps, 'the machines of --discovery-srv');
   for (;;) {
     const place = await findPlace(deps, config, srv);
     if (typeof place !== 'string') return place;

@@ -3,19 +3,27 @@ import type { Logger } from '../telemetry/logger.js';
 
 const PAUSE_MS = 500;
 
+export interface WaitingDeps {
+  readonly logger: Logger;
+  /** Called before each pause, with what probes are to be told. */
+  readonly onWait: (text: string) => void;
+}
+
 export class Waiting {
-  readonly #logger: Logger;
+  readonly #deps: WaitingDeps;
   readonly #what: string;
   readonly #reasons = new Set<string>();
 
   /** `what` follows the words "waiting for". */
-  constructor(logger: Logger, what: string) {
-    this.#logger = logger;
+  constructor(deps: WaitingDeps, what: string) {
+    this.#deps = deps;
     this.#what = what;
   }
 
   pause(reason: string, level: 'info' | 'warn' = 'warn'): Promise<void> {
-    if (!this.#reasons.has(reason)) this.#logger[level](`waiting for ${this.#what}: ${reason}`);
+    const text = `waiting for ${this.#what}: ${reason}`;
+    this.#deps.onWait(text);
+    if (!this.#reasons.has(reason)) this.#deps.logger[level](text);
     this.#reasons.add(reason);
     return new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
   }
