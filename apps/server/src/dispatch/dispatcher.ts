@@ -29,6 +29,7 @@ import type { LeaderCalls } from './leader-calls.js';
 import { LeaderRequired } from './leader-required.js';
 import { isOfItself, isServedByLearner, refusalByLearner } from './learner-methods.js';
 import { type CallForwarder, refusesClients } from './learner-role.js';
+import { withinDeadline } from './within-deadline.js';
 
 const OPEN_TO_ALL: ReadonlySet<MethodPermission> = new Set(['none', 'watch']);
 
@@ -56,13 +57,19 @@ export class Dispatcher implements RpcTarget {
   }
 
   /** Rejects with an RpcError, and with nothing else. */
-  async unary(method: MethodDescriptor, request: object, call: Call): Promise<object> {
+  unary(method: MethodDescriptor, request: object, call: Call): Promise<object> {
+    const forwarder = this.forwarder?.takes(method, request, call) === true ? this.forwarder : null;
+    const answer = this.#unary(method, request, call, forwarder);
+    return forwarder === null ? answer : withinDeadline(answer, call);
+  }
+
+  async #unary(method: MethodDescriptor, request: object, call: Call, via: CallForwarder | null): Promise<object> {
     const { rpcs } = this.#member.metrics;
     const beganMs = rpcs.now();
     try {
       const handler = this.#table.unary.get(method);
       if (handler === undefined) throw unimplemented(method);
-      const voter = this.forwarder?.takes(method, request, call) === true ? await this.forwarder.connect() : null;
+      const voter = via === null ? null : await via.connect();
       if (voter !== null) {
         const forwarded = await voter.unary(method, request, call);
         rpcs.unary(method, StatusCode.OK, beganMs);
