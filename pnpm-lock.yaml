@@ -483,6 +483,9 @@ importers:
 
   tools/simulator:
     dependencies:
+      '@understudy/data-dir':
+        specifier: workspace:*
+        version: link:../../packages/data-dir
       '@understudy/membership':
         specifier: workspace:*
         version: link:../../packages/membership

@@ -57,6 +57,12 @@ export class Random {
     return list[this.below(list.length)] as T;
   }
 
+  /** A copy, in any order. */
+  shuffled<T>(list: readonly T[]): T[] {
+    const left = [...list];
+    return list.map(() => left.splice(this.below(left.length), 1)[0] as T);
+  }
+
   /** `digits` random hex digits. */
   hex(digits: number): string {
     let text = '';

@@ -17,3 +17,9 @@ export class Violation extends Error implements Broken {
     super(text);
   }
 }
+
+/** Any other error is the failure of a member. */
+export function violationOf(error: Error): Violation {
+  if (error instanceof Violation) return error;
+  return new Violation('member-runs', `${error.message}: ${((error.cause as Error | undefined) ?? error).stack}`);
+}

@@ -48,3 +48,25 @@ test('nothing of virtual time is left behind, even if a run fails', async () => 
   await expect(failing).rejects.toThrow(/not so within 10 ms: somebody leads/);
   expect([setTimeout, setInterval, setImmediate, Date.now, performance.now, Math.random]).toEqual(before);
 });
+
+test('a timer that Node would run at once fails the run', async () => {
+  const waiting = (ms: number): Promise<void> =>
+    withFleet({ voters: 1 }, async (fleet) => {
+      setTimeout(() => {}, ms);
+      await fleet.run(1);
+    });
+  await waiting(2 ** 31 - 1);
+  await expect(waiting(2 ** 31)).rejects.toThrow('a timer is set to 2147483648 ms');
+});
+
+test('a process reads its own clocks', async () => {
+  await withFleet({ voters: 1 }, async (fleet) => {
+    fleet.add(1);
+    const machine = Object.assign(fleet.machine('m1'), { uptimeMs: 2 ** 31, epochMs: 5_000 });
+    await fleet.run(100);
+    machine.start();
+    await fleet.run(10);
+    expect(machine.inspect(() => [performance.now(), Date.now()])).toEqual([2 ** 31 + 10, 5_110]);
+    expect(performance.now()).toBe(110);
+  });
+});

@@ -10,7 +10,7 @@ const lossy = { ...whole, recovering: { highWaterIndex: 3, highWaterTerm: 2, vot
 
 function afterLoss(): { readonly check: Recovering; readonly ledger: Ledger } {
   const ledger = new Ledger();
-  for (const index of [1, 2]) ledger.committed.push({ term: 2, index, type: 0, data: new Uint8Array(0) });
+  for (const index of [1, 2]) ledger.addCommitted({ term: 2, index, type: 0, data: new Uint8Array(0) });
   const check = new Recovering(ledger);
   check.onLoaded(member, lossy);
   return { check, ledger };

@@ -182,7 +182,7 @@ export class Checks {
       if (known === undefined) {
         this.fail('commit-quorum', `member ${process.id} commits ${index}; no log was ever given that entry`);
       }
-      this.ledger.committed.push(known.entry);
+      this.ledger.addCommitted(known.entry);
     }
   }
 

@@ -2,6 +2,7 @@
 import type { Operation, OperationResult } from '../state/operation.js';
 import { Reference } from '../state/reference.js';
 import { Violation } from '../violation.js';
+import { FOUNDING, type Origin } from './origin.js';
 
 export interface Carried {
   readonly index: number;
@@ -9,28 +10,32 @@ export interface Carried {
 }
 
 export class History {
-  readonly reference = new Reference();
+  readonly reference: Reference;
   private readonly results = new Map<number, OperationResult>();
   /** By the number of the operation. */
   readonly carried = new Map<number, Carried>();
-  /** The reference's revision after each applied index; sparse. */
-  private readonly revisions: number[] = [1];
-  private lastIndex = 0;
+  /** The reference's revision after each applied index, from the origin on. */
+  private readonly revisions: number[];
   /** Called once for each operation, when the first member applies it. */
   readonly listeners: ((operation: Operation, carried: Carried) => void)[] = [];
+
+  constructor(private readonly origin: Origin = FOUNDING) {
+    this.reference = new Reference(origin.revision);
+    this.revisions = [origin.revision];
+  }
 
   resultAt(index: number): OperationResult | undefined {
     return this.results.get(index);
   }
 
   apply(index: number, term: number, operation: Operation): OperationResult {
-    if (index <= this.lastIndex) {
+    const at = index - this.origin.index;
+    if (at < this.revisions.length) {
       throw new Violation('state-machine-safety', `operation ${operation.op} at ${index} was not applied in order`);
     }
+    while (this.revisions.length < at) this.revisions.push(this.reference.revision);
     const result = this.reference.apply(operation, term);
-    for (let at = this.lastIndex + 1; at < index; at++) this.revisions[at] = this.revisions[at - 1] as number;
-    this.revisions[index] = result.revision;
-    this.lastIndex = index;
+    this.revisions.push(result.revision);
     this.results.set(index, result);
     const twice = this.carried.get(operation.op);
     if (twice !== undefined) {
@@ -43,8 +48,8 @@ export class History {
     return result;
   }
 
-  /** The revision of the state at `index`. */
+  /** The revision of the state at `index`. Before the origin, a state is empty. */
   revisionAt(index: number): number {
-    return this.revisions[Math.min(index, this.revisions.length - 1)] as number;
+    return this.revisions[Math.min(index - this.origin.index, this.revisions.length - 1)] ?? FOUNDING.revision;
   }
 }

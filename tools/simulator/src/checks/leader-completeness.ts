@@ -12,7 +12,7 @@ export class LeaderCompleteness implements Check {
 
   onLeader({ id, seen }: Observed): void {
     const { commit, committed } = this.ledger;
-    const last = committed[commit];
+    const last = committed.get(commit);
     const { queued } = this.ledger.member(id);
     if (last === undefined || last.term > seen.term || queued.holds(commit, last.term)) return;
     const here = `has term ${queued.term(commit)} there, and ends at ${queued.last}`;
@@ -23,7 +23,7 @@ export class LeaderCompleteness implements Check {
   onAppend({ id }: Observed, { entries }: LogWrite): void {
     const { queued } = this.ledger.member(id);
     for (const { index, term } of entries) {
-      const committed = this.ledger.committed[index];
+      const committed = this.ledger.committed.get(index);
       if (committed === undefined) return;
       // An earlier leader that has not learned of the commit may have its own entries at this index.
       if (committed.term === term || (term < committed.term && queued.term(index) !== committed.term)) continue;

@@ -9,6 +9,8 @@ import type { Carried, History } from './history.js';
 interface Kept {
   readonly ttlMs: number;
   since: number;
+  /** Null until it has expired. */
+  expiredAt: number | null;
 }
 
 export class LeaseKept implements Check {
@@ -27,16 +29,29 @@ export class LeaseKept implements Check {
     if (kept !== undefined) kept.since = this.now();
   }
 
+  /** A client has the answer to a renewal that it sent at `sentAt`, and counts on the lease from then on. */
+  confirmed(lease: number, sentAt: number): void {
+    const kept = this.leases.get(lease);
+    if (kept === undefined) return;
+    kept.since = Math.max(kept.since, sentAt);
+    this.judge(lease, kept);
+  }
+
   private onCarried(operation: Operation, { result }: Carried): void {
     if (!result.ok) return;
     if (operation.kind === 'grant') {
-      this.leases.set(operation.lease, { ttlMs: operation.ttl * 1_000, since: this.now() });
+      this.leases.set(operation.lease, { ttlMs: operation.ttl * 1_000, since: this.now(), expiredAt: null });
     } else if (operation.kind === 'expire') {
       const kept = this.leases.get(operation.lease);
-      const passed = this.now() - (kept?.since ?? 0);
-      if (kept === undefined || passed >= kept.ttlMs) return;
-      const what = `${Math.round(passed)} ms after it was renewed; it is for ${kept.ttlMs} ms`;
-      throw new Violation(this.name, `lease ${operation.lease} expires ${what}`);
+      if (kept === undefined) return;
+      kept.expiredAt = this.now();
+      this.judge(operation.lease, kept);
     }
+  }
+
+  private judge(lease: number, { expiredAt, since, ttlMs }: Kept): void {
+    if (expiredAt === null || expiredAt - since >= ttlMs) return;
+    const what = `${Math.round(expiredAt - since)} ms after it was renewed; it is for ${ttlMs} ms`;
+    throw new Violation(this.name, `lease ${lease} expires ${what}`);
   }
 }

@@ -2,8 +2,9 @@
  * The truth of a run, collected from outside: what each member has written and what of it is durable, every entry that
  * was ever in a log, what is committed, and every vote. Invariants read it; the code under test does not.
  */
-import type { ConfState, Entry } from '@understudy/raft-core';
+import type { ConfState, Entry, SnapshotMeta } from '@understudy/raft-core';
 import type { LogWrite } from '@understudy/raft-node';
+import { FOUNDING, type Origin } from './origin.js';
 import { ShadowLog } from './shadow-log.js';
 
 export interface HardFacts {
@@ -34,6 +35,11 @@ export class MemberLedger {
 
   constructor(readonly id: number) {}
 
+  /** Its log begins after this entry, since before the run. */
+  beginAt(snapshot: SnapshotMeta): void {
+    for (const log of [this.queued, this.durable]) log.apply({ entries: [], snapshot });
+  }
+
   /** Whether a leader may count this member as having the entry. */
   counts(index: number, term: number): boolean {
     return (this.before ?? this.durable).holds(index, term);
@@ -49,14 +55,20 @@ export interface KnownEntry {
 export class Ledger {
   readonly members = new Map<number, MemberLedger>();
   /** Every known entry, by index; a few terms each. */
-  private readonly entries: KnownEntry[][] = [];
-  /** committed[i] is the entry at index i; index 0 is unused. */
-  readonly committed: Entry[] = [{ term: 0, index: 0, type: 0, data: new Uint8Array(0) }];
+  private readonly entries = new Map<number, KnownEntry[]>();
+  /** By index, from the origin to `commit`. */
+  readonly committed = new Map<number, Entry>();
+  commit = 0;
   /** All durable votes: term, then voter, then candidate. */
   readonly votes = new Map<number, Map<number, number>>();
 
-  get commit(): number {
-    return this.committed.length - 1;
+  constructor({ index, term }: Origin = FOUNDING) {
+    this.addCommitted({ term, index, type: 0, data: new Uint8Array(0) });
+  }
+
+  addCommitted(entry: Entry): void {
+    this.committed.set(entry.index, entry);
+    this.commit = entry.index;
   }
 
   member(id: number): MemberLedger {
@@ -70,13 +82,13 @@ export class Ledger {
 
   /** The entry with that index and term, if any log ever had it. */
   known(index: number, term: number): KnownEntry | undefined {
-    return this.entries[index]?.find(({ entry }) => entry.term === term);
+    return this.entries.get(index)?.find(({ entry }) => entry.term === term);
   }
 
   add(known: KnownEntry): void {
     const { index } = known.entry;
-    const same = this.entries[index];
-    if (same === undefined) this.entries[index] = [known];
+    const same = this.entries.get(index);
+    if (same === undefined) this.entries.set(index, [known]);
     else same.push(known);
   }
 

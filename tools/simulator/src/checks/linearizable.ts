@@ -11,10 +11,12 @@ import type { History } from './history.js';
 export class Linearizable implements Check {
   readonly name = 'linearizable';
   /** The highest revision that any client has seen. */
-  told = 1;
+  told: number;
   answers = 0;
 
-  constructor(private readonly history: History) {}
+  constructor(private readonly history: History) {
+    this.told = history.reference.revision;
+  }
 
   onOutcome(request: ClientRequest, outcome: ClientOutcome): void {
     if (outcome.kind !== 'done') return;

@@ -43,7 +43,7 @@ export class Recovering implements Check {
     if (lost === undefined) return;
     if (!lost.voteProven) throw new Violation(this.name, `member ${id} is to count again; its vote is not proven`);
     const { durable } = this.ledger.member(id);
-    const term = this.ledger.committed[lost.commit]?.term ?? 0;
+    const term = this.ledger.committed.get(lost.commit)?.term ?? 0;
     if (!durable.holds(lost.commit, term)) {
       const what = `${lost.commit} was committed when it began, and it ends at ${durable.last}`;
       throw new Violation(this.name, `member ${id} is to count again: ${what}`);

@@ -5,29 +5,29 @@
 import type { LogWrite } from '@understudy/raft-node';
 
 export class ShadowLog {
-  // terms[index]; entries above `last` are leftovers.
-  private readonly terms: number[] = [0];
+  // By index; entries above `last` are leftovers.
+  private terms = new Map([[0, 0]]);
   last = 0;
   /** Everything up to here was once covered by a snapshot. */
   covered = 0;
 
   term(index: number): number {
-    return index <= this.last ? (this.terms[index] ?? 0) : 0;
+    return index <= this.last ? (this.terms.get(index) ?? 0) : 0;
   }
 
   /** Whether the log has the entry, or a snapshot that includes it. */
   holds(index: number, term: number): boolean {
-    return index <= this.covered || (index <= this.last && this.terms[index] === term);
+    return index <= this.covered || (index <= this.last && this.terms.get(index) === term);
   }
 
-  apply({ entries, snapshot }: LogWrite): void {
+  apply({ entries, snapshot }: Pick<LogWrite, 'entries' | 'snapshot'>): void {
     if (snapshot !== null) {
       this.covered = snapshot.index;
       this.last = snapshot.index;
-      this.terms[snapshot.index] = snapshot.term;
+      this.terms.set(snapshot.index, snapshot.term);
     }
     for (const { index, term } of entries) {
-      this.terms[index] = term;
+      this.terms.set(index, term);
       this.last = index;
     }
   }
@@ -39,12 +39,11 @@ export class ShadowLog {
   }
 
   put(index: number, term: number): void {
-    this.terms[index] = term;
+    this.terms.set(index, term);
   }
 
   copyFrom(other: ShadowLog): void {
-    this.terms.length = 0;
-    for (const term of other.terms) this.terms.push(term);
+    this.terms = new Map(other.terms);
     this.last = other.last;
     this.covered = other.covered;
   }

@@ -22,7 +22,7 @@ export class StateMachineSafety implements Check {
 
   onApply({ id }: Observed, command: Command<unknown>, operation: Operation, result: OperationResult): void {
     const { data, index, term } = command;
-    const committed = this.ledger.committed[index];
+    const committed = this.ledger.committed.get(index);
     if (committed === undefined) {
       throw new Violation(this.name, `member ${id} applies ${index}; committed is ${this.ledger.commit}`);
     }

@@ -1,19 +1,12 @@
 /** Sends single requests to the services of a machine, each with a deadline, and has their outcomes checked. */
-import {
-  KVService,
-  type LeaseKeepAliveResponse,
-  LeaseService,
-  type RangeResponse,
-  RpcError,
-  StatusCode,
-} from '@understudy/protocol';
+import { KVService, type RangeResponse, RpcError, StatusCode } from '@understudy/protocol';
 import { keyStateOf } from '../clients/key-states.js';
 import type { ClientOutcome, ClientRequest } from '../clients/request.js';
 import type { Step } from '../clients/workload.js';
 import type { Fleet } from '../machines/fleet.js';
 import type { Machine, Peer } from '../machines/machine.js';
 import { rangeOf } from '../state/requests.js';
-import { detailOf } from './operations.js';
+import { detailOf, isUnique } from './operations.js';
 import type { Promises } from './promises.js';
 import type { Referee } from './referee.js';
 
@@ -56,26 +49,6 @@ export class Caller {
     return outcome;
   }
 
-  /** Sends a keepalive to the leader. */
-  renew(lease: number): void {
-    const { leader } = this.fleet;
-    const send = (answer: object): boolean => {
-      // The answer of a leader that has already been replaced has no effect.
-      if ((answer as LeaseKeepAliveResponse).ttl <= 0 || this.fleet.leader !== leader) return true;
-      this.referee.leaseKept.renewed(lease);
-      this.referee.count('leases renewed');
-      return true;
-    };
-    const sent = leader?.call(async ({ dispatcher }) => {
-      const call = { raw: null, timeoutMs: undefined };
-      const stream = dispatcher.stream(LeaseService.methods.leaseKeepAlive, { send, end: () => {} }, call);
-      stream.onMessage({ id: BigInt(lease) });
-      stream.onHalfClose();
-    });
-    // A keepalive that fails promises nothing.
-    sent?.catch(() => {});
-  }
-
   private async call({ dispatcher }: Peer, asked: ClientRequest, timeoutMs: number): Promise<ClientOutcome> {
     const { end, key, kind, operation } = asked;
     if (operation === null) {
@@ -84,7 +57,9 @@ export class Caller {
       return { kind: 'done', revision: revisionOf(read), kvs: read.kvs.map(keyStateOf), changed: false };
     }
     const { method, raw, request } = this.referee.operations.toCall(operation);
-    const answer = await dispatcher.unary(method, request, { raw, timeoutMs });
+    const call = { raw, timeoutMs };
+    if (!isUnique(operation) && dispatcher.forwarder?.takes(method, request, call)) return { kind: 'not-applied' };
+    const answer = await dispatcher.unary(method, request, call);
     const changed = operation.kind === 'put' || detailOf(answer) > 0;
     return { kind: 'done', revision: revisionOf(answer), kvs: [], changed };
   }

@@ -1,7 +1,7 @@
-/** Damages the files of one member at a time, and only if the others are enough to repair it. */
+/** Damages or wipes the files of one member at a time, and only if the others are enough to repair it. */
 import { isMember } from '@understudy/raft-core';
 import type { Fleet } from '../machines/fleet.js';
-import type { Machine } from '../machines/machine.js';
+import type { Machine, Peer } from '../machines/machine.js';
 import type { Damage } from './fault.js';
 import { damageLog, damageState } from './file-damage.js';
 import type { Operator } from './operator.js';
@@ -30,12 +30,19 @@ export class Damager {
     const machine = aimed(this.fleet, damage.target);
     if (machine === null) return;
     const { files, memberId } = machine;
-    const older = damage.how === 'older' ? files.clone() : files;
+    const older = damage.kind !== 'wipe' && damage.how === 'older' ? files.clone() : files;
     clock.after(older === files ? 0 : OLDER_MS, () => {
-      if (this.stopped || machine.memberId !== memberId || !this.mayLose(machine)) return;
+      if (this.stopped || machine.memberId !== memberId || !this.mayLose(machine, damage.kind === 'wipe')) return;
       machine.kill();
       clock.after(damage.ms, () => machine.start());
-      if (damage.kind === 'damage' && damageLog(files, older, damage.how, random)) {
+      if (damage.kind === 'wipe') {
+        machine.wipe();
+        // With `--join`, it must become a standby instead.
+        machine.mayRefuse = machine.config.join.length === 0;
+        this.referee.losses.wipedAtMs.set(memberId, clock.now);
+        this.referee.losses.absent.add(memberId);
+        this.referee.count('disks wiped');
+      } else if (damage.kind === 'damage' && damageLog(files, older, damage.how, random)) {
         this.referee.losses.logs.add(memberId);
         this.referee.count('logs damaged');
       } else if (damage.kind === 'damage-state' && damageState(files, older, damage.how, random)) {
@@ -46,16 +53,24 @@ export class Damager {
   }
 
   /** No change of the voters is under way, and each of them would know the present ones after a restart. */
-  private mayLose(machine: Machine): boolean {
+  private mayLose(machine: Machine, isWipe: boolean): boolean {
     const leader = this.fleet.leader?.peer;
     if (leader == null || !this.operator.rests || this.operator.repairs) return false;
     const { confState } = leader.state;
     const { voters } = confState;
     if (voters.length < LEAST_VOTERS || !isMember(confState, machine.memberId)) return false;
-    if (confState.votersOutgoing.length > 0 || leader.ladder.executor.plan().actions.length > 0) return false;
+    if (confState.votersOutgoing.length > 0 || this.fleet.plan.actions.length > 0) return false;
     return [machine.memberId, ...voters].every((id) => {
-      const known = this.fleet.member(id)?.peer?.state.durable.confState;
-      return known?.votersOutgoing.length === 0 && known.voters.join() === voters.join();
+      const state = this.fleet.member(id)?.peer?.state;
+      if (state === undefined) return false;
+      if (isWipe) return state.confState.voters.join() === voters.join() && hasStarted(state, machine.memberId);
+      const known = state.durable.confState;
+      return known.votersOutgoing.length === 0 && known.voters.join() === voters.join();
     });
   }
+}
+
+/** Until its directory is known, a member may begin again with another one. */
+function hasStarted({ members }: Peer['state'], id: number): boolean {
+  return (members.get(id)?.directoryId ?? '') !== '';
 }

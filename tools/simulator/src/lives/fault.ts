@@ -51,17 +51,26 @@ export type Mishap =
   /** Its connections break. */
   | (Aimed & { readonly kind: 'reset' })
   | (Aimed & { readonly kind: 'stall' | 'slow-disk'; readonly ms: number })
+  /** Other files take all the room of its disk. */
+  | (Aimed & { readonly kind: 'full-disk'; readonly ms: number })
   | (Aimed & WriteError & { readonly kind: 'write-error' })
   /** It has no file descriptor for a new connection. */
   | (Aimed & { readonly kind: 'exhaust'; readonly ms: number });
 
-/** The process is killed, and starts after `ms` on damaged files. */
+/** The process is killed, and starts after `ms` on damaged files, or on an empty disk. */
 export type Damage =
+  | (Aimed & { readonly kind: 'wipe'; readonly ms: number })
   | (Aimed & { readonly kind: 'damage'; readonly how: LogDamage; readonly ms: number })
   | (Aimed & { readonly kind: 'damage-state'; readonly how: StateDamage; readonly ms: number });
 
 /** Clients send so many more requests within `ms`, most of them to this machine. */
 type Rush = Aimed & { readonly kind: 'rush'; readonly requests: number; readonly ms: number };
+
+/** A client takes a lease at the leader. It renews it never, or once, at the same machine. */
+type Lease = Timed & { readonly kind: 'lease'; readonly ttl: number; readonly renewsAfterMs: number | null };
+
+/** The process is stopped, and starts after `ms` as the newest release, or as the former one. */
+export type Release = Aimed & { readonly kind: 'upgrade' | 'roll-back'; readonly ms: number };
 
 /** Waits for a moment of any member. Then its faults hit that member, whatever their target; `at` counts from then. */
 type Trap = Timed & { readonly kind: 'trap'; readonly moment: Moment; readonly faults: readonly AimedFault[] };
@@ -78,7 +87,7 @@ export type Command =
   | (Timed & { readonly kind: 'resize'; readonly voters: number });
 
 export type AimedFault = Extract<Mishap | Damage | Command | Rush, Aimed>;
-export type LifeFault = Mishap | Damage | Command | Rush | Trap;
+export type LifeFault = Mishap | Damage | Command | Rush | Trap | Lease | Release;
 
 /** Those that are drawn one by one. The others come together with faults that they depend on. */
 export const LIFE_FAULTS = [

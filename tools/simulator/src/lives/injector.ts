@@ -13,10 +13,11 @@ const SLOWNESS = 40;
 export class Injector {
   /** Ambushes that had their moment. */
   ambushed = 0;
+  private readonly ambushes: ((machine: Machine, confState: ConfState) => void)[] = [];
 
   constructor(
     private readonly fleet: Fleet,
-    private readonly promises: Promises,
+    private readonly promises: Pick<Promises, 'disturbed'>,
   ) {}
 
   inject(mishap: Mishap): void {
@@ -32,12 +33,13 @@ export class Injector {
   /** Ends all faults. */
   heal(): void {
     this.promises.disturbed();
-    this.fleet.removeAllListeners('configuration');
+    for (const look of this.ambushes) this.fleet.off('configuration', look);
     this.fleet.net.heal();
     this.fleet.net.lags.clear();
     for (const machine of this.fleet.machines) {
       this.fleet.net.relieve(machine.name);
       machine.drive.heal();
+      makeRoom(machine);
       machine.resume();
       machine.start();
     }
@@ -83,6 +85,11 @@ export class Injector {
           drive.slowness = 1;
         });
         break;
+      case 'full-disk':
+        this.promises.disturbed(mishap.ms);
+        fill(machine, clock.now);
+        this.after(mishap.ms, () => makeRoom(machine));
+        break;
       case 'write-error':
         drive.failure = mishap;
     }
@@ -120,6 +127,7 @@ export class Injector {
       leader.kill({ power });
       this.after(ms, () => leader.start());
     };
+    this.ambushes.push(look);
     fleet.on('configuration', look);
   }
 
@@ -135,4 +143,15 @@ export class Injector {
       }
     }
   }
+}
+
+function fill({ drive, files }: Machine, nowMs: number): void {
+  files.capacityBytes = files.usedBytes;
+  drive.wasFull = true;
+  drive.fullSinceMs ??= nowMs;
+}
+
+function makeRoom({ drive, files }: Machine): void {
+  files.capacityBytes = Number.POSITIVE_INFINITY;
+  drive.fullSinceMs = null;
 }

@@ -3,23 +3,30 @@
  * recover: there is a leader, every member is up to date, all other machines are standbys, and every member accepts a
  * write.
  */
+import type { SnapshotMeta } from '@understudy/raft-core';
+import { FOUNDING } from '../checks/origin.js';
+import { Disaster } from '../disasters/disaster.js';
 import { type Fleet, type FleetOptions, withFleet } from '../machines/fleet.js';
-import type { Machine } from '../machines/machine.js';
 import { Random } from '../random.js';
 import type { RunResult } from '../run.js';
-import { Violation } from '../violation.js';
+import { Violation, violationOf } from '../violation.js';
+import { addMachines } from './add-machines.js';
+import { growOld } from './ageing.js';
 import { Caller } from './caller.js';
 import { Damager } from './damager.js';
 import type { LifeFault } from './fault.js';
+import { HonestStatus } from './honest-status.js';
 import { Injector } from './injector.js';
 import { Observer } from './observer.js';
 import { Operator } from './operator.js';
 import { Promises } from './promises.js';
 import { Referee } from './referee.js';
 import { lifeScheduleOf } from './schedule.js';
-import { type LifeSetup, lifeSetupOf } from './setup.js';
+import { ELECTION_TIMEOUT_MS, type LifeSetup, lifeSetupOf } from './setup.js';
 import { aimed } from './target.js';
 import { Traffic } from './traffic.js';
+import { unrestOf } from './unrest.js';
+import { Upgrader } from './upgrader.js';
 import { Watcher } from './watcher.js';
 
 /** Everything that a life depends on. */
@@ -33,8 +40,10 @@ type Trace = (line: string) => void;
 const LOOK_MS = 250;
 const LIVENESS_MS = 120_000;
 const WATCHERS = 3;
-const LEAST_DISK_MS = 0.3;
-const STORE_SLOWNESS = [1, 1, 10];
+/** After this time, a leader that has lost its quorum has stepped down. */
+const SETTLED_MS = 2 * ELECTION_TIMEOUT_MS;
+/** From this version on, the log has the time that leases have left. */
+const CHECKPOINTS_VERSION = 2;
 const SERVE_MS = 10_000;
 
 export function lifeOf(seed: number): LifePlan {
@@ -43,18 +52,38 @@ export function lifeOf(seed: number): LifePlan {
 }
 
 export async function live(plan: LifePlan, trace: Trace | null = null): Promise<RunResult> {
-  const { flags, seed, voters } = plan.setup;
-  const options: FleetOptions = { seed, voters, flags };
+  const { age, disaster, flags, founding, seed, voters } = plan.setup;
+  const options: FleetOptions = { seed, voters, flags, founding };
   const results: RunResult[] = [];
   try {
     await withFleet(options, async (fleet) => {
-      results.push(await new Life(fleet, plan, trace).go());
+      addMachines(fleet, plan.setup);
+      if (trace !== null) traceFleet(fleet, trace);
+      const begin = age && (await growOld(fleet, fleet.machines.slice(0, voters), age).catch(violationOf));
+      if (begin instanceof Violation) return void results.push(failedBefore(seed, fleet, begin));
+      const life = disaster === null ? new Life(fleet, plan, trace, begin) : new Disaster(fleet, plan, trace, disaster);
+      results.push(await life.go());
     });
   } catch (error) {
     // The fleet reports the failure of a machine again at its end.
     if (results[0]?.violation == null) throw error;
   }
   return results[0] as RunResult;
+}
+
+/** Of a life that has not begun. */
+function failedBefore(seed: number, { clock }: Fleet, { invariant, message }: Violation): RunResult {
+  const nothing = { hash: 0, operations: 0, asked: 0, faults: new Map(), counted: new Map() };
+  return { ...nothing, seed, violation: { invariant, message }, simulatedMs: clock.now, events: clock.events };
+}
+
+function traceFleet(fleet: Fleet, trace: Trace): void {
+  const tell = (line: string): void => trace(`${Math.round(fleet.clock.now)} ${line}`);
+  fleet.on('leader', ({ leader, term }) => tell(`member ${leader} leads term ${term}`));
+  fleet.on('ends', ({ name }, why) => tell(`${name} ends: ${why}`));
+  fleet.on('configuration', ({ memberId, name }, conf) =>
+    tell(`${name}, member ${memberId}, applies ${JSON.stringify(conf)}`),
+  );
 }
 
 class Life {
@@ -64,9 +93,12 @@ class Life {
   private readonly referee: Referee;
   private readonly observer: Observer;
   private readonly damager: Damager;
+  private readonly upgrader: Upgrader;
   private readonly caller: Caller;
   private readonly traffic: Traffic;
   private readonly watchers: Watcher[];
+  /** The times of the plan count from here. */
+  private readonly beganMs: number;
   private healed = false;
   private readonly injected = new Map<string, number>();
 
@@ -74,15 +106,20 @@ class Life {
     private readonly fleet: Fleet,
     private readonly plan: LifePlan,
     private readonly trace: Trace | null,
+    /** The entry after which the logs of an old fleet begin. */
+    begin: SnapshotMeta | null,
   ) {
     const { setup } = plan;
-    const referee = new Referee(fleet.clock);
+    const referee = new Referee(fleet, setup.age ?? FOUNDING);
+    if (begin !== null) for (const id of begin.confState.voters) referee.ledger.member(id).beginAt(begin);
+    this.beganMs = fleet.clock.now;
     this.referee = referee;
     this.observer = new Observer(referee, setup.limits);
     this.promises = new Promises(fleet, referee);
     this.injector = new Injector(fleet, this.promises);
     this.operator = new Operator(fleet, this.promises, referee.losses);
     this.damager = new Damager(fleet, referee, this.operator);
+    this.upgrader = new Upgrader(fleet, referee, this.promises, setup.former.version);
     this.caller = new Caller(fleet, referee, this.promises);
     this.traffic = new Traffic(fleet, this.caller, referee, setup);
     const random = Random.of(setup.seed, 'watchers');
@@ -94,36 +131,32 @@ class Life {
     return this.result();
   }
 
+  private get healsAtMs(): number {
+    return this.beganMs + this.plan.setup.safetyMs;
+  }
+
   private async play(): Promise<void> {
     const { faults, setup } = this.plan;
     const { fleet } = this;
-    fleet.add(setup.voters + setup.spares);
-    for (const machine of fleet.machines) {
-      machine.drive.stepMs = fleet.random.between(LEAST_DISK_MS, setup.diskMs);
-      machine.drive.storeSlowness = fleet.random.pick(STORE_SLOWNESS);
-      machine.start();
-    }
+    for (const machine of fleet.machines) machine.start();
+    if (setup.age !== null) this.referee.count('old fleets');
+    new HonestStatus(fleet, this.referee).start();
     this.traffic.start();
     for (const watcher of this.watchers) watcher.start();
     void this.operator.removeUnproven();
+    void this.operator.removeWiped();
     void this.operator.keepAddresses();
-    for (const fault of faults) fleet.clock.at(fault.at, () => this.happens(fault));
-    fleet.on('leader', ({ leader, term }) => this.tell(() => `member ${leader} leads term ${term}`));
-    fleet.on('configuration', ({ memberId, name }, conf) =>
-      this.tell(() => `${name}, member ${memberId}, applies ${JSON.stringify(conf)}`),
-    );
+    for (const fault of faults) fleet.clock.after(fault.at, () => this.happens(fault));
     try {
-      await this.runUntil(setup.safetyMs);
+      await this.runUntil(this.healsAtMs);
       this.healed = true;
       this.damager.stop();
       this.injector.heal();
+      this.upgrader.upgradeAll();
       this.tell(() => 'everything heals');
       await this.converge();
     } catch (error) {
-      if (!(error instanceof Violation)) {
-        const { cause = error } = error as Error;
-        this.referee.fail('member-runs', `${(error as Error).message}: ${(cause as Error).stack}`);
-      }
+      this.referee.checks.violation ??= violationOf(error as Error);
     }
   }
 
@@ -141,17 +174,26 @@ class Life {
       case 'lag':
       case 'reset':
       case 'slow-disk':
+      case 'full-disk':
       case 'write-error':
       case 'ambush':
         this.injector.inject(fault);
         break;
       case 'stall':
         // Its operations get their time when they begin, so healing could not end it earlier.
-        this.injector.inject({ ...fault, ms: Math.min(fault.ms, this.plan.setup.safetyMs - this.fleet.clock.now) });
+        this.injector.inject({ ...fault, ms: Math.min(fault.ms, this.healsAtMs - this.fleet.clock.now) });
         break;
+      case 'wipe':
       case 'damage':
       case 'damage-state':
         this.damager.inject(fault);
+        break;
+      case 'upgrade':
+      case 'roll-back':
+        this.upgrader.inject(fault);
+        break;
+      case 'lease':
+        this.traffic.takeLease(fault.ttl, fault.renewsAfterMs);
         break;
       case 'rush':
         this.traffic.rush(aimed(this.fleet, fault.target), fault.requests, fault.ms);
@@ -175,10 +217,19 @@ class Life {
     const { clock } = this.fleet;
     while (clock.now < untilMs) {
       await this.fleet.run(Math.min(LOOK_MS, untilMs - clock.now));
-      this.promises.look();
+      this.look();
       const { violation } = this.referee.checks;
       if (violation !== null) throw violation;
     }
+  }
+
+  private look(): void {
+    const { checks, leaseEnds, versionGate } = this.referee;
+    const { leader } = this.fleet;
+    this.promises.look();
+    checks.guard(() => versionGate.look());
+    const works = leader?.serves === true && this.promises.undisturbedMs > SETTLED_MS;
+    if (works && this.fleet.leading.state.version >= CHECKPOINTS_VERSION) checks.guard(() => leaseEnds.passed(LOOK_MS));
   }
 
   private async converge(): Promise<void> {
@@ -190,7 +241,9 @@ class Life {
         await this.runUntil(clock.now + LOOK_MS);
       }
     };
-    await rest(() => (this.operator.rests ? this.unrest : 'the operator has not finished'));
+    await rest(() =>
+      this.operator.rests ? unrestOf(this.fleet, this.referee.losses) : 'the operator has not finished',
+    );
     this.traffic.stop();
     await this.serve();
     await rest(() => {
@@ -203,45 +256,6 @@ class Life {
     });
     await rest(() => (this.watchers.every(({ upToDate }) => upToDate) ? null : 'a watch lacks changes'));
     for (const { id } of this.fleet.members) this.referee.checks.onEnd(this.observer.member(id));
-  }
-
-  /**
-   * Every member follows, all other machines are registered, and the leader plans nothing more; otherwise, a text about
-   * what is missing.
-   */
-  private get unrest(): string | null {
-    const { leader, machines } = this.fleet;
-    if (leader?.peer == null) return 'nobody leads';
-    const { ladder, node, state } = leader.peer;
-    const { members, standbys } = ladder.executor.view();
-    const { actions, explain } = ladder.executor.plan();
-    if (actions.length > 0) return `the leader still plans: ${explain}`;
-    if (state.confState.votersOutgoing.length > 0) return 'the configuration is joint';
-    for (const machine of machines) {
-      const { memberId, name, peer } = machine;
-      const standby = standbys.find((candidate) => candidate.name === name);
-      const member = members.find(({ id }) => id === memberId);
-      // All members that it knew have moved while it was down: an operator has to give it an address.
-      if (member === undefined && !this.findsAnybody(machine)) continue;
-      if (machine.isEnding) return `${name} has not ended yet`;
-      if (this.referee.losses.has(memberId)) return `${name} is not repaired`;
-      if (peer === null && standby?.connected !== true) return `${name} is neither a member nor a standby`;
-      if (peer !== null && member?.answers !== true) return `${name} is a peer, and does not answer the leader`;
-      if (peer !== null && peer.node.leader !== node.id) return `${name} does not follow`;
-      // It may catch up by a snapshot, which leaves the outcome of its writes unknown.
-      if (peer !== null && peer.node.appliedIndex < node.appliedIndex) return `${name} is behind`;
-    }
-    return null;
-  }
-
-  /** There is a member at an address that it knows. One that was removed while it was away does not count. */
-  private findsAnybody(machine: Machine): boolean {
-    const members = this.fleet.leader?.peer?.state.members;
-    return machine.knownUrls.some((url) => {
-      const found = this.fleet.at(url);
-      if (found === undefined || found === machine || found.peer === null) return false;
-      return members?.get(found.memberId) !== undefined && found.config.advertisePeerUrls.includes(url);
-    });
   }
 
   /** Every voter accepts a write; learners refuse it. */
@@ -276,7 +290,7 @@ class Life {
         ['commands carried out', this.operator.done],
         ['leaders lost as a voter left', this.injector.ambushed],
         ['batches watched', watchOrder.batches],
-        ['revisions compacted', Math.max(0, history.reference.compacted)],
+        ['revisions compacted', Math.max(0, history.reference.compacted - (this.plan.setup.age?.revision ?? 0))],
         ...counted,
       ]),
     };

@@ -10,6 +10,10 @@ export class Losses implements Check {
   readonly logs = new Set<number>();
   /** Members whose state was damaged, until it is durable up to the index here, which it had reached before. */
   private readonly states = new Map<number, number>();
+  /** When the disks of members were wiped. A later process with such an id is not that member. */
+  readonly wipedAtMs = new Map<number, number>();
+  /** Of these, the members that the cluster still has. */
+  readonly absent = new Set<number>();
 
   constructor(private readonly ledger: Ledger) {}
 

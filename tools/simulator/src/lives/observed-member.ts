@@ -90,10 +90,11 @@ export class ObservedMember implements Observed {
   }
 
   private observeApplies(): void {
-    const { checks, operations } = this.referee;
+    const { checks, operations, versionGate } = this.referee;
     const state = this.replicated;
     const apply = state.apply.bind(state);
     state.apply = (command) => {
+      checks.guard(() => versionGate.beforeApply(command, state));
       const result = apply(command);
       if (result instanceof LongApply)
         throw new Error(`the few keys of a life are changed in steps at ${command.index}`);

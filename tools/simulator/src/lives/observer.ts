@@ -29,10 +29,13 @@ export class Observer {
     const { start } = RaftNode;
     const { turn } = NodeCore.prototype;
     const member = (id: number): ObservedMember => this.member(id);
+    const { wipedAtMs } = this.referee.losses;
     RaftNode.start = this.observed(start);
     // A node keeps its core private. Only the first turn of a core comes here: `attach` gives it a method of its own.
     NodeCore.prototype.turn = function (): void {
-      member(this.status().id).attach(this, turn);
+      const { id } = this.status();
+      if (wipedAtMs.has(id)) this.turn = turn;
+      else member(id).attach(this, turn);
       this.turn();
     };
     try {
@@ -49,6 +52,8 @@ export class Observer {
     return async (deps, options) => {
       const { log, stateMachine, transport } = deps;
       if (!(stateMachine instanceof ReplicatedState)) throw new Error(`member ${options.id} is not in a server`);
+      // Nothing of such a process is in the ledger, so an election or a commit that relies on it breaks an invariant.
+      if (referee.losses.wipedAtMs.has(options.id)) return start(deps, options);
       const member = new ObservedMember(referee, options.id, stateMachine, log, transport);
       this.members.set(member.id, member);
       checks.onLoaded(member, log);

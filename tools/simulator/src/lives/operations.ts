@@ -1,6 +1,7 @@
 /**
  * Translates the operations of the reference to calls of a server, and the commands in its log back. The bytes of each
  * request end with the number of its operation, in a field that the server does not know and stores with the rest.
+ * A learner that forwards a request encodes it again, without that field.
  */
 import { KVService, LeaseService, type MethodDescriptor } from '@understudy/protocol';
 import type { Command } from '@understudy/raft-node';
@@ -19,7 +20,8 @@ interface Rpc {
 
 export class Operations {
   private last = 0;
-  private readonly sent = new Map<number, Operation>();
+  /** By the bytes that the log may have of them. */
+  private readonly sent = new Map<string, Operation>();
 
   newOp(): number {
     return ++this.last;
@@ -29,8 +31,9 @@ export class Operations {
     const { method, request } = rpcOf(operation);
     const number = Buffer.alloc(1 + NUMBER_BYTES, NUMBER_TAG);
     number.writeUInt32LE(operation.op, 1);
-    const raw = Buffer.concat([method.input.encode(request), number]);
-    this.sent.set(operation.op, operation);
+    const bare = method.input.encode(request);
+    const raw = Buffer.concat([bare, number]);
+    for (const bytes of isUnique(operation) ? [raw, bare] : [raw]) this.sent.set(textOf(bytes), operation);
     return { method, request: method.input.decode(raw), raw };
   }
 
@@ -45,10 +48,19 @@ export class Operations {
       return { kind: 'expire', op: -index, lease: Number(lease), term };
     }
     if (command.permission === null) return null;
-    const operation = this.sent.get(Buffer.from(request.subarray(-NUMBER_BYTES)).readUInt32LE());
+    const operation = this.sent.get(textOf(request));
     if (operation === undefined) throw new Error(`no client has sent the command at ${index}`);
     return operation;
   }
+}
+
+/** Its value or its lease has its number, so it is recognised also after it was forwarded. */
+export function isUnique({ kind }: Operation): boolean {
+  return kind === 'put' || kind === 'swap' || kind === 'grant';
+}
+
+function textOf(bytes: Uint8Array): string {
+  return Buffer.from(bytes).toString('latin1');
 }
 
 /** `OperationResult.detail`, from the result of a command or from the answer to a call. */

@@ -13,6 +13,8 @@ const TIMEOUT_MS = 5_000;
 const RETRY_MS = 500;
 const PATIENCE_MS = 15_000;
 const KEEP_MS = 5_000;
+/** How long the ladder has to replace a wiped member. */
+const LADDER_MS = 10_000;
 const CALL = { raw: null, timeoutMs: TIMEOUT_MS };
 const HASTY_CALL = { raw: null, timeoutMs: 1 };
 
@@ -38,7 +40,7 @@ export class Operator {
 
   /** True while a machine has damaged files. The voters stay as they are meanwhile, so that a quorum is left. */
   get repairs(): boolean {
-    return this.fleet.machines.some(({ memberId }) => this.losses.has(memberId));
+    return this.losses.absent.size > 0 || this.fleet.machines.some(({ memberId }) => this.losses.has(memberId));
   }
 
   async executeAction(command: Command): Promise<void> {
@@ -117,6 +119,26 @@ export class Operator {
         this.underWay++;
         await this.ask(({ ladder }) => ladder.commands.remove(id, CALL));
         this.underWay--;
+      }
+    }
+  }
+
+  /** Removes members whose disk was wiped, unless the ladder does that soon. Then empties a directory that is refused. */
+  async removeWiped(): Promise<void> {
+    const { absent, wipedAtMs } = this.losses;
+    for (;;) {
+      await this.fleet.pause(RETRY_MS);
+      for (const id of absent) {
+        const state = this.fleet.leader?.peer?.state;
+        if (state === undefined || state.applied.term !== this.fleet.leading.node.term) continue;
+        if (state.members.get(id) === undefined) absent.delete(id);
+        else if (this.fleet.clock.now - (wipedAtMs.get(id) ?? 0) > LADDER_MS)
+          await this.ask(({ ladder }) => ladder.commands.remove(id, CALL));
+      }
+      for (const machine of absent.size > 0 ? [] : this.fleet.machines) {
+        if (machine.refusal === null) continue;
+        machine.wipe();
+        machine.start();
       }
     }
   }

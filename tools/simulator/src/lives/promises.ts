@@ -34,6 +34,12 @@ export class Promises {
   ) {
     fleet.on('leaves', (id) => this.leaves(id));
     fleet.on('dead', (id) => this.takenForDead(id));
+    fleet.on('ends', () => this.disturbed());
+  }
+
+  /** For how long no fault has begun or ended, and none has slowed the fleet down. */
+  get undisturbedMs(): number {
+    return this.fleet.clock.now - this.disturbedAtMs;
   }
 
   disturbed(forMs = 0): void {
@@ -50,8 +56,9 @@ export class Promises {
   /** Called from time to time. */
   look(): void {
     const { clock, machines } = this.fleet;
-    if (machines.some(({ drive, memberId }) => drive.failedWrite || this.referee.losses.has(memberId)))
-      this.disturbed();
+    const { losses } = this.referee;
+    const isHurt = ({ drive, memberId }: Machine): boolean => drive.failedWrite || losses.has(memberId);
+    if (losses.absent.size > 0 || machines.some(isHurt)) this.disturbed();
     this.asked += this.open.size;
     for (const write of this.open) this.judgeDelay(write, clock.now);
   }

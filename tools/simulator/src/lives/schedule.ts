@@ -6,12 +6,31 @@ import { episodeAt } from './episodes.js';
 import { LIFE_FAULTS, type LifeFault } from './fault.js';
 import { STATE_DAMAGES } from './file-damage.js';
 import type { LifeSetup } from './setup.js';
+import { releases, wear } from './wear.js';
 
 /** Time for the first voters to form a cluster. */
 const QUIET_MS = 3_000;
 const LEAST_GAP_MS = 500;
 
-export function lifeScheduleOf({ generations, safetyMs, seed, spares, voters }: LifeSetup): LifeFault[] {
+/** In a disaster, its steps alone decide which processes run. */
+const BESIDE_A_DISASTER = ['pause', 'silence', 'lag', 'reset'] as const;
+const DISASTER_MS = 20_000;
+
+export function lifeScheduleOf(setup: LifeSetup): LifeFault[] {
+  const { calm, disaster, safetyMs, seed, spares, voters } = setup;
+  const random = Random.of(seed, 'wear');
+  if (disaster !== null) {
+    return Array.from({ length: random.below(4) }, () =>
+      drawn(random, random.pick(BESIDE_A_DISASTER), random.below(DISASTER_MS), voters + spares),
+    );
+  }
+  const upgrades = releases(random, setup, QUIET_MS);
+  if (calm) return [...upgrades, ...wear(random, setup, QUIET_MS)];
+  const worn = random.chance(0.25) ? wear(random, setup, random.integer(QUIET_MS, safetyMs)) : [];
+  return [...upgrades, ...worn, ...storm(setup)];
+}
+
+function storm({ generations, safetyMs, seed, spares, voters }: LifeSetup): LifeFault[] {
   if (generations) return newGeneration(safetyMs, voters);
   const random = Random.of(seed, 'episodes');
   if (random.chance(0.55)) return episodes(random, safetyMs, voters, spares);

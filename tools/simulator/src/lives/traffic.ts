@@ -9,6 +9,7 @@ import type { Machine } from '../machines/machine.js';
 import { Random } from '../random.js';
 import type { Caller } from './caller.js';
 import type { Referee } from './referee.js';
+import { Renewals } from './renewals.js';
 import type { LifeSetup } from './setup.js';
 
 /** Of one client. */
@@ -23,14 +24,17 @@ const AIMED = 0.8;
 export class Traffic {
   private readonly random: Random;
   private readonly workload: Workload;
+  private readonly renewals: Renewals;
   private stopped = false;
 
   constructor(
     private readonly fleet: Fleet,
     private readonly caller: Caller,
-    { history: { reference }, linearizable, moments, operations }: Referee,
+    private readonly referee: Referee,
     private readonly setup: LifeSetup,
   ) {
+    const { history, linearizable, moments, operations } = referee;
+    this.renewals = new Renewals(fleet, referee);
     this.random = Random.of(setup.seed, 'traffic');
     this.workload = new Workload(this.random, {
       keys: setup.keys,
@@ -38,7 +42,7 @@ export class Traffic {
       get known() {
         return linearizable.told;
       },
-      seenModRevision: (key) => reference.at(key, linearizable.told)?.revision ?? 0,
+      seenModRevision: (key) => history.reference.at(key, linearizable.told)?.revision ?? 0,
     });
     moments.on('elected', (id) => fleet.clock.after(0, () => this.greet(fleet.member(id))));
   }
@@ -67,8 +71,16 @@ export class Traffic {
     return this.caller.ask(machine, this.workload.put(keyName(0), false), timeoutMs);
   }
 
+  takeLease(ttl: number, renewsAfterMs: number | null): void {
+    const { clock, leader } = this.fleet;
+    const op = this.referee.operations.newOp();
+    this.send(leader, { kind: 'write', operation: { kind: 'grant', op, lease: op, ttl } });
+    if (renewsAfterMs !== null) clock.after(renewsAfterMs, () => this.send(leader, { kind: 'renew', lease: op }));
+  }
+
   /** A new leader may not know yet what is committed, and the former one may not know of this write. */
   private greet(leader: Machine | null): void {
+    if (leader !== null) this.renewals.connect(leader);
     this.send(leader, READ);
     this.send(leader, this.workload.put(keyName(0)));
   }
@@ -76,7 +88,7 @@ export class Traffic {
   private send(machine: Machine | null, step: Step): void {
     if (machine === null || this.stopped) return;
     if (step.kind === 'renew') {
-      this.caller.renew(step.lease);
+      this.renewals.renew(machine, step.lease);
       return;
     }
     void this.caller.ask(machine, step, this.random.pick(DEADLINES_MS)).then((outcome) => {
@@ -84,9 +96,15 @@ export class Traffic {
     });
   }
 
+  /** A leader that does not know of its successor must neither read nor renew. */
   private readBack(): void {
     const { leader, machines } = this.fleet;
-    for (const machine of machines) if (machine !== leader && machine.peer?.node.isLeader) this.send(machine, READ);
+    for (const former of machines.filter((machine) => machine !== leader && machine.peer?.node.isLeader)) {
+      this.send(former, READ);
+      // A paused one would pass most of them on to its successor when it wakes up, and so hide what it did with the first.
+      if (!former.serves) continue;
+      for (const lease of this.referee.history.reference.leases.keys()) this.send(former, { kind: 'renew', lease });
+    }
     if (this.random.chance(READ_BACK)) this.send(this.anyMember(), READ);
   }
 

@@ -27,7 +27,7 @@ export class Watcher {
     private readonly random: Random,
     number: number,
   ) {
-    this.range = { number, from: 'k', to: 'l', next: 2 };
+    this.range = { number, from: 'k', to: 'l', next: referee.history.reference.revision + 1 };
   }
 
   /** It has received every change. */

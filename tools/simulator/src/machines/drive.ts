@@ -2,7 +2,7 @@
 import { type LogFile, type Store, StoreError } from '@understudy/store';
 import { type Dispatch, MemoryDisk, type MemoryFiles } from '@understudy/store/testing';
 
-/** An I/O error. A drive is never full: the server would release its ballast, which is on the disk of the system. */
+/** An I/O error. */
 export interface WriteError {
   readonly file: 'log' | 'state';
 }
@@ -21,6 +21,12 @@ export class Drive {
   failure: WriteError | null = null;
   /** A write has failed since the process began. */
   failedWrite = false;
+  /** Other files have filled it at some time. */
+  wasFull = false;
+  /** Null while it has room. */
+  fullSinceMs: number | null = null;
+  /** Since when a write to the log has been under way; null if there is none. */
+  logWaitsSinceMs: number | null = null;
   private readonly busyUntilMs = { files: 0, stores: 0 };
 
   /** When a step that begins now ends. The steps of one queue end in their order. */
@@ -50,19 +56,25 @@ export class DriveDisk extends MemoryDisk {
   constructor(
     private readonly drive: Drive,
     files: MemoryFiles,
+    private readonly now: () => number,
     private readonly dispatchIn: (queue: Queue) => Dispatch,
   ) {
     super({ files, dispatch: dispatchIn('files') });
   }
 
   override async openLog(path: string): Promise<LogFile> {
+    const { drive } = this;
     const file = await super.openLog(path);
+    if (!path.endsWith('.segment')) return file;
     return {
       ...file,
       write: (position, bytes, done) => {
-        const failure = this.drive.takeFailure('log');
-        if (failure === null) file.write(position, bytes, done);
-        else file.write(position, bytes.subarray(0, bytes.length >> 1), () => done(failure));
+        const failure = drive.takeFailure('log');
+        drive.logWaitsSinceMs ??= this.now();
+        file.write(position, failure === null ? bytes : bytes.subarray(0, bytes.length >> 1), (error) => {
+          drive.logWaitsSinceMs = null;
+          done(failure ?? error);
+        });
       },
     };
   }

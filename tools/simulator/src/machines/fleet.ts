@@ -6,10 +6,11 @@ import { EventEmitter } from 'node:events';
 import type { ClusterView, Plan } from '@understudy/membership';
 import { type ConfState, type Entry, EntryType } from '@understudy/raft-core';
 import type { LeaderChange } from '@understudy/raft-node';
-import { type Config, parseCommandLine, resolveConfig } from '@understudy/server';
+import type { Config } from '@understudy/server';
 import { WsTransport } from '@understudy/server/testing';
 import { Random } from '../random.js';
 import { VirtualClock } from '../virtual-clock.js';
+import { clientUrl, type Founding, firstConfig, peerUrl } from './first-flags.js';
 import { Machine, type Peer } from './machine.js';
 import { Net } from './net/net.js';
 import { advance, onVirtualTime } from './virtual-globals.js';
@@ -26,6 +27,8 @@ export interface FleetOptions {
   readonly seed?: number;
   /** This many machines vote from the beginning. */
   readonly voters: number;
+  /** Default `bootstrap-expect`. */
+  readonly founding?: Founding;
   /** Flags of every machine. */
   readonly flags?: readonly string[];
 }
@@ -82,6 +85,8 @@ export interface FleetEvents {
   leaves: [memberId: number];
   /** A member takes the process of this one for dead. */
   dead: [memberId: number];
+  /** A process ends by itself, because of its disk or what is on it. */
+  ends: [Machine, why: string];
 }
 
 export class Fleet extends EventEmitter<FleetEvents> {
@@ -91,7 +96,7 @@ export class Fleet extends EventEmitter<FleetEvents> {
   readonly machines: Machine[] = [];
   private readonly options: FleetOptions;
   private readonly byUrl = new Map<string, Machine>();
-  private readonly configs = new Map<string, Config>();
+  private readonly configs = new Map<boolean, Config>();
   private failure: unknown = null;
 
   constructor(options: FleetOptions) {
@@ -245,11 +250,13 @@ export class Fleet extends EventEmitter<FleetEvents> {
   }
 
   get view(): ClusterView {
-    return this.leading.ladder.executor.view();
+    const { executor } = this.leading.ladder;
+    return (this.leader as Machine).inspect(() => executor.view());
   }
 
   get plan(): Plan {
-    return this.leading.ladder.executor.plan();
+    const { executor } = this.leading.ladder;
+    return (this.leader as Machine).inspect(() => executor.plan());
   }
 
   /** The number of configuration changes in the leader's log. */
@@ -273,12 +280,7 @@ export class Fleet extends EventEmitter<FleetEvents> {
   }
 
   describe(): string {
-    const lines = this.machines
-      .slice(0, 12)
-      .map(
-        ({ name, peer, running, standby }) =>
-          `${name} ${peer?.node.isLeader ? 'leads' : peer ? 'is a peer' : standby ? 'stands by' : running ? 'runs' : 'is down'}`,
-      );
+    const lines = this.machines.slice(0, 12).map((machine) => `${machine.name} ${activityOf(machine)}`);
     const plan = this.leader === null ? [] : this.plan.explain;
     return [...lines, ...plan].join('; ');
   }
@@ -295,32 +297,10 @@ export class Fleet extends EventEmitter<FleetEvents> {
 
   /** The flags are parsed once for the first voters and once for the others. */
   private configOf(number: number, { zone = '', standbyOnly = false }: MachineOptions): Config {
-    const { flags = [], voters } = this.options;
-    const first = number <= voters;
-    const key = `${first}`;
-    const urls = Array.from({ length: voters }, (_, index) => peerUrl(index + 1));
-    let config = this.configs.get(key);
-    if (config === undefined) {
-      const own = first ? 1 : voters + 1;
-      const parsed = parseCommandLine(
-        [
-          `--initial-advertise-peer-urls=${peerUrl(own)}`,
-          `--advertise-client-urls=${clientUrl(own)}`,
-          '--listen-peer-urls=http://0.0.0.0:2380',
-          '--listen-client-urls=http://0.0.0.0:2379',
-          '--data-dir=/data',
-          '--ballast-bytes=0',
-          `--bootstrap-expect=${voters}`,
-          `--join=${urls.join()}`,
-          ...flags,
-        ],
-        {},
-        '0',
-      );
-      if (parsed.kind !== 'run') throw new Error('the flags start nothing');
-      config = resolveConfig(parsed.flags, false);
-      this.configs.set(key, config);
-    }
+    const { flags = [], founding = 'bootstrap-expect', voters } = this.options;
+    const isFirst = number <= voters;
+    const config = this.configs.get(isFirst) ?? firstConfig(number, voters, founding, flags);
+    this.configs.set(isFirst, config);
     return {
       ...config,
       name: `m${number}`,
@@ -334,16 +314,15 @@ export class Fleet extends EventEmitter<FleetEvents> {
 
 const NO_CALLER = { raw: null, timeoutMs: undefined };
 
+function activityOf({ peer, refusal, running, standby }: Machine): string {
+  if (refusal !== null) return `refuses: ${refusal}`;
+  if (peer !== null) return peer.node.isLeader ? 'leads' : 'is a peer';
+  if (standby !== null) return 'stands by';
+  return running ? 'runs' : 'is down';
+}
+
 function lookWithin(ms: number): number {
   return Math.max(MIN_LOOK_MS, ms / LOOKS);
-}
-
-function peerUrl(number: number): string {
-  return `http://m${number}:2380`;
-}
-
-function clientUrl(number: number): string {
-  return `http://m${number}:2379`;
 }
 
 /** By their numbers. */

@@ -9,11 +9,17 @@ import { MemoryFile, MemoryFiles } from '@understudy/store/testing';
 import { Drive } from './drive.js';
 import type { Fleet } from './fleet.js';
 import { environmentOf } from './virtual-environment.js';
-import { VirtualProcess } from './virtual-process.js';
+import { COMMON_CLOCKS, VirtualProcess } from './virtual-process.js';
 
 const LATENCY_MS = 1;
 /** After a process has ended because of its drive. */
 const RESTART_MS = 500;
+/** After a server has refused its data directory. */
+const RETRY_MS = 3_000;
+/** The share of calls to a paused process that it reads before the messages of its peers. */
+const OVERTAKES = 0.5;
+/** The errors that a server explains to its operator. */
+const REFUSALS = ['ConfigError', 'MemberRejectedError'];
 const BOOT_ID = '/proc/sys/kernel/random/boot_id';
 
 const logger = createLogger('simulated', 'silent', 'json');
@@ -45,7 +51,21 @@ export class Machine {
   startedAtMs: number | null = null;
   /** The total time of its past pauses. */
   stoodStillMs = 0;
+  /** Since when it has been no member, or paused; null while it serves. */
+  awaySinceMs: number | null = 0;
+  /** When its last pause ended. */
+  resumedAtMs = 0;
+  /** What `performance.now()` shows when its process starts; null for the clock that all share. */
+  uptimeMs: number | null = null;
+  /** What `Date.now()` shows at the beginning of the run. */
+  epochMs = COMMON_CLOCKS.epochMs;
+  /** Its server may refuse to run, if it says why: some directory was emptied or replaced. */
+  mayRefuse = false;
+  /** Why its last process has refused to run; null if it has not. */
+  refusal: string | null = null;
   private boots = 0;
+  /** A kill also ends the attempts of the service manager to start the server again. */
+  private kills = 0;
   private stillSinceMs = 0;
   private process: VirtualProcess | null = null;
   /** Null until it has started. */
@@ -82,7 +102,8 @@ export class Machine {
   /** The addresses at which it looks for its cluster. */
   get knownUrls(): readonly string[] {
     const members = this.peer?.state.members.list() ?? this.standby?.cluster?.members ?? [];
-    return [...this.config.join, ...members.flatMap(({ peerUrls }) => peerUrls)];
+    const { initialCluster, join } = this.config;
+    return [...join, ...[...initialCluster, ...members].flatMap(({ peerUrls }) => peerUrls)];
   }
 
   /** The host name of its address. */
@@ -95,12 +116,15 @@ export class Machine {
       this.startsAgain = this.stopping;
       return;
     }
-    const process = new VirtualProcess(this.name);
+    const { now } = this.fleet.clock;
+    const monotonicMs = this.uptimeMs === null ? 0 : this.uptimeMs - now;
+    const process = new VirtualProcess(this.name, { monotonicMs, epochMs: this.epochMs });
     this.process = process;
-    this.startedAtMs = this.fleet.clock.now;
+    this.startedAtMs = now;
     this.fleet.net.place(this.name, this.hostName);
     const { drive, files } = this;
     drive.failedWrite = false;
+    drive.logWaitsSinceMs = null;
     // The file is never synced, so a power cut takes it.
     if (files.get(BOOT_ID) === undefined)
       files.set(BOOT_ID, new MemoryFile(Buffer.from(`${++this.boots}`.padStart(32, '0'))));
@@ -128,6 +152,7 @@ export class Machine {
   /** Ends the process at once. Without power, unsynced data is lost, and no connection is closed. */
   kill({ power = true } = {}): void {
     const { process } = this;
+    this.kills++;
     if (process === null) return;
     this.applied = this.peer?.state.applied ?? this.applied;
     process.end();
@@ -145,15 +170,18 @@ export class Machine {
     this.stopping = false;
     this.startsAgain = false;
     this.startedAtMs = null;
+    this.awaySinceMs ??= this.fleet.clock.now;
     this.peer = null;
     this.standby = null;
   }
 
-  /** Ends the process; everything on the disk is lost. */
-  wipe(): void {
+  /** Ends the process; everything on the disk is lost, or replaced by these files. */
+  wipe(files = new MemoryFiles()): void {
     this.kill();
-    this.files = new MemoryFiles();
+    this.files = files;
+    this.drive.fullSinceMs = null;
     this.memberId = 0;
+    this.refusal = null;
   }
 
   /** Pauses the process: after `resume`, it first handles everything that arrived meanwhile. */
@@ -161,11 +189,14 @@ export class Machine {
     if (this.process?.standsStill !== false) return;
     this.process.pause();
     this.stillSinceMs = this.fleet.clock.now;
+    this.awaySinceMs ??= this.stillSinceMs;
   }
 
   resume(): void {
     if (this.process?.standsStill !== true) return;
     this.stoodStillMs += this.fleet.clock.now - this.stillSinceMs;
+    this.resumedAtMs = this.fleet.clock.now;
+    if (this.peer !== null) this.awaySinceMs = null;
     this.process.resume((work) => this.fleet.clock.after(0, work));
   }
 
@@ -180,6 +211,11 @@ export class Machine {
     };
   }
 
+  /** Reads something of the server that depends on its clocks. */
+  inspect<T>(read: () => T): T {
+    return this.process === null ? read() : this.process.inspect(read);
+  }
+
   /** An external call. Rejects if the machine does not answer, or ends first. */
   call<T>(work: (peer: Peer) => Promise<T>): Promise<T> {
     const { clock } = this.fleet;
@@ -187,6 +223,7 @@ export class Machine {
       const hungUp = (): void => clock.after(LATENCY_MS, () => reject(new HungUp(this.name)));
       if (this.process === null) return hungUp();
       this.calls.add(hungUp);
+      const first = this.process.standsStill && this.fleet.random.chance(OVERTAKES);
       const answer = (settle: () => void): void => {
         this.calls.delete(hungUp);
         // This is no longer an event of the machine.
@@ -198,14 +235,14 @@ export class Machine {
           (result) => answer(() => resolve(result)),
           (error: unknown) => answer(() => reject(error)),
         );
-      });
+      }, first);
     });
   }
 
   /** Runs external events as events of the machine's process. */
-  private happens(work: () => void): void {
+  private happens(work: () => void, first = false): void {
     const { process } = this;
-    if (process !== null) this.fleet.clock.after(0, () => process.run(work));
+    if (process !== null) this.fleet.clock.after(0, () => process.run(work, first));
   }
 
   private ended(end: ServerEnd): void {
@@ -214,15 +251,21 @@ export class Machine {
     else this.fleet.failed(this, end.reason);
   }
 
-  /** Only a failed write may end a server; it is then started again, as by a service manager. */
+  /** Only its disk may end a server; it is then started again, as by a service manager. */
   private failed(error: unknown): void {
-    if (!this.drive.failedWrite) {
+    const { message, name } = error as Error;
+    const refuses = this.mayRefuse && REFUSALS.includes(name);
+    const isFull = this.drive.wasFull && name === 'DiskFullError';
+    if (!this.drive.failedWrite && !isFull && !refuses) {
       this.fleet.failed(this, error);
       return;
     }
+    if (refuses) this.refusal = message;
+    this.fleet.emit('ends', this, message);
     this.happens(() => {
       this.kill();
-      this.fleet.clock.after(RESTART_MS, () => this.start());
+      const { kills } = this;
+      this.fleet.clock.after(refuses ? RETRY_MS : RESTART_MS, () => kills === this.kills && this.start());
     });
   }
 
@@ -234,6 +277,7 @@ export class Machine {
 
   private begins(mode: PeerMode | StandbyMode): void {
     this.memberId = mode.memberId;
+    this.refusal = null;
     if (mode.kind === 'standby') {
       this.standby = mode.loop;
       void mode.ended.then(() => {
@@ -246,12 +290,14 @@ export class Machine {
     const { dispatcher, ladder, member: served } = services as OpenServices;
     this.peer = { ...member, dispatcher, ladder, member: served };
     this.peerSinceMs = this.fleet.clock.now;
+    this.awaySinceMs = null;
     member.node.on('leader-change', (change) => this.fleet.emit('leader', change));
     member.node.on('conf-change', ({ confState }) => this.fleet.emit('configuration', this, confState));
     void mode.ended.then(({ kind }) => {
       if (kind === 'removed') this.fleet.emit('leaves', member.id);
       this.applied = member.state.applied;
       this.peer = null;
+      this.awaySinceMs ??= this.fleet.clock.now;
     });
   }
 }

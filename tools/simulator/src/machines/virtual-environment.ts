@@ -6,6 +6,9 @@ import { type Drive, DriveDisk } from './drive.js';
 import type { ConnectOptions, Net } from './net/net.js';
 import type { VirtualProcess } from './virtual-process.js';
 
+/** Far more than a run needs, and the same on every host. */
+const MEMORY = { heapBytes: 2 ** 31, totalBytes: 2 ** 32 };
+
 interface Hardware {
   readonly clock: VirtualClock;
   readonly drive: Drive;
@@ -18,8 +21,10 @@ export function environmentOf(process: VirtualProcess, { clock, drive, files, ne
     disk: new DriveDisk(
       drive,
       files,
+      () => clock.now,
       (queue) => (step) => clock.at(drive.doneAt(clock.now, queue), () => process.run(step)),
     ),
+    memoryLimit: MEMORY,
     network: {
       listen: async (server, { port }) => net.listen(process, port, server),
       connect: (options) => net.connect(process, options as ConnectOptions),

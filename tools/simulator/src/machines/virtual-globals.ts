@@ -11,14 +11,22 @@ import perfHooks from 'node:perf_hooks';
 import timersPromises from 'node:timers/promises';
 import type { Random } from '../random.js';
 import type { VirtualClock } from '../virtual-clock.js';
-import { ofThisProcess, VirtualProcess } from './virtual-process.js';
+import { COMMON_CLOCKS, ofThisProcess, type ProcessClocks, VirtualProcess } from './virtual-process.js';
 
 type Owner = Record<string, unknown>;
 
-/** The time of day at the beginning of a run. */
-const EPOCH_MS = 1_700_000_000_000;
 const realImmediate = setImmediate;
 const EVENTS_A_TURN = 64;
+/** Node runs a timer with a longer delay after one millisecond. */
+const LONGEST_DELAY_MS = 2 ** 31 - 1;
+
+/** Node's own timers, each with its owner and name. */
+const REAL_TIMERS = [
+  ...['setTimeout', 'setImmediate', 'setInterval', 'clearTimeout', 'clearInterval', 'clearImmediate'].map(
+    (name) => [globalThis as unknown as Owner, name] as const,
+  ),
+  ...['setTimeout', 'setImmediate'].map((name) => [timersPromises as Owner, name] as const),
+].map(([owner, name]) => ({ owner, name, value: owner[name] }));
 
 /** Belongs to the process that sets it. */
 class VirtualTimer {
@@ -86,6 +94,21 @@ export function advance(clock: VirtualClock, untilMs: number): Promise<void> {
   });
 }
 
+/** For work on the system's disk, between two events. The virtual time stands still; random numbers stay seeded. */
+export async function withRealTimers<T>(work: () => Promise<T>): Promise<T> {
+  const virtual = REAL_TIMERS.map(({ name, owner }) => ({ owner, name, value: owner[name] }));
+  const use = (timers: typeof virtual): void => {
+    for (const { name, owner, value } of timers) owner[name] = value;
+    syncBuiltinESMExports();
+  };
+  use(REAL_TIMERS);
+  try {
+    return await work();
+  } finally {
+    use(virtual);
+  }
+}
+
 export async function onVirtualTime<T>(clock: VirtualClock, random: Random, run: () => Promise<T>): Promise<T> {
   const restore: (() => void)[] = [];
   const replace = (of: unknown, name: string, value: unknown): void => {
@@ -101,8 +124,8 @@ export async function onVirtualTime<T>(clock: VirtualClock, random: Random, run:
   replace(timersPromises, 'setTimeout', delayOn(clock));
   replace(timersPromises, 'setImmediate', () => delayOn(clock)(0));
   replace(AbortSignal, 'timeout', timeoutOn(clock));
-  replace(performance, 'now', () => clock.now);
-  replace(Date, 'now', () => EPOCH_MS + clock.now);
+  replace(performance, 'now', () => clocks().monotonicMs + clock.now);
+  replace(Date, 'now', () => Math.floor(clocks().epochMs + clock.now));
   replace(Math, 'random', () => random.unit());
   replace(net.Socket.prototype, 'connect', () => {
     throw new Error('a machine uses the network of the system');
@@ -128,13 +151,29 @@ export async function onVirtualTime<T>(clock: VirtualClock, random: Random, run:
   }
 }
 
+function clocks(): ProcessClocks {
+  return VirtualProcess.current?.clocks ?? COMMON_CLOCKS;
+}
+
+/** A delay that Node would not keep ends the run, in an event of its own: a server might catch the error. */
+function after(clock: VirtualClock, delayMs: number, expire: () => void): void {
+  if (delayMs <= LONGEST_DELAY_MS) {
+    clock.after(Math.max(0, delayMs), expire);
+    return;
+  }
+  const error = new Error(`a timer is set to ${delayMs} ms; Node would run it at once`);
+  clock.after(0, () => {
+    throw error;
+  });
+}
+
 function timersOn(clock: VirtualClock): Owner {
   const once = (work: (...args: unknown[]) => void, delayMs = 0, ...args: unknown[]): VirtualTimer => {
     const timer = new VirtualTimer(() => {
       timer.over = true;
       work(...args);
     });
-    clock.after(Math.max(0, delayMs), timer.expire);
+    after(clock, delayMs, timer.expire);
     return timer;
   };
   const repeated = (work: () => void, everyMs: number): VirtualTimer => {
@@ -142,7 +181,7 @@ function timersOn(clock: VirtualClock): Owner {
       clock.after(everyMs, timer.expire);
       work();
     });
-    clock.after(everyMs, timer.expire);
+    after(clock, everyMs, timer.expire);
     return timer;
   };
   const clear = (timer: VirtualTimer | null | undefined): void => {
@@ -170,7 +209,7 @@ function timeoutOn(clock: VirtualClock): (ms: number) => AbortSignal {
   return (ms) => {
     const controller = new AbortController();
     const over = (): void => controller.abort(new DOMException('the operation timed out', 'TimeoutError'));
-    clock.after(ms, ofThisProcess(over));
+    after(clock, ms, ofThisProcess(over));
     return controller.signal;
   };
 }
@@ -186,6 +225,6 @@ function delayOn(clock: VirtualClock) {
         signal?.removeEventListener('abort', aborted);
         resolve(value);
       });
-      clock.after(delayMs, over);
+      after(clock, delayMs, over);
     });
 }

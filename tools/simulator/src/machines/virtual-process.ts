@@ -4,6 +4,17 @@
  * separate event.
  */
 
+/** What the two clocks of a process show, beyond the virtual time. */
+export interface ProcessClocks {
+  /** `performance.now()` */
+  readonly monotonicMs: number;
+  /** `Date.now()` */
+  readonly epochMs: number;
+}
+
+/** Of the driver of the simulation, and of processes that have none of their own. */
+export const COMMON_CLOCKS: ProcessClocks = { monotonicMs: 0, epochMs: 1_700_000_000_000 };
+
 export class VirtualProcess {
   /** The process whose code runs now; null for the driver of the simulation. */
   static current: VirtualProcess | null = null;
@@ -12,7 +23,10 @@ export class VirtualProcess {
   private over = false;
   private readonly resources: (() => void)[] = [];
 
-  constructor(readonly host: string) {}
+  constructor(
+    readonly host: string,
+    readonly clocks = COMMON_CLOCKS,
+  ) {}
 
   get alive(): boolean {
     return !this.over;
@@ -22,14 +36,27 @@ export class VirtualProcess {
     return this.held !== null;
   }
 
-  run(work: () => void): void {
+  /** After a pause, a process reads its sockets in any order: `first` is done before what arrived earlier. */
+  run(work: () => void, first = false): void {
     if (this.over) return;
     if (this.held !== null) {
-      this.held.push(work);
+      if (first) this.held.unshift(work);
+      else this.held.push(work);
       return;
     }
     VirtualProcess.current = this;
     work();
+  }
+
+  /** For the driver: reads something of the process with the clocks of that process, also during a pause. */
+  inspect<T>(read: () => T): T {
+    const { current } = VirtualProcess;
+    VirtualProcess.current = this;
+    try {
+      return read();
+    } finally {
+      VirtualProcess.current = current;
+    }
   }
 
   /** Registers a resource that the system frees with the process. */

@@ -5,6 +5,7 @@ import type { Mutant } from './mutant.js';
 import { RECOVERY_MUTANTS } from './recovery-mutants.js';
 import { RUNTIME_MUTANTS } from './runtime-mutants.js';
 import { STATE_MUTANTS } from './state-mutants.js';
+import { WEAR_MUTANTS } from './wear-mutants.js';
 
 export const MUTANTS: readonly Mutant[] = [
   ...CORE_MUTANTS,
@@ -12,4 +13,5 @@ export const MUTANTS: readonly Mutant[] = [
   ...RECOVERY_MUTANTS,
   ...STATE_MUTANTS,
   ...FLEET_MUTANTS,
+  ...WEAR_MUTANTS,
 ];

@@ -84,8 +84,8 @@ export const STATE_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: `${MVCC}/lessor.ts`,
-        find: '      lease.expiryMs = nowMs + lease.ttl * 1_000;\n',
-        replace: '',
+        find: 'lease.expiryMs = nowMs + lease.ttl * 1_000;\n      lease.graceMs = 0;',
+        replace: 'lease.graceMs = 0;',
       },
     ],
   },

@@ -26,8 +26,8 @@ interface ReferenceLease {
 }
 
 export class Reference {
-  revision = 1;
-  compacted = -1;
+  revision: number;
+  compacted: number;
   /** All changes in order; several may have the same revision. */
   readonly changes: Change[] = [];
   /** By key, oldest version first. */
@@ -35,8 +35,14 @@ export class Reference {
   readonly leases = new Map<number, ReferenceLease>();
   // The next revision is being made.
   private changed = false;
-  // The position of each revision in `changes`; revision 1 has none.
-  private readonly starts: number[] = [0, 0];
+  // The position of each revision in `changes`, from the first one on, which has none.
+  private readonly starts: number[] = [0];
+
+  /** It begins without keys. The revisions before `first` are compacted. */
+  constructor(private readonly first = 1) {
+    this.revision = first;
+    this.compacted = first === 1 ? -1 : first;
+  }
 
   apply(operation: Operation, term: number): OperationResult {
     const [ok, detail] = this.run(operation, term);
@@ -71,7 +77,7 @@ export class Reference {
 
   /** Position in `changes` of the first change of `revision` or later. */
   startOf(revision: number): number {
-    return revision < this.starts.length ? (this.starts[revision] as number) : this.changes.length;
+    return this.starts[Math.max(0, revision - this.first)] ?? this.changes.length;
   }
 
   private run(operation: Operation, term: number): readonly [ok: boolean, detail: number] {
@@ -141,7 +147,7 @@ export class Reference {
       version: value === null ? 0 : lives ? last.version + 1 : 1,
       lease,
     });
-    if (!this.changed) this.starts[revision] = this.changes.length;
+    if (!this.changed) this.starts.push(this.changes.length);
     this.changed = true;
     this.changes.push({ revision, key, value });
   }

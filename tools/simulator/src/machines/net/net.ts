@@ -53,8 +53,8 @@ export class Net {
   private lines: Line[] = [];
   /** Not closed yet. */
   private readonly sockets = new Set<VirtualSocket>();
-  /** `from>to`: data in this direction does not arrive. */
-  private readonly silent = new Set<string>();
+  /** By `from>to`: since when data in this direction has not arrived. */
+  private readonly silent = new Map<string, number>();
   private readonly exhausted = new Set<string>();
 
   constructor(
@@ -113,7 +113,12 @@ export class Net {
 
   /** Data from `from` no longer reaches `to`. */
   silence(from: string, to: string): void {
-    this.silent.add(`${from}>${to}`);
+    if (this.hears(to, from)) this.silent.set(`${from}>${to}`, this.clock.now);
+  }
+
+  /** Null if data from `from` reaches `to`. */
+  silentSinceMs(from: string, to: string): number | null {
+    return this.silent.get(`${from}>${to}`) ?? null;
   }
 
   hears(to: string, from: string): boolean {

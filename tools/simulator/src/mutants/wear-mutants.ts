@@ -1,0 +1,90 @@
+/** Mistakes that show only in the ordinary life of a cluster: with lost and sick disks, restores, releases and age. */
+import type { Mutant } from './mutant.js';
+
+const SERVER = 'apps/server/src';
+const STATE = 'packages/state-machine/src';
+
+const WEAR: readonly Omit<Mutant, 'runs'>[] = [
+  {
+    name: 'id-from-the-flags',
+    mistake: 'machines that have all lost their disks found an empty cluster with the id of the former one',
+    edits: [
+      {
+        file: `${SERVER}/start/first-members.ts`,
+        find: '.map(({ peerUrls, registration }) => `',
+        replace: ".map(({ peerUrls, seat: registration = '' }) => `",
+      },
+    ],
+  },
+  {
+    name: 'restore-ignores-file',
+    mistake: 'members that were restored from different files take each other for one cluster',
+    edits: [
+      {
+        file: 'packages/data-dir/src/restore-snapshot.ts',
+        find: '{ hash }: SnapshotStatus,',
+        replace: "_: SnapshotStatus, hash = '',",
+      },
+    ],
+  },
+  {
+    name: 'wiped-takes-its-seat',
+    mistake: 'a wiped machine with `--join` wants to be its former member, and ends at every start',
+    edits: [{ file: `${SERVER}/start/start-plan.ts`, find: '!isVacant(own)', replace: '!own' }],
+  },
+  {
+    name: 'renewal-without-quorum',
+    mistake: 'a leader that wakes from a pause confirms the renewal of a lease that it no longer controls',
+    edits: [{ file: `${SERVER}/services/lease.ts`, find: 'renew(id), leadership.confirm()]', replace: 'renew(id)]' }],
+  },
+  {
+    name: 'lease-begins-with-each-leader',
+    mistake: 'every new leader gives a lease its whole time again',
+    edits: [{ file: `${SERVER}/background/lease-expiry.ts`, find: ', this.#formerTenureMs)', replace: ')' }],
+  },
+  {
+    name: 'hung-disk-counts',
+    mistake: 'a voter whose disk hangs counts as healthy, since it answers heartbeats',
+    edits: [
+      {
+        file: `${SERVER}/ladder/cluster-view.ts`,
+        find: "reader && found === 'vote-lost' ? null : found",
+        replace: "found === 'disk-stalled' || found === 'not-acknowledging' ? null : found",
+      },
+    ],
+  },
+  {
+    name: 'full-disk-counts',
+    mistake: 'a voter whose disk is full counts as healthy until it stops',
+    edits: [
+      {
+        file: `${SERVER}/ladder/cluster-view.ts`,
+        find: "reader && found === 'vote-lost' ? null : found",
+        replace: "found === 'disk-full' ? null : found",
+      },
+    ],
+  },
+  {
+    name: 'command-without-gate',
+    mistake: 'a command that the first release stops at is proposed while that release is among the members',
+    edits: [{ file: `${STATE}/commands/leases.ts`, find: 'kind: 9,\n  since: 2,', replace: 'kind: 9,\n  since: 1,' }],
+  },
+  {
+    name: 'version-not-stored',
+    mistake: 'a member that restarts has forgotten that the version of the cluster was raised',
+    edits: [{ file: `${STATE}/tables/ladder-table.ts`, find: "this.#dirty.add('version');", replace: '' }],
+  },
+  {
+    name: 'segment-in-32-bits',
+    mistake: 'the number of the segment that has an entry loses its upper bits',
+    edits: [
+      {
+        file: 'packages/wal-level/src/segments/entry-positions.ts',
+        find: 'this.#segments[slot] = segment;',
+        replace: 'this.#segments[slot] = segment >>> 0;',
+      },
+    ],
+  },
+];
+
+export const WEAR_MUTANTS: readonly Mutant[] = WEAR.map((mutant) => ({ ...mutant, runs: 'lives' }));
