@@ -252,7 +252,11 @@ class Server implements RunningServer {
     const directory = await archiveMember(dataDir, memberId, disk);
     this.#logger.info({ directory }, `${reason}; its data is set aside, and this machine stands by`);
     // A member did not look into DNS at its start; a standby may know no other address.
-    this.#config = await withDiscovered({ logger: this.#logger, disk, dial: this.#peerPort.dial }, this.#config);
+    const onWait = (text: string): void => this.#clientPort.explainWait(text);
+    this.#config = await withDiscovered(
+      { logger: this.#logger, onWait, disk, dial: this.#peerPort.dial },
+      this.#config,
+    );
     return openStandbyMode(this.#deps(), this.#config, cluster);
   }
 
