@@ -33,6 +33,11 @@ const WEAR: readonly Omit<Mutant, 'runs'>[] = [
     edits: [{ file: `${SERVER}/start/start-plan.ts`, find: '!isVacant(own)', replace: '!own' }],
   },
   {
+    name: 'standby-stays-behind',
+    mistake: 'standbys do not follow a survivor that was made a new cluster',
+    edits: [{ file: `${SERVER}/peers/own-cluster.ts`, find: '? same : recovered;', replace: '? same : [];' }],
+  },
+  {
     name: 'renewal-without-quorum',
     mistake: 'a leader that wakes from a pause confirms the renewal of a lease that it no longer controls',
     edits: [{ file: `${SERVER}/services/lease.ts`, find: 'renew(id), leadership.confirm()]', replace: 'renew(id)]' }],
