@@ -1,5 +1,6 @@
 /** How the server's process collects garbage. For the program, not for the library: V8 has one set of flags. */
 import { setFlagsFromString } from 'node:v8';
+import { memoryLimitOf, processMemory } from './memory-limit.js';
 import { paceOldGeneration } from './old-generation.js';
 import { limitYoungGeneration } from './young-generation.js';
 
@@ -12,5 +13,6 @@ export function tuneHeap(): void {
   setFlagsFromString('--no-allocation-site-pretenuring');
   // The most that Node 20 uses by itself; Node 24 uses more. Measured with Node 24, after 60,000 puts: a member takes 201 MB
   // instead of 284, and a put up to a tenth more processor time.
-  limitYoungGeneration(32 * 1024 * 1024);
+  // A small heap gets less: if the young generation does not fit into what is free in the old one, V8 collects both each time.
+  limitYoungGeneration(Math.min(32 * 1024 * 1024, 2 * memoryLimitOf(processMemory()).heapBytes));
 }
