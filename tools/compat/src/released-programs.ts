@@ -2,6 +2,7 @@
  * Programs that were written against a release, set up on today's packages: its examples, and those of its tests that
  * import only what its packages export.
  */
+import { execFile } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { mkdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
@@ -73,5 +74,49 @@ function importsOnlyExports(file: string, seen = new Set<string>()): boolean {
   return [...readFileSync(file, 'utf8').matchAll(IMPORT)].every(([, specifier = '']) => {
     if (!specifier.startsWith('.')) return specifier !== '@understudy/testbed';
     return importsOnlyExports(resolve(dirname(file), specifier.replace(/\.js$/, '.ts')), seen);
+  });
+}
+
+/** The errors of the compiler, one a line. */
+export async function compile({ folder }: ReleasedPrograms): Promise<string[]> {
+  const output = await runIn(folder, 'tsc', '--pretty', 'false');
+  return output.split('\n').filter((line) => line.includes('error TS'));
+}
+
+interface Report {
+  readonly numPassedTests: number;
+  readonly testResults: readonly {
+    readonly name: string;
+    readonly message: string;
+    readonly assertionResults: readonly { readonly title: string; readonly status: string }[];
+  }[];
+}
+
+/** Each failure is the path of a file, and the title of a test or why the file did not load. */
+export async function runTests({ folder }: ReleasedPrograms, files: readonly string[]) {
+  await runIn(
+    folder,
+    'vitest',
+    'run',
+    '--config=vitest.config.mjs',
+    '--reporter=json',
+    '--outputFile=report.json',
+    ...files,
+  );
+  const report = JSON.parse(readFileSync(join(folder, 'report.json'), 'utf8')) as Report;
+  const failures = report.testResults.flatMap(({ name, message, assertionResults }) => {
+    const titles = assertionResults.filter(({ status }) => status === 'failed').map(({ title }) => title);
+    return (message === '' ? titles : [message]).map((text) => `${relative(folder, name)}: ${text}`);
+  });
+  return { passed: report.numPassedTests, failures };
+}
+
+/** Resolves to the standard output, whatever the exit code. */
+function runIn(cwd: string, tool: string, ...args: string[]): Promise<string> {
+  return new Promise((resolve, reject) => {
+    execFile(join(ROOT, 'node_modules', '.bin', tool), args, { cwd, maxBuffer: 2 ** 26 }, (error, output) => {
+      if (error === null || typeof error.code === 'number') resolve(output);
+      else reject(error);
+    });
   });
 }

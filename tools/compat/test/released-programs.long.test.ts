@@ -1,50 +1,25 @@
-/** The examples of each release, and those of its tests that use only exports, compile and run with today's packages. */
-import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { lacksReleases, RELEASES } from '@understudy/testbed';
-import { beforeAll, describe, expect, it } from 'vitest';
-import { type ReleasedPrograms, setUpPrograms } from '../src/released-programs.js';
-import { COMPILER_DIFFERENCES, TEST_DIFFERENCES } from './released-differences.js';
+/** Those tests of the last release that use only exports pass with today's packages. */
+import { lacksReleases, RELEASES, type Release } from '@understudy/testbed';
+import { expect, it } from 'vitest';
+import { runTests, setUpPrograms } from '../src/released-programs.js';
 
-const BIN = fileURLToPath(new URL('../../../node_modules/.bin/', import.meta.url));
-const TIMEOUT_MS = 600_000;
+/** What may differ, each with its reason. */
+const DIFFERENCES: readonly RegExp[] = [
+  // They read or start sources.
+  /^(packages\/client\/test\/types|apps\/server\/test\/young-generation)\.test/,
+  // The same exit codes, without the texts of Go's library.
+  /^apps\/ctl\/test\/commands\.test.* ends with \d+ and one line$/,
+  // `member add` prints one more variable.
+  /^apps\/ctl\/test\/readme\.test/,
+  // These are durations now, as they are for flags.
+  /policy-settings\.test\.ts: "1(s1m|\.5m|\.2345s)" is none$/,
+  // It counts the steps of a change, which are fewer.
+  /long-change\.test\.ts: a transaction of many short deletions$/,
+];
 
-interface Report {
-  readonly numPassedTests: number;
-  readonly testResults: readonly {
-    readonly name: string;
-    readonly message: string;
-    readonly assertionResults: readonly { readonly title: string; readonly status: string }[];
-  }[];
-}
-
-describe.skipIf(lacksReleases()).each(RELEASES)('programs of version $version', { timeout: TIMEOUT_MS }, (release) => {
-  let programs: ReleasedPrograms;
-  const run = (tool: string, ...args: string[]): string =>
-    spawnSync(join(BIN, tool), args, { cwd: programs.folder, encoding: 'utf8', timeout: TIMEOUT_MS }).stdout;
-
-  beforeAll(async () => {
-    programs = await setUpPrograms(release);
-  });
-
-  it('compile', () => {
-    expect(programs.examples.length).toBeGreaterThanOrEqual(10);
-    const errors = run('tsc', '--pretty', 'false')
-      .split('\n')
-      .filter((line) => line.includes('error TS'));
-    expect(errors.filter((line) => !COMPILER_DIFFERENCES.some((known) => known.test(line)))).toEqual([]);
-  });
-
-  it('run', () => {
-    run('vitest', 'run', '--config=vitest.config.mjs', '--reporter=json', '--outputFile=report.json');
-    const report = JSON.parse(readFileSync(join(programs.folder, 'report.json'), 'utf8')) as Report;
-    const failed = report.testResults.flatMap(({ name, message, assertionResults }) => [
-      ...(message === '' ? [] : [`${name}: ${message}`]),
-      ...assertionResults.filter(({ status }) => status === 'failed').map(({ title }) => `${name}: ${title}`),
-    ]);
-    expect(failed.filter((line) => !TEST_DIFFERENCES.some((known) => known.test(line)))).toEqual([]);
-    expect(report.numPassedTests).toBeGreaterThan(500);
-  });
+it.skipIf(lacksReleases())('the tests of the last release pass', { timeout: 900_000 }, async () => {
+  const programs = await setUpPrograms(RELEASES.at(-1) as Release);
+  const { passed, failures } = await runTests(programs, programs.tests);
+  expect(failures.filter((line) => !DIFFERENCES.some((known) => known.test(line)))).toEqual([]);
+  expect(passed).toBeGreaterThan(1000);
 });

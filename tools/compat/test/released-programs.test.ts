@@ -1,0 +1,30 @@
+/** The examples of each release, and those of its tests that use only exports, compile with today's packages. */
+import { lacksReleases, RELEASES } from '@understudy/testbed';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { compile, type ReleasedPrograms, runTests, setUpPrograms } from '../src/released-programs.js';
+
+/** A `switch` without a default over the types of fields, of which version 2 has one more than version 1. */
+const KNOWN_ERROR = /protocol\/test\/arbitrary-messages\.ts.*TS2366/;
+
+describe.skipIf(lacksReleases()).each(RELEASES)('programs of version $version', (release) => {
+  let programs: ReleasedPrograms;
+
+  beforeAll(async () => {
+    programs = await setUpPrograms(release);
+  });
+
+  it('compile', async () => {
+    expect(programs.examples.length).toBeGreaterThanOrEqual(10);
+    expect(programs.tests.length).toBeGreaterThan(80);
+    expect((await compile(programs)).filter((line) => !KNOWN_ERROR.test(line))).toEqual([]);
+  });
+
+  it('in the READMEs of its packages run', async () => {
+    const { passed, failures } = await runTests(
+      programs,
+      programs.tests.filter((path) => /^packages.*readme/.test(path)),
+    );
+    expect(failures).toEqual([]);
+    expect(passed).toBeGreaterThan(10);
+  });
+});
