@@ -369,7 +369,7 @@ describe('with authentication', () => {
 
 describe('every method of the table', () => {
   /** The methods that need no user. */
-  const OPEN = ['AuthStatus', 'Authenticate', 'Register'];
+  const OPEN = ['AuthStatus', 'Authenticate', 'Locate', 'Register'];
   const name = { name: base64('z') };
   const leader = { leader: { ...name, key: base64('z/1'), rev: '1', lease: '9' } };
   /** Requests that touch what the user may not touch, by method or by permission. */
@@ -400,7 +400,7 @@ describe('every method of the table', () => {
     return Buffer.from(first?.value ?? new Uint8Array(0)).toString();
   };
 
-  it('needs a user, except for three, and a permission, except for those that are open to any user', async () => {
+  it('needs a user, except for four, and a permission, except for those that are open to any user', async () => {
     const { root } = await begin();
     await must('lease/grant', { ID: 9, TTL: 600 }, root);
     await must('kv/put', put('z', { lease: 9 }), root);

@@ -24,14 +24,22 @@ test('the leader learns of a fault, and of its end, with the next heartbeat', ()
 test('leadership is not transferred to a member with a fault', () => {
   const { cluster, leader, sick, well } = three();
   sick.core.fault = 1;
+  cluster.time.run(150);
+  expect(cluster.settle(cluster.transfer(leader.id, sick.id)).error).toMatchObject({ code: 'invalid-target' });
   well.core.fault = 1;
   cluster.time.run(150);
-  for (const target of [sick.id, 'any'] as const) {
-    expect(cluster.settle(cluster.transfer(leader.id, target)).error).toMatchObject({ code: 'invalid-target' });
-  }
+  expect(cluster.settle(cluster.transfer(leader.id, 'any')).error).toMatchObject({ code: 'invalid-target' });
   well.core.fault = 0;
   cluster.time.run(150);
   expect(cluster.settle(cluster.transfer(leader.id, 'any')).value).toBe(well.id);
+});
+
+test('an operator may name a member with a fault if all others have one', () => {
+  const { cluster, leader, sick, well } = three();
+  sick.core.fault = 1;
+  well.core.fault = 1;
+  cluster.time.run(150);
+  expect(cluster.settle(cluster.transfer(leader.id, sick.id)).value).toBe(sick.id);
 });
 
 test('the leader sees for how long a member answers without acknowledging an entry', () => {

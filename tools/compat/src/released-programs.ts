@@ -111,6 +111,13 @@ export async function runTests({ folder }: ReleasedPrograms, files: readonly str
   return { passed: report.numPassedTests, failures };
 }
 
+/** Resolves to what it prints. */
+export async function runClientExample({ folder }: ReleasedPrograms, endpoint: string): Promise<string> {
+  const path = join(folder, 'packages', 'client', 'examples', 'basics.ts');
+  await writeFile(path, readFileSync(path, 'utf8').replace('127.0.0.1:2379', endpoint));
+  return runIn(folder, 'tsx', '--conditions=@understudy/source', path);
+}
+
 /** Resolves to the standard output, whatever the exit code. */
 function runIn(cwd: string, tool: string, ...args: string[]): Promise<string> {
   return new Promise((resolve, reject) => {

@@ -1,7 +1,13 @@
 /** The examples of each release, and those of its tests that use only exports, compile with today's packages. */
-import { lacksReleases, RELEASES } from '@understudy/testbed';
+import { lacksReleases, RELEASES, TestCluster } from '@understudy/testbed';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { compile, type ReleasedPrograms, runTests, setUpPrograms } from '../src/released-programs.js';
+import {
+  compile,
+  type ReleasedPrograms,
+  runClientExample,
+  runTests,
+  setUpPrograms,
+} from '../../src/released-programs.js';
 
 /** A `switch` without a default over the types of fields, of which version 2 has one more than version 1. */
 const KNOWN_ERROR = /protocol\/test\/arbitrary-messages\.ts.*TS2366/;
@@ -22,9 +28,15 @@ describe.skipIf(lacksReleases()).each(RELEASES)('programs of version $version', 
   it('in the READMEs of its packages run', async () => {
     const { passed, failures } = await runTests(
       programs,
-      programs.tests.filter((path) => /^packages.*readme/.test(path)),
+      programs.tests.filter((path) => /^packages\/(?!client).*readme/.test(path)),
     );
     expect(failures).toEqual([]);
     expect(passed).toBeGreaterThan(10);
+  });
+
+  it('in the README of its client runs on a server of today', async () => {
+    const cluster = await TestCluster.start({ voters: 1 });
+    const output = await runClientExample(programs, cluster.endpoints.join()).finally(() => cluster.stop());
+    expect(output).toBe('dark 2\nput config/theme light\nelected\n');
   });
 });
