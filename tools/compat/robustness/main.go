@@ -23,7 +23,7 @@ var (
 	faultList   = flag.String("faults", "any,any,any", "names from faults.go, 'any', 'none' or 'with-standbys', separated by commas")
 	trafficName = flag.String("traffic", "", "put, put-delete-lease, delete, kubernetes or kubernetes-create; default: by the seed")
 	plant       = flag.String("plant", "", "a proxy that lies: stale-read, wrong-history, put-twice or lost-event")
-	negative    = flag.Bool("negative", false, "also judge watches that start at a negative revision")
+	negative    = flag.Bool("negative", true, "also judge watches that start at a negative revision")
 	recheck     = flag.String("recheck", "", "only validate this history.json again; needs -traffic")
 	timeout     = flag.Duration("timeout", 0, "of the traffic's calls; default: by the seed. On a busy machine take 5s")
 	holdFor     = flag.Duration("hold", 0, "how long a fault lasts; default: by the seed")
