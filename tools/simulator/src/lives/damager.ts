@@ -52,10 +52,18 @@ export class Damager {
     });
   }
 
+  /** A second cluster is a disaster: the only founder makes one, and so may two that were wiped. */
+  private couldFound({ config }: Machine): boolean {
+    const { wipedAtMs } = this.referee.losses;
+    const isAstray = ({ memberId, refusal }: Machine): boolean => refusal !== null || wipedAtMs.has(memberId);
+    return config.initialCluster.length === 1 || this.fleet.machines.some(isAstray);
+  }
+
   /** No change of the voters is under way, and each of them would know the present ones after a restart. */
   private mayLose(machine: Machine, isWipe: boolean): boolean {
     const leader = this.fleet.leader?.peer;
     if (leader == null || !this.operator.rests || this.operator.repairs) return false;
+    if (isWipe && this.couldFound(machine)) return false;
     const { confState } = leader.state;
     const { voters } = confState;
     if (voters.length < LEAST_VOTERS || !isMember(confState, machine.memberId)) return false;

@@ -71,13 +71,15 @@ const blackout: Episode = (random, { spares, voters }) => [
   trap('elected', { at: 0, kind: 'stall', target: 'leader', ms: 200 }),
 ];
 
-/** A follower needs a snapshot, and may end while it installs it. */
+/** A follower needs a snapshot, and ends while it installs it, or takes so long that more entries arrive. */
 const snapshot: Episode = (random) => [
   { at: 0, kind: 'isolate', target: 'follower', ways: 'both', ms: 1_500 },
   { at: 0, kind: 'reset', target: 'follower' },
   rush(0, 'leader', 10, 1_000),
   { at: 1_400, kind: 'compact-log', target: 'leader' },
-  ...(random.chance(0.7) ? [trap(random.pick(['installs', 'installed']), crash(random, random.pick([0, 0, 5])))] : []),
+  random.chance(0.7)
+    ? trap(random.pick(['installs', 'installed']), crash(random, random.pick([0, 0, 5])))
+    : trap('installs', { at: 0, kind: 'stall', target: 'follower', ms: 1_500 }),
 ];
 
 /** A member has lost entries, and the others need it before it has them again. */

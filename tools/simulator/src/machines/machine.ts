@@ -182,6 +182,8 @@ export class Machine {
     this.drive.fullSinceMs = null;
     this.memberId = 0;
     this.refusal = null;
+    // The flags of the founding have its former address.
+    if (this.hostName !== this.name) this.config = { ...this.config, initialCluster: [], join: this.knownUrls };
   }
 
   /** Pauses the process: after `resume`, it first handles everything that arrived meanwhile. */
