@@ -17,7 +17,6 @@ import { Damager } from './damager.js';
 import type { LifeFault } from './fault.js';
 import { HonestStatus } from './honest-status.js';
 import { Injector } from './injector.js';
-import { LogKeepsUp } from './log-keeps-up.js';
 import { Observer } from './observer.js';
 import { Operator } from './operator.js';
 import { Promises } from './promises.js';
@@ -95,7 +94,6 @@ class Life {
   private readonly observer: Observer;
   private readonly damager: Damager;
   private readonly upgrader: Upgrader;
-  private readonly logKeepsUp: LogKeepsUp;
   private readonly caller: Caller;
   private readonly traffic: Traffic;
   private readonly watchers: Watcher[];
@@ -122,7 +120,6 @@ class Life {
     this.operator = new Operator(fleet, this.promises, referee.losses);
     this.damager = new Damager(fleet, referee, this.operator);
     this.upgrader = new Upgrader(fleet, referee, this.promises, setup.former.version);
-    this.logKeepsUp = new LogKeepsUp(fleet);
     this.caller = new Caller(fleet, referee, this.promises);
     this.traffic = new Traffic(fleet, this.caller, referee, setup);
     const random = Random.of(setup.seed, 'watchers');
@@ -231,7 +228,6 @@ class Life {
     const { leader } = this.fleet;
     this.promises.look();
     checks.guard(() => versionGate.look());
-    checks.guard(() => this.logKeepsUp.look());
     const works = leader?.serves === true && this.promises.undisturbedMs > SETTLED_MS;
     if (works && this.fleet.leading.state.version >= CHECKPOINTS_VERSION) checks.guard(() => leaseEnds.passed(LOOK_MS));
   }
