@@ -11,6 +11,8 @@ import {
 
 /** A `switch` without a default over the types of fields, of which version 2 has one more than version 1. */
 const KNOWN_ERROR = /protocol\/test\/arbitrary-messages\.ts.*TS2366/;
+/** They compare texts that version 2 has reworded, and tables that it has extended. */
+const REWORDED = /^packages\/membership.*prints what it says$|: the README (lists|tells) every /;
 
 describe.skipIf(lacksReleases()).each(RELEASES)('programs of version $version', (release) => {
   let programs: ReleasedPrograms;
@@ -30,7 +32,7 @@ describe.skipIf(lacksReleases()).each(RELEASES)('programs of version $version', 
       programs,
       programs.tests.filter((path) => /^packages\/(?!client).*readme/.test(path)),
     );
-    expect(failures).toEqual([]);
+    expect(release.version === 1 ? failures.filter((line) => !REWORDED.test(line)) : failures).toEqual([]);
     expect(passed).toBeGreaterThan(10);
   });
 
