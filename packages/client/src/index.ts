@@ -95,6 +95,6 @@ export type { RetryMode } from './retry-policy.js';
 export type { SnapshotOptions, SnapshotProgress } from './snapshot-download.js';
 export type { TlsOptions } from './tls-options.js';
 export { type CompareOperator, compare, op, type TxnBuilder, type TxnSpec } from './txn.js';
-export type { TxnResultOf } from './txn-types.js';
+export type { DeleteOp, GetOp, PutOp, TxnOp, TxnResultOf } from './txn-types.js';
 export { votingEndpoints } from './voting-endpoints.js';
 export type { WatchEvent, Watcher, WatchOptions, WatchUpdate } from './watcher.js';

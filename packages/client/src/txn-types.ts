@@ -9,18 +9,22 @@ export type Ops = readonly RequestOp[];
 // biome-ignore lint/suspicious/noExplicitAny: see above
 type Mark = any;
 
+/** What `op.put` returns. */
 export interface PutOp extends RequestOp {
   requestPut?: Mark;
 }
 
+/** What `op.get` returns. */
 export interface GetOp extends RequestOp {
   requestRange?: Mark;
 }
 
+/** What `op.delete` returns. */
 export interface DeleteOp extends RequestOp {
   requestDeleteRange?: Mark;
 }
 
+/** What `op.txn` returns. */
 export interface TxnOp extends RequestOp {
   requestTxn?: Mark;
 }
@@ -44,10 +48,10 @@ type ResultOf<O> = O extends unknown
   : never;
 
 /** A list may have got operations of other kinds since its type was inferred. */
-interface AnyResult {
+type AnyResult = {
   readonly type: OpResult['type'];
   readonly result: RangeResult & PutResult & DeleteResult & TxnResult;
-}
+};
 
 /** By position for operations that are written out; a builder may have more than its type shows. */
 type ResultsOf<O extends Ops> = { readonly [I in keyof O as I extends `${number}` ? I : never]: ResultOf<O[I]> } & {
