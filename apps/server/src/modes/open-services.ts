@@ -1,13 +1,7 @@
 /** What a member does for clients: its services, the backend of the client port, background tasks, metrics. */
 import { ConfigError } from '@understudy/data-dir';
 import type { Policy } from '@understudy/membership';
-import {
-  type ClientBackend,
-  type GrpcServerOptions,
-  type ProbeSource,
-  rpcBackend,
-  ServiceTableBuilder,
-} from '@understudy/rpc-server';
+import { type ClientBackend, type GrpcServerOptions, rpcBackend, ServiceTableBuilder } from '@understudy/rpc-server';
 import { formatId } from '@understudy/state-machine';
 import { AutoCompaction } from '../background/auto-compaction.js';
 import { AutoDefragmentation } from '../background/auto-defragmentation.js';
@@ -27,8 +21,6 @@ import { LeaderCalls } from '../dispatch/leader-calls.js';
 import type { Environment } from '../environment.js';
 import { type Ladder, openLadder } from '../ladder/ladder.js';
 import type { Registrar } from '../ladder/registrar.js';
-import { clusterVersion } from '../member/cluster-version.js';
-import { diskFault } from '../member/faults.js';
 import { LeaseCheckpoints } from '../member/lease-checkpoints.js';
 import { Member } from '../member/member.js';
 import type { PeerPort } from '../peers/peer-port.js';
@@ -45,7 +37,7 @@ import { LockQueue } from '../services/lock-queue.js';
 import { addMaintenanceService } from '../services/maintenance.js';
 import { addMemberView } from '../services/member-view.js';
 import { addRangeStream } from '../services/range-stream.js';
-import { notReady, readyChecks, whyNotReady } from '../services/readiness.js';
+import { whyNotReady } from '../services/readiness.js';
 import { addReflectionService } from '../services/reflection.js';
 import { addSnapshotService } from '../services/snapshot-save.js';
 import { openRegistrar } from '../services/standby-registration.js';
@@ -58,23 +50,18 @@ import { EventLoopLag } from '../telemetry/event-loop-lag.js';
 import { LadderMetrics } from '../telemetry/ladder-metrics.js';
 import type { Logger } from '../telemetry/logger.js';
 import { ServerMetrics } from '../telemetry/metrics.js';
-import { versionReport } from '../version.js';
+import { type MemberProbes, openProbes } from './member-probes.js';
 import { metricsSource, peerMetrics } from './member-stats.js';
 
-export interface OpenServices {
+export interface OpenServices extends MemberProbes {
   readonly member: Member;
   readonly ladder: Ladder;
   readonly dispatcher: Dispatcher;
   readonly backend: ClientBackend;
-  readonly probes: ProbeSource;
   /** See `PublishLoop`. */
   readonly joined: Promise<void>;
   /** To be called before any client is served. Throws if this member must not serve. */
   checkBeforeServing(): Promise<void>;
-  /** From now on the member is not ready. */
-  drain(): void;
-  /** To be called after a fatal error: the process is not live any more. */
-  failed(): void;
   /** Stops the timers. */
   stop(): void;
 }
@@ -130,14 +117,26 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
     logger,
     () => deps.onRejected('other-directory'),
   );
-  const stopMemoryNotice = giveMemoryNotice(member);
-  const stopFollowingVersion = followClusterVersion(member, deps.log);
+  const notices = [giveMemoryNotice(member), followClusterVersion(member, deps.log)].map((stop) => ({ stop }));
   const compaction =
     config.autoCompaction.mode === 'off'
       ? null
       : new AutoCompaction(member, config.autoCompaction, logger, { ...deps.files, clusterId: deps.clusterId });
   const defragmentation = new AutoDefragmentation(member, () => deps.files.disk.freeBytes?.(deps.files.folder));
   const corruption = new CorruptionCheck(member, leaderCalls, config);
+  const { version, executor } = ladder;
+  const tasks = [
+    health,
+    expiry,
+    publish,
+    version,
+    ...notices,
+    executor,
+    standbys,
+    compaction,
+    defragmentation,
+    corruption,
+  ];
   state.counts.onGranted = (ttl) => metrics.works.leaseTtl.observe(ttl);
   state.counts.onApplied = (command, ok, durationMs) => metrics.operations.applied(command, ok, durationMs);
   state.counts.onCompacted = (durationMs) => metrics.works.compacted(durationMs);
@@ -146,28 +145,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
     if (node.isLeader) metrics.counts.lateHeartbeats += Math.floor(lateMs / config.heartbeatIntervalMs);
   });
   const guard = hostGuard(config);
-  let stopping = false;
-  let live = true;
-  const ready = readyChecks(member);
-  const probes: ProbeSource = {
-    get version() {
-      return versionReport(clusterVersion(state.members.list()));
-    },
-    live: () => live,
-    notReady: async (question) => (stopping ? 'stopping' : notReady(member, question)),
-    get readyChecks() {
-      return stopping ? STOPPING : ready;
-    },
-    healthAsked: (good) => {
-      if (good) metrics.counts.healthSuccesses += 1;
-      else metrics.counts.healthFailures += 1;
-    },
-    checked: (probe, name, good) => metrics.probes.checked(probe, name, good),
-    metrics: async () => {
-      if (diskFault(node) !== 'disk-stalled') await state.diskUsage.look();
-      return { contentType: metrics.contentType, text: await metrics.text() };
-    },
-  };
+  const { probes, drain, failed } = openProbes(member);
   const backend = rpcBackend({ target: dispatcher, guard, probes, member, logger }, grpcOptions(config));
   metrics.grpcBytes = () => backend.grpcBytes;
   node.on('leader-change', () => {
@@ -181,7 +159,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
   });
   state.on('members', () => {
     publish.poke();
-    ladder.version.check();
+    version.check();
     const why = rejectionByState(deps.id, deps.life, state);
     if (why !== null) deps.onRejected(why);
   });
@@ -194,30 +172,12 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
     checkBeforeServing: async () => {
       if (config.initialCorruptCheck) await corruption.beforeServing();
     },
-    drain: () => {
-      stopping = true;
-    },
-    failed: () => {
-      live = false;
-    },
+    ...{ drain, failed },
     stop: () => {
-      health.stop();
-      expiry.stop();
-      publish.stop();
-      ladder.version.stop();
-      stopMemoryNotice();
-      stopFollowingVersion();
-      ladder.executor.stop();
-      standbys.stop();
-      compaction?.stop();
-      defragmentation.stop();
-      corruption.stop();
+      for (const task of tasks) task?.stop();
     },
   };
 }
-
-/** What /readyz asks of a member that goes. */
-const STOPPING = { ready: async () => 'stopping' };
 
 function openTable(
   member: Member,
