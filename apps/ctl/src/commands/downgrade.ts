@@ -6,13 +6,13 @@ import { type RunContext, withClient } from '../run-context.js';
 import { commandGroup } from './command-group.js';
 
 const ACTIONS = [
-  { name: 'validate', action: DowngradeAction.VALIDATE, description: 'ask whether a downgrade is possible' },
-  { name: 'enable', action: DowngradeAction.ENABLE, description: 'begin a downgrade' },
-  { name: 'cancel', action: DowngradeAction.CANCEL, description: 'end a downgrade that has begun' },
+  { name: 'validate', action: DowngradeAction.VALIDATE, description: 'always refused, since no etcd reads the data' },
+  { name: 'enable', action: DowngradeAction.ENABLE, description: 'always refused, for the same reason' },
+  { name: 'cancel', action: DowngradeAction.CANCEL, description: 'does nothing, since no downgrade ever begins' },
 ] as const;
 
 export function addDowngradeCommands(program: Command, context: RunContext): void {
-  const group = commandGroup(program, 'downgrade', 'go back to the release before this one');
+  const group = commandGroup(program, 'downgrade', "etcd's commands; a cluster of Understudy needs none to go back");
   for (const { name, action, description } of ACTIONS) {
     const command = group.command(name).description(description);
     const hasTarget = action !== DowngradeAction.CANCEL;
