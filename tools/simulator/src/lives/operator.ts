@@ -2,6 +2,7 @@
  * An operator who changes the fleet by commands to the leader, like the command line tool: repeated for a while if
  * there is no leader, and given up if the cluster refuses.
  */
+import type { MemberRecord } from '@understudy/state-machine';
 import type { Fleet } from '../machines/fleet.js';
 import { HungUp, type Machine, type Peer } from '../machines/machine.js';
 import type { Command } from './fault.js';
@@ -103,9 +104,13 @@ export class Operator {
       for (const machine of this.fleet.machines) {
         const { config, memberId } = machine;
         const [address = ''] = config.advertisePeerUrls;
-        const known = this.fleet.leader?.peer?.state.members.get(memberId);
+        const members = this.fleet.leader?.peer?.state.members;
+        // A standby that was activated at its former address does not take that member for itself.
+        const isItsSeat = ({ directoryId, origin, peerUrls: [url = ''] }: MemberRecord): boolean =>
+          origin === 'automation' && directoryId === '' && this.fleet.at(url) === machine;
+        const known = memberId === 0 ? members?.list().find(isItsSeat) : members?.get(memberId);
         if (known === undefined || this.moving.has(machine) || known.peerUrls.includes(address)) continue;
-        await this.ask(({ ladder }) => ladder.commands.update(memberId, config.advertisePeerUrls, CALL));
+        await this.ask(({ ladder }) => ladder.commands.update(known.id, config.advertisePeerUrls, CALL));
       }
     }
   }
