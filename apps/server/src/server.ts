@@ -5,8 +5,11 @@
  */
 import {
   archiveMember,
+  Ballast,
   ConfigError,
   clearStandbyInfo,
+  DiskFullError,
+  explainDiskFull,
   makeDirectory,
   newStandbyInfo,
   refuseEtcdDirectory,
@@ -75,7 +78,7 @@ export async function startServer(deps: ServerDeps, config: Config): Promise<Run
     return server;
   } catch (error) {
     await server.abort();
-    throw error instanceof PortError ? new ConfigError(error.message, { cause: error }) : error;
+    throw error instanceof PortError ? new ConfigError(error.message, { cause: error }) : await server.explain(error);
   }
 }
 
@@ -180,6 +183,13 @@ class Server implements RunningServer {
     return this.#closePorts();
   }
 
+  /** A member explains its full disk itself. This is for the writes of the other modes, and those between two modes. */
+  async explain(error: unknown): Promise<unknown> {
+    if (error instanceof DiskFullError) return error;
+    const { dataDir } = this.#config;
+    return explainDiskFull(error, dataDir, new Ballast(dataDir, 0, this.#logger, this.#environment.disk));
+  }
+
   async #run(first: Mode): Promise<void> {
     let mode: Mode | null = first;
     let end: ServerEnd = { kind: 'stopped', reason: 'stopped' };
@@ -196,7 +206,7 @@ class Server implements RunningServer {
         if (this.#stopping) mode?.stop();
       }
     } catch (error) {
-      end = { kind: 'failed', error };
+      end = { kind: 'failed', error: await this.explain(error) };
     }
     await this.#closePorts();
     this.#end(end);

@@ -255,9 +255,9 @@ export class Machine {
 
   /** Only its disk may end a server; it is then started again, as by a service manager. */
   private failed(error: unknown): void {
-    const { code, message, name } = error as NodeJS.ErrnoException;
+    const { message, name } = error as Error;
     const refuses = this.mayRefuse && REFUSALS.includes(name);
-    const isFull = this.drive.wasFull && (name === 'DiskFullError' || code === 'ENOSPC');
+    const isFull = this.drive.wasFull && name === 'DiskFullError';
     if (!this.drive.failedWrite && !isFull && !refuses) {
       this.fleet.failed(this, error);
       return;
