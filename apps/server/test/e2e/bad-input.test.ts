@@ -42,7 +42,9 @@ async function freshFlags(name: string): Promise<string[]> {
 
 describe('bad input gets an error of its own and changes nothing', { timeout: 180_000 }, () => {
   it('at start: an unknown flag', async () => {
-    expect(await refusedStart(['--no-such-flag'])).toBe("understudy: unknown option '--no-such-flag'");
+    expect(await refusedStart(['--no-such-flag'])).toBe(
+      "understudy: unknown option '--no-such-flag' (see understudy help)",
+    );
   });
 
   it('at start: a port in use', async () => {
@@ -83,7 +85,7 @@ describe('bad input gets an error of its own and changes nothing', { timeout: 18
       '--initial-cluster-state=existing',
     ];
     expect(await refusedStart(joining)).toMatch(
-      /belongs to cluster [0-9a-f]+, but the members of --initial-cluster are/,
+      /belongs to cluster [0-9a-f]+, but the members that answer are cluster/,
     );
     await other.stop();
   });

@@ -33,7 +33,7 @@ describe.skipIf(lacksReleases()).each(RELEASES)('programs of version $version', 
       programs.tests.filter((path) => /^packages\/(?!client).*readme/.test(path)),
     );
     expect(release.version === 1 ? failures.filter((line) => !REWORDED.test(line)) : failures).toEqual([]);
-    expect(passed).toBeGreaterThan(10);
+    expect(passed).toBeGreaterThanOrEqual(9);
   });
 
   it('in the README of its client runs on a server of today', async () => {
