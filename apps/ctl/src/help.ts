@@ -1,17 +1,19 @@
-// The help: commands by topic and before the flags, and `help` with any path of commands.
+// The help: commands by topic and before the explanations of flags, and `help` with any path of commands. Scripts read
+// the flags of a group of commands above the heading `Commands:`, and the commands in the indented lines below it.
 import { type Command, Help } from 'commander';
 import { PAGE_COLUMNS } from './output/columns.js';
 import { unknownCommand } from './suggestions.js';
 
-/** In the order in which they are shown. */
+/** Subheadings of the commands, in the order in which they are shown. */
 const TOPICS: Readonly<Record<string, readonly string[]>> = {
-  'Key Commands:': ['put', 'get', 'del', 'txn', 'watch', 'lease', 'lock', 'elect', 'compaction'],
-  'Cluster Commands:': ['status', 'member', 'standby', 'endpoint', 'move-leader', 'drain', 'cluster'],
-  'Automation Commands:': ['policy', 'plan', 'pause', 'resume'],
-  'User Commands:': ['auth', 'user', 'role'],
-  'Maintenance Commands:': ['snapshot', 'recover', 'wal', 'alarm', 'defrag', 'downgrade', 'make-mirror', 'check'],
+  ' Keys:': ['put', 'get', 'del', 'txn', 'watch', 'lease', 'lock', 'elect', 'compaction'],
+  ' Cluster:': ['status', 'member', 'standby', 'endpoint', 'move-leader', 'drain', 'cluster'],
+  ' Automation:': ['policy', 'plan', 'pause', 'resume'],
+  ' Users:': ['auth', 'user', 'role'],
+  ' Maintenance:': ['snapshot', 'recover', 'wal', 'alarm', 'defrag', 'downgrade', 'make-mirror', 'check'],
 };
-const OTHER_TOPIC = 'Other Commands:';
+const OTHER_TOPIC = ' Other:';
+const COMMANDS = 'Commands:';
 const GLOBAL_FLAGS = 'Global Options:';
 
 /** To be called before commands are added, since they copy the settings. */
@@ -21,15 +23,23 @@ export function configureHelp(program: Command, columns = PAGE_COLUMNS): void {
     showGlobalOptions: true,
     helpWidth: Math.min(columns, PAGE_COLUMNS),
     subcommandTerm: (command) => command.name(),
-    formatHelp: (command, helper) => inOrder(Help.prototype.formatHelp.call(helper, command, helper)),
+    formatHelp,
   });
 }
 
-function inOrder(help: string): string {
-  const order = ['Commands:', ...Object.keys(TOPICS), OTHER_TOPIC, 'Options:', GLOBAL_FLAGS];
+function formatHelp(command: Command, helper: Help): string {
+  const order = [COMMANDS, ...Object.keys(TOPICS), OTHER_TOPIC, 'Options:', GLOBAL_FLAGS];
   const rank = (section: string): number => order.findIndex((heading) => section.startsWith(heading));
-  const sections = help.trimEnd().split('\n\n');
-  return `${sections.sort((a, b) => rank(a) - rank(b)).join('\n\n')}\n`;
+  const sections = Help.prototype.formatHelp.call(helper, command, helper).trimEnd().split('\n\n');
+  sections.sort((a, b) => rank(a) - rank(b));
+  if (command.commands.length > 0) {
+    const at = sections.findIndex((section) => rank(section) >= 0);
+    const flags = [...helper.visibleOptions(command), ...helper.visibleGlobalOptions(command)].map(({ long }) => long);
+    const names = helper.boxWrap(`Flags, explained below: ${flags.join(' ')}`, helper.helpWidth ?? PAGE_COLUMNS);
+    const first = sections[at] as string;
+    sections.splice(at, 1, names, first.startsWith(COMMANDS) ? first : `${COMMANDS}\n${first}`);
+  }
+  return `${sections.join('\n\n')}\n`;
 }
 
 /** To be called when all other commands are there. */

@@ -40,8 +40,6 @@ export function buildProgram(context: RunContext): Command {
   const program = new Command(NAME).description('the command line of Understudy, in the shape of etcdctl');
   configureHelp(program, io.columns);
   program.version(versionText(), '--version', 'print the version of this tool and of its API');
-  // The command `version` is listed.
-  program.options.at(-1)?.hideHelp();
   program.exitOverride().showHelpAfterError(false);
   program.configureOutput({
     writeOut: (text) => io.stdout(Buffer.from(text)),

@@ -35,7 +35,11 @@ describe('help', () => {
 
   it.each([['--help'], ['member'], ['member --help']])('has the commands first in "%s"', async (line) => {
     const lines = (await capture(line.split(' '))).stdout.split('\n');
-    expect(lines[4]).toMatch(/Commands:$/);
+    expect(lines.indexOf('Commands:')).toBeLessThan(12);
+    // As scripts read it: flags above the heading, commands in the indented lines below it.
+    const [above = '', below = ''] = lines.join('\n').split('\nCommands:\n');
+    expect(above).toContain(' --endpoints ');
+    expect(below.split(/^\S/m)[0]).toMatch(line === '--help' ? /^ {2}version /m : /^ {2}update /m);
     expect(lines.filter(({ length }) => length > 100)).toEqual([]);
   });
 });
