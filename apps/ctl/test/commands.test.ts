@@ -566,7 +566,7 @@ describe('help', () => {
   it('is there for the tool and for every command', async () => {
     const tool = await capture(['--help']);
     expect(tool.code).toBe(0);
-    const commands = [...tool.stdout.slice(tool.stdout.indexOf('Commands:')).matchAll(/^ {2}(\S+) {2,}/gm)].map(
+    const commands = [...tool.stdout.slice(tool.stdout.indexOf('Commands:')).matchAll(/^ {2}([a-z]\S*) {2,}/gm)].map(
       ([, name]) => name,
     );
     expect(commands).toEqual(
