@@ -79,6 +79,8 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
   #applied: SnapshotMeta;
   /** Flushes and installs run one at a time, in the order of the calls. */
   #flushes: Promise<void> = Promise.resolve();
+  /** The outcome of that flush is unknown, so each later one fails with the same cause. */
+  #flushFailure: Error | null = null;
   readonly #observers: Observers = {
     counts: this.counts,
     listener: {
@@ -323,7 +325,12 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
   }
 
   async #flushNow(): Promise<SnapshotMeta> {
-    const { durable, tookMs } = await this.#stepGate.look(() => flushDatabase(this.#database, this.#applied));
+    if (this.#flushFailure !== null) throw this.#flushFailure;
+    const flushing = this.#stepGate.look(() => flushDatabase(this.#database, this.#applied));
+    const { durable, tookMs } = await flushing.catch((error: Error) => {
+      this.#flushFailure = error;
+      throw error;
+    });
     this.#deps.onFlush?.(tookMs);
     this.diskUsage.changed();
     this.#durable = durable;

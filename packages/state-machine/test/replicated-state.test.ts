@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { PutRequest, RangeRequest } from '@understudy/protocol';
 import { ConfChangeTransition, ConfChangeType, type ConfState, EMPTY_CONF_STATE } from '@understudy/raft-core';
 import type { StateSnapshot } from '@understudy/raft-node';
+import { MemoryDisk } from '@understudy/store/testing';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { encodeCommand } from '../src/commands/entry.js';
 import { commands } from '../src/commands/table.js';
@@ -334,4 +335,14 @@ describe('replicated state', () => {
     expect(() => apply(new Uint8Array([2, 1]))).toThrow(/version 2/);
     await state.close();
   });
+});
+
+it('flushes that follow a failed one fail with its cause', async () => {
+  const disk = new MemoryDisk();
+  const state = await ReplicatedState.open({ directory: await StateDirectory.open('/state', disk), mvccOptions: {} });
+  put(state, 'key', 'value');
+  disk.files.capacityBytes = 0;
+  const flush = () => new Promise((resolve) => state.flush(resolve));
+  expect(await Promise.all([flush(), flush()])).toMatchObject([{ code: 'full' }, { code: 'full' }]);
+  await state.close();
 });
