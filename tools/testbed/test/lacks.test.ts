@@ -16,6 +16,7 @@ it('lists only the programs that are not on PATH', () => {
   writeFileSync(join(folder, 'etcd'), '');
   chmodSync(join(folder, 'etcd'), 0o755);
   vi.stubEnv('PATH', ['/nowhere', folder].join(delimiter));
+  vi.stubEnv('LACKING_FILE', undefined);
   expect(lacks('etcd')).toBe(false);
   expect(warn).not.toHaveBeenCalled();
   expect(lacks('etcd', 'etcdctl')).toBe(true);
