@@ -1,6 +1,6 @@
 /**
  * Work must not grow with the square of its input. Each case is timed at two sizes, in processor time: sixteen times the
- * input may take some dozen times as long, where the square would take 256.
+ * input may take some dozen times as long; the square would take 256.
  */
 import { expect, test } from 'vitest';
 import { checkTxn, LongChange, type Mvcc, PermissionType, type RequestOp } from '../src/index.js';
