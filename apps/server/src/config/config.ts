@@ -98,6 +98,8 @@ export interface Config {
   readonly ballastBytes: number;
   readonly forceNewCluster: boolean;
   readonly walParanoid: boolean;
+  /** The engine of a new log. A data directory keeps the one that it has. */
+  readonly walEngine?: 'segments' | 'level';
   /** Null for simple tokens. */
   readonly jwt: JwtConfig | null;
   /** How long a simple token is valid after its last use. */
@@ -194,6 +196,7 @@ export function resolveConfig(flags: ParsedFlags, terminal: boolean, hosts: Disc
     ballastBytes: flags.count('ballast-bytes') ?? 16 * 1024 * 1024,
     forceNewCluster: flags.boolean('force-new-cluster') ?? false,
     walParanoid: flags.boolean('wal-paranoid') ?? false,
+    walEngine: oneOf(flags, 'wal-engine', ['segments', 'level'], 'segments') as 'segments' | 'level',
     jwt: parseAuthToken(flags.text('auth-token') ?? 'simple', flags.warn),
     authTokenTtlMs: inRange(flags, 'auth-token-ttl', 300, 1, 10_000_000) * 1000,
     bcryptCost: inRange(flags, 'bcrypt-cost', 10, 4, 20),

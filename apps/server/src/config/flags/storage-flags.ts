@@ -70,6 +70,14 @@ export const STORAGE_FLAGS: FlagGroup = {
       help: 'room that is released when the disk is full, so that the member can start again; 0 for none',
     },
     {
+      name: 'wal-engine',
+      own: true,
+      kind: 'text',
+      value: 'engine',
+      fallback: 'segments',
+      help: 'what stores the log of a new data directory: "segments", which is faster, or "level"; a directory keeps its engine',
+    },
+    {
       name: 'wal-paranoid',
       own: true,
       kind: 'boolean',
