@@ -50,17 +50,21 @@ export type {
   StatusResponse,
   TxnRequest,
 } from '@understudy/protocol';
-export type { Access, Auth, UserAddOptions } from './auth.js';
-export type { CallOptions } from './call-options.js';
-export type { ClientDeps, CloseOptions, CompactOptions } from './client.js';
-export { ClientError, type ClientErrorCode, type ClientErrorDetails } from './client-error.js';
-export type { ClientOptions, ReadersMode } from './client-options.js';
-export type { Cluster, NewMember } from './cluster.js';
-export type { ConnectionEventMap, ConnectionWatch } from './connection-watch.js';
-export type { Elections, Leadership, ObserveOptions } from './election.js';
-export type { Credentials } from './endpoint-pool.js';
-export { type Bytes, type KeyRange, prefixEnd, toWireRange, type WireRange } from './key-range.js';
-export { KeyValue, type KeyValueJson } from './key-value.js';
+export type { Access, Auth, UserAddOptions } from './admin/auth.js';
+export type { Cluster, NewMember } from './admin/cluster.js';
+export type { Ladder } from './admin/ladder.js';
+export type { HashKvOptions, Health, Maintenance } from './admin/maintenance.js';
+export type { SnapshotOptions, SnapshotProgress } from './admin/snapshot-download.js';
+export type { ClientDeps, CloseOptions, CompactOptions } from './client/client-base.js';
+export { votingEndpoints } from './client/voting-endpoints.js';
+export type { ConnectionEventMap, ConnectionWatch } from './connections/connection-watch.js';
+export type { Credentials } from './connections/endpoint-pool.js';
+export type { CallOptions } from './contracts/call-options.js';
+export { ClientError, type ClientErrorCode, type ClientErrorDetails } from './contracts/client-error.js';
+export type { ClientOptions, ReadersMode } from './contracts/client-options.js';
+export type { RetryMode } from './contracts/retry-policy.js';
+export type { TlsOptions } from './contracts/tls-options.js';
+export type { Elections, Leadership, ObserveOptions } from './keyspace/election.js';
 export type {
   DeleteOptions,
   GetOptions,
@@ -68,33 +72,29 @@ export type {
   PutOptions,
   RangeOptions,
   ScanOptions,
-} from './keyspace.js';
-export type { DeleteFields, LeaseId, PutFields, RangeFields, ReadFields } from './kv-requests.js';
-export type { DeleteResult, GetResult, OpResult, PutResult, RangeResult, TxnResult } from './kv-results.js';
-export type { Ladder } from './ladder.js';
-export type { LeaseKeeper, LeaseKeeperEvents, LeaseKeeperOptions } from './lease-keeper.js';
-export type { GrantOptions, Leases, TimeToLiveOptions } from './leases.js';
-export type { Lock } from './lock.js';
-export type { HashKvOptions, Health, Maintenance } from './maintenance.js';
+} from './keyspace/keyspace.js';
+export type { Lock } from './keyspace/lock.js';
+export type {
+  /** @deprecated Use `OwnershipOptions`. */
+  OwnershipOptions as ClaimOptions,
+  OwnershipOptions,
+} from './keyspace/queue-entry.js';
+export { type Bytes, type KeyRange, prefixEnd, toWireRange, type WireRange } from './kv/key-range.js';
+export { KeyValue, type KeyValueJson } from './kv/key-value.js';
+export type { DeleteFields, LeaseId, PutFields, RangeFields, ReadFields } from './kv/kv-requests.js';
+export type { DeleteResult, GetResult, OpResult, PutResult, RangeResult, TxnResult } from './kv/kv-results.js';
+export { type CompareOperator, compare, op, type TxnBuilder, type TxnSpec } from './kv/txn.js';
+export type { DeleteOp, GetOp, PutOp, TxnOp, TxnResultOf } from './kv/txn-types.js';
+export type { LeaseKeeper, LeaseKeeperEvents, LeaseKeeperOptions } from './leases/lease-keeper.js';
+export type { GrantOptions, Leases, TimeToLiveOptions } from './leases/leases.js';
+export { EtcdGateway, type EtcdGatewayDeps, type EtcdGatewayOptions } from './mirror/etcd-gateway.js';
 export {
   Mirror,
   type MirrorCheck,
   type MirrorDestination,
   type MirrorOptions,
   type MirrorProgress,
-} from './mirror.js';
-export type { Difference } from './mirror-compare.js';
+} from './mirror/mirror.js';
+export type { Difference } from './mirror/mirror-compare.js';
 export { Client } from './node/client.js';
-export { EtcdGateway, type EtcdGatewayDeps, type EtcdGatewayOptions } from './node/etcd-gateway.js';
-export type {
-  /** @deprecated Use `OwnershipOptions`. */
-  OwnershipOptions as ClaimOptions,
-  OwnershipOptions,
-} from './queue-entry.js';
-export type { RetryMode } from './retry-policy.js';
-export type { SnapshotOptions, SnapshotProgress } from './snapshot-download.js';
-export type { TlsOptions } from './tls-options.js';
-export { type CompareOperator, compare, op, type TxnBuilder, type TxnSpec } from './txn.js';
-export type { DeleteOp, GetOp, PutOp, TxnOp, TxnResultOf } from './txn-types.js';
-export { votingEndpoints } from './voting-endpoints.js';
-export type { WatchEvent, Watcher, WatchOptions, WatchUpdate } from './watcher.js';
+export type { WatchEvent, Watcher, WatchOptions, WatchUpdate } from './watch/watcher.js';

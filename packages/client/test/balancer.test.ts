@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type Candidate, type EndpointRole, pickEndpoint } from '../src/balancer.js';
+import { type Candidate, type EndpointRole, pickEndpoint } from '../src/connections/balancer.js';
 
 function candidate(role: EndpointRole, state: 'open' | 'dialling' | 'closed', retryAtMs = 0): Candidate {
   return { role, open: state === 'open', dialling: state === 'dialling', retryAtMs };

@@ -8,8 +8,8 @@ import {
   TxnRequest,
 } from '@understudy/protocol';
 import { expect, it } from 'vitest';
-import { callKind } from '../src/call-kind.js';
-import { op } from '../src/txn.js';
+import { callKind } from '../src/calls/call-kind.js';
+import { op } from '../src/kv/txn.js';
 
 const ladder = LadderService.methods;
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { resolveOptions } from '../src/client-options.js';
+import { resolveOptions } from '../src/contracts/client-options.js';
 
 describe('resolveOptions', () => {
   it('fills in defaults and keeps what is given', () => {

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { DeadlineList, type Expiring } from '../src/deadline-list.js';
+import { DeadlineList, type Expiring } from '../src/runtime/deadline-list.js';
 
 function entry(deadlineMs: number, expired: number[]): Expiring {
   return { deadlineMs, nextDeadline: undefined, prevDeadline: undefined, expire: () => expired.push(deadlineMs) };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseEndpoint } from '../src/endpoint.js';
+import { parseEndpoint } from '../src/connections/endpoint.js';
 
 describe('parseEndpoint', () => {
   it.each([

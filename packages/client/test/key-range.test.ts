@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { prefixEnd, toWireRange } from '../src/key-range.js';
+import { prefixEnd, toWireRange } from '../src/kv/key-range.js';
 
 describe('prefixEnd', () => {
   it('ends right after the last key with the prefix', () => {

@@ -1,7 +1,7 @@
 import { KeyValue, RangeResponse } from '@understudy/protocol';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Client, compare, op } from '../src/index.js';
-import { KeyPrefix } from '../src/key-prefix.js';
+import { KeyPrefix } from '../src/kv/key-prefix.js';
 import { FakeCluster } from './fake/fake-cluster.js';
 
 let cluster: FakeCluster;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { KeyValue } from '../src/key-value.js';
-import { batches } from '../src/mirror.js';
-import type { WatchEvent } from '../src/watcher.js';
+import { KeyValue } from '../src/kv/key-value.js';
+import { batches } from '../src/mirror/mirror.js';
+import type { WatchEvent } from '../src/watch/watcher.js';
 
 function events(text: string): WatchEvent[] {
   return text.split(' ').map((word) => {

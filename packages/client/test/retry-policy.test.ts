@@ -6,7 +6,7 @@ import {
   classifyWithToken,
   outcomeFor,
   shouldRetry,
-} from '../src/retry-policy.js';
+} from '../src/contracts/retry-policy.js';
 
 describe('shouldRetry', () => {
   it('repeats a write that was never sent', () => {

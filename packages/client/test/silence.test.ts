@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { LOOK_MS, Silence, type Verdict } from '../src/silence.js';
+import { LOOK_MS, Silence, type Verdict } from '../src/connections/silence.js';
 
 interface Silent {
   readonly keepAliveMs?: number;

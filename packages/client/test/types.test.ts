@@ -11,7 +11,9 @@ function protocolNames(text: string): string[] {
 
 it('every message that a call answers with can be named by a program that has only this package', () => {
   const exported = protocolNames(read('index'));
-  const answers = ['auth', 'cluster', 'leases', 'maintenance', 'client'].flatMap((file) => protocolNames(read(file)));
+  const answers = ['admin/auth', 'admin/cluster', 'leases/leases', 'admin/maintenance', 'client/client-base'].flatMap(
+    (file) => protocolNames(read(file)),
+  );
   const missing = answers.filter((name) => name.endsWith('Response') && !exported.includes(name));
   expect(missing).toEqual([]);
   expect(answers.length).toBeGreaterThan(30);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { votingEndpoints } from '../src/voting-endpoints.js';
+import { votingEndpoints } from '../src/client/voting-endpoints.js';
 
 it('leaves out learners and members that have not started, and names each url once', () => {
   const members = [

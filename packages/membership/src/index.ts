@@ -1,3 +1,8 @@
+export { type AddRequest, checkAddMember } from './commands/add-check.js';
+export { checkDrain, checkDrainCancel } from './commands/drain-check.js';
+export { checkRemoveMember } from './commands/remove-check.js';
+export { checkReplace, checkReplaceByStandby, type ReplaceRequest } from './commands/replace-check.js';
+export { checkUpdate } from './commands/update-check.js';
 export {
   type Action,
   type ActivateAction,
@@ -13,10 +18,34 @@ export {
   type ReserveAction,
   type SwapAction,
   type TransferAction,
-} from './action.js';
-export { type AddRequest, checkAddMember } from './add-check.js';
-export type { AlarmKind, RaisedAlarm } from './alarm.js';
-export { estimateCatchUpMs } from './catch-up-estimate.js';
+} from './planner/action.js';
+export type { Hold, HoldReason } from './planner/hold.js';
+export { type Plan, plan } from './planner/plan.js';
+export { takesPlaceOf } from './planner/situation.js';
+export { formatDuration, parseDuration } from './policy/duration.js';
+export {
+  DEFAULT_POLICY_BASIS,
+  type Policy,
+  type PolicyBasis,
+  type PolicyResult,
+  type PolicySettings,
+  resolvePolicy,
+} from './policy/policy.js';
+export {
+  formatPolicySettings,
+  formatTriggers,
+  type PolicySettingsResult,
+  parsePolicySettings,
+  parseTriggers,
+  policySettingNames,
+} from './policy/policy-settings.js';
+export { estimateCatchUpMs } from './rules/catch-up-estimate.js';
+export type { CheckOptions, CheckResult, RefusalReason } from './rules/member-check.js';
+export { checkPromote } from './rules/promote-check.js';
+export { quorumSize, slack } from './rules/quorum.js';
+export { standbyCheckIntervalMs } from './rules/standby-check.js';
+export { pickTransferTarget, type TransferTarget } from './rules/transfer-target.js';
+export type { AlarmKind, RaisedAlarm } from './view/alarm.js';
 export {
   type ClusterView,
   MEMBER_DEFAULTS,
@@ -29,12 +58,8 @@ export {
   type ProtocolRange,
   type ReplicationState,
   type SnapshotProgress,
-} from './cluster-view.js';
-export { checkDrain, checkDrainCancel } from './drain-check.js';
-export { formatDuration, parseDuration } from './duration.js';
-export { describeFault, type MemberFault } from './fault.js';
-export type { Hold, HoldReason } from './hold.js';
-export type { CheckOptions, CheckResult, RefusalReason } from './member-check.js';
+} from './view/cluster-view.js';
+export { describeFault, type MemberFault } from './view/fault.js';
 export {
   type CatchUpStart,
   type MemberHealth,
@@ -45,31 +70,6 @@ export {
   type MemberObservation as MemberSighting,
   type TrackContext,
   trackMember,
-} from './member-health.js';
-export { type Plan, plan } from './plan.js';
-export {
-  DEFAULT_POLICY_BASIS,
-  type Policy,
-  type PolicyBasis,
-  type PolicyResult,
-  type PolicySettings,
-  resolvePolicy,
-} from './policy.js';
-export {
-  formatPolicySettings,
-  formatTriggers,
-  type PolicySettingsResult,
-  parsePolicySettings,
-  parseTriggers,
-  policySettingNames,
-} from './policy-settings.js';
-export { checkPromote } from './promote-check.js';
-export { quorumSize, slack } from './quorum.js';
-export { checkRemoveMember } from './remove-check.js';
-export { checkReplace, checkReplaceByStandby, type ReplaceRequest } from './replace-check.js';
-export { takesPlaceOf } from './situation.js';
-export { standbyCheckIntervalMs } from './standby-check.js';
-export type { Reservation, StandbyPurpose, StandbyView } from './standby-view.js';
-export { isTrackNews, restoreTrack, saveTrack, type TrackRecord } from './track-record.js';
-export { pickTransferTarget, type TransferTarget } from './transfer-target.js';
-export { checkUpdate } from './update-check.js';
+} from './view/member-health.js';
+export type { Reservation, StandbyPurpose, StandbyView } from './view/standby-view.js';
+export { isTrackNews, restoreTrack, saveTrack, type TrackRecord } from './view/track-record.js';

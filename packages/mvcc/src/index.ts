@@ -1,30 +1,21 @@
-export { type Alarm, type AlarmTable, AlarmType } from './alarm-table.js';
 export { type Permission, PermissionType, type UserRecord } from './auth/auth-record.js';
 export type { AuthOutcome, AuthState, Caller } from './auth/auth-state.js';
-export type { FlushBatch, FlushWalk } from './flush.js';
-export type { IndexSave } from './index-save.js';
-export type { SavedIndex } from './indexed-records.js';
-export type { Event, KeyValue } from './key-value.js';
-export { EventType } from './key-value.js';
-export type { LeaseView } from './lease-table.js';
-export type { LeaseCheckpoint, Lessor } from './lessor.js';
-export { LongChange } from './long-change.js';
-export type { Memory, MemoryUse } from './memory-use.js';
-export type { OpenOutcome } from './mvcc.js';
-export { Mvcc } from './mvcc.js';
-export type { MvccDeps } from './mvcc-deps.js';
-export type { Damage, MvccErrorCode } from './mvcc-error.js';
-export { MvccError } from './mvcc-error.js';
-export type { MvccStats } from './mvcc-stats.js';
-export type { MvccOptions } from './options.js';
-export { resolveOptions } from './options.js';
-export type { AuthReason, Outcome, Reason, Refusal } from './outcome.js';
-export { type RaisedRevision, raiseRevision } from './raise-revision.js';
-export type { RangeCursor } from './range-cursor.js';
-export type { RecordsSum } from './records-sum.js';
-export type { Compare, DeleteRangeRequest, PutRequest, RangeRequest, RequestOp, TxnRequest } from './request.js';
-export { CompareResult, CompareTarget, SortOrder, SortTarget } from './request.js';
-export { checkDeleteRange, checkPermission, checkPut, checkRange, checkTxn } from './request-check.js';
+export type { Event, KeyValue } from './contracts/key-value.js';
+export { EventType } from './contracts/key-value.js';
+export type { Damage, MvccErrorCode } from './contracts/mvcc-error.js';
+export { MvccError } from './contracts/mvcc-error.js';
+export type { MvccOptions } from './contracts/options.js';
+export { resolveOptions } from './contracts/options.js';
+export type { AuthReason, Outcome, Reason, Refusal } from './contracts/outcome.js';
+export type {
+  Compare,
+  DeleteRangeRequest,
+  PutRequest,
+  RangeRequest,
+  RequestOp,
+  TxnRequest,
+} from './contracts/request.js';
+export { CompareResult, CompareTarget, SortOrder, SortTarget } from './contracts/request.js';
 export type {
   DeleteRangeResponse,
   PutResponse,
@@ -32,7 +23,18 @@ export type {
   ResponseHeader,
   ResponseOp,
   TxnResponse,
-} from './response.js';
+} from './contracts/response.js';
+export type { HashSteps, HashWalk, KvHash } from './history/state-hash.js';
+export type { LeaseView } from './key-index/lease-table.js';
+export type { LeaseCheckpoint, Lessor } from './leases/lessor.js';
+export type { OpenOutcome } from './mvcc.js';
+export { Mvcc } from './mvcc.js';
+export type { MvccStats } from './mvcc-stats.js';
+export type { RecordsSum } from './records/records-sum.js';
+export type { Memory, MemoryUse } from './requests/memory-use.js';
+export type { RangeCursor } from './requests/range-cursor.js';
+export { checkDeleteRange, checkPermission, checkPut, checkRange, checkTxn } from './requests/request-check.js';
+export type { Comparisons, OpenTxn } from './requests/txn.js';
 export type { SnapshotHeader } from './snapshot/snapshot-format.js';
 export {
   type ReadSnapshotOptions,
@@ -41,7 +43,12 @@ export {
   type SnapshotStatus,
 } from './snapshot/snapshot-reader.js';
 export { writeSnapshot } from './snapshot/snapshot-writer.js';
-export type { HashSteps, HashWalk, KvHash } from './state-hash.js';
-export type { Comparisons, OpenTxn } from './txn.js';
-export type { CheckOutcome, UnreadCheck } from './unread-check.js';
-export type { Watch, WatchBatch, WatchRequest, WatchSink } from './watcher.js';
+export { LongChange } from './state/long-change.js';
+export type { FlushBatch, FlushWalk } from './storage/flush.js';
+export type { IndexSave } from './storage/index-save.js';
+export type { SavedIndex } from './storage/indexed-records.js';
+export type { MvccDeps } from './storage/mvcc-deps.js';
+export { type RaisedRevision, raiseRevision } from './storage/raise-revision.js';
+export type { CheckOutcome, UnreadCheck } from './storage/unread-check.js';
+export { type Alarm, type AlarmTable, AlarmType } from './tables/alarm-table.js';
+export type { Watch, WatchBatch, WatchRequest, WatchSink } from './watch/watcher.js';

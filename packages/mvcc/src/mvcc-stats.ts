@@ -1,7 +1,7 @@
 /** The size of the state and its pending work, for flush policies, quotas and metrics. */
-import type { Compaction } from './compaction.js';
-import type { KvState } from './kv-state.js';
-import type { WatchHub } from './watch-hub.js';
+import type { Compaction } from './history/compaction.js';
+import type { KvState } from './state/kv-state.js';
+import type { WatchHub } from './watch/watch-hub.js';
 
 export interface MvccStats {
   /** Keys that exist now. */

@@ -5,24 +5,23 @@
  * the writes to make durable.
  */
 import type { StoreRange } from '@understudy/store';
-import type { AlarmTable } from './alarm-table.js';
 import type { Access, AuthState } from './auth/auth-state.js';
-import { CatchUp } from './catch-up.js';
-import { Compaction } from './compaction.js';
-import { Flush, type FlushBatch, type FlushWalk } from './flush.js';
-import { IndexSave } from './index-save.js';
-import { bytesOf } from './key-bytes.js';
-import { hasLongComparisons, isLongDecision, keysInSpan } from './keys-concerned.js';
-import type { KvState } from './kv-state.js';
-import { Lease, type LeaseView } from './lease-table.js';
-import { Lessor } from './lessor.js';
-import { atOnce, LongChange, longKeys, type MaybeLong, type Steps } from './long-change.js';
-import { type Memory, type MemoryUse, memoryOfResponse, memoryOfState } from './memory-use.js';
-import type { MvccDeps } from './mvcc-deps.js';
-import { type Damage, MvccError } from './mvcc-error.js';
+import { bytesOf } from './contracts/key-bytes.js';
+import { type Damage, MvccError } from './contracts/mvcc-error.js';
+import { type MvccOptions, type ResolvedOptions, resolveOptions } from './contracts/options.js';
+import type { Outcome, Reason, Refusal } from './contracts/outcome.js';
+import type { DeleteRangeRequest, PutRequest, RangeRequest, TxnRequest } from './contracts/request.js';
+import type { DeleteRangeResponse, PutResponse, RangeResponse, TxnResponse } from './contracts/response.js';
+import { Compaction } from './history/compaction.js';
+import { type HashSteps, HashWalk, type KvHash } from './history/state-hash.js';
+import { Lease, type LeaseView } from './key-index/lease-table.js';
+import { Lessor } from './leases/lessor.js';
+import { revokeInSteps } from './leases/revoke.js';
 import { type MvccStats, statsOf } from './mvcc-stats.js';
-import type { Opened } from './open-scan.js';
-import { openState } from './open-state.js';
+import { piecesOf } from './records/record-ranges.js';
+import type { RecordsSum } from './records/records-sum.js';
+import { hasLongComparisons, isLongDecision, keysInSpan } from './requests/key-counts.js';
+import { type Memory, type MemoryUse, memoryOfResponse, memoryOfState } from './requests/memory-use.js';
 import {
   deleteKey,
   deleteRangeInSteps,
@@ -31,18 +30,10 @@ import {
   lacksPrevious,
   runPut,
   runRange,
-} from './operations.js';
-import { type MvccOptions, type ResolvedOptions, resolveOptions } from './options.js';
-import type { Outcome, Reason, Refusal } from './outcome.js';
-import { RangeCursor } from './range-cursor.js';
-import { piecesOf } from './record-ranges.js';
-import type { RecordsSum } from './records-sum.js';
-import type { DeleteRangeRequest, PutRequest, RangeRequest, TxnRequest } from './request.js';
-import { checkAppliedTxn, checkDeleteRange, checkPut, checkRange } from './request-check.js';
-import type { DeleteRangeResponse, PutResponse, RangeResponse, TxnResponse } from './response.js';
-import { revokeInSteps } from './revoke.js';
-import { readRevision } from './selection.js';
-import { type HashSteps, HashWalk, type KvHash } from './state-hash.js';
+} from './requests/operations.js';
+import { RangeCursor } from './requests/range-cursor.js';
+import { checkAppliedTxn, checkDeleteRange, checkPut, checkRange } from './requests/request-check.js';
+import { readRevision } from './requests/selection.js';
 import {
   Comparisons,
   compareInSteps,
@@ -53,10 +44,19 @@ import {
   refusalOfDecision,
   txnAtOnce,
   txnInSteps,
-} from './txn.js';
-import type { UnreadCheck } from './unread-check.js';
-import { WatchHub } from './watch-hub.js';
-import type { Watch, WatchRequest, WatchSink } from './watcher.js';
+} from './requests/txn.js';
+import type { KvState } from './state/kv-state.js';
+import { atOnce, LongChange, longKeys, type MaybeLong, type Steps } from './state/long-change.js';
+import { Flush, type FlushBatch, type FlushWalk } from './storage/flush.js';
+import { IndexSave } from './storage/index-save.js';
+import type { MvccDeps } from './storage/mvcc-deps.js';
+import type { Opened } from './storage/open-scan.js';
+import { openState } from './storage/open-state.js';
+import type { UnreadCheck } from './storage/unread-check.js';
+import type { AlarmTable } from './tables/alarm-table.js';
+import { CatchUp } from './watch/catch-up.js';
+import { WatchHub } from './watch/watch-hub.js';
+import type { Watch, WatchRequest, WatchSink } from './watch/watcher.js';
 
 export type OpenOutcome = { readonly ok: true; readonly mvcc: Mvcc } | { readonly ok: false; readonly damage: Damage };
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { BlockList } from '../src/block-list.js';
+import { BlockList } from '../src/collections/block-list.js';
 
 test('a list of many blocks has what was added and replaced, and nothing else', () => {
   const list = new BlockList();

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { IntervalTree } from '../src/interval-tree.js';
+import { IntervalTree } from '../src/collections/interval-tree.js';
 
 const letter = fc.constantFrom(...'abcdefghij');
 

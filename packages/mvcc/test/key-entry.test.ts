@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { KeyEntry } from '../src/key-entry.js';
-import { KeyTable } from '../src/key-table.js';
+import type { KeyEntry } from '../src/key-index/key-entry.js';
+import { KeyTable } from '../src/key-index/key-table.js';
 
 /** An entry with a version at each revision. A negative number is a deletion. */
 function entryOf(revisions: readonly number[]): KeyEntry {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { KeySet } from '../src/key-set.js';
+import { KeySet } from '../src/key-index/key-set.js';
 
 test('a set of keys has the size that a Set has', () => {
   const [keys, model] = [new KeySet(), new Set<string>()];

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { endOfKeys } from '../src/key-bytes.js';
-import { maxRows } from '../src/key-page.js';
-import { KeyTable } from '../src/key-table.js';
+import { endOfKeys } from '../src/contracts/key-bytes.js';
+import { maxRows } from '../src/key-index/key-page.js';
+import { KeyTable } from '../src/key-index/key-table.js';
 
 test('a search finds the place of a key among others with common prefixes, in byte order', () => {
   const key = fc.string({ unit: fc.constantFrom('\0', 'a', '\xff'), maxLength: 6 });

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { KeyCursor } from '../src/key-cursor.js';
-import type { KeyEntry } from '../src/key-entry.js';
-import { KeyTree } from '../src/key-tree.js';
+import { KeyCursor } from '../src/key-index/key-cursor.js';
+import type { KeyEntry } from '../src/key-index/key-entry.js';
+import { KeyTree } from '../src/key-index/key-tree.js';
 
 /** For each number: inserts the key if it is missing, marks it dead if it is live, and removes it if it is dead. */
 function grow(steps: readonly number[]): { tree: KeyTree; model: Map<string, boolean> } {

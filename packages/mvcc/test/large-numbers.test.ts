@@ -2,10 +2,10 @@
 import { MemoryStore, writeBatch } from '@understudy/store/testing';
 import { expect, test } from 'vitest';
 import type { Mvcc, RecordsSum } from '../src/index.js';
-import { metaKey, revisionKey } from '../src/record-key.js';
-import { RecordKind, RunningSum } from '../src/records-sum.js';
-import { encodeMeta, stateChecksumOf } from '../src/state-record.js';
-import { encodePut, putSize } from '../src/version-record.js';
+import { metaKey, revisionKey } from '../src/records/record-key.js';
+import { RecordKind, RunningSum } from '../src/records/records-sum.js';
+import { encodeMeta, stateChecksumOf } from '../src/records/state-record.js';
+import { encodePut, putSize } from '../src/records/version-record.js';
 import {
   bytes,
   compareOf,

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
-import { LeaseHeap } from '../src/lease-heap.js';
-import { Lease } from '../src/lease-table.js';
+import { Lease } from '../src/key-index/lease-table.js';
+import { LeaseHeap } from '../src/leases/lease-heap.js';
 import { fresh, ok } from './harness.js';
 
 test('a lease expires after its time-to-live, and is returned by `expired` until it is revoked', async () => {

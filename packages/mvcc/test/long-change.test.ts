@@ -1,6 +1,6 @@
 import { describe, expect, test, vi } from 'vitest';
 import { LongChange, type Mvcc, type OpenTxn, SortOrder, SortTarget, type TxnResponse } from '../src/index.js';
-import { stepKeys } from '../src/long-change.js';
+import { stepKeys } from '../src/state/long-change.js';
 import {
   bytes,
   compareOf,

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { Word } from '../src/long-history.js';
-import { PageHistories } from '../src/page-histories.js';
+import { Word } from '../src/key-index/long-history.js';
+import { PageHistories } from '../src/key-index/page-histories.js';
 
 const rows = 40;
 /** Around the lengths at which a history moves, becomes long, or gets another block. */

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { KeyEntry } from '../src/key-entry.js';
-import { KeyTable } from '../src/key-table.js';
-import { RecordCache } from '../src/record-cache.js';
+import type { KeyEntry } from '../src/key-index/key-entry.js';
+import { KeyTable } from '../src/key-index/key-table.js';
+import { RecordCache } from '../src/state/record-cache.js';
 
 test('the cache returns the last added record of an entry, or none', () => {
   const addition = fc.record({ entry: fc.nat(20), size: fc.integer({ min: 1, max: 70 }) });

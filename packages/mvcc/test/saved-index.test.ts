@@ -1,7 +1,7 @@
 import { writeBatch } from '@understudy/store/testing';
 import { describe, expect, it } from 'vitest';
 import type { Mvcc, RecordsSum, SavedIndex } from '../src/index.js';
-import { revisionKey } from '../src/record-key.js';
+import { revisionKey } from '../src/records/record-key.js';
 import {
   compareOf,
   deleteOf,

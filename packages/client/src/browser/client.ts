@@ -1,6 +1,6 @@
 // The client in a browser.
-import { ClientBase, type ClientDeps } from '../client.js';
-import type { ClientOptions } from '../client-options.js';
+import { ClientBase, type ClientDeps } from '../client/client-base.js';
+import type { ClientOptions } from '../contracts/client-options.js';
 import { openSocket } from './socket.js';
 
 export class Client extends ClientBase {

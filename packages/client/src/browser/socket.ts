@@ -1,6 +1,6 @@
 // The WebSocket of a browser. It cannot present a certificate of its own, hold back the other side, or follow
 // redirects.
-import type { Socket, SocketDeps, SocketOptions } from '../socket.js';
+import type { Socket, SocketDeps, SocketOptions } from '../connections/socket.js';
 
 /** The part that is used here: Node's types do not include it. */
 interface WebSocketLike {

@@ -1,8 +1,8 @@
 // The client in Node.
 import { createHash } from 'node:crypto';
-import { ClientBase, type ClientDeps } from '../client.js';
-import type { ClientOptions } from '../client-options.js';
-import type { Platform } from '../platform.js';
+import { ClientBase, type ClientDeps } from '../client/client-base.js';
+import type { Platform } from '../connections/platform.js';
+import type { ClientOptions } from '../contracts/client-options.js';
 import { openSocket } from './socket.js';
 
 const NODE: Platform = { openSocket, sha256: () => createHash('sha256'), hasUnixSockets: true };

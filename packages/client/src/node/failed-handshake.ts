@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { connect } from 'node:tls';
-import type { Endpoint } from '../endpoint.js';
+import type { Endpoint } from '../connections/endpoint.js';
 
 const PROXY = 'a proxy before a member must pass WebSocket (HTTP/1.1 upgrades) or plain TCP, not only gRPC';
 /** How long the search for a cause may delay the failure. */

@@ -1,8 +1,8 @@
 // A WebSocket of the package `ws`.
 import type { Socket as TcpSocket } from 'node:net';
 import { type ClientOptions, WebSocket } from 'ws';
-import type { Socket, SocketDeps, SocketOptions } from '../socket.js';
-import { TRUST } from '../tls-options.js';
+import type { Socket, SocketDeps, SocketOptions } from '../connections/socket.js';
+import { TRUST } from '../contracts/tls-options.js';
 import { explainFailure, explainRefusal } from './failed-handshake.js';
 import { connectToSocket } from './unix-socket.js';
 

@@ -1,5 +1,5 @@
 /** The stored form of users, roles and permissions: plain data, with bytes as base64. Passwords are stored as hashes. */
-import { lowerBound } from '../sorted-list.js';
+import { lowerBound } from '../collections/sorted-list.js';
 
 export const PermissionType = { read: 0, write: 1, readWrite: 2 } as const;
 

@@ -1,5 +1,5 @@
 /** A set of key ranges. Overlapping and adjacent ranges are merged, so that several of them can cover one range. */
-import { lowerBound } from '../sorted-list.js';
+import { lowerBound } from '../collections/sorted-list.js';
 
 export interface Span {
   readonly from: string;

@@ -1,6 +1,6 @@
 /** The keys that a user may read, or may write: in ranges, and on leases. It is valid until a user or a role changes. */
-import { endOf, keyOf } from '../key-bytes.js';
-import type { Lease, LeaseTable } from '../lease-table.js';
+import { endOf, keyOf } from '../contracts/key-bytes.js';
+import type { Lease, LeaseTable } from '../key-index/lease-table.js';
 import type { Permission } from './auth-record.js';
 import { KeySpans, type Span } from './key-spans.js';
 

@@ -10,7 +10,7 @@
  *
  * Numbers are little-endian.
  */
-import type { RecordsSum } from '../records-sum.js';
+import type { RecordsSum } from '../records/records-sum.js';
 
 export const magic = Buffer.from('UNDSNAP');
 export const formatVersion = 1;

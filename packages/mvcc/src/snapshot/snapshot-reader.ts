@@ -4,13 +4,13 @@
  */
 import { createHash, type Hash } from 'node:crypto';
 import { crc32c, type StoreRecord } from '@understudy/store';
-import { keyOf } from '../key-bytes.js';
-import { KeySet } from '../key-set.js';
-import { MvccError } from '../mvcc-error.js';
-import { isNamedKind, kindOfKey, readUint32, readUint53 } from '../record-key.js';
-import { equalSums, RecordKind, RunningSum } from '../records-sum.js';
-import { decodeMeta, decodeRow, smallRecordBytes, stateChecksumOf, stateFaultOf } from '../state-record.js';
-import { checksumOf, faultOf, isTombstone, keyBytesOf, mainOf, subOf } from '../version-record.js';
+import { keyOf } from '../contracts/key-bytes.js';
+import { MvccError } from '../contracts/mvcc-error.js';
+import { KeySet } from '../key-index/key-set.js';
+import { isNamedKind, kindOfKey, readUint32, readUint53 } from '../records/record-key.js';
+import { equalSums, RecordKind, RunningSum } from '../records/records-sum.js';
+import { decodeMeta, decodeRow, smallRecordBytes, stateChecksumOf, stateFaultOf } from '../records/state-record.js';
+import { checksumOf, faultOf, isTombstone, keyBytesOf, mainOf, subOf } from '../records/version-record.js';
 import {
   bboltMagic,
   blockBytes,

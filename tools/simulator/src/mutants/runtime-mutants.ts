@@ -218,17 +218,17 @@ export const RUNTIME_MUTANTS: readonly Mutant[] = [
     mistake: 'a learner is promoted however far behind it is',
     edits: [
       {
-        file: 'packages/membership/src/promote-check.ts',
+        file: 'packages/membership/src/rules/promote-check.ts',
         find: 'if (lag > policy.promoteMaxLag) {',
         replace: 'if (lag < 0) {',
       },
       {
-        file: 'packages/membership/src/promote-check.ts',
+        file: 'packages/membership/src/rules/promote-check.ts',
         find: "if (member.replication === 'snapshot') {",
         replace: "if (member.replication === 'replicate' && lagOf(view, member) < 0) {",
       },
       {
-        file: 'packages/membership/src/promote-check.ts',
+        file: 'packages/membership/src/rules/promote-check.ts',
         find: "if (member.replication === 'probe') return",
         replace: "if (member.replication === 'replicate' && lagOf(view, member) < 0) return",
       },

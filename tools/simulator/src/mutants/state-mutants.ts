@@ -9,7 +9,11 @@ export const STATE_MUTANTS: readonly Mutant[] = [
     name: 'revision-without-change',
     mistake: 'a request that changes nothing makes a revision',
     edits: [
-      { file: `${MVCC}/kv-state.ts`, find: '    if (this.changes > 0) {', replace: '    if (this.changes >= 0) {' },
+      {
+        file: `${MVCC}/state/kv-state.ts`,
+        find: '    if (this.changes > 0) {',
+        replace: '    if (this.changes >= 0) {',
+      },
     ],
   },
   {
@@ -17,7 +21,7 @@ export const STATE_MUTANTS: readonly Mutant[] = [
     mistake: 'a transaction makes a revision for each key that it changes',
     edits: [
       {
-        file: `${MVCC}/kv-state.ts`,
+        file: `${MVCC}/state/kv-state.ts`,
         find: '      this.revision++;\n',
         replace: '      this.revision += this.changes;\n',
       },
@@ -28,7 +32,7 @@ export const STATE_MUTANTS: readonly Mutant[] = [
     mistake: 'a watch whose history was compacted goes on after the gap, and says nothing',
     edits: [
       {
-        file: `${MVCC}/watch-hub.ts`,
+        file: `${MVCC}/watch/watch-hub.ts`,
         find: '    this.cancel(watcher);\n    watcher.sink.compacted(this.state.compacted);\n    return true;',
         replace: '    watcher.minRevision = this.state.compacted + 1;\n    return false;',
       },
@@ -39,7 +43,7 @@ export const STATE_MUTANTS: readonly Mutant[] = [
     mistake: 'what a slow receiver did not take is not sent again',
     edits: [
       {
-        file: `${MVCC}/watch-hub.ts`,
+        file: `${MVCC}/watch/watch-hub.ts`,
         find: "if (watcher.status === 'synced') watcher.minRevision = (events[0] as Event).kv.modRevision;",
         replace: "if (watcher.status === 'synced') watcher.minRevision = revision + 1;",
       },
@@ -50,7 +54,7 @@ export const STATE_MUTANTS: readonly Mutant[] = [
     mistake: 'a watch that moves to an installed snapshot starts at what is new there',
     edits: [
       {
-        file: `${MVCC}/watch-hub.ts`,
+        file: `${MVCC}/watch/watch-hub.ts`,
         find: "if (watcher.status === 'synced') watcher.minRevision = Math.max(watcher.minRevision, this.notified + 1);",
         replace: "if (watcher.status === 'synced') watcher.minRevision = next.notified + 1;",
       },
@@ -61,7 +65,7 @@ export const STATE_MUTANTS: readonly Mutant[] = [
     mistake: 'a watch that caught up gets its last revision again',
     edits: [
       {
-        file: `${MVCC}/watch-hub.ts`,
+        file: `${MVCC}/watch/watch-hub.ts`,
         find: '      watcher.minRevision = revision + 1;\n      return;',
         replace: '      watcher.minRevision = revision;\n      return;',
       },
@@ -72,7 +76,7 @@ export const STATE_MUTANTS: readonly Mutant[] = [
     mistake: 'a new leader takes what is left of a lease from nowhere, and ends it at once',
     edits: [
       {
-        file: `${MVCC}/lessor.ts`,
+        file: `${MVCC}/leases/lessor.ts`,
         find: 'for (const lease of all) lease.expiryMs = nowMs + extendMs + this.leftMs(lease);',
         replace: 'for (const lease of all) lease.expiryMs = nowMs + extendMs;',
       },
@@ -83,7 +87,7 @@ export const STATE_MUTANTS: readonly Mutant[] = [
     mistake: 'a renewed lease ends when it would have ended without',
     edits: [
       {
-        file: `${MVCC}/lessor.ts`,
+        file: `${MVCC}/leases/lessor.ts`,
         find: 'lease.expiryMs = nowMs + lease.ttl * 1_000;\n      lease.graceMs = 0;',
         replace: 'lease.graceMs = 0;',
       },
@@ -106,7 +110,7 @@ export const STATE_MUTANTS: readonly Mutant[] = [
     mistake: 'compaction drops the version that is live at its revision',
     edits: [
       {
-        file: `${MVCC}/compaction.ts`,
+        file: `${MVCC}/history/compaction.ts`,
         find: 'const dropped = entry.countDroppedBy(this.target);',
         replace: 'const dropped = Math.min(entry.count, entry.countDroppedBy(this.target) + (entry.live ? 0 : 1));',
       },
@@ -117,7 +121,7 @@ export const STATE_MUTANTS: readonly Mutant[] = [
     mistake: 'what compaction removed stays in the store',
     edits: [
       {
-        file: `${MVCC}/flush.ts`,
+        file: `${MVCC}/storage/flush.ts`,
         find: '    const deletes = this.compaction.takeDeletes();\n',
         replace: '    const deletes = this.compaction.takeDeletes().slice(3);\n',
       },
@@ -128,7 +132,7 @@ export const STATE_MUTANTS: readonly Mutant[] = [
     mistake: 'a comparison of a transaction is decided on another revision than the one before it',
     edits: [
       {
-        file: `${MVCC}/compare.ts`,
+        file: `${MVCC}/requests/compare.ts`,
         find: 'return matches(compare.result, order(entry.main, compare.modRevision ?? 0));',
         replace: 'return matches(compare.result, order(entry.createRevision, compare.modRevision ?? 0));',
       },
@@ -139,7 +143,7 @@ export const STATE_MUTANTS: readonly Mutant[] = [
     mistake: 'a state of sound records is opened although some of them are missing or old',
     edits: [
       {
-        file: `${MVCC}/record-damage.ts`,
+        file: `${MVCC}/records/record-damage.ts`,
         find: 'if (equalSums(found, expected)) return null;',
         replace: 'if (equalSums(found, expected) || found.records > 0) return null;',
       },
@@ -150,7 +154,7 @@ export const STATE_MUTANTS: readonly Mutant[] = [
     mistake: 'a record of the state is taken as it is read, without its checksum',
     edits: [
       {
-        file: `${MVCC}/version-record.ts`,
+        file: `${MVCC}/records/version-record.ts`,
         find: "return crc32c(record, 0, bodyAt) === readUint32(record, checksumAt) ? null : 'bad-record';",
         replace: 'return null;',
       },

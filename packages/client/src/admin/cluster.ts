@@ -1,0 +1,60 @@
+// The members of the cluster. These are an operator's calls: none is repeated if its outcome is unknown.
+import {
+  ClusterService,
+  type MemberAddResponse,
+  type MemberListResponse,
+  type MemberPromoteResponse,
+  type MemberRemoveResponse,
+  type MemberUpdateResponse,
+} from '@understudy/protocol';
+import type { Dispatcher } from '../calls/dispatcher.js';
+import { type CallOptions, NO_OPTIONS } from '../contracts/call-options.js';
+
+export interface NewMember {
+  /** `http(s)://host:port`: the address at which the other members reach it. */
+  readonly peerUrls: readonly string[];
+  /** It gets the log and does not vote until it is promoted. Default false. */
+  readonly isLearner?: boolean | undefined;
+}
+
+const { methods } = ClusterService;
+
+/** Member ids are safe integers, printed as hexadecimal. */
+export class Cluster {
+  private readonly dispatcher: Dispatcher;
+
+  /** For `Client`. */
+  constructor(dispatcher: Dispatcher) {
+    this.dispatcher = dispatcher;
+  }
+
+  /** The members of the cluster, with their URLs. */
+  memberList(options: CallOptions = NO_OPTIONS): Promise<MemberListResponse> {
+    return this.dispatcher.ask(methods.memberList, { linearizable: true }, options);
+  }
+
+  /** @throws ClientError FAILED_PRECONDITION if a peer URL is taken or too few members are up */
+  memberAdd(member: NewMember, options: CallOptions = NO_OPTIONS): Promise<MemberAddResponse> {
+    const request = { peerUrls: [...member.peerUrls], isLearner: member.isLearner ?? false };
+    return this.dispatcher.ask(methods.memberAdd, request, options);
+  }
+
+  /** @throws ClientError NOT_FOUND */
+  memberRemove(id: number, options: CallOptions = NO_OPTIONS): Promise<MemberRemoveResponse> {
+    return this.dispatcher.ask(methods.memberRemove, { id }, options);
+  }
+
+  /** @throws ClientError NOT_FOUND, or FAILED_PRECONDITION if a peer URL is taken */
+  memberUpdate(
+    id: number,
+    peerUrls: readonly string[],
+    options: CallOptions = NO_OPTIONS,
+  ): Promise<MemberUpdateResponse> {
+    return this.dispatcher.ask(methods.memberUpdate, { id, peerUrls: [...peerUrls] }, options);
+  }
+
+  /** Makes a learner a voter. @throws ClientError FAILED_PRECONDITION if it is no learner or has not caught up */
+  memberPromote(id: number, options: CallOptions = NO_OPTIONS): Promise<MemberPromoteResponse> {
+    return this.dispatcher.ask(methods.memberPromote, { id }, options);
+  }
+}

@@ -1,0 +1,200 @@
+// Downloads a member's snapshot and checks the hash at its end. A slow reader slows the server down. The snapshot comes
+// from one member in one stream; if the stream breaks, the caller must begin again.
+import {
+  type ClientStream,
+  MaintenanceService,
+  type RpcError,
+  type SnapshotRequest,
+  SnapshotResponse,
+  type StreamSink,
+} from '@understudy/protocol';
+import type { Dispatcher } from '../calls/dispatcher.js';
+import type { EndpointState } from '../connections/endpoint-state.js';
+import type { PieceHash, Platform } from '../connections/platform.js';
+import { known, type Names } from '../contracts/arguments.js';
+import { ClientError, serverError } from '../contracts/client-error.js';
+import { onAbort } from '../runtime/abort-signals.js';
+import { compareBytes, joinBytes } from '../runtime/bytes.js';
+import { limitTime } from '../runtime/time-limit.js';
+
+export interface SnapshotProgress {
+  /** Received so far. */
+  readonly bytes: number;
+  /** Still to come; an estimate until the last piece. */
+  readonly remainingBytes: number;
+}
+
+export interface SnapshotOptions {
+  /** The member whose snapshot is read. Default: any voter. */
+  readonly endpoint?: string | undefined;
+  /** Called after each piece. */
+  readonly onProgress?: ((progress: SnapshotProgress) => void) | undefined;
+  /** Ends it with `CANCELLED`. */
+  readonly signal?: AbortSignal | undefined;
+  /** Milliseconds until the first connection must be open. Default: the client's `timeoutMs`. */
+  readonly timeoutMs?: number | undefined;
+}
+
+const SNAPSHOT_OPTIONS: Names<SnapshotOptions> = { endpoint: true, onProgress: true, signal: true, timeoutMs: true };
+
+/** The file ends with the SHA-256 of everything before. */
+const HASH_BYTES = 32;
+
+interface Piece {
+  readonly blob: Uint8Array;
+  readonly remainingBytes: number;
+  /** Size of the message, to be returned to the server's credit. */
+  readonly size: number;
+}
+
+/**
+ * The bytes of a snapshot file, in order.
+ * @throws ClientError DATA_LOSS if the hash does not match, so the file is unusable; UNAVAILABLE if the stream broke
+ */
+export async function* downloadSnapshot(
+  dispatcher: Dispatcher,
+  { sha256 }: Pick<Platform, 'sha256'>,
+  timeoutMs: number,
+  options: SnapshotOptions,
+): AsyncGenerator<Uint8Array, void, undefined> {
+  const { signal, onProgress } = known(options, SNAPSHOT_OPTIONS);
+  if (sha256 === undefined) {
+    throw new ClientError('UNIMPLEMENTED', 'a browser cannot check a snapshot', { outcome: 'not-applied' });
+  }
+  const state = await connect(dispatcher, timeoutMs, options);
+  const pieces = new Pieces(state);
+  const unlisten = signal === undefined ? () => {} : onAbort(signal, () => pieces.fail(cancelled(state)));
+  const check = new TrailingHash(sha256());
+  let bytes = 0;
+  try {
+    for (let piece = await pieces.next(); piece !== undefined; piece = await pieces.next()) {
+      const { blob, remainingBytes } = piece;
+      check.push(blob);
+      bytes += blob.length;
+      onProgress?.({ bytes, remainingBytes });
+      yield blob;
+      pieces.done(piece);
+    }
+    if (check.holds()) return;
+    const text = `the snapshot of ${bytes} bytes does not have the hash at its end`;
+    throw new ClientError('DATA_LOSS', text, { outcome: 'not-applied', endpoint: state.endpoint.name });
+  } finally {
+    unlisten();
+    pieces.close();
+  }
+}
+
+async function connect(dispatcher: Dispatcher, timeoutMs: number, options: SnapshotOptions): Promise<EndpointState> {
+  const { endpoint, signal } = options;
+  const ms = options.timeoutMs ?? timeoutMs;
+  const limit = limitTime(ms, signal);
+  try {
+    return await dispatcher.connection({ pinned: endpoint, avoid: undefined }, limit.signal);
+  } catch (error) {
+    if (signal?.aborted === true) throw cancelled(undefined);
+    if (!limit.signal.aborted) throw error;
+    const text = `no connection within ${ms} ms`;
+    throw new ClientError('DEADLINE_EXCEEDED', text, { outcome: 'not-applied', retryable: true, endpoint });
+  } finally {
+    limit.end();
+  }
+}
+
+function cancelled(state: EndpointState | undefined): ClientError {
+  const details = { outcome: 'not-applied', endpoint: state?.endpoint.name } as const;
+  return new ClientError('CANCELLED', 'the snapshot was aborted', details);
+}
+
+// Pieces that were received and not read yet; the server's credit limits their size.
+class Pieces implements StreamSink {
+  readonly manualCredit = true;
+  private readonly queue: Piece[] = [];
+  // pieces before `head` were read
+  private head = 0;
+  private waiter: (() => void) | undefined = undefined;
+  private ended = false;
+  private error: Error | undefined = undefined;
+  private readonly state: EndpointState;
+  private readonly stream: ClientStream<SnapshotRequest> | undefined;
+
+  constructor(state: EndpointState) {
+    this.state = state;
+    try {
+      this.stream = state.connection?.session.openStream(MaintenanceService.methods.snapshot, this);
+      this.stream?.send({});
+      this.stream?.halfClose();
+    } catch (error) {
+      this.end(error as RpcError);
+    }
+  }
+
+  message(payload: Uint8Array): void {
+    const { blob, remainingBytes } = SnapshotResponse.decode(payload);
+    this.queue.push({ blob, remainingBytes, size: payload.length });
+    this.wake();
+  }
+
+  end(error: RpcError | undefined): void {
+    if (error === undefined) this.ended = true;
+    else this.error ??= serverError(error, this.state.endpoint.name, 'not-applied');
+    this.wake();
+  }
+
+  fail(error: ClientError): void {
+    this.error = error;
+    this.wake();
+  }
+
+  async next(): Promise<Piece | undefined> {
+    for (;;) {
+      if (this.error !== undefined) throw this.error;
+      if (this.head < this.queue.length) break;
+      if (this.ended) return undefined;
+      await new Promise<void>((resolve) => {
+        this.waiter = resolve;
+      });
+    }
+    const piece = this.queue[this.head] as Piece;
+    this.head += 1;
+    if (this.head === this.queue.length) {
+      this.queue.length = 0;
+      this.head = 0;
+    }
+    return piece;
+  }
+
+  done({ size }: Piece): void {
+    this.stream?.consume(size);
+  }
+
+  close(): void {
+    this.stream?.cancel();
+  }
+
+  private wake(): void {
+    const { waiter } = this;
+    this.waiter = undefined;
+    waiter?.();
+  }
+}
+
+// Hashes everything except the last bytes, which are known only at the end.
+class TrailingHash {
+  private readonly hash: PieceHash;
+  private held: Uint8Array = new Uint8Array(0);
+
+  constructor(hash: PieceHash) {
+    this.hash = hash;
+  }
+
+  push(blob: Uint8Array): void {
+    const all = joinBytes(this.held, blob);
+    const sure = Math.max(0, all.length - HASH_BYTES);
+    this.hash.update(all.subarray(0, sure));
+    this.held = all.subarray(sure);
+  }
+
+  holds(): boolean {
+    return this.held.length === HASH_BYTES && compareBytes(this.hash.digest(), this.held) === 0;
+  }
+}

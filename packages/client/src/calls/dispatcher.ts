@@ -1,0 +1,371 @@
+// Carries calls to their end. It assigns each to an endpoint, retries it if that is safe, and settles it once: with the
+// answer, or with a ClientError that states the known outcome. The number of calls and the time that they wait are
+// limited.
+import {
+  type CallMetadata,
+  KVService,
+  type MethodDescriptor,
+  type ResponseHeader,
+  type RpcError,
+} from '@understudy/protocol';
+import { parseEndpoint } from '../connections/endpoint.js';
+import type { EndpointPool } from '../connections/endpoint-pool.js';
+import type { EndpointState } from '../connections/endpoint-state.js';
+import { choice, type Names, text, wrong } from '../contracts/arguments.js';
+import { CALL_OPTIONS, type CallOptions, optionsOf } from '../contracts/call-options.js';
+import { abortedError, ClientError, closedError, invalidArgument, serverError } from '../contracts/client-error.js';
+import { checkNumber, MAX_TIMEOUT_MS, type ResolvedClientOptions } from '../contracts/client-options.js';
+import {
+  type CallKind,
+  classifyServerError,
+  classifyWithToken,
+  type Failure,
+  outcomeFor,
+  RETRY_MODES,
+  shouldRetry,
+} from '../contracts/retry-policy.js';
+import { onAbort } from '../runtime/abort-signals.js';
+import { backoffMs } from '../runtime/backoff.js';
+import { DeadlineList } from '../runtime/deadline-list.js';
+import { afterTurn } from '../runtime/timers.js';
+import { Call, type CallOwner, type CallSpec } from './call.js';
+import { callKind } from './call-kind.js';
+import { checkMessage } from './check-message.js';
+import { rawMethod } from './raw-method.js';
+import { StreamLine, type StreamRoute } from './stream-line.js';
+
+export interface DispatcherDeps {
+  readonly pool: EndpointPool;
+  readonly random: () => number;
+}
+
+export type UnaryMethod<I extends object, O extends object> = MethodDescriptor<I, O, 'unary'>;
+
+export class Dispatcher implements CallOwner {
+  private readonly pool: EndpointPool;
+  private readonly random: () => number;
+  private readonly options: ResolvedClientOptions;
+  // every unsettled call
+  private readonly deadlines = new DeadlineList();
+  // the number of unsettled calls: waiting.size <= pending <= maxPendingCalls
+  private pending = 0;
+  // in the order in which they were made
+  private readonly waiting = new Set<Call>();
+  private readonly streams: StreamLine;
+  private readonly defaultMetadata: CallMetadata;
+  private draining = false;
+  // set by `finish`, for all its callers
+  private finished: Promise<void> | undefined = undefined;
+  // called when no call is pending
+  private idle: (() => void) | undefined = undefined;
+  private closed = false;
+
+  constructor({ pool, random }: DispatcherDeps, options: ResolvedClientOptions) {
+    this.pool = pool;
+    this.streams = new StreamLine(pool);
+    this.random = random;
+    this.options = options;
+    this.defaultMetadata = { timeoutMs: options.timeoutMs };
+  }
+
+  /**
+   * A call with a message as the caller built it; the answer is returned as it came.
+   * @throws ClientError, also INVALID_ARGUMENT
+   */
+  async ask<I extends object, O extends object, P extends CallOptions>(
+    method: UnaryMethod<I, O>,
+    request: I,
+    options: P,
+    names: Names<P> = CALL_OPTIONS as Names<P>,
+  ): Promise<O> {
+    return await this.call(method, checkMessage(method.input, request), optionsOf(options, names), (answer) => answer);
+  }
+
+  /**
+   * @param kind what the call does; by default its method decides
+   * @param preferLeader false for calls that any voter answers by itself
+   * @throws ClientError
+   */
+  async call<I extends object, O extends object, R>(
+    method: UnaryMethod<I, O>,
+    request: I,
+    options: CallOptions,
+    finish: (answer: O) => R,
+    preferLeader = true,
+    kind: CallKind = callKind(method, request),
+  ): Promise<R> {
+    try {
+      return await new Promise<R>((resolve, reject) => {
+        this.check(options);
+        this.checkLoad();
+        const { endpoint: pinned, timeoutMs = this.options.timeoutMs, retry: mode = this.options.retry } = options;
+        const spec: CallSpec = {
+          method,
+          kind,
+          mode,
+          payload: method.input.encode(request),
+          preferLeader,
+          toReader: pinned === undefined && this.mayRead(method, preferLeader),
+          pinned,
+          timeoutMs,
+          finish: finish as (answer: object) => unknown,
+          resolve: resolve as (result: unknown) => void,
+          reject,
+        };
+        this.begin(spec, options.signal);
+      });
+    } catch (error) {
+      throw withCallerStack(error as Error);
+    }
+  }
+
+  private begin(spec: CallSpec, signal: AbortSignal | undefined): void {
+    const { timeoutMs } = spec;
+    const nowMs = performance.now();
+    const metadata = timeoutMs === this.options.timeoutMs ? this.defaultMetadata : { timeoutMs };
+    const call = new Call(this, spec, metadata, nowMs + timeoutMs);
+    this.pending += 1;
+    this.deadlines.add(call, nowMs);
+    if (signal !== undefined) this.listen(call, signal);
+    this.place(call);
+  }
+
+  /** True if the call goes to readers first. Ranges that prefer the leader are linearizable. */
+  private mayRead({ path }: MethodDescriptor, linearizable: boolean): boolean {
+    const { readers } = this.options;
+    if (readers === 'none' || path !== KVService.methods.range.path) return false;
+    return readers === 'all' || !linearizable;
+  }
+
+  /** @throws ClientError if the options are wrong or the call cannot be accepted */
+  private check({ timeoutMs, retry, endpoint, signal }: CallOptions): void {
+    if (this.closed || this.finished !== undefined) throw closedError();
+    if (signal !== undefined) {
+      if (typeof signal?.addEventListener !== 'function') throw wrong('signal', signal, 'an AbortSignal');
+      if (signal.aborted) throw abortedError(signal, 'not-applied', undefined);
+    }
+    if (timeoutMs !== undefined) checkNumber('timeoutMs', timeoutMs, 1, MAX_TIMEOUT_MS);
+    if (retry !== undefined) choice('retry', retry, RETRY_MODES);
+    if (endpoint === undefined) return;
+    const parsed = parseEndpoint(text('endpoint', endpoint));
+    if (!parsed.ok) throw invalidArgument(parsed.reason);
+  }
+
+  private checkLoad(): void {
+    const { maxPendingCalls } = this.options;
+    if (this.pending < maxPendingCalls) return;
+    const reason = `${this.pending} calls are pending; at most ${maxPendingCalls}`;
+    throw new ClientError('RESOURCE_EXHAUSTED', reason, { outcome: 'not-applied', retryable: true });
+  }
+
+  private listen(call: Call, signal: AbortSignal): void {
+    call.unlisten = onAbort(signal, () => {
+      this.giveUp(call);
+      const outcome = outcomeFor(call.spec.kind, call.outcome);
+      this.settle(call).reject(abortedError(signal, outcome, call.avoid?.endpoint.name));
+    });
+  }
+
+  // ---- assigning calls to endpoints ----
+
+  private place(call: Call): void {
+    const state = this.find(call);
+    if (state === undefined) this.waiting.add(call);
+    else this.send(call, state);
+  }
+
+  private find({ spec: { pinned, preferLeader, toReader }, avoid, failures }: Call): EndpointState | undefined {
+    const reader = toReader && failures === 0 ? this.pool.routeToReader(preferLeader) : undefined;
+    if (reader !== undefined) return reader;
+    return pinned === undefined ? this.pool.route(preferLeader, avoid) : this.pool.routeTo(pinned);
+  }
+
+  private send(call: Call, state: EndpointState): void {
+    call.state = state;
+    call.connection = state.connection;
+    const { method, payload } = call.spec;
+    const id = state.connection?.session.call(rawMethod(method), payload, call, call.metadata);
+    // A refused call has failed already, and may be on another endpoint by now.
+    if (id !== undefined && id !== 0) call.id = id;
+  }
+
+  /**
+   * Waits for an endpoint on which a stream can be opened.
+   * @throws ClientError CANCELLED by the signal; INVALID_ARGUMENT if the endpoint's name is wrong; the server's error
+   * if it refuses the credentials
+   */
+  async connection(route: StreamRoute, signal: AbortSignal): Promise<EndpointState> {
+    this.check({ endpoint: route.pinned, signal });
+    return await this.streams.wait(route, signal);
+  }
+
+  /** Assigns the waiting calls in order, as far as there is room; at most once per turn of the event loop. */
+  drainSoon(): void {
+    if (this.draining || this.waiting.size + this.streams.size === 0) return;
+    this.draining = true;
+    afterTurn(() => {
+      this.draining = false;
+      this.streams.place();
+      for (const call of this.waiting) {
+        const state = this.find(call);
+        if (state !== undefined) {
+          this.waiting.delete(call);
+          this.send(call, state);
+        } else if (call.spec.pinned === undefined) {
+          // No room for this call, so those behind it wait too.
+          break;
+        }
+      }
+    });
+  }
+
+  /** Every endpoint will refuse these credentials: the waiting calls fail with the server's error. */
+  refuseWaiting(error: RpcError): void {
+    for (const call of [...this.waiting]) {
+      call.lastError = error;
+      this.settle(call).reject(failureOf(call, error));
+    }
+    this.streams.refuse(serverError(error, undefined, 'not-applied'));
+  }
+
+  // ---- results of attempts ----
+
+  answered(call: Call, payload: Uint8Array): void {
+    const { state } = call;
+    call.connection?.ended();
+    if (call.settled) return;
+    let result: unknown;
+    try {
+      const answer = call.spec.method.output.decode(payload) as { header?: ResponseHeader };
+      if (answer.header !== undefined) this.pool.tracker.observe(answer.header);
+      result = call.spec.finish(answer);
+    } catch (cause) {
+      const details = { outcome: outcomeFor(call.spec.kind, 'unknown'), endpoint: state?.endpoint.name, cause };
+      this.settle(call).reject(new ClientError('INTERNAL', 'the answer cannot be read', details));
+      return;
+    }
+    this.settle(call).resolve(result);
+  }
+
+  failed(call: Call, error: RpcError): void {
+    const { state, connection, spec } = call;
+    connection?.ended();
+    if (call.settled) return;
+    const failure = this.judge(call, error);
+    call.avoid = state;
+    call.state = undefined;
+    call.connection = undefined;
+    call.lastError = error;
+    call.failures += 1;
+    if (failure.outcome === 'unknown') call.outcome = 'unknown';
+    if (state !== undefined && !(failure.hint === 'not-a-voter' && spec.pinned !== undefined)) {
+      if (failure.hint === 'not-a-voter' && spec.toReader && spec.preferLeader) state.refusesLinearizable = true;
+      this.pool.applyHint(failure.hint, state);
+    }
+    const remainingMs = call.deadlineMs - performance.now();
+    if (this.closed || remainingMs <= 0 || !shouldRetry(spec.kind, spec.mode, failure)) {
+      this.settle(call).reject(failureOf(call, error));
+      return;
+    }
+    call.metadata = { timeoutMs: Math.max(1, remainingMs) };
+    // After a lost connection, or on one that the server leaves, another can be tried at once. After a server's refusal,
+    // the call waits.
+    if (connection?.isOpen !== true || connection !== state?.connection) {
+      this.waiting.add(call);
+      this.drainSoon();
+      return;
+    }
+    const { backoffBaseMs: baseMs, backoffMaxMs: maxMs } = this.options;
+    call.retryTimer = setTimeout(
+      () => {
+        call.retryTimer = undefined;
+        this.place(call);
+      },
+      backoffMs(call.failures, { baseMs, maxMs }, this.random()),
+    );
+  }
+
+  // A new token is requested once. If that one is refused too, the call fails.
+  private judge(call: Call, error: RpcError): Failure {
+    const failure = classifyWithToken(error, this.pool.hasCredentials && !call.renewed);
+    if (failure.hint === 'bad-token') call.renewed = true;
+    return failure;
+  }
+
+  expired(call: Call): void {
+    if (call.settled) return;
+    const { spec, state, lastError } = call;
+    this.giveUp(call);
+    // The server's error explains more than the timeout. A server without a leader holds each attempt for a while.
+    const awaitsLeader =
+      state === call.avoid && lastError !== undefined && classifyServerError(lastError).hint === 'leader-lost';
+    if ((state === undefined || awaitsLeader) && lastError !== undefined && call.avoid?.connection?.isOpen === true) {
+      this.settle(call, true).reject(failureOf(call, lastError));
+      return;
+    }
+    const cause = lastError ?? (state === undefined ? this.pool.whyNot(spec.pinned) : undefined);
+    const reason = state === undefined ? cause?.message : `${state.endpoint.name} has not answered`;
+    const text = `the call took longer than ${spec.timeoutMs} ms`;
+    const error = new ClientError('DEADLINE_EXCEEDED', reason === undefined ? text : `${text}: ${reason}`, {
+      outcome: outcomeFor(spec.kind, call.outcome),
+      retryable: true,
+      endpoint: (state ?? call.avoid)?.endpoint.name ?? spec.pinned,
+      cause,
+    });
+    this.settle(call, true).reject(error);
+  }
+
+  // Cancels the present attempt; it may have been applied.
+  private giveUp(call: Call): void {
+    if (call.state === undefined) return;
+    call.connection?.session.cancel(call.id);
+    call.outcome = 'unknown';
+  }
+
+  private settle(call: Call, expired = false): CallSpec {
+    call.settled = true;
+    if (!expired) this.deadlines.remove(call);
+    this.pending -= 1;
+    if (this.waiting.size > 0) this.waiting.delete(call);
+    if (call.retryTimer !== undefined) clearTimeout(call.retryTimer);
+    call.unlisten?.();
+    if (this.pending === 0) this.idle?.();
+    return call.spec;
+  }
+
+  /** Accepts no more calls, and resolves when none is pending. */
+  finish(): Promise<void> {
+    this.finished ??= new Promise((resolve) => {
+      if (this.pending === 0) resolve();
+      else this.idle = resolve;
+    });
+    return this.finished;
+  }
+
+  /** Fails all pending calls. */
+  close(): void {
+    this.closed = true;
+    for (const entry of this.deadlines.entries()) {
+      const call = entry as Call;
+      this.giveUp(call);
+      const outcome = outcomeFor(call.spec.kind, call.outcome);
+      this.settle(call).reject(closedError(outcome));
+    }
+    this.streams.refuse(closedError());
+    this.deadlines.stop();
+  }
+}
+
+/**
+ * Gives an error the stack of the caller. It was created by the code that reads answers, whose stack does not show
+ * which function awaits the call.
+ */
+function withCallerStack(error: Error): Error {
+  // Not every browser has it.
+  Error.captureStackTrace?.(error);
+  return error;
+}
+
+function failureOf(call: Call, error: RpcError): ClientError {
+  return serverError(error, call.avoid?.endpoint.name, outcomeFor(call.spec.kind, call.outcome));
+}

@@ -1,0 +1,77 @@
+// Streams that wait for a connection: of watches, lease renewals and snapshots. Their number is limited by that of the
+// watchers and leases, and none waits for another.
+
+import type { EndpointPool } from '../connections/endpoint-pool.js';
+import type { EndpointState } from '../connections/endpoint-state.js';
+import { abortedError, type ClientError } from '../contracts/client-error.js';
+import { onAbort } from '../runtime/abort-signals.js';
+
+/** The endpoints on which a stream may be opened. */
+export interface StreamRoute {
+  /** Only this endpoint; undefined for any voter, in turn. */
+  readonly pinned: string | undefined;
+  readonly avoid: EndpointState | undefined;
+}
+
+interface Waiter {
+  readonly route: StreamRoute;
+  readonly resolve: (state: EndpointState) => void;
+  readonly reject: (error: ClientError) => void;
+}
+
+export class StreamLine {
+  private readonly pool: EndpointPool;
+  private readonly waiters = new Set<Waiter>();
+
+  constructor(pool: EndpointPool) {
+    this.pool = pool;
+  }
+
+  get size(): number {
+    return this.waiters.size;
+  }
+
+  /** Waits for an endpoint. The signal must not be aborted yet. @throws ClientError CANCELLED by the signal */
+  wait(route: StreamRoute, signal: AbortSignal): Promise<EndpointState> {
+    return new Promise((resolve, reject) => {
+      const state = this.find(route);
+      if (state !== undefined) {
+        resolve(state);
+        return;
+      }
+      const leave = (): void => {
+        unlisten();
+        this.waiters.delete(waiter);
+      };
+      const waiter: Waiter = {
+        route,
+        resolve: (found) => {
+          leave();
+          resolve(found);
+        },
+        reject: (error) => {
+          leave();
+          reject(error);
+        },
+      };
+      const unlisten = onAbort(signal, () => waiter.reject(abortedError(signal, 'not-applied', undefined)));
+      this.waiters.add(waiter);
+    });
+  }
+
+  /** To be called when a connection may have become available. */
+  place(): void {
+    for (const waiter of this.waiters) {
+      const state = this.find(waiter.route);
+      if (state !== undefined) waiter.resolve(state);
+    }
+  }
+
+  refuse(error: ClientError): void {
+    for (const waiter of this.waiters) waiter.reject(error);
+  }
+
+  private find({ pinned, avoid }: StreamRoute): EndpointState | undefined {
+    return pinned === undefined ? this.pool.route(false, avoid) : this.pool.routeTo(pinned);
+  }
+}

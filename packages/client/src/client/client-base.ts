@@ -1,0 +1,201 @@
+// The client of one cluster. The dispatcher carries its calls, over connections that the endpoint pool keeps.
+import { type CompactionResponse, KVService, type MethodDescriptor } from '@understudy/protocol';
+import { Auth } from '../admin/auth.js';
+import { Cluster } from '../admin/cluster.js';
+import { Ladder } from '../admin/ladder.js';
+import { Maintenance } from '../admin/maintenance.js';
+import { Dispatcher } from '../calls/dispatcher.js';
+import { ConnectionWatch } from '../connections/connection-watch.js';
+import { type Endpoint, offeredEndpoint, parseEndpoint } from '../connections/endpoint.js';
+import { type Credentials, EndpointPool } from '../connections/endpoint-pool.js';
+import type { Platform } from '../connections/platform.js';
+import { flag, known, type Names, text, wrong } from '../contracts/arguments.js';
+import { CALL_OPTIONS, type CallOptions, NO_OPTIONS } from '../contracts/call-options.js';
+import { invalidArgument } from '../contracts/client-error.js';
+import { type ClientOptions, type ResolvedClientOptions, resolveOptions } from '../contracts/client-options.js';
+import type { TlsOptions } from '../contracts/tls-options.js';
+import { Keyspace, type KeyspaceDeps } from '../keyspace/keyspace.js';
+import type { LeaseKeeper } from '../leases/lease-keeper.js';
+import { Leases } from '../leases/leases.js';
+import { inBackground } from '../runtime/timers.js';
+import { startedEndpoints, votingEndpoints } from './voting-endpoints.js';
+
+/** The endpoints and credentials of a client. */
+export interface ClientDeps {
+  /** `127.0.0.1:2379`, `http://host:2379`, `https://host:2379`, `unix://path`; at least one. */
+  readonly endpoints: readonly string[];
+  /** For `https` endpoints. */
+  readonly tls?: TlsOptions | undefined;
+  readonly auth?: Credentials | undefined;
+  /** In place of `auth`: a token that was issued elsewhere, such as a JWT. It is never renewed. */
+  readonly token?: string | undefined;
+  /** Random numbers in [0, 1), for jitter and the choice of the first endpoint. Default `Math.random`. */
+  readonly random?: (() => number) | undefined;
+}
+
+export interface CompactOptions extends CallOptions {
+  /** Answer only when the disk space is released. */
+  readonly physical?: boolean | undefined;
+}
+
+const COMPACT_OPTIONS: Names<CompactOptions> = { ...CALL_OPTIONS, physical: true };
+
+/** Options of `Client.close`. */
+export interface CloseOptions {
+  /** Accept no more calls, and wait for the answers of those in flight; each keeps its own timeout. Default false. */
+  readonly finish?: boolean | undefined;
+}
+
+interface Core extends KeyspaceDeps {
+  readonly options: ResolvedClientOptions;
+  readonly platform: Platform;
+  readonly keepers: Set<LeaseKeeper>;
+  readonly connections: ConnectionWatch;
+}
+
+const { methods } = KVService;
+const CLOSE: Names<CloseOptions> = { finish: true };
+const DEPS: Names<ClientDeps> = { endpoints: true, tls: true, auth: true, token: true, random: true };
+
+/** The keyspace of all keys, and the connections to the members. `Client` is this class on a given platform. */
+export abstract class ClientBase extends Keyspace implements AsyncDisposable {
+  readonly cluster: Cluster;
+  readonly ladder: Ladder;
+  readonly auth: Auth;
+  readonly maintenance: Maintenance;
+  /** Reports when endpoints connect and disconnect. */
+  readonly connections: ConnectionWatch;
+  private readonly core: Core;
+  private readonly syncTimer: NodeJS.Timeout | undefined;
+
+  /**
+   * Connects with the first call, not here.
+   * @throws ClientError INVALID_ARGUMENT for wrong endpoints or options
+   */
+  constructor(platform: Platform, deps: ClientDeps, options: ClientOptions) {
+    const core = assemble(platform, known(deps, DEPS), resolveOptions(options));
+    super(core, new Uint8Array(0));
+    this.core = core;
+    this.connections = core.connections;
+    this.cluster = new Cluster(core.dispatcher);
+    this.ladder = new Ladder(core.dispatcher);
+    this.maintenance = new Maintenance(core.dispatcher, platform, core.options.timeoutMs);
+    this.auth = new Auth(core.dispatcher);
+    this.syncTimer = this.startSync();
+  }
+
+  /**
+   * Deletes the history before a revision.
+   * @throws ClientError OUT_OF_RANGE if it is compacted already, or in the future
+   */
+  compact(revision: number, options: CompactOptions = NO_OPTIONS): Promise<CompactionResponse> {
+    return this.core.dispatcher.ask(
+      methods.compact,
+      { revision, physical: options.physical ?? false },
+      options,
+      COMPACT_OPTIONS,
+    );
+  }
+
+  /** Calls any unary method of the protocol with a message, and returns a message. */
+  call<I extends object, O extends object>(
+    method: MethodDescriptor<I, O, 'unary'>,
+    request: I,
+    options: CallOptions = NO_OPTIONS,
+  ): Promise<O> {
+    return this.core.dispatcher.ask(method, request, options);
+  }
+
+  /** The endpoints that calls go to, as they were configured. */
+  get endpoints(): string[] {
+    return this.core.pool.endpointNames;
+  }
+
+  /**
+   * Uses these endpoints from now on.
+   * @throws ClientError INVALID_ARGUMENT
+   */
+  setEndpoints(endpoints: readonly string[]): void {
+    this.core.pool.setEndpoints(parseEndpoints(endpoints, this.core.platform));
+  }
+
+  /**
+   * Fetches the member list and uses the client URLs of its voters; with `readers`, of all members. If one of the
+   * client's endpoints is `https`, only `https` URLs are used.
+   */
+  async sync(options: CallOptions = NO_OPTIONS): Promise<void> {
+    const { members } = await this.cluster.memberList(options);
+    const urls = this.core.options.readers === 'none' ? votingEndpoints(members) : startedEndpoints(members);
+    const usable = urls.filter((url) => offeredEndpoint(url, this.core.pool.isSecure) !== undefined);
+    // If no member advertises a usable URL, the endpoints stay.
+    if (usable.length > 0) this.setEndpoints(usable);
+  }
+
+  /** Ends watches and keep-alives, fails pending calls with CANCELLED, and closes all connections. */
+  async close(options: CloseOptions = {}): Promise<void> {
+    const { finish } = known(options, CLOSE);
+    const { watchers, keepers, dispatcher, pool } = this.core;
+    clearInterval(this.syncTimer);
+    await Promise.all([...watchers, ...keepers].map((each) => each.close()));
+    if (flag('finish', finish)) await dispatcher.finish();
+    dispatcher.close();
+    pool.close();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  private startSync(): NodeJS.Timeout | undefined {
+    const { syncIntervalMs } = this.core.options;
+    if (syncIntervalMs === 0) return undefined;
+    const timer = setInterval(() => {
+      // If this fails, the endpoints stay as they are until the next attempt.
+      this.sync().catch(() => {});
+    }, syncIntervalMs);
+    return inBackground(timer);
+  }
+}
+
+function assemble(
+  platform: Platform,
+  { endpoints, tls, auth, token, random = Math.random }: ClientDeps,
+  options: ResolvedClientOptions,
+): Core {
+  if (token !== undefined && auth !== undefined) throw invalidArgument('auth and token exclude each other');
+  const connections = new ConnectionWatch();
+  const pool: EndpointPool = new EndpointPool(
+    {
+      endpoints: parseEndpoints(endpoints, platform),
+      tls,
+      auth,
+      token: token === undefined ? undefined : text('token', token),
+      random,
+      connections,
+      openSocket: platform.openSocket,
+      onChange: () => dispatcher.drainSoon(),
+      onRefused: (error) => dispatcher.refuseWaiting(error),
+    },
+    options,
+  );
+  const dispatcher = new Dispatcher({ pool, random }, options);
+  const keepers = new Set<LeaseKeeper>();
+  const lease = new Leases({ pool, dispatcher, random, options }, keepers);
+  return { platform, pool, dispatcher, random, options, connections, lease, keepers, watchers: new Set() };
+}
+
+function parseEndpoints(texts: readonly string[], { hasUnixSockets = false }: Platform): Endpoint[] {
+  // A string would be taken for a list of its letters.
+  if (!Array.isArray(texts)) throw wrong('endpoints', texts, 'a list of texts');
+  const byUrl = new Map<string, Endpoint>();
+  for (const each of texts) {
+    const parsed = parseEndpoint(text('an endpoint', each));
+    if (!parsed.ok) throw invalidArgument(`endpoints: ${parsed.reason}`);
+    if (parsed.endpoint.socketPath !== undefined && !hasUnixSockets) {
+      throw invalidArgument(`endpoints: a browser cannot reach the socket ${parsed.endpoint.name}`);
+    }
+    if (!byUrl.has(parsed.endpoint.url)) byUrl.set(parsed.endpoint.url, parsed.endpoint);
+  }
+  if (byUrl.size === 0) throw invalidArgument('endpoints: at least one is needed');
+  return [...byUrl.values()];
+}

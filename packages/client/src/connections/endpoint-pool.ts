@@ -1,0 +1,376 @@
+// The endpoints of one client: their connections, their roles, and which one leads. The pool dials and backs off,
+// leaves out endpoints that do not vote, and notifies its owner when waiting calls can be sent.
+import { AuthService, etcdErrorName, LadderService, MaintenanceService, RpcError } from '@understudy/protocol';
+import type { ResolvedClientOptions } from '../contracts/client-options.js';
+import type { FailureHint } from '../contracts/retry-policy.js';
+import type { TlsOptions } from '../contracts/tls-options.js';
+import { backoffMs } from '../runtime/backoff.js';
+import { emitEvent } from '../runtime/emit-event.js';
+import { pickEndpoint, takesTraffic } from './balancer.js';
+import { type CloseReason, Connection } from './connection.js';
+import type { ConnectionWatch } from './connection-watch.js';
+import { type Endpoint, offeredEndpoint, parseEndpoint } from './endpoint.js';
+import { EndpointState } from './endpoint-state.js';
+import { LeaderTracker } from './leader-tracker.js';
+import type { Platform } from './platform.js';
+
+/** A user and its password. */
+export interface Credentials {
+  readonly user: string;
+  readonly password: string;
+}
+
+export interface EndpointPoolDeps {
+  readonly endpoints: readonly Endpoint[];
+  readonly tls: TlsOptions | undefined;
+  readonly auth: Credentials | undefined;
+  readonly token: string | undefined;
+  readonly random: () => number;
+  readonly connections: ConnectionWatch;
+  readonly openSocket: Platform['openSocket'];
+  /** Called when a connection opens, closes, has room again, or may be dialled. */
+  readonly onChange: () => void;
+  /** A server refused the credentials: every endpoint will. */
+  readonly onRefused: (error: RpcError) => void;
+}
+
+// While no connection is open, another endpoint is dialled too if the first has not answered for this long.
+const DIAL_STAGGER_MS = 250;
+// Standbys and learners may name members that the client was not configured with. This limits how many.
+const MAX_ENDPOINTS = 64;
+// Servers check passwords slowly on purpose, and one after the other. Waiting calls have their own timeouts, and a dead
+// member is detected by its silence earlier.
+const LOGIN_MS = 60_000;
+const REFUSED_CREDENTIALS: ReadonlySet<string | undefined> = new Set(['authFailed', 'noPasswordUser', 'userNotFound']);
+// In the background, when no call waits, a dead endpoint is dialled this many times less often.
+const IDLE_BACKOFF_FACTOR = 8;
+
+export class EndpointPool {
+  readonly tracker: LeaderTracker;
+  private readonly deps: EndpointPoolDeps;
+  private readonly options: ResolvedClientOptions;
+  private states: EndpointState[];
+  // endpoints that only single calls named
+  private readonly extras = new Map<string, EndpointState>();
+  // connections that accept no new calls
+  private readonly retiring = new Set<Connection>();
+  private turn: number;
+  private wakeTimer: NodeJS.Timeout | undefined = undefined;
+  private wakeAtMs = Number.POSITIVE_INFINITY;
+  private closed = false;
+
+  constructor(deps: EndpointPoolDeps, options: ResolvedClientOptions) {
+    this.deps = deps;
+    this.options = options;
+    this.states = deps.endpoints.map((endpoint, index) => new EndpointState(endpoint, index));
+    this.tracker = new LeaderTracker({ states: () => this.states, onChange: deps.onChange }, options);
+    // Clients that start at the same time begin with different endpoints.
+    this.turn = Math.floor(deps.random() * this.states.length);
+  }
+
+  get endpointNames(): string[] {
+    return this.states.map(({ endpoint }) => endpoint.name);
+  }
+
+  /** True if an endpoint is reached over TLS. */
+  get isSecure(): boolean {
+    return this.states.some(({ endpoint }) => endpoint.secure);
+  }
+
+  /** Why no endpoint accepts calls, or why this one does not, as far as it is known. */
+  whyNot(name: string | undefined): Error | undefined {
+    if (name !== undefined) return this.named(name).lastError;
+    const failed = this.states.find(({ lastError }) => lastError !== undefined);
+    if (failed !== undefined) return failed.lastError;
+    const idle = this.states.find(({ role }) => !takesTraffic(role));
+    return idle === undefined ? undefined : new Error(`${idle.endpoint.name} is a ${idle.role}`);
+  }
+
+  /**
+   * An endpoint with an open connection and room for a call. If there is none, undefined: the pool dials if that helps,
+   * and calls `onChange` later.
+   */
+  route(preferLeader: boolean, avoid: EndpointState | undefined): EndpointState | undefined {
+    const { leader } = this.tracker;
+    if (preferLeader && leader !== undefined && leader !== avoid) return withRoom(leader);
+    const nowMs = performance.now();
+    const avoidIndex = avoid !== undefined && this.states[avoid.index] === avoid ? avoid.index : -1;
+    const pick = pickEndpoint(this.states, { preferLeader, avoid: avoidIndex, turn: this.turn, nowMs });
+    if (!preferLeader) this.turn += 1;
+    if (pick.action === 'send') return withRoom(this.states[pick.index] as EndpointState);
+    if (pick.action === 'dial') {
+      this.turn += 1;
+      this.dial(this.states[pick.index] as EndpointState);
+      this.wakeAt(nowMs + DIAL_STAGGER_MS, nowMs);
+    } else if (pick.untilMs !== undefined) {
+      this.wakeAt(pick.untilMs, nowMs);
+    }
+    return undefined;
+  }
+
+  /** A connected endpoint that does not vote, in turn, with room for a read of this kind. */
+  routeToReader(linearizable: boolean): EndpointState | undefined {
+    const count = this.states.length;
+    for (let i = 0; i < count; i++) {
+      const state = this.states[(this.turn + i) % count] as EndpointState;
+      if (!state.open || state.role !== 'learner' || (linearizable && state.refusesLinearizable)) continue;
+      this.turn += i + 1;
+      return withRoom(state);
+    }
+    return undefined;
+  }
+
+  /** Like `route`, for a call that names its endpoint, whatever its role. */
+  routeTo(name: string): EndpointState | undefined {
+    const state = this.named(name);
+    if (state.open) return withRoom(state);
+    const nowMs = performance.now();
+    if (!state.dialling) {
+      if (state.retryAtMs <= nowMs) this.dial(state);
+      else this.wakeAt(state.retryAtMs, nowMs);
+    }
+    return undefined;
+  }
+
+  /** @throws ClientError if the name is no endpoint */
+  private named(name: string): EndpointState {
+    const known = this.states.find(({ endpoint }) => endpoint.name === name) ?? this.extras.get(name);
+    if (known !== undefined) return known;
+    const parsed = parseEndpoint(name);
+    // Names are checked when calls are made.
+    if (!parsed.ok) throw new Error(parsed.reason);
+    const { endpoint } = parsed;
+    const state = this.states.find(({ endpoint: { url } }) => url === endpoint.url) ?? new EndpointState(endpoint, -1);
+    if (state.index === -1) this.remember(name, state);
+    return state;
+  }
+
+  private remember(name: string, state: EndpointState): void {
+    this.extras.set(name, state);
+    if (this.extras.size <= MAX_ENDPOINTS) return;
+    const [oldest, first] = this.extras.entries().next().value as [string, EndpointState];
+    this.extras.delete(oldest);
+    this.drop(first);
+  }
+
+  /** Uses these endpoints from now on; connections to the others are closed. */
+  setEndpoints(endpoints: readonly Endpoint[]): void {
+    const kept = new Map(this.states.map((state) => [state.endpoint.url, state]));
+    this.states = endpoints.map((endpoint, index) => {
+      const state = kept.get(endpoint.url) ?? new EndpointState(endpoint, index);
+      kept.delete(endpoint.url);
+      state.index = index;
+      state.endpoint = endpoint;
+      return state;
+    });
+    for (const state of kept.values()) this.drop(state);
+    this.tracker.appoint();
+    this.deps.onChange();
+  }
+
+  private drop(state: EndpointState): void {
+    state.cancelTimer();
+    state.index = -1;
+    const { connection } = state;
+    if (connection === undefined) return;
+    const reason = 'the endpoint was taken off the list';
+    if (!state.open) {
+      connection.close(reason);
+      return;
+    }
+    // It may still answer earlier calls: a write that is cut off has no known outcome.
+    this.retire(state, connection, reason);
+    connection.closeAfterCalls(reason, this.options.timeoutMs);
+  }
+
+  /** Whether there are credentials to get a token with. */
+  get hasCredentials(): boolean {
+    return this.deps.auth !== undefined;
+  }
+
+  /** Updates what is known of a member or of the leader after a failure. */
+  applyHint(hint: FailureHint, state: EndpointState): void {
+    if (hint === 'leader-lost') this.tracker.forget();
+    else if (hint === 'bad-token') this.renewToken(state);
+    else if (hint === 'not-a-voter') {
+      this.tracker.notAVoter(state);
+      void this.findVoters(state);
+    }
+  }
+
+  private async findVoters(learner: EndpointState): Promise<void> {
+    const { connection, endpoint } = learner;
+    if (!this.options.findVoters || connection === undefined || learner.index === -1) return;
+    if (this.states.some(({ open, role }) => open && takesTraffic(role))) return;
+    try {
+      const { members } = await connection.ask(LadderService.methods.memberView, {}, this.options.timeoutMs);
+      for (const { role, clientUrls } of members) {
+        if (role === 'voter') for (const url of clientUrls) this.offer(url, endpoint);
+      }
+      this.deps.onChange();
+    } catch {
+      // A member of an earlier release does not tell. Calls fail with its refusal.
+    }
+  }
+
+  private offer(url: string, from: Endpoint): void {
+    const endpoint = offeredEndpoint(url, from.secure);
+    if (endpoint === undefined || this.states.length >= MAX_ENDPOINTS) return;
+    if (this.states.some((state) => state.endpoint.url === endpoint.url)) return;
+    this.states.push(new EndpointState(endpoint, this.states.length));
+  }
+
+  // A member refused the token: requests a new one.
+  private renewToken(state: EndpointState): void {
+    if (this.deps.auth === undefined || state.connection === undefined || !state.open) return;
+    state.open = false;
+    state.dialling = true;
+    this.tracker.appoint();
+    void this.admit(state, state.connection);
+  }
+
+  close(): void {
+    this.closed = true;
+    clearTimeout(this.wakeTimer);
+    this.tracker.close();
+    for (const state of [...this.states, ...this.extras.values()]) {
+      state.cancelTimer();
+      state.connection?.close('the client was closed');
+    }
+    for (const connection of this.retiring) connection.close('the client was closed');
+  }
+
+  // ---- connections ----
+
+  private dial(state: EndpointState): void {
+    state.cancelTimer();
+    state.dialling = true;
+    const { tls, openSocket } = this.deps;
+    const events = {
+      opened: () => void this.admit(state, connection),
+      room: () => this.deps.onChange(),
+      goaway: () => this.retire(state, connection, 'the server is stopping'),
+      closed: (reason: CloseReason) => this.lost(state, connection, reason),
+    };
+    const connection = new Connection({ endpoint: state.endpoint, tls, openSocket, events }, this.options);
+    state.connection = connection;
+  }
+
+  // Prepares an open connection for use: it gets the token and the member's role. No call uses it before.
+  private async admit(state: EndpointState, connection: Connection): Promise<void> {
+    const { auth } = this.deps;
+    const { dialTimeoutMs, followLeader, excludeLearners } = this.options;
+    try {
+      const token = auth === undefined ? this.deps.token : await this.logIn(state, connection, auth);
+      if (token !== undefined) connection.session.setToken(token);
+      if (followLeader || excludeLearners) {
+        const status = await connection.ask(MaintenanceService.methods.status, {}, dialTimeoutMs);
+        if (state.connection === connection) this.tracker.learn(state, status);
+      }
+    } catch (error) {
+      const { message } = error as Error;
+      connection.close(`${state.endpoint.name}: ${message}`);
+      if (error instanceof RpcError && REFUSED_CREDENTIALS.has(etcdErrorName(message))) this.deps.onRefused(error);
+      return;
+    }
+    if (state.connection !== connection || !connection.isOpen) return;
+    state.dialling = false;
+    state.open = true;
+    state.failures = 0;
+    state.lastError = undefined;
+    this.tracker.opened(state);
+    emitEvent(this.deps.connections, 'open', state.endpoint.name);
+    this.deps.onChange();
+    if (followLeader) this.dialIdle();
+    if (state.role === 'learner') void this.findVoters(state);
+  }
+
+  // Undefined if authentication is off, and at a learner, which logs nobody in but still tells its status.
+  private async logIn(state: EndpointState, connection: Connection, auth: Credentials): Promise<string | undefined> {
+    const request = { name: auth.user, password: auth.password };
+    try {
+      return (await connection.ask(AuthService.methods.authenticate, request, LOGIN_MS)).token;
+    } catch (error) {
+      const name = error instanceof RpcError ? etcdErrorName(error.text) : undefined;
+      if (name === 'notSupportedForLearner') state.role = 'learner';
+      else if (name !== 'authNotEnabled') throw error;
+      return undefined;
+    }
+  }
+
+  // Accepts no new calls; those in flight may finish on this connection.
+  private retire(state: EndpointState, connection: Connection, reason: string): void {
+    if (state.connection !== connection) return;
+    this.retiring.add(connection);
+    this.leave(state, new Error(reason));
+    this.deps.onChange();
+  }
+
+  // A connection ended, or could not be made.
+  private lost(state: EndpointState, connection: Connection, { error, redirect }: CloseReason): void {
+    this.retiring.delete(connection);
+    if (state.connection !== connection) return;
+    state.lastError = error;
+    this.leave(state, error);
+    if (redirect !== undefined) this.redirected(state, redirect);
+    this.deps.onChange();
+  }
+
+  // The endpoint has no usable connection; it is dialled again later.
+  private leave(state: EndpointState, error: Error): void {
+    if (!this.closed) emitEvent(this.deps.connections, state.open ? 'lost' : 'failed', state.endpoint.name, error);
+    const { backoffBaseMs: baseMs, backoffMaxMs: maxMs } = this.options;
+    const { random } = this.deps;
+    state.connection = undefined;
+    state.open = false;
+    state.dialling = false;
+    state.failures += 1;
+    state.retryAtMs = performance.now() + backoffMs(state.failures, { baseMs, maxMs }, random());
+    if (this.tracker.leader === state) this.tracker.forget();
+    if (this.closed || !this.options.followLeader || state.index === -1) return;
+    this.dialAfter(state, backoffMs(state.failures, { baseMs, maxMs: maxMs * IDLE_BACKOFF_FACTOR }, random()));
+  }
+
+  // Dials in the background. If the endpoint may not be dialled yet, since the timer fired a little early or a redirect
+  // came, this is tried again when it may be: nothing else would.
+  private dialAfter(state: EndpointState, delayMs: number): void {
+    state.after(delayMs, () => {
+      const leftMs = state.retryAtMs - performance.now();
+      if (leftMs > 0) this.dialAfter(state, Math.ceil(leftMs));
+      else this.dialIfIdle(state);
+    });
+  }
+
+  // A standby answers the handshake with a redirect to the leader.
+  private redirected(state: EndpointState, location: string): void {
+    state.role = 'standby';
+    state.retryAtMs = performance.now() + this.options.roleRecheckMs;
+    if (URL.canParse(location)) this.offer(new URL(location).origin, state.endpoint);
+  }
+
+  private dialIdle(): void {
+    for (const state of this.states) this.dialIfIdle(state);
+  }
+
+  private dialIfIdle(state: EndpointState): void {
+    if (this.closed || state.index === -1 || state.connection !== undefined) return;
+    if (state.retryAtMs <= performance.now()) this.dial(state);
+  }
+
+  private wakeAt(atMs: number, nowMs: number): void {
+    if (this.closed || atMs >= this.wakeAtMs) return;
+    clearTimeout(this.wakeTimer);
+    this.wakeAtMs = atMs;
+    this.wakeTimer = setTimeout(
+      () => {
+        this.wakeAtMs = Number.POSITIVE_INFINITY;
+        this.deps.onChange();
+      },
+      Math.max(1, Math.ceil(atMs - nowMs)),
+    );
+  }
+}
+
+function withRoom(state: EndpointState): EndpointState | undefined {
+  return state.connection?.hasRoom === true ? state : undefined;
+}

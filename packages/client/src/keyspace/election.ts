@@ -1,0 +1,92 @@
+// Elections: one of all who campaign under a name leads, until it resigns or its lease is lost. Anybody may observe the
+// leader.
+
+import { known, type Names, text } from '../contracts/arguments.js';
+import { type CallOptions, NO_OPTIONS } from '../contracts/call-options.js';
+import type { ClientError } from '../contracts/client-error.js';
+import type { KeyValue } from '../kv/key-value.js';
+import { isAborted } from '../runtime/abort-signals.js';
+import type { Keyspace } from './keyspace.js';
+import { Ownership } from './ownership.js';
+import { type OwnershipOptions, QueueEntry } from './queue-entry.js';
+
+export interface ObserveOptions {
+  /** Ends the observation. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+const OBSERVE_OPTIONS: Names<ObserveOptions> = { signal: true };
+
+/** Held by the leader of an election. As with a lock, the leader sends `fencingToken` with what it writes elsewhere. */
+export class Leadership extends Ownership {
+  /** Changes the value that observers see. @throws ClientError NOT_FOUND if this client no longer leads */
+  async proclaim(value: string): Promise<void> {
+    await this.entry.write(value);
+  }
+
+  /** Resigns; the next in the queue leads. */
+  resign(): Promise<void> {
+    return this.entry.leave();
+  }
+}
+
+/** Elections by name; see `Client.election`. */
+export class Elections {
+  private readonly keyspace: Keyspace;
+
+  /** For `Client`. */
+  constructor(keyspace: Keyspace) {
+    this.keyspace = keyspace;
+  }
+
+  /** Resolves when this client leads. @throws ClientError CANCELLED by the signal */
+  async campaign(name: string, value: string, options: OwnershipOptions = {}): Promise<Leadership> {
+    return new Leadership(await QueueEntry.take(this.keyspace, name, value, options));
+  }
+
+  /** The leader's key and what it proclaims; undefined while nobody leads. */
+  async leader(name: string, options: CallOptions = NO_OPTIONS): Promise<KeyValue | undefined> {
+    const { kvs } = await this.keyspace.getAll(`${name}/`, { ...options, ...FIRST });
+    return kvs[0];
+  }
+
+  /**
+   * Yields the present leader, and then every new leader and proclamation; changes that were compacted meanwhile are
+   * left out.
+   */
+  async *observe(name: string, options: ObserveOptions = {}): AsyncGenerator<KeyValue, void, undefined> {
+    const { signal } = known(options, OBSERVE_OPTIONS);
+    const prefix = `${text('name', name)}/`;
+    let shown: KeyValue | undefined;
+    // the revision at which the last leader left, so the next one took over; 0: read the present leader
+    let revision = 0;
+    while (!isAborted(signal)) {
+      try {
+        const { kvs, header } = await this.keyspace.getAll(prefix, { ...FIRST, revision, signal });
+        const [leader] = kvs;
+        if (leader !== undefined && !isSame(leader, shown)) {
+          shown = leader;
+          yield leader;
+        }
+        const startRevision = (revision === 0 ? header.revision : revision) + 1;
+        for await (const { type, kv } of this.keyspace.watch(leader?.key ?? { prefix }, { startRevision, signal })) {
+          revision = kv.modRevision;
+          if (type === 'delete' || leader === undefined) break;
+          shown = kv;
+          yield kv;
+        }
+      } catch (error) {
+        const { code } = error as ClientError;
+        if (isAborted(signal)) return;
+        if (code !== 'OUT_OF_RANGE') throw error;
+        revision = 0;
+      }
+    }
+  }
+}
+
+function isSame(kv: KeyValue, other: KeyValue | undefined): boolean {
+  return kv.createRevision === other?.createRevision && kv.modRevision === other.modRevision;
+}
+
+const FIRST = { sortBy: 'create', order: 'ascend', limit: 1 } as const;

@@ -1,0 +1,212 @@
+// The keys under a prefix, and what is built on keys: watches, locks and elections. A client is the keyspace of all
+// keys. `namespace` returns the keyspace of a prefix, whose keys are given without the prefix.
+
+import { KVService, type RequestOp } from '@understudy/protocol';
+import type { Names } from '../contracts/arguments.js';
+import { CALL_OPTIONS, type CallOptions, NO_OPTIONS, optionsOf } from '../contracts/call-options.js';
+import { KeyPrefix } from '../kv/key-prefix.js';
+import { type Bytes, type KeyRange, toBytes } from '../kv/key-range.js';
+import type { KeyValue } from '../kv/key-value.js';
+import {
+  type DeleteFields,
+  deleteRequest,
+  type PutFields,
+  putRequest,
+  type RangeFields,
+  type ReadFields,
+  rangeRequest,
+} from '../kv/kv-requests.js';
+import {
+  type DeleteResult,
+  deleteResult,
+  type GetResult,
+  getResult,
+  type PutResult,
+  putResult,
+  type RangeResult,
+  rangeResult,
+  type TxnResult,
+  txnResult,
+} from '../kv/kv-results.js';
+import { readPages } from '../kv/pages.js';
+import { TxnBuilder, type TxnSpec, txnRequest } from '../kv/txn.js';
+import type { TxnResultOf } from '../kv/txn-types.js';
+import type { Leases } from '../leases/leases.js';
+import { joinBytes } from '../runtime/bytes.js';
+import type { WatchStreamDeps } from '../watch/watch-stream.js';
+import { Watcher, type WatchOptions } from '../watch/watcher.js';
+import { Elections } from './election.js';
+import { Lock } from './lock.js';
+import { type OwnershipOptions, QueueEntry } from './queue-entry.js';
+
+export interface PutOptions extends PutFields, CallOptions {}
+
+const PUT_OPTIONS: Names<PutOptions> = {
+  ...CALL_OPTIONS,
+  lease: true,
+  prevKv: true,
+  ignoreValue: true,
+  ignoreLease: true,
+};
+export interface GetOptions extends ReadFields, CallOptions {}
+export interface RangeOptions extends RangeFields, CallOptions {}
+
+const RANGE_OPTIONS: Names<RangeOptions> = {
+  ...CALL_OPTIONS,
+  revision: true,
+  consistency: true,
+  limit: true,
+  sortBy: true,
+  order: true,
+  keysOnly: true,
+  countOnly: true,
+  minModRevision: true,
+  maxModRevision: true,
+  minCreateRevision: true,
+  maxCreateRevision: true,
+};
+export interface DeleteOptions extends DeleteFields, CallOptions {}
+
+const DELETE_OPTIONS: Names<DeleteOptions> = { ...CALL_OPTIONS, prevKv: true };
+
+export interface ScanOptions extends ReadFields, CallOptions {
+  /** Leave out the values. */
+  readonly keysOnly?: boolean | undefined;
+  /** Keys that are requested and held at a time. Default 1000. */
+  readonly pageKeys?: number | undefined;
+}
+
+const SCAN_OPTIONS: Names<ScanOptions> = {
+  ...CALL_OPTIONS,
+  revision: true,
+  consistency: true,
+  keysOnly: true,
+  pageKeys: true,
+};
+
+export interface KeyspaceDeps extends WatchStreamDeps {
+  readonly lease: Leases;
+  /** All watchers that are still running. */
+  readonly watchers: Set<Watcher>;
+}
+
+const { methods } = KVService;
+const PAGE_KEYS = 1000;
+
+/** The keys under a prefix, with their watches, locks and elections. */
+export class Keyspace {
+  /** Leases are shared by all keyspaces. */
+  readonly lease: Leases;
+  /** Elections under this prefix. */
+  readonly election: Elections;
+  private readonly deps: KeyspaceDeps;
+  private readonly prefix: KeyPrefix;
+
+  /** For `Client`. */
+  constructor(deps: KeyspaceDeps, prefix: Uint8Array) {
+    this.deps = deps;
+    this.prefix = new KeyPrefix(prefix);
+    this.lease = deps.lease;
+    this.election = new Elections(this);
+  }
+
+  /** The keyspace of a prefix: the key `app/x` of this one is `x` there. */
+  namespace(prefix: Bytes): Keyspace {
+    return new Keyspace(this.deps, joinBytes(this.prefix.bytes, toBytes(prefix, 'prefix')));
+  }
+
+  /** Stores a value. @throws ClientError; `outcome` tells whether it may have been stored */
+  async put(key: Bytes, value: Bytes, options: PutOptions = NO_OPTIONS): Promise<PutResult> {
+    const { prefix } = this;
+    const request = prefix.addTo(putRequest(key, value, optionsOf(options, PUT_OPTIONS)));
+    const finish = (answer: Parameters<typeof putResult>[0]): PutResult => putResult(prefix.takeOffPut(answer));
+    return await this.deps.dispatcher.call(methods.put, request, options, finish, true, 'write');
+  }
+
+  /** Reads one key. */
+  async get(key: Bytes, options: GetOptions = NO_OPTIONS): Promise<GetResult> {
+    return await this.read(toBytes(key), options, getResult);
+  }
+
+  /** Reads all keys with a prefix; an empty one means every key. */
+  getAll(prefix: Bytes, options: RangeOptions = NO_OPTIONS): Promise<RangeResult> {
+    return this.read({ prefix }, options, rangeResult);
+  }
+
+  /** Reads a range of keys in one answer. Use `scan` for large ranges. */
+  range(keys: Bytes | KeyRange, options: RangeOptions = NO_OPTIONS): Promise<RangeResult> {
+    return this.read(keys, options, rangeResult);
+  }
+
+  private async read<R>(
+    keys: Bytes | KeyRange,
+    options: RangeOptions,
+    result: (answer: Parameters<typeof rangeResult>[0]) => R,
+  ): Promise<R> {
+    const { prefix } = this;
+    const request = prefix.addToRange(rangeRequest(keys, optionsOf(options, RANGE_OPTIONS)));
+    const finish = (answer: Parameters<typeof rangeResult>[0]): R => result(prefix.takeOffRange(answer));
+    // Any voter answers a serializable read from its own state.
+    return await this.deps.dispatcher.call(methods.range, request, options, finish, !request.serializable, 'read');
+  }
+
+  /**
+   * Yields every key of a range in order, all at the same revision; for ranges that are too large for one answer.
+   * @throws ClientError OUT_OF_RANGE if that revision is compacted before the end
+   */
+  async *scan(keys: Bytes | KeyRange, options: ScanOptions = NO_OPTIONS): AsyncGenerator<KeyValue, void, undefined> {
+    const { pageKeys = PAGE_KEYS, ...rest } = optionsOf(options, SCAN_OPTIONS);
+    yield* readPages(this, keys, { ...rest, pageKeys });
+  }
+
+  /** Deletes one key, or a range of them. */
+  async delete(keys: Bytes | KeyRange, options: DeleteOptions = NO_OPTIONS): Promise<DeleteResult> {
+    const { prefix } = this;
+    const request = prefix.addToRange(deleteRequest(keys, optionsOf(options, DELETE_OPTIONS)));
+    const finish = (answer: Parameters<typeof deleteResult>[0]): DeleteResult =>
+      deleteResult(prefix.takeOffDelete(answer));
+    return await this.deps.dispatcher.call(methods.deleteRange, request, options, finish);
+  }
+
+  /** Executes a transaction; without an argument, returns a builder. */
+  txn(): TxnBuilder<[], []>;
+  txn<const S extends readonly RequestOp[] = [], const F extends readonly RequestOp[] = []>(
+    txn: TxnSpec<S, F>,
+    options?: CallOptions,
+  ): Promise<TxnResultOf<S, F>>;
+  txn(txn?: TxnSpec, options?: CallOptions): TxnBuilder<[], []> | Promise<TxnResult> {
+    if (txn === undefined) return new TxnBuilder((built, given) => this.carryOut(built, given ?? NO_OPTIONS));
+    return this.carryOut(txn, options ?? NO_OPTIONS);
+  }
+
+  private async carryOut(txn: TxnSpec, options: CallOptions): Promise<TxnResult> {
+    const { prefix } = this;
+    const request = prefix.addToTxn(txnRequest(txn));
+    const finish = (answer: Parameters<typeof txnResult>[0]): TxnResult => txnResult(prefix.takeOffTxn(answer));
+    return await this.deps.dispatcher.call(methods.txn, request, optionsOf(options, CALL_OPTIONS), finish);
+  }
+
+  /** Watches keys from now on, or from `startRevision`. Iterate over the watcher to get the events. */
+  watch(keys: Bytes | KeyRange, options: WatchOptions = {}): Watcher {
+    const { watchers } = this.deps;
+    const onEnd = (ended: Watcher): void => void watchers.delete(ended);
+    const watcher = new Watcher({ ...this.deps, prefix: this.prefix, onEnd }, keys, options);
+    watchers.add(watcher);
+    return watcher;
+  }
+
+  /**
+   * Waits for the lock of this name, and resolves when it is held. Its lease is kept alive until `release`.
+   * @throws ClientError CANCELLED by the signal; NOT_FOUND if the lease ended during the wait, because the cluster
+   * could not be reached for that long. In both cases this client has left the queue and may ask again.
+   */
+  async lock(name: string, options: OwnershipOptions = {}): Promise<Lock> {
+    return new Lock(await QueueEntry.take(this, name, '', options));
+  }
+
+  /** Like `lock`, but does not wait: undefined if another client holds the lock or waits for it. */
+  async tryLock(name: string, options: OwnershipOptions = {}): Promise<Lock | undefined> {
+    const entry = await QueueEntry.takeIfFree(this, name, '', options);
+    return entry === undefined ? undefined : new Lock(entry);
+  }
+}

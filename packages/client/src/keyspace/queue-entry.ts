@@ -1,0 +1,291 @@
+// An entry in the queue for a lock or an election: a key under the name, held by a lease. The entry with the lowest
+// create revision is the owner. The layout is etcd's, so locks and elections of other clients share the queue. Every
+// step may be repeated safely, so a broken connection loses none.
+
+import { known, leaseId, type Names, text } from '../contracts/arguments.js';
+import { ClientError } from '../contracts/client-error.js';
+import type { LeaseId } from '../kv/kv-requests.js';
+import { compare, op } from '../kv/txn.js';
+import type { LeaseKeeper } from '../leases/lease-keeper.js';
+import { linkSignals, onAbort } from '../runtime/abort-signals.js';
+import type { Keyspace } from './keyspace.js';
+
+/** Options of locks and elections. */
+export interface OwnershipOptions {
+  /** Seconds until an owner that died loses its place. Default 10. */
+  readonly ttl?: number | undefined;
+  /** A lease that the caller keeps alive and ends. Default: a lease of its own. */
+  readonly lease?: LeaseId | undefined;
+  /** Ends the wait with `CANCELLED`, and leaves the queue. A lock or leadership that is already held is kept. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+const OWNERSHIP_OPTIONS: Names<OwnershipOptions> = { ttl: true, lease: true, signal: true };
+
+const DEFAULT_TTL = 10;
+/** An aborted wait ends after this time at the latest, also if the cluster cannot be reached to leave the queue. */
+const LEAVE_MS = 500;
+
+/** Every step of an entry may be repeated: a second time it changes nothing. */
+const TWICE_IS_ONCE = { retry: 'at-least-once' } as const;
+
+export class QueueEntry {
+  /** `name/lease`. */
+  readonly key: string;
+  readonly lease: bigint;
+  /** Of the key; greater than that of every earlier owner. */
+  createRevision = 0;
+  private readonly keyspace: Keyspace;
+  private readonly prefix: string;
+  private readonly keeper: LeaseKeeper | undefined;
+  // the number of keepers in this client that renew the lease, its own included
+  private keepers = 0;
+  // The remaining time of the entry's own lease is known only after a renewal, since the answer to its grant may have
+  // been slow.
+  private readonly renewed: Promise<unknown>;
+  private readonly lost = new AbortController();
+  // aborted when the place is lost or given up: what happens to it afterwards is not reported
+  private readonly gaveUp = new AbortController();
+
+  private constructor(keyspace: Keyspace, name: string, lease: bigint, keeper: LeaseKeeper | undefined) {
+    this.keyspace = keyspace;
+    this.prefix = `${name}/`;
+    this.lease = lease;
+    this.key = `${this.prefix}${BigInt.asUintN(64, lease).toString(16)}`;
+    this.keeper = keeper;
+    this.renewed = keeper === undefined ? Promise.resolve() : new Promise((resolve) => keeper.once('renewed', resolve));
+    // The caller may have keepers for its own lease, and may start them later.
+    for (const each of keeper === undefined ? keyspace.lease.keepersOf(lease) : [keeper]) this.follow(each);
+    const unlisten = keyspace.lease.onKeeper(lease, (each) => this.follow(each));
+    onAbort(this.gaveUp.signal, unlisten);
+  }
+
+  // The place is lost with the lease, and when the last keeper is closed.
+  private follow({ lostSignal }: LeaseKeeper): void {
+    this.keepers += 1;
+    const unfollow = onAbort(lostSignal, () => {
+      forget();
+      this.keepers -= 1;
+      const { reason } = lostSignal;
+      if (this.keepers === 0 || (reason as ClientError).code !== 'CANCELLED') this.lose(reason);
+    });
+    const forget = onAbort(this.gaveUp.signal, unfollow);
+  }
+
+  /** Aborted when the place may be lost: the lease or the key is gone, or the client is closed and cannot find out. */
+  get lostSignal(): AbortSignal {
+    return this.lost.signal;
+  }
+
+  /**
+   * Enters the queue, and resolves when this entry is first.
+   * @throws ClientError CANCELLED by the signal; NOT_FOUND if the lease ended meanwhile, because no member could be
+   * reached
+   */
+  static take(keyspace: Keyspace, name: string, value: string, options: OwnershipOptions): Promise<QueueEntry> {
+    return QueueEntry.stand(keyspace, name, value, options, async (entry, signal) => {
+      await entry.waitForTurn(signal);
+      await entry.hold(signal);
+      return entry;
+    });
+  }
+
+  /** Like `take` if the queue is empty; otherwise undefined. */
+  static async takeIfFree(
+    keyspace: Keyspace,
+    name: string,
+    value: string,
+    options: OwnershipOptions,
+  ): Promise<QueueEntry | undefined> {
+    // If the queue is not empty, nothing is written.
+    const { count } = await keyspace.getAll(`${name}/`, { countOnly: true, signal: options.signal });
+    if (count > 0) return undefined;
+    return QueueEntry.stand(keyspace, name, value, options, async (entry, signal) => {
+      if ((await entry.before(signal)).key === undefined) {
+        await entry.hold(signal);
+        return entry;
+      }
+      await entry.leave();
+      return undefined;
+    });
+  }
+
+  private static async stand<T>(
+    keyspace: Keyspace,
+    name: string,
+    value: string,
+    options: OwnershipOptions,
+    proceed: (entry: QueueEntry, signal: AbortSignal) => Promise<T>,
+  ): Promise<T> {
+    const entry = await QueueEntry.withLease(keyspace, name, options);
+    const { signal, unlink } = linkSignals(options.signal, entry.lostSignal);
+    try {
+      await entry.enter(value, signal);
+      return await proceed(entry, signal);
+    } catch (error) {
+      const { isLost } = entry;
+      await entry.leaveSoon();
+      throw isLost ? entry.gone(true) : error;
+    } finally {
+      unlink();
+    }
+  }
+
+  private static async withLease(keyspace: Keyspace, name: string, options: OwnershipOptions): Promise<QueueEntry> {
+    const { lease, ttl = DEFAULT_TTL, signal } = known(options, OWNERSHIP_OPTIONS);
+    text('name', name);
+    if (lease !== undefined) return new QueueEntry(keyspace, name, leaseId(lease), undefined);
+    // If the grant is repeated, the first lease has no keys and expires.
+    const granted = await keyspace.lease.grant(ttl, { ...TWICE_IS_ONCE, signal });
+    return new QueueEntry(keyspace, name, granted.id, keyspace.lease.keepAlive(granted.id, { ttl: granted.ttl }));
+  }
+
+  private async enter(value: string, signal: AbortSignal): Promise<void> {
+    const { key, lease } = this;
+    const { succeeded, header, responses } = await this.keyspace.txn(
+      {
+        compare: [compare.createRevision(key, '=', 0)],
+        success: [op.put(key, value, { lease })],
+        failure: [op.get(key)],
+      },
+      { ...TWICE_IS_ONCE, signal },
+    );
+    const [found] = responses;
+    const existing = found?.type === 'range' ? found.result.kvs[0] : undefined;
+    this.createRevision = succeeded ? header.revision : (existing?.createRevision ?? 0);
+    if (!succeeded && existing?.text() !== value) await this.write(value, { signal });
+  }
+
+  private async waitForTurn(signal: AbortSignal): Promise<void> {
+    for (;;) {
+      const { key, revision } = await this.before(signal);
+      if (key === undefined) return;
+      await untilDeleted(this.keyspace, key, revision + 1, signal);
+      if (signal.aborted) {
+        throw new ClientError('CANCELLED', 'the wait was aborted', { outcome: 'not-applied', cause: signal.reason });
+      }
+    }
+  }
+
+  // The key of the next entry before this one, and the revision of that answer.
+  private async before(signal: AbortSignal): Promise<{ key: Uint8Array | undefined; revision: number }> {
+    const { kvs, header } = await this.keyspace.getAll(this.prefix, {
+      maxCreateRevision: this.createRevision - 1,
+      sortBy: 'create',
+      order: 'descend',
+      limit: 1,
+      keysOnly: true,
+      signal,
+    });
+    return { key: kvs[0]?.key, revision: header.revision };
+  }
+
+  // The place is held as long as the key exists.
+  private async hold(signal: AbortSignal): Promise<void> {
+    await orAborted(this.renewed, signal);
+    const { kv, header } = await this.keyspace.get(this.key, { signal });
+    if (kv?.createRevision !== this.createRevision) throw this.gone(true);
+    void this.watchOver(header.revision);
+  }
+
+  private async watchOver(sinceRevision: number): Promise<void> {
+    const { signal } = this.gaveUp;
+    let revision = sinceRevision;
+    while (!signal.aborted) {
+      try {
+        await untilDeleted(this.keyspace, this.key, revision + 1, signal);
+        const { kv, header } = await this.keyspace.get(this.key, { signal });
+        if (kv?.createRevision !== this.createRevision) this.lose(this.gone());
+        revision = header.revision;
+      } catch (error) {
+        // The place is not lost while the cluster is temporarily unreachable.
+        if (!(error as ClientError).retryable) this.lose(error);
+      }
+    }
+  }
+
+  // If the keeper was closed, the lease is no longer renewed, but the key still exists.
+  private get isLost(): boolean {
+    return this.lostSignal.aborted && (this.lostSignal.reason as ClientError).code !== 'CANCELLED';
+  }
+
+  private lose(reason: unknown): void {
+    if (this.gaveUp.signal.aborted) return;
+    this.gaveUp.abort();
+    this.lost.abort(reason);
+  }
+
+  /** @throws ClientError NOT_FOUND if the place is lost; nothing was written */
+  async write(value: string, options: { readonly signal?: AbortSignal | undefined } = {}): Promise<number> {
+    const { key, lease, createRevision } = this;
+    const { succeeded, header } = await this.keyspace.txn(
+      { compare: [compare.createRevision(key, '=', createRevision)], success: [op.put(key, value, { lease })] },
+      { ...options, ...TWICE_IS_ONCE },
+    );
+    if (!succeeded) throw this.gone();
+    return header.revision;
+  }
+
+  /** Leaves the queue, and revokes the lease if this entry created it. */
+  async leave(): Promise<void> {
+    const { key, createRevision, keeper } = this;
+    this.gaveUp.abort();
+    await keeper?.close();
+    if (this.isLost) return;
+    try {
+      // The create revision is unknown if the wait ended early.
+      const own =
+        createRevision > 0 ? compare.createRevision(key, '=', createRevision) : compare.lease(key, '=', this.lease);
+      await this.keyspace.txn({ compare: [own], success: [op.delete(key)] }, TWICE_IS_ONCE);
+      if (keeper !== undefined) await this.keyspace.lease.revoke(this.lease, TWICE_IS_ONCE);
+    } catch (error) {
+      // The lease has already ended.
+      if (!(error instanceof ClientError) || error.code !== 'NOT_FOUND') throw error;
+    }
+  }
+
+  // If this takes longer, the entry still leaves the queue, at the latest when its lease ends.
+  private leaveSoon(): Promise<void> {
+    return new Promise((resolve) => {
+      const timer = setTimeout(resolve, LEAVE_MS);
+      const left = (): void => {
+        clearTimeout(timer);
+        resolve();
+      };
+      this.leave().then(left, left);
+    });
+  }
+
+  /** While it waits, an entry with its own lease can simply be made again. */
+  private gone(waiting = false): ClientError {
+    const retryable = waiting && this.keeper !== undefined;
+    const details = { outcome: 'not-applied', retryable, cause: this.lostSignal.reason } as const;
+    return new ClientError('NOT_FOUND', `${this.key} is gone: its lease ended`, details);
+  }
+}
+
+/** Settles with the promise, or resolves when the signal is aborted. */
+async function orAborted(promise: Promise<unknown>, signal: AbortSignal): Promise<void> {
+  if (signal.aborted) return;
+  let unlisten = (): void => {};
+  const aborted = new Promise<void>((resolve) => {
+    unlisten = onAbort(signal, resolve);
+  });
+  await Promise.race([promise, aborted]);
+  unlisten();
+}
+
+async function untilDeleted(
+  keyspace: Keyspace,
+  key: string | Uint8Array,
+  revision: number,
+  signal: AbortSignal,
+): Promise<void> {
+  const watcher = keyspace.watch(key, { startRevision: revision, ignore: 'puts', signal });
+  try {
+    for await (const { type } of watcher) if (type === 'delete') return;
+  } catch (error) {
+    // The next events are compacted: the caller reads the key again.
+    if (!(error instanceof ClientError) || error.code !== 'OUT_OF_RANGE') throw error;
+  }
+}

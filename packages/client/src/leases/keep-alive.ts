@@ -1,0 +1,212 @@
+// One renewal of a lease. The protocol has a stream for it; opening one for each renewal needs no state when the
+// endpoint changes. A renewal can be repeated without harm, so every temporary failure is retried. If a member does not
+// answer within a part of the time, another one is asked too: the first may be slow, or frozen with its connections
+// open.
+import {
+  type ClientStream,
+  type LeaseKeepAliveRequest,
+  LeaseKeepAliveResponse,
+  LeaseService,
+  RpcError,
+  StatusCode,
+  type StreamSink,
+} from '@understudy/protocol';
+import type { Dispatcher } from '../calls/dispatcher.js';
+import type { EndpointPool } from '../connections/endpoint-pool.js';
+import type { EndpointState } from '../connections/endpoint-state.js';
+import type { CallOptions } from '../contracts/call-options.js';
+import { ClientError, serverError } from '../contracts/client-error.js';
+import type { ResolvedClientOptions } from '../contracts/client-options.js';
+import { classifyWithToken } from '../contracts/retry-policy.js';
+import { headerOf } from '../kv/kv-results.js';
+import { type LinkedSignal, linkSignals, onAbort } from '../runtime/abort-signals.js';
+import { backoffMs } from '../runtime/backoff.js';
+import { limitTime, sleep } from '../runtime/time-limit.js';
+
+export interface KeepAliveDeps {
+  readonly dispatcher: Dispatcher;
+  readonly pool: EndpointPool;
+  readonly random: () => number;
+  readonly options: ResolvedClientOptions;
+}
+
+export interface Renewal {
+  /** A `ttl` of 0 means that the lease does not exist. */
+  readonly answer: LeaseKeepAliveResponse;
+  /** When the answered request was sent, on the clock of `performance.now()`: the `ttl` counts from then. */
+  readonly sentAtMs: number;
+  /** The endpoint that answered. */
+  readonly state: EndpointState;
+}
+
+interface Failure {
+  /** The endpoint that did not answer or refused; undefined if no connection was open. */
+  readonly state: EndpointState | undefined;
+  /** Undefined if no answer came. */
+  readonly error: RpcError | undefined;
+}
+
+/** Another member is asked too if none has answered within this part of the time. */
+const PATIENCE = 1 / 4;
+
+/** @throws ClientError */
+export async function renewOnce(deps: KeepAliveDeps, id: bigint, options: CallOptions): Promise<Renewal> {
+  const timeoutMs = options.timeoutMs ?? deps.options.timeoutMs;
+  const limit = limitTime(timeoutMs, options.signal);
+  const attempts = new Attempts(deps, id, options.endpoint, limit.signal);
+  try {
+    const renewal = await renewBy(attempts, timeoutMs * PATIENCE, deps, limit.signal);
+    if (renewal !== undefined) return renewal;
+  } finally {
+    attempts.end();
+    limit.end();
+  }
+  throw gaveUp(attempts.last, timeoutMs, options.signal);
+}
+
+/** Undefined if the signal came first. */
+async function renewBy(
+  attempts: Attempts,
+  patienceMs: number,
+  { pool, random, options }: KeepAliveDeps,
+  signal: AbortSignal,
+): Promise<Renewal | undefined> {
+  const backoff = { baseMs: options.backoffBaseMs, maxMs: options.backoffMaxMs };
+  let canRenewToken = pool.hasCredentials;
+  let doubted = false;
+  for (let failures = 0; !signal.aborted; ) {
+    attempts.begin();
+    const result = await attempts.next(patienceMs);
+    if (result === undefined) continue;
+    if ('answer' in result) {
+      // A leader that was frozen may report a lease as expired that its successor has renewed, so a second member must
+      // agree.
+      if (result.answer.ttl > 0 || doubted) return result;
+      doubted = true;
+      attempts.doubt(result.state);
+      continue;
+    }
+    const { state, error } = result;
+    if (state === undefined || error === undefined) continue;
+    const { transient, hint } = classifyWithToken(error, canRenewToken);
+    if (!transient) throw serverError(error, state.endpoint.name);
+    if (hint === 'bad-token') canRenewToken = false;
+    pool.applyHint(hint, state);
+    failures += 1;
+    // No pause after the first failure: another member may be connected.
+    if (failures > 1) await sleep(backoffMs(failures - 1, backoff, random()), signal);
+  }
+  return undefined;
+}
+
+/**
+ * The requests of one renewal. A slow request continues while another member is asked: a slow member answers in the
+ * end, a frozen one does not.
+ */
+class Attempts {
+  /** The member that was asked last, or that failed last. */
+  last: Failure = { state: undefined, error: undefined };
+  private readonly deps: KeepAliveDeps;
+  private readonly id: bigint;
+  private readonly pinned: string | undefined;
+  private readonly running: LinkedSignal;
+  private ended: (Renewal | Failure | ClientError)[] = [];
+  private wake = (): void => {};
+
+  constructor(deps: KeepAliveDeps, id: bigint, pinned: string | undefined, signal: AbortSignal) {
+    this.deps = deps;
+    this.id = id;
+    this.pinned = pinned;
+    this.running = linkSignals(signal);
+  }
+
+  begin(): void {
+    const { ended } = this;
+    const settle = (result: Renewal | Failure | ClientError): void => {
+      ended.push(result);
+      if (ended === this.ended) this.wake();
+    };
+    this.ask().then(settle, settle);
+  }
+
+  private async ask(): Promise<Renewal | Failure> {
+    const { deps, id, running } = this;
+    const state = await deps.dispatcher.connection({ pinned: this.pinned, avoid: this.last.state }, running.signal);
+    this.last = { state, error: undefined };
+    const sentAtMs = performance.now();
+    const answer = await ask(state, id, running.signal);
+    if (answer === undefined || answer instanceof RpcError) {
+      this.last = { state, error: answer };
+      return this.last;
+    }
+    deps.pool.tracker.observe(headerOf(answer));
+    return { answer, sentAtMs, state };
+  }
+
+  /** The next result; undefined if none comes within this time. @throws ClientError if no attempt can be made */
+  async next(ms: number): Promise<Renewal | Failure | undefined> {
+    if (this.ended.length === 0) {
+      const wait = linkSignals(this.running.signal);
+      this.wake = wait.abort;
+      await sleep(ms, wait.signal);
+      wait.unlink();
+    }
+    const result = this.ended.shift();
+    if (result instanceof ClientError && !this.running.signal.aborted) throw result;
+    return result instanceof ClientError ? undefined : result;
+  }
+
+  /** Ignores the earlier requests, and sends the next one to another member than this. */
+  doubt(state: EndpointState): void {
+    this.ended = [];
+    this.last = { state, error: undefined };
+  }
+
+  /** Cancels the requests that are still running. */
+  end(): void {
+    this.running.abort();
+    this.running.unlink();
+  }
+}
+
+function gaveUp({ state, error }: Failure, timeoutMs: number, signal: AbortSignal | undefined): ClientError {
+  const endpoint = state?.endpoint.name;
+  const details = { outcome: 'not-applied', retryable: true, endpoint, cause: error } as const;
+  if (signal?.aborted === true) return new ClientError('CANCELLED', 'the renewal was aborted', details);
+  return new ClientError('DEADLINE_EXCEEDED', `the renewal took longer than ${timeoutMs} ms`, details);
+}
+
+// The first answer of a stream, or why there is none; undefined if the signal came first.
+function ask(
+  { connection }: EndpointState,
+  id: bigint,
+  signal: AbortSignal,
+): Promise<LeaseKeepAliveResponse | RpcError | undefined> {
+  return new Promise((resolve) => {
+    if (signal.aborted || connection === undefined) {
+      resolve(signal.aborted ? undefined : closedEarly());
+      return;
+    }
+    const done = (result: LeaseKeepAliveResponse | RpcError | undefined): void => {
+      unlisten();
+      stream?.cancel();
+      resolve(result);
+    };
+    const sink: StreamSink = {
+      message: (payload) => done(LeaseKeepAliveResponse.decode(payload)),
+      end: (error) => done(error ?? closedEarly()),
+    };
+    let stream: ClientStream<LeaseKeepAliveRequest> | undefined;
+    const unlisten = onAbort(signal, () => done(undefined));
+    try {
+      stream = connection.session.openStream(LeaseService.methods.leaseKeepAlive, sink);
+      stream.send({ id });
+    } catch (error) {
+      done(error as RpcError);
+    }
+  });
+}
+
+function closedEarly(): RpcError {
+  return new RpcError(StatusCode.UNAVAILABLE, 'the stream ended without an answer', { retryable: true });
+}

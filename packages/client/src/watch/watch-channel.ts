@@ -1,0 +1,118 @@
+// All watches of one connection on one stream, distinguished by number: a server allows a thousand streams on a
+// connection, and any number of watches on one. Events are accepted at once, so a slow reader does not delay the
+// others; a watch whose reader falls behind is removed by its owner. Now and then the server is asked up to which revision
+// its watches have everything: a watch without events can then continue there, also if earlier history is compacted.
+import {
+  type ClientStream,
+  type RpcError,
+  type StreamSink,
+  type WatchCreateRequest,
+  type WatchRequest,
+  WatchResponse,
+  WatchService,
+} from '@understudy/protocol';
+import type { Connection } from '../connections/connection.js';
+import { headerOf } from '../kv/kv-results.js';
+import { inBackground } from '../runtime/timers.js';
+
+export interface WatchSink {
+  answer(answer: WatchResponse, bytes: number): void;
+  /** Every event up to this revision was received. */
+  reached(revision: number): void;
+  /** The stream ended, with every watch on it. */
+  end(error: RpcError | undefined): void;
+}
+
+const PROGRESS_INTERVAL_MS = 30_000;
+/** In an answer: all watches of the stream. */
+const ALL_WATCHES = -1;
+
+const channels = new WeakMap<Connection, WatchChannel>();
+
+export class WatchChannel implements StreamSink {
+  private readonly connection: Connection;
+  private readonly watches = new Map<number, WatchSink>();
+  // requested and not answered yet, in order
+  private readonly asked = new Set<number>();
+  private lastId = 0;
+  private stream: ClientStream<WatchRequest> | undefined = undefined;
+  // runs while there is a stream
+  private progressTimer: NodeJS.Timeout | undefined = undefined;
+
+  private constructor(connection: Connection) {
+    this.connection = connection;
+  }
+
+  static on(connection: Connection): WatchChannel {
+    const channel = channels.get(connection) ?? new WatchChannel(connection);
+    channels.set(connection, channel);
+    return channel;
+  }
+
+  /**
+   * Begins a watch.
+   * @returns a function that ends it; its sink is then no longer called
+   * @throws RpcError if no stream can be opened
+   */
+  add(request: WatchCreateRequest, sink: WatchSink): () => void {
+    // A member without a leader has no events: the watch fails and begins again on another one.
+    this.stream ??= this.connection.session.openStream(WatchService.methods.watch, this, { requireLeader: true });
+    this.progressTimer ??= inBackground(
+      setInterval(() => this.stream?.send({ progressRequest: {} }), PROGRESS_INTERVAL_MS),
+    );
+    this.lastId += 1;
+    const watchId = this.lastId;
+    this.watches.set(watchId, sink);
+    this.asked.add(watchId);
+    this.stream.send({ createRequest: { ...request, watchId } });
+    return () => this.remove(watchId);
+  }
+
+  /** Later watches use another stream: a server checks the user only when a stream is opened. */
+  retire(): void {
+    if (channels.get(this.connection) === this) channels.delete(this.connection);
+  }
+
+  private remove(watchId: number): void {
+    if (!this.watches.delete(watchId)) return;
+    if (this.watches.size === 0) {
+      this.stream?.cancel();
+      this.forgetStream();
+    } else if (!this.asked.has(watchId)) {
+      this.stream?.send({ cancelRequest: { watchId } });
+    }
+  }
+
+  message(payload: Uint8Array): void {
+    const answer = WatchResponse.decode(payload);
+    if (!answer.created && Number(answer.watchId) === ALL_WATCHES) {
+      const { revision } = headerOf(answer);
+      for (const [id, sink] of this.watches) if (!this.asked.has(id)) sink.reached(revision);
+      return;
+    }
+    // A refused watch never got a number: the answer is for the one that has waited longest.
+    const refused = answer.created && answer.canceled;
+    const watchId = refused ? this.asked.values().next().value : Number(answer.watchId);
+    if (watchId === undefined) return;
+    if (answer.created) this.asked.delete(watchId);
+    const sink = this.watches.get(watchId);
+    if (answer.canceled) this.watches.delete(watchId);
+    if (sink !== undefined) sink.answer(answer, payload.length);
+    // The watch was given up before the server began it; it can only be ended now.
+    else if (answer.created && !refused) this.stream?.send({ cancelRequest: { watchId } });
+  }
+
+  end(error: RpcError | undefined): void {
+    const ended = [...this.watches.values()];
+    this.watches.clear();
+    this.forgetStream();
+    for (const sink of ended) sink.end(error);
+  }
+
+  private forgetStream(): void {
+    this.asked.clear();
+    this.stream = undefined;
+    clearInterval(this.progressTimer);
+    this.progressTimer = undefined;
+  }
+}

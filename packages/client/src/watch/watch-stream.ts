@@ -1,0 +1,218 @@
+// The network side of a watcher: a watch on some endpoint, and a new one when that ends. It delivers events in order,
+// complete and without repeats, across all reconnects. If the reader falls behind, the watch is ended, and begun again
+// at the same revision when the reader has caught up. So one reader costs limited memory, and delays no other watch.
+import {
+  type Event,
+  etcdErrors,
+  type ResponseHeader,
+  type RpcError,
+  type RpcStatus,
+  type WatchCreateRequest,
+  type WatchResponse,
+} from '@understudy/protocol';
+import type { Dispatcher } from '../calls/dispatcher.js';
+import type { EndpointPool } from '../connections/endpoint-pool.js';
+import type { EndpointState } from '../connections/endpoint-state.js';
+import { ClientError, codeOf } from '../contracts/client-error.js';
+import type { ResolvedClientOptions } from '../contracts/client-options.js';
+import { classifyWithToken } from '../contracts/retry-policy.js';
+import { headerOf } from '../kv/kv-results.js';
+import { backoffMs } from '../runtime/backoff.js';
+import { WatchChannel, type WatchSink } from './watch-channel.js';
+import { statusOfRefusal } from './watch-refusal.js';
+
+export interface WatchStreamDeps {
+  readonly dispatcher: Dispatcher;
+  readonly pool: EndpointPool;
+  readonly random: () => number;
+  readonly options: Pick<ResolvedClientOptions, 'backoffBaseMs' | 'backoffMaxMs' | 'streamWindowBytes'>;
+}
+
+export interface WatchStreamUpdate {
+  readonly header: ResponseHeader;
+  /** Events of whole revisions, each above all earlier ones. If empty, nothing happened up to the header's revision. */
+  readonly events: readonly Event[];
+  /** To be called once the events are read. */
+  readonly release: () => void;
+}
+
+export interface WatchStreamEvents {
+  /** Called each time a server begins to watch. */
+  created(header: ResponseHeader): void;
+  update(update: WatchStreamUpdate): void;
+  /** The watch ended for good. */
+  failed(error: ClientError): void;
+}
+
+// Users and roles may change several times in a row, and each change invalidates earlier tokens.
+const MAX_RENEWALS = 5;
+
+export class WatchStream implements WatchSink {
+  /** The revision of the next event; 0 until the server begins to watch. Never decreases. */
+  nextRevision: number;
+
+  private readonly deps: WatchStreamDeps;
+  private readonly request: WatchCreateRequest;
+  private readonly pinned: string | undefined;
+  private readonly events: WatchStreamEvents;
+  private readonly stopped = new AbortController();
+  private state: EndpointState | undefined = undefined;
+  // ends the server's watch; undefined if there is none
+  private leave: (() => void) | undefined = undefined;
+  // parts of a revision that comes in several answers
+  private fragments: Event[] = [];
+  private fragmentBytes = 0;
+  // delivered and not released
+  private unreadBytes = 0;
+  // there is no watch until the reader has caught up
+  private paused = false;
+  private failures = 0;
+  // tokens requested since a server last watched
+  private renewals = 0;
+  private retryTimer: NodeJS.Timeout | undefined = undefined;
+  private over = false;
+
+  constructor(
+    deps: WatchStreamDeps,
+    request: WatchCreateRequest,
+    pinned: string | undefined,
+    events: WatchStreamEvents,
+  ) {
+    this.deps = deps;
+    this.request = request;
+    this.pinned = pinned;
+    this.events = events;
+    this.nextRevision = request.startRevision;
+    void this.open(undefined);
+  }
+
+  close(): void {
+    if (this.over) return;
+    this.over = true;
+    clearTimeout(this.retryTimer);
+    this.stopped.abort();
+    this.leave?.();
+  }
+
+  private async open(avoid: EndpointState | undefined): Promise<void> {
+    try {
+      const state = await this.deps.dispatcher.connection({ pinned: this.pinned, avoid }, this.stopped.signal);
+      if (this.over) return;
+      const { connection } = state;
+      this.state = state;
+      this.fragments = [];
+      this.fragmentBytes = 0;
+      if (connection === undefined) this.reopen();
+      else this.leave = WatchChannel.on(connection).add({ ...this.request, startRevision: this.nextRevision }, this);
+    } catch (error) {
+      if (error instanceof ClientError) this.fail(error);
+      else this.end(error as RpcError);
+    }
+  }
+
+  // ---- answers of the server ----
+
+  answer(answer: WatchResponse, bytes: number): void {
+    const header = headerOf(answer);
+    this.deps.pool.tracker.observe(header);
+    if (answer.canceled) {
+      this.leave = undefined;
+      this.canceled(answer);
+    } else if (answer.created) {
+      this.failures = 0;
+      this.renewals = 0;
+      if (this.nextRevision === 0) this.nextRevision = header.revision + 1;
+      this.events.created(header);
+    } else {
+      this.take(answer, header, bytes);
+    }
+  }
+
+  reached(revision: number): void {
+    this.nextRevision = Math.max(this.nextRevision, revision + 1);
+  }
+
+  private take(answer: WatchResponse, header: ResponseHeader, bytes: number): void {
+    const fresh = answer.events.filter((event) => (event.kv?.modRevision ?? 0) >= this.nextRevision);
+    this.fragmentBytes += bytes;
+    if (answer.fragment) {
+      for (const event of fresh) this.fragments.push(event);
+      return;
+    }
+    const events = this.fragments.length === 0 ? fresh : this.fragments.concat(fresh);
+    const size = this.fragmentBytes;
+    this.fragments = [];
+    this.fragmentBytes = 0;
+    const last = events.at(-1)?.kv?.modRevision ?? 0;
+    if (last > 0) this.nextRevision = last + 1;
+    else if (answer.events.length === 0) this.nextRevision = Math.max(this.nextRevision, header.revision + 1);
+    // All were received before: a watch that began again gets the whole revision once more.
+    if (events.length === 0 && answer.events.length > 0) return;
+    this.unreadBytes += size;
+    this.events.update({ header, events, release: () => this.released(size) });
+    if (this.unreadBytes >= this.deps.options.streamWindowBytes) this.pause();
+  }
+
+  private pause(): void {
+    if (this.leave === undefined) return;
+    this.leave();
+    this.leave = undefined;
+    this.paused = true;
+  }
+
+  private released(bytes: number): void {
+    this.unreadBytes -= bytes;
+    if (!this.paused || this.over || this.unreadBytes > this.deps.options.streamWindowBytes / 2) return;
+    this.paused = false;
+    void this.open(undefined);
+  }
+
+  private canceled({ compactRevision, cancelReason }: WatchResponse): void {
+    if (compactRevision === 0) {
+      this.judge(statusOfRefusal(cancelReason));
+      return;
+    }
+    const details = { outcome: 'not-applied', endpoint: this.state?.endpoint.name, compactRevision } as const;
+    this.fail(new ClientError('OUT_OF_RANGE', etcdErrors.compacted.text, details));
+  }
+
+  /** The stream ended, with or without an error, or could not be opened. */
+  end(error: RpcError | undefined): void {
+    this.leave = undefined;
+    if (error === undefined) this.reopen();
+    else this.judge(error);
+  }
+
+  // If the error is temporary, the watch begins again; otherwise it is over.
+  private judge(status: RpcStatus): void {
+    const { pool } = this.deps;
+    const { state } = this;
+    const { transient, hint } = classifyWithToken(status, pool.hasCredentials && this.renewals < MAX_RENEWALS);
+    if (!transient) {
+      const details = { outcome: 'not-applied', endpoint: state?.endpoint.name, cause: status } as const;
+      this.fail(new ClientError(codeOf(status), status.text, details));
+      return;
+    }
+    if (hint === 'bad-token') {
+      this.renewals += 1;
+      if (state?.connection !== undefined) WatchChannel.on(state.connection).retire();
+    }
+    if (state !== undefined) pool.applyHint(hint, state);
+    this.reopen();
+  }
+
+  private reopen(): void {
+    if (this.over) return;
+    this.failures += 1;
+    const { backoffBaseMs: baseMs, backoffMaxMs: maxMs } = this.deps.options;
+    // The first attempt is immediate: another member may be connected.
+    const waitMs = backoffMs(this.failures - 1, { baseMs, maxMs }, this.deps.random());
+    this.retryTimer = setTimeout(() => void this.open(this.state), waitMs);
+  }
+
+  private fail(error: ClientError): void {
+    if (this.over) return;
+    this.close();
+    this.events.failed(error);
+  }
+}

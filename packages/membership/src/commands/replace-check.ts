@@ -1,0 +1,54 @@
+/**
+ * Checks whether an operator may replace this voter by a new member. The command only begins the replacement; the
+ * planner finishes it by its own rules. So this only checks that the request makes sense.
+ */
+
+import { takesPlaceOf } from '../planner/situation.js';
+import type { Policy } from '../policy/policy.js';
+import { ALLOWED, type CheckResult, refuse } from '../rules/member-check.js';
+import { type ClusterView, describeMember, findMember, MemberRole, type MemberView } from '../view/cluster-view.js';
+import { checkAddMember } from './add-check.js';
+import { checkLeaving } from './drain-check.js';
+import { countComers, whyNobodyComes } from './successors.js';
+
+export interface ReplaceRequest {
+  /** The new member's id. */
+  readonly id: number;
+  readonly peerUrls: readonly string[];
+  /** The voter that it replaces. */
+  readonly replaces: number;
+}
+
+/** Allowed while voters are down too, since the new member is added as a learner. */
+export function checkReplace(view: ClusterView, request: ReplaceRequest, policy: Policy): CheckResult {
+  const replaceable = checkReplaceable(view, request.replaces);
+  if (!replaceable.ok) return replaceable;
+  const leaving = checkLeaving(view, findMember(view, request.replaces) as MemberView, policy, 1);
+  if (!leaving.ok) return leaving;
+  return checkAddMember(view, { id: request.id, role: 'learner', peerUrls: request.peerUrls }, policy);
+}
+
+/**
+ * If no machine is named, one that is already there must be able to come: a standby, or a learner that may be promoted
+ * without a command. Otherwise this would be a drain, which may end with one voter less.
+ */
+export function checkReplaceByStandby(view: ClusterView, id: number, policy: Policy): CheckResult {
+  const replaceable = checkReplaceable(view, id);
+  if (!replaceable.ok) return replaceable;
+  if (countComers(view, policy) > 0) return ALLOWED;
+  const who = describeMember({ id, name: findMember(view, id)?.name ?? '' });
+  return refuse(
+    'no-standby',
+    `${who} has nobody to take its place: ${whyNobodyComes(view, policy)}; name the peer URLs of the machine that is to come`,
+  );
+}
+
+function checkReplaceable(view: ClusterView, id: number): CheckResult {
+  const old = findMember(view, id);
+  if (old === undefined) return refuse('not-found', `no ${describeMember({ id, name: '' })}`);
+  const who = describeMember(old);
+  if (old.role !== MemberRole.Voter) return refuse('not-voter', `${who} is a ${old.role}; only voters are replaced`);
+  const other = view.members.find((member) => takesPlaceOf(member, old));
+  if (other === undefined) return ALLOWED;
+  return refuse('replacing', `${describeMember(other)} comes in the place of ${who} already`);
+}

@@ -1,0 +1,33 @@
+/** Counts the machines that could replace a voter without a command: the present learners, and standbys. */
+
+import { triggersOf } from '../planner/promotion.js';
+import { describeIneligible, whyIneligible } from '../planner/standby-choice.js';
+import type { Policy } from '../policy/policy.js';
+import { type ClusterView, MemberRole, type MemberView, type PromoteTriggers } from '../view/cluster-view.js';
+import { isLost } from '../view/fault.js';
+
+export function countComers(view: ClusterView, policy: Policy): number {
+  const learners = view.members.filter((member) => {
+    const { join, size } = comesFor(member, policy);
+    return join || size;
+  });
+  const standbys = policy.autoPromote.size ? view.standbys : [];
+  return learners.length + standbys.filter((standby) => whyIneligible({ view }, standby) === undefined).length;
+}
+
+/** Learners that become voters as soon as they are in sync, if the size allows it. */
+export function countJoining(view: ClusterView, policy: Policy): number {
+  return view.members.filter((member) => comesFor(member, policy).join).length;
+}
+
+function comesFor(member: MemberView, policy: Policy): PromoteTriggers {
+  const isFree = member.role === MemberRole.Learner && !member.draining && !isLost(member) && member.replaces === 0;
+  return isFree ? triggersOf(member, policy) : { join: false, size: false, failover: false };
+}
+
+/** Why there is no replacement, for an operator. */
+export function whyNobodyComes(view: ClusterView, { autoPromote }: Policy): string {
+  if (!autoPromote.size && view.standbys.length > 0)
+    return 'no standby is activated, since autoPromote is without size';
+  return describeIneligible({ view });
+}

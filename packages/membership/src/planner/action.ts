@@ -1,0 +1,138 @@
+/**
+ * What the planner asks for, as a closed union. The executor carries out the actions one at a time, in the given order.
+ * Before each one it compares the term and the config index with the cluster's; if either has changed, it drops the
+ * rest of the plan.
+ */
+import type { AlarmKind } from '../view/alarm.js';
+import type { PromoteTriggers, PromotionKind } from '../view/cluster-view.js';
+import type { StandbyPurpose } from '../view/standby-view.js';
+
+interface Planned {
+  /** The executor acts only while the cluster still has this term and this configuration. */
+  readonly term: number;
+  readonly configIndex: number;
+  /** What and why, for an operator. */
+  readonly text: string;
+}
+
+/** Makes these learners voters in one change: simple for one, joint for two. Changes the configuration. */
+export interface PromoteAction extends Planned {
+  readonly type: 'promote';
+  /** Ascending. */
+  readonly memberIds: readonly number[];
+}
+
+/** Makes the learner a voter and the silent voter a learner, in one joint change. Changes the configuration. */
+export interface SwapAction extends Planned {
+  readonly type: 'swap';
+  readonly promoteId: number;
+  readonly demoteId: number;
+}
+
+export type RemovalCause =
+  /** There are more voters than `activeSize`. */
+  | 'over-size'
+  /** It was silent for `removeDelayMs`. */
+  | 'silent'
+  /** Its machine is back without its data, so this member never answers again. */
+  | 'lost'
+  /** An operator drains it. */
+  | 'drained'
+  /** Its replacement votes. */
+  | 'replaced'
+  /** The automation's own learner made no progress for `learnerStallMs`. */
+  | 'stalled'
+  /** It was added and has never started. */
+  | 'never-started'
+  /** The automation's own learner is no longer needed. */
+  | 'surplus';
+
+/**
+ * Takes these members out of the configuration; they become standbys. Simple for one, joint for two. Changes the
+ * configuration.
+ */
+export interface RemoveAction extends Planned {
+  readonly type: 'remove';
+  /** Ascending; never the leader. */
+  readonly memberIds: readonly number[];
+  readonly cause: RemovalCause;
+  /** It counts against `maxAutoRemovals`: the executor notes it in `ClusterView.removals`. */
+  readonly automatic: boolean;
+}
+
+/**
+ * Adds the standby to the configuration as a learner with a new member id. The entry names the token of the
+ * reservation: when it is applied, it is refused unless the registry still has that token for that standby. Changes the
+ * configuration.
+ */
+export interface ActivateAction extends Planned {
+  readonly type: 'activate';
+  readonly registrationId: number;
+  readonly token: number;
+  readonly purpose: StandbyPurpose;
+  readonly forMemberId: number;
+  /** Kept in the new member's view; its origin is the automation. */
+  readonly promotion: PromotionKind;
+  readonly triggers: Partial<PromoteTriggers>;
+}
+
+/** Reserves this standby for a purpose; the executor makes the token. Changes the registry. */
+export interface ReserveAction extends Planned {
+  readonly type: 'reserve';
+  readonly registrationId: number;
+  readonly purpose: StandbyPurpose;
+  readonly forMemberId: number;
+}
+
+/** Releases a reservation. Changes the registry. */
+export interface ReleaseAction extends Planned {
+  readonly type: 'release';
+  readonly registrationId: number;
+  readonly token: number;
+}
+
+/** Drops standbys that have been silent for `removeDelayMs`. Changes the registry. */
+export interface ForgetAction extends Planned {
+  readonly type: 'forget';
+  /** Ascending. */
+  readonly registrationIds: readonly number[];
+}
+
+/** Transfers leadership, since this leader is the next to be removed; its successor removes it. */
+export interface TransferAction extends Planned {
+  readonly type: 'transfer-leadership';
+  readonly toId: number;
+}
+
+/** Raises an alarm, or lowers one whose cause is gone. */
+export interface AlarmAction extends Planned {
+  readonly type: 'alarm';
+  readonly alarm: AlarmKind;
+  readonly memberId: number;
+  readonly raised: boolean;
+}
+
+/** Sets `activeSize`, which was `auto`, because the first standby registered. Changes the policy. */
+export interface FixSizeAction extends Planned {
+  readonly type: 'fix-active-size';
+  readonly size: number;
+}
+
+export type Action =
+  | PromoteAction
+  | SwapAction
+  | RemoveAction
+  | ActivateAction
+  | ReserveAction
+  | ReleaseAction
+  | ForgetAction
+  | TransferAction
+  | AlarmAction
+  | FixSizeAction;
+
+/** A plan has at most one of these, and none together with a transfer of leadership. */
+export type ConfigAction = PromoteAction | SwapAction | RemoveAction | ActivateAction;
+
+export function changesConfig(action: Action): action is ConfigAction {
+  return action.type === 'promote' || action.type === 'swap' || action.type === 'remove' || action.type === 'activate';
+}

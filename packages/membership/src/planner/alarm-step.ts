@@ -1,0 +1,68 @@
+/**
+ * Compares the alarms that the view calls for with those that are raised, and plans to raise or lower the difference.
+ */
+
+import type { Policy } from '../policy/policy.js';
+import { removalDueAt, stallDueAt } from '../rules/down-time.js';
+import { flappingUntil } from '../rules/flapping.js';
+import type { AlarmKind } from '../view/alarm.js';
+import { describeMember, findMember, isAutomations, MemberRole, type MemberView } from '../view/cluster-view.js';
+import type { AlarmAction } from './action.js';
+import type { Need } from './need.js';
+import type { Situation } from './situation.js';
+import { stamp } from './step.js';
+
+const MEANING: Readonly<Record<AlarmKind, string>> = {
+  flapping: 'falls silent again and again',
+  'no-replacement': 'is down, and nobody can take its place',
+  stalled: 'makes no progress',
+  'never-started': 'was added and has not started',
+  'cannot-write': 'cannot write',
+  'vote-lost': 'never votes again',
+};
+
+/** `unmet`: needs that no learner and no standby can meet. */
+export function planAlarms(situation: Situation, unmet: readonly Need[]): AlarmAction[] {
+  const causes = new Map<string, { readonly alarm: AlarmKind; readonly memberId: number }>();
+  const raise = (alarm: AlarmKind, memberId: number): void => {
+    causes.set(`${memberId} ${alarm}`, { alarm, memberId });
+  };
+  for (const member of situation.view.members) {
+    for (const alarm of alarmsOf(situation, member)) raise(alarm, member.id);
+    if (member.fault != null) raise(member.fault === 'vote-lost' ? 'vote-lost' : 'cannot-write', member.id);
+  }
+  for (const { purpose, due, forMemberId } of unmet) {
+    // For a flapping voter, the alarm `flapping` is enough.
+    if (purpose === 'failover' && due && !causes.has(`${forMemberId} flapping`)) raise('no-replacement', forMemberId);
+  }
+  const raised = new Set(situation.view.alarms.map(({ alarm, memberId }) => `${memberId} ${alarm}`));
+  const missing = [...causes].filter(([key]) => !raised.has(key)).map(([, cause]) => ({ ...cause, raised: true }));
+  const over = situation.view.alarms
+    .filter(({ alarm, memberId }) => !causes.has(`${memberId} ${alarm}`))
+    .map(({ alarm, memberId }) => ({ alarm, memberId, raised: false }));
+  return [...missing, ...over]
+    .sort((a, b) => a.memberId - b.memberId || (a.alarm < b.alarm ? -1 : 1))
+    .map((change) => ({ type: 'alarm', ...change, ...stamp(situation, describe(situation, change)) }));
+}
+
+function alarmsOf({ policy, nowMs, view }: Situation, member: MemberView): AlarmKind[] {
+  if (member.id === view.leaderId) return [];
+  const flapping: AlarmKind[] = flappingUntil(member, policy, nowMs) === null ? [] : ['flapping'];
+  if (nowMs < alarmDueAt(member, policy)) return flapping;
+  if (!member.started && !member.answers) return [...flapping, 'never-started'];
+  return member.role === MemberRole.Voter ? flapping : [...flapping, 'stalled'];
+}
+
+/** After `learnerStallMs` without progress, and always before an operator's learner is removed. */
+function alarmDueAt(member: MemberView, policy: Policy): number {
+  const removalMs = member.role === MemberRole.Voter || isAutomations(member) ? null : removalDueAt(member, policy);
+  return Math.min(stallDueAt(member, policy), removalMs ?? Number.POSITIVE_INFINITY);
+}
+
+function describe(
+  { view }: Situation,
+  { alarm, memberId, raised }: { readonly alarm: AlarmKind; readonly memberId: number; readonly raised: boolean },
+): string {
+  const who = describeMember(findMember(view, memberId) ?? { id: memberId, name: '' });
+  return raised ? `raise alarm ${alarm}: ${who} ${MEANING[alarm]}` : `lower alarm ${alarm} of ${who}`;
+}

@@ -1,0 +1,72 @@
+/**
+ * Removes voters that an operator wants gone: drained ones, and those whose replacement already votes. A live voter's
+ * replacement is promoted first, then the voter is removed; if it leads, it transfers leadership before that. It stays
+ * while its place can still be filled.
+ */
+
+import { countsNow } from '../rules/quorum.js';
+import { describeMember, MemberRole, type MemberView } from '../view/cluster-view.js';
+import { type Assignment, isHopeful } from './assignment.js';
+import { compareRanks, worstFirst } from './over-size.js';
+import { holdMember, type Situation, takesPlaceOf } from './situation.js';
+import { firstOf, hold, type Step } from './step.js';
+import { leastSlackFor, removeVoters } from './voter-removal.js';
+
+/** `awaited`: the voters whose places a standby is reserved for or is about to take. */
+export function planDeparture(
+  situation: Situation,
+  assignments: readonly Assignment[],
+  awaited: ReadonlySet<number>,
+): Step {
+  const { view, leaving, staying, voters, target, sized } = situation;
+  const order = (voter: MemberView): number[] => [
+    voter.id === view.leaderId ? 1 : 0,
+    countsNow(voter) ? 1 : 0,
+    voter.id,
+  ];
+  const ordered = [...leaving].sort((a, b) => compareRanks(order(a), order(b)));
+  const single = firstOf(ordered.map((voter) => depart(situation, voter, assignments, awaited)));
+  const [first, second = worstFirst(situation, staying)[0]] = ordered;
+  const downToOne = sized && target === 1 && voters.length === 3 && first !== undefined && second !== undefined;
+  if (single.candidate !== null || !downToOne) return single;
+  // From three voters to the one that is wanted in one step: the cluster never stays at two, which is less safe.
+  const why = leaving.length === 2 ? 'they are drained' : 'one is drained, and activeSize is 1';
+  const both = removeVoters(situation, {
+    members: [first, second],
+    cause: 'drained',
+    automatic: false,
+    slackFloor: 0,
+    text: `remove ${describeMember(first)} and ${describeMember(second)}: ${why}`,
+  });
+  return both.candidate === null ? single : { candidate: both.candidate, holds: single.holds };
+}
+
+function depart(
+  situation: Situation,
+  voter: MemberView,
+  assignments: readonly Assignment[],
+  awaited: ReadonlySet<number>,
+): Step {
+  const who = describeMember(voter);
+  const comers = [...situation.voters, ...situation.learners]
+    .filter((comer) => takesPlaceOf(comer, voter) && isHopeful(situation, comer))
+    .sort((a, b) => a.id - b.id);
+  const replacement = comers.find((comer) => comer.role === MemberRole.Voter && countsNow(comer));
+  const [comer] = comers;
+  if (replacement === undefined && comer !== undefined) {
+    return hold(holdMember(voter, 'replacing', `${who} leaves when ${describeMember(comer)} votes in its place`));
+  }
+  const assignment = assignments.find(({ need }) => need.purpose === 'drain' && need.forMemberId === voter.id);
+  if (assignment?.learner !== undefined) {
+    return hold(
+      holdMember(voter, 'replacing', `${who} leaves when ${describeMember(assignment.learner)} votes in its place`),
+    );
+  }
+  if (assignment !== undefined && awaited.has(voter.id)) {
+    return hold(holdMember(voter, 'replacing', `${who} leaves when a standby votes in its place`));
+  }
+  const cause = replacement === undefined ? 'drained' : 'replaced';
+  const why = replacement === undefined ? 'it is drained' : `${describeMember(replacement)} votes in its place`;
+  const text = `remove ${who}: ${why}`;
+  return removeVoters(situation, { members: [voter], cause, automatic: false, slackFloor: leastSlackFor(voter), text });
+}

@@ -1,0 +1,96 @@
+/**
+ * Removes learners and readers: drained or replaced ones; the automation's own that made no progress or are no longer
+ * needed; and, after an alarm, an operator's that never started or was silent for `removeDelayMs`. The quorum is not
+ * affected.
+ */
+
+import { formatAge, formatDuration } from '../policy/duration.js';
+import { describeDownTime, removalDueAt, stallDueAt } from '../rules/down-time.js';
+import { flappingUntil } from '../rules/flapping.js';
+import { describeMember, isAutomations, type MemberView } from '../view/cluster-view.js';
+import { describeLoss, isLost } from '../view/fault.js';
+import type { RemovalCause } from './action.js';
+import type { Assignment } from './assignment.js';
+import { holdMember, replacedBy, type Situation, takesPlaceOf } from './situation.js';
+import { act, firstOf, hold, NOTHING, type Step, stamp } from './step.js';
+import { holdWindow } from './voter-removal.js';
+
+export function planLearnerRemoval(situation: Situation, assignments: readonly Assignment[]): Step {
+  const all = [...situation.learners, ...situation.readers].sort((a, b) => a.id - b.id);
+  return firstOf(all.map((member) => planOne(situation, assignments, member)));
+}
+
+function planOne(situation: Situation, assignments: readonly Assignment[], member: MemberView): Step {
+  const who = describeMember(member);
+  if (member.draining) return remove(situation, member, 'drained', false, `remove ${who}: it is drained`);
+  const successor = situation.voters.find((voter) => takesPlaceOf(voter, member));
+  if (successor !== undefined) {
+    const text = `remove ${who}: ${describeMember(successor)} votes in its place`;
+    return remove(situation, member, 'replaced', false, text);
+  }
+  if (isLost(member) && !member.answers && situation.sized) {
+    return remove(situation, member, 'lost', true, `remove ${who}: ${describeLoss(member, 'it')}`);
+  }
+  return isAutomations(member) ? planOwn(situation, assignments, member) : planOperators(situation, member);
+}
+
+function planOwn(situation: Situation, assignments: readonly Assignment[], member: MemberView): Step {
+  const { policy, nowMs } = situation;
+  const who = describeMember(member);
+  const stallMs = stallDueAt(member, policy);
+  if (nowMs >= stallMs) {
+    const since = formatAge(nowMs - stallMs + policy.learnerStallMs);
+    if (!member.started) {
+      return remove(situation, member, 'never-started', true, `remove ${who}: it has not started for ${since}`);
+    }
+    return remove(situation, member, 'stalled', true, `remove ${who}: it has made no progress for ${since}`);
+  }
+  if (isSurplus(situation, assignments, member)) {
+    return remove(situation, member, 'surplus', true, `remove ${who}: no voter is missing any more`);
+  }
+  if (member.answers) return NOTHING;
+  const limit = formatDuration(policy.learnerStallMs);
+  const text = `${who} ${describeDownTime(member, nowMs)}; after ${limit} without progress, it is removed`;
+  return hold(holdMember(member, 'silent-delay', text, stallMs));
+}
+
+/**
+ * No voter is missing, and none is likely to be soon. A learner that keeps falling silent is not surplus: its machine
+ * would register again, and its past would be unknown.
+ */
+function isSurplus(situation: Situation, assignments: readonly Assignment[], member: MemberView): boolean {
+  const { sized, staying, voters, leaving, policy, nowMs } = situation;
+  const steady = voters.every(({ answers, track }) => answers && track.silentSinceMs === null);
+  const placesFilled = staying.length > 0 && leaving.length === 0 && assignments.length === 0;
+  const needed = replacedBy(situation, member) !== undefined || flappingUntil(member, policy, nowMs) !== null;
+  return sized && steady && placesFilled && !needed;
+}
+
+function planOperators(situation: Situation, member: MemberView): Step {
+  const { policy, nowMs, view, sized } = situation;
+  if (member.answers) return NOTHING;
+  const who = describeMember(member);
+  const silence = describeDownTime(member, nowMs);
+  if (!sized) {
+    const why = isLost(member) ? describeLoss(member, who) : `${who} ${silence}`;
+    return hold(holdMember(member, 'size', `${why}; while activeSize is auto, only a command removes it`));
+  }
+  const dueAtMs = removalDueAt(member, policy);
+  if (dueAtMs === null || nowMs < dueAtMs) {
+    const text = `${who} ${silence}; after ${formatDuration(policy.removeDelayMs)}, it is removed`;
+    return hold(holdMember(member, 'silent-delay', text, dueAtMs));
+  }
+  // The alarm comes first, so that an operator can act before the removal.
+  if (!view.alarms.some(({ memberId }) => memberId === member.id)) {
+    return hold(holdMember(member, 'silent-delay', `${who} ${silence}; it is removed next, after an alarm`));
+  }
+  const cause = member.started ? 'silent' : 'never-started';
+  return remove(situation, member, cause, true, `remove ${who}: it ${silence}`);
+}
+
+function remove(situation: Situation, member: MemberView, cause: RemovalCause, automatic: boolean, text: string): Step {
+  const held = automatic ? holdWindow(situation, [member]) : undefined;
+  if (held !== undefined) return hold(held);
+  const memberIds = [member.id];
+  return act({ type: 'remove', memberIds, cause, automatic, ...stamp(situation, text) }, memberIds);
+}

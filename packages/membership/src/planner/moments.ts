@@ -1,0 +1,39 @@
+/**
+ * The next moment at which time alone may change the plan. A moment that is too early costs one plan that does nothing;
+ * a missing one delays a repair until the next event.
+ */
+
+import { failoverDueAt, removalDueAt, stallDueAt, waitedForUntil } from '../rules/down-time.js';
+import { flappingUntil } from '../rules/flapping.js';
+import type { MemberView } from '../view/cluster-view.js';
+import type { Situation } from './situation.js';
+
+/** Null if only a change of the view can matter. */
+export function nextMoment(situation: Situation): number | null {
+  const { view, policy, nowMs } = situation;
+  let nextMs = Number.POSITIVE_INFINITY;
+  const consider = (atMs: number | null): void => {
+    if (atMs !== null && atMs > nowMs && atMs < nextMs) nextMs = atMs;
+  };
+  for (const member of view.members) for (const atMs of momentsOf(situation, member)) consider(atMs);
+  for (const { atMs } of view.removals) consider(atMs + policy.removalWindowMs);
+  for (const { connected, lastSeenMs } of view.standbys) if (!connected) consider(lastSeenMs + policy.removeDelayMs);
+  return nextMs === Number.POSITIVE_INFINITY ? null : nextMs;
+}
+
+function momentsOf({ view, policy, nowMs }: Situation, member: MemberView): readonly (number | null)[] {
+  const { closeSinceMs } = member.track;
+  const flapsUntilMs = flappingUntil(member, policy, nowMs);
+  const waitedForMs = waitedForUntil(member, policy, view.electionTimeoutMs);
+  if (member.answers) {
+    const stableMs = closeSinceMs === null ? null : closeSinceMs + policy.stabilizationTimeMs;
+    return [flapsUntilMs, stableMs, stallDueAt(member, policy), waitedForMs];
+  }
+  return [
+    flapsUntilMs,
+    failoverDueAt(member, policy),
+    removalDueAt(member, policy),
+    stallDueAt(member, policy),
+    waitedForMs,
+  ];
+}

@@ -1,0 +1,67 @@
+/**
+ * The places that need a voter: a voter is silent, there are too few, or one is being drained. A need says when it may
+ * be acted on; before that, a learner or standby is only kept ready for it.
+ */
+
+import { describeSilence, failoverDueAt } from '../rules/down-time.js';
+import { flappingUntil } from '../rules/flapping.js';
+import { describeMember, type MemberView } from '../view/cluster-view.js';
+import type { StandbyPurpose } from '../view/standby-view.js';
+import { worstFirst } from './over-size.js';
+import type { Situation } from './situation.js';
+import { describeSize } from './size-text.js';
+
+export interface Need {
+  readonly purpose: StandbyPurpose;
+  /** The voter that needs a replacement; 0 for `size`. */
+  readonly forMemberId: number;
+  /** It may be acted on now. */
+  readonly due: boolean;
+  /** When it may be acted on; null if it is due already. */
+  readonly dueAtMs: number | null;
+  /** What is missing, for an operator. */
+  readonly text: string;
+}
+
+/**
+ * The most urgent first: voters that have been silent for long enough, then missing voters, then voters that fell
+ * silent just now.
+ */
+export function needsOf(situation: Situation): Need[] {
+  const silent = silentNeeds(situation);
+  return [...silent.filter(({ due }) => due), ...sizeNeeds(situation), ...silent.filter(({ due }) => !due)];
+}
+
+function silentNeeds(situation: Situation): Need[] {
+  const { policy, nowMs, staying, excess } = situation;
+  const flapping = new Set(staying.filter((voter) => flappingUntil(voter, policy, nowMs) !== null));
+  const failing = worstFirst(
+    situation,
+    staying.filter((voter) => !voter.answers || flapping.has(voter)),
+  );
+  // Voters beyond the wanted size are not replaced.
+  return failing.slice(excess).flatMap((voter): Need[] => {
+    const who = describeMember(voter);
+    const place = { purpose: 'failover', forMemberId: voter.id } as const;
+    if (flapping.has(voter))
+      return [{ ...place, due: true, dueAtMs: null, text: `${who} falls silent again and again` }];
+    const dueAtMs = failoverDueAt(voter, policy);
+    if (dueAtMs === null) return [];
+    const due = nowMs >= dueAtMs;
+    return [{ ...place, due, dueAtMs: due ? null : dueAtMs, text: `${who} ${describeSilence(voter, nowMs)}` }];
+  });
+}
+
+function sizeNeeds(situation: Situation): Need[] {
+  const { staying, target, leaving } = situation;
+  const drained = leaving.filter(({ draining }) => draining);
+  const count = Math.max(0, target - staying.length);
+  return Array.from({ length: count }, (_, place): Need => {
+    const voter: MemberView | undefined = drained[place];
+    if (voter !== undefined) {
+      const text = `${describeMember(voter)} is being drained`;
+      return { purpose: 'drain', forMemberId: voter.id, due: true, dueAtMs: null, text };
+    }
+    return { purpose: 'size', forMemberId: 0, due: true, dueAtMs: null, text: describeSize(situation) };
+  });
+}

@@ -1,0 +1,74 @@
+/**
+ * Facts that every part of the planner needs of the same view: who votes, which voters stay, how many are wanted.
+ * Computed once for each plan.
+ */
+
+import type { Policy } from '../policy/policy.js';
+import { slack } from '../rules/quorum.js';
+import { type ClusterView, findMember, MemberRole, type MemberView, membersInRole } from '../view/cluster-view.js';
+import type { Hold, HoldReason } from './hold.js';
+
+export interface Situation {
+  readonly view: ClusterView;
+  readonly policy: Policy;
+  readonly nowMs: number;
+  /** By ascending id, as all lists of members here. */
+  readonly voters: readonly MemberView[];
+  /** Voters that are drained, or whose replacement votes. */
+  readonly leaving: readonly MemberView[];
+  readonly staying: readonly MemberView[];
+  readonly learners: readonly MemberView[];
+  readonly readers: readonly MemberView[];
+  /**
+   * How many voters should stay: `activeSize`, or, while it is `auto`, as many as stay anyway. If a drain would leave
+   * two, the target is three: two voters stop when either fails.
+   */
+  readonly target: number;
+  /** `activeSize` is set. */
+  readonly sized: boolean;
+  /** How many voters there are beyond the target, without those that an operator added beyond it. */
+  readonly excess: number;
+  readonly slack: number;
+}
+
+export function assess(view: ClusterView, policy: Policy, nowMs: number): Situation {
+  const voters = membersInRole(view, MemberRole.Voter);
+  const successors = voters.filter(({ replaces }) => replaces !== 0);
+  const leaving = voters.filter((voter) => voter.draining || successors.some((other) => takesPlaceOf(other, voter)));
+  const staying = voters.filter((voter) => !leaving.includes(voter));
+  const sized = policy.activeSize !== 'auto';
+  const leavesTwo = staying.length === 2 && leaving.some(({ draining }) => draining);
+  const target = policy.activeSize === 'auto' ? staying.length + (leavesTwo ? 1 : 0) : policy.activeSize;
+  const pinned = staying.filter((voter) => voter.pinned).length;
+  return {
+    ...{ view, policy, nowMs, voters, leaving, staying, sized, target },
+    learners: membersInRole(view, MemberRole.Learner),
+    readers: membersInRole(view, MemberRole.Reader),
+    excess: Math.max(0, staying.length - pinned - target),
+    slack: slack(view),
+  };
+}
+
+/** True if `comer` replaces `old`: an operator said so, or `old` is drained, which the operator may cancel. */
+export function takesPlaceOf(
+  comer: Pick<MemberView, 'replaces' | 'origin'>,
+  old: Pick<MemberView, 'id' | 'draining'>,
+): boolean {
+  return comer.replaces === old.id && (old.draining || comer.origin === 'operator');
+}
+
+/** The voter that this learner replaces; undefined if there is none, if it is gone, or if it stays after all. */
+export function replacedBy({ view }: Pick<Situation, 'view'>, learner: MemberView): MemberView | undefined {
+  if (learner.replaces === 0) return undefined;
+  const old = findMember(view, learner.replaces);
+  return old?.role === MemberRole.Voter && takesPlaceOf(learner, old) ? old : undefined;
+}
+
+export function holdMember(
+  member: { readonly id: number },
+  reason: HoldReason,
+  text: string,
+  untilMs: number | null = null,
+): Hold {
+  return { memberId: member.id, registrationId: 0, reason, text, untilMs };
+}

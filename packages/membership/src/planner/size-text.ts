@@ -1,0 +1,14 @@
+/**
+ * The number of voters and the wanted number, for an operator: which voters leave, who set the size, and what changes
+ * it.
+ */
+import { describeMember } from '../view/cluster-view.js';
+import type { Situation } from './situation.js';
+
+export function describeSize({ voters, leaving, policy }: Pick<Situation, 'voters' | 'leaving' | 'policy'>): string {
+  const { activeSize, activeSizeBy } = policy;
+  const away = leaving.length === 0 ? '' : ` (${leaving.map(describeMember).join(', ')} to leave)`;
+  const there = voters.length === 1 ? 'there is 1 voter' : `there are ${voters.length} voters`;
+  const own = activeSizeBy === 'automation' ? ' (fixed when the first standby came; policy set changes it)' : '';
+  return `${there}${away}, and activeSize is ${activeSize}${own}`;
+}

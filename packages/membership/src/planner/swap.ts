@@ -1,0 +1,36 @@
+/**
+ * Swaps a voter that has been silent for `failoverAfterMs` with a ready learner in one joint step (rule 6). The number
+ * of voters stays, one more of them answers, and the silent one catches up from its own log when it is back. A flapping
+ * voter is swapped at its next silence, however short, since it would be back before the time is up.
+ */
+
+import { formatDuration } from '../policy/duration.js';
+import { describeMember, findMember } from '../view/cluster-view.js';
+import type { Assignment, Readiness } from './assignment.js';
+import { holdMember, type Situation } from './situation.js';
+import { act, firstOf, hold, NOTHING, type Step, stamp } from './step.js';
+
+export function planSwap(situation: Situation, assignments: readonly Assignment[], readiness: Readiness): Step {
+  return firstOf(assignments.map((assignment) => planOne(situation, assignment, readiness)));
+}
+
+function planOne(situation: Situation, { need, learner }: Assignment, readiness: Readiness): Step {
+  const voter = findMember(situation.view, need.forMemberId);
+  if (need.purpose !== 'failover' || voter === undefined) return NOTHING;
+  if (!need.due) {
+    const text = `${need.text}; after ${formatDuration(situation.policy.failoverAfterMs)}, another may take its place`;
+    return hold(holdMember(voter, 'suspect', text, need.dueAtMs));
+  }
+  if (learner === undefined) return NOTHING;
+  if (readiness.get(learner.id) !== undefined) {
+    const comes = learner.answers ? 'is to take its place' : 'was activated for its place, and has not begun yet';
+    return hold(holdMember(voter, 'replacing', `${need.text}; ${describeMember(learner)} ${comes}`));
+  }
+  if (voter.answers) {
+    const text = `${need.text}; ${describeMember(learner)} takes its place when it does so next`;
+    return hold(holdMember(voter, 'flapping', text));
+  }
+  const text = `swap: ${describeMember(learner)} becomes a voter in the place of another, since ${need.text}`;
+  const ids = { promoteId: learner.id, demoteId: voter.id };
+  return act({ type: 'swap', ...ids, ...stamp(situation, text) }, [learner.id, voter.id]);
+}

@@ -1,0 +1,72 @@
+/**
+ * When a silence has consequences. A swap depends on the present unbroken silence. A removal depends on the down-time,
+ * which short answers do not end. All parts of the planner take these moments from here.
+ */
+
+import { formatAge } from '../policy/duration.js';
+import type { Policy } from '../policy/policy.js';
+import { isAutomations, MemberRole, type MemberView } from '../view/cluster-view.js';
+
+/**
+ * An activated standby gets this many election timeouts to begin, on top of the silence that any other member may have.
+ */
+const ELECTION_TIMEOUTS_TO_BEGIN = 10;
+
+/**
+ * When it will have been silent without a break for `failoverAfterMs`; null while it answers. A voter that never
+ * started counts as silent only after `learnerStallMs`: whoever added it may be about to start it.
+ */
+export function failoverDueAt(member: MemberView, policy: Policy): number | null {
+  if (member.answers || member.track.quietSinceMs === null) return null;
+  const dueAtMs = member.track.quietSinceMs + policy.failoverAfterMs;
+  const awaited = member.role === MemberRole.Voter && !member.started && !member.lost;
+  return awaited ? Math.max(dueAtMs, member.addedAtMs + policy.learnerStallMs) : dueAtMs;
+}
+
+/**
+ * When its down-time will have reached `removeDelayMs` and its present silence `failoverAfterMs`; null while it
+ * answers.
+ */
+export function removalDueAt(member: MemberView, policy: Policy): number | null {
+  const failoverMs = failoverDueAt(member, policy);
+  if (failoverMs === null) return null;
+  const silentSinceMs = member.track.silentSinceMs ?? failoverMs - policy.failoverAfterMs;
+  return Math.max(failoverMs, silentSinceMs + policy.removeDelayMs);
+}
+
+/** How long its present silence has lasted, for an operator. */
+export function describeSilence({ started, track, addedAtMs, fault }: MemberView, nowMs: number): string {
+  // A founder has no time at which it was added.
+  if (!started) return `has not started for ${formatAge(nowMs - Math.max(addedAtMs, track.silentSinceMs ?? nowMs))}`;
+  const age = formatAge(nowMs - (track.quietSinceMs ?? nowMs));
+  return fault == null ? `has been silent for ${age}` : `has been down for ${age} (${fault})`;
+}
+
+/** How long its down-time has lasted, for an operator. Short answers are mentioned, since they do not end it. */
+export function describeDownTime(member: MemberView, nowMs: number): string {
+  const { quietSinceMs, silentSinceMs } = member.track;
+  const isBroken = silentSinceMs !== null && (quietSinceMs ?? nowMs) - silentSinceMs >= 1_000;
+  if (!member.started || member.fault != null || !isBroken) return describeSilence(member, nowMs);
+  return `has been silent for ${formatAge(nowMs - silentSinceMs)}, but for short answers`;
+}
+
+/** When a learner or reader will have made no progress for `learnerStallMs`; never while it is close to the leader. */
+export function stallDueAt(member: MemberView, policy: Policy): number {
+  if (member.track.closeSinceMs !== null) return Number.POSITIVE_INFINITY;
+  return Math.max(member.track.progressAtMs, member.addedAtMs) + policy.learnerStallMs;
+}
+
+/**
+ * How long the planner waits for a learner that does not change. An activated standby gets some time to begin. Any
+ * other silent learner gets as long as a voter. One that is close but too slow to be promoted gets as long as one
+ * without progress.
+ */
+export function waitedForUntil(member: MemberView, policy: Policy, electionTimeoutMs: number): number {
+  const { closeSinceMs, lastRoundMs } = member.track;
+  const isSlow = lastRoundMs === null || lastRoundMs > electionTimeoutMs;
+  const stallMs = closeSinceMs !== null && isSlow ? closeSinceMs + policy.learnerStallMs : stallDueAt(member, policy);
+  const silentMs = failoverDueAt(member, policy);
+  if (silentMs === null) return stallMs;
+  const begins = isAutomations(member) && !member.started;
+  return Math.min(stallMs, begins ? silentMs + ELECTION_TIMEOUTS_TO_BEGIN * electionTimeoutMs : silentMs);
+}

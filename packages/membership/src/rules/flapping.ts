@@ -1,0 +1,29 @@
+/**
+ * A voter that keeps falling silent hurts the cluster, though none of its silences lasts long enough for a swap. It is
+ * flapping from its third fall in a row until it has not fallen for a whole window.
+ */
+
+import type { Policy } from '../policy/policy.js';
+import type { MemberView } from '../view/cluster-view.js';
+
+/** This many falls in a row, each within a window of the one before, count as flapping. */
+const FLAPPING_FALLS = 3;
+/**
+ * The window, in stabilization times; at least a minute, so that a short stabilization time does not hide the flapping.
+ */
+const WINDOW_STABILIZATIONS = 6;
+const MIN_WINDOW_MS = 60_000;
+
+/** When it stops being flapping if it does not fall again; null if it is not flapping. */
+export function flappingUntil({ track }: MemberView, policy: Policy, nowMs: number): number | null {
+  if (track.falls.length < FLAPPING_FALLS) return null;
+  const windowMs = Math.max(MIN_WINDOW_MS, policy.stabilizationTimeMs * WINDOW_STABILIZATIONS);
+  let nextMs = nowMs;
+  let inARow = 0;
+  for (const fallMs of [...track.falls].reverse()) {
+    if (nextMs - fallMs >= windowMs) break;
+    nextMs = fallMs;
+    inARow++;
+  }
+  return inARow < FLAPPING_FALLS ? null : (track.falls.at(-1) as number) + windowMs;
+}

@@ -1,0 +1,45 @@
+/**
+ * The arithmetic of quorums. Slack is how many more voters may fail before the cluster stops; no repair may lower it. A
+ * recovering voter answers but does not count: it neither votes nor acknowledges. Nor does one with a fault.
+ */
+import { type ClusterView, MemberRole, type MemberView, membersInRole } from '../view/cluster-view.js';
+
+/** The smallest majority of this many voters. */
+export function quorumSize(voters: number): number {
+  return Math.floor(voters / 2) + 1;
+}
+
+/** How many of this many voters may fail. */
+export function toleranceOf(voters: number): number {
+  return voters - quorumSize(voters);
+}
+
+/** It counts towards a quorum now. */
+export function countsNow(member: Pick<MemberView, 'answers' | 'recovering' | 'fault'>): boolean {
+  return member.answers && !member.recovering && member.fault == null;
+}
+
+/**
+ * The voters can commit a change now. Those with a full disk count here, though not in the slack: disks of one size fill
+ * together, and only a change brings in a larger one.
+ */
+export function canCommit(view: ClusterView): boolean {
+  const members = view.members.map((one) => (one.fault === 'disk-full' ? { ...one, answers: true, fault: null } : one));
+  return slack({ ...view, members }) >= 0;
+}
+
+/**
+ * Voters that count now, less the quorum; negative if the quorum is lost. In a joint configuration, the smaller value
+ * of the two halves.
+ */
+export function slack(view: ClusterView): number {
+  const voters = membersInRole(view, MemberRole.Voter).map(({ id }) => id);
+  const incoming = slackWith(view, voters);
+  return view.outgoingVoters.length === 0 ? incoming : Math.min(incoming, slackWith(view, view.outgoingVoters));
+}
+
+/** The slack if these were the voters. */
+export function slackWith(view: ClusterView, voterIds: readonly number[]): number {
+  const counting = new Set(view.members.filter(countsNow).map(({ id }) => id));
+  return voterIds.filter((id) => counting.has(id)).length - quorumSize(voterIds.length);
+}

@@ -1,0 +1,103 @@
+/**
+ * Removes compacted versions from index and store in the background, some keys at a time. Reads cannot observe the
+ * progress: the compacted revision changes when the request is applied. The versions of a key are removed oldest
+ * first, so that a tombstone is never removed before the versions that it hides.
+ */
+
+import { endOfKeys } from '../contracts/key-bytes.js';
+import { KeyCursor } from '../key-index/key-cursor.js';
+import type { KeyEntry } from '../key-index/key-entry.js';
+import type { KvState } from '../state/kv-state.js';
+import { CompactionHashes } from './compaction-hashes.js';
+
+export interface CompactionLimits {
+  readonly compactionStepKeys: number;
+  readonly maxPendingDeletes: number;
+}
+
+export class Compaction {
+  /** All versions compacted at this revision are removed. scrubbed <= state.compacted */
+  scrubbed: number;
+  /** The round in progress: its revision, and the first key that it has not visited. */
+  private target = -1;
+  private resumeAt: string | null = null;
+  /** Stored versions to delete with the next flush: main, sub, checksum of each. */
+  private deletes: number[] = [];
+  readonly hashes = new CompactionHashes();
+  /** Versions removed since the opening. */
+  removed = 0;
+
+  constructor(
+    private readonly state: KvState,
+    private readonly limits: CompactionLimits,
+    scrubbed: number,
+  ) {
+    this.scrubbed = scrubbed;
+  }
+
+  get pending(): boolean {
+    return this.scrubbed < this.state.compacted;
+  }
+
+  /** There is work that need not wait for a flush or a reader. */
+  get ready(): boolean {
+    return this.pending && this.state.pins === 0 && this.pendingDeletes < this.limits.maxPendingDeletes;
+  }
+
+  get pendingDeletes(): number {
+    return this.deletes.length / 3;
+  }
+
+  /** There are deletions to flush, and `step` can do nothing before that. */
+  get awaitsFlush(): boolean {
+    return this.deletes.length > 0 && !this.ready;
+  }
+
+  step(): void {
+    if (!this.ready) return;
+    if (this.resumeAt === null) {
+      if (!this.hashes.step(this.state.index, this.limits.compactionStepKeys)) return;
+      this.target = this.hashes.hashedUpTo ?? this.state.compacted;
+      this.resumeAt = '';
+    }
+    const cursor = new KeyCursor(this.state.index, this.resumeAt, endOfKeys);
+    const emptied: string[] = [];
+    let entry = cursor.next();
+    for (let visited = 1; entry !== null; visited++) {
+      const left = this.compactKey(entry);
+      if (left === 'nothing') emptied.push(entry.key);
+      if (left === 'compacted-versions') break;
+      entry = cursor.next();
+      if (visited === this.limits.compactionStepKeys || this.pendingDeletes >= this.limits.maxPendingDeletes) break;
+    }
+    this.resumeAt = entry?.key ?? null;
+    // After the walk, since a removal invalidates the cursor.
+    for (const key of emptied) this.state.index.remove(key);
+    if (this.resumeAt === null) this.scrubbed = this.target;
+  }
+
+  /** The deletions for this flush, in threes: main, sub, checksum. */
+  takeDeletes(): readonly number[] {
+    const taken = this.deletes;
+    this.deletes = [];
+    return taken;
+  }
+
+  /** Removes at most `maxPendingDeletes` versions. Returns what is left of the key. */
+  private compactKey(entry: KeyEntry): 'nothing' | 'kept-versions' | 'compacted-versions' {
+    const dropped = entry.countDroppedBy(this.target);
+    if (dropped === 0) return 'kept-versions';
+    const removed = Math.min(dropped, this.limits.maxPendingDeletes);
+    this.removed += removed;
+    for (let position = 0; position < removed; position++) {
+      const main = entry.mainAt(position);
+      const sub = entry.subAt(position);
+      if (!this.state.log.drop(main, sub)) this.deletes.push(main, sub, entry.checksumAt(position));
+      this.state.records--;
+      this.state.bytes -= entry.sizeAt(position);
+    }
+    if (removed === entry.count) return 'nothing';
+    entry.dropOldest(removed);
+    return removed < dropped ? 'compacted-versions' : 'kept-versions';
+  }
+}

@@ -1,0 +1,35 @@
+/** Checks stored records while the state is opened, or soon after, and describes what is wrong. */
+import type { Damage } from '../contracts/mvcc-error.js';
+import { readUint32, readUint53 } from './record-key.js';
+import { equalSums, type RecordsSum } from './records-sum.js';
+import { faultOf, mainOf, subOf } from './version-record.js';
+
+/** Null if the record of a version is valid and has the key that belongs to it. */
+export function damageOfVersion(key: Uint8Array, value: Uint8Array): Damage | null {
+  const fault = faultOf(value);
+  if (fault !== null) return damageAt(fault, key, describeFault(fault, value));
+  const main = mainOf(value);
+  const sub = subOf(value);
+  if (readUint53(key, 2) === main && readUint32(key, 10) === sub) return null;
+  return damageAt('misplaced-record', key, `it contains version ${main}.${sub}`);
+}
+
+/** Null if the sums are equal. */
+export function damageOfSum(found: RecordsSum, expected: RecordsSum): Damage | null {
+  if (equalSums(found, expected)) return null;
+  const message = `${found.records} valid records with sum ${hex(found)}; ${expected.records} with sum ${hex(expected)} were written`;
+  return { kind: 'wrong-sum', message };
+}
+
+export function describeFault(fault: 'unknown-version' | 'bad-record', value: Uint8Array): string {
+  if (fault === 'unknown-version') return `format version ${value[0]} is unknown`;
+  return `its ${value.length} bytes do not match their checksum`;
+}
+
+export function damageAt(kind: Damage['kind'], key: Uint8Array, what: string): Damage {
+  return { kind, message: `record ${Buffer.from(key).toString('hex')}: ${what}` };
+}
+
+function hex(sum: RecordsSum): string {
+  return sum.high.toString(16).padStart(8, '0') + sum.low.toString(16).padStart(8, '0');
+}

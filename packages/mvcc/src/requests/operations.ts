@@ -1,0 +1,130 @@
+/**
+ * The operations range, put and delete, alone or within a transaction. They see earlier changes of the transaction and
+ * do not end the revision. Requests must have been checked: only a range can be refused here, because of its revision.
+ */
+import { endOf, keyOf } from '../contracts/key-bytes.js';
+import type { KeyValue } from '../contracts/key-value.js';
+import type { Outcome, Refusal } from '../contracts/outcome.js';
+import type { DeleteRangeRequest, PutRequest, RangeRequest } from '../contracts/request.js';
+import type { DeleteRangeResponse } from '../contracts/response.js';
+import { KeyCursor } from '../key-index/key-cursor.js';
+import type { KeyEntry } from '../key-index/key-entry.js';
+import { keyValueOf, valueBytesOf } from '../records/version-record.js';
+import type { KvState } from '../state/kv-state.js';
+import { noSteps, Pace, type Steps, stepKeys, stepReads } from '../state/long-change.js';
+import { RangeCursor } from './range-cursor.js';
+import { type Candidate, readRevision, select } from './selection.js';
+
+const stepBytes = 4 * 1024 * 1024;
+
+export interface RangeFound {
+  readonly kvs: KeyValue[];
+  readonly more: boolean;
+  readonly count: number;
+}
+
+export function runRange(state: KvState, request: RangeRequest): RangeFound | Refusal {
+  const revision = readRevision(state, request.revision);
+  if (typeof revision !== 'number') return revision;
+  const { candidates, count, more } = select(state, request, revision);
+  const kvs = new Array<KeyValue>(candidates.length);
+  for (let i = 0; i < kvs.length; i++) kvs[i] = (candidates[i] as Candidate).keyValue(state, request.keysOnly);
+  return { kvs, more, count };
+}
+
+/** Like `runRange`, in steps, for a range that is not a single key. Its revision must have been checked. */
+export function* readKeys(state: KvState, request: RangeRequest): Steps<RangeFound> {
+  const revision = request.revision > 0 ? request.revision : state.visibleRevision;
+  const cursor = new RangeCursor(state, request, revision, () => {});
+  const kvs: KeyValue[] = [];
+  try {
+    while (!cursor.prepare(stepKeys)) yield;
+    for (let piece = cursor.next(stepReads, stepBytes); piece.length > 0; piece = cursor.next(stepReads, stepBytes)) {
+      for (const kv of piece) kvs.push(kv);
+      yield;
+    }
+    return { kvs, more: cursor.more, count: cursor.count };
+  } finally {
+    cursor.close();
+  }
+}
+
+export function lacksLease(state: KvState, request: PutRequest): boolean {
+  return request.lease !== 0n && state.leases.get(request.lease) === undefined;
+}
+
+/** Whether the put keeps the value or the lease of a key that does not exist. */
+export function lacksPrevious(state: KvState, request: PutRequest): boolean {
+  return (request.ignoreValue || request.ignoreLease) && liveEntry(state, request.key) === undefined;
+}
+
+/** Returns the previous version if the request asks for it. */
+export function runPut(state: KvState, request: PutRequest): KeyValue | undefined {
+  let value = request.value;
+  let lease = request.lease === 0n ? null : (state.leases.get(request.lease) ?? null);
+  let prevKv: KeyValue | undefined;
+  if (request.prevKv || request.ignoreValue || request.ignoreLease) {
+    const entry = liveEntry(state, request.key);
+    if (entry !== undefined) {
+      if (request.ignoreLease) lease = entry.lease;
+      if (request.ignoreValue || request.prevKv) {
+        const record = state.reader.copy(entry, entry.newest);
+        if (request.ignoreValue) value = valueBytesOf(record);
+        if (request.prevKv) prevKv = keyValueOf(record, false);
+      }
+    }
+  }
+  state.put(request.key, value, lease);
+  return prevKv;
+}
+
+export interface Deleted {
+  readonly deleted: number;
+  readonly prevKvs: KeyValue[];
+}
+
+/** For a single key. */
+export function deleteKey(state: KvState, request: DeleteRangeRequest): Deleted {
+  const prevKvs: KeyValue[] = [];
+  const entry = liveEntry(state, request.key);
+  if (entry === undefined) return { deleted: 0, prevKvs };
+  if (request.prevKv) prevKvs.push(keyValueOf(state.reader.copy(entry, entry.newest), false));
+  state.delete(keyOf(request.key), entry);
+  return { deleted: 1, prevKvs };
+}
+
+/** For a range that is not a single key. */
+export function* deleteKeys(state: KvState, request: DeleteRangeRequest, pace: Pace): Steps<Deleted> {
+  const prevKvs: KeyValue[] = [];
+  let deleted = 0;
+  // Valid for all steps, since deletions do not add keys to the index or remove them from it.
+  const cursor = new KeyCursor(state.index, keyOf(request.key), endOf(request.rangeEnd));
+  for (let entry = cursor.nextLive(); entry !== null; entry = cursor.nextLive()) {
+    if (pace.isDue(request.prevKv ? 'read' : 'visit')) yield;
+    if (request.prevKv) prevKvs.push(keyValueOf(state.reader.copy(entry, entry.newest), false));
+    state.delete(entry.key, entry);
+    deleted++;
+  }
+  return { deleted, prevKvs };
+}
+
+/** Like `deleteKeys`, but ends the revision, after the steps of `beforeEnd`. */
+export function* deleteRangeInSteps(
+  state: KvState,
+  request: DeleteRangeRequest,
+  beforeEnd: () => Steps<void> = noSteps,
+): Steps<Outcome<DeleteRangeResponse>> {
+  const deleted = yield* deleteKeys(state, request, new Pace());
+  yield* beforeEnd();
+  return endDeletion(state, deleted);
+}
+
+/** Ends the revision of the deletion. */
+export function endDeletion(state: KvState, { deleted, prevKvs }: Deleted): Outcome<DeleteRangeResponse> {
+  return { ok: true, header: undefined, revision: state.endRevision(), deleted, prevKvs };
+}
+
+function liveEntry(state: KvState, key: Uint8Array): KeyEntry | undefined {
+  const entry = state.index.get(keyOf(key));
+  return entry?.live === true ? entry : undefined;
+}

@@ -1,0 +1,239 @@
+/**
+ * Runs transactions, as etcd does. First, all comparisons, including nested ones, are evaluated on the state before the
+ * transaction. Then the operations of the chosen branches are checked, so that a refused transaction changes nothing.
+ * Then they run. All changes make one revision.
+ */
+
+import type { KeyValue } from '../contracts/key-value.js';
+import type { Outcome, Reason, Refusal } from '../contracts/outcome.js';
+import type { Compare, RequestOp, TxnRequest } from '../contracts/request.js';
+import { innerHeader, type ResponseOp, type TxnResponse } from '../contracts/response.js';
+import type { KvState } from '../state/kv-state.js';
+import { atOnce, Pace, type Steps } from '../state/long-change.js';
+import { holds, holdsAt, holdsInSteps } from './compare.js';
+import {
+  type Deleted,
+  deleteKey,
+  deleteKeys,
+  lacksLease,
+  lacksPrevious,
+  type RangeFound,
+  readKeys,
+  runPut,
+  runRange,
+} from './operations.js';
+import { RangeCursor } from './range-cursor.js';
+
+/** The chosen branch of a transaction, and the decisions of the nested transactions in that branch, in order. */
+export interface Decision {
+  readonly succeeded: boolean;
+  readonly ops: readonly RequestOp[];
+  readonly nested: readonly Decision[];
+}
+
+const none: readonly Decision[] = [];
+
+export function decide(state: KvState, request: TxnRequest): Decision {
+  const succeeded = request.compare.every((compare) => holds(state, compare));
+  const ops = succeeded ? request.success : request.failure;
+  let nested: Decision[] | null = null;
+  for (const op of ops) {
+    if (op.requestTxn === undefined) continue;
+    nested ??= [];
+    nested.push(decide(state, op.requestTxn));
+  }
+  return { succeeded, ops, nested: nested ?? none };
+}
+
+/** The revisions that a transaction can read: not below `compacted`, and not above `revision`. */
+type ReadableRevisions = Pick<KvState, 'revision' | 'compacted'>;
+
+/** The reason to refuse the first faulty operation of the chosen branches, in their order, as etcd does since 3.5. */
+export function refusalOfDecision(
+  state: KvState,
+  decision: Decision,
+  readable: ReadableRevisions = state,
+): Reason | null {
+  let next = 0;
+  for (const op of decision.ops) {
+    const nested = op.requestTxn === undefined ? undefined : decision.nested[next++];
+    const reason =
+      nested === undefined
+        ? (putRefusal(state, op) ?? rangeRefusal(readable, op))
+        : refusalOfDecision(state, nested, readable);
+    if (reason !== null) return reason;
+  }
+  return null;
+}
+
+function putRefusal(state: KvState, op: RequestOp): Reason | null {
+  const request = op.requestPut;
+  if (request === undefined) return null;
+  if (lacksPrevious(state, request)) return 'key-not-found';
+  return lacksLease(state, request) ? 'lease-not-found' : null;
+}
+
+function rangeRefusal({ revision, compacted }: ReadableRevisions, op: RequestOp): Reason | null {
+  const request = op.requestRange;
+  if (request === undefined || request.revision === 0) return null;
+  if (request.revision > revision) return 'future-revision';
+  return request.revision < compacted ? 'compacted' : null;
+}
+
+/** A transaction that only reads, whose ranges are still to be read, all as of its revision. */
+export interface OpenTxn {
+  readonly revision: number;
+  readonly succeeded: boolean;
+  /** Exactly one is set in each. */
+  readonly responses: readonly { readonly range?: RangeCursor; readonly txn?: OpenTxn }[];
+}
+
+/**
+ * The comparisons of a transaction that only reads, made in steps, all as of one revision. The state may change meanwhile,
+ * but compaction waits until this is closed.
+ */
+export class Comparisons {
+  /** The transaction sees the state at this revision. */
+  readonly revision: number;
+  /** Null until the last step is done. */
+  decision: Decision | Refusal | null = null;
+  private readonly compacted: number;
+  private readonly steps: Steps<Decision>;
+  private readonly release: () => void;
+
+  constructor(
+    private readonly state: KvState,
+    request: TxnRequest,
+    released: () => void,
+  ) {
+    this.revision = state.revision;
+    this.compacted = state.compacted;
+    const pace = new Pace();
+    this.steps = decideInSteps(request, (compare) => holdsAt(state, compare, this.revision, pace));
+    this.release = state.pin(released);
+  }
+
+  /** True if all are made. Throws the errors of a read. */
+  step(): boolean {
+    if (this.decision !== null) return true;
+    const step = this.steps.next();
+    if (step.done !== true) return false;
+    const { revision, compacted } = this;
+    const reason = refusalOfDecision(this.state, step.value, { revision, compacted });
+    this.decision = reason === null ? step.value : { ok: false, reason };
+    return true;
+  }
+
+  close(): void {
+    this.release();
+  }
+}
+
+/** The chosen branches must have no operation but ranges. `released` is called when a cursor is closed. */
+export function openTxn(
+  state: KvState,
+  { succeeded, ops, nested }: Decision,
+  revision: number,
+  released: () => void,
+): OpenTxn {
+  let next = 0;
+  const responses = ops.map(({ requestRange }) => {
+    // The cast is sound: the operation is a nested transaction, and `nested` has a decision for each.
+    if (requestRange === undefined) return { txn: openTxn(state, nested[next++] as Decision, revision, released) };
+    const readAt = requestRange.revision > 0 ? requestRange.revision : revision;
+    return { range: new RangeCursor(state, requestRange, readAt, released) };
+  });
+  return { revision, succeeded, responses };
+}
+
+/** Like `decide`, in steps. */
+function* decideInSteps(request: TxnRequest, test: (compare: Compare) => Steps<boolean>): Steps<Decision> {
+  let succeeded = true;
+  for (const compare of request.compare) {
+    succeeded = yield* test(compare);
+    if (!succeeded) break;
+  }
+  const ops = succeeded ? request.success : request.failure;
+  const nested: Decision[] = [];
+  for (const { requestTxn } of ops) {
+    if (requestTxn !== undefined) nested.push(yield* decideInSteps(requestTxn, test));
+  }
+  return { succeeded, ops, nested };
+}
+
+/** Runs the transaction, and ends its revision. */
+export function txnAtOnce(state: KvState, decision: Decision): Outcome<TxnResponse> {
+  return endTxn(state, decision, atOnce(runOps(state, decision, new Pace())));
+}
+
+/** Like `decide` and `txnInSteps`, for a transaction that compares very many keys. */
+export function* compareInSteps(
+  state: KvState,
+  request: TxnRequest,
+  beforeEnd: () => Steps<void>,
+): Steps<Outcome<TxnResponse>> {
+  const pace = new Pace();
+  const decision = yield* decideInSteps(request, (compare) => holdsInSteps(state, compare, pace));
+  const reason = refusalOfDecision(state, decision);
+  return reason === null ? yield* txnInSteps(state, decision, beforeEnd) : { ok: false, reason };
+}
+
+/** Like `txnAtOnce`, in steps. Those of `beforeEnd` come before the revision ends. */
+export function* txnInSteps(
+  state: KvState,
+  decision: Decision,
+  beforeEnd: () => Steps<void>,
+): Steps<Outcome<TxnResponse>> {
+  const responses = yield* runOps(state, decision, new Pace());
+  yield* beforeEnd();
+  return endTxn(state, decision, responses);
+}
+
+function endTxn(state: KvState, { succeeded }: Decision, responses: ResponseOp[]): Outcome<TxnResponse> {
+  return { ok: true, header: undefined, revision: state.endRevision(), succeeded, responses };
+}
+
+function* runOps(state: KvState, decision: Decision, pace: Pace): Steps<ResponseOp[]> {
+  const responses = new Array<ResponseOp>(decision.ops.length);
+  let next = 0;
+  for (let i = 0; i < responses.length; i++) {
+    if (pace.isDue('read')) yield;
+    const { requestPut, requestDeleteRange, requestRange } = decision.ops[i] as RequestOp;
+    if (requestPut !== undefined) {
+      responses[i] = putAnswer(state, runPut(state, requestPut));
+    } else if (requestDeleteRange !== undefined) {
+      const isKey = requestDeleteRange.rangeEnd.length === 0;
+      const found = isKey ? deleteKey(state, requestDeleteRange) : yield* deleteKeys(state, requestDeleteRange, pace);
+      responses[i] = deleteAnswer(state, found);
+    } else if (requestRange !== undefined) {
+      const isKey = requestRange.rangeEnd.length === 0;
+      // The cast is sound: `refusalOfDecision` has checked the revision.
+      const found = isKey ? (runRange(state, requestRange) as RangeFound) : yield* readKeys(state, requestRange);
+      responses[i] = rangeAnswer(state, found);
+    } else {
+      // The cast is sound: the operation is a nested transaction, and `nested` has a decision for each.
+      const nested = decision.nested[next++] as Decision;
+      responses[i] = txnAnswer(nested, yield* runOps(state, nested, pace));
+    }
+  }
+  return responses;
+}
+
+function putAnswer(state: KvState, prevKv: KeyValue | undefined): ResponseOp {
+  const revision = state.visibleRevision;
+  return { responsePut: { header: innerHeader(revision), revision, prevKv } };
+}
+
+function deleteAnswer(state: KvState, { deleted, prevKvs }: Deleted): ResponseOp {
+  const revision = state.visibleRevision;
+  return { responseDeleteRange: { header: innerHeader(revision), revision, deleted, prevKvs } };
+}
+
+function rangeAnswer(state: KvState, { kvs, more, count }: RangeFound): ResponseOp {
+  const revision = state.visibleRevision;
+  return { responseRange: { header: innerHeader(revision), revision, kvs, more, count } };
+}
+
+function txnAnswer({ succeeded }: Decision, responses: ResponseOp[]): ResponseOp {
+  return { responseTxn: { header: innerHeader(0), revision: 0, succeeded, responses } };
+}

@@ -1,0 +1,73 @@
+/**
+ * Reads the record of a version from the unflushed log, the cache or the store. A record from the store is compared
+ * with the checksum in the index, so that a damaged, outdated or misplaced one is never returned.
+ */
+import type { Store } from '@understudy/store';
+import { MvccError } from '../contracts/mvcc-error.js';
+import type { KeyEntry } from '../key-index/key-entry.js';
+import type { KeyTable } from '../key-index/key-table.js';
+import { revisionKey } from '../records/record-key.js';
+import { checksumOf, faultOf } from '../records/version-record.js';
+import { RecordCache } from './record-cache.js';
+import type { Segment, UnflushedLog } from './unflushed-log.js';
+
+export class RecordReader {
+  private readonly cache: RecordCache;
+
+  constructor(
+    private readonly store: Store,
+    private readonly prefix: number,
+    private readonly log: UnflushedLog,
+    private readonly keys: KeyTable,
+    cacheBytes: number,
+    private readonly onDamagedRecord: () => void,
+  ) {
+    this.cache = new RecordCache(keys, cacheBytes);
+  }
+
+  /** A view, valid until the next call of any method. Throws MvccError `damaged-record`, StoreError. */
+  peek(entry: KeyEntry, position: number): Uint8Array {
+    return this.inMemory(entry, position) ?? this.stored(entry, position);
+  }
+
+  /** Bytes that stay valid. Throws MvccError `damaged-record`, StoreError. */
+  copy(entry: KeyEntry, position: number): Uint8Array {
+    const view = this.inMemory(entry, position);
+    return view === null ? this.stored(entry, position) : Buffer.from(view);
+  }
+
+  /** Called when records of a segment are flushed, before their memory is reused. Caches the newest record of each key. */
+  release(segment: Segment, from: number, to: number): void {
+    for (let at = from; at < to; at++) {
+      const id = segment.keyIds.at(at) as number;
+      if (!this.keys.isLive(id)) continue;
+      const entry = this.keys.entry(id);
+      if (entry.main < segment.first || entry.main >= segment.end) continue;
+      if (segment.startOf(entry.main) + (entry.mark >>> 1) !== at) continue;
+      const view = segment.view(at);
+      if (view !== null) this.cache.add(entry, view);
+    }
+  }
+
+  private inMemory(entry: KeyEntry, position: number): Uint8Array | null {
+    if (!entry.isNewest(position)) return this.log.view(entry.mainAt(position), entry.subAt(position));
+    return entry.main >= this.log.first ? this.log.view(entry.main, entry.mark >>> 1) : this.cache.view(entry);
+  }
+
+  private stored(entry: KeyEntry, position: number): Uint8Array {
+    const main = entry.mainAt(position);
+    const sub = entry.subAt(position);
+    const record = this.store.getSync(revisionKey(this.prefix, main, sub));
+    if (record === undefined) throw this.damaged(`version ${main}.${sub} is missing in the store`);
+    if (faultOf(record) !== null || checksumOf(record) !== entry.checksumAt(position)) {
+      throw this.damaged(`version ${main}.${sub} in the store is not what was written`);
+    }
+    if (entry.isNewest(position) && entry.live) this.cache.add(entry, record);
+    return record;
+  }
+
+  private damaged(message: string): MvccError {
+    this.onDamagedRecord();
+    return new MvccError('damaged-record', message);
+  }
+}

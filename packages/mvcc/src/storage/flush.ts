@@ -1,0 +1,150 @@
+/**
+ * Collects one batch of writes: new versions since the last flush, deletions by compaction, changed leases, users,
+ * roles and alarms, and the meta record. Also updates the sum over all stored records.
+ */
+import type { StoreWrite } from '@understudy/store';
+import type { Compaction } from '../history/compaction.js';
+import { metaKey, revisionKey } from '../records/record-key.js';
+import { RecordKind, type RecordsSum, type RunningSum } from '../records/records-sum.js';
+import { encodeMeta, type Meta, stateChecksumOf } from '../records/state-record.js';
+import { checksumOf } from '../records/version-record.js';
+import type { KvState } from '../state/kv-state.js';
+import type { Segment } from '../state/unflushed-log.js';
+
+export interface FlushBatch {
+  /**
+   * To be written as one batch with the host's applied record, with `sync: true`. The bytes are valid until `flushed`,
+   * which reuses their memory.
+   */
+  readonly writes: readonly StoreWrite[];
+  /** The sum over all records including this batch. The host stores it in its applied record. */
+  readonly sum: RecordsSum;
+  /** The revision of the store after this batch. */
+  readonly revision: number;
+}
+
+/** The writes of one flush, in pieces. */
+export class FlushWalk {
+  private at = 0;
+  /** The lowest revision that the next record can have. */
+  private main: number;
+  private deletesAt = 0;
+
+  constructor(
+    private readonly segment: Segment,
+    /** Stored versions that compaction drops, in threes: main, sub, checksum. */
+    private readonly deletes: readonly number[],
+    /** All writes that are not versions. They come last. */
+    private rest: readonly StoreWrite[],
+    private readonly prefix: number,
+    private readonly running: RunningSum,
+    /** The revision of the store after this flush. */
+    readonly revision: number,
+  ) {
+    this.main = segment.first;
+  }
+
+  /** The sum over all records including this flush. Valid only after `next` has returned everything. */
+  get sum(): RecordsSum {
+    return this.running.value();
+  }
+
+  /** The next writes, with at most `maxRecords` versions and deletions of versions. An empty list is the end. */
+  next(maxRecords: number): readonly StoreWrite[] {
+    const writes: StoreWrite[] = [];
+    if (!this.addVersions(writes, maxRecords) || !this.addDeletes(writes, maxRecords)) return writes;
+    const rest = this.rest;
+    this.rest = [];
+    for (const write of rest) writes.push(write);
+    return writes;
+  }
+
+  /** True if there are no more. */
+  private addVersions(writes: StoreWrite[], maxRecords: number): boolean {
+    const { segment, prefix } = this;
+    for (; this.at < segment.length && writes.length < maxRecords; this.at++) {
+      while (segment.startOf(this.main + 1) <= this.at) this.main++;
+      const value = segment.view(this.at);
+      if (value === null) continue;
+      const sub = this.at - segment.startOf(this.main);
+      writes.push({ type: 'put', key: revisionKey(prefix, this.main, sub), value });
+      this.running.add(RecordKind.revision, this.main, sub, checksumOf(value));
+    }
+    return this.at === segment.length;
+  }
+
+  private addDeletes(writes: StoreWrite[], maxRecords: number): boolean {
+    const { deletes } = this;
+    for (; this.deletesAt < deletes.length && writes.length < maxRecords; this.deletesAt += 3) {
+      // The casts are sound: each deletion has three numbers.
+      const main = deletes[this.deletesAt] as number;
+      const sub = deletes[this.deletesAt + 1] as number;
+      writes.push({ type: 'del', key: revisionKey(this.prefix, main, sub) });
+      this.running.subtract(RecordKind.revision, main, sub, deletes[this.deletesAt + 2] as number);
+    }
+    return this.deletesAt === deletes.length;
+  }
+}
+
+export class Flush {
+  /** The revision of the store. */
+  revision: number;
+
+  /** Records of the flushed segment that are already released from memory. */
+  private released = 0;
+
+  constructor(
+    private readonly state: KvState,
+    private readonly compaction: Compaction,
+    private readonly prefix: number,
+    /** The sum over the stored records, including the batch in progress. */
+    private readonly running: RunningSum,
+    /** The checksum of the stored meta record; null if there is none. */
+    private storedMeta: number | null,
+  ) {
+    this.revision = state.revision;
+  }
+
+  get sum(): RecordsSum {
+    return this.running.value();
+  }
+
+  /** The flush contains everything applied before the call, and nothing that is applied later. */
+  begin(): FlushWalk {
+    const segment = this.state.log.beginFlush();
+    const deletes = this.compaction.takeDeletes();
+    const rest: StoreWrite[] = [];
+    this.state.leases.collect(this.prefix, rest, this.running);
+    for (const table of this.state.tables.values()) table.collect(this.prefix, rest, this.running);
+    this.collectMeta(rest);
+    return new FlushWalk(segment, deletes, rest, this.prefix, this.running, this.state.revision);
+  }
+
+  /**
+   * The batch is durable: releases at most `maxRecords` of its records from memory. True if all are released.
+   */
+  finish(maxRecords: number): boolean {
+    const { log, reader } = this.state;
+    const { written } = log;
+    const end = Math.min(written.length, this.released + maxRecords);
+    reader.release(written, this.released, end);
+    this.released = end;
+    if (end < written.length) return false;
+    this.released = 0;
+    this.revision = written.end - 1;
+    log.endFlush();
+    return true;
+  }
+
+  private collectMeta(writes: StoreWrite[]): void {
+    const { revision, compacted } = this.state;
+    const meta: Meta = { revision, compacted, scrubbed: this.compaction.scrubbed };
+    const value = encodeMeta(meta);
+    const checksum = stateChecksumOf(value);
+    if (checksum === this.storedMeta) return;
+    if (this.storedMeta !== null) this.running.subtract(RecordKind.meta, 0, 0, this.storedMeta);
+    this.running.add(RecordKind.meta, 0, 0, checksum);
+    this.storedMeta = checksum;
+    writes.push({ type: 'put', key: metaKey(this.prefix), value });
+  }
+}

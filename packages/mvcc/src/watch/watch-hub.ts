@@ -1,0 +1,286 @@
+/**
+ * Delivers events to watchers. A watcher is synced (gets new events with each call of `notify`), behind (reads history)
+ * or blocked (its receiver is slow, and it will read history when it resumes). So no events are buffered. A watcher that
+ * would join the synced ones while the events of a long change are gathered waits, and reads them from history. Each watcher
+ * gets every matching revision from its first one on, once, in order and never split, or an error if it is compacted.
+ */
+
+import { endOf, keyOf } from '../contracts/key-bytes.js';
+import type { Event } from '../contracts/key-value.js';
+import type { Outcome } from '../contracts/outcome.js';
+import type { KeyEntry } from '../key-index/key-entry.js';
+import type { KvState } from '../state/kv-state.js';
+import { type Steps, stepReads } from '../state/long-change.js';
+import type { Segment } from '../state/unflushed-log.js';
+import { Change } from './change.js';
+import { type Watch, Watcher, type WatchRequest, type WatchSink } from './watcher.js';
+import { WatcherGroup } from './watcher-group.js';
+
+interface LongRevision {
+  readonly main: number;
+  /** Watchers with events of it. */
+  readonly touched: Watcher[];
+}
+
+export class WatchHub {
+  readonly behind = new WatcherGroup();
+  /** Watchers that are behind, and get the history that is being read in several steps. None joins it later. */
+  readonly reading = new WatcherGroup();
+  private readonly synced = new WatcherGroup();
+  private readonly blocked = new Set<Watcher>();
+  /** Watchers whose next revision is that of `long`. Empty if there is none. */
+  private readonly waiting = new Set<Watcher>();
+  /** Synced watchers have received all events up to this revision. notified <= state.revision */
+  notified: number;
+  /** Synced watchers with gathered events. Empty between calls. */
+  private touched: Watcher[] = [];
+  private readonly matched: Watcher[] = [];
+  /** The revision that a long change will make, if its events are being gathered or are gathered. */
+  private long: LongRevision | null = null;
+
+  constructor(
+    private readonly state: KvState,
+    /** Called when a watcher needs to read history. */
+    private readonly onBehind: () => void,
+  ) {
+    this.notified = state.revision;
+  }
+
+  get size(): number {
+    return this.synced.size + this.waiting.size + this.behindSize + this.blocked.size;
+  }
+
+  get behindSize(): number {
+    return this.behind.size + this.reading.size;
+  }
+
+  get blockedSize(): number {
+    return this.blocked.size;
+  }
+
+  watch(request: WatchRequest, sink: WatchSink): Outcome<{ readonly watch: Watch }> {
+    const from = request.key.length === 0 ? '\0' : keyOf(request.key);
+    const to = request.rangeEnd.length === 0 ? null : endOf(request.rangeEnd);
+    if (to !== null && from >= to) return { ok: false, reason: 'empty-watch-range' };
+    const minRevision = request.startRevision > 0 ? request.startRevision : this.state.revision + 1;
+    const watcher = new Watcher(this, from, to, minRevision, request, sink);
+    this.place(watcher);
+    return { ok: true, watch: watcher };
+  }
+
+  /** Sends the changes since the last call to the synced watchers, as one batch for each. */
+  notify(): void {
+    const first = this.notified + 1;
+    const { revision, log } = this.state;
+    this.notified = revision;
+    const longMain = this.endLong();
+    if (this.synced.size === 0) return;
+    for (let main = first; main <= revision; main++) {
+      if (main === longMain) continue;
+      const segment = log.segmentOf(main);
+      const end = segment.startOf(main + 1);
+      for (let at = segment.startOf(main); at < end; at++) {
+        this.gatherUnflushed(this.synced, segment, at, main, 0);
+      }
+    }
+    const touched = this.touched;
+    this.touched = [];
+    for (const watcher of touched) this.offer(watcher, revision);
+  }
+
+  /**
+   * Gathers the events of a long change in steps, after all its changes are made, and before its revision ends. The next
+   * `notify` after that sends them. `notify` must have been called before the change.
+   */
+  *gatherLong(): Steps<void> {
+    if (this.synced.size === 0) return;
+    const main = this.state.revision + 1;
+    const segment = this.state.log.segmentOf(main);
+    let at = segment.startOf(main);
+    // It may have changed nothing. Then the next change makes this revision.
+    if (at === segment.length) return;
+    const long: LongRevision = { main, touched: [] };
+    this.long = long;
+    while (at < segment.length) {
+      yield;
+      const end = Math.min(at + stepReads, segment.length);
+      while (at < end) this.gatherUnflushed(this.synced, segment, at++, main, 0);
+      this.setAside(long);
+    }
+  }
+
+  /** Between two steps, `touched` must be empty. */
+  private setAside(long: LongRevision): void {
+    for (const watcher of this.touched) long.touched.push(watcher);
+    this.touched = [];
+  }
+
+  /** If a long change has made its revision, returns that revision: its events are gathered already. */
+  private endLong(): number | null {
+    const { long } = this;
+    if (long === null || long.main > this.notified) return null;
+    this.long = null;
+    for (const watcher of long.touched) if (watcher.active) this.touched.push(watcher);
+    for (const watcher of this.waiting) this.place(watcher);
+    return long.main;
+  }
+
+  /**
+   * Gathers a change for the watchers of `group` that match it and need nothing before revision `first`. Events contain
+   * views of `record`: it must not be overwritten.
+   */
+  gather(group: WatcherGroup, key: string, record: Uint8Array, main: number, first: number): void {
+    group.collect(key, this.matched);
+    if (this.matched.length > 0) this.gatherForMatched(new Change(this.state, key, record), main, first);
+  }
+
+  /** Like `gather`, for a record that is not flushed. It is copied only if a watcher matches. */
+  gatherUnflushed(group: WatcherGroup, segment: Segment, position: number, main: number, first: number): void {
+    const key = segment.key(position);
+    if (key === null) return;
+    group.collect(key, this.matched);
+    if (this.matched.length === 0) return;
+    // The cast is sound: the key was read from this record.
+    this.gatherForMatched(new Change(this.state, key, Buffer.from(segment.view(position) as Uint8Array)), main, first);
+  }
+
+  /** Gathers a change for the watchers that are `reading`. Its record is read only if one matches: it may be flushed by now. */
+  gatherVersion(entry: KeyEntry, main: number, sub: number): void {
+    const { key } = entry;
+    this.reading.collect(key, this.matched);
+    if (this.matched.length === 0) return;
+    let position = entry.countBefore(main);
+    while (entry.subAt(position) < sub) position++;
+    this.gatherForMatched(new Change(this.state, key, this.state.reader.copy(entry, position)), main, 0);
+  }
+
+  private gatherForMatched(change: Change, main: number, first: number): void {
+    for (const watcher of this.matched) {
+      if (watcher.minRevision >= first && watcher.minRevision <= main) this.gatherFor(watcher, change);
+    }
+    this.matched.length = 0;
+  }
+
+  gatherFor(watcher: Watcher, change: Change): void {
+    const { request, gathered } = watcher;
+    if (!watcher.active || (change.deletion ? request.noDelete : request.noPut)) return;
+    if (request.prevKv && request.requiresPrevKv === true && change.lacksPrevKv) {
+      this.endUpTo(watcher, this.state.compacted);
+      return;
+    }
+    if (gathered.length === 0 && watcher.status === 'synced') this.touched.push(watcher);
+    const event = change.event(request.prevKv);
+    const beyond = gathered.push(event) - 1 - (request.maxEvents ?? gathered.length);
+    if (beyond >= 0 && gathered[beyond]?.kv.modRevision === event.kv.modRevision) {
+      this.endUpTo(watcher, event.kv.modRevision);
+    }
+  }
+
+  /** Ends a watcher that cannot get its events up to and including `revision`. */
+  private endUpTo(watcher: Watcher, revision: number): void {
+    this.cancel(watcher);
+    watcher.gathered = [];
+    watcher.sink.compacted(revision + 1);
+  }
+
+  /** Before history from revision `first` to `last` is read in several steps, for all watchers that need nothing before it. */
+  beginReading(first: number, last: number): void {
+    for (const watcher of this.behind.all()) {
+      if (watcher.minRevision < first || watcher.minRevision > last) continue;
+      this.behind.remove(watcher);
+      this.reading.add(watcher);
+    }
+  }
+
+  /** Sends what was gathered for the watchers that are `reading`: everything up to revision `last`. */
+  endReading(last: number): void {
+    const watchers = this.reading.all();
+    for (const watcher of watchers) {
+      this.reading.remove(watcher);
+      this.behind.add(watcher);
+    }
+    this.advance(watchers, last);
+  }
+
+  /** Sends the gathered events to watchers that are behind. History is then read up to revision `last` for them. */
+  advance(watchers: readonly Watcher[], last: number): void {
+    for (const watcher of watchers) {
+      if (watcher.gathered.length > 0) this.offer(watcher, last);
+      else watcher.minRevision = last + 1;
+      if (watcher.status !== 'behind') continue;
+      if (watcher.minRevision > this.notified) this.place(watcher);
+      else this.behind.moveToEnd(watcher);
+    }
+  }
+
+  /** Ends a watcher if its next revision is compacted. It must not be blocked. */
+  endIfCompacted(watcher: Watcher): boolean {
+    if (watcher.minRevision >= this.state.compacted) return false;
+    this.cancel(watcher);
+    watcher.sink.compacted(this.state.compacted);
+    return true;
+  }
+
+  resume(watcher: Watcher): void {
+    if (watcher.status === 'blocked') this.place(watcher);
+  }
+
+  cancel(watcher: Watcher): void {
+    this.leave(watcher);
+    watcher.status = 'ended';
+  }
+
+  /** Moves all watchers to another hub with the same history. */
+  moveTo(next: WatchHub): void {
+    const { synced, waiting, behind, reading, blocked } = this;
+    for (const watcher of [...synced.all(), ...waiting, ...behind.all(), ...reading.all(), ...blocked]) {
+      if (watcher.status === 'synced') watcher.minRevision = Math.max(watcher.minRevision, this.notified + 1);
+      const { status } = watcher;
+      this.leave(watcher);
+      watcher.gathered = [];
+      watcher.hub = next;
+      if (status === 'blocked') next.blocked.add(watcher);
+      else next.place(watcher);
+    }
+  }
+
+  /** Moves the watcher to the group that matches its next revision. */
+  private place(watcher: Watcher): void {
+    this.leave(watcher);
+    if (watcher.minRevision === this.long?.main) {
+      watcher.status = 'waiting';
+      this.waiting.add(watcher);
+      return;
+    }
+    if (watcher.minRevision > this.notified) {
+      watcher.status = 'synced';
+      this.synced.add(watcher);
+      return;
+    }
+    watcher.status = 'behind';
+    this.behind.add(watcher);
+    this.onBehind();
+  }
+
+  private leave(watcher: Watcher): void {
+    if (watcher.status === 'waiting') this.waiting.delete(watcher);
+    else if (watcher.status === 'blocked') this.blocked.delete(watcher);
+    else watcher.group?.remove(watcher);
+  }
+
+  private offer(watcher: Watcher, revision: number): void {
+    const events = watcher.gathered;
+    watcher.gathered = [];
+    if (!watcher.active) return;
+    if (watcher.sink.events({ revision, events })) {
+      watcher.minRevision = revision + 1;
+      return;
+    }
+    if (!watcher.active) return;
+    // The refused events are read again from history. There were none before the first of them.
+    if (watcher.status === 'synced') watcher.minRevision = (events[0] as Event).kv.modRevision;
+    this.leave(watcher);
+    watcher.status = 'blocked';
+    this.blocked.add(watcher);
+  }
+}

@@ -1,0 +1,104 @@
+/** The types of a watch: its request, its batches of events, and the flow control for slow receivers. */
+import type { Event } from '../contracts/key-value.js';
+import type { WatchHub } from './watch-hub.js';
+import type { WatcherGroup } from './watcher-group.js';
+
+export interface WatchRequest {
+  /** Empty: from the first key on. */
+  readonly key: Uint8Array;
+  /** As in a range request. */
+  readonly rangeEnd: Uint8Array;
+  /** The first revision to receive, in the past or in the future. 0 or below: the next one. */
+  readonly startRevision: number;
+  readonly prevKv: boolean;
+  /** With `prevKv`: if the previous version of an event is compacted, the watch ends. Default: the event comes without it. */
+  readonly requiresPrevKv?: boolean | undefined;
+  /** The watch ends at a revision with more events for it, which would all be in the heap at once. Default: no limit. */
+  readonly maxEvents?: number | undefined;
+  /** Without puts. */
+  readonly noPut: boolean;
+  /** Without deletions. */
+  readonly noDelete: boolean;
+}
+
+export interface WatchBatch {
+  /** With this batch, the watch has received all its events up to and including this revision. */
+  readonly revision: number;
+  /** In the order of their revisions. Never empty. A revision is never split over two batches. */
+  readonly events: Event[];
+}
+
+/** Receives the events of a watch. Called synchronously; must not throw, and must not change keys or leases. */
+export interface WatchSink {
+  /**
+   * Return false to refuse the batch. It is not buffered: after `Watch.resume()`, the same events are read from
+   * history, or the watch ends if they are compacted.
+   */
+  events(batch: WatchBatch): boolean;
+  /**
+   * The watch has ended, since the history that it needs is compacted, or by `requiresPrevKv` or `maxEvents`. The same
+   * watch can begin again at `compactRevision`. This cannot be refused.
+   */
+  compacted(compactRevision: number): void;
+}
+
+export interface Watch {
+  /** False after `cancel`, or if compaction has ended the watch. */
+  readonly active: boolean;
+  /**
+   * For progress notifications: the revision up to which this watch has received all events. Null if it is not up to
+   * date or its first revision is in the future.
+   */
+  progress(): number | null;
+  /** Call it when the sink can accept batches again. */
+  resume(): void;
+  cancel(): void;
+}
+
+/**
+ * synced: gets new events as they are applied. waiting: up to date, but it joined during the long change that makes its next
+ * revision, and will read that from history. behind: reads history until it is up to date. blocked: its sink has refused a
+ * batch and has not resumed. ended: cancelled or compacted.
+ */
+export type WatcherStatus = 'synced' | 'waiting' | 'behind' | 'blocked' | 'ended';
+
+export class Watcher implements Watch {
+  status: WatcherStatus = 'synced';
+  /** Events for the next batch. Empty between calls of the hub. */
+  gathered: Event[] = [];
+  /** For `WatcherGroup`: its neighbours there, and its position among the watchers of the same single key. */
+  group: WatcherGroup | null = null;
+  previous: Watcher | null = null;
+  next: Watcher | null = null;
+  slot = 0;
+
+  constructor(
+    /** Replaced when a snapshot is installed. */
+    public hub: WatchHub,
+    readonly from: string,
+    /** Exclusive; null: only the key `from`. */
+    readonly to: string | null,
+    /** The next revision to receive. While synced, it is only a lower bound: the hub's `notified` may be later. */
+    public minRevision: number,
+    readonly request: WatchRequest,
+    readonly sink: WatchSink,
+  ) {}
+
+  get active(): boolean {
+    return this.status !== 'ended';
+  }
+
+  progress(): number | null {
+    const { notified } = this.hub;
+    const isUpToDate = this.status === 'synced' || this.status === 'waiting';
+    return isUpToDate && notified >= this.request.startRevision ? notified : null;
+  }
+
+  resume(): void {
+    this.hub.resume(this);
+  }
+
+  cancel(): void {
+    this.hub.cancel(this);
+  }
+}
