@@ -1,4 +1,4 @@
-import type { Action } from '@understudy/membership';
+import type { Action, CheckResult } from '@understudy/membership';
 import { type ConfChange, ConfChangeType } from '@understudy/raft-core';
 import {
   decodeConfChangeContext,
@@ -61,6 +61,23 @@ describe('carrying out an action', () => {
     expect(await executeAction(deps, PROMOTE)).toMatchObject({ outcome: 'done', detail: '', configIndex: 10 });
     expect(changes[0]?.changes).toEqual([{ type: ConfChangeType.AddNode, nodeId: 2 }]);
   });
+
+  it.each<Action>([PROMOTE, { type: 'swap', promoteId: 2, demoteId: 3, ...AT }])(
+    'drops a $type if the learner fell behind while the quorum was asked',
+    async (action) => {
+      let isBehind = false;
+      const { deps, changes } = begin({
+        barrier: async () => {
+          isBehind = true;
+        },
+      });
+      const checkPromote = (id: number): CheckResult =>
+        isBehind && id === 2 ? { ok: false, reason: 'lagging', text: '20 entries behind' } : { ok: true };
+      const result = await executeAction({ ...deps, checkPromote }, action);
+      expect(result).toMatchObject({ outcome: 'dropped', moved: true, detail: '20 entries behind' });
+      expect(changes).toEqual([]);
+    },
+  );
 
   it.each([
     ['no quorum answers', { barrier: failing('timeout', 'not-applied') }, /no quorum answers/],

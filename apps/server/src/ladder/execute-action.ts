@@ -1,10 +1,10 @@
 /**
  * Executes one planned action. The leader proposes it only if a quorum has just confirmed its leadership, if term and
- * configuration are still those of the plan, and if no operator has given a command since. All of this is checked in
- * the turn that proposes.
+ * configuration are still those of the plan, if no operator has given a command since, and if the learners to promote
+ * are still in sync. All of this is checked in the turn that proposes.
  */
 import { setTimeout } from 'node:timers/promises';
-import type { Action } from '@understudy/membership';
+import type { Action, CheckResult } from '@understudy/membership';
 import type { PeerProgress } from '@understudy/raft-node';
 import { commands, formatId } from '@understudy/state-machine';
 import type { Member } from '../member/member.js';
@@ -20,6 +20,8 @@ export interface ExecuteActionDeps {
   readonly standbys: StandbyRegistry;
   /** `LadderTable.commands` when the action was planned. */
   readonly commands: number;
+  /** Judges a learner as it is now: the log may have grown by any amount since the plan. */
+  readonly checkPromote?: (id: number) => CheckResult;
   readonly marks?: Marks;
 }
 
@@ -75,7 +77,7 @@ async function untilFollowing({ node, config }: Member, ids: readonly number[]):
   while (node.status().peers.some(isBehind) && performance.now() < untilMs) await setTimeout(heartbeatIntervalMs);
 }
 
-function whatMoved({ member, commands }: ExecuteActionDeps, action: Action): string | null {
+function whatMoved({ member, commands, checkPromote }: ExecuteActionDeps, action: Action): string | null {
   const { term, configIndex } = action;
   const { node, state } = member;
   const status = node.status();
@@ -87,7 +89,16 @@ function whatMoved({ member, commands }: ExecuteActionDeps, action: Action): str
   if (state.ladder.commands !== commands) return 'an operator has changed the policy or a drain since it was planned';
   const standby = action.type === 'activate' ? state.standbys.get(formatId(action.registrationId)) : undefined;
   if (standby?.untrusted === true && state.mvcc.auth.enabled) return 'users are on, and the standby is not trusted';
+  for (const id of promotedBy(action)) {
+    const check = checkPromote?.(id);
+    if (check?.ok === false) return check.text;
+  }
   return null;
+}
+
+function promotedBy(action: Action): readonly number[] {
+  if (action.type === 'swap') return [action.promoteId];
+  return action.type === 'promote' ? action.memberIds : [];
 }
 
 async function run(deps: ExecuteActionDeps, action: Action): Promise<number> {

@@ -4,7 +4,15 @@
  * observes its members at a fixed interval. An error in the observation or the planner is logged, and both are tried
  * again later: it must not stop the member.
  */
-import { type Action, type ClusterView, type Plan, type Policy, plan } from '@understudy/membership';
+import {
+  type Action,
+  type CheckResult,
+  type ClusterView,
+  checkPromote,
+  type Plan,
+  type Policy,
+  plan,
+} from '@understudy/membership';
 import { MAX_TIMER_MS } from '@understudy/rpc-server';
 import { type Command, commands } from '@understudy/state-machine';
 import type { Member } from '../member/member.js';
@@ -192,11 +200,13 @@ export class LadderExecutor {
 
   /** Executes the actions in their order, until one fails. */
   async #act(actions: readonly Action[], commands: number): Promise<void> {
-    const { member, standbys } = this.#deps;
+    const { member, policy, standbys } = this.#deps;
+    const check = (id: number): CheckResult => checkPromote(this.view(), id, policy.policy);
+    const deps = { member, alarms: this.#alarms, standbys, commands, checkPromote: check };
     for (const action of actions) {
       if (this.#stopped) return;
       const { term } = action;
-      const { moved, ...carried } = await executeAction({ member, alarms: this.#alarms, standbys, commands }, action);
+      const { moved, ...carried } = await executeAction(deps, action);
       this.decisions.add({ timeMs: Date.now(), term, type: action.type, text: action.text, ...carried });
       // If the size has changed, the other actions would be planned differently.
       if (carried.outcome === 'done' && action.type !== 'fix-active-size') continue;
