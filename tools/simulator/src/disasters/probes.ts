@@ -7,6 +7,7 @@ import {
   type ResponseHeader,
   type SnapshotResponse,
 } from '@understudy/protocol';
+import { formatId } from '@understudy/state-machine';
 import type { Fleet } from '../machines/fleet.js';
 import type { Machine, Peer } from '../machines/machine.js';
 import type { Random } from '../random.js';
@@ -38,8 +39,10 @@ export class Probes {
     if (members.length > 0) void this.ask(random.pick(members), random.pick(KINDS));
   }
 
-  identityOf({ clusterId, founding }: Peer): Identity {
-    return { clusterId, founders: this.idsMayRepeat ? founding.founders : {} };
+  /** As in a handshake: a founder knows its own directory before the cluster has recorded it. */
+  identityOf({ clusterId, directoryId, founding, member }: Peer): Identity {
+    if (!this.idsMayRepeat) return { clusterId, founders: {} };
+    return { clusterId, founders: { [formatId(member.id)]: directoryId, ...founding.founders } };
   }
 
   /** Null if the request has failed. */
