@@ -6,23 +6,23 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { type Disk, type Done, type LevelStoreOptions, type Store, systemDisk } from '@understudy/store';
-import { emptyFormerLog } from './former-log.js';
-import { type Scheduler, systemScheduler } from './high-water-device.js';
-import { type HighWaterFile, openHighWaterFile } from './high-water-file.js';
-import type { MemberIdentity } from './identity.js';
-import { FORMAT, raiseIdentityFile, readIdentityFile, writeIdentityFile } from './identity-file.js';
-import { STATE_KEY } from './keys.js';
-import { HIGH_WATER_FILES, OPENED_BY_NOTE } from './layout.js';
-import { type LoadDeps, type LoadedLog, type LoadOptions, loadLog } from './load.js';
-import type { LogStore } from './log-store.js';
-import { moveRecords } from './move-records.js';
-import { type OpenedRecords, openRecords } from './open-records.js';
-import { writeOpenedBy } from './opened-by.js';
-import { type LogOptions, resolveLogOptions } from './options.js';
+import { type Scheduler, systemScheduler } from './contracts/high-water-device.js';
+import type { LogStore } from './contracts/log-store.js';
+import { type LogOptions, resolveLogOptions } from './contracts/options.js';
+import { toWalError, WalError } from './contracts/wal-error.js';
+import { emptyFormerLog } from './directory/former-log.js';
+import { type HighWaterFile, openHighWaterFile } from './directory/high-water-file.js';
+import { FORMAT, raiseIdentityFile, readIdentityFile, writeIdentityFile } from './directory/identity-file.js';
+import { HIGH_WATER_FILES, OPENED_BY_NOTE } from './directory/layout.js';
+import { moveRecords } from './directory/move-records.js';
+import { type OpenedRecords, openRecords } from './directory/open-records.js';
+import { writeOpenedBy } from './directory/opened-by.js';
+import { readSystemBootId } from './directory/system-boot-id.js';
+import { type LoadDeps, type LoadedLog, type LoadOptions, loadLog } from './log/load.js';
+import { StoreLog, type StoreLogDeps, type StoreLogOptions } from './log/store-log.js';
+import type { MemberIdentity } from './records/identity.js';
+import { STATE_KEY } from './records/keys.js';
 import { MARK_BYTES } from './segments/frame.js';
-import { StoreLog, type StoreLogDeps, type StoreLogOptions } from './store-log.js';
-import { readSystemBootId } from './system-boot-id.js';
-import { toWalError, WalError } from './wal-error.js';
 
 /** The directory of a log, and callbacks. */
 export interface WalLevelDeps {

@@ -1,7 +1,7 @@
 import type { LogWrite } from '@understudy/raft-node';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { BatchPlan } from '../src/batch-plan.js';
+import { BatchPlan } from '../src/log/batch-plan.js';
 import { appendOf, entriesFrom, hardStateOf, snapshotAt, writeOf } from './memory-log.js';
 
 const terms = (plan: BatchPlan) => plan.entries.map(({ index, term }) => [index, term]);

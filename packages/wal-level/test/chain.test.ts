@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { CHAIN_START, chainAfterSnapshot, RollingChain, sameChain } from '../src/chain.js';
+import { CHAIN_START, chainAfterSnapshot, RollingChain, sameChain } from '../src/records/chain.js';
 
 const NUMBER = fc.nat(Number.MAX_SAFE_INTEGER);
 const WORD = fc.nat(0xffffffff);

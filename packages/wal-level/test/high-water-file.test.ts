@@ -3,9 +3,9 @@ import { readdir, readFile, readlink, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { completed } from '@understudy/store/testing';
 import { expect, test } from 'vitest';
-import { SLOT_BYTES } from '../src/high-water.js';
-import type { Scheduler } from '../src/high-water-device.js';
-import { highWaterPath, openHighWaterFile } from '../src/high-water-file.js';
+import type { Scheduler } from '../src/contracts/high-water-device.js';
+import { highWaterPath, openHighWaterFile } from '../src/directory/high-water-file.js';
+import { SLOT_BYTES } from '../src/records/high-water.js';
 import { temporaryDirectory } from './wal-directory.js';
 
 class ManualScheduler implements Scheduler {

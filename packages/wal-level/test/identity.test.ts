@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type IdentityCopy, judgeIdentity } from '../src/identity.js';
+import { type IdentityCopy, judgeIdentity } from '../src/records/identity.js';
 
 const MEMBER = { memberId: 5, clusterId: 7 };
 const identity = (bootCount: number, memberId = 5, directoryId = 'aa'.repeat(16)) => ({

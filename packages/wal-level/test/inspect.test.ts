@@ -1,10 +1,16 @@
 import { describe, expect, test } from 'vitest';
-import { CHAIN_START, RollingChain } from '../src/chain.js';
-import { encodeHighWater, type HighWater, type HighWaterRead, readHighWater, SLOT_BYTES } from '../src/high-water.js';
-import { LogInspector, type Verdict } from '../src/inspect.js';
-import { entryKey } from '../src/keys.js';
-import { type LogPoint, type LogState, NEW_LOG_STATE } from '../src/log-state.js';
-import { ENTRY_HEADER_BYTES, type RecordRead, writeEntry } from '../src/record.js';
+import { LogInspector, type Verdict } from '../src/checks/inspect.js';
+import { CHAIN_START, RollingChain } from '../src/records/chain.js';
+import {
+  encodeHighWater,
+  type HighWater,
+  type HighWaterRead,
+  readHighWater,
+  SLOT_BYTES,
+} from '../src/records/high-water.js';
+import { entryKey } from '../src/records/keys.js';
+import { type LogPoint, type LogState, NEW_LOG_STATE } from '../src/records/log-state.js';
+import { ENTRY_HEADER_BYTES, type RecordRead, writeEntry } from '../src/records/record.js';
 import { entryAt } from './memory-log.js';
 
 const BOOT = 'ab'.repeat(16);

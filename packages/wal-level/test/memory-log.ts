@@ -3,10 +3,10 @@ import { type Entry, EntryType, type HardState, type SnapshotMeta } from '@under
 import type { LogWrite } from '@understudy/raft-node';
 import type { Store } from '@understudy/store';
 import { type Dispatch, MemoryMedium, MemoryStore, StepQueue } from '@understudy/store/testing';
-import type { Scheduler } from '../src/high-water-device.js';
-import type { MemberIdentity } from '../src/identity.js';
+import type { Scheduler } from '../src/contracts/high-water-device.js';
+import type { LogStore } from '../src/contracts/log-store.js';
 import { type LoadedLog, type LogOptions, loadLog, resolveLogOptions, StoreLog, type WalError } from '../src/index.js';
-import type { LogStore } from '../src/log-store.js';
+import type { MemberIdentity } from '../src/records/identity.js';
 import { HighWaterMedium, MemoryHighWater, openMemorySegments, SegmentMedium } from '../src/testing/index.js';
 
 export const MEMBER: MemberIdentity = { memberId: 0x1_0000_0005, clusterId: 7 };

@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { memoryBytes } from '../src/entry-run.js';
-import { ReadCache } from '../src/read-cache.js';
-import { Tail } from '../src/tail.js';
-import { TermTable } from '../src/term-table.js';
-import { WriteQueue } from '../src/write-queue.js';
+import { WriteQueue } from '../src/log/write-queue.js';
+import { memoryBytes } from '../src/memory/entry-run.js';
+import { ReadCache } from '../src/memory/read-cache.js';
+import { Tail } from '../src/memory/tail.js';
+import { TermTable } from '../src/memory/term-table.js';
 import { entriesFrom, entryAt } from './memory-log.js';
 
 const ENTRY_BYTES = memoryBytes(entryAt(1));

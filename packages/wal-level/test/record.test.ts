@@ -1,13 +1,13 @@
 import type { EntryType } from '@understudy/raft-core';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { CHAIN_START, RollingChain } from '../src/chain.js';
-import { decodeHighWater, encodeHighWater } from '../src/high-water.js';
-import { decodeIdentity, encodeIdentity } from '../src/identity.js';
-import { entryKey, indexOfKey } from '../src/keys.js';
-import { decodeState, encodeState, type LogState } from '../src/log-state.js';
-import { ENTRY_HEADER_BYTES, type RecordRead, readEntry, writeEntry } from '../src/record.js';
-import { decodeInstall, decodeSnapshot, encodeInstall, encodeSnapshot } from '../src/snapshot-record.js';
+import { CHAIN_START, RollingChain } from '../src/records/chain.js';
+import { decodeHighWater, encodeHighWater } from '../src/records/high-water.js';
+import { decodeIdentity, encodeIdentity } from '../src/records/identity.js';
+import { entryKey, indexOfKey } from '../src/records/keys.js';
+import { decodeState, encodeState, type LogState } from '../src/records/log-state.js';
+import { ENTRY_HEADER_BYTES, type RecordRead, readEntry, writeEntry } from '../src/records/record.js';
+import { decodeInstall, decodeSnapshot, encodeInstall, encodeSnapshot } from '../src/records/snapshot-record.js';
 import { entryAt, snapshotAt } from './memory-log.js';
 
 const NUMBER = fc.nat(Number.MAX_SAFE_INTEGER);

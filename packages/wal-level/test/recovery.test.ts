@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { completed } from '@understudy/store/testing';
 import { describe, expect, test } from 'vitest';
 import type { WalLevel } from '../src/index.js';
-import { STATE_KEY } from '../src/keys.js';
+import { STATE_KEY } from '../src/records/keys.js';
 import { closedLog, cutLog, filesOf } from './closed-log.js';
 import { appendOf, hardStateOf, MemoryDisk, MemoryProcess, writeOf } from './memory-log.js';
 import { append, close, imageOf, openLog, readWholeLog, temporaryDirectory } from './wal-directory.js';

@@ -1,10 +1,10 @@
 import type { Entry } from '@understudy/raft-core';
 import { StoreError } from '@understudy/store';
 import { describe, expect, test } from 'vitest';
-import { CHAIN_START, RollingChain } from '../src/chain.js';
-import { decodeHighWater, SLOT_BYTES } from '../src/high-water.js';
-import { entryKey } from '../src/keys.js';
-import { ENTRY_HEADER_BYTES, writeEntry } from '../src/record.js';
+import { CHAIN_START, RollingChain } from '../src/records/chain.js';
+import { decodeHighWater, SLOT_BYTES } from '../src/records/high-water.js';
+import { entryKey } from '../src/records/keys.js';
+import { ENTRY_HEADER_BYTES, writeEntry } from '../src/records/record.js';
 import {
   appendOf,
   entriesFrom,

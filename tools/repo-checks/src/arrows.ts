@@ -45,7 +45,10 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
     testImports: ['store', 'testbed', 'transport-ws', 'wal-level'],
     folders: ['contracts', 'wire', 'requests', 'log', 'learners', 'snapshots', 'file-state-machine', 'node', 'testing'],
   },
-  'packages/wal-level': { imports: ['raft-core', 'raft-node', 'store'] },
+  'packages/wal-level': {
+    imports: ['raft-core', 'raft-node', 'store'],
+    folders: ['records', 'contracts', 'checks', 'memory', 'log', 'segments', 'directory', 'testing'],
+  },
   'packages/transport-ws': { imports: ['raft-core', 'raft-node'], testImports: ['testbed'] },
   'packages/mvcc': {
     imports: ['store'],

@@ -3,7 +3,7 @@
  * other. Entries that are deleted meanwhile are left out.
  */
 import type { StoreCursor, StoreRecord } from '@understudy/store';
-import { entryKey } from '../keys.js';
+import { entryKey } from '../records/keys.js';
 import type { EntryPosition, EntryPositions } from './entry-positions.js';
 import type { SegmentDevice } from './segment-device.js';
 

@@ -7,8 +7,8 @@
  * have checksums of their own, so those of the others are not checked when a log is opened.
  */
 import { crc32c, type StoreWrite } from '@understudy/store';
-import { NOT_A_NUMBER, readNumber, readU32, writeNumber, writeU32 } from '../fields.js';
-import { ENTRY_KEY_BYTES, writeEntryKey } from '../keys.js';
+import { NOT_A_NUMBER, readNumber, readU32, writeNumber, writeU32 } from '../records/fields.js';
+import { ENTRY_KEY_BYTES, writeEntryKey } from '../records/keys.js';
 
 /** The length of the mark that all frames of a log begin with. */
 export const MARK_BYTES = 8;

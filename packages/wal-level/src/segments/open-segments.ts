@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import type { Disk, Store } from '@understudy/store';
-import { done } from '../done.js';
+import { done } from '../contracts/done.js';
 import { DiskSegments, readSegmentName, type SegmentName, segmentFile } from './disk-segments.js';
 import { type ScannedSegments, SegmentScan, type WrittenFrame } from './segment-scan.js';
 import { SegmentStore } from './segment-store.js';

@@ -2,8 +2,8 @@
  * Where the newest version of each record is: of entries the position, of the few other records the value itself. It
  * has exactly what the frames on the disk have.
  */
-import { readEntryKey } from '../keys.js';
-import { smallBytes } from '../small-bytes.js';
+import { readEntryKey } from '../records/keys.js';
+import { smallBytes } from '../records/small-bytes.js';
 import { EntryPositions } from './entry-positions.js';
 import { applyFrame, type Frame, type FrameTarget } from './frame.js';
 

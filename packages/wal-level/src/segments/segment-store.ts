@@ -4,8 +4,8 @@
  */
 import assert from 'node:assert/strict';
 import { type Done, type StoreCursor, StoreError, type StoreRange, type StoreWrite } from '@understudy/store';
-import { indexOfKey } from '../keys.js';
-import type { LogStore } from '../log-store.js';
+import type { LogStore } from '../contracts/log-store.js';
+import { indexOfKey } from '../records/keys.js';
 import { EntryCursor } from './entry-cursor.js';
 import { type Frame, type FrameWrite, frameBytes, writeFrame } from './frame.js';
 import type { RecordTable } from './record-table.js';

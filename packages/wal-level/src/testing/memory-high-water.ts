@@ -4,8 +4,8 @@
  */
 import type { Done } from '@understudy/store';
 import { type Dispatch, runNow } from '@understudy/store/testing';
-import { type HighWaterSlot, newHighWaterFile, SLOT_BYTES } from '../high-water.js';
-import type { HighWaterDevice } from '../high-water-device.js';
+import type { HighWaterDevice } from '../contracts/high-water-device.js';
+import { type HighWaterSlot, newHighWaterFile, SLOT_BYTES } from '../records/high-water.js';
 
 /** What remains after the process has ended. */
 export class HighWaterMedium {

@@ -4,7 +4,7 @@
  */
 import type { Done } from '@understudy/store';
 import { type Dispatch, runNow } from '@understudy/store/testing';
-import type { LogStore } from '../log-store.js';
+import type { LogStore } from '../contracts/log-store.js';
 import type { ReadDone, SegmentDevice } from '../segments/segment-device.js';
 import { SegmentScan } from '../segments/segment-scan.js';
 import { SegmentStore } from '../segments/segment-store.js';

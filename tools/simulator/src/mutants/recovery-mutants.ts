@@ -43,7 +43,7 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
     mistake: 'a log that lost entries is an ordinary one again after its first write',
     edits: [
       {
-        file: `${WAL}/batch-encoder.ts`,
+        file: `${WAL}/log/batch-encoder.ts`,
         find: 'recovery: plan.recovery === undefined ? state.recovery : plan.recovery,',
         replace: 'recovery: plan.recovery ?? null,',
       },
@@ -54,12 +54,12 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
     mistake: 'a log that lost entries takes the term and the vote that it finds for the last ones',
     edits: [
       {
-        file: `${WAL}/recovery.ts`,
+        file: `${WAL}/checks/recovery.ts`,
         find: 'const voteProven = promise !== null && earlier?.voteProven !== false && acknowledged?.voteLost !== true;',
         replace: 'const voteProven = true;',
       },
       {
-        file: `${WAL}/recovery.ts`,
+        file: `${WAL}/checks/recovery.ts`,
         find: 'const { term, vote } = promise ?? highestPromise(state.hardState, acknowledged);',
         replace: 'const { term, vote } = found?.hardState ?? promise ?? highestPromise(state.hardState, acknowledged);',
       },

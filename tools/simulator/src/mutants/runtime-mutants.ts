@@ -160,7 +160,7 @@ export const RUNTIME_MUTANTS: readonly Mutant[] = [
     mistake: 'the log acknowledges a batch before it is on the disk',
     edits: [
       {
-        file: `${WAL}/store-log.ts`,
+        file: `${WAL}/log/store-log.ts`,
         find: 'this.#store.batch(batch.writes, { sync: true }, (error) => {',
         replace: `for (const { done } of this.#inFlight ?? []) done(null);
     this.#inFlight = [];
@@ -173,7 +173,7 @@ export const RUNTIME_MUTANTS: readonly Mutant[] = [
     mistake: 'a write with only a term and a vote rides with the next one',
     edits: [
       {
-        file: `${WAL}/store-log.ts`,
+        file: `${WAL}/log/store-log.ts`,
         find: 'const needsSync = write.mustSync || binding || first !== undefined || snapshot !== null;',
         replace: 'const needsSync = (binding && first !== undefined) || first !== undefined || snapshot !== null;',
       },
@@ -184,7 +184,7 @@ export const RUNTIME_MUTANTS: readonly Mutant[] = [
     mistake: 'entries that were replaced by fewer ones stay in the log',
     edits: [
       {
-        file: `${WAL}/batch-encoder.ts`,
+        file: `${WAL}/log/batch-encoder.ts`,
         find: 'for (let index = last.index + 1; index <= state.last.index; index++) {',
         replace: 'for (let index = state.last.index + 1; index <= state.last.index; index++) {',
       },
@@ -195,7 +195,7 @@ export const RUNTIME_MUTANTS: readonly Mutant[] = [
     mistake: 'a log with a damaged record is cut off before it and used',
     edits: [
       {
-        file: `${WAL}/inspect.ts`,
+        file: `${WAL}/checks/inspect.ts`,
         find: 'if (!neverAcknowledged || last === null) {',
         replace:
           "const cut = this.#intact;\n    if (cut.index > 0) {\n      const { hardState } = this.#state;\n      const commit = Math.min(hardState.commit, cut.index);\n      const droppedThrough = Math.max(this.#highestIndex, this.#state.last.index);\n      return { kind: 'torn-tail-dropped', state: { ...this.#state, last: cut, hardState: { ...hardState, commit } }, droppedThrough };\n    }\n    if (!neverAcknowledged || last === null) {",
@@ -207,7 +207,7 @@ export const RUNTIME_MUTANTS: readonly Mutant[] = [
     mistake: 'a failed sync is taken for a success',
     edits: [
       {
-        file: `${WAL}/store-log.ts`,
+        file: `${WAL}/log/store-log.ts`,
         find: '      if (error !== null) this.#fail(error);\n      else if (this.#failure === null) this.#writeHighWater(plan, batch);',
         replace: '      if (error === null || this.#failure === null) this.#writeHighWater(plan, batch);',
       },

@@ -1,6 +1,6 @@
 /** The device of the high-water record, and the clock of the log. A simulator replaces both. */
 import type { Done } from '@understudy/store';
-import type { HighWaterSlot } from './high-water.js';
+import type { HighWaterSlot } from '../records/high-water.js';
 
 export interface HighWaterDevice {
   /** The content at the opening; null if there was none. */

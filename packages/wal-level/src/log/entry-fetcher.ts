@@ -1,11 +1,11 @@
 /** Loads entries that are no longer in memory, for a reader that lags. */
 import type { Done } from '@understudy/store';
+import type { Scheduler } from '../contracts/high-water-device.js';
+import type { LogCounts } from '../contracts/log-statistics.js';
+import type { LogStore } from '../contracts/log-store.js';
+import { damagedError, toWalError } from '../contracts/wal-error.js';
 import { type ReadOutcome, readEntries } from './entry-reader.js';
-import type { Scheduler } from './high-water-device.js';
 import type { LogIndex } from './log-index.js';
-import type { LogCounts } from './log-statistics.js';
-import type { LogStore } from './log-store.js';
-import { damagedError, toWalError } from './wal-error.js';
 
 export interface EntryFetcherDeps {
   readonly store: LogStore;

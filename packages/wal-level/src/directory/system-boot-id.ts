@@ -1,6 +1,6 @@
 /** The id of the operating system's present boot. Unsynced writes survive the end of a process, but not a reboot. */
 import { systemDisk } from '@understudy/store';
-import { UNKNOWN_BOOT_ID } from './high-water.js';
+import { UNKNOWN_BOOT_ID } from '../records/high-water.js';
 
 /** 32 hex digits; all zero if the system has none, which never equals an earlier boot. */
 export async function readSystemBootId(disk = systemDisk): Promise<string> {

@@ -5,14 +5,14 @@
 import type { Entry, SnapshotMeta } from '@understudy/raft-core';
 import type { InstallIntent } from '@understudy/raft-node';
 import type { StoreCursor, StoreRecord } from '@understudy/store';
-import type { Damage, DamagePlace } from './damage.js';
-import type { HighWaterRead } from './high-water.js';
+import type { LogStore } from '../contracts/log-store.js';
+import type { Damage, DamagePlace } from '../records/damage.js';
+import type { HighWaterRead } from '../records/high-water.js';
+import { ENTRIES_END, entryKey, INSTALL_KEY, indexOfKey, SNAPSHOT_KEY, STATE_KEY } from '../records/keys.js';
+import { decodeState, type LogPoint } from '../records/log-state.js';
+import type { RecordRead } from '../records/record.js';
+import { decodeInstall, decodeSnapshot } from '../records/snapshot-record.js';
 import { type LogEvidence, LogInspector, type Verdict } from './inspect.js';
-import { ENTRIES_END, entryKey, INSTALL_KEY, indexOfKey, SNAPSHOT_KEY, STATE_KEY } from './keys.js';
-import { decodeState, type LogPoint } from './log-state.js';
-import type { LogStore } from './log-store.js';
-import type { RecordRead } from './record.js';
-import { decodeInstall, decodeSnapshot } from './snapshot-record.js';
 
 const SCAN_STEP_RECORDS = 512;
 

@@ -3,12 +3,12 @@
  * and the writes are views of it: the store copies them before its `batch` returns.
  */
 import type { StoreWrite } from '@understudy/store';
+import { CHAIN_START, chainAfterSnapshot, RollingChain } from '../records/chain.js';
+import { ENTRY_KEY_BYTES, entryKey, INSTALL_KEY, SNAPSHOT_KEY, STATE_KEY, writeEntryKey } from '../records/keys.js';
+import { encodeState, type LogPoint, type LogState } from '../records/log-state.js';
+import { ENTRY_HEADER_BYTES, writeEntry } from '../records/record.js';
+import { encodeInstall, encodeSnapshot } from '../records/snapshot-record.js';
 import type { BatchPlan } from './batch-plan.js';
-import { CHAIN_START, chainAfterSnapshot, RollingChain } from './chain.js';
-import { ENTRY_KEY_BYTES, entryKey, INSTALL_KEY, SNAPSHOT_KEY, STATE_KEY, writeEntryKey } from './keys.js';
-import { encodeState, type LogPoint, type LogState } from './log-state.js';
-import { ENTRY_HEADER_BYTES, writeEntry } from './record.js';
-import { encodeInstall, encodeSnapshot } from './snapshot-record.js';
 
 /** Memory for larger batches is not kept. */
 const MAX_KEPT_BYTES = 1024 * 1024;

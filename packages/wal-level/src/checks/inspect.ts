@@ -7,12 +7,12 @@
  * record is exact, the batch is the one after it, and the log is complete up to what was acknowledged.
  */
 import type { Entry } from '@understudy/raft-core';
-import { RollingChain, sameChain } from './chain.js';
-import type { Damage, DamageKind } from './damage.js';
-import { type HighWater, type HighWaterRead, isExact } from './high-water.js';
-import { indexOfKey } from './keys.js';
-import { type LogPoint, type LogState, NEW_LOG_STATE } from './log-state.js';
-import { type EntryRead, type RecordRead, readEntry } from './record.js';
+import { RollingChain, sameChain } from '../records/chain.js';
+import type { Damage, DamageKind } from '../records/damage.js';
+import { type HighWater, type HighWaterRead, isExact } from '../records/high-water.js';
+import { indexOfKey } from '../records/keys.js';
+import { type LogPoint, type LogState, NEW_LOG_STATE } from '../records/log-state.js';
+import { type EntryRead, type RecordRead, readEntry } from '../records/record.js';
 
 export interface LogEvidence {
   /** Null if there is no state record. */

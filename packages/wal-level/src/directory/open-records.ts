@@ -4,14 +4,14 @@
  */
 import { join } from 'node:path';
 import { type Disk, type LevelStoreOptions, type Store, StoreError } from '@understudy/store';
-import type { Damage } from './damage.js';
+import type { LogStore } from '../contracts/log-store.js';
+import { toWalError, WalError } from '../contracts/wal-error.js';
+import type { Damage } from '../records/damage.js';
+import type { IdentityCopy } from '../records/identity.js';
+import { listSegments, openSegments } from '../segments/open-segments.js';
 import { isFormerLog, segmentsInstead } from './former-log.js';
-import type { IdentityCopy } from './identity.js';
 import { IDENTITY_FILE, OPENED_BY_NOTE, SEGMENTS_DIRECTORY, STORE_DIRECTORY } from './layout.js';
-import type { LogStore } from './log-store.js';
 import { describeHolder } from './opened-by.js';
-import { listSegments, openSegments } from './segments/open-segments.js';
-import { toWalError, WalError } from './wal-error.js';
 
 /** Entries are read back rarely and in long runs, so a block cache does not help. */
 const LEVEL_CACHE_BYTES = 1024 * 1024;

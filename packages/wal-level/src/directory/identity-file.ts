@@ -5,9 +5,9 @@
  */
 import { join } from 'node:path';
 import type { Disk } from '@understudy/store';
-import { type DirectoryIdentity, decodeIdentity, encodeIdentity, type IdentityCopy } from './identity.js';
+import { WalError } from '../contracts/wal-error.js';
+import { type DirectoryIdentity, decodeIdentity, encodeIdentity, type IdentityCopy } from '../records/identity.js';
 import { IDENTITY_FILE } from './layout.js';
-import { WalError } from './wal-error.js';
 
 export const FORMAT = 3;
 const NAME = `format-${FORMAT}`;

@@ -3,8 +3,8 @@
  * without syncs. If a crash brings some back, the next start finds and deletes them.
  */
 
-import { entryKey } from './keys.js';
-import type { LogStore } from './log-store.js';
+import type { LogStore } from '../contracts/log-store.js';
+import { entryKey } from '../records/keys.js';
 
 export class Reclaimer {
   readonly #store: LogStore;

@@ -1,7 +1,7 @@
 /** The kinds of failures of a log, a closed set. */
 import { StoreError } from '@understudy/store';
-import { type Damage, describeDamage } from './damage.js';
-import type { IdentityRefusal } from './identity.js';
+import { type Damage, describeDamage } from '../records/damage.js';
+import type { IdentityRefusal } from '../records/identity.js';
 
 export type WalErrorCode =
   | IdentityRefusal

@@ -5,10 +5,18 @@
 import type { SnapshotMeta } from '@understudy/raft-core';
 import type { InstallIntent, RaftLog } from '@understudy/raft-node';
 import type { StoreWrite } from '@understudy/store';
-import { type Damage, describeDamage, withLogFault } from './damage.js';
-import { EntrySizes } from './entry-sizes.js';
-import { encodeHighWater, type HighWaterRead, type HighWaterSlot, readHighWater } from './high-water.js';
-import type { HighWaterDevice } from './high-water-device.js';
+import type { Verdict } from '../checks/inspect.js';
+import { planRecovery } from '../checks/recovery.js';
+import { type Leftovers, type LogScan, readRecord, scanLog } from '../checks/scan.js';
+import type { HighWaterDevice } from '../contracts/high-water-device.js';
+import type { LogStore } from '../contracts/log-store.js';
+import type { ResolvedLogOptions } from '../contracts/options.js';
+import { damagedError, toWalError, WalError } from '../contracts/wal-error.js';
+import { EntrySizes } from '../memory/entry-sizes.js';
+import { Tail } from '../memory/tail.js';
+import { TermTable } from '../memory/term-table.js';
+import { type Damage, describeDamage, withLogFault } from '../records/damage.js';
+import { encodeHighWater, type HighWaterRead, type HighWaterSlot, readHighWater } from '../records/high-water.js';
 import {
   type DirectoryIdentity,
   decodeIdentity,
@@ -16,17 +24,9 @@ import {
   type IdentityCopy,
   judgeIdentity,
   type MemberIdentity,
-} from './identity.js';
-import type { Verdict } from './inspect.js';
-import { ENTRIES_END, entryKey, IDENTITY_KEY, INSTALL_KEY, SNAPSHOT_KEY, STATE_KEY } from './keys.js';
-import { encodeState, type LogState, NEW_LOG_STATE } from './log-state.js';
-import type { LogStore } from './log-store.js';
-import type { ResolvedLogOptions } from './options.js';
-import { planRecovery } from './recovery.js';
-import { type Leftovers, type LogScan, readRecord, scanLog } from './scan.js';
-import { Tail } from './tail.js';
-import { TermTable } from './term-table.js';
-import { damagedError, toWalError, WalError } from './wal-error.js';
+} from '../records/identity.js';
+import { ENTRIES_END, entryKey, IDENTITY_KEY, INSTALL_KEY, SNAPSHOT_KEY, STATE_KEY } from '../records/keys.js';
+import { encodeState, type LogState, NEW_LOG_STATE } from '../records/log-state.js';
 
 export interface LoadDeps {
   readonly store: LogStore;

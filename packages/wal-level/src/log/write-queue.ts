@@ -1,8 +1,8 @@
 /** Writes that wait for the disk, in order, and the rule for how many of them become one batch. */
 import type { InstallIntent, LogWrite } from '@understudy/raft-node';
 import type { Done } from '@understudy/store';
+import type { StoredRecovery } from '../records/log-state.js';
 import type { BatchPlan } from './batch-plan.js';
-import type { StoredRecovery } from './log-state.js';
 
 export type QueuedWork =
   | { readonly kind: 'write'; readonly write: LogWrite }

@@ -6,9 +6,9 @@
  * its slots are intact, either the state record is equally new, or the high-water record is newer and has them itself.
  */
 import type { HardState } from '@understudy/raft-core';
-import type { HighWater, HighWaterRead } from './high-water.js';
+import type { HighWater, HighWaterRead } from '../records/high-water.js';
+import { type LogPoint, type LogState, NEW_LOG_STATE, type StoredRecovery } from '../records/log-state.js';
 import type { LogEvidence } from './inspect.js';
-import { type LogPoint, type LogState, NEW_LOG_STATE, type StoredRecovery } from './log-state.js';
 
 /** The state of the log after truncation behind `intact`, with the batch counter of the damaged log. */
 export function planRecovery(evidence: Pick<LogEvidence, 'state' | 'highWater'>, intact: LogPoint): LogState {

@@ -16,24 +16,24 @@ import {
   StoreError,
   systemDisk,
 } from '@understudy/store';
-import { type Damage, withLogFault } from './damage.js';
-import { done } from './done.js';
+import { planRecovery } from '../checks/recovery.js';
+import { type LogScan, readRecord, scanLog } from '../checks/scan.js';
+import { done } from '../contracts/done.js';
+import { systemScheduler } from '../contracts/high-water-device.js';
+import type { LogStore } from '../contracts/log-store.js';
+import { toWalError, WalError } from '../contracts/wal-error.js';
+import { type Damage, withLogFault } from '../records/damage.js';
+import { type HighWater, type HighWaterRead, readHighWater } from '../records/high-water.js';
+import { type DirectoryIdentity, decodeIdentity, type IdentityCopy, judgeIdentity } from '../records/identity.js';
+import { IDENTITY_KEY } from '../records/keys.js';
+import { type LogState, NEW_LOG_STATE, type StoredRecovery } from '../records/log-state.js';
+import { listSegments, readSegments } from '../segments/open-segments.js';
 import { isFormerLog, segmentsInstead } from './former-log.js';
-import { type HighWater, type HighWaterRead, readHighWater } from './high-water.js';
-import { systemScheduler } from './high-water-device.js';
 import { readHighWaterFiles } from './high-water-file.js';
-import { type DirectoryIdentity, decodeIdentity, type IdentityCopy, judgeIdentity } from './identity.js';
 import { readIdentityFile } from './identity-file.js';
-import { IDENTITY_KEY } from './keys.js';
 import { HIGH_WATER_FILES, OPENED_BY_NOTE, SEGMENTS_DIRECTORY, STORE_DIRECTORY } from './layout.js';
-import { type LogState, NEW_LOG_STATE, type StoredRecovery } from './log-state.js';
-import type { LogStore } from './log-store.js';
 import { describeHolder } from './opened-by.js';
-import { planRecovery } from './recovery.js';
-import { type LogScan, readRecord, scanLog } from './scan.js';
-import { listSegments, readSegments } from './segments/open-segments.js';
 import { readSystemBootId } from './system-boot-id.js';
-import { toWalError, WalError } from './wal-error.js';
 
 /** The result of `inspectLog`. */
 export interface LogReport {

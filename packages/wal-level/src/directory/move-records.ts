@@ -5,13 +5,13 @@
  */
 import { join } from 'node:path';
 import type { Disk, Store, StoreRange, StoreWrite } from '@understudy/store';
-import { done } from './done.js';
+import { done } from '../contracts/done.js';
+import type { LogStore } from '../contracts/log-store.js';
+import { toWalError } from '../contracts/wal-error.js';
+import { ENTRIES_END, entryKey, IDENTITY_KEY, INSTALL_KEY, SNAPSHOT_KEY, STATE_KEY } from '../records/keys.js';
+import { openSegments } from '../segments/open-segments.js';
 import { emptyFormerLog } from './former-log.js';
-import { ENTRIES_END, entryKey, IDENTITY_KEY, INSTALL_KEY, SNAPSHOT_KEY, STATE_KEY } from './keys.js';
 import { SEGMENTS_DIRECTORY } from './layout.js';
-import type { LogStore } from './log-store.js';
-import { openSegments } from './segments/open-segments.js';
-import { toWalError } from './wal-error.js';
 
 const STEP_RECORDS = 512;
 

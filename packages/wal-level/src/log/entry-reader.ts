@@ -1,12 +1,12 @@
 /** Reads older entries from the store, and checks each record and its link to the previous one. */
 import { type Entry, entrySize } from '@understudy/raft-core';
 import type { StoreCursor } from '@understudy/store';
-import { RollingChain } from './chain.js';
-import type { Damage } from './damage.js';
-import { entryKey, indexOfKey } from './keys.js';
-import type { LogPoint } from './log-state.js';
-import type { LogStore } from './log-store.js';
-import { readEntry } from './record.js';
+import type { LogStore } from '../contracts/log-store.js';
+import { RollingChain } from '../records/chain.js';
+import type { Damage } from '../records/damage.js';
+import { entryKey, indexOfKey } from '../records/keys.js';
+import type { LogPoint } from '../records/log-state.js';
+import { readEntry } from '../records/record.js';
 
 const STEP_RECORDS = 256;
 

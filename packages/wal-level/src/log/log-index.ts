@@ -3,12 +3,12 @@
  * the writer updates it after each batch.
  */
 import type { Entry, LogReadFailure } from '@understudy/raft-core';
+import type { ResolvedLogOptions } from '../contracts/options.js';
+import { ReadCache } from '../memory/read-cache.js';
+import type { Tail } from '../memory/tail.js';
+import type { TermTable } from '../memory/term-table.js';
+import type { LogState } from '../records/log-state.js';
 import type { BatchPlan } from './batch-plan.js';
-import type { LogState } from './log-state.js';
-import type { ResolvedLogOptions } from './options.js';
-import { ReadCache } from './read-cache.js';
-import type { Tail } from './tail.js';
-import type { TermTable } from './term-table.js';
 
 export class LogIndex {
   readonly cache: ReadCache;

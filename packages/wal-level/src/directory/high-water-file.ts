@@ -4,8 +4,8 @@
  * The sync follows later, or with each write.
  */
 import { type Disk, type Done, type OpenFile, systemDisk } from '@understudy/store';
-import { type HighWaterSlot, newHighWaterFile, SLOT_BYTES } from './high-water.js';
-import type { HighWaterDevice, Scheduler } from './high-water-device.js';
+import type { HighWaterDevice, Scheduler } from '../contracts/high-water-device.js';
+import { type HighWaterSlot, newHighWaterFile, SLOT_BYTES } from '../records/high-water.js';
 
 const SLOTS = [0, 1] as const;
 

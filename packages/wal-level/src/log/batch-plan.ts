@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import type { Entry, HardState, SnapshotMeta } from '@understudy/raft-core';
 import type { InstallIntent, LogWrite } from '@understudy/raft-node';
-import type { StoredRecovery } from './log-state.js';
+import type { StoredRecovery } from '../records/log-state.js';
 
 export type InstallChange =
   | { readonly kind: 'none' }

@@ -4,12 +4,12 @@
  * believed instead of the segments.
  */
 import type { Store } from '@understudy/store';
-import { done } from './done.js';
-import { encodeIdentity } from './identity.js';
-import { IDENTITY_KEY, STATE_KEY } from './keys.js';
-import { decodeState, encodeState, type LogState } from './log-state.js';
-import type { LogStore } from './log-store.js';
-import { readRecord } from './scan.js';
+import { readRecord } from '../checks/scan.js';
+import { done } from '../contracts/done.js';
+import type { LogStore } from '../contracts/log-store.js';
+import { encodeIdentity } from '../records/identity.js';
+import { IDENTITY_KEY, STATE_KEY } from '../records/keys.js';
+import { decodeState, encodeState, type LogState } from '../records/log-state.js';
 
 /** The only record of a LevelDB beside segments: the identity of no member. The release of format 1 stops at it. */
 const NOBODY = encodeIdentity({
