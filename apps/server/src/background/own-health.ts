@@ -22,7 +22,6 @@ export class OwnHealth {
   readonly #member: Member;
   readonly #storage: Storage;
   readonly #watch: DiskWatch;
-  readonly #endLooks: () => void;
   #finding: DiskFinding | null = null;
   #foundAtMs = 0;
   #handOverAtMs = 0;
@@ -30,7 +29,7 @@ export class OwnHealth {
   constructor(member: Member, storage: Storage, disk: Disk) {
     this.#member = member;
     this.#storage = storage;
-    const { dataDir, electionTimeoutMs } = member.config;
+    const { dataDir, electionTimeoutMs, heartbeatIntervalMs } = member.config;
     const folders = dataDirectoryOf(dataDir);
     const log: Writer = {
       isWriting: () => storage.log.appendAgeMs() > 0,
@@ -43,13 +42,14 @@ export class OwnHealth {
       probe: new DiskProbe(disk, folders.state),
     };
     this.#watch = new DiskWatch(log, state, stallLimitMs(electionTimeoutMs));
-    this.#endLooks = repeatWithTime(member, LOOK_INTERVAL_MS, (elapsedMs) => this.#look(elapsedMs));
+    // Always on the node's ticks, so the checks last exactly as long as the member answers heartbeats.
+    repeatWithTime(member, Math.max(LOOK_INTERVAL_MS, heartbeatIntervalMs), (elapsedMs) => this.#look(elapsedMs));
     if (this.#isVoteLost) member.logger.error(`this member ${describeFault('vote-lost')}; the leader replaces it`);
     this.#look(0);
   }
 
+  /** Ends the probes only: a member that stops waits for its last writes, and these may hang too. */
   stop(): void {
-    this.#endLooks();
     this.#watch.stop();
   }
 
