@@ -1,3 +1,4 @@
+export { borrowLevel, type LevelDatabase } from './borrowed-level.js';
 export { compareBytes } from './compare-bytes.js';
 export { crc32c } from './crc32c.js';
 export type { Disk, LogFile, OpenFile } from './disk.js';

@@ -1,5 +1,5 @@
 /**
- * The ordered store beneath the state, and beneath logs of earlier versions. It maps bytes to bytes, with keys in byte order. It uses callbacks
+ * The ordered store beneath the state and the log. It maps bytes to bytes, with keys in byte order. It uses callbacks
  * instead of promises, so that a simulated backend can run it on virtual time. LevelDB does not detect every kind of
  * damage: the code that stores records has to check them.
  *
