@@ -55,6 +55,7 @@ const command = new Command('bench')
   .option('--growth-keys <counts>', 'growth: keys that are stored', counts, [1e3, 1e4, 1e5, 1e6, 1e7])
   .option('--growth-voters <counts>', 'growth: voters', counts, [1, 3, 5, 7])
   .option('--growth-watchers <counts>', 'growth: watchers of one key', counts, [1, 100, 10_000])
+  .addOption(new Option('--wal-engine <engine>', 'of the logs of our members').choices(['segments', 'level']))
   .option('--save', 'write the ratios to tools/bench/figures.json, and their chart to docs/benchmarks.svg')
   .option('--no-etcd', 'measure only our own clusters');
 
@@ -79,10 +80,13 @@ const options = command.parse().opts<{
   growthKeys: readonly number[];
   growthVoters: readonly number[];
   growthWatchers: readonly number[];
+  walEngine?: string;
   save?: true;
   etcd: boolean;
 }>();
 
+// Every member inherits it, whichever scenario starts it, and etcd ignores it.
+if (options.walEngine !== undefined) process.env['UNDERSTUDY_WAL_ENGINE'] = options.walEngine;
 const version = options.etcd ? etcdVersion() : null;
 const etcd = version !== null;
 const machine = `${machineFacts()} · ${etcd ? `etcd ${version}` : 'without etcd'}`;
@@ -90,6 +94,7 @@ const { runs, valueBytes } = options;
 const comparison = new Comparison();
 print(machine);
 print(`${valueBytes}-byte values, distinct keys; CPU in µs per put; servers leader first`);
+if (options.walEngine !== undefined) print(`--wal-engine=${options.walEngine}`);
 
 const RUN: Readonly<Record<Scenario, () => Promise<void>>> = {
   puts: () => benchPuts(comparison, { runs, puts: options.puts, valueBytes, etcd }),
