@@ -413,6 +413,10 @@ importers:
       '@understudy/store':
         specifier: workspace:*
         version: link:../store
+    devDependencies:
+      level:
+        specifier: 'catalog:'
+        version: 10.0.0
 
   tools/bench:
     dependencies:

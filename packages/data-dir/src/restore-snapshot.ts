@@ -129,7 +129,7 @@ function flagsOf({
 }
 
 async function beginLog(directory: string, { memberId, clusterId, meta }: Identity, hash: string): Promise<void> {
-  const log = await WalLevel.open({ directory }, { identity: { memberId, clusterId } });
+  const log = await WalLevel.open({ directory }, { identity: { memberId, clusterId }, engine: 'segments' });
   try {
     await durable((done) => log.beginInstall({ ...meta, hash }, done));
     const hardState = { term: meta.term, vote: 0, commit: meta.index };

@@ -1,4 +1,5 @@
 export type { HighWaterDevice, Scheduler } from './contracts/high-water-device.js';
+export type { WalEngine } from './contracts/log-home.js';
 export type { LogStatistics } from './contracts/log-statistics.js';
 export type { LogStore } from './contracts/log-store.js';
 export { type LogOptions, type ResolvedLogOptions, resolveLogOptions } from './contracts/options.js';
@@ -6,7 +7,8 @@ export { WalError, type WalErrorCode } from './contracts/wal-error.js';
 export { type InspectLogOptions, inspectLog, type LoggedEntry, type LogReport } from './directory/offline.js';
 export { type LoadDeps, type LoadedLog, type LoadOptions, loadLog } from './log/load.js';
 export { StoreLog, type StoreLogDeps, type StoreLogOptions } from './log/store-log.js';
+export type { WalDatabaseDeps, WalLevelDeps, WalLevelOptions } from './open-arguments.js';
 export type { Damage, DamageKind, DamagePlace } from './records/damage.js';
 export type { HighWaterSlot } from './records/high-water.js';
 export type { DirectoryIdentity, MemberIdentity } from './records/identity.js';
-export { WalLevel, type WalLevelDeps, type WalLevelOptions } from './wal-level.js';
+export { WalLevel } from './wal-level.js';

@@ -2,15 +2,15 @@
 import { cp, readdir, readFile, rm, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import type { WalError } from '../src/index.js';
+import type { WalEngine, WalError } from '../src/index.js';
 import { entriesFrom, hardStateOf, writeOf } from './memory-log.js';
-import { append, close, compact, openFormerLog, openLog, readWholeLog, temporaryDirectory } from './wal-directory.js';
+import { append, close, compact, openLog, readWholeLog, temporaryDirectory } from './wal-directory.js';
 
-/** A closed log of several boots; a former one is in LevelDB, with entries in its tables and in its own log. */
-export async function closedLog(kind: 'present' | 'former' = 'present'): Promise<string> {
+/** A closed log of several boots; in LevelDB, it has entries in tables and in LevelDB's own log. */
+export async function closedLog(engine: WalEngine): Promise<string> {
   const directory = await temporaryDirectory();
   for (let boot = 0; boot < 3; boot++) {
-    const log = await (kind === 'present' ? openLog(directory) : openFormerLog(directory));
+    const log = await openLog(directory, { engine });
     for (let i = 0; i < 10; i++) {
       const first = log.lastIndex() + 1;
       await append(log, writeOf({ entries: entriesFrom(first, 4, 1, 60), hardState: hardStateOf(1, 5, first) }));
@@ -45,11 +45,8 @@ export async function filesOf(directory: string): Promise<string[]> {
 }
 
 /** Opens a copy of the log for each of `probes` flips in each file; gives how often each error code came of it. */
-export async function flipBits(
-  probes: number,
-  kind: 'present' | 'former' = 'present',
-): Promise<ReadonlyMap<string, number>> {
-  const directory = await closedLog(kind);
+export async function flipBits(probes: number, engine: WalEngine): Promise<ReadonlyMap<string, number>> {
+  const directory = await closedLog(engine);
   const noticed = new Map<string, number>();
   for (const file of await filesOf(directory)) {
     // Slots of the high-water file are mostly unused space, and so is the end of a segment.
@@ -77,9 +74,9 @@ export function endOfData(bytes: Uint8Array): number {
   return bytes.findLastIndex((byte) => byte !== 0) + 1;
 }
 
-/** The newest segment, without the last `bytes` of its data. */
-export async function cutLog(directory: string, bytes: number): Promise<void> {
-  const segments = (await filesOf(directory)).filter((file) => file.endsWith('.segment'));
-  const newest = segments.sort().at(-1) ?? '';
+/** The newest segment, or LevelDB's own log, without the last `bytes` of its data. */
+export async function cutLog(directory: string, engine: WalEngine, bytes: number): Promise<void> {
+  const files = (await filesOf(directory)).filter((file) => file.endsWith(engine === 'level' ? '.log' : '.segment'));
+  const newest = files.sort().at(-1) ?? '';
   await truncate(newest, endOfData(await readFile(newest)) - bytes);
 }

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { EMPTY_MODEL, type ModelLog, outline, outlineOf, perform, SMALL_LOG, someWork } from './log-model.js';
-import { MemoryDisk, MemoryProcess, SegmentDisk } from './memory-log.js';
+import { MEMORY_ENGINES, MemoryDisk, MemoryProcess, SegmentDisk } from './memory-log.js';
 
 /**
  * Runs random work in random steps, stops the process (or the power) anywhere, starts again, and so on. The log found
@@ -51,10 +51,7 @@ function crashProperty(makeDisk: () => MemoryDisk | SegmentDisk, powerCut: boole
   });
 }
 
-describe.each([
-  ['a store', () => new MemoryDisk()],
-  ['segments', () => new SegmentDisk()],
-] as const)('a log on %s', (_name, makeDisk) => {
+describe.each(MEMORY_ENGINES)('a log on %s', (_name, makeDisk) => {
   test('survives crashes of its process at any step', () => {
     fc.assert(crashProperty(makeDisk, false, false), { numRuns: 300 });
   });

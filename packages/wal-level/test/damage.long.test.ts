@@ -1,6 +1,11 @@
 import { expect, test } from 'vitest';
 import { flipBits } from './closed-log.js';
+import { ENGINES } from './wal-directory.js';
 
-test('hundreds of flipped bits in every file are noticed, or change nothing', { timeout: 300_000 }, async () => {
-  expect((await flipBits(400)).get('damaged')).toBeGreaterThan(200);
-});
+test.each(ENGINES)(
+  'hundreds of flipped bits in every file of %s are noticed, or change nothing',
+  { timeout: 300_000 },
+  async (engine) => {
+    expect((await flipBits(400, engine)).get('damaged')).toBeGreaterThan(200);
+  },
+);

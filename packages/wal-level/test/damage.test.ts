@@ -4,20 +4,18 @@ import { describe, expect, test } from 'vitest';
 import { WalLevel } from '../src/index.js';
 import { closedLog, cutLog, filesOf, flipBits, outcomeOf } from './closed-log.js';
 import { appendOf, MEMBER } from './memory-log.js';
-import { append, close, imageOf, openLog, temporaryDirectory } from './wal-directory.js';
+import { append, close, ENGINES, imageOf, openerOf, recordsFolder, temporaryDirectory } from './wal-directory.js';
 
-describe('damage on disk', () => {
+describe.each(ENGINES)('damage on disk, with %s', (engine) => {
+  const openLog = openerOf(engine);
+
   test('the undamaged log is as expected', async () => {
-    expect(await outcomeOf(await closedLog())).toEqual({ error: null, same: true });
+    expect(await outcomeOf(await closedLog(engine))).toEqual({ error: null, same: true });
   });
 
   test('a flipped bit anywhere in any file is noticed, or changes nothing', async () => {
-    const noticed = await flipBits(12);
+    const noticed = await flipBits(engine === 'level' ? 6 : 12, engine);
     expect(noticed.get('damaged')).toBeGreaterThan(5);
-  });
-
-  test('so is one in the LevelDB of a former log', async () => {
-    expect((await flipBits(6, 'former')).get('damaged')).toBeGreaterThan(5);
   });
 
   test('a lost tail is noticed by the high-water record, though every record is intact', async () => {
@@ -25,14 +23,14 @@ describe('damage on disk', () => {
     const log = await openLog(directory);
     for (let i = 1; i <= 20; i++) await append(log, appendOf(i, 1));
     const copy = await imageOf(directory);
-    await cutLog(copy, 200);
+    await cutLog(copy, engine, 200);
     await expect(openLog(copy)).rejects.toMatchObject({
       name: 'WalError',
       code: 'damaged',
       damage: { what: 'lost-tail', where: 'entry' },
     });
     const again = await imageOf(directory);
-    await rm(join(again, 'segments'), { recursive: true });
+    await rm(recordsFolder(again, engine), { recursive: true });
     await expect(openLog(again)).rejects.toMatchObject({
       code: 'damaged',
       damage: { what: 'missing', where: 'state' },
@@ -50,7 +48,7 @@ describe('damage on disk', () => {
   });
 
   test('one missing high-water file is made up for; both are damage, and so is an emptied directory', async () => {
-    const directory = await closedLog();
+    const directory = await closedLog(engine);
     for (const lost of ['high-water.0', 'high-water.1']) {
       await rm(join(directory, lost));
       expect(await outcomeOf(directory)).toEqual({ error: null, same: true });
@@ -60,28 +58,16 @@ describe('damage on disk', () => {
       code: 'damaged',
       damage: { what: 'missing', where: 'high-water' },
     });
-    await rm(join(directory, 'segments'), { recursive: true });
+    await rm(recordsFolder(directory, engine), { recursive: true });
     await expect(openLog(directory)).rejects.toMatchObject({
       code: 'damaged',
       damage: { what: 'missing', where: 'state' },
     });
   });
 
-  test('a database that LevelDB itself refuses is damage', async () => {
-    const directory = await closedLog('former');
-    const manifest = (await filesOf(directory)).find((file) => file.includes('MANIFEST')) ?? '';
-    await writeFile(manifest, (await readFile(manifest)).fill(0xff, 0, 40));
-    await expect(openLog(directory)).rejects.toMatchObject({
-      code: 'damaged',
-      damage: { what: 'unreadable', where: 'store' },
-    });
-  });
-
-  test.each([
-    ['present', '.segment', 4000],
-    ['former', '.ldb', 100],
-  ] as const)('a refused open changes nothing, in the %s format', async (kind, ending, at) => {
-    const directory = await closedLog(kind);
+  test('a refused open changes nothing', async () => {
+    const [ending, at] = engine === 'level' ? ['.ldb', 100] : ['.segment', 4000];
+    const directory = await closedLog(engine);
     const table = (await filesOf(directory)).find((file) => file.endsWith(ending)) ?? '';
     const bytes = await readFile(table);
     await writeFile(table, bytes.fill(0xa5, at, at + 300));
@@ -95,7 +81,19 @@ describe('damage on disk', () => {
   });
 });
 
-describe('identity', () => {
+test('a database that LevelDB itself refuses is damage', async () => {
+  const directory = await closedLog('level');
+  const manifest = (await filesOf(directory)).find((file) => file.includes('MANIFEST')) ?? '';
+  await writeFile(manifest, (await readFile(manifest)).fill(0xff, 0, 40));
+  await expect(openerOf('level')(directory)).rejects.toMatchObject({
+    code: 'damaged',
+    damage: { what: 'unreadable', where: 'store' },
+  });
+});
+
+describe.each(ENGINES)('identity, with %s', (engine) => {
+  const openLog = openerOf(engine);
+
   test('a new directory needs one, and a known one can be opened without', async () => {
     const directory = await temporaryDirectory();
     await expect(WalLevel.open({ directory })).rejects.toMatchObject({ code: 'identity-required' });
@@ -109,13 +107,13 @@ describe('identity', () => {
   });
 
   test('another member is refused', async () => {
-    const directory = await closedLog();
+    const directory = await closedLog(engine);
     const identity = { memberId: 6, clusterId: 7 };
     await expect(openLog(directory, { identity })).rejects.toMatchObject({ code: 'identity-mismatch' });
   });
 
   test.each(['absent', 'damaged'])('a file that is %s is written again from the record', async (how) => {
-    const directory = await closedLog();
+    const directory = await closedLog(engine);
     const file = join(directory, 'identity');
     const bytes = await readFile(file);
     if (how === 'absent') await rm(file);
@@ -126,7 +124,7 @@ describe('identity', () => {
   });
 
   test('the file of another directory is a conflict', async () => {
-    const [directory, other] = [await closedLog(), await closedLog()];
+    const [directory, other] = [await closedLog(engine), await closedLog(engine)];
     await cp(join(other, 'identity'), join(directory, 'identity'));
     await expect(openLog(directory)).rejects.toMatchObject({ code: 'identity-conflict' });
   });

@@ -70,7 +70,7 @@ test('a start writes again what it accepts of a write that failed', async () => 
       file.write(position, bytes, fails ? () => done(new Error('EIO')) : done);
     },
   }));
-  const first = await WalLevel.open({ directory, disk }, { identity: MEMBER });
+  const first = await WalLevel.open({ directory, disk }, { identity: MEMBER, engine: 'segments' });
   await append(first, appendOf(1, 3));
   fails = true;
   await expect(append(first, appendOf(4, 1))).rejects.toThrow('EIO');
@@ -78,7 +78,7 @@ test('a start writes again what it accepts of a write that failed', async () => 
   fails = false;
   const failed = written.at(-1);
   written.length = 0;
-  const log = await WalLevel.open({ directory, disk }, { identity: MEMBER });
+  const log = await WalLevel.open({ directory, disk }, { identity: MEMBER, engine: 'segments' });
   expect(log.lastIndex()).toBe(4);
   await close(log);
   expect(written[0]).toEqual(failed);
@@ -104,7 +104,7 @@ test.skipIf(process.platform !== 'linux')(
         done(new Error('killed'));
       },
     }));
-    const first = await WalLevel.open({ directory, disk }, { identity: MEMBER });
+    const first = await WalLevel.open({ directory, disk }, { identity: MEMBER, engine: 'segments' });
     await append(first, appendOf(1, 3));
     killed = true;
     await expect(append(first, writeOf({ entries: entriesFrom(4, 1, 1, 100_000) }))).rejects.toThrow('killed');

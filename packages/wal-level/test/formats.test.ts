@@ -7,7 +7,7 @@ import { describe, expect, test } from 'vitest';
 import { inspectLog, WalLevel } from '../src/index.js';
 import { closedLog, outcomeOf } from './closed-log.js';
 import { appendOf, hardStateOf, MEMBER, writeOf } from './memory-log.js';
-import { append, close, openLog } from './wal-directory.js';
+import { append, close, ENGINES, openLog } from './wal-directory.js';
 
 /** As the release of format 1 opens a directory: it knows only the LevelDB. */
 async function openAsFirstRelease(directory: string, { emptied }: { emptied: boolean }): Promise<WalLevel> {
@@ -19,7 +19,7 @@ async function openAsFirstRelease(directory: string, { emptied }: { emptied: boo
 
 describe('the release of format 1, started on segments,', () => {
   test('stops', async () => {
-    const directory = await closedLog();
+    const directory = await closedLog('segments');
     await expect(openAsFirstRelease(directory, { emptied: false })).rejects.toMatchObject({
       code: 'identity-conflict',
     });
@@ -27,14 +27,14 @@ describe('the release of format 1, started on segments,', () => {
   });
 
   test('loses nothing by the log that it begins, however often it starts', async () => {
-    const directory = await closedLog();
+    const directory = await closedLog('segments');
     for (const emptied of [true, false, false]) await close(await openAsFirstRelease(directory, { emptied }));
     expect(await inspectLog(directory)).toMatchObject({ verdict: 'clean', lastIndex: 120, recovery: null });
     for (let start = 0; start < 2; start++) expect(await outcomeOf(directory)).toEqual({ error: null, same: true });
   });
 
   test('keeps the term that it has seen', async () => {
-    const directory = await closedLog();
+    const directory = await closedLog('segments');
     const older = await openAsFirstRelease(directory, { emptied: true });
     await append(older, appendOf(1, 7));
     await append(older, writeOf({ hardState: hardStateOf(4, 0, 7) }));
@@ -45,7 +45,7 @@ describe('the release of format 1, started on segments,', () => {
   });
 
   test('has the log once it has got further than the segments', async () => {
-    const directory = await closedLog();
+    const directory = await closedLog('segments');
     const older = await openAsFirstRelease(directory, { emptied: true });
     await append(older, appendOf(1, 121));
     await close(older);
@@ -54,9 +54,9 @@ describe('the release of format 1, started on segments,', () => {
   });
 });
 
-describe.each(['present', 'former'] as const)('a raised format of a %s log', (kind) => {
+describe.each(ENGINES)('a raised format, with %s,', (engine) => {
   async function raised(): Promise<string> {
-    const directory = await closedLog(kind);
+    const directory = await closedLog(engine);
     const log = await openLog(directory);
     expect(log.format).toBeLessThan(3);
     // Not awaited: the close waits for it.

@@ -75,6 +75,11 @@ export class SegmentDisk {
   release(): void {}
 }
 
+export const MEMORY_ENGINES = [
+  ['a store', () => new MemoryDisk()],
+  ['segments', () => new SegmentDisk()],
+] as const;
+
 interface ProcessDisk {
   readonly highWater: HighWaterMedium;
   open(dispatch: Dispatch): LogStore;
@@ -133,6 +138,12 @@ export class MemoryProcess {
     this.queue.drain();
     return outcome;
   }
+}
+
+/** The log as the next process finds it. */
+export function reopened(disk: ProcessDisk, before: MemoryProcess, options: Parameters<MemoryProcess['open']>[0] = {}) {
+  before.kill();
+  return new MemoryProcess(disk).open(options);
 }
 
 /** Every entry of the log, fetched from disk if it is not in memory. */

@@ -1,4 +1,4 @@
-/** Logs in LevelDB: they stay there, or are moved to segments on request, whatever interrupts it. */
+/** A log stays on its engine, or is moved to the other on request, whatever interrupts it. */
 import { cp, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Disk, type Done, openLevelStore, type StoreRange, systemDisk } from '@understudy/store';
@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { WalLevel } from '../src/index.js';
 import { closedLog, outcomeOf } from './closed-log.js';
 import { appendOf, MEMBER, snapshotAt, writeOf } from './memory-log.js';
-import { append, close, openFormerLog, openLog, temporaryDirectory } from './wal-directory.js';
+import { append, close, ENGINES, openLog, temporaryDirectory } from './wal-directory.js';
 
 async function recordsInLevel(directory: string): Promise<number> {
   const store = await openLevelStore(join(directory, 'log'));
@@ -17,9 +17,10 @@ async function recordsInLevel(directory: string): Promise<number> {
 }
 
 const CONVERT = { identity: MEMBER, convert: true };
+const TO_LEVEL = { ...CONVERT, engine: 'level' } as const;
 
 test('a start leaves a log in LevelDB where it is', async () => {
-  const directory = await closedLog('former');
+  const directory = await closedLog('level');
   const log = await openLog(directory);
   expect([log.engine, log.format]).toEqual(['level', 1]);
   await close(log);
@@ -28,7 +29,7 @@ test('a start leaves a log in LevelDB where it is', async () => {
 });
 
 test('a log in LevelDB is moved whole, and LevelDB keeps one record', async () => {
-  const directory = await closedLog('former');
+  const directory = await closedLog('level');
   await close(await openLog(directory, CONVERT));
   expect(await outcomeOf(directory)).toEqual({ error: null, same: true });
   expect(await readdir(directory)).toContain('segments');
@@ -36,15 +37,33 @@ test('a log in LevelDB is moved whole, and LevelDB keeps one record', async () =
   expect(await outcomeOf(directory)).toEqual({ error: null, same: true });
 });
 
-test('its snapshot and announced install are moved too', async () => {
+test('a log in segments is moved whole, and nothing of them is left', async () => {
+  const directory = await closedLog('segments');
+  const log = await openLog(directory, TO_LEVEL);
+  expect([log.engine, log.format]).toEqual(['level', 1]);
+  await close(log);
+  expect((await readdir(directory)).filter((name) => name.startsWith('segments'))).toEqual([]);
+  expect(await outcomeOf(directory)).toEqual({ error: null, same: true });
+});
+
+test('if the disk has no room for a copy in LevelDB, the log goes on in segments', async () => {
+  const directory = await closedLog('segments');
+  const log = await WalLevel.open({ directory, disk: { ...systemDisk, freeBytes: async () => 300_000 } }, TO_LEVEL);
+  await append(log, appendOf(121, 1));
+  await close(log);
+  expect([log.engine, await recordsInLevel(directory)]).toEqual(['segments', 1]);
+});
+
+test.each(ENGINES)('snapshot and announced install are moved to %s too', async (engine) => {
   const directory = await temporaryDirectory();
-  const former = await openFormerLog(directory);
-  await append(former, writeOf({ snapshot: snapshotAt(500, 3) }));
-  await append(former, appendOf(501, 3, 3));
+  const first = await openLog(directory, { engine: engine === 'level' ? 'segments' : 'level' });
+  await append(first, writeOf({ snapshot: snapshotAt(500, 3) }));
+  await append(first, appendOf(501, 3, 3));
   const intent = { ...snapshotAt(900, 3), hash: new Uint8Array([1, 2]) };
-  await completed((done) => former.beginInstall(intent as never, done));
-  await close(former);
-  const moved = await openLog(directory, CONVERT);
+  await completed((done) => first.beginInstall(intent as never, done));
+  await close(first);
+  const moved = await openLog(directory, { engine, convert: true });
+  expect(moved.engine).toBe(engine);
   await close(moved);
   const log = await openLog(directory);
   expect([log.firstIndex(), log.lastIndex(), log.snapshot?.index, log.pendingInstall?.index]).toEqual([
@@ -90,7 +109,7 @@ function endingDisk(changes: number): Disk {
 }
 
 test('a move that ends anywhere is done again, and loses nothing', async () => {
-  const former = await closedLog('former');
+  const former = await closedLog('level');
   let finished = false;
   for (let changes = 0; !finished; changes += 1) {
     const directory = await temporaryDirectory();
@@ -111,7 +130,7 @@ test('a move that ends anywhere is done again, and loses nothing', async () => {
 });
 
 test('a start that ends before the room of a moved log is given back leaves that to the next one', async () => {
-  const directory = await closedLog('former');
+  const directory = await closedLog('level');
   let calls = 0;
   const openStore: Disk['openStore'] = async (path, options) => {
     const store = await systemDisk.openStore(path, options);
@@ -132,7 +151,7 @@ test('a start that ends before the room of a moved log is given back leaves that
 });
 
 test('if the disk has no room for a move, the log goes on in LevelDB, and can be moved later', async () => {
-  const directory = await closedLog('former');
+  const directory = await closedLog('level');
   const full = Object.assign(new Error('ENOSPC: no space left on device, write'), { code: 'ENOSPC' });
   const openLogFile: Disk['openLog'] = async (path, options) => {
     const file = await systemDisk.openLog(path, options);
@@ -140,7 +159,7 @@ test('if the disk has no room for a move, the log goes on in LevelDB, and can be
   };
   const disk = { ...systemDisk, openLog: openLogFile };
   // As after a move that ended before LevelDB's state record was deleted.
-  await cp(join(await closedLog(), 'segments'), join(directory, 'segments'), { recursive: true });
+  await cp(join(await closedLog('segments'), 'segments'), join(directory, 'segments'), { recursive: true });
   const log = await WalLevel.open({ directory, disk }, CONVERT);
   await append(log, appendOf(121, 1));
   await close(log);

@@ -15,7 +15,7 @@ test.for([2 ** 21, 2 ** 31, 2 ** 32, 10 ** 10, 10 ** 15])(
   async (limit) => {
     const directory = await temporaryDirectory();
     const folder = join(directory, 'segments');
-    await close(await openLog(directory));
+    await close(await openLog(directory, { engine: 'segments' }));
     const [first = ''] = await readdir(folder);
     await rename(join(folder, first), join(folder, first.replace(/^\d+/, `${limit - 1}`.padStart(10, '0'))));
 

@@ -6,19 +6,28 @@ import type { WalLevel } from '../src/index.js';
 import { STATE_KEY } from '../src/records/keys.js';
 import { closedLog, cutLog, filesOf } from './closed-log.js';
 import { appendOf, hardStateOf, MemoryDisk, MemoryProcess, writeOf } from './memory-log.js';
-import { append, close, imageOf, openLog, readWholeLog, temporaryDirectory } from './wal-directory.js';
+import {
+  append,
+  close,
+  ENGINES,
+  imageOf,
+  openLog,
+  readWholeLog,
+  recordsFolder,
+  temporaryDirectory,
+} from './wal-directory.js';
 
 const recover = (directory: string): Promise<WalLevel> => openLog(directory, { recover: true });
 const endRecovery = (log: WalLevel): Promise<void> => completed((done) => log.endRecovery(done));
 
-describe('a damaged log, opened to recover', () => {
+describe.each(ENGINES)('a damaged log on %s, opened to recover', (engine) => {
   test('keeps what passes every check, its term and vote, and has the index up to which it had acknowledged', async () => {
     const directory = await temporaryDirectory();
-    const log = await openLog(directory);
+    const log = await openLog(directory, { engine });
     await append(log, writeOf({ hardState: hardStateOf(3, 5, 0) }));
     for (let i = 1; i <= 20; i++) await append(log, appendOf(i, 1, 3));
     const copy = await imageOf(directory);
-    await cutLog(copy, 200);
+    await cutLog(copy, engine, 200);
     const found = await recover(copy);
     expect(found.verdict).toBe('recovering');
     expect(found.recovering).toMatchObject({ highWaterIndex: 20, highWaterTerm: 3, voteProven: true });
@@ -31,8 +40,47 @@ describe('a damaged log, opened to recover', () => {
     );
   });
 
+  test('without its high-water files never votes again, also when the log is lost later', async () => {
+    const directory = await closedLog(engine);
+    for (const name of ['high-water.0', 'high-water.1']) await rm(join(directory, name));
+    const log = await recover(directory);
+    expect(log.recovering).toMatchObject({ voteProven: false, highWaterIndex: 120 });
+    expect(log.lastIndex()).toBe(120);
+    expect(() => log.endRecovery(() => {})).toThrow('no end');
+    await close(log);
+    await rm(recordsFolder(directory, engine), { recursive: true });
+    const again = await recover(directory);
+    expect(again.recovering).toMatchObject({ voteProven: false, highWaterIndex: 120 });
+  });
+
+  test('keeps its engine if all its records are lost, whatever the option', async () => {
+    const directory = await closedLog(engine);
+    await rm(recordsFolder(directory, engine), { recursive: true });
+    const other = { engine: engine === 'level' ? 'segments' : 'level' } as const;
+    await expect(openLog(directory, other)).rejects.toMatchObject({ code: 'damaged' });
+    expect(await openLog(directory, { ...other, recover: true })).toMatchObject({ verdict: 'recovering', engine });
+  });
+
+  test('takes term and vote from the high-water files if the log is an older copy', async () => {
+    const directory = await closedLog(engine);
+    const old = await temporaryDirectory();
+    await cp(directory, old, { recursive: true });
+    const log = await openLog(directory);
+    await append(log, writeOf({ hardState: hardStateOf(7, 3, 120) }));
+    await append(log, appendOf(121, 2, 7));
+    await close(log);
+    await rm(recordsFolder(directory, engine), { recursive: true });
+    await cp(recordsFolder(old, engine), recordsFolder(directory, engine), { recursive: true });
+    const found = await recover(directory);
+    expect(found.hardState).toMatchObject({ term: 7, vote: 3 });
+    expect(found.recovering).toMatchObject({ highWaterIndex: 122, voteProven: true });
+    expect(found.lastIndex()).toBe(120);
+  });
+});
+
+describe('a log in a damaged LevelDB, opened to recover', () => {
   test('is recovering at every start until its recovery is ended', async () => {
-    const directory = await closedLog('former');
+    const directory = await closedLog('level');
     const table = (await filesOf(directory)).find((file) => file.endsWith('.ldb')) ?? '';
     const bytes = await readFile(table);
     await writeFile(table, bytes.fill(0xa5, 100, 400));
@@ -58,18 +106,18 @@ describe('a damaged log, opened to recover', () => {
   });
 
   test('that LevelDB cannot open is set aside, and its identity kept', async () => {
-    const directory = await closedLog('former');
+    const directory = await closedLog('level');
     const manifest = (await filesOf(directory)).find((file) => file.includes('MANIFEST')) ?? '';
     await writeFile(manifest, (await readFile(manifest)).fill(0xff, 0, 40));
     const log = await recover(directory);
     expect(log.recovering).toMatchObject({ highWaterIndex: 120, voteProven: true });
     expect(log.recovering?.reason).toContain('unreadable store');
-    expect([log.bootCount, log.hardState.vote, log.lastIndex()]).toEqual([4, 5, 0]);
+    expect([log.engine, log.bootCount, log.hardState.vote, log.lastIndex()]).toEqual(['level', 4, 5, 0]);
     expect(await readdir(directory)).toContain('log.damaged');
   });
 
   test('is refused if the other copy of the identity is lost with it, and left as it is', async () => {
-    const directory = await closedLog('former');
+    const directory = await closedLog('level');
     const manifest = (await filesOf(directory)).find((file) => file.includes('MANIFEST')) ?? '';
     await writeFile(manifest, (await readFile(manifest)).fill(0xff, 0, 40));
     await rm(join(directory, 'identity'));
@@ -79,39 +127,10 @@ describe('a damaged log, opened to recover', () => {
     await rm(join(directory, 'log'), { recursive: true });
     await expect(recover(directory)).rejects.toMatchObject({ code: 'identity-lost' });
   });
-
-  test('without its high-water files never votes again, also when the log is lost later', async () => {
-    const directory = await closedLog();
-    for (const name of ['high-water.0', 'high-water.1']) await rm(join(directory, name));
-    const log = await recover(directory);
-    expect(log.recovering).toMatchObject({ voteProven: false, highWaterIndex: 120 });
-    expect(log.lastIndex()).toBe(120);
-    expect(() => log.endRecovery(() => {})).toThrow('no end');
-    await close(log);
-    await rm(join(directory, 'segments'), { recursive: true });
-    const again = await recover(directory);
-    expect(again.recovering).toMatchObject({ voteProven: false, highWaterIndex: 120 });
-  });
-
-  test('takes term and vote from the high-water files if the log is an older copy', async () => {
-    const directory = await closedLog();
-    const old = await temporaryDirectory();
-    await cp(directory, old, { recursive: true });
-    const log = await openLog(directory);
-    await append(log, writeOf({ hardState: hardStateOf(7, 3, 120) }));
-    await append(log, appendOf(121, 2, 7));
-    await close(log);
-    await rm(join(directory, 'segments'), { recursive: true });
-    await cp(join(old, 'segments'), join(directory, 'segments'), { recursive: true });
-    const found = await recover(directory);
-    expect(found.hardState).toMatchObject({ term: 7, vote: 3 });
-    expect(found.recovering).toMatchObject({ highWaterIndex: 122, voteProven: true });
-    expect(found.lastIndex()).toBe(120);
-  });
 });
 
 test('a log that others have found too old recovers from now on, and a weaker proof stays the weaker one', async () => {
-  const directory = await closedLog();
+  const directory = await closedLog('segments');
   const log = await openLog(directory);
   const told = { reason: 'the state is at 130', highWaterIndex: 130, highWaterTerm: 2, voteProven: false };
   await completed((done) => log.beginRecovery(told, done));
@@ -125,7 +144,7 @@ test('a log that others have found too old recovers from now on, and a weaker pr
 });
 
 test('a closed log can be closed again', async () => {
-  const log = await openLog(await closedLog());
+  const log = await openLog(await closedLog('segments'));
   await Promise.all([close(log), close(log)]);
   await close(log);
 });

@@ -11,7 +11,7 @@ import { MemorySegments, SegmentMedium } from '../src/testing/index.js';
 import { closedLog, endOfData } from './closed-log.js';
 import { EMPTY_MODEL, type ModelLog, outline, outlineOf, perform, SMALL_LOG, someWork } from './log-model.js';
 import { appendOf, entriesFrom, MEMBER, MemoryProcess, SegmentDisk, writeOf } from './memory-log.js';
-import { append, close, compact, openLog, readWholeLog, temporaryDirectory } from './wal-directory.js';
+import { append, close, compact, openerOf, readWholeLog, temporaryDirectory } from './wal-directory.js';
 
 function copyOf(disk: SegmentDisk): SegmentDisk {
   return new SegmentDisk(disk.medium.clone(), disk.highWater.clone());
@@ -115,6 +115,7 @@ describe('damage of segments', () => {
 });
 
 describe('the files of a log', () => {
+  const openLog = openerOf('segments');
   const segmentsOf = async (directory: string): Promise<string[]> =>
     (await readdir(join(directory, 'segments'))).sort();
 
@@ -148,7 +149,7 @@ describe('the files of a log', () => {
   });
 
   test('may have others beside them', async () => {
-    const directory = await closedLog();
+    const directory = await closedLog('segments');
     await writeFile(join(directory, 'segments', 'notes.txt'), 'of someone else');
     const log = await openLog(directory);
     expect([log.verdict, log.lastIndex()]).toEqual(['clean', 120]);
@@ -156,7 +157,7 @@ describe('the files of a log', () => {
   });
 
   test('that cannot be read are an error with code io, which names the folder', async () => {
-    const directory = await closedLog();
+    const directory = await closedLog('segments');
     const [first = ''] = await segmentsOf(directory);
     await mkdir(join(directory, 'segments', first.replace(/^\d+/, '0000000009')));
     await expect(openLog(directory)).rejects.toMatchObject({
@@ -169,7 +170,9 @@ describe('the files of a log', () => {
     const full = Object.assign(new Error('ENOSPC: no space left on device, write'), { code: 'ENOSPC' });
     const directory = await temporaryDirectory();
     const disk = { ...systemDisk, allocate: () => Promise.reject(full) };
-    await expect(WalLevel.open({ directory, disk }, { identity: MEMBER })).rejects.toMatchObject({ code: 'full' });
+    await expect(WalLevel.open({ directory, disk }, { identity: MEMBER, engine: 'segments' })).rejects.toMatchObject({
+      code: 'full',
+    });
     let left = 2;
     const openLog: typeof disk.openLog = async (path, options) => {
       const file = await systemDisk.openLog(path, options);
@@ -180,7 +183,10 @@ describe('the files of a log', () => {
       };
       return { ...file, write };
     };
-    const log = await WalLevel.open({ directory, disk: { ...systemDisk, openLog } }, { identity: MEMBER });
+    const log = await WalLevel.open(
+      { directory, disk: { ...systemDisk, openLog } },
+      { identity: MEMBER, engine: 'segments' },
+    );
     await append(log, appendOf(1, 1));
     await expect(append(log, appendOf(2, 1))).rejects.toMatchObject({ code: 'full' });
     await expect(append(log, appendOf(2, 1))).rejects.toMatchObject({ code: 'full' });

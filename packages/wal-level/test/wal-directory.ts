@@ -4,14 +4,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Entry } from '@understudy/raft-core';
 import type { LogWrite, RaftLog } from '@understudy/raft-node';
-import { openLevelStore } from '@understudy/store';
 import { completed } from '@understudy/store/testing';
+import { Level } from 'level';
 import { afterEach } from 'vitest';
-import { WalLevel, type WalLevelOptions } from '../src/index.js';
+import { type WalEngine, WalLevel, type WalLevelOptions } from '../src/index.js';
 import { MEMBER } from './memory-log.js';
 
 const made: string[] = [];
-const openLogs = new Set<WalLevel>();
+const openLogs = new Map<WalLevel, Level | null>();
 
 export async function temporaryDirectory(): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), 'understudy-wal-'));
@@ -20,28 +20,43 @@ export async function temporaryDirectory(): Promise<string> {
 }
 
 afterEach(async () => {
-  for (const log of openLogs) await close(log);
+  for (const log of openLogs.keys()) await close(log);
   for (const directory of made.splice(0)) await rm(directory, { recursive: true, force: true });
 });
 
 export async function openLog(directory: string, options: WalLevelOptions = {}): Promise<WalLevel> {
   const log = await WalLevel.open({ directory }, { identity: MEMBER, ...options });
-  openLogs.add(log);
+  openLogs.set(log, null);
   return log;
 }
 
-/** A log in LevelDB, as earlier versions keep it. */
-export async function openFormerLog(directory: string): Promise<WalLevel> {
-  const store = await openLevelStore(join(directory, 'log'), { compression: false });
-  const log = await WalLevel.open({ directory, store }, { identity: MEMBER });
-  openLogs.add(log);
-  return log;
+export const ENGINES = ['level', 'segments'] as const;
+export const HOMES = [...ENGINES, 'a sublevel', 'a sublevel and a directory'] as const;
+
+/** Like `openLog`; a sublevel is in a database in the directory, which `close` closes too. */
+export function openerOf(home: (typeof HOMES)[number]): typeof openLog {
+  if (home === 'level' || home === 'segments')
+    return (directory, more) => openLog(directory, { engine: home, ...more });
+  return async (directory, options) => {
+    const root = new Level(join(directory, 'database'));
+    const db = root.sublevel('raft');
+    const deps = home === 'a sublevel' ? { db } : { db, directory };
+    const log = await WalLevel.open(deps, { identity: MEMBER, ...options });
+    openLogs.set(log, root);
+    return log;
+  };
 }
 
 export async function close(log: WalLevel): Promise<void> {
+  const database = openLogs.get(log);
   openLogs.delete(log);
   await completed((done) => log.close(done));
+  await database?.close();
 }
+
+/** The folder in a log's directory that has the records. */
+export const recordsFolder = (directory: string, engine: WalEngine): string =>
+  join(directory, engine === 'level' ? 'log' : 'segments');
 
 export const append = (log: RaftLog, write: LogWrite): Promise<void> => completed((done) => log.append(write, done));
 export const compact = (log: RaftLog, index: number): Promise<void> => completed((done) => log.compact(index, done));

@@ -47,7 +47,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
   },
   'packages/wal-level': {
     imports: ['raft-core', 'raft-node', 'store'],
-    folders: ['records', 'contracts', 'checks', 'memory', 'log', 'segments', 'directory', 'testing'],
+    folders: ['records', 'contracts', 'checks', 'memory', 'log', 'segments', 'directory', 'database', 'testing'],
   },
   'packages/transport-ws': { imports: ['raft-core', 'raft-node'], testImports: ['testbed'] },
   'packages/mvcc': {

@@ -1,6 +1,6 @@
 // wal verify, dump and convert: check, print and convert the log of a stopped member. They refuse a running member.
-import type { LoggedEntry, LogReport } from '@understudy/wal-level';
-import type { Command } from 'commander';
+import type { LoggedEntry, LogReport, WalEngine } from '@understudy/wal-level';
+import { type Command, Option } from 'commander';
 import { CtlError, ExitCode } from '../exit-code.js';
 import { resolveGlobalFlags } from '../global-flags.js';
 import { lineWriter } from '../io.js';
@@ -61,24 +61,30 @@ function addDump(group: Command, context: RunContext): void {
   });
 }
 
+const ENGINE_NAMES: Readonly<Record<WalEngine, string>> = { segments: 'segments', level: 'LevelDB' };
+
 function addConvert(group: Command, context: RunContext): void {
   const command = group
     .command('convert')
-    .description('move a log from LevelDB to segments, which are faster; the first release does not open it afterwards')
-    .argument('<data-dir>', 'the --data-dir of the member');
-  command.action(async (dataDir: string) => {
+    .description('move the log to another engine; the first release does not open one in segments')
+    .argument('<data-dir>', 'the --data-dir of the member')
+    .addOption(new Option('--to <engine>', 'the engine').choices(Object.keys(ENGINE_NAMES)).default('segments'));
+  command.action(async (dataDir: string, { to }: { readonly to: WalEngine }) => {
     const { wal, report } = await inspect(dataDir);
     if (!healthy(report)) {
       const [, verdict = ''] = reportLines(wal, report);
       throw new CtlError(ExitCode.error, `${verdict}; nothing was converted`);
     }
     const { WalLevel } = await import('@understudy/wal-level');
-    const log = await WalLevel.open({ directory: wal }, { convert: true });
+    const log = await WalLevel.open({ directory: wal }, { engine: to, convert: true });
     await log[Symbol.asyncDispose]();
-    if (log.engine === 'level') {
-      throw new CtlError(ExitCode.io, `the disk has no room for a copy of ${wal}; the log stays in LevelDB`);
+    if (log.engine !== to) {
+      throw new CtlError(
+        ExitCode.io,
+        `the disk has no room for a copy of ${wal}; the log stays in ${ENGINE_NAMES[log.engine]}`,
+      );
     }
-    lineWriter(context.io.stdout)(`${wal}: the log is in segments, up to entry ${report.lastIndex}`);
+    lineWriter(context.io.stdout)(`${wal}: the log is in ${ENGINE_NAMES[to]}, up to entry ${report.lastIndex}`);
   });
 }
 

@@ -6,10 +6,7 @@ import { repeat } from '../member/repeat.js';
 const RETRY_MS = 10_000;
 
 /** The returned function ends it. */
-export function followClusterVersion(
-  member: Member,
-  log: Pick<WalLevel, 'engine' | 'format' | 'raiseFormat'>,
-): () => void {
+export function followClusterVersion(member: Member, log: Pick<WalLevel, 'format' | 'raiseFormat'>): () => void {
   const { state, logger } = member;
   let raising = false;
   const raise = async (): Promise<void> => {
@@ -21,8 +18,6 @@ export function followClusterVersion(
         { version: state.version },
         'the cluster has a new version: earlier releases no longer open this data directory',
       );
-      if (log.engine === 'level')
-        logger.info('the log is in LevelDB; "ctl wal convert" on the stopped member makes it faster');
     } catch (error) {
       logger.warn({ err: error }, 'could not mark the data directory with the version of the cluster');
     } finally {

@@ -80,7 +80,7 @@ export async function openMemberLog(
   const onSync = (durationMs: number, bytes: number): void => timings.walSynced(durationMs, bytes);
   const place: LogPlace = {
     wal: { directory: directory.wal, disk: deps.environment.disk, onSync },
-    options: { paranoid: config.walParanoid, tailBytes: LOG_TAIL_BYTES },
+    options: { engine: config.walEngine ?? 'segments', paranoid: config.walParanoid, tailBytes: LOG_TAIL_BYTES },
     memberDirectory: directory.member,
   };
   try {
@@ -103,6 +103,12 @@ async function reopenLog(
 ): Promise<OpenedLog> {
   const ask = (): Promise<ClusterReport[]> => findCluster(otherUrls(config), peerPort.dial);
   const log = await openExistingLog({ wal, memberDirectory, logger, ask }, config, options);
+  if (log.engine !== options.engine) {
+    logger.info(
+      { engine: log.engine, flag: options.engine },
+      `the log keeps its engine, since --wal-engine is for a new data directory; to change it, stop this member and run "understudyctl wal convert --to ${options.engine}" on the directory`,
+    );
+  }
   try {
     const last = await readKnownMembers(memberDirectory, disk);
     const own = { clusterId: formatId(log.identity.clusterId), founders: last?.founders ?? {} };

@@ -2,6 +2,44 @@
  * What the log needs of the store that has its records. Every `Store` has it, and `SegmentStore`, which keeps the
  * records in files of the log's own. The log writes one batch at a time, and clears and reads ranges of entries only.
  */
-import type { Store } from '@understudy/store';
+import type { Store, StoreRange, StoreRecord } from '@understudy/store';
 
-export type LogStore = Pick<Store, 'getSync' | 'batch' | 'cursor' | 'clear' | 'close'>;
+export type LogStore = Pick<Store, 'getSync' | 'batch' | 'cursor' | 'clear' | 'close'> & {
+  /** The next synced batch makes a `clear` durable. LevelDB does not promise that. */
+  readonly clearsWithNextBatch?: boolean;
+};
+
+const STEP_RECORDS = 512;
+
+/**
+ * Reads a range in steps, and passes each to `visit`, which calls `next` when it is ready for more. The first error ends
+ * it. Throws if the store is closed.
+ */
+export function visitRange(
+  store: LogStore,
+  range: StoreRange,
+  visit: (records: readonly StoreRecord[], next: (error: Error | null) => void) => void,
+  done: (error: Error | null) => void,
+): void {
+  const cursor = store.cursor(range);
+  const end = (error: Error | null): void => {
+    cursor.close();
+    done(error);
+  };
+  const step = (): void =>
+    cursor.next(STEP_RECORDS, (error, records) => {
+      if (error !== null || records.length === 0) end(error);
+      else visit(records, (failure) => (failure === null ? step() : end(failure)));
+    });
+  step();
+}
+
+/** Deletes a range so that no power cut after the next synced batch brings a record of it back. Not atomic. */
+export function clearDurably(store: LogStore, range: StoreRange, done: (error: Error | null) => void): void {
+  if (store.clearsWithNextBatch === true) {
+    store.clear(range, done);
+    return;
+  }
+  const deletions = (records: readonly StoreRecord[]) => records.map(({ key }) => ({ type: 'del' as const, key }));
+  visitRange(store, range, (records, next) => store.batch(deletions(records), { sync: true }, next), done);
+}

@@ -5,7 +5,7 @@
  */
 import { type Disk, type Done, type OpenFile, systemDisk } from '@understudy/store';
 import type { HighWaterDevice, Scheduler } from '../contracts/high-water-device.js';
-import { type HighWaterSlot, newHighWaterFile, SLOT_BYTES } from '../records/high-water.js';
+import { type HighWaterSlot, joinSlots, newHighWaterFile, SLOT_BYTES } from '../records/high-water.js';
 
 const SLOTS = [0, 1] as const;
 
@@ -14,13 +14,9 @@ export function highWaterPath(path: string, slot: HighWaterSlot): string {
   return `${path}.${slot}`;
 }
 
-/** The content of both files, one slot after the other; null if neither exists. A missing one reads as zeros. */
+/** The content of both files, one slot after the other; null if neither exists. */
 export async function readHighWaterFiles(path: string, disk = systemDisk): Promise<Uint8Array | null> {
-  const found = await Promise.all(SLOTS.map((slot) => disk.read(highWaterPath(path, slot))));
-  if (found.every((bytes) => bytes === null)) return null;
-  const content = new Uint8Array(2 * SLOT_BYTES);
-  for (const slot of SLOTS) content.set(found[slot]?.subarray(0, SLOT_BYTES) ?? [], slot * SLOT_BYTES);
-  return content;
+  return joinSlots(await Promise.all(SLOTS.map((slot) => disk.read(highWaterPath(path, slot)))));
 }
 
 /**

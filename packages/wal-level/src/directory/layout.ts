@@ -1,8 +1,10 @@
 /** The names of the files in a log's directory. */
 
-/** The records of the log. */
+/** The records, with the engine `segments`. */
 export const SEGMENTS_DIRECTORY = 'segments';
-/** A LevelDB: the lock of the directory, and the log of format 1. */
+/** Segments that a conversion is writing or deleting; never the log. */
+export const UNUSED_SEGMENTS_DIRECTORY = 'segments.new';
+/** A LevelDB: the lock of the directory, and the records with the engine `level`. */
 export const STORE_DIRECTORY = 'log';
 /** The common part of the two names; each adds its slot. */
 export const HIGH_WATER_FILES = 'high-water';

@@ -1,85 +1,94 @@
 /**
- * Moves a log from LevelDB to segments. The copy is complete and on the disk before it
- * gets its name; then LevelDB's state record is deleted, which makes the segments the log. After a crash at any moment,
- * one of the two is whole, and the next start knows which.
+ * Moves a log from one engine of its directory to the other. The state record in the LevelDB decides which has the log: it
+ * is deleted when a copy in segments is complete and durable, and written when a copy in the LevelDB is. So after a crash
+ * at any moment, one of the two is whole, and the next start knows which.
  */
 import { join } from 'node:path';
-import type { Disk, Store, StoreRange, StoreWrite } from '@understudy/store';
+import type { Disk, Store, StoreRecord, StoreWrite } from '@understudy/store';
 import { done } from '../contracts/done.js';
-import type { LogStore } from '../contracts/log-store.js';
+import { clearDurably, type LogStore, visitRange } from '../contracts/log-store.js';
 import { toWalError } from '../contracts/wal-error.js';
 import { ENTRIES_END, entryKey, IDENTITY_KEY, INSTALL_KEY, SNAPSHOT_KEY, STATE_KEY } from '../records/keys.js';
-import { openSegments } from '../segments/open-segments.js';
-import { emptyFormerLog } from './former-log.js';
-import { SEGMENTS_DIRECTORY } from './layout.js';
+import { segmentFile } from '../segments/disk-segments.js';
+import { listSegments, openSegments } from '../segments/open-segments.js';
+import { SEGMENTS_DIRECTORY, UNUSED_SEGMENTS_DIRECTORY } from './layout.js';
+import { leaveOnlyLock } from './which-engine.js';
 
-const STEP_RECORDS = 512;
-
-export interface MoveRecordsDeps {
+export interface MoveDeps {
   readonly disk: Disk;
   readonly defer: (task: () => void) => void;
-  /** Open, with the log. It stays open as the lock of the segments. */
+  /** Open, and it stays open. */
   readonly level: Store;
 }
 
-export interface MoveRecordsOptions {
+export interface MoveOptions {
   readonly directory: string;
   readonly firstIndex: number;
   readonly newMark: string;
 }
 
-/** The store with the log from now on: `level` if the disk has no room for a copy. */
-export async function moveRecords(deps: MoveRecordsDeps, options: MoveRecordsOptions): Promise<LogStore> {
-  const { disk, defer, level } = deps;
+/** The segments; null if the disk has no room for a copy. */
+export async function moveToSegments(deps: MoveDeps, options: MoveOptions): Promise<LogStore | null> {
+  const { disk, level } = deps;
   const { directory, firstIndex, newMark } = options;
   const folder = join(directory, SEGMENTS_DIRECTORY);
-  const building = `${folder}.new`;
-  // The log is in LevelDB, so both are left of an interrupted move.
-  for (const left of [building, folder]) await disk.remove(left);
+  const building = join(directory, UNUSED_SEGMENTS_DIRECTORY);
+  await removeSegments(disk, directory);
   try {
-    await copyRecords(level, await openSegments({ disk, defer }, { folder: building, newMark }), firstIndex);
+    const copy = await openSegments(deps, { folder: building, newMark });
+    await copyRecords(level, copy, firstIndex).finally(() => done((then) => copy.close(then)));
   } catch (error) {
     await disk.remove(building);
-    if (toWalError(error, `move ${directory}`).code === 'full') return level;
+    if (toWalError(error, `move ${directory}`).code === 'full') return null;
     throw error;
   }
   await disk.rename(building, folder);
-  await emptyFormerLog(level);
-  return openSegments({ disk, defer, lock: level }, { folder, newMark });
+  await leaveOnlyLock(level);
+  return openSegments(deps, { folder, newMark });
 }
 
-/** Closes the copy, whatever happens. */
-async function copyRecords(level: Store, copy: LogStore, firstIndex: number): Promise<void> {
-  try {
-    await copyEntries(level, copy, { gte: entryKey(firstIndex), lt: ENTRIES_END });
-    await copyOthers(level, copy);
-  } finally {
-    await done((then) => copy.close(then));
+/** Closes and deletes the segments; or returns false if the disk has no room for a copy. */
+export async function moveToLevel(deps: MoveDeps, segments: LogStore, options: MoveOptions): Promise<boolean> {
+  const { disk, level } = deps;
+  const { directory, firstIndex } = options;
+  if (!(await hasRoomInLevel(disk, join(directory, SEGMENTS_DIRECTORY)))) return false;
+  // Without the record of a lock, the next start deletes what an interrupted copy has left.
+  await done((then) => clearDurably(level, {}, then));
+  await copyRecords(segments, level, firstIndex);
+  await done((then) => segments.close(then));
+  await removeSegments(disk, directory);
+  return true;
+}
+
+/** For a log in the LevelDB. The folder loses its name first, so that a part of it is never taken for the log. */
+export async function removeSegments(disk: Disk, directory: string): Promise<void> {
+  const unused = join(directory, UNUSED_SEGMENTS_DIRECTORY);
+  await disk.remove(unused);
+  if (!(await disk.list(directory)).includes(SEGMENTS_DIRECTORY)) return;
+  await disk.rename(join(directory, SEGMENTS_DIRECTORY), unused);
+  await disk.remove(unused);
+}
+
+/** Asked beforehand, since a LevelDB that has filled the disk does not open. It has records twice while it merges tables. */
+async function hasRoomInLevel(disk: Disk, folder: string): Promise<boolean> {
+  if (disk.freeBytes === undefined) return true;
+  let bytes = 0;
+  for (const { segment, mark } of await listSegments(disk, folder)) {
+    bytes += (await disk.sizeOf?.(join(folder, segmentFile(segment, mark)))) ?? 0;
   }
+  return (await disk.freeBytes(folder)) >= 2 * bytes;
 }
 
-async function copyOthers(level: Store, copy: LogStore): Promise<void> {
-  const others = [IDENTITY_KEY, SNAPSHOT_KEY, INSTALL_KEY, STATE_KEY].flatMap((key): StoreWrite[] => {
-    const value = level.getSync(key);
-    return value === undefined ? [] : [{ type: 'put', key, value }];
+/** The state record comes last. Each batch is synced, since in LevelDB a sync does not cover earlier ones. */
+async function copyRecords(from: LogStore, to: LogStore, firstIndex: number): Promise<void> {
+  const put = (records: readonly StoreRecord[], then: (error: Error | null) => void): void => {
+    const writes = records.map((record): StoreWrite => ({ type: 'put', ...record }));
+    to.batch(writes, { sync: true }, then);
+  };
+  await done((then) => visitRange(from, { gte: entryKey(firstIndex), lt: ENTRIES_END }, put, then));
+  const others = [IDENTITY_KEY, SNAPSHOT_KEY, INSTALL_KEY, STATE_KEY].flatMap((key) => {
+    const value = from.getSync(key);
+    return value === undefined ? [] : [{ key, value }];
   });
-  await done((then) => copy.batch(others, { sync: true }, then));
-}
-
-async function copyEntries(from: Store, to: LogStore, range: StoreRange): Promise<void> {
-  const cursor = from.cursor(range);
-  try {
-    for (;;) {
-      const writes = await new Promise<StoreWrite[]>((resolve, reject) => {
-        cursor.next(STEP_RECORDS, (error, records) => {
-          if (error === null) resolve(records.map((record) => ({ type: 'put', ...record })));
-          else reject(error);
-        });
-      });
-      if (writes.length === 0) return;
-      await done((then) => to.batch(writes, { sync: true }, then));
-    }
-  } finally {
-    cursor.close();
-  }
+  await done((then) => put(others, then));
 }

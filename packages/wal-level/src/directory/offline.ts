@@ -1,6 +1,6 @@
 /**
- * Reads the log in a directory while no member runs on it, and changes nothing. LevelDB, which has the lock and the logs
- * of format 1, cannot open a store without writing to it: its files are copied, and the copy is opened.
+ * Reads the log in a directory while no member runs on it, and changes nothing. LevelDB, which has the lock and perhaps the
+ * records, cannot open a store without writing to it: its files are copied, and the copy is opened.
  */
 import { constants } from 'node:fs';
 import { cp, stat } from 'node:fs/promises';
@@ -28,12 +28,12 @@ import { type DirectoryIdentity, decodeIdentity, type IdentityCopy, judgeIdentit
 import { IDENTITY_KEY } from '../records/keys.js';
 import { type LogState, NEW_LOG_STATE, type StoredRecovery } from '../records/log-state.js';
 import { listSegments, readSegments } from '../segments/open-segments.js';
-import { isFormerLog, segmentsInstead } from './former-log.js';
 import { readHighWaterFiles } from './high-water-file.js';
 import { readIdentityFile } from './identity-file.js';
 import { HIGH_WATER_FILES, OPENED_BY_NOTE, SEGMENTS_DIRECTORY, STORE_DIRECTORY } from './layout.js';
 import { describeHolder } from './opened-by.js';
 import { readSystemBootId } from './system-boot-id.js';
+import { hasLog, segmentsInstead } from './which-engine.js';
 
 /** The result of `inspectLog`. */
 export interface LogReport {
@@ -132,9 +132,9 @@ async function openRecords(
   const read = () => readSegments({ disk: systemDisk, defer: systemScheduler.defer }, folder);
   if ('what' in level && !hasSegments) return { store: level, describeFault: () => fault };
   if (!('what' in level)) {
-    const isFormer = await isFormerLog(level, hasSegments);
-    const instead = isFormer && hasSegments ? await segmentsInstead(level, read) : null;
-    if (isFormer && instead === null) return { store: level, describeFault: () => fault };
+    const inLevel = await hasLog(level, hasSegments);
+    const instead = inLevel && hasSegments ? await segmentsInstead(level, read) : null;
+    if (inLevel && instead === null) return { store: level, describeFault: () => fault };
     if (!hasSegments) {
       // The one record of a LevelDB that is only a lock is no part of a log. This is the copy.
       await done((then) => level.clear({}, then));

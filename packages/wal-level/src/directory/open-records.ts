@@ -1,17 +1,21 @@
 /**
- * Opens the records of a log: segments in a folder of their own, or, in a directory of format 1, a LevelDB. Beside
- * segments there is a LevelDB too, since its lock keeps out other processes, those of earlier releases too.
+ * Opens the records in a log's directory, on the engine that has them. Beside segments there is a LevelDB too, since its
+ * lock keeps out other processes, those of earlier releases too.
  */
+import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { type Disk, type LevelStoreOptions, type Store, StoreError } from '@understudy/store';
+import type { EngineStore, Records, WalEngine } from '../contracts/log-home.js';
 import type { LogStore } from '../contracts/log-store.js';
 import { toWalError, WalError } from '../contracts/wal-error.js';
 import type { Damage } from '../records/damage.js';
 import type { IdentityCopy } from '../records/identity.js';
+import { MARK_BYTES } from '../segments/frame.js';
 import { listSegments, openSegments } from '../segments/open-segments.js';
-import { isFormerLog, segmentsInstead } from './former-log.js';
 import { IDENTITY_FILE, OPENED_BY_NOTE, SEGMENTS_DIRECTORY, STORE_DIRECTORY } from './layout.js';
+import { type MoveDeps, type MoveOptions, moveToLevel, moveToSegments, removeSegments } from './move-records.js';
 import { describeHolder } from './opened-by.js';
+import { hasLog, isOnlyLock, leaveOnlyLock, segmentsInstead } from './which-engine.js';
 
 /** Entries are read back rarely and in long runs, so a block cache does not help. */
 const LEVEL_CACHE_BYTES = 1024 * 1024;
@@ -23,48 +27,77 @@ export interface OpenRecordsDeps {
 
 export interface OpenRecordsOptions {
   readonly directory: string;
-  /** 16 random hex digits, for new segments. */
-  readonly newMark: string;
+  /** Of a new log; with `convert`, of any. */
+  readonly engine: WalEngine;
+  readonly convert: boolean;
+  /** If neither engine has a log, one is about to be made. An opening that will be refused must not choose the engine. */
+  readonly isNew: boolean;
   readonly level: LevelStoreOptions;
   /** A LevelDB that does not open may be replaced. */
   readonly recover: boolean;
   readonly identity: IdentityCopy;
 }
 
-export interface OpenedRecords {
-  readonly store: LogStore;
-  /** The LevelDB of the directory; it is `store` if it has the records. Closing `store` closes it. */
-  readonly level: Store | null;
-  /** LevelDB's files could not be opened and were renamed; the log is new. */
-  readonly damage: Damage | null;
-  /** Describes a fault of the files, if there is one. It explains a loss, if one is found. */
-  readonly describeFault: () => string | null;
-}
-
 /** Rejects with WalError: `locked`, `damaged`, `identity-lost`, `full`, `io`. */
-export async function openRecords(deps: OpenRecordsDeps, options: OpenRecordsOptions): Promise<OpenedRecords> {
-  const { disk, defer } = deps;
-  const { directory, newMark } = options;
+export async function openRecords(deps: OpenRecordsDeps, options: OpenRecordsOptions): Promise<Records> {
+  const { directory } = options;
   const folder = join(directory, SEGMENTS_DIRECTORY);
-  const { store: level, damage, fault } = await openLevel(disk, options, folder);
+  const newMark = randomBytes(MARK_BYTES).toString('hex');
+  const { store: level, damage, fault } = await openLevel(deps.disk, options, folder);
+  const recordsOn = (segments: LogStore | null, describeFault: Records['describeFault']): Records => ({
+    ...engineStore(level, segments),
+    damage,
+    describeFault,
+    settle: async (firstIndex) =>
+      engineStore(level, await settle({ ...deps, level }, segments, { ...options, firstIndex, newMark })),
+  });
   try {
+    const open = () => openSegments(deps, { folder, newMark });
     // Listed again under the lock: another process may have just moved the log.
-    const found = await hasSegments(disk, folder);
-    if (!(await isFormerLog(level, found))) {
-      const store = await openSegments({ disk, defer, lock: level }, { folder, newMark });
-      return { store, level, damage, describeFault: () => store.describeFault() };
-    }
-    // They get the lock only if they are the log.
-    let lock: Store | null = null;
-    const close: Store['close'] = (then) => (lock === null ? then(null) : lock.close(then));
-    const open = (): Promise<LogStore> => openSegments({ disk, defer, lock: { close } }, { folder, newMark });
-    const segments = found ? await segmentsInstead(level, open) : null;
-    lock = level;
-    return { store: segments ?? level, level, damage, describeFault: () => fault };
+    const found = await hasSegments(deps.disk, folder);
+    if (await hasLog(level, found)) return recordsOn(found ? await segmentsInstead(level, open) : null, () => fault);
+    if (!found && !(await beginsInSegments(deps.disk, level, options))) return recordsOn(null, () => fault);
+    const segments = await open();
+    return recordsOn(segments, () => segments.describeFault());
   } catch (error) {
     await new Promise<void>((resolve) => level.close(() => resolve()));
     throw toWalError(error, `open ${folder}`);
   }
+}
+
+/** For a directory without records. If they were lost, segments have left their folder, or the record of their lock. */
+async function beginsInSegments(disk: Disk, level: Store, options: OpenRecordsOptions): Promise<boolean> {
+  if (isOnlyLock(level)) return true;
+  if (options.isNew) return options.engine === 'segments';
+  return (await disk.list(options.directory)).includes(SEGMENTS_DIRECTORY);
+}
+
+/** Ends or makes a conversion. The segments are null, before and after, if the LevelDB has the log. */
+async function settle(
+  deps: MoveDeps,
+  segments: LogStore | null,
+  options: MoveOptions & Pick<OpenRecordsOptions, 'engine' | 'convert'>,
+): Promise<LogStore | null> {
+  const target = options.convert ? options.engine : null;
+  if (segments === null) {
+    if (target === 'level') await removeSegments(deps.disk, options.directory);
+    return target === 'segments' ? moveToSegments(deps, options) : null;
+  }
+  await leaveOnlyLock(deps.level);
+  return target === 'level' && (await moveToLevel(deps, segments, options)) ? null : segments;
+}
+
+function engineStore(level: Store, segments: LogStore | null): EngineStore {
+  if (segments === null) return { engine: 'level', store: level };
+  const store: LogStore = {
+    clearsWithNextBatch: true,
+    getSync: segments.getSync.bind(segments),
+    batch: segments.batch.bind(segments),
+    cursor: segments.cursor.bind(segments),
+    clear: segments.clear.bind(segments),
+    close: (done) => segments.close((error) => level.close((lockError) => done(error ?? lockError))),
+  };
+  return { engine: 'segments', store };
 }
 
 async function hasSegments(disk: Disk, folder: string): Promise<boolean> {
@@ -82,7 +115,6 @@ async function openLevel(disk: Disk, options: OpenRecordsOptions, segments: stri
   const path = join(directory, STORE_DIRECTORY);
   const level = { compression: false, cacheBytes: LEVEL_CACHE_BYTES, ...options.level };
   try {
-    await disk.makeFolder(directory);
     const isLockOnly = await hasSegments(disk, segments);
     const fault = await disk.findStoreFault(path);
     return await disk.openStore(path, level).then(

@@ -9,7 +9,7 @@ import type { Verdict } from '../checks/inspect.js';
 import { planRecovery } from '../checks/recovery.js';
 import { type Leftovers, type LogScan, readRecord, scanLog } from '../checks/scan.js';
 import type { HighWaterDevice } from '../contracts/high-water-device.js';
-import type { LogStore } from '../contracts/log-store.js';
+import { clearDurably, type LogStore } from '../contracts/log-store.js';
 import type { ResolvedLogOptions } from '../contracts/options.js';
 import { damagedError, toWalError, WalError } from '../contracts/wal-error.js';
 import { EntrySizes } from '../memory/entry-sizes.js';
@@ -173,7 +173,7 @@ class LogLoader {
    * before.
    */
   #cut(log: LoadedLog): void {
-    this.#store.clear({ gte: entryKey(log.state.last.index + 1), lt: ENTRIES_END }, (error) => {
+    clearDurably(this.#store, { gte: entryKey(log.state.last.index + 1), lt: ENTRIES_END }, (error) => {
       this.#guarded(() => {
         if (error !== null) throw error;
         const forgotten: StoreWrite[] = [

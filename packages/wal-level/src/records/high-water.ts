@@ -100,6 +100,14 @@ export function newHighWaterFile(): Uint8Array {
   return file;
 }
 
+/** One slot after the other; null if neither exists. A missing one reads as zeros. */
+export function joinSlots(slots: readonly (Uint8Array | null)[]): Uint8Array | null {
+  if (slots.every((bytes) => bytes === null)) return null;
+  const file = new Uint8Array(2 * SLOT_BYTES);
+  for (const [slot, bytes] of slots.entries()) file.set(bytes?.subarray(0, SLOT_BYTES) ?? [], slot * SLOT_BYTES);
+  return file;
+}
+
 /** The file's content, or null if there is no file. The slot with the higher counter is the newer. */
 export function readHighWater(file: Uint8Array | null): HighWaterRead {
   if (file === null) return { kind: 'absent' };

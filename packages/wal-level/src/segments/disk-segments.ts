@@ -3,7 +3,7 @@
  * whatever the content is. Some removed files are kept for later segments, which saves writing zeros.
  */
 import { join } from 'node:path';
-import { type Disk, type Done, type LogFile, type Store, StoreError } from '@understudy/store';
+import { type Disk, type Done, type LogFile, StoreError } from '@understudy/store';
 import type { ReadDone, SegmentDevice } from './segment-device.js';
 
 const NAME = /^(\d{10,16})-([0-9a-f]{16})\.segment$/;
@@ -38,8 +38,6 @@ interface OpenSegment {
 
 export interface DiskSegmentsDeps {
   readonly disk: Disk;
-  /** Closed after the files. */
-  readonly lock?: Pick<Store, 'close'> | undefined;
 }
 
 export interface DiskSegmentsOptions {
@@ -52,15 +50,13 @@ export interface DiskSegmentsOptions {
 
 export class DiskSegments implements SegmentDevice {
   readonly #disk: Disk;
-  readonly #lock: Pick<Store, 'close'> | undefined;
   readonly #options: DiskSegmentsOptions;
   readonly #open = new Map<number, OpenSegment>();
   // Names of files that are kept for later segments.
   #spares: string[] = [];
 
-  constructor({ disk, lock }: DiskSegmentsDeps, options: DiskSegmentsOptions) {
+  constructor({ disk }: DiskSegmentsDeps, options: DiskSegmentsOptions) {
     this.#disk = disk;
-    this.#lock = lock;
     this.#options = options;
   }
 
@@ -112,10 +108,7 @@ export class DiskSegments implements SegmentDevice {
   }
 
   close(done: Done): void {
-    settle(this.closeFiles(), (error) => {
-      if (this.#lock === undefined) done(error);
-      else this.#lock.close((lockError) => done(error ?? lockError));
-    });
+    settle(this.closeFiles(), done);
   }
 
   async #make(segment: number, bytes: number): Promise<void> {
@@ -137,7 +130,6 @@ export class DiskSegments implements SegmentDevice {
     this.#spares.push(spare);
   }
 
-  /** Without the lock. */
   async closeFiles(): Promise<void> {
     await Promise.all([...this.#open.values()].map(closed));
     this.#open.clear();

@@ -1,7 +1,7 @@
 /** Opens the segments in a folder. */
 
 import { join } from 'node:path';
-import type { Disk, Store } from '@understudy/store';
+import type { Disk } from '@understudy/store';
 import { done } from '../contracts/done.js';
 import { DiskSegments, readSegmentName, type SegmentName, segmentFile } from './disk-segments.js';
 import { type ScannedSegments, SegmentScan, type WrittenFrame } from './segment-scan.js';
@@ -12,8 +12,6 @@ const SIZES = { firstBytes: 256 * 1024, maxBytes: 2 * 1024 * 1024 };
 export interface OpenSegmentsDeps {
   readonly disk: Disk;
   readonly defer: (task: () => void) => void;
-  /** A store whose lock protects the folder; it is closed after the segments. */
-  readonly lock?: Pick<Store, 'close'>;
 }
 
 export interface OpenSegmentsOptions {
@@ -45,13 +43,13 @@ export function readSegments(deps: OpenSegmentsDeps, folder: string): Promise<Se
 }
 
 async function openExisting(
-  { disk, defer, lock }: OpenSegmentsDeps,
+  { disk, defer }: OpenSegmentsDeps,
   folder: string,
   { readOnly }: { readonly readOnly: boolean },
 ): Promise<SegmentStore> {
   const found = await listSegments(disk, folder);
   const mark = found.at(-1)?.mark ?? '';
-  const device = new DiskSegments({ disk, lock }, { folder, mark, spareBytes: SIZES.maxBytes, readOnly });
+  const device = new DiskSegments({ disk }, { folder, mark, spareBytes: SIZES.maxBytes, readOnly });
   device.keepSpares(await disk.list(folder));
   const scan = new SegmentScan(Buffer.from(mark, 'hex'));
   const segments: { segment: number; bytes: number }[] = [];

@@ -33,6 +33,7 @@ export interface SegmentStoreStart {
 }
 
 export class SegmentStore implements LogStore {
+  readonly clearsWithNextBatch = true;
   readonly #device: SegmentDevice;
   readonly #defer: (task: () => void) => void;
   readonly #mark: Uint8Array;

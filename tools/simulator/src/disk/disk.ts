@@ -137,7 +137,7 @@ export class Disk {
   /**
    * Returns false if there is nothing to damage. Only while no process uses the disk. It damages the content of the
    * disk, with the high-water record up to date. The combination of a power cut and a damage within the record's lag is
-   * left out: wal-level's README describes it.
+   * left out: wal-level's CONTRACT.md describes it.
    */
   damageLog(how: LogDamage): boolean {
     this.highWater.content = this.highWaterBeforeCut ?? this.highWater.content;

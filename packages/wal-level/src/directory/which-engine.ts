@@ -21,7 +21,7 @@ const NOBODY = encodeIdentity({
 });
 
 /** True if the LevelDB has a log. If there are segments, only a state record means that: others may be left of a move. */
-export async function isFormerLog(level: Store, hasSegments: boolean): Promise<boolean> {
+export async function hasLog(level: Store, hasSegments: boolean): Promise<boolean> {
   if (stateOf(level) !== undefined) return true;
   return !hasSegments && !isOnlyLock(level) && (await hasRecords(level));
 }
@@ -68,7 +68,7 @@ function continued(segments: LogStore, kept: LogState, begun: LogState): LogStor
  * Leaves the LevelDB beside segments as nothing but their lock, and gives the room of its records back. The state record
  * goes first, since it decides where the log is. The identity is replaced last: until then, a later start does this again.
  */
-export async function emptyFormerLog(level: Store): Promise<void> {
+export async function leaveOnlyLock(level: Store): Promise<void> {
   if (isOnlyLock(level)) return;
   if (await hasRecords(level)) {
     await done((then) => level.batch([{ type: 'del', key: STATE_KEY }], { sync: true }, then));
@@ -78,7 +78,7 @@ export async function emptyFormerLog(level: Store): Promise<void> {
   await done((then) => level.batch([{ type: 'put', key: IDENTITY_KEY, value: NOBODY }], { sync: true }, then));
 }
 
-function isOnlyLock(level: Store): boolean {
+export function isOnlyLock(level: Store): boolean {
   const identity = level.getSync(IDENTITY_KEY);
   return identity !== undefined && Buffer.compare(identity, NOBODY) === 0;
 }

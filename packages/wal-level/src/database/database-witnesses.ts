@@ -1,0 +1,44 @@
+/**
+ * The witnesses of a log that has no directory: three more records in its database. They show a loss in the middle of the
+ * log, but not one that takes them along, such as an older copy of the database.
+ */
+import type { StoreWrite } from '@understudy/store';
+import { done } from '../contracts/done.js';
+import type { HighWaterDevice } from '../contracts/high-water-device.js';
+import type { Witnesses } from '../contracts/log-home.js';
+import type { LogStore } from '../contracts/log-store.js';
+import { joinSlots, newHighWaterFile, SLOT_BYTES } from '../records/high-water.js';
+import { decodeIdentity, encodeIdentity } from '../records/identity.js';
+import { HIGH_WATER_KEYS, SECOND_IDENTITY_KEY } from '../records/keys.js';
+
+export function databaseWitnesses(store: LogStore): Witnesses {
+  const identity = store.getSync(SECOND_IDENTITY_KEY);
+  return {
+    identity: identity === undefined ? null : decodeIdentity(identity),
+    // No earlier release opens a database.
+    isRaised: true,
+    raiseFormat: async () => {},
+    writeIdentity: (written) => put(store, [SECOND_IDENTITY_KEY], encodeIdentity(written)),
+    openHighWater: async ({ create }) => {
+      const read = (): Uint8Array | null => joinSlots(HIGH_WATER_KEYS.map((key) => store.getSync(key) ?? null));
+      if (create && read() === null) await put(store, HIGH_WATER_KEYS, newHighWaterFile().subarray(0, SLOT_BYTES));
+      return highWaterIn(store, read());
+    },
+  };
+}
+
+/** It syncs nothing in the background: a record that lags could only show a loss that would take it along. */
+function highWaterIn(store: LogStore, initial: Uint8Array | null): HighWaterDevice {
+  return {
+    initial,
+    write: (slot, value, sync, then) =>
+      store.batch([{ type: 'put', key: HIGH_WATER_KEYS[slot], value }], { sync }, then),
+    onFailure: () => {},
+    close: (then) => then(null),
+  };
+}
+
+function put(store: LogStore, keys: readonly Uint8Array[], value: Uint8Array): Promise<void> {
+  const writes = keys.map((key): StoreWrite => ({ type: 'put', key, value }));
+  return done((then) => store.batch(writes, { sync: true }, then));
+}

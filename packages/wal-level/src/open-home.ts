@@ -1,0 +1,57 @@
+/** Opens the records and the witnesses of a log, in the places that the caller has named. */
+import { borrowLevel, systemDisk } from '@understudy/store';
+import { done } from './contracts/done.js';
+import type { Scheduler } from './contracts/high-water-device.js';
+import { type Records, recordsIn, type Witnesses } from './contracts/log-home.js';
+import { databaseWitnesses } from './database/database-witnesses.js';
+import { directoryWitnesses } from './directory/directory-witnesses.js';
+import { openRecords } from './directory/open-records.js';
+import { engineOf, type WalDatabaseDeps, type WalLevelDeps, type WalLevelOptions } from './open-arguments.js';
+
+interface LogHome {
+  readonly records: Records;
+  readonly witnesses: Witnesses;
+}
+
+type Clocked<Deps> = Deps & { readonly scheduler: Scheduler };
+
+export function openHome(deps: Clocked<WalLevelDeps | WalDatabaseDeps>, options: WalLevelOptions): Promise<LogHome> {
+  return hasDatabase(deps) ? inDatabase(deps) : inDirectory(deps, options);
+}
+
+function hasDatabase(deps: WalLevelDeps | WalDatabaseDeps): deps is WalDatabaseDeps {
+  return 'db' in deps && deps.db !== undefined;
+}
+
+async function inDirectory(deps: Clocked<WalLevelDeps>, options: WalLevelOptions): Promise<LogHome> {
+  const { directory, store, scheduler, disk = systemDisk } = deps;
+  const witnesses = await directoryWitnesses({ disk, scheduler }, directory);
+  await disk.makeFolder(directory);
+  if (store !== undefined) return { records: recordsIn(store), witnesses };
+  const records = await openRecords(
+    { disk, defer: scheduler.defer },
+    {
+      directory,
+      engine: engineOf(options),
+      convert: options.convert === true,
+      isNew: witnesses.identity === null && options.identity !== undefined,
+      level: options.level ?? {},
+      recover: options.recover === true,
+      identity: witnesses.identity,
+    },
+  );
+  return { records, witnesses };
+}
+
+async function inDatabase({ db, directory, scheduler, disk = systemDisk }: Clocked<WalDatabaseDeps>): Promise<LogHome> {
+  const store = await borrowLevel(db);
+  try {
+    if (directory === undefined) return { records: recordsIn(store), witnesses: databaseWitnesses(store) };
+    const witnesses = await directoryWitnesses({ disk, scheduler }, directory);
+    await disk.makeFolder(directory);
+    return { records: recordsIn(store), witnesses };
+  } catch (error) {
+    await done((then) => store.close(then));
+    throw error;
+  }
+}
