@@ -46,7 +46,7 @@ import {
   txnInSteps,
 } from './requests/txn.js';
 import type { KvState } from './state/kv-state.js';
-import { atOnce, LongChange, longKeys, type MaybeLong, type Steps } from './state/long-change.js';
+import { atOnce, LONG_KEYS, LongChange, type MaybeLong, type Steps } from './state/long-change.js';
 import { Flush, type FlushBatch, type FlushWalk } from './storage/flush.js';
 import { IndexSave } from './storage/index-save.js';
 import type { MvccDeps } from './storage/mvcc-deps.js';
@@ -191,7 +191,7 @@ export class Mvcc {
    * readers see the state before the change, and nothing else may be applied or flushed (`misuse`).
    */
   startDeleteRange(request: DeleteRangeRequest): MaybeLong<Outcome<DeleteRangeResponse>> {
-    const isLong = checkDeleteRange(request) === null && keysInSpan(this.state, request) > longKeys;
+    const isLong = checkDeleteRange(request) === null && keysInSpan(this.state, request) > LONG_KEYS;
     return isLong ? this.begin(deleteRangeInSteps(this.state, request, this.gatherEvents)) : this.deleteRange(request);
   }
 
@@ -266,7 +266,7 @@ export class Mvcc {
   /** Like `leaseRevoke`, in steps as with `startDeleteRange`. */
   startLeaseRevoke(id: bigint): MaybeLong<Outcome<{ readonly revision: number }>> {
     const lease = this.state.leases.get(id);
-    const isLong = lease !== undefined && lease.keyCount > longKeys;
+    const isLong = lease !== undefined && lease.keyCount > LONG_KEYS;
     return isLong ? this.begin(revokeInSteps(this.state, lease, this.gatherEvents)) : this.leaseRevoke(id);
   }
 

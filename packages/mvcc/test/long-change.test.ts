@@ -1,6 +1,6 @@
 import { describe, expect, test, vi } from 'vitest';
 import { LongChange, type Mvcc, type OpenTxn, SortOrder, SortTarget, type TxnResponse } from '../src/index.js';
-import { stepKeys } from '../src/state/long-change.js';
+import { STEP_KEYS } from '../src/state/long-change.js';
 import {
   bytes,
   compareOf,
@@ -195,7 +195,7 @@ describe('a change in steps has the same result as at once', () => {
     let looks = 0;
     const outcome = finish(long.startTxn({ ...whole, success }), () => looks++);
     expect(asText(outcome)).toBe(asText(short.txn({ ...whole, success })));
-    expect(looks).toBe(Math.floor(KEYS / stepKeys));
+    expect(looks).toBe(Math.floor(KEYS / STEP_KEYS));
     expect(unflushed(long)).toBe(unflushed(short));
   });
 

@@ -68,19 +68,19 @@ function comparePermissions(a: StoredPermission, b: StoredPermission): number {
 }
 
 /** Measured: the objects of a user or a role, and of a permission or a role that is granted. */
-const rowBytes = 320;
-export const itemBytes = 112;
+const ROW_BYTES = 320;
+export const ITEM_BYTES = 112;
 /** A character takes two bytes in memory, and as JSON up to six. So no record is twice as large as its estimate. */
-const bytesACharacter = 4;
+const BYTES_PER_CHARACTER = 4;
 
 export function heapBytesOfUser({ name, passwordHash, roles }: UserRecord): number {
   let characters = name.length;
   for (const role of roles) characters += role.length;
-  return rowBytes + passwordHash.length + roles.length * itemBytes + characters * bytesACharacter;
+  return ROW_BYTES + passwordHash.length + roles.length * ITEM_BYTES + characters * BYTES_PER_CHARACTER;
 }
 
 export function heapBytesOfRole({ name, permissions }: RoleRecord): number {
-  let bytes = rowBytes + name.length * bytesACharacter;
-  for (const { key, end } of permissions) bytes += itemBytes + key.length + end.length;
+  let bytes = ROW_BYTES + name.length * BYTES_PER_CHARACTER;
+  for (const { key, end } of permissions) bytes += ITEM_BYTES + key.length + end.length;
   return bytes;
 }

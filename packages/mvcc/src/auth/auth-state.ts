@@ -12,7 +12,7 @@ import {
   findPermission,
   heapBytesOfRole,
   heapBytesOfUser,
-  itemBytes,
+  ITEM_BYTES,
   type Permission,
   PermissionType,
   permissionOf,
@@ -36,14 +36,14 @@ export interface Caller {
 }
 
 /** The name of the administrator and of its role. */
-const root = 'root';
+const ROOT = 'root';
 /** The name of the only row in the table of settings. */
-const settings = 'settings';
-const firstRevision = 1;
-const done: AuthOutcome = { ok: true };
+const SETTINGS = 'settings';
+const FIRST_REVISION = 1;
+const DONE: AuthOutcome = { ok: true };
 
 /** Many users may have one large role beside others. So the cache has a limit: this, and twice the permissions of all roles. */
-const spareCachedPermissions = 20_000;
+const SPARE_CACHED_PERMISSIONS = 20_000;
 
 export type Access = 'read' | 'write';
 
@@ -62,27 +62,27 @@ export class AuthState {
   ];
 
   get enabled(): boolean {
-    return this.settings.get(settings)?.enabled === true;
+    return this.settings.get(SETTINGS)?.enabled === true;
   }
 
   /** Incremented by every change of users, roles and permissions, and by disabling authentication, as in etcd. */
   get revision(): number {
-    return this.settings.get(settings)?.revision ?? firstRevision;
+    return this.settings.get(SETTINGS)?.revision ?? FIRST_REVISION;
   }
 
   enable(): AuthOutcome {
-    if (this.enabled) return done;
-    const user = this.users.get(root);
+    if (this.enabled) return DONE;
+    const user = this.users.get(ROOT);
     if (user === undefined) return refuse('root-user-missing');
-    if (!user.roles.includes(root)) return refuse('root-role-missing');
-    this.settings.set(settings, { enabled: true, revision: this.revision, enabledSince: this.revision });
-    return done;
+    if (!user.roles.includes(ROOT)) return refuse('root-role-missing');
+    this.settings.set(SETTINGS, { enabled: true, revision: this.revision, enabledSince: this.revision });
+    return DONE;
   }
 
   disable(): AuthOutcome {
-    if (!this.enabled) return done;
-    this.settings.set(settings, { enabled: false, revision: this.revision + 1, enabledSince: 0 });
-    return done;
+    if (!this.enabled) return DONE;
+    this.settings.set(SETTINGS, { enabled: false, revision: this.revision + 1, enabledSince: 0 });
+    return DONE;
   }
 
   user(name: string): UserRecord | undefined {
@@ -108,11 +108,11 @@ export class AuthState {
     if (this.users.get(name) !== undefined) return refuse('user-exists');
     this.commit();
     this.users.set(name, { name, passwordHash, noPassword, roles: [], since: this.revision });
-    return done;
+    return DONE;
   }
 
   deleteUser(name: string): AuthOutcome {
-    if (this.enabled && name === root) return refuse('auth-management');
+    if (this.enabled && name === ROOT) return refuse('auth-management');
     if (this.users.get(name) === undefined) return refuse('user-not-found');
     this.users.delete(name);
     return this.commit();
@@ -123,20 +123,20 @@ export class AuthState {
     if (user === undefined) return refuse('user-not-found');
     this.commit();
     this.users.set(name, { ...user, passwordHash: user.noPassword ? '' : passwordHash, since: this.revision });
-    return done;
+    return DONE;
   }
 
   grantRole(name: string, role: string): AuthOutcome {
     const user = this.users.get(name);
     if (user === undefined) return refuse('user-not-found');
-    if (role !== root && this.roles.get(role) === undefined) return refuse('role-not-found');
-    if (holds(user, role)) return done;
+    if (role !== ROOT && this.roles.get(role) === undefined) return refuse('role-not-found');
+    if (holds(user, role)) return DONE;
     this.users.set(name, { ...user, roles: user.roles.toSpliced(placeOf(user, role), 0, role) });
     return this.commit();
   }
 
   revokeRole(name: string, role: string): AuthOutcome {
-    if (this.enabled && name === root && role === root) return refuse('auth-management');
+    if (this.enabled && name === ROOT && role === ROOT) return refuse('auth-management');
     const user = this.users.get(name);
     if (user === undefined) return refuse('user-not-found');
     if (!user.roles.includes(role)) return refuse('role-not-granted');
@@ -153,7 +153,7 @@ export class AuthState {
 
   /** Also revokes it from all users that have it. */
   deleteRole(name: string): AuthOutcome {
-    if (this.enabled && name === root) return refuse('auth-management');
+    if (this.enabled && name === ROOT) return refuse('auth-management');
     if (this.roles.get(name) === undefined) return refuse('role-not-found');
     this.roles.delete(name);
     for (const user of this.users.values()) {
@@ -185,7 +185,7 @@ export class AuthState {
 
   /** Whether an authentication at `revision` is still valid: user and password are the same. */
   stillProven(name: string, revision: number): boolean {
-    const { enabled, enabledSince } = this.settings.get(settings) ?? { enabled: false, enabledSince: 0 };
+    const { enabled, enabledSince } = this.settings.get(SETTINGS) ?? { enabled: false, enabledSince: 0 };
     const user = this.users.get(name);
     return enabled && user !== undefined && revision >= enabledSince && revision >= user.since;
   }
@@ -202,7 +202,7 @@ export class AuthState {
 
   /** Whether the user has the role root. */
   isRoot(name: string): boolean {
-    return this.hasRole(name, root);
+    return this.hasRole(name, ROOT);
   }
 
   hasRole(name: string, role: string): boolean {
@@ -232,7 +232,7 @@ export class AuthState {
 
   private permittedBy(roles: readonly string[]): Record<Access, PermittedKeys> {
     const all = roles.flatMap((role) => this.permissions(role) ?? []);
-    if (this.cachedPermissions > spareCachedPermissions + (2 * this.roles.heapBytes) / itemBytes) this.emptyCache();
+    if (this.cachedPermissions > SPARE_CACHED_PERMISSIONS + (2 * this.roles.heapBytes) / ITEM_BYTES) this.emptyCache();
     this.cachedPermissions += all.length;
     const of = (type: number): PermittedKeys =>
       new PermittedKeys(all.filter(({ permType }) => permType === type || permType === PermissionType.readWrite));
@@ -240,10 +240,10 @@ export class AuthState {
   }
 
   private commit(): AuthOutcome {
-    const { enabled, enabledSince } = this.settings.get(settings) ?? { enabled: false, enabledSince: 0 };
-    this.settings.set(settings, { enabled, revision: this.revision + 1, enabledSince });
+    const { enabled, enabledSince } = this.settings.get(SETTINGS) ?? { enabled: false, enabledSince: 0 };
+    this.settings.set(SETTINGS, { enabled, revision: this.revision + 1, enabledSince });
     this.emptyCache();
-    return done;
+    return DONE;
   }
 
   private emptyCache(): void {

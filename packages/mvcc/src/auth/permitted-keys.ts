@@ -5,7 +5,7 @@ import type { Permission } from './auth-record.js';
 import { KeySpans, type Span } from './key-spans.js';
 
 /** For a lease with fewer keys, the result of a check is not worth its memory. */
-const manyKeys = 16;
+const MANY_KEYS = 16;
 
 interface LeaseCheck {
   /** Of the lease when it was checked. */
@@ -40,7 +40,7 @@ export class PermittedKeys {
       denied = key;
       break;
     }
-    if (lease.keyCount >= manyKeys) this.checks.set(lease, { attachments: lease.attachments, denied });
+    if (lease.keyCount >= MANY_KEYS) this.checks.set(lease, { attachments: lease.attachments, denied });
     return denied === null;
   }
 }

@@ -3,21 +3,21 @@
  * collector notices late.
  */
 
-export const slabBytes = 64 * 1024;
+export const SLAB_BYTES = 64 * 1024;
 /** Spare slabs to keep. */
-const maxSpare = 256;
+const MAX_SPARE = 256;
 
 export class SlabPool {
   private readonly spare: Buffer[] = [];
 
   /** At least `size` uninitialized bytes, with an array buffer of their own. */
   take(size: number): Buffer {
-    if (size > slabBytes) return Buffer.allocUnsafeSlow(size);
-    return this.spare.pop() ?? Buffer.allocUnsafeSlow(slabBytes);
+    if (size > SLAB_BYTES) return Buffer.allocUnsafeSlow(size);
+    return this.spare.pop() ?? Buffer.allocUnsafeSlow(SLAB_BYTES);
   }
 
   /** The slabs must not be read any more. */
   release(slabs: readonly Buffer[]): void {
-    for (const slab of slabs) if (slab.length === slabBytes && this.spare.length < maxSpare) this.spare.push(slab);
+    for (const slab of slabs) if (slab.length === SLAB_BYTES && this.spare.length < MAX_SPARE) this.spare.push(slab);
   }
 }

@@ -4,7 +4,7 @@
  */
 
 /** The end of an unbounded range. It is above every key, since no byte maps to this character. */
-export const endOfKeys = '\u0100';
+export const END_OF_KEYS = '\u0100';
 
 export function keyOf(bytes: Uint8Array): string {
   const buffer = bytes instanceof Buffer ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
@@ -17,5 +17,5 @@ export function bytesOf(key: string): Uint8Array {
 
 /** The exclusive end of a range whose `rangeEnd` is not empty. */
 export function endOf(rangeEnd: Uint8Array): string {
-  return rangeEnd.length === 1 && rangeEnd[0] === 0 ? endOfKeys : keyOf(rangeEnd);
+  return rangeEnd.length === 1 && rangeEnd[0] === 0 ? END_OF_KEYS : keyOf(rangeEnd);
 }

@@ -43,12 +43,12 @@ export interface ResolvedOptions {
 }
 
 /** The largest time-to-live that etcd accepts, in seconds. */
-export const maxLeaseTtl = 9_000_000_000;
+export const MAX_LEASE_TTL = 9_000_000_000;
 
 /** Throws a RangeError that names the field. */
 export function resolveOptions(options: MvccOptions = {}): ResolvedOptions {
   return {
-    minLeaseTtl: integer('minLeaseTtl', options.minLeaseTtl ?? 1, 1, maxLeaseTtl),
+    minLeaseTtl: integer('minLeaseTtl', options.minLeaseTtl ?? 1, 1, MAX_LEASE_TTL),
     cacheBytes: integer('cacheBytes', options.cacheBytes ?? 8 << 20, 0, 2 ** 40),
     compactionStepKeys: integer('compactionStepKeys', options.compactionStepKeys ?? 2_000, 1, 1_000_000),
     maxPendingDeletes: integer('maxPendingDeletes', options.maxPendingDeletes ?? 20_000, 1, 10_000_000),

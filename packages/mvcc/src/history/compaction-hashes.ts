@@ -9,7 +9,7 @@ import { RunningSum } from '../records/records-sum.js';
 import { addVersions, type KvHash } from './state-hash.js';
 
 /** As many as in etcd. */
-const maxKept = 10;
+const MAX_KEPT = 10;
 
 export interface CompactedSpan {
   readonly revision: number;
@@ -29,7 +29,7 @@ export class CompactionHashes {
   /** To be called when `revision` is compacted, with the revision of the compaction before. */
   add(revision: number, compactRevision: number): void {
     this.spans.push({ revision, compactRevision, found: null });
-    if (this.spans.length > maxKept) this.spans.shift();
+    if (this.spans.length > MAX_KEPT) this.spans.shift();
   }
 
   find(revision: number): CompactedSpan | undefined {

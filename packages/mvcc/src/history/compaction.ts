@@ -4,7 +4,7 @@
  * first, so that a tombstone is never removed before the versions that it hides.
  */
 
-import { endOfKeys } from '../contracts/key-bytes.js';
+import { END_OF_KEYS } from '../contracts/key-bytes.js';
 import { KeyCursor } from '../key-index/key-cursor.js';
 import type { KeyEntry } from '../key-index/key-entry.js';
 import type { KvState } from '../state/kv-state.js';
@@ -60,7 +60,7 @@ export class Compaction {
       this.target = this.hashes.hashedUpTo ?? this.state.compacted;
       this.resumeAt = '';
     }
-    const cursor = new KeyCursor(this.state.index, this.resumeAt, endOfKeys);
+    const cursor = new KeyCursor(this.state.index, this.resumeAt, END_OF_KEYS);
     const emptied: string[] = [];
     let entry = cursor.next();
     for (let visited = 1; entry !== null; visited++) {

@@ -5,7 +5,7 @@
  *
  * Versions are addressed by position; the oldest has 0. New versions do not change positions; compaction does.
  */
-import { type KeyPage, maxRows, Row, rowBytes } from './key-page.js';
+import { type KeyPage, MAX_ROWS, ROW_BYTES, Row } from './key-page.js';
 import type { Lease } from './lease-table.js';
 import { Word } from './long-history.js';
 import { PageHistories } from './page-histories.js';
@@ -32,40 +32,40 @@ export class KeyEntry {
 
   /** Revision of the newest version. Versions ascend by (main, sub). Only a transaction makes several with one `main`. */
   get main(): number {
-    return this.page.rows.getFloat64(this.row * rowBytes + Row.main, true);
+    return this.page.rows.getFloat64(this.row * ROW_BYTES + Row.main, true);
   }
 
   /** 2 * sub, or 2 * sub + 1 for a tombstone. */
   get mark(): number {
-    return this.page.rows.getUint32(this.row * rowBytes + Row.mark, true);
+    return this.page.rows.getUint32(this.row * ROW_BYTES + Row.mark, true);
   }
 
   /** Of the newest version; 0 for a tombstone. */
   get createRevision(): number {
-    return this.page.rows.getFloat64(this.row * rowBytes + Row.createRevision, true);
+    return this.page.rows.getFloat64(this.row * ROW_BYTES + Row.createRevision, true);
   }
 
   get version(): number {
-    return this.page.rows.getFloat64(this.row * rowBytes + Row.version, true);
+    return this.page.rows.getFloat64(this.row * ROW_BYTES + Row.version, true);
   }
 
   /** CRC32C of the newest version's record, as an int32. */
   get checksum(): number {
-    return this.page.rows.getInt32(this.row * rowBytes + Row.checksum, true);
+    return this.page.rows.getInt32(this.row * ROW_BYTES + Row.checksum, true);
   }
 
   /** Bytes of the newest version's record. */
   get size(): number {
-    return this.page.rows.getUint32(this.row * rowBytes + Row.size, true);
+    return this.page.rows.getUint32(this.row * ROW_BYTES + Row.size, true);
   }
 
   /** Offset of the newest version's record in the cache; -1 if it is not cached, which is 0 in the row. */
   get cachedAt(): number {
-    return this.page.rows.getUint32(this.row * rowBytes + Row.cachedAt, true) - 1;
+    return this.page.rows.getUint32(this.row * ROW_BYTES + Row.cachedAt, true) - 1;
   }
 
   set cachedAt(offset: number) {
-    this.page.rows.setUint32(this.row * rowBytes + Row.cachedAt, offset + 1, true);
+    this.page.rows.setUint32(this.row * ROW_BYTES + Row.cachedAt, offset + 1, true);
   }
 
   /** The lease that the key is attached to. Null for a tombstone. */
@@ -74,8 +74,8 @@ export class KeyEntry {
   }
 
   set lease(lease: Lease | null) {
-    this.page.leases ??= new Array(maxRows).fill(null);
-    this.page.links ??= new Int32Array(2 * maxRows);
+    this.page.leases ??= new Array(MAX_ROWS).fill(null);
+    this.page.links ??= new Int32Array(2 * MAX_ROWS);
     this.page.leases[this.row] = lease;
   }
 
@@ -118,7 +118,7 @@ export class KeyEntry {
   /** Sets the first version of a new key. */
   set(main: number, mark: number, createRevision: number, version: number, checksum: number, size: number): void {
     const { rows } = this.page;
-    const at = this.row * rowBytes;
+    const at = this.row * ROW_BYTES;
     rows.setFloat64(at + Row.main, main, true);
     rows.setFloat64(at + Row.createRevision, createRevision, true);
     rows.setFloat64(at + Row.version, version, true);
@@ -136,7 +136,7 @@ export class KeyEntry {
 
   /** Adds a version after the older ones, and before the newest. */
   addOlder(main: number, mark: number, checksum: number, size: number): void {
-    this.page.histories ??= new PageHistories(maxRows);
+    this.page.histories ??= new PageHistories(MAX_ROWS);
     this.page.histories.push(this.row, main, mark, checksum, size);
   }
 

@@ -7,10 +7,10 @@ import type { Lease } from './lease-table.js';
 import type { PageHistories } from './page-histories.js';
 
 /** The id of a key is the number of its page, followed by so many bits for its row. */
-export const rowBits = 12;
-export const maxRows = 1 << rowBits;
+export const ROW_BITS = 12;
+export const MAX_ROWS = 1 << ROW_BITS;
 /** A page with so many bytes of names takes no more keys, since it copies them all when it grows. */
-export const maxNameBytes = 512 * 1024;
+export const MAX_NAME_BYTES = 512 * 1024;
 
 /** The offsets of the fields in a row, little-endian. The first three are doubles, the others have 32 bits. */
 export enum Row {
@@ -24,15 +24,15 @@ export enum Row {
   nameAt = 40,
   nameLength = 44,
 }
-export const rowBytes = 48;
+export const ROW_BYTES = 48;
 
-const firstRows = 64;
-const noNames: Buffer = Buffer.alloc(0);
-const noRows: DataView = new DataView(new ArrayBuffer(0));
+const FIRST_ROWS = 64;
+const NO_NAMES: Buffer = Buffer.alloc(0);
+const NO_ROWS: DataView = new DataView(new ArrayBuffer(0));
 
 export class KeyPage {
-  rows = noRows;
-  /** Rows in use, and free ones between them. length <= maxRows */
+  rows = NO_ROWS;
+  /** Rows in use, and free ones between them. length <= MAX_ROWS */
   length = 0;
   /** Null while no key of this page has older versions. */
   histories: PageHistories | null = null;
@@ -41,7 +41,7 @@ export class KeyPage {
   /** Two ids for each row, of the keys before and after it on its lease. Null with `leases`. */
   links: Int32Array | null = null;
   private free: number[] = [];
-  private names = noNames;
+  private names = NO_NAMES;
   /** nameBytes <= namesEnd <= names.length. The difference of the first two are the names of removed keys. */
   private nameBytes = 0;
   private namesEnd = 0;
@@ -49,13 +49,13 @@ export class KeyPage {
   constructor(readonly firstId: number) {}
 
   get hasRoom(): boolean {
-    return this.length - this.free.length < maxRows && this.nameBytes < maxNameBytes;
+    return this.length - this.free.length < MAX_ROWS && this.nameBytes < MAX_NAME_BYTES;
   }
 
   /** Fills an empty page with copies of rows and of the names that they refer to. */
   load(rows: Uint8Array, names: Uint8Array): void {
     this.rows = new DataView(new Uint8Array(rows).buffer);
-    this.length = rows.length / rowBytes;
+    this.length = rows.length / ROW_BYTES;
     this.names = Buffer.from(new Uint8Array(names).buffer);
     this.nameBytes = names.length;
     this.namesEnd = names.length;
@@ -64,11 +64,11 @@ export class KeyPage {
   /** Returns a row that has this name. Its other fields are to be set. */
   add(key: string): number {
     if (this.namesEnd + key.length > this.names.length) {
-      this.moveNames(Math.min(2 * this.nameBytes, 1.25 * maxNameBytes) + key.length);
+      this.moveNames(Math.min(2 * this.nameBytes, 1.25 * MAX_NAME_BYTES) + key.length);
     }
     const row = this.free.pop() ?? this.newRow();
-    this.rows.setUint32(row * rowBytes + Row.nameAt, this.namesEnd, true);
-    this.rows.setUint32(row * rowBytes + Row.nameLength, key.length, true);
+    this.rows.setUint32(row * ROW_BYTES + Row.nameAt, this.namesEnd, true);
+    this.rows.setUint32(row * ROW_BYTES + Row.nameLength, key.length, true);
     for (let i = 0; i < key.length; i++) this.names[this.namesEnd + i] = key.charCodeAt(i);
     this.namesEnd += key.length;
     this.nameBytes += key.length;
@@ -78,11 +78,11 @@ export class KeyPage {
   /** The key must have no lease. The page gives its memory back with its last key. */
   remove(row: number): void {
     this.nameBytes -= this.nameLength(row);
-    this.rows.setUint32(row * rowBytes + Row.nameLength, 0, true);
+    this.rows.setUint32(row * ROW_BYTES + Row.nameLength, 0, true);
     this.dropOlder(row, this.histories?.count(row) ?? 0);
     this.free.push(row);
     if (this.free.length < this.length) return;
-    this.load(noNames, noNames);
+    this.load(NO_NAMES, NO_NAMES);
     this.free = [];
     this.leases = null;
     this.links = null;
@@ -95,7 +95,7 @@ export class KeyPage {
   }
 
   isLive(row: number): boolean {
-    return (this.rows.getUint8(row * rowBytes + Row.mark) & 1) === 0;
+    return (this.rows.getUint8(row * ROW_BYTES + Row.mark) & 1) === 0;
   }
 
   name(row: number): string {
@@ -104,7 +104,7 @@ export class KeyPage {
   }
 
   nameLength(row: number): number {
-    return this.rows.getUint32(row * rowBytes + Row.nameLength, true);
+    return this.rows.getUint32(row * ROW_BYTES + Row.nameLength, true);
   }
 
   /** Returns the position after the copy. By a loop: names are short, and a view for `set` would cost more. */
@@ -143,12 +143,12 @@ export class KeyPage {
   }
 
   private nameAt(row: number): number {
-    return this.rows.getUint32(row * rowBytes + Row.nameAt, true);
+    return this.rows.getUint32(row * ROW_BYTES + Row.nameAt, true);
   }
 
   private newRow(): number {
-    if (this.length * rowBytes === this.rows.byteLength) {
-      const larger = new Uint8Array(Math.min(maxRows, Math.max(firstRows, 4 * this.length)) * rowBytes);
+    if (this.length * ROW_BYTES === this.rows.byteLength) {
+      const larger = new Uint8Array(Math.min(MAX_ROWS, Math.max(FIRST_ROWS, 4 * this.length)) * ROW_BYTES);
       larger.set(new Uint8Array(this.rows.buffer));
       this.rows = new DataView(larger.buffer);
     }
@@ -162,7 +162,7 @@ export class KeyPage {
     for (let row = 0; row < this.length; row++) {
       const at = end;
       end = this.copyName(row, names, at);
-      this.rows.setUint32(row * rowBytes + Row.nameAt, at, true);
+      this.rows.setUint32(row * ROW_BYTES + Row.nameAt, at, true);
     }
     this.names = names;
     this.namesEnd = end;

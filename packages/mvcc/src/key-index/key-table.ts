@@ -1,8 +1,8 @@
 /** All keys of the index by their ids, in pages. The id of a removed key is given to a later one. */
 import { KeyEntry } from './key-entry.js';
-import { KeyPage, maxRows, rowBits } from './key-page.js';
+import { KeyPage, MAX_ROWS, ROW_BITS } from './key-page.js';
 
-const rowOf = (id: number): number => id & (maxRows - 1);
+const rowOf = (id: number): number => id & (MAX_ROWS - 1);
 
 export class KeyTable {
   private readonly pages: KeyPage[] = [];
@@ -84,11 +84,11 @@ export class KeyTable {
   }
 
   private pageOf(id: number): KeyPage {
-    return this.pages[id >>> rowBits] as KeyPage;
+    return this.pages[id >>> ROW_BITS] as KeyPage;
   }
 
   private newPage(): KeyPage {
-    const page = new KeyPage(this.pages.length << rowBits);
+    const page = new KeyPage(this.pages.length << ROW_BITS);
     this.pages.push(page);
     return page;
   }

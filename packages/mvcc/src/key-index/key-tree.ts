@@ -8,14 +8,14 @@ import type { KeyPage } from './key-page.js';
 import { KeyTable } from './key-table.js';
 
 /** Entries of a leaf, children of an inner node. */
-const capacity = 64;
+const CAPACITY = 64;
 /** A node with fewer is merged with a neighbour, if possible. */
-const minimum = capacity / 4;
+const MINIMUM = CAPACITY / 4;
 /** The most that a merged node may have, so that the next insertion does not split it again. */
-const mergedCapacity = (capacity * 3) / 4;
+const MERGED_CAPACITY = (CAPACITY * 3) / 4;
 
 export class Leaf {
-  /** Of the tree's table, in key order. ids.length <= capacity */
+  /** The ids of the keys in the tree's table, in key order. ids.length <= CAPACITY */
   ids: number[] = [];
   /** The leaf with the next larger keys. */
   next: Leaf | null = null;
@@ -75,18 +75,18 @@ export class KeyTree {
     this.size++;
     if (entry.live) this.countOnPath(leaf, 1);
     else this.deadNameBytes += key.length;
-    if (leaf.ids.length > capacity) this.splitLeaf(leaf, at === leaf.ids.length - 1);
+    if (leaf.ids.length > CAPACITY) this.splitLeaf(leaf, at === leaf.ids.length - 1);
   }
 
   /** Adds a saved page, a leaf at a time. Its keys must ascend, and be above all keys that were ever in the tree. */
   append(rows: Uint8Array, names: Uint8Array): KeyPage {
     const page = this.table.load(rows, names);
     for (let row = 0; row < page.length; row++) if (!page.isLive(row)) this.deadNameBytes += page.nameLength(row);
-    for (let row = 0; row < page.length; row += capacity) {
+    for (let row = 0; row < page.length; row += CAPACITY) {
       const firstKey = page.name(row);
       const last = this.descend(firstKey);
       const leaf = this.size === 0 ? last : new Leaf();
-      leaf.ids = new Array<number>(Math.min(capacity, page.length - row));
+      leaf.ids = new Array<number>(Math.min(CAPACITY, page.length - row));
       for (let i = 0; i < leaf.ids.length; i++) leaf.ids[i] = page.firstId + row + i;
       this.size += leaf.ids.length;
       this.countOnPath(leaf, this.liveIn(leaf));
@@ -105,7 +105,7 @@ export class KeyTree {
     removeAt(ids, at);
     this.size--;
     this.deadNameBytes -= key.length;
-    if (ids.length < minimum) this.refill();
+    if (ids.length < MINIMUM) this.refill();
   }
 
   /** To be called when the entry of `key` becomes live (1) or dead (-1). */
@@ -193,7 +193,7 @@ export class KeyTree {
     const at = this.taken[level] as number;
     insertAt(inner.separators, at, separator);
     insertAt(inner.children, at + 1, right);
-    if (inner.children.length <= capacity) return;
+    if (inner.children.length <= CAPACITY) return;
     const from = at + 2 === inner.children.length ? inner.children.length - 2 : inner.children.length >>> 1;
     const sibling = new Inner();
     sibling.children = inner.children.slice(from);
@@ -244,7 +244,7 @@ function mergeChildren(parent: Inner, at: number): boolean {
 
 /** An empty node is always merged. */
 function fitTogether(left: number, right: number): boolean {
-  return left + right <= mergedCapacity || left === 0 || right === 0;
+  return left + right <= MERGED_CAPACITY || left === 0 || right === 0;
 }
 
 /** The index of the child whose subtree `key` belongs to. */

@@ -1,7 +1,7 @@
 /** The replicated table of leases, with their time-to-live and attached keys. `Lessor` decides when they expire. */
 import type { StoreWrite } from '@understudy/store';
 import { bytesOf } from '../contracts/key-bytes.js';
-import { maxLeaseTtl } from '../contracts/options.js';
+import { MAX_LEASE_TTL } from '../contracts/options.js';
 import type { Refusal } from '../contracts/outcome.js';
 import { leaseKey } from '../records/record-key.js';
 import { RecordKind, type RunningSum } from '../records/records-sum.js';
@@ -20,11 +20,11 @@ export interface LeaseView {
 }
 
 /** In place of the id of a key. */
-const noKey = -1;
+const NO_KEY = -1;
 
 export class Lease {
   /** The id of the key that was attached last. The index entries of the keys form a list, and refer to this lease. */
-  firstKey = noKey;
+  firstKey = NO_KEY;
   keyCount = 0;
   /** How often a key was attached. */
   attachments = 0;
@@ -97,7 +97,7 @@ export class LeaseTable {
 
   grant(id: bigint, ttl: number, minTtl: number): Lease | Refusal {
     if (id === 0n) return { ok: false, reason: 'lease-not-found' };
-    if (ttl > maxLeaseTtl) return { ok: false, reason: 'lease-ttl-too-large' };
+    if (ttl > MAX_LEASE_TTL) return { ok: false, reason: 'lease-ttl-too-large' };
     if (this.leases.has(id)) return { ok: false, reason: 'lease-exists' };
     const lease = new Lease(id, Math.max(Math.trunc(ttl) || 0, minTtl), 0);
     this.leases.set(id, lease);
@@ -138,7 +138,7 @@ export class LeaseTable {
 
   /** The keys of a lease, the last attached first. None may be attached or detached meanwhile. */
   *keysOf(lease: Lease): Generator<KeyEntry> {
-    for (let id = lease.firstKey; id !== noKey; ) {
+    for (let id = lease.firstKey; id !== NO_KEY; ) {
       const entry = this.keys.entry(id);
       id = entry.nextOnLease;
       yield entry;
@@ -170,9 +170,9 @@ export class LeaseTable {
   }
 
   private link(entry: KeyEntry, lease: Lease): void {
-    entry.previousOnLease = noKey;
+    entry.previousOnLease = NO_KEY;
     entry.nextOnLease = lease.firstKey;
-    if (lease.firstKey !== noKey) this.keys.entry(lease.firstKey).previousOnLease = entry.id;
+    if (lease.firstKey !== NO_KEY) this.keys.entry(lease.firstKey).previousOnLease = entry.id;
     lease.firstKey = entry.id;
     lease.keyCount++;
     lease.attachments++;
@@ -180,9 +180,9 @@ export class LeaseTable {
   }
 
   private unlink({ previousOnLease, nextOnLease }: KeyEntry, lease: Lease): void {
-    if (previousOnLease === noKey) lease.firstKey = nextOnLease;
+    if (previousOnLease === NO_KEY) lease.firstKey = nextOnLease;
     else this.keys.entry(previousOnLease).nextOnLease = nextOnLease;
-    if (nextOnLease !== noKey) this.keys.entry(nextOnLease).previousOnLease = previousOnLease;
+    if (nextOnLease !== NO_KEY) this.keys.entry(nextOnLease).previousOnLease = previousOnLease;
     lease.keyCount--;
     this.leasedKeys--;
   }

@@ -8,36 +8,36 @@ export enum Word {
   checksum = 3,
   size = 4,
 }
-export const versionWords = 5;
+export const VERSION_WORDS = 5;
 
-const blockVersions = 1024;
+const BLOCK_VERSIONS = 1024;
 
 export class LongHistory {
-  /** All but the last one are full. Only the first one may be smaller than `blockVersions`. */
+  /** All but the last one are full. Only the first one may be smaller than `BLOCK_VERSIONS`. */
   private readonly blocks: Uint32Array[];
-  /** Dropped versions at the start of the first block. skipped < blockVersions */
+  /** Dropped versions at the start of the first block. skipped < BLOCK_VERSIONS */
   private skipped = 0;
   count: number;
 
   /** Copies the versions, which must fit into a block. */
   constructor(versions: Uint32Array) {
     this.blocks = [versions.slice()];
-    this.count = versions.length / versionWords;
+    this.count = versions.length / VERSION_WORDS;
   }
 
   word(position: number, word: Word): number {
     const at = this.skipped + position;
-    const block = this.blocks[Math.floor(at / blockVersions)] as Uint32Array;
-    return block[(at % blockVersions) * versionWords + word] as number;
+    const block = this.blocks[Math.floor(at / BLOCK_VERSIONS)] as Uint32Array;
+    return block[(at % BLOCK_VERSIONS) * VERSION_WORDS + word] as number;
   }
 
   push(main: number, mark: number, checksum: number, size: number): void {
-    const at = ((this.skipped + this.count++) % blockVersions) * versionWords;
-    if (at === 0) this.blocks.push(new Uint32Array(blockVersions * versionWords));
+    const at = ((this.skipped + this.count++) % BLOCK_VERSIONS) * VERSION_WORDS;
+    if (at === 0) this.blocks.push(new Uint32Array(BLOCK_VERSIONS * VERSION_WORDS));
     const last = this.blocks.length - 1;
     let block = this.blocks[last] as Uint32Array;
     if (at === block.length) {
-      const larger = new Uint32Array(Math.min(2 * at, blockVersions * versionWords));
+      const larger = new Uint32Array(Math.min(2 * at, BLOCK_VERSIONS * VERSION_WORDS));
       larger.set(block);
       block = this.blocks[last] = larger;
     }
@@ -46,8 +46,8 @@ export class LongHistory {
 
   /** dropped < count */
   dropOldest(dropped: number): void {
-    this.blocks.splice(0, Math.floor((this.skipped + dropped) / blockVersions));
-    this.skipped = (this.skipped + dropped) % blockVersions;
+    this.blocks.splice(0, Math.floor((this.skipped + dropped) / BLOCK_VERSIONS));
+    this.skipped = (this.skipped + dropped) % BLOCK_VERSIONS;
     this.count -= dropped;
   }
 }

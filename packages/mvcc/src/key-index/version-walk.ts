@@ -2,13 +2,13 @@
  * Visits all versions in the index, a limited number at a time, also if one key has millions. Requests may be applied
  * between the steps, but compaction must remove nothing.
  */
-import { endOfKeys } from '../contracts/key-bytes.js';
+import { END_OF_KEYS } from '../contracts/key-bytes.js';
 import { KeyCursor } from './key-cursor.js';
 import type { KeyEntry } from './key-entry.js';
 import type { KeyTree } from './key-tree.js';
 
 /** A step takes so many versions for each key that it may visit: they cost less than a key. */
-const versionsAKey = 16;
+const VERSIONS_PER_KEY = 16;
 
 export class VersionWalk {
   /** The key to continue with; null if all were visited. */
@@ -19,8 +19,8 @@ export class VersionWalk {
   /** `visit` gets a key with the positions of some versions, from `from` to below `to`. True if all are visited. */
   step(index: KeyTree, maxKeys: number, visit: (entry: KeyEntry, from: number, to: number) => void): boolean {
     if (this.resumeAt === null) return true;
-    const cursor = new KeyCursor(index, this.resumeAt, endOfKeys);
-    for (let visited = 0, left = maxKeys * versionsAKey; visited < maxKeys; visited++) {
+    const cursor = new KeyCursor(index, this.resumeAt, END_OF_KEYS);
+    for (let visited = 0, left = maxKeys * VERSIONS_PER_KEY; visited < maxKeys; visited++) {
       const entry = cursor.next();
       if (entry === null) {
         this.resumeAt = null;

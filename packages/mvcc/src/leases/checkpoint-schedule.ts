@@ -6,15 +6,15 @@
 import type { Lease } from '../key-index/lease-table.js';
 
 /** Checkpoints have whole seconds. */
-const leastDelayMs = 1_000;
+const LEAST_DELAY_MS = 1_000;
 /** The rounds of checkpoints are so far apart that they store about this many leases in a second, at most. */
-const leasesPerSecond = 25_000;
+const LEASES_PER_SECOND = 25_000;
 /** A restart loses the time since the last checkpoint. With this, that is at most a third of a primary's time. */
-const growth = 0.5;
+const GROWTH = 0.5;
 /** A part of the time-to-live: clients renew after a third of it. */
-const renewalDue = 0.4;
+const RENEWAL_DUE = 0.4;
 /** A lease of fewer extensions than this has no time to spare for the wait. */
-const leastExtensionsToWait = 20;
+const LEAST_EXTENSIONS_TO_WAIT = 20;
 
 export interface Takeover {
   readonly atMs: number;
@@ -34,14 +34,18 @@ export class CheckpointSchedule {
     if (this.takeover === null) return this.intervalMs;
     const { atMs, extendMs, formerTenureMs } = this.takeover;
     const ttlMs = lease.ttl * 1_000;
-    const isCalm = formerTenureMs >= ttlMs && ttlMs >= leastExtensionsToWait * extendMs;
-    if (isCalm) return Math.min(this.intervalMs, renewalDue * ttlMs);
+    const isCalm = formerTenureMs >= ttlMs && ttlMs >= LEAST_EXTENSIONS_TO_WAIT * extendMs;
+    if (isCalm) return Math.min(this.intervalMs, RENEWAL_DUE * ttlMs);
     return lease.remainingTtl === 0 ? 0 : this.next(atMs, leases);
   }
 
   next(nowMs: number, leases: number): number {
     if (this.takeover === null) return this.intervalMs;
-    const delayMs = Math.max(leastDelayMs, (1_000 * leases) / leasesPerSecond, growth * (nowMs - this.takeover.atMs));
+    const delayMs = Math.max(
+      LEAST_DELAY_MS,
+      (1_000 * leases) / LEASES_PER_SECOND,
+      GROWTH * (nowMs - this.takeover.atMs),
+    );
     return Math.min(this.intervalMs, delayMs);
   }
 }

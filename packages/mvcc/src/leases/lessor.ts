@@ -10,16 +10,16 @@ import { CheckpointSchedule } from './checkpoint-schedule.js';
 import { LeaseHeap } from './lease-heap.js';
 
 /** A promotion spreads expiries to at most this many in a second, so that revocations do not accumulate. */
-const maxExpiriesPerSecond = 750;
+const MAX_EXPIRIES_PER_SECOND = 750;
 /** It delays none by more than this part of its time-to-live. */
-const maxSpread = 0.25;
+const MAX_SPREAD = 0.25;
 /** The most that one call of `elapse` counts. */
-const maxStepMs = 250;
+const MAX_STEP_MS = 250;
 /** `expired` returns a lease again after this time, in case its revocation was lost. */
-const retryMs = 3_000;
+const RETRY_MS = 3_000;
 /** A heap may contain this many revoked leases, in addition to as many as there are leases. */
-const maxSpare = 1_000;
-const never = Number.POSITIVE_INFINITY;
+const MAX_SPARE = 1_000;
+const NEVER = Number.POSITIVE_INFINITY;
 
 export interface LeaseCheckpoint {
   readonly id: bigint;
@@ -57,7 +57,7 @@ export class Lessor {
    * `promote` then takes the time since a checkpoint into account.
    */
   elapse(ms: number): void {
-    this.elapsedMs += Math.min(ms, maxStepMs);
+    this.elapsedMs += Math.min(ms, MAX_STEP_MS);
   }
 
   /**
@@ -74,8 +74,8 @@ export class Lessor {
     all.sort((a, b) => a.expiryMs - b.expiryMs);
     all.forEach((lease, place) => {
       const turnMs =
-        place < maxExpiriesPerSecond ? -never : (all[place - maxExpiriesPerSecond] as Lease).expiryMs + 1_000;
-      const delayMs = Math.min(Math.max(0, turnMs - lease.expiryMs), maxSpread * lease.ttl * 1_000);
+        place < MAX_EXPIRIES_PER_SECOND ? -NEVER : (all[place - MAX_EXPIRIES_PER_SECOND] as Lease).expiryMs + 1_000;
+      const delayMs = Math.min(Math.max(0, turnMs - lease.expiryMs), MAX_SPREAD * lease.ttl * 1_000);
       lease.expiryMs += delayMs;
       lease.graceMs = extendMs + delayMs;
       this.schedule(lease, nowMs + this.checkpointSchedule.first(lease, all.length));
@@ -88,8 +88,8 @@ export class Lessor {
     this.dueCheckpoints.clear();
     this.fresh = [];
     for (const lease of this.leases.all()) {
-      lease.expiryMs = never;
-      lease.checkpointMs = never;
+      lease.expiryMs = NEVER;
+      lease.checkpointMs = NEVER;
       lease.checkpointQueued = false;
     }
   }
@@ -102,8 +102,8 @@ export class Lessor {
   /** Called by the lease table. An earlier checkpoint holds until it is cleared, and may be the more exact one. */
   checkpointed(lease: Lease): void {
     // The next step of `elapse` began before this moment.
-    const endMs = this.elapsedMs + maxStepMs + lease.remainingTtl * 1_000;
-    lease.checkpointEndMs = lease.remainingTtl === 0 ? never : Math.min(lease.checkpointEndMs, endMs);
+    const endMs = this.elapsedMs + MAX_STEP_MS + lease.remainingTtl * 1_000;
+    lease.checkpointEndMs = lease.remainingTtl === 0 ? NEVER : Math.min(lease.checkpointEndMs, endMs);
   }
 
   /**
@@ -143,7 +143,7 @@ export class Lessor {
         continue;
       }
       due.push(lease.id);
-      this.push(this.expiries, nowMs + retryMs, lease);
+      this.push(this.expiries, nowMs + RETRY_MS, lease);
     }
     return due;
   }
@@ -215,7 +215,7 @@ export class Lessor {
 
   /** Removes revoked leases if they are too many: they would stay in the heap until their time. */
   private push(heap: LeaseHeap, timeMs: number, lease: Lease): void {
-    if (heap.size > 2 * this.leases.size + maxSpare) heap.keep((other) => this.exists(other));
+    if (heap.size > 2 * this.leases.size + MAX_SPARE) heap.keep((other) => this.exists(other));
     heap.push(timeMs, lease);
   }
 

@@ -4,7 +4,7 @@ import { SortedRuns } from '../collections/sorted-runs.js';
 import type { Outcome } from '../contracts/outcome.js';
 import type { Lease } from '../key-index/lease-table.js';
 import type { KvState } from '../state/kv-state.js';
-import { noSteps, type Steps, stepKeys } from '../state/long-change.js';
+import { noSteps, STEP_KEYS, type Steps } from '../state/long-change.js';
 
 /** `beforeEnd` is done before the revision ends. */
 export function* revokeInSteps(
@@ -17,7 +17,7 @@ export function* revokeInSteps(
   for (let id = keys.next(); id !== undefined; id = keys.next()) {
     const entry = state.index.table.entry(id);
     state.delete(entry.key, entry);
-    if (++deleted % stepKeys === 0) yield;
+    if (++deleted % STEP_KEYS === 0) yield;
   }
   yield* beforeEnd();
   state.leases.remove(lease);
@@ -30,7 +30,7 @@ function* inOrder({ index, leases }: KvState, lease: Lease): Steps<SortedRuns<nu
   let part: number[] = [];
   for (const { id } of leases.keysOf(lease)) {
     part.push(id);
-    if (part.length < stepKeys) continue;
+    if (part.length < STEP_KEYS) continue;
     keys.add(part);
     part = [];
     yield;

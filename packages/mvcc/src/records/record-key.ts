@@ -5,15 +5,15 @@
 import type { StoreRange } from '@understudy/store';
 import { type NamedKind, RecordKind } from './records-sum.js';
 
-const revisionKeyBytes = 2 + 8 + 4;
-const leaseKeyBytes = 2 + 8;
+const REVISION_KEY_BYTES = 2 + 8 + 4;
+const LEASE_KEY_BYTES = 2 + 8;
 
 export function metaKey(prefix: number): Uint8Array {
   return Uint8Array.of(prefix, RecordKind.meta);
 }
 
 export function leaseKey(prefix: number, id: bigint): Uint8Array {
-  const key = Buffer.allocUnsafe(leaseKeyBytes);
+  const key = Buffer.allocUnsafe(LEASE_KEY_BYTES);
   key[0] = prefix;
   key[1] = RecordKind.lease;
   key.writeBigUInt64BE(BigInt.asUintN(64, id), 2);
@@ -27,7 +27,7 @@ export function namedKey(prefix: number, kind: NamedKind, name: string): Uint8Ar
 
 /** The key of the version made by change number `sub` of revision `main`. */
 export function revisionKey(prefix: number, main: number, sub: number): Uint8Array {
-  const key = Buffer.allocUnsafe(revisionKeyBytes);
+  const key = Buffer.allocUnsafe(REVISION_KEY_BYTES);
   key[0] = prefix;
   key[1] = RecordKind.revision;
   writeUint53(key, main, 2);
@@ -50,8 +50,8 @@ export function stateRange(prefix: number): StoreRange {
 export function kindOfKey(key: Uint8Array): RecordKind | null {
   const kind = key[1];
   if (kind === RecordKind.meta && key.length === 2) return kind;
-  if (kind === RecordKind.lease && key.length === leaseKeyBytes) return kind;
-  if (kind === RecordKind.revision && key.length === revisionKeyBytes) return kind;
+  if (kind === RecordKind.lease && key.length === LEASE_KEY_BYTES) return kind;
+  if (kind === RecordKind.revision && key.length === REVISION_KEY_BYTES) return kind;
   return isNamedKind(kind) && key.length > 2 ? kind : null;
 }
 

@@ -6,26 +6,26 @@ import { crc32c } from '@understudy/store';
 import type { KeyValue } from '../contracts/key-value.js';
 import { readUint32, readUint53, writeUint53 } from './record-key.js';
 
-const formatVersion = 1;
-const tombstoneFlag = 1;
-const checksumAt = 1;
-const bodyAt = 5;
-const flagsAt = 5;
-const mainAt = 6;
-const subAt = 14;
-const createAt = 18;
-const versionAt = 26;
-const leaseAt = 34;
-const keyLengthAt = 42;
-const keyAt = 46;
-const noBytes = new Uint8Array(0);
+const FORMAT_VERSION = 1;
+const TOMBSTONE_FLAG = 1;
+const CHECKSUM_AT = 1;
+const BODY_AT = 5;
+const FLAGS_AT = 5;
+const MAIN_AT = 6;
+const SUB_AT = 14;
+const CREATE_AT = 18;
+const VERSION_AT = 26;
+const LEASE_AT = 34;
+const KEY_LENGTH_AT = 42;
+const KEY_AT = 46;
+const NO_BYTES = new Uint8Array(0);
 
 export function putSize(key: Uint8Array, value: Uint8Array): number {
-  return keyAt + key.length + value.length;
+  return KEY_AT + key.length + value.length;
 }
 
 export function tombstoneSize(key: Uint8Array): number {
-  return keyAt + key.length;
+  return KEY_AT + key.length;
 }
 
 /** Writes `putSize` bytes to `target` from `at` on. Returns the checksum, as an int32. */
@@ -40,91 +40,91 @@ export function encodePut(
   key: Uint8Array,
   value: Uint8Array,
 ): number {
-  target[at + flagsAt] = 0;
-  writeUint53(target, main, at + mainAt);
-  target.writeUInt32BE(sub, at + subAt);
-  writeUint53(target, createRevision, at + createAt);
-  writeUint53(target, version, at + versionAt);
-  if (lease === 0n) writeUint53(target, 0, at + leaseAt);
-  else target.writeBigInt64BE(lease, at + leaseAt);
-  target.writeUInt32BE(key.length, at + keyLengthAt);
-  target.set(key, at + keyAt);
-  target.set(value, at + keyAt + key.length);
+  target[at + FLAGS_AT] = 0;
+  writeUint53(target, main, at + MAIN_AT);
+  target.writeUInt32BE(sub, at + SUB_AT);
+  writeUint53(target, createRevision, at + CREATE_AT);
+  writeUint53(target, version, at + VERSION_AT);
+  if (lease === 0n) writeUint53(target, 0, at + LEASE_AT);
+  else target.writeBigInt64BE(lease, at + LEASE_AT);
+  target.writeUInt32BE(key.length, at + KEY_LENGTH_AT);
+  target.set(key, at + KEY_AT);
+  target.set(value, at + KEY_AT + key.length);
   return seal(target, at, putSize(key, value));
 }
 
 /** Writes `tombstoneSize` bytes to `target` from `at` on. Returns the checksum, as an int32. */
 export function encodeTombstone(target: Buffer, at: number, main: number, sub: number, key: Uint8Array): number {
-  target.fill(0, at + flagsAt, at + keyAt);
-  target[at + flagsAt] = tombstoneFlag;
-  writeUint53(target, main, at + mainAt);
-  target.writeUInt32BE(sub, at + subAt);
-  target.writeUInt32BE(key.length, at + keyLengthAt);
-  target.set(key, at + keyAt);
+  target.fill(0, at + FLAGS_AT, at + KEY_AT);
+  target[at + FLAGS_AT] = TOMBSTONE_FLAG;
+  writeUint53(target, main, at + MAIN_AT);
+  target.writeUInt32BE(sub, at + SUB_AT);
+  target.writeUInt32BE(key.length, at + KEY_LENGTH_AT);
+  target.set(key, at + KEY_AT);
   return seal(target, at, tombstoneSize(key));
 }
 
 function seal(target: Buffer, at: number, size: number): number {
-  const checksum = crc32c(target, 0, at + bodyAt, at + size);
-  target[at] = formatVersion;
-  target.writeUInt32BE(checksum, at + checksumAt);
+  const checksum = crc32c(target, 0, at + BODY_AT, at + size);
+  target[at] = FORMAT_VERSION;
+  target.writeUInt32BE(checksum, at + CHECKSUM_AT);
   return checksum | 0;
 }
 
 /** Null if the record is valid. */
 export function faultOf(record: Uint8Array): 'unknown-version' | 'bad-record' | null {
   if (record.length === 0) return 'bad-record';
-  if (record[0] !== formatVersion) return 'unknown-version';
-  if (record.length < keyAt || keyAt + keyLengthOf(record) > record.length) return 'bad-record';
-  return crc32c(record, 0, bodyAt) === readUint32(record, checksumAt) ? null : 'bad-record';
+  if (record[0] !== FORMAT_VERSION) return 'unknown-version';
+  if (record.length < KEY_AT || KEY_AT + keyLengthOf(record) > record.length) return 'bad-record';
+  return crc32c(record, 0, BODY_AT) === readUint32(record, CHECKSUM_AT) ? null : 'bad-record';
 }
 
 /** The stored CRC32C, as an int32 like in the index. */
 export function checksumOf(record: Uint8Array): number {
-  return readUint32(record, checksumAt) | 0;
+  return readUint32(record, CHECKSUM_AT) | 0;
 }
 
 export function isTombstone(record: Uint8Array): boolean {
-  return ((record[flagsAt] as number) & tombstoneFlag) !== 0;
+  return ((record[FLAGS_AT] as number) & TOMBSTONE_FLAG) !== 0;
 }
 
 export function mainOf(record: Uint8Array): number {
-  return readUint53(record, mainAt);
+  return readUint53(record, MAIN_AT);
 }
 
 export function subOf(record: Uint8Array): number {
-  return readUint32(record, subAt);
+  return readUint32(record, SUB_AT);
 }
 
 export function createRevisionOf(record: Uint8Array): number {
-  return readUint53(record, createAt);
+  return readUint53(record, CREATE_AT);
 }
 
 export function versionOf(record: Uint8Array): number {
-  return readUint53(record, versionAt);
+  return readUint53(record, VERSION_AT);
 }
 
 export function leaseOf(record: Uint8Array): bigint {
-  if (readUint53(record, leaseAt) === 0) return 0n;
-  return Buffer.from(record.buffer, record.byteOffset, record.byteLength).readBigInt64BE(leaseAt);
+  if (readUint53(record, LEASE_AT) === 0) return 0n;
+  return Buffer.from(record.buffer, record.byteOffset, record.byteLength).readBigInt64BE(LEASE_AT);
 }
 
 export function keyBytesOf(record: Uint8Array): Uint8Array {
-  return record.subarray(keyAt, keyAt + keyLengthOf(record));
+  return record.subarray(KEY_AT, KEY_AT + keyLengthOf(record));
 }
 
 /** The key of the record at `at`, as in `keyOf`. */
 export function keyIn(records: Buffer, at: number): string {
-  return records.toString('latin1', at + keyAt, at + keyAt + readUint32(records, at + keyLengthAt));
+  return records.toString('latin1', at + KEY_AT, at + KEY_AT + readUint32(records, at + KEY_LENGTH_AT));
 }
 
 export function valueBytesOf(record: Uint8Array): Uint8Array {
-  return record.subarray(keyAt + keyLengthOf(record));
+  return record.subarray(KEY_AT + keyLengthOf(record));
 }
 
 /** Of a put, whose record has `size` bytes. */
 export function valueLengthOf(size: number, keyLength: number): number {
-  return size - keyAt - keyLength;
+  return size - KEY_AT - keyLength;
 }
 
 export function keyValueOf(record: Uint8Array, keysOnly: boolean): KeyValue {
@@ -133,11 +133,11 @@ export function keyValueOf(record: Uint8Array, keysOnly: boolean): KeyValue {
     createRevision: createRevisionOf(record),
     modRevision: mainOf(record),
     version: versionOf(record),
-    value: keysOnly ? noBytes : valueBytesOf(record),
+    value: keysOnly ? NO_BYTES : valueBytesOf(record),
     lease: leaseOf(record),
   };
 }
 
 function keyLengthOf(record: Uint8Array): number {
-  return readUint32(record, keyLengthAt);
+  return readUint32(record, KEY_LENGTH_AT);
 }

@@ -8,14 +8,14 @@ import { keyValueOf, valueBytesOf } from '../records/version-record.js';
 import type { KvState } from '../state/kv-state.js';
 import { atOnce, Pace, type Steps } from '../state/long-change.js';
 
-const noBytes = new Uint8Array(0);
+const NO_BYTES = new Uint8Array(0);
 /** What a comparison sees of a key that does not exist. */
-const noVersion: KeyValue = {
-  key: noBytes,
+const NO_VERSION: KeyValue = {
+  key: NO_BYTES,
   createRevision: 0,
   modRevision: 0,
   version: 0,
-  value: noBytes,
+  value: NO_BYTES,
   lease: 0n,
 };
 
@@ -80,7 +80,7 @@ function holdsFor(state: KvState, compare: Compare, entry: KeyEntry): boolean {
     case CompareTarget.value:
       return matches(
         compare.result,
-        Buffer.compare(valueBytesOf(state.reader.peek(entry, entry.newest)), compare.value ?? noBytes),
+        Buffer.compare(valueBytesOf(state.reader.peek(entry, entry.newest)), compare.value ?? NO_BYTES),
       );
     case CompareTarget.lease:
       return matches(compare.result, order(entry.lease === null ? 0n : entry.lease.id, compare.lease ?? 0n));
@@ -91,7 +91,7 @@ function holdsFor(state: KvState, compare: Compare, entry: KeyEntry): boolean {
 
 function holdsForNone(compare: Compare): boolean {
   // As in etcd, no comparison with a missing value holds, not even "not equal".
-  return compare.target !== CompareTarget.value && holdsForVersion(compare, noVersion);
+  return compare.target !== CompareTarget.value && holdsForVersion(compare, NO_VERSION);
 }
 
 function holdsForVersion(compare: Compare, kv: KeyValue): boolean {
@@ -103,7 +103,7 @@ function holdsForVersion(compare: Compare, kv: KeyValue): boolean {
     case CompareTarget.mod:
       return matches(compare.result, order(kv.modRevision, compare.modRevision ?? 0));
     case CompareTarget.value:
-      return matches(compare.result, Buffer.compare(kv.value, compare.value ?? noBytes));
+      return matches(compare.result, Buffer.compare(kv.value, compare.value ?? NO_BYTES));
     case CompareTarget.lease:
       return matches(compare.result, order(kv.lease, compare.lease ?? 0n));
     default:

@@ -5,7 +5,7 @@
 import { endOf, keyOf } from '../contracts/key-bytes.js';
 import type { RangeRequest, TxnRequest } from '../contracts/request.js';
 import type { KvState } from '../state/kv-state.js';
-import { longKeys } from '../state/long-change.js';
+import { LONG_KEYS } from '../state/long-change.js';
 import { isPlain, needsWalk } from './selection.js';
 import type { Decision } from './txn.js';
 
@@ -22,14 +22,14 @@ export function deletedKeys({ index }: KvState): number {
 
 /** Whether the comparisons of a transaction, and of those in it, concern very many keys together. */
 export function hasLongComparisons(state: KvState, request: TxnRequest): boolean {
-  return keysCompared(state, request) > longKeys;
+  return keysCompared(state, request) > LONG_KEYS;
 }
 
 function keysCompared(state: KvState, { compare, success, failure }: TxnRequest): number {
   let keys = 0;
   for (const one of compare) keys += Math.max(1, keysInSpan(state, one));
-  for (const { requestTxn } of success) if (requestTxn && keys <= longKeys) keys += keysCompared(state, requestTxn);
-  for (const { requestTxn } of failure) if (requestTxn && keys <= longKeys) keys += keysCompared(state, requestTxn);
+  for (const { requestTxn } of success) if (requestTxn && keys <= LONG_KEYS) keys += keysCompared(state, requestTxn);
+  for (const { requestTxn } of failure) if (requestTxn && keys <= LONG_KEYS) keys += keysCompared(state, requestTxn);
   return keys;
 }
 
@@ -37,13 +37,13 @@ function keysCompared(state: KvState, { compare, success, failure }: TxnRequest)
 export function isLongDecision(state: KvState, decision: Decision): boolean {
   const count = { keys: 0, puts: 0 };
   countDecision(state, decision, count);
-  return count.keys > longKeys;
+  return count.keys > LONG_KEYS;
 }
 
 function countDecision(state: KvState, { ops, nested }: Decision, count: { keys: number; puts: number }): void {
   let next = 0;
   for (const { requestPut, requestDeleteRange, requestRange } of ops) {
-    if (++count.keys > longKeys) return;
+    if (++count.keys > LONG_KEYS) return;
     if (requestPut !== undefined) count.puts++;
     else if (requestDeleteRange !== undefined) count.keys += keysInSpan(state, requestDeleteRange);
     // A range may also find what the transaction has put.

@@ -5,7 +5,7 @@
  */
 import { keyOf } from '../contracts/key-bytes.js';
 import type { RequestOp, TxnRequest } from '../contracts/request.js';
-import { shortVersions } from '../key-index/page-histories.js';
+import { SHORT_VERSIONS } from '../key-index/page-histories.js';
 import type { KvState } from '../state/kv-state.js';
 import { deletedKeys, keysInSpan } from './key-counts.js';
 
@@ -26,13 +26,13 @@ export interface MemoryUse extends Memory {
 }
 
 /** A `Map` takes 2^24 entries, of which half may be deleted ones. */
-const maxLeases = 8_000_000;
+const MAX_LEASES = 8_000_000;
 /** A role is one record, and a snapshot file has no record above twice this. */
-const maxAuthBytes = 128 * 1024 * 1024;
+const MAX_AUTH_BYTES = 128 * 1024 * 1024;
 
 /** Bytes for each. */
-const inHeap = { key: 24, keyByte: 1 / 8, version: 1 / 4, longHistory: 400, lease: 320, leasedKey: 20, result: 400 };
-const outsideHeap = { key: 64, keyByte: 1.5, version: 48 };
+const IN_HEAP = { key: 24, keyByte: 1 / 8, version: 1 / 4, longHistory: 400, lease: 320, leasedKey: 20, result: 400 };
+const OUTSIDE_HEAP = { key: 64, keyByte: 1.5, version: 48 };
 
 export function memoryOfState(state: KvState): MemoryUse {
   const { index, records, leases, tables } = state;
@@ -41,24 +41,24 @@ export function memoryOfState(state: KvState): MemoryUse {
   let authBytes = 0;
   for (const table of tables.values()) authBytes += table.heapBytes;
   const otherHeapBytes = Math.ceil(
-    older * inHeap.version +
-      Math.min(index.size, older / shortVersions) * inHeap.longHistory +
-      leases.size * inHeap.lease +
-      leases.leasedKeys * inHeap.leasedKey +
+    older * IN_HEAP.version +
+      Math.min(index.size, older / SHORT_VERSIONS) * IN_HEAP.longHistory +
+      leases.size * IN_HEAP.lease +
+      leases.leasedKeys * IN_HEAP.leasedKey +
       authBytes,
   );
   return {
     heapBytes: keys.heapBytes + otherHeapBytes,
-    totalBytes: keys.totalBytes + otherHeapBytes + older * outsideHeap.version,
+    totalBytes: keys.totalBytes + otherHeapBytes + older * OUTSIDE_HEAP.version,
     deleted: memoryOfKeys(deletedKeys(state), index.deadNameBytes),
-    isFullOfLeases: leases.size >= maxLeases,
-    isFullOfUsers: authBytes >= maxAuthBytes,
+    isFullOfLeases: leases.size >= MAX_LEASES,
+    isFullOfUsers: authBytes >= MAX_AUTH_BYTES,
   };
 }
 
 function memoryOfKeys(keys: number, nameBytes: number): Memory {
-  const heapBytes = Math.ceil(keys * inHeap.key + nameBytes * inHeap.keyByte);
-  return { heapBytes, totalBytes: heapBytes + Math.ceil(keys * outsideHeap.key + nameBytes * outsideHeap.keyByte) };
+  const heapBytes = Math.ceil(keys * IN_HEAP.key + nameBytes * IN_HEAP.keyByte);
+  return { heapBytes, totalBytes: heapBytes + Math.ceil(keys * OUTSIDE_HEAP.key + nameBytes * OUTSIDE_HEAP.keyByte) };
 }
 
 /** The versions in a response, and the size of their records. */
@@ -68,11 +68,11 @@ interface Results {
 }
 
 /** The records of a range are taken to be as large as so many of them, at even distances. */
-const sampledKeys = 8;
+const SAMPLED_KEYS = 8;
 
 export function memoryOfResponse(state: KvState, request: TxnRequest): Memory {
   const { count, bytes } = resultsOfTxn(state, request, { count: 0, bytes: 0 });
-  return { heapBytes: count * inHeap.result, totalBytes: Math.ceil(count * inHeap.result + bytes) };
+  return { heapBytes: count * IN_HEAP.result, totalBytes: Math.ceil(count * IN_HEAP.result + bytes) };
 }
 
 /** `puts` are those that come before, which any range may find. The function adds its own. */
@@ -114,7 +114,7 @@ function recordBytes(state: KvState, span: { key: Uint8Array; rangeEnd: Uint8Arr
   const { index } = state;
   if (span.rangeEnd.length === 0) return index.get(keyOf(span.key))?.size ?? 0;
   const [first, live] = [index.liveBefore(keyOf(span.key)), Math.min(count, keysInSpan(state, span))];
-  const sampled = Math.min(live, sampledKeys);
+  const sampled = Math.min(live, SAMPLED_KEYS);
   let bytes = 0;
   for (let at = 0; at < sampled; at++) {
     bytes += index.get(index.liveKeyAt(first + Math.floor(((at + 0.5) * live) / sampled)))?.size ?? 0;

@@ -11,11 +11,11 @@ import { KeyCursor } from '../key-index/key-cursor.js';
 import type { KeyEntry } from '../key-index/key-entry.js';
 import { keyValueOf, valueBytesOf } from '../records/version-record.js';
 import type { KvState } from '../state/kv-state.js';
-import { noSteps, Pace, type Steps, stepKeys, stepReads } from '../state/long-change.js';
+import { noSteps, Pace, STEP_KEYS, STEP_READS, type Steps } from '../state/long-change.js';
 import { RangeCursor } from './range-cursor.js';
 import { type Candidate, readRevision, select } from './selection.js';
 
-const stepBytes = 4 * 1024 * 1024;
+const STEP_BYTES = 4 * 1024 * 1024;
 
 export interface RangeFound {
   readonly kvs: KeyValue[];
@@ -38,8 +38,12 @@ export function* readKeys(state: KvState, request: RangeRequest): Steps<RangeFou
   const cursor = new RangeCursor(state, request, revision, () => {});
   const kvs: KeyValue[] = [];
   try {
-    while (!cursor.prepare(stepKeys)) yield;
-    for (let piece = cursor.next(stepReads, stepBytes); piece.length > 0; piece = cursor.next(stepReads, stepBytes)) {
+    while (!cursor.prepare(STEP_KEYS)) yield;
+    for (
+      let piece = cursor.next(STEP_READS, STEP_BYTES);
+      piece.length > 0;
+      piece = cursor.next(STEP_READS, STEP_BYTES)
+    ) {
       for (const kv of piece) kvs.push(kv);
       yield;
     }

@@ -26,7 +26,7 @@ import {
 } from './selection.js';
 
 /** Keys looked up at a time. */
-const lookAhead = 256;
+const LOOK_AHEAD = 256;
 
 export class RangeCursor {
   /** Keys in the range at that revision. Known once `prepare` is done. */
@@ -69,7 +69,7 @@ export class RangeCursor {
       this.counted = state.isIndexedAt(revision);
       if (this.counted) this.setCount(countKeys(state, this.resumeAt, endOf(request.rangeEnd), revision));
       else this.walkAt = this.resumeAt;
-    } else if (lastKeys !== null && Math.min(lastKeys.count, request.limit) > lookAhead) {
+    } else if (lastKeys !== null && Math.min(lastKeys.count, request.limit) > LOOK_AHEAD) {
       this.setCount(lastKeys.count);
       this.walkFrom(lastKeys.from);
     } else if (needsWalk(state, request, revision)) {
@@ -227,7 +227,7 @@ export class RangeCursor {
   /** False at the end. */
   private lookUp(): boolean {
     if (this.resumeAt === null || this.left === 0) return false;
-    const wanted = Math.min(lookAhead, this.left);
+    const wanted = Math.min(LOOK_AHEAD, this.left);
     const found = firstKeys(this.state, this.resumeAt, endOf(this.request.rangeEnd), this.revision, wanted);
     const last = found[found.length - 1];
     this.resumeAt = last === undefined || found.length < wanted ? null : `${last.key}\0`;

@@ -15,12 +15,12 @@ import {
 } from '../contracts/request.js';
 import { findsDuplicateKey } from './write-overlap.js';
 
-const orders: ReadonlySet<number> = new Set(Object.values(SortOrder));
-const targets: ReadonlySet<number> = new Set(Object.values(SortTarget));
+const ORDERS: ReadonlySet<number> = new Set(Object.values(SortOrder));
+const TARGETS: ReadonlySet<number> = new Set(Object.values(SortTarget));
 
 export function checkRange(request: RangeRequest): Reason | null {
   const { sortOrder, sortTarget } = request;
-  return checkRangeKey(request) ?? (orders.has(sortOrder) && targets.has(sortTarget) ? null : 'invalid-sort-option');
+  return checkRangeKey(request) ?? (ORDERS.has(sortOrder) && TARGETS.has(sortTarget) ? null : 'invalid-sort-option');
 }
 
 function checkRangeKey({ key }: RangeRequest): Reason | null {

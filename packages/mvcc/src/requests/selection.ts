@@ -11,7 +11,7 @@ import type { KeyEntry } from '../key-index/key-entry.js';
 import { createRevisionOf, keyValueOf, valueBytesOf, valueLengthOf, versionOf } from '../records/version-record.js';
 import type { KvState } from '../state/kv-state.js';
 
-const noBytes = new Uint8Array(0);
+const NO_BYTES = new Uint8Array(0);
 
 /** A version that a range found. */
 export class Candidate {
@@ -72,7 +72,7 @@ function keyOnly(entry: KeyEntry): KeyValue {
     createRevision: entry.createRevision,
     modRevision: entry.main,
     version: entry.version,
-    value: noBytes,
+    value: NO_BYTES,
     lease: entry.lease === null ? 0n : entry.lease.id,
   };
 }

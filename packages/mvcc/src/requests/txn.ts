@@ -31,7 +31,7 @@ export interface Decision {
   readonly nested: readonly Decision[];
 }
 
-const none: readonly Decision[] = [];
+const NONE: readonly Decision[] = [];
 
 export function decide(state: KvState, request: TxnRequest): Decision {
   const succeeded = request.compare.every((compare) => holds(state, compare));
@@ -42,7 +42,7 @@ export function decide(state: KvState, request: TxnRequest): Decision {
     nested ??= [];
     nested.push(decide(state, op.requestTxn));
   }
-  return { succeeded, ops, nested: nested ?? none };
+  return { succeeded, ops, nested: nested ?? NONE };
 }
 
 /** The revisions that a transaction can read: not below `compacted`, and not above `revision`. */

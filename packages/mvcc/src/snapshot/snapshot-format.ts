@@ -12,20 +12,20 @@
  */
 import type { RecordsSum } from '../records/records-sum.js';
 
-export const magic = Buffer.from('UNDSNAP');
-export const formatVersion = 1;
+export const MAGIC = Buffer.from('UNDSNAP');
+export const FORMAT_VERSION = 1;
 /** Magic, version, length of the header. */
-export const preambleBytes = 12;
-export const recordHeaderBytes = 8;
-export const endMark = 0xffff_ffff;
-export const blockBytes = 512;
-export const trailerBytes = 32;
+export const PREAMBLE_BYTES = 12;
+export const RECORD_HEADER_BYTES = 8;
+export const END_MARK = 0xffff_ffff;
+export const BLOCK_BYTES = 512;
+export const TRAILER_BYTES = 32;
 /** Greater sizes mean damage. */
-export const maxHeaderBytes = 64 * 1024;
-export const maxRecordBytes = 256 * 1024 * 1024;
+export const MAX_HEADER_BYTES = 64 * 1024;
+export const MAX_RECORD_BYTES = 256 * 1024 * 1024;
 
 /** Identifies a snapshot of etcd, which is a bbolt database: the first page has this number after its header. */
-export const bboltMagic = { at: 16, value: 0xed0c_daed } as const;
+export const BBOLT_MAGIC = { at: 16, value: 0xed0c_daed } as const;
 
 export interface SnapshotHeader {
   /** 16 hexadecimal digits. */

@@ -9,20 +9,20 @@ import { MvccError } from '../contracts/mvcc-error.js';
 import { KeySet } from '../key-index/key-set.js';
 import { isNamedKind, kindOfKey, readUint32, readUint53 } from '../records/record-key.js';
 import { equalSums, RecordKind, RunningSum } from '../records/records-sum.js';
-import { decodeMeta, decodeRow, smallRecordBytes, stateChecksumOf, stateFaultOf } from '../records/state-record.js';
+import { decodeMeta, decodeRow, SMALL_RECORD_BYTES, stateChecksumOf, stateFaultOf } from '../records/state-record.js';
 import { checksumOf, faultOf, isTombstone, keyBytesOf, mainOf, subOf } from '../records/version-record.js';
 import {
-  bboltMagic,
-  blockBytes,
-  endMark,
-  formatVersion,
-  magic,
-  maxHeaderBytes,
-  maxRecordBytes,
-  preambleBytes,
-  recordHeaderBytes,
+  BBOLT_MAGIC,
+  BLOCK_BYTES,
+  END_MARK,
+  FORMAT_VERSION,
+  MAGIC,
+  MAX_HEADER_BYTES,
+  MAX_RECORD_BYTES,
+  PREAMBLE_BYTES,
+  RECORD_HEADER_BYTES,
   type SnapshotHeader,
-  trailerBytes,
+  TRAILER_BYTES,
 } from './snapshot-format.js';
 
 export interface SnapshotStatus extends SnapshotHeader {
@@ -66,7 +66,7 @@ export async function readSnapshot(
 
 const END_MARK_BYTES = 4;
 /** The end mark with its padding, which may reach into a second block, and the trailer. */
-const MAX_TAIL_BYTES = 2 * blockBytes + trailerBytes;
+const MAX_TAIL_BYTES = 2 * BLOCK_BYTES + TRAILER_BYTES;
 
 class SnapshotParser {
   private readonly hash: Hash = createHash('sha256');
@@ -103,19 +103,19 @@ class SnapshotParser {
     let at = 0;
     while (!this.ended && this.rest.length - at >= END_MARK_BYTES) {
       const keyBytes = this.rest.readUInt32LE(at);
-      if (keyBytes === endMark) {
+      if (keyBytes === END_MARK) {
         this.ended = true;
         break;
       }
-      if (this.rest.length - at < recordHeaderBytes) break;
+      if (this.rest.length - at < RECORD_HEADER_BYTES) break;
       const valueBytes = this.rest.readUInt32LE(at + 4);
-      const size = recordHeaderBytes + keyBytes + valueBytes;
-      if (size > maxRecordBytes) throw damaged(`a record of ${size} bytes at ${this.bytes + at}`);
+      const size = RECORD_HEADER_BYTES + keyBytes + valueBytes;
+      if (size > MAX_RECORD_BYTES) throw damaged(`a record of ${size} bytes at ${this.bytes + at}`);
       this.missing = Math.max(0, at + size - this.rest.length);
       if (this.missing > 0) break;
       const key = Buffer.alloc(1 + keyBytes, this.prefix);
-      key.set(this.rest.subarray(at + recordHeaderBytes, at + recordHeaderBytes + keyBytes), 1);
-      const value = this.rest.subarray(at + recordHeaderBytes + keyBytes, at + size);
+      key.set(this.rest.subarray(at + RECORD_HEADER_BYTES, at + RECORD_HEADER_BYTES + keyBytes), 1);
+      const value = this.rest.subarray(at + RECORD_HEADER_BYTES + keyBytes, at + size);
       this.checkRecord(key, value, this.bytes + at);
       records.push({ key, value });
       at += size;
@@ -131,9 +131,9 @@ class SnapshotParser {
       const read = this.waiting.reduce((sum, chunk) => sum + chunk.length, this.bytes + this.rest.length);
       throw damaged(`it ends after ${read} bytes`);
     }
-    const tail = Math.ceil((this.bytes + END_MARK_BYTES) / blockBytes) * blockBytes - this.bytes;
-    if (this.rest.length !== tail + trailerBytes) {
-      throw damaged(`${this.rest.length} bytes follow its last record, not ${tail + trailerBytes}`);
+    const tail = Math.ceil((this.bytes + END_MARK_BYTES) / BLOCK_BYTES) * BLOCK_BYTES - this.bytes;
+    if (this.rest.length !== tail + TRAILER_BYTES) {
+      throw damaged(`${this.rest.length} bytes follow its last record, not ${tail + TRAILER_BYTES}`);
     }
     const trailer = this.rest.subarray(tail);
     this.take(tail);
@@ -146,7 +146,7 @@ class SnapshotParser {
       throw damaged(`it is of revision ${this.revision}, not ${header.revision}`);
     return {
       ...header,
-      bytes: this.bytes + trailerBytes,
+      bytes: this.bytes + TRAILER_BYTES,
       hash: found.toString('hex'),
       records: sum.records,
       keys: this.live.size,
@@ -155,25 +155,25 @@ class SnapshotParser {
   }
 
   private takeHeader(): boolean {
-    if (this.rest.length < preambleBytes) return false;
-    if (!this.rest.subarray(0, magic.length).equals(magic)) {
-      if (this.rest.length < bboltMagic.at + 4) return false;
-      throw this.rest.readUInt32LE(bboltMagic.at) === bboltMagic.value
+    if (this.rest.length < PREAMBLE_BYTES) return false;
+    if (!this.rest.subarray(0, MAGIC.length).equals(MAGIC)) {
+      if (this.rest.length < BBOLT_MAGIC.at + 4) return false;
+      throw this.rest.readUInt32LE(BBOLT_MAGIC.at) === BBOLT_MAGIC.value
         ? foreign()
         : damaged('it has no snapshot header');
     }
-    const version = this.rest[magic.length];
-    if (version !== formatVersion) throw damaged(`it has format version ${version}; ${formatVersion} is supported`);
-    const size = this.rest.readUInt32LE(magic.length + 1);
-    if (size > maxHeaderBytes) throw damaged(`its header has ${size} bytes`);
-    if (this.rest.length < preambleBytes + size) return false;
+    const version = this.rest[MAGIC.length];
+    if (version !== FORMAT_VERSION) throw damaged(`it has format version ${version}; ${FORMAT_VERSION} is supported`);
+    const size = this.rest.readUInt32LE(MAGIC.length + 1);
+    if (size > MAX_HEADER_BYTES) throw damaged(`its header has ${size} bytes`);
+    if (this.rest.length < PREAMBLE_BYTES + size) return false;
     try {
-      this.header = JSON.parse(this.rest.toString('utf8', preambleBytes, preambleBytes + size)) as SnapshotHeader;
+      this.header = JSON.parse(this.rest.toString('utf8', PREAMBLE_BYTES, PREAMBLE_BYTES + size)) as SnapshotHeader;
     } catch (cause) {
       throw damaged('its header cannot be read', cause);
     }
     if (typeof this.header?.sum?.records !== 'number') throw damaged('its header has no sum of the records');
-    this.take(preambleBytes + size);
+    this.take(PREAMBLE_BYTES + size);
     return true;
   }
 
@@ -189,7 +189,7 @@ class SnapshotParser {
       this.checkVersion(key, value, at);
       return;
     }
-    const fault = kind === null ? 'unknown' : stateFaultOf(value, isNamedKind(kind) ? undefined : smallRecordBytes);
+    const fault = kind === null ? 'unknown' : stateFaultOf(value, isNamedKind(kind) ? undefined : SMALL_RECORD_BYTES);
     if (fault !== null) throw damaged(`${fault} at ${at}`);
     const checksum = stateChecksumOf(value);
     if (kind === RecordKind.meta) {

@@ -2,12 +2,12 @@
 import { createHash } from 'node:crypto';
 import type { StoreRecord } from '@understudy/store';
 import {
-  blockBytes,
-  endMark,
-  formatVersion,
-  magic,
-  preambleBytes,
-  recordHeaderBytes,
+  BLOCK_BYTES,
+  END_MARK,
+  FORMAT_VERSION,
+  MAGIC,
+  PREAMBLE_BYTES,
+  RECORD_HEADER_BYTES,
   type SnapshotHeader,
 } from './snapshot-format.js';
 
@@ -25,35 +25,35 @@ export async function* writeSnapshot(
   };
   yield counted(preamble(header));
   for await (const records of batches) yield counted(encodeRecords(records));
-  const padding = (blockBytes - ((bytes + 4) % blockBytes)) % blockBytes;
+  const padding = (BLOCK_BYTES - ((bytes + 4) % BLOCK_BYTES)) % BLOCK_BYTES;
   const end = Buffer.alloc(4 + padding);
-  end.writeUInt32LE(endMark, 0);
+  end.writeUInt32LE(END_MARK, 0);
   yield counted(end);
   yield hash.digest();
 }
 
 function preamble(header: SnapshotHeader): Buffer {
   const body = Buffer.from(JSON.stringify(header));
-  const bytes = Buffer.alloc(preambleBytes + body.length);
-  bytes.set(magic);
-  bytes[magic.length] = formatVersion;
-  bytes.writeUInt32LE(body.length, magic.length + 1);
-  bytes.set(body, preambleBytes);
+  const bytes = Buffer.alloc(PREAMBLE_BYTES + body.length);
+  bytes.set(MAGIC);
+  bytes[MAGIC.length] = FORMAT_VERSION;
+  bytes.writeUInt32LE(body.length, MAGIC.length + 1);
+  bytes.set(body, PREAMBLE_BYTES);
   return bytes;
 }
 
 function encodeRecords(records: readonly StoreRecord[]): Buffer {
   let size = 0;
-  for (const { key, value } of records) size += recordHeaderBytes + key.length - 1 + value.length;
+  for (const { key, value } of records) size += RECORD_HEADER_BYTES + key.length - 1 + value.length;
   const chunk = Buffer.allocUnsafe(size);
   let at = 0;
   for (const { key, value } of records) {
     // Without the prefix byte, which depends on the host.
     chunk.writeUInt32LE(key.length - 1, at);
     chunk.writeUInt32LE(value.length, at + 4);
-    chunk.set(key.subarray(1), at + recordHeaderBytes);
-    chunk.set(value, at + recordHeaderBytes + key.length - 1);
-    at += recordHeaderBytes + key.length - 1 + value.length;
+    chunk.set(key.subarray(1), at + RECORD_HEADER_BYTES);
+    chunk.set(value, at + RECORD_HEADER_BYTES + key.length - 1);
+    at += RECORD_HEADER_BYTES + key.length - 1 + value.length;
   }
   return chunk;
 }

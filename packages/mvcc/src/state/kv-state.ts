@@ -17,12 +17,12 @@ import { RecordReader } from './record-reader.js';
 import { UnflushedLog } from './unflushed-log.js';
 
 /** The revision of an empty state, as in etcd. */
-export const firstRevision = 1;
+export const FIRST_REVISION = 1;
 
 export class KvState {
   readonly index = new KeyTree();
   /** The revision of the last request that changed keys. */
-  revision = firstRevision;
+  revision = FIRST_REVISION;
   /** Reads below it are refused; -1 before the first compaction. compacted <= revision */
   compacted = -1;
   /** Changes made so far for revision + 1. */
@@ -41,7 +41,7 @@ export class KvState {
   readonly alarms = new AlarmTable();
   /** The tables of named rows, by the kind of their records. */
   readonly tables: ReadonlyMap<NamedKind, NamedTable<object>> = new Map([...this.auth.tables, this.alarms.table]);
-  readonly log = new UnflushedLog(firstRevision);
+  readonly log = new UnflushedLog(FIRST_REVISION);
   readonly reader: RecordReader;
 
   constructor(store: Store, prefix: number, cacheBytes: number, onDamagedRecord: () => void = () => undefined) {

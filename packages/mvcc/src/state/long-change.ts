@@ -6,12 +6,12 @@
 import type { KvState } from './kv-state.js';
 
 /** Changes of fewer keys are made in one step. */
-export const longKeys = 4000;
+export const LONG_KEYS = 4000;
 /** Keys visited in a step, which then takes two or three milliseconds. */
-export const stepKeys = 2000;
+export const STEP_KEYS = 2000;
 
 /** Fewer if their values are read: the store may have to. */
-export const stepReads = 500;
+export const STEP_READS = 500;
 
 /** Each `yield` ends a step. */
 export type Steps<Result> = Generator<undefined, Result>;
@@ -22,8 +22,8 @@ export class Pace {
 
   /** Counts the visit of a key, or a read, which costs more. True if the step has done its share, and must end. */
   isDue(work: 'visit' | 'read'): boolean {
-    this.keys += work === 'visit' ? 1 : stepKeys / stepReads;
-    if (this.keys < stepKeys) return false;
+    this.keys += work === 'visit' ? 1 : STEP_KEYS / STEP_READS;
+    if (this.keys < STEP_KEYS) return false;
     this.keys = 0;
     return true;
   }

@@ -6,11 +6,11 @@ import type { KeyEntry } from '../key-index/key-entry.js';
 import type { KeyTable } from '../key-index/key-table.js';
 
 /** Records above 1/16 of the block are not cached: they would evict too many others. */
-const largestShare = 16;
+const LARGEST_SHARE = 16;
 /** Evicted slots at the front of the lists before they are removed. */
-const slackSlots = 4_096;
+const SLACK_SLOTS = 4_096;
 /** An offset has 32 bits in the index. */
-const maxBytes = 2 ** 32 - 1;
+const MAX_BYTES = 2 ** 32 - 1;
 
 export class RecordCache {
   private block: Uint8Array | null = null;
@@ -26,7 +26,7 @@ export class RecordCache {
     private readonly keys: KeyTable,
     bytes: number,
   ) {
-    this.bytes = Math.min(bytes, maxBytes);
+    this.bytes = Math.min(bytes, MAX_BYTES);
   }
 
   /** Null if it is not cached. */
@@ -37,7 +37,7 @@ export class RecordCache {
 
   /** `record` must be the newest version of a live key. */
   add(entry: KeyEntry, record: Uint8Array): void {
-    if (record.length * largestShare > this.bytes) return;
+    if (record.length * LARGEST_SHARE > this.bytes) return;
     this.block ??= new Uint8Array(this.bytes);
     if (this.head + record.length > this.bytes) {
       this.evict(this.head, this.bytes);
@@ -62,7 +62,7 @@ export class RecordCache {
       const entry = this.keys.entry(id);
       if (entry.cachedAt === offset) entry.cachedAt = -1;
     }
-    if (this.oldest > slackSlots && this.oldest > this.keyIds.length / 2) {
+    if (this.oldest > SLACK_SLOTS && this.oldest > this.keyIds.length / 2) {
       this.keyIds = this.keyIds.slice(this.oldest);
       this.offsets = this.offsets.slice(this.oldest);
       this.oldest = 0;

@@ -9,7 +9,7 @@ import { MvccError } from '../contracts/mvcc-error.js';
 import { keyIn } from '../records/version-record.js';
 
 /** In `slabOf`: the record was compacted before it was written. */
-const dropped = -1;
+const DROPPED = -1;
 
 export class Segment {
   /** starts[i]: the position of the first record of revision first + i. */
@@ -42,13 +42,13 @@ export class Segment {
 
   /** Null like `view`. */
   key(position: number): string | null {
-    const slab = this.slabs[this.slabOf.at(position) ?? dropped];
+    const slab = this.slabs[this.slabOf.at(position) ?? DROPPED];
     return slab === undefined ? null : keyIn(slab, this.offsets.at(position) as number);
   }
 
   /** Null if there is no such record, or it was compacted before it was written. */
   view(position: number): Uint8Array | null {
-    const slab = this.slabs[this.slabOf.at(position) ?? dropped];
+    const slab = this.slabs[this.slabOf.at(position) ?? DROPPED];
     if (slab === undefined) return null;
     return new Uint8Array(slab.buffer, this.offsets.at(position) as number, this.sizes.at(position) as number);
   }
@@ -122,7 +122,7 @@ export class UnflushedLog {
     if (main < segment.first) return false;
     const position = segment.startOf(main) + sub;
     segment.bytes -= segment.sizes.at(position) as number;
-    segment.slabOf.replace(position, dropped);
+    segment.slabOf.replace(position, DROPPED);
     return true;
   }
 

@@ -10,11 +10,11 @@
 import { crc32 } from 'node:zlib';
 import type { KeyValue } from '../contracts/key-value.js';
 import { KeyEntry } from '../key-index/key-entry.js';
-import { maxNameBytes, maxRows, Row, rowBytes } from '../key-index/key-page.js';
+import { MAX_NAME_BYTES, MAX_ROWS, ROW_BYTES, Row } from '../key-index/key-page.js';
 import { RecordKind, RunningSum } from '../records/records-sum.js';
 import type { KvState } from '../state/kv-state.js';
 
-const formatVersion = 3;
+const FORMAT_VERSION = 3;
 
 enum Header {
   formatVersion = 0,
@@ -32,11 +32,11 @@ enum Header {
   sumHigh = 48,
   sumLow = 52,
 }
-const headerBytes = 56;
+const HEADER_BYTES = 56;
 /** Row, number of older versions, lease. */
-const noteBytes = 16;
+const NOTE_BYTES = 16;
 /** Main, mark, checksum, size. */
-const versionBytes = 20;
+const VERSION_BYTES = 20;
 
 export interface PieceHeader {
   /** Counted from 0. */
@@ -84,7 +84,7 @@ export class PieceWriter {
   private previous = 0;
 
   get hasRoom(): boolean {
-    return this.rows.length < maxRows * rowBytes && this.names.length < maxNameBytes;
+    return this.rows.length < MAX_ROWS * ROW_BYTES && this.names.length < MAX_NAME_BYTES;
   }
 
   /** Adds a key with its versions from position `from` to `newest`. Those before must be at the end of earlier pieces. */
@@ -92,7 +92,7 @@ export class PieceWriter {
     if (newest > 0 || lease !== 0n) this.addNote(entry, from, newest, lease);
     const nameAt = this.names.extend(entry.keyLength);
     entry.copyKey(this.names.bytes, nameAt);
-    const at = this.rows.extend(rowBytes);
+    const at = this.rows.extend(ROW_BYTES);
     const { view } = this.rows;
     view.setFloat64(at + Row.main, entry.mainAt(newest), true);
     view.setFloat64(at + Row.createRevision, createRevision, true);
@@ -107,12 +107,12 @@ export class PieceWriter {
 
   /** Adds the versions from position `from` to below `to` of the key that is added next. */
   addNote(entry: KeyEntry, from: number, to: number, lease = 0n): void {
-    const noteAt = this.notes.extend(noteBytes + (to - from) * versionBytes);
+    const noteAt = this.notes.extend(NOTE_BYTES + (to - from) * VERSION_BYTES);
     const { view } = this.notes;
-    view.setUint32(noteAt, this.rows.length / rowBytes, true);
+    view.setUint32(noteAt, this.rows.length / ROW_BYTES, true);
     view.setUint32(noteAt + 4, to - from, true);
     view.setBigInt64(noteAt + 8, lease, true);
-    for (let position = from, at = noteAt + noteBytes; position < to; position++, at += versionBytes) {
+    for (let position = from, at = noteAt + NOTE_BYTES; position < to; position++, at += VERSION_BYTES) {
       view.setFloat64(at, entry.mainAt(position), true);
       view.setUint32(at + 8, entry.markAt(position), true);
       view.setInt32(at + 12, entry.checksumAt(position), true);
@@ -125,7 +125,7 @@ export class PieceWriter {
   take(header: PieceHeader): Uint8Array {
     const { piece } = this;
     this.writeHeader(header);
-    piece.length = headerBytes;
+    piece.length = HEADER_BYTES;
     for (const section of [this.rows, this.names, this.notes]) {
       const at = piece.extend(section.length);
       piece.bytes.set(section.written, at);
@@ -141,12 +141,12 @@ export class PieceWriter {
   private writeHeader({ piece, isLast, revision }: PieceHeader): void {
     const { view } = this.piece;
     const { high, low, records } = this.sum.value();
-    view.setUint32(Header.formatVersion, formatVersion, true);
+    view.setUint32(Header.formatVersion, FORMAT_VERSION, true);
     view.setUint32(Header.piece, piece, true);
     view.setUint32(Header.isLast, isLast ? 1 : 0, true);
     view.setFloat64(Header.revision, revision, true);
     view.setUint32(Header.previous, this.previous, true);
-    view.setUint32(Header.rows, this.rows.length / rowBytes, true);
+    view.setUint32(Header.rows, this.rows.length / ROW_BYTES, true);
     view.setUint32(Header.nameBytes, this.names.length, true);
     view.setFloat64(Header.recordBytes, this.recordBytes, true);
     view.setUint32(Header.records, records, true);
@@ -178,14 +178,14 @@ export class PieceReader {
     if (header === null) return null;
     const { state } = this;
     const view = viewOf(bytes);
-    const namesAt = headerBytes + view.getUint32(Header.rows, true) * rowBytes;
+    const namesAt = HEADER_BYTES + view.getUint32(Header.rows, true) * ROW_BYTES;
     const notesAt = namesAt + view.getUint32(Header.nameBytes, true);
-    const page = state.index.append(bytes.subarray(headerBytes, namesAt), bytes.subarray(namesAt, notesAt));
+    const page = state.index.append(bytes.subarray(HEADER_BYTES, namesAt), bytes.subarray(namesAt, notesAt));
     for (let at = notesAt; at < bytes.length; ) {
       const row = view.getUint32(at, true);
-      const end = at + noteBytes + view.getUint32(at + 4, true) * versionBytes;
+      const end = at + NOTE_BYTES + view.getUint32(at + 4, true) * VERSION_BYTES;
       if (row < page.length) this.complete(new KeyEntry(page, row), view, at, end);
-      else this.carried.push(viewOf(new Uint8Array(bytes.subarray(at + noteBytes, end))));
+      else this.carried.push(viewOf(new Uint8Array(bytes.subarray(at + NOTE_BYTES, end))));
       at = end;
     }
     const records = view.getUint32(Header.records, true);
@@ -198,9 +198,9 @@ export class PieceReader {
   }
 
   private nextHeader(bytes: Uint8Array): PieceHeader | null {
-    if (bytes.length < headerBytes) return null;
+    if (bytes.length < HEADER_BYTES) return null;
     const view = viewOf(bytes);
-    if (view.getUint32(Header.formatVersion, true) !== formatVersion) return null;
+    if (view.getUint32(Header.formatVersion, true) !== FORMAT_VERSION) return null;
     if (view.getUint32(Header.checksum, true) !== crc32(bytes.subarray(Header.piece))) return null;
     if (view.getUint32(Header.previous, true) !== this.previous) return null;
     const piece = view.getUint32(Header.piece, true);
@@ -214,7 +214,7 @@ export class PieceReader {
     if (this.carried.length > 0) {
       for (const versions of this.carried.splice(0)) addVersions(entry, versions, 0, versions.byteLength);
     }
-    addVersions(entry, view, at + noteBytes, end);
+    addVersions(entry, view, at + NOTE_BYTES, end);
     const { leases } = this.state;
     const lease = view.getBigInt64(at + 8, true);
     if (lease !== 0n) leases.attach(entry, leases.get(lease) ?? null);
@@ -222,7 +222,7 @@ export class PieceReader {
 }
 
 function addVersions(entry: KeyEntry, view: DataView, from: number, to: number): void {
-  for (let at = from; at < to; at += versionBytes) {
+  for (let at = from; at < to; at += VERSION_BYTES) {
     const mark = view.getUint32(at + 8, true);
     entry.addOlder(view.getFloat64(at, true), mark, view.getInt32(at + 12, true), view.getUint32(at + 16, true));
   }

@@ -4,7 +4,7 @@
  * may undo them. Until it is closed, compaction waits.
  */
 
-import { endOfKeys } from '../contracts/key-bytes.js';
+import { END_OF_KEYS } from '../contracts/key-bytes.js';
 import { KeyCursor } from '../key-index/key-cursor.js';
 import type { KeyEntry } from '../key-index/key-entry.js';
 import { keyValueOf } from '../records/version-record.js';
@@ -44,7 +44,7 @@ export class IndexSave {
   }
 
   private visit(from: string, maxVersions: number): void {
-    const cursor = new KeyCursor(this.state.index, from, endOfKeys);
+    const cursor = new KeyCursor(this.state.index, from, END_OF_KEYS);
     for (let left = maxVersions; left > 0 && this.writer.hasRoom; ) {
       const entry = cursor.next();
       if (entry === null) {

@@ -15,7 +15,7 @@ export interface SavedIndex {
   read(piece: number, done: (bytes: Uint8Array | null) => void): void;
 }
 
-const noRecords: readonly StoreRecord[] = [];
+const NO_RECORDS: readonly StoreRecord[] = [];
 
 export class IndexedRecords implements StoreCursor {
   /** Meta record and leases; then, once the index is restored, what follows its last version. */
@@ -45,7 +45,7 @@ export class IndexedRecords implements StoreCursor {
   next(maxRecords: number, done: (error: Error | null, records: readonly StoreRecord[]) => void): void {
     this.cursor.next(maxRecords, (error, records) => {
       if (error !== null || records.length > 0 || this.revision !== null) done(error, records);
-      else this.restore(0, (isRestored) => (isRestored ? this.next(maxRecords, done) : done(null, noRecords)));
+      else this.restore(0, (isRestored) => (isRestored ? this.next(maxRecords, done) : done(null, NO_RECORDS)));
     });
   }
 

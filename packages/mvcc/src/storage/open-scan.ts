@@ -12,7 +12,7 @@ import {
   decodeLease,
   decodeMeta,
   type Meta,
-  smallRecordBytes,
+  SMALL_RECORD_BYTES,
   stateChecksumOf,
   stateFaultOf,
 } from '../records/state-record.js';
@@ -103,7 +103,7 @@ export class OpenScan {
     const kind = kindOfKey(key);
     if (kind === RecordKind.revision) return this.checkVersion(key, value);
     if (kind === null) return damageAt('misplaced-record', key, 'no record of this state has such a key');
-    const fault = stateFaultOf(value, isNamedKind(kind) ? undefined : smallRecordBytes);
+    const fault = stateFaultOf(value, isNamedKind(kind) ? undefined : SMALL_RECORD_BYTES);
     if (fault !== null) return damageAt(fault, key, describeFault(fault, value));
     if (isNamedKind(kind)) {
       const placed = this.state.tables.get(kind)?.restore(key, value, this.sum) === true;

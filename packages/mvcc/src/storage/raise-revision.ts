@@ -7,7 +7,7 @@ import type { Store, StoreWrite } from '@understudy/store';
 import { metaKey } from '../records/record-key.js';
 import { RecordKind, type RecordsSum, RunningSum } from '../records/records-sum.js';
 import { decodeMeta, encodeMeta, stateChecksumOf } from '../records/state-record.js';
-import { firstRevision } from '../state/kv-state.js';
+import { FIRST_REVISION } from '../state/kv-state.js';
 
 export interface RaisedRevision {
   /** To be written in one batch with `sum`, before the state is opened. */
@@ -20,11 +20,11 @@ export interface RaisedRevision {
 export function raiseRevision(store: Store, prefix: number, sum: RecordsSum, by: number): RaisedRevision {
   const key = metaKey(prefix);
   const stored = store.getSync(key);
-  const before = stored === undefined ? { revision: firstRevision, scrubbed: -1 } : decodeMeta(stored);
+  const before = stored === undefined ? { revision: FIRST_REVISION, scrubbed: -1 } : decodeMeta(stored);
   const revision = before.revision + by;
-  if (!Number.isSafeInteger(by) || by < 1 || revision > maxRevision) {
+  if (!Number.isSafeInteger(by) || by < 1 || revision > MAX_REVISION) {
     throw new RangeError(
-      `the revision cannot go up by ${by}: it is ${before.revision}, and may come to ${maxRevision}`,
+      `the revision cannot go up by ${by}: it is ${before.revision}, and may come to ${MAX_REVISION}`,
     );
   }
   const value = encodeMeta({ revision, compacted: revision, scrubbed: before.scrubbed });
@@ -35,4 +35,4 @@ export function raiseRevision(store: Store, prefix: number, sum: RecordsSum, by:
 }
 
 /** Half of all safe integers. The other half is left for later writes. */
-const maxRevision = 2 ** 52;
+const MAX_REVISION = 2 ** 52;

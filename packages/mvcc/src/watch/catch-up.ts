@@ -10,7 +10,7 @@ import { keyOf } from '../contracts/key-bytes.js';
 import { MvccError } from '../contracts/mvcc-error.js';
 import { revisionRange } from '../records/record-key.js';
 import { faultOf, keyBytesOf, mainOf, subOf } from '../records/version-record.js';
-import { firstRevision, type KvState } from '../state/kv-state.js';
+import { FIRST_REVISION, type KvState } from '../state/kv-state.js';
 import type { UnreadCheck } from '../storage/unread-check.js';
 import { Change } from './change.js';
 import type { WatchHub } from './watch-hub.js';
@@ -200,7 +200,7 @@ export class CatchUp {
       return;
     }
     const flushed = this.deps.state.log.first - 1;
-    const begin = [Math.max(first, firstRevision + 1)];
+    const begin = [Math.max(first, FIRST_REVISION + 1)];
     // If a restore has raised the revision, the compacted revision has no versions.
     if (first === this.deps.state.compacted) begin.push(first + 1);
     const cursor = this.deps.store.cursor(revisionRange(this.prefix, first, flushed));

@@ -10,7 +10,7 @@ import type { Event } from '../contracts/key-value.js';
 import type { Outcome } from '../contracts/outcome.js';
 import type { KeyEntry } from '../key-index/key-entry.js';
 import type { KvState } from '../state/kv-state.js';
-import { type Steps, stepReads } from '../state/long-change.js';
+import { STEP_READS, type Steps } from '../state/long-change.js';
 import type { Segment } from '../state/unflushed-log.js';
 import { Change } from './change.js';
 import { type Watch, Watcher, type WatchRequest, type WatchSink } from './watcher.js';
@@ -103,7 +103,7 @@ export class WatchHub {
     this.long = long;
     while (at < segment.length) {
       yield;
-      const end = Math.min(at + stepReads, segment.length);
+      const end = Math.min(at + STEP_READS, segment.length);
       while (at < end) this.gatherUnflushed(this.synced, segment, at++, main, 0);
       this.setAside(long);
     }

@@ -155,7 +155,7 @@ export const STATE_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: `${MVCC}/records/version-record.ts`,
-        find: "return crc32c(record, 0, bodyAt) === readUint32(record, checksumAt) ? null : 'bad-record';",
+        find: "return crc32c(record, 0, BODY_AT) === readUint32(record, CHECKSUM_AT) ? null : 'bad-record';",
         replace: 'return null;',
       },
     ],
