@@ -1,11 +1,11 @@
 /** The size of the log: by its options, by the room on its volume, and across restarts. */
 import { expect, test } from 'vitest';
 import type { RaftLog, StateMachine } from '../src/index.js';
-import { LogCompaction, type UpkeepLimits } from '../src/log/log-compaction.js';
+import { type CompactionLimits, LogCompaction } from '../src/log/log-compaction.js';
 
 const MIB = 1024 * 1024;
 
-const LIMITS: UpkeepLimits = {
+const LIMITS: CompactionLimits = {
   flushEntries: 1000,
   flushBytes: MIB,
   flushTicks: 50,
@@ -30,7 +30,7 @@ class Volume {
   }
 
   /** One process that applies so many entries. */
-  run(entries: number, limits: Partial<UpkeepLimits> = {}): void {
+  run(entries: number, limits: Partial<CompactionLimits> = {}): void {
     const log: Partial<RaftLog> = {
       sizesAtOpen: Array.from({ length: this.length }, (_, at) => ({ lastIndex: this.first + at, bytes: MIB })),
       firstIndex: () => this.first,

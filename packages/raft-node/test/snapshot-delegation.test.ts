@@ -117,16 +117,16 @@ describe('a learner that a voter feeds', () => {
 describe('a leader that looks for a source', () => {
   const healthy = { match: 50, isLearner: false, recovering: false, state: 'replicate' };
   const ask = (...peers: object[]) => {
-    const said: number[] = [];
+    const sentTo: number[] = [];
     const paces: string[] = [];
     let rate = 1000;
     const progress = peers.map((peer, position) => ({ id: position + 2, ...healthy, ...peer }));
     const raw = { status: () => ({ progress }) } as unknown as RawNode;
     const isLive = (id: number) => id !== 9;
-    const sink = { onRequest: (to: number) => void said.push(to), onStatus: () => {}, onCancel: () => {} };
+    const sink = { onRequest: (to: number) => void sentTo.push(to), onStatus: () => {}, onCancel: () => {} };
     const onRate = (to: number, _: number, bytesPerSecond: number) => void paces.push(`${to} ${bytesPerSecond}`);
-    const say = (to: number, words: Uint8Array) => decodeDelegation(to, words, { ...sink, onRate });
-    const requests = new SnapshotDelegation({ self: 1, raw, run: 1, isLive, rate: () => rate, say }, 10);
+    const send = (to: number, body: Uint8Array) => decodeDelegation(to, body, { ...sink, onRate });
+    const requests = new SnapshotDelegation({ self: 1, raw, run: 1, isLive, rate: () => rate, send }, 10);
     const message = new Message(MessageType.Snap, 7, 1, 3);
     message.snapshot = { index: 40, term: 3, confState: EMPTY_CONF_STATE, data: new Uint8Array(0) };
     const begin = () =>
@@ -140,13 +140,13 @@ describe('a leader that looks for a source', () => {
       requests.tick();
       return paces.splice(0);
     };
-    return { begin, paced, said };
+    return { begin, paced, sentTo };
   };
 
   test('takes the voter with the most, and each for one learner at a time', () => {
-    const { begin, said } = ask({ match: 45 }, { match: 48 });
+    const { begin, sentTo } = ask({ match: 45 }, { match: 48 });
     expect([begin(), begin(), begin()]).toEqual([3, 2, null]);
-    expect(said).toEqual([3, 2]);
+    expect(sentTo).toEqual([3, 2]);
   });
 
   test('sends each source its part of the rate, when that changes', () => {
@@ -166,8 +166,8 @@ describe('a leader that looks for a source', () => {
     ['one that does not answer', { id: 9 }],
     ['itself', { id: 1 }],
   ])('does not take %s', (_what, peer) => {
-    const { begin, said } = ask(peer);
-    expect([begin(), said]).toEqual([null, []]);
+    const { begin, sentTo } = ask(peer);
+    expect([begin(), sentTo]).toEqual([null, []]);
   });
 });
 
@@ -177,10 +177,10 @@ describe('a member that is asked for a snapshot', () => {
     ask: typeof asked,
     member: { applied?: number; recovery?: object; lead?: number; voters?: number[] },
   ) => {
-    const told: DelegationStatus[] = [];
+    const statuses: DelegationStatus[] = [];
     const paces: number[] = [];
     const status = { lead: member.lead ?? 1, recovery: member.recovery ?? null, stateLost: false };
-    const onStatus = (_: number, words: DelegationStatus) => void told.push(words);
+    const onStatus = (_: number, body: DelegationStatus) => void statuses.push(body);
     const sink = { onRequest: () => {}, onCancel: () => {}, onRate: () => {}, onStatus };
     let opened = 0;
     const source = new DelegatedSender({
@@ -189,13 +189,13 @@ describe('a member that is asked for a snapshot', () => {
       stateMachine: { openSnapshot: () => void opened++ },
       applied: () => member.applied ?? 50,
       confState: () => ({ ...EMPTY_CONF_STATE, voters: member.voters ?? [1, 2], learners: [7] }),
-      say: (_, words) => decodeDelegation(2, words, sink),
+      send: (_, message) => decodeDelegation(2, message, sink),
       stream: () => () => {},
       spend: () => 0,
       pace: (bytesPerSecond) => void paces.push(bytesPerSecond),
     });
     source.onRequest(1, ask);
-    return { paces, source, told, opened: () => opened };
+    return { paces, source, statuses, opened: () => opened };
   };
 
   test.each([
@@ -203,8 +203,8 @@ describe('a member that is asked for a snapshot', () => {
     ['while it recovers', { recovery: {} }, 'it recovers'],
     ['by one who does not lead it', { lead: 4 }, 'its leader is 4 of term 3'],
   ])('refuses one %s', (_what, member, reason) => {
-    const { opened, told } = answer(asked, member);
-    expect(told).toEqual([{ id: 5, state: 'failed', sentBytes: 0, totalBytes: 0, reason }]);
+    const { opened, statuses } = answer(asked, member);
+    expect(statuses).toEqual([{ id: 5, state: 'failed', sentBytes: 0, totalBytes: 0, reason }]);
     expect(opened()).toBe(0);
   });
 
@@ -218,11 +218,11 @@ describe('a member that is asked for a snapshot', () => {
   });
 
   test('refuses one for a stranger, one of another term, and a second one', () => {
-    expect(answer({ ...asked, learner: 8 }, {}).told[0]?.reason).toContain('8 is not in the configuration');
-    expect(answer({ ...asked, term: 2 }, {}).told[0]?.reason).toContain('of term 3');
-    const { opened, source, told } = answer(asked, {});
+    expect(answer({ ...asked, learner: 8 }, {}).statuses[0]?.reason).toContain('8 is not in the configuration');
+    expect(answer({ ...asked, term: 2 }, {}).statuses[0]?.reason).toContain('of term 3');
+    const { opened, source, statuses } = answer(asked, {});
     source.onRequest(1, { ...asked, id: 6 });
-    expect(told).toMatchObject([{ id: 6, state: 'failed', reason: 'it is sending one to member 7' }]);
+    expect(statuses).toMatchObject([{ id: 6, state: 'failed', reason: 'it is sending one to member 7' }]);
     expect(opened()).toBe(1);
   });
 });
@@ -231,22 +231,22 @@ test('messages between a leader and a source are read as they were written, and 
   const heard: unknown[] = [];
   const sink = {
     onRequest: (from: number, ask: object) => void heard.push([from, ask]),
-    onStatus: (from: number, told: object) => void heard.push([from, told]),
+    onStatus: (from: number, status: object) => void heard.push([from, status]),
     onCancel: (from: number, id: number) => void heard.push([from, id]),
     onRate: (from: number, id: number, bytesPerSecond: number) => void heard.push([from, id, bytesPerSecond]),
   };
   const asked = { id: 2 ** 52, term: 4, session: 0, learner: 9, index: 1_000 };
-  const told = { id: 7, state: 'failed', sentBytes: 5, totalBytes: 2 ** 40, reason: 'no way' } as const;
-  for (const words of [encodeRequest(asked), encodeStatus(told), encodeCancel(8), encodeRate(8, 2 ** 26)])
-    decodeDelegation(3, words, sink);
+  const status = { id: 7, state: 'failed', sentBytes: 5, totalBytes: 2 ** 40, reason: 'no way' } as const;
+  for (const body of [encodeRequest(asked), encodeStatus(status), encodeCancel(8), encodeRate(8, 2 ** 26)])
+    decodeDelegation(3, body, sink);
   expect(heard).toEqual([
     [3, asked],
-    [3, told],
+    [3, status],
     [3, 8],
     [3, 8, 2 ** 26],
   ]);
-  for (const words of [[9, 1], [2, 1, 7, 0, 0, 0], [1, 1], []]) {
-    expect(() => decodeDelegation(3, Uint8Array.from(words), sink)).toThrow(
+  for (const body of [[9, 1], [2, 1, 7, 0, 0, 0], [1, 1], []]) {
+    expect(() => decodeDelegation(3, Uint8Array.from(body), sink)).toThrow(
       expect.objectContaining({ code: 'malformed-frame' }),
     );
   }

@@ -28,8 +28,8 @@ export interface LearnerLimiterDeps {
 
 const TOLERATED = 2;
 const RISE = 1.1;
-/** Of the highest rate: the rate at which a learner's catch-up begins. */
-const FIRST = 1 / 4;
+/** A learner's catch-up begins at this share of the highest rate. */
+const FIRST_SHARE = 1 / 4;
 /** The weight of the latest tick in the usual latency, if it was slower than usual and if not. */
 const SLOWER_WEIGHT = 1 / 2;
 const FASTER_WEIGHT = 1 / 20;
@@ -37,7 +37,7 @@ const FASTER_WEIGHT = 1 / 20;
 const ENTRY_WEIGHT = 1 / 4;
 /** Below this multiple of the lowest rate, learners have no effect on commits. */
 const LOW = 2;
-/** Of the rate: what learners that catch up by log get while a snapshot takes all of it. */
+/** The share of the rate for learners that catch up by log, while a snapshot takes all of it. */
 const LOG_SHARE = 1 / 4;
 /** The lowest rate, as a multiple of the growth of the log: at a lower one, a learner would never catch up. */
 const ARRIVING = 2;
@@ -68,7 +68,7 @@ export class LearnerLimiter {
     private readonly deps: LearnerLimiterDeps,
     private readonly limits: LearnerLimits,
   ) {
-    this.#rate = this.#bounded(limits.learnerBytesPerSecond * FIRST);
+    this.#rate = this.#bounded(limits.learnerBytesPerSecond * FIRST_SHARE);
   }
 
   /** Bytes a second. */
@@ -131,7 +131,9 @@ export class LearnerLimiter {
     const { heartbeatIntervalMs, learnerBytesPerSecond } = this.limits;
     const least = this.#bounded((grownBytes * ARRIVING * 1000) / heartbeatIntervalMs);
     if (slowestMs > 0 && (!isFeeding || this.#rate < LOW * least)) this.#learnUsual(slowestMs);
-    const next = isFeeding ? this.#rate * (this.#isSlow(slowestMs) ? 1 / 2 : RISE) : learnerBytesPerSecond * FIRST;
+    const next = isFeeding
+      ? this.#rate * (this.#isSlow(slowestMs) ? 1 / 2 : RISE)
+      : learnerBytesPerSecond * FIRST_SHARE;
     this.#rate = this.#bounded(Math.max(least, next));
     // Without writes no commit is delayed, and there may be no turn before the next tick.
     this.#allow(0, slowestMs > 0 ? PIECE_BYTES : Number.POSITIVE_INFINITY, isSending() ? LOG_SHARE : 0);

@@ -72,8 +72,8 @@ export class Applier<Result, Local> {
   #position = 0;
   // The entry at `position` is being applied in steps, one a turn.
   #long: LongApply<Result> | null = null;
-  // The index of the last call of `appliedTo`. told <= applied
-  #told: number;
+  // The index of the last call of `appliedTo`. reportedIndex <= applied
+  #reportedIndex: number;
   // Callers that get their results after the next call of `appliedTo`.
   #answered: PendingProposal<Result, Local>[] = [];
   #results: Result[] = [];
@@ -85,7 +85,7 @@ export class Applier<Result, Local> {
     start: { readonly index: number; readonly term: number; readonly confState: ConfState },
   ) {
     this.applied = start.index;
-    this.#told = start.index;
+    this.#reportedIndex = start.index;
     this.appliedTerm = start.term;
     this.confState = start.confState;
     this.confIndex = start.index;
@@ -141,11 +141,11 @@ export class Applier<Result, Local> {
       if (this.#position < entries.length) break;
       this.#queue.shift();
       this.#position = 0;
-      this.#tell();
+      this.#reportApplied();
       this.sink.onMessageApplied(message);
     }
     if (count === 0) return;
-    this.#tell();
+    this.#reportApplied();
     this.#answer();
     this.sink.onApplied(this.applied, count, bytes);
   }
@@ -154,7 +154,7 @@ export class Applier<Result, Local> {
   restored(at: { readonly index: number; readonly term: number; readonly confState: ConfState }): void {
     assert(this.idle, `${this.queued} entries are left to apply before the snapshot at ${at.index}`);
     this.applied = at.index;
-    this.#told = at.index;
+    this.#reportedIndex = at.index;
     this.appliedTerm = at.term;
     this.confState = at.confState;
     this.confIndex = at.index;
@@ -217,7 +217,7 @@ export class Applier<Result, Local> {
     const leaves = change.changes.length === 0;
     const refused = leaves || validateConfChange === null ? null : validateConfChange(change, this.confState);
     // The core may open a snapshot in there: the state machine needs the index of its state before.
-    this.#tell();
+    this.#reportApplied();
     this.confState = applyConfChange(refused === null ? change : NULL_CHANGE);
     this.confIndex = entry.index;
     const applied = refused === null ? change : null;
@@ -225,9 +225,9 @@ export class Applier<Result, Local> {
     this.sink.onConfApplied(entry, applied, refused, this.confState);
   }
 
-  #tell(): void {
-    if (this.#told === this.applied) return;
-    this.#told = this.applied;
+  #reportApplied(): void {
+    if (this.#reportedIndex === this.applied) return;
+    this.#reportedIndex = this.applied;
     this.deps.stateMachine.appliedTo(this.applied, this.appliedTerm);
   }
 

@@ -8,7 +8,7 @@ import type { RaftLog } from '../contracts/raft-log.js';
 import type { StateMachine } from '../contracts/state-machine.js';
 import { LogSizes } from './log-sizes.js';
 
-export interface UpkeepLimits {
+export interface CompactionLimits {
   readonly flushEntries: number;
   readonly flushBytes: number;
   readonly flushTicks: number;
@@ -23,7 +23,7 @@ export interface UpkeepLimits {
   readonly flushPhase: number;
 }
 
-export interface UpkeepDeps {
+export interface CompactionDeps {
   readonly log: RaftLog;
   readonly stateMachine: Pick<StateMachine, 'durable' | 'flush'>;
   /** Peers still need the entries after this index; Infinity when none does. */
@@ -60,8 +60,8 @@ export class LogCompaction {
   #whenSuspended: (() => void) | null = null;
 
   constructor(
-    private readonly deps: UpkeepDeps,
-    private readonly limits: UpkeepLimits,
+    private readonly deps: CompactionDeps,
+    private readonly limits: CompactionLimits,
   ) {
     this.#share = 1 - limits.flushPhase;
     this.#sizes = new LogSizes(deps.log, deps.stateMachine.durable.index);

@@ -24,7 +24,7 @@ export class LogSizes {
     }
   }
 
-  /** Of all entries that were counted, also those that are compacted. */
+  /** The size of all entries that were counted, also those that are compacted. */
   get totalBytes(): number {
     return this.#totalBytes;
   }

@@ -11,7 +11,7 @@ interface Behind {
 }
 
 export class MemberFaults {
-  /** Of this member; 0 for none. */
+  /** The fault of this member; 0 for none. */
   own = 0;
   // From the last answer of each peer to a heartbeat.
   readonly #reported = new Map<number, number>();

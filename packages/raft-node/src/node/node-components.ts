@@ -1,5 +1,5 @@
 /**
- * Creates the parts of a member's decision logic, and connects them. Nothing is decided here.
+ * Creates the components of a member's decision logic, and connects them. Nothing is decided here.
  */
 import { type ConfChange, type ConfState, type Entry, type Message, RawNode } from '@understudy/raft-core';
 import { type ResolvedOptions, toTicks } from '../contracts/options.js';
@@ -40,8 +40,8 @@ export interface NodeCoreDeps<Result, Local> {
   readonly callHandler: CallHandler | null;
 }
 
-/** The callbacks of the parts to the member. */
-export interface PartsHooks {
+/** The callbacks of the components to the member. */
+export interface ComponentHooks {
   /** Something came in: `work` takes it, a turn follows. */
   input(work: () => void): void;
   wake(): void;
@@ -64,21 +64,21 @@ export interface NodeComponents<Result, Local> {
   readonly faults: MemberFaults;
   readonly writer: LogWriter;
   readonly applier: Applier<Result, Local>;
-  readonly upkeep: LogCompaction;
+  readonly compaction: LogCompaction;
   readonly sender: SnapshotSender;
   readonly receiver: SnapshotReceiver;
   readonly recovery: RecoveryTracker;
   readonly learners: LearnerLimiter;
-  readonly sources: SnapshotDelegation;
-  readonly source: DelegatedSender;
+  readonly delegation: SnapshotDelegation;
+  readonly delegatedSender: DelegatedSender;
 }
 
 const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2;
 
-export function assembleParts<Result, Local>(
+export function createComponents<Result, Local>(
   deps: NodeCoreDeps<Result, Local>,
   options: ResolvedOptions,
-  hooks: PartsHooks,
+  hooks: ComponentHooks,
 ): NodeComponents<Result, Local> {
   const { log, stateMachine, effects, start, random } = deps;
   const self = options.id;
@@ -94,11 +94,11 @@ export function assembleParts<Result, Local>(
       stateMachine,
       firstIndex: () => log.firstIndex(),
       spendOnLearner: (bytes) => learners.spend(bytes),
-      askSource: options.learnerSource === 'voter' ? (...request) => sources.ask(...request) : null,
+      delegate: options.learnerSource === 'voter' ? (...request) => delegation.ask(...request) : null,
       confState: () => applier.confState,
       stream: (to, header, snapshot, done, pace) => effects.streamSnapshot(to, header, snapshot, done, pace),
       report: (to, outcome) => hooks.input(() => raw.reportSnapshot(to, outcome)),
-      sent: (to) => hold.snapshotSent(to),
+      sent: (to) => retention.snapshotSent(to),
       warn: (text, error) => effects.warn(text, error),
     },
     { ...options, keepTicks: toTicks(options, options.snapshotKeepMs) },
@@ -141,11 +141,11 @@ export function assembleParts<Result, Local>(
       run,
       callHandler: deps.callHandler,
       isLeaving: (id) => requests.isLeaving(id) || !staysMember(applier.confState, id),
-      sourceSink: {
-        onRequest: (from, ask) => source.onRequest(from, ask),
-        onStatus: (from, told) => sources.onStatus(from, told),
-        onCancel: (from, id) => source.onCancel(from, id),
-        onRate: (from, id, bytesPerSecond) => source.onRate(from, id, bytesPerSecond),
+      delegationHandler: {
+        onRequest: (from, ask) => delegatedSender.onRequest(from, ask),
+        onStatus: (from, status) => delegation.onStatus(from, status),
+        onCancel: (from, id) => delegatedSender.onCancel(from, id),
+        onRate: (from, id, bytesPerSecond) => delegatedSender.onRate(from, id, bytesPerSecond),
       },
       send: (to, lane, frame) => effects.send(to, lane, frame),
       sendHeldSoon: effects.sendHeldSoon === undefined ? null : () => effects.sendHeldSoon?.(),
@@ -181,39 +181,39 @@ export function assembleParts<Result, Local>(
     hasFault: (peer) => faults.of(peer) !== 0,
     appliedTerm: () => applier.appliedTerm,
   });
-  const hold: LogRetention = new LogRetention(
+  const retention: LogRetention = new LogRetention(
     { raw, isLive: (id) => traffic.isLive(id), waitingSnapshot: () => sender.waitingFrom },
     options.keepEntries,
   );
-  const upkeep = new LogCompaction(
+  const compaction = new LogCompaction(
     {
       log,
       stateMachine,
-      heldFrom: () => hold.heldFrom(),
+      heldFrom: () => retention.heldFrom(),
       snapshotBytes: () => sender.lastBytes,
       freeBytes: options.freeBytes ?? (() => Number.POSITIVE_INFINITY),
       fail: (error) => hooks.fail('flushing the state or compacting the log failed', error),
     },
     { ...options, flushTicks: toTicks(options, options.flushIntervalMs), flushPhase: flushPhaseOf(self) },
   );
-  const sources: SnapshotDelegation = new SnapshotDelegation(
+  const delegation: SnapshotDelegation = new SnapshotDelegation(
     {
       self,
       raw,
       run,
       isLive: (id) => traffic.isLive(id),
       rate: () => learners.rate,
-      say: (to, words) => traffic.saySource(to, words),
+      send: (to, message) => traffic.sendDelegation(to, message),
     },
     2 * toTicks(options, options.electionTimeoutMs),
   );
-  const source = new DelegatedSender({
+  const delegatedSender = new DelegatedSender({
     self,
     raw,
     stateMachine,
     applied: () => applier.applied,
     confState: () => applier.confState,
-    say: (to, words) => traffic.saySource(to, words),
+    send: (to, message) => traffic.sendDelegation(to, message),
     stream: (to, header, snapshot, done, pace) => effects.streamSnapshot(to, header, snapshot, done, pace),
     spend: (bytes) => learners.spend(bytes),
     pace: (bytesPerSecond) => learners.follow(bytesPerSecond),
@@ -249,13 +249,13 @@ export function assembleParts<Result, Local>(
     faults,
     writer,
     applier,
-    upkeep,
+    compaction,
     sender,
     receiver,
     recovery,
     learners,
-    sources,
-    source,
+    delegation,
+    delegatedSender,
   };
 }
 

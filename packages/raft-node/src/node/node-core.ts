@@ -14,7 +14,7 @@ import type { CallDone } from '../requests/peer-calls.js';
 import type { PendingProposal, ProposalDone } from '../requests/pending-proposals.js';
 import type { ReadDone } from '../requests/pending-reads.js';
 import type { Waiter } from '../requests/timer-wheel.js';
-import { assembleParts, type NodeComponents, type NodeCoreDeps, type PartsHooks } from './node-components.js';
+import { type ComponentHooks, createComponents, type NodeComponents, type NodeCoreDeps } from './node-components.js';
 import { QuorumConnectivity } from './quorum-connectivity.js';
 import { ReadyLoop } from './ready-loop.js';
 import { type NodeCoreStatus, statusOf } from './status.js';
@@ -22,8 +22,8 @@ import { type NodeCoreStatus, statusOf } from './status.js';
 export class NodeCore<Result, Local> {
   readonly #deps: NodeCoreDeps<Result, Local>;
   readonly #options: ResolvedOptions;
-  readonly #parts: NodeComponents<Result, Local>;
-  readonly #turn: ReadyLoop<Result, Local>;
+  readonly #components: NodeComponents<Result, Local>;
+  readonly #readyLoop: ReadyLoop<Result, Local>;
   readonly #quorum: QuorumConnectivity;
 
   // A turn has been asked for and has not begun.
@@ -36,37 +36,37 @@ export class NodeCore<Result, Local> {
   constructor(deps: NodeCoreDeps<Result, Local>, options: ResolvedOptions) {
     this.#deps = deps;
     this.#options = options;
-    this.#parts = assembleParts(deps, options, this.#hooks());
-    this.#turn = new ReadyLoop(this.#parts, deps.effects, options);
+    this.#components = createComponents(deps, options, this.#hooks());
+    this.#readyLoop = new ReadyLoop(this.#components, deps.effects, options);
     this.#quorum = new QuorumConnectivity(options.id);
   }
 
   get leader(): number {
-    return this.#parts.raw.lead;
+    return this.#components.raw.lead;
   }
 
   get isLeader(): boolean {
-    return this.#parts.raw.state === StateType.Leader;
+    return this.#components.raw.state === StateType.Leader;
   }
 
   get state(): StateType {
-    return this.#parts.raw.state;
+    return this.#components.raw.state;
   }
 
   get term(): number {
-    return this.#parts.raw.term;
+    return this.#components.raw.term;
   }
 
   get commit(): number {
-    return this.#parts.raw.commitIndex;
+    return this.#components.raw.commitIndex;
   }
 
   get applied(): number {
-    return this.#parts.applier.applied;
+    return this.#components.applier.applied;
   }
 
   get confState(): ConfState {
-    return this.#parts.applier.confState;
+    return this.#components.applier.confState;
   }
 
   /** What ended this member; null while it works, and after an orderly stop. */
@@ -76,21 +76,21 @@ export class NodeCore<Result, Local> {
 
   /** See `RaftNode.reportFault`. */
   get fault(): number {
-    return this.#parts.faults.own;
+    return this.#components.faults.own;
   }
 
   set fault(fault: number) {
-    this.#parts.faults.own = fault;
+    this.#components.faults.own = fault;
   }
 
   /** Everything that was handed to the state machine is applied. */
   get isApplied(): boolean {
-    return this.#parts.applier.idle;
+    return this.#components.applier.idle;
   }
 
   /** Proposals and reads that wait for their answer. */
   get pendingRequests(): number {
-    return this.#parts.proposals.count + this.#parts.reads.count;
+    return this.#components.proposals.count + this.#components.reads.count;
   }
 
   // Requests. Each calls `done` once: immediately if it is refused (and then returns null), or later.
@@ -110,7 +110,7 @@ export class NodeCore<Result, Local> {
       return null;
     }
     this.#wake();
-    return this.#parts.proposals.add(data, local, this.#ticks(timeoutMs), done);
+    return this.#components.proposals.add(data, local, this.#ticks(timeoutMs), done);
   }
 
   readBarrier(timeoutMs: number, done: ReadDone): Waiter | null {
@@ -119,7 +119,7 @@ export class NodeCore<Result, Local> {
       return null;
     }
     this.#wake();
-    return this.#parts.reads.add(this.#ticks(timeoutMs), done);
+    return this.#components.reads.add(this.#ticks(timeoutMs), done);
   }
 
   changeMembership(change: ConfChange, timeoutMs: number, done: ConfChangeDone): Waiter | null {
@@ -128,7 +128,7 @@ export class NodeCore<Result, Local> {
       return null;
     }
     this.#wake();
-    return this.#parts.requests.changeMembership(change, this.#ticks(timeoutMs), done);
+    return this.#components.requests.changeMembership(change, this.#ticks(timeoutMs), done);
   }
 
   transferLeadership(to: number | 'any', timeoutMs: number, done: TransferDone): Waiter | null {
@@ -137,7 +137,7 @@ export class NodeCore<Result, Local> {
       return null;
     }
     this.#wake();
-    return this.#parts.requests.transferLeadership(to, this.#ticks(timeoutMs), done);
+    return this.#components.requests.transferLeadership(to, this.#ticks(timeoutMs), done);
   }
 
   callPeer(to: number, body: Uint8Array, timeoutMs: number, done: CallDone): Waiter | null {
@@ -145,26 +145,38 @@ export class NodeCore<Result, Local> {
       done(this.#refusal, undefined);
       return null;
     }
-    return this.#parts.traffic.calls.call(to, body, this.#ticks(timeoutMs), done);
+    return this.#components.traffic.calls.call(to, body, this.#ticks(timeoutMs), done);
   }
 
   /** Calls back once everything applied by now is durable in the state. */
   flush(done: (error: Error | null) => void): void {
     if (this.#halted) done(this.#refusal);
-    else this.#parts.upkeep.flush(done);
+    else this.#components.compaction.flush(done);
   }
 
   /** Flushes, then compacts the log down to `keepEntries` behind the durable state. */
   snapshot(keepEntries: number, done: (error: Error | null) => void): void {
-    this.flush((error) => (error === null ? this.#parts.upkeep.compact(keepEntries, done) : done(error)));
+    this.flush((error) => (error === null ? this.#components.compaction.compact(keepEntries, done) : done(error)));
   }
 
   // Input.
 
   tick(): void {
     this.#input(() => {
-      const { learners, proposals, raw, reads, recovery, requests, sender, source, sources, upkeep, wheel, writer } =
-        this.#parts;
+      const {
+        learners,
+        proposals,
+        raw,
+        reads,
+        recovery,
+        requests,
+        sender,
+        delegatedSender,
+        delegation,
+        compaction,
+        wheel,
+        writer,
+      } = this.#components;
       wheel.tick();
       this.#campaignAlone();
       // Connections to a quorum that were reported under a leader do not count when that leader transfers leadership
@@ -175,55 +187,55 @@ export class NodeCore<Result, Local> {
       else for (const number of reads.tick()) raw.readIndex(number);
       proposals.tryAgain();
       requests.tick();
-      upkeep.tick();
+      compaction.tick();
       sender.tick();
       recovery.tick();
       learners.tick();
-      sources.tick();
-      source.tick();
-      this.#parts.faults.tick((id) => this.#parts.traffic.isLive(id));
+      delegation.tick();
+      delegatedSender.tick();
+      this.#components.faults.tick((id) => this.#components.traffic.isLive(id));
       const age = writer.oldestAge(wheel.now);
       if (age > 0) raw.reportSlowDisk(age);
     });
   }
 
   frameReceived(from: number, frame: Uint8Array): void {
-    this.#input(() => this.#parts.traffic.frameReceived(from, frame));
+    this.#input(() => this.#components.traffic.frameReceived(from, frame));
   }
 
   peerConnected(peer: number, lane: Lane): void {
     if (lane === 'control') this.#quorum.connected(peer);
-    else this.#parts.proposals.lineRenewed(peer);
-    this.#input(() => this.#parts.raw.reportConnected(peer));
+    else this.#components.proposals.lineRenewed(peer);
+    this.#input(() => this.#components.raw.reportConnected(peer));
   }
 
   peerDisconnected(peer: number, lane: Lane): void {
     if (lane === 'control') this.#quorum.disconnected(peer);
     this.#input(() => {
-      if (lane === 'bulk') this.#parts.raw.reportUnreachable(peer);
-      else this.#parts.traffic.calls.peerUnreachable(peer);
+      if (lane === 'bulk') this.#components.raw.reportUnreachable(peer);
+      else this.#components.traffic.calls.peerUnreachable(peer);
     });
   }
 
   /** Sets the whole set of peers; everything known about others is deleted. */
   retainPeers(ids: ReadonlySet<number>): void {
-    this.#parts.traffic.retain(ids);
+    this.#components.traffic.retain(ids);
   }
 
   /** The peer's process is gone. */
   peerDead(peer: number): void {
-    this.#input(() => this.#parts.raw.reportDisconnected(peer));
+    this.#input(() => this.#components.raw.reportDisconnected(peer));
   }
 
   /** Throws a RaftNodeError to refuse it; else stage it, then call `snapshotStaged` or `stagingFailed`. */
   snapshotOffered(from: number, header: Uint8Array): Message {
     if (this.#refusal !== null) throw this.#refusal;
-    this.#parts.traffic.heard(from);
-    return this.#parts.receiver.accept(from, header);
+    this.#components.traffic.heard(from);
+    return this.#components.receiver.accept(from, header);
   }
 
   stagingFailed(): void {
-    this.#parts.receiver.stagingFailed();
+    this.#components.receiver.stagingFailed();
   }
 
   /**
@@ -232,21 +244,21 @@ export class NodeCore<Result, Local> {
    */
   snapshotStaged(message: Message, staged: StagedSnapshot): boolean {
     if (this.#halted) return false;
-    if (this.#parts.receiver.restoresState(staged)) {
-      this.#parts.receiver.restore(message, staged);
+    if (this.#components.receiver.restoresState(staged)) {
+      this.#components.receiver.restore(message, staged);
       return true;
     }
-    this.#parts.receiver.stepping(staged);
-    this.#input(() => this.#parts.raw.step(message));
+    this.#components.receiver.stepping(staged);
+    this.#input(() => this.#components.raw.step(message));
     this.turn();
-    return this.#parts.receiver.busy;
+    return this.#components.receiver.busy;
   }
 
   turn(): void {
     this.#awake = false;
     if (this.#halted) return;
     try {
-      if (this.#turn.run()) this.#wake();
+      if (this.#readyLoop.run()) this.#wake();
     } catch (error) {
       this.#fail('a turn failed', error as Error);
     }
@@ -256,7 +268,7 @@ export class NodeCore<Result, Local> {
   sendHeld(): void {
     if (this.#halted) return;
     try {
-      this.#parts.traffic.sendHeld();
+      this.#components.traffic.sendHeld();
     } catch (error) {
       this.#fail('sending failed', error as Error);
     }
@@ -274,30 +286,30 @@ export class NodeCore<Result, Local> {
 
   status(): NodeCoreStatus {
     const { log, stateMachine } = this.#deps;
-    return statusOf(this.#parts, log, stateMachine.durable.index, this.#options.heartbeatIntervalMs);
+    return statusOf(this.#components, log, stateMachine.durable.index, this.#options.heartbeatIntervalMs);
   }
 
-  #hooks(): PartsHooks {
+  #hooks(): ComponentHooks {
     const { effects } = this.#deps;
     return {
       input: (work) => this.#input(work),
       wake: () => this.#wake(),
       fail: (what, cause) => this.#fail(what, cause),
       onStorageDone: (message) => {
-        this.#turn.onStorageDone(message);
+        this.#readyLoop.onStorageDone(message);
         this.#wake();
       },
       onApplied: (index, entries, bytes) => {
-        this.#parts.upkeep.onApplied(entries, bytes);
-        this.#parts.reads.appliedTo(index);
-        this.#parts.requests.onApplied(index);
+        this.#components.compaction.onApplied(entries, bytes);
+        this.#components.reads.appliedTo(index);
+        this.#components.requests.onApplied(index);
       },
       onConfApplied: (entry, change, refused, confState) => {
-        this.#parts.requests.onConfApplied(entry, refused, confState);
+        this.#components.requests.onConfApplied(entry, refused, confState);
         effects.confChanged({ confState, index: entry.index, change });
       },
       quiesce: (callback) => {
-        this.#turn.quiesce(callback);
+        this.#readyLoop.quiesce(callback);
         this.#wake();
       },
       onInstalled: (message) => this.#onInstalled(message),
@@ -307,13 +319,13 @@ export class NodeCore<Result, Local> {
   #onInstalled(message: Message): void {
     const { snapshot } = message;
     if (snapshot === null) return;
-    const { applier, proposals, reads, requests, upkeep } = this.#parts;
+    const { applier, proposals, reads, requests, compaction } = this.#components;
     const { effects } = this.#deps;
     const { index, term, confState } = snapshot;
     applier.restored({ index, term, confState });
     proposals.snapshotInstalled();
     requests.onSnapshotInstalled();
-    upkeep.resume();
+    compaction.resume();
     reads.appliedTo(index);
     effects.confChanged({ confState, index, change: null });
     effects.snapshotInstalled({ index, term, confState });
@@ -321,7 +333,7 @@ export class NodeCore<Result, Local> {
 
   /** The only voter need not wait for the election timeout. */
   #campaignAlone(): void {
-    const { raw, wheel } = this.#parts;
+    const { raw, wheel } = this.#components;
     if (wheel.now !== 1 || raw.lead !== 0) return;
     const { voters, votersOutgoing } = this.confState;
     if (voters.length === 1 && voters[0] === this.#options.id && votersOutgoing.length === 0) raw.campaign();
@@ -362,14 +374,14 @@ export class NodeCore<Result, Local> {
   #end(error: RaftNodeError): void {
     this.#halted = true;
     this.#refusal = error;
-    const { proposals, reads, requests, sender, source, traffic, upkeep } = this.#parts;
+    const { proposals, reads, requests, sender, delegatedSender, traffic, compaction } = this.#components;
     const { code, message, cause } = error;
     proposals.giveUpAll(code, message, cause);
     reads.refuseAll(code, message, cause);
     requests.endAll(code, message, cause);
     traffic.calls.failAll(code, message, cause);
-    upkeep.endAll(error);
+    compaction.endAll(error);
     sender.abortAll();
-    source.abort();
+    delegatedSender.abort();
   }
 }

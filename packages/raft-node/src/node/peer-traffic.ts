@@ -11,7 +11,7 @@ import { type CallHandler, type PeerCallLimits, PeerCalls } from '../requests/pe
 import type { PendingProposals } from '../requests/pending-proposals.js';
 import type { TimerWheel } from '../requests/timer-wheel.js';
 import { type DelegationHandler, decodeDelegation } from '../wire/delegation-messages.js';
-import { type FrameSink, type RefusalReason, readFrame, refusalItem, sourceItem } from '../wire/frame.js';
+import { delegationItem, type FrameSink, type RefusalReason, readFrame, refusalItem } from '../wire/frame.js';
 import { Outbox } from '../wire/outbox.js';
 import { isProposal, PROPOSAL_HEADER_BYTES, proposerOf, runOf, sequenceOf } from '../wire/proposal-header.js';
 import type { MemberFaults } from './member-faults.js';
@@ -30,7 +30,7 @@ export interface PeerTrafficDeps {
    * leader only.
    */
   readonly isLeaving: (id: number) => boolean;
-  readonly sourceSink: DelegationHandler;
+  readonly delegationHandler: DelegationHandler;
   readonly send: (to: number, lane: Lane, frame: Uint8Array) => SendResult;
   /** Calls `sendHeld` soon; null if nothing may be held. */
   readonly sendHeldSoon: (() => void) | null;
@@ -128,13 +128,13 @@ export class PeerTraffic implements FrameSink {
     this.calls.onAnswer(from, callId, failure, body);
   }
 
-  onSourceWords(from: number, words: Uint8Array): void {
-    decodeDelegation(from, words, this.deps.sourceSink);
+  onSourceWords(from: number, message: Uint8Array): void {
+    decodeDelegation(from, message, this.deps.delegationHandler);
   }
 
   /** Sends a message about a snapshot that another member sends. */
-  saySource(to: number, words: Uint8Array): void {
-    this.#sendItem(to, sourceItem(words));
+  sendDelegation(to: number, message: Uint8Array): void {
+    this.#sendItem(to, delegationItem(message));
   }
 
   onRefusal(run: number, sequence: number, reason: RefusalReason): void {

@@ -113,7 +113,7 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
       );
     });
     const node = new RaftNode(deps, resolved, start);
-    node.#tellDamage(start);
+    node.#logDamage(start);
     node.#run();
     return node;
   }
@@ -284,7 +284,7 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
     await this.stop();
   }
 
-  #tellDamage({ recovering, stateLost }: StartState): void {
+  #logDamage({ recovering, stateLost }: StartState): void {
     const { logger } = this.#deps;
     if (recovering !== null) {
       const { highWaterIndex, reason, voteProven } = recovering;

@@ -30,15 +30,15 @@ export class ReadyLoop<Result, Local> {
   #whenApplied: (() => void) | null = null;
 
   constructor(
-    private readonly parts: NodeComponents<Result, Local>,
+    private readonly components: NodeComponents<Result, Local>,
     private readonly effects: Pick<NodeEffects, 'leaderChanged'>,
     private readonly options: Pick<ResolvedOptions, 'id' | 'maxAppendBytes'>,
   ) {}
 
   /** True when there is more to do: another turn is needed. */
   run(): boolean {
-    const { applier, learners, proposals, raw, receiver, upkeep } = this.parts;
-    const { outbox } = this.parts.traffic;
+    const { applier, learners, proposals, raw, receiver, compaction } = this.components;
+    const { outbox } = this.components.traffic;
     this.#submitProposals();
     this.#askReads();
     this.#takeReadys();
@@ -52,7 +52,7 @@ export class ReadyLoop<Result, Local> {
     if (this.#whenApplied !== null && applier.idle) {
       const callback = this.#whenApplied;
       this.#whenApplied = null;
-      upkeep.suspend(callback);
+      compaction.suspend(callback);
     }
     learners.observe();
     return this.#due.length > 0 || !applier.idle || !outbox.isEmpty || raw.hasReady() || proposals.due;
@@ -60,8 +60,8 @@ export class ReadyLoop<Result, Local> {
 
   /** Calls back once everything that the core handed out is applied and no flush runs. */
   quiesce(callback: () => void): void {
-    this.parts.sender.abortAll();
-    this.parts.source.abort();
+    this.components.sender.abortAll();
+    this.components.delegatedSender.abort();
     this.#whenApplied = callback;
   }
 
@@ -72,7 +72,7 @@ export class ReadyLoop<Result, Local> {
   }
 
   #submitProposals(): void {
-    const { proposals, raw } = this.parts;
+    const { proposals, raw } = this.components;
     if (!proposals.due) return;
     const queue = proposals.takeQueue(raw.state === StateType.Leader ? raw.term : 0);
     let batch: Uint8Array[] = [];
@@ -91,7 +91,7 @@ export class ReadyLoop<Result, Local> {
   }
 
   #submitBatch(queue: readonly PendingProposal<Result, Local>[], first: number, batch: readonly Uint8Array[]): void {
-    const { raw, proposals } = this.parts;
+    const { raw, proposals } = this.components;
     const result = raw.propose(batch);
     for (let i = first; i < first + batch.length; i++) {
       const proposal = queue[i] as PendingProposal<Result, Local>;
@@ -106,13 +106,13 @@ export class ReadyLoop<Result, Local> {
   }
 
   #askReads(): void {
-    const { raw, reads } = this.parts;
+    const { raw, reads } = this.components;
     if (raw.lead === 0) reads.refuseWaiting('no-leader', 'no leader is known');
     else if (reads.due) raw.readIndex(reads.open());
   }
 
   #takeReadys(): void {
-    const { raw } = this.parts;
+    const { raw } = this.components;
     for (let count = 0; count < MAX_READYS; count++) {
       const due = this.#due;
       if (due.length > 0) {
@@ -125,7 +125,7 @@ export class ReadyLoop<Result, Local> {
   }
 
   #handle(ready: Ready): void {
-    const { applier, reads, sender } = this.parts;
+    const { applier, reads, sender } = this.components;
     const { softState, readStates, messages } = ready;
     if (softState !== null) this.#onSoftState(softState.lead, softState.state);
     for (let i = 0; i < readStates.length; i++) {
@@ -138,7 +138,7 @@ export class ReadyLoop<Result, Local> {
 
   #route(message: Message): void {
     const { to } = message;
-    const { applier, faults, learners, receiver, sender, traffic, wheel, writer } = this.parts;
+    const { applier, faults, learners, receiver, sender, traffic, wheel, writer } = this.components;
     if (to === LOCAL_APPEND_THREAD) {
       if (message.snapshot !== null) receiver.taken();
       writer.append(message, wheel.now);
@@ -153,7 +153,7 @@ export class ReadyLoop<Result, Local> {
   }
 
   #onSoftState(leader: number, state: StateType): void {
-    const { proposals, raw, reads, requests, sender } = this.parts;
+    const { proposals, raw, reads, requests, sender } = this.components;
     const changed = leader !== this.#leader;
     const stoppedLeading = this.#state === StateType.Leader && state !== StateType.Leader;
     this.#leader = leader;

@@ -100,15 +100,20 @@ export interface RaftNodeStatus extends NodeCoreStatus {
   readonly maxLoopLagMs: number;
 }
 
-interface StatusParts
+interface StatusComponents
   extends Pick<NodeComponents<unknown, unknown>, 'faults' | 'raw' | 'reads' | 'receiver' | 'sender' | 'traffic'> {
   readonly applier: { readonly applied: number; readonly confState: ConfState; readonly confIndex: number };
   readonly proposals: { readonly count: number; readonly bytes: number };
 }
 
-export function statusOf(parts: StatusParts, log: RaftLog, durable: number, intervalMs: number): NodeCoreStatus {
-  const { applier, proposals, reads, receiver, sender } = parts;
-  const status = parts.raw.status();
+export function statusOf(
+  components: StatusComponents,
+  log: RaftLog,
+  durable: number,
+  intervalMs: number,
+): NodeCoreStatus {
+  const { applier, proposals, reads, receiver, sender } = components;
+  const status = components.raw.status();
   return {
     id: status.id,
     term: status.term,
@@ -122,7 +127,7 @@ export function statusOf(parts: StatusParts, log: RaftLog, durable: number, inte
     confState: applier.confState,
     confIndex: applier.confIndex,
     committedInTerm: status.committedInTerm,
-    peers: status.progress.map((progress) => peerProgress(progress, status, parts, intervalMs)),
+    peers: status.progress.map((progress) => peerProgress(progress, status, components, intervalMs)),
     applyLag: status.commit - applier.applied,
     transferee: status.leadTransferee,
     pendingProposals: proposals.count,
@@ -144,7 +149,7 @@ function recoveryStatus({ recovery }: Status, { recovering }: RaftLog): Recovery
 function peerProgress(
   progress: ProgressStatus,
   status: Status,
-  { faults, sender, traffic }: StatusParts,
+  { faults, sender, traffic }: StatusComponents,
   intervalMs: number,
 ): PeerProgress {
   const { id, match, next, state, isLearner, pendingSnapshot, recovering, session } = progress;

@@ -15,7 +15,7 @@ export interface DelegatedSenderDeps {
   readonly stateMachine: Pick<StateMachine, 'openSnapshot'>;
   readonly applied: () => number;
   readonly confState: () => ConfState;
-  readonly say: (to: number, words: Uint8Array) => void;
+  readonly send: (to: number, message: Uint8Array) => void;
   readonly stream: StreamSnapshot;
   readonly spend: (bytes: number) => number;
   /** Sets the rate from now on. */
@@ -41,7 +41,7 @@ export class DelegatedSender {
     const refusal = this.#refusal(leader, ask);
     const feed: Feed = { leader, ask, sentBytes: 0, totalBytes: 0, abort: () => {} };
     if (refusal !== null) {
-      this.#tell(feed, 'failed', refusal);
+      this.#report(feed, 'failed', refusal);
       return;
     }
     this.#feed = feed;
@@ -67,7 +67,7 @@ export class DelegatedSender {
     const feed = this.#feed;
     if (feed === null) return;
     const { raw } = this.deps;
-    if (raw.lead === feed.leader && raw.term === feed.ask.term) this.#tell(feed, 'sending', '');
+    if (raw.lead === feed.leader && raw.term === feed.ask.term) this.#report(feed, 'sending', '');
     else this.abort();
   }
 
@@ -77,7 +77,7 @@ export class DelegatedSender {
     this.#feed = null;
     if (feed === null) return;
     feed.abort();
-    this.#tell(feed, 'failed', 'it was stopped');
+    this.#report(feed, 'failed', 'it was stopped');
   }
 
   #refusal(leader: number, { index, learner, term }: DelegationRequest): string | null {
@@ -120,11 +120,15 @@ export class DelegatedSender {
   #end(feed: Feed, error: Error | null): void {
     if (this.#feed !== feed) return;
     this.#feed = null;
-    this.#tell(feed, error === null ? 'finished' : 'failed', error?.message ?? '');
+    this.#report(feed, error === null ? 'finished' : 'failed', error?.message ?? '');
   }
 
-  #tell({ ask, leader, sentBytes, totalBytes }: Feed, state: 'sending' | 'finished' | 'failed', reason: string): void {
-    const told = { id: ask.id, state, sentBytes, totalBytes: Math.max(totalBytes, sentBytes), reason };
-    this.deps.say(leader, encodeStatus(told));
+  #report(
+    { ask, leader, sentBytes, totalBytes }: Feed,
+    state: 'sending' | 'finished' | 'failed',
+    reason: string,
+  ): void {
+    const status = { id: ask.id, state, sentBytes, totalBytes: Math.max(totalBytes, sentBytes), reason };
+    this.deps.send(leader, encodeStatus(status));
   }
 }

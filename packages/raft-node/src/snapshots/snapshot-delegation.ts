@@ -13,10 +13,10 @@ export interface SnapshotDelegationDeps {
   readonly isLive: (id: number) => boolean;
   /** The rate that snapshots to all learners together may have now, bytes a second. */
   readonly rate: () => number;
-  readonly say: (to: number, words: Uint8Array) => void;
+  readonly send: (to: number, message: Uint8Array) => void;
 }
 
-export interface SourcedStream {
+export interface DelegatedStream {
   readonly source: number;
   stop(): void;
 }
@@ -47,17 +47,17 @@ export class SnapshotDelegation {
     message: Message,
     onProgress: (sentBytes: number, totalBytes: number) => void,
     done: (error: Error | null) => void,
-  ): SourcedStream | null {
+  ): DelegatedStream | null {
     const index = message.snapshot?.index ?? 0;
     const source = this.#source(index);
     if (source === 0) return null;
     const { session, term, to: learner } = message;
     const id = this.#nextId++;
     this.#requests.set(id, { source, silentTicks: 0, rate: 0, onProgress, done });
-    this.deps.say(source, encodeRequest({ id, term, session, learner, index }));
+    this.deps.send(source, encodeRequest({ id, term, session, learner, index }));
     this.#pace();
     const stop = () => {
-      if (this.#requests.delete(id)) this.deps.say(source, encodeCancel(id));
+      if (this.#requests.delete(id)) this.deps.send(source, encodeCancel(id));
     };
     return { source, stop };
   }
@@ -77,7 +77,7 @@ export class SnapshotDelegation {
     for (const [id, request] of this.#requests) {
       if (++request.silentTicks <= this.silenceTicks) continue;
       this.#requests.delete(id);
-      this.deps.say(request.source, encodeCancel(id));
+      this.deps.send(request.source, encodeCancel(id));
       request.done(new Error(`member ${request.source} has not reported on it for too long`));
     }
   }
@@ -88,7 +88,7 @@ export class SnapshotDelegation {
     for (const [id, request] of this.#requests) {
       if (request.rate === rate) continue;
       request.rate = rate;
-      this.deps.say(request.source, encodeRate(id, rate));
+      this.deps.send(request.source, encodeRate(id, rate));
     }
   }
 

@@ -18,7 +18,7 @@ export interface SnapshotSenderDeps {
   /** Counts bytes sent to a learner; returns how long to wait before the next ones, milliseconds. */
   readonly spendOnLearner: (bytes: number) => number;
   /** Makes another member send the snapshot to this learner; null if none can. */
-  readonly askSource: SnapshotDelegation['ask'] | null;
+  readonly delegate: SnapshotDelegation['ask'] | null;
   /** The configuration that is in effect. */
   readonly confState: () => ConfState;
   /** `done` is called after an abort too. */
@@ -174,17 +174,17 @@ export class SnapshotSender {
 
   /** Lets another member send a learner's snapshot, which costs this member least. */
   #sendFromSource(stream: Stream): boolean {
-    const { askSource } = this.deps;
+    const { delegate } = this.deps;
     const { message, to } = stream;
-    if (askSource === null || !this.#isLearner(to) || this.#fedHere.has(to)) return false;
+    if (delegate === null || !this.#isLearner(to) || this.#fedHere.has(to)) return false;
     const onProgress = (sentBytes: number, totalBytes: number) => {
       stream.sentBytes = sentBytes;
       stream.totalBytes = totalBytes;
     };
-    const sourced = askSource(message, onProgress, (error) => this.#onStreamEnd(stream, error));
-    if (sourced === null) return false;
-    stream.source = sourced.source;
-    stream.abort = () => sourced.stop();
+    const delegated = delegate(message, onProgress, (error) => this.#onStreamEnd(stream, error));
+    if (delegated === null) return false;
+    stream.source = delegated.source;
+    stream.abort = () => delegated.stop();
     return true;
   }
 

@@ -47,7 +47,7 @@ class MemoryTransport implements Transport {
   // Peers with both lanes up; both ends agree.
   readonly #linked = new Set<MemoryTransport>();
   // Peers whose lanes were reported as connected.
-  readonly #told = new Set<number>();
+  readonly #connected = new Set<number>();
   // Snapshot streams that this member takes part in.
   readonly #streams = new Set<AbortController>();
 
@@ -115,7 +115,7 @@ class MemoryTransport implements Transport {
     for (const other of [...this.#linked]) {
       this.#unlink(other);
       this.hub.options.defer(() => {
-        if (this.hub.find(this.id) === this) other.#tell((handlers) => handlers.onPeerDead(this.id));
+        if (this.hub.find(this.id) === this) other.#emit((handlers) => handlers.onPeerDead(this.id));
       });
     }
   }
@@ -142,8 +142,8 @@ class MemoryTransport implements Transport {
       ] as const) {
         this.hub.options.defer(() => {
           if (!member.#linked.has(peer)) return;
-          member.#told.add(peer.id);
-          for (const lane of LANES) member.#tell((handlers) => handlers.onConnected(peer.id, lane));
+          member.#connected.add(peer.id);
+          for (const lane of LANES) member.#emit((handlers) => handlers.onConnected(peer.id, lane));
         });
       }
     }
@@ -153,15 +153,15 @@ class MemoryTransport implements Transport {
     this.#linked.delete(other);
     other.#linked.delete(this);
     this.#down(other.id, 'closed-by-us');
-    this.hub.options.defer(() => other.#tell(() => other.#down(this.id, 'closed-by-peer')));
+    this.hub.options.defer(() => other.#emit(() => other.#down(this.id, 'closed-by-peer')));
   }
 
   #down(peer: number, cause: DisconnectCause): void {
-    if (!this.#told.delete(peer)) return;
+    if (!this.#connected.delete(peer)) return;
     for (const lane of LANES) this.#handlers?.onDisconnected(peer, lane, cause);
   }
 
-  #tell(event: (handlers: TransportHandlers) => void): void {
+  #emit(event: (handlers: TransportHandlers) => void): void {
     if (this.#handlers !== null && !this.#stopped) event(this.#handlers);
   }
 }

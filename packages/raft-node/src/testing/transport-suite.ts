@@ -254,12 +254,12 @@ export const transportCases: readonly TransportCase[] = [
         await Promise.all([one.transport.stop(), one.transport.stop()]);
         assert.equal(one.seen.disconnects.length, 2);
         assert.ok(one.seen.disconnects.every((event) => event.cause === 'closed-by-us'));
-        const told = one.seen.events;
+        const eventsBefore = one.seen.events;
         await two.seen.until('both lanes down', () => two.seen.disconnects.length >= 2);
         assert.equal(two.transport.send(1, 'control', pattern(1, 1)), 'not-connected');
         assert.notEqual(one.transport.send(2, 'control', pattern(1, 1)), 'sent');
         await assert.rejects(one.transport.sendSnapshot(2, pattern(1, 1), chunksOf(pattern(1, 1), 1), never()));
-        assert.equal(one.seen.events, told);
+        assert.equal(one.seen.events, eventsBefore);
       }),
   },
   {

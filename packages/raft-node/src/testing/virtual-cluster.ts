@@ -42,7 +42,7 @@ export interface Outcome<T> {
   done: boolean;
 }
 
-/** One life of one member. */
+/** One incarnation of a member: from a start to its end. */
 export class VirtualMember {
   core!: NodeCore<number, string>;
   alive = true;

@@ -12,7 +12,7 @@ const KIND_MESSAGE = 1;
 const KIND_CALL = 2;
 const KIND_ANSWER = 3;
 const KIND_REFUSAL = 4;
-const KIND_SOURCE = 5;
+const KIND_DELEGATION = 5;
 
 export type RefusalReason = 'no-leader' | 'transferring' | 'overloaded' | 'not-member';
 // The position in this list is the byte on the wire: only ever append to it.
@@ -53,7 +53,7 @@ export function readFrame(frame: Uint8Array, from: number, self: number, sink: F
         sink.onAnswer(from, callId, ok ? null : Buffer.from(body).toString('utf8'), body);
         break;
       }
-      case KIND_SOURCE:
+      case KIND_DELEGATION:
         sink.onSourceWords(from, reader.view(reader.varint()));
         break;
       case KIND_REFUSAL: {
@@ -126,11 +126,11 @@ export function answerItem(callId: number, failure: string | null, body: Uint8Ar
   return writer.finish();
 }
 
-export function sourceItem(words: Uint8Array): Uint8Array {
-  const writer = new ByteWriter(1 + MAX_VARINT_BYTES + words.length);
-  writer.u8(KIND_SOURCE);
-  writer.varint(words.length);
-  writer.bytes(words);
+export function delegationItem(message: Uint8Array): Uint8Array {
+  const writer = new ByteWriter(1 + MAX_VARINT_BYTES + message.length);
+  writer.u8(KIND_DELEGATION);
+  writer.varint(message.length);
+  writer.bytes(message);
   return writer.finish();
 }
 
