@@ -69,12 +69,12 @@ export function beginSession(raft: Raft, progress: Progress): void {
 
 /** The member reports that it is recovering or, in an answer of the session that began for it, that it has finished. */
 export function noteRecovery(raft: Raft, progress: Progress, message: Message): void {
-  const life = message.recovery;
-  if (life === 0) {
+  const recoveryId = message.recovery;
+  if (recoveryId === 0) {
     if (message.session === progress.session) progress.recovering = false;
-  } else if (life !== progress.recoveryLife) {
+  } else if (recoveryId !== progress.recoveryId) {
     beginSession(raft, progress);
-    progress.recoveryLife = life;
+    progress.recoveryId = recoveryId;
     progress.recovering = true;
   }
 }

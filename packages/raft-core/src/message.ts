@@ -52,7 +52,7 @@ export class Message {
   commit = 0;
   /** Vote of the hard state; only in StorageAppend. */
   vote = 0;
-  /** App, Heartbeat: this leader refuses proposals that were forwarded in another term. */
+  /** In an answer: the request was refused. App and Heartbeat use the field for `checksProposalTerms`. */
   reject = false;
   /** The last index at which the logs may agree, as the rejecting follower estimates it. Free in a HeartbeatResp. */
   rejectHint = 0;
@@ -86,6 +86,18 @@ export class Message {
     this.from = from;
     this.term = term;
   }
+}
+
+/**
+ * Whether the leader that sent this App or Heartbeat refuses proposals that were forwarded in another term. The flag
+ * travels in `reject`, which these messages have no other use for.
+ */
+export function checksProposalTerms(message: Message): boolean {
+  return message.reject;
+}
+
+export function setChecksProposalTerms(message: Message, checks: boolean): void {
+  message.reject = checks;
 }
 
 /** Addresses of the host's own log writer and applier, used with asynchronous storage writes. */

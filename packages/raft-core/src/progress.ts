@@ -35,7 +35,7 @@ export class Progress {
   /** The member reports that it is recovering: it counts in no quorum. */
   recovering = false;
   /** Identifies the recovery of the member that is running, or ended in this session; 0 for none. */
-  recoveryLife = 0;
+  recoveryId = 0;
   readonly inflights: Inflights;
   /**
    * Highest commit index sent. It decreases if the messages that carried it were lost: sentCommit < next in `probe`,
@@ -68,7 +68,7 @@ export class Progress {
     this.readAck = 0;
     this.recovering = false;
     // Each leadership must learn of a recovery again, also that it is over.
-    this.recoveryLife = 0;
+    this.recoveryId = 0;
     this.catchUpBytes = this.firstCatchUpBytes;
     this.sentCommit = 0;
   }

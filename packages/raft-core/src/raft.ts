@@ -27,7 +27,7 @@ export class Raft {
   /** 0 if none is known. */
   lead = 0;
   /** The last known leader refuses proposals that were forwarded in another term. */
-  leadKeepsTerms = false;
+  leadChecksProposalTerms = false;
   state: StateType = StateType.Follower;
 
   /**
@@ -109,7 +109,7 @@ export class Raft {
   answer(type: MessageType, to: Message): Message {
     const answer = this.message(type, to.from);
     answer.session = to.session;
-    if (this.recovery !== null) answer.recovery = this.recovery.life;
+    if (this.recovery !== null) answer.recovery = this.recovery.id;
     return answer;
   }
 

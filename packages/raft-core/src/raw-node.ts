@@ -79,7 +79,7 @@ export class RawNode {
    * once an entry of a later term is applied, a proposal that was not applied before it never will be.
    */
   get passesOnInTerm(): boolean {
-    return this.raft.options.proposalTerms && this.raft.leadKeepsTerms;
+    return this.raft.options.proposalTerms && this.raft.leadChecksProposalTerms;
   }
 
   /** 0 if no leadership transfer is running. */

@@ -50,7 +50,7 @@ export class Recovery {
   constructor(
     readonly lost: MemberRecovery,
     /** Identifies this recovery; never 0, and different after every start. */
-    readonly life: number,
+    readonly id: number,
   ) {}
 
   tick(): void {
@@ -75,10 +75,10 @@ export function tickRecovery(raft: Raft): void {
   recovery.tick();
   if (recovery.nowTicks % raft.options.heartbeatTicks !== 0) return;
   if (recovery.leaderlessTicks < raft.options.electionTicks) {
-    if (raft.lead !== 0 && recovery.confirmed === 0) sayRecovering(raft, raft.lead, recovery.life);
+    if (raft.lead !== 0 && recovery.confirmed === 0) sendRecovering(raft, raft.lead, recovery.id);
     return;
   }
-  for (const { id } of raft.tracker.voters) if (id !== raft.id) sayRecovering(raft, id, recovery.life);
+  for (const { id } of raft.tracker.voters) if (id !== raft.id) sendRecovering(raft, id, recovery.id);
 }
 
 /** Checks the sender of a message. Only voters campaign, and only voters lead. */
@@ -101,7 +101,7 @@ export function handleRecovering(raft: Raft, message: Message): void {
 /** True if the read response answers this member's own question about its recovery. */
 export function handleConfirmation(raft: Raft, message: Message): boolean {
   const { recovery } = raft;
-  if (recovery === null || message.context !== recovery.life) return false;
+  if (recovery === null || message.context !== recovery.id) return false;
   recovery.confirmed = Math.max(recovery.confirmed, message.index);
   return true;
 }
@@ -138,10 +138,10 @@ export function recoveryStatus(raft: Raft): RecoveryStatus | null {
   };
 }
 
-function sayRecovering(raft: Raft, to: number, life: number): void {
+function sendRecovering(raft: Raft, to: number, recoveryId: number): void {
   // Without a term: a recovering member makes no leader step down.
   const message = new Message(MessageType.Recovering, to, raft.id, 0);
-  message.recovery = life;
-  message.context = life;
+  message.recovery = recoveryId;
+  message.context = recoveryId;
   raft.send(message);
 }

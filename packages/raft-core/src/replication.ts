@@ -3,7 +3,7 @@
  * and pipelining. Members whose flow is paused are sent no appends.
  */
 import { entriesSize, payloadSize } from './entry.js';
-import { MessageType, NO_ENTRIES } from './message.js';
+import { MessageType, NO_ENTRIES, setChecksProposalTerms } from './message.js';
 import { NO_LIMIT } from './options.js';
 import { type Progress, ProgressState } from './progress.js';
 import type { Raft } from './raft.js';
@@ -46,7 +46,7 @@ export function maybeSendAppend(raft: Raft, progress: Progress, sendIfEmpty: boo
   message.entries = entries;
   message.commit = raft.log.committed;
   message.session = progress.session;
-  message.reject = raft.options.proposalTerms;
+  setChecksProposalTerms(message, raft.options.proposalTerms);
   raft.send(message);
   if (allowed !== NO_LIMIT) progress.sentCatchUp(entriesSize(entries));
   progress.sentAppend(entries.length, payloadSize(entries), raft.log.committed);
@@ -65,7 +65,7 @@ export function sendHeartbeat(raft: Raft, progress: Progress): void {
   message.commit = commit;
   message.context = raft.reads.newestWaiting();
   message.session = progress.session;
-  message.reject = raft.options.proposalTerms;
+  setChecksProposalTerms(message, raft.options.proposalTerms);
   raft.send(message);
   progress.sentHeartbeat(commit);
 }

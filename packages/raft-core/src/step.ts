@@ -5,7 +5,7 @@ import { handleAppendResponse, handleHeartbeatResponse, isAnswer, noteRecovery }
 import { Campaign } from './campaign.js';
 import { handleVoteRequest, handleVoteResponse, ignoresCandidate, startCampaign } from './election.js';
 import { handleSnapshotRequest } from './lost-state.js';
-import { LOCAL_APPEND_THREAD, LOCAL_APPLY_THREAD, type Message, MessageType } from './message.js';
+import { checksProposalTerms, LOCAL_APPEND_THREAD, LOCAL_APPLY_THREAD, type Message, MessageType } from './message.js';
 import { proposeEntries } from './proposal.js';
 import type { Raft } from './raft.js';
 import { handleReadIndexResponse, requestRead } from './read-index.js';
@@ -143,10 +143,10 @@ function stepDeferredSnapshot(raft: Raft): void {
   if (message !== null) step(raft, message);
 }
 
-function hearFromLeader(raft: Raft, { from, reject }: Message): void {
+function hearFromLeader(raft: Raft, message: Message): void {
   raft.electionElapsed = 0;
-  raft.lead = from;
-  raft.leadKeepsTerms = reject;
+  raft.lead = message.from;
+  raft.leadChecksProposalTerms = checksProposalTerms(message);
   raft.campaignAwaitingEntries = null;
   raft.failover.end();
   if (raft.recovery !== null) raft.recovery.leaderlessTicks = 0;
