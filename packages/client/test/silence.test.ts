@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { LOOK_MS, Silence, type Verdict } from '../src/connections/silence.js';
+import { CHECK_INTERVAL_MS, Silence, type Verdict } from '../src/connections/silence.js';
 
 interface Silent {
   readonly keepAliveMs?: number;
@@ -10,10 +10,10 @@ interface Silent {
 /** The time until a verdict, of a side that never says anything again. */
 function after(verdict: Verdict, { keepAliveMs = 5000, waiting = false, bytesSent = 0 }: Silent): number {
   const silence = new Silence(keepAliveMs);
-  silence.look({ bytesRead: 1, bytesSent: 0, waiting });
-  const lookMs = Math.min(LOOK_MS, keepAliveMs);
-  for (let ms = lookMs; ms < 60_000; ms += lookMs) {
-    if (silence.look({ bytesRead: 1, bytesSent, waiting }) === verdict) return ms;
+  silence.check({ bytesRead: 1, bytesSent: 0, waiting });
+  const intervalMs = Math.min(CHECK_INTERVAL_MS, keepAliveMs);
+  for (let ms = intervalMs; ms < 60_000; ms += intervalMs) {
+    if (silence.check({ bytesRead: 1, bytesSent, waiting }) === verdict) return ms;
   }
   throw new Error(`never ${verdict}`);
 }
@@ -35,7 +35,9 @@ describe('a silent side', () => {
 
   it('is alive again with its first byte', () => {
     const silence = new Silence(1000);
-    const verdicts = [1, 1, 1, 1, 2, 2, 2].map((bytesRead) => silence.look({ bytesRead, bytesSent: 0, waiting: true }));
+    const verdicts = [1, 1, 1, 1, 2, 2, 2].map((bytesRead) =>
+      silence.check({ bytesRead, bytesSent: 0, waiting: true }),
+    );
     expect(verdicts).toEqual(['alive', 'alive', 'ping', 'alive', 'alive', 'alive', 'ping']);
   });
 });

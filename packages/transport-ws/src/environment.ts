@@ -67,7 +67,7 @@ export class Environment {
   readonly identity: Identity;
   readonly admit: (hello: PeerHello) => Verdict;
   /** Set by the transport: passes a refusal to the state of that peer; false if it is no peer. */
-  tellPeer: (refusal: Refusal) => boolean = () => false;
+  reportToPeer: (refusal: Refusal) => boolean = () => false;
   /** Set by the transport, which knows all streams. */
   duplicate: (hello: PeerHello) => DuplicateVerdict = () => 'none';
   readonly configIndex: () => number | undefined;
@@ -128,7 +128,7 @@ export class Environment {
     const { by, peer, reason } = refusal;
     if (reason === 'duplicate') return;
     const key = `refused/${peer}/${by}/${reason}`;
-    if (!this.tellPeer(refusal) && this.#strangers.allows(key, 0)) {
+    if (!this.reportToPeer(refusal) && this.#strangers.allows(key, 0)) {
       this.logger?.warn('a stranger was refused', { ...refusal });
     }
     if (this.#logLimit.allows(key, this.clock.now())) this.#onRefused?.(refusal);

@@ -16,7 +16,7 @@ const MAX_CAUSES = 4;
 export class FaultWatch {
   readonly #patienceMs: number;
   #sinceMs: number | null = null;
-  readonly #told = new Set<string>();
+  readonly #reported = new Set<string>();
   #cause = '';
 
   constructor(patienceMs: number) {
@@ -25,7 +25,7 @@ export class FaultWatch {
 
   /** Null until it is reported. */
   get fault(): PeerFault | null {
-    return this.#sinceMs === null || this.#told.size === 0 ? null : { cause: this.#cause, sinceMs: this.#sinceMs };
+    return this.#sinceMs === null || this.#reported.size === 0 ? null : { cause: this.#cause, sinceMs: this.#sinceMs };
   }
 
   /** Returns whether this is to be reported now. */
@@ -33,8 +33,8 @@ export class FaultWatch {
     this.#sinceMs ??= nowMs;
     if (!lasts && nowMs - this.#sinceMs < this.#patienceMs) return false;
     this.#cause = cause;
-    if (this.#told.has(cause) || this.#told.size >= MAX_CAUSES) return false;
-    this.#told.add(cause);
+    if (this.#reported.has(cause) || this.#reported.size >= MAX_CAUSES) return false;
+    this.#reported.add(cause);
     return true;
   }
 
@@ -42,7 +42,7 @@ export class FaultWatch {
   connected(): PeerFault | null {
     const { fault } = this;
     this.#sinceMs = null;
-    this.#told.clear();
+    this.#reported.clear();
     return fault;
   }
 }

@@ -87,7 +87,7 @@ export class KeepAlive {
     const read = this.#hasRead();
     const wrote = this.#hasWritten();
     if (read || heard) this.#liveness.heard();
-    if (read && (!heard || !wrote || this.#mostUnmeasured === 1)) this.#showLife(waiting);
+    if (read && (!heard || !wrote || this.#mostUnmeasured === 1)) this.#sendKeepAlive(waiting);
     const verdict = this.#liveness.tick(waiting, this.#bytesWritten - waiting, this.#handlers.isFull());
     this.#unmeasured += 1;
     if (verdict !== 'alive') this.#handlers.dead(verdict);
@@ -111,7 +111,7 @@ export class KeepAlive {
    * On a slow line, pings and pongs wait behind a long message, or behind many that the line has buffered. The receiver
    * sees bytes arriving, but the sender receives nothing meanwhile. So the receiver sends it a pong without a ping.
    */
-  #showLife(waiting: number): void {
+  #sendKeepAlive(waiting: number): void {
     this.#handlers.heard();
     if (waiting === 0 && this.#ws.readyState === this.#ws.OPEN) this.#ws.pong();
   }

@@ -75,7 +75,7 @@ export class WsTransport implements Transport {
   constructor(deps: WsTransportDeps, options: WsTransportOptions = {}) {
     checkIdentity(deps.identity);
     this.#env = new Environment(deps, resolveOptions(options));
-    this.#env.tellPeer = (refusal) => {
+    this.#env.reportToPeer = (refusal) => {
       const peer = this.#peers.get(refusal.peer);
       peer?.refused(refusal);
       return peer !== undefined;

@@ -12,7 +12,7 @@ import type { TlsOptions } from '../contracts/tls-options.js';
 import { afterTurn, inBackground } from '../runtime/timers.js';
 import type { Endpoint } from './endpoint.js';
 import type { Platform } from './platform.js';
-import { LOOK_MS, Silence } from './silence.js';
+import { CHECK_INTERVAL_MS, Silence } from './silence.js';
 import type { Socket, SocketEnd } from './socket.js';
 
 export interface ConnectionDeps {
@@ -55,7 +55,7 @@ export class Connection {
   private readonly socket: Socket;
   private readonly events: ConnectionEvents;
   private readonly maxBufferedBytes: number;
-  private readonly lookTimer: NodeJS.Timeout;
+  private readonly silenceTimer: NodeJS.Timeout;
   private readonly silence: Silence;
   private hello: Hello | undefined = undefined;
   // counted in whole messages
@@ -112,7 +112,9 @@ export class Connection {
       },
     );
     this.silence = new Silence(options.keepAliveMs);
-    this.lookTimer = inBackground(setInterval(() => this.look(), Math.min(LOOK_MS, options.keepAliveMs)));
+    this.silenceTimer = inBackground(
+      setInterval(() => this.checkSilence(), Math.min(CHECK_INTERVAL_MS, options.keepAliveMs)),
+    );
   }
 
   /** Calls can be issued. */
@@ -135,7 +137,7 @@ export class Connection {
 
   /** To be called after calls ended: others may have been refused before. */
   ended(): void {
-    if (this.refused) this.tellRoom();
+    if (this.refused) this.signalRoom();
   }
 
   /** A call of the client itself, which bypasses all queues. */
@@ -164,10 +166,10 @@ export class Connection {
 
   private readonly sent = (): void => {
     this.session.drained();
-    if (this.refused) this.tellRoom();
+    if (this.refused) this.signalRoom();
   };
 
-  private tellRoom(): void {
+  private signalRoom(): void {
     this.refused = false;
     this.events.room();
   }
@@ -194,10 +196,10 @@ export class Connection {
     this.leaveWhenDone();
   }
 
-  private look(): void {
+  private checkSilence(): void {
     if (!this.isOpen) return;
     const { bytesRead } = this.socket;
-    const verdict = this.silence.look({
+    const verdict = this.silence.check({
       bytesRead: bytesRead ?? this.bytesReceived,
       bytesSent: this.bytesSent,
       // A socket that only counts whole messages looks silent while a long one arrives.
@@ -216,7 +218,7 @@ export class Connection {
   private closed({ error, redirect }: SocketEnd): void {
     if (this.wasClosed) return;
     this.wasClosed = true;
-    clearInterval(this.lookTimer);
+    clearInterval(this.silenceTimer);
     clearTimeout(this.leaving?.timer);
     const reason = error ?? new Error(`${this.endpoint.name} closed the connection`);
     this.session.close(reason);

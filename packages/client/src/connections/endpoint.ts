@@ -7,7 +7,7 @@ export interface Endpoint {
   /** The dialled URL: `ws://127.0.0.1:2379/`. Two spellings of one address have the same URL. */
   readonly url: string;
   readonly secure: boolean;
-  /** Of a unix socket. Its `url` only tells it from other endpoints. */
+  /** The path of a unix socket. Its `url` only tells it from other endpoints. */
   readonly socketPath?: string;
 }
 

@@ -1,6 +1,6 @@
-// Decides from the received bytes whether the server still answers. Pure: it is called every `LOOK_MS` and counts the
-// calls, so that a pause of this process does not count as silence. Every byte counts, also one of a long answer that
-// is still arriving.
+// Decides from the received bytes whether the server still answers. Pure: it is called at a fixed interval and counts
+// the calls, so that a pause of this process does not count as silence. Every byte counts, also one of a long answer
+// that is still arriving.
 
 /** The state of a connection at one call. */
 export interface Signs {
@@ -14,7 +14,7 @@ export interface Signs {
 export type Verdict = 'alive' | 'ping' | 'dead';
 
 /** The time between two calls, or less if `keepAliveMs` is less. */
-export const LOOK_MS = 500;
+export const CHECK_INTERVAL_MS = 500;
 // The allowed silence while calls wait for an answer, before a ping and again after it.
 const WAITING_MS = 1000;
 // A large request must arrive before an answer can come. The link's speed is unknown, so a slow one is assumed for
@@ -24,7 +24,7 @@ const SLOW_BYTES_PER_MS = 150;
 
 export class Silence {
   private readonly keepAliveMs: number;
-  private readonly lookMs: number;
+  private readonly intervalMs: number;
   private bytesRead = -1;
   // the value of `bytesSent` when the last byte arrived
   private bytesSent = 0;
@@ -34,10 +34,10 @@ export class Silence {
 
   constructor(keepAliveMs: number) {
     this.keepAliveMs = keepAliveMs;
-    this.lookMs = Math.min(LOOK_MS, keepAliveMs);
+    this.intervalMs = Math.min(CHECK_INTERVAL_MS, keepAliveMs);
   }
 
-  look({ bytesRead, bytesSent, waiting }: Signs): Verdict {
+  check({ bytesRead, bytesSent, waiting }: Signs): Verdict {
     if (bytesRead !== this.bytesRead) {
       this.bytesRead = bytesRead;
       this.bytesSent = bytesSent;
@@ -45,14 +45,14 @@ export class Silence {
       this.pingedMs = undefined;
       return 'alive';
     }
-    this.silentMs += this.lookMs;
+    this.silentMs += this.intervalMs;
     const patienceMs = waiting ? Math.min(WAITING_MS, this.keepAliveMs) : this.keepAliveMs;
     if (this.pingedMs === undefined) {
       if (this.silentMs < patienceMs) return 'alive';
       this.pingedMs = 0;
       return 'ping';
     }
-    this.pingedMs += this.lookMs;
+    this.pingedMs += this.intervalMs;
     const travelMs = Math.max(0, bytesSent - this.bytesSent - FREE_BYTES) / SLOW_BYTES_PER_MS;
     return this.pingedMs < Math.min(patienceMs + travelMs, Math.max(patienceMs, 2 * this.keepAliveMs))
       ? 'alive'

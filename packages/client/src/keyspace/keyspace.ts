@@ -48,6 +48,7 @@ const PUT_OPTIONS: Names<PutOptions> = {
   ignoreValue: true,
   ignoreLease: true,
 };
+
 export interface GetOptions extends ReadFields, CallOptions {}
 export interface RangeOptions extends RangeFields, CallOptions {}
 
@@ -65,6 +66,7 @@ const RANGE_OPTIONS: Names<RangeOptions> = {
   minCreateRevision: true,
   maxCreateRevision: true,
 };
+
 export interface DeleteOptions extends DeleteFields, CallOptions {}
 
 const DELETE_OPTIONS: Names<DeleteOptions> = { ...CALL_OPTIONS, prevKv: true };

@@ -33,7 +33,7 @@ export class QueueEntry {
   /** `name/lease`. */
   readonly key: string;
   readonly lease: bigint;
-  /** Of the key; greater than that of every earlier owner. */
+  /** The revision that created the key; greater than that of every earlier owner. */
   createRevision = 0;
   private readonly keyspace: Keyspace;
   private readonly prefix: string;

@@ -73,7 +73,7 @@ const NAMES: Names<MirrorOptions> = {
 };
 const PAGE_KEYS = 1000;
 const MAX_TXN_OPS = 128;
-/** Of keys and values in one transaction: servers accept 1.5 MiB by default. */
+/** The most bytes of keys and values in one transaction: servers accept 1.5 MiB by default. */
 const MAX_TXN_BYTES = 1024 * 1024;
 const PATIENCE_MS = 60_000;
 const RETRY_MS = 200;

@@ -7,7 +7,7 @@ import type { Endpoint } from '../connections/endpoint.js';
 
 const PROXY = 'a proxy before a member must pass WebSocket (HTTP/1.1 upgrades) or plain TCP, not only gRPC';
 /** How long the search for a cause may delay the failure. */
-const LOOK_MS = 1000;
+const PROBE_TIMEOUT_MS = 1000;
 const MAX_REASON_CHARACTERS = 200;
 /** Answers of our own servers, which say why. */
 const OURS: ReadonlySet<number | undefined> = new Set([307, 403, 503]);
@@ -71,7 +71,7 @@ async function answersTls({ url, socketPath }: Endpoint, signal: AbortSignal): P
     ...(socketPath === undefined ? address() : { path: socketPath }),
     rejectUnauthorized: false,
   });
-  const timer = setTimeout(() => socket.destroy(new Error('no answer')), LOOK_MS);
+  const timer = setTimeout(() => socket.destroy(new Error('no answer')), PROBE_TIMEOUT_MS);
   try {
     await once(socket, 'secureConnect', { signal });
     return true;
@@ -86,7 +86,7 @@ async function answersTls({ url, socketPath }: Endpoint, signal: AbortSignal): P
 
 /** The first piece of the body; empty if none comes. */
 async function beginningOf(response: IncomingMessage): Promise<string> {
-  const timer = setTimeout(() => response.destroy(), LOOK_MS);
+  const timer = setTimeout(() => response.destroy(), PROBE_TIMEOUT_MS);
   try {
     for await (const chunk of response) return String(chunk);
   } catch {

@@ -8,7 +8,7 @@ import { assess, takesPlaceOf } from '../planner/situation.js';
 import { type Policy, resolvePolicy } from '../policy/policy.js';
 import { ALLOWED, type CheckResult, refuse } from '../rules/member-check.js';
 import { type ClusterView, describeMember, findMember, MemberRole, type MemberView } from '../view/cluster-view.js';
-import { countComers, countJoining, whyNobodyComes } from './successors.js';
+import { countJoining, countSuccessors, whyNoSuccessor } from './successors.js';
 
 export function checkDrain(view: ClusterView, id: number, policy: Policy = defaults()): CheckResult {
   const member = findMember(view, id);
@@ -29,7 +29,7 @@ export function checkLeaving(view: ClusterView, voter: MemberView, policy: Polic
   // place.
   const joining = sized ? 0 : countJoining(view, policy);
   const places = Math.max(0, target - sure - joining);
-  const left = sure + joining + Math.min(countComers(view, policy) - joining, places);
+  const left = sure + joining + Math.min(countSuccessors(view, policy) - joining, places);
   const who = describeMember(voter);
   if (left === 0) {
     return refuse('last-voter', `${who} is the last voter that is not drained, and nobody could replace it`);
@@ -44,7 +44,7 @@ export function checkLeaving(view: ClusterView, voter: MemberView, policy: Polic
   const instead = named === 0 ? 'add or start a machine that can take its place' : 'add the new machine as a voter';
   return refuse(
     'two-voters',
-    `without ${who} ${rest}; no more can come: ${whyNobodyComes(view, policy)}. First ${instead}, or remove ${who} all the same`,
+    `without ${who} ${rest}; no more can come: ${whyNoSuccessor(view, policy)}. First ${instead}, or remove ${who} all the same`,
   );
 }
 
@@ -52,10 +52,13 @@ export function checkLeaving(view: ClusterView, voter: MemberView, policy: Polic
 export function checkDrainCancel(view: ClusterView, id: number): CheckResult {
   const member = findMember(view, id);
   if (member === undefined) return refuse('not-found', `no ${describeMember({ id, name: '' })}`);
-  const comer = view.members.find((other) => other.origin === 'operator' && takesPlaceOf(other, member));
-  if (comer === undefined) return ALLOWED;
+  const successor = view.members.find((other) => other.origin === 'operator' && takesPlaceOf(other, member));
+  if (successor === undefined) return ALLOWED;
   const who = describeMember(member);
-  return refuse('replacing', `${describeMember(comer)} was added to replace ${who}; to keep ${who}, remove that one`);
+  return refuse(
+    'replacing',
+    `${describeMember(successor)} was added to replace ${who}; to keep ${who}, remove that one`,
+  );
 }
 
 function defaults(): Policy {

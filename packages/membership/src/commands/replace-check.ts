@@ -9,7 +9,7 @@ import { ALLOWED, type CheckResult, refuse } from '../rules/member-check.js';
 import { type ClusterView, describeMember, findMember, MemberRole, type MemberView } from '../view/cluster-view.js';
 import { checkAddMember } from './add-check.js';
 import { checkLeaving } from './drain-check.js';
-import { countComers, whyNobodyComes } from './successors.js';
+import { countSuccessors, whyNoSuccessor } from './successors.js';
 
 export interface ReplaceRequest {
   /** The new member's id. */
@@ -35,11 +35,11 @@ export function checkReplace(view: ClusterView, request: ReplaceRequest, policy:
 export function checkReplaceByStandby(view: ClusterView, id: number, policy: Policy): CheckResult {
   const replaceable = checkReplaceable(view, id);
   if (!replaceable.ok) return replaceable;
-  if (countComers(view, policy) > 0) return ALLOWED;
+  if (countSuccessors(view, policy) > 0) return ALLOWED;
   const who = describeMember({ id, name: findMember(view, id)?.name ?? '' });
   return refuse(
     'no-standby',
-    `${who} has nobody to take its place: ${whyNobodyComes(view, policy)}; name the peer URLs of the machine that is to come`,
+    `${who} has nobody to take its place: ${whyNoSuccessor(view, policy)}; name the peer URLs of the machine that is to come`,
   );
 }
 

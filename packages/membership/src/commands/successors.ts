@@ -6,9 +6,9 @@ import type { Policy } from '../policy/policy.js';
 import { type ClusterView, MemberRole, type MemberView, type PromoteTriggers } from '../view/cluster-view.js';
 import { isLost } from '../view/fault.js';
 
-export function countComers(view: ClusterView, policy: Policy): number {
+export function countSuccessors(view: ClusterView, policy: Policy): number {
   const learners = view.members.filter((member) => {
-    const { join, size } = comesFor(member, policy);
+    const { join, size } = activeTriggers(member, policy);
     return join || size;
   });
   const standbys = policy.autoPromote.size ? view.standbys : [];
@@ -17,16 +17,16 @@ export function countComers(view: ClusterView, policy: Policy): number {
 
 /** Learners that become voters as soon as they are in sync, if the size allows it. */
 export function countJoining(view: ClusterView, policy: Policy): number {
-  return view.members.filter((member) => comesFor(member, policy).join).length;
+  return view.members.filter((member) => activeTriggers(member, policy).join).length;
 }
 
-function comesFor(member: MemberView, policy: Policy): PromoteTriggers {
+function activeTriggers(member: MemberView, policy: Policy): PromoteTriggers {
   const isFree = member.role === MemberRole.Learner && !member.draining && !isLost(member) && member.replaces === 0;
   return isFree ? triggersOf(member, policy) : { join: false, size: false, failover: false };
 }
 
 /** Why there is no replacement, for an operator. */
-export function whyNobodyComes(view: ClusterView, { autoPromote }: Policy): string {
+export function whyNoSuccessor(view: ClusterView, { autoPromote }: Policy): string {
   if (!autoPromote.size && view.standbys.length > 0)
     return 'no standby is activated, since autoPromote is without size';
   return describeIneligible({ view });

@@ -48,13 +48,13 @@ function depart(
   awaited: ReadonlySet<number>,
 ): Step {
   const who = describeMember(voter);
-  const comers = [...situation.voters, ...situation.learners]
-    .filter((comer) => takesPlaceOf(comer, voter) && isHopeful(situation, comer))
+  const successors = [...situation.voters, ...situation.learners]
+    .filter((successor) => takesPlaceOf(successor, voter) && isHopeful(situation, successor))
     .sort((a, b) => a.id - b.id);
-  const replacement = comers.find((comer) => comer.role === MemberRole.Voter && countsNow(comer));
-  const [comer] = comers;
-  if (replacement === undefined && comer !== undefined) {
-    return hold(holdMember(voter, 'replacing', `${who} leaves when ${describeMember(comer)} votes in its place`));
+  const replacement = successors.find((successor) => successor.role === MemberRole.Voter && countsNow(successor));
+  const [successor] = successors;
+  if (replacement === undefined && successor !== undefined) {
+    return hold(holdMember(voter, 'replacing', `${who} leaves when ${describeMember(successor)} votes in its place`));
   }
   const assignment = assignments.find(({ need }) => need.purpose === 'drain' && need.forMemberId === voter.id);
   if (assignment?.learner !== undefined) {

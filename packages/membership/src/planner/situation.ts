@@ -49,12 +49,12 @@ export function assess(view: ClusterView, policy: Policy, nowMs: number): Situat
   };
 }
 
-/** True if `comer` replaces `old`: an operator said so, or `old` is drained, which the operator may cancel. */
+/** True if `successor` replaces `old`: an operator said so, or `old` is drained, which the operator may cancel. */
 export function takesPlaceOf(
-  comer: Pick<MemberView, 'replaces' | 'origin'>,
+  successor: Pick<MemberView, 'replaces' | 'origin'>,
   old: Pick<MemberView, 'id' | 'draining'>,
 ): boolean {
-  return comer.replaces === old.id && (old.draining || comer.origin === 'operator');
+  return successor.replaces === old.id && (old.draining || successor.origin === 'operator');
 }
 
 /** The voter that this learner replaces; undefined if there is none, if it is gone, or if it stays after all. */

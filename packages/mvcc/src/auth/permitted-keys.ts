@@ -8,7 +8,7 @@ import { KeySpans, type Span } from './key-spans.js';
 const MANY_KEYS = 16;
 
 interface LeaseCheck {
-  /** Of the lease when it was checked. */
+  /** The lease's `attachments` when it was checked. */
   readonly attachments: number;
   /** A key that is not permitted; null if all were. */
   readonly denied: string | null;

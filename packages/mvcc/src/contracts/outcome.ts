@@ -26,7 +26,7 @@ export type Reason =
   | 'empty-op'
   | AuthReason;
 
-/** Of users, roles and permissions. */
+/** Why a request about users, roles or permissions is refused. */
 export type AuthReason =
   /** Authentication cannot be enabled without a user root, or if it does not have the role root. */
   | 'root-user-missing'

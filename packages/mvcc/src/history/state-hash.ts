@@ -19,7 +19,7 @@ export interface KvHash {
 }
 
 /**
- * Of a key's versions from position `from` to below `to`, adds those that belong to the hash of `revision` if
+ * Adds those versions of a key, from position `from` to below `to`, that belong to the hash of `revision` if
  * `compactRevision` was compacted last.
  */
 export function addVersions(

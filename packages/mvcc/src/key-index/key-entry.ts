@@ -40,7 +40,7 @@ export class KeyEntry {
     return this.page.rows.getUint32(this.row * ROW_BYTES + Row.mark, true);
   }
 
-  /** Of the newest version; 0 for a tombstone. */
+  /** The create revision of the newest version; 0 for a tombstone. */
   get createRevision(): number {
     return this.page.rows.getFloat64(this.row * ROW_BYTES + Row.createRevision, true);
   }

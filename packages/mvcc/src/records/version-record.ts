@@ -122,7 +122,7 @@ export function valueBytesOf(record: Uint8Array): Uint8Array {
   return record.subarray(KEY_AT + keyLengthOf(record));
 }
 
-/** Of a put, whose record has `size` bytes. */
+/** The length of the value of a put whose record has `size` bytes. */
 export function valueLengthOf(size: number, keyLength: number): number {
   return size - KEY_AT - keyLength;
 }

@@ -109,7 +109,7 @@ function add(results: Results, count: number, bytes: number): void {
   results.bytes += bytes;
 }
 
-/** Of `count` records of a range. */
+/** Estimates the size of `count` records of a range. */
 function recordBytes(state: KvState, span: { key: Uint8Array; rangeEnd: Uint8Array }, count: number): number {
   const { index } = state;
   if (span.rangeEnd.length === 0) return index.get(keyOf(span.key))?.size ?? 0;

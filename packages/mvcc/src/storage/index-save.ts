@@ -67,7 +67,7 @@ export class IndexSave {
   }
 
   private asNewest(entry: KeyEntry, position: number): Newest {
-    // Of a version that was replaced since, only its record has these numbers.
+    // If the version was replaced since, only its record has these numbers.
     if (!entry.isNewest(position)) return keyValueOf(this.state.reader.peek(entry, position), true);
     return { createRevision: entry.createRevision, version: entry.version, lease: entry.lease?.id ?? 0n };
   }

@@ -72,12 +72,12 @@ export class ServerDispatch implements FrameVisitor, CallOwner, StreamOwner {
     const streams = [...this.streams.values()];
     this.calls.clear();
     this.streams.clear();
-    for (const call of calls) this.tellCancelled(call);
-    for (const stream of streams) this.tellCancelled(stream);
+    for (const call of calls) this.notifyCancelled(call);
+    for (const stream of streams) this.notifyCancelled(stream);
     this.settleIdle();
   }
 
-  private tellCancelled(gone: ServerCall | ServerStream): void {
+  private notifyCancelled(gone: ServerCall | ServerStream): void {
     try {
       gone.cancelled();
     } catch (error) {
@@ -195,8 +195,8 @@ export class ServerDispatch implements FrameVisitor, CallOwner, StreamOwner {
     const stream = this.streams.get(id);
     this.calls.delete(id);
     this.streams.delete(id);
-    if (call !== undefined) this.tellCancelled(call);
-    if (stream !== undefined) this.tellCancelled(stream);
+    if (call !== undefined) this.notifyCancelled(call);
+    if (stream !== undefined) this.notifyCancelled(stream);
     this.settleIdle();
   }
 
