@@ -3,50 +3,35 @@
  * Applying is synchronous and deterministic: the same calls in the same order give the same state on every member.
  * There are no clocks, timers or promises: time is an argument, `step` does background work, and `collectFlush` returns
  * the writes to make durable.
+ *
+ * A request that may visit very many keys has several forms with the same result, so that a host can keep its turns
+ * short. `range`, `txn`, `deleteRange`, `leaseRevoke` and `hashKv` finish at once. A `start…` form changes keys in
+ * steps, and an `open…` form reads in pieces.
  */
+
 import type { StoreRange } from '@understudy/store';
 import type { Access, AuthState } from './auth/auth-state.js';
 import { bytesOf } from './contracts/key-bytes.js';
 import { type Damage, MvccError } from './contracts/mvcc-error.js';
 import { type MvccOptions, type ResolvedOptions, resolveOptions } from './contracts/options.js';
-import type { Outcome, Reason, Refusal } from './contracts/outcome.js';
+import { type Outcome, refuse } from './contracts/outcome.js';
 import type { DeleteRangeRequest, PutRequest, RangeRequest, TxnRequest } from './contracts/request.js';
 import type { DeleteRangeResponse, PutResponse, RangeResponse, TxnResponse } from './contracts/response.js';
 import { Compaction } from './history/compaction.js';
-import { type HashSteps, HashWalk, type KvHash } from './history/state-hash.js';
+import { Hashes } from './history/hashes.js';
+import type { HashSteps, HashWalk, KvHash } from './history/state-hash.js';
 import { Lease, type LeaseView } from './key-index/lease-table.js';
 import { Lessor } from './leases/lessor.js';
-import { revokeInSteps } from './leases/revoke.js';
 import { type MvccStats, statsOf } from './mvcc-stats.js';
 import { piecesOf } from './records/record-ranges.js';
 import type { RecordsSum } from './records/records-sum.js';
-import { hasLongComparisons, isLongDecision, keysInSpan } from './requests/key-counts.js';
 import { type Memory, type MemoryUse, memoryOfResponse, memoryOfState } from './requests/memory-use.js';
-import {
-  deleteKey,
-  deleteRangeInSteps,
-  endDeletion,
-  lacksLease,
-  lacksPrevious,
-  runPut,
-  runRange,
-} from './requests/operations.js';
-import { RangeCursor } from './requests/range-cursor.js';
-import { checkAppliedTxn, checkDeleteRange, checkPut, checkRange } from './requests/request-check.js';
-import { readRevision } from './requests/selection.js';
-import {
-  Comparisons,
-  compareInSteps,
-  type Decision,
-  decide,
-  type OpenTxn,
-  openTxn,
-  refusalOfDecision,
-  txnAtOnce,
-  txnInSteps,
-} from './requests/txn.js';
+import type { RangeCursor } from './requests/range-cursor.js';
+import { Reads } from './requests/reads.js';
+import type { Comparisons, OpenTxn } from './requests/txn.js';
+import { Writes } from './requests/writes.js';
 import type { KvState } from './state/kv-state.js';
-import { atOnce, LONG_KEYS, LongChange, type MaybeLong, type Steps } from './state/long-change.js';
+import { assertNoLongChange, type MaybeLong } from './state/long-change.js';
 import { Flush, type FlushBatch, type FlushWalk } from './storage/flush.js';
 import { IndexSave } from './storage/index-save.js';
 import type { MvccDeps } from './storage/mvcc-deps.js';
@@ -63,8 +48,11 @@ export type OpenOutcome = { readonly ok: true; readonly mvcc: Mvcc } | { readonl
 export class Mvcc {
   /** Decides on the leader when leases expire. Not replicated. */
   readonly lessor: Lessor;
+  private readonly writes: Writes;
+  private readonly reads: Reads;
+  private readonly hashes: Hashes;
   private readonly compaction: Compaction;
-  private readonly writer: Flush;
+  private readonly flush: Flush;
   private readonly hub: WatchHub;
   private readonly catchUp: CatchUp;
   /** `onWork` was called, and `step` has not finished the work. */
@@ -84,9 +72,16 @@ export class Mvcc {
     const { store, prefix } = deps;
     this.lessor = new Lessor(state.leases, options.checkpointIntervalMs);
     this.compaction = new Compaction(state, options, opened.meta?.scrubbed ?? -1);
-    this.writer = new Flush(state, this.compaction, prefix, opened.sum, opened.metaChecksum);
+    this.flush = new Flush(state, this.compaction, prefix, opened.sum, opened.metaChecksum);
     const onReady = (): void => this.signal();
     this.hub = new WatchHub(state, onReady);
+    this.writes = new Writes(state, {
+      sendEvents: () => this.endApply(),
+      gatherEvents: () => this.hub.gatherLong(),
+      released: onReady,
+    });
+    this.reads = new Reads(state, onReady);
+    this.hashes = new Hashes(state, this.compaction.hashes, onReady);
     const onFailure = (error: Error): void => {
       if (error instanceof MvccError && error.code === 'damaged-record') deps.onDamagedRecord?.();
       (deps.onFailure ?? throwFailure)(error);
@@ -132,12 +127,12 @@ export class Mvcc {
 
   /** flushedRevision <= revision */
   get flushedRevision(): number {
-    return this.writer.revision;
+    return this.flush.revision;
   }
 
   /** As of the last `collectFlush`, or of the opening. */
   get recordsSum(): RecordsSum {
-    return this.writer.sum;
+    return this.flush.sum;
   }
 
   /** Users and roles. They are changed through the log like keys, but changes make no revision and no event. */
@@ -151,39 +146,20 @@ export class Mvcc {
   }
 
   put(request: PutRequest): Outcome<PutResponse> {
-    this.assertNoLongChange();
-    const reason = checkPut(request);
-    if (reason !== null) return refuse(reason);
-    if (lacksLease(this.state, request)) return refuse('lease-not-found');
-    if (lacksPrevious(this.state, request)) return refuse('key-not-found');
-    const prevKv = runPut(this.state, request);
-    return { ok: true, header: undefined, revision: this.state.endRevision(), prevKv };
+    return this.writes.put(request);
   }
 
   range(request: RangeRequest): Outcome<RangeResponse> {
-    const reason = checkRange(request);
-    if (reason !== null) return refuse(reason);
-    const found = runRange(this.state, request);
-    if ('ok' in found) return found;
-    const { kvs, more, count } = found;
-    return { ok: true, header: undefined, revision: this.state.revision, kvs, more, count };
+    return this.reads.range(request);
   }
 
   /** Like `range`, in pieces, for ranges too large for one turn. Close it: compaction waits for it. */
   openRange(request: RangeRequest): Outcome<{ readonly cursor: RangeCursor }> {
-    const reason = checkRange(request);
-    if (reason !== null) return refuse(reason);
-    const revision = readRevision(this.state, request.revision);
-    if (typeof revision !== 'number') return revision;
-    return { ok: true, cursor: new RangeCursor(this.state, request, revision, () => this.signal()) };
+    return this.reads.openRange(request);
   }
 
   deleteRange(request: DeleteRangeRequest): Outcome<DeleteRangeResponse> {
-    this.assertNoLongChange();
-    const reason = checkDeleteRange(request);
-    if (reason !== null) return refuse(reason);
-    if (request.rangeEnd.length === 0) return endDeletion(this.state, deleteKey(this.state, request));
-    return atOnce(deleteRangeInSteps(this.state, request));
+    return this.writes.deleteRange(request);
   }
 
   /**
@@ -191,13 +167,11 @@ export class Mvcc {
    * readers see the state before the change, and nothing else may be applied or flushed (`misuse`).
    */
   startDeleteRange(request: DeleteRangeRequest): MaybeLong<Outcome<DeleteRangeResponse>> {
-    const isLong = checkDeleteRange(request) === null && keysInSpan(this.state, request) > LONG_KEYS;
-    return isLong ? this.begin(deleteRangeInSteps(this.state, request, this.gatherEvents)) : this.deleteRange(request);
+    return this.writes.startDeleteRange(request);
   }
 
   txn(request: TxnRequest): Outcome<TxnResponse> {
-    const decision = this.decideTxn(request);
-    return 'ok' in decision ? decision : txnAtOnce(this.state, decision);
+    return this.writes.txn(request);
   }
 
   /**
@@ -205,9 +179,7 @@ export class Mvcc {
    * until it returns true, then `openTxn`, and close them: compaction waits for it.
    */
   openComparisons(request: TxnRequest): Outcome<{ readonly comparisons: Comparisons }> {
-    const fault = checkAppliedTxn(request);
-    if (fault !== null) return refuse(fault);
-    return { ok: true, comparisons: new Comparisons(this.state, request, () => this.signal()) };
+    return this.reads.openComparisons(request);
   }
 
   /**
@@ -215,22 +187,12 @@ export class Mvcc {
    * `comparisons` of the same request, they are as of the same revision.
    */
   openTxn(request: TxnRequest, comparisons: Comparisons | null = null): Outcome<OpenTxn> {
-    const decision = comparisons === null ? this.decideTxn(request) : comparisons.decision;
-    if (decision === null) throw new MvccError('misuse', 'openTxn before the last step of the comparisons');
-    if ('ok' in decision) return decision;
-    const revision = comparisons?.revision ?? this.state.revision;
-    return { ok: true, ...openTxn(this.state, decision, revision, () => this.signal()) };
+    return this.reads.openTxn(request, comparisons);
   }
 
   /** Like `txn`, in steps as with `startDeleteRange`. */
   startTxn(request: TxnRequest): MaybeLong<Outcome<TxnResponse>> {
-    if (hasLongComparisons(this.state, request) && checkAppliedTxn(request) === null) {
-      return this.begin(compareInSteps(this.state, request, this.gatherEvents));
-    }
-    const decision = this.decideTxn(request);
-    if ('ok' in decision) return decision;
-    const isLong = isLongDecision(this.state, decision);
-    return isLong ? this.begin(txnInSteps(this.state, decision, this.gatherEvents)) : txnAtOnce(this.state, decision);
+    return this.writes.startTxn(request);
   }
 
   /**
@@ -238,7 +200,7 @@ export class Mvcc {
    * already. Takes effect at once; `step` removes the records in the background.
    */
   compact(revision: number): Outcome<{ readonly revision: number }> {
-    this.assertNoLongChange();
+    assertNoLongChange(this.state);
     if (revision <= this.state.compacted) return refuse('compacted');
     if (revision > this.state.revision) return refuse('future-revision');
     // Watches that are up to date get their previous versions while these can still be read.
@@ -257,17 +219,12 @@ export class Mvcc {
 
   /** Deletes the lease's keys, in key order, in one revision. */
   leaseRevoke(id: bigint): Outcome<{ readonly revision: number }> {
-    this.assertNoLongChange();
-    const lease = this.state.leases.get(id);
-    if (lease === undefined) return refuse('lease-not-found');
-    return atOnce(revokeInSteps(this.state, lease));
+    return this.writes.leaseRevoke(id);
   }
 
   /** Like `leaseRevoke`, in steps as with `startDeleteRange`. */
   startLeaseRevoke(id: bigint): MaybeLong<Outcome<{ readonly revision: number }>> {
-    const lease = this.state.leases.get(id);
-    const isLong = lease !== undefined && lease.keyCount > LONG_KEYS;
-    return isLong ? this.begin(revokeInSteps(this.state, lease, this.gatherEvents)) : this.leaseRevoke(id);
+    return this.writes.startLeaseRevoke(id);
   }
 
   /**
@@ -363,9 +320,9 @@ export class Mvcc {
 
   /** Like `collectFlush`, in pieces that still make one batch. Requests may be applied in between. */
   beginFlush(): FlushWalk {
-    this.assertNoLongChange();
+    assertNoLongChange(this.state);
     this.endApply();
-    return this.writer.begin();
+    return this.flush.begin();
   }
 
   /**
@@ -373,14 +330,14 @@ export class Mvcc {
    * true.
    */
   flushed(maxRecords: number = Number.POSITIVE_INFINITY): boolean {
-    const done = this.writer.finish(maxRecords);
+    const done = this.flush.finish(maxRecords);
     if (done) this.signal();
     return done;
   }
 
   /** The key index as of the last flush, in pieces, for `savedIndex`. Close it: compaction waits for it. */
   saveIndex(): IndexSave {
-    return new IndexSave(this.state, this.writer.revision, () => this.signal());
+    return new IndexSave(this.state, this.flush.revision, () => this.signal());
   }
 
   /**
@@ -388,9 +345,7 @@ export class Mvcc {
    * compacted revision have the same hash. Close it: compaction waits for it.
    */
   openHash(revision: number): Outcome<{ readonly walk: HashWalk }> {
-    const last = readRevision(this.state, revision);
-    if (typeof last !== 'number') return last;
-    return { ok: true, walk: new HashWalk(this.state, last, () => this.signal()) };
+    return this.hashes.openHash(revision);
   }
 
   /**
@@ -398,20 +353,12 @@ export class Mvcc {
    * from before, with the compacted revision of that time. Kept for the last ten compactions since the opening.
    */
   openLastingHash(revision: number): Outcome<{ readonly walk: HashSteps }> {
-    const span = this.compaction.hashes.find(revision);
-    if (span === undefined) return this.openHash(revision);
-    const { found, compactRevision } = span;
-    if (found !== null) return { ok: true, walk: { step: () => found, close: () => undefined } };
-    return { ok: true, walk: new HashWalk(this.state, revision, () => this.signal(), compactRevision) };
+    return this.hashes.openLastingHash(revision);
   }
 
   /** Like `openHash`, in one step. */
   hashKv(revision: number): Outcome<KvHash> {
-    const opened = this.openHash(revision);
-    if (!opened.ok) return opened;
-    const hash = opened.walk.step(Number.POSITIVE_INFINITY) as KvHash;
-    opened.walk.close();
-    return { ok: true, ...hash };
+    return this.hashes.hashKv(revision);
   }
 
   /** Ranges of the store that together contain all records, with a similar number of versions in each. */
@@ -433,38 +380,11 @@ export class Mvcc {
     return statsOf(this.state, this.hub, this.compaction);
   }
 
-  private decideTxn(request: TxnRequest): Decision | Refusal {
-    this.assertNoLongChange();
-    const fault = checkAppliedTxn(request);
-    if (fault !== null) return refuse(fault);
-    const decision = decide(this.state, request);
-    const reason = refusalOfDecision(this.state, decision);
-    return reason === null ? decision : refuse(reason);
-  }
-
-  /** For the watches, the last steps of a long change. */
-  private readonly gatherEvents = (): Steps<void> => this.hub.gatherLong();
-
-  private begin<Result>(steps: Steps<Result>): LongChange<Result> {
-    this.assertNoLongChange();
-    this.endApply();
-    return new LongChange(this.state, steps, () => this.signal());
-  }
-
-  /** While a long change is in progress, only reads are allowed. */
-  private assertNoLongChange(): void {
-    if (this.state.paused) throw new MvccError('misuse', 'a long change is not done yet');
-  }
-
   private signal(): void {
     if (this.signalled || !(this.catchUp.ready || this.compaction.ready)) return;
     this.signalled = true;
     this.deps.onWork?.();
   }
-}
-
-function refuse(reason: Reason): Refusal {
-  return { ok: false, reason };
 }
 
 function throwFailure(error: Error): never {

@@ -54,3 +54,7 @@ export interface Refusal {
 }
 
 export type Outcome<Success> = (Success & { readonly ok: true }) | Refusal;
+
+export function refuse(reason: Reason): Refusal {
+  return { ok: false, reason };
+}

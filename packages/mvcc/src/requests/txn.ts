@@ -5,11 +5,11 @@
  */
 
 import type { KeyValue } from '../contracts/key-value.js';
-import type { Outcome, Reason, Refusal } from '../contracts/outcome.js';
+import { type Outcome, type Reason, type Refusal, refuse } from '../contracts/outcome.js';
 import type { Compare, RequestOp, TxnRequest } from '../contracts/request.js';
 import { innerHeader, type ResponseOp, type TxnResponse } from '../contracts/response.js';
 import type { KvState } from '../state/kv-state.js';
-import { atOnce, Pace, type Steps } from '../state/long-change.js';
+import { assertNoLongChange, atOnce, Pace, type Steps } from '../state/long-change.js';
 import { holds, holdsAt, holdsInSteps } from './compare.js';
 import {
   type Deleted,
@@ -23,6 +23,7 @@ import {
   runRange,
 } from './operations.js';
 import { RangeCursor } from './range-cursor.js';
+import { checkAppliedTxn } from './request-check.js';
 
 /** The chosen branch of a transaction, and the decisions of the nested transactions in that branch, in order. */
 export interface Decision {
@@ -33,7 +34,17 @@ export interface Decision {
 
 const NONE: readonly Decision[] = [];
 
-export function decide(state: KvState, request: TxnRequest): Decision {
+/** Checks the request, chooses its branches and checks their operations. Changes nothing. */
+export function decideTxn(state: KvState, request: TxnRequest): Decision | Refusal {
+  assertNoLongChange(state);
+  const fault = checkAppliedTxn(request);
+  if (fault !== null) return refuse(fault);
+  const decision = decide(state, request);
+  const reason = refusalOfDecision(state, decision);
+  return reason === null ? decision : refuse(reason);
+}
+
+function decide(state: KvState, request: TxnRequest): Decision {
   const succeeded = request.compare.every((compare) => holds(state, compare));
   const ops = succeeded ? request.success : request.failure;
   let nested: Decision[] | null = null;
@@ -49,11 +60,7 @@ export function decide(state: KvState, request: TxnRequest): Decision {
 type ReadableRevisions = Pick<KvState, 'revision' | 'compacted'>;
 
 /** The reason to refuse the first faulty operation of the chosen branches, in their order, as etcd does since 3.5. */
-export function refusalOfDecision(
-  state: KvState,
-  decision: Decision,
-  readable: ReadableRevisions = state,
-): Reason | null {
+function refusalOfDecision(state: KvState, decision: Decision, readable: ReadableRevisions = state): Reason | null {
   let next = 0;
   for (const op of decision.ops) {
     const nested = op.requestTxn === undefined ? undefined : decision.nested[next++];
@@ -120,7 +127,7 @@ export class Comparisons {
     if (step.done !== true) return false;
     const { revision, compacted } = this;
     const reason = refusalOfDecision(this.state, step.value, { revision, compacted });
-    this.decision = reason === null ? step.value : { ok: false, reason };
+    this.decision = reason === null ? step.value : refuse(reason);
     return true;
   }
 
@@ -175,7 +182,7 @@ export function* compareInSteps(
   const pace = new Pace();
   const decision = yield* decideInSteps(request, (compare) => holdsInSteps(state, compare, pace));
   const reason = refusalOfDecision(state, decision);
-  return reason === null ? yield* txnInSteps(state, decision, beforeEnd) : { ok: false, reason };
+  return reason === null ? yield* txnInSteps(state, decision, beforeEnd) : refuse(reason);
 }
 
 /** Like `txnAtOnce`, in steps. Those of `beforeEnd` come before the revision ends. */

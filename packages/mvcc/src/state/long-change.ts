@@ -3,6 +3,7 @@
  * until the last step is done, readers see the revision before it, compaction waits, and nothing else may be applied or
  * flushed.
  */
+import { MvccError } from '../contracts/mvcc-error.js';
 import type { KvState } from './kv-state.js';
 
 /** Changes of fewer keys are made in one step. */
@@ -36,6 +37,11 @@ export function* noSteps(): Steps<void> {
 /** Runs all steps. */
 export function atOnce<Result>(steps: Steps<Result>): Result {
   for (let step = steps.next(); ; step = steps.next()) if (step.done === true) return step.value;
+}
+
+/** While a long change is in progress, only reads are allowed. */
+export function assertNoLongChange(state: KvState): void {
+  if (state.paused) throw new MvccError('misuse', 'a long change is not done yet');
 }
 
 /** The result of a short change, which is done, or a long change to continue. */

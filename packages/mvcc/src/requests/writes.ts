@@ -1,0 +1,90 @@
+/**
+ * The requests that change keys, from their check to their response. A `start…` form returns a `LongChange` if the
+ * request visits very many keys; the other forms finish at once.
+ */
+import { type Outcome, refuse } from '../contracts/outcome.js';
+import type { DeleteRangeRequest, PutRequest, TxnRequest } from '../contracts/request.js';
+import type { DeleteRangeResponse, PutResponse, TxnResponse } from '../contracts/response.js';
+import { revokeInSteps } from '../leases/revoke.js';
+import type { KvState } from '../state/kv-state.js';
+import { assertNoLongChange, atOnce, LONG_KEYS, LongChange, type MaybeLong, type Steps } from '../state/long-change.js';
+import { hasLongComparisons, isLongDecision, keysInSpan } from './key-counts.js';
+import { deleteKey, deleteRangeInSteps, endDeletion, lacksLease, lacksPrevious, runPut } from './operations.js';
+import { checkAppliedTxn, checkDeleteRange, checkPut } from './request-check.js';
+import { compareInSteps, decideTxn, txnAtOnce, txnInSteps } from './txn.js';
+
+export interface LongChangeHooks {
+  /** Sends the events of earlier requests, before a long change begins. */
+  readonly sendEvents: () => void;
+  /** The last steps of a long change, which collect its events. */
+  readonly gatherEvents: () => Steps<void>;
+  /** Compaction need not wait for the change any more. */
+  readonly released: () => void;
+}
+
+export class Writes {
+  constructor(
+    private readonly state: KvState,
+    private readonly hooks: LongChangeHooks,
+  ) {}
+
+  put(request: PutRequest): Outcome<PutResponse> {
+    const { state } = this;
+    assertNoLongChange(state);
+    const reason = checkPut(request);
+    if (reason !== null) return refuse(reason);
+    if (lacksLease(state, request)) return refuse('lease-not-found');
+    if (lacksPrevious(state, request)) return refuse('key-not-found');
+    const prevKv = runPut(state, request);
+    return { ok: true, header: undefined, revision: state.endRevision(), prevKv };
+  }
+
+  deleteRange(request: DeleteRangeRequest): Outcome<DeleteRangeResponse> {
+    const { state } = this;
+    assertNoLongChange(state);
+    const reason = checkDeleteRange(request);
+    if (reason !== null) return refuse(reason);
+    if (request.rangeEnd.length === 0) return endDeletion(state, deleteKey(state, request));
+    return atOnce(deleteRangeInSteps(state, request));
+  }
+
+  startDeleteRange(request: DeleteRangeRequest): MaybeLong<Outcome<DeleteRangeResponse>> {
+    const { state, hooks } = this;
+    const isLong = checkDeleteRange(request) === null && keysInSpan(state, request) > LONG_KEYS;
+    return isLong ? this.begin(deleteRangeInSteps(state, request, hooks.gatherEvents)) : this.deleteRange(request);
+  }
+
+  txn(request: TxnRequest): Outcome<TxnResponse> {
+    const decision = decideTxn(this.state, request);
+    return 'ok' in decision ? decision : txnAtOnce(this.state, decision);
+  }
+
+  startTxn(request: TxnRequest): MaybeLong<Outcome<TxnResponse>> {
+    const { state, hooks } = this;
+    if (hasLongComparisons(state, request) && checkAppliedTxn(request) === null) {
+      return this.begin(compareInSteps(state, request, hooks.gatherEvents));
+    }
+    const decision = decideTxn(state, request);
+    if ('ok' in decision) return decision;
+    const isLong = isLongDecision(state, decision);
+    return isLong ? this.begin(txnInSteps(state, decision, hooks.gatherEvents)) : txnAtOnce(state, decision);
+  }
+
+  leaseRevoke(id: bigint): Outcome<{ readonly revision: number }> {
+    assertNoLongChange(this.state);
+    const lease = this.state.leases.get(id);
+    return lease === undefined ? refuse('lease-not-found') : atOnce(revokeInSteps(this.state, lease));
+  }
+
+  startLeaseRevoke(id: bigint): MaybeLong<Outcome<{ readonly revision: number }>> {
+    const lease = this.state.leases.get(id);
+    const isLong = lease !== undefined && lease.keyCount > LONG_KEYS;
+    return isLong ? this.begin(revokeInSteps(this.state, lease, this.hooks.gatherEvents)) : this.leaseRevoke(id);
+  }
+
+  private begin<Result>(steps: Steps<Result>): LongChange<Result> {
+    assertNoLongChange(this.state);
+    this.hooks.sendEvents();
+    return new LongChange(this.state, steps, this.hooks.released);
+  }
+}
