@@ -1,5 +1,6 @@
 export { type Clock, systemClock } from './contracts/clock.js';
 export { RaftNodeError, type RaftNodeErrorCode } from './contracts/errors.js';
+export type { Logger } from './contracts/logger.js';
 export type { BootstrapMember, RaftNodeOptions } from './contracts/options.js';
 export type { InstallIntent, LogRecovery, LogWrite, RaftLog } from './contracts/raft-log.js';
 export {
@@ -26,7 +27,6 @@ export {
 export type { ConfChanged, LeaderChange } from './node/node-effects.js';
 export {
   type CallOptions,
-  type Logger,
   type ProposeOptions,
   RaftNode,
   type RaftNodeDeps,

@@ -2,6 +2,7 @@
 import dns from 'node:dns';
 import type { LookupFunction } from 'node:net';
 import type { Duplex } from 'node:stream';
+import type { Logger } from '@understudy/raft-node';
 import type { WebSocket } from 'ws';
 import type { DuplicateVerdict } from './duplicate-member-watch.js';
 import type { Identity, PeerHello, Refusal, Verdict } from './identity.js';
@@ -14,11 +15,8 @@ export interface Clock {
   now(): number;
 }
 
-/** Receives log messages: a text and fields. */
-export interface TransportLogger {
-  info(message: string, fields?: Readonly<Record<string, unknown>>): void;
-  warn(message: string, fields?: Readonly<Record<string, unknown>>): void;
-}
+/** The levels of a node's logger that a transport uses. */
+export interface TransportLogger extends Pick<Logger, 'info' | 'warn'> {}
 
 /** Opens a connection to `host` and `port`; replaces `net.connect`. */
 export type Connect = (options: object) => Duplex;

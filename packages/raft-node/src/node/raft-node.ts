@@ -6,6 +6,7 @@ import { EventEmitter } from 'node:events';
 import type { ConfChange, ConfState, SnapshotMeta } from '@understudy/raft-core';
 import { type Clock, systemClock } from '../contracts/clock.js';
 import { RaftNodeError } from '../contracts/errors.js';
+import type { Logger } from '../contracts/logger.js';
 import { type RaftNodeOptions, type ResolvedOptions, resolveOptions } from '../contracts/options.js';
 import type { RaftLog } from '../contracts/raft-log.js';
 import type { StateMachine } from '../contracts/state-machine.js';
@@ -20,14 +21,6 @@ import type { ConfChanged, LeaderChange, NodeEffects } from './node-effects.js';
 import { prepareStart, type StartState } from './start-state.js';
 import type { RaftNodeStatus } from './status.js';
 import { Ticker } from './ticker.js';
-
-/** Takes log messages: a text, and fields beside it. */
-export interface Logger {
-  debug(message: string, fields?: Readonly<Record<string, unknown>>): void;
-  info(message: string, fields?: Readonly<Record<string, unknown>>): void;
-  warn(message: string, fields?: Readonly<Record<string, unknown>>): void;
-  error(message: string, fields?: Readonly<Record<string, unknown>>): void;
-}
 
 /** The caller opens these. After a successful `start` the node owns them, and `stop` closes them. */
 export interface RaftNodeDeps<Result, Local> {
