@@ -1,0 +1,112 @@
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { systemClock } from '../src/contracts/clock.js';
+import { type Command, RaftNode, type RaftNodeOptions } from '../src/index.js';
+import { ListDisk, ListMachine, MemoryDisk, MemoryHub, MemoryLog } from '../src/testing/index.js';
+
+type Options = Omit<RaftNodeOptions, 'id'>;
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+const defer = (run: () => void): void => void setImmediate(run);
+const BODY = Buffer.from('x');
+const neverAnswer = (): Promise<Uint8Array> => new Promise(() => {});
+
+/** Takes a millisecond for each command, and counts the commands of each turn of the event loop. */
+class SlowMachine extends ListMachine {
+  spentMs = 0;
+  readonly turns: number[] = [];
+  #inTurn = 0;
+
+  override apply(command: Command<string>) {
+    this.spentMs++;
+    if (this.#inTurn++ === 0) {
+      void Promise.resolve().then(() => {
+        this.turns.push(this.#inTurn);
+        this.#inTurn = 0;
+      });
+    }
+    return super.apply(command);
+  }
+}
+
+async function start(ids: readonly number[], options: Options) {
+  const hub = new MemoryHub({ defer });
+  const starts = ids.map(async (id) => {
+    const machine = new SlowMachine(new ListDisk(), defer);
+    const transport = hub.transport(id);
+    const clock = { ...systemClock, now: () => systemClock.now() + machine.spentMs };
+    // The election timeouts differ, so that the first election has a winner.
+    const random = (max: number): number => Math.floor((max * id) / 10);
+    const node = await RaftNode.start(
+      { log: new MemoryLog(new MemoryDisk(), { defer }), transport, stateMachine: machine, clock, random },
+      { id, bootstrap: { members: ids.map((id) => ({ id })) }, heartbeatIntervalMs: 10, ...options },
+    );
+    node.setPeerAddresses(ids.map((id) => ({ id, urls: [] })));
+    return { node, machine, transport };
+  });
+  await vi.advanceTimersByTimeAsync(1_500);
+  const members = await Promise.all(starts);
+  const leader = members.find(({ node }) => node.isLeader);
+  if (leader === undefined) throw new Error('no leader was elected');
+  return { ...leader, peer: leader.node.id === 1 ? 2 : 1 };
+}
+
+/** Expects that `promise` settles after `ms`, give or take a few ticks; returns its error, or its value. */
+async function endAfter(ms: number, promise: Promise<unknown>): Promise<unknown> {
+  const ended = vi.fn();
+  promise.then(ended, ended);
+  await vi.advanceTimersByTimeAsync(ms - 30);
+  expect(ended).not.toHaveBeenCalled();
+  await vi.advanceTimersByTimeAsync(60);
+  expect(ended).toHaveBeenCalled();
+  return ended.mock.lastCall?.[0];
+}
+
+/** The most commands that one turn applies, of 500 that are proposed together. */
+async function longestTurn(options: Options, commandBytes: number): Promise<number> {
+  const { node, machine } = await start([1], options);
+  const proposals = Array.from({ length: 500 }, () => node.propose(Buffer.alloc(commandBytes)));
+  await vi.advanceTimersByTimeAsync(200);
+  await Promise.all(proposals);
+  return Math.max(...machine.turns);
+}
+
+test('a read that no quorum confirms ends after readTimeoutMs', async () => {
+  const { node, transport } = await start([1, 2], { readTimeoutMs: 300 });
+  transport.setPeers([]);
+  expect(await endAfter(300, node.readBarrier())).toMatchObject({ code: 'timeout' });
+});
+
+test('a call that the peer does not answer ends after peerCallTimeoutMs', async () => {
+  const { node, peer } = await start([1, 2], { peerCallTimeoutMs: 300, onPeerCall: neverAnswer });
+  expect(await endAfter(300, node.callPeer(peer, BODY))).toMatchObject({ code: 'timeout' });
+});
+
+test('maxPendingPeerCalls limits the calls that wait, and those that a peer is answering', async () => {
+  const { node, peer } = await start([1, 2], { maxPendingPeerCalls: 2, onPeerCall: neverAnswer });
+  const call = (): Promise<unknown> => node.callPeer(peer, BODY, { timeoutMs: 100 }).catch((error) => error);
+  const calls = Promise.all([call(), call(), call()]);
+  await vi.advanceTimersByTimeAsync(200);
+  expect(await calls).toMatchObject([{ code: 'timeout' }, { code: 'timeout' }, { code: 'overloaded' }]);
+
+  const later = call();
+  await vi.advanceTimersByTimeAsync(200);
+  expect(await later).toMatchObject({ code: 'peer-call-failed', message: expect.stringContaining('2 peer calls') });
+});
+
+test('stop waits drainTimeoutMs for a proposal that cannot commit', async () => {
+  const { node, transport } = await start([1, 2], { drainTimeoutMs: 300 });
+  transport.setPeers([]);
+  const proposal = node.propose(BODY).catch((error) => error);
+  expect(await endAfter(300, node.stop({ handOver: false }))).toBeUndefined();
+  expect(await proposal).toMatchObject({ code: 'stopped', outcome: 'unknown' });
+});
+
+test('a turn applies as many commands as fit into applyTurnBytes', async () => {
+  expect(await longestTurn({ applyTurnBytes: 10_500, applyTurnMs: 10_000 }, 1_000)).toBe(10);
+});
+
+test('a turn ends after applyTurnMs, when it next reads the clock: every 64 commands', async () => {
+  expect(await longestTurn({ applyTurnMs: 100 }, 1)).toBe(128);
+});
