@@ -3,7 +3,9 @@
  * of the old one cannot connect to it. All entries of the log are kept and committed, including those that were never
  * acknowledged. The removals of the other members are appended as ordinary entries, which the next start applies.
  */
+
 import { randomInt } from 'node:crypto';
+import { promisify } from 'node:util';
 import {
   type ConfChange,
   ConfChangeTransition,
@@ -19,7 +21,6 @@ import {
   memberIds,
   nextConfState,
 } from '@understudy/raft-core';
-import type { LogWrite } from '@understudy/raft-node';
 import { encodeConfChangeContext, type ReplicatedState } from '@understudy/state-machine';
 import type { WalLevel } from '@understudy/wal-level';
 
@@ -52,7 +53,7 @@ export async function forceNewCluster(log: WalLevel, state: ReplicatedState): Pr
     // The log has lost entries that the state contains. They are committed, so the log continues after them.
     const { term, vote } = log.hardState;
     const hardState = { term: Math.max(term, durable.term), vote, commit: durable.index };
-    await appended(log, { hardState, entries: [], snapshot: durable, mustSync: true });
+    await promisify(log.append).call(log, { hardState, entries: [], snapshot: durable, mustSync: true });
   }
   const lastIndex = log.lastIndex();
   const knownCommitted = Math.max(log.hardState.commit, durable.index);
@@ -65,7 +66,12 @@ export async function forceNewCluster(log: WalLevel, state: ReplicatedState): Pr
     return { term, index: lastIndex + 1 + position, type, data: encodeConfChange(change, leaves ? 'v2' : 'v1') };
   });
   const commit = lastIndex + entries.length;
-  await appended(log, { hardState: { term, vote: memberId, commit }, entries, snapshot: null, mustSync: true });
+  await promisify(log.append).call(log, {
+    hardState: { term, vote: memberId, commit },
+    entries,
+    snapshot: null,
+    mustSync: true,
+  });
   const lastTerm = Number(log.term(lastIndex));
   const removed = memberIds(confState).filter((id) => id !== memberId);
   return { memberId, clusterId, formerClusterId, lastIndex, lastTerm, knownCommitted, removed };
@@ -91,7 +97,7 @@ async function confStateAtEnd(log: WalLevel, from: ConfState, appliedIndex: numb
   for (let next = appliedIndex + 1; next <= log.lastIndex(); ) {
     const entries = log.entries(next, log.lastIndex() + 1, READ_BYTES);
     if (entries === 'pending') {
-      await fetched(log, next);
+      await promisify(log.fetch).call(log, next, log.lastIndex() + 1, READ_BYTES);
       continue;
     }
     if (typeof entries === 'string') throw new Error(`entry ${next} is ${entries}`);
@@ -104,16 +110,4 @@ async function confStateAtEnd(log: WalLevel, from: ConfState, appliedIndex: numb
     next += entries.length;
   }
   return confState;
-}
-
-function fetched(log: WalLevel, from: number): Promise<void> {
-  return new Promise((resolve, reject) => {
-    log.fetch(from, log.lastIndex() + 1, READ_BYTES, (error) => (error === null ? resolve() : reject(error)));
-  });
-}
-
-function appended(log: WalLevel, write: LogWrite): Promise<void> {
-  return new Promise((resolve, reject) => {
-    log.append(write, (error) => (error === null ? resolve() : reject(error)));
-  });
 }

@@ -3,7 +3,9 @@
  * can be built again. A log that is behind its state recovers if there are peers to recover from. Everything else is
  * refused.
  */
+
 import { relative } from 'node:path';
+import { promisify } from 'node:util';
 import type { MvccOptions } from '@understudy/mvcc';
 import { ReplicatedState, StateDirectory } from '@understudy/state-machine';
 import { type Disk, systemDisk } from '@understudy/store';
@@ -87,9 +89,7 @@ export async function openState(
 /** The log may be an older copy, without the member's latest votes: so `voteProven` is false. */
 function recoverFrom(log: WalLevel, { durable }: ReplicatedState, reason: string): Promise<void> {
   const recovery = { reason, highWaterIndex: durable.index, highWaterTerm: durable.term, voteProven: false };
-  return new Promise((resolve, reject) => {
-    log.beginRecovery(recovery, (error) => (error === null ? resolve() : reject(error)));
-  });
+  return promisify(log.beginRecovery).call(log, recovery);
 }
 
 /** The size of the cache of flushed values. */

@@ -2,8 +2,10 @@
  * Makes the directory of a surviving member a new cluster of one, while no process runs on it. Or reports what that
  * would keep and lose, by trying it on a copy.
  */
+
 import { constants } from 'node:fs';
 import { cp } from 'node:fs/promises';
+import { promisify } from 'node:util';
 import { RaftNode, type Transport } from '@understudy/raft-node';
 import { ReplicatedState, StateDirectory } from '@understudy/state-machine';
 import { makeScratchDirectory } from '@understudy/store';
@@ -67,9 +69,7 @@ export function recoverSurvivor(dataDir: string): Promise<ForcedCluster> {
       const alone = { id: forced.memberId, peerUrls: own?.peerUrls ?? [], voter: true };
       await writeKnownMembers(copy.member, { self: forced.memberId, members: [alone] });
       await state.close();
-      await new Promise<void>((resolve, reject) => {
-        log.close((error) => (error === null ? resolve() : reject(error)));
-      });
+      await promisify(log.close).call(log);
       return forced;
     }),
   );

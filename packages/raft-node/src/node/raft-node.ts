@@ -2,7 +2,9 @@
  * A member of a Raft group, for embedders: the asynchronous shell (promises, timers, signals, events) around
  * `NodeCore`, which decides. Nothing that the protocol depends on is decided here.
  */
+
 import { EventEmitter } from 'node:events';
+import { promisify } from 'node:util';
 import type { ConfChange, ConfState, SnapshotMeta } from '@understudy/raft-core';
 import { type Clock, systemClock } from '../contracts/clock.js';
 import { RaftNodeError } from '../contracts/errors.js';
@@ -100,11 +102,7 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
   ): Promise<RaftNode<Result, Local>> {
     const resolved = resolveOptions(options);
     const deps = { ...given, stateMachine: new GuardedStateMachine(given.stateMachine) };
-    const start = await new Promise<StartState>((resolve, reject) => {
-      prepareStart(deps, resolved.bootstrap?.members ?? null, (error, state) =>
-        state === null ? reject(error) : resolve(state),
-      );
-    });
+    const start = (await promisify(prepareStart)(deps, resolved.bootstrap?.members ?? null)) as StartState;
     const node = new RaftNode(deps, resolved, start);
     node.#logDamage(start);
     node.#run();
@@ -254,12 +252,10 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
   }
 
   /** Flushes the state, then compacts the log down to `keepEntries` (default: the option) behind it. */
-  snapshot(options: { readonly keepEntries?: number } = {}): Promise<void> {
+  async snapshot(options: { readonly keepEntries?: number } = {}): Promise<void> {
     const keepEntries = options.keepEntries ?? this.#options.keepEntries;
-    return new Promise((resolve, reject) => {
-      checkCount('keepEntries', keepEntries);
-      this.#core.snapshot(keepEntries, (error) => (error === null ? resolve() : reject(error)));
-    });
+    checkCount('keepEntries', keepEntries);
+    await promisify(this.#core.snapshot).call(this.#core, keepEntries);
   }
 
   /**
@@ -390,7 +386,7 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
     const closed = await Promise.allSettled([
       (async () => transport.stop())(),
       stateMachine.close(),
-      new Promise<void>((resolve, reject) => log.close((error) => (error === null ? resolve() : reject(error)))),
+      promisify(log.close).call(log),
     ]);
     for (const outcome of closed) if (outcome.status === 'rejected') throw outcome.reason;
   }

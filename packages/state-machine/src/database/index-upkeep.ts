@@ -2,7 +2,9 @@
  * Saves the key index of a large state now and then, and checks in the background the records that a start with a saved
  * index has not read. Both take a small part of the processor, and end when the state closes or is replaced.
  */
+
 import { setTimeout as delay } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import type { CheckOutcome, Mvcc, UnreadCheck } from '@understudy/mvcc';
 import type { IndexFolder } from './index-folder.js';
 import { nextTurn } from './store-calls.js';
@@ -135,7 +137,7 @@ export class IndexUpkeep {
   async #check(unread: UnreadCheck): Promise<void> {
     try {
       for (let more = true; more; ) {
-        const outcome = await nextOf(unread);
+        const outcome = (await promisify(unread.next).call(unread, CHECKED_RECORDS)) as CheckOutcome;
         if (outcome.damage !== null) this.#damaged(outcome.damage.message);
         more = outcome.more;
         if (more) await (unread.isAwaited ? this.#nextTurn() : this.#pause());
@@ -169,10 +171,4 @@ export class IndexUpkeep {
     await delay(pauseMs, undefined, { ref: false, signal: this.#end.signal });
     this.#stepBeganMs = performance.now();
   }
-}
-
-function nextOf(unread: UnreadCheck): Promise<CheckOutcome> {
-  return new Promise((resolve, reject) => {
-    unread.next(CHECKED_RECORDS, (error, outcome) => (outcome === null ? reject(error) : resolve(outcome)));
-  });
 }

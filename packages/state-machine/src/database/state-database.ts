@@ -2,6 +2,7 @@
  * An open state database: the key-value state, the tables of members, of the ladder and of standbys, and the applied
  * record. Opening a damaged database throws an error that describes the damage; nothing is repaired.
  */
+import { promisify } from 'node:util';
 import { Mvcc, type MvccDeps, type MvccOptions, type SavedIndex } from '@understudy/mvcc';
 import { EMPTY_CONF_STATE, type SnapshotMeta } from '@understudy/raft-core';
 import { type Disk, type Store, type StoreRecord, systemDisk } from '@understudy/store';
@@ -138,13 +139,9 @@ async function eachRow(store: Store, first: number, end: number, take: (row: Sto
   }
 }
 
-function openMvcc(deps: MvccDeps, directory: string, options: MvccOptions): Promise<Mvcc> {
-  return new Promise((resolve, reject) => {
-    Mvcc.open(deps, options, (error, outcome) => {
-      if (error !== null) reject(error);
-      else if (outcome === null) reject(new Error('the state gave no outcome'));
-      else if (outcome.ok) resolve(outcome.mvcc);
-      else reject(new StateDamageError(`the state in ${directory} is damaged: ${JSON.stringify(outcome.damage)}`));
-    });
-  });
+async function openMvcc(deps: MvccDeps, directory: string, options: MvccOptions): Promise<Mvcc> {
+  const outcome = await promisify(Mvcc.open)(deps, options);
+  if (outcome === null) throw new Error('the state gave no outcome');
+  if (outcome.ok) return outcome.mvcc;
+  throw new StateDamageError(`the state in ${directory} is damaged: ${JSON.stringify(outcome.damage)}`);
 }

@@ -2,8 +2,9 @@
  * Writes the changes since the last flush, and the applied index, as one synced batch. A large batch is assembled in
  * pieces, over many turns of the event loop, and still written atomically. Flushes run one at a time.
  */
+import { promisify } from 'node:util';
 import type { SnapshotMeta } from '@understudy/raft-core';
-import type { StoreBatch, StoreWrite } from '@understudy/store';
+import type { StoreWrite } from '@understudy/store';
 import { APPLIED_KEY, encodeAppliedRecord } from './applied-record.js';
 import type { StateDatabase } from './state-database.js';
 import { nextTurn, writeBatch } from './store-calls.js';
@@ -40,14 +41,8 @@ export async function flushDatabase(database: StateDatabase, at: SnapshotMeta): 
       batch.add(piece);
     }
     batch.add(rest());
-    await written(batch);
+    await promisify(batch.write).call(batch, { sync: true });
   }
   while (!mvcc.flushed(RECORDS_A_TURN)) await nextTurn();
   return { durable: at, tookMs: performance.now() - beganMs };
-}
-
-function written(batch: StoreBatch): Promise<void> {
-  return new Promise((resolve, reject) => {
-    batch.write({ sync: true }, (error) => (error === null ? resolve() : reject(error)));
-  });
 }

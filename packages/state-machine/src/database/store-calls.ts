@@ -1,10 +1,9 @@
 /** Promise versions of the store's methods, for code that is not on the apply path. */
+import { promisify } from 'node:util';
 import type { Store, StoreCursor, StoreRange, StoreRecord, StoreWrite } from '@understudy/store';
 
 export function writeBatch(store: Store, writes: readonly StoreWrite[], sync: boolean): Promise<void> {
-  return new Promise((resolve, reject) => {
-    store.batch(writes, { sync }, (error) => (error === null ? resolve() : reject(error)));
-  });
+  return promisify(store.batch).call(store, writes, { sync });
 }
 
 /** Resolves in the next turn of the event loop. */
@@ -13,9 +12,7 @@ export function nextTurn(): Promise<void> {
 }
 
 export function nextRecords(cursor: StoreCursor, maxRecords: number): Promise<readonly StoreRecord[]> {
-  return new Promise((resolve, reject) => {
-    cursor.next(maxRecords, (error, records) => (error === null ? resolve(records) : reject(error)));
-  });
+  return promisify(cursor.next).call(cursor, maxRecords);
 }
 
 /** All records of a range, a bounded number at a time; closes the cursor. */
@@ -32,13 +29,9 @@ export async function* batchesOf(cursor: StoreCursor, maxRecords: number): Async
 }
 
 export function reclaimSpace(store: Store, range: StoreRange): Promise<void> {
-  return new Promise((resolve, reject) => {
-    store.reclaim(range, (error) => (error === null ? resolve() : reject(error)));
-  });
+  return promisify(store.reclaim).call(store, range);
 }
 
 export function closeStore(store: Store): Promise<void> {
-  return new Promise((resolve, reject) => {
-    store.close((error) => (error === null ? resolve() : reject(error)));
-  });
+  return promisify(store.close).call(store);
 }
