@@ -12,7 +12,7 @@ import { ApplyCounts } from './commands/apply-counts.js';
 import type { Observers } from './commands/command.js';
 import { DiskUsage } from './database/disk-usage.js';
 import { IndexFolder } from './database/index-folder.js';
-import { IndexUpkeep } from './database/index-upkeep.js';
+import { IndexMaintenance } from './database/index-maintenance.js';
 import { openOrReset, openStaged } from './database/open-or-reset.js';
 import { type ReceivedSnapshot, receiveSnapshot } from './database/received-snapshot.js';
 import { openStateDatabase, type StateDatabase, type StateEvents } from './database/state-database.js';
@@ -70,7 +70,7 @@ const DEFRAGMENT_PIECES = 16;
 
 export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> implements StateMachine<ApplyResult, object> {
   readonly counts = new ApplyCounts();
-  /** Of the files of the current database. */
+  /** The size of the files of the current database. */
   readonly diskUsage = new DiskUsage(() => this.#deps.directory);
   readonly #deps: ReplicatedStateDeps;
   #database: StateDatabase;
@@ -99,7 +99,7 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
   damage: string | null = null;
   readonly #stepGate = new StepGate();
   /** Null without `indexedRecords`. */
-  #index: IndexUpkeep | null;
+  #index: IndexMaintenance | null;
   #stepping = false;
   /** A flush that only compaction needs is running. */
   #flushingDeletions = false;
@@ -388,11 +388,11 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
     return compacting && (readers === 0 || this.#index?.isSaving === true);
   }
 
-  #keepIndex(): IndexUpkeep | null {
+  #keepIndex(): IndexMaintenance | null {
     const { directory, indexedRecords } = this.#deps;
     if (indexedRecords === undefined) return null;
     const folder = new IndexFolder(directory.disk, directory.current);
-    return new IndexUpkeep(this.mvcc, folder, (damage) => this.#damaged(damage), indexedRecords);
+    return new IndexMaintenance(this.mvcc, folder, (damage) => this.#damaged(damage), indexedRecords);
   }
 
   /** Does the background work of the key-value state, one bounded step a turn. */

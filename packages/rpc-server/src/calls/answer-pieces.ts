@@ -17,7 +17,7 @@ const SMALL_ELEMENTS = 100;
 const FEW_ELEMENTS = 4;
 /** Protobuf's wire type of messages. */
 const LENGTH_DELIMITED = 2;
-/** Of a number of 32 bits. */
+/** The longest encoding of a number of 32 bits. */
 const MAX_VARINT_BYTES = 5;
 
 type Elements = readonly (object | string)[];

@@ -24,7 +24,7 @@ const UNSUPPORTED_MEDIA_TEXT = Buffer.from('gRPC has the content type applicatio
 
 export class GrpcConnection implements Http2Host {
   readonly server: GrpcServer;
-  /** Of the client's certificate, if it had to show one. */
+  /** The name in the client's certificate, if the client had to show one. */
   readonly commonName: string | undefined;
   readonly #client: string;
   readonly #connection: Http2Connection;

@@ -12,8 +12,8 @@ import { ErrorCode } from '../http2/http2-errors.js';
  */
 const MAX_PING_STRIKES = 2;
 const IDLE_PING_MS = 2 * 60 * 60 * 1000;
-/** Input only sets a flag, which is looked at so often in each interval: a ping is late by at most one such part. */
-const LOOKS = 10;
+/** Input only sets a flag, which is checked this often in each interval: a ping is late by at most one such part. */
+const CHECKS = 10;
 
 export interface KeepAliveOptions {
   /** The shortest interval between a client's pings, milliseconds. */
@@ -29,7 +29,7 @@ export class KeepAlive {
   readonly #options: KeepAliveOptions;
   #lastPingMs = Number.NEGATIVE_INFINITY;
   #strikes = 0;
-  #silentLooks = 0;
+  #silentChecks = 0;
   /** Runs if silent clients are pinged. */
   readonly #silence: NodeJS.Timeout | null;
   /** Runs from a ping to the end of the time for its answer. */
@@ -41,8 +41,8 @@ export class KeepAlive {
     const { keepAliveIntervalMs, keepAliveTimeoutMs } = options;
     // As in etcd, either of them turns it off.
     const pings = keepAliveIntervalMs > 0 && keepAliveTimeoutMs > 0;
-    const lookMs = Math.min(Math.ceil(keepAliveIntervalMs / LOOKS), MAX_TIMER_MS);
-    this.#silence = pings ? setInterval(() => this.#listen(), lookMs) : null;
+    const checkMs = Math.min(Math.ceil(keepAliveIntervalMs / CHECKS), MAX_TIMER_MS);
+    this.#silence = pings ? setInterval(() => this.#listen(), checkMs) : null;
   }
 
   stop(): void {
@@ -71,9 +71,9 @@ export class KeepAlive {
     if (this.#deadline !== null && !connection.alive) return;
     clearTimeout(this.#deadline ?? undefined);
     this.#deadline = null;
-    this.#silentLooks = connection.alive ? 0 : this.#silentLooks + 1;
+    this.#silentChecks = connection.alive ? 0 : this.#silentChecks + 1;
     connection.alive = false;
-    if (this.#silentLooks < LOOKS) return;
+    if (this.#silentChecks < CHECKS) return;
     // If this process was blocked, the answer may have arrived already: the socket is read before the client is
     // disconnected.
     this.#deadline = setTimeout(

@@ -9,7 +9,7 @@ import { LongMessageSender } from './long-message.js';
 export class UnaryCall extends GrpcCall {
   #asked = false;
   #answered = false;
-  /** Of an answer that is sent in pieces. */
+  /** Set while an answer is sent in pieces. */
   #long: LongMessageSender | null = null;
 
   override get settled(): boolean {

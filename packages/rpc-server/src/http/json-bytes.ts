@@ -4,10 +4,10 @@ import { TextDecoder } from 'node:util';
 /** JSON is larger than the request in protobuf: base64, names, quotes. */
 const JSON_OVERHEAD = 2;
 const ENVELOPE_BYTES = 512 * 1024;
-/** Of the byte-order mark of UTF-16. */
+/** The size of the byte-order mark of UTF-16. */
 const MARK_BYTES = 2;
 
-/** Of a body, of one value in a stream, and of a message over WebSocket. */
+/** The largest size of a body, of one value in a stream, and of a message over WebSocket. */
 export function maxJsonBytes(maxRequestBytes: number): number {
   return maxRequestBytes * JSON_OVERHEAD + ENVELOPE_BYTES;
 }

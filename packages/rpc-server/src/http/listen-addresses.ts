@@ -6,7 +6,7 @@ export interface ListenAddress {
   readonly host: string;
   readonly port: number;
   readonly secure: boolean;
-  /** Of a unix socket, which has neither host nor port. */
+  /** The path of a unix socket, which has neither host nor port. */
   readonly path?: string;
 }
 

@@ -18,7 +18,7 @@ export class ReceivedRecords implements StoreCursor {
   // The last batch, and how many of its records were read.
   #batch: readonly ReceivedRecord[] = [];
   #read = 0;
-  // Of the last batch; those before it are durable.
+  // The write of the last batch; those before it are durable.
   #written: Promise<void> = Promise.resolve();
 
   constructor(

@@ -13,7 +13,7 @@ export interface MemberView {
   readonly directoryId: string;
   /** The member's last published run; absent in reports of older versions. */
   readonly life?: Incarnation | null;
-  /** Of the standby that was activated as this member; empty if it was not a standby. */
+  /** The registration of the standby that was activated as this member; empty if it was not a standby. */
   readonly registration: string;
 }
 

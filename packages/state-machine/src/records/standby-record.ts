@@ -25,7 +25,7 @@ export interface StandbyReportRecord {
 export interface StandbyReservation {
   /** Unique. The activation must contain it. */
   readonly token: number;
-  /** Of the leader that reserved it. */
+  /** The term of the leader that reserved it. */
   readonly term: number;
   readonly purpose: string;
   /** The member that it would replace; 0 for none. */
@@ -54,7 +54,7 @@ export interface ReserveStandby extends StandbyReservation {
 
 export interface ReleaseStandby {
   readonly registration: string;
-  /** Of the reservation to release. Another reservation stays. */
+  /** The token of the reservation to release. Another reservation stays. */
   readonly token: number;
 }
 

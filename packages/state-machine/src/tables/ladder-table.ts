@@ -129,7 +129,7 @@ export class LadderTable {
     return DONE;
   }
 
-  /** Of the members that have published one. Each change makes a new list. */
+  /** The limits of the members that have published one. Each change makes a new list. */
   get memoryLimits(): readonly MemoryLimit[] {
     return this.#memoryLimits;
   }

@@ -22,7 +22,7 @@ const CHECKED_RECORDS = 256;
 const PAUSES = 4;
 const MAX_PAUSE_MS = 50;
 
-export class IndexUpkeep {
+export class IndexMaintenance {
   readonly #end = new AbortController();
   #work: Promise<void> | null = null;
   /** The value of `#written` and the compacted revision, as of the saved index. */
