@@ -1,18 +1,25 @@
-/** How the server's process collects garbage. For the program, not for the library: V8 has one set of flags. */
-import { setFlagsFromString } from 'node:v8';
-import { memoryLimitOf, processMemory } from './memory-limit.js';
-import { paceOldGeneration } from './old-generation.js';
-import { limitYoungGeneration } from './young-generation.js';
+/**
+ * How the server's process collects garbage. For the program, not for the library: V8 has one set of flags. They are set
+ * once, before the server is loaded, and never again, since V8 does not expect them to change while it works.
+ */
+import type { Memory } from '@understudy/mvcc';
 
-/** To be called after the start: once a flag has changed, V8 refuses cached code, also that of Node's own modules. */
-export function tuneHeap(): void {
-  paceOldGeneration();
-  // By default V8 places objects straight into the old generation if many of their kind survived, as those of a long answer
-  // may. There they keep what they refer to, so that the young generation is full of garbage. Measured on a range of 400,000
-  // keys: the longest turn of the event loop is 30 ms instead of 12 ms; puts cost the same.
-  setFlagsFromString('--no-allocation-site-pretenuring');
-  // The most that Node 20 uses by itself; Node 24 uses more. Measured with Node 24, after 60,000 puts: a member takes 201 MB
-  // instead of 284, and a put up to a tenth more processor time.
-  // A small heap gets less: if the young generation does not fit into what is free in the old one, V8 collects both each time.
-  limitYoungGeneration(Math.min(32 * 1024 * 1024, 2 * memoryLimitOf(processMemory()).heapBytes));
+/** Below this limit for the state, the old generation has no room for a young one of the usual size. */
+const SMALL_HEAP_BYTES = 16 * 1024 * 1024;
+
+/** The flags to set. Those that `nodeOptions` has already are left as they are. */
+export function heapFlags({ heapBytes }: Memory, nodeOptions: string): string[] {
+  const flags = [
+    // By itself, V8 collects the old generation every few seconds under few writes, with threads that compete with the
+    // commits. Buffers count as growth, so a lower share means frequent collections while a snapshot passes through.
+    '--heap-growing-percent=100',
+    // By default V8 places objects straight into the old generation if many of their kind survived, as those of a long
+    // answer may. There they keep what they refer to, so that the young generation is full of garbage. Measured on a
+    // range of 400,000 keys: the longest turn of the event loop is 30 ms instead of 12 ms; puts cost the same.
+    '--no-allocation-site-pretenuring',
+    // If the young generation does not fit into what is free in the old one, V8 collects both each time.
+    ...(heapBytes < SMALL_HEAP_BYTES ? ['--semi-space-growth-factor=1'] : []),
+  ];
+  const given = nodeOptions.replaceAll('_', '-');
+  return flags.filter((flag) => !given.includes(flag.replace(/^--(no-)?|=.*/g, '')));
 }

@@ -1,8 +1,14 @@
-/** The executable: loads the bundled server with its compiled code, and runs it. It imports nothing of the server. */
+/** The executable: sets V8's flags, loads the bundled server with its compiled code, and runs it. */
 import { fileURLToPath } from 'node:url';
+import { setFlagsFromString } from 'node:v8';
 import { codeCacheFolder, loadWithCodeCache } from './code-cache.js';
+import { heapFlags } from './heap-settings.js';
 import type * as Program from './main.js';
+import { memoryLimitOf, processMemory } from './memory-limit.js';
 import { onStopSignal } from './stop-signals.js';
+
+const memory = processMemory();
+for (const flag of heapFlags(memoryLimitOf(memory), memory.options)) setFlagsFromString(flag);
 
 const bundle = fileURLToPath(new URL('./server.cjs', import.meta.url));
 const { exports, saveCode } = loadWithCodeCache<typeof Program>(bundle, codeCacheFolder(process.env));

@@ -9,7 +9,6 @@ import { type Config, resolveConfig } from './config/config.js';
 import { discoverOwnHost } from './config/discovered-hosts.js';
 import { namingVariables, TRACE_VARIABLE } from './config/environment.js';
 import { refuseForgottenData } from './config/forgotten-directory.js';
-import { tuneHeap } from './heap-settings.js';
 import { MemberRejectedError } from './modes/peer-mode.js';
 import { notifyReady } from './notify-ready.js';
 import { RemovedError, startServer } from './server.js';
@@ -56,7 +55,6 @@ async function serve({ onStopSignal, onStarted }: Launcher): Promise<number> {
   });
   const server = await startServer({ logger }, config);
   onStarted();
-  tuneHeap();
   let stopping = false;
   onStopSignal((signal) => {
     if (stopping) {
