@@ -196,30 +196,18 @@ importers:
       '@understudy/wal-level':
         specifier: workspace:*
         version: link:../../packages/wal-level
-      commander:
-        specifier: 'catalog:'
-        version: 14.0.3
-      fast-jwt:
-        specifier: ^6.3.8
-        version: 6.3.8
       level:
         specifier: 'catalog:'
         version: 10.0.0
       pino:
         specifier: ^10.4.0
         version: 10.4.0
-      pino-pretty:
-        specifier: ^13.2.0
-        version: 13.2.0
       prom-client:
         specifier: ^15.1.3
         version: 15.1.3
       ws:
         specifier: 'catalog:'
         version: 8.23.0
-      yaml:
-        specifier: ^2.8.0
-        version: 2.9.1
     devDependencies:
       '@types/ws':
         specifier: 'catalog:'
@@ -230,6 +218,18 @@ importers:
       '@understudy/testbed':
         specifier: workspace:*
         version: link:../../tools/testbed
+      commander:
+        specifier: 'catalog:'
+        version: 14.0.3
+      fast-jwt:
+        specifier: ^6.3.8
+        version: 6.3.8
+      pino-pretty:
+        specifier: ^13.2.0
+        version: 13.2.0
+      yaml:
+        specifier: ^2.8.0
+        version: 2.9.1
 
   packages/client:
     dependencies:

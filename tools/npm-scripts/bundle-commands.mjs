@@ -1,69 +1,53 @@
-// Bundles both commands into `dist/`, with all their dependencies except LevelDB, which is native code. This is what a
-// project gets that depends on this repository by its git URL, with any package manager. So this file does not use the
-// workspace, which only pnpm installs.
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { build } from 'esbuild';
+// Bundles the commands. The argument says for which package: `server`, `ctl`, or by default `root`, which has both. The
+// root is what a project gets that depends on this repository by its git URL, and what the tests run.
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { modules, script, writeBundles } from './bundle/recipe.mjs';
+import { manifestOf } from './bundle/workspace-sources.mjs';
 import { ROOT } from './src/root.mjs';
 
-const { dependencies } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
+/** They stay outside a package's modules. Its development dependencies are bundled. */
+const dependenciesOf = (folder) => Object.keys(manifestOf(folder).dependencies);
 
-/** The source file of an import such as `@understudy/raft-core/testing`, from the package's exports. */
-function sourceOf(specifier) {
-  const [, name, entry = ''] = /^@understudy\/([^/]+)(\/.+)?$/.exec(specifier) ?? [];
-  const folder = join(ROOT, name === 'server' ? 'apps' : 'packages', name);
-  const { exports } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
-  return join(folder, exports[`.${entry}`]['@understudy/source']);
-}
+/** The root's dependencies have native code, which cannot be bundled. */
+const NATIVE = dependenciesOf('.');
 
-const sources = {
-  name: 'sources',
-  setup({ onResolve }) {
-    onResolve({ filter: /^@understudy\// }, ({ path }) => ({ path: sourceOf(path) }));
-    onResolve({ filter: /^\.\.\/dist\// }, ({ path, importer }) => ({
-      path: join(dirname(importer), path.replace(/\/dist\/(program\/)?/, '/src/').replace(/\.js$/, '.ts')),
-    }));
+/**
+ * The server as a program. It contains even the dependencies of the server as a library, since it starts faster from one
+ * file with saved code.
+ */
+const serverProgram = (launcher) => [modules(launcher, NATIVE), script({ server: 'apps/server/src/main.ts' }, NATIVE)];
+
+const PACKAGES = {
+  async root() {
+    await writeBundles(join(ROOT, 'dist'), [
+      ...serverProgram({ understudy: 'apps/server/bin/understudy.js' }),
+      modules({ understudyctl: 'apps/ctl/bin/understudyctl.js' }, NATIVE),
+    ]);
+    linkCtl();
+  },
+  async server() {
+    const library = { index: 'apps/server/src/index.ts', 'testing/index': 'apps/server/src/testing/index.ts' };
+    await writeBundles(join(ROOT, 'apps/server/dist'), [modules(library, dependenciesOf('apps/server'))]);
+    await writeBundles(join(ROOT, 'apps/server/dist/program'), serverProgram({ launch: 'apps/server/src/launch.ts' }));
+  },
+  async ctl() {
+    const entries = { index: 'apps/ctl/src/index.ts', main: 'apps/ctl/src/main.ts' };
+    await writeBundles(join(ROOT, 'apps/ctl/dist'), [modules(entries, dependenciesOf('apps/ctl'))]);
   },
 };
 
-const common = {
-  absWorkingDir: ROOT,
-  outdir: 'dist',
-  bundle: true,
-  platform: 'node',
-  target: 'node20',
-  external: Object.keys(dependencies),
-  plugins: [sources],
-  logLevel: 'warning',
-};
+/**
+ * Makes `npx ctl` work in a clone. A `bin` in the root's package.json would be slow, since npx first installs such a
+ * package elsewhere.
+ */
+function linkCtl() {
+  const folder = join(ROOT, 'node_modules', '.bin');
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(join(folder, 'ctl'), "#!/usr/bin/env node\nimport('../../dist/understudyctl.js');\n", { mode: 0o755 });
+  writeFileSync(join(folder, 'ctl.cmd'), '@node "%~dp0\\..\\..\\dist\\understudyctl.js" %*\r\n');
+}
 
-rmSync(join(ROOT, 'dist'), { recursive: true, force: true });
-await Promise.all([
-  build({ ...common, entryPoints: ['apps/server/bin/understudy.js'], format: 'esm' }),
-  // What that executable loads, as in apps/server/tsup.config.ts.
-  build({
-    ...common,
-    entryPoints: { server: 'apps/server/src/main.ts' },
-    format: 'cjs',
-    outExtension: { '.js': '.cjs' },
-    minifyWhitespace: true,
-    lineLimit: 200,
-  }),
-  build({
-    ...common,
-    entryPoints: ['apps/ctl/bin/understudyctl.js'],
-    format: 'esm',
-    splitting: true,
-    // For CommonJS libraries that load Node's modules.
-    banner: {
-      js: "import { createRequire as requireOf } from 'node:module'; const require = requireOf(import.meta.url);",
-    },
-  }),
-]);
-
-// Makes `npx ctl` work in a clone. A `bin` in the root's package.json would be slow, since npx first installs such a
-// package elsewhere.
-const binaries = join(ROOT, 'node_modules', '.bin');
-mkdirSync(binaries, { recursive: true });
-writeFileSync(join(binaries, 'ctl'), "#!/usr/bin/env node\nimport('../../dist/understudyctl.js');\n", { mode: 0o755 });
-writeFileSync(join(binaries, 'ctl.cmd'), '@node "%~dp0\\..\\..\\dist\\understudyctl.js" %*\r\n');
+const name = process.argv[2] ?? 'root';
+if (!Object.hasOwn(PACKAGES, name)) throw new Error(`'${name}' is not one of ${Object.keys(PACKAGES).join(', ')}`);
+await PACKAGES[name]();

@@ -19,7 +19,7 @@ const OPEN_TO_OTHERS = 0o077;
 export interface LoadedFile<Exports> {
   readonly exports: Exports;
   readonly usedCache: boolean;
-  /** Saves the code of every function that has run so far, unless it is from the cache. Call it before V8's flags change. */
+  /** Saves the code of every function that has run so far, unless it is from the cache. */
   readonly saveCode: () => void;
 }
 
@@ -35,7 +35,7 @@ export function codeCacheFolder(env: NodeJS.ProcessEnv): string | null {
   return join(env['NODE_COMPILE_CACHE'] || tmpdir(), `understudy-code-${process.geteuid?.() ?? 'user'}`);
 }
 
-/** Like `require`. The file must not use `import()`. */
+/** Like `require`. V8 refuses `import()` in saved code, so the bundler replaces it. */
 export function loadWithCodeCache<Exports>(filename: string, folder: string | null): LoadedFile<Exports> {
   const source = readSource(filename);
   const name = crc32(filename + process.version).toString(16);

@@ -14,6 +14,7 @@ import { notifyReady } from './notify-ready.js';
 import { RemovedError, startServer } from './server.js';
 import type { StopListener } from './stop-signals.js';
 import { createLogger } from './telemetry/logger.js';
+import { withSourceLines } from './telemetry/source-lines.js';
 import { VERSION_TEXT } from './version.js';
 
 export interface Launcher {
@@ -48,7 +49,11 @@ async function serve({ onStopSignal, onStarted }: Launcher): Promise<number> {
     for (const warning of warnings) logger.warn(warning);
   });
   // The process still ends; this puts the reason in the log.
-  process.on('uncaughtExceptionMonitor', (error) => logger.fatal({ err: error }, 'an error that was not handled'));
+  process.on('uncaughtExceptionMonitor', (error) => {
+    // Node prints it too.
+    if (error instanceof Error) Reflect.set(error, 'stack', withSourceLines(error.stack ?? ''));
+    logger.fatal({ err: error }, 'an error that was not handled');
+  });
   onStopSignal((signal) => {
     logger.info({ signal }, 'stopping within the start');
     process.exit(0);
@@ -89,7 +94,7 @@ export async function main(launcher: Launcher): Promise<number> {
     const text = error instanceof Error ? error.message : String(error);
     process.stderr.write(`understudy: ${text}\n`);
     if (!(error instanceof ConfigError) && error instanceof Error && process.env[TRACE_VARIABLE] !== undefined) {
-      process.stderr.write(`${error.stack}\n`);
+      process.stderr.write(`${withSourceLines(error.stack ?? '')}\n`);
     }
     return error instanceof RemovedError ? 0 : 1;
   }

@@ -183,9 +183,11 @@ class WorkspaceCheck {
       this.add(file, line, 'owned', `only ${owner} may import ${name}`);
     }
     const runtime = { ...manifest.dependencies, ...manifest.peerDependencies };
+    // The build of an app includes the libraries that are its development dependencies.
+    const isBundled = target === undefined ? layer?.folder.startsWith('apps/') : layer?.bundled.includes(name);
     const declared =
-      inSource && layer !== undefined && !layer.bundled.includes(name)
-        ? runtime
+      inSource && layer !== undefined
+        ? { ...runtime, ...(isBundled ? manifest.devDependencies : {}) }
         : { ...this.rootManifest.devDependencies, ...runtime, ...manifest.devDependencies };
     if (declared[name] === undefined) this.add(file, line, 'undeclared', `${name} is not declared in package.json`);
   }

@@ -171,6 +171,13 @@ describe('layers', () => {
     expect(rules()).toEqual(['packages/top/src/a.ts:2 undeclared']);
   });
 
+  it("takes an app's own development dependency in src, but not the root's", () => {
+    write('apps/tool/package.json', JSON.stringify({ name: '@understudy/tool', devDependencies: { yaml: '2' } }));
+    write('apps/tool/src/a.ts', `export { parse } from 'yaml';\nexport { it } from 'vitest';\n`);
+    const layers = [...TABLE, layer('tool', { folder: 'apps/tool' })];
+    expect(checkLayers({ root, layers, ownedExternals: {} })).toMatchObject([{ line: 2, rule: 'undeclared' }]);
+  });
+
   it('keeps a package from outside behind the layer that owns it', () => {
     manifest('top', { dependencies: { level: '1' } });
     write('packages/top/src/a.ts', `import { Level } from 'level';\nexport const a = Level;\n`);

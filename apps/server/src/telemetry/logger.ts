@@ -5,6 +5,7 @@ import pino from 'pino';
 import type { LogLevel } from '../config/config.js';
 import { LogOutput, openLogDestination, type WriteBytes } from './log-output.js';
 import { jsonLine, type LineFormat, prettyLines } from './log-text.js';
+import { withSourceLines } from './source-lines.js';
 
 export type Logger = pino.Logger;
 
@@ -30,7 +31,7 @@ export function createLogger(
 function optionsOf(name: string, format: 'json' | 'pretty'): pino.LoggerOptions {
   // Not `member`, which many lines have for another one.
   const base = { node: name };
-  if (format === 'pretty') return { base, timestamp: pino.stdTimeFunctions.isoTime };
+  if (format === 'pretty') return { base, timestamp: pino.stdTimeFunctions.isoTime, serializers: { err: errorFields } };
   return {
     ...{ base, errorKey: 'err', timestamp: () => `,"ts":"${new Date().toISOString()}"` },
     formatters: { level: (label) => ({ level: label }), log: withErrorText },
@@ -66,8 +67,14 @@ function noticeOf(options: pino.LoggerOptions, formatLine: LineFormat): (dropped
 function withErrorText(fields: Record<string, unknown>): Record<string, unknown> {
   if (!(fields['err'] instanceof Error)) return fields;
   const { err, ...others } = fields;
-  const { message, stack } = pino.stdSerializers.err(err as Error);
+  const { message, stack } = errorFields(err as Error);
   return { ...others, error: message, stacktrace: stack };
+}
+
+function errorFields(error: Error): pino.SerializedError {
+  const fields = pino.stdSerializers.err(error);
+  if (error instanceof Error) fields.stack = withSourceLines(fields.stack);
+  return fields;
 }
 
 type Fields = Readonly<Record<string, unknown>>;

@@ -1,0 +1,70 @@
+// How the server and ctl are bundled, for their packages and for the root alike.
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { build } from 'esbuild';
+import { ROOT } from '../src/root.mjs';
+import { licenceNotices, NOTICES_FILE } from './licence-notices.mjs';
+import { onDemandLibraries } from './on-demand.mjs';
+import { workspaceSources } from './workspace-sources.mjs';
+
+/** For CommonJS libraries that load Node's modules. */
+const REQUIRE = "import { createRequire as requireOf } from 'node:module'; const require = requireOf(import.meta.url);";
+
+/** One CommonJS file, since V8 can save the compiled code of a script at any time: apps/server/src/code-cache.ts. */
+const SCRIPT = {
+  format: 'cjs',
+  outExtension: { '.js': '.cjs' },
+  // V8 refuses `import()` in a script from saved code. This makes it a `require`, which loads ES modules too.
+  supported: { 'dynamic-import': false },
+  define: { 'import.meta.dirname': '__dirname' },
+  // Its text stays in memory.
+  minifyWhitespace: true,
+  lineLimit: 200,
+  sourcemap: 'linked',
+  sourcesContent: false,
+};
+
+function compile(external, { plugins = [], ...options }) {
+  return build({
+    absWorkingDir: ROOT,
+    // Nothing is written there, but source maps get their paths from it.
+    outdir: ROOT,
+    write: false,
+    metafile: true,
+    bundle: true,
+    platform: 'node',
+    target: 'node20',
+    external,
+    plugins: [workspaceSources(external), ...plugins],
+    logLevel: 'warning',
+    ...options,
+  });
+}
+
+/** ES modules that share their code. */
+export async function modules(entryPoints, external) {
+  return [await compile(external, { entryPoints, format: 'esm', splitting: true, banner: { js: REQUIRE } })];
+}
+
+/** A script with a source map, and beside it the libraries that it loads on demand. */
+export async function script(entryPoints, external) {
+  const onDemand = onDemandLibraries(external);
+  return [
+    await compile(external, { ...SCRIPT, entryPoints, plugins: [onDemand.first] }),
+    await compile(external, { ...SCRIPT, entryPoints: onDemand.entryPoints, plugins: [onDemand.second] }),
+  ];
+}
+
+/** Replaces `folder` by the results of `modules` and `script`, and the licences of what is in them. */
+export async function writeBundles(folder, bundles) {
+  const results = (await Promise.all(bundles)).flat();
+  const metafiles = results.map(({ metafile }) => metafile);
+  const notices = licenceNotices(metafiles, ROOT);
+  rmSync(folder, { recursive: true, force: true });
+  for (const { path, text } of results.flatMap(({ outputFiles }) => outputFiles)) {
+    const file = join(folder, relative(ROOT, path));
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, text, { mode: text.startsWith('#!') ? 0o755 : 0o644 });
+  }
+  if (notices !== null) writeFileSync(join(folder, NOTICES_FILE), notices);
+}
