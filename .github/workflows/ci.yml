@@ -1,0 +1,34 @@
+name: CI
+
+on:
+  pull_request:
+  # For each push to main, by release.yml.
+  workflow_call:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ci-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  test:
+    name: Node ${{ matrix.node }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        node: ['20.19', '22', '24']
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # Tests build earlier releases from the history.
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: ./.github/actions/set-up
+        with:
+          node: ${{ matrix.node }}
+          cache: ci
+      - run: .ci/run

@@ -1,0 +1,55 @@
+name: Long tests
+
+on:
+  schedule:
+    - cron: '23 2 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    name: ${{ matrix.part }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        part:
+          - membership
+          - packages
+          - server
+          - lives
+          - mutants
+          - simulator
+          - ladder
+          - faults
+          - conformance
+          - kubernetes
+          - etcd-tests
+          - robustness
+          - clients
+          - operations
+    env:
+      PART: ${{ matrix.part }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # Tests build earlier releases from the history.
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: ./.github/actions/set-up
+        with:
+          node: '24'
+          cache: ${{ matrix.part }}
+      - name: Install etcd
+        run: bash .ci/install-etcd >> "$GITHUB_PATH"
+      # The runner has Java, Maven, Rust and Python.
+      - if: matrix.part == 'clients' || matrix.part == 'robustness'
+        run: sudo apt-get update && sudo apt-get install --yes protobuf-compiler libprotobuf-dev iproute2 nftables
+      - if: matrix.part != 'robustness'
+        run: npm run test:full -- "$PART"
+      # It cuts the network between members, which only root may do.
+      - if: matrix.part == 'robustness'
+        run: sudo --preserve-env env "PATH=$PATH" npm run test:full -- "$PART"
