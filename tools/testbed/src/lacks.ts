@@ -4,6 +4,7 @@ import { delimiter, join } from 'node:path';
 
 /** Each with the Debian package that has it. */
 const PACKAGES = {
+  buildah: 'buildah',
   cargo: 'cargo',
   etcd: 'etcd-server',
   etcdctl: 'etcd-client',
@@ -13,8 +14,11 @@ const PACKAGES = {
   mvn: 'maven',
   nft: 'nftables',
   openssl: 'openssl',
+  prometheus: 'prometheus',
+  promtool: 'prometheus',
   protoc: 'protobuf-compiler',
   python3: 'python3-venv',
+  'systemd-analyze': 'systemd',
   'systemd-notify': 'systemd',
   unshare: 'util-linux',
 } as const;

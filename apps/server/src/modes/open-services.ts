@@ -46,10 +46,12 @@ import type { ForwardingPort } from '../standby/forwarding-port.js';
 import { LearnerForwarding } from '../standby/learner-forwarding.js';
 import type { OpenMember } from '../start/open-member.js';
 import { peerFaults } from '../start/peer-faults.js';
+import { certificateRegistry } from '../telemetry/certificate-metrics.js';
 import { EventLoopLag } from '../telemetry/event-loop-lag.js';
 import { LadderMetrics } from '../telemetry/ladder-metrics.js';
 import type { Logger } from '../telemetry/logger.js';
 import { ServerMetrics } from '../telemetry/metrics.js';
+import { reserveRegistry } from '../telemetry/reserve-metrics.js';
 import { type MemberProbes, openProbes } from './member-probes.js';
 import { metricsSource, peerMetrics } from './member-stats.js';
 
@@ -104,6 +106,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
   });
   const standbys = openRegistrar(member, (): Policy => ladder.policy.policy);
   const ladder: Ladder = openLadder(member, standbys.registrar, ladderMetrics);
+  metrics.include(reserveRegistry(member, ladder.executor), certificateRegistry(deps.clientPort, deps.peerPort));
   const checkpoints = new LeaseCheckpoints(member);
   const { dispatcher, leaderCalls } = openTable(member, ladder, standbys.registrar, checkpoints, openJwt(config));
   dispatcher.forwarder = new LearnerForwarding(member, deps);
@@ -149,7 +152,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
   const backend = rpcBackend({ target: dispatcher, guard, probes, member, logger }, grpcOptions(config));
   metrics.grpcBytes = () => backend.grpcBytes;
   node.on('leader-change', () => {
-    metrics.leaderChanges.inc();
+    if (node.leader !== 0) metrics.leaderChanges.inc();
     expiry.leadershipChanged();
     publish.poke();
   });

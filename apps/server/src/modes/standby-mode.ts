@@ -16,6 +16,7 @@ import { type Activation, StandbyLoop } from '../standby/standby-loop.js';
 import { standbyFromConfig } from '../standby/standby-machine.js';
 import { standbyProbes } from '../standby/standby-metrics.js';
 import { planJoin } from '../start/start-plan.js';
+import { certificateRegistry } from '../telemetry/certificate-metrics.js';
 import type { Logger } from '../telemetry/logger.js';
 import type { Mode, ModeEnd } from './mode.js';
 
@@ -77,7 +78,7 @@ export class StandbyMode implements Mode {
     this.joined = loop.joined;
     this.#unlock = unlock;
     deps.peerPort.standBy(() => standbyMemory(loop.cluster));
-    deps.clientPort.standBy(config, loop, standbyProbes(loop));
+    deps.clientPort.standBy(config, loop, standbyProbes(loop, certificateRegistry(deps.clientPort, deps.peerPort)));
     deps.logger.info(
       { registration: loop.registration, cluster: loop.cluster?.clusterId, client: config.listenClientUrls },
       'standing by',

@@ -59,6 +59,11 @@ export class PeerPort {
     return bound.urls;
   }
 
+  /** Null without TLS. */
+  get certificates(): TlsCertificates | null {
+    return this.#tls;
+  }
+
   /** For connections to peers. */
   get dial(): Dial {
     return { tls: this.#tls?.dial, connect: this.#network.connect, lookup: this.#network.lookup };

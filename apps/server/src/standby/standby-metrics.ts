@@ -1,11 +1,12 @@
 /** The standby's own probes and metrics, on --listen-metrics-urls: its client port redirects to the cluster. */
 import type { ProbeSource } from '@understudy/rpc-server';
+import { Registry } from 'prom-client';
 import { EventLoopLag } from '../telemetry/event-loop-lag.js';
 import { usualFigures } from '../telemetry/process-metrics.js';
 import { VERSION_REPORT } from '../version.js';
 import type { StandbyLoop } from './standby-loop.js';
 
-export function standbyProbes(loop: StandbyLoop): ProbeSource {
+export function standbyProbes(loop: StandbyLoop, certificates: Registry): ProbeSource {
   const lag = EventLoopLag.sampled();
   const figures = usualFigures(lag);
   figures.gauge('understudy_standby', 'Whether this process stands by.', () => 1);
@@ -17,13 +18,14 @@ export function standbyProbes(loop: StandbyLoop): ProbeSource {
     'Time since the last report of the cluster; -1 for never.',
     () => (loop.sinceSyncMs === null ? -1 : loop.sinceSyncMs / 1000),
   );
+  const registry = Registry.merge([figures.registry, certificates]);
   return {
     version: VERSION_REPORT,
     live: () => true,
     notReady: async () => notReady(loop),
     metrics: async () => {
       lag.look();
-      return { contentType: figures.registry.contentType, text: await figures.registry.metrics() };
+      return { contentType: registry.contentType, text: await registry.metrics() };
     },
   };
 }

@@ -40,7 +40,7 @@ export class ServerMetrics {
   readonly #registry = new Registry();
   readonly leaderChanges: Counter;
   readonly proposalsFailed: Counter;
-  readonly #parts: readonly Registry[];
+  readonly #parts: Registry[];
   readonly #look: () => Seen;
   /** As of the last scrape: all of its values are of one moment. */
   #seen: Seen;
@@ -93,12 +93,17 @@ export class ServerMetrics {
     ];
   }
 
+  /** For the metrics of parts that are made after this one. */
+  include(...registries: readonly Registry[]): void {
+    this.#parts.push(...registries);
+  }
+
   get contentType(): string {
     return this.#registry.contentType;
   }
 
   text(): Promise<string> {
     this.#seen = this.#look();
-    return Registry.merge([...this.#parts]).metrics();
+    return Registry.merge(this.#parts).metrics();
   }
 }

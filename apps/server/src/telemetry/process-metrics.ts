@@ -1,5 +1,6 @@
 /** Figures of the process itself: those that Node programs usually have, how late its event loop is, its open files. */
 import { readdir, readFile } from 'node:fs/promises';
+import { getHeapStatistics } from 'node:v8';
 import { collectDefaultMetrics, Gauge, type Registry } from 'prom-client';
 import type { EventLoopLag } from './event-loop-lag.js';
 import { droppedLogLines } from './log-output.js';
@@ -11,19 +12,14 @@ const NEVER_MS = 2 ** 31 - 1;
 export function processRegistry(lag: EventLoopLag): Registry {
   const scraped = usualFigures(lag);
   const { registry } = scraped;
-  scraped.gauges(
-    'understudy_event_loop_lag_seconds',
-    'Lateness of the event loop since the last scrape.',
-    ['quantile'],
-    () => {
-      const { p50, p99, max } = lag.figures;
-      return [
-        [{ quantile: '0.5' }, p50],
-        [{ quantile: '0.99' }, p99],
-        [{ quantile: '1' }, max],
-      ];
-    },
-  );
+  scraped.quantiles('understudy_event_loop_lag_seconds', 'Lateness of the event loop since the last scrape.', () => {
+    const { p50, p99, max } = lag.figures;
+    return [
+      [{ quantile: '0.5' }, p50],
+      [{ quantile: '0.99' }, p99],
+      [{ quantile: '1' }, max],
+    ];
+  });
   // Only if the system has /proc.
   const files = (name: string, help: string, read: () => Promise<number>): void => {
     new Gauge({
@@ -59,6 +55,11 @@ export function usualFigures(lag: EventLoopLag): Scraped {
     registry.removeSingleMetric(name);
     scraped.gauge(name, `Lateness of the event loop since the last scrape: ${figure}.`, () => lag.figures[figure]);
   }
+  scraped.gauge(
+    'understudy_heap_limit_bytes',
+    'Size of the heap at which the process ends.',
+    () => getHeapStatistics().heap_size_limit,
+  );
   scraped.counter('understudy_log_lines_dropped_total', 'Lines of the log that could not be written.', droppedLogLines);
   return scraped;
 }

@@ -12,8 +12,8 @@ export class Scraped {
     this.gauges(name, help, [], () => [[{}, read()]]);
   }
 
-  gauges(name: string, help: string, labelNames: readonly string[], read: () => readonly Row[]): void {
-    new Gauge({
+  gauges(name: string, help: string, labelNames: readonly string[], read: () => readonly Row[]): Gauge {
+    return new Gauge({
       name,
       help,
       labelNames,
@@ -23,6 +23,11 @@ export class Scraped {
         for (const [labels, value] of read()) this.set(labels, value);
       },
     });
+  }
+
+  /** A summary without sum and count. prom-client's own takes single observations only. */
+  quantiles(name: string, help: string, read: () => readonly Row[]): void {
+    Object.assign(this.gauges(name, help, ['quantile'], read), { type: 'summary' });
   }
 
   counter(name: string, help: string, read: () => number): void {

@@ -94,7 +94,7 @@ export function stateRegistry(source: () => MetricsSource): Registry {
   const scraped = new Scraped();
   for (const [name, help, read] of GAUGES) scraped.gauge(name, help, () => read(source()));
   for (const [name, help, read] of COUNTERS) scraped.counter(name, help, () => read(source()));
-  const one = (name: string, help: string, labels: () => Readonly<Record<string, string>>, names: string[]): void =>
+  const one = (name: string, help: string, labels: () => Readonly<Record<string, string>>, names: string[]) =>
     scraped.gauges(name, help, names, () => [[labels(), 1]]);
   one(
     'etcd_server_version',

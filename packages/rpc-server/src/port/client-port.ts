@@ -140,6 +140,11 @@ export class ClientPort {
     return bound.urls;
   }
 
+  /** Null without TLS. */
+  get certificates(): TlsCertificates | null {
+    return this.#tls;
+  }
+
   /** The TLS options for connections to the client ports of other members; undefined without TLS. */
   get dialTls(): DialTls | undefined {
     return this.#tls?.dial;

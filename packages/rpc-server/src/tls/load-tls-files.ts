@@ -46,6 +46,8 @@ export interface LoadedTls extends Identity {
   readonly ca: string | null;
   /** The certificates in `ca`. */
   readonly trusted: readonly X509Certificate[];
+  /** By flag, without its dashes. */
+  readonly expiresAtMs: ReadonlyMap<string, number>;
   readonly warnings: readonly string[];
 }
 
@@ -54,16 +56,22 @@ export function loadTlsFiles(files: TlsFiles, prefix: '' | 'peer-'): LoadedTls {
   const { certFile, keyFile, trustedCaFile, clientCertFile = '', clientKeyFile = '' } = files;
   const flag = (name: string): string => `--${prefix}${name}`;
   try {
-    const { certificate, cert, key } = readKeyPair(certFile, keyFile);
-    const dialling = clientCertFile === '' ? { cert, key } : readKeyPair(clientCertFile, clientKeyFile);
+    const own = readKeyPair(certFile, keyFile);
+    const { certificate, cert, key } = own;
+    const dialling = clientCertFile === '' ? own : readKeyPair(clientCertFile, clientKeyFile);
     const authorities = trustedCaFile === '' ? [] : readCertificates(trustedCaFile);
     const noAuthority = `${flag('trusted-ca-file')}: ${trustedCaFile}: no certificate of an authority in it`;
+    const expiresAtMs = new Map([[`${prefix}cert-file`, endOf(certificate)]]);
+    if (dialling !== own) expiresAtMs.set(`${prefix}client-cert-file`, endOf(dialling.certificate));
+    // An authority stays in the file beside its successor, so the last one counts.
+    if (authorities.length > 0) expiresAtMs.set(`${prefix}trusted-ca-file`, Math.max(...authorities.map(endOf)));
     return {
       cert,
       key,
       dialling: { cert: dialling.cert, key: dialling.key },
       ca: trustedCaFile === '' ? null : authorities.map(String).join(''),
       trusted: authorities,
+      expiresAtMs,
       warnings: [
         ...(trustedCaFile === '' || authorities.some(canSign) ? [] : [`${noAuthority}; only its own are accepted`]),
         ...outOfDate(certificate, `${flag('cert-file')}: ${certFile}`),
@@ -77,6 +85,10 @@ export function loadTlsFiles(files: TlsFiles, prefix: '' | 'peer-'): LoadedTls {
     const [name = 'cert-file'] = Object.entries({ ...flags, ...others }).find(([, one]) => one === file) ?? [];
     throw new PortError(`${flag(name)}: ${message}`);
   }
+}
+
+function endOf({ validTo }: X509Certificate): number {
+  return Date.parse(validTo);
 }
 
 /** An old root may not say that it is an authority. */

@@ -128,6 +128,11 @@ export class TlsCertificates {
     return Object.defineProperty(own, 'ca', { enumerable: true, get: () => loaded.value.ca ?? undefined });
   }
 
+  /** By flag, such as `peer-cert-file`: when what is in use expires, in milliseconds of Unix time. */
+  get expiresAtMs(): ReadonlyMap<string, number> {
+    return this.#loaded.value.expiresAtMs;
+  }
+
   /** The common name of the client's certificate; undefined without `--client-cert-auth`. */
   commonName(socket: TLSSocket): string | undefined {
     return this.files.clientCertAuth && socket.authorized ? commonNameOf(socket.getPeerCertificate()) : undefined;

@@ -1,0 +1,213 @@
+# Alert rules for Prometheus. Each cluster is one job whose name begins with "understudy". See docs/monitoring.md.
+# "critical": clients are affected, or will be after one more failure. "warning": it can wait for the working day.
+groups:
+  - name: understudy-quorum
+    rules:
+      - alert: UnderstudyNoLeader
+        expr: group by (job) (up{job=~"understudy.*"}) unless on (job) etcd_server_is_leader{job=~"understudy.*"} == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }} has no leader that Prometheus can reach."
+          action: >-
+            Run "ctl status", which also works without a quorum, and start or reconnect the voters that it misses.
+            If most voters are lost for ever, recover from a survivor with "ctl recover".
+
+      - alert: UnderstudyNoFailureTolerance
+        # A cluster of one voter never has any.
+        expr: |
+          min by (job) (understudy_ladder_slack{job=~"understudy.*"}) < 1
+          and on (job) understudy_ladder_members{job=~"understudy.*", role="voter"} > 1
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }} stops if one more voter fails."
+          action: >-
+            Restart no voter now. "ctl cluster status" says why nothing has taken the place of the missing one.
+            Bring it back, or start another machine with --join.
+
+      - alert: UnderstudyMachineDown
+        expr: up{job=~"understudy.*"} == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} gives no metrics."
+          action: >-
+            Read its log: the process is down, cannot be reached, or still waits for the other founders.
+            If the machine is gone for ever, take it off the targets.
+
+      - alert: UnderstudyMemberCutOff
+        expr: etcd_server_has_leader{job=~"understudy.*"} == 0 and on (job) etcd_server_is_leader{job=~"understudy.*"} == 1
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} knows no leader, although there is one."
+          action: Look for "no connection to the peer" in its log. The line has the cause, such as a port or a certificate.
+
+      - alert: UnderstudyFrequentElections
+        # A rolling restart of five voters may need five.
+        expr: |
+          max by (job) (understudy_raft_term{job=~"understudy.*"})
+          - max by (job) (understudy_raft_term{job=~"understudy.*"} offset 15m) > 5
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }} had {{ $value }} elections in 15 minutes."
+          action: >-
+            Compare syncs of the log, round trips and the lateness of the event loop on the dashboard.
+            Remove the cause of the delay, or raise --election-timeout on all members.
+
+  - name: understudy-ladder
+    rules:
+      - alert: UnderstudyStandbyLost
+        expr: max by (job) (understudy_ladder_standbys{job=~"understudy.*", state="lost"}) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The leader of {{ $labels.job }} has lost {{ $value }} of its standbys."
+          action: Find them with "ctl standby list", and start or reconnect them.
+
+      - alert: UnderstudyNoStandbyLeft
+        # Only for a cluster that had one within a day.
+        expr: |
+          max by (job) (understudy_ladder_standbys{job=~"understudy.*", state="ready"}) == 0
+          and max by (job) (max_over_time(understudy_ladder_standbys{job=~"understudy.*", state="ready"}[1d])) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }} has no standby left that can take the place of a voter."
+          action: Repair the machine that was replaced, or start another one with --join.
+
+      - alert: UnderstudyStandbyNotRegistered
+        expr: understudy_standby_registered{job=~"understudy.*"} == 0 and on (job) etcd_server_is_leader{job=~"understudy.*"} == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} stands by, but the leader does not know it."
+          action: Its log and its /readyz say what it waits for. Check --join and its peer certificate.
+
+      - alert: UnderstudyLadderAlarm
+        expr: max by (job, alarm) (understudy_ladder_alarms{job=~"understudy.*"}) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The leader of {{ $labels.job }} has raised the alarm {{ $labels.alarm }}."
+          action: Run "ctl cluster status", which names the member and the cause. Repair or replace that member.
+
+      - alert: UnderstudyAutomationPaused
+        expr: max by (job) (understudy_ladder_holds{job=~"understudy.*", reason="paused"}) > 0
+        for: 2h
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }} replaces no failed voter, since its automation is paused."
+          action: Run "ctl resume" when the maintenance is over.
+
+  - name: understudy-storage
+    rules:
+      - alert: UnderstudyDiskNotWritable
+        expr: understudy_disk_writable{job=~"understudy.*"} == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The disk of {{ $labels.instance }} hangs, fails or is full."
+          action: Its log says which. Make room or repair the disk; the member then catches up by itself.
+
+      - alert: UnderstudySlowLogDisk
+        expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket{job=~"understudy.*"}[5m])) > 0.1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "One in 100 syncs of the log of {{ $labels.instance }} takes {{ $value | humanizeDuration }} or more."
+          action: Writes wait for these syncs. Stop other work on that disk, or move --data-dir to a faster one.
+
+      - alert: UnderstudySlowStateDisk
+        expr: histogram_quantile(0.99, rate(etcd_disk_backend_commit_duration_seconds_bucket{job=~"understudy.*"}[5m])) > 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "One in 100 flushes of the state of {{ $labels.instance }} takes {{ $value | humanizeDuration }} or more."
+          action: The disk is too slow for this load. Write less, or move --data-dir to a faster one.
+
+      - alert: UnderstudyQuotaNearlyFull
+        expr: |
+          max by (job) (
+            etcd_mvcc_db_total_size_in_use_in_bytes{job=~"understudy.*"} / etcd_server_quota_backend_bytes{job=~"understudy.*"}
+          ) > 0.8
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }} uses {{ $value | humanizePercentage }} of its quota."
+          action: >-
+            Delete keys and run "ctl compaction", set --auto-compaction-retention, or raise --quota-backend-bytes on all members.
+
+      - alert: UnderstudyWritesRefused
+        expr: group by (job) (etcd_debugging_server_alarms{job=~"understudy.*", alarm_type="NOSPACE"})
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }} refuses puts: it has reached its quota or a limit of memory."
+          action: >-
+            "ctl endpoint status" says which. Delete and compact, or raise the limit. Then run "ctl alarm disarm".
+
+      - alert: UnderstudyKeysDiffer
+        expr: group by (job) (etcd_debugging_server_alarms{job=~"understudy.*", alarm_type="CORRUPT"})
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }} refuses all changes of keys, since its members have different ones."
+          action: >-
+            Find the odd member with "ctl endpoint hashkv --cluster". Remove it, add it again with an empty directory,
+            and run "ctl alarm disarm".
+
+  - name: understudy-process
+    rules:
+      - alert: UnderstudyStateMemoryNearlyFull
+        expr: understudy_state_memory_bytes{job=~"understudy.*"} / understudy_state_memory_limit_bytes{job=~"understudy.*"} > 0.8
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The state takes {{ $value | humanizePercentage }} of the {{ $labels.area }} memory that {{ $labels.instance }} has for it."
+          action: >-
+            At 100% the whole cluster refuses puts. Delete and compact, or give this member more:
+            --max-old-space-size in NODE_OPTIONS for "heap", memory for "total".
+
+      - alert: UnderstudyHeapNearlyFull
+        # The lowest value is the one after a collection.
+        expr: |
+          min_over_time(nodejs_heap_size_used_bytes{job=~"understudy.*"}[5m]) / understudy_heap_limit_bytes{job=~"understudy.*"} > 0.7
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} keeps {{ $value | humanizePercentage }} of its heap in use."
+          action: >-
+            The process ends if the heap is full. Look for many watches or large answers, or raise --max-old-space-size
+            in NODE_OPTIONS.
+
+      - alert: UnderstudyEventLoopLate
+        expr: understudy_event_loop_lag_seconds{job=~"understudy.*", quantile="0.99"} > 0.25
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Timers of {{ $labels.instance }} run {{ $value | humanizeDuration }} late."
+          action: Calls and heartbeats wait as long. Give the process a core of its own, raise its CPU limit, or turn swap off.
+
+      - alert: UnderstudyFewDescriptorsLeft
+        expr: os_fd_used{job=~"understudy.*"} / os_fd_limit{job=~"understudy.*"} > 0.8
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors."
+          action: New clients will be refused. Find the client that leaks connections, or raise the limit (LimitNOFILE=).
+
+      - alert: UnderstudyCertificateExpiresSoon
+        expr: understudy_certificate_expiry_timestamp_seconds{job=~"understudy.*"} - time() < 14 * 86400 >= 86400
+        labels: { severity: warning }
+        annotations:
+          summary: "The certificate of --{{ $labels.flag }} on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
+          action: >-
+            Replace the files; the server reads them without a restart. If you have, its log says why it cannot use them.
+            A certificate of --auto-tls is renewed at the first start after its end.
+
+      - alert: UnderstudyCertificateExpires
+        expr: understudy_certificate_expiry_timestamp_seconds{job=~"understudy.*"} - time() < 86400
+        labels: { severity: critical }
+        annotations:
+          summary: "The certificate of --{{ $labels.flag }} on {{ $labels.instance }} expires within a day, or has expired."
+          action: Replace the files now. With an expired certificate, every new connection fails.
