@@ -4,6 +4,7 @@
  */
 import { execFile } from 'node:child_process';
 import type { Logger } from './telemetry/logger.js';
+import { feedWatchdog } from './watchdog.js';
 
 /** Does nothing if systemd does not wait for the message. `user` is the id of this process's user. */
 export function notifyReady(
@@ -18,4 +19,6 @@ export function notifyReady(
   execFile('systemd-notify', ['--ready'], { env }, (error) => {
     if (error !== null) logger.warn({ err: error }, 'could not tell systemd that this service has started');
   });
+  // systemd's watchdog begins with that message.
+  feedWatchdog(logger, env);
 }
