@@ -1,0 +1,105 @@
+/**
+ * Runs an image as an engine would, with the tools of util-linux: as process 1 and as the image's user, on a read-only root
+ * with one volume. Each host has a network namespace, on a bridge that has no route out. Needs root.
+ */
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ServerProcess, waitUntil } from '@understudy/testbed';
+import { childrenOf } from './children.js';
+import type { Image } from './container-image.js';
+
+export interface ContainerOptions {
+  /** Its name in the network, and that of its volume. */
+  readonly host: string;
+  readonly command: readonly string[];
+  readonly environment?: Readonly<Record<string, string>>;
+  /** What the files of its control group say. Nothing enforces it. */
+  readonly memoryBytes: number;
+}
+
+/** Node reads the limit of memory from the files of version 1 or 2 of control groups, so there are both. */
+const ENTER = `
+  root=$1 volume=$2 folder=$3 user=$4 hosts=$5 bytes=$6; shift 6
+  mount --bind "$root" "$root"
+  mount --bind "$volume" "$root$folder"
+  mount --bind "$hosts" "$root/etc/hosts"
+  mount --bind /dev/null "$root/dev/null"
+  mount -t proc proc "$root/proc"
+  group=$root/sys/fs/cgroup
+  mount -t tmpfs tmpfs "$group"
+  mkdir "$group/memory"
+  for file in memory.max memory.high memory/memory.limit_in_bytes memory/memory.soft_limit_in_bytes; do
+    echo "$bytes" > "$group/$file"
+  done
+  mount -o remount,bind,ro "$root"
+  exec unshare --root="$root" --wd="$folder" --setuid="$user" --setgid="$user" /usr/bin/env -i "$@"
+`;
+
+export class Containers {
+  readonly #image: Image;
+  readonly #directory: string;
+  /** By host, a process that keeps its network namespace. */
+  readonly #networks = new Map<string, number>();
+  readonly #processes: ServerProcess[] = [];
+
+  constructor(image: Image, directory: string) {
+    this.#image = image;
+    this.#directory = directory;
+    for (const folder of ['dev', 'proc', 'sys/fs/cgroup']) mkdirSync(join(image.root, folder), { recursive: true });
+    for (const file of ['dev/null', 'etc/hosts']) writeFileSync(join(image.root, file), '');
+  }
+
+  /** Gives each host an address, a name and a new volume. */
+  async connect(hosts: readonly string[]): Promise<void> {
+    const ip = (pid: number, ...lines: string[]) =>
+      execFileSync('nsenter', [`--target=${pid}`, '--net', 'ip', '-batch', '-'], { input: `${lines.join('\n')}\n` });
+    const bridge = await this.#newNetwork();
+    ip(bridge, 'link add hub up type bridge');
+    const names = ['127.0.0.1 localhost'];
+    for (const [index, host] of hosts.entries()) {
+      const [pid, address] = [await this.#newNetwork(), `192.0.2.${index + 1}`];
+      ip(bridge, `link add ${host} up master hub type veth peer name eth0 netns ${pid}`);
+      ip(pid, 'link set lo up', `address add ${address}/24 dev eth0`, 'link set eth0 up');
+      names.push(`${address} ${host}`);
+      this.#networks.set(host, pid);
+      execFileSync('cp', ['-a', join(this.#image.root, this.#image.config.WorkingDir), join(this.#directory, host)]);
+    }
+    writeFileSync(join(this.#directory, 'hosts'), `${names.join('\n')}\n`);
+  }
+
+  /** The only child of the returned process is process 1 of the container. */
+  start({ host, command, environment = {}, memoryBytes }: ContainerOptions): ServerProcess {
+    const { root, config } = this.#image;
+    const [user = ''] = config.User.split(':');
+    return this.#start('nsenter', [
+      ...[`--target=${this.#networks.get(host)}`, '--net', 'unshare', '--mount', '--pid', '--cgroup', '--kill-child'],
+      ...['sh', '-ec', ENTER, 'sh', root, join(this.#directory, host), config.WorkingDir, user],
+      ...[join(this.#directory, 'hosts'), String(memoryBytes)],
+      ...[...config.Env, ...Object.entries(environment).map((pair) => pair.join('=')), ...command],
+    ]);
+  }
+
+  async stop(): Promise<void> {
+    // A change of user clears the signal by which `unshare` takes its child along.
+    await Promise.all(this.#processes.filter(({ running }) => running).map(endWithChild));
+  }
+
+  async #newNetwork(): Promise<number> {
+    const holder = this.#start('unshare', ['--net', 'sh', '-c', 'echo made; exec sleep 1h']);
+    await waitUntil('a network namespace', () => holder.output === 'made');
+    return holder.pid;
+  }
+
+  #start(command: string, args: readonly string[]): ServerProcess {
+    const started = new ServerProcess(command, args);
+    this.#processes.push(started);
+    started.start();
+    return started;
+  }
+}
+
+function endWithChild(parent: ServerProcess): Promise<unknown> {
+  for (const child of childrenOf(parent.pid)) process.kill(child, 'SIGKILL');
+  return parent.end('SIGKILL');
+}
