@@ -1,10 +1,10 @@
-// Machines for a test: network namespaces at 10.0.0.N on a bridge that leads nowhere else. They need no privileges, and
-// end with the processes in them.
+// Machines for a test: network namespaces at 10.0.0.N on a bridge that leads nowhere else, each with mounts of its own.
+// They need no privileges, and end with the processes in them.
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { promisify } from 'node:util';
 
-const NEW_NETWORK = ['--user', '--map-root-user', '--net'];
+const NEW_NETWORK = ['--user', '--map-root-user', '--net', '--mount'];
 /** Says that it is there, and ends with its input. */
 const HOLD = ['sh', '-c', 'echo; exec cat'];
 const ENV = { ...process.env, PATH: `${process.env['PATH']}:/usr/sbin:/sbin` };
@@ -17,7 +17,7 @@ export function obstacle(): Promise<string | undefined> {
     ...NEW_NETWORK,
     'sh',
     '-c',
-    'ip link add hub type bridge && ip link add to1 type veth && nsenter -V',
+    'ip link add hub type bridge && ip link add to1 type veth && nsenter -V && curl -V',
   ]).then(
     () => undefined,
     (error: Error) => error.message.trim().split('\n').at(-1),
@@ -25,7 +25,7 @@ export function obstacle(): Promise<string | undefined> {
 }
 
 function entering({ pid }: ChildProcess): string[] {
-  return [`--target=${pid}`, '--user', '--net', '--preserve-credentials'];
+  return [`--target=${pid}`, '--user', '--net', '--mount', '--preserve-credentials'];
 }
 
 async function hold(file: string, args: readonly string[]): Promise<ChildProcess> {
@@ -44,7 +44,7 @@ export class Machines {
     await shell(hub, 'ip link add hub type bridge; ip link set hub up');
     const holders = [hub];
     for (let n = 1; n <= count; n++) {
-      const holder = await hold('nsenter', [...entering(hub), 'unshare', '--net']);
+      const holder = await hold('nsenter', [...entering(hub), 'unshare', '--net', '--mount']);
       holders.push(holder);
       await shell(
         hub,

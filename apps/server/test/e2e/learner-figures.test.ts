@@ -1,7 +1,7 @@
 /**
  * The figures of etcd's learner design on real processes: what a new member, a partition and a mistaken add do to a
- * cluster. The outcome is the one that the figure shows with learners, or better; the table of scenarios in
- * docs/scenarios.md says which.
+ * cluster. The outcome is the one that the figure shows with learners, or better; docs/scenarios.md
+ * lists the outcomes.
  */
 import { Client } from '@understudy/client';
 import { AddedRole, LadderService } from '@understudy/protocol';
