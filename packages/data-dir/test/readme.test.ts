@@ -1,20 +1,23 @@
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
-import { example } from '../examples/restore.js';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { smallSnapshot } from './small-snapshot.js';
 
-const here = import.meta.dirname;
+const read = (path: string): Promise<string> => readFile(join(import.meta.dirname, '..', path), 'utf8');
 
 test('the example of the README is the one in examples, and runs', async () => {
-  const readme = await readFile(join(here, '../README.md'), 'utf8');
-  const source = await readFile(join(here, '../examples/restore.ts'), 'utf8');
-  expect(readme).toContain(`\`\`\`ts\n${source}\`\`\``);
+  expect(await read('README.md')).toContain(`\`\`\`ts\n${await read('examples/restore.ts')}\`\`\``);
   const directory = await mkdtemp(join(tmpdir(), 'data-dir-'));
-  try {
-    expect(await example(smallSnapshot(), join(directory, 'a'))).toBe('revision 2, 1 key');
-  } finally {
-    await rm(directory, { recursive: true, force: true });
-  }
+  const log = vi.spyOn(console, 'log').mockImplementation(() => {});
+  await writeFile(join(directory, 'backup.db'), smallSnapshot());
+  const { argv } = process;
+  process.argv = ['node', 'restore.js', join(directory, 'backup.db'), join(directory, 'a')];
+  onTestFinished(() => {
+    process.argv = argv;
+    log.mockRestore();
+    return rm(directory, { recursive: true, force: true });
+  });
+  await import('../examples/restore.js');
+  expect(log.mock.calls).toEqual([['revision 2, keys: 1']]);
 });

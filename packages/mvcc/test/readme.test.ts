@@ -1,33 +1,20 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import * as store from '@understudy/store';
-import { expect, test } from 'vitest';
-import * as mvcc from '../src/index.js';
-import { describeEvent } from './harness.js';
+import { expect, onTestFinished, test, vi } from 'vitest';
 
-test('the example of the README does what it says', async () => {
-  const readme = await readFile(new URL('../README.md', import.meta.url), 'utf8');
-  const example = /```ts\n([\s\S]*?)```/.exec(readme)?.[1];
-  if (example === undefined) throw new Error('no example');
-  const directory = await mkdtemp(join(tmpdir(), 'mvcc-readme-'));
-  try {
-    const source = example
-      .replace(/^import .*$/gm, '')
-      .replace('(text: string)', '(text)')
-      .replace('new Promise<Mvcc>', 'new Promise');
-    const run = new Function('store_', 'mvcc_', 'directory', 'received', 'closed', asyncBody(source));
-    const received: mvcc.Event[] = [];
-    await new Promise<void>((resolve, reject) => {
-      const closed = (error: Error | null): void => (error === null ? resolve() : reject(error));
-      run(store, mvcc, directory, received, closed).catch(reject);
-    });
-    expect(received.map(describeEvent)).toEqual(['put job/1=open@2', 'del job/1@3']);
-  } finally {
-    await rm(directory, { recursive: true });
-  }
+const read = (path: string): Promise<string> => readFile(join(import.meta.dirname, '..', path), 'utf8');
+
+test('the example of the README is the one in examples, and runs', async () => {
+  expect(await read('README.md')).toContain(`\`\`\`ts\n${await read('examples/watch-a-key.ts')}\`\`\``);
+  const directory = await mkdtemp(join(tmpdir(), 'mvcc-'));
+  const log = vi.spyOn(console, 'log').mockImplementation(() => {});
+  vi.stubEnv('TMPDIR', directory);
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    log.mockRestore();
+    return rm(directory, { recursive: true, force: true });
+  });
+  await import('../examples/watch-a-key.js');
+  expect(log.mock.calls).toEqual([['revision 2, version 1'], ['revision 3, version 0']]);
 });
-
-function asyncBody(source: string): string {
-  return `return (async () => { const { openLevelStore } = store_; const { Mvcc } = mvcc_; ${source} })();`;
-}

@@ -1,19 +1,20 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
-import { example } from '../examples/apply.js';
+import { expect, onTestFinished, test, vi } from 'vitest';
 
-const here = import.meta.dirname;
+const read = (path: string): Promise<string> => readFile(join(import.meta.dirname, '..', path), 'utf8');
 
 test('the example of the README is the one in examples, and runs', async () => {
-  const readme = await readFile(join(here, '../README.md'), 'utf8');
-  const source = await readFile(join(here, '../examples/apply.ts'), 'utf8');
-  expect(readme).toContain(`\`\`\`ts\n${source}\`\`\``);
+  expect(await read('README.md')).toContain(`\`\`\`ts\n${await read('examples/apply.ts')}\`\`\``);
   const directory = await mkdtemp(join(tmpdir(), 'state-machine-'));
-  try {
-    expect(await example(directory)).toBe('warden');
-  } finally {
-    await rm(directory, { recursive: true, force: true });
-  }
+  const log = vi.spyOn(console, 'log').mockImplementation(() => {});
+  vi.stubEnv('TMPDIR', directory);
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    log.mockRestore();
+    return rm(directory, { recursive: true, force: true });
+  });
+  await import('../examples/apply.js');
+  expect(log.mock.calls).toEqual([['warden']]);
 });

@@ -1,9 +1,9 @@
+import { createSecureContext } from 'node:tls';
 import { decodeText, readKeyPair } from '@understudy/text-files';
 
-export function example(certFile: string, keyFile: string): { name: string; cert: string; key: string } {
-  // Saved by an editor on Windows: UTF-16, with a byte-order mark.
-  const name = decodeText(Buffer.from('\ufeffGrün', 'utf16le'));
-  // `tls.createServer` takes both. Throws if no key of the one file belongs to a certificate of the other.
-  const { cert, key } = readKeyPair(certFile, keyFile);
-  return { name, cert, key };
-}
+// Saved by an editor on Windows: UTF-16, with a byte-order mark.
+console.log(decodeText(Buffer.from('\ufeffGrün', 'utf16le'))); // Grün
+
+// Throws if no key of the one file belongs to a certificate of the other.
+const [certFile, keyFile] = process.argv.slice(2);
+if (certFile && keyFile) createSecureContext(readKeyPair(certFile, keyFile));

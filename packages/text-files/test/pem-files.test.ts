@@ -3,8 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { lacks } from '@understudy/testbed';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { example } from '../examples/people.js';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { readCertificates, readKeyPair, readPrivateKeys } from '../src/index.js';
 
 const NEW_KEY = { rsa: ['rsa:2048'], ec: ['ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1'] } as const;
@@ -37,10 +36,18 @@ describe.skipIf(lacks('openssl'))('PEM files', () => {
 
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-  it('the example of the README is the one in examples, and runs', () => {
+  it('the example of the README is the one in examples, and runs', async () => {
     const source = readFileSync(join(import.meta.dirname, '../examples/people.ts'), 'utf8');
     expect(readFileSync(join(import.meta.dirname, '../README.md'), 'utf8')).toContain(`\`\`\`ts\n${source}\`\`\``);
-    expect(example(at('one.crt'), at('one.key'))).toMatchObject({ name: 'Grün', cert: text('one.crt') });
+    const { argv } = process;
+    process.argv = ['node', 'people.js', at('one.crt'), at('one.key')];
+    const log = vi.spyOn(console, 'log').mockImplementation(() => {});
+    onTestFinished(() => {
+      process.argv = argv;
+      log.mockRestore();
+    });
+    await import('../examples/people.js');
+    expect(log.mock.calls).toEqual([['Grün']]);
   });
 
   it('certificate and key are found in one file, among others, with text around them and any line ends', () => {

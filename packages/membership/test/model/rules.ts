@@ -1,4 +1,4 @@
-// The rules of the planner (see the README), stated a second time in another form: each checks one view and one plan, and
+// The rules of the planner (see REFERENCE.md), stated a second time in another form: each checks one view and one plan, and
 // names the violation. Nothing of the planner's own logic is imported.
 import type { Action, ClusterView, ConfigAction, MemberView, Plan, Policy } from '../../src/index.js';
 

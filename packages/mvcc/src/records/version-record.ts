@@ -1,6 +1,6 @@
 /**
  * The record of a version of a key, or of its deletion. It is encoded once, when the change is applied; the same bytes
- * are read from memory and flushed. The README describes the layout under `On disk`.
+ * are read from memory and flushed. FORMAT.md has the layout.
  */
 import { crc32c } from '@understudy/store';
 import type { KeyValue } from '../contracts/key-value.js';

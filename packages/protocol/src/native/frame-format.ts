@@ -1,4 +1,4 @@
-// The numbers of the native framing, subprotocol `understudy.v1`. README.md has the byte tables; both change together.
+// The numbers of the native framing, subprotocol `understudy.v1`. FORMAT.md has the byte tables; both change together.
 //
 //   frame    = version byte, message*
 //   message  = kind byte, call varint, length varint, body of that length
