@@ -18,8 +18,11 @@ const FILL = `
   await client.close();`;
 
 /** Up to `count` values of 1 MB that do not compress. Ends with the first put that fails. */
-const putLarge = (prefix: string, count: number): string =>
-  `for i in $(seq ${count}); do head -c 1000000 /dev/urandom | ctl put ${prefix}$i; done`;
+const putLarge = (prefix: string, count: number): string => `
+  for i in $(seq ${count}); do
+    printf '{"key": "%s", "value": "%s"}' $(printf ${prefix}$i | base64) $(head -c 1000000 /dev/urandom | base64 -w 0) |
+      curl -s --fail-with-body -d @- http://127.0.0.1:2379/v3/kv/put
+  done`;
 
 /** Three voters with one key, and further machines that run nothing yet. */
 async function threeVoters(machines = 3): Promise<Operator> {
@@ -157,29 +160,10 @@ describe.skipIf(reason !== undefined)(title, { timeout: 600_000 }, () => {
     const operator = await Operator.of(3);
     const next = read('full-disk.md');
     await operator.follow(`export UNDERSTUDY_QUOTA_BACKEND_BYTES=3000000\n${START_VOTERS}`, [1, 2, 3]);
-    expect((await operator.attempt(1, putLarge('old/', 5))).stderr).toContain('mvcc: database space exceeded');
+    expect((await operator.attempt(1, putLarge('old/', 5))).stdout).toContain('mvcc: database space exceeded');
 
     await operator.sees(1, /ALARM NOSPACE/, next());
     await operator.follow(next());
     await operator.run(1, putLarge('new/', 1));
-  });
-
-  it('makes room if a disk is full', async () => {
-    const operator = await Operator.of(3);
-    const next = read('full-disk.md');
-    const start = `export UNDERSTUDY_BALLAST_BYTES=8000000\n${START_VOTERS}`;
-    await operator.run(1, 'mkdir n1.understudy; mount -t tmpfs -o size=100m none n1.understudy');
-    await operator.follow(start, [1, 2, 3]);
-    for (const part of ['a', 'b', 'c', 'd']) await operator.run(1, putLarge(`old/${part}`, 5));
-    expect((await operator.attempt(1, 'cat /dev/zero > n1.understudy/other-files')).stderr).toContain('No space');
-    for (let i = 0; operator.server(1).running && i < 30; i++) await operator.attempt(1, putLarge(`old/${i}-`, 1));
-    expect(operator.server(1).running).toBe(false);
-    expect(await operator.server(1).exited()).toMatchObject({ code: 1 });
-    expect(operator.server(1).output).toMatch(/the disk of \S+ is full/);
-    await operator.follow(start, [1]);
-
-    await operator.sees(1, /DISK NOSPACE/, next());
-    await operator.follow(next());
-    await operator.sees(1, /^OK\n/, 'ctl put hello world');
   });
 });

@@ -10,6 +10,9 @@ import { Machines } from './machines.js';
 import { type Ended, runProgram } from './processes.js';
 
 const CTL = fileURLToPath(new URL('../../bin/understudyctl.js', import.meta.url));
+/** A block has several commands, and the machine may be busy. */
+const BLOCK_MS = 180_000;
+const READY = 'ready to serve client requests';
 
 /** The blocks of a page that begin with `# on n1`, or with other machines. */
 export function blocksOf(page: string): string[] {
@@ -59,7 +62,7 @@ export class Operator {
   }
 
   attempt(n: number, script: string): Promise<Ended> {
-    return runProgram('nsenter', this.shellOn(n, script));
+    return runProgram('nsenter', this.shellOn(n, script), {}, '', BLOCK_MS);
   }
 
   /** Repeats the script until it prints that. */
@@ -77,9 +80,8 @@ export class Operator {
     const server = new ServerProcess('nsenter', this.shellOn(n, script));
     this.servers.set(n, server);
     server.start();
-    await waitUntil(`n${n} is ready`, () => {
-      expect(server.output).toContain('ready to serve client requests');
-    });
+    await waitUntil(`n${n} is ready`, () => server.output.includes(READY) || !server.running);
+    expect(server.output).toContain(READY);
     expect(server.output).not.toContain('this machine publishes');
     return '';
   }

@@ -21,9 +21,10 @@ export function runProgram(
   args: readonly string[],
   env: NodeJS.ProcessEnv = {},
   stdin = '',
+  timeoutMs = START_MS,
 ): Promise<Ended> {
   return new Promise((resolve, reject) => {
-    const options = { cwd: root, env: { ...process.env, ...env }, timeout: START_MS };
+    const options = { cwd: root, env: { ...process.env, ...env }, timeout: timeoutMs };
     const child = execFile(file, args, options, (error, stdout, stderr) => {
       if (error !== null && child.exitCode === null) reject(error);
       else resolve({ code: child.exitCode, stdout, stderr });
