@@ -38,6 +38,9 @@ importers:
 
   .:
     dependencies:
+      bcryptjs:
+        specifier: ^3.0.3
+        version: 3.0.3
       level:
         specifier: 10.0.0
         version: 10.0.0
@@ -129,6 +132,9 @@ importers:
       '@understudy/text-files':
         specifier: workspace:*
         version: link:../../packages/text-files
+      bcryptjs:
+        specifier: ^3.0.3
+        version: 3.0.3
       commander:
         specifier: 'catalog:'
         version: 14.0.3
@@ -142,6 +148,9 @@ importers:
       '@understudy/data-dir':
         specifier: workspace:*
         version: link:../../packages/data-dir
+      '@understudy/etcd-data':
+        specifier: workspace:*
+        version: link:../../packages/etcd-data
       '@understudy/membership':
         specifier: workspace:*
         version: link:../../packages/membership
@@ -196,6 +205,9 @@ importers:
       '@understudy/wal-level':
         specifier: workspace:*
         version: link:../../packages/wal-level
+      bcryptjs:
+        specifier: ^3.0.3
+        version: 3.0.3
       level:
         specifier: 'catalog:'
         version: 10.0.0
@@ -274,6 +286,16 @@ importers:
       '@understudy/testbed':
         specifier: workspace:*
         version: link:../../tools/testbed
+
+  packages/etcd-data:
+    dependencies:
+      '@understudy/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+    devDependencies:
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
 
   packages/membership:
     devDependencies:
@@ -1970,6 +1992,10 @@ packages:
 
   base64-js@1.5.1:
     resolution: {integrity: sha512-AKpaYlHn8t4SVbOHCy+b5+KKgvR4vrsD8vbvrbiQJps7fKDTkjkDry6ji0rUJjC0kzbNePLwzxq8iypo41qeWA==}
+
+  bcryptjs@3.0.3:
+    resolution: {integrity: sha512-GlF5wPWnSa/X5LKM1o0wz0suXIINz1iHRLvTS+sLyi7XPbe5ycmYI3DlZqVGZZtDgl4DmasFg7gOB3JYbphV5g==}
+    hasBin: true
 
   better-path-resolve@1.0.0:
     resolution: {integrity: sha512-pbnl5XzGBdrFU/wT4jqmJVPn2B6UHPBOhzMQkY/SPUPB6QtUXtmBHBIwCbXJol93mOpGMnQyP/+BB19q04xj7g==}
@@ -4381,6 +4407,8 @@ snapshots:
   balanced-match@4.0.4: {}
 
   base64-js@1.5.1: {}
+
+  bcryptjs@3.0.3: {}
 
   better-path-resolve@1.0.0:
     dependencies:

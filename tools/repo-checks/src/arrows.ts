@@ -78,6 +78,11 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
     imports: ['mvcc', 'raft-core', 'raft-node', 'state-machine', 'store', 'wal-level'],
     testImports: ['testbed'],
   },
+  'packages/etcd-data': {
+    imports: ['protocol'],
+    folders: ['bolt', 'schema', 'member'],
+    shared: ['etcd-data-error', 'etcd-state'],
+  },
   'packages/rpc-server': {
     imports: ['protocol', 'text-files'],
     testImports: ['testbed'],
@@ -103,8 +108,8 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
     ],
   },
   'apps/ctl': {
-    imports: ['client', 'data-dir', 'membership', 'mvcc', 'protocol', 'store', 'text-files', 'wal-level'],
-    bundled: ['data-dir', 'membership', 'mvcc', 'store', 'wal-level'],
+    imports: ['client', 'data-dir', 'etcd-data', 'membership', 'mvcc', 'protocol', 'store', 'text-files', 'wal-level'],
+    bundled: ['data-dir', 'etcd-data', 'membership', 'mvcc', 'store', 'wal-level'],
     testImports: ['server', 'testbed'],
   },
   'apps/server': {
