@@ -35,6 +35,8 @@ export type { Memory, MemoryUse } from './requests/memory-use.js';
 export type { RangeCursor } from './requests/range-cursor.js';
 export { checkDeleteRange, checkPermission, checkPut, checkRange, checkTxn } from './requests/request-check.js';
 export type { Comparisons, OpenTxn } from './requests/txn.js';
+export { packSnapshot } from './snapshot/pack-snapshot.js';
+export type { SnapshotChange, SnapshotContent } from './snapshot/snapshot-content.js';
 export type { SnapshotHeader } from './snapshot/snapshot-format.js';
 export {
   type ReadSnapshotOptions,
@@ -43,6 +45,7 @@ export {
   type SnapshotStatus,
 } from './snapshot/snapshot-reader.js';
 export { writeSnapshot } from './snapshot/snapshot-writer.js';
+export { type UnpackedSnapshot, unpackSnapshot } from './snapshot/unpack-snapshot.js';
 export { LongChange } from './state/long-change.js';
 export type { FlushBatch, FlushWalk } from './storage/flush.js';
 export type { IndexSave } from './storage/index-save.js';

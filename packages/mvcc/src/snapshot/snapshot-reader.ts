@@ -216,7 +216,7 @@ class SnapshotParser {
 }
 
 function foreign(): MvccError {
-  const advice = 'restore it to an etcd, and copy the keys from there with "etcdctl make-mirror"';
+  const advice = '"ctl snapshot restore" converts it, if it is a regular file';
   return new MvccError('foreign-snapshot', `this is a snapshot of etcd, which has another format: ${advice}`);
 }
 
