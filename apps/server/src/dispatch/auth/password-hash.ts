@@ -1,9 +1,11 @@
 /**
  * Passwords as slow hashes (scrypt). They are computed off the event loop and only a few at a time, since each occupies
- * a thread of the pool that disk writes need too.
+ * a thread of the pool that disk writes need too. Users that were restored from etcd keep their bcrypt hash until they
+ * get a new password, so that an export can give it back.
  */
 import { createHmac, randomBytes, scrypt, timingSafeEqual } from 'node:crypto';
 import { etcdErrors, RpcError } from '@understudy/protocol';
+import { Bcrypt, isBcryptHash } from './bcrypt.js';
 
 /** scrypt's own parameters. */
 export interface HashCost {
@@ -47,6 +49,7 @@ export class PasswordHash {
    */
   readonly #proven = new Set<string>();
   readonly #key = randomBytes(HASH_BYTES);
+  readonly #bcrypt = new Bcrypt();
 
   /** `cost` applies to new hashes; stored ones contain their own. */
   constructor(cost: HashCost = DEFAULT_HASH) {
@@ -65,16 +68,14 @@ export class PasswordHash {
   async matches(password: string, stored: string | undefined, signal?: AbortSignal): Promise<boolean> {
     if (stored === undefined) this.#nobody ??= this.of('');
     const compared = stored ?? (await (this.#nobody as Promise<string>));
-    const [scheme, N, r, p, salt = '', hash = ''] = compared.split('$');
-    if (scheme !== 'scrypt') return false;
+    const isScrypt = compared.startsWith('scrypt$');
+    if (!isScrypt && !isBcryptHash(compared)) return false;
     const digest = createHmac('sha256', this.#key).update(`${compared} ${password}`).digest('base64');
     if (this.#proven.has(digest)) return true;
     return this.#inTurn(signal, async () => {
       if (this.#proven.has(digest)) return true;
-      const expected = Buffer.from(hash, 'base64');
-      const cost = { N: Number(N), r: Number(r), p: Number(p) };
-      const given = await derive(password, Buffer.from(salt, 'base64'), cost, expected.length);
-      const right = timingSafeEqual(given, expected) && stored !== undefined;
+      const matches = await (isScrypt ? scryptMatches(password, compared) : this.#bcrypt.matches(password, compared));
+      const right = matches && stored !== undefined;
       if (right) this.#remember(digest);
       return right;
     });
@@ -107,6 +108,13 @@ export class PasswordHash {
       }
     }
   }
+}
+
+async function scryptMatches(password: string, stored: string): Promise<boolean> {
+  const [, N, r, p, salt = '', hash = ''] = stored.split('$');
+  const expected = Buffer.from(hash, 'base64');
+  const cost = { N: Number(N), r: Number(r), p: Number(p) };
+  return timingSafeEqual(await derive(password, Buffer.from(salt, 'base64'), cost, expected.length), expected);
 }
 
 function derive(password: string, salt: Buffer, cost: HashCost, bytes: number): Promise<Buffer> {
