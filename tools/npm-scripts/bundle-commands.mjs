@@ -9,7 +9,7 @@ import { ROOT } from './src/root.mjs';
 /** They stay outside a package's modules. Its development dependencies are bundled. */
 const dependenciesOf = (folder) => Object.keys(manifestOf(folder).dependencies);
 
-/** The root's dependencies have native code, which cannot be bundled. */
+/** The root's dependencies cannot be bundled: they have native code, or a thread loads them from their files. */
 const NATIVE = dependenciesOf('.');
 
 /**

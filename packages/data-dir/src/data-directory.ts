@@ -49,7 +49,7 @@ export async function refuseEtcdDirectory(path: string, disk: Disk = systemDisk)
   if (!logNames.some((name) => name.endsWith('.wal')) && !(await namesIn(join(member, 'snap'), disk)).includes('db'))
     return;
   throw new ConfigError(
-    `--data-dir: ${path} is the data directory of an etcd, which has other files: use another directory, and copy the keys from the running etcd with "etcdctl make-mirror"`,
+    `--data-dir: ${path} is the data directory of an etcd, which has other files: use another directory, and convert this one with "ctl snapshot restore"`,
   );
 }
 

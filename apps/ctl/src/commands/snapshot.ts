@@ -8,16 +8,15 @@ import type { Command } from 'commander';
 import { badArgs, CtlError, ExitCode } from '../exit-code.js';
 import { printerFor, resolveGlobalFlags } from '../global-flags.js';
 import { lineWriter } from '../io.js';
-import { integerFlag } from '../number-argument.js';
 import { humanBytes } from '../output/human-bytes.js';
 import { type RunContext, withClient } from '../run-context.js';
 import { commandGroup } from './command-group.js';
+import { addSnapshotExport } from './snapshot-export.js';
+import { addSnapshotRestore } from './snapshot-restore.js';
 
 /** The prefix that the records would get in a store; without effect, since the file is only read. */
 const ANY_PREFIX = 0;
 const PROGRESS_BYTES = 64 * 1024 * 1024;
-const CLUSTER_OF_ONE =
-  'Warning: without --initial-cluster, this is a cluster of one at http://localhost:2380, whatever flags the server gets. For several members, restore the file on each with --name, --initial-advertise-peer-urls and the same --initial-cluster';
 
 export function addSnapshotCommands(program: Command, context: RunContext): void {
   const group = commandGroup(program, 'snapshot', 'save the state of a member to a file, and look at such files');
@@ -37,7 +36,8 @@ export function addSnapshotCommands(program: Command, context: RunContext): void
       lineWriter(kept ? context.io.stdout : context.io.stderr)(`Snapshot saved at ${file}`);
     });
   });
-  addRestore(group, context);
+  addSnapshotRestore(group, context);
+  addSnapshotExport(group, context);
   const status = group.command('status').description('check a snapshot file, and print its revision, keys and size');
   status.argument('[words...]').usage('[options] <file>');
   status.action(async (words: string[]) => {
@@ -51,83 +51,6 @@ export function addSnapshotCommands(program: Command, context: RunContext): void
       totalKey: keys,
       totalSize: bytes,
     });
-  });
-}
-
-interface RestoreFlags {
-  name: string;
-  dataDir?: string;
-  initialCluster: string;
-  initialAdvertisePeerUrls: string;
-  initialClusterToken?: string;
-  skipHashCheck?: boolean;
-  bumpRevision: number;
-  markCompacted?: boolean;
-  walDir?: string;
-}
-
-function addRestore(group: Command, context: RunContext): void {
-  const command = group.command('restore').description('make the data directory of a member of a new cluster');
-  command
-    .argument('[words...]')
-    .usage('[options] <file>')
-    .option('--name <name>', 'of the member', 'default')
-    .option('--data-dir <directory>', 'to be made; it may be an empty volume (default: <name>.understudy)')
-    .option(
-      '--initial-cluster <list>',
-      'name=peer-url of every member, comma separated',
-      'default=http://localhost:2380',
-    )
-    .option('--initial-advertise-peer-urls <list>', 'of this member', 'http://localhost:2380')
-    .option('--initial-cluster-token <token>', 'distinguishes clusters with the same members')
-    .option('--skip-hash-check', 'of the file as a whole; its records are checked all the same')
-    .option(
-      '--bump-revision <count>',
-      'raise the revision by this, beyond what was written since the snapshot',
-      integerFlag('bump-revision'),
-      0,
-    )
-    .option(
-      '--mark-compacted',
-      'with --bump-revision, and only then: watches and reads of earlier revisions get the error for compacted ones',
-    )
-    .option('--wal-dir <directory>', 'refused: log and state live in one directory')
-    .addHelpText(
-      'after',
-      '\nRun it for every member, with the same file and --initial-cluster, and start them all with these flags.\nWithout --initial-cluster, the result is a cluster of one. A snapshot has neither the members nor the policy.',
-    );
-  command.action(async (words: string[], flags: RestoreFlags) => {
-    const [file] = words;
-    if (file === undefined || words.length > 1) throw badArgs('snapshot restore requires exactly one argument');
-    if (flags.walDir !== undefined) throw badArgs('--wal-dir: log and state live in one directory, see --data-dir');
-    const { bumpRevision, markCompacted = false } = flags;
-    if (bumpRevision < 0) throw badArgs(`--bump-revision: the revision cannot go up by ${bumpRevision}`);
-    if (bumpRevision > 0 !== markCompacted) {
-      throw badArgs('--bump-revision (more than 0) and --mark-compacted go together: one needs the other');
-    }
-    const dataDir = flags.dataDir ?? `${flags.name}.understudy`;
-    await stat(file).catch(() => {
-      throw new CtlError(ExitCode.error, `open ${file}: no such file or directory`);
-    });
-    // Loads parts of the server, which few commands need.
-    const { restoreSnapshot } = await import('../server-parts.js');
-    try {
-      const { memberId, clusterId, snapshot, revision } = await restoreSnapshot(createReadStream(file), {
-        name: flags.name,
-        dataDir,
-        initialCluster: flags.initialCluster,
-        initialAdvertisePeerUrls: flags.initialAdvertisePeerUrls,
-        initialClusterToken: flags.initialClusterToken,
-        checkHash: flags.skipHashCheck !== true,
-        bumpRevision,
-      });
-      lineWriter(context.io.stdout)(
-        `Restored ${snapshot.keys} keys at revision ${revision} to ${dataDir}: member ${memberId} of cluster ${clusterId}`,
-      );
-      if (command.getOptionValueSource('initialCluster') === 'default') lineWriter(context.io.stderr)(CLUSTER_OF_ONE);
-    } catch (cause) {
-      throw new CtlError(ExitCode.error, (cause as Error).message, { cause });
-    }
   });
 }
 

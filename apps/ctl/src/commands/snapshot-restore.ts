@@ -1,0 +1,96 @@
+// snapshot restore: makes the data directory of a member from a snapshot file, or from the data of an etcd.
+import { stat } from 'node:fs/promises';
+import type { Command } from 'commander';
+import { badArgs, CtlError, ExitCode } from '../exit-code.js';
+import { type Io, lineWriter } from '../io.js';
+import { integerFlag } from '../number-argument.js';
+import type { RunContext } from '../run-context.js';
+
+const CLUSTER_OF_ONE =
+  'Warning: without --initial-cluster, this is a cluster of one at http://localhost:2380, whatever flags the server gets. For several members, restore the file on each with --name, --initial-advertise-peer-urls and the same --initial-cluster';
+
+interface RestoreFlags {
+  name: string;
+  dataDir?: string;
+  initialCluster: string;
+  initialAdvertisePeerUrls: string;
+  initialClusterToken?: string;
+  skipHashCheck?: boolean;
+  bumpRevision: number;
+  markCompacted?: boolean;
+  walDir?: string;
+}
+
+export function addSnapshotRestore(group: Command, { io }: RunContext): void {
+  const command = group.command('restore').description('make the data directory of a member of a new cluster');
+  command
+    .argument('[words...]')
+    .usage('[options] <file>')
+    .option('--name <name>', 'of the member', 'default')
+    .option('--data-dir <directory>', 'to be made; it may be an empty volume (default: <name>.understudy)')
+    .option(
+      '--initial-cluster <list>',
+      'name=peer-url of every member, comma separated',
+      'default=http://localhost:2380',
+    )
+    .option('--initial-advertise-peer-urls <list>', 'of this member', 'http://localhost:2380')
+    .option('--initial-cluster-token <token>', 'distinguishes clusters with the same members')
+    .option(
+      '--skip-hash-check',
+      'of the file as a whole; its records are checked all the same. Takes a bare database of etcd',
+    )
+    .option(
+      '--bump-revision <count>',
+      'raise the revision by this, beyond what was written since the snapshot',
+      integerFlag('bump-revision'),
+      0,
+    )
+    .option(
+      '--mark-compacted',
+      'with --bump-revision, and only then: watches and reads of earlier revisions get the error for compacted ones',
+    )
+    .option('--wal-dir <directory>', 'refused: log and state live in one directory')
+    .addHelpText(
+      'after',
+      '\nRun it for every member, with the same file and --initial-cluster, and start them all with these flags.\nWithout --initial-cluster, the result is a cluster of one. A snapshot has neither the members nor the policy.\n<file> may also be a snapshot of etcd 3.4 to 3.7, or the data directory of an etcd that was stopped cleanly.',
+    );
+  command.action(async (words: string[], flags: RestoreFlags) => {
+    const [file] = words;
+    if (file === undefined || words.length > 1) throw badArgs('snapshot restore requires exactly one argument');
+    if (flags.walDir !== undefined) throw badArgs('--wal-dir: log and state live in one directory, see --data-dir');
+    const { bumpRevision, markCompacted = false } = flags;
+    if (bumpRevision < 0) throw badArgs(`--bump-revision: the revision cannot go up by ${bumpRevision}`);
+    if (bumpRevision > 0 !== markCompacted) {
+      throw badArgs('--bump-revision (more than 0) and --mark-compacted go together: one needs the other');
+    }
+    await stat(file).catch(() => {
+      throw new CtlError(ExitCode.error, `open ${file}: no such file or directory`);
+    });
+    await restore(io, file, flags);
+    if (command.getOptionValueSource('initialCluster') === 'default') lineWriter(io.stderr)(CLUSTER_OF_ONE);
+  });
+}
+
+async function restore(io: Io, file: string, flags: RestoreFlags): Promise<void> {
+  // Loads parts of the server, which few commands need.
+  const { restoreSnapshot } = await import('../server-parts.js');
+  const { openRestoreSource } = await import('../snapshots/restore-source.js');
+  const dataDir = flags.dataDir ?? `${flags.name}.understudy`;
+  const checkHash = flags.skipHashCheck !== true;
+  const source = await openRestoreSource(io, file, checkHash);
+  const { memberId, clusterId, snapshot, revision } = await restoreSnapshot(source.chunks, {
+    name: flags.name,
+    dataDir,
+    initialCluster: flags.initialCluster,
+    initialAdvertisePeerUrls: flags.initialAdvertisePeerUrls,
+    initialClusterToken: flags.initialClusterToken,
+    checkHash,
+    bumpRevision: flags.bumpRevision,
+  }).finally(() => source.close());
+  const print = lineWriter(io.stdout);
+  print(
+    `Restored ${snapshot.keys} keys at revision ${revision} to ${dataDir}: member ${memberId} of cluster ${clusterId}`,
+  );
+  for (const line of source.summary()) print(line);
+  for (const line of source.warnings()) lineWriter(io.stderr)(line);
+}
