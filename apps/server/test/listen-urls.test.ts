@@ -73,17 +73,21 @@ describe('on a unix socket', () => {
       asked.end();
     });
 
-  it('HTTP and gRPC are served, and the socket goes with the server', async () => {
+  it('HTTP is served, and the socket goes with the server', async () => {
     const socket = join(directory, 's.sock');
     const server = await start(`--listen-client-urls=unix://${socket}`);
     await waitUntil('it is ready', async () => (await askSocket(socket, '/readyz')) === 200);
-    if (!lacks('etcdctl')) {
-      const env = { ...process.env, ETCDCTL_API: '3' };
-      const put = promisify(execFile)('etcdctl', [`--endpoints=unix://${socket}`, 'put', 'a', 'b'], { env });
-      expect((await put).stdout).toBe('OK\n');
-    }
     await server.stop();
     expect(existsSync(socket)).toBe(false);
+  });
+
+  it.skipIf(lacks('etcdctl'))('gRPC is served', async () => {
+    const socket = join(directory, 's.sock');
+    await start(`--listen-client-urls=unix://${socket}`);
+    await waitUntil('it is ready', async () => (await askSocket(socket, '/readyz')) === 200);
+    const env = { ...process.env, ETCDCTL_API: '3' };
+    const put = promisify(execFile)('etcdctl', [`--endpoints=unix://${socket}`, 'put', 'a', 'b'], { env });
+    expect((await put).stdout).toBe('OK\n');
   });
 
   it('one that a killed process left is used again, and one that is in use is not', async () => {

@@ -10,6 +10,7 @@ const title = ({ method = 'POST', path, body }: Exchange): string => `${method} 
 describe.skipIf(lacks('etcd'))('the JSON gateway answers as a real etcd does', () => {
   let clusters: TestCluster[] = [];
   let release: Release;
+  let equalAnswers = 0;
 
   beforeAll(async () => {
     clusters = await Promise.all([
@@ -24,8 +25,8 @@ describe.skipIf(lacks('etcd'))('the JSON gateway answers as a real etcd does', (
   afterAll(() => Promise.all(clusters.map((cluster) => cluster.stop())));
 
   // In order, since each request depends on the state that the earlier ones have left.
-  test.each(EXCHANGES.map((exchange) => [title(exchange), exchange] as const))('%s', async (_title, exchange) => {
-    if (exchange.release !== undefined && exchange.release !== release) return;
+  test.for(EXCHANGES.map((exchange) => [title(exchange), exchange] as const))('%s', async ([, exchange], { skip }) => {
+    skip(exchange.release !== undefined && exchange.release !== release, `it is for etcd ${exchange.release}`);
     const answers = clusters.map(({ endpoints: [endpoint] }) => play(endpoint as string, exchange));
     const [expected, actual] = (await Promise.all(answers)).map((answer) => asOf(release, normalised(answer))) as [
       Answer,
@@ -34,6 +35,7 @@ describe.skipIf(lacks('etcd'))('the JSON gateway answers as a real etcd does', (
     const difference = differenceFrom(release, exchange.differs);
     if (difference === undefined) {
       expect(actual).toEqual(expected);
+      equalAnswers += 1;
       return;
     }
     // A difference that no longer exists must be removed from the list.
@@ -41,8 +43,8 @@ describe.skipIf(lacks('etcd'))('the JSON gateway answers as a real etcd does', (
     for (const part of difference.same) expect(partOf(actual, part)).toEqual(partOf(expected, part));
   });
 
-  test('at least 60 of them are equal to the last byte', () => {
-    expect(EXCHANGES.filter(({ differs }) => differs === undefined).length).toBeGreaterThanOrEqual(60);
+  test('at least 60 of those answers were equal to the last byte', () => {
+    expect(equalAnswers).toBeGreaterThanOrEqual(60);
   });
 });
 
