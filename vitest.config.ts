@@ -6,10 +6,11 @@ import { configOf } from './vitest.shared.js';
 const packages = mergeConfig(configOf('{packages,apps,tools}/*/'), {
   test: { name: 'packages', exclude: ['tools/simulator/**'] },
 });
+const simulator = mergeConfig(configOf('tools/simulator/'), { test: { name: 'simulator' } });
 
 export default defineConfig({
   test: {
-    projects: [packages, 'tools/simulator/vitest.config.ts'],
+    projects: [packages, simulator],
     maxWorkers: packages['test'].maxWorkers,
     passWithNoTests: true,
   },

@@ -14,17 +14,21 @@ import { buildWhenNeeded } from './src/turbo-build.mjs';
 
 /**
  * `bin` runs a tool of node_modules/.bin; `module` is imported and its `main(args)` awaited in this process, so that
- * Ctrl-C reaches one process instead of a chain of wrappers. `build` is the task that must be done before.
+ * Ctrl-C reaches one process instead of a chain of wrappers. `build` is the task that must be done before, and
+ * `env` is added to the environment.
  */
 const COMMANDS = {
   start: { build: 'bundle', module: 'tools/local-cluster/cluster.ts' },
   test: { build: 'bundle', module: 'tools/npm-scripts/tiers.ts', args: ['quick'] },
   'test:full': { build: 'bundle', module: 'tools/npm-scripts/tiers.ts', args: ['full'] },
   'test:ci': { build: 'bundle', module: 'tools/npm-scripts/tiers.ts', args: ['ci'] },
+  'test:watch': { bin: 'vitest', args: ['watch'], env: { UNDERSTUDY_TIER: 'quick-unit' } },
+  'test:mutation': { module: 'tools/npm-scripts/mutation.ts', env: { UNDERSTUDY_TIER: 'unit' } },
   build: { build: 'build' },
   bench: { build: 'bundle', bin: 'pnpm', args: ['--silent', '--filter', '@understudy/bench', 'run', 'bench'] },
   sim: { bin: 'pnpm', args: ['--silent', '--filter', '@understudy/simulator', 'run', 'sim'] },
   'sim:mutants': { bin: 'pnpm', args: ['--silent', '--filter', '@understudy/simulator', 'run', 'sim:mutants'] },
+  etcd: { bin: 'tsx', args: ['tools/testbed/src/print-etcd-tools.ts'] },
   layers: { bin: 'tsx', args: ['tools/repo-checks/layers.ts'] },
   lint: { bin: 'biome', args: ['check', '.'], followedBy: 'layers' },
   format: { bin: 'biome', args: ['format', '--write', '.'] },
@@ -46,6 +50,7 @@ async function main(name, extraArgs) {
     return 1;
   }
   prepareEnvironment();
+  Object.assign(process.env, command.env);
   await installWhenNeeded(ROOT);
   if (command.build) await buildWhenNeeded(ROOT, command.build);
   const args = [...(command.args ?? []), ...extraArgs];

@@ -11,6 +11,8 @@ export interface Step {
   readonly name: string;
   readonly bin: string;
   readonly args: readonly string[];
+  /** The files that vitest runs, as paths or parts of paths. Default: all that its configuration includes. */
+  readonly files?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
   /**
    * The step runs vitest: its tests are counted, and failed files are run once more, one at a time, unless
@@ -33,6 +35,8 @@ export interface StepResult {
 
 export interface StepPlace {
   readonly root: string;
+  /** The folder whose node_modules has the step's tool. Default: `root`. */
+  readonly tools?: string;
   /** Where JSON reports are written. */
   readonly folder: string;
   /** Where the step's output goes: to the terminal, or nowhere. Default: inherit. */
@@ -63,8 +67,8 @@ async function runTests(step: Step, place: StepPlace): Promise<TestsRun> {
   if (repeated.length === 0) return { ...first, passedAgain: [] };
   const names = repeated.flatMap(({ failures }) => failures);
   console.log(`\n── ${step.name}, second attempt: ${names.join('; ')}`);
-  const args = new Set([...step.args, '--no-file-parallelism', ...repeated.map(({ path }) => path)]);
-  const again = await runVitest({ ...step, args: [...args] }, place);
+  const args = [...new Set([...step.args, '--no-file-parallelism'])];
+  const again = await runVitest({ ...step, args, files: repeated.map(({ path }) => path) }, place);
   const stillFailing = new Set(again.files.flatMap(({ failures }) => failures));
   return {
     ok: again.ok,
@@ -77,14 +81,14 @@ async function runVitest(step: Step, place: StepPlace): Promise<Pick<TestsRun, '
   const reportPath = join(place.folder, `${step.name.replaceAll(' ', '-')}.vitest.json`);
   rmSync(reportPath, { force: true });
   const reporting = ['--reporter=default', '--reporter=json', `--outputFile.json=${reportPath}`];
-  const ok = await run({ ...step, args: [...step.args, ...reporting] }, place);
+  const ok = await run({ ...step, args: [...step.args, ...(step.files ?? []), ...reporting] }, place);
   const files = readReport(readText(reportPath));
   return { ok: ok && files !== null, files: files ?? [] };
 }
 
 /** Returns whether the step ended with exit code 0. */
 async function run(step: Step, place: StepPlace): Promise<boolean> {
-  const child = spawn(join(place.root, 'node_modules', '.bin', step.bin), [...step.args], {
+  const child = spawn(join(place.tools ?? place.root, 'node_modules', '.bin', step.bin), [...step.args], {
     cwd: place.root,
     stdio: place.output ?? 'inherit',
     env: { ...process.env, ...step.env },

@@ -26,7 +26,7 @@ describe('a second attempt', { timeout: 120_000 }, () => {
     rmSync(root, { recursive: true, force: true });
   });
 
-  function stepOf(tests: Readonly<Record<string, string>>): Promise<StepResult> {
+  function stepOf(tests: Readonly<Record<string, string>>, files: readonly string[] = []): Promise<StepResult> {
     for (const [name, body] of Object.entries(tests)) {
       const code = `import { existsSync, writeFileSync } from 'node:fs';
         import { expect, it } from 'vitest';
@@ -34,12 +34,18 @@ describe('a second attempt', { timeout: 120_000 }, () => {
         it('${name} too', () => { ${PASSES} });`;
       writeFileSync(join(root, `${name}.test.js`), code);
     }
-    const step = { name: 'unit tests', bin: 'vitest', args: ['run'], counted: true };
+    const step = { name: 'unit tests', bin: 'vitest', args: ['run'], files, counted: true };
     return runStep(step, { root, folder: root, output: 'ignore' });
   }
 
   it('is given to a file that failed, and what passes then is named', async () => {
     const result = await stepOf({ good: PASSES, hiccup: FAILS_ONCE });
+    expect(result).toMatchObject({ ok: true, passed: 4, failed: 0, passedAgain: ['hiccup'] });
+  });
+
+  it('leaves out the selected files that passed', async () => {
+    const once = "expect(existsSync('ran')).toBe(false); writeFileSync('ran', '');";
+    const result = await stepOf({ once, hiccup: FAILS_ONCE, unselected: FAILS }, ['once', 'hiccup']);
     expect(result).toMatchObject({ ok: true, passed: 4, failed: 0, passedAgain: ['hiccup'] });
   });
 

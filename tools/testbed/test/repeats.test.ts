@@ -4,7 +4,7 @@ import { afterEach, expect, it, vi } from 'vitest';
 afterEach(() => void vi.unstubAllEnvs());
 
 it.each([
-  ['full-e2e', 5],
+  ['full', 5],
   ['ci-e2e', 2],
 ])('in %s, five times are %i', (tier, times) => {
   vi.stubEnv('UNDERSTUDY_TIER', tier);

@@ -1,0 +1,73 @@
+// The named parts of the long tier. Each is meant to take at most 45 minutes on two cores; split one that takes longer.
+import { existsSync, readdirSync } from 'node:fs';
+import { join, sep } from 'node:path';
+import { SLOW_FILES } from './slow-files.js';
+
+interface Part {
+  readonly about: string;
+  readonly paths: RegExp;
+}
+
+/** A file belongs to the first part whose pattern matches its path. The last part takes the rest, so none is forgotten. */
+const PARTS = {
+  membership: { about: 'the planner on every small cluster, and on random lives', paths: /^packages\/membership\// },
+  packages: {
+    about: 'unused code, the packages as published, their long tests, programs of earlier releases',
+    paths: /^packages\/|^tools\/npm-scripts\/|\/released-programs\./,
+  },
+  server: { about: 'models of the ladder, damaged directories, the soak', paths: /^apps\/server\/test\/(?!e2e\/)/ },
+  lives: { about: 'simulated lives of whole fleets', paths: /^tools\/simulator\/test\/lives\./ },
+  mutants: { about: "the simulator's planted bugs", paths: /^tools\/simulator\/test\/mutants\./ },
+  simulator: { about: 'simulated clusters, and scenarios with standbys', paths: /^tools\/simulator\// },
+  ladder: {
+    about: 'real processes that are activated, promoted and replaced',
+    paths: /\/e2e\/(ladder|learner|standby|replace-all|lost-zone|many-machines|operator-races|\w+-voter)/,
+  },
+  faults: {
+    about: 'real processes under kills, power cuts, damage and lack of room',
+    paths: /\/e2e\/(damage|corruption|copied-|power-cut|leader-kills|killed-|member-faults|hostile-|small-)/,
+  },
+  conformance: {
+    about: 'comparisons with etcd 3.7',
+    paths: /^tools\/(conformance|testbed)\/|\/e2e\/(etcd-flags|etcd-metrics|certificates|tokens)\./,
+  },
+  kubernetes: {
+    about: "Kubernetes' storage tests and API server",
+    paths: /^tools\/compat\/.*\/(kubernetes|apiserver)\./,
+  },
+  'etcd-tests': { about: "etcd's own end-to-end tests", paths: /^tools\/compat\/.*\/etcd-tests\./ },
+  robustness: { about: "etcd's robustness checks", paths: /^tools\/compat\/.*\/robustness\./ },
+  clients: { about: 'clients in Go, Java, Rust and Python', paths: /^tools\/compat\// },
+  operations: { about: 'founding, upgrades, the tour, and everything else', paths: /^/ },
+} as const satisfies Record<string, Part>;
+
+export type PartName = keyof typeof PARTS;
+
+export const PART_NAMES = Object.keys(PARTS) as readonly PartName[];
+
+export function isPartName(name: string): name is PartName {
+  return Object.hasOwn(PARTS, name);
+}
+
+/** One line for each part. */
+export function describeParts(): string {
+  return PART_NAMES.map((name) => `  ${name.padEnd(13)}${PARTS[name].about}`).join('\n');
+}
+
+/** The files of a part, relative to the repository's `root`. */
+export function filesOfPart(root: string, part: PartName): string[] {
+  return testFiles(root)
+    .filter((path) => path.endsWith('.long.test.ts') || SLOW_FILES.includes(path))
+    .filter((path) => PART_NAMES.find((name) => PARTS[name].paths.test(path)) === part);
+}
+
+function testFiles(root: string): string[] {
+  return ['packages', 'apps', 'tools']
+    .flatMap((group) => readdirSync(join(root, group)).map((name) => `${group}/${name}/test`))
+    .filter((folder) => existsSync(join(root, folder)))
+    .flatMap((folder) =>
+      readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).map(
+        (path) => `${folder}/${path.replaceAll(sep, '/')}`,
+      ),
+    );
+}
