@@ -111,9 +111,9 @@ describe.skipIf(lacks('openssl'))('over TLS', { timeout: 60_000 }, () => {
     const args = [`--endpoints=${urls.join(',')}`, ...files];
     const env = { ...process.env, ETCDCTL_API: '3' };
     expect((await run('etcdctl', [...args, 'put', 'a', 'b'], { env })).stdout).toBe('OK\n');
-    expect((await run('etcdctl', [...args, 'endpoint', 'health'], { env })).stderr.match(/is healthy/g)).toHaveLength(
-      3,
-    );
+    // etcdctl 3.4 prints this on standard error, 3.7 on standard output.
+    const { stdout, stderr } = await run('etcdctl', [...args, 'endpoint', 'health'], { env });
+    expect(`${stdout}${stderr}`.match(/is healthy/g)).toHaveLength(3);
   });
 
   it('a client without a certificate, or with one of another authority, is refused', async () => {

@@ -3,7 +3,7 @@
  * the expected output, never a person.
  */
 import { readFile, writeFile } from 'node:fs/promises';
-import { withRecordedEtcd } from './etcdctl/recorded-etcd.js';
+import { withRecordedEtcd, withRecordedEtcdctl } from './etcdctl/recorded-etcd.js';
 import { play } from './etcdctl/session.js';
 import { parseTranscript, printTranscript, type Step } from './etcdctl/transcript.js';
 
@@ -17,7 +17,10 @@ for (const file of files) {
   const played: Step[] = [];
   const onStep = (_expected: Step, actual: Step): void => void played.push(actual);
   try {
-    await writeFile(file, printTranscript(await withRecordedEtcd(() => play(transcript, { kind: 'etcd', onStep }))));
+    const recorded = await withRecordedEtcdctl(() =>
+      withRecordedEtcd(() => play(transcript, { kind: 'etcd', onStep })),
+    );
+    await writeFile(file, printTranscript(recorded));
     console.log(`recorded ${file}`);
   } catch (error) {
     console.error(`${printTranscript({ ...transcript, steps: played })}\n${file}: ${(error as Error).message}`);

@@ -3,7 +3,7 @@ export { Authority, type KeyPair, withChain } from './certificates.js';
 export { etcdTools } from './etcd-tools.js';
 export { expectSafe } from './expect-safe.js';
 export { freePorts } from './free-ports.js';
-export { lacks, type Program } from './lacks.js';
+export { lacks, type Program, reportLack } from './lacks.js';
 export { type LinkedMember, Links } from './links.js';
 export { lacksReleases, RELEASES, type Release, releasedServer, unpackRelease } from './releases.js';
 export { repeats } from './repeats.js';

@@ -16,7 +16,7 @@ describe.skipIf(lacks('etcdctl'))('etcdctl works unchanged', { timeout: 180_000 
 
   function start(args: readonly string[]) {
     const all = [`--endpoints=${cluster.endpoints.join(',')}`, ...args];
-    const child = spawn('etcdctl', all, { env: { ...process.env, ETCDCTL_API: '3' } });
+    const child = spawn('etcdctl', all);
     const said = { text: '', errors: '' };
     child.stdout.on('data', (chunk) => {
       said.text += chunk;

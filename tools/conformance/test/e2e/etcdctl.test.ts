@@ -1,12 +1,15 @@
 /** Every transcript prints against this server what it printed against a real etcd. */
-import { lacks, TARGET } from '@understudy/testbed';
+import { TARGET } from '@understudy/testbed';
 import { describe, expect, test } from 'vitest';
+import { lacksRecordedEtcdctl, withRecordedEtcdctl } from '../../src/etcdctl/recorded-etcd.js';
 import { readTranscripts } from '../../src/etcdctl/transcripts.js';
 import { compare } from '../compare.js';
 
-describe.skipIf(lacks('etcdctl'))(`etcdctl against ${TARGET} prints what it prints against etcd`, () => {
+describe.skipIf(lacksRecordedEtcdctl())(`etcdctl against ${TARGET} prints what it prints against etcd`, () => {
   const transcripts = readTranscripts();
-  test.each(transcripts)('%s', { timeout: 180_000 }, (_name, transcript) => compare(transcript));
+  test.each(transcripts)('%s', { timeout: 180_000 }, (_name, transcript) =>
+    withRecordedEtcdctl(() => compare(transcript)),
+  );
 
   test('there are at least 100 commands', () => {
     const steps = transcripts.flatMap(([, transcript]) => transcript.steps);
