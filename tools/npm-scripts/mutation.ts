@@ -62,6 +62,8 @@ function configOf(name: string, mutate: readonly string[]): object {
     tempDirName: join(RESULTS, 'sandbox'),
     cleanTempDir: 'always',
     disableTypeChecks: false,
+    // The first run has every test, on sources that count each step.
+    dryRunTimeoutMinutes: 30,
     reporters: ['clear-text', 'progress', 'html'],
     clearTextReporter: { reportTests: false, logTests: false },
     htmlReporter: { fileName: join(RESULTS, `${name}.html`) },

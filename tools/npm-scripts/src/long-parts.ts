@@ -37,7 +37,7 @@ const PARTS = {
   },
   'etcd-tests': { about: "etcd's own end-to-end tests", paths: /^tools\/compat\/.*\/etcd-tests\./ },
   robustness: { about: "etcd's robustness checks", paths: /^tools\/compat\/.*\/robustness\./ },
-  clients: { about: 'clients in Go, Java, Rust and Python', paths: /^tools\/compat\// },
+  clients: { about: 'clients in Go, Java, Rust and Python', paths: /^tools\/compat\/.*\/clients\./ },
   operations: { about: 'founding, upgrades, the tour, and everything else', paths: /^/ },
 } as const satisfies Record<string, Part>;
 
@@ -54,11 +54,13 @@ export function describeParts(): string {
   return PART_NAMES.map((name) => `  ${name.padEnd(13)}${PARTS[name].about}`).join('\n');
 }
 
-/** The files of a part, relative to the repository's `root`. */
-export function filesOfPart(root: string, part: PartName): string[] {
-  return testFiles(root)
-    .filter((path) => path.endsWith('.long.test.ts') || SLOW_FILES.includes(path))
-    .filter((path) => PART_NAMES.find((name) => PARTS[name].paths.test(path)) === part);
+export function partOf(path: string): PartName | undefined {
+  return PART_NAMES.find((name) => PARTS[name].paths.test(path));
+}
+
+/** The files of the long tier, relative to the repository's `root`. */
+export function longFiles(root: string): string[] {
+  return testFiles(root).filter((path) => path.endsWith('.long.test.ts') || SLOW_FILES.includes(path));
 }
 
 function testFiles(root: string): string[] {

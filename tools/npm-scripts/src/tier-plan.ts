@@ -1,6 +1,6 @@
 // The steps of each tier: `npm test`, `npm run test:full` and `.ci/run`.
 import { join } from 'node:path';
-import { describeParts, filesOfPart, isPartName, PART_NAMES, type PartName } from './long-parts.js';
+import { describeParts, isPartName, longFiles, PART_NAMES, type PartName, partOf } from './long-parts.js';
 import { ROOT } from './root.mjs';
 import type { Step } from './tier-step.js';
 
@@ -41,13 +41,16 @@ export function planTier(tier: string, args: readonly string[]): Plan {
 }
 
 function planParts(names: readonly string[]): Plan {
-  if (names.every(isPartName)) return { ok: true, steps: names.flatMap(stepsOfPart) };
-  const unknown = names.find((name) => !isPartName(name));
-  return { ok: false, text: `the long tier has no part '${unknown}'; its parts are:\n${describeParts()}` };
+  if (!names.every(isPartName)) {
+    const unknown = names.find((name) => !isPartName(name));
+    return { ok: false, text: `the long tier has no part '${unknown}'; its parts are:\n${describeParts()}` };
+  }
+  const paths = longFiles(ROOT);
+  return { ok: true, steps: names.flatMap((part) => stepsOfPart(part, paths)) };
 }
 
-function stepsOfPart(part: PartName): Step[] {
-  const files = filesOfPart(ROOT, part);
+function stepsOfPart(part: PartName, paths: readonly string[]): Step[] {
+  const files = paths.filter((path) => partOf(path) === part);
   const alone = files.filter((path) => NEEDS_THE_MACHINE.test(path));
   const together = files.filter((path) => !alone.includes(path));
   return [
