@@ -1,5 +1,6 @@
-// One vitest configuration for every package: sources are used directly (no build first). UNDERSTUDY_TIER picks one of
-// `TIERS`; without it everything runs but `*.long.test.ts`.
+// One vitest configuration for every package: sources are used directly (only end-to-end tests need a build).
+// UNDERSTUDY_TIER picks one of `TIERS`; without it everything runs but `*.long.test.ts`.
+import { fileURLToPath } from 'node:url';
 import { configDefaults, defineConfig, type ViteUserConfig } from 'vitest/config';
 import { SLOW_FILES } from './tools/npm-scripts/src/slow-files.js';
 
@@ -54,6 +55,7 @@ export function configOf(folders = ''): ViteUserConfig {
     test: {
       include: below([include]),
       exclude: [...configDefaults.exclude, ...below(exclude), ...omit],
+      globalSetup: fileURLToPath(new URL('tools/npm-scripts/fresh-build.ts', import.meta.url)),
       // Of a test that hangs. What takes a second on a quiet machine takes many on a slow one.
       testTimeout: 120_000,
       hookTimeout: 120_000,

@@ -3,13 +3,14 @@
 // nothing but Node until the installation is done. It checks the Node version, installs if the lockfile changed, builds
 // if sources changed, and then runs the command. It never asks a question.
 import { spawn } from 'node:child_process';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { CommandFailed } from './src/captured-command.mjs';
 import { installWhenNeeded } from './src/install.mjs';
 import { checkNodeVersion } from './src/node-version.mjs';
 import { endWithParent } from './src/orphan.mjs';
 import { ROOT } from './src/root.mjs';
+import { useWorkspaceTools } from './src/tool-environment.mjs';
 import { buildWhenNeeded } from './src/turbo-build.mjs';
 
 /**
@@ -49,7 +50,8 @@ async function main(name, extraArgs) {
     console.error(version.text);
     return 1;
   }
-  prepareEnvironment();
+  useWorkspaceTools();
+  process.chdir(ROOT);
   Object.assign(process.env, command.env);
   await installWhenNeeded(ROOT);
   if (command.build) await buildWhenNeeded(ROOT, command.build);
@@ -61,16 +63,6 @@ async function main(name, extraArgs) {
     return main(command.followedBy, []);
   }
   return 0;
-}
-
-/** Tools are found in node_modules/.bin, where turbo looks for pnpm too. Telemetry is off. */
-function prepareEnvironment() {
-  const bin = join(ROOT, 'node_modules', '.bin');
-  process.env['PATH'] = `${bin}${delimiter}${process.env['PATH'] ?? ''}`;
-  process.env['TURBO_TELEMETRY_DISABLED'] = '1';
-  process.env['DO_NOT_TRACK'] = '1';
-  process.env['npm_config_update_notifier'] = 'false';
-  process.chdir(ROOT);
 }
 
 async function runModule(path, args) {

@@ -14,8 +14,8 @@ export type ServerKind = 'understudy' | 'etcd';
 export const TARGET: ServerKind = process.env['CONFORMANCE_TARGET'] === 'etcd' ? 'etcd' : 'understudy';
 
 /**
- * The built executable: run `npm run build` first. `npm test` sets the one in the repository's own `dist`, which
- * is what a project gets that installs the repository by its git URL.
+ * The built executable; vitest builds it before end-to-end tests. `npm test` sets the one in the repository's own `dist`,
+ * which is what a project gets that installs the repository by its git URL.
  */
 export const SERVER_BIN =
   process.env['TESTED_SERVER'] ?? fileURLToPath(new URL('../../../apps/server/bin/understudy.js', import.meta.url));
