@@ -1,27 +1,23 @@
 import { etcdErrors, StatusCode } from '@understudy/protocol';
 import { describe, expect, it } from 'vitest';
-import {
-  classifyLostConnection,
-  classifyServerError,
-  classifyWithToken,
-  outcomeFor,
-  shouldRetry,
-} from '../src/contracts/retry-policy.js';
+import { classifyServerError, classifyWithToken, outcomeFor, shouldRetry } from '../src/contracts/retry-policy.js';
+
+const LOST_BEFORE_SENDING = { outcome: 'not-applied', transient: true, hint: 'none' } as const;
+const LOST_AFTER_SENDING = { outcome: 'unknown', transient: true, hint: 'none' } as const;
 
 describe('shouldRetry', () => {
   it('repeats a write that was never sent', () => {
-    expect(shouldRetry('write', 'safe', classifyLostConnection(false))).toBe(true);
+    expect(shouldRetry('write', 'safe', LOST_BEFORE_SENDING)).toBe(true);
   });
 
   it('does not repeat a write that may have been carried out, unless its caller allows twice', () => {
-    const lost = classifyLostConnection(true);
-    expect(shouldRetry('write', 'safe', lost)).toBe(false);
-    expect(shouldRetry('write', 'at-least-once', lost)).toBe(true);
+    expect(shouldRetry('write', 'safe', LOST_AFTER_SENDING)).toBe(false);
+    expect(shouldRetry('write', 'at-least-once', LOST_AFTER_SENDING)).toBe(true);
   });
 
   it('repeats reads and idempotent calls after any failure that passes', () => {
     for (const kind of ['read', 'idempotent'] as const) {
-      expect(shouldRetry(kind, 'safe', classifyLostConnection(true))).toBe(true);
+      expect(shouldRetry(kind, 'safe', LOST_AFTER_SENDING)).toBe(true);
       expect(shouldRetry(kind, 'safe', classifyServerError(etcdErrors.timeout))).toBe(true);
     }
   });
@@ -48,7 +44,7 @@ describe('shouldRetry', () => {
   });
 
   it('repeats nothing at all in the mode never', () => {
-    expect(shouldRetry('read', 'never', classifyLostConnection(false))).toBe(false);
+    expect(shouldRetry('read', 'never', LOST_BEFORE_SENDING)).toBe(false);
   });
 });
 

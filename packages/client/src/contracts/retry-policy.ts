@@ -64,11 +64,6 @@ export function classifyWithToken(status: RpcStatus, canRenew: boolean): Failure
   return canRenew ? { ...failure, transient: true, hint: 'bad-token' } : { ...failure, transient: false, hint: 'none' };
 }
 
-/** Classifies a connection that could not be made, or broke; `sent` says whether the request may have been sent. */
-export function classifyLostConnection(sent: boolean): Failure {
-  return { outcome: sent ? 'unknown' : 'not-applied', transient: true, hint: 'none' };
-}
-
 /** The outcome that is reported for a failed call: a read changes nothing. */
 export function outcomeFor(kind: CallKind, outcome: Outcome): Outcome {
   return kind === 'read' ? 'not-applied' : outcome;
