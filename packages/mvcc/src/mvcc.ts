@@ -8,7 +8,6 @@
  * short. `range`, `txn`, `deleteRange`, `leaseRevoke` and `hashKv` finish at once. A `start…` form changes keys in
  * steps, and an `open…` form reads in pieces.
  */
-
 import type { StoreRange } from '@understudy/store';
 import type { Access, AuthState } from './auth/auth-state.js';
 import { bytesOf } from './contracts/key-bytes.js';

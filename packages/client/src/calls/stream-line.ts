@@ -1,6 +1,5 @@
 // Streams that wait for a connection: of watches, lease renewals and snapshots. Their number is limited by that of the
 // watchers and leases, and none waits for another.
-
 import type { EndpointPool } from '../connections/endpoint-pool.js';
 import type { EndpointState } from '../connections/endpoint-state.js';
 import { abortedError, type ClientError } from '../contracts/client-error.js';

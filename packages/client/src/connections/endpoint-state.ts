@@ -1,5 +1,4 @@
 // What is known of one endpoint.
-
 import { inBackground } from '../runtime/timers.js';
 import type { Candidate, EndpointRole } from './balancer.js';
 import type { Connection } from './connection.js';

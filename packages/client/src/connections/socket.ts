@@ -1,5 +1,4 @@
 // What a connection needs of a WebSocket. Node's is in `node/socket.ts`, a browser's in `browser/socket.ts`.
-
 import type { TlsOptions } from '../contracts/tls-options.js';
 import type { Endpoint } from './endpoint.js';
 

@@ -1,6 +1,5 @@
 // Elections: one of all who campaign under a name leads, until it resigns or its lease is lost. Anybody may observe the
 // leader.
-
 import { known, type Names, text } from '../contracts/arguments.js';
 import { type CallOptions, NO_OPTIONS } from '../contracts/call-options.js';
 import type { ClientError } from '../contracts/client-error.js';

@@ -1,6 +1,5 @@
 // The keys under a prefix, and what is built on keys: watches, locks and elections. A client is the keyspace of all
 // keys. `namespace` returns the keyspace of a prefix, whose keys are given without the prefix.
-
 import { KVService, type RequestOp } from '@understudy/protocol';
 import type { Names } from '../contracts/arguments.js';
 import { CALL_OPTIONS, type CallOptions, NO_OPTIONS, optionsOf } from '../contracts/call-options.js';

@@ -1,7 +1,6 @@
 // An entry in the queue for a lock or an election: a key under the name, held by a lease. The entry with the lowest
 // create revision is the owner. The layout is etcd's, so locks and elections of other clients share the queue. Every
 // step may be repeated safely, so a broken connection loses none.
-
 import { known, leaseId, type Names, text } from '../contracts/arguments.js';
 import { ClientError } from '../contracts/client-error.js';
 import type { LeaseId } from '../kv/kv-requests.js';

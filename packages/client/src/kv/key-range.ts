@@ -1,6 +1,5 @@
 // Keys and ranges of keys, in the form of callers and in that of the protocol. The protocol has `[key, rangeEnd)`: an
 // empty end means the one key, an end of one zero byte means every key from `key`.
-
 import { known, type Names, wrong } from '../contracts/arguments.js';
 import { encodeText } from '../runtime/bytes.js';
 

@@ -1,5 +1,4 @@
 // Reads a range page by page, in key order, holding one page at a time.
-
 import type { CallOptions } from '../contracts/call-options.js';
 import { joinBytes } from '../runtime/bytes.js';
 import { type Bytes, type KeyRange, toWireRange } from './key-range.js';

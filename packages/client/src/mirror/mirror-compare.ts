@@ -1,5 +1,4 @@
 // Compares both sides of a mirror key by key, in key order. It holds a page of each, never all keys.
-
 import type { Keyspace } from '../keyspace/keyspace.js';
 import type { KeyValue } from '../kv/key-value.js';
 import { readPages } from '../kv/pages.js';

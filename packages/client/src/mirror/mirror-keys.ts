@@ -1,5 +1,4 @@
 // Translates keys of a mirror's source to keys of its destination. Pure.
-
 import { type Bytes, type KeyRange, toBytes } from '../kv/key-range.js';
 import { joinBytes } from '../runtime/bytes.js';
 

@@ -3,7 +3,6 @@
  * planner's decision, and may change. This check only refuses a drain that could never finish, and says what to do
  * instead.
  */
-
 import { assess, takesPlaceOf } from '../planner/situation.js';
 import { type Policy, resolvePolicy } from '../policy/policy.js';
 import { ALLOWED, type CheckResult, refuse } from '../rules/member-check.js';

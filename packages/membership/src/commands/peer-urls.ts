@@ -1,5 +1,4 @@
 /** Checks peer URLs. Members find each other by them, so no two members may share one. They are compared as written. */
-
 import { ALLOWED, type CheckResult, refuse } from '../rules/member-check.js';
 import { type ClusterView, describeMember } from '../view/cluster-view.js';
 

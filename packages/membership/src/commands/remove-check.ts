@@ -6,7 +6,6 @@
  * A learner that was added to vote counts as a voter that does not answer yet, as its operator expects. Otherwise an
  * operator could add a member, remove the last healthy one beside it, and be left with neither.
  */
-
 import { ALLOWED, type CheckOptions, type CheckResult, refuse, STRICT } from '../rules/member-check.js';
 import { countsNow, quorumSize } from '../rules/quorum.js';
 import {

@@ -2,7 +2,6 @@
  * Checks whether an operator may replace this voter by a new member. The command only begins the replacement; the
  * planner finishes it by its own rules. So this only checks that the request makes sense.
  */
-
 import { takesPlaceOf } from '../planner/situation.js';
 import type { Policy } from '../policy/policy.js';
 import { ALLOWED, type CheckResult, refuse } from '../rules/member-check.js';

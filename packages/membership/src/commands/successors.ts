@@ -1,5 +1,4 @@
 /** Counts the machines that could replace a voter without a command: the present learners, and standbys. */
-
 import { triggersOf } from '../planner/promotion.js';
 import { describeIneligible, whyIneligible } from '../planner/standby-choice.js';
 import type { Policy } from '../policy/policy.js';

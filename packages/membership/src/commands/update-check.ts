@@ -1,5 +1,4 @@
 /** Checks whether an operator may give this member other peer URLs: yes, unless another member has one of them. */
-
 import { type CheckResult, refuse } from '../rules/member-check.js';
 import { type ClusterView, describeMember, findMember } from '../view/cluster-view.js';
 import { checkPeerUrls } from './peer-urls.js';

@@ -1,7 +1,6 @@
 /**
  * Compares the alarms that the view calls for with those that are raised, and plans to raise or lower the difference.
  */
-
 import type { Policy } from '../policy/policy.js';
 import { removalDueAt, stallDueAt } from '../rules/down-time.js';
 import { flappingUntil } from '../rules/flapping.js';

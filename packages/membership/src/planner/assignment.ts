@@ -2,7 +2,6 @@
  * Assigns learners to needs: each learner to at most one, in the order of the needs. A learner that is ready comes
  * before one that is still catching up. A learner that makes no progress or has fallen silent is not assigned.
  */
-
 import { waitedForUntil } from '../rules/down-time.js';
 import { flappingUntil } from '../rules/flapping.js';
 import { lagOf, type MemberView } from '../view/cluster-view.js';

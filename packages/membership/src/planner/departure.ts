@@ -3,7 +3,6 @@
  * replacement is promoted first, then the voter is removed; if it leads, it transfers leadership before that. It stays
  * while its place can still be filled.
  */
-
 import { countsNow } from '../rules/quorum.js';
 import { describeMember, MemberRole, type MemberView } from '../view/cluster-view.js';
 import { type Assignment, isHopeful } from './assignment.js';

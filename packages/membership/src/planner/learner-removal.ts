@@ -3,7 +3,6 @@
  * needed; and, after an alarm, an operator's that never started or was silent for `removeDelayMs`. The quorum is not
  * affected.
  */
-
 import { formatAge, formatDuration } from '../policy/duration.js';
 import { describeDownTime, removalDueAt, stallDueAt } from '../rules/down-time.js';
 import { flappingUntil } from '../rules/flapping.js';

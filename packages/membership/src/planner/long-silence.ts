@@ -6,7 +6,6 @@
  * the machine can register and be activated under a new id. So is a voter that never votes again, also while
  * `activeSize` is `auto`: its machine is there, and becomes a standby that can take the free place.
  */
-
 import { formatDuration } from '../policy/duration.js';
 import { describeDownTime, failoverDueAt, removalDueAt } from '../rules/down-time.js';
 import { flappingUntil } from '../rules/flapping.js';

@@ -2,7 +2,6 @@
  * The next moment at which time alone may change the plan. A moment that is too early costs one plan that does nothing;
  * a missing one delays a repair until the next event.
  */
-
 import { failoverDueAt, removalDueAt, stallDueAt, waitedForUntil } from '../rules/down-time.js';
 import { flappingUntil } from '../rules/flapping.js';
 import type { MemberView } from '../view/cluster-view.js';

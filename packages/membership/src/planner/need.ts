@@ -2,7 +2,6 @@
  * The places that need a voter: a voter is silent, there are too few, or one is being drained. A need says when it may
  * be acted on; before that, a learner or standby is only kept ready for it.
  */
-
 import { describeSilence, failoverDueAt } from '../rules/down-time.js';
 import { flappingUntil } from '../rules/flapping.js';
 import { describeMember, type MemberView } from '../view/cluster-view.js';

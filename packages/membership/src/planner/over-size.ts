@@ -3,7 +3,6 @@
  * healthy one is removed only if the slack stays at what the wanted size gives. From three to one is one joint step, as
  * from one to three.
  */
-
 import { countsNow, toleranceOf } from '../rules/quorum.js';
 import { describeMember, lagOf, type MemberView } from '../view/cluster-view.js';
 import type { Situation } from './situation.js';

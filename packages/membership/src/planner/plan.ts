@@ -3,7 +3,6 @@
  * reason for everything that it holds back. Repairs come before growth, and growth before shrinking. It has no clock
  * and no state; the order of members and standbys in the input does not matter.
  */
-
 import type { Policy } from '../policy/policy.js';
 import { canCommit, quorumSize } from '../rules/quorum.js';
 import { type ClusterView, describeMember, MemberRole } from '../view/cluster-view.js';

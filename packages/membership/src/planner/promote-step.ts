@@ -4,7 +4,6 @@
  * time, but from one voter to three in one joint step: the cluster never stays at two voters, which stop when either
  * fails.
  */
-
 import { describeMember, lagOf, type MemberView } from '../view/cluster-view.js';
 import type { Assignment, Readiness } from './assignment.js';
 import type { Hold } from './hold.js';

@@ -3,7 +3,6 @@
  * command, has it been close for long enough, does it keep up, does it support the cluster's protocol. The first check
  * that fails gives the reason to hold it.
  */
-
 import { formatAge, formatDuration } from '../policy/duration.js';
 import type { Policy } from '../policy/policy.js';
 import { flappingUntil } from '../rules/flapping.js';

@@ -2,7 +2,6 @@
  * Facts that every part of the planner needs of the same view: who votes, which voters stay, how many are wanted.
  * Computed once for each plan.
  */
-
 import type { Policy } from '../policy/policy.js';
 import { slack } from '../rules/quorum.js';
 import { type ClusterView, findMember, MemberRole, type MemberView, membersInRole } from '../view/cluster-view.js';

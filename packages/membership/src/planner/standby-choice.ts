@@ -2,7 +2,6 @@
  * Chooses the standby to activate: it must be connected and allowed. Fewer failed activations come first, then the
  * zone.
  */
-
 import type { StandbyView } from '../view/standby-view.js';
 import { compareRanks } from './over-size.js';
 import type { Situation } from './situation.js';

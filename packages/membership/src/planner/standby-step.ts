@@ -3,7 +3,6 @@
  * activated with the token of its reservation. So a need leads to one activation, however many leaders plan it. A
  * reservation without a need, or of an earlier term, is released.
  */
-
 import { findMember, type MemberView } from '../view/cluster-view.js';
 import { describeStandby, type Reservation, type StandbyView } from '../view/standby-view.js';
 import type { Action } from './action.js';

@@ -3,7 +3,6 @@
  * of voters stays, one more of them answers, and the silent one catches up from its own log when it is back. A flapping
  * voter is swapped at its next silence, however short, since it would be back before the time is up.
  */
-
 import { formatDuration } from '../policy/duration.js';
 import { describeMember, findMember } from '../view/cluster-view.js';
 import type { Assignment, Readiness } from './assignment.js';

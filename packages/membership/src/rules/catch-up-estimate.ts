@@ -2,7 +2,6 @@
  * Estimates when a learner will be close enough to the leader, from its pace since the present way of catching up
  * began. The estimate is null if it is too early to tell, or if the learner does not get closer.
  */
-
 import { formatDuration } from '../policy/duration.js';
 import type { Policy } from '../policy/policy.js';
 import { type ClusterView, lagOf, type MemberView } from '../view/cluster-view.js';

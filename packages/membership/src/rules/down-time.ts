@@ -2,7 +2,6 @@
  * When a silence has consequences. A swap depends on the present unbroken silence. A removal depends on the down-time,
  * which short answers do not end. All parts of the planner take these moments from here.
  */
-
 import { formatAge } from '../policy/duration.js';
 import type { Policy } from '../policy/policy.js';
 import { isAutomations, MemberRole, type MemberView } from '../view/cluster-view.js';

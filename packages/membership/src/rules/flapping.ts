@@ -2,7 +2,6 @@
  * A voter that keeps falling silent hurts the cluster, though none of its silences lasts long enough for a swap. It is
  * flapping from its third fall in a row until it has not fallen for a whole window.
  */
-
 import type { Policy } from '../policy/policy.js';
 import type { MemberView } from '../view/cluster-view.js';
 

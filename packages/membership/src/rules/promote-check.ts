@@ -3,7 +3,6 @@
  * promotion.ts has those that only the automation makes. A voter that lags would count in the quorum without helping
  * it.
  */
-
 import type { Policy } from '../policy/policy.js';
 import {
   type ClusterView,

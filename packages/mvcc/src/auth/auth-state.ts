@@ -2,7 +2,6 @@
  * The replicated state of users, roles and permissions, with etcd 3.4's rules. A change increments the auth revision,
  * not the revision of the keys, and makes no watch event. Checking passwords and tokens is up to the host.
  */
-
 import { lowerBound } from '../collections/sorted-list.js';
 import type { AuthReason } from '../contracts/outcome.js';
 import { type NamedKind, RecordKind } from '../records/records-sum.js';

@@ -3,7 +3,6 @@
  * progress: the compacted revision changes when the request is applied. The versions of a key are removed oldest
  * first, so that a tombstone is never removed before the versions that it hides.
  */
-
 import { END_OF_KEYS } from '../contracts/key-bytes.js';
 import { KeyCursor } from '../key-index/key-cursor.js';
 import type { KeyEntry } from '../key-index/key-entry.js';

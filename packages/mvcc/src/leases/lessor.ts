@@ -3,7 +3,6 @@
  * again, or what is left since its checkpoint, so that none expires earlier than its holder expects. Each call gets the
  * time of a monotonic clock in milliseconds. The time of a new lease starts at the first call after its grant.
  */
-
 import type { Outcome } from '../contracts/outcome.js';
 import type { Lease, LeaseTable } from '../key-index/lease-table.js';
 import { CheckpointSchedule } from './checkpoint-schedule.js';

@@ -1,5 +1,4 @@
 /** Revokes a lease: deletes its keys in key order, and then the lease, all in one revision. */
-
 import { SortedRuns } from '../collections/sorted-runs.js';
 import type { Outcome } from '../contracts/outcome.js';
 import type { Lease } from '../key-index/lease-table.js';

@@ -3,7 +3,6 @@
  * released or closed. Results in key order are looked up on demand. Any other order needs a walk over all keys first,
  * which `prepare` does, also in pieces.
  */
-
 import { SortedRuns } from '../collections/sorted-runs.js';
 import { endOf, keyOf } from '../contracts/key-bytes.js';
 import type { KeyValue } from '../contracts/key-value.js';

@@ -3,7 +3,6 @@
  * transaction. Then the operations of the chosen branches are checked, so that a refused transaction changes nothing.
  * Then they run. All changes make one revision.
  */
-
 import type { KeyValue } from '../contracts/key-value.js';
 import { type Outcome, type Reason, type Refusal, refuse } from '../contracts/outcome.js';
 import type { Compare, RequestOp, TxnRequest } from '../contracts/request.js';

@@ -3,7 +3,6 @@
  * deletions, its nested transactions, its puts. No put may have a key that an earlier write has. Only one branch of a
  * transaction runs, so that both may write the same keys. However n writes are nested, the check takes O(n log² n).
  */
-
 import { lowerBound } from '../collections/sorted-list.js';
 import { keyOf } from '../contracts/key-bytes.js';
 import type { RequestOp, TxnRequest } from '../contracts/request.js';

@@ -3,7 +3,6 @@
  * that were in the store when it began; requests may be applied in between, and leave no trace in it, since a crash
  * may undo them. Until it is closed, compaction waits.
  */
-
 import { END_OF_KEYS } from '../contracts/key-bytes.js';
 import { KeyCursor } from '../key-index/key-cursor.js';
 import type { KeyEntry } from '../key-index/key-entry.js';

@@ -1,5 +1,4 @@
 /** Rebuilds the state from its records: with the saved index if there is one that fits, else from all of them. */
-
 import type { Damage } from '../contracts/mvcc-error.js';
 import type { ResolvedOptions } from '../contracts/options.js';
 import { revisionRange, stateRange } from '../records/record-key.js';

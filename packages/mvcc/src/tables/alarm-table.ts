@@ -1,5 +1,4 @@
 /** The replicated table of raised alarms. The types have etcd's numbers. */
-
 import { type NamedKind, RecordKind } from '../records/records-sum.js';
 import { NamedTable } from './named-table.js';
 

@@ -4,7 +4,6 @@
  * would join the synced ones while the events of a long change are gathered waits, and reads them from history. Each watcher
  * gets every matching revision from its first one on, once, in order and never split, or an error if it is compacted.
  */
-
 import { endOf, keyOf } from '../contracts/key-bytes.js';
 import type { Event } from '../contracts/key-value.js';
 import type { Outcome } from '../contracts/outcome.js';

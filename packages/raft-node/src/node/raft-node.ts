@@ -2,7 +2,6 @@
  * A member of a Raft group, for embedders: the asynchronous shell (promises, timers, signals, events) around
  * `NodeCore`, which decides. Nothing that the protocol depends on is decided here.
  */
-
 import { EventEmitter } from 'node:events';
 import { promisify } from 'node:util';
 import type { ConfChange, ConfState, SnapshotMeta } from '@understudy/raft-core';
