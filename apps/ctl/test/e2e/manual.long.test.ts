@@ -166,4 +166,24 @@ describe.skipIf(reason !== undefined)(title, { timeout: 600_000 }, () => {
     await operator.follow(next());
     await operator.run(1, putLarge('new/', 1));
   });
+
+  it('makes room if a disk is full', async () => {
+    const operator = await Operator.of(3);
+    const next = read('full-disk.md');
+    // So large that only the deleted keys make room for it again.
+    const start = `export UNDERSTUDY_BALLAST_BYTES=${32 * 2 ** 20}\n${START_VOTERS}`;
+    await operator.run(1, 'mkdir n1.understudy; mount -t tmpfs -o size=200m none n1.understudy');
+    await operator.follow(start, [1, 2, 3]);
+    await operator.run(1, putLarge('old/', 45));
+    expect((await operator.attempt(1, 'cat /dev/zero > n1.understudy/other-files')).stderr).toContain('No space');
+    for (let i = 0; operator.server(1).running && i < 30; i++) await operator.attempt(1, putLarge(`old/${i}-`, 1));
+    expect(operator.server(1).running).toBe(false);
+    expect(await operator.server(1).exited()).toMatchObject({ code: 1 });
+    expect(operator.server(1).output).toMatch(/the disk of \S+ is full/);
+    await operator.follow(start, [1]);
+
+    await operator.sees(1, /DISK NOSPACE/, next());
+    await operator.follow(next());
+    await operator.sees(1, /^OK\n/, 'ctl put hello world');
+  });
 });
