@@ -10,6 +10,7 @@ export {
   restoreSnapshot,
   type Survivor,
 } from '@understudy/data-dir';
+export type { HttpAnswer, HttpRequest, HttpRoute } from '@understudy/rpc-server';
 export { parseCommandLine } from './config/command-line.js';
 export { type Config, resolveConfig } from './config/config.js';
 export {
@@ -20,7 +21,16 @@ export {
   /** @deprecated Use `discoverHosts`. */
   discoverHosts as lookAround,
 } from './config/discovered-hosts.js';
+export type { ServerOptions } from './config/server-options.js';
 export type { Environment } from './environment.js';
-export { RemovedError, type RunningServer, type ServerDeps, type ServerEnd, startServer } from './server.js';
+export {
+  type ListeningServer,
+  RemovedError,
+  type RunningServer,
+  type ServerDeps,
+  type ServerEnd,
+  startServer,
+} from './server.js';
+export type { ServerLogger, StartOptions } from './start-options.js';
 export { createLogger, type Logger } from './telemetry/logger.js';
 export { type HostedStandbys, type HostedStandbysOptions, hostStandbys } from './testing/host-standbys.js';

@@ -15,11 +15,20 @@ import {
   refuseEtcdDirectory,
   writeStandbyInfo,
 } from '@understudy/data-dir';
-import { descriptorReserves, PortError, TlsCertificates, type TlsFiles } from '@understudy/rpc-server';
+import {
+  descriptorReserves,
+  type HttpRoute,
+  HttpRoutes,
+  PortError,
+  TlsCertificates,
+  type TlsFiles,
+} from '@understudy/rpc-server';
 import { formatId } from '@understudy/state-machine';
 import type { Config } from './config/config.js';
 import { hostGuard } from './config/host-names.js';
+import { withOptionNames } from './config/option-names.js';
 import { withServedUrls } from './config/served-urls.js';
+import { deferred } from './deferred.js';
 import { type Environment, systemEnvironment } from './environment.js';
 import { type FoundingMode, openFoundingMode } from './modes/founding-mode.js';
 import type { ModeEnd } from './modes/mode.js';
@@ -29,6 +38,7 @@ import { withDiscovered } from './peers/discovered-cluster.js';
 import { PeerPort } from './peers/peer-port.js';
 import { ForwardingPort } from './standby/forwarding-port.js';
 import type { StartContext } from './start/open-member.js';
+import { resolveStart, type StartOptions } from './start-options.js';
 import type { Logger } from './telemetry/logger.js';
 
 type Mode = PeerMode | StandbyMode | FoundingMode;
@@ -54,6 +64,14 @@ export interface RunningServer {
   stop(): Promise<void>;
 }
 
+/** A running server with all of its URLs. `await using` stops it at the end of the block. */
+export interface ListeningServer extends RunningServer, AsyncDisposable {
+  /** Where it listens for other members, with the ports that the system chose. */
+  readonly peerUrls: readonly string[];
+  /** The same for `listenMetricsUrls`. */
+  readonly metricsUrls: readonly string[];
+}
+
 /** With `--on-removal=exit`, the member was removed from its cluster before this start: not a failure. */
 export class RemovedError extends Error {
   override readonly name = 'RemovedError';
@@ -63,26 +81,42 @@ export interface ServerDeps {
   readonly logger: Logger;
   /** Disk and network; by default those of the system. */
   readonly environment?: Environment;
+  /** More paths for the client port, as in `StartOptions`. */
+  readonly routes?: Readonly<Record<string, HttpRoute>>;
   /** For tests: called with each `PeerMode` or `StandbyMode` of `@understudy/server/testing` when it begins. */
   readonly onMode?: (mode: object) => void;
 }
 
 /**
- * Throws ConfigError if the configuration, a port or the data directory cannot be used, and RemovedError if the member
- * was removed from its cluster and must not become a standby.
+ * Resolves when the ports and the data directory are open; `joined` tells when the cluster has a leader. Rejects with
+ * ConfigError if an option, a port or the data directory cannot be used, and with RemovedError if the member was removed
+ * from its cluster and must not become a standby. Nothing is left open then.
  */
-export async function startServer(deps: ServerDeps, config: Config): Promise<RunningServer> {
-  const server = new Server(deps, config);
+export function startServer(options: StartOptions): Promise<ListeningServer>;
+/** The same, with the result of `resolveConfig`. Errors name flags. */
+export function startServer(deps: ServerDeps, config: Config): Promise<RunningServer>;
+export async function startServer(first: StartOptions | ServerDeps, given?: Config): Promise<ListeningServer> {
+  if (given !== undefined) return openServer(first as ServerDeps, given);
   try {
-    await server.start();
+    const { logger, config } = await resolveStart(first);
+    const server = await openServer({ ...first, logger }, config);
+    // This is the first to hear of the end, so the program gets the changed error.
+    void server.ended.then((end) => end.kind === 'failed' && withOptionNames(end.error));
     return server;
   } catch (error) {
-    await server.abort();
-    throw error instanceof PortError ? new ConfigError(error.message, { cause: error }) : await server.explain(error);
+    throw withOptionNames(error);
   }
 }
 
-class Server implements RunningServer {
+async function openServer(deps: ServerDeps, config: Config): Promise<ListeningServer> {
+  try {
+    return await new Server(deps, config).start();
+  } catch (error) {
+    throw error instanceof PortError ? new ConfigError(error.message, { cause: error }) : error;
+  }
+}
+
+class Server implements ListeningServer {
   readonly #logger: Logger;
   /** Once the ports are bound, with the URLs as they are served. */
   #config: Config;
@@ -93,21 +127,18 @@ class Server implements RunningServer {
   readonly #certificates: TlsCertificates[] = [];
   #mode: Mode | null = null;
   #stopping = false;
-  #joined: () => void = () => undefined;
-  readonly joined = new Promise<void>((resolve) => {
-    this.#joined = resolve;
-  });
-  #end: (end: ServerEnd) => void = () => undefined;
-  readonly ended = new Promise<ServerEnd>((resolve) => {
-    this.#end = resolve;
-  });
+  readonly #joined = deferred<void>();
+  readonly joined = this.#joined.promise;
+  readonly #end = deferred<ServerEnd>();
+  readonly ended = this.#end.promise;
 
-  constructor({ logger, environment = systemEnvironment, onMode }: ServerDeps, config: Config) {
+  constructor({ logger, environment = systemEnvironment, routes, onMode }: ServerDeps, config: Config) {
     this.#onMode = onMode;
     this.#logger = logger;
     this.#environment = environment;
     this.#peerPort = new PeerPort(environment.network);
-    this.#clientPort = new ForwardingPort(logger, environment.network);
+    const ownRoutes = routes && new HttpRoutes({ guard: hostGuard(config), logger }, routes, config.maxRequestBytes);
+    this.#clientPort = new ForwardingPort(logger, environment.network, ownRoutes);
     this.#config = config;
   }
 
@@ -119,11 +150,30 @@ class Server implements RunningServer {
     return this.#config.listenClientUrls;
   }
 
+  get peerUrls(): readonly string[] {
+    return this.#config.listenPeerUrls;
+  }
+
+  get metricsUrls(): readonly string[] {
+    return this.#config.listenMetricsUrls;
+  }
+
   get mode(): 'peer' | 'standby' | null {
     return this.#mode === null || this.#mode.kind === 'founding' ? null : this.#mode.kind;
   }
 
-  async start(): Promise<void> {
+  /** If it fails, nothing is left open. */
+  async start(): Promise<this> {
+    try {
+      await this.#open();
+      return this;
+    } catch (error) {
+      await this.#closePorts();
+      throw await this.#explain(error);
+    }
+  }
+
+  async #open(): Promise<void> {
     const { listenPeerUrls, listenClientUrls, listenClientHttpUrls = [], listenMetricsUrls } = this.#config;
     const { dataDir, peerTls, clientTls } = this.#config;
     const load = async (files: TlsFiles | null, prefix: '' | 'peer-'): Promise<TlsCertificates | null> => {
@@ -178,13 +228,12 @@ class Server implements RunningServer {
     await this.ended;
   }
 
-  /** To be called if `start` failed. */
-  abort(): Promise<void> {
-    return this.#closePorts();
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
   }
 
   /** A member explains its full disk itself. This is for the writes of the other modes, and those between two modes. */
-  async explain(error: unknown): Promise<unknown> {
+  async #explain(error: unknown): Promise<unknown> {
     if (error instanceof DiskFullError) return error;
     const { dataDir } = this.#config;
     return explainDiskFull(error, dataDir, new Ballast(dataDir, 0, this.#logger, this.#environment.disk));
@@ -206,15 +255,15 @@ class Server implements RunningServer {
         if (this.#stopping) mode?.stop();
       }
     } catch (error) {
-      end = { kind: 'failed', error: await this.explain(error) };
+      end = { kind: 'failed', error: await this.#explain(error) };
     }
     await this.#closePorts();
-    this.#end(end);
+    this.#end.resolve(end);
   }
 
   #begin(mode: Mode): void {
     this.#mode = mode;
-    void mode.joined.then(this.#joined);
+    void mode.joined.then(this.#joined.resolve);
     if (mode.kind !== 'founding') this.#onMode?.(mode);
   }
 

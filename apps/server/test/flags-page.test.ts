@@ -1,14 +1,17 @@
-/** The tables of docs/flags.md are made from the flags themselves; `vitest -u` writes them. */
+/** The tables of docs/flags.md, and the type of the options, are made from the flags themselves; `vitest -u` writes them. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import type { Flag, FlagGroup } from '../src/config/flags/flag.js';
+import { defaultOf, type Flag, type FlagGroup, formatValue, helpOf, optionNameOf } from '../src/config/flags/flag.js';
 import { FLAG_GROUPS } from '../src/config/flags/flag-groups.js';
+import { FLAGS } from '../src/config/flags/flag-names.js';
 import { OTHER_ETCD_FLAGS, type OtherEtcdFlag } from '../src/config/flags/other-etcd-flags.js';
+import { namingOptions } from '../src/config/option-names.js';
 
 const PAGE = join(import.meta.dirname, '../../../docs/flags.md');
 const BEGIN = '<!-- flags -->\n';
 const END = '<!-- end of flags -->';
+const WRITTEN_DEFAULT = / \(default: (.*)\)$/;
 const OTHERS = `
 ## Other flags of etcd
 
@@ -27,14 +30,46 @@ it('the page of flags has every flag, as --help describes it', async () => {
   await expect(`${before}${BEGIN}${tables}\n${after}`).toMatchFileSnapshot(PAGE);
 });
 
+it('the type of the options has every flag, with its help, range and default', async () => {
+  const source = `// Generated from flags/ and defaults.ts by \`vitest run flags-page -u\`. Do not edit.
+import type { PolicySettings } from '@understudy/membership';
+
+/** The flags of the command, in camel case. The name of a time ends with its unit. */
+export interface ServerOptions {
+${FLAGS.flatMap((flag) => (flag.flagOnly ? [] : field(flag))).join('')}}
+`;
+  await expect(source).toMatchFileSnapshot('../src/config/server-options.ts');
+});
+
+function field(flag: Flag): string {
+  const [meaning = '', written = JSON.stringify(defaultOf(flag))] = flag.help.split(WRITTEN_DEFAULT);
+  const sentences = [
+    namingOptions(
+      meaning.replace(/; (also --|the flag also).*/, '').replace(/^(?!etcd|stderr)./, (letter) => letter.toUpperCase()),
+    ),
+    ...(flag.range === undefined ? [] : [`From ${flag.range.join(' to ')}`]),
+    ...(written === undefined ? [] : [`Default: ${namingOptions(written)}`]),
+  ];
+  const lines = `${sentences.join('. ')}.`.match(/\S.{0,110}(?= |$)/g) ?? [];
+  const comment = lines.length === 1 ? `/** ${lines[0]} */` : `/**\n   * ${lines.join('\n   * ')}\n   */`;
+  return `  ${comment}\n  readonly ${optionNameOf(flag)}?: ${typeOf(flag)};\n`;
+}
+
+function typeOf({ kind, choices }: Flag): string {
+  if (choices !== undefined) return choices.map((choice) => `'${choice}'`).join(' | ');
+  if (kind === 'list' || kind === 'urls') return 'readonly string[]';
+  return { text: 'string', boolean: 'boolean', policy: 'PolicySettings' }[kind as string] ?? 'number';
+}
+
 function section({ heading, flags }: FlagGroup): string {
   return `\n## ${heading}\n\n| flag | default | meaning |\n|---|---|---|\n${flags.map(row).join('')}`;
 }
 
-function row({ name, fallback, help }: Flag): string {
-  const [meaning, written] = help.split(/ \(default: (.*)\)$/);
-  const value = fallback === undefined ? (written ?? '') : `\`${fallback}\``;
-  return `| \`--${name}\` | ${value} | ${meaning?.replaceAll('|', '\\|')} |\n`;
+function row(flag: Flag): string {
+  const [meaning, written] = helpOf(flag).split(WRITTEN_DEFAULT);
+  const fallback = defaultOf(flag);
+  const value = fallback === undefined ? (written ?? '') : `\`${formatValue(flag, fallback)}\``;
+  return `| \`--${flag.name}\` | ${value} | ${meaning?.replaceAll('|', '\\|')} |\n`;
 }
 
 function otherRow({ name, accepted, refusal }: OtherEtcdFlag): string {

@@ -2,7 +2,6 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { formatPolicySettings, policySettingNames, resolvePolicy } from '@understudy/membership';
-import { freePorts, waitUntil } from '@understudy/testbed';
 import { expect, it } from 'vitest';
 import { embed } from '../examples/embed.js';
 
@@ -12,9 +11,10 @@ it('the example of the README is the one in examples, and serves', async () => {
   const source = await readFile(join(import.meta.dirname, '../examples/embed.ts'), 'utf8');
   expect(readme).toContain(`\`\`\`ts\n${source}\`\`\``);
   const directory = await mkdtemp(join(tmpdir(), 'embedded-'));
-  const [client, peer] = (await freePorts(2)).map((port) => `http://127.0.0.1:${port}`) as [string, string];
-  const server = await embed(directory, client, peer);
-  await waitUntil('the embedded server is ready', async () => (await fetch(`${client}/readyz`)).ok);
+  const server = await embed(directory);
+  const [client] = server.clientUrls;
+  expect((await fetch(`${client}/readyz`)).status).toBe(200);
+  expect(await (await fetch(`${client}/hello?name=you`)).text()).toBe('hello, you');
   await server.stop();
   expect(await server.ended).toEqual({ kind: 'stopped', reason: 'stopped' });
   await rm(directory, { recursive: true });

@@ -8,6 +8,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type ParsedFlags, parseCommandLine } from '../src/config/command-line.js';
 import { resolveConfig } from '../src/config/config.js';
 import { discoverOwnHost, localAddressFor } from '../src/config/discovered-hosts.js';
+import { optionsOfFlags } from '../src/config/flag-options.js';
 import { lookUpPeers, type SrvConfig, type SrvResolver, srvFlags } from '../src/config/srv-discovery.js';
 import { SYSTEM_DIAL } from '../src/peers/dial.js';
 import { withDiscovered } from '../src/peers/discovered-cluster.js';
@@ -42,7 +43,7 @@ function resolver(zone: Zone): SrvResolver {
 }
 
 async function peersIn(zones: readonly Zone[], ...argv: string[]): Promise<readonly string[]> {
-  const srv = srvFlags(flagsOf('--discovery-srv=example.com', ...argv)) as SrvConfig;
+  const srv = srvFlags(optionsOfFlags(flagsOf('--discovery-srv=example.com', ...argv))) as SrvConfig;
   return (await lookUpPeers(srv, zones.map(resolver))).urls;
 }
 

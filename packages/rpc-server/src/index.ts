@@ -25,6 +25,7 @@ export { type BoundUrls, bindUrls, type Listen, listenOnSystem, listenOnUrls } f
 export { WebSocketRpcServer } from './http/websocket-server.js';
 export { onWebSocket, type UpgradeListener } from './http/websocket-upgrades.js';
 export { type ClientBackend, ClientPort } from './port/client-port.js';
+export { type HttpAnswer, type HttpRequest, type HttpRoute, HttpRoutes } from './port/http-routes.js';
 export type { NamedChecks } from './port/named-checks.js';
 export { answerProbe, type HealthQuestion, type ProbeSource } from './port/probes.js';
 export { type RpcBackend, type RpcBackendDeps, rpcBackend } from './port/rpc-backend.js';

@@ -1,16 +1,14 @@
 /** `--cluster-secret-file`: the secret with which a new machine proves that it belongs to the cluster. */
 import { readFileSync, statSync } from 'node:fs';
 import { ConfigError } from '@understudy/data-dir';
-import type { ParsedFlags } from './command-line.js';
 
 /** Whoever sees one proof can try secrets against it at leisure. */
 const MIN_BYTES = 16;
 const MAX_BYTES = 4096;
 
 /** Null without the flag. A byte-order mark and white space at the ends are left out, since editors and shells add them. */
-export function clusterSecret(flags: ParsedFlags): Uint8Array | null {
-  const file = flags.text('cluster-secret-file') ?? '';
-  if (file === '') return null;
+export function clusterSecret(file: string | undefined): Uint8Array | null {
+  if (file === undefined) return null;
   const trimmed = read(file)
     .toString('latin1')
     .replace(/^(\xef\xbb\xbf)?[ \t\r\n]*|[ \t\r\n]+$/g, '');

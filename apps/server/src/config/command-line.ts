@@ -7,7 +7,7 @@ import { Command, CommanderError, Option } from 'commander';
 import { asFlags, explainMistake } from './command-words.js';
 import { addFromFile } from './config-file.js';
 import { addFromEnvironment, type Environment } from './environment.js';
-import { type FlagValue, optionOf } from './flags/flag.js';
+import { commanderOptionOf, type FlagValue } from './flags/flag.js';
 import { FLAG_GROUPS } from './flags/flag-groups.js';
 import { FLAGS, ownNameOf } from './flags/flag-names.js';
 import { OTHER_ETCD_FLAGS, refusalOf } from './flags/other-etcd-flags.js';
@@ -74,7 +74,7 @@ function parseArguments(argv: readonly string[], version: string): Map<string, F
     .exitOverride()
     .configureOutput({ writeErr: () => undefined });
   for (const { heading, flags } of FLAG_GROUPS) {
-    for (const flag of flags) command.addOption(optionOf(flag).helpGroup(`${heading}:`));
+    for (const flag of flags) command.addOption(commanderOptionOf(flag).helpGroup(`${heading}:`));
   }
   for (const { name } of OTHER_ETCD_FLAGS) command.addOption(new Option(`--${name} [value]`).preset('true').hideHelp());
   try {

@@ -9,7 +9,8 @@ import { networkInterfaces } from 'node:os';
 import { ConfigError } from '@understudy/data-dir';
 import { systemNames } from '../environment.js';
 import type { ParsedFlags } from './command-line.js';
-import { listOf } from './flag-values.js';
+import { optionsOfFlags } from './flag-options.js';
+import type { ServerOptions } from './server-options.js';
 import { lookUpPeers, srvFlags, whyNoPeers } from './srv-discovery.js';
 
 export interface DiscoveredHosts {
@@ -23,8 +24,9 @@ export const NO_HOSTS: DiscoveredHosts = { peers: [], ownHost: null };
 
 /** Throws ConfigError if `--discovery-srv` finds no peers. */
 export async function discoverHosts(flags: ParsedFlags): Promise<DiscoveredHosts> {
-  const srv = srvFlags(flags);
-  if (srv === null) return { peers: [], ownHost: await localAddressFor(listOf(flags.text('join'))[0] ?? '') };
+  const options = optionsOfFlags(flags);
+  const srv = srvFlags(options);
+  if (srv === null) return findOwnHost(options);
   const answer = await lookUpPeers(srv);
   const [first] = answer.urls;
   if (first === undefined) throw new ConfigError(`--discovery-srv: ${whyNoPeers(srv, answer)}`);
@@ -35,15 +37,19 @@ export async function discoverHosts(flags: ParsedFlags): Promise<DiscoveredHosts
  * The same for a start that must not depend on DNS. It has no peers: the server waits for those at its first start. The
  * records are looked up here only if the flags leave this machine's address open.
  */
-export async function discoverOwnHost(flags: ParsedFlags): Promise<DiscoveredHosts> {
-  const srv = srvFlags(flags);
-  if (srv === null) return discoverHosts(flags);
-  const isGiven = (flag: string): boolean => flags.text(flag) !== undefined;
+export async function findOwnHost(options: ServerOptions): Promise<DiscoveredHosts> {
+  const srv = srvFlags(options);
+  if (srv === null) return { peers: [], ownHost: await localAddressFor(options.join?.[0] ?? '') };
   const hasAddress =
-    isGiven('initial-advertise-peer-urls') || /\/\/(?!0\.0\.0\.0|\[::\])/.test(flags.text('listen-peer-urls') ?? '');
-  if (isGiven('listen-client-urls') && hasAddress) return NO_HOSTS;
+    options.initialAdvertisePeerUrls !== undefined ||
+    options.listenPeerUrls?.some((url) => /\/\/(?!0\.0\.0\.0|\[::\])/.test(url)) === true;
+  if (options.listenClientUrls !== undefined && hasAddress) return NO_HOSTS;
   const [first = ''] = (await lookUpPeers(srv)).urls;
   return { peers: [], ownHost: (await localAddressFor(first)) ?? firstNetworkAddress() };
+}
+
+export async function discoverOwnHost(flags: ParsedFlags): Promise<DiscoveredHosts> {
+  return findOwnHost(optionsOfFlags(flags));
 }
 
 function firstNetworkAddress(): string | null {

@@ -1,8 +1,7 @@
 /** The flags of etcd's v3 discovery: a running cluster through which the first members of a new one find each other. */
 import { ConfigError } from '@understudy/data-dir';
 import { readCertificates, readKeyPair, type TextFileError } from '@understudy/text-files';
-import type { ParsedFlags } from './command-line.js';
-import { durationOf, listOf } from './flag-values.js';
+import type { FilledOptions, Warn } from './defaults.js';
 
 export interface DiscoveryConfig {
   readonly token: string;
@@ -21,20 +20,25 @@ export interface DiscoveryConfig {
 }
 
 /** Null without `--discovery-token`. Throws ConfigError. */
-export function discoveryFlags(flags: ParsedFlags): DiscoveryConfig | null {
-  const token = flags.text('discovery-token') ?? '';
-  const given = listOf(flags.text('discovery-endpoints'));
+export function discoveryFlags(options: FilledOptions, warn: Warn): DiscoveryConfig | null {
+  const { discoveryToken: token = '', discoveryEndpoints: given = [] } = options;
   if (token === '' && given.length === 0) return null;
   if (token === '' || given.length === 0) {
     throw new ConfigError('--discovery-token and --discovery-endpoints go together');
   }
-  for (const flag of ['join', 'initial-cluster', 'discovery-srv', 'bootstrap-expect']) {
-    if (flags.text(flag) !== undefined) throw new ConfigError(`--discovery-token: goes without --${flag}`);
+  const others = {
+    join: options.join,
+    'initial-cluster': options.initialCluster,
+    'discovery-srv': options.discoverySrv,
+    'bootstrap-expect': options.bootstrapExpect,
+  };
+  for (const [flag, value] of Object.entries(others)) {
+    if (value !== undefined) throw new ConfigError(`--discovery-token: goes without --${flag}`);
   }
-  const tls = discoveryTls(flags);
-  const user = discoveryUser(flags);
+  const tls = discoveryTls(options);
+  const user = discoveryUser(options);
   // As in etcd, any flag of TLS switches it on.
-  const wantsTls = Object.keys(tls).length > 0 || flags.boolean('discovery-insecure-transport') === false;
+  const wantsTls = Object.keys(tls).length > 0 || !options.discoveryInsecureTransport;
   const endpoints = given.map((text) => endpoint(text, wantsTls ? 'https' : 'http'));
   const plain = wantsTls ? endpoints.find((url) => url.startsWith('http:')) : undefined;
   if (plain !== undefined && user !== null) {
@@ -42,8 +46,8 @@ export function discoveryFlags(flags: ParsedFlags): DiscoveryConfig | null {
       `--discovery-endpoints: ${plain} is unsafe: other flags ask for TLS, and the password would go out in plain text; write https://`,
     );
   }
-  if (plain !== undefined) flags.warn?.(`the flags of TLS for the discovery service, since ${plain} has no TLS`);
-  return { token, endpoints, requestTimeoutMs: durationOf(flags, 'discovery-request-timeout', 5000, 100), tls, user };
+  if (plain !== undefined) warn(`the flags of TLS for the discovery service, since ${plain} has no TLS`);
+  return { token, endpoints, requestTimeoutMs: options.discoveryRequestTimeoutMs, tls, user };
 }
 
 /** Clients of etcd also take `host:port`. */
@@ -55,17 +59,15 @@ function endpoint(text: string, scheme: string): string {
   return new URL(url).origin;
 }
 
-function discoveryTls(flags: ParsedFlags): DiscoveryConfig['tls'] {
-  const [caFile, certFile, keyFile] = ['discovery-cacert', 'discovery-cert', 'discovery-key'].map(
-    (flag) => flags.text(flag) ?? '',
-  ) as [string, string, string];
+function discoveryTls(options: FilledOptions): DiscoveryConfig['tls'] {
+  const { discoveryCacert: caFile = '', discoveryCert: certFile = '', discoveryKey: keyFile = '' } = options;
   if ((certFile === '') !== (keyFile === '')) throw new ConfigError('--discovery-cert and --discovery-key go together');
   try {
     const pair = certFile === '' ? null : readKeyPair(certFile, keyFile);
     return {
       ...(caFile === '' ? {} : { ca: readCertificates(caFile).map(String).join(''), allowPartialTrustChain: true }),
       ...(pair === null ? {} : { cert: pair.cert, key: pair.key }),
-      ...(flags.boolean('discovery-insecure-skip-tls-verify') === true ? { rejectUnauthorized: false } : {}),
+      ...(options.discoveryInsecureSkipTlsVerify ? { rejectUnauthorized: false } : {}),
     };
   } catch (error) {
     const { file, message } = error as TextFileError;
@@ -74,9 +76,8 @@ function discoveryTls(flags: ParsedFlags): DiscoveryConfig['tls'] {
   }
 }
 
-function discoveryUser(flags: ParsedFlags): DiscoveryConfig['user'] {
-  const text = flags.text('discovery-user');
-  const separate = flags.text('discovery-password');
+function discoveryUser(options: FilledOptions): DiscoveryConfig['user'] {
+  const { discoveryUser: text, discoveryPassword: separate } = options;
   if (text === undefined) return null;
   // As in etcd, a password that is given alone leaves the name as it is.
   const at = separate === undefined ? text.indexOf(':') : -1;

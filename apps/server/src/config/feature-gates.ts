@@ -4,6 +4,7 @@
  */
 import { ConfigError } from '@understudy/data-dir';
 import { parseBoolean } from './flags/flag.js';
+import type { ServerOptions } from './server-options.js';
 
 /** What a gate may not be set to, and why; null if either value is fine. */
 type Refusal = { readonly value: boolean; readonly reason: string } | null;
@@ -26,13 +27,10 @@ const GATES: Readonly<Record<string, Refusal>> = {
   AllBeta: null,
 };
 
-export interface FeatureGates {
-  readonly initialCorruptCheck: boolean;
-  readonly compactHashCheck: boolean;
-}
-
-/** Throws ConfigError. */
-export function parseFeatureGates(text: string): FeatureGates {
+/** The options that the gates turn on. Throws ConfigError. */
+export function parseFeatureGates(
+  text: string,
+): Pick<ServerOptions, 'initialCorruptCheck' | 'compactHashCheckEnabled'> {
   const given = new Map<string, boolean>();
   for (const part of text.split(',').map((piece) => piece.trim())) {
     if (part === '') continue;
@@ -47,7 +45,7 @@ export function parseFeatureGates(text: string): FeatureGates {
     given.set(name, on);
   }
   return {
-    initialCorruptCheck: given.get('InitialCorruptCheck') ?? false,
-    compactHashCheck: given.get('CompactHashCheck') ?? false,
+    ...(given.get('InitialCorruptCheck') === true ? { initialCorruptCheck: true } : {}),
+    ...(given.get('CompactHashCheck') === true ? { compactHashCheckEnabled: true } : {}),
   };
 }

@@ -1,13 +1,11 @@
-/** The flags for automatic compaction, and for the comparison of members. */
+/** The flags for automatic compaction. */
 import { ConfigError } from '@understudy/data-dir';
-import type { ParsedFlags } from './command-line.js';
 import type { AutoCompaction } from './config.js';
+import type { FilledOptions } from './defaults.js';
 import { parseDurationMs } from './duration.js';
-import { durationOf, oneOf } from './flag-values.js';
 
-export function autoCompaction(flags: ParsedFlags): AutoCompaction {
-  const mode = oneOf(flags, 'auto-compaction-mode', ['periodic', 'revision'], 'periodic');
-  const text = flags.text('auto-compaction-retention') ?? '0';
+export function autoCompaction(options: FilledOptions): AutoCompaction {
+  const { autoCompactionMode: mode, autoCompactionRetention: text } = options;
   if (parseDurationMs(text, 1) === 0) return { mode: 'off' };
   if (mode === 'revision') {
     if (!/^\d{1,15}$/.test(text)) {
@@ -20,10 +18,4 @@ export function autoCompaction(flags: ParsedFlags): AutoCompaction {
     throw new ConfigError(`--auto-compaction-retention: "${text}" is not a duration; write 1 (hour), 30m or 90s`);
   }
   return { mode: 'periodic', retentionMs };
-}
-
-/** 0 turns it off. */
-export function corruptCheckInterval(flags: ParsedFlags): number {
-  const flag = 'corrupt-check-time';
-  return parseDurationMs(flags.text(flag) ?? '0', 1000) === 0 ? 0 : durationOf(flags, flag, 0, 100);
 }

@@ -3,8 +3,8 @@
  * machines of `--join`; with neither, this machine alone. A machine that only joins has none.
  */
 import { ConfigError, type InitialMember, namedMembers } from '@understudy/data-dir';
-import type { ParsedFlags } from './command-line.js';
 import type { MachineRole } from './config.js';
+import type { ServerOptions } from './server-options.js';
 
 export interface LocalMember {
   readonly name: string;
@@ -18,11 +18,11 @@ export interface LocalMember {
 
 const MAX_EXPECTED = 9;
 
-export function initialCluster(flags: ParsedFlags, own: LocalMember): readonly InitialMember[] {
-  const text = flags.text('initial-cluster');
-  const expect = flags.count('bootstrap-expect') ?? (own.discovered.length > 0 ? own.discovered.length : undefined);
-  if (flags.text('discovery-srv') !== undefined) {
-    if (flags.text('join') !== undefined || text !== undefined) {
+export function initialCluster(options: ServerOptions, own: LocalMember): readonly InitialMember[] {
+  const text = options.initialCluster?.join(',');
+  const expect = options.bootstrapExpect ?? (own.discovered.length > 0 ? own.discovered.length : undefined);
+  if (options.discoverySrv !== undefined) {
+    if (options.join !== undefined || text !== undefined) {
       throw new ConfigError('--discovery-srv: goes without --join and --initial-cluster');
     }
     // The start looks the records up.
@@ -39,7 +39,7 @@ export function initialCluster(flags: ParsedFlags, own: LocalMember): readonly I
     throw new ConfigError('--role: a machine that only stands by needs a cluster to stand by for: give it --join');
   }
   if (text === undefined) return [{ name: own.name, peerUrls: own.advertisePeerUrls }];
-  return namedMembers(text, flags.text('initial-cluster-state') === 'existing');
+  return namedMembers(text, options.initialClusterState === 'existing');
 }
 
 /** The same on every machine. The names are not known yet: the members publish them later. */

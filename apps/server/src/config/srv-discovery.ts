@@ -6,7 +6,7 @@ import type { SrvRecord } from 'node:dns';
 import { resolveSrv } from 'node:dns/promises';
 import { ConfigError, canonicalUrl } from '@understudy/data-dir';
 import { systemNames } from '../environment.js';
-import type { ParsedFlags } from './command-line.js';
+import type { ServerOptions } from './server-options.js';
 
 export interface SrvConfig {
   /** The names of the records, for peers with TLS and without. */
@@ -30,15 +30,14 @@ const NO_RECORDS: ReadonlySet<unknown> = new Set(['ENOTFOUND', 'ENODATA']);
 const TIMEOUT_MS = 7000;
 
 /** Null without `--discovery-srv`. */
-export function srvFlags(flags: ParsedFlags): SrvConfig | null {
-  const domain = flags.text('discovery-srv');
+export function srvFlags(options: ServerOptions): SrvConfig | null {
+  const { discoverySrv: domain, discoverySrvName: suffix } = options;
   if (domain === undefined) return null;
   if (!/^[\w-]+(\.[\w-]+)*\.?$/.test(domain)) throw new ConfigError(`--discovery-srv: "${domain}" is not a domain`);
-  const suffix = flags.text('discovery-srv-name');
   const service = (base: string): string => `_${base}${suffix === undefined ? '' : `-${suffix}`}._tcp.${domain}`;
   return {
     names: { https: service('etcd-server-ssl'), http: service('etcd-server') },
-    expect: flags.count('bootstrap-expect'),
+    expect: options.bootstrapExpect,
   };
 }
 

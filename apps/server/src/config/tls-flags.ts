@@ -1,11 +1,9 @@
 /** The TLS flags for clients, and those for members. */
 import { basename, join } from 'node:path';
-import type { SecureVersion } from 'node:tls';
 import { ConfigError } from '@understudy/data-dir';
 import type { TlsFiles } from '@understudy/rpc-server';
 import { cipherSuites } from './cipher-suites.js';
-import type { ParsedFlags } from './command-line.js';
-import { inRange, listOf } from './flag-values.js';
+import type { FilledOptions, Warn } from './defaults.js';
 
 /** The folder of the data directory for certificates that the server makes itself. */
 export const CERTIFICATES = 'fixtures';
@@ -24,29 +22,45 @@ const NAMES = {
     ...{ commonNames: 'peer-cert-allowed-cn', hosts: 'peer-cert-allowed-hostname' },
   },
 } as const;
-const MAX_VALIDITY_YEARS = 100;
 
 type Side = keyof typeof NAMES;
 /** How the certificates of others are judged. */
 type Checks = Pick<TlsFiles, 'trustedCaFile' | 'clientCertAuth' | 'crlFile' | 'allowedCommonNames' | 'allowedHosts'>;
+type Given = ReturnType<typeof givenFor>;
+
+/** The values of the flags in `NAMES`. */
+function givenFor(options: FilledOptions, side: Side) {
+  const of = <T>(client: T, peer: T): T => (side === 'client' ? client : peer);
+  return {
+    cert: of(options.certFile, options.peerCertFile) ?? '',
+    key: of(options.keyFile, options.peerKeyFile) ?? '',
+    ca: of(options.trustedCaFile, options.peerTrustedCaFile) ?? '',
+    auth: of(options.clientCertAuth, options.peerClientCertAuth),
+    auto: of(options.autoTls, options.peerAutoTls),
+    dialCert: of(options.clientCertFile, options.peerClientCertFile) ?? '',
+    dialKey: of(options.clientKeyFile, options.peerClientKeyFile) ?? '',
+    crl: of(options.clientCrlFile, options.peerCrlFile) ?? '',
+    commonNames: of(options.clientCertAllowedCn, options.peerCertAllowedCn),
+    hosts: of(options.clientCertAllowedHostname, options.peerCertAllowedHostname),
+  };
+}
 
 /**
  * Null without TLS. `urls` has the URLs to listen on and to advertise, by flag: those with https need a certificate. One
  * that the server makes itself is kept in `dataDir`, where etcd has it.
  */
 export function tlsFiles(
-  flags: ParsedFlags,
+  { options, dataDir, warn }: { readonly options: FilledOptions; readonly dataDir: string; readonly warn: Warn },
   side: Side,
-  dataDir: string,
   urls: Readonly<Record<string, readonly string[]>>,
 ): TlsFiles | null {
   const names = NAMES[side];
-  const text = (flag: string): string => flags.text(flag) ?? '';
-  const [certFile, keyFile] = [text(names.cert), text(names.key)];
+  const given = givenFor(options, side);
+  const { cert: certFile, key: keyFile } = given;
   // As in etcd, a certificate that is given counts.
-  const isAuto = certFile === '' && keyFile === '' && flags.boolean(names.auto) === true;
+  const isAuto = certFile === '' && keyFile === '' && given.auto;
   if ((certFile === '') !== (keyFile === '')) throw new ConfigError(`--${names.cert} and --${names.key} go together`);
-  if ((text(names.dialCert) === '') !== (text(names.dialKey) === '')) {
+  if ((given.dialCert === '') !== (given.dialKey === '')) {
     throw new ConfigError(`--${names.dialCert} and --${names.dialKey} go together`);
   }
   for (const [flag, list] of Object.entries(urls)) {
@@ -55,7 +69,7 @@ export function tlsFiles(
       throw new ConfigError(`--${flag}: ${secure} asks for TLS; give --${names.cert} and --${names.key}`);
     }
   }
-  const checks = checksOf(flags, names, whyUnchecked(flags, side, isAuto));
+  const checks = checksOf(given, side, whyUnchecked(given, side, isAuto), warn);
   if (certFile === '' && !isAuto) return null;
   const made = join(dataDir, CERTIFICATES, side);
   return {
@@ -64,67 +78,59 @@ export function tlsFiles(
           ...{ certFile: join(made, 'cert.pem'), keyFile: join(made, 'key.pem') },
           selfSigned: {
             hosts: [...new Set(Object.values(urls).flatMap((list) => list.flatMap(hostsOf)))],
-            validityYears: inRange(flags, 'self-signed-cert-validity', 1, 1, MAX_VALIDITY_YEARS),
+            validityYears: options.selfSignedCertValidityYears,
           },
         }
       : { certFile, keyFile }),
-    ciphers: cipherSuites(flags.text('cipher-suites')),
-    ...{ clientCertFile: text(names.dialCert), clientKeyFile: text(names.dialKey) },
+    ciphers: cipherSuites(options.cipherSuites),
+    ...{ clientCertFile: given.dialCert, clientKeyFile: given.dialKey },
     ...checks,
-    ...versions(flags),
+    ...versions(options),
   };
 }
 
 /** Why the certificates of others cannot be checked; null if they can. */
-function whyUnchecked(flags: ParsedFlags, side: Side, isAuto: boolean): string | null {
+function whyUnchecked(given: Given, side: Side, isAuto: boolean): string | null {
   const names = NAMES[side];
-  if (!isAuto) return flags.text(names.cert) === undefined ? `without --${names.cert} there is no TLS` : null;
+  if (!isAuto) return given.cert === '' ? `without --${names.cert} there is no TLS` : null;
   if (side === 'peer') return `with --${names.auto} no authority signs the certificates of members`;
-  return flags.text(names.ca) === undefined ? `--${names.auto} is given without --${names.ca}` : null;
+  return given.ca === '' ? `--${names.auto} is given without --${names.ca}` : null;
 }
 
 /** As in etcd, the flags have no effect if `unchecked` gives a reason. Unlike there, the log says so. */
-function checksOf(flags: ParsedFlags, names: (typeof NAMES)[Side], unchecked: string | null): Checks {
-  const text = (flag: string): string => flags.text(flag) ?? '';
-  const clientCertAuth = flags.boolean(names.auth) ?? false;
-  const asking = [...(clientCertAuth ? [names.auth] : []), ...[names.commonNames, names.hosts].filter(text)];
+function checksOf(given: Given, side: Side, unchecked: string | null, warn: Warn): Checks {
+  const names = NAMES[side];
+  const flagsAmong = (...keys: (keyof Given)[]): string[] =>
+    keys.filter((key) => given[key]).map((key) => `--${names[key]}`);
+  const asking = flagsAmong('auth', 'commonNames', 'hosts');
   if (unchecked !== null) {
-    const given = [...asking, ...[names.ca, names.crl].filter(text)].map((flag) => `--${flag}`);
-    if (given.length > 0) flags.warn?.(`${given.join(', ')}: ${unchecked}, so anybody may connect`);
+    const idle = [...asking, ...flagsAmong('ca', 'crl')];
+    if (idle.length > 0) warn(`${idle.join(', ')}: ${unchecked}, so anybody may connect`);
     return { trustedCaFile: '', clientCertAuth: false, crlFile: '', allowedCommonNames: [], allowedHosts: [] };
   }
-  if (asking.length > 0 && text(names.ca) === '') {
-    throw new ConfigError(`--${asking[0]}: needs --${names.ca}; to trust every public authority would be unsafe`);
+  if (asking.length > 0 && given.ca === '') {
+    throw new ConfigError(`${asking[0]}: needs --${names.ca}; to trust every public authority would be unsafe`);
   }
-  if (text(names.commonNames) !== '' && text(names.hosts) !== '') {
+  if (given.commonNames !== undefined && given.hosts !== undefined) {
     throw new ConfigError(`--${names.commonNames}: goes without --${names.hosts}`);
   }
-  if (text(names.crl) !== '' && text(names.ca) === '') {
-    flags.warn?.(`--${names.crl}: without --${names.ca} nobody has to show a certificate, so anybody may connect`);
+  if (given.crl !== '' && given.ca === '') {
+    warn(`--${names.crl}: without --${names.ca} nobody has to show a certificate, so anybody may connect`);
   }
   return {
-    ...{ trustedCaFile: text(names.ca), clientCertAuth, crlFile: text(names.crl) },
-    ...{ allowedCommonNames: listOf(text(names.commonNames)), allowedHosts: listOf(text(names.hosts)) },
+    ...{ trustedCaFile: given.ca, clientCertAuth: given.auth, crlFile: given.crl },
+    ...{ allowedCommonNames: given.commonNames ?? [], allowedHosts: given.hosts ?? [] },
   };
 }
 
-const VERSIONS: ReadonlyMap<string, SecureVersion> = new Map([
-  ['TLS1.2', 'TLSv1.2'],
-  ['TLS1.3', 'TLSv1.3'],
-]);
+const VERSIONS = { 'TLS1.2': 'TLSv1.2', 'TLS1.3': 'TLSv1.3' } as const;
 
-function versions(flags: ParsedFlags): Pick<TlsFiles, 'minVersion' | 'maxVersion'> {
-  const [min, max] = ['tls-min-version', 'tls-max-version'].map((flag) => {
-    const text = flags.text(flag);
-    if (text !== undefined && !VERSIONS.has(text)) {
-      throw new ConfigError(`--${flag}: "${text}" is not one of ${[...VERSIONS.keys()].join(', ')}`);
-    }
-    return VERSIONS.get(text ?? '');
-  });
-  if (min === 'TLSv1.3' && max === 'TLSv1.2') {
-    throw new ConfigError('--tls-min-version: TLS1.3 is above --tls-max-version, TLS1.2');
-  }
-  return { ...(min === undefined ? {} : { minVersion: min }), ...(max === undefined ? {} : { maxVersion: max }) };
+function versions({
+  tlsMinVersion: min,
+  tlsMaxVersion: max,
+}: FilledOptions): Pick<TlsFiles, 'minVersion' | 'maxVersion'> {
+  if (min > max) throw new ConfigError(`--tls-min-version: ${min} is above --tls-max-version, ${max}`);
+  return { minVersion: VERSIONS[min], maxVersion: VERSIONS[max] };
 }
 
 /** A unix socket has no host. etcdctl checks the name of its file, up to a colon; other clients check `localhost`. */

@@ -1,8 +1,9 @@
 /** The URLs that a server listens on, and those that it advertises to the cluster. */
 import { ConfigError, type ExtraUrls, parseUrls } from '@understudy/data-dir';
 import { isLocalOnly, isLoopback, isOfThisMachine, isWildcard, withHost } from './address-kinds.js';
-import type { ParsedFlags } from './command-line.js';
 import type { Config } from './config.js';
+import { CLIENT_PORT, PEER_PORT } from './defaults.js';
+import type { ServerOptions } from './server-options.js';
 
 type Urls = Required<
   Pick<
@@ -21,41 +22,47 @@ type Urls = Required<
 const LOCAL: ExtraUrls = { anyPort: true, sockets: true };
 
 /** `host` is the one of the defaults. */
-export function urlFlags(flags: ParsedFlags, host: string): Urls {
-  const listenClientUrls = urlsOf(flags, 'listen-client-urls', [`http://${host}:2379`], LOCAL);
-  const listenPeerUrls = urlsOf(flags, 'listen-peer-urls', defaultPeerUrls(flags, host), { anyPort: true });
+export function urlFlags(options: ServerOptions, host: string): Urls {
+  const listenClientUrls = urlsOf(options.listenClientUrls, 'listen-client-urls', LOCAL) ?? [
+    `http://${host}:${CLIENT_PORT}`,
+  ];
+  const listenPeerUrls =
+    urlsOf(options.listenPeerUrls, 'listen-peer-urls', { anyPort: true }) ?? defaultPeerUrls(options, host);
   refuseSharedPort('listen-client-urls', listenClientUrls);
   refuseSharedPort('listen-peer-urls', listenPeerUrls);
   const peerUrls = reachedAs(listenPeerUrls, `http://${host}`);
-  const advertisePeerUrls = advertised(flags, 'initial-advertise-peer-urls', listenPeerUrls) ?? peerUrls;
+  const advertisePeerUrls =
+    advertised(options.initialAdvertisePeerUrls, 'initial-advertise-peer-urls', listenPeerUrls) ?? peerUrls;
   const ownUrl = advertisePeerUrls.find((url) => !isLocalOnly(url));
   const clientUrls = forOtherMachines(reachedAs(listenClientUrls, ownUrl));
   return {
     listenClientUrls,
-    listenClientHttpUrls: urlsOf(flags, 'listen-client-http-urls', loopbackBeside(flags, host), LOCAL),
-    clientHttpUrlsImplied: flags.text('listen-client-http-urls') === undefined,
-    listenMetricsUrls: urlsOf(flags, 'listen-metrics-urls', [], LOCAL),
+    listenClientHttpUrls:
+      urlsOf(options.listenClientHttpUrls, 'listen-client-http-urls', LOCAL) ?? loopbackBeside(options, host),
+    clientHttpUrlsImplied: options.listenClientHttpUrls === undefined,
+    listenMetricsUrls: urlsOf(options.listenMetricsUrls, 'listen-metrics-urls', LOCAL) ?? [],
     listenPeerUrls,
-    advertiseClientUrls: advertised(flags, 'advertise-client-urls', listenClientUrls) ?? clientUrls,
+    advertiseClientUrls:
+      advertised(options.advertiseClientUrls, 'advertise-client-urls', listenClientUrls) ?? clientUrls,
     advertisePeerUrls,
   };
 }
 
 /** A machine that has found its own address serves loopback too: `ctl` and etcdctl look there. */
-function loopbackBeside(flags: ParsedFlags, host: string): string[] {
-  const isFound = flags.text('listen-client-urls') === undefined && !isLoopback(`http://${host}`);
-  return isFound ? ['http://127.0.0.1:2379'] : [];
+function loopbackBeside(options: ServerOptions, host: string): string[] {
+  const isFound = options.listenClientUrls === undefined && !isLoopback(`http://${host}`);
+  return isFound ? [`http://127.0.0.1:${CLIENT_PORT}`] : [];
 }
 
 /**
  * A member listens where it tells the others to dial. A name, or an address that is translated on its way here, may
  * lead to any interface.
  */
-function defaultPeerUrls(flags: ParsedFlags, host: string): string[] {
-  const dialled = urlsOf(flags, 'initial-advertise-peer-urls', [], LOCAL).filter(
+function defaultPeerUrls(options: ServerOptions, host: string): string[] {
+  const dialled = (urlsOf(options.initialAdvertisePeerUrls, 'initial-advertise-peer-urls', LOCAL) ?? []).filter(
     (url) => url.startsWith('http') && !url.endsWith(':0'),
   );
-  if (dialled.length === 0) return [`http://${host}:2380`];
+  if (dialled.length === 0) return [`http://${host}:${PEER_PORT}`];
   const everywhere = (url: string): string => withHost(url, url.includes('[') ? '[::]' : '0.0.0.0');
   const port = (url: string): string => url.slice(url.lastIndexOf(':'));
   const foreignPorts = new Set(dialled.filter((url) => !isOfThisMachine(url)).map(port));
@@ -76,14 +83,9 @@ function forOtherMachines(urls: readonly string[]): readonly string[] {
   return [remote, tcp].find(({ length }) => length > 0) ?? urls;
 }
 
-export function urlsOf(
-  flags: ParsedFlags,
-  flag: string,
-  fallback: readonly string[],
-  extra?: ExtraUrls,
-): readonly string[] {
-  const text = flags.text(flag);
-  return text === undefined ? fallback : parseUrls(text, flag, extra);
+/** In canonical form; undefined if the flag is not given. */
+export function urlsOf(urls: readonly string[] | undefined, flag: string, extra?: ExtraUrls): string[] | undefined {
+  return urls === undefined ? undefined : parseUrls(urls.join(','), flag, extra);
 }
 
 /** etcd can serve a port with and without TLS. */
@@ -95,11 +97,13 @@ function refuseSharedPort(flag: string, urls: readonly string[]): void {
 }
 
 /** Undefined if the flag is not given. */
-function advertised(flags: ParsedFlags, flag: string, listened: readonly string[]): readonly string[] | undefined {
-  const text = flags.text(flag);
-  if (text === undefined) return undefined;
-  const given = parseUrls(text, flag, LOCAL);
-  const unknown = given.find((url) => !listened.includes(url) && (url.endsWith(':0') || !url.startsWith('http')));
+function advertised(
+  urls: readonly string[] | undefined,
+  flag: string,
+  listened: readonly string[],
+): readonly string[] | undefined {
+  const given = urlsOf(urls, flag, LOCAL);
+  const unknown = given?.find((url) => !listened.includes(url) && (url.endsWith(':0') || !url.startsWith('http')));
   if (unknown === undefined) return given;
   throw new ConfigError(
     `--${flag}: ${unknown} must be one of the URLs listened on; others need the actual host and port`,

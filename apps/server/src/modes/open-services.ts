@@ -12,6 +12,7 @@ import { giveMemoryNotice } from '../background/memory-notice.js';
 import { OwnHealth } from '../background/own-health.js';
 import { PublishLoop } from '../background/publish-loop.js';
 import type { Config } from '../config/config.js';
+import { DEFAULTS } from '../config/defaults.js';
 import { hostGuard } from '../config/host-names.js';
 import { Access } from '../dispatch/auth/access.js';
 import { Jwt } from '../dispatch/auth/jwt.js';
@@ -149,7 +150,8 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
   });
   const guard = hostGuard(config);
   const { probes, drain, failed } = openProbes(member);
-  const backend = rpcBackend({ target: dispatcher, guard, probes, member, logger }, grpcOptions(config));
+  const { routes } = deps.clientPort;
+  const backend = rpcBackend({ target: dispatcher, guard, probes, member, logger, routes }, grpcOptions(config));
   metrics.grpcBytes = () => backend.grpcBytes;
   node.on('leader-change', () => {
     if (node.leader !== 0) metrics.leaderChanges.inc();
@@ -206,7 +208,11 @@ function openTable(
   const queue = new LockQueue({ member, txn: kv.txn, ...leases });
   addLockService(table, queue, kv);
   addElectionService(table, { member, txn: kv.txn, ...leases, queue, access });
-  addAuthService(table, { member, access, passwords: new PasswordHash(hashCost(member.config.bcryptCost)) });
+  addAuthService(table, {
+    member,
+    access,
+    passwords: new PasswordHash(hashCost(member.config.bcryptCost ?? DEFAULTS.bcryptCost)),
+  });
   return { dispatcher: new Dispatcher(member, table, access, leaderCalls), leaderCalls };
 }
 

@@ -3,7 +3,7 @@
  * notice no change: between two modes it goes on, and a connection that was accepted for forwarding stays forwarded
  * until it ends.
  */
-import { answerProbe, type ClientBackend, ClientPort, type ProbeSource } from '@understudy/rpc-server';
+import { answerProbe, type ClientBackend, ClientPort, type HttpRoutes, type ProbeSource } from '@understudy/rpc-server';
 import type { ClusterReport } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
 import { hostGuard } from '../config/host-names.js';
@@ -50,8 +50,8 @@ export class ForwardingPort extends ClientPort {
   /** Functions that close the backends of former members. */
   readonly #lingering = new Set<() => void>();
 
-  constructor(logger: Logger, network: Network) {
-    super(VERSION_REPORT);
+  constructor(logger: Logger, network: Network, routes?: HttpRoutes) {
+    super(VERSION_REPORT, undefined, routes);
     this.#logger = logger;
     this.#network = network;
   }
@@ -85,7 +85,7 @@ export class ForwardingPort extends ClientPort {
     this.#source = source;
     this.#forwarder ??= new StandbyBackend(
       {
-        ...{ guard: hostGuard(config), tls: this.dialTls, lookup: this.#network.lookup },
+        ...{ guard: hostGuard(config), tls: this.dialTls, lookup: this.#network.lookup, routes: this.routes },
         targets: () => this.targets(),
         standby: () => this.#registration,
         onConnection: (target, connection) => this.#silent.track(target, connection),

@@ -15,10 +15,11 @@ import {
   forwardUpgrade,
   type HostGuard,
   Http2Forwarding,
+  type HttpRoutes,
   rawHttpResponse,
   wasForwarded,
 } from '@understudy/rpc-server';
-import type { StandbyMode } from '../config/config.js';
+import type { Config } from '../config/config.js';
 
 export interface StandbyBackendDeps extends ForwardOptions {
   readonly guard: HostGuard;
@@ -28,6 +29,8 @@ export interface StandbyBackendDeps extends ForwardOptions {
   readonly targets: () => readonly string[];
   /** An internal error, not caused by a client. */
   readonly onDefect: (error: unknown) => void;
+  /** Those of the port, for requests over HTTP/2. */
+  readonly routes?: HttpRoutes | undefined;
 }
 
 const RETRY_AFTER_SECONDS = 1;
@@ -39,11 +42,11 @@ const MAX_FORWARDED = 4096;
 
 export class StandbyBackend implements ClientBackend {
   readonly #deps: StandbyBackendDeps;
-  readonly #mode: StandbyMode;
+  readonly #mode: Config['standbyMode'];
   readonly #forwarded = new Set<{ close(): void }>();
   readonly #http2: Http2Forwarding;
 
-  constructor(deps: StandbyBackendDeps, mode: StandbyMode) {
+  constructor(deps: StandbyBackendDeps, mode: Config['standbyMode']) {
     this.#deps = deps;
     this.#mode = mode;
     this.#http2 = new Http2Forwarding({

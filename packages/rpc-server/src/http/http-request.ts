@@ -8,12 +8,17 @@ import { JsonValues } from './json-values.js';
 const BODY_TIMEOUT_MS = 60_000;
 
 /** Without the query. */
-export function pathOf(request: IncomingMessage): string {
+export function pathOf(request: Pick<IncomingMessage, 'url'>): string {
   return (request.url ?? '/').split('?', 1)[0] as string;
 }
 
+/** As `readBytes`, for JSON. */
+export function readBody(request: IncomingMessage, maxBytes: number, timeoutMs?: number): Promise<string> {
+  return readBytes(request, maxBytes, timeoutMs).then(decodeJson);
+}
+
 /** Rejects with an RpcError; the rest of the body is then discarded as it arrives. */
-export function readBody(request: IncomingMessage, maxBytes: number, timeoutMs = BODY_TIMEOUT_MS): Promise<string> {
+export function readBytes(request: IncomingMessage, maxBytes: number, timeoutMs = BODY_TIMEOUT_MS): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
     let bytes = 0;
@@ -30,7 +35,7 @@ export function readBody(request: IncomingMessage, maxBytes: number, timeoutMs =
     });
     request.on('end', () => {
       clearTimeout(late);
-      resolve(decodeJson(Buffer.concat(chunks)));
+      resolve(Buffer.concat(chunks));
     });
     request.on('error', () => refuse(cancelled('the request was cut off')));
     request.on('close', () => refuse(cancelled('the request was cut off')));

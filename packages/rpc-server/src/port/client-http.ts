@@ -4,6 +4,7 @@ import type { HostGuard } from '../http/host-guard.js';
 import { answerText } from '../http/http-answer.js';
 import { pathOf } from '../http/http-request.js';
 import type { JsonGateway } from '../http/json-gateway.js';
+import { admitRequest } from './admit-request.js';
 import { answerProbe, type ProbeSource } from './probes.js';
 
 /** For a person who has opened the address to see what is there. */
@@ -28,28 +29,7 @@ export class ClientHttp {
   }
 
   handle(request: IncomingMessage, response: ServerResponse): void {
-    const { host, origin } = request.headers;
-    const verdict = this.#guard.check(host, origin);
-    if (!verdict.ok) {
-      request.resume();
-      answerText(response, 403, verdict.text);
-      return;
-    }
-    const allowed = this.#guard.allowedOrigin(origin, host);
-    if (allowed !== null) {
-      response.setHeader('access-control-allow-origin', allowed);
-      response.setHeader('vary', 'Origin');
-      if (request.method === 'OPTIONS') {
-        request.resume();
-        response.writeHead(204, {
-          'access-control-allow-methods': 'POST, GET, OPTIONS',
-          'access-control-allow-headers': 'content-type, authorization',
-          'access-control-max-age': '600',
-        });
-        response.end();
-        return;
-      }
-    }
+    if (!admitRequest(this.#guard, request, response)) return;
     if (answerProbe(this.#probes, request, response)) {
       request.resume();
       return;

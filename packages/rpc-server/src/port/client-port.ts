@@ -14,7 +14,9 @@ import type { HostGuard } from '../http/host-guard.js';
 import { answerText } from '../http/http-answer.js';
 import { createHttpServer } from '../http/http-server.js';
 import { bindUrls, type Listen, listenOnSystem } from '../http/listeners.js';
+import { Http2Forwarding } from '../proxy/forward-http2.js';
 import type { DialTls, TlsCertificates } from '../tls/tls-certificates.js';
+import type { HttpRoutes } from './http-routes.js';
 import { answerProbe, type ProbeSource, type VersionReport } from './probes.js';
 import {
   CLIENT_PORT_TIMEOUTS,
@@ -57,6 +59,10 @@ export interface ServedUrls {
 }
 
 export class ClientPort {
+  /** Served before the backend, and without one. A backend gets them for its HTTP/2 connections. */
+  readonly routes: HttpRoutes | undefined;
+  /** Serves the routes over HTTP/2 while there is no backend: a browser chooses that for TLS. */
+  readonly #routesAlone: Http2Forwarding | undefined;
   readonly #timeouts: ClientPortTimeouts;
   readonly #http1: HttpServer;
   readonly #handlers: ConnectionHandlers;
@@ -72,7 +78,15 @@ export class ClientPort {
   #waitsFor = 'starting';
   #draining = false;
 
-  constructor(version: VersionReport, timeouts: ClientPortTimeouts = CLIENT_PORT_TIMEOUTS) {
+  constructor(version: VersionReport, timeouts: ClientPortTimeouts = CLIENT_PORT_TIMEOUTS, routes?: HttpRoutes) {
+    this.routes = routes;
+    this.#routesAlone =
+      routes &&
+      new Http2Forwarding({
+        ...{ routes, guard: routes.guard, tls: undefined, targets: () => [] },
+        refusal: () => ({ text: this.#waitsFor, redirect: null }),
+        onDefect: (err) => routes.logger.error({ err }, 'a connection failed because of an internal error'),
+      });
     this.#starting = starting(version, () => this.#waitsFor);
     this.#probes = this.#starting;
     this.#timeouts = timeouts;
@@ -87,12 +101,13 @@ export class ClientPort {
         }
       },
       onHttp2: (socket) => {
-        if (this.#backend === null || this.#draining) {
+        if ((this.#backend ?? this.#routesAlone) === undefined || this.#draining) {
           closeWith(socket);
           return;
         }
         this.#http2Sockets.add(socket);
-        this.#backend.onHttp2(socket, this.#commonName(socket));
+        if (this.#backend === null) this.#routesAlone?.accept(socket);
+        else this.#backend.onHttp2(socket, this.#commonName(socket));
       },
     };
     this.#http1 = createHttp1(this.#handlers, timeouts);
@@ -164,6 +179,7 @@ export class ClientPort {
   open(backend: ClientBackend, probes: ProbeSource): void {
     this.#probes = probes;
     this.#backend = backend;
+    this.#routesAlone?.close();
   }
 
   /** What requests and probes are told while there is no backend, until `release`. */
@@ -194,6 +210,7 @@ export class ClientPort {
     for (const server of [...this.#servers, ...this.#metricsServers]) server.close();
     for (const server of this.#metricsServers) (server as HttpServer).closeAllConnections();
     this.#backend?.close();
+    this.#routesAlone?.close();
     this.#http1.close();
     const sockets = [...this.#sockets].filter((socket) => !socket.destroyed);
     const closed = sockets.map((socket) => once(socket, 'close').catch(() => undefined));
@@ -206,6 +223,7 @@ export class ClientPort {
   }
 
   #request(request: IncomingMessage, response: ServerResponse): void {
+    if (this.routes?.handle(request, response)) return;
     if (this.#backend !== null) {
       this.#backend.onRequest(request, response);
       return;

@@ -7,6 +7,7 @@ import { JsonGateway } from '../http/json-gateway.js';
 import { WebSocketRpcServer } from '../http/websocket-server.js';
 import { ClientHttp } from './client-http.js';
 import type { ClientBackend } from './client-port.js';
+import type { HttpRoutes } from './http-routes.js';
 import type { ProbeSource } from './probes.js';
 
 export interface RpcBackendDeps {
@@ -16,6 +17,8 @@ export interface RpcBackendDeps {
   /** The ids of this member and its cluster, which native clients get when they connect. */
   readonly member: { readonly id: number; readonly clusterId: number };
   readonly logger: Logger;
+  /** Those of the port, for requests over HTTP/2. */
+  readonly routes?: HttpRoutes | undefined;
 }
 
 export interface RpcBackend extends ClientBackend {
@@ -26,14 +29,19 @@ export interface RpcBackend extends ClientBackend {
 /** `options` are for gRPC; `maxRequestBytes` applies to all three. */
 export function rpcBackend(deps: RpcBackendDeps, options: GrpcServerOptions): RpcBackend {
   const { maxRequestBytes } = options;
-  const { target, guard, probes, logger } = deps;
+  const { target, guard, probes, logger, routes } = deps;
   const http = new ClientHttp(guard, probes, new JsonGateway(target, maxRequestBytes));
   const sockets = new WebSocketRpcServer(
     { dispatcher: target, guard, member: { ...deps.member, logger } },
     { maxRequestBytes },
   );
   const grpc = new GrpcServer(
-    { target, guard, logger, onRequest: (request, response) => http.handle(request, response) },
+    {
+      target,
+      guard,
+      logger,
+      onRequest: (request, response) => routes?.handle(request, response) || http.handle(request, response),
+    },
     options,
   );
   return {

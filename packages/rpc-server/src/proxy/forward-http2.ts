@@ -7,6 +7,7 @@
  * clients send. The member's side uses Node's client: `Http2Connection` is only a server. That costs more CPU per call,
  * but a standby has nothing else to do.
  */
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { StatusCode } from '@understudy/protocol';
 import { trailersOf, trailersOnly } from '../grpc/grpc-answer.js';
@@ -14,6 +15,7 @@ import { isGrpcContentType } from '../grpc/grpc-request.js';
 import { FORWARDED_HEADER, wasForwarded } from '../http/forwarded.js';
 import type { HostGuard } from '../http/host-guard.js';
 import { encodeFields } from '../http2/hpack-encoder.js';
+import { serveHttpStream } from '../http2/http-stream.js';
 import { Http2Connection, type Http2Host, type Http2Options } from '../http2/http2-connection.js';
 import type { Http2Stream } from '../http2/http2-stream.js';
 import type { HeaderMap } from '../http2/request-headers.js';
@@ -30,6 +32,10 @@ export interface Http2ForwardingDeps extends ForwardOptions {
   /** For a request that is not forwarded: the reason, and the URL of a member to redirect to. */
   readonly refusal: () => { readonly text: string; readonly redirect: string | null };
   readonly onDefect: (error: unknown) => void;
+  /** Paths that this process answers itself. */
+  readonly routes?:
+    | { has(url: string): boolean; handle(request: IncomingMessage, response: ServerResponse): void }
+    | undefined;
 }
 
 const OPTIONS: Http2Options = {
@@ -95,6 +101,11 @@ class ForwardedClient implements Http2Host {
   }
 
   onStream(stream: Http2Stream, headers: HeaderMap): void {
+    const { routes } = this.#deps;
+    if (routes?.has(headers[':path'] ?? '') && !isGrpcContentType(headers['content-type'])) {
+      serveHttpStream(stream, headers, (request, response) => routes.handle(request, response));
+      return;
+    }
     const targets = this.#targetsFor(headers);
     const [first] = targets;
     if (first === undefined) {

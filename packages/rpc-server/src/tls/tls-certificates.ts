@@ -172,7 +172,7 @@ export class TlsCertificates {
 
   #load(): LoadedTls {
     const loaded = loadTlsFiles(this.files, this.#prefix);
-    for (const warning of loaded.warnings) this.#logger.warn(warning);
+    for (const warning of loaded.warnings) this.#logger.warn({}, warning);
     return loaded;
   }
 
@@ -199,7 +199,7 @@ export class TlsCertificates {
       }
       this.#logger.info({ file }, `reloaded ${what}`);
     } catch (error) {
-      this.#logger.warn(`changed ${what} cannot be used, the old ones stay: ${(error as Error).message}`);
+      this.#logger.warn({}, `changed ${what} cannot be used, the old ones stay: ${(error as Error).message}`);
     }
   }
 

@@ -1,5 +1,9 @@
 /** Flags for the limits of client requests and for client connections. */
-import type { FlagGroup } from './flag.js';
+import { MAX_TIMER_MS } from '@understudy/rpc-server';
+import { type FlagGroup, INTERVAL_RANGE_MS } from './flag.js';
+
+/** With its envelope and the entries before it, a request must fit into one message between members. */
+const MAX_REQUEST_BYTES = 10 * 1024 ** 2;
 
 export const CLIENT_FLAGS: FlagGroup = {
   heading: 'Clients',
@@ -8,51 +12,51 @@ export const CLIENT_FLAGS: FlagGroup = {
       name: 'max-request-bytes',
       kind: 'count',
       value: 'bytes',
-      fallback: '1572864',
+      range: [1024, MAX_REQUEST_BYTES],
       help: 'largest request accepted, up to 10 MiB',
     },
-    { name: 'max-txn-ops', kind: 'count', value: 'count', fallback: '128', help: 'most operations in a transaction' },
+    { name: 'max-txn-ops', kind: 'count', value: 'count', help: 'most operations in a transaction' },
     {
       name: 'max-concurrent-streams',
       kind: 'count',
       value: 'count',
-      fallback: '10000',
+      range: [1, 2 ** 32 - 1],
       help: 'most calls and streams of one gRPC connection at once',
     },
     {
       name: 'grpc-keepalive-min-time',
       kind: 'duration',
       value: 'duration',
-      fallback: '5s',
+      range: [0, MAX_TIMER_MS],
       help: 'how often a gRPC client may ping while it has calls; more often ends its connection',
     },
     {
       name: 'grpc-keepalive-interval',
       kind: 'duration',
       value: 'duration',
-      fallback: '2h',
+      range: [0, MAX_TIMER_MS],
       help: 'silence after which a gRPC client is pinged; 0 turns it off',
     },
     {
       name: 'grpc-keepalive-timeout',
       kind: 'duration',
       value: 'duration',
-      fallback: '20s',
+      range: [0, MAX_TIMER_MS],
       help: 'how long a pinged gRPC client has to answer before its connection is closed; 0: it is not pinged',
     },
     {
       name: 'watch-progress-notify-interval',
-      kind: 'text',
+      kind: 'interval',
       value: 'duration',
-      fallback: '10m',
+      range: INTERVAL_RANGE_MS,
       help: 'how often a watch that asked for progress gets a notification while nothing changes; also --experimental-watch-progress-notify-interval',
     },
     {
       name: 'host-whitelist',
-      kind: 'text',
+      kind: 'list',
       value: 'hosts',
-      help: 'more Host names to accept from HTTP clients, separated by commas; * for any',
+      help: 'more Host names to accept from HTTP clients; * for any',
     },
-    { name: 'cors', kind: 'text', value: 'origins', help: 'web origins to accept besides our own; * for any' },
+    { name: 'cors', kind: 'list', value: 'origins', help: 'web origins to accept besides our own; * for any' },
   ],
 };

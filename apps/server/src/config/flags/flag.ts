@@ -1,9 +1,15 @@
-/** The definition of a flag: its name, the kind of its value, and its help text. */
-import { parseDuration } from '@understudy/membership';
+/** The definition of a flag: its name, the values that it takes, and its help text. Its default is in `defaults.ts`. */
+import { formatDuration, parseDuration } from '@understudy/membership';
 import { InvalidArgumentError, Option } from 'commander';
+import { DEFAULTS } from '../defaults.js';
 
-/** A `count` is not negative. `milliseconds` may have no unit; a `duration` must have one, as in etcd. */
-type FlagKind = 'text' | 'count' | 'integer' | 'boolean' | 'milliseconds' | 'duration';
+/**
+ * A `count` is not negative. A `duration` must have a unit, as in etcd; a number without one is taken by `milliseconds`,
+ * and as seconds by an `interval`. A `list` and `urls` are separated by commas, the settings of a `policy` by spaces.
+ */
+export type FlagKind =
+  | ('text' | 'list' | 'urls' | 'policy' | 'boolean')
+  | ('count' | 'integer' | 'milliseconds' | 'duration' | 'interval');
 
 export type FlagValue = string | number | boolean;
 
@@ -12,11 +18,17 @@ export interface Flag {
   readonly kind: FlagKind;
   readonly value: string;
   readonly help: string;
-  /** The default in the help text; the value itself is set by `resolveConfig`. */
-  readonly fallback?: string;
+  /** The least and the most. The default is accepted even if it is outside. */
+  readonly range?: readonly [number, number];
+  readonly choices?: readonly string[];
+  /** It is no option of `startServer`, since it only sets other flags. */
+  readonly flagOnly?: true;
   /** etcd has no such flag, so a variable `ETCD_<NAME>` belongs to another program. */
   readonly own?: true;
 }
+
+/** Up to the longest delay of a timer, in whole days. */
+export const INTERVAL_RANGE_MS = [100, 24 * 24 * 3_600_000] as const;
 
 /** Flags under one heading of the help. */
 export interface FlagGroup {
@@ -45,9 +57,33 @@ export function parseInteger(text: string): number | null {
   return sign === '-' ? 0 - value : value;
 }
 
-export function optionOf(flag: Flag): Option {
+/** The name of its option: in camel case, with the unit of a time at the end. */
+export function optionNameOf({ name, value }: Flag): string {
+  const unit = { ms: 'Ms', duration: 'Ms', seconds: 'Seconds', years: 'Years' }[value] ?? '';
+  return name.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase()) + unit;
+}
+
+/** As the value of its option; undefined if it has none, or if that depends on other flags. */
+export function defaultOf(flag: Flag): unknown {
+  return (DEFAULTS as Readonly<Record<string, unknown>>)[optionNameOf(flag)];
+}
+
+/** The value of an option as it is written on a command line. */
+export function formatValue({ value: shown }: Flag, value: unknown): string {
+  return shown === 'duration' ? formatDuration(value as number) : String(value);
+}
+
+/** Without the default. */
+export function helpOf({ kind, value, help }: Flag): string {
+  const separator = kind === 'policy' ? 'spaces' : 'commas';
+  const isList = kind === 'policy' || (kind === 'list' && !value.includes(','));
+  return isList ? `${help}; separated by ${separator}` : help;
+}
+
+export function commanderOptionOf(flag: Flag): Option {
   const value = flag.kind === 'boolean' ? `[${flag.value}]` : `<${flag.value}>`;
-  const shown = flag.fallback === undefined ? flag.help : `${flag.help} (default: ${flag.fallback})`;
+  const fallback = defaultOf(flag);
+  const shown = fallback === undefined ? helpOf(flag) : `${helpOf(flag)} (default: ${formatValue(flag, fallback)})`;
   const option = new Option(`--${flag.name} ${value}`, shown).argParser((text: string) => parseValue(flag, text));
   return flag.kind === 'boolean' ? option.preset('true') : option;
 }
@@ -55,8 +91,6 @@ export function optionOf(flag: Flag): Option {
 /** @throws InvalidArgumentError; its text does not have the name of the flag */
 export function parseValue(flag: Flag, text: string): FlagValue {
   switch (flag.kind) {
-    case 'text':
-      return text;
     case 'boolean': {
       const value = parseBoolean(text);
       if (value === null) throw new InvalidArgumentError(`"${text}" is neither true nor false`);
@@ -68,12 +102,15 @@ export function parseValue(flag: Flag, text: string): FlagValue {
       if (value !== null && (value >= 0 || flag.kind === 'integer')) return value;
       throw new InvalidArgumentError(`"${text}" is ${value === null ? 'not a whole number' : 'negative'}`);
     }
-    default: {
+    case 'milliseconds':
+    case 'duration': {
       const bare = parseInteger(text);
       const ms = bare === 0 || (bare !== null && flag.kind === 'milliseconds') ? bare : parseDuration(text);
       if (ms === undefined || ms < 0)
         throw new InvalidArgumentError(`"${text}" is not a duration; write 500ms, 5s or 30m`);
       return ms;
     }
+    default:
+      return text;
   }
 }

@@ -1,5 +1,8 @@
 /** Flags for the role of a machine and for automatic membership. */
+import { resolvePolicy } from '@understudy/membership';
 import type { FlagGroup } from './flag.js';
+
+const policy = resolvePolicy();
 
 export const LADDER_FLAGS: FlagGroup = {
   heading: 'Standbys, learners and voters',
@@ -9,7 +12,7 @@ export const LADDER_FLAGS: FlagGroup = {
       own: true,
       kind: 'text',
       value: 'role',
-      fallback: 'any',
+      choices: ['any', 'standby-only'],
       help: '"any", or "standby-only": this machine is never made a member',
     },
     {
@@ -31,7 +34,7 @@ export const LADDER_FLAGS: FlagGroup = {
       own: true,
       kind: 'text',
       value: 'what',
-      fallback: 'standby',
+      choices: ['standby', 'exit'],
       help: 'what a removed member does: "standby": it becomes a standby; "exit": the process ends, as with etcd',
     },
     {
@@ -39,29 +42,30 @@ export const LADDER_FLAGS: FlagGroup = {
       own: true,
       kind: 'text',
       value: 'mode',
-      fallback: 'auto',
+      choices: ['auto', 'redirect', 'forward'],
       help: 'how a standby serves clients: "redirect" (307), "forward", or "auto": it forwards gRPC and WebSocket and redirects the rest',
     },
     {
       name: 'policy',
       own: true,
-      kind: 'text',
+      kind: 'policy',
       value: 'name=value ...',
-      help: 'settings of the policy of a cluster that has none yet, separated by spaces; later, "ctl policy set"',
+      help: 'settings of the policy of a cluster that has none yet; later, "ctl policy set"',
     },
     {
       name: 'max-learners',
       kind: 'count',
       value: 'count',
-      fallback: '4',
-      help: 'most learners in the cluster; the same as --policy maxLearners=',
+      range: [1, 64],
+      flagOnly: true,
+      help: `most learners in the cluster; the same as --policy maxLearners= (default: ${policy.ok && policy.policy.maxLearners})`,
     },
     {
       name: 'new-member',
       own: true,
       kind: 'text',
       value: 'role',
-      fallback: 'join',
+      choices: ['join', 'voter'],
       help: 'what "member add" makes of a member that is to vote: "join": a learner that votes once it is in sync; "voter": a voter at once, as in etcd',
     },
     {
@@ -69,7 +73,7 @@ export const LADDER_FLAGS: FlagGroup = {
       own: true,
       kind: 'text',
       value: 'who',
-      fallback: 'voter',
+      choices: ['leader', 'voter'],
       help: 'who sends snapshots to learners: "voter": a voter that is in sync, or the leader if that fails; "leader": always the leader. The flag of the member that leads counts',
     },
     {
@@ -77,7 +81,7 @@ export const LADDER_FLAGS: FlagGroup = {
       own: true,
       kind: 'count',
       value: 'bytes',
-      fallback: '268435456',
+      range: [64 * 1024, 2 ** 40],
       help: 'most that all learners together are sent to catch up; less while writes would take longer for it, but not while a voter is silent. The flag of the member that leads counts',
     },
     {
@@ -85,14 +89,13 @@ export const LADDER_FLAGS: FlagGroup = {
       own: true,
       kind: 'duration',
       value: 'duration',
-      fallback: '0',
+      range: [0, 3_600_000],
       help: 'on a learner or reader, refuse serializable reads whose data may be older; 0 for never',
     },
     {
       name: 'strict-reconfig-check',
       kind: 'boolean',
       value: 'bool',
-      fallback: 'true',
       help: 'refuse membership changes that could lose the quorum',
     },
   ],

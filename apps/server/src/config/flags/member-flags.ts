@@ -1,51 +1,52 @@
 /** Flags for the name, the data directory, the URLs and the log output of a process. */
+import { CLIENT_PORT, PEER_PORT } from '../defaults.js';
 import type { FlagGroup } from './flag.js';
 
 export const MEMBER_FLAGS: FlagGroup = {
   heading: 'Member',
   flags: [
-    { name: 'name', kind: 'text', value: 'name', fallback: 'default', help: 'human-readable name of this member' },
+    { name: 'name', kind: 'text', value: 'name', help: 'human-readable name of this member' },
     {
       name: 'config-file',
       kind: 'text',
       value: 'file',
+      flagOnly: true,
       help: 'YAML with names of flags as keys, and client-transport-security and peer-transport-security as in etcd; the command line and the environment win',
     },
     { name: 'data-dir', kind: 'text', value: 'directory', help: 'where the data is kept (default: NAME.understudy)' },
     {
       name: 'listen-client-urls',
-      kind: 'text',
+      kind: 'urls',
       value: 'urls',
-      fallback: 'http://localhost:2379',
-      help: 'where to listen for clients: gRPC, JSON over HTTP, and WebSocket. Port 0: the system chooses one; unix://PATH and unixs://PATH: a unix socket',
+      help: `where to listen for clients: gRPC, JSON over HTTP, and WebSocket. Port 0: the system chooses one; unix://PATH and unixs://PATH: a unix socket (default: http://localhost:${CLIENT_PORT})`,
     },
     {
       name: 'listen-client-http-urls',
-      kind: 'text',
+      kind: 'urls',
       value: 'urls',
       help: 'more URLs for clients, which are not published to the cluster; HTTP stays at the others too',
     },
     {
       name: 'advertise-client-urls',
-      kind: 'text',
+      kind: 'urls',
       value: 'urls',
       help: 'client URLs published to the cluster (default: those listened on, with the peer host for 0.0.0.0, and without loopback if there are others)',
     },
     {
       name: 'listen-peer-urls',
-      kind: 'text',
+      kind: 'urls',
       value: 'urls',
-      help: 'where to listen for other members (default: at --initial-advertise-peer-urls, or else http://localhost:2380)',
+      help: `where to listen for other members (default: at --initial-advertise-peer-urls, or else http://localhost:${PEER_PORT})`,
     },
     {
       name: 'initial-advertise-peer-urls',
-      kind: 'text',
+      kind: 'urls',
       value: 'urls',
       help: 'peer URLs published to the cluster (default: those listened on)',
     },
     {
       name: 'listen-metrics-urls',
-      kind: 'text',
+      kind: 'urls',
       value: 'urls',
       help: 'more URLs for /metrics, /livez and /readyz of this process',
     },
@@ -53,28 +54,23 @@ export const MEMBER_FLAGS: FlagGroup = {
       name: 'metrics',
       kind: 'text',
       value: 'extent',
-      fallback: 'basic',
+      choices: ['basic', 'extensive'],
       help: '"basic" or "extensive": also how long each gRPC call took, by method',
     },
     {
       name: 'log-level',
       kind: 'text',
       value: 'level',
-      fallback: 'info',
-      help: 'debug, info, warn, error, panic, fatal or silent',
+      choices: ['debug', 'info', 'warn', 'error', 'fatal', 'silent'],
+      help: 'the least level that is logged: debug, info, warn, error, fatal or silent; the flag also takes "panic" for fatal',
     },
     {
       name: 'log-format',
       kind: 'text',
       value: 'format',
+      choices: ['json', 'console', 'pretty'],
       help: '"json", with etcd\'s names of fields, or "console" (default: console on a terminal)',
     },
-    {
-      name: 'log-outputs',
-      kind: 'text',
-      value: 'outputs',
-      fallback: 'stderr',
-      help: 'stderr, stdout or files, separated by commas',
-    },
+    { name: 'log-outputs', kind: 'list', value: 'outputs', help: 'stderr, stdout or files' },
   ],
 };

@@ -1,5 +1,5 @@
 /** Flags for Raft's timing, the log, the state and the history of keys. */
-import type { FlagGroup } from './flag.js';
+import { type FlagGroup, INTERVAL_RANGE_MS } from './flag.js';
 
 export const STORAGE_FLAGS: FlagGroup = {
   heading: 'Log and state',
@@ -8,28 +8,28 @@ export const STORAGE_FLAGS: FlagGroup = {
       name: 'heartbeat-interval',
       kind: 'milliseconds',
       value: 'ms',
-      fallback: '100',
+      range: [1, 10_000],
       help: 'time between heartbeats of a leader',
     },
     {
       name: 'election-timeout',
       kind: 'milliseconds',
       value: 'ms',
-      fallback: '1000',
+      range: [50, 50_000],
       help: 'silence of the leader after which a member stands for election; at least 5 heartbeats',
     },
     {
       name: 'snapshot-count',
       kind: 'count',
       value: 'entries',
-      fallback: '10000',
+      range: [1, 10_000_000],
       help: 'entries applied between two compactions of the log',
     },
     {
       name: 'snapshot-catchup-entries',
       kind: 'count',
       value: 'entries',
-      fallback: '5000',
+      range: [1, 10_000_000],
       help: 'entries kept in the log for slow members when it is compacted',
     },
     {
@@ -37,28 +37,26 @@ export const STORAGE_FLAGS: FlagGroup = {
       own: true,
       kind: 'count',
       value: 'bytes',
-      fallback: '0',
+      range: [1024 ** 2, 2 ** 40],
       help: 'size at which the log is compacted, however few its entries; 0 for a quarter of the quota, within 16 and 256 MiB; it is less on a disk with little room',
     },
     {
       name: 'quota-backend-bytes',
       kind: 'integer',
       value: 'bytes',
-      fallback: '2147483648',
       help: 'size of the state at which writes are refused; 0 for the default, -1 for none',
     },
     {
       name: 'auto-compaction-mode',
       kind: 'text',
       value: 'mode',
-      fallback: 'periodic',
+      choices: ['periodic', 'revision'],
       help: '"periodic" or "revision": what --auto-compaction-retention counts',
     },
     {
       name: 'auto-compaction-retention',
       kind: 'text',
       value: 'length',
-      fallback: '0',
       help: 'history kept by automatic compaction: hours or a duration, or revisions; 0 turns it off',
     },
     {
@@ -66,7 +64,6 @@ export const STORAGE_FLAGS: FlagGroup = {
       own: true,
       kind: 'count',
       value: 'bytes',
-      fallback: '16777216',
       help: 'room that is released when the disk is full, so that the member can start again; 0 for none',
     },
     {
@@ -74,7 +71,7 @@ export const STORAGE_FLAGS: FlagGroup = {
       own: true,
       kind: 'text',
       value: 'engine',
-      fallback: 'segments',
+      choices: ['segments', 'level'],
       help: 'what stores the log of a new data directory: "segments", which is faster, or "level"; a directory keeps its engine',
     },
     {
@@ -82,42 +79,40 @@ export const STORAGE_FLAGS: FlagGroup = {
       own: true,
       kind: 'boolean',
       value: 'bool',
-      fallback: 'false',
       help: 'sync the high-water record at every write, not every 100 ms',
     },
     {
       name: 'feature-gates',
       kind: 'text',
       value: 'name=bool,...',
+      flagOnly: true,
       help: "etcd's switches, such as InitialCorruptCheck=true and CompactHashCheck=true; those that clients cannot notice are accepted",
     },
     {
       name: 'initial-corrupt-check',
       kind: 'boolean',
       value: 'bool',
-      fallback: 'false',
-      help: 'the same as --feature-gates=InitialCorruptCheck=true: before serving, compare the hash of its keys with those of its peers, and refuse to start if they differ; also --experimental-initial-corrupt-check',
+      help: 'before serving, compare the hash of its keys with those of its peers, and refuse to start if they differ; also --feature-gates=InitialCorruptCheck=true or --experimental-initial-corrupt-check',
     },
     {
       name: 'corrupt-check-time',
-      kind: 'text',
+      kind: 'interval',
       value: 'duration',
-      fallback: '0',
+      range: INTERVAL_RANGE_MS,
       help: 'how often the leader compares the hashes of all members; a difference raises the alarm CORRUPT; 0 for never; also --experimental-corrupt-check-time',
     },
     {
       name: 'compact-hash-check-enabled',
       kind: 'boolean',
       value: 'bool',
-      fallback: 'false',
-      help: 'the same as --feature-gates=CompactHashCheck=true: the leader also compares them after a compaction',
+      help: 'the leader compares the hashes of all members after each compaction; also --feature-gates=CompactHashCheck=true',
     },
     {
       name: 'compact-hash-check-time',
-      kind: 'text',
+      kind: 'interval',
       value: 'duration',
-      fallback: '1m',
-      help: 'how often the leader looks for a new compaction for that',
+      range: INTERVAL_RANGE_MS,
+      help: 'how often the leader looks for a new compaction, with --compact-hash-check-enabled',
     },
   ],
 };

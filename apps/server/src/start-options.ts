@@ -1,0 +1,75 @@
+/** What a program passes to `startServer`. It does for options what `main.ts` does for flags. */
+import { ConfigError } from '@understudy/data-dir';
+import type { HttpRoute } from '@understudy/rpc-server';
+import pino from 'pino';
+import { addressWarnings } from './config/address-warnings.js';
+import { checkOptions } from './config/check-options.js';
+import { type Config, resolveOptions } from './config/config.js';
+import { findOwnHost } from './config/discovered-hosts.js';
+import { namingOptions } from './config/option-names.js';
+import type { ServerOptions } from './config/server-options.js';
+import type { Environment } from './environment.js';
+import { createLogger, type Logger } from './telemetry/logger.js';
+
+const LEVELS = ['debug', 'info', 'warn', 'error'] as const;
+
+/** Gets the fields of a line and its text; an error is in the field `err`. A logger of pino fits, and so does `console`. */
+export type ServerLogger = Readonly<Record<(typeof LEVELS)[number], (fields: object, text: string) => void>>;
+
+/** `ServerOptions` are plain data, which JSON can carry to another process. These are the rest. */
+export interface StartOptions extends ServerOptions {
+  /** Gets the lines of `logLevel` and above. Default: a logger with `logFormat` and `logOutputs`. */
+  readonly logger?: ServerLogger;
+  /**
+   * More paths for the client port, each with the paths beneath it. They are served in every mode, and need no user.
+   * A body may have up to `maxRequestBytes`.
+   */
+  readonly routes?: Readonly<Record<string, HttpRoute>>;
+  /** Disk and network. Default: those of the system. */
+  readonly environment?: Environment;
+}
+
+/** Checks everything that a program has passed, and opens the log. Throws ConfigError, with the names of flags. */
+export async function resolveStart(all: StartOptions): Promise<{ readonly logger: Logger; readonly config: Config }> {
+  if (!isRecord(all)) throw new ConfigError('the options must be an object');
+  const { logger: given, routes, environment: _, ...rest } = all;
+  if (routes !== undefined && !isRecord(routes)) throw new ConfigError('routes: must be an object with paths as keys');
+  const options = checkOptions(rest);
+  const warnings: string[] = [];
+  const config = resolveOptions(options, {
+    terminal: process.stderr.isTTY === true,
+    hosts: await findOwnHost(options),
+    warn: (text) => warnings.push(`ignored: ${text}`),
+  });
+  if (given !== undefined) checkLogger(given, options);
+  const { name, logLevel, logFormat, logOutputs } = config;
+  const logger = given === undefined ? createLogger(name, logLevel, logFormat, logOutputs) : loggerTo(given, logLevel);
+  void addressWarnings(config).then((more) => {
+    for (const warning of [...warnings, ...more]) logger.warn(namingOptions(warning));
+  });
+  return { logger, config };
+}
+
+function isRecord(value: unknown): boolean {
+  return Object.prototype.toString.call(value) === '[object Object]';
+}
+
+function checkLogger(logger: ServerLogger | null, { logFormat, logOutputs }: ServerOptions): void {
+  const missing = LEVELS.find((level) => typeof logger?.[level] !== 'function');
+  if (missing !== undefined) throw new ConfigError(`logger: has no method ${missing}`);
+  if ((logFormat ?? logOutputs) !== undefined) throw new ConfigError('logger: goes without logFormat and logOutputs');
+}
+
+/** Hands the lines to `target` as they are, before pino would turn them into text. */
+function loggerTo(target: ServerLogger, level: Config['logLevel']): Logger {
+  const logMethod: NonNullable<pino.LoggerOptions['hooks']>['logMethod'] = ([first, second], _write, value) => {
+    const method = LEVELS.find((name) => pino.levels.values[name] === value) ?? 'error';
+    try {
+      if (typeof first === 'string') target[method]({}, first);
+      else target[method](first as object, second ?? '');
+    } catch {
+      // A line may be logged in the middle of a step of Raft, which must not be cut short.
+    }
+  };
+  return pino({ level, hooks: { logMethod } }, { write: () => undefined });
+}
