@@ -55,7 +55,7 @@ export async function startLoneServer(flags: readonly string[] = []): Promise<Lo
       return server;
     },
     get services() {
-      if (mode?.services == null) throw new Error('it does not serve');
+      if (mode === null) throw new Error('it does not serve');
       return mode.services;
     },
     ...{ clientUrl, peerUrl, dataDir },

@@ -19,8 +19,8 @@ const OPENED: Claim = {
   voteLost: false,
 };
 
-function forgotten(claim: Partial<Claim>, life: Incarnation | null, acknowledged: Acknowledged | null = null) {
-  return findRollback({ ...OPENED, ...claim }, { life, acknowledged });
+function forgotten(claim: Partial<Claim>, incarnation: Incarnation | null, acknowledged: Acknowledged | null = null) {
+  return findRollback({ ...OPENED, ...claim }, { incarnation, acknowledged });
 }
 
 describe('by its boot count, a data directory', () => {
@@ -31,8 +31,8 @@ describe('by its boot count, a data directory', () => {
     ['is rolled back if another incarnation had the same count', { bootCount: 5, lifeId: 51 }, true],
     ['is rolled back if an incarnation had a higher count', { bootCount: 6, lifeId: 60 }, true],
     ['is accepted with the same count if the other incarnation has no id', { bootCount: 5, lifeId: 0 }, false],
-  ] as const)('%s', (_, life, expected) => {
-    expect(forgotten({}, life) !== null).toBe(expected);
+  ] as const)('%s', (_, incarnation, expected) => {
+    expect(forgotten({}, incarnation) !== null).toBe(expected);
   });
 
   it('is not checked once its member has lost its vote', () => {

@@ -5,6 +5,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { commands, type Incarnation, type MemberRecord, NEWEST_CLUSTER_VERSION } from '@understudy/state-machine';
 import { PROTOCOL_MAX, PROTOCOL_MIN } from '@understudy/transport-ws';
+import { deferred } from '../member/deferred.js';
 import type { Member } from '../member/member.js';
 import { repeat } from '../member/repeat.js';
 import type { Logger } from '../telemetry/logger.js';
@@ -27,11 +28,9 @@ export class PublishLoop {
   readonly #onOtherDirectory: () => void;
   readonly stop: () => void;
   #trying = false;
-  #joined: () => void = () => undefined;
+  readonly #joined = deferred<void>();
   /** Resolves when the cluster knows this member as it is now. Pending for ever if it is stopped before. */
-  readonly joined = new Promise<void>((resolve) => {
-    this.#joined = resolve;
-  });
+  readonly joined = this.#joined.promise;
 
   constructor(member: Member, directory: PublishedDirectory, logger: Logger, onOtherDirectory: () => void) {
     this.#member = member;
@@ -48,7 +47,7 @@ export class PublishLoop {
     const known = this.#member.state.members.get(this.#member.id);
     if (known === undefined) return;
     if (this.#isPublished(known)) {
-      this.#joined();
+      this.#joined.resolve();
       return;
     }
     this.#trying = true;
@@ -104,7 +103,7 @@ export class PublishLoop {
     const outcome = await this.#member.propose(commands.publishMember, record);
     if (outcome.ok) {
       this.#logger.info({ clientUrls: record.clientUrls }, 'published this member to the cluster');
-      this.#joined();
+      this.#joined.resolve();
     } else if (outcome.reason === 'other-directory') this.#onOtherDirectory();
   }
 }

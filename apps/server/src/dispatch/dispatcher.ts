@@ -40,7 +40,7 @@ export class Dispatcher implements RpcTarget {
   readonly #leaderCalls: Pick<LeaderCalls, 'has' | 'catchUp'> | null;
   readonly #leaderRequired: LeaderRequired;
   /** Null if no call is forwarded. */
-  forwarder: CallForwarder | null = null;
+  forwarder: CallForwarder | null;
 
   /** @param leaderCalls null if no call is passed on to another member. */
   constructor(
@@ -48,7 +48,9 @@ export class Dispatcher implements RpcTarget {
     table: ServiceTable,
     access: Access,
     leaderCalls: Pick<LeaderCalls, 'has' | 'catchUp'> | null = null,
+    forwarder: CallForwarder | null = null,
   ) {
+    this.forwarder = forwarder;
     this.#member = member;
     this.#access = access;
     this.#leaderCalls = leaderCalls;
@@ -88,7 +90,7 @@ export class Dispatcher implements RpcTarget {
         // call that is then refused has changed nothing, and is repeated once, with a new check of its permission.
         if (method.permission === 'none' || this.#access.revision === revision || !isRefusal(error)) throw error;
         call.identity = undefined;
-        answer = await this.#judged(method, request, call, handler);
+        answer = await this.#authorized(method, request, call, handler);
       }
       rpcs.unary(method, StatusCode.OK, beganMs);
       return answer;
@@ -120,17 +122,17 @@ export class Dispatcher implements RpcTarget {
     });
   }
 
-  /** Skips `#judged` if it would check nothing: each async function that a call waits in holds half a kilobyte. */
+  /** Skips `#authorized` if it would check nothing: each async function that a call waits in holds half a kilobyte. */
   #run(method: MethodDescriptor, request: object, call: Call, handler: UnaryHandler): Promise<object> | object {
     const isChecked =
       this.#member.state.mvcc.auth.enabled ||
       this.#leaderCalls?.has(method) === true ||
       isReadOnlyCall(method, request);
-    if (isChecked && method.permission !== 'none') return this.#judged(method, request, call, handler);
+    if (isChecked && method.permission !== 'none') return this.#authorized(method, request, call, handler);
     return handler(request, call);
   }
 
-  async #judged(method: MethodDescriptor, request: object, call: Call, handler: UnaryHandler): Promise<object> {
+  async #authorized(method: MethodDescriptor, request: object, call: Call, handler: UnaryHandler): Promise<object> {
     // A member must not check a call for another member with an outdated state, also not with one from before
     // authentication.
     if (this.#leaderCalls?.has(method) === true) await this.#leaderCalls.catchUp(call);

@@ -29,7 +29,7 @@ const LEADER_WAIT_MS = 5000;
 /** The part of the caller's timeout that a call may wait: an error at the very end would reach the caller too late. */
 const WAITING_SHARE = 0.8;
 /** The event of a new leader may have come before the listener was added. */
-const LOOK_AGAIN_MS = 100;
+const RECHECK_MS = 100;
 
 function waitOf({ timeoutMs = Number.POSITIVE_INFINITY }: Call): number {
   return Math.min(WAITING_SHARE * timeoutMs, LEADER_WAIT_MS);
@@ -201,7 +201,7 @@ export class LeaderCalls {
         this.#news = null;
         resolve();
       };
-      const timer = setTimeout(tell, LOOK_AGAIN_MS);
+      const timer = setTimeout(tell, RECHECK_MS);
       node.on('leader-change', tell);
     });
     return this.#news;

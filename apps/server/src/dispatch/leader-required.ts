@@ -7,7 +7,7 @@ import type { StreamHandler, StreamSink } from '@understudy/rpc-server';
 import type { Member } from '../member/member.js';
 
 /** The number of checks without a leader, one election timeout apart, after which the streams end. */
-const MAX_LOOKS = 3;
+const MAX_CHECKS = 3;
 
 interface Tracked {
   readonly sink: StreamSink;
@@ -20,7 +20,7 @@ export class LeaderRequired {
   readonly #streams = new Set<Tracked>();
   /** Runs while there are streams. */
   #timer: NodeJS.Timeout | null = null;
-  #looksWithout = 0;
+  #checksWithoutLeader = 0;
 
   constructor(member: Pick<Member, 'node' | 'config'>) {
     this.#member = member;
@@ -39,7 +39,7 @@ export class LeaderRequired {
     });
     tracked.handler = handler;
     this.#streams.add(tracked);
-    this.#timer ??= setInterval(() => this.#look(), this.#member.config.electionTimeoutMs);
+    this.#timer ??= setInterval(() => this.#check(), this.#member.config.electionTimeoutMs);
     return {
       onMessage: (message) => handler.onMessage(message),
       onDrain: () => handler.onDrain(),
@@ -51,9 +51,9 @@ export class LeaderRequired {
     };
   }
 
-  #look(): void {
-    this.#looksWithout = this.#member.node.leader === 0 ? this.#looksWithout + 1 : 0;
-    if (this.#looksWithout < MAX_LOOKS) return;
+  #check(): void {
+    this.#checksWithoutLeader = this.#member.node.leader === 0 ? this.#checksWithoutLeader + 1 : 0;
+    if (this.#checksWithoutLeader < MAX_CHECKS) return;
     for (const tracked of [...this.#streams]) {
       this.#forget(tracked);
       tracked.sink.end(RpcError.from(etcdErrors.noLeader));
@@ -66,6 +66,6 @@ export class LeaderRequired {
     if (this.#streams.size > 0 || this.#timer === null) return;
     clearInterval(this.#timer);
     this.#timer = null;
-    this.#looksWithout = 0;
+    this.#checksWithoutLeader = 0;
   }
 }

@@ -8,7 +8,7 @@ import { type EventEmitter, once } from 'node:events';
 import type { RaftNode, RaftNodeEvents } from '@understudy/raft-node';
 
 /** While there is no leader, the request is repeated after this time, or as soon as one is elected. */
-const LOOK_AGAIN_MS = 100;
+const RECHECK_MS = 100;
 
 type Node = Pick<RaftNode, 'appliedIndex' | 'status' | 'readBarrier'> & EventEmitter<RaftNodeEvents>;
 
@@ -51,7 +51,7 @@ export class LogReplay {
         () => false,
       );
       if (isCurrent) break;
-      const signal = AbortSignal.timeout(LOOK_AGAIN_MS);
+      const signal = AbortSignal.timeout(RECHECK_MS);
       await once(this.#node, 'leader-change', { signal }).catch(() => undefined);
     }
     this.#over = true;

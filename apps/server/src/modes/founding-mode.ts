@@ -84,7 +84,7 @@ export class FoundingMode {
   async #wait(): Promise<StartPlan | null> {
     const { signal } = this.#abort;
     let wait = { topic: '', sinceMs: 0 };
-    const said = new Set<string>();
+    const logged = new Set<string>();
     while (true) {
       const answers = await survey(otherUrls(this.#config), this.#deps.peerPort.dial);
       if (signal.aborted) return null;
@@ -92,8 +92,8 @@ export class FoundingMode {
       if (plan.kind !== 'wait') return plan;
       this.#deps.clientPort.explainWait(`waiting: ${plan.reason}`);
       if (plan.topic !== wait.topic) wait = { topic: plan.topic, sinceMs: performance.now() };
-      if (performance.now() - wait.sinceMs >= PATIENCE_MS && !said.has(plan.topic)) {
-        said.add(plan.topic);
+      if (performance.now() - wait.sinceMs >= PATIENCE_MS && !logged.has(plan.topic)) {
+        logged.add(plan.topic);
         this.#deps.logger.warn(`waiting: ${plan.reason}`);
       }
       await setTimeout(ASK_INTERVAL_MS, undefined, { signal }).catch(() => undefined);

@@ -80,6 +80,8 @@ export interface ServicesDeps extends OpenMember {
 
 export function openServices(deps: ServicesDeps, config: Config): OpenServices {
   const { logger, node, state } = deps;
+  // First, since it may throw: no task runs yet.
+  const jwt = openJwt(config);
   // Each periodic task of a member listens to its ticks.
   node.setMaxListeners(0);
   const { lag, observe } = EventLoopLag.ofTimer();
@@ -109,8 +111,13 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
   const ladder: Ladder = openLadder(member, standbys.registrar, ladderMetrics);
   metrics.include(reserveRegistry(member, ladder.executor), certificateRegistry(deps.clientPort, deps.peerPort));
   const checkpoints = new LeaseCheckpoints(member);
-  const { dispatcher, leaderCalls } = openTable(member, ladder, standbys.registrar, checkpoints, openJwt(config));
-  dispatcher.forwarder = new LearnerForwarding(member, deps);
+  const { dispatcher, leaderCalls } = openTable(member, {
+    ladder,
+    registrar: standbys.registrar,
+    checkpoints,
+    jwt,
+    forwarder: new LearnerForwarding(member, deps),
+  });
   deps.setPeerCallHandler((body) => leaderCalls.answer(body));
   deps.setStandbyHandler(standbys.onUpgrade);
   const health = new OwnHealth(member, deps, deps.environment.disk);
@@ -184,12 +191,17 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
   };
 }
 
+interface TableParts {
+  readonly ladder: Ladder;
+  readonly registrar: Registrar;
+  readonly checkpoints: LeaseCheckpoints;
+  readonly jwt: Jwt | null;
+  readonly forwarder: LearnerForwarding;
+}
+
 function openTable(
   member: Member,
-  ladder: Ladder,
-  registrar: Registrar,
-  checkpoints: LeaseCheckpoints,
-  jwt: Jwt | null,
+  { ladder, registrar, checkpoints, jwt, forwarder }: TableParts,
 ): { dispatcher: Dispatcher; leaderCalls: LeaderCalls } {
   const table = new ServiceTableBuilder();
   const leaderCalls = new LeaderCalls(member);
@@ -213,7 +225,7 @@ function openTable(
     access,
     passwords: new PasswordHash(hashCost(member.config.bcryptCost ?? DEFAULTS.bcryptCost)),
   });
-  return { dispatcher: new Dispatcher(member, table, access, leaderCalls), leaderCalls };
+  return { dispatcher: new Dispatcher(member, table, access, leaderCalls, forwarder), leaderCalls };
 }
 
 function openJwt({ jwt }: Config): Jwt | null {

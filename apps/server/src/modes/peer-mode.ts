@@ -7,6 +7,7 @@ import { explainDiskFull } from '@understudy/data-dir';
 import { type ClusterReport, formatId } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
 import type { Environment } from '../environment.js';
+import { deferred } from '../member/deferred.js';
 import { bareReport } from '../peers/cluster-memory.js';
 import type { PeerPort } from '../peers/peer-port.js';
 import { type MemberRejection, rejectionByState } from '../peers/rejection.js';
@@ -14,6 +15,7 @@ import { searchCluster } from '../standby/cluster-search.js';
 import type { ForwardingPort } from '../standby/forwarding-port.js';
 import { IsolationWatch } from '../start/isolation-watch.js';
 import { type OpenMember, openMember, reportOf, type StartContext, type StartedMember } from '../start/open-member.js';
+import { Rejections } from '../start/rejections.js';
 import { markWiped, wipedText } from '../start/wiped-mark.js';
 import type { Logger } from '../telemetry/logger.js';
 import type { Mode, ModeEnd } from './mode.js';
@@ -35,23 +37,15 @@ export async function openPeerMode(
   config: Config,
   context: StartContext,
 ): Promise<PeerMode | Exclude<StartedMember, { kind: 'member' }>> {
-  // A rejection that comes before there is a mode is kept for it.
-  const rejection: { early: MemberRejection | null; handle: (why: MemberRejection) => void } = {
-    early: null,
-    handle: (why) => {
-      rejection.early = why;
-    },
-  };
-  const started = await openMember({ ...deps, onRejected: (why) => rejection.handle(why) }, config, context);
+  const rejections = new Rejections();
+  const started = await openMember({ ...deps, onRejected: rejections.report }, config, context);
   if (started.kind !== 'member') return started;
   const { member } = started;
   try {
     // The node may have failed before there was a listener.
     if (member.node.failure !== null) throw member.node.failure;
-    const mode = new PeerMode(deps, config, member);
-    rejection.handle = (why) => mode.rejected(why);
-    await mode.open(rejection.handle);
-    if (rejection.early !== null) mode.rejected(rejection.early);
+    const mode = new PeerMode(deps, config, member, rejections);
+    await mode.open();
     return mode;
   } catch (error) {
     deps.peerPort.release();
@@ -66,61 +60,66 @@ export class MemberRejectedError extends Error {
   override readonly name = 'MemberRejectedError';
 }
 
+/** Phases only follow in this order, and any may be skipped. */
+type Phase =
+  | 'running'
+  /** Its own state says that it was removed. */
+  | 'leaving'
+  | 'stopping'
+  | 'failed';
+
 export class PeerMode implements Mode {
   readonly kind = 'peer';
   readonly #deps: PeerModeDeps;
   readonly #config: Config;
   readonly member: OpenMember;
-  /** Null until they are open. */
-  services: OpenServices | null = null;
-  #isolation: IsolationWatch | null = null;
-  #stopping: Promise<void> | null = null;
-  /** Its own state says that it was removed. */
-  #leaving = false;
+  readonly services: OpenServices;
+  readonly #rejections: Rejections;
+  readonly #isolation: IsolationWatch;
+  #phase: Phase = 'running';
   /** The cluster as this member knew it when it learned of its removal. */
   #lastCluster: ClusterReport | null = null;
-  #failing = false;
-  #joined: () => void = () => undefined;
-  readonly joined = new Promise<void>((resolve) => {
-    this.#joined = resolve;
-  });
-  #end: (end: ModeEnd) => void = () => undefined;
-  readonly ended = new Promise<ModeEnd>((resolve) => {
-    this.#end = resolve;
-  });
+  readonly joined: Promise<void>;
+  readonly #end = deferred<ModeEnd>();
+  readonly ended = this.#end.promise;
 
-  constructor(deps: PeerModeDeps, config: Config, member: OpenMember) {
+  constructor(deps: PeerModeDeps, config: Config, member: OpenMember, rejections: Rejections) {
     this.#deps = deps;
     this.#config = config;
     this.member = member;
+    this.#rejections = rejections;
+    this.services = openServices({ ...deps, ...member, onRejected: rejections.report }, config);
+    this.joined = this.services.joined;
+    this.#isolation = this.#watchIsolation();
+    member.node.on('fatal', (error) => void this.#fail(error));
+    member.state.on('failure', (error) => void this.#fail(error));
+    rejections.on('rejection', (why) => this.rejected(why));
   }
 
   get memberId(): number {
     return this.member.id;
   }
 
-  /** To be called once, before anything else. */
-  async open(onRejected: (why: MemberRejection) => void): Promise<void> {
-    const { logger, clientPort, environment, peerPort } = this.#deps;
-    const { id, clusterId, node, state } = this.member;
-    node.on('fatal', (error) => void this.#fail(error));
-    state.on('failure', (error) => void this.#fail(error));
-    const services = openServices(
-      { logger, environment, clientPort, peerPort, onRejected, ...this.member },
-      this.#config,
-    );
-    this.services = services;
+  /** Begins to serve clients, unless the cluster rejects this member. To be called once. */
+  async open(): Promise<void> {
+    const { logger, clientPort } = this.#deps;
+    const { services } = this;
+    const { id, clusterId, state } = this.member;
     try {
       await services.checkBeforeServing();
     } catch (error) {
-      services.stop();
+      this.#stopTasks();
+      services.backend.close();
       throw error;
     }
-    this.#isolation = this.#watchIsolation();
     if (rejectionByState(id, this.member.life, state) === 'leaving') this.rejected('leaving');
-    if (this.#leaving) return;
+    for (const why of this.#rejections.heard) this.rejected(why);
+    if (this.#phase !== 'running') {
+      // The port closes only a backend that it has served.
+      services.backend.close();
+      return;
+    }
     clientPort.open(services.backend, services.probes);
-    void services.joined.then(this.#joined);
     const client = this.#config.listenClientUrls;
     void this.member.ballast.keep();
     logger.info({ id: formatId(id), cluster: formatId(clusterId), client }, 'serving');
@@ -137,7 +136,7 @@ export class PeerMode implements Mode {
         member: this.member,
         logger,
         find: searchCluster(dial, dialTls === undefined ? dial : { ...dial, tls: dialTls }),
-        isLeaving: () => this.#leaving,
+        isLeaving: () => this.#phase === 'leaving',
         onUnused: (cluster) => this.#setAside(cluster, `the other machines are cluster ${cluster.clusterId}`),
       },
       this.#config,
@@ -147,27 +146,27 @@ export class PeerMode implements Mode {
   #openAgain(damage: string): void {
     this.#deps.logger.error({ damage }, 'the state on disk is damaged: it is opened again');
     const { voters } = this.member.state.confState;
-    this.#stopping ??= this.#stop({ kind: 'damaged' }, voters.length > 1);
+    void this.#stop({ kind: 'damaged' }, voters.length > 1);
   }
 
   stop(): void {
     const { voters } = this.member.state.confState;
-    this.#stopping ??= this.#stop({ kind: 'stopped' }, voters.length > 1);
+    void this.#stop({ kind: 'stopped' }, voters.length > 1);
   }
 
   rejected(why: MemberRejection): void {
     if (why === 'leaving' || why === 'removed') {
       // Read while the state is open and a leader is known: the standby mode starts with this report.
       this.#lastCluster ??= reportOf(this.member) ?? this.#bareReport;
-      if (why === 'removed') this.#stopping ??= this.#stop({ kind: 'removed', cluster: this.#lastCluster }, false);
-      else if (!this.#leaving && this.#stopping === null) void this.#leave();
+      if (why === 'removed') void this.#stop({ kind: 'removed', cluster: this.#lastCluster }, false);
+      else if (this.#phase === 'running') void this.#leave();
     } else if (why === 'rolled-back') {
       // It was already opened as an older copy, and refetches.
       if (this.member.log.recovering?.voteProven === false) return;
       const forgotten = 'another member knows of a later state of this data directory';
-      this.#stopping ??= this.#stop({ kind: 'rolled-back', forgotten }, false);
+      void this.#stop({ kind: 'rolled-back', forgotten }, false);
     } else if (why === 'other-directory') {
-      if (this.#config.join.length === 0) this.#stopping ??= this.#failAsWiped();
+      if (this.#config.join.length === 0) void this.#failAsWiped();
       else this.#setAside(this.#bareReport, 'the cluster knows this member with another data directory');
     } else if (!this.#isPublished) {
       const { dataDir } = this.#config;
@@ -178,20 +177,20 @@ export class PeerMode implements Mode {
 
   /** The replicated state has this incarnation as the member: another process with the same id runs on the copy. */
   get #isPublished(): boolean {
-    const { id, life, state } = this.member;
-    return state.members.get(id)?.life?.lifeId === life.lifeId;
+    const { id, life: incarnation, state } = this.member;
+    return state.members.get(id)?.life?.lifeId === incarnation.lifeId;
   }
 
   /** Stops serving clients, but keeps the vote until another member confirms the removal: see `MemberRejection`. */
   async #leave(): Promise<void> {
-    this.#leaving = true;
+    this.#phase = 'leaving';
     this.#deps.logger.info('this member was removed from the cluster; it leaves when another member confirms that');
-    this.services?.drain();
-    this.services?.stop();
+    this.services.drain();
+    this.services.stop();
     // Open requests may finish: one of them may be the request for this removal.
-    this.services?.backend.drain();
+    this.services.backend.drain();
     await setTimeout(this.#config.electionTimeoutMs);
-    if (this.#stopping === null) this.#deps.clientPort.release();
+    if (this.#phase === 'leaving') this.#deps.clientPort.release();
   }
 
   get #bareReport(): ClusterReport {
@@ -200,10 +199,23 @@ export class PeerMode implements Mode {
 
   /** The process goes on as a standby. */
   #setAside(cluster: ClusterReport, reason: string): void {
-    this.#stopping ??= this.#stop({ kind: 'removed', cluster, reason }, false);
+    void this.#stop({ kind: 'removed', cluster, reason }, false);
+  }
+
+  /** Returns false if it has begun to stop already, or has failed. */
+  #beginStopping(): boolean {
+    if (this.#phase === 'stopping' || this.#phase === 'failed') return false;
+    this.#phase = 'stopping';
+    return true;
+  }
+
+  #stopTasks(): void {
+    this.#isolation.stop();
+    this.services.stop();
   }
 
   async #failAsWiped(): Promise<void> {
+    if (!this.#beginStopping()) return;
     const { dataDir } = this.#config;
     const { identity } = this.member.log;
     this.#deps.clientPort.release();
@@ -214,10 +226,10 @@ export class PeerMode implements Mode {
   }
 
   async #stop(end: ModeEnd, handOver: boolean): Promise<void> {
-    this.#isolation?.stop();
-    this.services?.drain();
+    if (!this.#beginStopping()) return;
+    this.services.drain();
     // The background loops need a member that accepts proposals.
-    this.services?.stop();
+    this.#stopTasks();
     // If the process continues in another mode, its client port stays open.
     const isRemoved = end.kind === 'removed' && end.reason === undefined;
     const exits = end.kind === 'stopped' || (isRemoved && this.#config.onRemoval === 'exit');
@@ -225,23 +237,22 @@ export class PeerMode implements Mode {
     try {
       await this.member.node.stop({ handOver });
       await this.#release();
-      this.#end(end);
+      this.#end.resolve(end);
     } catch (error) {
       await this.#fail(error);
     }
   }
 
   async #fail(error: unknown): Promise<void> {
-    if (this.#failing) return;
-    this.#failing = true;
-    this.#isolation?.stop();
-    this.services?.failed();
-    this.services?.stop();
+    if (this.#phase === 'failed') return;
+    this.#phase = 'failed';
+    this.services.failed();
+    this.#stopTasks();
     const explained = await explainDiskFull(error, this.#config.dataDir, this.member.ballast);
     // Let the calls that failed with it be answered first.
     await new Promise((resolve) => setImmediate(resolve));
     void this.#release();
-    this.#end({ kind: 'failed', error: explained });
+    this.#end.resolve({ kind: 'failed', error: explained });
     // For a program that continues after the server; the failure itself has been reported.
     await this.member.node.stop().catch(() => undefined);
   }

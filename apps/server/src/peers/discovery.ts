@@ -125,9 +125,9 @@ function isMember(member: unknown): member is MemberView {
 }
 
 /** Older versions leave it out. */
-function isIncarnation(life: unknown): boolean {
-  if (life === undefined || life === null) return true;
-  return isObject(life) && Number.isSafeInteger(life['bootCount']) && Number.isSafeInteger(life['lifeId']);
+function isIncarnation(value: unknown): boolean {
+  if (value === undefined || value === null) return true;
+  return isObject(value) && Number.isSafeInteger(value['bootCount']) && Number.isSafeInteger(value['lifeId']);
 }
 
 function isObject(value: unknown): value is Record<string, unknown> {

@@ -21,7 +21,7 @@ interface PeerHistory {
   readonly directoryId: string;
   readonly highest: Incarnation;
   /** The incarnation that opened the last stream; no other can have acknowledged anything since. */
-  readonly lastLifeId: number;
+  readonly lastIncarnationId: number;
   /** What the peer had acknowledged when its stream ended: this member may have lost its leadership since. */
   readonly acknowledged: Acknowledged | null;
 }
@@ -50,14 +50,14 @@ export class IncarnationHistory {
   judge({ memberId, directoryId, bootCount, life }: PeerHello): string | null {
     const history = this.#historyOf(memberId, directoryId);
     // What an incarnation acknowledged itself is no evidence against it: that was after it had opened its log.
-    const isAnother = history !== null && history.lastLifeId !== 0 && history.lastLifeId !== life.lifeId;
+    const isAnother = history !== null && history.lastIncarnationId !== 0 && history.lastIncarnationId !== life.lifeId;
     const claim = { ...life, bootCount };
     const highest = newerIncarnation(history?.highest ?? null, this.#deps.published(memberId));
     const now = isAnother ? this.#deps.acknowledged(memberId) : null;
     const before = isAnother ? history.acknowledged : null;
     return (
-      findRollback(claim, { life: highest, acknowledged: now }) ??
-      findRollback(claim, { life: highest, acknowledged: before })
+      findRollback(claim, { incarnation: highest, acknowledged: now }) ??
+      findRollback(claim, { incarnation: highest, acknowledged: before })
     );
   }
 
@@ -66,15 +66,15 @@ export class IncarnationHistory {
     const history = this.#historyOf(memberId, directoryId);
     const highest = newerIncarnation(history?.highest ?? null, { bootCount, lifeId: life.lifeId }) as Incarnation;
     // An incarnation that was admitted has what earlier ones acknowledged, or knows that it has not.
-    const acknowledged = history?.lastLifeId === life.lifeId ? history.acknowledged : null;
-    this.#histories.set(memberId, { directoryId, highest, lastLifeId: life.lifeId, acknowledged });
+    const acknowledged = history?.lastIncarnationId === life.lifeId ? history.acknowledged : null;
+    this.#histories.set(memberId, { directoryId, highest, lastIncarnationId: life.lifeId, acknowledged });
   }
 
   /** To be called when a stream with the peer has ended. */
   parted({ memberId, life }: PeerHello): void {
     const history = this.#histories.get(memberId);
     const acknowledged = this.#deps.acknowledged(memberId);
-    if (history === undefined || history.lastLifeId !== life.lifeId || acknowledged === null) return;
+    if (history === undefined || history.lastIncarnationId !== life.lifeId || acknowledged === null) return;
     this.#histories.set(memberId, { ...history, acknowledged });
   }
 

@@ -5,13 +5,13 @@ import type { WalLevel } from '@understudy/wal-level';
 import type { Logger } from '../telemetry/logger.js';
 
 /** The limit of `randomInt`. */
-const MAX_LIFE_ID = 2 ** 48 - 1;
+const MAX_INCARNATION_ID = 2 ** 48 - 1;
 
 /** To be called before raft-node writes to the log: `openedTerm` and `openedIndex` are those at its opening. */
 export function newIncarnation(log: Pick<WalLevel, 'hardState' | 'lastIndex' | 'recovering'>): LifeClaim {
   const { recovering } = log;
   return {
-    lifeId: randomInt(1, MAX_LIFE_ID),
+    lifeId: randomInt(1, MAX_INCARNATION_ID),
     openedTerm: log.hardState.term,
     openedIndex: log.lastIndex(),
     recovering: recovering !== null,

@@ -24,11 +24,11 @@ export function rejectionByPeer({ by, reason }: Refusal): MemberRejection | null
   return reason === 'removed' || reason === 'directory-in-use' || reason === 'rolled-back' ? reason : null;
 }
 
-/** From the member's own state; null if that gives no reason. `life` is its present incarnation. */
-export function rejectionByState(id: number, life: Incarnation, state: KnownMembership): MemberRejection | null {
+/** From the member's own state; null if that gives no reason. */
+export function rejectionByState(id: number, own: Incarnation, state: KnownMembership): MemberRejection | null {
   if (hasLeft(id, state)) return 'leaving';
   const published = state.members.get(id)?.life ?? null;
   // Another incarnation of this directory has published itself, with the same boot count or a higher one.
-  const isOvertaken = published !== null && published.lifeId !== life.lifeId && published.bootCount >= life.bootCount;
+  const isOvertaken = published !== null && published.lifeId !== own.lifeId && published.bootCount >= own.bootCount;
   return isOvertaken ? 'rolled-back' : null;
 }

@@ -23,7 +23,7 @@ export interface Acknowledged {
 
 export interface PeerEvidence {
   /** The newest incarnation that was seen; null if there is none. */
-  readonly life: Incarnation | null;
+  readonly incarnation: Incarnation | null;
   /** Null if nothing was acknowledged. */
   readonly acknowledged: Acknowledged | null;
 }
@@ -31,10 +31,10 @@ export interface PeerEvidence {
 type Claim = LifeClaim & Pick<Incarnation, 'bootCount'>;
 
 /** In words, what is missing; null if nothing is. */
-export function findRollback(claim: Claim, { life, acknowledged }: PeerEvidence): string | null {
+export function findRollback(claim: Claim, { incarnation, acknowledged }: PeerEvidence): string | null {
   // The member is known to be rolled back: it does not vote, and counts for nothing until it has refetched.
   if (claim.voteLost) return null;
-  if (life !== null && isOlder(claim, life)) return missingBoots(claim, life);
+  if (incarnation !== null && isOlder(claim, incarnation)) return missingBoots(claim, incarnation);
   if (acknowledged === null || claim.lifeId === 0) return null;
   const { commit, match, term } = acknowledged;
   if (claim.openedTerm < term) {
@@ -56,8 +56,8 @@ export function findRollbackInReports(
     if (clusterId !== formatId(identity.clusterId)) continue;
     const own = members.find(({ id }) => id === formatId(identity.memberId));
     if (own === undefined || own.directoryId !== identity.directoryId) continue;
-    const { life = null } = own;
-    if (life !== null && life.bootCount >= identity.bootCount) return missingBoots(identity, life);
+    const { life: published = null } = own;
+    if (published !== null && published.bootCount >= identity.bootCount) return missingBoots(identity, published);
   }
   return null;
 }

@@ -11,7 +11,7 @@ import {
 import type { ServiceTableBuilder, TypedStreamHandler } from '@understudy/rpc-server';
 
 /** How often a watch of health checks the state. */
-const LOOK_INTERVAL_MS = 1000;
+const CHECK_INTERVAL_MS = 1000;
 const KNOWN: ReadonlySet<string> = new Set(['', ...services.map(({ typeName }) => typeName)]);
 
 /** `notReady` is why not; null: ready. Never rejects. */
@@ -33,7 +33,7 @@ interface Sink {
 class HealthWatch implements TypedStreamHandler<HealthCheckRequest> {
   readonly #sink: Sink;
   readonly #status: () => Promise<ServingStatus>;
-  #told: ServingStatus | null = null;
+  #lastSent: ServingStatus | null = null;
   #timer: NodeJS.Timeout | null = null;
 
   constructor(sink: Sink, status: () => Promise<ServingStatus>) {
@@ -46,8 +46,8 @@ class HealthWatch implements TypedStreamHandler<HealthCheckRequest> {
       this.#sink.send({ status: ServingStatus.SERVICE_UNKNOWN });
       return;
     }
-    this.#timer ??= setInterval(() => void this.#look(), LOOK_INTERVAL_MS);
-    void this.#look();
+    this.#timer ??= setInterval(() => void this.#check(), CHECK_INTERVAL_MS);
+    void this.#check();
   }
 
   onDrain(): void {
@@ -63,10 +63,10 @@ class HealthWatch implements TypedStreamHandler<HealthCheckRequest> {
     this.#timer = null;
   }
 
-  async #look(): Promise<void> {
+  async #check(): Promise<void> {
     const status = await this.#status();
-    if (status === this.#told || this.#timer === null) return;
-    this.#told = status;
+    if (status === this.#lastSent || this.#timer === null) return;
+    this.#lastSent = status;
     this.#sink.send({ status });
   }
 }

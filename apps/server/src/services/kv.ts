@@ -34,7 +34,7 @@ import { readRange } from './range-list.js';
 import { isShortTxn, readTxn } from './read-txn.js';
 
 /** How often a call that waits for a physical compaction checks it. */
-const COMPACTION_LOOK_MS = 10;
+const COMPACTION_POLL_MS = 10;
 
 type Succeeded<O> = Extract<O, { readonly ok: true }>;
 
@@ -158,7 +158,7 @@ async function compact(member: Member, request: CompactionRequest, call: Call): 
 /** The records go in the background, as reads that hold them end; a flush carries the last of them. */
 async function compactionDone(member: Member): Promise<void> {
   while (member.state.mvcc.stats().compacting) {
-    await new Promise((resolve) => setTimeout(resolve, COMPACTION_LOOK_MS));
+    await new Promise((resolve) => setTimeout(resolve, COMPACTION_POLL_MS));
     if (member.state.mvcc.stats().pendingDeletes > 0) await member.node.snapshot().catch(throwFromRaft);
   }
 }

@@ -29,7 +29,7 @@ const RANGE = KVService.methods.range;
 const NO_END = new Uint8Array(0);
 const NO_SUCH_LEASE_TTL = -1;
 /** How often the state is checked for the revocation of an overdue lease. */
-const REVOCATION_LOOK_MS = 50;
+const REVOCATION_POLL_MS = 50;
 /** How long a renewal waits for that revocation. */
 const REVOCATION_WAIT_MS = 5000;
 const NO_TIMEOUT: Call = { raw: null, timeoutMs: undefined };
@@ -135,7 +135,7 @@ async function renew(
     if (mvcc.alarms.active(AlarmType.corrupt)) throw errorForReason('corrupt');
     if (signal?.aborted) throw RpcError.from(etcdErrors.canceled);
     if (performance.now() >= until) throw RpcError.from({ ...etcdErrors.timeout, retryable: false });
-    await new Promise((resolve) => setTimeout(resolve, REVOCATION_LOOK_MS));
+    await new Promise((resolve) => setTimeout(resolve, REVOCATION_POLL_MS));
   }
 }
 

@@ -31,7 +31,7 @@ import type { Member } from '../member/member.js';
 const OWN_LEASE_SECONDS = 60;
 /** How long a call waits for a new leader, and how often it checks for one. */
 const ELECTION_WAIT_MS = 10_000;
-const ELECTION_LOOK_MS = 100;
+const ELECTION_POLL_MS = 100;
 const NO_BYTES = new Uint8Array(0);
 
 /** The other services, which the queue uses like a client. */
@@ -212,7 +212,7 @@ async function throughElections<T>(attempt: () => Promise<T>, timeoutMs: number,
     } catch (error) {
       const again = error instanceof RpcError && error.retryable && !isOwnStop(error);
       if (!again || signal?.aborted === true || performance.now() >= until) throw error;
-      await new Promise((resolve) => setTimeout(resolve, ELECTION_LOOK_MS));
+      await new Promise((resolve) => setTimeout(resolve, ELECTION_POLL_MS));
     }
   }
 }

@@ -17,7 +17,7 @@ const MAX_BYTES = 256 * 1024;
 /** One turn may contain two such reads, and the encoding of their results. */
 const READING_MS = 4;
 /** Keys read between two looks at the clock: a few, since one may take 10 ms if memory is collected meanwhile. */
-const KEYS_A_LOOK = 16;
+const KEYS_PER_STEP = 16;
 /** The same for a walk that puts keys in order: many short parts would take longer to merge. */
 const KEYS_A_PART = 100;
 /** The most keys visited in one step if they are not returned. */
@@ -110,12 +110,12 @@ export function shareForMany(): () => Promise<void> {
 
 /** Reads the next keys, for a few milliseconds at most. An empty list is the end. `prepare` must be done. */
 export function readSome(cursor: RangeCursor, maxKeys: number, maxBytes: number): KeyValue[] {
-  const wanted = Math.min(maxKeys, KEYS_A_LOOK);
+  const wanted = Math.min(maxKeys, KEYS_PER_STEP);
   const kvs = cursor.next(wanted, maxBytes);
   if (kvs.length < wanted) return kvs;
   const untilMs = performance.now() + READING_MS;
   for (let bytes = bytesOf(kvs); kvs.length < maxKeys && bytes < maxBytes && performance.now() < untilMs; ) {
-    const more = cursor.next(Math.min(maxKeys - kvs.length, KEYS_A_LOOK), maxBytes - bytes);
+    const more = cursor.next(Math.min(maxKeys - kvs.length, KEYS_PER_STEP), maxBytes - bytes);
     if (more.length === 0) break;
     for (const kv of more) kvs.push(kv);
     bytes += bytesOf(more);
@@ -213,7 +213,7 @@ class RangeList extends StreamedList<KeyValue> {
       this.#measured += 1;
       add(KeyValue.sizeOf(kv) + (valueBytes > 0 ? VALUE_TAG_BYTES + sizeOfLength(valueBytes) : 0));
     };
-    const more = forSomeTime(KEYS_A_LOOK, () => cursor.measure(KEYS_A_LOOK, visit));
+    const more = forSomeTime(KEYS_PER_STEP, () => cursor.measure(KEYS_PER_STEP, visit));
     if (!more) {
       cursor.rewind();
       this.#passed = 0;

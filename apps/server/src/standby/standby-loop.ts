@@ -7,6 +7,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { type StandbyInfo, sameUrls } from '@understudy/data-dir';
 import type { ClusterReport, MemberView } from '@understudy/state-machine';
+import { deferred } from '../member/deferred.js';
 import { explainOther, relationTo, reportsToFollow, withFounders } from '../peers/own-cluster.js';
 import type { Logger } from '../telemetry/logger.js';
 import { VoterWatches } from './leader-watch.js';
@@ -96,11 +97,9 @@ export class StandbyLoop {
   #syncedAtMs: number | null = null;
   #syncIntervalMs = DEFAULT_SYNC_INTERVAL_MS;
   #saves: Promise<void> = Promise.resolve();
-  #joined: () => void = () => undefined;
+  readonly #joined = deferred<void>();
   /** Resolves when a leader has registered this machine for the first time. */
-  readonly joined = new Promise<void>((resolve) => {
-    this.#joined = resolve;
-  });
+  readonly joined = this.#joined.promise;
 
   constructor(deps: StandbyLoopDeps, machine: StandbyMachine, info: StandbyInfo) {
     this.#deps = deps;
@@ -218,7 +217,7 @@ export class StandbyLoop {
     this.#untrusted = untrusted;
     this.#registered = true;
     this.#waits.over();
-    this.#joined();
+    this.#joined.resolve();
   }
 
   /** A voter names its leader. Only a later term is news, since a voter may lag behind. */

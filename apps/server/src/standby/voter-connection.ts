@@ -18,7 +18,7 @@ const MAX_FRAME_BYTES = 1024 * 1024 * 1024;
 /** Fewer than the calls or the streams that a member takes on one connection. */
 const MAX_LOAD = 1000;
 /** How often the voter is asked for a sign of life. A connection that was not used since the last time is closed. */
-const LIFE_CHECK_MS = 5000;
+const LIVENESS_CHECK_MS = 5000;
 
 export class VoterConnection implements RpcTarget {
   readonly url: string;
@@ -33,10 +33,10 @@ export class VoterConnection implements RpcTarget {
     this.#clusterId = clusterId;
     this.#socket = new RpcSocket(url, dial, { maxFrameBytes: MAX_FRAME_BYTES, headers: { [FORWARDED_HEADER]: '1' } });
     const timer = setInterval(() => {
-      if (this.#wasUsed || this.#socket.session.outstanding > 0) this.closeIfSilent(LIFE_CHECK_MS);
+      if (this.#wasUsed || this.#socket.session.outstanding > 0) this.closeIfSilent(LIVENESS_CHECK_MS);
       else this.close();
       this.#wasUsed = false;
-    }, LIFE_CHECK_MS);
+    }, LIVENESS_CHECK_MS);
     void this.closed.then(() => clearInterval(timer));
   }
 

@@ -30,10 +30,10 @@ export interface IsolationWatchDeps {
 export class IsolationWatch {
   readonly #deps: IsolationWatchDeps;
   readonly #config: Config;
-  readonly #stopLooking: () => void;
-  readonly #said = new Set<string>();
-  /** Looks in a row at which the member was alone. */
-  #looks = 0;
+  readonly #stopChecking: () => void;
+  readonly #logged = new Set<string>();
+  /** Checks in a row at which the member was alone. */
+  #checks = 0;
   #searching = false;
   #stopped = false;
 
@@ -41,26 +41,26 @@ export class IsolationWatch {
     this.#deps = deps;
     this.#config = config;
     const intervalMs = SEARCH_TIMEOUTS * config.electionTimeoutMs;
-    this.#stopLooking = repeat({ node: deps.member.node, config }, intervalMs, () => void this.#look());
+    this.#stopChecking = repeat({ node: deps.member.node, config }, intervalMs, () => void this.#check());
   }
 
   stop(): void {
     this.#stopped = true;
-    this.#stopLooking();
+    this.#stopChecking();
   }
 
   get #isAlone(): boolean {
     return !this.#stopped && (this.#deps.member.node.leader === 0 || this.#deps.isLeaving());
   }
 
-  async #look(): Promise<void> {
-    this.#looks = this.#isAlone ? this.#looks + 1 : 0;
-    if (this.#looks === 0) this.#said.clear();
-    if (this.#looks === 0 || this.#searching) return;
+  async #check(): Promise<void> {
+    this.#checks = this.#isAlone ? this.#checks + 1 : 0;
+    if (this.#checks === 0) this.#logged.clear();
+    if (this.#checks === 0 || this.#searching) return;
     this.#searching = true;
     const reports = await this.#search();
     this.#searching = false;
-    if (this.#isAlone) this.#judge(reports);
+    if (this.#isAlone) this.#evaluate(reports);
   }
 
   #search(): Promise<ClusterReport[]> {
@@ -70,7 +70,7 @@ export class IsolationWatch {
     return find([...new Set([...otherUrls(this.#config), ...known])]);
   }
 
-  #judge(reports: readonly ClusterReport[]): void {
+  #evaluate(reports: readonly ClusterReport[]): void {
     const { member, onUnused } = this.#deps;
     const own = { clusterId: formatId(member.clusterId), founders: member.founding.founders };
     const ours = reports.filter((report) => relationTo(own, report) === 'same');
@@ -85,8 +85,8 @@ export class IsolationWatch {
     if (ours.some(hasLeader)) return;
     const working = others.find(hasLeader);
     if (working !== undefined && this.#config.join.length > 0 && this.#hasOnlyFirstEntries) onUnused(working);
-    else for (const other of others) this.#say('error', explainOther(own, other, 'member'));
-    if (others.length === 0 && this.#looks >= PATIENT_SEARCHES) this.#say('warn', NOBODY_LEADS);
+    else for (const other of others) this.#logOnce('error', explainOther(own, other, 'member'));
+    if (others.length === 0 && this.#checks >= PATIENT_SEARCHES) this.#logOnce('warn', NOBODY_LEADS);
   }
 
   /** The first entries are of term 1; every leader has a higher one. A restored log begins after entry 1. */
@@ -95,9 +95,9 @@ export class IsolationWatch {
     return log.recovering === null && log.firstIndex() === 1 && log.term(log.lastIndex()) === 1;
   }
 
-  #say(level: 'warn' | 'error', text: string): void {
-    if (this.#said.has(text)) return;
-    this.#said.add(text);
+  #logOnce(level: 'warn' | 'error', text: string): void {
+    if (this.#logged.has(text)) return;
+    this.#logged.add(text);
     this.#deps.logger[level](text);
   }
 }

@@ -33,8 +33,8 @@ export interface TransportSource {
   readonly plan: MemberPlan;
   readonly state: ReplicatedState;
   readonly peerTimings: PeerTimings;
-  /** Null until the node has started. */
-  readonly running: () => Pick<RaftNode, 'isLeader' | 'leader' | 'status'> | null;
+  /** Called for handshakes only, as is `configIndex`. There are none until the transport has been given peers. */
+  readonly node: () => Pick<RaftNode, 'isLeader' | 'leader' | 'status'>;
   /** The index of the configuration in force. */
   readonly configIndex: () => number;
 }
@@ -43,15 +43,15 @@ export interface TransportSource {
 export function openMemberTransport(
   { logger, peerPort, onRejected }: MemberTransportDeps,
   { electionTimeoutMs }: Config,
-  { log, plan, state, peerTimings, running, configIndex }: TransportSource,
-): { readonly transport: WsTransport; readonly life: Incarnation; readonly founding: Founding } {
+  { log, plan, state, peerTimings, node, configIndex }: TransportSource,
+): { readonly transport: WsTransport; readonly incarnation: Incarnation; readonly founding: Founding } {
   const { memberId, clusterId, directoryId, bootCount } = log.identity;
   const { connect, lookup, tls } = peerPort.dial;
-  const life = newIncarnation(log);
+  const claim = newIncarnation(log);
   const history = new IncarnationHistory({
     logger,
     published: (member) => state.members.get(member)?.life ?? null,
-    acknowledged: (member) => acknowledgedTo(running(), member),
+    acknowledged: (member) => acknowledgedTo(node(), member),
   });
   const founding = new Founding(
     {
@@ -65,14 +65,11 @@ export function openMemberTransport(
   const host = { plan, state, witness: history, founding };
   const transport = new WsTransport(
     {
-      identity: { clusterId, memberId, directoryId, bootCount, life },
+      identity: { clusterId, memberId, directoryId, bootCount, life: claim },
       configIndex,
       founding: () => founding.text,
       admit: (hello) =>
-        admit(
-          { ...host, configIndex: configIndex(), leader: running()?.leader ?? 0, usersOn: state.mvcc.auth.enabled },
-          hello,
-        ),
+        admit({ ...host, configIndex: configIndex(), leader: node().leader, usersOn: state.mvcc.auth.enabled }, hello),
       onGreeted: (hello) => {
         history.greeted(hello);
         founding.greeted(hello);
@@ -98,5 +95,5 @@ export function openMemberTransport(
       ...(tls === undefined ? {} : { tls }),
     },
   );
-  return { transport, founding, life: { bootCount, lifeId: life.lifeId } };
+  return { transport, founding, incarnation: { bootCount, lifeId: claim.lifeId } };
 }

@@ -77,10 +77,12 @@ export interface OpenMember {
   /** Connects a removed member to those that are members by now. */
   meet(contacts: MemberPlan['contacts']): void;
   /** `handler` answers calls that other members send to the leader. They fail until it is set. */
-  setPeerCallHandler(handler: (body: Uint8Array) => Promise<Uint8Array>): void;
-  /** `handler` accepts the connections on which standbys register. They are refused until it is set. */
+  setPeerCallHandler(handler: PeerCallHandler): void;
+  /** Opens the peer port. `handler` accepts the connections on which standbys register. */
   setStandbyHandler(handler: PeerBackend['onUpgrade']): void;
 }
+
+type PeerCallHandler = (body: Uint8Array) => Promise<Uint8Array>;
 
 /** A smaller state is read in some 50 ms. */
 const INDEXED_RECORDS = 10_000;
@@ -166,17 +168,14 @@ async function startMember(deps: OpenMemberDeps, config: Config, parts: MemberPa
     await closeLog(log);
     return { kind: 'removed', cluster, memberId: id };
   }
-  let running: MemberNode | null = null;
-  let watch: MembershipWatch | null = null;
   const peerTimings = new PeerTimings();
-  const { transport, life, founding } = openMemberTransport(deps, config, {
+  const { transport, incarnation, founding } = openMemberTransport(deps, config, {
     ...parts,
     peerTimings,
-    running: () => running,
-    configIndex: () => watch?.configIndex ?? state.durable.index,
+    node: () => node,
+    configIndex: () => membership.configIndex,
   });
-  let onStandby: PeerBackend['onUpgrade'] | null = null;
-  let onPeerCall: ((body: Uint8Array) => Promise<Uint8Array>) | null = null;
+  let answerPeerCall: PeerCallHandler = () => Promise.reject(new Error('this member is still starting'));
   const node: MemberNode = await RaftNode.start<ApplyResult, object>(
     { log, transport, stateMachine: state, logger: libraryLogger(logger) },
     {
@@ -194,25 +193,23 @@ async function startMember(deps: OpenMemberDeps, config: Config, parts: MemberPa
       learnerSource: config.learnerSource,
       learnerBytesPerSecond: config.learnerBytesPerSecond,
       validateConfChange: (change) => state.refuseConfChange(change),
-      onPeerCall: (_from, body) => {
-        if (onPeerCall === null) throw new Error('this member is still starting');
-        return onPeerCall(body);
-      },
+      onPeerCall: (_from, body) => answerPeerCall(body),
     },
   );
-  running = node;
   const knownFile = new KnownMembersFile(
     parts.directory.member,
     (error) => logger.warn({ err: error }, 'could not write the file of known members'),
     deps.environment.disk,
   );
-  const membership = new MembershipWatch({ plan, node, state, knownFile, founding }, config.electionTimeoutMs);
-  watch = membership;
-  peerPort.open({
+  const membership: MembershipWatch = new MembershipWatch(
+    { plan, node, state, knownFile, founding },
+    config.electionTimeoutMs,
+  );
+  const peerBackend = (onStandby: PeerBackend['onUpgrade']): PeerBackend => ({
     clusterReport: () => (hasLeft(id, state) ? null : reportOf({ log, state, node, founding })),
     version: () => versionReport(clusterVersion(state.members.list())).body,
     onUpgrade: (request, socket, head) => {
-      if (onStandby !== null && pathOf(request) === REGISTER_PATH) onStandby(request, socket, head);
+      if (pathOf(request) === REGISTER_PATH) onStandby(request, socket, head);
       else if (!transport.handleUpgrade(request, socket, head))
         closeWith(socket, rawHttpResponse('404 Not Found', 'not found'));
     },
@@ -221,7 +218,7 @@ async function startMember(deps: OpenMemberDeps, config: Config, parts: MemberPa
     id,
     clusterId,
     directoryId,
-    life,
+    life: incarnation,
     founding,
     node,
     state,
@@ -234,11 +231,9 @@ async function startMember(deps: OpenMemberDeps, config: Config, parts: MemberPa
     files: { disk: deps.environment.disk, folder: parts.directory.member },
     meet: (contacts) => membership.meet(contacts),
     setPeerCallHandler: (handler) => {
-      onPeerCall = handler;
+      answerPeerCall = handler;
     },
-    setStandbyHandler: (handler) => {
-      onStandby = handler;
-    },
+    setStandbyHandler: (handler) => peerPort.open(peerBackend(handler)),
   };
   return { kind: 'member', member };
 }

@@ -23,19 +23,19 @@ export interface OngoingReadDeps {
 export class OngoingRead {
   readonly #deps: OngoingReadDeps;
   /** The value of `Access.revision` at the last check that permitted the read. */
-  #judgedAt: number;
+  #authorizedAt: number;
   #asking = false;
 
   /** Create it in the same turn in which the read was permitted. */
   constructor(deps: OngoingReadDeps) {
     this.#deps = deps;
-    this.#judgedAt = deps.access.revision;
+    this.#authorizedAt = deps.access.revision;
   }
 
   /** False if nothing may be sent now; `resume` or `refuse` follows. */
   permitted(): boolean {
     const { revision } = this.#deps.access;
-    if (revision === this.#judgedAt) return true;
+    if (revision === this.#authorizedAt) return true;
     try {
       this.#check();
       return true;
@@ -48,7 +48,7 @@ export class OngoingRead {
   #check(): void {
     const { access, call, range } = this.#deps;
     access.checkOngoing(JUDGED_AS, range, call);
-    this.#judgedAt = access.revision;
+    this.#authorizedAt = access.revision;
   }
 
   async #ask(): Promise<void> {
