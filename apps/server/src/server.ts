@@ -16,6 +16,7 @@ import {
   writeStandbyInfo,
 } from '@understudy/data-dir';
 import {
+  type DescriptorReserve,
   descriptorReserves,
   type HttpRoute,
   HttpRoutes,
@@ -37,6 +38,7 @@ import { openStandbyMode, type StandbyMode } from './modes/standby-mode.js';
 import { withDiscovered } from './peers/discovered-cluster.js';
 import { PeerPort } from './peers/peer-port.js';
 import { ForwardingPort } from './standby/forwarding-port.js';
+import { formerPeerUrls } from './start/former-peer-urls.js';
 import type { StartContext } from './start/open-member.js';
 import { resolveStart, type StartOptions } from './start-options.js';
 import type { Logger } from './telemetry/logger.js';
@@ -174,7 +176,7 @@ class Server implements ListeningServer {
   }
 
   async #open(): Promise<void> {
-    const { listenPeerUrls, listenClientUrls, listenClientHttpUrls = [], listenMetricsUrls } = this.#config;
+    const { listenClientUrls, listenClientHttpUrls = [], listenMetricsUrls } = this.#config;
     const { dataDir, peerTls, clientTls } = this.#config;
     const load = async (files: TlsFiles | null, prefix: '' | 'peer-'): Promise<TlsCertificates | null> => {
       if (files === null) return null;
@@ -187,7 +189,7 @@ class Server implements ListeningServer {
     await refuseEtcdDirectory(dataDir, disk);
     const guard = hostGuard(this.#config);
     const reserves = descriptorReserves(this.#logger);
-    const peerUrls = await this.#peerPort.listen(listenPeerUrls, await load(peerTls, 'peer-'), reserves.members);
+    const peerUrls = await this.#listenForPeers(await load(peerTls, 'peer-'), reserves.members);
     const served = await this.#clientPort.listen(
       listenClientUrls,
       listenMetricsUrls,
@@ -220,6 +222,22 @@ class Server implements ListeningServer {
     const mode = await this.#openFromDisk({ activation: null, rolledBack: null });
     this.#begin(mode);
     void this.#run(mode);
+  }
+
+  async #listenForPeers(
+    tls: TlsCertificates | null,
+    reserve: DescriptorReserve | undefined,
+  ): Promise<readonly string[]> {
+    const listen = (urls: readonly string[]) => this.#peerPort.listen(urls, tls, reserve);
+    const former = await formerPeerUrls(this.#config, this.#environment.disk);
+    if (former === null) return listen(this.#config.listenPeerUrls);
+    return listen(former).catch(() => {
+      this.#logger.warn(
+        { urls: former },
+        'the peer port that the cluster knows is taken; no machine reaches this one until "understudyctl member update" sets its new URL',
+      );
+      return listen(this.#config.listenPeerUrls);
+    });
   }
 
   async stop(): Promise<void> {

@@ -85,7 +85,7 @@ describe('options', () => {
     [{ routes: { '/console/': () => ({}) } }, 'routes: "/console/" is not a path'],
     [{ routes: { '/v3/kv': () => ({}) } }, 'routes: "/v3/kv" is a path that the server answers itself'],
     [{ routes: { '/a': 'text' } }, 'routes: "/a" needs a function'],
-  ])('%o is refused by name, and no directory is made', async (options, text) => {
+  ])('are refused by name, before a directory is made: %#', async (options, text) => {
     const dataDir = await newDirectory();
     const error = await start({ dataDir, ...options }).catch((thrown) => thrown);
     expect(error).toBeInstanceOf(ConfigError);
@@ -104,12 +104,13 @@ describe('options', () => {
     expect(namingOptions(`--data-dir${rest}`)).toBe(`dataDir${rest}`);
   });
 
-  it('start a member again on other ports, with its data, and a second machine finds it there', async () => {
+  it('with port 0 start a member again at its peer URL, where a second machine finds it', async () => {
     const first = await start();
     await first.server.joined;
     await jsonCall(first.url, '/v3/kv/put', { key: base64('k'), value: base64('v') });
     await first.server[Symbol.asyncDispose]();
     const { server, url } = await start({ dataDir: first.dataDir });
+    expect(server.peerUrls).toEqual(first.server.peerUrls);
     await server.joined;
     const second = await start({ name: 'second', join: server.peerUrls, role: 'standby-only' });
     await second.server.joined;
@@ -117,6 +118,17 @@ describe('options', () => {
       const { body } = await jsonCall(door, '/v3/kv/range', { key: base64('k') });
       expect(body).toMatchObject({ kvs: [{ value: base64('v') }] });
     }
+  });
+
+  it('with port 0 start a member whose former peer port is taken, with a warning', async () => {
+    const first = await start();
+    await first.server.joined;
+    await first.server.stop();
+    await start({ listenPeerUrls: first.server.peerUrls });
+    const { lines, logger } = collectingLogger();
+    const { server } = await start({ dataDir: first.dataDir, logger, logLevel: 'warn' });
+    expect(server.peerUrls).not.toEqual(first.server.peerUrls);
+    expect(lines).toContainEqual(expect.objectContaining({ fields: { urls: first.server.peerUrls } }));
   });
 
   it('send the lines of the log to any logger, even to one that throws', async () => {
