@@ -9,7 +9,7 @@ import { StoreError } from './store-error.js';
 /** What is used of a database or sublevel of `abstract-level` 3, such as those of `level` 10. */
 export interface LevelDatabase {
   readonly supports: object;
-  /** Of a sublevel: the database that it is in, and the beginning of its keys there. */
+  /** A sublevel has these: the database that it is in, and the beginning of its keys there. */
   readonly db?: object;
   readonly prefix?: string;
   open(options: { passive: boolean }): Promise<void>;

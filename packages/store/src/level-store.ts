@@ -50,13 +50,13 @@ class RawLevel extends Level<Uint8Array, Uint8Array> {
     await native.compactRange(from, to);
   }
 
-  /** Of the tables in a range, with the data that was deleted since they were written. */
+  /** The bytes of the tables in a range, with the data that was deleted since they were written. */
   tableBytes(from: Uint8Array, to: Uint8Array): Promise<number> {
     const native = this as unknown as { approximateSize(start: Uint8Array, end: Uint8Array): Promise<number> };
     return native.approximateSize(from, to);
   }
 
-  /** Of all records, without compression. It stops counting beyond `limit`. */
+  /** The bytes of all records, without compression. It stops counting beyond `limit`. */
   async recordBytes(limit: number): Promise<number> {
     let bytes = 0;
     for await (const [key, value] of this.iterator({ fillCache: false } as object)) {

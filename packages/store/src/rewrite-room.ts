@@ -15,9 +15,9 @@ const NEIGHBOUR_BYTES = 48 * MIB;
 const SPARE_BYTES = 4 * MIB;
 
 export interface RewriteSizes {
-  /** Of the tables in the range. */
+  /** The bytes of the tables in the range. */
   readonly rangeBytes: number;
-  /** Of all records that a rewrite keeps. It may return any larger number once it is beyond `limit`. */
+  /** The bytes of all records that a rewrite keeps. It may return any larger number once it is beyond `limit`. */
   readonly keptBytes: (limit: number) => Promise<number>;
 }
 

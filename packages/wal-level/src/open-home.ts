@@ -1,6 +1,7 @@
 /** Opens the records and the witnesses of a log, in the places that the caller has named. */
+
+import { promisify } from 'node:util';
 import { borrowLevel, systemDisk } from '@understudy/store';
-import { done } from './contracts/done.js';
 import type { Scheduler } from './contracts/high-water-device.js';
 import { type Records, recordsIn, type Witnesses } from './contracts/log-home.js';
 import { databaseWitnesses } from './database/database-witnesses.js';
@@ -51,7 +52,7 @@ async function inDatabase({ db, directory, scheduler, disk = systemDisk }: Clock
     await disk.makeFolder(directory);
     return { records: recordsIn(store), witnesses };
   } catch (error) {
-    await done((then) => store.close(then));
+    await promisify(store.close).call(store);
     throw error;
   }
 }

@@ -3,8 +3,8 @@
  * in an order that leaves them readable after a crash between any two steps.
  */
 import { randomBytes } from 'node:crypto';
+import { promisify } from 'node:util';
 import type { Done } from '@understudy/store';
-import { done as promised } from './contracts/done.js';
 import { type HighWaterDevice, systemScheduler } from './contracts/high-water-device.js';
 import type { WalEngine, Witnesses } from './contracts/log-home.js';
 import { resolveLogOptions } from './contracts/options.js';
@@ -90,7 +90,10 @@ export class WalLevel extends StoreLog {
     } catch (error) {
       // Their errors are dropped, since the caller needs the reason of the refusal.
       for (const part of [highWater, records.store]) {
-        if (part !== null) await promised((then) => part.close(then)).catch(() => {});
+        if (part !== null)
+          await promisify(part.close)
+            .call(part)
+            .catch(() => {});
       }
       throw toWalError(error, `open ${name}`);
     }
@@ -124,7 +127,7 @@ export class WalLevel extends StoreLog {
 
   /** Like `close`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
-    return promised((then) => this.close(then));
+    return promisify(this.close).call(this);
   }
 }
 

@@ -26,7 +26,7 @@ export class MemoryFile {
     this.#writing = null;
   }
 
-  /** Of a write that is running, the first `kept(length)` bytes remain. Returns false if nothing is left of the file. */
+  /** The first `kept(length)` bytes of a running write remain. Returns false if nothing is left of the file. */
   crash(kept: (count: number) => number = () => 0): boolean {
     if (this.#writing !== null) {
       const { position, bytes } = this.#writing;
@@ -67,7 +67,7 @@ export class MemoryFiles {
   /** The size of the volume. A write that needs more than is free fails, and changes nothing. */
   capacityBytes = Number.POSITIVE_INFINITY;
 
-  /** Of all files, and of the keys and values of all stores. */
+  /** The bytes of all files, and of the keys and values of all stores. */
   get usedBytes(): number {
     let bytes = 0;
     for (const entry of this.#entries.values()) {

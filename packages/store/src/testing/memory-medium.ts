@@ -25,7 +25,7 @@ export class MemoryMedium {
   /** Whether an open store uses it. */
   inUse = false;
 
-  /** Of all keys and values. */
+  /** The bytes of all keys and values. */
   get bytes(): number {
     return this.#records.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
   }

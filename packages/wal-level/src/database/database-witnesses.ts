@@ -2,8 +2,9 @@
  * The witnesses of a log that has no directory: three more records in its database. They show a loss in the middle of the
  * log, but not one that takes them along, such as an older copy of the database.
  */
+
+import { promisify } from 'node:util';
 import type { StoreWrite } from '@understudy/store';
-import { done } from '../contracts/done.js';
 import type { HighWaterDevice } from '../contracts/high-water-device.js';
 import type { Witnesses } from '../contracts/log-home.js';
 import type { LogStore } from '../contracts/log-store.js';
@@ -40,5 +41,5 @@ function highWaterIn(store: LogStore, initial: Uint8Array | null): HighWaterDevi
 
 function put(store: LogStore, keys: readonly Uint8Array[], value: Uint8Array): Promise<void> {
   const writes = keys.map((key): StoreWrite => ({ type: 'put', key, value }));
-  return done((then) => store.batch(writes, { sync: true }, then));
+  return promisify(store.batch).call(store, writes, { sync: true });
 }

@@ -4,8 +4,8 @@
  * at any moment, one of the two is whole, and the next start knows which.
  */
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import type { Disk, Store, StoreRecord, StoreWrite } from '@understudy/store';
-import { done } from '../contracts/done.js';
 import { clearDurably, type LogStore, visitRange } from '../contracts/log-store.js';
 import { toWalError } from '../contracts/wal-error.js';
 import { ENTRIES_END, entryKey, IDENTITY_KEY, INSTALL_KEY, SNAPSHOT_KEY, STATE_KEY } from '../records/keys.js';
@@ -36,7 +36,7 @@ export async function moveToSegments(deps: MoveDeps, options: MoveOptions): Prom
   await removeSegments(disk, directory);
   try {
     const copy = await openSegments(deps, { folder: building, newMark });
-    await copyRecords(level, copy, firstIndex).finally(() => done((then) => copy.close(then)));
+    await copyRecords(level, copy, firstIndex).finally(() => promisify(copy.close).call(copy));
   } catch (error) {
     await disk.remove(building);
     if (toWalError(error, `move ${directory}`).code === 'full') return null;
@@ -53,9 +53,9 @@ export async function moveToLevel(deps: MoveDeps, segments: LogStore, options: M
   const { directory, firstIndex } = options;
   if (!(await hasRoomInLevel(disk, join(directory, SEGMENTS_DIRECTORY)))) return false;
   // Without the record of a lock, the next start deletes what an interrupted copy has left.
-  await done((then) => clearDurably(level, {}, then));
+  await promisify(clearDurably)(level, {});
   await copyRecords(segments, level, firstIndex);
-  await done((then) => segments.close(then));
+  await promisify(segments.close).call(segments);
   await removeSegments(disk, directory);
   return true;
 }
@@ -85,10 +85,10 @@ async function copyRecords(from: LogStore, to: LogStore, firstIndex: number): Pr
     const writes = records.map((record): StoreWrite => ({ type: 'put', ...record }));
     to.batch(writes, { sync: true }, then);
   };
-  await done((then) => visitRange(from, { gte: entryKey(firstIndex), lt: ENTRIES_END }, put, then));
+  await promisify(visitRange)(from, { gte: entryKey(firstIndex), lt: ENTRIES_END }, put);
   const others = [IDENTITY_KEY, SNAPSHOT_KEY, INSTALL_KEY, STATE_KEY].flatMap((key) => {
     const value = from.getSync(key);
     return value === undefined ? [] : [{ key, value }];
   });
-  await done((then) => put(others, then));
+  await promisify(put)(others);
 }

@@ -5,6 +5,7 @@
 import { constants } from 'node:fs';
 import { cp, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { type Entry, EntryType, type HardState, type SnapshotMeta } from '@understudy/raft-core';
 import type { InstallIntent } from '@understudy/raft-node';
 import {
@@ -18,7 +19,6 @@ import {
 } from '@understudy/store';
 import { planRecovery } from '../checks/recovery.js';
 import { type LogScan, readRecord, scanLog } from '../checks/scan.js';
-import { done } from '../contracts/done.js';
 import { systemScheduler } from '../contracts/high-water-device.js';
 import type { LogStore } from '../contracts/log-store.js';
 import { toWalError, WalError } from '../contracts/wal-error.js';
@@ -137,10 +137,10 @@ async function openRecords(
     if (inLevel && instead === null) return { store: level, describeFault: () => fault };
     if (!hasSegments) {
       // The one record of a LevelDB that is only a lock is no part of a log. This is the copy.
-      await done((then) => level.clear({}, then));
+      await promisify(level.clear).call(level, {});
       return { store: level, describeFault: () => fault };
     }
-    await done((then) => level.close(then));
+    await promisify(level.close).call(level);
     if (instead !== null) return { store: instead, describeFault: () => null };
   }
   const segments = await read();

@@ -3,9 +3,10 @@
  * does not see segments: it takes them for a lost log, and begins a recovering one in the LevelDB. That must never be
  * believed instead of the segments.
  */
+
+import { promisify } from 'node:util';
 import type { Store } from '@understudy/store';
 import { readRecord } from '../checks/scan.js';
-import { done } from '../contracts/done.js';
 import type { LogStore } from '../contracts/log-store.js';
 import { encodeIdentity } from '../records/identity.js';
 import { IDENTITY_KEY, STATE_KEY } from '../records/keys.js';
@@ -38,7 +39,7 @@ export async function segmentsInstead(level: Store, open: () => Promise<LogStore
   const kept = stateOf(segments);
   if (kept != null && kept.last.index >= Math.max(acknowledged, begun.last.index))
     return continued(segments, kept, begun);
-  await done((then) => segments.close(then));
+  await promisify(segments.close).call(segments);
   return null;
 }
 
@@ -71,11 +72,11 @@ function continued(segments: LogStore, kept: LogState, begun: LogState): LogStor
 export async function leaveOnlyLock(level: Store): Promise<void> {
   if (isOnlyLock(level)) return;
   if (await hasRecords(level)) {
-    await done((then) => level.batch([{ type: 'del', key: STATE_KEY }], { sync: true }, then));
-    await done((then) => level.clear({ lt: IDENTITY_KEY }, then));
-    await done((then) => level.reclaim({}, then));
+    await promisify(level.batch).call(level, [{ type: 'del', key: STATE_KEY }], { sync: true });
+    await promisify(level.clear).call(level, { lt: IDENTITY_KEY });
+    await promisify(level.reclaim).call(level, {});
   }
-  await done((then) => level.batch([{ type: 'put', key: IDENTITY_KEY, value: NOBODY }], { sync: true }, then));
+  await promisify(level.batch).call(level, [{ type: 'put', key: IDENTITY_KEY, value: NOBODY }], { sync: true });
 }
 
 export function isOnlyLock(level: Store): boolean {

@@ -129,7 +129,7 @@ export function applyFrame(bytes: Uint8Array, { directoryAt, valuesAt }: Frame, 
   }
 }
 
-/** Of everything before the values, except the checksum itself. */
+/** The checksum of everything before the values, except the checksum itself. */
 function headerCrc(bytes: Uint8Array, at: number, valuesAt: number): number {
   return crc32c(bytes, crc32c(bytes, 0, at, at + 28), at + HEADER_BYTES, valuesAt);
 }

@@ -1,8 +1,8 @@
 /** Opens the segments in a folder. */
 
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import type { Disk } from '@understudy/store';
-import { done } from '../contracts/done.js';
 import { DiskSegments, readSegmentName, type SegmentName, segmentFile } from './disk-segments.js';
 import { type ScannedSegments, SegmentScan, type WrittenFrame } from './segment-scan.js';
 import { SegmentStore } from './segment-store.js';
@@ -73,5 +73,5 @@ async function openExisting(
 }
 
 function rewrite(device: DiskSegments, { segment, position, bytes }: WrittenFrame): Promise<void> {
-  return done((then) => device.write(segment, position, bytes, then));
+  return promisify(device.write).call(device, segment, position, bytes);
 }

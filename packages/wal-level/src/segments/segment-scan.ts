@@ -11,7 +11,7 @@ import { RecordTable } from './record-table.js';
 /** The content of the segments. */
 export interface ScannedSegments {
   readonly records: RecordTable;
-  /** Of the last frame; 0 if there is none. */
+  /** The sequence number of the last frame; 0 if there is none. */
   readonly sequence: number;
   /** The segment that the log ends in, and the position there; 0 if there is no frame. */
   readonly segment: number;
