@@ -110,3 +110,12 @@ test('a turn applies as many commands as fit into applyTurnBytes', async () => {
 test('a turn ends after applyTurnMs, when it next reads the clock: every 64 commands', async () => {
   expect(await longestTurn({ applyTurnMs: 100 }, 1)).toBe(128);
 });
+
+test('a turn that ends after applyTurnMs counts only its own bytes towards flushBytes', async () => {
+  const { node, machine } = await start([1], { applyTurnMs: 100, flushBytes: 1_000_000, flushIntervalMs: 60_000 });
+  const flush = vi.spyOn(machine, 'flush');
+  const proposals = Array.from({ length: 500 }, () => node.propose(BODY));
+  await vi.advanceTimersByTimeAsync(200);
+  await Promise.all(proposals);
+  expect(flush).not.toHaveBeenCalled();
+});

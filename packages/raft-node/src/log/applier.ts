@@ -128,15 +128,16 @@ export class Applier<Result, Local> {
     const until = now() + applyTurnMs;
     let count = 0;
     let bytes = 0;
+    let maxEntries = applyTurnEntries;
     while (this.#queue.length > 0) {
       const message = this.#queue[0] as Message;
       const { entries } = message;
-      while (this.#position < entries.length && count < applyTurnEntries && bytes < applyTurnBytes) {
+      while (this.#position < entries.length && count < maxEntries && bytes < applyTurnBytes) {
         const entry = entries[this.#position] as Entry;
         if (!this.#apply(entry)) break;
         this.#position++;
         bytes += entry.data.length;
-        if (++count % CLOCK_STRIDE === 0 && now() >= until) bytes = applyTurnBytes;
+        if (++count % CLOCK_STRIDE === 0 && now() >= until) maxEntries = count;
       }
       if (this.#position < entries.length) break;
       this.#queue.shift();
