@@ -110,7 +110,7 @@ export async function run(args: readonly string[], io: Io): Promise<number> {
 function refuseUnknownCommand({ command, rest: [word] }: CommandPath): void {
   if (word === undefined || command.commands.length === 0) return;
   if (command.parent === null && word === 'migrate') {
-    throw badArgs("migrate: there is no v2 store here; move keys from an etcd with etcdctl's make-mirror");
+    throw badArgs('migrate: there is no v2 store here; to move from an etcd, give its snapshot to "snapshot restore"');
   }
   throw unknownCommand(command, word);
 }
