@@ -2,7 +2,7 @@
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type EtcdState, writeEtcdSnapshot } from '@understudy/etcd-data';
+import { type EtcdState, openEtcdData, writeEtcdSnapshot } from '@understudy/etcd-data';
 import { packSnapshot } from '@understudy/mvcc';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { capture } from './capture.js';
@@ -14,15 +14,16 @@ const state: EtcdState = {
   users: [{ name: 'odd', passwordHash: 'scrypt$2$1$1$$', noPassword: false, roles: [] }],
 };
 
+async function* changes(): AsyncGenerator<typeof history> {
+  yield history;
+}
+
 let folder: string;
 const path = (name: string): string => join(folder, name);
 
 beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'etcd-files-'));
   await writeEtcdSnapshot(path('etcd'), (add) => add(history).then(() => state));
-  async function* changes(): AsyncGenerator<typeof history> {
-    yield history;
-  }
   await writeFile(path('ours'), packSnapshot(state, changes));
 });
 
@@ -46,6 +47,15 @@ test('members that are restored from one file of etcd get the same cluster id', 
     ids.push(/of cluster (\w+)/.exec(stdout)?.[1]);
   }
   expect(ids).toEqual([expect.any(String), ids[0]]);
+});
+
+test('an export leaves out the checkpoints of leases, by which etcd would renew them', async () => {
+  const leased = { ...state, leases: [{ id: 7n, ttl: 60, remainingTtl: 10 }] };
+  await writeFile(path('leased'), packSnapshot(leased, changes));
+  expect(await capture(['snapshot', 'export', path('leased'), path('new')])).toMatchObject({ code: 0 });
+  const exported = await openEtcdData(path('new'));
+  await exported.close();
+  expect(exported.state.leases).toEqual([{ id: 7n, ttl: 60, remainingTtl: 0 }]);
 });
 
 test('an interrupt ends a restore or an export, and leaves nothing', async () => {

@@ -34,7 +34,8 @@ export async function exportToEtcd(io: Io, { from, to, rootPassword }: ExportOpt
     });
     const { content } = unpacked;
     portable = withPortablePasswords(rootPassword === undefined ? content : await withRoot(content, rootPassword));
-    return portable.state;
+    // etcd would renew a lease by its checkpoint for ever, and still promise the whole time to its holder.
+    return { ...portable.state, leases: content.leases.map((lease) => ({ ...lease, remainingTtl: 0 })) };
   });
   await syncFolder(dirname(to));
 
