@@ -64,6 +64,8 @@ test('a packed snapshot is unpacked to the same data', async () => {
 
 test('a packed snapshot opens as a state, with roles and permissions in order and joined', async () => {
   const permissions = [permission(0, 'b'), permission(1, 'a'), permission(7, 'b'), permission(0, 'a')];
+  // It permits nothing in etcd.
+  permissions.push({ ...permission(2, ''), rangeEnd: Buffer.from('z') });
   const users = [{ name: 'u', passwordHash: 'hash', noPassword: false, roles: ['s', 'r'] }];
   const records: StoreRecord[] = [];
   const sink = { records: (batch: readonly StoreRecord[]) => void records.push(...batch) };

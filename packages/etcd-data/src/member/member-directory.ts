@@ -49,7 +49,10 @@ export async function checkStopped({ snap, wal }: MemberDirectory, database: Dat
   const prepared = names.find((name) => PREPARED_FILE.test(name));
   if (prepared !== undefined) {
     const text = `etcd is running, or did not stop cleanly, since ${join(wal, prepared)} exists`;
-    throw new EtcdDataError('not-stopped', `${text}: stop it with SIGTERM, or ${ADVICE}`);
+    throw new EtcdDataError(
+      'not-stopped',
+      `${text}: stop it with SIGTERM and delete that file if it stays, or ${ADVICE}`,
+    );
   }
 }
 

@@ -91,10 +91,13 @@ function authRecords({ authEnabled, authRevision, users, roles }: SnapshotConten
   ];
 }
 
-/** A role has one permission for each range of keys; several for the same range are joined. */
+/**
+ * A role has one permission for each range of keys; several for the same range are joined. One with an empty key is left
+ * out: it permits nothing in etcd, but here it would begin at the lowest key.
+ */
 function roleRecord({ name, permissions: given }: SnapshotContent['roles'][number]): RoleRecord {
   const permissions: RoleRecord['permissions'][number][] = [];
-  for (const permission of given.map(storedPermission)) {
+  for (const permission of given.filter(({ key }) => key.length > 0).map(storedPermission)) {
     const { at, isHeld } = findPermission({ name, permissions }, permission);
     const held = isHeld ? permissions[at] : undefined;
     if (held === undefined) permissions.splice(at, 0, permission);
