@@ -83,6 +83,7 @@ describe('options', () => {
     [{ logger: console, logFormat: 'json' }, 'logger: goes without logFormat'],
     [{ routes: new Map() }, 'routes: must be an object'],
     [{ routes: { '/console/': () => ({}) } }, 'routes: "/console/" is not a path'],
+    [{ routes: { '/understudy': () => ({}) } }, 'routes: "/understudy" is a path that the server answers itself'],
     [{ routes: { '/v3/kv': () => ({}) } }, 'routes: "/v3/kv" is a path that the server answers itself'],
     [{ routes: { '/a': 'text' } }, 'routes: "/a" needs a function'],
   ])('are refused by name, before a directory is made: %#', async (options, text) => {
@@ -166,9 +167,9 @@ describe('routes', () => {
     '/bad-header': () => ({ headers: { a: 'b\r\nc: d' } }),
   };
 
-  async function overHttp2(url: string, path: string): Promise<Buffer> {
+  async function overHttp2(url: string, path: string, headers = {}): Promise<Buffer> {
     const session = connect(url);
-    return buffer(session.request({ ':path': path })).finally(() => session.close());
+    return buffer(session.request({ ':path': path, ...headers })).finally(() => session.close());
   }
 
   async function expectRoutes(url: string): Promise<void> {
@@ -179,6 +180,8 @@ describe('routes', () => {
     const echo = await fetch(`${url}/files/echo/x?a=1`, { method: 'PUT', body: new Uint8Array([0, 255]) });
     expect([echo.status, await echo.text()]).toEqual([201, 'PUT /files/echo/x a=1 0,255']);
     expect((await fetch(`${url}/files`, { headers: { origin: 'http://other.test' } })).status).toBe(403);
+    const rebound = await overHttp2(url, '/files', { ':authority': 'other.test' });
+    expect(rebound.toString()).toContain('host "other.test" is not one of this server');
   }
 
   it('are served by a member and by a standby, which treat other paths as before', async () => {

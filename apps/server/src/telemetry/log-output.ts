@@ -3,7 +3,7 @@
  * reader, and never ends for a failed write: the newest lines are kept for a while, the others are dropped and counted,
  * and a line in their place says how many.
  */
-import { constants, fstatSync, openSync, statSync, writeSync } from 'node:fs';
+import { closeSync, constants, fstatSync, openSync, statSync, writeSync } from 'node:fs';
 
 /** What is kept for a reader that pauses. */
 const MAX_WAITING_BYTES = 256 * 1024;
@@ -119,6 +119,8 @@ const { O_APPEND, O_CREAT, O_NOCTTY = 0, O_NONBLOCK = 0, O_RDWR, O_WRONLY } = co
 
 /** Descriptors that all loggers of the process share. */
 const standard: { stdout?: number; stderr?: number } = {};
+/** By device and inode. They stay open, since a server may still log after its end. */
+const files = new Map<string, number>();
 
 /** `output` is one of `--log-outputs`. Throws if it cannot be opened. */
 export function openLogDestination(output: string): WriteBytes {
@@ -131,7 +133,12 @@ export function openLogDestination(output: string): WriteBytes {
 function openPath(path: string): number {
   // A named pipe cannot be opened for writing alone before its reader is there.
   const access = statSync(path, { throwIfNoEntry: false })?.isFIFO() ? O_RDWR : O_WRONLY;
-  return openSync(path, access | O_APPEND | O_CREAT | O_NONBLOCK | O_NOCTTY, 0o600);
+  const opened = openSync(path, access | O_APPEND | O_CREAT | O_NONBLOCK | O_NOCTTY, 0o600);
+  const { dev, ino } = fstatSync(opened, { bigint: true });
+  const descriptor = files.get(`${dev}:${ino}`) ?? opened;
+  if (descriptor === opened) files.set(`${dev}:${ino}`, opened);
+  else closeSync(opened);
+  return descriptor;
 }
 
 /**

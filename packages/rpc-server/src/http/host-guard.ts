@@ -33,8 +33,9 @@ export class HostGuard {
     this.#origins = new Set(options.origins.map((origin) => origin.toLowerCase().replace(/\/$/, '')));
   }
 
-  check(host: string | undefined, origin: string | undefined): HostCheck {
-    const checksHost = this.#isStrict || origin !== undefined;
+  /** With `strict`, the host is checked even if there is no origin and no list of names. */
+  check(host: string | undefined, origin: string | undefined, strict = false): HostCheck {
+    const checksHost = strict || this.#isStrict || origin !== undefined;
     if (checksHost && host !== undefined && !this.#acceptsHost(host)) {
       return { ok: false, text: `host "${host.slice(0, 100)}" is not one of this server's; see --host-whitelist` };
     }

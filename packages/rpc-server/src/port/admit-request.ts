@@ -4,9 +4,14 @@ import type { HostGuard } from '../http/host-guard.js';
 import { answerText } from '../http/http-answer.js';
 
 /** Returns false if it has answered the request: with a refusal, or as a browser's preflight. */
-export function admitRequest(guard: HostGuard, request: IncomingMessage, response: ServerResponse): boolean {
+export function admitRequest(
+  guard: HostGuard,
+  request: IncomingMessage,
+  response: ServerResponse,
+  strict = false,
+): boolean {
   const { host, origin } = request.headers;
-  const verdict = guard.check(host, origin);
+  const verdict = guard.check(host, origin, strict);
   if (!verdict.ok) {
     request.resume();
     answerText(response, 403, verdict.text);

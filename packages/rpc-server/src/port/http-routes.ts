@@ -30,7 +30,7 @@ export interface HttpAnswer {
 export type HttpRoute = (request: HttpRequest) => HttpAnswer | Promise<HttpAnswer>;
 
 const ROUTE_PATH = /^\/$|^(?:\/[\w.~-]+)+$/;
-const OWN_PATH = /^\/(?:v3|v3beta|health|livez|readyz|version|metrics)(?:\/|$)/;
+const OWN_PATH = /^\/(?:v3|v3beta|understudy|health|livez|readyz|version|metrics)(?:\/|$)/;
 
 export class HttpRoutes {
   readonly guard: HostGuard;
@@ -66,7 +66,8 @@ export class HttpRoutes {
   handle(request: IncomingMessage, response: ServerResponse): boolean {
     const route = this.#routeFor(pathOf(request));
     if (route === undefined) return false;
-    if (!admitRequest(this.guard, request, response)) return true;
+    // A page's own GET has no origin, also after DNS rebinding, and a route may answer it with anything.
+    if (!admitRequest(this.guard, request, response, true)) return true;
     readBytes(request, this.#maxBodyBytes).then(
       (body) => this.#answer(route, request, body, response),
       ({ code, message }: RpcError) => answerText(response, code === StatusCode.CANCELLED ? 408 : 413, message),
