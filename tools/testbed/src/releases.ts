@@ -50,7 +50,10 @@ export async function releasedServer(release: Release): Promise<string> {
     await unpackRelease(release, folder);
     const pnpm = (...args: string[]) => run(join(ROOT, 'node_modules', '.bin', 'pnpm'), args, { cwd: folder });
     await pnpm('install', '--frozen-lockfile');
-    await pnpm('--filter-prod', '@understudy/server...', 'exec', 'tsup', '--no-dts');
+    // Before there was one recipe for the bundles, tsup made the server's.
+    const hasRecipe = existsSync(join(folder, 'tools', 'npm-scripts', 'bundle', 'recipe.mjs'));
+    if (hasRecipe) await pnpm('exec', 'node', 'tools/npm-scripts/bundle-commands.mjs', 'server');
+    else await pnpm('--filter-prod', '@understudy/server...', 'exec', 'tsup', '--no-dts');
     await writeFile(built, '');
   }
   return join(folder, 'apps', 'server', 'bin', 'understudy.js');
