@@ -30,6 +30,7 @@ const SWITCHES: ReadonlySet<string> = new Set([
   '--learner',
   '--listen',
   '--mark-compacted',
+  '--new-root-password',
   '--no-check',
   '--no-dest-prefix',
   '--no-password',
