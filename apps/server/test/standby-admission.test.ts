@@ -21,7 +21,7 @@ it('a leader that loses ticks in pauses still believes the machine of a silent m
   );
   const report = {
     ...{ registration: '00000000000000aa', name: 'n2', peerUrls: ['http://n2:2380'], clientUrls: [] },
-    ...{ zone: '', standbyOnly: false, protocol: { min: 1, max: 4 } },
+    ...{ zone: '', standbyOnly: false, protocol: { min: 1, max: 5 } },
   };
   for (let pause = 0; pause < 50; pause += 1) {
     vi.spyOn(performance, 'now').mockReturnValue(pause * 500);

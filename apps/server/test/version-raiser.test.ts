@@ -3,6 +3,7 @@ import { EventEmitter } from 'node:events';
 import {
   type Command,
   commands,
+  commonVersion,
   LadderTable,
   type MemberRecord,
   MemberTable,
@@ -20,7 +21,7 @@ type Protocol = MemberRecord['protocol'];
 
 /** A member that begins to run this release now. */
 function upgraded(versions: { min?: number; max?: number; sinceMs?: number } = {}): Protocol {
-  return { min: 1, max: 4, versions: { min: 2, max: 3, sinceMs: Date.now(), ...versions } };
+  return { min: 1, max: 5, versions: { min: 2, max: 4, sinceMs: Date.now(), ...versions } };
 }
 
 /** Member 1 leads; its proposals are recorded, and a raise is applied. */
@@ -37,7 +38,7 @@ function leaderOf(...protocols: Protocol[]) {
   };
   const peers = protocols.map((_, at) => ({ id: at + 1, answeredMs: 0, state: 'replicate' }));
   const propose = vi.fn(async (entry: Uint8Array) => {
-    if (entry[1] === commands.raiseVersion.kind) ladder.raiseVersion(3);
+    if (entry[1] === commands.raiseVersion.kind) ladder.raiseVersion(commonVersion(members.list()));
     return { ok: true };
   });
   const node = Object.assign(new EventEmitter(), { isLeader: true, term: 2, status: () => ({ peers }), propose });
@@ -81,27 +82,39 @@ it('no command that is newer than the cluster reaches the log', async () => {
 it('a cluster that was founded with this release is raised as soon as all have started', async () => {
   const { state, raiser, publish } = leaderOf(upgraded({ sinceMs: 0 }), null);
   raiser.check();
-  expect(raiser.explain()).toEqual(['the cluster has version 2, not yet 3: the member at http://n2 has not started']);
+  expect(raiser.explain()).toEqual(['the cluster has version 2, not yet 4: the member at http://n2 has not started']);
   publish(2, upgraded({ sinceMs: 0 }));
   raiser.check();
-  expect([state.version, raiser.explain()]).toEqual([3, []]);
+  expect([state.version, raiser.explain()]).toEqual([4, []]);
 });
 
 it('an upgraded cluster is raised an hour after its last member', async () => {
   const { state, raiser, publish } = leaderOf(upgraded(), SECOND_RELEASE);
   await vi.advanceTimersByTimeAsync(2 * HOUR_MS);
-  expect(raiser.explain()).toEqual(['the cluster has version 2, not yet 3: n2 runs an earlier release']);
+  expect(raiser.explain()).toEqual(['the cluster has version 2, not yet 4: n2 runs an earlier release']);
   publish(2, upgraded());
   await vi.advanceTimersByTimeAsync(HOUR_MS - 60_000);
-  expect(raiser.explain()).toEqual(['the cluster has version 2, not yet 3: members may go back for another 1m']);
+  expect(raiser.explain()).toEqual(['the cluster has version 2, not yet 4: members may go back for another 1m']);
   await vi.advanceTimersByTimeAsync(61_000);
-  expect(state.version).toBe(3);
+  expect(state.version).toBe(4);
 });
 
 it('one member holds the version back', async () => {
   const { state, raiser } = leaderOf(upgraded(), upgraded({ max: 2 }));
   await vi.advanceTimersByTimeAsync(2 * HOUR_MS);
   expect([state.version, ...raiser.explain()]).toEqual([2, expect.stringContaining('n2 has --max-cluster-version=2')]);
+});
+
+it('a cluster gets the newest version that all members support, and the next one later', async () => {
+  const third = { min: 1, max: 4, versions: { min: 2, max: 3, sinceMs: Date.now() } };
+  const { state, raiser, publish } = leaderOf(upgraded(), third);
+  await vi.advanceTimersByTimeAsync(2 * HOUR_MS);
+  expect(raiser.explain()).toEqual(['the cluster has version 3, not yet 4: n2 runs an earlier release']);
+  publish(2, upgraded({ min: 3 }));
+  await vi.advanceTimersByTimeAsync(HOUR_MS - 60_000);
+  expect(state.version).toBe(3);
+  await vi.advanceTimersByTimeAsync(61_000);
+  expect(state.version).toBe(4);
 });
 
 it('a member that was silent has the time to publish that it went back', async () => {

@@ -9,7 +9,7 @@ import { type HighWaterDevice, systemScheduler } from './contracts/high-water-de
 import type { WalEngine, Witnesses } from './contracts/log-home.js';
 import { resolveLogOptions } from './contracts/options.js';
 import { toWalError, WalError } from './contracts/wal-error.js';
-import { FORMAT } from './directory/identity-file.js';
+import { FIRST_RAISED_FORMAT, NEWEST_FORMAT } from './directory/identity-file.js';
 import { readSystemBootId } from './directory/system-boot-id.js';
 import { type LoadDeps, type LoadedLog, type LoadOptions, loadLog } from './log/load.js';
 import { StoreLog, type StoreLogDeps, type StoreLogOptions } from './log/store-log.js';
@@ -46,10 +46,10 @@ export class WalLevel extends StoreLog {
     this.engine = engine;
     this.#name = options.name;
     this.#witnesses = witnesses;
-    this.#format = witnesses.isRaised ? FORMAT : engine === 'level' ? 1 : 2;
+    this.#format = witnesses.raisedTo || (engine === 'level' ? 1 : 2);
   }
 
-  /** That of the oldest release that opens the directory: 1 with the engine `level`, else 2; 3 after `raiseFormat`. */
+  /** That of the oldest release that opens the directory: 1 with the engine `level`, else 2; more after `raiseFormat`. */
   get format(): number {
     return this.#format;
   }
@@ -100,16 +100,29 @@ export class WalLevel extends StoreLog {
   }
 
   /**
-   * Raises the format of the directory to 3: from now on, earlier releases stop at it without changing anything. Call it
-   * once the log or its state machine has something that they do not know. Rejects with WalError `closed`, `full`, `io`.
+   * Raises the format of the directory to 3 or 4: from now on, earlier releases stop at it without changing anything. Call
+   * it once the log or its state machine has something that they do not know. Rejects with WalError `invalid-argument`,
+   * `closed`, `full`, `io`.
    */
-  async raiseFormat(): Promise<void> {
-    if (this.#format === FORMAT) return;
+  async raiseFormat(to = FIRST_RAISED_FORMAT): Promise<void> {
+    if (to !== FIRST_RAISED_FORMAT && to !== NEWEST_FORMAT) {
+      throw new WalError(
+        'invalid-argument',
+        `a format is raised to ${FIRST_RAISED_FORMAT} or ${NEWEST_FORMAT}, not to ${to}`,
+      );
+    }
+    while (this.#raising !== null) await this.#raising.catch(() => {});
+    if (this.#format >= to) return;
     if (this.#closing) throw new WalError('closed', `${this.#name} is closed`);
+    this.#raising = this.#raise(to);
+    return this.#raising;
+  }
+
+  async #raise(to: number): Promise<void> {
+    const from = this.#format < FIRST_RAISED_FORMAT ? 0 : this.#format;
     try {
-      this.#raising ??= this.#witnesses.raiseFormat(this.identity);
-      await this.#raising;
-      this.#format = FORMAT;
+      await this.#witnesses.raiseFormat(this.identity, { from, to });
+      this.#format = to;
     } catch (error) {
       throw toWalError(error, `raise the format of ${this.#name}`);
     } finally {

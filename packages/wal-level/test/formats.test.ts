@@ -1,5 +1,5 @@
 /** What releases of other formats find in a directory, and what they leave in it. */
-import { mkdir, readFile, rename, rm } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { openLevelStore } from '@understudy/store';
 import { completed } from '@understudy/store/testing';
@@ -79,9 +79,19 @@ describe.each(ENGINES)('a raised format, with %s,', (engine) => {
     expect(await openLog(directory)).toMatchObject({ format: 3, restoredIdentity: 'file' });
   });
 
+  test('is raised further, and never lowered', async () => {
+    const directory = await raised();
+    const log = await openLog(directory);
+    await Promise.all([log.raiseFormat(4), log.raiseFormat(3)]);
+    await expect(log.raiseFormat(5)).rejects.toMatchObject({ code: 'invalid-argument' });
+    await close(log);
+    expect(await readdir(join(directory, 'identity'))).toEqual(['format-4']);
+    expect(await openLog(directory)).toMatchObject({ format: 4, restoredIdentity: null, identity: MEMBER });
+  });
+
   test('is refused if a later release has raised it further', async () => {
     const directory = await raised();
-    await rename(join(directory, 'identity', 'format-3'), join(directory, 'identity', 'format-4'));
+    await rename(join(directory, 'identity', 'format-3'), join(directory, 'identity', 'format-5'));
     await expect(openLog(directory)).rejects.toMatchObject({ code: 'newer-format' });
     await expect(inspectLog(directory)).rejects.toMatchObject({ code: 'newer-format' });
   });

@@ -13,7 +13,7 @@ export function followClusterVersion(member: Member, log: Pick<WalLevel, 'format
     if (raising || state.ladder.version <= log.format) return;
     raising = true;
     try {
-      await log.raiseFormat();
+      await log.raiseFormat(state.ladder.version);
       logger.info(
         { version: state.version },
         'the cluster has a new version: earlier releases no longer open this data directory',

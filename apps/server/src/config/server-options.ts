@@ -177,7 +177,7 @@ export interface ServerOptions {
    * 3600000.
    */
   readonly clusterVersionDelayMs?: number;
-  /** Holds the cluster at this version while one member has the flag. From 1 to 3. Default: 3. */
+  /** Holds the cluster at this version while one member has the flag. From 1 to 4. Default: 4. */
   readonly maxClusterVersion?: number;
   /** Largest request accepted, up to 10 MiB. From 1024 to 10485760. Default: 1572864. */
   readonly maxRequestBytes?: number;

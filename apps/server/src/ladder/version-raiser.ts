@@ -4,6 +4,7 @@
  */
 import { formatDuration } from '@understudy/membership';
 import { commands, commonVersion, NEWEST_CLUSTER_VERSION, versionsOf } from '@understudy/state-machine';
+import { PROTOCOL_MAX } from '@understudy/transport-ws';
 import { CLUSTER_VERSION_DELAY_MS } from '../config/config.js';
 import type { Member } from '../member/member.js';
 import { repeat } from '../member/repeat.js';
@@ -30,12 +31,10 @@ export class VersionRaiser {
   /** To be called when a member has published itself. */
   check(): void {
     if (this.#raising || !this.#isPending || this.#waitsFor() !== '') return;
-    const { state, logger } = this.#member;
+    const { logger } = this.#member;
     this.#raising = true;
     this.#member
-      .propose(commands.raiseVersion, {
-        version: Math.min(commonVersion(state.members.list()), NEWEST_CLUSTER_VERSION),
-      })
+      .propose(commands.raiseVersion, { version: this.#target })
       .catch((error: unknown) => logger.debug({ err: error }, 'could not raise the version of the cluster yet'))
       .finally(() => {
         this.#raising = false;
@@ -57,8 +56,10 @@ export class VersionRaiser {
     for (const record of state.members.list()) {
       const versions = versionsOf(record);
       if (versions === null) return `the member at ${record.peerUrls.join(', ')} has not started`;
-      if (record.protocol?.versions === undefined) return `${record.name} runs an earlier release`;
-      if (versions.max < NEWEST_CLUSTER_VERSION) return `${record.name} has --max-cluster-version=${versions.max}`;
+      if (versions.max < Math.max(state.version + 1, commands.raiseVersion.since ?? 0)) {
+        const isEarlier = (record.protocol?.max ?? 0) < PROTOCOL_MAX;
+        return `${record.name} ${isEarlier ? 'runs an earlier release' : `has --max-cluster-version=${versions.max}`}`;
+      }
       latestMs = Math.max(latestMs, versions.sinceMs);
     }
     // No member has ever run another release.
@@ -68,6 +69,10 @@ export class VersionRaiser {
     const [silent] = this.#silent();
     if (silent !== undefined) return `${state.members.get(silent)?.name} does not answer or is behind`;
     return this.#steadyChecks < STEADY_CHECKS ? 'all members must answer for some seconds' : '';
+  }
+
+  get #target(): number {
+    return Math.min(commonVersion(this.#member.state.members.list()), NEWEST_CLUSTER_VERSION);
   }
 
   get #isPending(): boolean {

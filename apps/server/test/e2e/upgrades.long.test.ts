@@ -7,6 +7,8 @@ import { ladderStatus, seen, setPolicy, voted } from './ladder-status.js';
 import { filesIn, MixedCluster, run } from './mixed-releases.js';
 
 const TIMEOUT_MS = 600_000;
+/** No package was released with version 3, but clusters run it. */
+const EARLIER = [...RELEASES, { version: 3, commit: '2c68805a' }];
 const AT_ONCE = '--cluster-version-delay=0';
 
 let mixed: MixedCluster;
@@ -25,7 +27,7 @@ async function statusSays(text: RegExp): Promise<void> {
 }
 
 function isMarked({ dataDir }: TestMember): boolean {
-  return existsSync(join(dataDir, 'member', 'wal', 'identity', 'format-3'));
+  return existsSync(join(dataDir, 'member', 'wal', 'identity', 'format-4'));
 }
 
 /** Starts a release that must stop by itself. */
@@ -37,7 +39,7 @@ async function expectStop({ process }: TestMember, version: number): Promise<voi
 
 describe.skipIf(lacksReleases())('a cluster', { timeout: TIMEOUT_MS }, () => {
   beforeAll(async () => {
-    for (const release of RELEASES) scripts.set(release.version, await releasedServer(release));
+    for (const release of EARLIER) scripts.set(release.version, await releasedServer(release));
   }, TIMEOUT_MS);
 
   afterEach(async () => {
@@ -45,7 +47,7 @@ describe.skipIf(lacksReleases())('a cluster', { timeout: TIMEOUT_MS }, () => {
     await mixed.stop();
   });
 
-  it.each(RELEASES)('of version $version goes forward and back until its version is raised', async ({ version }) => {
+  it.each(EARLIER)('of version $version goes forward and back until its version is raised', async ({ version }) => {
     const earlier = scriptOf(version);
     mixed = await MixedCluster.start(earlier);
     const { members } = mixed.cluster;
@@ -53,62 +55,59 @@ describe.skipIf(lacksReleases())('a cluster', { timeout: TIMEOUT_MS }, () => {
 
     await mixed.roll([first], SERVER_BIN, 'SIGTERM', [AT_ONCE]);
     await mixed.useFeatures(first);
-    await statusSays(new RegExp(`has version ${version}, not yet 3: n[23] runs an earlier release`));
+    await statusSays(new RegExp(`has version ${version}, not yet 4: n[23] runs an earlier release`));
     await mixed.useFeatures(second);
-    await check(`${version} → 3, one member`);
+    await check(`${version} → 4, one member`);
     await mixed.roll([first], earlier, 'SIGKILL');
-    await check(`3 → ${version}, that member, killed`);
+    await check(`4 → ${version}, that member, killed`);
 
     await mixed.roll(members, SERVER_BIN, 'SIGTERM');
     await mixed.useFeatures(third);
     await statusSays(/members may go back for another/);
-    await check(`${version} → 3, all in turn`);
+    await check(`${version} → 4, all in turn`);
     await mixed.roll([third, first, second], earlier, 'SIGTERM');
     await mixed.useFeatures(first);
-    await check(`3 → ${version}, all in turn`);
+    await check(`4 → ${version}, all in turn`);
 
     await mixed.restartAll(SERVER_BIN, 'SIGKILL', [AT_ONCE, `--max-cluster-version=${version}`]);
     await mixed.useFeatures(second);
     await statusSays(/has --max-cluster-version=/);
-    await check(`${version} → 3, all killed at once, version held`);
+    await check(`${version} → 4, all killed at once, version held`);
     await mixed.restartAll(earlier, 'SIGKILL');
-    await check(`3 → ${version}, all killed at once`);
+    await check(`4 → ${version}, all killed at once`);
 
     await mixed.roll(members, SERVER_BIN, 'SIGKILL', [AT_ONCE]);
     await seen('all directories are marked', async () => members.every(isMarked));
     await mixed.useFeatures(first);
-    await check(`${version} → 3, all killed in turn, version raised`);
+    await check(`${version} → 4, all killed in turn, version raised`);
     await mixed.stopAll('SIGKILL');
     const before = filesIn(mixed.cluster.directory);
-    for (const release of RELEASES) await Promise.all(members.map((member) => expectStop(member, release.version)));
+    for (const release of EARLIER) await Promise.all(members.map((member) => expectStop(member, release.version)));
     expect(filesIn(mixed.cluster.directory)).toEqual(before);
     await mixed.restartAll(SERVER_BIN, 'SIGKILL');
-    await check('3 → 1 and 2, which stop and change no byte, → 3');
+    await check('4 → 1, 2 and 3, which stop and change no byte, → 4');
   });
 
-  it.each(RELEASES)(
-    'of version $version activates standbys of both releases during an upgrade',
-    async ({ version }) => {
-      mixed = await MixedCluster.start(scriptOf(version));
-      const { cluster, client } = mixed;
-      const join = `--join=${cluster.members.map(({ peerUrl }) => peerUrl).join(',')}`;
-      const machines = [await cluster.prepareMachine('n4', [join]), await cluster.prepareMachine('n5', [join])];
-      await setPolicy(client, { activeSize: '3', stabilizationTime: '1s' });
-      for (const [at, { process }] of machines.entries()) {
-        process.useScript(at === 0 ? scriptOf(version) : SERVER_BIN);
-        process.start();
-      }
-      await seen('both stand by', async () => (await ladderStatus(client)).standbys === 2);
-      await mixed.roll(cluster.members.slice(0, 3), SERVER_BIN, 'SIGTERM');
-      await setPolicy(client, { activeSize: '5' });
-      await voted(client, ['n1', 'n2', 'n3', 'n4', 'n5']);
-      await mixed.useFeatures(cluster.member('n1'));
-      await mixed.useFeatures(cluster.member('n4'));
-      await check(`${version} → 3, with a standby of each release activated`);
-    },
-  );
+  it.each(EARLIER)('of version $version activates standbys of both releases during an upgrade', async ({ version }) => {
+    mixed = await MixedCluster.start(scriptOf(version));
+    const { cluster, client } = mixed;
+    const join = `--join=${cluster.members.map(({ peerUrl }) => peerUrl).join(',')}`;
+    const machines = [await cluster.prepareMachine('n4', [join]), await cluster.prepareMachine('n5', [join])];
+    await setPolicy(client, { activeSize: '3', stabilizationTime: '1s' });
+    for (const [at, { process }] of machines.entries()) {
+      process.useScript(at === 0 ? scriptOf(version) : SERVER_BIN);
+      process.start();
+    }
+    await seen('both stand by', async () => (await ladderStatus(client)).standbys === 2);
+    await mixed.roll(cluster.members.slice(0, 3), SERVER_BIN, 'SIGTERM');
+    await setPolicy(client, { activeSize: '5' });
+    await voted(client, ['n1', 'n2', 'n3', 'n4', 'n5']);
+    await mixed.useFeatures(cluster.member('n1'));
+    await mixed.useFeatures(cluster.member('n4'));
+    await check(`${version} → 4, with a standby of each release activated`);
+  });
 
-  it('keeps its log if all members go from version 2 back to 1, which does not work, and then to 3', async () => {
+  it('keeps its log if all members go from version 2 back to 1, which does not work, and then to 4', async () => {
     mixed = await MixedCluster.start(scriptOf(1));
     const { members } = mixed.cluster;
     await mixed.roll(members, scriptOf(2), 'SIGTERM');
@@ -123,13 +122,13 @@ describe.skipIf(lacksReleases())('a cluster', { timeout: TIMEOUT_MS }, () => {
     );
     await Promise.all(members.map(({ process, peerUrl }) => process.answers(`${peerUrl}/members`)));
     await mixed.restartAll(SERVER_BIN, 'SIGKILL');
-    await check('2 → 1, all killed at once, → 3');
+    await check('2 → 1, all killed at once, → 4');
 
     // Now the directory says that it is not for that release.
     const [first] = members as [TestMember];
     await first.process.end('SIGKILL');
     await expectStop(first, 1);
     await run(first);
-    await check('3 → 1, which stops, → 3');
+    await check('4 → 1, which stops, → 4');
   });
 });

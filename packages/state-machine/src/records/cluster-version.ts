@@ -5,11 +5,12 @@
  * 1. The first release.
  * 2. Logs in segments, checkpoints of leases.
  * 3. The version itself is stored and raised by a command.
+ * 4. Leaving, the ring of events, backups, and the move from etcd.
  */
 import { CHECKPOINTS_SINCE } from './lease-checkpoints.js';
 import type { MemberRecord, MemberVersions } from './member-record.js';
 
-export const NEWEST_CLUSTER_VERSION = 3;
+export const NEWEST_CLUSTER_VERSION = 4;
 
 /** Null if the member has never started. Releases before version 3 publish only their peer protocol. */
 export function versionsOf({ protocol }: MemberRecord): MemberVersions | null {

@@ -27,12 +27,12 @@ export interface Records extends EngineStore {
 
 export interface Witnesses {
   readonly identity: IdentityCopy;
-  /** Releases of earlier formats stop at this log. */
-  readonly isRaised: boolean;
+  /** The format to which the log was raised, or 0. Releases of earlier formats stop at it. */
+  readonly raisedTo: number;
   /** Called under the lock. Only for a new log (`create`) is a missing record made. */
   openHighWater(options: { readonly lagMs: number; readonly create: boolean }): Promise<HighWaterDevice>;
   writeIdentity(identity: DirectoryIdentity): Promise<void>;
-  raiseFormat(identity: DirectoryIdentity): Promise<void>;
+  raiseFormat(identity: DirectoryIdentity, step: { readonly from: number; readonly to: number }): Promise<void>;
 }
 
 /** The records in a store that the caller has provided. */

@@ -16,8 +16,8 @@ export function databaseWitnesses(store: LogStore): Witnesses {
   const identity = store.getSync(SECOND_IDENTITY_KEY);
   return {
     identity: identity === undefined ? null : decodeIdentity(identity),
-    // No earlier release opens a database.
-    isRaised: true,
+    // No release before format 3 opens a database.
+    raisedTo: 3,
     raiseFormat: async () => {},
     writeIdentity: (written) => put(store, [SECOND_IDENTITY_KEY], encodeIdentity(written)),
     openHighWater: async ({ create }) => {

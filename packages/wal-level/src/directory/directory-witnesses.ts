@@ -14,15 +14,15 @@ export async function directoryWitnesses(
   directory: string,
 ): Promise<Witnesses> {
   const { disk } = deps;
-  const { copy, isRaised } = await readIdentityFile(disk, directory);
+  const { copy, raisedTo } = await readIdentityFile(disk, directory);
   return {
     identity: copy,
-    isRaised,
+    raisedTo,
     openHighWater: async (options) => {
       await writeOpenedBy(disk, join(directory, OPENED_BY_NOTE));
       return openHighWaterFile(deps, { ...options, path: join(directory, HIGH_WATER_FILES) });
     },
-    writeIdentity: (identity) => writeIdentityFile(disk, directory, identity, { isRaised }),
-    raiseFormat: (identity) => raiseIdentityFile(disk, directory, identity),
+    writeIdentity: (identity) => writeIdentityFile(disk, directory, identity, raisedTo),
+    raiseFormat: (identity, step) => raiseIdentityFile(disk, directory, identity, step),
   };
 }

@@ -9,13 +9,13 @@ import { WalError } from '../contracts/wal-error.js';
 import { type DirectoryIdentity, decodeIdentity, encodeIdentity, type IdentityCopy } from '../records/identity.js';
 import { IDENTITY_FILE } from './layout.js';
 
-export const FORMAT = 3;
-const NAME = `format-${FORMAT}`;
+export const FIRST_RAISED_FORMAT = 3;
+export const NEWEST_FORMAT = 4;
 
 export interface IdentityFile {
   readonly copy: IdentityCopy;
-  /** The directory has format 3. */
-  readonly isRaised: boolean;
+  /** The format to which the directory was raised, or 0. */
+  readonly raisedTo: number;
 }
 
 /** Rejects with WalError `newer-format`. */
@@ -23,33 +23,43 @@ export async function readIdentityFile(disk: Disk, directory: string): Promise<I
   const path = join(directory, IDENTITY_FILE);
   const names = await disk.list(path).catch(unless('ENOTDIR', null));
   const newest = Math.max(0, ...(names ?? []).map((name) => Number(/^format-(\d+)$/.exec(name)?.[1] ?? 0)));
-  if (newest > FORMAT) {
-    const text = `${directory} has format ${newest}, and this release opens up to ${FORMAT}: start a later release`;
+  if (newest > NEWEST_FORMAT) {
+    const text = `${directory} has format ${newest}, and this release opens up to ${NEWEST_FORMAT}: start a later release`;
     throw new WalError('newer-format', text);
   }
-  const bytes = await disk.read(newest === 0 ? path : join(path, NAME)).catch(unless('EISDIR', 'lost' as const));
-  if (bytes === 'lost') return { copy: null, isRaised: true };
-  return { copy: bytes === null ? null : decodeIdentity(bytes), isRaised: newest > 0 };
+  const bytes = await disk.read(fileOf(path, newest)).catch(unless('EISDIR', 'lost' as const));
+  if (bytes === 'lost') return { copy: null, raisedTo: FIRST_RAISED_FORMAT };
+  return { copy: bytes === null ? null : decodeIdentity(bytes), raisedTo: newest };
 }
 
 export function writeIdentityFile(
   disk: Disk,
   directory: string,
   identity: DirectoryIdentity,
-  { isRaised }: Pick<IdentityFile, 'isRaised'>,
+  raisedTo: number,
 ): Promise<void> {
-  const path = join(directory, IDENTITY_FILE);
-  return disk.write(isRaised ? join(path, NAME) : path, encodeIdentity(identity), { sync: true });
+  return disk.write(fileOf(join(directory, IDENTITY_FILE), raisedTo), encodeIdentity(identity), { sync: true });
 }
 
 /** A crash between the last two steps loses this copy, which the next start restores from the other. */
-export async function raiseIdentityFile(disk: Disk, directory: string, identity: DirectoryIdentity): Promise<void> {
+export async function raiseIdentityFile(
+  disk: Disk,
+  directory: string,
+  identity: DirectoryIdentity,
+  { from, to }: { readonly from: number; readonly to: number },
+): Promise<void> {
   const path = join(directory, IDENTITY_FILE);
+  if (from > 0) return disk.rename(fileOf(path, from), fileOf(path, to));
   const building = `${path}.new`;
+  await disk.remove(building);
   await disk.makeFolder(building);
-  await disk.write(join(building, NAME), encodeIdentity(identity), { sync: true });
+  await disk.write(fileOf(building, to), encodeIdentity(identity), { sync: true });
   await disk.remove(path);
   await disk.rename(building, path);
+}
+
+function fileOf(path: string, raisedTo: number): string {
+  return raisedTo === 0 ? path : join(path, `format-${raisedTo}`);
 }
 
 function unless<T>(code: string, value: T): (error: NodeJS.ErrnoException) => T {

@@ -58,7 +58,7 @@ export function lifeSetupOf(seed: number): LifeSetup {
     founding: random.pick(FOUNDINGS),
     age: random.chance(0.35) ? drawAge(random) : null,
     epochMs: drawEpochMs(random),
-    former: { slots: slots.filter(() => isMixed && random.chance(0.8)), version: random.pick([1, 2]) },
+    former: { slots: slots.filter(() => isMixed && random.chance(0.8)), version: random.pick([1, 2, 3]) },
   };
 }
 
