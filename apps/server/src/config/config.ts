@@ -14,6 +14,7 @@ import { autoCompaction } from './history-flags.js';
 import { initialCluster } from './initial-cluster.js';
 import { logFlags } from './log-flags.js';
 import { checkedPolicy } from './policy-flags.js';
+import { initialRootPassword } from './root-password.js';
 import type { ServerOptions } from './server-options.js';
 import { type SrvConfig, srvFlags } from './srv-discovery.js';
 import { tlsFiles } from './tls-flags.js';
@@ -99,6 +100,8 @@ export interface Config {
   readonly walParanoid: boolean;
   /** The engine of a new log. A data directory keeps the one that it has. */
   readonly walEngine?: 'segments' | 'level';
+  /** Of the user root, for a cluster that never had users; null if clients are to create it. */
+  readonly initialRootPassword?: string | null;
   /** Null for simple tokens. */
   readonly jwt: JwtConfig | null;
   /** How long a simple token is valid after its last use. */
@@ -177,6 +180,7 @@ export function resolveOptions(given: ServerOptions, { terminal, hosts, warn }: 
     grpcKeepAliveTimeoutMs: options.grpcKeepaliveTimeoutMs,
     policySettings: checkedPolicy(options.policy ?? {}, { snapshotCount, catchUpEntries }),
     autoCompaction: autoCompaction(options),
+    initialRootPassword: initialRootPassword(options.initialRootPasswordFile),
     jwt: parseAuthToken(options.authToken, warn),
     authTokenTtlMs: options.authTokenTtlSeconds * 1000,
     watchProgressIntervalMs: options.watchProgressNotifyIntervalMs,

@@ -260,6 +260,11 @@ export interface ServerOptions {
   readonly tlsMaxVersion?: 'TLS1.2' | 'TLS1.3';
   /** Cipher suites of TLS, in Go's or OpenSSL's names. */
   readonly cipherSuites?: readonly string[];
+  /**
+   * A cluster that never had users gets the user root with this password, and serves no client until authentication
+   * is on.
+   */
+  readonly initialRootPasswordFile?: string;
   /** Tokens of clients: "simple", or "jwt,sign-method=RS256,pub-key=file,priv-key=file,ttl=5m". Default: "simple". */
   readonly authToken?: string;
   /** How long a simple token is valid after its last use. From 1 to 10000000. Default: 300. */

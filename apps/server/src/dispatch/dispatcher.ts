@@ -24,6 +24,7 @@ import { closedAsStopped, isRefusal } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import type { Access } from './auth/access.js';
 import { DeferredStream } from './auth/deferred-stream.js';
+import { awaitedRoot, awaitsRoot } from './auth/initial-root.js';
 import { countStream } from './counted-stream.js';
 import type { LeaderCalls } from './leader-calls.js';
 import { LeaderRequired } from './leader-required.js';
@@ -169,6 +170,7 @@ export class Dispatcher implements RpcTarget {
   }
 
   #checkRole(method: MethodDescriptor, request: object): void {
+    if (awaitsRoot(this.#member) && !isOfItself(method)) throw awaitedRoot();
     if (!refusesClients(this.#member) || isServedByLearner(method, request, this.#member.isReader)) return;
     throw RpcError.from(refusalByLearner(method));
   }

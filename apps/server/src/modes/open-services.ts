@@ -15,6 +15,7 @@ import type { Config } from '../config/config.js';
 import { DEFAULTS } from '../config/defaults.js';
 import { hostGuard } from '../config/host-names.js';
 import { Access } from '../dispatch/auth/access.js';
+import { InitialRoot } from '../dispatch/auth/initial-root.js';
 import { Jwt } from '../dispatch/auth/jwt.js';
 import { hashCost, PasswordHash } from '../dispatch/auth/password-hash.js';
 import { Dispatcher } from '../dispatch/dispatcher.js';
@@ -140,6 +141,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
     health,
     expiry,
     publish,
+    new InitialRoot(member),
     version,
     ...notices,
     executor,

@@ -123,6 +123,13 @@ export const SECURITY_FLAGS: FlagGroup = {
     },
     { name: 'cipher-suites', kind: 'list', value: 'names', help: "cipher suites of TLS, in Go's or OpenSSL's names" },
     {
+      name: 'initial-root-password-file',
+      kind: 'text',
+      value: 'file',
+      own: true,
+      help: 'a cluster that never had users gets the user root with this password, and serves no client until authentication is on',
+    },
+    {
       name: 'auth-token',
       kind: 'text',
       value: 'kind',
