@@ -190,6 +190,7 @@ class LocalCluster {
       'npx ctl status',
       `kill -9 $(cat ${shellPath(this.folder.leaderFile)})     # another machine takes its place`,
     ];
+    console.log(`see the cluster in a browser: http://${HOST}:${ports[0]}/console\n`);
     console.log('try in a second terminal, in this folder (Ctrl-C here stops all five):\n');
     console.log(lines.map((line) => `  ${line}\n`).join(''));
   }

@@ -2,7 +2,7 @@
 // root is what a project gets that depends on this repository by its git URL, and what the tests run.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { modules, script, writeBundles } from './bundle/recipe.mjs';
+import { modules, page, script, writeBundles } from './bundle/recipe.mjs';
 import { manifestOf } from './bundle/workspace-sources.mjs';
 import { ROOT } from './src/root.mjs';
 
@@ -18,17 +18,24 @@ const NATIVE = dependenciesOf('.');
  */
 const serverProgram = (launcher) => [modules(launcher, NATIVE), script({ server: 'apps/server/src/main.ts' }, NATIVE)];
 
+/** The server looks for this folder beside its own code, and one folder up. */
+const consolePage = () => page('apps/console/src', 'console');
+
 const PACKAGES = {
   async root() {
     await writeBundles(join(ROOT, 'dist'), [
       ...serverProgram({ understudy: 'apps/server/bin/understudy.js' }),
       modules({ understudyctl: 'apps/ctl/bin/understudyctl.js' }, NATIVE),
+      consolePage(),
     ]);
     linkCtl();
   },
   async server() {
     const library = { index: 'apps/server/src/index.ts', 'testing/index': 'apps/server/src/testing/index.ts' };
-    await writeBundles(join(ROOT, 'apps/server/dist'), [modules(library, dependenciesOf('apps/server'))]);
+    await writeBundles(join(ROOT, 'apps/server/dist'), [
+      modules(library, dependenciesOf('apps/server')),
+      consolePage(),
+    ]);
     await writeBundles(join(ROOT, 'apps/server/dist/program'), serverProgram({ launch: 'apps/server/src/launch.ts' }));
   },
   async ctl() {

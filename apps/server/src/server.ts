@@ -29,6 +29,7 @@ import type { Config } from './config/config.js';
 import { hostGuard } from './config/host-names.js';
 import { withOptionNames } from './config/option-names.js';
 import { withServedUrls } from './config/served-urls.js';
+import { withConsole } from './console/console-route.js';
 import { type Environment, systemEnvironment } from './environment.js';
 import { deferred } from './member/deferred.js';
 import { type FoundingMode, openFoundingMode } from './modes/founding-mode.js';
@@ -139,7 +140,8 @@ class Server implements ListeningServer {
     this.#logger = logger;
     this.#environment = environment;
     this.#peerPort = new PeerPort(environment.network);
-    const ownRoutes = routes && new HttpRoutes({ guard: hostGuard(config), logger }, routes, config.maxRequestBytes);
+    const paths = withConsole(routes, config, () => this.#clientPort.machineUrls());
+    const ownRoutes = paths && new HttpRoutes({ guard: hostGuard(config), logger }, paths, config.maxRequestBytes);
     this.#clientPort = new ForwardingPort(logger, environment.network, ownRoutes);
     this.#config = config;
   }

@@ -1,4 +1,4 @@
-// How the server and ctl are bundled, for their packages and for the root alike.
+// How the server, its console and ctl are bundled, for their packages and for the root alike.
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
@@ -55,7 +55,21 @@ export async function script(entryPoints, external) {
   ];
 }
 
-/** Replaces `folder` by the results of `modules` and `script`, and the licences of what is in them. */
+/** A web page in the folder `name`: its document and icon as they are, one script and one style sheet. */
+export async function page(sources, name) {
+  const files = { index: 'index.html', icon: 'icon.svg', [name]: 'main.tsx' };
+  const result = await compile([], {
+    entryPoints: Object.entries(files).map(([out, file]) => ({ in: `${sources}/${file}`, out: `${name}/${out}` })),
+    loader: { '.html': 'copy', '.svg': 'copy' },
+    platform: 'browser',
+    target: ['chrome123', 'firefox124', 'safari17.5'],
+    format: 'esm',
+    minify: true,
+  });
+  return [result];
+}
+
+/** Replaces `folder` by the results of `modules`, `script` and `page`, and the licences of what is in them. */
 export async function writeBundles(folder, bundles) {
   const results = (await Promise.all(bundles)).flat();
   const metafiles = results.map(({ metafile }) => metafile);

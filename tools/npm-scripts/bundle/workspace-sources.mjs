@@ -9,21 +9,26 @@ export function manifestOf(folder) {
   return JSON.parse(readFileSync(join(ROOT, folder, 'package.json'), 'utf8'));
 }
 
+const sourceOf = (built) => built.replace(/\/dist\/(program\/)?/, '/src/').replace(/\.js$/, '.ts');
+
 /** @param {readonly string[]} external the packages that stay outside the bundle */
 export function workspaceSources(external) {
   return {
     name: 'workspace-sources',
-    setup({ onResolve }) {
+    setup({ onResolve, initialOptions }) {
       onResolve({ filter: /^@understudy\// }, ({ path }) => {
         const [, name, entry = ''] = /^@understudy\/([^/]+)(\/.+)?$/.exec(path);
         if (external.includes(`@understudy/${name}`)) return { external: true };
         const folder = join(name === 'server' ? 'apps' : 'packages', name);
-        return { path: join(ROOT, folder, manifestOf(folder).exports[`.${entry}`]['@understudy/source']) };
+        const { exports, sideEffects } = manifestOf(folder);
+        const { browser, '@understudy/source': source } = exports[`.${entry}`];
+        if (initialOptions.platform !== 'browser') return { path: join(ROOT, folder, source) };
+        return { path: join(ROOT, folder, browser ? sourceOf(browser) : source), sideEffects: sideEffects !== false };
       });
       // An executable in `bin/` imports what is built.
       onResolve({ filter: /^\.\.\/dist\// }, ({ path, importer }) => {
         if (importer.includes(join(ROOT, 'node_modules'))) return undefined;
-        return { path: join(dirname(importer), path.replace(/\/dist\/(program\/)?/, '/src/').replace(/\.js$/, '.ts')) };
+        return { path: join(dirname(importer), sourceOf(path)) };
       });
     },
   };

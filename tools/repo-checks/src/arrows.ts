@@ -107,6 +107,11 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
       'browser',
     ],
   },
+  'apps/console': {
+    imports: ['client', 'protocol'],
+    testImports: ['testbed'],
+    folders: ['session', 'ui', 'cluster', 'keys', 'leases', 'users', 'shell'],
+  },
   'apps/ctl': {
     imports: ['client', 'data-dir', 'etcd-data', 'membership', 'mvcc', 'protocol', 'store', 'text-files', 'wal-level'],
     bundled: ['data-dir', 'etcd-data', 'membership', 'mvcc', 'store', 'wal-level'],
@@ -139,6 +144,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
       'services',
       'background',
       'standby',
+      'console',
       'modes',
       'testing',
     ],

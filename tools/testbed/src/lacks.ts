@@ -6,6 +6,7 @@ import { delimiter, join } from 'node:path';
 const PACKAGES = {
   buildah: 'buildah',
   cargo: 'cargo',
+  chromium: 'chromium',
   etcd: 'etcd-server',
   etcdctl: 'etcd-client',
   go: 'golang',

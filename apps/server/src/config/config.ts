@@ -119,6 +119,7 @@ export interface Config {
   readonly peerTls: TlsFiles | null;
   readonly hostWhitelist: readonly string[];
   readonly corsOrigins: readonly string[];
+  readonly console?: boolean;
   readonly metrics?: 'basic' | 'extensive';
   readonly logLevel: LogLevel;
   readonly logFormat: 'json' | 'pretty';
@@ -198,6 +199,7 @@ export function resolveOptions(given: ServerOptions, { terminal, hosts, warn }: 
     }),
     hostWhitelist: options.hostWhitelist ?? [],
     corsOrigins: options.cors ?? [],
+    console: options.console,
     ...logFlags(options, terminal),
   };
 }

@@ -56,6 +56,7 @@ export const DEFAULTS = {
   grpcKeepaliveIntervalMs: 7_200_000,
   grpcKeepaliveTimeoutMs: 20_000,
   watchProgressNotifyIntervalMs: 600_000,
+  console: true,
 
   clientCertAuth: false,
   autoTls: false,

@@ -14,13 +14,29 @@ function ownHosts({
   return urls.filter((url) => url.startsWith('http')).map((url) => new URL(url).hostname.replace(/^\[|\]$/g, ''));
 }
 
-/** The guard for every port that clients use. */
+/** A person who is told `127.0.0.1` often types `localhost`, and the reverse. */
+const withOneLoopback = (origin: string): string => origin.replace(/\/\/localhost(?=:|$)/, '//127.0.0.1');
+
+const originOf = (url: string): string[] => (/^https?:/.test(url) && URL.canParse(url) ? [new URL(url).origin] : []);
+
+/** The web origins of those URLs that have one, each once. */
+export function originsOf(urls: readonly string[]): string[] {
+  return [...new Set(urls.flatMap(originOf))];
+}
+
+/**
+ * The guard for every port that clients use. `machineUrls` are the client URLs of the cluster's machines: a console that
+ * one of them has served goes on here if that machine dies.
+ */
 export function hostGuard(
-  config: Parameters<typeof ownHosts>[0] & Pick<Config, 'hostWhitelist' | 'corsOrigins'>,
+  config: Parameters<typeof ownHosts>[0] & Pick<Config, 'hostWhitelist' | 'corsOrigins' | 'console'>,
+  machineUrls: () => readonly string[] = () => [],
 ): HostGuard {
   return new HostGuard({
     ownHosts: ownHosts(config),
     extraHosts: config.hostWhitelist,
     origins: config.corsOrigins,
+    isSibling: (origin) =>
+      config.console !== false && originsOf(machineUrls()).map(withOneLoopback).includes(withOneLoopback(origin)),
   });
 }

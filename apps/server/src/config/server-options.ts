@@ -206,6 +206,8 @@ export interface ServerOptions {
   readonly hostWhitelist?: readonly string[];
   /** Web origins to accept besides our own; * for any. */
   readonly cors?: readonly string[];
+  /** Serve the web console at /console. Default: true. */
+  readonly console?: boolean;
   /** Certificate shown to clients, PEM; for https URLs. */
   readonly certFile?: string;
   /** Private key of certFile, PEM. */

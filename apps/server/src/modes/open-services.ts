@@ -157,7 +157,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
     observe(lateMs);
     if (node.isLeader) metrics.counts.lateHeartbeats += Math.floor(lateMs / config.heartbeatIntervalMs);
   });
-  const guard = hostGuard(config);
+  const guard = hostGuard(config, deps.clientPort.machineUrls);
   const { probes, drain, failed } = openProbes(member);
   const { routes } = deps.clientPort;
   const backend = rpcBackend({ target: dispatcher, guard, probes, member, logger, routes }, grpcOptions(config));

@@ -23,6 +23,8 @@ export interface ClusterSource {
   readonly forwards: boolean;
   /** Client URLs in `cluster` that get no calls. */
   readonly shunnedUrls: readonly string[];
+  /** Client URLs of the standbys that the cluster trusts; only members know them. */
+  readonly standbyUrls?: readonly string[];
   /** Called when nothing of this mode serves clients any more. */
   close?(): void;
 }
@@ -66,6 +68,12 @@ export class ForwardingPort extends ClientPort {
     return this.#source?.cluster ?? null;
   }
 
+  /** The client URLs of all machines that this one knows, members first. */
+  readonly machineUrls = (): string[] => [
+    ...(this.cluster?.members.flatMap(({ clientUrls }) => clientUrls) ?? []),
+    ...(this.#source?.standbyUrls ?? []),
+  ];
+
   standBy(config: Config, standby: StandbyLoop, probes: ProbeSource): void {
     this.#registration = standby.registration;
     this.follow(config, {
@@ -85,7 +93,8 @@ export class ForwardingPort extends ClientPort {
     this.#source = source;
     this.#forwarder ??= new StandbyBackend(
       {
-        ...{ guard: hostGuard(config), tls: this.dialTls, lookup: this.#network.lookup, routes: this.routes },
+        guard: hostGuard(config, this.machineUrls),
+        ...{ tls: this.dialTls, lookup: this.#network.lookup, routes: this.routes },
         targets: () => this.targets(),
         standby: () => this.#registration,
         onConnection: (target, connection) => this.#silent.track(target, connection),

@@ -67,6 +67,10 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
     return reported === null || node.leader === 0 ? reported : { ...reported, leaderId: formatId(node.leader) };
   }
 
+  get standbyUrls(): string[] {
+    return this.#member.state.standbys.list().flatMap(({ untrusted, clientUrls }) => (untrusted ? [] : clientUrls));
+  }
+
   get forwards(): boolean {
     const record = this.#record;
     if (record !== undefined && this.#member.isLearner) return isMadeByAutomation(record);

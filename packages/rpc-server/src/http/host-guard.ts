@@ -13,6 +13,8 @@ export interface HostGuardOptions {
   readonly extraHosts: readonly string[];
   /** Web origins besides our own, from `--cors`; `*` accepts any. */
   readonly origins: readonly string[];
+  /** Whether an origin, in lower case, is that of another machine of the cluster. Default: none is. */
+  readonly isSibling?: ((origin: string) => boolean) | undefined;
 }
 
 export type HostCheck = { readonly ok: true } | { readonly ok: false; readonly text: string };
@@ -24,6 +26,7 @@ export class HostGuard {
   /** True if the host name of clients that are not web pages is checked too. */
   readonly #isStrict: boolean;
   readonly #origins: ReadonlySet<string>;
+  readonly #isSibling: HostGuardOptions['isSibling'];
 
   constructor(options: HostGuardOptions) {
     this.#hosts = new Set(
@@ -31,6 +34,7 @@ export class HostGuard {
     );
     this.#isStrict = options.extraHosts.length > 0;
     this.#origins = new Set(options.origins.map((origin) => origin.toLowerCase().replace(/\/$/, '')));
+    this.#isSibling = options.isSibling;
   }
 
   /** With `strict`, the host is checked even if there is no origin and no list of names. */
@@ -59,9 +63,9 @@ export class HostGuard {
   #acceptsOrigin(origin: string, host: string | undefined): boolean {
     const lower = origin.toLowerCase();
     if (this.#origins.has('*') || this.#origins.has(lower)) return true;
-    return (
-      host !== undefined && (lower === `http://${host.toLowerCase()}` || lower === `https://${host.toLowerCase()}`)
-    );
+    const own = host?.toLowerCase();
+    if (own !== undefined && (lower === `http://${own}` || lower === `https://${own}`)) return true;
+    return this.#isSibling?.(lower) === true;
   }
 }
 

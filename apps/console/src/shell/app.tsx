@@ -1,0 +1,82 @@
+// The frame around every view: navigation, user and theme.
+import './shell.css';
+import { useEffect, useErrorBoundary, useRef } from 'preact/hooks';
+import { href, route } from '../session/route.js';
+import { logOut, phase, user } from '../session/session.js';
+import { Button } from '../ui/button.js';
+import { Icon } from '../ui/icon.js';
+import { Page } from '../ui/layout.js';
+import { Empty, Failure } from '../ui/states.js';
+import { Toasts } from '../ui/toasts.js';
+import { Brand } from './brand.js';
+import { Gate } from './gate.js';
+import { ThemeButton } from './theme.js';
+import { VIEWS, type ViewEntry } from './views.js';
+
+export function App() {
+  return phase.value.kind === 'open' ? <Shell /> : <Gate />;
+}
+
+function Shell() {
+  const { view } = route.value;
+  const entry = view === '' ? VIEWS[0] : VIEWS.find(({ id }) => id === view);
+  const main = useRef<HTMLElement>(null);
+  const shown = useRef(entry);
+  useEffect(() => {
+    document.title = `${entry?.title ?? 'Not found'} · Understudy`;
+    // As after a real link, keyboard and screen reader go on in the new content.
+    if (shown.current !== entry) {
+      main.current?.focus({ preventScroll: true });
+      scrollTo(0, 0);
+    }
+    shown.current = entry;
+  }, [entry]);
+  return (
+    <div class="shell">
+      <header class="side">
+        <button type="button" class="button skip" onClick={() => main.current?.focus()}>
+          Skip to the content
+        </button>
+        <Brand />
+        <nav aria-label="Views">
+          {VIEWS.map(({ id, title, icon }) => (
+            <a key={id} href={href(id)} aria-current={id === entry?.id ? 'page' : undefined}>
+              <Icon name={icon} />
+              {title}
+            </a>
+          ))}
+        </nav>
+        <div class="account">
+          <bdi class="muted">{user.value?.name ?? 'Users are off'}</bdi>
+          <ThemeButton />
+          {user.value !== null && <Button kind="quiet" small icon="leave" label="Log out" onClick={logOut} />}
+        </div>
+      </header>
+      <main ref={main} class="stack" tabIndex={-1}>
+        {entry === undefined ? <NotFound /> : <Guarded key={entry.id} {...entry} />}
+      </main>
+      <Toasts />
+    </div>
+  );
+}
+
+/** A view that throws leaves the others usable. */
+function Guarded({ title, View }: ViewEntry) {
+  const [error, reset] = useErrorBoundary((thrown) => reportError(thrown));
+  if (error === undefined) return <View />;
+  return (
+    <Page title={title}>
+      <Failure error={error} retry={reset} />
+    </Page>
+  );
+}
+
+function NotFound() {
+  return (
+    <Page title="Not found">
+      <Empty icon="search" title="The console has no such view">
+        <a href={href('')}>Go to the cluster</a>
+      </Empty>
+    </Page>
+  );
+}
