@@ -1,5 +1,5 @@
 import { etcdError } from '@understudy/protocol';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Client } from '../src/index.js';
 import { eventually } from './eventually.js';
 import { FakeCluster } from './fake/fake-cluster.js';
@@ -28,6 +28,29 @@ describe('the lostSignal of a lock', () => {
     expect(lostSignal.aborted).toBe(false);
     await client.close();
     expect(await aborted(lostSignal)).toMatchObject({ code: 'CANCELLED' });
+  });
+
+  it('shows the loss at once after a block that was longer than the lease, as held() does', async () => {
+    const [asked, saved, thrown] = await Promise.all(['a', 'b', 'c'].map((name) => client.lock(name, { ttl: 60 })));
+    const signals = [saved!.lostSignal, thrown!.lostSignal] as const;
+    const heard = vi.fn();
+    asked!.lostSignal.addEventListener('abort', heard);
+    expect(asked!.held()).toBe(true);
+    const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 60_000);
+    try {
+      expect(asked!.held()).toBe(false);
+      expect(heard).toHaveBeenCalledOnce();
+      expect(signals[0].aborted).toBe(true);
+      expect(() => signals[1].throwIfAborted()).toThrow('the lease was not renewed in time');
+    } finally {
+      clock.mockRestore();
+    }
+  });
+
+  it('is not aborted by a release, after which the lock is not held', async () => {
+    const lock = await client.lock('l');
+    await lock.release();
+    expect([lock.held(), lock.lostSignal.aborted]).toEqual([false, false]);
   });
 
   it('is aborted when a lease of the caller ends', async () => {

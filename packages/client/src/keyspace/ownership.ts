@@ -28,6 +28,14 @@ export abstract class Ownership implements AsyncDisposable {
     return this.entry.lostSignal;
   }
 
+  /**
+   * False if the lock or leadership may be lost, or was given up. It looks at the clock, so it is right also after the
+   * process was blocked or paused.
+   */
+  held(): boolean {
+    return this.entry.isHeld;
+  }
+
   [Symbol.asyncDispose](): Promise<void> {
     return this.entry.leave();
   }

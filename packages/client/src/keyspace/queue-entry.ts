@@ -6,7 +6,7 @@ import { ClientError } from '../contracts/client-error.js';
 import type { LeaseId } from '../kv/kv-requests.js';
 import { compare, op } from '../kv/txn.js';
 import type { LeaseKeeper } from '../leases/lease-keeper.js';
-import { linkSignals, onAbort } from '../runtime/abort-signals.js';
+import { checkedOnRead, linkSignals, onAbort } from '../runtime/abort-signals.js';
 import type { Keyspace } from './keyspace.js';
 
 /** Options of locks and elections. */
@@ -37,8 +37,8 @@ export class QueueEntry {
   private readonly keyspace: Keyspace;
   private readonly prefix: string;
   private readonly keeper: LeaseKeeper | undefined;
-  // the number of keepers in this client that renew the lease, its own included
-  private keepers = 0;
+  // the signals of the keepers in this client that renew the lease, its own included
+  private readonly keepers = new Set<AbortSignal>();
   // The remaining time of the entry's own lease is known only after a renewal, since the answer to its grant may have
   // been slow.
   private readonly renewed: Promise<unknown>;
@@ -52,6 +52,8 @@ export class QueueEntry {
     this.lease = lease;
     this.key = `${this.prefix}${BigInt.asUintN(64, lease).toString(16)}`;
     this.keeper = keeper;
+    // A keeper whose time is over aborts its signal when that is read, and `follow` hears of it.
+    checkedOnRead(this.lost.signal, () => [...this.keepers].some(({ aborted }) => aborted));
     this.renewed = keeper === undefined ? Promise.resolve() : new Promise((resolve) => keeper.once('renewed', resolve));
     // The caller may have keepers for its own lease, and may start them later.
     for (const each of keeper === undefined ? keyspace.lease.keepersOf(lease) : [keeper]) this.follow(each);
@@ -61,12 +63,16 @@ export class QueueEntry {
 
   // The place is lost with the lease, and when the last keeper is closed.
   private follow({ lostSignal }: LeaseKeeper): void {
-    this.keepers += 1;
+    if (lostSignal.aborted) {
+      this.lose(lostSignal.reason);
+      return;
+    }
+    this.keepers.add(lostSignal);
     const unfollow = onAbort(lostSignal, () => {
       forget();
-      this.keepers -= 1;
+      this.keepers.delete(lostSignal);
       const { reason } = lostSignal;
-      if (this.keepers === 0 || (reason as ClientError).code !== 'CANCELLED') this.lose(reason);
+      if (this.keepers.size === 0 || (reason as ClientError).code !== 'CANCELLED') this.lose(reason);
     });
     const forget = onAbort(this.gaveUp.signal, unfollow);
   }
@@ -74,6 +80,11 @@ export class QueueEntry {
   /** Aborted when the place may be lost: the lease or the key is gone, or the client is closed and cannot find out. */
   get lostSignal(): AbortSignal {
     return this.lost.signal;
+  }
+
+  /** False once the place may be lost, or was given up. */
+  get isHeld(): boolean {
+    return !this.lostSignal.aborted && !this.gaveUp.signal.aborted;
   }
 
   /**
@@ -184,6 +195,8 @@ export class QueueEntry {
     await orAborted(this.renewed, signal);
     const { kv, header } = await this.keyspace.get(this.key, { signal });
     if (kv?.createRevision !== this.createRevision) throw this.gone(true);
+    // The answer may have waited in a blocked process.
+    if (this.isLost) throw this.gone(true);
     void this.watchOver(header.revision);
   }
 

@@ -5,7 +5,7 @@ import type { LeaseKeepAliveResponse } from '@understudy/protocol';
 import { EventEmitter } from 'events';
 import { wrong } from '../contracts/arguments.js';
 import { ClientError } from '../contracts/client-error.js';
-import { onAbort } from '../runtime/abort-signals.js';
+import { checkedOnRead, onAbort } from '../runtime/abort-signals.js';
 import { emitEvent } from '../runtime/emit-event.js';
 import { sleep } from '../runtime/time-limit.js';
 import { type KeepAliveDeps, renewOnce } from './keep-alive.js';
@@ -32,7 +32,7 @@ export class LeaseKeeper extends EventEmitter<LeaseKeeperEvents> implements Asyn
   readonly id: bigint;
   /**
    * Aborted with the error when the lease is lost, and when the keeper is closed, since it then no longer renews the
-   * lease. Pass it to work that must stop without the lease.
+   * lease. Pass it to work that must stop without the lease. Reading `aborted` looks at the clock.
    */
   readonly lostSignal: AbortSignal;
   private readonly deps: KeepAliveDeps;
@@ -41,6 +41,8 @@ export class LeaseKeeper extends EventEmitter<LeaseKeeperEvents> implements Asyn
   private readonly stopped = new AbortController();
   private readonly unlisten: () => void;
   private readonly running: Promise<void>;
+  // the first reason for which the lease counts as lost
+  private error: ClientError | undefined = undefined;
   // on the clock of performance.now(); Infinity until the lease's time is known
   private expiresAtMs: number;
 
@@ -51,7 +53,7 @@ export class LeaseKeeper extends EventEmitter<LeaseKeeperEvents> implements Asyn
     this.deps = deps;
     this.id = id;
     this.onEnd = onEnd;
-    this.lostSignal = this.lost.signal;
+    this.lostSignal = checkedOnRead(this.lost.signal, () => this.checkTime());
     this.expiresAtMs = ttl === undefined ? Number.POSITIVE_INFINITY : performance.now() + ttl * 1000;
     if (signal?.aborted === true) this.stopped.abort();
     this.unlisten = signal === undefined ? () => {} : onAbort(signal, () => this.stopped.abort());
@@ -72,17 +74,34 @@ export class LeaseKeeper extends EventEmitter<LeaseKeeperEvents> implements Asyn
     const { signal } = this.stopped;
     // Gives the caller time to add listeners.
     await Promise.resolve();
-    let error: ClientError | undefined;
-    while (!signal.aborted && error === undefined) error = await this.renew();
+    while (!signal.aborted) {
+      const error = await this.renew();
+      if (error !== undefined) this.fail(error);
+    }
     this.unlisten();
     this.onEnd();
-    if (signal.aborted || error === undefined) {
+    const { error } = this;
+    if (error === undefined) {
       const text = 'the keeper was closed: the lease is not renewed any more';
       this.lost.abort(new ClientError('CANCELLED', text, { outcome: 'not-applied' }));
       return;
     }
     this.lost.abort(error);
     emitEvent(this, 'lost', error);
+  }
+
+  private checkTime(): void {
+    if (performance.now() < this.expiresAtMs) return;
+    const error = this.expired(undefined);
+    this.fail(error);
+    this.lost.abort(this.error ?? error);
+  }
+
+  // What fails after `close` is no loss.
+  private fail(error: ClientError): void {
+    if (this.stopped.signal.aborted) return;
+    this.error = error;
+    this.stopped.abort();
   }
 
   // Renews once and waits for the next time; returns an error if the lease is lost.

@@ -65,3 +65,26 @@ export function linkSignals(...sources: readonly (AbortSignal | undefined)[]): L
 export function isAborted(signal: AbortSignal | undefined): boolean {
   return signal?.aborted === true;
 }
+
+/**
+ * Makes `aborted` and `throwIfAborted` of the signal call `check` first, which may abort it. A timer is not enough for a
+ * deadline: after a blocked event loop, the code that was blocked continues before any timer fires.
+ */
+export function checkedOnRead(signal: AbortSignal, check: () => void): AbortSignal {
+  const isAborted = (): boolean => Reflect.get(AbortSignal.prototype, 'aborted', signal);
+  let checking = false;
+  const aborted = (): boolean => {
+    if (checking || isAborted()) return isAborted();
+    checking = true;
+    try {
+      check();
+    } finally {
+      checking = false;
+    }
+    return isAborted();
+  };
+  const throwIfAborted = (): void => {
+    if (aborted()) throw signal.reason;
+  };
+  return Object.defineProperties(signal, { aborted: { get: aborted }, throwIfAborted: { value: throwIfAborted } });
+}
