@@ -3,7 +3,7 @@
  * and random numbers are not here: `ws` and Node's HTTP use those of Node, so the simulator has to replace Node's functions
  * for the whole process anyway. A clock that every package passes on would add a parameter to each, and replace nothing.
  */
-import type { LookupFunction } from 'node:net';
+import type { LookupFunction, Socket } from 'node:net';
 import type { Memory } from '@understudy/mvcc';
 import { type Listen, listenOnSystem } from '@understudy/rpc-server';
 import { type Disk, systemDisk } from '@understudy/store';
@@ -24,6 +24,11 @@ export interface Network {
   readonly listen: Listen;
   /** Opens the connections to other machines; undefined for `net.connect`. */
   readonly connect: Connect | undefined;
+  /**
+   * For machines that share one port: opens a connection to the client side of the machine with this peer address.
+   * Standbys and learners then forward their clients through it, and not to client URLs.
+   */
+  readonly connectAsClient?: (options: object) => Socket;
   /** Looks up the names of other machines; without it, `dns.lookup` does. */
   readonly lookup?: LookupFunction;
 }

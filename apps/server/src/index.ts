@@ -22,7 +22,7 @@ export {
   discoverHosts as lookAround,
 } from './config/discovered-hosts.js';
 export type { ServerOptions } from './config/server-options.js';
-export type { Environment } from './environment.js';
+export { type Environment, systemEnvironment } from './environment.js';
 export {
   type ListeningServer,
   RemovedError,

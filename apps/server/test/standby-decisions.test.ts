@@ -62,6 +62,7 @@ describe('a standby sends clients', () => {
     expect(clientTargets(cluster(members, 3), [])).toEqual(urls(3, 1, 4, 2));
     expect(clientTargets(cluster(members, 3), urls(3))).toEqual(urls(1, 4, 2));
     expect(clientTargets(cluster(members), [])).toEqual(urls(1, 3, 4, 2));
+    expect(clientTargets(cluster(members, 3), urls(1, 2), true)).toEqual(['http://n3:2380', 'http://n4:2380']);
   });
 
   it('nowhere while no member is known, or none has published a URL', () => {

@@ -60,7 +60,8 @@ export class ForwardingPort extends ClientPort {
 
   /** For the client ports of other machines. */
   get dial(): Dial {
-    return { tls: this.dialTls, connect: this.#network.connect, lookup: this.#network.lookup };
+    const { connectAsClient, connect, lookup } = this.#network;
+    return { tls: this.dialTls, connect: connectAsClient ?? connect, lookup };
   }
 
   /** As the present mode knows it, or the last one. */
@@ -95,6 +96,7 @@ export class ForwardingPort extends ClientPort {
       {
         guard: hostGuard(config, this.machineUrls),
         ...{ tls: this.dialTls, lookup: this.#network.lookup, routes: this.routes },
+        connect: this.#network.connectAsClient,
         targets: () => this.targets(),
         standby: () => this.#registration,
         onConnection: (target, connection) => this.#silent.track(target, connection),
@@ -106,7 +108,8 @@ export class ForwardingPort extends ClientPort {
 
   /** Client URLs, the leader's first. */
   targets(): string[] {
-    return clientTargets(this.cluster, this.#source?.shunnedUrls ?? []);
+    const atPeerPorts = this.#network.connectAsClient !== undefined;
+    return clientTargets(this.cluster, this.#source?.shunnedUrls ?? [], atPeerPorts);
   }
 
   leaderChanged(): void {

@@ -37,7 +37,7 @@ export class SilentMembers {
 }
 
 /** A refusal is a sign of life: a member that stops takes no connection, and still answers its open calls. */
-function isSilent(origin: string, { tls, lookup }: Dial): Promise<boolean> {
+function isSilent(origin: string, { tls, connect, lookup }: Dial): Promise<boolean> {
   return new Promise((resolve) => {
     const end = (silent: boolean): void => {
       deadline.cancel();
@@ -46,7 +46,8 @@ function isSilent(origin: string, { tls, lookup }: Dial): Promise<boolean> {
     };
     // If this process was blocked, the answer may have arrived already: the socket is read first.
     const deadline = dialDeadline(SIGN_OF_LIFE_MS, () => setImmediate(end, true), lookup);
-    const options = { ...tls, agent: false, lookup: deadline.lookup };
+    const through = connect === undefined ? { agent: false } : { createConnection: connect };
+    const options = { ...tls, ...through, lookup: deadline.lookup };
     const probe = (origin.startsWith('https:') ? requestHttps : requestHttp)(`${origin}/version`, options);
     probe.on('response', () => end(false));
     probe.on('error', ({ code }: NodeJS.ErrnoException) => end(code === 'EHOSTUNREACH' || code === 'ENETUNREACH'));

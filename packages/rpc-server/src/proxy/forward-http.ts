@@ -82,6 +82,7 @@ function passOn(
   );
   const onward = (secure ? requestHttps : requestHttp)({
     ...options.tls,
+    ...(secure || options.connect === undefined ? {} : { createConnection: options.connect }),
     lookup: deadline.lookup,
     hostname: hostname.replace(/^\[|\]$/g, ''),
     port,

@@ -12,6 +12,8 @@ export interface ForwardOptions {
   readonly standby?: () => string;
   /** Node's by default. */
   readonly lookup?: LookupFunction | undefined;
+  /** Opens the connections to members with http URLs, in place of `net.connect`. */
+  readonly connect?: ((options: object) => Socket) | undefined;
   /** Called with each connection to a member. If it is destroyed, its calls fail; those not sent yet try the next member. */
   readonly onConnection?: (
     target: URL,
@@ -31,7 +33,7 @@ export function markOf({ standby }: ForwardOptions): string {
 export function dialSocket(
   target: URL,
   tls: (Partial<DialTls> & { readonly ALPNProtocols?: string[] }) | undefined,
-  { lookup, onConnection }: ForwardOptions,
+  { lookup, connect, onConnection }: ForwardOptions,
 ): { readonly socket: Socket; answered(): void } {
   const secure = target.protocol === 'https:';
   const host = target.hostname.replace(/^\[|\]$/g, '');
@@ -39,7 +41,7 @@ export function dialSocket(
   const address = { host, port: Number(target.port || (secure ? 443 : 80)), lookup: deadline.lookup };
   const socket = secure
     ? connectTls({ ...tls, ...address, ...(isIP(host) === 0 ? { servername: host } : {}) })
-    : connectTcp(address);
+    : (connect ?? connectTcp)(address);
   socket.setNoDelay(true);
   // An error is followed by 'close'.
   socket.on('error', () => undefined);
