@@ -38,6 +38,7 @@ import { openPeerMode, type PeerMode, type PeerModeDeps } from './modes/peer-mod
 import { openStandbyMode, type StandbyMode } from './modes/standby-mode.js';
 import { withDiscovered } from './peers/discovered-cluster.js';
 import { PeerPort } from './peers/peer-port.js';
+import { StatefulSet } from './peers/stateful-set.js';
 import { ForwardingPort } from './standby/forwarding-port.js';
 import { formerPeerUrls } from './start/former-peer-urls.js';
 import type { StartContext } from './start/open-member.js';
@@ -128,6 +129,7 @@ class Server implements ListeningServer {
   readonly #peerPort: PeerPort;
   readonly #clientPort: ForwardingPort;
   readonly #certificates: TlsCertificates[] = [];
+  #statefulSet: StatefulSet | null = null;
   #mode: Mode | null = null;
   #stopping = false;
   readonly #joined = deferred<void>();
@@ -216,9 +218,12 @@ class Server implements ListeningServer {
       listenClientHttpUrls: httpUrls,
       listenMetricsUrls: served.metrics,
     });
+    const { statefulSet } = this.#config;
+    if (statefulSet) this.#statefulSet = new StatefulSet(this.#deps(), statefulSet);
     const onWait = (text: string): void => this.#clientPort.explainWait(text);
     const { dial } = this.#peerPort;
     this.#config = await withDiscovered({ logger: this.#logger, onWait, disk, dial }, this.#config);
+    this.#peerPort.advertisedUrl = this.#config.advertisePeerUrls[0];
     onWait('starting');
     await makeDirectory(dataDir, dataDir, disk);
     const mode = await this.#openFromDisk({ activation: null, rolledBack: null });
@@ -307,7 +312,7 @@ class Server implements ListeningServer {
       case 'standby':
         return openStandbyMode(this.#deps(), this.#config, opened.cluster);
       case 'wait':
-        return openFoundingMode(this.#deps(), this.#config);
+        return openFoundingMode({ ...this.#deps(), statefulSet: this.#statefulSet }, this.#config);
       case 'removed':
         if (this.#config.onRemoval === 'exit') {
           throw new RemovedError(
@@ -349,6 +354,7 @@ class Server implements ListeningServer {
   }
 
   async #closePorts(): Promise<void> {
+    this.#statefulSet?.stop();
     for (const certificates of this.#certificates) certificates.stop();
     await this.#clientPort.close();
     this.#peerPort.close();

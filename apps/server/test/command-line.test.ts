@@ -93,7 +93,11 @@ describe('command line', () => {
     ['one URL for two members', ['--initial-cluster=default=http://a:1,x=http://a:1'], /is given to "default" and "x"/],
     ["etcd's v2 discovery", ['--discovery=http://d/t'], /--discovery: .*--bootstrap-expect, or use --discovery-srv/],
     ['--join beside --initial-cluster', ['--join=http://a:1', '--initial-cluster=default=http://b:1'], /--join: goes/],
-    ['more expected than named', ['--bootstrap-expect=2', '--join=http://a:1'], /2 machines are expected.*names 1/],
+    [
+      'more expected than named',
+      ['--bootstrap-expect=2', '--join=http://10.0.0.1:1'],
+      /2 machines are expected.*names 1/,
+    ],
     ['a bootstrap of nobody', ['--bootstrap-expect=0', '--join=http://a:1'], /0 is outside 1..9/],
     [
       'client URLs where peer URLs are expected',

@@ -4,6 +4,7 @@ import { ConfigError, type InitialMember } from '@understudy/data-dir';
 import type { PolicySettings } from '@understudy/membership';
 import type { TlsFiles } from '@understudy/rpc-server';
 import { type JwtConfig, parseAuthToken } from './auth-token.js';
+import { type BootstrapConfig, bootstrapFlags, bootstrapPolicy } from './bootstrap-flags.js';
 import { clusterSecret } from './cluster-secret.js';
 import type { ParsedFlags } from './command-line.js';
 import { DEFAULTS, type FilledOptions, type Warn } from './defaults.js';
@@ -13,6 +14,7 @@ import { optionsOfFlags } from './flag-options.js';
 import { autoCompaction } from './history-flags.js';
 import { initialCluster } from './initial-cluster.js';
 import { logFlags } from './log-flags.js';
+import { podOptions, type StatefulSetConfig } from './pod-options.js';
 import { checkedPolicy } from './policy-flags.js';
 import { initialRootPassword } from './root-password.js';
 import type { ServerOptions } from './server-options.js';
@@ -49,6 +51,10 @@ export interface Config {
   readonly discovery?: DiscoveryConfig | null;
   /** The SRV records that list the machines of the cluster; null without `--discovery-srv`. For a first start only. */
   readonly srv?: SrvConfig | null;
+  /** Set if the machines behind `join` may found a cluster among themselves. */
+  readonly bootstrap?: BootstrapConfig | null;
+  /** Set for a pod of a StatefulSet. */
+  readonly statefulSet?: StatefulSetConfig | null;
   readonly initialClusterState: 'new' | 'existing';
   /** Client or peer URLs of the cluster to join; empty without `--join`. */
   readonly join: readonly string[];
@@ -143,7 +149,8 @@ interface ResolveContext {
 
 /** Fills in the defaults, and checks the options against each other. `given` has passed `checkOptions`. */
 export function resolveOptions(given: ServerOptions, { terminal, hosts, warn }: ResolveContext): Config {
-  const options: FilledOptions = { ...DEFAULTS, ...given };
+  const { statefulSet, options: ofPod } = podOptions(given);
+  const options: FilledOptions = { ...DEFAULTS, ...ofPod };
   const { name, role, heartbeatIntervalMs, electionTimeoutMs, snapshotCount } = options;
   const { peers: discovered } = hosts;
   if (/[,=]|[^\S ]|^ | $/.test(name)) {
@@ -171,6 +178,8 @@ export function resolveOptions(given: ServerOptions, { terminal, hosts, warn }: 
     initialCluster: initialCluster(options, { name, advertisePeerUrls, advertiseClientUrls, join, discovered, role }),
     discovery: discoveryFlags(options, warn),
     srv: srvFlags(options),
+    bootstrap: bootstrapFlags(options, advertisePeerUrls),
+    statefulSet,
     zone: checkedZone(options.zone ?? ''),
     clusterSecret: clusterSecret(options.clusterSecretFile),
     clusterToken: options.initialClusterToken,
@@ -179,7 +188,10 @@ export function resolveOptions(given: ServerOptions, { terminal, hosts, warn }: 
     grpcKeepAliveMinTimeMs: options.grpcKeepaliveMinTimeMs,
     grpcKeepAliveIntervalMs: options.grpcKeepaliveIntervalMs,
     grpcKeepAliveTimeoutMs: options.grpcKeepaliveTimeoutMs,
-    policySettings: checkedPolicy(options.policy ?? {}, { snapshotCount, catchUpEntries }),
+    policySettings: {
+      ...bootstrapPolicy(options),
+      ...checkedPolicy(options.policy ?? {}, { snapshotCount, catchUpEntries }),
+    },
     autoCompaction: autoCompaction(options),
     initialRootPassword: initialRootPassword(options.initialRootPasswordFile),
     jwt: parseAuthToken(options.authToken, warn),

@@ -16,6 +16,9 @@ export const DEFAULTS = {
 
   initialClusterState: 'new',
   initialClusterToken: DEFAULT_CLUSTER_TOKEN,
+  statefulset: false,
+  statefulsetVoters: 3,
+  statefulsetAccountDir: '/var/run/secrets/kubernetes.io/serviceaccount',
   discoveryRequestTimeoutMs: 5000,
   discoveryInsecureTransport: true,
   discoveryInsecureSkipTlsVerify: false,

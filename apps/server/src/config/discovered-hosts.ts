@@ -8,6 +8,7 @@ import { isIPv6 } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { ConfigError } from '@understudy/data-dir';
 import { systemNames } from '../environment.js';
+import { isOpenFounding } from './bootstrap-flags.js';
 import type { ParsedFlags } from './command-line.js';
 import { optionsOfFlags } from './flag-options.js';
 import type { ServerOptions } from './server-options.js';
@@ -39,12 +40,15 @@ export async function discoverHosts(flags: ParsedFlags): Promise<DiscoveredHosts
  */
 export async function findOwnHost(options: ServerOptions): Promise<DiscoveredHosts> {
   const srv = srvFlags(options);
-  if (srv === null) return { peers: [], ownHost: await localAddressFor(options.join?.[0] ?? '') };
+  if (srv === null && !isOpenFounding(options)) {
+    return { peers: [], ownHost: await localAddressFor(options.join?.[0] ?? '') };
+  }
   const hasAddress =
     options.initialAdvertisePeerUrls !== undefined ||
     options.listenPeerUrls?.some((url) => /\/\/(?!0\.0\.0\.0|\[::\])/.test(url)) === true;
   if (options.listenClientUrls !== undefined && hasAddress) return NO_HOSTS;
-  const [first = ''] = (await lookUpPeers(srv)).urls;
+  // The first machine may start before its name has any record.
+  const [first = ''] = srv === null ? (options.join ?? []) : (await lookUpPeers(srv)).urls;
   return { peers: [], ownHost: (await localAddressFor(first)) ?? firstNetworkAddress() };
 }
 

@@ -1,8 +1,10 @@
 /**
  * The initial members of a new cluster: those that `--initial-cluster` names; with `--bootstrap-expect`, the first
- * machines of `--join`; with neither, this machine alone. A machine that only joins has none.
+ * machines of `--join`; with neither, this machine alone. A machine that only joins has none, and with `--bootstrap`
+ * they are not known before the start.
  */
 import { ConfigError, type InitialMember, namedMembers } from '@understudy/data-dir';
+import { checkedExpect, isOpenFounding } from './bootstrap-flags.js';
 import type { MachineRole } from './config.js';
 import type { ServerOptions } from './server-options.js';
 
@@ -15,8 +17,6 @@ export interface LocalMember {
   readonly discovered: readonly string[];
   readonly role: MachineRole;
 }
-
-const MAX_EXPECTED = 9;
 
 export function initialCluster(options: ServerOptions, own: LocalMember): readonly InitialMember[] {
   const text = options.initialCluster?.join(',');
@@ -33,7 +33,7 @@ export function initialCluster(options: ServerOptions, own: LocalMember): readon
       '--join: goes without --initial-cluster; a machine that joins gets the members from the cluster',
     );
   }
-  if (expect !== undefined) return expectedMembers(expect, own);
+  if (expect !== undefined && !isOpenFounding(options)) return expectedMembers(expect, own);
   if (own.join.length > 0) return [];
   if (own.role === 'standby-only') {
     throw new ConfigError('--role: a machine that only stands by needs a cluster to stand by for: give it --join');
@@ -45,9 +45,7 @@ export function initialCluster(options: ServerOptions, own: LocalMember): readon
 /** The same on every machine. The names are not known yet: the members publish them later. */
 export function expectedMembers(expect: number, own: Omit<LocalMember, 'discovered'>): InitialMember[] {
   const { join, advertisePeerUrls, advertiseClientUrls } = own;
-  if (expect < 1 || expect > MAX_EXPECTED) {
-    throw new ConfigError(`--bootstrap-expect: ${expect} is outside 1..${MAX_EXPECTED}`);
-  }
+  checkedExpect(expect);
   const urls = [...new Set(join)];
   if (urls.length < expect) {
     throw new ConfigError(`--bootstrap-expect: ${expect} machines are expected, but --join names ${urls.length}`);

@@ -39,10 +39,29 @@ export interface ServerOptions {
   readonly initialClusterState?: 'new' | 'existing';
   /** Keeps clusters with equal URLs apart. Default: "understudy-cluster". */
   readonly initialClusterToken?: string;
-  /** Client or peer URLs of a cluster to take part in, as whatever it needs: standby, learner or voter. */
+  /**
+   * Client or peer URLs of a cluster to take part in, as whatever it needs: standby, learner or voter; a name
+   * stands for all its addresses.
+   */
   readonly join?: readonly string[];
+  /** The machines of join, which then has peer URLs, found a cluster if all of them answer that they never had one. */
+  readonly bootstrap?: boolean;
   /** How many machines of join, which then has peer URLs, are the voters of a new cluster; the others are standbys. */
   readonly bootstrapExpect?: number;
+  /**
+   * This is a pod of a StatefulSet: name, URLs and peers follow from that, and the number of voters from its
+   * replicas. Default: false.
+   */
+  readonly statefulset?: boolean;
+  /** The most voters of a StatefulSet, an odd number; further pods stand by. From 1 to 9. Default: 3. */
+  readonly statefulsetVoters?: number;
+  /** The full name of the headless Service, as SERVICE.NAMESPACE.svc.cluster.local. Default: from /etc/hosts. */
+  readonly statefulsetDomain?: string;
+  /**
+   * The folder with the files token, ca.crt and namespace of the pod's service account. Default:
+   * "/var/run/secrets/kubernetes.io/serviceaccount".
+   */
+  readonly statefulsetAccountDir?: string;
   /**
    * At the first start, find the peers by DNS, in place of join: the SRV records _etcd-server._tcp and
    * _etcd-server-ssl._tcp of this domain.

@@ -1,20 +1,21 @@
 /**
- * The process as a founder that waits for the other machines of its list: see `founding-plan.ts`. It has no log and is
- * not ready. Its peer port answers 404, and says that it never had a cluster.
+ * The process as a founder that waits for the other machines: see `founding-plan.ts`. It has no log and is not ready.
+ * Its peer port answers 404, and says that it never had a cluster.
  */
 import { setTimeout } from 'node:timers/promises';
 import { lockStandby, newStandbyInfo, readStandbyInfo, writeStandbyInfo } from '@understudy/data-dir';
 import type { ClientPort } from '@understudy/rpc-server';
 import type { Config } from '../config/config.js';
 import type { Environment } from '../environment.js';
-import { survey } from '../peers/discovery.js';
 import type { PeerPort } from '../peers/peer-port.js';
-import { planFounding } from '../start/founding-plan.js';
+import type { StatefulSet } from '../peers/stateful-set.js';
+import { type FoundingRule, listedFounding } from '../start/founding-plan.js';
+import { OpenFounding, openFoundingDeps } from '../start/open-founding.js';
+import { podFounding } from '../start/pod-founding.js';
 import { otherUrls, type StartPlan } from '../start/start-plan.js';
 import type { Logger } from '../telemetry/logger.js';
 import type { ModeEnd } from './mode.js';
 
-const ASK_INTERVAL_MS = 200;
 /** Machines that are started together need about this long. A reason that lasts longer is logged, once. */
 const PATIENCE_MS = 2000;
 
@@ -23,6 +24,8 @@ export interface FoundingModeDeps {
   readonly logger: Logger;
   readonly peerPort: PeerPort;
   readonly clientPort: ClientPort;
+  /** Null unless this is a pod. */
+  readonly statefulSet: StatefulSet | null;
 }
 
 /** Throws if the disk cannot be used. */
@@ -40,6 +43,13 @@ export async function openFoundingMode(deps: FoundingModeDeps, config: Config): 
   }
 }
 
+function ruleOf({ peerPort, statefulSet }: FoundingModeDeps, config: Config): FoundingRule {
+  const { dial } = peerPort;
+  if (config.statefulSet && statefulSet) return podFounding(config, config.statefulSet, statefulSet, dial);
+  if (config.bootstrap) return new OpenFounding(openFoundingDeps(dial), config, config.bootstrap);
+  return listedFounding(config, dial);
+}
+
 export class FoundingMode {
   readonly kind = 'founding';
   readonly memberId = 0;
@@ -49,13 +59,15 @@ export class FoundingMode {
   readonly #deps: FoundingModeDeps;
   readonly #config: Config;
   readonly #registration: string;
+  readonly #rule: FoundingRule;
   readonly #abort = new AbortController();
 
   constructor(deps: FoundingModeDeps, config: Config, registration: string, unlock: () => Promise<void>) {
     this.#deps = deps;
     this.#config = config;
     this.#registration = registration;
-    deps.peerPort.standBy(() => ({ kind: 'none', registration }));
+    this.#rule = ruleOf(deps, config);
+    deps.peerPort.standBy(() => ({ kind: 'none', registration, view: this.#rule.view }));
     deps.logger.info({ machines: otherUrls(config) }, 'asking the other machines whether there is a cluster');
     this.ended = this.#run()
       .catch((error: unknown): ModeEnd => ({ kind: 'failed', error }))
@@ -86,9 +98,8 @@ export class FoundingMode {
     let wait = { topic: '', sinceMs: 0 };
     const logged = new Set<string>();
     while (true) {
-      const answers = await survey(otherUrls(this.#config), this.#deps.peerPort.dial);
+      const plan = await this.#rule.plan(this.#registration);
       if (signal.aborted) return null;
-      const plan = planFounding(this.#config, this.#registration, answers);
       if (plan.kind !== 'wait') return plan;
       this.#deps.clientPort.explainWait(`waiting: ${plan.reason}`);
       if (plan.topic !== wait.topic) wait = { topic: plan.topic, sinceMs: performance.now() };
@@ -96,7 +107,7 @@ export class FoundingMode {
         logged.add(plan.topic);
         this.#deps.logger.warn(`waiting: ${plan.reason}`);
       }
-      await setTimeout(ASK_INTERVAL_MS, undefined, { signal }).catch(() => undefined);
+      await setTimeout(this.#rule.intervalMs, undefined, { signal }).catch(() => undefined);
       if (signal.aborted) return null;
     }
   }

@@ -4,15 +4,19 @@
  */
 import { setTimeout } from 'node:timers/promises';
 import { explainDiskFull } from '@understudy/data-dir';
+import { ClusterService } from '@understudy/protocol';
 import { type ClusterReport, formatId } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
+import { LeaderCalls } from '../dispatch/leader-calls.js';
 import type { Environment } from '../environment.js';
 import { deferred } from '../member/deferred.js';
 import { bareReport } from '../peers/cluster-memory.js';
+import { surveyAddresses } from '../peers/discovery.js';
 import type { PeerPort } from '../peers/peer-port.js';
 import { type MemberRejection, rejectionByState } from '../peers/rejection.js';
 import { searchCluster } from '../standby/cluster-search.js';
 import type { ForwardingPort } from '../standby/forwarding-port.js';
+import { AddressWatch } from '../start/address-watch.js';
 import { IsolationWatch } from '../start/isolation-watch.js';
 import { type OpenMember, openMember, reportOf, type StartContext, type StartedMember } from '../start/open-member.js';
 import { Rejections } from '../start/rejections.js';
@@ -76,6 +80,7 @@ export class PeerMode implements Mode {
   readonly services: OpenServices;
   readonly #rejections: Rejections;
   readonly #isolation: IsolationWatch;
+  readonly #addresses: AddressWatch | null;
   #phase: Phase = 'running';
   /** The cluster as this member knew it when it learned of its removal. */
   #lastCluster: ClusterReport | null = null;
@@ -91,6 +96,7 @@ export class PeerMode implements Mode {
     this.services = openServices({ ...deps, ...member, onRejected: rejections.report }, config);
     this.joined = this.services.joined;
     this.#isolation = this.#watchIsolation();
+    this.#addresses = config.bootstrap ? this.#watchAddresses() : null;
     member.node.on('fatal', (error) => void this.#fail(error));
     member.state.on('failure', (error) => void this.#fail(error));
     rejections.on('rejection', (why) => this.rejected(why));
@@ -141,6 +147,20 @@ export class PeerMode implements Mode {
       },
       this.#config,
     );
+  }
+
+  #watchAddresses(): AddressWatch {
+    const { logger, peerPort } = this.#deps;
+    const { member } = this;
+    const { id, node } = member;
+    const leaderCalls = new LeaderCalls(this.services.member);
+    const timeoutMs = 5 * this.#config.electionTimeoutMs;
+    const updateUrls = (peerUrls: readonly string[]): Promise<unknown> =>
+      node.isLeader
+        ? this.services.ladder.commands.update(id, peerUrls, { raw: null, timeoutMs })
+        : leaderCalls.ask(node.leader, ClusterService.methods.memberUpdate, { id, peerUrls: [...peerUrls] }, timeoutMs);
+    const survey = () => surveyAddresses(this.#config.join, peerPort.dial);
+    return new AddressWatch({ member, logger, survey, updateUrls }, this.#config);
   }
 
   #openAgain(damage: string): void {
@@ -211,6 +231,7 @@ export class PeerMode implements Mode {
 
   #stopTasks(): void {
     this.#isolation.stop();
+    this.#addresses?.stop();
     this.services.stop();
   }
 

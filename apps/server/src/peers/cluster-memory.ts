@@ -6,14 +6,25 @@ import type { IncomingHttpHeaders } from 'node:http';
 import type { ClusterReport } from '@understudy/state-machine';
 
 export type ClusterMemory =
-  /** It never had a cluster. `registration` is empty unless it waits to found one. */
-  | { readonly kind: 'none'; readonly registration: string }
+  /** It never had a cluster. `registration` is empty unless it waits to found one; for `view`, see `open-founding.ts`. */
+  | { readonly kind: 'none'; readonly registration: string; readonly view?: string | undefined }
   /** `peerUrls` are of the members that it knew last. */
   | { readonly kind: 'remembers'; readonly clusterId: string; readonly peerUrls: readonly string[] };
+
+/** Who answers. An address may lead to another machine than the one that was meant. */
+export interface Machine {
+  /** The first that it advertises. */
+  readonly peerUrl: string;
+  /** Only of a member. */
+  readonly memberId?: string | undefined;
+}
 
 const CLUSTER = 'understudy-cluster';
 const PEERS = 'understudy-peers';
 const FOUNDER = 'understudy-founder';
+const VIEW = 'understudy-view';
+const MACHINE = 'understudy-machine';
+const MEMBER = 'understudy-member';
 /** Headers are limited in size. */
 const MAX_PEERS = 16;
 const ID = /^[0-9a-f]{16}$/;
@@ -30,7 +41,9 @@ export function bareReport(clusterId: string): ClusterReport {
 }
 
 export function memoryHeaders(memory: ClusterMemory): Record<string, string> {
-  if (memory.kind === 'none') return { [CLUSTER]: 'none', [FOUNDER]: memory.registration };
+  if (memory.kind === 'none') {
+    return { [CLUSTER]: 'none', [FOUNDER]: memory.registration, ...(memory.view && { [VIEW]: memory.view }) };
+  }
   const peers = new URLSearchParams(memory.peerUrls.slice(0, MAX_PEERS).map((url): [string, string] => ['url', url]));
   return { [CLUSTER]: memory.clusterId, [PEERS]: peers.toString() };
 }
@@ -38,8 +51,24 @@ export function memoryHeaders(memory: ClusterMemory): Record<string, string> {
 /** Null if the headers do not say it, as those of earlier releases. */
 export function memoryInHeaders(headers: IncomingHttpHeaders): ClusterMemory | null {
   const [cluster = '', peers = '', founder = ''] = [CLUSTER, PEERS, FOUNDER].map((name) => headers[name]?.toString());
-  if (cluster === 'none') return { kind: 'none', registration: ID.test(founder) ? founder : '' };
+  if (cluster === 'none')
+    return { kind: 'none', registration: ID.test(founder) ? founder : '', view: idIn(headers[VIEW]) };
   if (!ID.test(cluster)) return null;
   const peerUrls = new URLSearchParams(peers).getAll('url').filter((url) => URL.canParse(url));
   return { kind: 'remembers', clusterId: cluster, peerUrls: peerUrls.slice(0, MAX_PEERS) };
+}
+
+export function machineHeaders({ peerUrl, memberId }: Machine): Record<string, string> {
+  return { [MACHINE]: peerUrl, ...(memberId && { [MEMBER]: memberId }) };
+}
+
+/** Undefined for an earlier release. */
+export function machineInHeaders(headers: IncomingHttpHeaders): Machine | undefined {
+  const peerUrl = headers[MACHINE]?.toString() ?? '';
+  const isPeerUrl = /^https?:\/\/[^/?#@\s]+:\d+$/.test(peerUrl) && URL.canParse(peerUrl);
+  return isPeerUrl ? { peerUrl, memberId: idIn(headers[MEMBER]) } : undefined;
+}
+
+function idIn(header: unknown): string | undefined {
+  return typeof header === 'string' && ID.test(header) ? header : undefined;
 }

@@ -4,7 +4,8 @@
  * first.
  */
 import type { ClusterReport, MemberView } from '@understudy/state-machine';
-import { type ClusterMemory, memoryInHeaders } from './cluster-memory.js';
+import { type Destination, destinationsOf, dialTo } from './addresses.js';
+import { type ClusterMemory, type Machine, machineInHeaders, memoryInHeaders } from './cluster-memory.js';
 import { type Dial, SYSTEM_DIAL } from './dial.js';
 import { type Fetched, fetchAnswer, fetchJson } from './fetch-json.js';
 import { asFounders } from './founders.js';
@@ -15,9 +16,11 @@ const MEMBER_LIST_PATH = '/v3/cluster/member/list';
 const ASK_TIMEOUT_MS = 2000;
 /** The target of a redirect may have become a standby itself. */
 const MAX_REDIRECTS = 3;
+/** A name may have thousands of standbys behind it, and each of them knows the members. */
+const MAX_ADDRESSES = 16;
 
 /** What the machine at `url` says about its cluster. */
-export type Answer = { readonly url: string } & (
+export type Answer = { readonly url: string; readonly machine?: Machine | undefined } & (
   | { readonly kind: 'member'; readonly report: ClusterReport }
   | ClusterMemory
   /** `unsure`: something runs there, and does not say whether it had a cluster. */
@@ -32,10 +35,32 @@ export function survey(
 ): Promise<Answer[]> {
   const ask = (url: string): Promise<Answer> =>
     fetchAnswer(`${url}${MEMBERS_PATH}`, { dial, timeoutMs }).then(
-      (fetched) => answerIn(url, fetched),
+      (fetched) => ({ ...answerIn(url, fetched), machine: machineInHeaders(fetched.headers) }),
       (error: Error) => ({ url, kind: 'silent', cause: causeOf(error, timeoutMs) }),
     );
   return Promise.all([...new Set(urls)].map(ask));
+}
+
+/** The machines behind the name of `url`, or some of them if there are many; else why there are none. */
+export async function someDestinations(url: string, dial: Dial): Promise<Destination[] | string> {
+  const all = await destinationsOf(url, dial).catch((error: Error) => error.message);
+  if (typeof all === 'string' || all.length <= MAX_ADDRESSES) return all;
+  const from = Math.floor(Math.random() * all.length);
+  return [...all.slice(from), ...all].slice(0, MAX_ADDRESSES);
+}
+
+/** Like `survey`, with an answer for each machine behind a name. */
+export async function surveyAddresses(
+  urls: readonly string[],
+  dial: Dial,
+  timeoutMs = ASK_TIMEOUT_MS,
+): Promise<Answer[]> {
+  const ask = async (url: string): Promise<Answer[]> => {
+    const found = await someDestinations(url, dial);
+    if (typeof found === 'string') return [{ url, kind: 'silent', cause: found }];
+    return (await Promise.all(found.map((one) => survey([url], dialTo(one, dial), timeoutMs)))).flat();
+  };
+  return (await Promise.all([...new Set(urls)].map(ask))).flat();
 }
 
 export function reportsIn(answers: readonly Answer[]): ClusterReport[] {
@@ -57,7 +82,7 @@ export async function findCluster(
   dial: Dial = SYSTEM_DIAL,
   timeoutMs = ASK_TIMEOUT_MS,
 ): Promise<ClusterReport[]> {
-  return followAnswers(await survey(urls, dial, timeoutMs), dial, timeoutMs);
+  return followAnswers(await surveyAddresses(urls, dial, timeoutMs), dial, timeoutMs);
 }
 
 /** The reports in the answers. If none names a leader, also those of the members that the other answers point to. */
@@ -91,7 +116,7 @@ function answerIn(url: string, { status, headers, json }: Fetched): Answer {
   return { url, kind: 'unsure', cause };
 }
 
-function causeOf(error: Error, timeoutMs: number): string {
+export function causeOf(error: Error, timeoutMs: number): string {
   if (error instanceof AggregateError) return causeOf(error.errors[0], timeoutMs);
   return error.name === 'AbortError' ? `no answer within ${timeoutMs} ms` : error.message;
 }

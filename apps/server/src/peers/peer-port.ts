@@ -16,12 +16,15 @@ import type { Dial } from './dial.js';
 import { createPeerServer, type PeerPortDeps } from './peer-routes.js';
 
 export interface PeerBackend {
+  readonly memberId: string;
   readonly clusterReport: () => ClusterReport | null;
   readonly version: PeerPortDeps['version'];
   readonly onUpgrade: PeerPortDeps['onUpgrade'];
 }
 
 export class PeerPort {
+  /** The URL under which the cluster knows this port; each answer names it. */
+  advertisedUrl: string | undefined;
   #servers: readonly Server[] = [];
   #tls: TlsCertificates | null = null;
   /** At most one of the two is set. */
@@ -43,6 +46,8 @@ export class PeerPort {
     const createServer = (secure: boolean): Server =>
       createPeerServer(
         {
+          machine: () =>
+            this.advertisedUrl ? { peerUrl: this.advertisedUrl, memberId: this.#backend?.memberId } : null,
           memory: () => this.#memory?.() ?? null,
           clusterReport: () => this.#backend?.clusterReport() ?? null,
           version: () => this.#backend?.version() ?? VERSION_REPORT.body,

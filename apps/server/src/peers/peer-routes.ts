@@ -14,13 +14,15 @@ import {
   type UpgradeListener,
 } from '@understudy/rpc-server';
 import type { ClusterReport } from '@understudy/state-machine';
-import { type ClusterMemory, memoryHeaders } from './cluster-memory.js';
+import { type ClusterMemory, type Machine, machineHeaders, memoryHeaders } from './cluster-memory.js';
 import { MEMBERS_PATH } from './discovery.js';
 
 /** A standby opens its WebSocket to the leader here. */
 export const REGISTER_PATH = '/standby';
 
 export interface PeerPortDeps {
+  /** Null until the ports are bound. */
+  readonly machine: () => Machine | null;
   /** Null unless this process is a standby now, or waits to found a cluster. */
   readonly memory: () => ClusterMemory | null;
   /** Null until this member knows a cluster. */
@@ -45,8 +47,10 @@ export function createPeerServer(deps: PeerPortDeps, tls: TlsCertificates | null
 function route(deps: PeerPortDeps, request: IncomingMessage, response: ServerResponse): void {
   const path = pathOf(request);
   const memory = deps.memory();
+  const machine = deps.machine();
+  const headers = { ...(machine && machineHeaders(machine)), ...(memory && memoryHeaders(memory)) };
+  for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
   if (memory !== null) {
-    for (const [name, value] of Object.entries(memoryHeaders(memory))) response.setHeader(name, value);
     answerText(response, 404, 'not found');
   } else if (request.method === 'GET' && path === MEMBERS_PATH) {
     const report = deps.clusterReport();

@@ -1,8 +1,9 @@
 /** Asks machines for their cluster, by peer URLs or client URLs, and does not wait for silent ones if another has answered. */
 import { StandbyService } from '@understudy/protocol';
 import type { ClusterReport } from '@understudy/state-machine';
+import { type Destination, dialTo } from '../peers/addresses.js';
 import type { Dial } from '../peers/dial.js';
-import { type Answer, followAnswers, reportsIn, survey } from '../peers/discovery.js';
+import { type Answer, followAnswers, reportsIn, someDestinations, survey } from '../peers/discovery.js';
 import { fetchJson } from '../peers/fetch-json.js';
 import type { Find } from './standby-loop.js';
 
@@ -13,13 +14,14 @@ const LOCATE_PATH = StandbyService.methods.locate.http[0]?.path;
 
 /** `clientDial` is for client ports, which may have other certificates than peer ports. */
 export function searchCluster(peerDial: Dial, clientDial: Dial = peerDial): Find {
-  const askOne = async (url: string, onFailure: (cause: string) => void): Promise<ClusterReport[]> => {
-    const [answer] = (await survey([url], peerDial)) as [Answer];
+  const askOne = async (destination: Destination, onFailure: (cause: string) => void): Promise<ClusterReport[]> => {
+    const { url } = destination;
+    const [answer] = (await survey([url], dialTo(destination, peerDial))) as [Answer];
     const reports = await followAnswers([answer], peerDial);
     if (reports.length > 0) return reports;
     // A client port with other certificates looks silent.
     const mayBeClientUrl = answer.kind === 'unsure' || (answer.kind === 'silent' && clientDial !== peerDial);
-    const peerUrls = mayBeClientUrl ? await locate(url, answer.kind === 'unsure' ? peerDial : clientDial) : [];
+    const peerUrls = mayBeClientUrl ? await locate(destination, answer.kind === 'unsure' ? peerDial : clientDial) : [];
     const answers = await survey(peerUrls, peerDial);
     for (const failed of answers.length > 0 ? answers : [answer]) {
       if (failed.kind !== 'member')
@@ -27,7 +29,13 @@ export function searchCluster(peerDial: Dial, clientDial: Dial = peerDial): Find
     }
     return reportsIn(answers);
   };
-  return (urls, onFailure = () => undefined) => gather(urls.map((url) => askOne(url, onFailure)));
+  const askName = async (url: string, onFailure: (cause: string) => void): Promise<ClusterReport[]> => {
+    const found = await someDestinations(url, peerDial);
+    if (typeof found !== 'string') return gather(found.map((destination) => askOne(destination, onFailure)));
+    onFailure(`${url}: ${found}`);
+    return [];
+  };
+  return (urls, onFailure = () => undefined) => gather(urls.map((url) => askName(url, onFailure)));
 }
 
 function causeIn(answer: Answer): string {
@@ -36,8 +44,8 @@ function causeIn(answer: Answer): string {
 }
 
 /** The peer URLs that a client port names, also while users are on; empty if it names none. */
-async function locate(url: string, dial: Dial): Promise<string[]> {
-  const answer = await fetchJson(`${url}${LOCATE_PATH}`, { ...LOCATE, dial });
+async function locate(destination: Destination, dial: Dial): Promise<string[]> {
+  const answer = await fetchJson(`${destination.url}${LOCATE_PATH}`, { ...LOCATE, dial: dialTo(destination, dial) });
   const urls = (answer as { peerURLs?: unknown } | null)?.peerURLs;
   return Array.isArray(urls) ? urls.filter((peer) => typeof peer === 'string' && URL.canParse(peer)) : [];
 }

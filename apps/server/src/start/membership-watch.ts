@@ -26,6 +26,8 @@ export class MembershipWatch {
   readonly #peers: PeerAddresses;
   /** Members that were found by a search, until the membership changes. */
   #met: MemberPlan['contacts'] = [];
+  /** Where members were found, which may have moved. */
+  #found: ReadonlyMap<number, string> = new Map();
 
   /** The addresses of removed members are kept for `lingerMs`. */
   constructor(deps: MembershipWatchDeps, lingerMs: number) {
@@ -47,6 +49,11 @@ export class MembershipWatch {
     this.#updatePeers();
   }
 
+  foundAt(urls: ReadonlyMap<number, string>): void {
+    this.#found = urls;
+    this.#updatePeers();
+  }
+
   #membersChanged(): void {
     const { plan, state, knownFile, founding } = this.#deps;
     const members = state.members.list();
@@ -62,6 +69,10 @@ export class MembershipWatch {
     for (const { id, peerUrls } of this.#met) {
       const isReachable = (peers.get(id)?.urls.length ?? 0) > 0;
       if (!isReachable && !hasLeft(id, state)) peers.set(id, { id, urls: peerUrls });
+    }
+    for (const [id, url] of this.#found) {
+      const { urls } = peers.get(id) ?? {};
+      if (urls?.includes(url) === false) peers.set(id, { id, urls: [url, ...urls] });
     }
     this.#peers.set([...peers.values()]);
   }

@@ -21,7 +21,7 @@ import type { PeerPort } from '../peers/peer-port.js';
 import { findRollbackInReports } from '../peers/rollback-check.js';
 import type { DiskTimings } from '../telemetry/disk-timings.js';
 import type { Logger } from '../telemetry/logger.js';
-import { isFounder, planFounding, type WaitPlan } from './founding-plan.js';
+import { isFounder, planFounding, type WaitPlan, waitFor } from './founding-plan.js';
 import {
   type MemberPlan,
   otherUrls,
@@ -142,7 +142,9 @@ async function planFirstStart(
   config: Config,
 ): Promise<StartPlan | WaitPlan> {
   const info = await readStandbyInfo(config.dataDir, disk);
-  if (isFounder(config) && (await isUnused(config.dataDir, disk))) {
+  const hasOwnRule = Boolean(config.bootstrap ?? config.statefulSet);
+  if ((hasOwnRule || isFounder(config)) && (await isUnused(config.dataDir, disk))) {
+    if (hasOwnRule) return waitFor('the other machines have not been asked yet');
     return planFounding(config, info?.registration ?? '', await survey(otherUrls(config), dial));
   }
   let answers: readonly Answer[] = [];
@@ -171,6 +173,10 @@ async function createLog(
   plan: MemberPlan,
 ): Promise<OpenedLog> {
   await refuseMarked(config.dataDir, plan, disk);
+  if (plan.isFounding === true) {
+    const voters = plan.bootstrap.flatMap(({ peerUrls }) => peerUrls);
+    logger.info({ cluster: formatId(plan.clusterId), voters }, 'founding a new cluster');
+  }
   logger.info(
     { kind: plan.kind, member: formatId(plan.memberId), cluster: formatId(plan.clusterId), directory: wal.directory },
     'a new data directory',

@@ -76,6 +76,8 @@ export interface OpenMember {
   readonly files: { readonly disk: Disk; readonly folder: string };
   /** Connects a removed member to those that are members by now. */
   meet(contacts: MemberPlan['contacts']): void;
+  /** Also dials these members at these URLs, until the next call. */
+  foundAt(urls: ReadonlyMap<number, string>): void;
   /** `handler` answers calls that other members send to the leader. They fail until it is set. */
   setPeerCallHandler(handler: PeerCallHandler): void;
   /** Opens the peer port. `handler` accepts the connections on which standbys register. */
@@ -206,6 +208,7 @@ async function startMember(deps: OpenMemberDeps, config: Config, parts: MemberPa
     config.electionTimeoutMs,
   );
   const peerBackend = (onStandby: PeerBackend['onUpgrade']): PeerBackend => ({
+    memberId: formatId(id),
     clusterReport: () => (hasLeft(id, state) ? null : reportOf({ log, state, node, founding })),
     version: () => versionReport(clusterVersion(state.members.list())).body,
     onUpgrade: (request, socket, head) => {
@@ -230,6 +233,7 @@ async function startMember(deps: OpenMemberDeps, config: Config, parts: MemberPa
     knownFile,
     files: { disk: deps.environment.disk, folder: parts.directory.member },
     meet: (contacts) => membership.meet(contacts),
+    foundAt: (urls) => membership.foundAt(urls),
     setPeerCallHandler: (handler) => {
       answerPeerCall = handler;
     },

@@ -36,6 +36,8 @@ export interface MemberPlan extends KnownAtStart {
   readonly bootstrap: readonly MemberRecord[];
   /** Of the cluster that it joins. */
   readonly founders?: Founders;
+  /** This machine has decided on the new cluster; the other first members take their places in it. */
+  readonly isFounding?: boolean;
 }
 
 export interface StartPlanDeps {

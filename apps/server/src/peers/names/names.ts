@@ -51,6 +51,11 @@ export class Names {
     return running;
   }
 
+  /** The names in the file of hosts, in lower case. */
+  listedHosts(): ReadonlyMap<string, Addresses> {
+    return this.#files?.hosts() ?? new Map();
+  }
+
   /** SRV records. Rejects like `addresses`, or with code ENODATA. */
   async services(name: string): Promise<readonly SrvRecord[]> {
     if (this.#files === null) return resolveSrv(name);

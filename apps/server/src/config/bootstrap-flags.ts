@@ -1,0 +1,52 @@
+/** Whether the machines of `--join` found a cluster among themselves, without a list of founders: see `open-founding.ts`. */
+import { isIP } from 'node:net';
+import { ConfigError, canonicalUrl } from '@understudy/data-dir';
+import type { PolicySettings } from '@understudy/membership';
+import { hostOf } from './address-kinds.js';
+import type { ServerOptions } from './server-options.js';
+import { urlsOf } from './url-flags.js';
+
+export interface BootstrapConfig {
+  /** `--bootstrap-expect`: so many machines must be there, and become voters. Undefined: one is enough. */
+  readonly expect: number | undefined;
+}
+
+/** The first voters of a cluster that has at least so many machines. */
+export const FIRST_VOTERS = 3;
+
+const MAX_EXPECTED = 9;
+
+export function checkedExpect(expect: number): number {
+  if (expect >= 1 && expect <= MAX_EXPECTED) return expect;
+  throw new ConfigError(`--bootstrap-expect: ${expect} is outside 1..${MAX_EXPECTED}`);
+}
+
+/** `--bootstrap-expect` with a single name counts the addresses of that name, unless it is a URL of this machine. */
+export function isOpenFounding(options: ServerOptions): boolean {
+  const { bootstrap, bootstrapExpect, join = [] } = options;
+  if (bootstrap !== undefined || bootstrapExpect === undefined || join.length !== 1) return bootstrap === true;
+  const [url = ''] = urlsOf(join, 'join') ?? [];
+  const { initialAdvertisePeerUrls, listenPeerUrls = [], advertiseClientUrls, listenClientUrls = [] } = options;
+  const own = [...(initialAdvertisePeerUrls ?? listenPeerUrls), ...(advertiseClientUrls ?? listenClientUrls)];
+  return isIP(hostOf(url)) === 0 && !own.some((each) => URL.canParse(each) && canonicalUrl(new URL(each)) === url);
+}
+
+/** A cluster that one machine has founded would otherwise keep that size. */
+export function bootstrapPolicy({ bootstrap, bootstrapExpect = 0 }: ServerOptions): PolicySettings {
+  return bootstrap === true ? { activeSize: Math.max(FIRST_VOTERS, bootstrapExpect) } : {};
+}
+
+/** Null unless this machine takes part in such a founding. Throws ConfigError. */
+export function bootstrapFlags(options: ServerOptions, advertisePeerUrls: readonly string[]): BootstrapConfig | null {
+  if (!isOpenFounding(options)) return null;
+  if (options.join === undefined) {
+    throw new ConfigError('--bootstrap: needs --join, with a name or a list that leads to all machines');
+  }
+  if (options.initialClusterState === 'existing') {
+    throw new ConfigError('--bootstrap: goes without --initial-cluster-state=existing');
+  }
+  const expect = options.bootstrapExpect === undefined ? undefined : checkedExpect(options.bootstrapExpect);
+  if (options.role === 'standby-only') return null;
+  if (advertisePeerUrls.length > 1) throw new ConfigError('--bootstrap: needs one peer URL a machine');
+  return { expect };
+}

@@ -1,0 +1,102 @@
+/** Pods with `--statefulset`, as real processes. The test is the API, DNS, the controller and the kubelet. */
+import { Authority } from '@understudy/testbed';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { ApiServer } from '../api-server.js';
+import { lacksNamespaces, type NamedServer, NamedSite, votersAre } from './named-site.js';
+
+const DOMAIN = 'peers.shop.svc.cluster.local';
+const hostOf = (ordinal: number): string => `db-${ordinal}.${DOMAIN}`;
+
+async function openSet(replicas: number) {
+  const site = await NamedSite.open();
+  const api = await ApiServer.start(site.directory);
+  onTestFinished(() => api.close());
+  api.replicas = replicas;
+  const authority = new Authority(site.directory);
+  const { certFile, keyFile } = authority.sign('db', 'db', { extensions: [`subjectAltName=DNS:*.${DOMAIN}`] });
+  const flags = [
+    ...['--statefulset', `--statefulset-account-dir=${api.accountDir}`],
+    ...[`--peer-cert-file=${certFile}`, `--peer-key-file=${keyFile}`, `--peer-trusted-ca-file=${authority.caFile}`],
+  ];
+  const pods: NamedServer[] = [];
+  const pod = (ordinal: number): NamedServer => pods[ordinal] as NamedServer;
+  /** `isListed` is false while DNS has an older answer. */
+  const start = (ordinal: number, { isListed = true, address = site.newAddress() } = {}): NamedServer => {
+    const settings = { fullName: hostOf(ordinal), env: api.env, peerScheme: 'https', address } as const;
+    pods[ordinal] = site.start(`db-${ordinal}`, flags, settings);
+    if (isListed) site.records.set(hostOf(ordinal), [address]);
+    return pod(ordinal);
+  };
+  return {
+    ...{ site, api, pod, start },
+    startAll: (...ordinals: number[]) => Promise.all(ordinals.map((ordinal) => start(ordinal).joined())),
+    voters: (...ordinals: number[]) => votersAre(pod(0).client(), ordinals.map(hostOf)),
+    valueAt: async (ordinal: number) => (await pod(ordinal).client().get('key')).kv?.text(),
+  };
+}
+
+describe.skipIf(lacksNamespaces())('the pods of a StatefulSet', { timeout: 240_000 }, () => {
+  it('found nothing without the API or without one of them, and then one cluster', async () => {
+    const { site, api, pod, start, voters } = await openSet(4);
+    api.fault = 403;
+    for (const ordinal of [0, 1, 2]) start(ordinal);
+    await pod(0).waitsFor(
+      /only when the API says how many pods there are: the service account may not read it \(403\)/,
+    );
+    api.fault = 'silent';
+    await pod(0).waitsFor(/cannot be asked: no answer within/);
+    api.fault = null;
+    await pod(0).waitsFor(/never had one: https:\/\/db-3\./);
+    await pod(1).waitsFor(/db-0 founds one/);
+    expect(site.foundings).toBe(0);
+    await start(3).joined();
+    await voters(0, 1, 2);
+    expect(site.foundings).toBe(1);
+  });
+
+  it('start with their data, and join without it, while the API is away', async () => {
+    const { site, api, pod, start, startAll, valueAt } = await openSet(3);
+    await startAll(0, 1, 2);
+    await pod(0).client().put('key', 'value');
+    api.fault = 'silent';
+    await Promise.all([0, 1, 2].map((ordinal) => pod(ordinal).process.end('SIGKILL')));
+    await startAll(0, 1, 2);
+    await start(3).joined();
+    expect([await valueAt(0), await valueAt(3), site.foundings]).toEqual(['value', 'value', 1]);
+  });
+
+  it('found no second cluster if pod 0 comes back first and empty, whatever DNS has cached', async () => {
+    const { site, pod, start, startAll, valueAt } = await openSet(3);
+    await startAll(0, 1, 2);
+    await pod(0).client().put('key', 'value');
+    await Promise.all([0, 1, 2].map((ordinal) => pod(ordinal).process.end('SIGKILL')));
+    site.wipe('db-0');
+    // The cached name of pod 1 leads to pod 0, and that of pod 2 to an empty pod.
+    start(0, { address: pod(1).address, isListed: false });
+    start(3, { address: pod(2).address, isListed: false });
+    await pod(0).waitsFor(/db-1[^ ]* \(its name leads to https:\/\/db-0.*db-2[^ ]* \(its name leads to https:\/\/db-3/);
+    await pod(3).process.stop();
+    site.records.set(hostOf(0), [pod(0).address]);
+    await startAll(1, 2);
+    await pod(0).logs(/standing by/);
+    expect([await valueAt(0), site.foundings]).toEqual(['value', 1]);
+  });
+
+  it('found no second cluster if an empty pod 0 is the one replica, while the others are not gone', async () => {
+    const { site, api, pod, start, startAll } = await openSet(5);
+    await startAll(0, 1, 2, 3, 4);
+    await pod(0).process.end('SIGKILL');
+    site.wipe('db-0');
+    for (const ordinal of [1, 2, 3, 4]) pod(ordinal).process.signal('SIGSTOP');
+    const records = new Map(site.records);
+    site.records.clear();
+    Object.assign(api, { replicas: 1, pods: 5 });
+    await start(0).waitsFor(/pods beyond 1 are gone/);
+    for (const ordinal of [1, 2, 3, 4]) site.records.set(hostOf(ordinal), records.get(hostOf(ordinal)) ?? []);
+    api.pods = 1;
+    await pod(0).waitsFor(/never had one: https:\/\/db-1\./);
+    for (const ordinal of [1, 2, 3, 4]) pod(ordinal).process.signal('SIGCONT');
+    await pod(0).logs(/standing by/);
+    expect(site.foundings).toBe(1);
+  });
+});

@@ -1,0 +1,179 @@
+/** What a pod takes from its StatefulSet. Whole pods are in `e2e/pods.long.test.ts`. */
+import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Authority, lacks } from '@understudy/testbed';
+import pino from 'pino';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { ordinalIn, type PodFacts, podOptions, type StatefulSetConfig } from '../src/config/pod-options.js';
+import type { ServerOptions } from '../src/config/server-options.js';
+import { systemEnvironment } from '../src/environment.js';
+import type { Answer } from '../src/peers/discovery.js';
+import { parseHosts } from '../src/peers/names/system-files.js';
+import { type Scale, StatefulSet } from '../src/peers/stateful-set.js';
+import { ifOwnAnswer, planFirstPod } from '../src/start/pod-founding.js';
+import { ApiServer } from './api-server.js';
+
+const DOMAIN = 'peers.shop.svc.cluster.local';
+const urlOf = (ordinal: number): string => `http://db-${ordinal}.${DOMAIN}:2380`;
+
+function pod(options: ServerOptions = {}, facts: Partial<PodFacts> = {}) {
+  const hosts = parseHosts(`127.0.0.1 localhost\n10.1.2.3\tdb-0.${DOMAIN}\tdb-0\n`);
+  const env = { KUBERNETES_SERVICE_HOST: '127.0.0.1', KUBERNETES_SERVICE_PORT: '1' };
+  const resolved = podOptions({ statefulset: true, ...options }, () => ({ hostname: 'db-0', hosts, env, ...facts }));
+  return { options: resolved.options, set: resolved.statefulSet as StatefulSetConfig };
+}
+
+describe('the options of a pod', () => {
+  it('follow from its host name and its file of hosts', () => {
+    expect(pod().options).toMatchObject({
+      name: 'db-0',
+      listenPeerUrls: ['http://0.0.0.0:2380'],
+      listenClientUrls: ['http://0.0.0.0:2379'],
+      initialAdvertisePeerUrls: [urlOf(0)],
+      advertiseClientUrls: [`http://db-0.${DOMAIN}:2379`],
+      join: [0, 1, 2, 3, 4].map(urlOf),
+    });
+  });
+
+  it('have https on each side that has a certificate, and the ports that are listened on', () => {
+    expect(pod({ peerCertFile: 'peer.crt', listenClientUrls: ['unix://s', 'http://0.0.0.0:7'] }).options).toMatchObject(
+      {
+        initialAdvertisePeerUrls: [`https://db-0.${DOMAIN}:2380`],
+        advertiseClientUrls: [`http://db-0.${DOMAIN}:7`],
+      },
+    );
+    expect(pod({ autoTls: true }).options.listenClientUrls).toEqual(['https://0.0.0.0:2379']);
+  });
+
+  it('are for IPv6 if the pod has that', () => {
+    const facts = { hosts: parseHosts(`fd00::5 db-0.${DOMAIN} db-0`), env: { KUBERNETES_SERVICE_HOST: '::1' } };
+    const { options, set } = pod({}, facts);
+    expect([options.listenPeerUrls, set.apiUrl]).toEqual([['http://[::]:2380'], 'https://[::1]:443']);
+  });
+
+  it('take name and domain from flags, as a pod in the network of its node must', () => {
+    const { set } = pod({ name: 'my-db-12', statefulsetDomain: 'Peers.Shop.svc.k8s.' }, { hostname: 'node7' });
+    expect(set).toMatchObject({ name: 'my-db', ordinal: 12, peerUrl: 'http://my-db-12.peers.shop.svc.k8s:2380' });
+  });
+
+  it.each<[ServerOptions, Partial<PodFacts>, RegExp]>([
+    [{}, { hostname: 'laptop' }, /the host name is "laptop", but a pod/],
+    [{ name: 'db-01' }, {}, /--name is "db-01"/],
+    [{}, { hosts: new Map() }, /no full name for db-0/],
+    [{}, { env: {} }, /KUBERNETES_SERVICE_HOST/],
+    [{ statefulsetDomain: 'a/b' }, {}, /"a\/b" is not a domain/],
+    [{ statefulsetVoters: 4 }, {}, /odd number/],
+    [{ listenPeerUrls: ['http://0.0.0.0:0'] }, {}, /needs a fixed port/],
+    [{ join: ['http://a:1'] }, {}, /goes without --join/],
+    [{ onRemoval: 'exit' }, {}, /goes without --on-removal=exit/],
+    [{ statefulset: false, statefulsetVoters: 5 }, {}, /--statefulset-voters: needs --statefulset/],
+  ])('are refused for %j and %j', (options, facts, error) => {
+    expect(() => pod(options, facts)).toThrow(error);
+  });
+
+  it('tell the pods of the set from all other machines', () => {
+    const others = [
+      'http://db-1.peers.test.svc.cluster.local:2380',
+      `http://db-x-1.${DOMAIN}:2380`,
+      'http://10.0.0.1:1',
+    ];
+    expect([urlOf(11), ...others].map((url) => ordinalIn(pod().set, url))).toEqual([11, null, null, null]);
+  });
+});
+
+describe('pod 0, if no pod knows a cluster,', () => {
+  const scale = (replicas: number, more: Partial<Scale> = {}): Scale => ({
+    ...{ replicas, pods: replicas, isObserved: true, isParallel: true },
+    ...more,
+  });
+  const never = (ordinal: number, answering = urlOf(ordinal)): Answer =>
+    ifOwnAnswer({
+      url: urlOf(ordinal),
+      kind: 'none',
+      registration: `${ordinal}`.repeat(16),
+      machine: { peerUrl: answering },
+    });
+  const silent = (ordinal: number): Answer => ({ url: urlOf(ordinal), kind: 'silent', cause: 'refused' });
+  const outcome = (reading: Scale | string, ...answers: Answer[]): string | string[] => {
+    const plan = planFirstPod(pod().set, reading, answers);
+    if (plan.kind === 'wait') return plan.reason;
+    return plan.kind === 'standby' ? [] : plan.bootstrap.flatMap(({ peerUrls }) => peerUrls).sort();
+  };
+
+  it('founds with one voter for one or two replicas, and else with the first three pods', () => {
+    expect(outcome(scale(1))).toEqual([urlOf(0)]);
+    expect(outcome(scale(2), never(1))).toEqual([urlOf(0)]);
+    expect(outcome(scale(5), ...[1, 2, 3, 4].map((ordinal) => never(ordinal)))).toEqual([0, 1, 2].map(urlOf));
+  });
+
+  it('waits for the API, for each pod, and until the pods that are scaled away are gone', () => {
+    expect(outcome('no answer')).toMatch(/only when the API says how many pods there are: no answer/);
+    expect(outcome(scale(5), never(1), never(2), never(3), silent(4))).toMatch(/db-4.*refused.*publishNotReady/);
+    expect(outcome(scale(2, { isParallel: false }), silent(1))).toMatch(/podManagementPolicy: Parallel/);
+    expect(outcome(scale(1), silent(3))).toMatch(/db-3/);
+    expect(outcome(scale(1, { pods: 2 }))).toMatch(/pods beyond 1 are gone/);
+    expect(outcome(scale(1, { isObserved: false }))).toMatch(/pods beyond 1 are gone/);
+    expect(outcome(scale(0))).toMatch(/no replicas/);
+  });
+
+  it('does not take the answer of one pod for that of another, whose address it has by now', () => {
+    expect(outcome(scale(3), never(1), never(2, urlOf(1)))).toMatch(/db-2.* \(its name leads to http:\/\/db-1\./);
+  });
+});
+
+describe.skipIf(lacks('openssl'))('the replicas', () => {
+  async function open() {
+    const directory = mkdtempSync(join(tmpdir(), 'understudy-api-'));
+    const api = await ApiServer.start(directory);
+    const log: string[] = [];
+    const logger = pino({}, { write: (line) => void log.push(JSON.parse(line).msg) });
+    const config = pod({ statefulsetAccountDir: api.accountDir }, { env: api.env }).set;
+    const set = new StatefulSet({ environment: systemEnvironment, logger }, config);
+    onTestFinished(() => {
+      vi.restoreAllMocks();
+      set.stop();
+      api.close();
+      rmSync(directory, { recursive: true });
+    });
+    await vi.waitFor(() => expect(set.wanted()).toBe(3), 30_000);
+    return { directory, api, set, log };
+  }
+
+  it('are read from the one object, with the token of the moment', async () => {
+    const { api, set } = await open();
+    api.rotateToken();
+    api.replicas = 5;
+    await set.refresh();
+    expect(set.wanted()).toBe(5);
+    expect(new Set(api.requests)).toEqual(new Set(['GET /apis/apps/v1/namespaces/shop/statefulsets/db']));
+  });
+
+  it('are asked for again at a stop, if the first request fails', async () => {
+    const { api, set, log } = await open();
+    Object.assign(api, { fault: 503, replicas: 1 });
+    const refreshed = set.refresh();
+    await vi.waitFor(() => expect(log.at(-1)).toMatch(/status 503/), 30_000);
+    api.fault = null;
+    await refreshed;
+    expect(set.wanted()).toBe(1);
+  });
+
+  it('are unknown soon after the last answer, and the log says once why', async () => {
+    const { directory, api, set, log } = await open();
+    const faults = { 401: /token/, 403: /Role in namespace shop.*"get".*"db"/, 404: /shop has no StatefulSet db/ };
+    for (const [status, text] of Object.entries(faults)) {
+      api.fault = Number(status);
+      await set.read();
+      await set.read();
+      expect(log.filter((line) => text.test(line))).toHaveLength(1);
+    }
+    api.fault = null;
+    copyFileSync(new Authority(directory, 'stranger').caFile, join(api.accountDir, 'ca.crt'));
+    expect(await set.read()).toMatch(/cannot be asked: .*certificate/);
+    rmSync(join(api.accountDir, 'token'));
+    expect(await set.read()).toMatch(/token is missing or empty/);
+    vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 10_000);
+    expect(set.wanted()).toBeNull();
+  });
+});
