@@ -55,8 +55,8 @@ export class Call implements ResponseSink, Expiring {
   avoid: EndpointState | undefined = undefined;
   /** Why the last attempt failed. */
   lastError: RpcError | undefined = undefined;
-  /** An attempt failed because of its token, and a new token was requested. This is done once. */
-  renewed = false;
+  // the endpoints at which a new token was requested for this call
+  renewedAt: ReadonlySet<EndpointState | undefined> | undefined = undefined;
   /** Sent with the next attempt. */
   metadata: CallMetadata;
   /** Runs until the next attempt. */

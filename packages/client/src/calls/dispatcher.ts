@@ -285,10 +285,10 @@ export class Dispatcher implements CallOwner {
     );
   }
 
-  // A new token is requested once. If that one is refused too, the call fails.
+  // Each connection has its own token, which is renewed once for a call. If the new one is refused too, the call fails.
   private judge(call: Call, error: RpcError): Failure {
-    const failure = classifyWithToken(error, this.pool.hasCredentials && !call.renewed);
-    if (failure.hint === 'bad-token') call.renewed = true;
+    const failure = classifyWithToken(error, this.pool.hasCredentials && call.renewedAt?.has(call.state) !== true);
+    if (failure.hint === 'bad-token') call.renewedAt = new Set(call.renewedAt).add(call.state);
     return failure;
   }
 
