@@ -19,6 +19,7 @@ export {
   decodeConfChangeContext,
   encodeConfChangeContext,
 } from './records/conf-change-context.js';
+export type { EventRecord } from './records/event-record.js';
 export { encodeLadderCommand, type SetPolicy, type Silence } from './records/ladder-requests.js';
 export { CHECKPOINTS_SINCE } from './records/lease-checkpoints.js';
 export { bootstrapClusterId, bootstrapMemberId, formatId, randomId } from './records/member-id.js';

@@ -21,6 +21,7 @@ describe('commands in the log', () => {
       setPolicy: 20,
       setDrain: 21,
       setSilences: 22,
+      recordEvents: 70,
       registerStandbys: 30,
       forgetStandbys: 31,
       reserveStandby: 32,

@@ -3,6 +3,7 @@ import { strict as assert } from 'node:assert';
 import { changeAuth, grantToken } from './access.js';
 import { changeAlarms, raiseAlarm } from './alarms.js';
 import type { Command } from './command.js';
+import { recordEvents } from './events.js';
 import { compact, compactByPolicy, deleteRange, put, txn } from './keys.js';
 import { setDrain, setPolicy, setSilences } from './ladder.js';
 import { checkpointLeases, expireLease, leaseGrant, leaseRevoke } from './leases.js';
@@ -31,6 +32,7 @@ export const commands = {
   setPolicy,
   setDrain,
   setSilences,
+  recordEvents,
   registerStandbys,
   forgetStandbys,
   reserveStandby,

@@ -7,6 +7,7 @@ import type { SetDrain, SetPolicy, SetSilences, Silence } from '../records/ladde
 import type { MemberRecord } from '../records/member-record.js';
 import type { MemoryLimit } from '../records/memory-limit.js';
 import { readVersioned, withVersion } from '../records/versioned-json.js';
+import { EVENT_ROWS, EventRing } from './event-ring.js';
 import type { MemberTable } from './member-table.js';
 
 /** The first byte of this table's keys in the state database. */
@@ -43,6 +44,7 @@ interface PolicyRow {
 }
 
 export class LadderTable {
+  readonly events = new EventRing(LADDER_PREFIX);
   #policy: PolicyRow = { version: 0, sizeVersion: 0, fields: {} };
   /** Ids of members. Each is in the table of members. */
   #draining: ReadonlySet<number> = new Set();
@@ -170,7 +172,7 @@ export class LadderTable {
       return { type: 'put', key, value: withVersion(ROW_VERSION, this.#valueOf(row)) };
     });
     this.#dirty = new Set();
-    return writes;
+    return writes.concat(this.events.takeWrites());
   }
 
   /** Loads a row from the database. */
@@ -182,6 +184,7 @@ export class LadderTable {
     else if (key[1] === ROWS.removals) this.#removals = content as AutomaticRemoval[];
     else if (key[1] === ROWS.version) this.#version = content as number;
     else if (key[1] === ROWS.memoryLimits) this.#memoryLimits = content as MemoryLimit[];
+    else if (key[1] === EVENT_ROWS) this.events.load(content);
     else throw new Error(`the ladder table has no row ${key[1]}`);
   }
 
