@@ -1,6 +1,7 @@
 // Types of requests and answers, so that a program can name them without the protocol package, which pnpm hides from
 // it.
 export type {
+  AddMemberResponse,
   AlarmMember,
   AlarmResponse,
   AlarmType,
@@ -20,12 +21,19 @@ export type {
   AuthUserGrantRoleResponse,
   AuthUserListResponse,
   AuthUserRevokeRoleResponse,
+  ClusterAlarm,
+  ClusterEvent,
+  ClusterState,
+  ClusterStatusResponse,
   CompactionResponse,
   Compare,
   DefragmentResponse,
   DeleteRangeRequest,
+  DemoteMemberResponse,
+  DrainResponse,
   HashKVResponse,
   HashResponse,
+  LadderMember,
   LeaseGrantResponse,
   LeaseKeepAliveResponse,
   LeaseLeasesResponse,
@@ -36,24 +44,41 @@ export type {
   MemberListResponse,
   MemberPromoteResponse,
   MemberRemoveResponse,
+  MemberReport,
+  MemberSample,
+  MemberSeries,
   MemberUpdateResponse,
   MethodDescriptor,
   MoveLeaderResponse,
   Outcome,
+  PauseResponse,
+  PlanHold,
+  PolicyGetResponse,
+  PolicySetResponse,
+  PolicySetting,
+  PromoteMemberResponse,
   PutRequest,
   RangeRequest,
+  ReplaceMemberResponse,
   RequestOp,
   ResponseHeader,
+  ResumeResponse,
   StandbyApproveResponse,
   StandbyEntry,
   StandbyListResponse,
   StatusResponse,
+  TimelineMachine,
+  TimelineStep,
   TxnRequest,
+  WhatIfResponse,
+  WhoAmIResponse,
 } from '@understudy/protocol';
 export type { Access, Auth, UserAddOptions } from './admin/auth.js';
 export type { Cluster, NewMember } from './admin/cluster.js';
-export type { Ladder } from './admin/ladder.js';
+export type { ClusterPicture } from './admin/cluster-picture.js';
+export type { AddedMember, Ladder, PolicyWords, SetPolicyOptions, WhatIf } from './admin/ladder.js';
 export type { HashKvOptions, Health, Maintenance } from './admin/maintenance.js';
+export type { PictureOptions } from './admin/observers.js';
 export type { SnapshotOptions, SnapshotProgress } from './admin/snapshot-download.js';
 export type { ClientDeps, CloseOptions, CompactOptions } from './client/client-base.js';
 export { votingEndpoints } from './client/voting-endpoints.js';

@@ -8,7 +8,17 @@ import { methodIds } from './method-ids.js';
 import { permissions } from './permissions.js';
 
 /** In the order in which the generated modules may import each other. */
-const protoFiles = ['mvccpb', 'authpb', 'rpc', 'v3lockpb', 'v3electionpb', 'understudy_v1', 'health', 'reflection'];
+const protoFiles = [
+  'mvccpb',
+  'authpb',
+  'rpc',
+  'v3lockpb',
+  'v3electionpb',
+  'understudy_v1',
+  'observer',
+  'health',
+  'reflection',
+];
 
 export interface EnumModel {
   readonly tsName: string;

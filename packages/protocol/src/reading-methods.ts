@@ -9,6 +9,7 @@ import {
   LadderService,
   LeaseService,
   MaintenanceService,
+  ObserverService,
   type RequestOp,
   StandbyService,
   type TxnRequest,
@@ -36,6 +37,9 @@ const READING: ReadonlySet<string> = /* @__PURE__ */ new Set([
   LadderService.methods.plan.path,
   LadderService.methods.policyGet.path,
   LadderService.methods.standbyList.path,
+  ObserverService.methods.report.path,
+  ObserverService.methods.whatIf.path,
+  ObserverService.methods.whoAmI.path,
   StandbyService.methods.locate.path,
 ]);
 

@@ -86,6 +86,7 @@ it('the table has the kinds and paths of etcd', () => {
     'Snapshot server-stream',
     'Observe server-stream',
     'Register bidi',
+    'Observe server-stream',
     'Watch server-stream',
     'ServerReflectionInfo bidi',
   ]);

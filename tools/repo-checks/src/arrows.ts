@@ -142,6 +142,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
       'ladder',
       'dispatch',
       'services',
+      'observe',
       'background',
       'standby',
       'console',

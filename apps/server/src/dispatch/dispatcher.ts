@@ -7,6 +7,7 @@ import {
   isReadOnlyCall,
   type MethodDescriptor,
   type MethodPermission,
+  ObserverService,
   RpcError,
   StatusCode,
 } from '@understudy/protocol';
@@ -33,6 +34,8 @@ import { type CallForwarder, refusesClients } from './learner-role.js';
 import { withinDeadline } from './within-deadline.js';
 
 const OPEN_TO_ALL: ReadonlySet<MethodPermission> = new Set(['none', 'watch']);
+/** Its request may have the login. */
+const CHECKS_ITS_CALLER = ObserverService.methods.observe.path;
 
 export class Dispatcher implements RpcTarget {
   readonly #member: Member;
@@ -159,7 +162,7 @@ export class Dispatcher implements RpcTarget {
       const opened = this.#member.replay.wait().then(() => this.#admitStream(method, sink, call, start));
       return new DeferredStream(sink, opened);
     }
-    if (OPEN_TO_ALL.has(method.permission)) return start();
+    if (OPEN_TO_ALL.has(method.permission) || method.path === CHECKS_ITS_CALLER) return start();
     const admitted = this.#leaderCalls?.has(method) === true ? this.#leaderCalls.catchUp(call) : Promise.resolve();
     return new DeferredStream(sink, admitted.then(() => this.#access.demand(method, {}, call)).then(start));
   }

@@ -8,6 +8,7 @@ import {
   LadderService,
   MaintenanceService,
   type MethodDescriptor,
+  ObserverService,
   type RangeRequest,
   type RpcStatus,
   StandbyService,
@@ -15,7 +16,10 @@ import {
 } from '@understudy/protocol';
 
 const { defragment, status } = MaintenanceService.methods;
-const OF_ITSELF: ReadonlySet<string> = new Set([status.path, defragment.path, LadderService.methods.memberView.path]);
+const { observe, report } = ObserverService.methods;
+const OF_ITSELF: ReadonlySet<string> = new Set(
+  [status, defragment, LadderService.methods.memberView, observe, report].map(({ path }) => path),
+);
 const { range, rangeStream } = KVService.methods;
 
 /** The method is about the process and its disk, not about the replicated state. */

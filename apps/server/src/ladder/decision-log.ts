@@ -25,6 +25,8 @@ export interface Decision {
 const KEPT = 100;
 
 export class DecisionLog {
+  /** Called for each decision that is kept. */
+  onDecision: ((decision: Decision) => void) | null = null;
   readonly #logger: Logger;
   readonly #figures: LadderMetrics;
   /** The oldest is overwritten; `#next` is where. */
@@ -45,6 +47,7 @@ export class DecisionLog {
     if (isRepeated && outcome !== 'done') return;
     this.#ring[this.#next] = decision;
     this.#next = (this.#next + 1) % KEPT;
+    this.onDecision?.(decision);
     const fields = { action: type, outcome, term, ...(configIndex === 0 ? {} : { configIndex }) };
     if (outcome === 'done') this.#logger.info(fields, `ladder: ${text}`);
     else this.#logger.warn({ ...fields, detail }, `ladder: ${text}`);

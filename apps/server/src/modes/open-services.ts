@@ -25,6 +25,7 @@ import { type Ladder, openLadder } from '../ladder/ladder.js';
 import type { Registrar } from '../ladder/registrar.js';
 import { LeaseCheckpoints } from '../member/lease-checkpoints.js';
 import { Member } from '../member/member.js';
+import { addObserver } from '../observe/observer.js';
 import type { PeerPort } from '../peers/peer-port.js';
 import { type MemberRejection, rejectionByState } from '../peers/rejection.js';
 import { addAuthService } from '../services/auth.js';
@@ -118,6 +119,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
     checkpoints,
     jwt,
     forwarder: new LearnerForwarding(member, deps),
+    files: deps.files,
   });
   deps.setPeerCallHandler((body) => leaderCalls.answer(body));
   deps.setStandbyHandler(standbys.onUpgrade);
@@ -199,11 +201,12 @@ interface TableParts {
   readonly checkpoints: LeaseCheckpoints;
   readonly jwt: Jwt | null;
   readonly forwarder: LearnerForwarding;
+  readonly files: OpenMember['files'];
 }
 
 function openTable(
   member: Member,
-  { ladder, registrar, checkpoints, jwt, forwarder }: TableParts,
+  { ladder, registrar, checkpoints, jwt, forwarder, files }: TableParts,
 ): { dispatcher: Dispatcher; leaderCalls: LeaderCalls } {
   const table = new ServiceTableBuilder();
   const leaderCalls = new LeaderCalls(member);
@@ -222,11 +225,10 @@ function openTable(
   const queue = new LockQueue({ member, txn: kv.txn, ...leases });
   addLockService(table, queue, kv);
   addElectionService(table, { member, txn: kv.txn, ...leases, queue, access });
-  addAuthService(table, {
-    member,
-    access,
-    passwords: new PasswordHash(hashCost(member.config.bcryptCost ?? DEFAULTS.bcryptCost)),
-  });
+  const passwords = new PasswordHash(hashCost(member.config.bcryptCost ?? DEFAULTS.bcryptCost));
+  addAuthService(table, { member, access, passwords });
+  // Last: it records the commands of the services above.
+  addObserver(table, { member, access, passwords, leaderCalls, ladder, files });
   return { dispatcher: new Dispatcher(member, table, access, leaderCalls, forwarder), leaderCalls };
 }
 

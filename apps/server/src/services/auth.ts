@@ -28,7 +28,7 @@ import type { Member } from '../member/member.js';
 const MAX_ATTEMPTS = 10;
 const ROOT_ROLE = 'root';
 /** As etcd prints it for the role root. */
-const EVERYTHING = { permType: PermissionType.READWRITE, key: new Uint8Array(0), rangeEnd: new Uint8Array([0]) };
+export const EVERYTHING = { permType: PermissionType.READWRITE, key: new Uint8Array(0), rangeEnd: new Uint8Array([0]) };
 
 export interface AuthDeps {
   readonly member: Member;
@@ -139,7 +139,8 @@ async function authenticate(deps: AuthDeps, request: AuthenticateRequest, call: 
   throw RpcError.from(etcdErrors.authOldRevision);
 }
 
-async function checkPassword(
+/** By the users that this member knows now. Throws an RpcError. */
+export async function checkPassword(
   { member, passwords }: AuthDeps,
   { name, password }: AuthenticateRequest,
   { signal }: Call,

@@ -1,24 +1,14 @@
 /** The policy methods of understudy.v1.Ladder: read it, change it (all fields or none), pause and resume. */
 import { LadderService, type PolicySetRequest, type PolicySetting, RpcError, StatusCode } from '@understudy/protocol';
 import type { Call } from '@understudy/rpc-server';
-import { settingsAsText } from '../ladder/current-policy.js';
+import { type CurrentPolicy, settingsAsText } from '../ladder/current-policy.js';
 import type { Ladder } from '../ladder/ladder.js';
 import type { Member } from '../member/member.js';
 import type { AddLadderMethod } from './ladder.js';
 
 export function addPolicyMethods(add: AddLadderMethod, member: Member, { policy, changes }: Ladder): void {
   const { methods } = LadderService;
-  const answer = () => ({ header: member.header(), version: policy.version, settings: settings() });
-  const settings = (): PolicySetting[] => {
-    const set = new Map(settingsAsText(policy.settings));
-    const defaults = new Map(settingsAsText(policy.defaults));
-    return settingsAsText(policy.policy).map(([name, value]) => ({
-      name,
-      value,
-      defaultValue: defaults.get(name) ?? '',
-      isSet: set.has(name),
-    }));
-  };
+  const answer = () => ({ header: member.header(), version: policy.version, settings: policySettings(policy) });
   const set = async ({ fields, reset, version }: PolicySetRequest, call: Call): Promise<void> => {
     const words = [...fields.map(({ name, value }) => `${name}=${value}`), ...reset.map((name) => `${name}=default`)];
     const outcome = await changes.setPolicy(words, version === 0 ? null : version, call);
@@ -39,4 +29,15 @@ export function addPolicyMethods(add: AddLadderMethod, member: Member, { policy,
   });
   add(methods.pause, (_request, call) => pause(true, call), true);
   add(methods.resume, (_request, call) => pause(false, call), true);
+}
+
+export function policySettings(policy: CurrentPolicy): PolicySetting[] {
+  const set = new Map(settingsAsText(policy.settings));
+  const defaults = new Map(settingsAsText(policy.defaults));
+  return settingsAsText(policy.policy).map(([name, value]) => ({
+    name,
+    value,
+    defaultValue: defaults.get(name) ?? '',
+    isSet: set.has(name),
+  }));
 }

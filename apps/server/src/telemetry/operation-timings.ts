@@ -55,6 +55,8 @@ class ByOperation {
 }
 
 export class OperationTimings {
+  /** The requests of clients since the start, and the sum of their durations. */
+  readonly totals = { writes: 0, writeMs: 0, reads: 0, readMs: 0 };
   readonly registry = new Registry();
   readonly #requests = new ByOperation(
     new DurationHistogram({
@@ -95,15 +97,21 @@ export class OperationTimings {
   }
 
   /** `result` is null if there is none. */
-  proposed(command: object, result: object | null, beganMs: number): void {
+  proposed(command: { readonly permission?: unknown }, result: object | null, beganMs: number): void {
     const ok = result !== null && (!('ok' in result) || result.ok === true);
-    this.#requests.observe(command, ok, performance.now() - beganMs);
+    const durationMs = performance.now() - beganMs;
+    this.#requests.observe(command, ok, durationMs);
+    if (command.permission === null) return;
+    this.totals.writes += 1;
+    this.totals.writeMs += durationMs;
   }
 
   /** `readMs` is when the wait for what was acknowledged before was over; null if the range was not read. */
   ranged(ok: boolean, beganMs: number, readMs: number | null): void {
     const endMs = performance.now();
     this.#requests.observe(RANGE, ok, endMs - beganMs);
+    this.totals.reads += 1;
+    this.totals.readMs += endMs - beganMs;
     if (readMs !== null) this.#ranges.observe(RANGE, ok, endMs - readMs);
   }
 }

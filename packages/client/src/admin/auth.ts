@@ -17,7 +17,9 @@ import {
   type AuthUserGrantRoleResponse,
   type AuthUserListResponse,
   type AuthUserRevokeRoleResponse,
+  ObserverService,
   PermissionType,
+  type WhoAmIResponse,
 } from '@understudy/protocol';
 import type { Dispatcher } from '../calls/dispatcher.js';
 import { choice, type Names } from '../contracts/arguments.js';
@@ -64,6 +66,19 @@ export class Auth {
   /** Whether authentication is on. */
   status(options: CallOptions = NO_OPTIONS): Promise<AuthStatusResponse> {
     return this.dispatcher.ask(methods.authStatus, {}, options);
+  }
+
+  /**
+   * A token for the option `token` of another client, which then needs no password.
+   * @throws ClientError INVALID_ARGUMENT for a wrong user or password; FAILED_PRECONDITION if authentication is off
+   */
+  async logIn(user: string, password: string, options: CallOptions = NO_OPTIONS): Promise<string> {
+    return (await this.dispatcher.ask(methods.authenticate, { name: user, password }, options)).token;
+  }
+
+  /** The user of this client, by its password, token or certificate, with its roles and the keys granted to them. */
+  whoAmI(options: CallOptions = NO_OPTIONS): Promise<WhoAmIResponse> {
+    return this.dispatcher.ask(ObserverService.methods.whoAmI, {}, options);
   }
 
   /** Adds a user. @throws ClientError FAILED_PRECONDITION if the user exists */

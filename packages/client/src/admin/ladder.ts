@@ -1,17 +1,175 @@
-// The machines that stand by. These are an operator's calls.
-import { LadderService, type StandbyApproveResponse, type StandbyListResponse } from '@understudy/protocol';
+// How machines move between standby, learner and voter: what happens, what would happen, and an operator's commands.
+import {
+  AddedRole,
+  type AddMemberResponse,
+  type ClusterStatusResponse,
+  type DemoteMemberResponse,
+  type DrainResponse,
+  LadderService,
+  ObserverService,
+  type PauseResponse,
+  type PolicyField,
+  type PolicyGetResponse,
+  type PolicySetResponse,
+  type PromoteMemberResponse,
+  type ReplaceMemberResponse,
+  type ResumeResponse,
+  type StandbyApproveResponse,
+  type StandbyListResponse,
+  WhatIfCommand,
+  type WhatIfRequest,
+  type WhatIfResponse,
+} from '@understudy/protocol';
 import type { Dispatcher } from '../calls/dispatcher.js';
-import { type CallOptions, NO_OPTIONS } from '../contracts/call-options.js';
+import { choice, known, type Names, wrong } from '../contracts/arguments.js';
+import { CALL_OPTIONS, type CallOptions, NO_OPTIONS } from '../contracts/call-options.js';
+import type { ClusterPicture } from './cluster-picture.js';
+import type { Observers, PictureOptions } from './observers.js';
+
+/** Settings by name, written as on the command line: `{ failoverAfter: '2s' }`. The value `default` resets one. */
+export type PolicyWords = Readonly<Record<string, string>>;
+
+export interface SetPolicyOptions extends CallOptions {
+  /** The change is refused if the policy has another version. Default: any. */
+  readonly version?: number | undefined;
+}
+
+export interface AddedMember {
+  /** `http(s)://host:port`: where the other members reach it. */
+  readonly peerUrls: readonly string[];
+  /** Default `join`: a learner that votes as soon as it is in sync. */
+  readonly role?: 'join' | 'learner' | 'reader' | 'voter' | undefined;
+  /** When a `learner` is promoted: `manual` (the default), `auto`, or some of `join,size,failover`. */
+  readonly promote?: string | undefined;
+  readonly zone?: string | undefined;
+}
+
+/** First the machines fail, then the policy changes, then the command is given. */
+export interface WhatIf {
+  /** Members and standbys, by name, id in hexadecimal or registration. */
+  readonly fail?: readonly string[] | undefined;
+  readonly failZones?: readonly string[] | undefined;
+  readonly policy?: PolicyWords | undefined;
+  /** As if the automation were not paused. */
+  readonly ignorePaused?: boolean | undefined;
+  readonly command?:
+    | (Partial<AddedMember> & {
+        /** add, remove, promote, demote, replace, update, drain, cancel-drain, leave, move-leader, approve, pause, resume */
+        readonly type: string;
+        /** Named as in `fail`; for `add`, the name of the new member. */
+        readonly machine?: string | undefined;
+      })
+    | undefined;
+}
 
 const { methods } = LadderService;
+const ROLES = { join: AddedRole.JOIN, learner: AddedRole.LEARNER, reader: AddedRole.READER, voter: AddedRole.VOTER };
+const ADDED: Names<AddedMember> = { peerUrls: true, role: true, promote: true, zone: true };
+const WHAT_IF: Names<WhatIf> = { fail: true, failZones: true, policy: true, ignorePaused: true, command: true };
+const SET_POLICY: Names<SetPolicyOptions> = { ...CALL_OPTIONS, version: true };
 
-/** The other methods of `LadderService` are called with `client.call`. */
+/** Any user may read. Commands need the role root, and a refusal says why. `cluster.memberRemove` removes a member. */
 export class Ladder {
   private readonly dispatcher: Dispatcher;
+  private readonly observers: Observers;
 
   /** For `Client`. */
-  constructor(dispatcher: Dispatcher) {
+  constructor(dispatcher: Dispatcher, observers: Observers) {
     this.dispatcher = dispatcher;
+    this.observers = observers;
+  }
+
+  /**
+   * The cluster at once, then after each change and about once a second. It needs no quorum, and goes on at another
+   * endpoint if its own fails. A slow reader skips states, but no events. It ends with the signal, or with the client.
+   * @throws ClientError if the login is refused; DEADLINE_EXCEEDED if there is no first picture in time
+   */
+  observe(options: PictureOptions = {}): AsyncGenerator<ClusterPicture, void, undefined> {
+    return this.observers.observe(options);
+  }
+
+  /** The first picture of `observe`. */
+  picture(options: PictureOptions = {}): Promise<ClusterPicture> {
+    return this.observers.first(options);
+  }
+
+  /**
+   * What the leader would do, step by step. Changes nothing. A command that would be refused has the reason in `refusal`.
+   * @throws ClientError NOT_FOUND for an unknown machine or zone; INVALID_ARGUMENT for a wrong policy or command
+   */
+  async whatIf(scenario: WhatIf = {}, options: CallOptions = NO_OPTIONS): Promise<WhatIfResponse> {
+    const { policy = {}, command, ...rest } = known(scenario, WHAT_IF);
+    const given = command && known(command, { ...ADDED, type: true, machine: true });
+    const request = {
+      ...rest,
+      policy: fieldsOf(policy),
+      command: given && WhatIfCommand.create(given as WhatIfCommand),
+    };
+    return await this.dispatcher.ask(ObserverService.methods.whatIf, request as WhatIfRequest, options);
+  }
+
+  /** The cluster as its leader sees it. It needs a quorum. */
+  status(options: CallOptions = NO_OPTIONS): Promise<ClusterStatusResponse> {
+    return this.dispatcher.ask(methods.clusterStatus, {}, options);
+  }
+
+  /** All settings of the automation, with their defaults. */
+  policy(options: CallOptions = NO_OPTIONS): Promise<PolicyGetResponse> {
+    return this.dispatcher.ask(methods.policyGet, {}, options);
+  }
+
+  /** Changes all of these settings, or none. @throws ClientError INVALID_ARGUMENT */
+  async setPolicy(settings: PolicyWords, options: SetPolicyOptions = NO_OPTIONS): Promise<PolicySetResponse> {
+    const all = fieldsOf(settings);
+    const fields = all.filter(({ value }) => value !== 'default');
+    const reset = all.filter(({ value }) => value === 'default').map(({ name }) => name);
+    const request = { fields, reset, version: options.version ?? 0 };
+    return await this.dispatcher.ask(methods.policySet, request, options, SET_POLICY);
+  }
+
+  /** Stops all automatic changes until `resume`. */
+  pause(options: CallOptions = NO_OPTIONS): Promise<PauseResponse> {
+    return this.dispatcher.ask(methods.pause, {}, options);
+  }
+
+  resume(options: CallOptions = NO_OPTIONS): Promise<ResumeResponse> {
+    return this.dispatcher.ask(methods.resume, {}, options);
+  }
+
+  /** Adds a member, whose machine is then started with the returned members as its cluster. */
+  async add(member: AddedMember, options: CallOptions = NO_OPTIONS): Promise<AddMemberResponse> {
+    const { peerUrls, role = 'join', promote = '', zone = '' } = known(member, ADDED);
+    const request = { peerUrls: peerUrls as string[], role: choice('role', role, ROLES), promote, zone };
+    return await this.dispatcher.ask(methods.memberAdd, request, options);
+  }
+
+  /** Makes a voter of a learner that has caught up. */
+  promote(id: number, options: CallOptions = NO_OPTIONS): Promise<PromoteMemberResponse> {
+    return this.dispatcher.ask(methods.memberPromote, { id }, options);
+  }
+
+  /** Makes a learner of a voter; only a command promotes it again. */
+  demote(id: number, options: CallOptions = NO_OPTIONS): Promise<DemoteMemberResponse> {
+    return this.dispatcher.ask(methods.memberDemote, { id }, options);
+  }
+
+  /** Has another machine take the place of a voter; without `peerUrls`, a standby or a learner. */
+  async replace(
+    id: number,
+    by: Partial<Pick<AddedMember, 'peerUrls' | 'zone'>> = {},
+    options: CallOptions = NO_OPTIONS,
+  ): Promise<ReplaceMemberResponse> {
+    const { peerUrls = [], zone = '' } = known(by, { peerUrls: true, zone: true });
+    return await this.dispatcher.ask(methods.memberReplace, { id, peerUrls: peerUrls as string[], zone }, options);
+  }
+
+  /** Has a member replaced and removed as soon as that costs no failure tolerance. */
+  drain(id: number, options: CallOptions = NO_OPTIONS): Promise<DrainResponse> {
+    return this.dispatcher.ask(methods.drain, { id, cancel: false }, options);
+  }
+
+  cancelDrain(id: number, options: CallOptions = NO_OPTIONS): Promise<DrainResponse> {
+    return this.dispatcher.ask(methods.drain, { id, cancel: true }, options);
   }
 
   /** The standbys. One that waits for an approval has the reason in `untrusted`. */
@@ -26,4 +184,10 @@ export class Ladder {
   standbyApprove(standby: string, options: CallOptions = NO_OPTIONS): Promise<StandbyApproveResponse> {
     return this.dispatcher.ask(methods.standbyApprove, { standby }, options);
   }
+}
+
+function fieldsOf(settings: PolicyWords): PolicyField[] {
+  const isRecord = typeof settings === 'object' && settings !== null && !Array.isArray(settings);
+  if (!isRecord) throw wrong('policy', settings, 'an object of settings');
+  return Object.entries(settings).map(([name, value]) => ({ name, value }));
 }

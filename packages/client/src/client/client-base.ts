@@ -4,6 +4,7 @@ import { Auth } from '../admin/auth.js';
 import { Cluster } from '../admin/cluster.js';
 import { Ladder } from '../admin/ladder.js';
 import { Maintenance } from '../admin/maintenance.js';
+import { Observers } from '../admin/observers.js';
 import { Dispatcher } from '../calls/dispatcher.js';
 import { ConnectionWatch } from '../connections/connection-watch.js';
 import { type Endpoint, offeredEndpoint, parseEndpoint } from '../connections/endpoint.js';
@@ -27,7 +28,7 @@ export interface ClientDeps {
   /** For `https` endpoints. */
   readonly tls?: TlsOptions | undefined;
   readonly auth?: Credentials | undefined;
-  /** In place of `auth`: a token that was issued elsewhere, such as a JWT. It is never renewed. */
+  /** In place of `auth`: a token from `auth.logIn`, or one that was issued elsewhere, such as a JWT. It is never renewed. */
   readonly token?: string | undefined;
   /** Random numbers in [0, 1), for jitter and the choice of the first endpoint. Default `Math.random`. */
   readonly random?: (() => number) | undefined;
@@ -51,6 +52,7 @@ interface Core extends KeyspaceDeps {
   readonly platform: Platform;
   readonly keepers: Set<LeaseKeeper>;
   readonly connections: ConnectionWatch;
+  readonly observers: Observers;
 }
 
 const { methods } = KVService;
@@ -78,7 +80,7 @@ export abstract class ClientBase extends Keyspace implements AsyncDisposable {
     this.core = core;
     this.connections = core.connections;
     this.cluster = new Cluster(core.dispatcher);
-    this.ladder = new Ladder(core.dispatcher);
+    this.ladder = new Ladder(core.dispatcher, core.observers);
     this.maintenance = new Maintenance(core.dispatcher, platform, core.options.timeoutMs);
     this.auth = new Auth(core.dispatcher);
     this.syncTimer = this.startSync();
@@ -134,8 +136,9 @@ export abstract class ClientBase extends Keyspace implements AsyncDisposable {
   /** Ends watches and keep-alives, fails pending calls with CANCELLED, and closes all connections. */
   async close(options: CloseOptions = {}): Promise<void> {
     const { finish } = known(options, CLOSE);
-    const { watchers, keepers, dispatcher, pool } = this.core;
+    const { watchers, keepers, dispatcher, pool, observers } = this.core;
     clearInterval(this.syncTimer);
+    observers.close();
     await Promise.all([...watchers, ...keepers].map((each) => each.close()));
     if (flag('finish', finish)) await dispatcher.finish();
     dispatcher.close();
@@ -181,7 +184,8 @@ function assemble(
   const dispatcher = new Dispatcher({ pool, random }, options);
   const keepers = new Set<LeaseKeeper>();
   const lease = new Leases({ pool, dispatcher, random, options }, keepers);
-  return { platform, pool, dispatcher, random, options, connections, lease, keepers, watchers: new Set() };
+  const observers = new Observers({ pool, tls, auth, token, random, openSocket: platform.openSocket }, options);
+  return { platform, pool, dispatcher, random, options, connections, lease, keepers, observers, watchers: new Set() };
 }
 
 function parseEndpoints(texts: readonly string[], { hasUnixSockets = false }: Platform): Endpoint[] {

@@ -32,7 +32,7 @@ export interface ClientOptions {
   readonly excludeLearners?: boolean;
   /**
    * If no voter is connected and an endpoint turns out to be a learner, ask it for the voters, and add their client
-   * URLs to the endpoints. Default false.
+   * URLs to the endpoints. `ladder.observe` then also goes on at members that are no endpoints. Default false.
    */
   readonly findVoters?: boolean;
   /**

@@ -130,6 +130,14 @@ import {
   LocateResponse,
   StandbyReport,
   StandbyInstruction,
+  ObserveRequest,
+  Observation,
+  ReportRequest,
+  ReportResponse,
+  WhatIfRequest,
+  WhatIfResponse,
+  WhoAmIRequest,
+  WhoAmIResponse,
 } from './understudy-v1.js';
 import { HealthCheckRequest, HealthCheckResponse } from './grpc-health-v1.js';
 import { ServerReflectionRequest, ServerReflectionResponse } from './grpc-reflection-v1.js';
@@ -1033,6 +1041,64 @@ export const StandbyService: {
   },
 };
 
+export const ObserverService: {
+  readonly typeName: 'understudy.v1.Observer';
+  readonly methods: {
+    readonly observe: MethodDescriptor<ObserveRequest, Observation, 'server-stream'>;
+    readonly report: MethodDescriptor<ReportRequest, ReportResponse, 'unary'>;
+    readonly whatIf: MethodDescriptor<WhatIfRequest, WhatIfResponse, 'unary'>;
+    readonly whoAmI: MethodDescriptor<WhoAmIRequest, WhoAmIResponse, 'unary'>;
+  };
+} = {
+  typeName: 'understudy.v1.Observer',
+  methods: {
+    observe: {
+      service: 'understudy.v1.Observer',
+      name: 'Observe',
+      path: '/understudy.v1.Observer/Observe',
+      kind: 'server-stream',
+      input: ObserveRequest,
+      output: Observation,
+      http: [{ method: 'POST', path: '/understudy/v1/observe' }],
+      id: 81,
+      permission: 'user',
+    },
+    report: {
+      service: 'understudy.v1.Observer',
+      name: 'Report',
+      path: '/understudy.v1.Observer/Report',
+      kind: 'unary',
+      input: ReportRequest,
+      output: ReportResponse,
+      http: [{ method: 'POST', path: '/understudy/v1/report' }],
+      id: 82,
+      permission: 'user',
+    },
+    whatIf: {
+      service: 'understudy.v1.Observer',
+      name: 'WhatIf',
+      path: '/understudy.v1.Observer/WhatIf',
+      kind: 'unary',
+      input: WhatIfRequest,
+      output: WhatIfResponse,
+      http: [{ method: 'POST', path: '/understudy/v1/whatif' }],
+      id: 83,
+      permission: 'user',
+    },
+    whoAmI: {
+      service: 'understudy.v1.Observer',
+      name: 'WhoAmI',
+      path: '/understudy.v1.Observer/WhoAmI',
+      kind: 'unary',
+      input: WhoAmIRequest,
+      output: WhoAmIResponse,
+      http: [{ method: 'POST', path: '/understudy/v1/whoami' }],
+      id: 84,
+      permission: 'user',
+    },
+  },
+};
+
 export const HealthService: {
   readonly typeName: 'grpc.health.v1.Health';
   readonly methods: {
@@ -1099,6 +1165,7 @@ export const services: readonly ServiceDescriptor[] = [
   ElectionService,
   LadderService,
   StandbyService,
+  ObserverService,
   HealthService,
   ServerReflectionService,
 ];

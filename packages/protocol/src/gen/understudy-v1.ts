@@ -4,6 +4,7 @@ import { WireReader } from '../wire/wire-reader.js';
 import { sizeOfInt32, sizeOfInt64, sizeOfLength, sizeOfString, sizeOfUint64 } from '../wire/wire-size.js';
 import { beginMessage, type WireWriter } from '../wire/wire-writer.js';
 
+import { Permission, readPermission, sizePermission, writePermission } from './authpb.js';
 import {
   ResponseHeader,
   readResponseHeader,
@@ -4387,5 +4388,2130 @@ export const StandbyRemoval: MessageType<StandbyRemoval> = {
   decode(bytes: Uint8Array): StandbyRemoval {
     const r = new WireReader(bytes);
     return readStandbyRemoval(r, r.end);
+  },
+};
+
+/** A login for this stream alone. The member checks it against the users that it knows, so it needs no quorum. */
+export interface ObserveRequest {
+  /** empty: the token or the certificate of the call counts */
+  user: string;
+  password: string;
+}
+
+export function sizeObserveRequest(m: ObserveRequest): number {
+  let n = 0;
+  if (m.user !== '') n += 1 + sizeOfString(m.user);
+  if (m.password !== '') n += 1 + sizeOfString(m.password);
+  return n;
+}
+
+export function writeObserveRequest(m: ObserveRequest, w: WireWriter): void {
+  if (m.user !== '') {
+    w.byte(10);
+    w.string(m.user);
+  }
+  if (m.password !== '') {
+    w.byte(18);
+    w.string(m.password);
+  }
+}
+
+export function readObserveRequest(r: WireReader, end: number): ObserveRequest {
+  let user: string = '';
+  let password: string = '';
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        user = r.string(end);
+        break;
+      case 18:
+        password = r.string(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.ObserveRequest', ObserveRequest.fields);
+    }
+  }
+
+  return { user, password };
+}
+
+export const ObserveRequest: MessageType<ObserveRequest> = {
+  typeName: 'understudy.v1.ObserveRequest',
+  fields: [
+    describeField(1, 'user', 'user', 'user', 'string'),
+    describeField(2, 'password', 'password', 'password', 'string'),
+  ],
+  create(init?: Partial<ObserveRequest>): ObserveRequest {
+    return { user: init?.user ?? '', password: init?.password ?? '' };
+  },
+  sizeOf: sizeObserveRequest,
+  encode(m: ObserveRequest): Uint8Array {
+    const w = beginMessage(sizeObserveRequest(m));
+    writeObserveRequest(m, w);
+    return w.take();
+  },
+  write: writeObserveRequest,
+  encodeInto(m: ObserveRequest, w: WireWriter): void {
+    w.reserve(sizeObserveRequest(m));
+    writeObserveRequest(m, w);
+  },
+  decode(bytes: Uint8Array): ObserveRequest {
+    const r = new WireReader(bytes);
+    return readObserveRequest(r, r.end);
+  },
+};
+
+export interface Observation {
+  state: ClusterState | undefined;
+  /** oldest first */
+  events: ClusterEvent[];
+  series: MemberSeries[];
+  /** events and series are all that is kept; if false, they follow those sent before */
+  whole: boolean;
+}
+
+export function sizeObservation(m: Observation): number {
+  let n = 0;
+  if (m.state !== undefined) n += 1 + sizeOfLength(sizeClusterState(m.state));
+  for (const item of m.events) n += 1 + sizeOfLength(sizeClusterEvent(item));
+  for (const item of m.series) n += 1 + sizeOfLength(sizeMemberSeries(item));
+  if (m.whole) n += 2;
+  return n;
+}
+
+export function writeObservation(m: Observation, w: WireWriter): void {
+  if (m.state !== undefined) {
+    w.byte(10);
+    w.varint32(sizeClusterState(m.state));
+    writeClusterState(m.state, w);
+  }
+  for (const item of m.events) {
+    w.byte(18);
+    w.varint32(sizeClusterEvent(item));
+    writeClusterEvent(item, w);
+  }
+  for (const item of m.series) {
+    w.byte(26);
+    w.varint32(sizeMemberSeries(item));
+    writeMemberSeries(item, w);
+  }
+  if (m.whole) {
+    w.byte(32);
+    w.bool(m.whole);
+  }
+}
+
+export function readObservation(r: WireReader, end: number): Observation {
+  let state: ClusterState | undefined = undefined;
+  const events: ClusterEvent[] = [];
+  const series: MemberSeries[] = [];
+  let whole: boolean = false;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        state = readClusterState(r, r.nested(end));
+        break;
+      case 18:
+        events.push(readClusterEvent(r, r.nested(end)));
+        break;
+      case 26:
+        series.push(readMemberSeries(r, r.nested(end)));
+        break;
+      case 32:
+        whole = r.bool(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.Observation', Observation.fields);
+    }
+  }
+
+  return { state, events, series, whole };
+}
+
+export const Observation: MessageType<Observation> = {
+  typeName: 'understudy.v1.Observation',
+  fields: [
+    describeField(1, 'state', 'state', 'state', 'message', { messageType: () => ClusterState }),
+    describeField(2, 'events', 'events', 'events', 'message', { repeated: true, messageType: () => ClusterEvent }),
+    describeField(3, 'series', 'series', 'series', 'message', { repeated: true, messageType: () => MemberSeries }),
+    describeField(4, 'whole', 'whole', 'whole', 'bool'),
+  ],
+  create(init?: Partial<Observation>): Observation {
+    return { state: init?.state, events: init?.events ?? [], series: init?.series ?? [], whole: init?.whole ?? false };
+  },
+  sizeOf: sizeObservation,
+  encode(m: Observation): Uint8Array {
+    const w = beginMessage(sizeObservation(m));
+    writeObservation(m, w);
+    return w.take();
+  },
+  write: writeObservation,
+  encodeInto(m: Observation, w: WireWriter): void {
+    w.reserve(sizeObservation(m));
+    writeObservation(m, w);
+  },
+  decode(bytes: Uint8Array): Observation {
+    const r = new WireReader(bytes);
+    return readObservation(r, r.end);
+  },
+};
+
+export interface ClusterState {
+  /** healthy, degraded, no-leader or no-quorum */
+  condition: string;
+  /** the condition in a sentence */
+  summary: string;
+  /** what to do without a leader, in this order */
+  advice: string[];
+  /** the member that sends this */
+  servedBy: number;
+  /** since 1970, by its clock */
+  timeMs: number;
+  /** a quorum confirmed the leader's view; if false, it is that of served_by */
+  confirmed: boolean;
+  /** since served_by last heard of a leader, or since it started */
+  ageMs: number;
+  /** without decisions, which are events */
+  status: ClusterStatusResponse | undefined;
+  /** at most 200, those that matter first; if not confirmed, as last seen */
+  standbys: StandbyEntry[];
+  /** of the members that have answered served_by */
+  reports: MemberReport[];
+  policy: PolicySetting[];
+  /** what the leader will do if nothing else happens */
+  next: TimelineStep[];
+  alarms: ClusterAlarm[];
+  clusterVersion: number;
+  /** of users and roles; 0: authentication is off */
+  authRevision: number;
+  /** faults, and what waits for something, in words */
+  notes: string[];
+}
+
+export function sizeClusterState(m: ClusterState): number {
+  let n = 0;
+  if (m.condition !== '') n += 1 + sizeOfString(m.condition);
+  if (m.summary !== '') n += 1 + sizeOfString(m.summary);
+  for (const item of m.advice) n += 1 + sizeOfString(item);
+  if (m.servedBy !== 0) n += 1 + sizeOfUint64(m.servedBy);
+  if (m.timeMs !== 0) n += 1 + sizeOfUint64(m.timeMs);
+  if (m.confirmed) n += 2;
+  if (m.ageMs !== 0) n += 1 + sizeOfUint64(m.ageMs);
+  if (m.status !== undefined) n += 1 + sizeOfLength(sizeClusterStatusResponse(m.status));
+  for (const item of m.standbys) n += 1 + sizeOfLength(sizeStandbyEntry(item));
+  for (const item of m.reports) n += 1 + sizeOfLength(sizeMemberReport(item));
+  for (const item of m.policy) n += 1 + sizeOfLength(sizePolicySetting(item));
+  for (const item of m.next) n += 1 + sizeOfLength(sizeTimelineStep(item));
+  for (const item of m.alarms) n += 1 + sizeOfLength(sizeClusterAlarm(item));
+  if (m.clusterVersion !== 0) n += 1 + sizeOfUint64(m.clusterVersion);
+  if (m.authRevision !== 0) n += 1 + sizeOfUint64(m.authRevision);
+  for (const item of m.notes) n += 2 + sizeOfString(item);
+  return n;
+}
+
+export function writeClusterState(m: ClusterState, w: WireWriter): void {
+  if (m.condition !== '') {
+    w.byte(10);
+    w.string(m.condition);
+  }
+  if (m.summary !== '') {
+    w.byte(18);
+    w.string(m.summary);
+  }
+  for (const item of m.advice) {
+    w.byte(26);
+    w.string(item);
+  }
+  if (m.servedBy !== 0) {
+    w.byte(32);
+    w.uint64(m.servedBy);
+  }
+  if (m.timeMs !== 0) {
+    w.byte(40);
+    w.uint64(m.timeMs);
+  }
+  if (m.confirmed) {
+    w.byte(48);
+    w.bool(m.confirmed);
+  }
+  if (m.ageMs !== 0) {
+    w.byte(56);
+    w.uint64(m.ageMs);
+  }
+  if (m.status !== undefined) {
+    w.byte(66);
+    w.varint32(sizeClusterStatusResponse(m.status));
+    writeClusterStatusResponse(m.status, w);
+  }
+  for (const item of m.standbys) {
+    w.byte(74);
+    w.varint32(sizeStandbyEntry(item));
+    writeStandbyEntry(item, w);
+  }
+  for (const item of m.reports) {
+    w.byte(82);
+    w.varint32(sizeMemberReport(item));
+    writeMemberReport(item, w);
+  }
+  for (const item of m.policy) {
+    w.byte(90);
+    w.varint32(sizePolicySetting(item));
+    writePolicySetting(item, w);
+  }
+  for (const item of m.next) {
+    w.byte(98);
+    w.varint32(sizeTimelineStep(item));
+    writeTimelineStep(item, w);
+  }
+  for (const item of m.alarms) {
+    w.byte(106);
+    w.varint32(sizeClusterAlarm(item));
+    writeClusterAlarm(item, w);
+  }
+  if (m.clusterVersion !== 0) {
+    w.byte(112);
+    w.uint64(m.clusterVersion);
+  }
+  if (m.authRevision !== 0) {
+    w.byte(120);
+    w.uint64(m.authRevision);
+  }
+  for (const item of m.notes) {
+    w.varint32(130);
+    w.string(item);
+  }
+}
+
+export function readClusterState(r: WireReader, end: number): ClusterState {
+  let condition: string = '';
+  let summary: string = '';
+  const advice: string[] = [];
+  let servedBy: number = 0;
+  let timeMs: number = 0;
+  let confirmed: boolean = false;
+  let ageMs: number = 0;
+  let status: ClusterStatusResponse | undefined = undefined;
+  const standbys: StandbyEntry[] = [];
+  const reports: MemberReport[] = [];
+  const policy: PolicySetting[] = [];
+  const next: TimelineStep[] = [];
+  const alarms: ClusterAlarm[] = [];
+  let clusterVersion: number = 0;
+  let authRevision: number = 0;
+  const notes: string[] = [];
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        condition = r.string(end);
+        break;
+      case 18:
+        summary = r.string(end);
+        break;
+      case 26:
+        advice.push(r.string(end));
+        break;
+      case 32:
+        servedBy = r.uint64(end);
+        break;
+      case 40:
+        timeMs = r.uint64(end);
+        break;
+      case 48:
+        confirmed = r.bool(end);
+        break;
+      case 56:
+        ageMs = r.uint64(end);
+        break;
+      case 66:
+        status = readClusterStatusResponse(r, r.nested(end));
+        break;
+      case 74:
+        standbys.push(readStandbyEntry(r, r.nested(end)));
+        break;
+      case 82:
+        reports.push(readMemberReport(r, r.nested(end)));
+        break;
+      case 90:
+        policy.push(readPolicySetting(r, r.nested(end)));
+        break;
+      case 98:
+        next.push(readTimelineStep(r, r.nested(end)));
+        break;
+      case 106:
+        alarms.push(readClusterAlarm(r, r.nested(end)));
+        break;
+      case 112:
+        clusterVersion = r.uint64(end);
+        break;
+      case 120:
+        authRevision = r.uint64(end);
+        break;
+      case 130:
+        notes.push(r.string(end));
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.ClusterState', ClusterState.fields);
+    }
+  }
+
+  return {
+    condition,
+    summary,
+    advice,
+    servedBy,
+    timeMs,
+    confirmed,
+    ageMs,
+    status,
+    standbys,
+    reports,
+    policy,
+    next,
+    alarms,
+    clusterVersion,
+    authRevision,
+    notes,
+  };
+}
+
+export const ClusterState: MessageType<ClusterState> = {
+  typeName: 'understudy.v1.ClusterState',
+  fields: [
+    describeField(1, 'condition', 'condition', 'condition', 'string'),
+    describeField(2, 'summary', 'summary', 'summary', 'string'),
+    describeField(3, 'advice', 'advice', 'advice', 'string', { repeated: true }),
+    describeField(4, 'served_by', 'servedBy', 'servedBy', 'uint64'),
+    describeField(5, 'time_ms', 'timeMs', 'timeMs', 'uint64'),
+    describeField(6, 'confirmed', 'confirmed', 'confirmed', 'bool'),
+    describeField(7, 'age_ms', 'ageMs', 'ageMs', 'uint64'),
+    describeField(8, 'status', 'status', 'status', 'message', { messageType: () => ClusterStatusResponse }),
+    describeField(9, 'standbys', 'standbys', 'standbys', 'message', {
+      repeated: true,
+      messageType: () => StandbyEntry,
+    }),
+    describeField(10, 'reports', 'reports', 'reports', 'message', { repeated: true, messageType: () => MemberReport }),
+    describeField(11, 'policy', 'policy', 'policy', 'message', { repeated: true, messageType: () => PolicySetting }),
+    describeField(12, 'next', 'next', 'next', 'message', { repeated: true, messageType: () => TimelineStep }),
+    describeField(13, 'alarms', 'alarms', 'alarms', 'message', { repeated: true, messageType: () => ClusterAlarm }),
+    describeField(14, 'cluster_version', 'clusterVersion', 'clusterVersion', 'uint64'),
+    describeField(15, 'auth_revision', 'authRevision', 'authRevision', 'uint64'),
+    describeField(16, 'notes', 'notes', 'notes', 'string', { repeated: true }),
+  ],
+  create(init?: Partial<ClusterState>): ClusterState {
+    return {
+      condition: init?.condition ?? '',
+      summary: init?.summary ?? '',
+      advice: init?.advice ?? [],
+      servedBy: init?.servedBy ?? 0,
+      timeMs: init?.timeMs ?? 0,
+      confirmed: init?.confirmed ?? false,
+      ageMs: init?.ageMs ?? 0,
+      status: init?.status,
+      standbys: init?.standbys ?? [],
+      reports: init?.reports ?? [],
+      policy: init?.policy ?? [],
+      next: init?.next ?? [],
+      alarms: init?.alarms ?? [],
+      clusterVersion: init?.clusterVersion ?? 0,
+      authRevision: init?.authRevision ?? 0,
+      notes: init?.notes ?? [],
+    };
+  },
+  sizeOf: sizeClusterState,
+  encode(m: ClusterState): Uint8Array {
+    const w = beginMessage(sizeClusterState(m));
+    writeClusterState(m, w);
+    return w.take();
+  },
+  write: writeClusterState,
+  encodeInto(m: ClusterState, w: WireWriter): void {
+    w.reserve(sizeClusterState(m));
+    writeClusterState(m, w);
+  },
+  decode(bytes: Uint8Array): ClusterState {
+    const r = new WireReader(bytes);
+    return readClusterState(r, r.end);
+  },
+};
+
+export interface MemberReport {
+  id: number;
+  /** of its release */
+  version: string;
+  /** since 1970, by its clock: when it began to run as this member */
+  startedMs: number;
+  /** the same clock: since when it has been leader, voter or learner in this run */
+  roleSinceMs: number;
+  /** of the files of its state */
+  diskBytes: number;
+  /** of its records; the quota limits this */
+  usedBytes: number;
+  quotaBytes: number;
+  /** on the disk of its data directory; absent if that is not known */
+  freeBytes?: number | undefined;
+  keys: number;
+  /** of its log */
+  lastIndex: number;
+  appliedIndex: number;
+  /** of this report */
+  ageMs: number;
+}
+
+export function sizeMemberReport(m: MemberReport): number {
+  let n = 0;
+  if (m.id !== 0) n += 1 + sizeOfUint64(m.id);
+  if (m.version !== '') n += 1 + sizeOfString(m.version);
+  if (m.startedMs !== 0) n += 1 + sizeOfUint64(m.startedMs);
+  if (m.roleSinceMs !== 0) n += 1 + sizeOfUint64(m.roleSinceMs);
+  if (m.diskBytes !== 0) n += 1 + sizeOfUint64(m.diskBytes);
+  if (m.usedBytes !== 0) n += 1 + sizeOfUint64(m.usedBytes);
+  if (m.quotaBytes !== 0) n += 1 + sizeOfUint64(m.quotaBytes);
+  if (m.freeBytes !== undefined) n += 1 + sizeOfUint64(m.freeBytes);
+  if (m.keys !== 0) n += 1 + sizeOfUint64(m.keys);
+  if (m.lastIndex !== 0) n += 1 + sizeOfUint64(m.lastIndex);
+  if (m.appliedIndex !== 0) n += 1 + sizeOfUint64(m.appliedIndex);
+  if (m.ageMs !== 0) n += 1 + sizeOfUint64(m.ageMs);
+  return n;
+}
+
+export function writeMemberReport(m: MemberReport, w: WireWriter): void {
+  if (m.id !== 0) {
+    w.byte(8);
+    w.uint64(m.id);
+  }
+  if (m.version !== '') {
+    w.byte(18);
+    w.string(m.version);
+  }
+  if (m.startedMs !== 0) {
+    w.byte(24);
+    w.uint64(m.startedMs);
+  }
+  if (m.roleSinceMs !== 0) {
+    w.byte(32);
+    w.uint64(m.roleSinceMs);
+  }
+  if (m.diskBytes !== 0) {
+    w.byte(40);
+    w.uint64(m.diskBytes);
+  }
+  if (m.usedBytes !== 0) {
+    w.byte(48);
+    w.uint64(m.usedBytes);
+  }
+  if (m.quotaBytes !== 0) {
+    w.byte(56);
+    w.uint64(m.quotaBytes);
+  }
+  if (m.freeBytes !== undefined) {
+    w.byte(64);
+    w.uint64(m.freeBytes);
+  }
+  if (m.keys !== 0) {
+    w.byte(72);
+    w.uint64(m.keys);
+  }
+  if (m.lastIndex !== 0) {
+    w.byte(80);
+    w.uint64(m.lastIndex);
+  }
+  if (m.appliedIndex !== 0) {
+    w.byte(88);
+    w.uint64(m.appliedIndex);
+  }
+  if (m.ageMs !== 0) {
+    w.byte(96);
+    w.uint64(m.ageMs);
+  }
+}
+
+export function readMemberReport(r: WireReader, end: number): MemberReport {
+  let id: number = 0;
+  let version: string = '';
+  let startedMs: number = 0;
+  let roleSinceMs: number = 0;
+  let diskBytes: number = 0;
+  let usedBytes: number = 0;
+  let quotaBytes: number = 0;
+  let freeBytes: number | undefined = undefined;
+  let keys: number = 0;
+  let lastIndex: number = 0;
+  let appliedIndex: number = 0;
+  let ageMs: number = 0;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 8:
+        id = r.uint64(end);
+        break;
+      case 18:
+        version = r.string(end);
+        break;
+      case 24:
+        startedMs = r.uint64(end);
+        break;
+      case 32:
+        roleSinceMs = r.uint64(end);
+        break;
+      case 40:
+        diskBytes = r.uint64(end);
+        break;
+      case 48:
+        usedBytes = r.uint64(end);
+        break;
+      case 56:
+        quotaBytes = r.uint64(end);
+        break;
+      case 64:
+        freeBytes = r.uint64(end);
+        break;
+      case 72:
+        keys = r.uint64(end);
+        break;
+      case 80:
+        lastIndex = r.uint64(end);
+        break;
+      case 88:
+        appliedIndex = r.uint64(end);
+        break;
+      case 96:
+        ageMs = r.uint64(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.MemberReport', MemberReport.fields);
+    }
+  }
+
+  return {
+    id,
+    version,
+    startedMs,
+    roleSinceMs,
+    diskBytes,
+    usedBytes,
+    quotaBytes,
+    freeBytes,
+    keys,
+    lastIndex,
+    appliedIndex,
+    ageMs,
+  };
+}
+
+export const MemberReport: MessageType<MemberReport> = {
+  typeName: 'understudy.v1.MemberReport',
+  fields: [
+    describeField(1, 'ID', 'ID', 'id', 'uint64'),
+    describeField(2, 'version', 'version', 'version', 'string'),
+    describeField(3, 'started_ms', 'startedMs', 'startedMs', 'uint64'),
+    describeField(4, 'role_since_ms', 'roleSinceMs', 'roleSinceMs', 'uint64'),
+    describeField(5, 'disk_bytes', 'diskBytes', 'diskBytes', 'uint64'),
+    describeField(6, 'used_bytes', 'usedBytes', 'usedBytes', 'uint64'),
+    describeField(7, 'quota_bytes', 'quotaBytes', 'quotaBytes', 'uint64'),
+    describeField(8, 'free_bytes', 'freeBytes', 'freeBytes', 'uint64', { oneof: '_free_bytes' }),
+    describeField(9, 'keys', 'keys', 'keys', 'uint64'),
+    describeField(10, 'last_index', 'lastIndex', 'lastIndex', 'uint64'),
+    describeField(11, 'applied_index', 'appliedIndex', 'appliedIndex', 'uint64'),
+    describeField(12, 'age_ms', 'ageMs', 'ageMs', 'uint64'),
+  ],
+  create(init?: Partial<MemberReport>): MemberReport {
+    return {
+      id: init?.id ?? 0,
+      version: init?.version ?? '',
+      startedMs: init?.startedMs ?? 0,
+      roleSinceMs: init?.roleSinceMs ?? 0,
+      diskBytes: init?.diskBytes ?? 0,
+      usedBytes: init?.usedBytes ?? 0,
+      quotaBytes: init?.quotaBytes ?? 0,
+      freeBytes: init?.freeBytes,
+      keys: init?.keys ?? 0,
+      lastIndex: init?.lastIndex ?? 0,
+      appliedIndex: init?.appliedIndex ?? 0,
+      ageMs: init?.ageMs ?? 0,
+    };
+  },
+  sizeOf: sizeMemberReport,
+  encode(m: MemberReport): Uint8Array {
+    const w = beginMessage(sizeMemberReport(m));
+    writeMemberReport(m, w);
+    return w.take();
+  },
+  write: writeMemberReport,
+  encodeInto(m: MemberReport, w: WireWriter): void {
+    w.reserve(sizeMemberReport(m));
+    writeMemberReport(m, w);
+  },
+  decode(bytes: Uint8Array): MemberReport {
+    const r = new WireReader(bytes);
+    return readMemberReport(r, r.end);
+  },
+};
+
+export interface ClusterAlarm {
+  /** NOSPACE, CORRUPT, or one of the automation, such as no-replacement */
+  kind: string;
+  memberId: number;
+  text: string;
+  /** what to do */
+  advice: string;
+}
+
+export function sizeClusterAlarm(m: ClusterAlarm): number {
+  let n = 0;
+  if (m.kind !== '') n += 1 + sizeOfString(m.kind);
+  if (m.memberId !== 0) n += 1 + sizeOfUint64(m.memberId);
+  if (m.text !== '') n += 1 + sizeOfString(m.text);
+  if (m.advice !== '') n += 1 + sizeOfString(m.advice);
+  return n;
+}
+
+export function writeClusterAlarm(m: ClusterAlarm, w: WireWriter): void {
+  if (m.kind !== '') {
+    w.byte(10);
+    w.string(m.kind);
+  }
+  if (m.memberId !== 0) {
+    w.byte(16);
+    w.uint64(m.memberId);
+  }
+  if (m.text !== '') {
+    w.byte(26);
+    w.string(m.text);
+  }
+  if (m.advice !== '') {
+    w.byte(34);
+    w.string(m.advice);
+  }
+}
+
+export function readClusterAlarm(r: WireReader, end: number): ClusterAlarm {
+  let kind: string = '';
+  let memberId: number = 0;
+  let text: string = '';
+  let advice: string = '';
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        kind = r.string(end);
+        break;
+      case 16:
+        memberId = r.uint64(end);
+        break;
+      case 26:
+        text = r.string(end);
+        break;
+      case 34:
+        advice = r.string(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.ClusterAlarm', ClusterAlarm.fields);
+    }
+  }
+
+  return { kind, memberId, text, advice };
+}
+
+export const ClusterAlarm: MessageType<ClusterAlarm> = {
+  typeName: 'understudy.v1.ClusterAlarm',
+  fields: [
+    describeField(1, 'kind', 'kind', 'kind', 'string'),
+    describeField(2, 'member_ID', 'memberID', 'memberId', 'uint64'),
+    describeField(3, 'text', 'text', 'text', 'string'),
+    describeField(4, 'advice', 'advice', 'advice', 'string'),
+  ],
+  create(init?: Partial<ClusterAlarm>): ClusterAlarm {
+    return {
+      kind: init?.kind ?? '',
+      memberId: init?.memberId ?? 0,
+      text: init?.text ?? '',
+      advice: init?.advice ?? '',
+    };
+  },
+  sizeOf: sizeClusterAlarm,
+  encode(m: ClusterAlarm): Uint8Array {
+    const w = beginMessage(sizeClusterAlarm(m));
+    writeClusterAlarm(m, w);
+    return w.take();
+  },
+  write: writeClusterAlarm,
+  encodeInto(m: ClusterAlarm, w: WireWriter): void {
+    w.reserve(sizeClusterAlarm(m));
+    writeClusterAlarm(m, w);
+  },
+  decode(bytes: Uint8Array): ClusterAlarm {
+    const r = new WireReader(bytes);
+    return readClusterAlarm(r, r.end);
+  },
+};
+
+export interface ClusterEvent {
+  /** counts the events of the cluster from 1 */
+  sequence: number;
+  /** since 1970, by the clock of the member that recorded it */
+  timeMs: number;
+  term: number;
+  /** decision, election, health, alarm or command */
+  kind: string;
+  /** a decision's action; elected; silent or answers; an alarm's kind; a command, such as drain */
+  type: string;
+  /** what happened, and why */
+  text: string;
+  /** done, refused, failed, dropped or asked; of an alarm: raised or cleared */
+  outcome: string;
+  /** why it was not done */
+  detail: string;
+  /** who gave the command; empty if authentication was off */
+  user: string;
+  /** the name of the member that recorded it: the leader, or the one that got the command */
+  member: string;
+}
+
+export function sizeClusterEvent(m: ClusterEvent): number {
+  let n = 0;
+  if (m.sequence !== 0) n += 1 + sizeOfUint64(m.sequence);
+  if (m.timeMs !== 0) n += 1 + sizeOfUint64(m.timeMs);
+  if (m.term !== 0) n += 1 + sizeOfUint64(m.term);
+  if (m.kind !== '') n += 1 + sizeOfString(m.kind);
+  if (m.type !== '') n += 1 + sizeOfString(m.type);
+  if (m.text !== '') n += 1 + sizeOfString(m.text);
+  if (m.outcome !== '') n += 1 + sizeOfString(m.outcome);
+  if (m.detail !== '') n += 1 + sizeOfString(m.detail);
+  if (m.user !== '') n += 1 + sizeOfString(m.user);
+  if (m.member !== '') n += 1 + sizeOfString(m.member);
+  return n;
+}
+
+export function writeClusterEvent(m: ClusterEvent, w: WireWriter): void {
+  if (m.sequence !== 0) {
+    w.byte(8);
+    w.uint64(m.sequence);
+  }
+  if (m.timeMs !== 0) {
+    w.byte(16);
+    w.uint64(m.timeMs);
+  }
+  if (m.term !== 0) {
+    w.byte(24);
+    w.uint64(m.term);
+  }
+  if (m.kind !== '') {
+    w.byte(34);
+    w.string(m.kind);
+  }
+  if (m.type !== '') {
+    w.byte(42);
+    w.string(m.type);
+  }
+  if (m.text !== '') {
+    w.byte(50);
+    w.string(m.text);
+  }
+  if (m.outcome !== '') {
+    w.byte(58);
+    w.string(m.outcome);
+  }
+  if (m.detail !== '') {
+    w.byte(66);
+    w.string(m.detail);
+  }
+  if (m.user !== '') {
+    w.byte(74);
+    w.string(m.user);
+  }
+  if (m.member !== '') {
+    w.byte(82);
+    w.string(m.member);
+  }
+}
+
+export function readClusterEvent(r: WireReader, end: number): ClusterEvent {
+  let sequence: number = 0;
+  let timeMs: number = 0;
+  let term: number = 0;
+  let kind: string = '';
+  let type: string = '';
+  let text: string = '';
+  let outcome: string = '';
+  let detail: string = '';
+  let user: string = '';
+  let member: string = '';
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 8:
+        sequence = r.uint64(end);
+        break;
+      case 16:
+        timeMs = r.uint64(end);
+        break;
+      case 24:
+        term = r.uint64(end);
+        break;
+      case 34:
+        kind = r.string(end);
+        break;
+      case 42:
+        type = r.string(end);
+        break;
+      case 50:
+        text = r.string(end);
+        break;
+      case 58:
+        outcome = r.string(end);
+        break;
+      case 66:
+        detail = r.string(end);
+        break;
+      case 74:
+        user = r.string(end);
+        break;
+      case 82:
+        member = r.string(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.ClusterEvent', ClusterEvent.fields);
+    }
+  }
+
+  return { sequence, timeMs, term, kind, type, text, outcome, detail, user, member };
+}
+
+export const ClusterEvent: MessageType<ClusterEvent> = {
+  typeName: 'understudy.v1.ClusterEvent',
+  fields: [
+    describeField(1, 'sequence', 'sequence', 'sequence', 'uint64'),
+    describeField(2, 'time_ms', 'timeMs', 'timeMs', 'uint64'),
+    describeField(3, 'term', 'term', 'term', 'uint64'),
+    describeField(4, 'kind', 'kind', 'kind', 'string'),
+    describeField(5, 'type', 'type', 'type', 'string'),
+    describeField(6, 'text', 'text', 'text', 'string'),
+    describeField(7, 'outcome', 'outcome', 'outcome', 'string'),
+    describeField(8, 'detail', 'detail', 'detail', 'string'),
+    describeField(9, 'user', 'user', 'user', 'string'),
+    describeField(10, 'member', 'member', 'member', 'string'),
+  ],
+  create(init?: Partial<ClusterEvent>): ClusterEvent {
+    return {
+      sequence: init?.sequence ?? 0,
+      timeMs: init?.timeMs ?? 0,
+      term: init?.term ?? 0,
+      kind: init?.kind ?? '',
+      type: init?.type ?? '',
+      text: init?.text ?? '',
+      outcome: init?.outcome ?? '',
+      detail: init?.detail ?? '',
+      user: init?.user ?? '',
+      member: init?.member ?? '',
+    };
+  },
+  sizeOf: sizeClusterEvent,
+  encode(m: ClusterEvent): Uint8Array {
+    const w = beginMessage(sizeClusterEvent(m));
+    writeClusterEvent(m, w);
+    return w.take();
+  },
+  write: writeClusterEvent,
+  encodeInto(m: ClusterEvent, w: WireWriter): void {
+    w.reserve(sizeClusterEvent(m));
+    writeClusterEvent(m, w);
+  },
+  decode(bytes: Uint8Array): ClusterEvent {
+    const r = new WireReader(bytes);
+    return readClusterEvent(r, r.end);
+  },
+};
+
+/** The last ten minutes of one member. */
+export interface MemberSeries {
+  id: number;
+  /** oldest first */
+  samples: MemberSample[];
+}
+
+export function sizeMemberSeries(m: MemberSeries): number {
+  let n = 0;
+  if (m.id !== 0) n += 1 + sizeOfUint64(m.id);
+  for (const item of m.samples) n += 1 + sizeOfLength(sizeMemberSample(item));
+  return n;
+}
+
+export function writeMemberSeries(m: MemberSeries, w: WireWriter): void {
+  if (m.id !== 0) {
+    w.byte(8);
+    w.uint64(m.id);
+  }
+  for (const item of m.samples) {
+    w.byte(18);
+    w.varint32(sizeMemberSample(item));
+    writeMemberSample(item, w);
+  }
+}
+
+export function readMemberSeries(r: WireReader, end: number): MemberSeries {
+  let id: number = 0;
+  const samples: MemberSample[] = [];
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 8:
+        id = r.uint64(end);
+        break;
+      case 18:
+        samples.push(readMemberSample(r, r.nested(end)));
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.MemberSeries', MemberSeries.fields);
+    }
+  }
+
+  return { id, samples };
+}
+
+export const MemberSeries: MessageType<MemberSeries> = {
+  typeName: 'understudy.v1.MemberSeries',
+  fields: [
+    describeField(1, 'ID', 'ID', 'id', 'uint64'),
+    describeField(2, 'samples', 'samples', 'samples', 'message', { repeated: true, messageType: () => MemberSample }),
+  ],
+  create(init?: Partial<MemberSeries>): MemberSeries {
+    return { id: init?.id ?? 0, samples: init?.samples ?? [] };
+  },
+  sizeOf: sizeMemberSeries,
+  encode(m: MemberSeries): Uint8Array {
+    const w = beginMessage(sizeMemberSeries(m));
+    writeMemberSeries(m, w);
+    return w.take();
+  },
+  write: writeMemberSeries,
+  encodeInto(m: MemberSeries, w: WireWriter): void {
+    w.reserve(sizeMemberSeries(m));
+    writeMemberSeries(m, w);
+  },
+  decode(bytes: Uint8Array): MemberSeries {
+    const r = new WireReader(bytes);
+    return readMemberSeries(r, r.end);
+  },
+};
+
+export interface MemberSample {
+  /** since 1970, by its clock; a multiple of 2000, so that samples of members can be added up */
+  timeMs: number;
+  /** the time that the counts are of */
+  spanMs: number;
+  /** that clients sent to this member */
+  writes: number;
+  reads: number;
+  /** the mean time of these writes; 0 without any */
+  writeUs: number;
+  readUs: number;
+  /** entries. The leader: the largest lag of a member that answers. Others: not applied yet */
+  lag: number;
+}
+
+export function sizeMemberSample(m: MemberSample): number {
+  let n = 0;
+  if (m.timeMs !== 0) n += 1 + sizeOfUint64(m.timeMs);
+  if (m.spanMs !== 0) n += 1 + sizeOfUint64(m.spanMs);
+  if (m.writes !== 0) n += 1 + sizeOfUint64(m.writes);
+  if (m.reads !== 0) n += 1 + sizeOfUint64(m.reads);
+  if (m.writeUs !== 0) n += 1 + sizeOfUint64(m.writeUs);
+  if (m.readUs !== 0) n += 1 + sizeOfUint64(m.readUs);
+  if (m.lag !== 0) n += 1 + sizeOfUint64(m.lag);
+  return n;
+}
+
+export function writeMemberSample(m: MemberSample, w: WireWriter): void {
+  if (m.timeMs !== 0) {
+    w.byte(8);
+    w.uint64(m.timeMs);
+  }
+  if (m.spanMs !== 0) {
+    w.byte(16);
+    w.uint64(m.spanMs);
+  }
+  if (m.writes !== 0) {
+    w.byte(24);
+    w.uint64(m.writes);
+  }
+  if (m.reads !== 0) {
+    w.byte(32);
+    w.uint64(m.reads);
+  }
+  if (m.writeUs !== 0) {
+    w.byte(40);
+    w.uint64(m.writeUs);
+  }
+  if (m.readUs !== 0) {
+    w.byte(48);
+    w.uint64(m.readUs);
+  }
+  if (m.lag !== 0) {
+    w.byte(56);
+    w.uint64(m.lag);
+  }
+}
+
+export function readMemberSample(r: WireReader, end: number): MemberSample {
+  let timeMs: number = 0;
+  let spanMs: number = 0;
+  let writes: number = 0;
+  let reads: number = 0;
+  let writeUs: number = 0;
+  let readUs: number = 0;
+  let lag: number = 0;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 8:
+        timeMs = r.uint64(end);
+        break;
+      case 16:
+        spanMs = r.uint64(end);
+        break;
+      case 24:
+        writes = r.uint64(end);
+        break;
+      case 32:
+        reads = r.uint64(end);
+        break;
+      case 40:
+        writeUs = r.uint64(end);
+        break;
+      case 48:
+        readUs = r.uint64(end);
+        break;
+      case 56:
+        lag = r.uint64(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.MemberSample', MemberSample.fields);
+    }
+  }
+
+  return { timeMs, spanMs, writes, reads, writeUs, readUs, lag };
+}
+
+export const MemberSample: MessageType<MemberSample> = {
+  typeName: 'understudy.v1.MemberSample',
+  fields: [
+    describeField(1, 'time_ms', 'timeMs', 'timeMs', 'uint64'),
+    describeField(2, 'span_ms', 'spanMs', 'spanMs', 'uint64'),
+    describeField(3, 'writes', 'writes', 'writes', 'uint64'),
+    describeField(4, 'reads', 'reads', 'reads', 'uint64'),
+    describeField(5, 'write_us', 'writeUs', 'writeUs', 'uint64'),
+    describeField(6, 'read_us', 'readUs', 'readUs', 'uint64'),
+    describeField(7, 'lag', 'lag', 'lag', 'uint64'),
+  ],
+  create(init?: Partial<MemberSample>): MemberSample {
+    return {
+      timeMs: init?.timeMs ?? 0,
+      spanMs: init?.spanMs ?? 0,
+      writes: init?.writes ?? 0,
+      reads: init?.reads ?? 0,
+      writeUs: init?.writeUs ?? 0,
+      readUs: init?.readUs ?? 0,
+      lag: init?.lag ?? 0,
+    };
+  },
+  sizeOf: sizeMemberSample,
+  encode(m: MemberSample): Uint8Array {
+    const w = beginMessage(sizeMemberSample(m));
+    writeMemberSample(m, w);
+    return w.take();
+  },
+  write: writeMemberSample,
+  encodeInto(m: MemberSample, w: WireWriter): void {
+    w.reserve(sizeMemberSample(m));
+    writeMemberSample(m, w);
+  },
+  decode(bytes: Uint8Array): MemberSample {
+    const r = new WireReader(bytes);
+    return readMemberSample(r, r.end);
+  },
+};
+
+export interface ReportRequest {
+  /** absent: no samples */
+  samplesAfterMs?: number | undefined;
+  /** the leader adds its view */
+  withState: boolean;
+}
+
+export function sizeReportRequest(m: ReportRequest): number {
+  let n = 0;
+  if (m.samplesAfterMs !== undefined) n += 1 + sizeOfUint64(m.samplesAfterMs);
+  if (m.withState) n += 2;
+  return n;
+}
+
+export function writeReportRequest(m: ReportRequest, w: WireWriter): void {
+  if (m.samplesAfterMs !== undefined) {
+    w.byte(8);
+    w.uint64(m.samplesAfterMs);
+  }
+  if (m.withState) {
+    w.byte(16);
+    w.bool(m.withState);
+  }
+}
+
+export function readReportRequest(r: WireReader, end: number): ReportRequest {
+  let samplesAfterMs: number | undefined = undefined;
+  let withState: boolean = false;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 8:
+        samplesAfterMs = r.uint64(end);
+        break;
+      case 16:
+        withState = r.bool(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.ReportRequest', ReportRequest.fields);
+    }
+  }
+
+  return { samplesAfterMs, withState };
+}
+
+export const ReportRequest: MessageType<ReportRequest> = {
+  typeName: 'understudy.v1.ReportRequest',
+  fields: [
+    describeField(1, 'samples_after_ms', 'samplesAfterMs', 'samplesAfterMs', 'uint64', { oneof: '_samples_after_ms' }),
+    describeField(2, 'with_state', 'withState', 'withState', 'bool'),
+  ],
+  create(init?: Partial<ReportRequest>): ReportRequest {
+    return { samplesAfterMs: init?.samplesAfterMs, withState: init?.withState ?? false };
+  },
+  sizeOf: sizeReportRequest,
+  encode(m: ReportRequest): Uint8Array {
+    const w = beginMessage(sizeReportRequest(m));
+    writeReportRequest(m, w);
+    return w.take();
+  },
+  write: writeReportRequest,
+  encodeInto(m: ReportRequest, w: WireWriter): void {
+    w.reserve(sizeReportRequest(m));
+    writeReportRequest(m, w);
+  },
+  decode(bytes: Uint8Array): ReportRequest {
+    const r = new WireReader(bytes);
+    return readReportRequest(r, r.end);
+  },
+};
+
+export interface ReportResponse {
+  report: MemberReport | undefined;
+  samples: MemberSample[];
+  state: ClusterState | undefined;
+}
+
+export function sizeReportResponse(m: ReportResponse): number {
+  let n = 0;
+  if (m.report !== undefined) n += 1 + sizeOfLength(sizeMemberReport(m.report));
+  for (const item of m.samples) n += 1 + sizeOfLength(sizeMemberSample(item));
+  if (m.state !== undefined) n += 1 + sizeOfLength(sizeClusterState(m.state));
+  return n;
+}
+
+export function writeReportResponse(m: ReportResponse, w: WireWriter): void {
+  if (m.report !== undefined) {
+    w.byte(10);
+    w.varint32(sizeMemberReport(m.report));
+    writeMemberReport(m.report, w);
+  }
+  for (const item of m.samples) {
+    w.byte(18);
+    w.varint32(sizeMemberSample(item));
+    writeMemberSample(item, w);
+  }
+  if (m.state !== undefined) {
+    w.byte(26);
+    w.varint32(sizeClusterState(m.state));
+    writeClusterState(m.state, w);
+  }
+}
+
+export function readReportResponse(r: WireReader, end: number): ReportResponse {
+  let report: MemberReport | undefined = undefined;
+  const samples: MemberSample[] = [];
+  let state: ClusterState | undefined = undefined;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        report = readMemberReport(r, r.nested(end));
+        break;
+      case 18:
+        samples.push(readMemberSample(r, r.nested(end)));
+        break;
+      case 26:
+        state = readClusterState(r, r.nested(end));
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.ReportResponse', ReportResponse.fields);
+    }
+  }
+
+  return { report, samples, state };
+}
+
+export const ReportResponse: MessageType<ReportResponse> = {
+  typeName: 'understudy.v1.ReportResponse',
+  fields: [
+    describeField(1, 'report', 'report', 'report', 'message', { messageType: () => MemberReport }),
+    describeField(2, 'samples', 'samples', 'samples', 'message', { repeated: true, messageType: () => MemberSample }),
+    describeField(3, 'state', 'state', 'state', 'message', { messageType: () => ClusterState }),
+  ],
+  create(init?: Partial<ReportResponse>): ReportResponse {
+    return { report: init?.report, samples: init?.samples ?? [], state: init?.state };
+  },
+  sizeOf: sizeReportResponse,
+  encode(m: ReportResponse): Uint8Array {
+    const w = beginMessage(sizeReportResponse(m));
+    writeReportResponse(m, w);
+    return w.take();
+  },
+  write: writeReportResponse,
+  encodeInto(m: ReportResponse, w: WireWriter): void {
+    w.reserve(sizeReportResponse(m));
+    writeReportResponse(m, w);
+  },
+  decode(bytes: Uint8Array): ReportResponse {
+    const r = new WireReader(bytes);
+    return readReportResponse(r, r.end);
+  },
+};
+
+/** First the machines fail, then the policy changes, then the command is given. */
+export interface WhatIfRequest {
+  /** members and standbys, by name, id in hexadecimal or registration */
+  fail: string[];
+  /** all machines of these zones */
+  failZones: string[];
+  /** the value `default` resets a setting */
+  policy: PolicyField[];
+  command: WhatIfCommand | undefined;
+  ignorePaused: boolean;
+}
+
+export function sizeWhatIfRequest(m: WhatIfRequest): number {
+  let n = 0;
+  for (const item of m.fail) n += 1 + sizeOfString(item);
+  for (const item of m.failZones) n += 1 + sizeOfString(item);
+  for (const item of m.policy) n += 1 + sizeOfLength(sizePolicyField(item));
+  if (m.command !== undefined) n += 1 + sizeOfLength(sizeWhatIfCommand(m.command));
+  if (m.ignorePaused) n += 2;
+  return n;
+}
+
+export function writeWhatIfRequest(m: WhatIfRequest, w: WireWriter): void {
+  for (const item of m.fail) {
+    w.byte(10);
+    w.string(item);
+  }
+  for (const item of m.failZones) {
+    w.byte(18);
+    w.string(item);
+  }
+  for (const item of m.policy) {
+    w.byte(26);
+    w.varint32(sizePolicyField(item));
+    writePolicyField(item, w);
+  }
+  if (m.command !== undefined) {
+    w.byte(34);
+    w.varint32(sizeWhatIfCommand(m.command));
+    writeWhatIfCommand(m.command, w);
+  }
+  if (m.ignorePaused) {
+    w.byte(40);
+    w.bool(m.ignorePaused);
+  }
+}
+
+export function readWhatIfRequest(r: WireReader, end: number): WhatIfRequest {
+  const fail: string[] = [];
+  const failZones: string[] = [];
+  const policy: PolicyField[] = [];
+  let command: WhatIfCommand | undefined = undefined;
+  let ignorePaused: boolean = false;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        fail.push(r.string(end));
+        break;
+      case 18:
+        failZones.push(r.string(end));
+        break;
+      case 26:
+        policy.push(readPolicyField(r, r.nested(end)));
+        break;
+      case 34:
+        command = readWhatIfCommand(r, r.nested(end));
+        break;
+      case 40:
+        ignorePaused = r.bool(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.WhatIfRequest', WhatIfRequest.fields);
+    }
+  }
+
+  return { fail, failZones, policy, command, ignorePaused };
+}
+
+export const WhatIfRequest: MessageType<WhatIfRequest> = {
+  typeName: 'understudy.v1.WhatIfRequest',
+  fields: [
+    describeField(1, 'fail', 'fail', 'fail', 'string', { repeated: true }),
+    describeField(2, 'fail_zones', 'failZones', 'failZones', 'string', { repeated: true }),
+    describeField(3, 'policy', 'policy', 'policy', 'message', { repeated: true, messageType: () => PolicyField }),
+    describeField(4, 'command', 'command', 'command', 'message', { messageType: () => WhatIfCommand }),
+    describeField(5, 'ignore_paused', 'ignorePaused', 'ignorePaused', 'bool'),
+  ],
+  create(init?: Partial<WhatIfRequest>): WhatIfRequest {
+    return {
+      fail: init?.fail ?? [],
+      failZones: init?.failZones ?? [],
+      policy: init?.policy ?? [],
+      command: init?.command,
+      ignorePaused: init?.ignorePaused ?? false,
+    };
+  },
+  sizeOf: sizeWhatIfRequest,
+  encode(m: WhatIfRequest): Uint8Array {
+    const w = beginMessage(sizeWhatIfRequest(m));
+    writeWhatIfRequest(m, w);
+    return w.take();
+  },
+  write: writeWhatIfRequest,
+  encodeInto(m: WhatIfRequest, w: WireWriter): void {
+    w.reserve(sizeWhatIfRequest(m));
+    writeWhatIfRequest(m, w);
+  },
+  decode(bytes: Uint8Array): WhatIfRequest {
+    const r = new WireReader(bytes);
+    return readWhatIfRequest(r, r.end);
+  },
+};
+
+export interface WhatIfCommand {
+  /** add, remove, promote, demote, replace, update, drain, cancel-drain, leave, move-leader, approve, pause or resume */
+  type: string;
+  /** as in `fail`; for add, the name of the new member */
+  machine: string;
+  /** for add, replace and update */
+  peerUrls: string[];
+  /** for add: join, learner, reader or voter; empty: join */
+  role: string;
+  /** for add, as in AddMemberRequest */
+  promote: string;
+  /** for add and replace */
+  zone: string;
+}
+
+export function sizeWhatIfCommand(m: WhatIfCommand): number {
+  let n = 0;
+  if (m.type !== '') n += 1 + sizeOfString(m.type);
+  if (m.machine !== '') n += 1 + sizeOfString(m.machine);
+  for (const item of m.peerUrls) n += 1 + sizeOfString(item);
+  if (m.role !== '') n += 1 + sizeOfString(m.role);
+  if (m.promote !== '') n += 1 + sizeOfString(m.promote);
+  if (m.zone !== '') n += 1 + sizeOfString(m.zone);
+  return n;
+}
+
+export function writeWhatIfCommand(m: WhatIfCommand, w: WireWriter): void {
+  if (m.type !== '') {
+    w.byte(10);
+    w.string(m.type);
+  }
+  if (m.machine !== '') {
+    w.byte(18);
+    w.string(m.machine);
+  }
+  for (const item of m.peerUrls) {
+    w.byte(26);
+    w.string(item);
+  }
+  if (m.role !== '') {
+    w.byte(34);
+    w.string(m.role);
+  }
+  if (m.promote !== '') {
+    w.byte(42);
+    w.string(m.promote);
+  }
+  if (m.zone !== '') {
+    w.byte(50);
+    w.string(m.zone);
+  }
+}
+
+export function readWhatIfCommand(r: WireReader, end: number): WhatIfCommand {
+  let type: string = '';
+  let machine: string = '';
+  const peerUrls: string[] = [];
+  let role: string = '';
+  let promote: string = '';
+  let zone: string = '';
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        type = r.string(end);
+        break;
+      case 18:
+        machine = r.string(end);
+        break;
+      case 26:
+        peerUrls.push(r.string(end));
+        break;
+      case 34:
+        role = r.string(end);
+        break;
+      case 42:
+        promote = r.string(end);
+        break;
+      case 50:
+        zone = r.string(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.WhatIfCommand', WhatIfCommand.fields);
+    }
+  }
+
+  return { type, machine, peerUrls, role, promote, zone };
+}
+
+export const WhatIfCommand: MessageType<WhatIfCommand> = {
+  typeName: 'understudy.v1.WhatIfCommand',
+  fields: [
+    describeField(1, 'type', 'type', 'type', 'string'),
+    describeField(2, 'machine', 'machine', 'machine', 'string'),
+    describeField(3, 'peerURLs', 'peerURLs', 'peerUrls', 'string', { repeated: true }),
+    describeField(4, 'role', 'role', 'role', 'string'),
+    describeField(5, 'promote', 'promote', 'promote', 'string'),
+    describeField(6, 'zone', 'zone', 'zone', 'string'),
+  ],
+  create(init?: Partial<WhatIfCommand>): WhatIfCommand {
+    return {
+      type: init?.type ?? '',
+      machine: init?.machine ?? '',
+      peerUrls: init?.peerUrls ?? [],
+      role: init?.role ?? '',
+      promote: init?.promote ?? '',
+      zone: init?.zone ?? '',
+    };
+  },
+  sizeOf: sizeWhatIfCommand,
+  encode(m: WhatIfCommand): Uint8Array {
+    const w = beginMessage(sizeWhatIfCommand(m));
+    writeWhatIfCommand(m, w);
+    return w.take();
+  },
+  write: writeWhatIfCommand,
+  encodeInto(m: WhatIfCommand, w: WireWriter): void {
+    w.reserve(sizeWhatIfCommand(m));
+    writeWhatIfCommand(m, w);
+  },
+  decode(bytes: Uint8Array): WhatIfCommand {
+    const r = new WireReader(bytes);
+    return readWhatIfCommand(r, r.end);
+  },
+};
+
+export interface WhatIfResponse {
+  header: ResponseHeader | undefined;
+  /** the effect in a sentence or two */
+  summary: string;
+  /** why the command would be refused; empty: it would be accepted */
+  refusal: string;
+  /** the first is the cluster as it is now */
+  steps: TimelineStep[];
+  /** what is still held back after the last step */
+  holds: PlanHold[];
+  /** of all steps but the first, if there are more */
+  lowestTolerance: number;
+  losesQuorum: boolean;
+  /** on which the times rest */
+  assumptions: string[];
+}
+
+export function sizeWhatIfResponse(m: WhatIfResponse): number {
+  let n = 0;
+  if (m.header !== undefined) n += 1 + sizeOfLength(sizeResponseHeader(m.header));
+  if (m.summary !== '') n += 1 + sizeOfString(m.summary);
+  if (m.refusal !== '') n += 1 + sizeOfString(m.refusal);
+  for (const item of m.steps) n += 1 + sizeOfLength(sizeTimelineStep(item));
+  for (const item of m.holds) n += 1 + sizeOfLength(sizePlanHold(item));
+  if (m.lowestTolerance !== 0) n += 1 + sizeOfUint64(m.lowestTolerance);
+  if (m.losesQuorum) n += 2;
+  for (const item of m.assumptions) n += 1 + sizeOfString(item);
+  return n;
+}
+
+export function writeWhatIfResponse(m: WhatIfResponse, w: WireWriter): void {
+  if (m.header !== undefined) {
+    w.byte(10);
+    w.varint32(sizeResponseHeader(m.header));
+    writeResponseHeader(m.header, w);
+  }
+  if (m.summary !== '') {
+    w.byte(18);
+    w.string(m.summary);
+  }
+  if (m.refusal !== '') {
+    w.byte(26);
+    w.string(m.refusal);
+  }
+  for (const item of m.steps) {
+    w.byte(34);
+    w.varint32(sizeTimelineStep(item));
+    writeTimelineStep(item, w);
+  }
+  for (const item of m.holds) {
+    w.byte(42);
+    w.varint32(sizePlanHold(item));
+    writePlanHold(item, w);
+  }
+  if (m.lowestTolerance !== 0) {
+    w.byte(48);
+    w.uint64(m.lowestTolerance);
+  }
+  if (m.losesQuorum) {
+    w.byte(56);
+    w.bool(m.losesQuorum);
+  }
+  for (const item of m.assumptions) {
+    w.byte(66);
+    w.string(item);
+  }
+}
+
+export function readWhatIfResponse(r: WireReader, end: number): WhatIfResponse {
+  let header: ResponseHeader | undefined = undefined;
+  let summary: string = '';
+  let refusal: string = '';
+  const steps: TimelineStep[] = [];
+  const holds: PlanHold[] = [];
+  let lowestTolerance: number = 0;
+  let losesQuorum: boolean = false;
+  const assumptions: string[] = [];
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        header = readResponseHeader(r, r.nested(end));
+        break;
+      case 18:
+        summary = r.string(end);
+        break;
+      case 26:
+        refusal = r.string(end);
+        break;
+      case 34:
+        steps.push(readTimelineStep(r, r.nested(end)));
+        break;
+      case 42:
+        holds.push(readPlanHold(r, r.nested(end)));
+        break;
+      case 48:
+        lowestTolerance = r.uint64(end);
+        break;
+      case 56:
+        losesQuorum = r.bool(end);
+        break;
+      case 66:
+        assumptions.push(r.string(end));
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.WhatIfResponse', WhatIfResponse.fields);
+    }
+  }
+
+  return { header, summary, refusal, steps, holds, lowestTolerance, losesQuorum, assumptions };
+}
+
+export const WhatIfResponse: MessageType<WhatIfResponse> = {
+  typeName: 'understudy.v1.WhatIfResponse',
+  fields: [
+    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    describeField(2, 'summary', 'summary', 'summary', 'string'),
+    describeField(3, 'refusal', 'refusal', 'refusal', 'string'),
+    describeField(4, 'steps', 'steps', 'steps', 'message', { repeated: true, messageType: () => TimelineStep }),
+    describeField(5, 'holds', 'holds', 'holds', 'message', { repeated: true, messageType: () => PlanHold }),
+    describeField(6, 'lowest_tolerance', 'lowestTolerance', 'lowestTolerance', 'uint64'),
+    describeField(7, 'loses_quorum', 'losesQuorum', 'losesQuorum', 'bool'),
+    describeField(8, 'assumptions', 'assumptions', 'assumptions', 'string', { repeated: true }),
+  ],
+  create(init?: Partial<WhatIfResponse>): WhatIfResponse {
+    return {
+      header: init?.header,
+      summary: init?.summary ?? '',
+      refusal: init?.refusal ?? '',
+      steps: init?.steps ?? [],
+      holds: init?.holds ?? [],
+      lowestTolerance: init?.lowestTolerance ?? 0,
+      losesQuorum: init?.losesQuorum ?? false,
+      assumptions: init?.assumptions ?? [],
+    };
+  },
+  sizeOf: sizeWhatIfResponse,
+  encode(m: WhatIfResponse): Uint8Array {
+    const w = beginMessage(sizeWhatIfResponse(m));
+    writeWhatIfResponse(m, w);
+    return w.take();
+  },
+  write: writeWhatIfResponse,
+  encodeInto(m: WhatIfResponse, w: WireWriter): void {
+    w.reserve(sizeWhatIfResponse(m));
+    writeWhatIfResponse(m, w);
+  },
+  decode(bytes: Uint8Array): WhatIfResponse {
+    const r = new WireReader(bytes);
+    return readWhatIfResponse(r, r.end);
+  },
+};
+
+export interface TimelineStep {
+  /** from now */
+  afterMs: number;
+  /** now, failure, election, policy, command, in-sync, no-quorum, or an action */
+  type: string;
+  /** what happens, and why */
+  text: string;
+  /** after this step, as are the following */
+  failureTolerance: number;
+  voters: number;
+  answeringVoters: number;
+  /** all members, and the standbys that take part; none in ClusterState */
+  machines: TimelineMachine[];
+}
+
+export function sizeTimelineStep(m: TimelineStep): number {
+  let n = 0;
+  if (m.afterMs !== 0) n += 1 + sizeOfUint64(m.afterMs);
+  if (m.type !== '') n += 1 + sizeOfString(m.type);
+  if (m.text !== '') n += 1 + sizeOfString(m.text);
+  if (m.failureTolerance !== 0) n += 1 + sizeOfUint64(m.failureTolerance);
+  if (m.voters !== 0) n += 1 + sizeOfUint64(m.voters);
+  if (m.answeringVoters !== 0) n += 1 + sizeOfUint64(m.answeringVoters);
+  for (const item of m.machines) n += 1 + sizeOfLength(sizeTimelineMachine(item));
+  return n;
+}
+
+export function writeTimelineStep(m: TimelineStep, w: WireWriter): void {
+  if (m.afterMs !== 0) {
+    w.byte(8);
+    w.uint64(m.afterMs);
+  }
+  if (m.type !== '') {
+    w.byte(18);
+    w.string(m.type);
+  }
+  if (m.text !== '') {
+    w.byte(26);
+    w.string(m.text);
+  }
+  if (m.failureTolerance !== 0) {
+    w.byte(32);
+    w.uint64(m.failureTolerance);
+  }
+  if (m.voters !== 0) {
+    w.byte(40);
+    w.uint64(m.voters);
+  }
+  if (m.answeringVoters !== 0) {
+    w.byte(48);
+    w.uint64(m.answeringVoters);
+  }
+  for (const item of m.machines) {
+    w.byte(58);
+    w.varint32(sizeTimelineMachine(item));
+    writeTimelineMachine(item, w);
+  }
+}
+
+export function readTimelineStep(r: WireReader, end: number): TimelineStep {
+  let afterMs: number = 0;
+  let type: string = '';
+  let text: string = '';
+  let failureTolerance: number = 0;
+  let voters: number = 0;
+  let answeringVoters: number = 0;
+  const machines: TimelineMachine[] = [];
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 8:
+        afterMs = r.uint64(end);
+        break;
+      case 18:
+        type = r.string(end);
+        break;
+      case 26:
+        text = r.string(end);
+        break;
+      case 32:
+        failureTolerance = r.uint64(end);
+        break;
+      case 40:
+        voters = r.uint64(end);
+        break;
+      case 48:
+        answeringVoters = r.uint64(end);
+        break;
+      case 58:
+        machines.push(readTimelineMachine(r, r.nested(end)));
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.TimelineStep', TimelineStep.fields);
+    }
+  }
+
+  return { afterMs, type, text, failureTolerance, voters, answeringVoters, machines };
+}
+
+export const TimelineStep: MessageType<TimelineStep> = {
+  typeName: 'understudy.v1.TimelineStep',
+  fields: [
+    describeField(1, 'after_ms', 'afterMs', 'afterMs', 'uint64'),
+    describeField(2, 'type', 'type', 'type', 'string'),
+    describeField(3, 'text', 'text', 'text', 'string'),
+    describeField(4, 'failure_tolerance', 'failureTolerance', 'failureTolerance', 'uint64'),
+    describeField(5, 'voters', 'voters', 'voters', 'uint64'),
+    describeField(6, 'answering_voters', 'answeringVoters', 'answeringVoters', 'uint64'),
+    describeField(7, 'machines', 'machines', 'machines', 'message', {
+      repeated: true,
+      messageType: () => TimelineMachine,
+    }),
+  ],
+  create(init?: Partial<TimelineStep>): TimelineStep {
+    return {
+      afterMs: init?.afterMs ?? 0,
+      type: init?.type ?? '',
+      text: init?.text ?? '',
+      failureTolerance: init?.failureTolerance ?? 0,
+      voters: init?.voters ?? 0,
+      answeringVoters: init?.answeringVoters ?? 0,
+      machines: init?.machines ?? [],
+    };
+  },
+  sizeOf: sizeTimelineStep,
+  encode(m: TimelineStep): Uint8Array {
+    const w = beginMessage(sizeTimelineStep(m));
+    writeTimelineStep(m, w);
+    return w.take();
+  },
+  write: writeTimelineStep,
+  encodeInto(m: TimelineStep, w: WireWriter): void {
+    w.reserve(sizeTimelineStep(m));
+    writeTimelineStep(m, w);
+  },
+  decode(bytes: Uint8Array): TimelineStep {
+    const r = new WireReader(bytes);
+    return readTimelineStep(r, r.end);
+  },
+};
+
+export interface TimelineMachine {
+  /** the same in all steps: the id in hexadecimal or the registration that the machine has now; or `new` */
+  key: string;
+  name: string;
+  /** leader, voter, learner, reader or standby */
+  role: string;
+  zone: string;
+  up: boolean;
+}
+
+export function sizeTimelineMachine(m: TimelineMachine): number {
+  let n = 0;
+  if (m.key !== '') n += 1 + sizeOfString(m.key);
+  if (m.name !== '') n += 1 + sizeOfString(m.name);
+  if (m.role !== '') n += 1 + sizeOfString(m.role);
+  if (m.zone !== '') n += 1 + sizeOfString(m.zone);
+  if (m.up) n += 2;
+  return n;
+}
+
+export function writeTimelineMachine(m: TimelineMachine, w: WireWriter): void {
+  if (m.key !== '') {
+    w.byte(10);
+    w.string(m.key);
+  }
+  if (m.name !== '') {
+    w.byte(18);
+    w.string(m.name);
+  }
+  if (m.role !== '') {
+    w.byte(26);
+    w.string(m.role);
+  }
+  if (m.zone !== '') {
+    w.byte(34);
+    w.string(m.zone);
+  }
+  if (m.up) {
+    w.byte(40);
+    w.bool(m.up);
+  }
+}
+
+export function readTimelineMachine(r: WireReader, end: number): TimelineMachine {
+  let key: string = '';
+  let name: string = '';
+  let role: string = '';
+  let zone: string = '';
+  let up: boolean = false;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        key = r.string(end);
+        break;
+      case 18:
+        name = r.string(end);
+        break;
+      case 26:
+        role = r.string(end);
+        break;
+      case 34:
+        zone = r.string(end);
+        break;
+      case 40:
+        up = r.bool(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.TimelineMachine', TimelineMachine.fields);
+    }
+  }
+
+  return { key, name, role, zone, up };
+}
+
+export const TimelineMachine: MessageType<TimelineMachine> = {
+  typeName: 'understudy.v1.TimelineMachine',
+  fields: [
+    describeField(1, 'key', 'key', 'key', 'string'),
+    describeField(2, 'name', 'name', 'name', 'string'),
+    describeField(3, 'role', 'role', 'role', 'string'),
+    describeField(4, 'zone', 'zone', 'zone', 'string'),
+    describeField(5, 'up', 'up', 'up', 'bool'),
+  ],
+  create(init?: Partial<TimelineMachine>): TimelineMachine {
+    return {
+      key: init?.key ?? '',
+      name: init?.name ?? '',
+      role: init?.role ?? '',
+      zone: init?.zone ?? '',
+      up: init?.up ?? false,
+    };
+  },
+  sizeOf: sizeTimelineMachine,
+  encode(m: TimelineMachine): Uint8Array {
+    const w = beginMessage(sizeTimelineMachine(m));
+    writeTimelineMachine(m, w);
+    return w.take();
+  },
+  write: writeTimelineMachine,
+  encodeInto(m: TimelineMachine, w: WireWriter): void {
+    w.reserve(sizeTimelineMachine(m));
+    writeTimelineMachine(m, w);
+  },
+  decode(bytes: Uint8Array): TimelineMachine {
+    const r = new WireReader(bytes);
+    return readTimelineMachine(r, r.end);
+  },
+};
+
+export type WhoAmIRequest = Record<never, never>;
+
+export function sizeWhoAmIRequest(_m: WhoAmIRequest): number {
+  return 0;
+}
+
+export function writeWhoAmIRequest(_m: WhoAmIRequest, _w: WireWriter): void {}
+
+export function readWhoAmIRequest(r: WireReader, end: number): WhoAmIRequest {
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    r.unexpected(tag, end, 'understudy.v1.WhoAmIRequest', WhoAmIRequest.fields);
+  }
+
+  return {};
+}
+
+export const WhoAmIRequest: MessageType<WhoAmIRequest> = {
+  typeName: 'understudy.v1.WhoAmIRequest',
+  fields: [],
+  create(): WhoAmIRequest {
+    return {};
+  },
+  sizeOf: sizeWhoAmIRequest,
+  encode(m: WhoAmIRequest): Uint8Array {
+    const w = beginMessage(sizeWhoAmIRequest(m));
+    writeWhoAmIRequest(m, w);
+    return w.take();
+  },
+  write: writeWhoAmIRequest,
+  encodeInto(m: WhoAmIRequest, w: WireWriter): void {
+    w.reserve(sizeWhoAmIRequest(m));
+    writeWhoAmIRequest(m, w);
+  },
+  decode(bytes: Uint8Array): WhoAmIRequest {
+    const r = new WireReader(bytes);
+    return readWhoAmIRequest(r, r.end);
+  },
+};
+
+export interface WhoAmIResponse {
+  header: ResponseHeader | undefined;
+  authEnabled: boolean;
+  /** empty if authentication is off */
+  user: string;
+  roles: string[];
+  /** it may do everything: it has the role root, or authentication is off */
+  admin: boolean;
+  /** of all its roles; for an admin, one for all keys */
+  permissions: Permission[];
+}
+
+export function sizeWhoAmIResponse(m: WhoAmIResponse): number {
+  let n = 0;
+  if (m.header !== undefined) n += 1 + sizeOfLength(sizeResponseHeader(m.header));
+  if (m.authEnabled) n += 2;
+  if (m.user !== '') n += 1 + sizeOfString(m.user);
+  for (const item of m.roles) n += 1 + sizeOfString(item);
+  if (m.admin) n += 2;
+  for (const item of m.permissions) n += 1 + sizeOfLength(sizePermission(item));
+  return n;
+}
+
+export function writeWhoAmIResponse(m: WhoAmIResponse, w: WireWriter): void {
+  if (m.header !== undefined) {
+    w.byte(10);
+    w.varint32(sizeResponseHeader(m.header));
+    writeResponseHeader(m.header, w);
+  }
+  if (m.authEnabled) {
+    w.byte(16);
+    w.bool(m.authEnabled);
+  }
+  if (m.user !== '') {
+    w.byte(26);
+    w.string(m.user);
+  }
+  for (const item of m.roles) {
+    w.byte(34);
+    w.string(item);
+  }
+  if (m.admin) {
+    w.byte(40);
+    w.bool(m.admin);
+  }
+  for (const item of m.permissions) {
+    w.byte(50);
+    w.varint32(sizePermission(item));
+    writePermission(item, w);
+  }
+}
+
+export function readWhoAmIResponse(r: WireReader, end: number): WhoAmIResponse {
+  let header: ResponseHeader | undefined = undefined;
+  let authEnabled: boolean = false;
+  let user: string = '';
+  const roles: string[] = [];
+  let admin: boolean = false;
+  const permissions: Permission[] = [];
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        header = readResponseHeader(r, r.nested(end));
+        break;
+      case 16:
+        authEnabled = r.bool(end);
+        break;
+      case 26:
+        user = r.string(end);
+        break;
+      case 34:
+        roles.push(r.string(end));
+        break;
+      case 40:
+        admin = r.bool(end);
+        break;
+      case 50:
+        permissions.push(readPermission(r, r.nested(end)));
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.WhoAmIResponse', WhoAmIResponse.fields);
+    }
+  }
+
+  return { header, authEnabled, user, roles, admin, permissions };
+}
+
+export const WhoAmIResponse: MessageType<WhoAmIResponse> = {
+  typeName: 'understudy.v1.WhoAmIResponse',
+  fields: [
+    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    describeField(2, 'auth_enabled', 'authEnabled', 'authEnabled', 'bool'),
+    describeField(3, 'user', 'user', 'user', 'string'),
+    describeField(4, 'roles', 'roles', 'roles', 'string', { repeated: true }),
+    describeField(5, 'admin', 'admin', 'admin', 'bool'),
+    describeField(6, 'permissions', 'permissions', 'permissions', 'message', {
+      repeated: true,
+      messageType: () => Permission,
+    }),
+  ],
+  create(init?: Partial<WhoAmIResponse>): WhoAmIResponse {
+    return {
+      header: init?.header,
+      authEnabled: init?.authEnabled ?? false,
+      user: init?.user ?? '',
+      roles: init?.roles ?? [],
+      admin: init?.admin ?? false,
+      permissions: init?.permissions ?? [],
+    };
+  },
+  sizeOf: sizeWhoAmIResponse,
+  encode(m: WhoAmIResponse): Uint8Array {
+    const w = beginMessage(sizeWhoAmIResponse(m));
+    writeWhoAmIResponse(m, w);
+    return w.take();
+  },
+  write: writeWhoAmIResponse,
+  encodeInto(m: WhoAmIResponse, w: WireWriter): void {
+    w.reserve(sizeWhoAmIResponse(m));
+    writeWhoAmIResponse(m, w);
+  },
+  decode(bytes: Uint8Array): WhoAmIResponse {
+    const r = new WireReader(bytes);
+    return readWhoAmIResponse(r, r.end);
   },
 };

@@ -20,6 +20,7 @@ import {
 import { type WebSocket, WebSocketServer } from 'ws';
 import { AbortableCall } from '../calls/abortable-call.js';
 import { AnswerPieces, lengthIfShort } from '../calls/answer-pieces.js';
+import { encodedOnce } from '../calls/encoded-once.js';
 import { toRpcError } from '../calls/errors.js';
 import type { Logger } from '../calls/logger.js';
 import type { Call, RpcTarget, StreamHandler } from '../calls/service-table.js';
@@ -267,7 +268,9 @@ class SessionHandler implements ServerHandler {
       method,
       {
         send: (message) => {
-          const hasRoom = stream.send(message);
+          const hasRoom = Object.isFrozen(message)
+            ? stream.sendBytes(encodedOnce(method.output, message))
+            : stream.send(message);
           if (!hasRoom) stream.pauseReading();
           return hasRoom;
         },

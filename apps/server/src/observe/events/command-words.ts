@@ -1,0 +1,105 @@
+/**
+ * Which calls are recorded as commands, and in what words: those of `ctl`. Any user reads events, so they never have a
+ * password, and nothing about users and roles but who gave the command.
+ */
+import {
+  AddedRole,
+  AlarmAction,
+  AlarmType,
+  AuthService,
+  ClusterService,
+  LadderService,
+  MaintenanceService,
+  type MethodDescriptor,
+} from '@understudy/protocol';
+import type { Member } from '../../member/member.js';
+import { nameById } from '../state/member-name.js';
+
+export interface CommandWords {
+  readonly type: string;
+  readonly text: string;
+  /** The command ends the membership of the member that got it. */
+  readonly removesSelf?: boolean;
+  /** Its caller repeats it until it is done. */
+  readonly polled?: boolean;
+}
+
+type Words<Request> = (request: Request, member: Member) => CommandWords;
+
+const row = <I extends object>({ path }: MethodDescriptor<I>, words: Words<I>) =>
+  [path, words as Words<object>] as const;
+const say = (type: string, ...words: readonly string[]): CommandWords => ({
+  type,
+  text: words.filter((word) => word !== '').join(' '),
+});
+const flag = (name: string, value: string): string => (value === '' ? '' : `--${name}=${value}`);
+const urls = (peerUrls: readonly string[]): string => flag('peer-urls', peerUrls.join());
+const onMember =
+  (type: string, command: string): Words<{ id: number }> =>
+  ({ id }, { state }) =>
+    say(type, command, nameById(state, id));
+
+const ROLE_FLAGS: ReadonlyMap<number, string> = new Map([
+  [AddedRole.LEARNER, '--learner'],
+  [AddedRole.READER, '--reader'],
+  [AddedRole.VOTER, '--voter'],
+]);
+
+const cluster = ClusterService.methods;
+const ladder = LadderService.methods;
+
+const WORDS: ReadonlyMap<string, Words<object>> = new Map([
+  row(cluster.memberAdd, ({ peerUrls, isLearner }) =>
+    say('add', 'member add', urls(peerUrls), isLearner ? '--learner' : ''),
+  ),
+  row(cluster.memberRemove, ({ id }, member) => ({
+    ...say('remove', 'member remove', nameById(member.state, id)),
+    removesSelf: id === member.id,
+  })),
+  row(cluster.memberUpdate, ({ id, peerUrls }, { state }) =>
+    say('update', 'member update', nameById(state, id), urls(peerUrls)),
+  ),
+  row(cluster.memberPromote, onMember('promote', 'member promote')),
+  row(ladder.memberAdd, ({ peerUrls, role, promote, zone }) =>
+    say('add', 'member add', urls(peerUrls), ROLE_FLAGS.get(role) ?? '', flag('promote', promote), flag('zone', zone)),
+  ),
+  row(ladder.memberPromote, onMember('promote', 'member promote')),
+  row(ladder.memberDemote, onMember('demote', 'member demote')),
+  row(ladder.memberReplace, ({ id, peerUrls }, { state }) =>
+    say('replace', 'member replace', nameById(state, id), urls(peerUrls)),
+  ),
+  row(ladder.drain, ({ id, cancel }, { state }) =>
+    say(cancel ? 'cancel-drain' : 'drain', 'drain', cancel ? '--cancel' : '', nameById(state, id)),
+  ),
+  row(ladder.policySet, ({ fields, reset }) =>
+    say(
+      'policy',
+      'policy set',
+      ...fields.map(({ name, value }) => `${name}=${value}`),
+      ...reset.map((name) => `${name}=default`),
+    ),
+  ),
+  row(ladder.pause, () => say('pause', 'pause')),
+  row(ladder.resume, () => say('resume', 'resume')),
+  row(ladder.standbyApprove, ({ standby }) => say('approve', 'standby approve', standby)),
+  row(MaintenanceService.methods.moveLeader, ({ targetId }, { state }) =>
+    say('move-leader', 'move-leader', nameById(state, targetId)),
+  ),
+  row(MaintenanceService.methods.alarm, ({ action, alarm }) => {
+    const verb = action === AlarmAction.ACTIVATE ? 'activate' : 'disarm';
+    return say(
+      verb,
+      'alarm',
+      verb,
+      alarm === AlarmType.CORRUPT ? 'CORRUPT' : alarm === AlarmType.NOSPACE ? 'NOSPACE' : '',
+    );
+  }),
+  row(AuthService.methods.authEnable, () => say('auth-enable', 'auth enable')),
+  row(AuthService.methods.authDisable, () => say('auth-disable', 'auth disable')),
+]);
+
+/** Undefined if calls of the method are not recorded. */
+export function wordsFor(method: MethodDescriptor, member: Member): ((request: object) => CommandWords) | undefined {
+  const words = WORDS.get(method.path);
+  return words && ((request) => words(request, member));
+}

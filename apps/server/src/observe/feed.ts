@@ -1,0 +1,147 @@
+/**
+ * The observations of one member, shared by all its streams: the leader is asked once for all of them, and each message
+ * is one frozen object, which the transports encode once. While nobody observes, nothing is asked and nothing is sent.
+ */
+import { setTimeout } from 'node:timers/promises';
+import type { ClusterEvent, ClusterState, MemberSeries, Observation } from '@understudy/protocol';
+import { deferred } from '../member/deferred.js';
+import { repeat } from '../member/repeat.js';
+import { judged } from './state/condition.js';
+import type { LeaderState } from './state/leader-state.js';
+import { type LocalStateDeps, localState } from './state/local-state.js';
+
+export interface FeedDeps extends LocalStateDeps {
+  readonly leaderState: LeaderState;
+}
+
+export interface Issue {
+  /** Counts the issues, from 1. */
+  readonly version: number;
+  /** What has changed since the issue before. */
+  readonly update: Observation;
+  /** For a stream that does not have the issue before. */
+  readonly whole: Observation;
+}
+
+const INTERVAL_MS = 1000;
+/** The shortest time between two issues, however much happens. */
+const PAUSE_MS = 50;
+/** How long the first issue waits for the reports of members, if the leader has answered. */
+const FIRST_REPORTS_MS = 150;
+const LISTEN_MS = 250;
+
+export class Feed {
+  readonly #deps: FeedDeps;
+  #readers = 0;
+  /** Null while nobody observes. */
+  #issue: Issue | null = null;
+  #version = 0;
+  #next = deferred<Issue>();
+  /** Counts the runs of refreshes. A new leader begins a new run, since the last may wait for a dead one. */
+  #run = 0;
+  #running = false;
+  #outdated = false;
+  #events: ClusterEvent[] = [];
+  #series: readonly MemberSeries[] = [];
+  #lastConfirmed: ClusterState | null = null;
+  #heardAtMs = performance.now();
+  #appliedIndex: number;
+
+  constructor(deps: FeedDeps) {
+    const { member } = deps;
+    this.#deps = deps;
+    this.#appliedIndex = member.node.appliedIndex;
+    for (const table of ['members', 'ladder', 'standbys'] as const) member.state.on(table, () => this.#poke());
+    member.node.on('leader-change', () => {
+      this.#running = false;
+      this.#poke();
+    });
+    repeat(member, INTERVAL_MS, () => this.#poke());
+    repeat(member, LISTEN_MS, () => this.#listen());
+  }
+
+  /** Issues appear until the returned function is called. */
+  join(): () => void {
+    this.#readers += 1;
+    if (this.#readers === 1) this.#poke();
+    return () => {
+      this.#readers -= 1;
+      if (this.#readers > 0) return;
+      this.#run += 1;
+      this.#running = false;
+      this.#issue = null;
+      this.#deps.reports.pause();
+    };
+  }
+
+  /** The newest issue, as soon as it is newer than this version. */
+  async after(version: number): Promise<Issue> {
+    return this.#issue !== null && this.#issue.version > version ? this.#issue : this.#next.promise;
+  }
+
+  /** A learner never misses its leader, so only new entries count for it. */
+  #listen(): void {
+    const { node, isLearner } = this.#deps.member;
+    const isHeard = node.leader !== 0 && (!isLearner || node.appliedIndex !== this.#appliedIndex);
+    if (isHeard) this.#heardAtMs = performance.now();
+    this.#appliedIndex = node.appliedIndex;
+  }
+
+  #poke(): void {
+    this.#outdated = true;
+    if (this.#running || this.#readers === 0) return;
+    this.#running = true;
+    void this.#refresh(++this.#run);
+  }
+
+  async #refresh(run: number): Promise<void> {
+    while (run === this.#run && this.#outdated) {
+      this.#outdated = false;
+      try {
+        const confirmed = await this.#ask();
+        if (run === this.#run) this.#publish(confirmed);
+      } catch (error) {
+        this.#deps.member.logger.debug({ err: error }, 'the state of the cluster could not be observed');
+      }
+      await setTimeout(PAUSE_MS);
+    }
+    if (run === this.#run) this.#running = false;
+  }
+
+  async #ask(): Promise<ClusterState | null> {
+    const { leaderState, reports } = this.#deps;
+    const round = reports.ask();
+    const confirmed = await leaderState.fetch();
+    // Without a leader, the reports say who is there.
+    if (confirmed === null) await round;
+    else if (this.#issue === null) await Promise.race([round, setTimeout(FIRST_REPORTS_MS)]);
+    return confirmed;
+  }
+
+  #publish(confirmed: ClusterState | null): void {
+    const { member, reports } = this.#deps;
+    if (confirmed !== null) this.#heardAtMs = performance.now();
+    this.#lastConfirmed = confirmed ?? this.#lastConfirmed;
+    const known = confirmed ?? localState(this.#deps, this.#lastConfirmed);
+    const ageMs = Math.round(performance.now() - this.#heardAtMs);
+    const state = judged({ ...known, servedBy: member.id, timeMs: Date.now(), ageMs, reports: reports.list() });
+    const added = member.state.ladder.events.after(this.#events.at(-1)?.sequence ?? 0);
+    const events = added.length === 0 ? this.#events : member.state.ladder.events.after(0);
+    const series = reports.series();
+    const update = Object.freeze({ state, events: added, series: newSamples(series, this.#series), whole: false });
+    const whole = Object.freeze({ state, events, series, whole: true });
+    this.#events = events;
+    this.#series = series;
+    this.#issue = { version: ++this.#version, update, whole };
+    this.#next.resolve(this.#issue);
+    this.#next = deferred();
+  }
+}
+
+function newSamples(now: readonly MemberSeries[], before: readonly MemberSeries[]): MemberSeries[] {
+  return now.flatMap(({ id, samples }) => {
+    const untilMs = before.find((each) => each.id === id)?.samples.at(-1)?.timeMs ?? 0;
+    const added = samples.filter(({ timeMs }) => timeMs > untilMs);
+    return added.length === 0 ? [] : [{ id, samples: added }];
+  });
+}

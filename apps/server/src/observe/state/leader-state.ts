@@ -1,0 +1,111 @@
+/**
+ * The state of the cluster as its leader sees it. It is put together from the answers of the leader's own methods, so it
+ * says what these say, and a quorum has confirmed it. Other members fetch it with one call.
+ */
+import { setTimeout } from 'node:timers/promises';
+import {
+  ClusterState,
+  LadderService,
+  type MethodDescriptor,
+  ObserverService,
+  type PlanHold,
+  type StandbyEntry,
+} from '@understudy/protocol';
+import type { ServiceTable } from '@understudy/rpc-server';
+import type { Access } from '../../dispatch/auth/access.js';
+import type { LeaderCalls } from '../../dispatch/leader-calls.js';
+import type { Member } from '../../member/member.js';
+import { alarmsOf } from './alarms.js';
+import { memberName } from './member-name.js';
+import { isOfEarlierRelease } from './member-reports.js';
+
+export interface LeaderStateDeps {
+  readonly member: Member;
+  readonly access: Access;
+  readonly leaderCalls: LeaderCalls;
+  readonly table: ServiceTable;
+}
+
+const ANSWER_MS = 1500;
+export const MAX_STANDBYS = 200;
+
+export class LeaderState {
+  readonly #deps: LeaderStateDeps;
+
+  constructor(deps: LeaderStateDeps) {
+    this.#deps = deps;
+  }
+
+  /** Null if there is no leader, or it has not answered in time. */
+  async fetch(): Promise<ClusterState | null> {
+    const { node } = this.#deps.member;
+    if (node.leader === 0) return null;
+    const done = new AbortController();
+    const state = node.isLeader ? this.assemble() : this.#askLeader();
+    try {
+      return await Promise.race([state, setTimeout(ANSWER_MS, null, { signal: done.signal })]);
+    } catch {
+      return null;
+    } finally {
+      done.abort();
+    }
+  }
+
+  /** Rejects if no leader answers. */
+  async assemble(): Promise<ClusterState> {
+    const { member, access } = this.#deps;
+    const { clusterStatus, standbyList, policyGet } = LadderService.methods;
+    // In one turn, so that they share one confirmation by the quorum, and see the same moment.
+    const [status, { standbys }, { settings }, forecast] = await Promise.all([
+      this.#call(clusterStatus),
+      this.#call(standbyList),
+      this.#call(policyGet),
+      this.#call(ObserverService.methods.whatIf).catch(() => undefined),
+    ]);
+    const members = status.members.map((each) => ({ ...each, name: memberName(member.state, each) }));
+    const listed = standbys.sort(byUrgency).slice(0, MAX_STANDBYS);
+    const isListed = ({ registration }: PlanHold): boolean =>
+      registration === '' || listed.some((standby) => standby.registration === registration);
+    // The leader's words begin with the quorum and the plan; the rest are faults.
+    const isPlan = (line: string): boolean =>
+      /^(hold|but for the pause): /.test(line) || status.actions.some(({ text }) => text === line);
+    return ClusterState.create({
+      confirmed: true,
+      status: { ...status, members, holds: status.holds.filter(isListed), decisions: [] },
+      standbys: listed,
+      policy: settings,
+      next: forecast?.steps.slice(1).map((step) => ({ ...step, machines: [] })) ?? [],
+      alarms: alarmsOf(member.state, members),
+      clusterVersion: member.state.version,
+      authRevision: access.revision,
+      notes: status.explain.slice(1).filter((line) => !isPlan(line)),
+    });
+  }
+
+  async #askLeader(): Promise<ClusterState | null> {
+    const { member, leaderCalls } = this.#deps;
+    const request = { samplesAfterMs: undefined, withState: true };
+    try {
+      return (
+        (await leaderCalls.ask(member.node.leader, ObserverService.methods.report, request, ANSWER_MS)).state ?? null
+      );
+    } catch (error) {
+      if (!isOfEarlierRelease(error)) return null;
+      // Its methods are forwarded one by one. It does not tell which users it has, so this member must have them all.
+      await member.readBarrier({ raw: null, timeoutMs: ANSWER_MS });
+      return this.assemble();
+    }
+  }
+
+  #call<I extends object, O extends object>(method: MethodDescriptor<I, O, 'unary'>): Promise<O> {
+    const handler = this.#deps.table.unary.get(method as unknown as MethodDescriptor);
+    return handler?.(method.input.create(), { raw: null, timeoutMs: ANSWER_MS }) as Promise<O>;
+  }
+}
+
+/** Those that are about to be used, or that need an operator, come first. */
+function byUrgency(a: StandbyEntry, b: StandbyEntry): number {
+  const rank = ({ reserved, untrusted, connected }: StandbyEntry): number =>
+    reserved ? 0 : untrusted !== undefined ? 1 : connected ? 2 : 3;
+  return rank(a) - rank(b) || (a.name < b.name ? -1 : Number(a.name > b.name));
+}

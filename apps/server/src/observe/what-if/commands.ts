@@ -1,0 +1,187 @@
+/**
+ * An operator's commands, tried on a model. Each is judged by the checks that `ladder/member-commands.ts` makes, and has
+ * the effect that it has there.
+ */
+import {
+  type CheckOptions,
+  type CheckResult,
+  checkAddMember,
+  checkDrain,
+  checkDrainCancel,
+  checkPromote,
+  checkRemoveMember,
+  checkReplace,
+  checkReplaceByStandby,
+  checkUpdate,
+  parseTriggers,
+  pickTransferTarget,
+} from '@understudy/membership';
+import type { WhatIfCommand } from '@understudy/protocol';
+import { canonicalPeerUrls } from '../../services/cluster.js';
+import { invalid } from '../../services/ladder.js';
+import { isMember, labelOf, machineNamed, quoted } from './machines.js';
+import {
+  type Model,
+  type ModelMember,
+  type Newcomer,
+  withLeader,
+  withMembers,
+  withNewMember,
+  withoutMembers,
+  withStandby,
+} from './model.js';
+
+/** `text` is what the command does, or why it is refused. */
+export type Tried =
+  | { readonly ok: true; readonly text: string; readonly model: Model }
+  | { readonly ok: false; readonly text: string };
+
+type Command = (model: Model, command: WhatIfCommand, options: CheckOptions) => Tried;
+type MemberCommand = (model: Model, member: ModelMember, command: WhatIfCommand, options: CheckOptions) => Tried;
+
+const ALLOWED = { ok: true } as const;
+const AS_LEARNER = { role: 'learner', promotion: 'manual', triggers: {}, pinned: false, replaces: 0 } as const;
+const ROLES = ['join', 'learner', 'reader', 'voter'] as const;
+
+const checked = (check: CheckResult, text: string, change: () => Model): Tried =>
+  check.ok ? { ok: true, text, model: change() } : check;
+
+const onMember =
+  (tried: MemberCommand): Command =>
+  (model, command, options) => {
+    const machine = machineNamed(model, command.machine);
+    if (isMember(machine)) return tried(model, machine, command, options);
+    return { ok: false, text: `${labelOf(machine)} is a standby, not a member` };
+  };
+
+const COMMANDS: Readonly<Record<string, Command>> = {
+  add,
+  remove: onMember((model, { id, ...member }, _command, options) =>
+    checked(checkRemoveMember(model, id, options), `${labelOf(member)} is removed${handOver(model, id).text}`, () =>
+      withoutMembers(handOver(model, id).model, [id], () => true),
+    ),
+  ),
+  promote: onMember((model, member, _command, options) => {
+    if (member.role === 'voter') return { ok: true, text: `${labelOf(member)} is a voter already`, model };
+    return checked(checkPromote(model, member.id, model.policy, options), `${labelOf(member)} becomes a voter`, () =>
+      withMembers(model, [member.id], { role: 'voter', pinned: true }),
+    );
+  }),
+  demote: onMember((model, { id, ...member }, _command, options) => {
+    if (member.role !== 'voter') return { ok: true, text: `${labelOf(member)} does not vote anyway`, model };
+    const text = `${labelOf(member)} becomes a learner${handOver(model, id).text}`;
+    return checked(checkRemoveMember(model, id, options), text, () =>
+      withMembers(handOver(model, id).model, [id], AS_LEARNER),
+    );
+  }),
+  replace: onMember(replace),
+  update: onMember((model, member, command) => {
+    const peerUrls = canonicalPeerUrls(command.peerUrls);
+    return checked(checkUpdate(model, member.id, peerUrls), `${labelOf(member)} is reached at ${peerUrls}`, () =>
+      withMembers(model, [member.id], { peerUrls }),
+    );
+  }),
+  drain: onMember((model, member) => drain(model, member, ALLOWED)),
+  'cancel-drain': onMember((model, member) =>
+    checked(checkDrainCancel(model, member.id), `${labelOf(member)} stays`, () =>
+      withMembers(model, [member.id], { draining: false }),
+    ),
+  ),
+  'move-leader': onMember((model, member) => {
+    const who = labelOf(member);
+    if (member.id === model.leaderId) return { ok: true, text: `${who} leads already`, model };
+    if (member.role !== 'voter') return { ok: false, text: `${who} is a ${member.role}; only voters can lead` };
+    if (!member.answers || member.recovering) return { ok: false, text: `${who} is down, or is refetching its log` };
+    return { ok: true, text: `${who} takes over as the leader`, model: withLeader(model, member.id) };
+  }),
+  approve: (model, command) => {
+    const machine = machineNamed(model, command.machine);
+    if (isMember(machine)) return { ok: false, text: `${labelOf(machine)} is a member, not a standby` };
+    const approved = withStandby(model, machine.registrationId, { untrusted: undefined });
+    return { ok: true, text: `standby ${labelOf(machine)} is approved`, model: approved };
+  },
+  pause: (model) => ({
+    ok: true,
+    text: 'the automation is paused',
+    model: { ...model, policy: { ...model.policy, paused: true } },
+  }),
+  resume: (model) => ({
+    ok: true,
+    text: 'the automation goes on',
+    model: { ...model, policy: { ...model.policy, paused: false } },
+  }),
+};
+
+/** Throws an RpcError if the command is malformed, or names no machine. */
+export function tryCommand(model: Model, command: WhatIfCommand, options: CheckOptions): Tried {
+  const tried = Object.hasOwn(COMMANDS, command.type) ? COMMANDS[command.type] : undefined;
+  if (tried !== undefined) return tried(model, command, options);
+  throw invalid(`there is no command ${quoted(command.type)} to try; there are ${Object.keys(COMMANDS).join(', ')}`);
+}
+
+function add(model: Model, command: WhatIfCommand, options: CheckOptions): Tried {
+  const role = ROLES.find((known) => known === (command.role || 'join'));
+  if (role === undefined) throw invalid(`there is no role ${quoted(command.role)}; there are ${ROLES.join(', ')}`);
+  if (command.promote !== '' && role !== 'learner') throw invalid(`a ${role} is not asked how it is promoted`);
+  const machine = newcomer(model, command, command.machine);
+  const check = checkAddMember(
+    model,
+    { id: model.lastId + 1, role, peerUrls: machine.peerUrls },
+    model.policy,
+    options,
+  );
+  const how: Partial<Newcomer> =
+    role === 'join' ? { promotion: 'join' } : { role, pinned: role === 'voter', ...promotionOf(command.promote) };
+  const added = { ...machine, ...how };
+  return checked(check, `${added.name} is added as a ${added.role}`, () => withNewMember(model, added));
+}
+
+function promotionOf(text: string): Partial<Pick<Newcomer, 'promotion' | 'triggers'>> {
+  if (text === '' || text === 'manual') return {};
+  const triggers = text === 'auto' ? {} : parseTriggers(text);
+  if (triggers !== undefined) return { promotion: 'auto', triggers };
+  throw invalid(`promote must be manual, auto, or some of join,size,failover, not ${quoted(text)}`);
+}
+
+function replace(model: Model, old: ModelMember, command: WhatIfCommand): Tried {
+  if (command.peerUrls.length === 0) return drain(model, old, checkReplaceByStandby(model, old.id, model.policy));
+  const machine = newcomer(model, command, '');
+  const check = checkReplace(
+    model,
+    { id: model.lastId + 1, peerUrls: machine.peerUrls, replaces: old.id },
+    model.policy,
+  );
+  return checked(check, `${machine.name} is added as a learner, to replace ${labelOf(old)}`, () =>
+    withNewMember(model, { ...machine, promotion: 'join', replaces: old.id }),
+  );
+}
+
+function drain(model: Model, member: ModelMember, before: CheckResult): Tried {
+  const check = before.ok ? checkDrain(model, member.id, model.policy) : before;
+  return checked(check, `${labelOf(member)} is drained`, () => withMembers(model, [member.id], { draining: true }));
+}
+
+/** A standby with these URLs is the machine that comes. */
+function newcomer({ standbys }: Model, command: WhatIfCommand, name: string): Newcomer {
+  const peerUrls = canonicalPeerUrls(command.peerUrls);
+  const standby = standbys.find((one) => one.peerUrls.some((url) => peerUrls.includes(url)));
+  const label = name.slice(0, 256) || standby?.name || 'the new member';
+  return {
+    key: standby?.key ?? 'new',
+    name: label,
+    role: 'learner',
+    peerUrls,
+    zone: command.zone || (standby?.zone ?? ''),
+  };
+}
+
+/** A leader gives up its vote only after it has handed over. */
+function handOver(model: Model, id: number): { readonly model: Model; readonly text: string } {
+  const target = pickTransferTarget(model);
+  const successor = model.members.find((member) => target.ok && member.id === target.id);
+  if (id !== model.leaderId || successor === undefined) return { model, text: '' };
+  return {
+    model: withLeader(model, successor.id),
+    text: `, after it has handed over to a voter such as ${labelOf(successor)}`,
+  };
+}

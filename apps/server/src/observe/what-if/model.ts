@@ -1,0 +1,138 @@
+/**
+ * A cluster as a value, on which failures, commands and the planner's actions can be tried. Members that answer stay in
+ * sync, those that are behind catch up at a known moment, and those that are down stay down. Pure.
+ */
+import {
+  type ClusterView,
+  estimateCatchUpMs,
+  MEMBER_DEFAULTS,
+  type MemberView,
+  type Policy,
+  type StandbyView,
+  trackMember,
+} from '@understudy/membership';
+import { formatId } from '@understudy/state-machine';
+
+export interface ModelMember extends MemberView {
+  /** Of its machine, through all roles. */
+  readonly key: string;
+  /** When it has caught up, if it answers. */
+  readonly inSyncAtMs: number;
+}
+
+export interface ModelStandby extends StandbyView {
+  readonly key: string;
+}
+
+export interface Model extends ClusterView {
+  readonly members: readonly ModelMember[];
+  readonly standbys: readonly ModelStandby[];
+  readonly policy: Policy;
+  readonly nowMs: number;
+  /** How long a new member needs to copy the state. */
+  readonly copyMs: number;
+  /** A removed machine goes on as a standby. */
+  readonly removedStandBy: boolean;
+  /** The last id or token that was made up. Real ones are random, and far greater. */
+  readonly lastId: number;
+}
+
+export type Basis = Pick<Model, 'policy' | 'nowMs' | 'copyMs' | 'removedStandBy'>;
+
+/** A change of members that is under way is taken as done. */
+export function modelOf(view: ClusterView, basis: Basis): Model {
+  const members = view.members
+    .filter(({ role }) => role !== 'standby')
+    .map((member): ModelMember => {
+      const isClose = member.replication === 'replicate' && view.lastIndex - member.match <= basis.policy.promoteMaxLag;
+      const leftMs = isClose && !member.recovering ? 0 : estimateCatchUpMs(view, member, basis.policy) || basis.copyMs;
+      return { ...member, key: formatId(member.id), inSyncAtMs: basis.nowMs + leftMs };
+    });
+  const standbys = view.standbys.map((standby) => ({ ...standby, key: formatId(standby.registrationId) }));
+  const settled = { leadershipConfirmed: true, committedInTerm: true, configInFlight: false, outgoingVoters: [] };
+  return { ...view, ...basis, ...settled, members, standbys, lastId: 0 };
+}
+
+/** The model at this time, as its leader would have observed it. */
+export function advanced(model: Model, nowMs: number): Model {
+  const context = { ...model.policy, lastIndex: model.lastIndex };
+  const members = model.members.map((member): ModelMember => {
+    const isInSync = member.answers && nowMs >= member.inSyncAtMs;
+    const now = isInSync ? { ...member, ...IN_SYNC, match: model.lastIndex } : member;
+    const track = trackMember(member.track, now, context, nowMs);
+    // The observations between the two moments are left out: they would have seen progress, and short rounds.
+    return {
+      ...now,
+      track: member.answers ? { ...track, progressAtMs: nowMs, lastRoundMs: isInSync ? 0 : null } : track,
+    };
+  });
+  return { ...model, members, nowMs };
+}
+
+const IN_SYNC = { replication: 'replicate', snapshot: null, recovering: false, started: true } as const;
+
+/** Changes the members with these ids. */
+export function withMembers(model: Model, ids: readonly number[], change: Partial<ModelMember>): Model {
+  return { ...model, members: model.members.map((one) => (ids.includes(one.id) ? { ...one, ...change } : one)) };
+}
+
+export function withStandby(model: Model, id: number, change: Partial<ModelStandby>): Model {
+  return { ...model, standbys: model.standbys.map((one) => (one.registrationId === id ? { ...one, ...change } : one)) };
+}
+
+export type Newcomer = Pick<ModelMember, 'key' | 'name' | 'role' | 'peerUrls'> & Partial<ModelMember>;
+
+/** Its machine starts at once. If that is a standby, it is none any more. */
+export function withNewMember(model: Model, newcomer: Newcomer): Model {
+  const { nowMs, policy, lastIndex, protocol } = model;
+  const copying = { answers: true, replication: 'snapshot', match: 0 } as const;
+  const member: ModelMember = {
+    ...MEMBER_DEFAULTS,
+    ...copying,
+    id: model.lastId + 1,
+    started: true,
+    protocol: { min: protocol, max: protocol },
+    addedAtMs: nowMs,
+    inSyncAtMs: nowMs + model.copyMs,
+    track: trackMember(undefined, copying, { ...policy, lastIndex }, nowMs),
+    ...newcomer,
+  };
+  const standbys = model.standbys.filter(({ key }) => key !== member.key);
+  return { ...model, members: [...model.members, member], standbys, lastId: member.id };
+}
+
+/** `isWithdrawn`: an operator wants the member out, so the automation does not take its machine again. */
+export function withoutMembers(
+  model: Model,
+  ids: readonly number[],
+  isWithdrawn: (member: ModelMember) => boolean,
+): Model {
+  const back = model.members.filter(
+    ({ id, answers, lost }) => ids.includes(id) && (lost || (answers && model.removedStandBy)),
+  );
+  const standbys = back.map((member, at): ModelStandby => {
+    const { key, name, peerUrls, zone, protocol } = member;
+    return {
+      ...{ key, name, peerUrls, zone, protocol },
+      registrationId: model.lastId + 1 + at,
+      clientUrls: [],
+      standbyOnly: false,
+      drained: isWithdrawn(member),
+      connected: true,
+      lastSeenMs: model.nowMs,
+      failedActivations: 0,
+      reservation: null,
+    };
+  });
+  return {
+    ...model,
+    members: model.members.filter(({ id }) => !ids.includes(id)),
+    standbys: [...model.standbys, ...standbys],
+    alarms: model.alarms.filter(({ memberId }) => !ids.includes(memberId)),
+    lastId: model.lastId + back.length,
+  };
+}
+
+export function withLeader(model: Model, leaderId: number): Model {
+  return { ...model, leaderId, term: model.term + 1 };
+}

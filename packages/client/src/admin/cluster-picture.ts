@@ -1,0 +1,41 @@
+// What the messages of an observation add up to. Pure.
+import type { ClusterEvent, ClusterState, MemberSeries, Observation } from '@understudy/protocol';
+import type { ClientError } from '../contracts/client-error.js';
+
+/** The cluster at one moment, and its recent past. */
+export interface ClusterPicture {
+  readonly state: ClusterState;
+  /** The last 500, oldest first. It is the same array as long as there is no new one. */
+  readonly events: readonly ClusterEvent[];
+  /** The last ten minutes of each member, for up to twelve members. */
+  readonly series: readonly MemberSeries[];
+  /** Where it comes from. */
+  readonly endpoint: string;
+  /** Set if the stream broke: this is the last picture again, and the client looks for another machine. */
+  readonly lost: ClientError | undefined;
+}
+
+const EVENTS_KEPT = 500;
+const SAMPLES_KEPT = 300;
+
+export function nextPicture(
+  last: ClusterPicture | undefined,
+  { state, events, series, whole }: Observation & { readonly state: ClusterState },
+  endpoint: string,
+): ClusterPicture {
+  if (whole || last === undefined) return { state, events, series, endpoint, lost: undefined };
+  const stays = ({ id }: MemberSeries): boolean => state.status?.members.some((member) => member.id === id) === true;
+  return {
+    state,
+    events: events.length === 0 ? last.events : [...last.events, ...events].slice(-EVENTS_KEPT),
+    series: series.length === 0 ? last.series : extended(last.series.filter(stays), series),
+    endpoint,
+    lost: undefined,
+  };
+}
+
+function extended(known: readonly MemberSeries[], added: readonly MemberSeries[]): MemberSeries[] {
+  const byId = new Map(known.map(({ id, samples }) => [id, samples]));
+  for (const { id, samples } of added) byId.set(id, [...(byId.get(id) ?? []), ...samples].slice(-SAMPLES_KEPT));
+  return [...byId].map(([id, samples]) => ({ id, samples }));
+}

@@ -1,0 +1,210 @@
+// Observations of the cluster. Each reads from one machine, and finds another if that one fails: endpoints are tried one
+// shortly after the other, and the first that sends a state is kept.
+import { etcdErrorName } from '@understudy/protocol';
+import { type Endpoint, offeredEndpoint, parseEndpoint } from '../connections/endpoint.js';
+import type { EndpointPool } from '../connections/endpoint-pool.js';
+import { known, type Names, text, wrong } from '../contracts/arguments.js';
+import type { CallOptions } from '../contracts/call-options.js';
+import { abortedError, ClientError, closedError, invalidArgument } from '../contracts/client-error.js';
+import { checkNumber, MAX_TIMEOUT_MS, type ResolvedClientOptions } from '../contracts/client-options.js';
+import { linkSignals, onAbort } from '../runtime/abort-signals.js';
+import { type ClusterPicture, nextPicture } from './cluster-picture.js';
+import { type LinkDeps, type LinkEvents, ObservationLink } from './observation-link.js';
+
+/** `timeoutMs` limits the wait for the first picture. With `endpoint`, no other machine is asked. */
+export type PictureOptions = Omit<CallOptions, 'retry'>;
+
+interface ObserversDeps extends LinkDeps {
+  readonly pool: Pick<EndpointPool, 'endpointNames' | 'isSecure'>;
+  readonly random: () => number;
+}
+
+const PICTURE_OPTIONS: Names<PictureOptions> = { timeoutMs: true, endpoint: true, signal: true };
+/** Until the next endpoint is tried too. */
+const STAGGER_MS = 150;
+/** Until an endpoint that has failed is tried again. */
+const AGAIN_MS = 1000;
+/** Every machine would say the same. */
+const REFUSED_LOGINS: ReadonlySet<string | undefined> = new Set([
+  'authFailed',
+  'authOldRevision',
+  'invalidAuthToken',
+  'noPasswordUser',
+  'permissionDenied',
+  'userEmpty',
+]);
+
+export class Observers {
+  private readonly deps: ObserversDeps;
+  private readonly options: ResolvedClientOptions;
+  private readonly closing = new AbortController();
+
+  constructor(deps: ObserversDeps, options: ResolvedClientOptions) {
+    this.deps = deps;
+    this.options = options;
+  }
+
+  async *observe(options: PictureOptions): AsyncGenerator<ClusterPicture, void, undefined> {
+    const { signal, endpoint, timeoutMs = this.options.timeoutMs } = known(options, PICTURE_OPTIONS);
+    if (signal !== undefined && typeof signal?.addEventListener !== 'function') {
+      throw wrong('signal', signal, 'an AbortSignal');
+    }
+    checkNumber('timeoutMs', timeoutMs, 1, MAX_TIMEOUT_MS);
+    const pinned = endpoint === undefined ? undefined : endpointOf(text('endpoint', endpoint));
+    if (this.closing.signal.aborted) throw closedError();
+    if (signal?.aborted === true) return;
+    const ending = linkSignals(signal, this.closing.signal);
+    const observer = new Observer(this.deps, this.options, pinned, timeoutMs);
+    onAbort(ending.signal, () => observer.close());
+    try {
+      for (let next = await observer.next(); next !== undefined; next = await observer.next()) yield next;
+    } finally {
+      ending.abort();
+      ending.unlink();
+    }
+  }
+
+  async first(options: PictureOptions): Promise<ClusterPicture> {
+    for await (const picture of this.observe(options)) return picture;
+    const { signal } = options;
+    throw signal?.aborted === true ? abortedError(signal, 'not-applied', undefined) : closedError();
+  }
+
+  close(): void {
+    this.closing.abort();
+  }
+}
+
+class Observer implements LinkEvents {
+  private readonly deps: ObserversDeps;
+  private readonly options: ResolvedClientOptions;
+  private readonly pinned: Endpoint | undefined;
+  // by URL; only one while pictures arrive
+  private readonly links = new Map<string, ObservationLink>();
+  // by URL, since the last picture
+  private readonly failures = new Map<string, { readonly atMs: number; readonly error: ClientError }>();
+  private readonly deadline: ReturnType<typeof setTimeout>;
+  private search: ReturnType<typeof setTimeout> | undefined = undefined;
+  private current: ObservationLink | undefined = undefined;
+  private redirect: string | undefined = undefined;
+  private readonly turn: number;
+  private picture: ClusterPicture | undefined = undefined;
+  private read: ClusterPicture | undefined = undefined;
+  private failure: ClientError | undefined = undefined;
+  private closed = false;
+  private wake: (() => void) | undefined = undefined;
+
+  constructor(deps: ObserversDeps, options: ResolvedClientOptions, pinned: Endpoint | undefined, timeoutMs: number) {
+    this.deps = deps;
+    this.options = options;
+    this.pinned = pinned;
+    this.turn = Math.floor(deps.random() * deps.pool.endpointNames.length);
+    this.deadline = setTimeout(() => this.expire(timeoutMs), timeoutMs);
+    this.searchIn(0);
+  }
+
+  /** The newest picture that was not read yet; undefined at the end. */
+  async next(): Promise<ClusterPicture | undefined> {
+    while (!this.closed && this.picture === this.read) {
+      await new Promise<void>((resolve) => {
+        this.wake = resolve;
+      });
+    }
+    if (this.failure !== undefined) throw this.failure;
+    this.read = this.picture;
+    return this.closed ? undefined : this.picture;
+  }
+
+  observed(...[link, observation]: Parameters<LinkEvents['observed']>): void {
+    if (this.current !== link) {
+      this.current = link;
+      this.stopSearching();
+      this.failures.clear();
+    }
+    this.picture = nextPicture(this.picture, observation, link.endpoint.name);
+    this.wake?.();
+  }
+
+  ended(link: ObservationLink, error: ClientError, redirect: string | undefined): void {
+    this.links.delete(link.endpoint.url);
+    this.failures.set(link.endpoint.url, { atMs: performance.now(), error });
+    if (redirect !== undefined && URL.canParse(redirect)) this.redirect = new URL(redirect).origin;
+    // During an upgrade, another member may have the method.
+    const isUnknown = this.candidates().every(({ url }) => this.failures.get(url)?.error.code === 'UNIMPLEMENTED');
+    if (REFUSED_LOGINS.has(etcdErrorName(error.message)) || isUnknown) {
+      this.close(error);
+      return;
+    }
+    if (link === this.current && this.picture !== undefined) {
+      this.current = undefined;
+      this.picture = { ...this.picture, lost: error };
+      this.wake?.();
+    }
+    this.searchIn(0);
+  }
+
+  close(failure?: ClientError): void {
+    if (this.closed) return;
+    this.closed = true;
+    this.failure = failure;
+    this.current = undefined;
+    this.stopSearching();
+    this.wake?.();
+  }
+
+  private searchIn(ms: number): void {
+    clearTimeout(this.search);
+    this.search = setTimeout(() => {
+      this.searchIn(STAGGER_MS);
+      this.dialNext();
+    }, ms);
+  }
+
+  private dialNext(): void {
+    const sinceMs = performance.now() - AGAIN_MS;
+    const failedAtMs = ({ url }: Endpoint): number => this.failures.get(url)?.atMs ?? -Number.MAX_VALUE;
+    const [endpoint] = this.candidates()
+      .filter((each) => !this.links.has(each.url) && failedAtMs(each) <= sinceMs)
+      .sort((a, b) => failedAtMs(a) - failedAtMs(b));
+    if (endpoint === undefined) return;
+    this.links.set(endpoint.url, new ObservationLink(this.deps, endpoint, this, this.options));
+  }
+
+  private stopSearching(): void {
+    clearTimeout(this.deadline);
+    clearTimeout(this.search);
+    for (const [url, link] of this.links) {
+      if (link === this.current) continue;
+      this.links.delete(url);
+      link.close();
+    }
+  }
+
+  /** The client's endpoints, beginning with another one for each observer; then those that servers have named. */
+  private candidates(): Endpoint[] {
+    if (this.pinned !== undefined) return [this.pinned];
+    const { endpointNames, isSecure } = this.deps.pool;
+    const own = [...endpointNames.slice(this.turn), ...endpointNames.slice(0, this.turn)].map(endpointOf);
+    const members = this.options.findVoters ? (this.picture?.state.status?.members ?? []) : [];
+    const named = [
+      ...(this.redirect === undefined ? [] : [this.redirect]),
+      ...[...members].sort((a, b) => Number(b.answers) - Number(a.answers)).flatMap(({ clientUrls }) => clientUrls),
+    ];
+    return [...own, ...named.flatMap((url) => offeredEndpoint(url, isSecure) ?? [])];
+  }
+
+  private expire(timeoutMs: number): void {
+    const errors = [...this.failures.values()].map(({ error }) => error);
+    const unknown = errors.find(({ code }) => code === 'UNIMPLEMENTED');
+    const [cause] = errors;
+    const reason = `no machine has sent the state within ${timeoutMs} ms${cause === undefined ? '' : `: ${cause.message}`}`;
+    const details = { outcome: 'not-applied', retryable: true, endpoint: cause?.endpoint, cause } as const;
+    this.close(unknown ?? new ClientError('DEADLINE_EXCEEDED', reason, details));
+  }
+}
+
+function endpointOf(name: string): Endpoint {
+  const parsed = parseEndpoint(name);
+  if (!parsed.ok) throw invalidArgument(parsed.reason);
+  return parsed.endpoint;
+}
