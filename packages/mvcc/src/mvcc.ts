@@ -29,6 +29,7 @@ import type { RangeCursor } from './requests/range-cursor.js';
 import { Reads } from './requests/reads.js';
 import type { Comparisons, OpenTxn } from './requests/txn.js';
 import { Writes } from './requests/writes.js';
+import { HistoryCopy } from './snapshot/history-copy.js';
 import type { KvState } from './state/kv-state.js';
 import { assertNoLongChange, type MaybeLong } from './state/long-change.js';
 import { Flush, type FlushBatch, type FlushWalk } from './storage/flush.js';
@@ -47,6 +48,8 @@ export type OpenOutcome = { readonly ok: true; readonly mvcc: Mvcc } | { readonl
 export class Mvcc {
   /** Decides on the leader when leases expire. Not replicated. */
   readonly lessor: Lessor;
+  /** Takes the history and the leases of another store. */
+  readonly copy: HistoryCopy;
   private readonly writes: Writes;
   private readonly reads: Reads;
   private readonly hashes: Hashes;
@@ -74,6 +77,7 @@ export class Mvcc {
     this.flush = new Flush(state, this.compaction, prefix, opened.sum, opened.metaChecksum);
     const onReady = (): void => this.signal();
     this.hub = new WatchHub(state, onReady);
+    this.copy = new HistoryCopy(state, this.hub);
     this.writes = new Writes(state, {
       sendEvents: () => this.endApply(),
       gatherEvents: () => this.hub.gatherLong(),
@@ -299,11 +303,11 @@ export class Mvcc {
   }
 
   /**
-   * True if compaction needs a flush to delete records or to continue. The host must then flush even if nothing was
-   * applied, or a full store would stay full. Check it after each `step`.
+   * True if compaction needs a flush to delete records or to continue, or a watch to read what was copied. The host must
+   * then flush even if nothing was applied, or a full store would stay full. Check it after each `step`.
    */
   get awaitsFlush(): boolean {
-    return this.compaction.awaitsFlush;
+    return this.compaction.awaitsFlush || this.catchUp.awaitsFlush;
   }
 
   /**
@@ -380,7 +384,7 @@ export class Mvcc {
   }
 
   private signal(): void {
-    if (this.signalled || !(this.catchUp.ready || this.compaction.ready)) return;
+    if (this.signalled || !(this.catchUp.ready || this.catchUp.awaitsFlush || this.compaction.ready)) return;
     this.signalled = true;
     this.deps.onWork?.();
   }

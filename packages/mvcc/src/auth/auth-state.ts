@@ -19,6 +19,7 @@ import {
   storedPermission,
   type UserRecord,
 } from './auth-record.js';
+import { type ForeignAuth, roleRecord, userRecord } from './foreign-auth.js';
 import { PermittedKeys } from './permitted-keys.js';
 
 export type AuthOutcome = { readonly ok: true } | { readonly ok: false; readonly reason: AuthReason };
@@ -82,6 +83,17 @@ export class AuthState {
     if (!this.enabled) return DONE;
     this.settings.set(SETTINGS, { enabled: false, revision: this.revision + 1, enabledSince: 0 });
     return DONE;
+  }
+
+  /** Takes the users and roles of another store instead of its own. Every earlier authentication here is void. */
+  replace({ authEnabled: enabled, authRevision, users, roles }: ForeignAuth): void {
+    // If it can stay the other store's, the JSON Web Tokens of that store stay valid.
+    const revision = Math.max(authRevision, this.revision + (this.users.size > 0 ? 1 : 0));
+    for (const table of [this.users, this.roles]) for (const name of table.names()) table.delete(name);
+    for (const user of users) this.users.set(user.name, userRecord(user, revision));
+    for (const role of roles) this.roles.set(role.name, roleRecord(role));
+    this.settings.set(SETTINGS, { enabled, revision, enabledSince: enabled ? revision : 0 });
+    this.emptyCache();
   }
 
   user(name: string): UserRecord | undefined {

@@ -46,7 +46,7 @@ export class Lease {
   constructor(
     readonly id: bigint,
     /** Seconds. */
-    readonly ttl: number,
+    public ttl: number,
     public remainingTtl: number,
   ) {
     this.checkpointEndMs = remainingTtl > 0 ? remainingTtl * 1_000 : Number.POSITIVE_INFINITY;
@@ -104,6 +104,14 @@ export class LeaseTable {
     this.markChanged(lease);
     this.listener?.granted(lease);
     return lease;
+  }
+
+  /** For a copy: adds the lease if there is none. The lessor learns of it when it is promoted. */
+  setTtl(id: bigint, ttl: number): void {
+    const lease = this.leases.get(id) ?? new Lease(id, ttl, 0);
+    lease.ttl = ttl;
+    this.leases.set(id, lease);
+    this.markChanged(lease);
   }
 
   /** The keys must have been deleted. */

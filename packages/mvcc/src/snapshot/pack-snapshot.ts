@@ -1,13 +1,7 @@
 /** Makes a snapshot file from plain data. Equal data gives equal bytes, so that members can each make their own. */
 import { crc32c, type StoreRecord } from '@understudy/store';
-import {
-  type AuthRecord,
-  findPermission,
-  PermissionType,
-  type RoleRecord,
-  storedPermission,
-  type UserRecord,
-} from '../auth/auth-record.js';
+import type { AuthRecord, RoleRecord, UserRecord } from '../auth/auth-record.js';
+import { roleRecord, userRecord } from '../auth/foreign-auth.js';
 import { leaseKey, metaKey, namedKey, readUint32, revisionKey } from '../records/record-key.js';
 import { type NamedKind, RecordKind, RunningSum } from '../records/records-sum.js';
 import { encodeLease, encodeMeta, encodeRow, stateChecksumOf } from '../records/state-record.js';
@@ -51,7 +45,7 @@ export async function* packSnapshot(
   yield* writeSnapshot({ ...origin, revision: content.revision, sum: sum.value() }, records());
 }
 
-function encodeVersion(change: SnapshotChange): Buffer {
+export function encodeVersion(change: SnapshotChange): Buffer {
   const { key, value, modRevision, sub, deleted } = change;
   const record = Buffer.allocUnsafe(deleted ? tombstoneSize(key) : putSize(key, value));
   if (deleted) encodeTombstone(record, 0, modRevision, sub, key);
@@ -84,33 +78,9 @@ function authRecords({ authEnabled, authRevision, users, roles }: SnapshotConten
   const since = authRevision;
   return [
     row(RecordKind.auth, SETTINGS, { enabled: authEnabled, revision: since, enabledSince: authEnabled ? since : 0 }),
-    ...users.map(({ name, passwordHash, noPassword, roles: held }) =>
-      row(RecordKind.user, name, { name, passwordHash, noPassword, roles: [...new Set(held)].sort(), since }),
-    ),
+    ...users.map((user) => row(RecordKind.user, user.name, userRecord(user, since))),
     ...roles.map((role) => row(RecordKind.role, role.name, roleRecord(role))),
   ];
-}
-
-/**
- * A role has one permission for each range of keys; several for the same range are joined. One with an empty key is left
- * out: it permits nothing in etcd, but here it would begin at the lowest key.
- */
-function roleRecord({ name, permissions: given }: SnapshotContent['roles'][number]): RoleRecord {
-  const permissions: RoleRecord['permissions'][number][] = [];
-  for (const permission of given.filter(({ key }) => key.length > 0).map(storedPermission)) {
-    const { at, isHeld } = findPermission({ name, permissions }, permission);
-    const held = isHeld ? permissions[at] : undefined;
-    if (held === undefined) permissions.splice(at, 0, permission);
-    else permissions[at] = { ...held, type: joinTypes(held.type, permission.type) };
-  }
-  return { name, permissions };
-}
-
-/** An unknown type permits nothing. */
-function joinTypes(a: number, b: number): number {
-  const isKnown = (type: number): boolean => Object.values<number>(PermissionType).includes(type);
-  if (a === b || !isKnown(b)) return a;
-  return isKnown(a) ? PermissionType.readWrite : b;
 }
 
 function byKey(a: StoreRecord, b: StoreRecord): number {

@@ -119,7 +119,7 @@ export class KvState {
     this.log.startAfter(meta.revision);
   }
 
-  /** Adds a stored version while opening. Called in the order of revisions. */
+  /** Adds a stored version while opening, or a copied one. Called in the order of revisions. */
   restore(
     key: string,
     main: number,

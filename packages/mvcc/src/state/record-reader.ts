@@ -57,7 +57,7 @@ export class RecordReader {
   private stored(entry: KeyEntry, position: number): Uint8Array {
     const main = entry.mainAt(position);
     const sub = entry.subAt(position);
-    const record = this.store.getSync(revisionKey(this.prefix, main, sub));
+    const record = this.log.copied.get(main, sub) ?? this.store.getSync(revisionKey(this.prefix, main, sub));
     if (record === undefined) throw this.damaged(`version ${main}.${sub} is missing in the store`);
     if (faultOf(record) !== null || checksumOf(record) !== entry.checksumAt(position)) {
       throw this.damaged(`version ${main}.${sub} in the store is not what was written`);

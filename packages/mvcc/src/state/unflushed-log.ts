@@ -7,6 +7,7 @@ import { BlockList } from '../collections/block-list.js';
 import { SlabPool } from '../collections/slab-pool.js';
 import { MvccError } from '../contracts/mvcc-error.js';
 import { keyIn } from '../records/version-record.js';
+import { CopiedRecords } from './copied-records.js';
 
 /** In `slabOf`: the record was compacted before it was written. */
 const DROPPED = -1;
@@ -57,6 +58,8 @@ export class Segment {
 export class UnflushedLog {
   private growing: Segment;
   private flushing: Segment | null = null;
+  /** Unflushed too, but of revisions before the growing segment. */
+  readonly copied = new CopiedRecords();
   private readonly pool = new SlabPool();
   /** After `reserve`, the next record must be written to `slab` at offset `at`. */
   slab: Buffer = Buffer.alloc(0);
@@ -67,7 +70,7 @@ export class UnflushedLog {
     this.growing = new Segment(revision + 1);
   }
 
-  /** Called while opening, with the revision found in the store. */
+  /** Called while opening, with the revision found in the store, and by a copy. The growing segment must be empty. */
   startAfter(revision: number): void {
     this.growing = new Segment(revision + 1);
   }
@@ -78,11 +81,16 @@ export class UnflushedLog {
   }
 
   get bytes(): number {
-    return this.growing.bytes + (this.flushing === null ? 0 : this.flushing.bytes);
+    return this.growing.bytes + (this.flushing === null ? 0 : this.flushing.bytes) + this.copied.bytes;
   }
 
   get records(): number {
-    return this.growing.length + (this.flushing === null ? 0 : this.flushing.length);
+    return this.growing.length + (this.flushing === null ? 0 : this.flushing.length) + this.copied.size;
+  }
+
+  /** Whether a segment has records, which requests have made. */
+  get hasOwnRecords(): boolean {
+    return this.records > this.copied.size;
   }
 
   /** Makes room for a record. Write it to `slab` from `at` on, then call `append`. */
@@ -119,7 +127,7 @@ export class UnflushedLog {
   /** Drops a compacted record. False if the store already has it or is about to: it must then be deleted there. */
   drop(main: number, sub: number): boolean {
     const segment = this.growing;
-    if (main < segment.first) return false;
+    if (main < segment.first) return this.copied.drop(main, sub);
     const position = segment.startOf(main) + sub;
     segment.bytes -= segment.sizes.at(position) as number;
     segment.slabOf.replace(position, DROPPED);
@@ -146,6 +154,7 @@ export class UnflushedLog {
   endFlush(): void {
     const { written } = this;
     this.flushing = null;
+    this.copied.endFlush();
     this.pool.release(written.slabs);
   }
 }

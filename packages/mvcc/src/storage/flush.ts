@@ -34,7 +34,7 @@ export class FlushWalk {
     private readonly segment: Segment,
     /** Stored versions that compaction drops, in threes: main, sub, checksum. */
     private readonly deletes: readonly number[],
-    /** All writes that are not versions. They come last. */
+    /** Copied versions, and all writes that are not versions. They come last. */
     private rest: readonly StoreWrite[],
     private readonly prefix: number,
     private readonly running: RunningSum,
@@ -114,6 +114,7 @@ export class Flush {
     const segment = this.state.log.beginFlush();
     const deletes = this.compaction.takeDeletes();
     const rest: StoreWrite[] = [];
+    this.state.log.copied.collect(this.prefix, rest, this.running);
     this.state.leases.collect(this.prefix, rest, this.running);
     for (const table of this.state.tables.values()) table.collect(this.prefix, rest, this.running);
     this.collectMeta(rest);

@@ -58,7 +58,13 @@ export class CatchUp {
   ) {}
 
   get ready(): boolean {
-    return !this.reading && !this.closed && (this.long !== null || this.deps.hub.behind.size > 0);
+    if (this.reading || this.closed) return false;
+    return this.long !== null || (this.deps.hub.behind.size > 0 && !this.awaitsFlush);
+  }
+
+  /** Copied records are found only in the store. */
+  get awaitsFlush(): boolean {
+    return this.deps.hub.behind.size > 0 && this.deps.state.log.copied.size > 0;
   }
 
   close(): void {

@@ -229,6 +229,17 @@ export class WatchHub {
     watcher.status = 'ended';
   }
 
+  /** After revisions were copied: they are not in the log, so watchers read them from history. */
+  fallBehind(): void {
+    const first = this.notified + 1;
+    this.notified = this.state.revision;
+    if (this.synced.size === 0) return;
+    for (const watcher of this.synced.all()) {
+      watcher.minRevision = Math.max(watcher.minRevision, first);
+      this.place(watcher);
+    }
+  }
+
   /** Moves all watchers to another hub with the same history. */
   moveTo(next: WatchHub): void {
     const { synced, waiting, behind, reading, blocked } = this;
