@@ -25,9 +25,10 @@ export interface EtcdData {
   readonly alarms: readonly string[];
   /**
    * All changes in order, in batches; each call begins again. It may find damage as late as at its end, and then throws
-   * an EtcdDataError: use no change for good before that.
+   * an EtcdDataError: use no change for good before that. `onBump` gets the revision of each entry without a key, which
+   * `etcdutl snapshot restore --bump-revision` leaves: it is no change, but etcd's hash includes it.
    */
-  history(): AsyncIterable<readonly Change[]>;
+  history(onBump?: (revision: number) => void): AsyncIterable<readonly Change[]>;
   close(): Promise<void>;
 }
 
@@ -63,7 +64,7 @@ export async function openEtcdData(path: string, options: OpenOptions = {}): Pro
       state: database.state,
       members: database.members,
       alarms: database.alarms,
-      history: () => database.history(),
+      history: (onBump) => database.history(onBump),
       close: () => file.close(),
     };
   } catch (error) {

@@ -60,14 +60,17 @@ export class Database {
     this.alarms = [...new Set(this.#entries('alarm').map(decodeAlarm))];
   }
 
-  async *history(): AsyncGenerator<readonly Change[]> {
+  async *history(onBump?: (revision: number) => void): AsyncGenerator<readonly Change[]> {
     const check = new HistoryCheck();
     let batch: Change[] = [];
     let bytes = 0;
     for (const leaf of this.#leaves(HISTORY_BUCKET)) {
       for (const entry of leaf) {
         const change = decodeChange(entry);
-        if (change === null) continue;
+        if (change === null) {
+          onBump?.(decodeRevision(entry.key).modRevision);
+          continue;
+        }
         const fault = check.next(change);
         if (fault !== null) throw damaged(fault);
         batch.push(change);
