@@ -14,7 +14,8 @@ const propose = async (_command: unknown, { revision }: CompactionRequest): Prom
   mvcc.compactedRevision = revision;
   return { ok: true };
 };
-const member = { state: { mvcc }, node, propose } as unknown as Member;
+const migration = { isClosed: false };
+const member = { state: { mvcc, ladder: { migration } }, node, propose } as unknown as Member;
 const logger = createLogger('n', 'silent', 'json');
 let disk = new MemoryDisk();
 

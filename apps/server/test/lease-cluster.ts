@@ -2,7 +2,7 @@
 import { EventEmitter } from 'node:events';
 import type { Mvcc } from '@understudy/mvcc';
 import { etcdErrors, RpcError } from '@understudy/protocol';
-import { ApplyCounts, applyCommand, type Command, encodeEntry } from '@understudy/state-machine';
+import { ApplyCounts, applyCommand, type Command, encodeEntry, LadderTable } from '@understudy/state-machine';
 import { LeaseExpiry } from '../src/background/lease-expiry.js';
 import { LeaseCheckpoints } from '../src/member/lease-checkpoints.js';
 import { Member } from '../src/member/member.js';
@@ -50,7 +50,7 @@ export class LeaseCluster {
     const readBarrier = () => new Promise(ignore);
     const node = Object.assign(new EventEmitter(), { isLeader: false, leader: 0, term: this.#term, readBarrier });
     const { mvcc } = await openMemoryMvcc();
-    const state = { mvcc, version: this.version, applied: { term: 0 } };
+    const state = { mvcc, version: this.version, applied: { term: 0 }, ladder: new LadderTable(), on: () => undefined };
     for (const entry of this.log) apply(entry, state);
     const propose = async (command: Command, request: object, { leaderTerm }: { leaderTerm?: number } = {}) => {
       await new Promise((resolve) => setTimeout(resolve, COMMIT_MS));

@@ -74,4 +74,8 @@ export const methodIds: Readonly<Record<string, number>> = {
   'grpc.health.v1.Health/Check': 90,
   'grpc.health.v1.Health/Watch': 91,
   'grpc.reflection.v1.ServerReflection/ServerReflectionInfo': 92,
+  'understudy.v1.Migration/Status': 93,
+  'understudy.v1.Migration/Step': 94,
+  'understudy.v1.Migration/Keys': 95,
+  'understudy.v1.Migration/Hash': 96,
 };

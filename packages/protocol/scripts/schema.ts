@@ -16,6 +16,7 @@ const protoFiles = [
   'v3electionpb',
   'understudy_v1',
   'observer',
+  'migration',
   'health',
   'reflection',
 ];

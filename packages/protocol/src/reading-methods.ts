@@ -9,6 +9,7 @@ import {
   LadderService,
   LeaseService,
   MaintenanceService,
+  MigrationService,
   ObserverService,
   type RequestOp,
   StandbyService,
@@ -41,6 +42,9 @@ const READING: ReadonlySet<string> = /* @__PURE__ */ new Set([
   ObserverService.methods.whatIf.path,
   ObserverService.methods.whoAmI.path,
   StandbyService.methods.locate.path,
+  MigrationService.methods.status.path,
+  MigrationService.methods.keys.path,
+  MigrationService.methods.hash.path,
 ]);
 
 /** True if this unary call changes nothing. For some methods that depends on the request. */

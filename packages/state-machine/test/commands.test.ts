@@ -33,6 +33,7 @@ describe('commands in the log', () => {
       compactByPolicy: 45,
       raiseVersion: 50,
       setMemoryLimit: 61,
+      migrate: 80,
     });
   });
 

@@ -93,6 +93,7 @@ export class AutoCompaction {
   #compact(revision: number): void {
     const { node, state } = this.#member;
     if (!node.isLeader || revision <= state.mvcc.compactedRevision || revision < 1) return;
+    if (state.ladder.migration.isClosed) return;
     // After a start, the state may not be there yet.
     if (revision > state.mvcc.revision) return;
     this.#member.propose(commands.compactByPolicy, { revision, physical: false }).then(

@@ -52,7 +52,8 @@ export class CorruptionCheck {
 
   /** To be called before the member serves. Throws if a peer has other keys at this member's revision. */
   async beforeServing(): Promise<void> {
-    const { logger, id } = this.#member;
+    const { logger, id, state } = this.#member;
+    if (state.ladder.migration.isClosed) return;
     const own = await this.#own();
     const until = performance.now() + RETRY_TIMEOUT_MS;
     const asked = this.#others().map(async (peer) => ({ peer, answer: await this.#askUntil(peer, own, until) }));
@@ -72,8 +73,8 @@ export class CorruptionCheck {
   }
 
   async #tick(): Promise<void> {
-    const { logger, node } = this.#member;
-    if (this.#running || !node.isLeader) return;
+    const { logger, node, state } = this.#member;
+    if (this.#running || !node.isLeader || state.ladder.migration.isClosed) return;
     this.#running = true;
     try {
       await this.#asLeader();

@@ -31,6 +31,7 @@ export class LeaseExpiry {
       this.#count(elapsedMs);
       this.#check();
     });
+    member.state.on('ladder', () => this.#check());
   }
 
   /** To be called at every change of leader, and after a snapshot was installed. */
@@ -69,8 +70,10 @@ export class LeaseExpiry {
   #check(): void {
     const { node, state, config } = this.#member;
     const { lessor } = state.mvcc;
-    if (!node.isLeader && lessor.primary) lessor.demote();
-    if (!node.isLeader || state.applied.term !== node.term) return;
+    // During a move from etcd, leases are etcd's to end. Each begins anew when the cluster opens.
+    const decides = node.isLeader && !state.ladder.migration.isClosed;
+    if (!decides && lessor.primary) lessor.demote();
+    if (!decides || state.applied.term !== node.term) return;
     if (!lessor.primary) lessor.promote(performance.now(), config.electionTimeoutMs, this.#formerTenureMs);
     if (this.#stopped) return;
     this.#checkpoints.storeDue();

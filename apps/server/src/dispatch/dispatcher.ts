@@ -31,6 +31,7 @@ import type { LeaderCalls } from './leader-calls.js';
 import { LeaderRequired } from './leader-required.js';
 import { isOfItself, isServedByLearner, refusalByLearner } from './learner-methods.js';
 import { type CallForwarder, refusesClients } from './learner-role.js';
+import { MigrationGate } from './migration-gate.js';
 import { withinDeadline } from './within-deadline.js';
 
 const OPEN_TO_ALL: ReadonlySet<MethodPermission> = new Set(['none', 'watch']);
@@ -43,6 +44,7 @@ export class Dispatcher implements RpcTarget {
   readonly #access: Access;
   readonly #leaderCalls: Pick<LeaderCalls, 'has' | 'catchUp'> | null;
   readonly #leaderRequired: LeaderRequired;
+  readonly #migration: MigrationGate;
   /** Null if no call is forwarded. */
   forwarder: CallForwarder | null;
 
@@ -60,6 +62,7 @@ export class Dispatcher implements RpcTarget {
     this.#leaderCalls = leaderCalls;
     this.#table = table;
     this.#leaderRequired = new LeaderRequired(member);
+    this.#migration = new MigrationGate(member.state);
   }
 
   /** Rejects with an RpcError, and with nothing else. */
@@ -85,6 +88,7 @@ export class Dispatcher implements RpcTarget {
       this.#checkRole(method, request);
       this.#table.checks.get(method)?.(request);
       if (this.#awaitsLog(method) && isReadOnlyCall(method, request)) await this.#member.replay.wait();
+      this.#migration.check(method);
       const { revision } = this.#access;
       let answer: object;
       try {
@@ -113,7 +117,8 @@ export class Dispatcher implements RpcTarget {
     const opener = this.#table.streams.get(method);
     if (opener === undefined) throw unimplemented(method);
     return countStream(this.#member.metrics.rpcs, method, sink, (counted) => {
-      const open = (guarded: StreamSink): StreamHandler => opener(guarded, call);
+      const open = (guarded: StreamSink): StreamHandler =>
+        this.#migration.open(method, guarded, (gated) => opener(gated, call));
       const start = (): StreamHandler =>
         call.requireLeader === true ? this.#leaderRequired.open(counted, open) : open(counted);
       const serve = (): StreamHandler => {

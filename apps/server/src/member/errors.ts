@@ -6,10 +6,12 @@ import type { Reason } from '@understudy/mvcc';
 import { etcdErrors, RpcError, type RpcStatus, StatusCode } from '@understudy/protocol';
 import { toRpcError } from '@understudy/rpc-server';
 import type { Refusal } from '@understudy/state-machine';
+import { CLOSED_FOR_MIGRATION } from './migration-status.js';
 
 const BY_REASON: Readonly<Record<Reason | Refusal['reason'], RpcStatus>> = {
   'no-space': etcdErrors.noSpace,
   corrupt: etcdErrors.corrupt,
+  migrating: CLOSED_FOR_MIGRATION,
   compacted: etcdErrors.compacted,
   'future-revision': etcdErrors.futureRevision,
   'lease-not-found': etcdErrors.leaseNotFound,

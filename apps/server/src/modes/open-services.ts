@@ -39,6 +39,7 @@ import { addLockService } from '../services/lock.js';
 import { LockQueue } from '../services/lock-queue.js';
 import { addMaintenanceService } from '../services/maintenance.js';
 import { addMemberView } from '../services/member-view.js';
+import { addMigrationService } from '../services/migration.js';
 import { addRangeStream } from '../services/range-stream.js';
 import { whyNotReady } from '../services/readiness.js';
 import { addReflectionService } from '../services/reflection.js';
@@ -218,6 +219,7 @@ function openTable(
   addLadderService(table, member, leaderCalls, ladder, registrar);
   addMaintenanceService(table, member, leaderCalls, access);
   addMemberView(table, member, access);
+  addMigrationService(table, member);
   addHealthService(table, () => whyNotReady(member));
   addReflectionService(table);
   addSnapshotService(table, member, access);

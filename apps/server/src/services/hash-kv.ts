@@ -6,6 +6,7 @@ import type { HashKVRequest, HashKVResponse } from '@understudy/protocol';
 import { nextTurn } from '@understudy/state-machine';
 import { errorForReason } from '../member/errors.js';
 import type { Member } from '../member/member.js';
+import { demandOpen } from '../member/migration-status.js';
 
 /** Keys hashed in one turn: about a millisecond. */
 const KEYS_A_TURN = 5000;
@@ -19,7 +20,9 @@ export function lastingHashKv(member: Member, { revision }: HashKVRequest): Prom
  * For comparisons between members: computed with the present compaction, so that two members have the same hash as soon
  * as both have compacted.
  */
-export function hashKv(member: Member, { revision }: HashKVRequest): Promise<HashKVResponse> {
+export async function hashKv(member: Member, { revision }: HashKVRequest): Promise<HashKVResponse> {
+  // Until then, two members may have different parts of one revision.
+  demandOpen(member.state);
   return finish(member, member.state.mvcc.openHash(revision));
 }
 

@@ -191,6 +191,16 @@ export {
   TimelineMachine,
   WhoAmIRequest,
   WhoAmIResponse,
+  MigrationStatusRequest,
+  MigrationStatusResponse,
+  MigrationStatus,
+  MigrationStepRequest,
+  MigrationClaim,
+  MigratedHistory,
+  MigratedChange,
+  MigratedLeases,
+  MigrationProof,
+  MigrationKeysRequest,
 } from './understudy-v1.js';
 export { ServingStatus, ServingStatusEnum, HealthCheckRequest, HealthCheckResponse } from './grpc-health-v1.js';
 export {
@@ -215,6 +225,7 @@ export {
   LadderService,
   StandbyService,
   ObserverService,
+  MigrationService,
   HealthService,
   ServerReflectionService,
   services,

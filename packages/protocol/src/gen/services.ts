@@ -138,6 +138,10 @@ import {
   WhatIfResponse,
   WhoAmIRequest,
   WhoAmIResponse,
+  MigrationStatusRequest,
+  MigrationStatusResponse,
+  MigrationStepRequest,
+  MigrationKeysRequest,
 } from './understudy-v1.js';
 import { HealthCheckRequest, HealthCheckResponse } from './grpc-health-v1.js';
 import { ServerReflectionRequest, ServerReflectionResponse } from './grpc-reflection-v1.js';
@@ -1099,6 +1103,64 @@ export const ObserverService: {
   },
 };
 
+export const MigrationService: {
+  readonly typeName: 'understudy.v1.Migration';
+  readonly methods: {
+    readonly status: MethodDescriptor<MigrationStatusRequest, MigrationStatusResponse, 'unary'>;
+    readonly step: MethodDescriptor<MigrationStepRequest, MigrationStatusResponse, 'unary'>;
+    readonly keys: MethodDescriptor<MigrationKeysRequest, RangeResponse, 'unary'>;
+    readonly hash: MethodDescriptor<MigrationStatusRequest, HashKVResponse, 'unary'>;
+  };
+} = {
+  typeName: 'understudy.v1.Migration',
+  methods: {
+    status: {
+      service: 'understudy.v1.Migration',
+      name: 'Status',
+      path: '/understudy.v1.Migration/Status',
+      kind: 'unary',
+      input: MigrationStatusRequest,
+      output: MigrationStatusResponse,
+      http: [{ method: 'POST', path: '/understudy/v1/migration/status' }],
+      id: 93,
+      permission: 'user',
+    },
+    step: {
+      service: 'understudy.v1.Migration',
+      name: 'Step',
+      path: '/understudy.v1.Migration/Step',
+      kind: 'unary',
+      input: MigrationStepRequest,
+      output: MigrationStatusResponse,
+      http: [{ method: 'POST', path: '/understudy/v1/migration/step' }],
+      id: 94,
+      permission: 'admin',
+    },
+    keys: {
+      service: 'understudy.v1.Migration',
+      name: 'Keys',
+      path: '/understudy.v1.Migration/Keys',
+      kind: 'unary',
+      input: MigrationKeysRequest,
+      output: RangeResponse,
+      http: [{ method: 'POST', path: '/understudy/v1/migration/keys' }],
+      id: 95,
+      permission: 'admin',
+    },
+    hash: {
+      service: 'understudy.v1.Migration',
+      name: 'Hash',
+      path: '/understudy.v1.Migration/Hash',
+      kind: 'unary',
+      input: MigrationStatusRequest,
+      output: HashKVResponse,
+      http: [{ method: 'POST', path: '/understudy/v1/migration/hash' }],
+      id: 96,
+      permission: 'admin',
+    },
+  },
+};
+
 export const HealthService: {
   readonly typeName: 'grpc.health.v1.Health';
   readonly methods: {
@@ -1166,6 +1228,7 @@ export const services: readonly ServiceDescriptor[] = [
   LadderService,
   StandbyService,
   ObserverService,
+  MigrationService,
   HealthService,
   ServerReflectionService,
 ];

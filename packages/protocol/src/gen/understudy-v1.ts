@@ -1,15 +1,40 @@
 // Generated from proto/ by scripts/generate.ts; edit those instead. Messages of the package understudy-v1.
 import { describeField, type EnumDescriptor, type MessageType } from '../message-type.js';
-import { WireReader } from '../wire/wire-reader.js';
-import { sizeOfInt32, sizeOfInt64, sizeOfLength, sizeOfString, sizeOfUint64 } from '../wire/wire-size.js';
+import { EMPTY_BYTES, WireReader } from '../wire/wire-reader.js';
+import {
+  sizeOfBigint,
+  sizeOfInt32,
+  sizeOfInt64,
+  sizeOfLength,
+  sizeOfString,
+  sizeOfUint32,
+  sizeOfUint64,
+} from '../wire/wire-size.js';
 import { beginMessage, type WireWriter } from '../wire/wire-writer.js';
 
-import { Permission, readPermission, sizePermission, writePermission } from './authpb.js';
+import {
+  User,
+  readUser,
+  sizeUser,
+  writeUser,
+  Permission,
+  readPermission,
+  sizePermission,
+  writePermission,
+  Role,
+  readRole,
+  sizeRole,
+  writeRole,
+} from './authpb.js';
 import {
   ResponseHeader,
   readResponseHeader,
   sizeResponseHeader,
   writeResponseHeader,
+  LeaseGrantRequest,
+  readLeaseGrantRequest,
+  sizeLeaseGrantRequest,
+  writeLeaseGrantRequest,
   Member,
   readMember,
   sizeMember,
@@ -6513,5 +6538,1187 @@ export const WhoAmIResponse: MessageType<WhoAmIResponse> = {
   decode(bytes: Uint8Array): WhoAmIResponse {
     const r = new WireReader(bytes);
     return readWhoAmIResponse(r, r.end);
+  },
+};
+
+export type MigrationStatusRequest = Record<never, never>;
+
+export function sizeMigrationStatusRequest(_m: MigrationStatusRequest): number {
+  return 0;
+}
+
+export function writeMigrationStatusRequest(_m: MigrationStatusRequest, _w: WireWriter): void {}
+
+export function readMigrationStatusRequest(r: WireReader, end: number): MigrationStatusRequest {
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    r.unexpected(tag, end, 'understudy.v1.MigrationStatusRequest', MigrationStatusRequest.fields);
+  }
+
+  return {};
+}
+
+export const MigrationStatusRequest: MessageType<MigrationStatusRequest> = {
+  typeName: 'understudy.v1.MigrationStatusRequest',
+  fields: [],
+  create(): MigrationStatusRequest {
+    return {};
+  },
+  sizeOf: sizeMigrationStatusRequest,
+  encode(m: MigrationStatusRequest): Uint8Array {
+    const w = beginMessage(sizeMigrationStatusRequest(m));
+    writeMigrationStatusRequest(m, w);
+    return w.take();
+  },
+  write: writeMigrationStatusRequest,
+  encodeInto(m: MigrationStatusRequest, w: WireWriter): void {
+    w.reserve(sizeMigrationStatusRequest(m));
+    writeMigrationStatusRequest(m, w);
+  },
+  decode(bytes: Uint8Array): MigrationStatusRequest {
+    const r = new WireReader(bytes);
+    return readMigrationStatusRequest(r, r.end);
+  },
+};
+
+export interface MigrationStatusResponse {
+  header: ResponseHeader | undefined;
+  /** absent if there never was a move */
+  status: MigrationStatus | undefined;
+  /** of the member that answers */
+  maxRequestBytes: number;
+}
+
+export function sizeMigrationStatusResponse(m: MigrationStatusResponse): number {
+  let n = 0;
+  if (m.header !== undefined) n += 1 + sizeOfLength(sizeResponseHeader(m.header));
+  if (m.status !== undefined) n += 1 + sizeOfLength(sizeMigrationStatus(m.status));
+  if (m.maxRequestBytes !== 0) n += 1 + sizeOfInt64(m.maxRequestBytes);
+  return n;
+}
+
+export function writeMigrationStatusResponse(m: MigrationStatusResponse, w: WireWriter): void {
+  if (m.header !== undefined) {
+    w.byte(10);
+    w.varint32(sizeResponseHeader(m.header));
+    writeResponseHeader(m.header, w);
+  }
+  if (m.status !== undefined) {
+    w.byte(18);
+    w.varint32(sizeMigrationStatus(m.status));
+    writeMigrationStatus(m.status, w);
+  }
+  if (m.maxRequestBytes !== 0) {
+    w.byte(24);
+    w.int64(m.maxRequestBytes);
+  }
+}
+
+export function readMigrationStatusResponse(r: WireReader, end: number): MigrationStatusResponse {
+  let header: ResponseHeader | undefined = undefined;
+  let status: MigrationStatus | undefined = undefined;
+  let maxRequestBytes: number = 0;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        header = readResponseHeader(r, r.nested(end));
+        break;
+      case 18:
+        status = readMigrationStatus(r, r.nested(end));
+        break;
+      case 24:
+        maxRequestBytes = r.int64(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.MigrationStatusResponse', MigrationStatusResponse.fields);
+    }
+  }
+
+  return { header, status, maxRequestBytes };
+}
+
+export const MigrationStatusResponse: MessageType<MigrationStatusResponse> = {
+  typeName: 'understudy.v1.MigrationStatusResponse',
+  fields: [
+    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    describeField(2, 'status', 'status', 'status', 'message', { messageType: () => MigrationStatus }),
+    describeField(3, 'max_request_bytes', 'maxRequestBytes', 'maxRequestBytes', 'int64'),
+  ],
+  create(init?: Partial<MigrationStatusResponse>): MigrationStatusResponse {
+    return { header: init?.header, status: init?.status, maxRequestBytes: init?.maxRequestBytes ?? 0 };
+  },
+  sizeOf: sizeMigrationStatusResponse,
+  encode(m: MigrationStatusResponse): Uint8Array {
+    const w = beginMessage(sizeMigrationStatusResponse(m));
+    writeMigrationStatusResponse(m, w);
+    return w.take();
+  },
+  write: writeMigrationStatusResponse,
+  encodeInto(m: MigrationStatusResponse, w: WireWriter): void {
+    w.reserve(sizeMigrationStatusResponse(m));
+    writeMigrationStatusResponse(m, w);
+  },
+  decode(bytes: Uint8Array): MigrationStatusResponse {
+    const r = new WireReader(bytes);
+    return readMigrationStatusResponse(r, r.end);
+  },
+};
+
+export interface MigrationStatus {
+  /** copying, following, fenced, proven, open or aborted. Clients are refused in all but open. */
+  phase: string;
+  /** One line for people. */
+  summary: string;
+  /** In hexadecimal. */
+  sourceClusterId: string;
+  sourceEndpoints: string[];
+  /** The last one that this cluster has whole. */
+  revision: number;
+  /** How many positions of the revision after it are taken. */
+  nextSub: number;
+  /** As ctl reported it last. */
+  sourceRevision: number;
+  /** Who runs the move; empty if that ctl has ended. */
+  driver: string;
+  /** What it was started for: follow, cutover or abort. */
+  intent: string;
+  /** Since its last step, by the clocks of two members. It takes one every second. */
+  silentMs: number;
+  session: string;
+  /** Of the last step of the session. */
+  sequence: number;
+  /** In the phases proven and open; without users. */
+  proof: MigrationProof | undefined;
+}
+
+export function sizeMigrationStatus(m: MigrationStatus): number {
+  let n = 0;
+  if (m.phase !== '') n += 1 + sizeOfString(m.phase);
+  if (m.summary !== '') n += 1 + sizeOfString(m.summary);
+  if (m.sourceClusterId !== '') n += 1 + sizeOfString(m.sourceClusterId);
+  for (const item of m.sourceEndpoints) n += 1 + sizeOfString(item);
+  if (m.revision !== 0) n += 1 + sizeOfInt64(m.revision);
+  if (m.nextSub !== 0) n += 1 + sizeOfUint32(m.nextSub);
+  if (m.sourceRevision !== 0) n += 1 + sizeOfInt64(m.sourceRevision);
+  if (m.driver !== '') n += 1 + sizeOfString(m.driver);
+  if (m.intent !== '') n += 1 + sizeOfString(m.intent);
+  if (m.silentMs !== 0) n += 1 + sizeOfInt64(m.silentMs);
+  if (m.session !== '') n += 1 + sizeOfString(m.session);
+  if (m.sequence !== 0) n += 1 + sizeOfInt64(m.sequence);
+  if (m.proof !== undefined) n += 1 + sizeOfLength(sizeMigrationProof(m.proof));
+  return n;
+}
+
+export function writeMigrationStatus(m: MigrationStatus, w: WireWriter): void {
+  if (m.phase !== '') {
+    w.byte(10);
+    w.string(m.phase);
+  }
+  if (m.summary !== '') {
+    w.byte(18);
+    w.string(m.summary);
+  }
+  if (m.sourceClusterId !== '') {
+    w.byte(26);
+    w.string(m.sourceClusterId);
+  }
+  for (const item of m.sourceEndpoints) {
+    w.byte(34);
+    w.string(item);
+  }
+  if (m.revision !== 0) {
+    w.byte(40);
+    w.int64(m.revision);
+  }
+  if (m.nextSub !== 0) {
+    w.byte(48);
+    w.uint32(m.nextSub);
+  }
+  if (m.sourceRevision !== 0) {
+    w.byte(56);
+    w.int64(m.sourceRevision);
+  }
+  if (m.driver !== '') {
+    w.byte(66);
+    w.string(m.driver);
+  }
+  if (m.intent !== '') {
+    w.byte(74);
+    w.string(m.intent);
+  }
+  if (m.silentMs !== 0) {
+    w.byte(80);
+    w.int64(m.silentMs);
+  }
+  if (m.session !== '') {
+    w.byte(90);
+    w.string(m.session);
+  }
+  if (m.sequence !== 0) {
+    w.byte(96);
+    w.int64(m.sequence);
+  }
+  if (m.proof !== undefined) {
+    w.byte(106);
+    w.varint32(sizeMigrationProof(m.proof));
+    writeMigrationProof(m.proof, w);
+  }
+}
+
+export function readMigrationStatus(r: WireReader, end: number): MigrationStatus {
+  let phase: string = '';
+  let summary: string = '';
+  let sourceClusterId: string = '';
+  const sourceEndpoints: string[] = [];
+  let revision: number = 0;
+  let nextSub: number = 0;
+  let sourceRevision: number = 0;
+  let driver: string = '';
+  let intent: string = '';
+  let silentMs: number = 0;
+  let session: string = '';
+  let sequence: number = 0;
+  let proof: MigrationProof | undefined = undefined;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        phase = r.string(end);
+        break;
+      case 18:
+        summary = r.string(end);
+        break;
+      case 26:
+        sourceClusterId = r.string(end);
+        break;
+      case 34:
+        sourceEndpoints.push(r.string(end));
+        break;
+      case 40:
+        revision = r.int64(end);
+        break;
+      case 48:
+        nextSub = r.uint32(end);
+        break;
+      case 56:
+        sourceRevision = r.int64(end);
+        break;
+      case 66:
+        driver = r.string(end);
+        break;
+      case 74:
+        intent = r.string(end);
+        break;
+      case 80:
+        silentMs = r.int64(end);
+        break;
+      case 90:
+        session = r.string(end);
+        break;
+      case 96:
+        sequence = r.int64(end);
+        break;
+      case 106:
+        proof = readMigrationProof(r, r.nested(end));
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.MigrationStatus', MigrationStatus.fields);
+    }
+  }
+
+  return {
+    phase,
+    summary,
+    sourceClusterId,
+    sourceEndpoints,
+    revision,
+    nextSub,
+    sourceRevision,
+    driver,
+    intent,
+    silentMs,
+    session,
+    sequence,
+    proof,
+  };
+}
+
+export const MigrationStatus: MessageType<MigrationStatus> = {
+  typeName: 'understudy.v1.MigrationStatus',
+  fields: [
+    describeField(1, 'phase', 'phase', 'phase', 'string'),
+    describeField(2, 'summary', 'summary', 'summary', 'string'),
+    describeField(3, 'source_cluster_id', 'sourceClusterId', 'sourceClusterId', 'string'),
+    describeField(4, 'source_endpoints', 'sourceEndpoints', 'sourceEndpoints', 'string', { repeated: true }),
+    describeField(5, 'revision', 'revision', 'revision', 'int64'),
+    describeField(6, 'next_sub', 'nextSub', 'nextSub', 'uint32'),
+    describeField(7, 'source_revision', 'sourceRevision', 'sourceRevision', 'int64'),
+    describeField(8, 'driver', 'driver', 'driver', 'string'),
+    describeField(9, 'intent', 'intent', 'intent', 'string'),
+    describeField(10, 'silent_ms', 'silentMs', 'silentMs', 'int64'),
+    describeField(11, 'session', 'session', 'session', 'string'),
+    describeField(12, 'sequence', 'sequence', 'sequence', 'int64'),
+    describeField(13, 'proof', 'proof', 'proof', 'message', { messageType: () => MigrationProof }),
+  ],
+  create(init?: Partial<MigrationStatus>): MigrationStatus {
+    return {
+      phase: init?.phase ?? '',
+      summary: init?.summary ?? '',
+      sourceClusterId: init?.sourceClusterId ?? '',
+      sourceEndpoints: init?.sourceEndpoints ?? [],
+      revision: init?.revision ?? 0,
+      nextSub: init?.nextSub ?? 0,
+      sourceRevision: init?.sourceRevision ?? 0,
+      driver: init?.driver ?? '',
+      intent: init?.intent ?? '',
+      silentMs: init?.silentMs ?? 0,
+      session: init?.session ?? '',
+      sequence: init?.sequence ?? 0,
+      proof: init?.proof,
+    };
+  },
+  sizeOf: sizeMigrationStatus,
+  encode(m: MigrationStatus): Uint8Array {
+    const w = beginMessage(sizeMigrationStatus(m));
+    writeMigrationStatus(m, w);
+    return w.take();
+  },
+  write: writeMigrationStatus,
+  encodeInto(m: MigrationStatus, w: WireWriter): void {
+    w.reserve(sizeMigrationStatus(m));
+    writeMigrationStatus(m, w);
+  },
+  decode(bytes: Uint8Array): MigrationStatus {
+    const r = new WireReader(bytes);
+    return readMigrationStatus(r, r.end);
+  },
+};
+
+export interface MigrationStepRequest {
+  /** Chosen at random by each ctl. Only the session of the last claim may take steps. */
+  session: string;
+  /** Rises with each step of the session; a step that comes again is not taken again. */
+  sequence: number;
+  /** 0: no news. */
+  sourceRevision: number;
+  /** Set by the member. */
+  atMs: number;
+  claim?: MigrationClaim | undefined;
+  history?: MigratedHistory | undefined;
+  leases?: MigratedLeases | undefined;
+  proof?: MigrationProof | undefined;
+  /** following, fenced or open */
+  phase?: string | undefined;
+  /** ctl ends */
+  release?: boolean | undefined;
+}
+
+export function sizeMigrationStepRequest(m: MigrationStepRequest): number {
+  let n = 0;
+  if (m.session !== '') n += 1 + sizeOfString(m.session);
+  if (m.sequence !== 0) n += 1 + sizeOfInt64(m.sequence);
+  if (m.sourceRevision !== 0) n += 1 + sizeOfInt64(m.sourceRevision);
+  if (m.atMs !== 0) n += 1 + sizeOfInt64(m.atMs);
+  if (m.claim !== undefined) n += 1 + sizeOfLength(sizeMigrationClaim(m.claim));
+  if (m.history !== undefined) n += 1 + sizeOfLength(sizeMigratedHistory(m.history));
+  if (m.leases !== undefined) n += 1 + sizeOfLength(sizeMigratedLeases(m.leases));
+  if (m.proof !== undefined) n += 1 + sizeOfLength(sizeMigrationProof(m.proof));
+  if (m.phase !== undefined) n += 1 + sizeOfString(m.phase);
+  if (m.release !== undefined) n += 2;
+  return n;
+}
+
+export function writeMigrationStepRequest(m: MigrationStepRequest, w: WireWriter): void {
+  if (m.session !== '') {
+    w.byte(10);
+    w.string(m.session);
+  }
+  if (m.sequence !== 0) {
+    w.byte(16);
+    w.int64(m.sequence);
+  }
+  if (m.sourceRevision !== 0) {
+    w.byte(24);
+    w.int64(m.sourceRevision);
+  }
+  if (m.atMs !== 0) {
+    w.byte(32);
+    w.int64(m.atMs);
+  }
+  if (m.claim !== undefined) {
+    w.byte(42);
+    w.varint32(sizeMigrationClaim(m.claim));
+    writeMigrationClaim(m.claim, w);
+  }
+  if (m.history !== undefined) {
+    w.byte(50);
+    w.varint32(sizeMigratedHistory(m.history));
+    writeMigratedHistory(m.history, w);
+  }
+  if (m.leases !== undefined) {
+    w.byte(58);
+    w.varint32(sizeMigratedLeases(m.leases));
+    writeMigratedLeases(m.leases, w);
+  }
+  if (m.proof !== undefined) {
+    w.byte(66);
+    w.varint32(sizeMigrationProof(m.proof));
+    writeMigrationProof(m.proof, w);
+  }
+  if (m.phase !== undefined) {
+    w.byte(74);
+    w.string(m.phase);
+  }
+  if (m.release !== undefined) {
+    w.byte(80);
+    w.bool(m.release);
+  }
+}
+
+export function readMigrationStepRequest(r: WireReader, end: number): MigrationStepRequest {
+  let session: string = '';
+  let sequence: number = 0;
+  let sourceRevision: number = 0;
+  let atMs: number = 0;
+  let claim: MigrationClaim | undefined = undefined;
+  let history: MigratedHistory | undefined = undefined;
+  let leases: MigratedLeases | undefined = undefined;
+  let proof: MigrationProof | undefined = undefined;
+  let phase: string | undefined = undefined;
+  let release: boolean | undefined = undefined;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        session = r.string(end);
+        break;
+      case 16:
+        sequence = r.int64(end);
+        break;
+      case 24:
+        sourceRevision = r.int64(end);
+        break;
+      case 32:
+        atMs = r.int64(end);
+        break;
+      case 42:
+        claim = readMigrationClaim(r, r.nested(end));
+        history = undefined;
+        leases = undefined;
+        proof = undefined;
+        phase = undefined;
+        release = undefined;
+        break;
+      case 50:
+        history = readMigratedHistory(r, r.nested(end));
+        claim = undefined;
+        leases = undefined;
+        proof = undefined;
+        phase = undefined;
+        release = undefined;
+        break;
+      case 58:
+        leases = readMigratedLeases(r, r.nested(end));
+        claim = undefined;
+        history = undefined;
+        proof = undefined;
+        phase = undefined;
+        release = undefined;
+        break;
+      case 66:
+        proof = readMigrationProof(r, r.nested(end));
+        claim = undefined;
+        history = undefined;
+        leases = undefined;
+        phase = undefined;
+        release = undefined;
+        break;
+      case 74:
+        phase = r.string(end);
+        claim = undefined;
+        history = undefined;
+        leases = undefined;
+        proof = undefined;
+        release = undefined;
+        break;
+      case 80:
+        release = r.bool(end);
+        claim = undefined;
+        history = undefined;
+        leases = undefined;
+        proof = undefined;
+        phase = undefined;
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.MigrationStepRequest', MigrationStepRequest.fields);
+    }
+  }
+
+  return { session, sequence, sourceRevision, atMs, claim, history, leases, proof, phase, release };
+}
+
+export const MigrationStepRequest: MessageType<MigrationStepRequest> = {
+  typeName: 'understudy.v1.MigrationStepRequest',
+  fields: [
+    describeField(1, 'session', 'session', 'session', 'string'),
+    describeField(2, 'sequence', 'sequence', 'sequence', 'int64'),
+    describeField(3, 'source_revision', 'sourceRevision', 'sourceRevision', 'int64'),
+    describeField(4, 'at_ms', 'atMs', 'atMs', 'int64'),
+    describeField(5, 'claim', 'claim', 'claim', 'message', { oneof: 'step', messageType: () => MigrationClaim }),
+    describeField(6, 'history', 'history', 'history', 'message', { oneof: 'step', messageType: () => MigratedHistory }),
+    describeField(7, 'leases', 'leases', 'leases', 'message', { oneof: 'step', messageType: () => MigratedLeases }),
+    describeField(8, 'proof', 'proof', 'proof', 'message', { oneof: 'step', messageType: () => MigrationProof }),
+    describeField(9, 'phase', 'phase', 'phase', 'string', { oneof: 'step' }),
+    describeField(10, 'release', 'release', 'release', 'bool', { oneof: 'step' }),
+  ],
+  create(init?: Partial<MigrationStepRequest>): MigrationStepRequest {
+    return {
+      session: init?.session ?? '',
+      sequence: init?.sequence ?? 0,
+      sourceRevision: init?.sourceRevision ?? 0,
+      atMs: init?.atMs ?? 0,
+      claim: init?.claim,
+      history: init?.history,
+      leases: init?.leases,
+      proof: init?.proof,
+      phase: init?.phase,
+      release: init?.release,
+    };
+  },
+  sizeOf: sizeMigrationStepRequest,
+  encode(m: MigrationStepRequest): Uint8Array {
+    const w = beginMessage(sizeMigrationStepRequest(m));
+    writeMigrationStepRequest(m, w);
+    return w.take();
+  },
+  write: writeMigrationStepRequest,
+  encodeInto(m: MigrationStepRequest, w: WireWriter): void {
+    w.reserve(sizeMigrationStepRequest(m));
+    writeMigrationStepRequest(m, w);
+  },
+  decode(bytes: Uint8Array): MigrationStepRequest {
+    const r = new WireReader(bytes);
+    return readMigrationStepRequest(r, r.end);
+  },
+};
+
+/** Begins the move, or takes it over. */
+export interface MigrationClaim {
+  /** follow, cutover or abort */
+  intent: string;
+  /** refused if another one has claimed since */
+  previousSession: string;
+  driver: string;
+  sourceClusterId: string;
+  sourceEndpoints: string[];
+}
+
+export function sizeMigrationClaim(m: MigrationClaim): number {
+  let n = 0;
+  if (m.intent !== '') n += 1 + sizeOfString(m.intent);
+  if (m.previousSession !== '') n += 1 + sizeOfString(m.previousSession);
+  if (m.driver !== '') n += 1 + sizeOfString(m.driver);
+  if (m.sourceClusterId !== '') n += 1 + sizeOfString(m.sourceClusterId);
+  for (const item of m.sourceEndpoints) n += 1 + sizeOfString(item);
+  return n;
+}
+
+export function writeMigrationClaim(m: MigrationClaim, w: WireWriter): void {
+  if (m.intent !== '') {
+    w.byte(10);
+    w.string(m.intent);
+  }
+  if (m.previousSession !== '') {
+    w.byte(18);
+    w.string(m.previousSession);
+  }
+  if (m.driver !== '') {
+    w.byte(26);
+    w.string(m.driver);
+  }
+  if (m.sourceClusterId !== '') {
+    w.byte(34);
+    w.string(m.sourceClusterId);
+  }
+  for (const item of m.sourceEndpoints) {
+    w.byte(42);
+    w.string(item);
+  }
+}
+
+export function readMigrationClaim(r: WireReader, end: number): MigrationClaim {
+  let intent: string = '';
+  let previousSession: string = '';
+  let driver: string = '';
+  let sourceClusterId: string = '';
+  const sourceEndpoints: string[] = [];
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        intent = r.string(end);
+        break;
+      case 18:
+        previousSession = r.string(end);
+        break;
+      case 26:
+        driver = r.string(end);
+        break;
+      case 34:
+        sourceClusterId = r.string(end);
+        break;
+      case 42:
+        sourceEndpoints.push(r.string(end));
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.MigrationClaim', MigrationClaim.fields);
+    }
+  }
+
+  return { intent, previousSession, driver, sourceClusterId, sourceEndpoints };
+}
+
+export const MigrationClaim: MessageType<MigrationClaim> = {
+  typeName: 'understudy.v1.MigrationClaim',
+  fields: [
+    describeField(1, 'intent', 'intent', 'intent', 'string'),
+    describeField(2, 'previous_session', 'previousSession', 'previousSession', 'string'),
+    describeField(3, 'driver', 'driver', 'driver', 'string'),
+    describeField(4, 'source_cluster_id', 'sourceClusterId', 'sourceClusterId', 'string'),
+    describeField(5, 'source_endpoints', 'sourceEndpoints', 'sourceEndpoints', 'string', { repeated: true }),
+  ],
+  create(init?: Partial<MigrationClaim>): MigrationClaim {
+    return {
+      intent: init?.intent ?? '',
+      previousSession: init?.previousSession ?? '',
+      driver: init?.driver ?? '',
+      sourceClusterId: init?.sourceClusterId ?? '',
+      sourceEndpoints: init?.sourceEndpoints ?? [],
+    };
+  },
+  sizeOf: sizeMigrationClaim,
+  encode(m: MigrationClaim): Uint8Array {
+    const w = beginMessage(sizeMigrationClaim(m));
+    writeMigrationClaim(m, w);
+    return w.take();
+  },
+  write: writeMigrationClaim,
+  encodeInto(m: MigrationClaim, w: WireWriter): void {
+    w.reserve(sizeMigrationClaim(m));
+    writeMigrationClaim(m, w);
+  },
+  decode(bytes: Uint8Array): MigrationClaim {
+    const r = new WireReader(bytes);
+    return readMigrationClaim(r, r.end);
+  },
+};
+
+export interface MigratedHistory {
+  /** ascending */
+  changes: MigratedChange[];
+  /** Every revision up to this one is whole after these changes. */
+  wholeRevision: number;
+  /** etcd has compacted it: up to it, changes may be missing. The cluster compacts it as soon as it has it. */
+  compactRevision: number;
+  /** Of the entry without a key that `etcdutl snapshot restore --bump-revision` has left; 0: no news. */
+  bumpRevision: number;
+}
+
+export function sizeMigratedHistory(m: MigratedHistory): number {
+  let n = 0;
+  for (const item of m.changes) n += 1 + sizeOfLength(sizeMigratedChange(item));
+  if (m.wholeRevision !== 0) n += 1 + sizeOfInt64(m.wholeRevision);
+  if (m.compactRevision !== 0) n += 1 + sizeOfInt64(m.compactRevision);
+  if (m.bumpRevision !== 0) n += 1 + sizeOfInt64(m.bumpRevision);
+  return n;
+}
+
+export function writeMigratedHistory(m: MigratedHistory, w: WireWriter): void {
+  for (const item of m.changes) {
+    w.byte(10);
+    w.varint32(sizeMigratedChange(item));
+    writeMigratedChange(item, w);
+  }
+  if (m.wholeRevision !== 0) {
+    w.byte(16);
+    w.int64(m.wholeRevision);
+  }
+  if (m.compactRevision !== 0) {
+    w.byte(24);
+    w.int64(m.compactRevision);
+  }
+  if (m.bumpRevision !== 0) {
+    w.byte(32);
+    w.int64(m.bumpRevision);
+  }
+}
+
+export function readMigratedHistory(r: WireReader, end: number): MigratedHistory {
+  const changes: MigratedChange[] = [];
+  let wholeRevision: number = 0;
+  let compactRevision: number = 0;
+  let bumpRevision: number = 0;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        changes.push(readMigratedChange(r, r.nested(end)));
+        break;
+      case 16:
+        wholeRevision = r.int64(end);
+        break;
+      case 24:
+        compactRevision = r.int64(end);
+        break;
+      case 32:
+        bumpRevision = r.int64(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.MigratedHistory', MigratedHistory.fields);
+    }
+  }
+
+  return { changes, wholeRevision, compactRevision, bumpRevision };
+}
+
+export const MigratedHistory: MessageType<MigratedHistory> = {
+  typeName: 'understudy.v1.MigratedHistory',
+  fields: [
+    describeField(1, 'changes', 'changes', 'changes', 'message', { repeated: true, messageType: () => MigratedChange }),
+    describeField(2, 'whole_revision', 'wholeRevision', 'wholeRevision', 'int64'),
+    describeField(3, 'compact_revision', 'compactRevision', 'compactRevision', 'int64'),
+    describeField(4, 'bump_revision', 'bumpRevision', 'bumpRevision', 'int64'),
+  ],
+  create(init?: Partial<MigratedHistory>): MigratedHistory {
+    return {
+      changes: init?.changes ?? [],
+      wholeRevision: init?.wholeRevision ?? 0,
+      compactRevision: init?.compactRevision ?? 0,
+      bumpRevision: init?.bumpRevision ?? 0,
+    };
+  },
+  sizeOf: sizeMigratedHistory,
+  encode(m: MigratedHistory): Uint8Array {
+    const w = beginMessage(sizeMigratedHistory(m));
+    writeMigratedHistory(m, w);
+    return w.take();
+  },
+  write: writeMigratedHistory,
+  encodeInto(m: MigratedHistory, w: WireWriter): void {
+    w.reserve(sizeMigratedHistory(m));
+    writeMigratedHistory(m, w);
+  },
+  decode(bytes: Uint8Array): MigratedHistory {
+    const r = new WireReader(bytes);
+    return readMigratedHistory(r, r.end);
+  },
+};
+
+export interface MigratedChange {
+  key: Uint8Array;
+  createRevision: number;
+  modRevision: number;
+  version: number;
+  value: Uint8Array;
+  lease: bigint;
+  /** its position in the revision, from 0 */
+  sub: number;
+  deleted: boolean;
+}
+
+export function sizeMigratedChange(m: MigratedChange): number {
+  let n = 0;
+  if (m.key.length > 0) n += 1 + sizeOfLength(m.key.length);
+  if (m.createRevision !== 0) n += 1 + sizeOfInt64(m.createRevision);
+  if (m.modRevision !== 0) n += 1 + sizeOfInt64(m.modRevision);
+  if (m.version !== 0) n += 1 + sizeOfInt64(m.version);
+  if (m.value.length > 0) n += 1 + sizeOfLength(m.value.length);
+  if (m.lease !== 0n) n += 1 + sizeOfBigint(m.lease);
+  if (m.sub !== 0) n += 1 + sizeOfUint32(m.sub);
+  if (m.deleted) n += 2;
+  return n;
+}
+
+export function writeMigratedChange(m: MigratedChange, w: WireWriter): void {
+  if (m.key.length > 0) {
+    w.byte(10);
+    w.bytes(m.key);
+  }
+  if (m.createRevision !== 0) {
+    w.byte(16);
+    w.int64(m.createRevision);
+  }
+  if (m.modRevision !== 0) {
+    w.byte(24);
+    w.int64(m.modRevision);
+  }
+  if (m.version !== 0) {
+    w.byte(32);
+    w.int64(m.version);
+  }
+  if (m.value.length > 0) {
+    w.byte(42);
+    w.bytes(m.value);
+  }
+  if (m.lease !== 0n) {
+    w.byte(48);
+    w.bigint64(m.lease);
+  }
+  if (m.sub !== 0) {
+    w.byte(56);
+    w.uint32(m.sub);
+  }
+  if (m.deleted) {
+    w.byte(64);
+    w.bool(m.deleted);
+  }
+}
+
+export function readMigratedChange(r: WireReader, end: number): MigratedChange {
+  let key: Uint8Array = EMPTY_BYTES;
+  let createRevision: number = 0;
+  let modRevision: number = 0;
+  let version: number = 0;
+  let value: Uint8Array = EMPTY_BYTES;
+  let lease: bigint = 0n;
+  let sub: number = 0;
+  let deleted: boolean = false;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        key = r.bytes(end);
+        break;
+      case 16:
+        createRevision = r.int64(end);
+        break;
+      case 24:
+        modRevision = r.int64(end);
+        break;
+      case 32:
+        version = r.int64(end);
+        break;
+      case 42:
+        value = r.bytes(end);
+        break;
+      case 48:
+        lease = r.bigint64(end);
+        break;
+      case 56:
+        sub = r.uint32(end);
+        break;
+      case 64:
+        deleted = r.bool(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.MigratedChange', MigratedChange.fields);
+    }
+  }
+
+  return { key, createRevision, modRevision, version, value, lease, sub, deleted };
+}
+
+export const MigratedChange: MessageType<MigratedChange> = {
+  typeName: 'understudy.v1.MigratedChange',
+  fields: [
+    describeField(1, 'key', 'key', 'key', 'bytes'),
+    describeField(2, 'create_revision', 'createRevision', 'createRevision', 'int64'),
+    describeField(3, 'mod_revision', 'modRevision', 'modRevision', 'int64'),
+    describeField(4, 'version', 'version', 'version', 'int64'),
+    describeField(5, 'value', 'value', 'value', 'bytes'),
+    describeField(6, 'lease', 'lease', 'lease', 'exact64'),
+    describeField(7, 'sub', 'sub', 'sub', 'uint32'),
+    describeField(8, 'deleted', 'deleted', 'deleted', 'bool'),
+  ],
+  create(init?: Partial<MigratedChange>): MigratedChange {
+    return {
+      key: init?.key ?? EMPTY_BYTES,
+      createRevision: init?.createRevision ?? 0,
+      modRevision: init?.modRevision ?? 0,
+      version: init?.version ?? 0,
+      value: init?.value ?? EMPTY_BYTES,
+      lease: init?.lease ?? 0n,
+      sub: init?.sub ?? 0,
+      deleted: init?.deleted ?? false,
+    };
+  },
+  sizeOf: sizeMigratedChange,
+  encode(m: MigratedChange): Uint8Array {
+    const w = beginMessage(sizeMigratedChange(m));
+    writeMigratedChange(m, w);
+    return w.take();
+  },
+  write: writeMigratedChange,
+  encodeInto(m: MigratedChange, w: WireWriter): void {
+    w.reserve(sizeMigratedChange(m));
+    writeMigratedChange(m, w);
+  },
+  decode(bytes: Uint8Array): MigratedChange {
+    const r = new WireReader(bytes);
+    return readMigratedChange(r, r.end);
+  },
+};
+
+/** Some of etcd's leases. The phase fenced begins without any. */
+export interface MigratedLeases {
+  leases: LeaseGrantRequest[];
+}
+
+export function sizeMigratedLeases(m: MigratedLeases): number {
+  let n = 0;
+  for (const item of m.leases) n += 1 + sizeOfLength(sizeLeaseGrantRequest(item));
+  return n;
+}
+
+export function writeMigratedLeases(m: MigratedLeases, w: WireWriter): void {
+  for (const item of m.leases) {
+    w.byte(10);
+    w.varint32(sizeLeaseGrantRequest(item));
+    writeLeaseGrantRequest(item, w);
+  }
+}
+
+export function readMigratedLeases(r: WireReader, end: number): MigratedLeases {
+  const leases: LeaseGrantRequest[] = [];
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        leases.push(readLeaseGrantRequest(r, r.nested(end)));
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.MigratedLeases', MigratedLeases.fields);
+    }
+  }
+
+  return { leases };
+}
+
+export const MigratedLeases: MessageType<MigratedLeases> = {
+  typeName: 'understudy.v1.MigratedLeases',
+  fields: [
+    describeField(1, 'leases', 'leases', 'leases', 'message', { repeated: true, messageType: () => LeaseGrantRequest }),
+  ],
+  create(init?: Partial<MigratedLeases>): MigratedLeases {
+    return { leases: init?.leases ?? [] };
+  },
+  sizeOf: sizeMigratedLeases,
+  encode(m: MigratedLeases): Uint8Array {
+    const w = beginMessage(sizeMigratedLeases(m));
+    writeMigratedLeases(m, w);
+    return w.take();
+  },
+  write: writeMigratedLeases,
+  encodeInto(m: MigratedLeases, w: WireWriter): void {
+    w.reserve(sizeMigratedLeases(m));
+    writeMigratedLeases(m, w);
+  },
+  decode(bytes: Uint8Array): MigratedLeases {
+    const r = new WireReader(bytes);
+    return readMigratedLeases(r, r.end);
+  },
+};
+
+/** Both sides have this hash at this revision. */
+export interface MigrationProof {
+  revision: number;
+  hash: number;
+  /** They must have stopped before the cluster opens. */
+  members: Member[];
+  authEnabled: boolean;
+  authRevision: number;
+  users: User[];
+  roles: Role[];
+}
+
+export function sizeMigrationProof(m: MigrationProof): number {
+  let n = 0;
+  if (m.revision !== 0) n += 1 + sizeOfInt64(m.revision);
+  if (m.hash !== 0) n += 1 + sizeOfUint32(m.hash);
+  for (const item of m.members) n += 1 + sizeOfLength(sizeMember(item));
+  if (m.authEnabled) n += 2;
+  if (m.authRevision !== 0) n += 1 + sizeOfUint64(m.authRevision);
+  for (const item of m.users) n += 1 + sizeOfLength(sizeUser(item));
+  for (const item of m.roles) n += 1 + sizeOfLength(sizeRole(item));
+  return n;
+}
+
+export function writeMigrationProof(m: MigrationProof, w: WireWriter): void {
+  if (m.revision !== 0) {
+    w.byte(8);
+    w.int64(m.revision);
+  }
+  if (m.hash !== 0) {
+    w.byte(16);
+    w.uint32(m.hash);
+  }
+  for (const item of m.members) {
+    w.byte(26);
+    w.varint32(sizeMember(item));
+    writeMember(item, w);
+  }
+  if (m.authEnabled) {
+    w.byte(32);
+    w.bool(m.authEnabled);
+  }
+  if (m.authRevision !== 0) {
+    w.byte(40);
+    w.uint64(m.authRevision);
+  }
+  for (const item of m.users) {
+    w.byte(50);
+    w.varint32(sizeUser(item));
+    writeUser(item, w);
+  }
+  for (const item of m.roles) {
+    w.byte(58);
+    w.varint32(sizeRole(item));
+    writeRole(item, w);
+  }
+}
+
+export function readMigrationProof(r: WireReader, end: number): MigrationProof {
+  let revision: number = 0;
+  let hash: number = 0;
+  const members: Member[] = [];
+  let authEnabled: boolean = false;
+  let authRevision: number = 0;
+  const users: User[] = [];
+  const roles: Role[] = [];
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 8:
+        revision = r.int64(end);
+        break;
+      case 16:
+        hash = r.uint32(end);
+        break;
+      case 26:
+        members.push(readMember(r, r.nested(end)));
+        break;
+      case 32:
+        authEnabled = r.bool(end);
+        break;
+      case 40:
+        authRevision = r.uint64(end);
+        break;
+      case 50:
+        users.push(readUser(r, r.nested(end)));
+        break;
+      case 58:
+        roles.push(readRole(r, r.nested(end)));
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.MigrationProof', MigrationProof.fields);
+    }
+  }
+
+  return { revision, hash, members, authEnabled, authRevision, users, roles };
+}
+
+export const MigrationProof: MessageType<MigrationProof> = {
+  typeName: 'understudy.v1.MigrationProof',
+  fields: [
+    describeField(1, 'revision', 'revision', 'revision', 'int64'),
+    describeField(2, 'hash', 'hash', 'hash', 'uint32'),
+    describeField(3, 'members', 'members', 'members', 'message', { repeated: true, messageType: () => Member }),
+    describeField(4, 'auth_enabled', 'authEnabled', 'authEnabled', 'bool'),
+    describeField(5, 'auth_revision', 'authRevision', 'authRevision', 'uint64'),
+    describeField(6, 'users', 'users', 'users', 'message', { repeated: true, messageType: () => User }),
+    describeField(7, 'roles', 'roles', 'roles', 'message', { repeated: true, messageType: () => Role }),
+  ],
+  create(init?: Partial<MigrationProof>): MigrationProof {
+    return {
+      revision: init?.revision ?? 0,
+      hash: init?.hash ?? 0,
+      members: init?.members ?? [],
+      authEnabled: init?.authEnabled ?? false,
+      authRevision: init?.authRevision ?? 0,
+      users: init?.users ?? [],
+      roles: init?.roles ?? [],
+    };
+  },
+  sizeOf: sizeMigrationProof,
+  encode(m: MigrationProof): Uint8Array {
+    const w = beginMessage(sizeMigrationProof(m));
+    writeMigrationProof(m, w);
+    return w.take();
+  },
+  write: writeMigrationProof,
+  encodeInto(m: MigrationProof, w: WireWriter): void {
+    w.reserve(sizeMigrationProof(m));
+    writeMigrationProof(m, w);
+  },
+  decode(bytes: Uint8Array): MigrationProof {
+    const r = new WireReader(bytes);
+    return readMigrationProof(r, r.end);
+  },
+};
+
+export interface MigrationKeysRequest {
+  /** the lowest key */
+  from: Uint8Array;
+}
+
+export function sizeMigrationKeysRequest(m: MigrationKeysRequest): number {
+  let n = 0;
+  if (m.from.length > 0) n += 1 + sizeOfLength(m.from.length);
+  return n;
+}
+
+export function writeMigrationKeysRequest(m: MigrationKeysRequest, w: WireWriter): void {
+  if (m.from.length > 0) {
+    w.byte(10);
+    w.bytes(m.from);
+  }
+}
+
+export function readMigrationKeysRequest(r: WireReader, end: number): MigrationKeysRequest {
+  let from: Uint8Array = EMPTY_BYTES;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        from = r.bytes(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.MigrationKeysRequest', MigrationKeysRequest.fields);
+    }
+  }
+
+  return { from };
+}
+
+export const MigrationKeysRequest: MessageType<MigrationKeysRequest> = {
+  typeName: 'understudy.v1.MigrationKeysRequest',
+  fields: [describeField(1, 'from', 'from', 'from', 'bytes')],
+  create(init?: Partial<MigrationKeysRequest>): MigrationKeysRequest {
+    return { from: init?.from ?? EMPTY_BYTES };
+  },
+  sizeOf: sizeMigrationKeysRequest,
+  encode(m: MigrationKeysRequest): Uint8Array {
+    const w = beginMessage(sizeMigrationKeysRequest(m));
+    writeMigrationKeysRequest(m, w);
+    return w.take();
+  },
+  write: writeMigrationKeysRequest,
+  encodeInto(m: MigrationKeysRequest, w: WireWriter): void {
+    w.reserve(sizeMigrationKeysRequest(m));
+    writeMigrationKeysRequest(m, w);
+  },
+  decode(bytes: Uint8Array): MigrationKeysRequest {
+    const r = new WireReader(bytes);
+    return readMigrationKeysRequest(r, r.end);
   },
 };

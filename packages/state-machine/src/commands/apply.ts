@@ -6,6 +6,7 @@ import { LongChange } from '@understudy/mvcc';
 import type { Command as LoggedCommand } from '@understudy/raft-node';
 import type { AppliedState, Command, Observers, Refusal } from './command.js';
 import { decodeEntry } from './entry.js';
+import { refuseDuringMigration } from './migration.js';
 import { refuse } from './refusal.js';
 import type { commands, ResultOf } from './table.js';
 
@@ -20,7 +21,7 @@ export function applyCommand(
   const beganMs = performance.now();
   const { command, caller, request: bytes } = decodeEntry(entry.data);
   const request = entry.local ?? command.codec.decode(bytes);
-  const reason = refuse(command, request, state.mvcc, caller);
+  const reason = refuse(command, request, state.mvcc, caller) ?? refuseDuringMigration(command, state);
   const result = reason === null ? command.apply(request, state, entry) : { ok: false as const, reason };
   if (result instanceof LongChange) {
     return result.whenDone((done) => observeApplied(command, request, done, observers, beganMs)) as never;

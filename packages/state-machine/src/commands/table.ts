@@ -9,6 +9,7 @@ import { setDrain, setPolicy, setSilences } from './ladder.js';
 import { checkpointLeases, expireLease, leaseGrant, leaseRevoke } from './leases.js';
 import { publishMember } from './members.js';
 import { setMemoryLimit } from './memory.js';
+import { migrate } from './migration.js';
 import { forgetStandbys, registerStandbys, releaseStandby, reserveStandby } from './standbys.js';
 import { raiseVersion } from './version.js';
 
@@ -37,6 +38,7 @@ export const commands = {
   forgetStandbys,
   reserveStandby,
   releaseStandby,
+  migrate,
 } as const;
 
 export type ResultOf<Row> = Row extends Command<never, infer Result> ? Result : never;

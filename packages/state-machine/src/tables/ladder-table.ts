@@ -9,6 +9,7 @@ import type { MemoryLimit } from '../records/memory-limit.js';
 import { readVersioned, withVersion } from '../records/versioned-json.js';
 import { EVENT_ROWS, EventRing } from './event-ring.js';
 import type { MemberTable } from './member-table.js';
+import { MigrationRows } from './migration-rows.js';
 
 /** The first byte of this table's keys in the state database. */
 export const LADDER_PREFIX = 0x04;
@@ -45,6 +46,7 @@ interface PolicyRow {
 
 export class LadderTable {
   readonly events = new EventRing(LADDER_PREFIX);
+  readonly migration = new MigrationRows();
   #policy: PolicyRow = { version: 0, sizeVersion: 0, fields: {} };
   /** Ids of members. Each is in the table of members. */
   #draining: ReadonlySet<number> = new Set();
@@ -172,11 +174,12 @@ export class LadderTable {
       return { type: 'put', key, value: withVersion(ROW_VERSION, this.#valueOf(row)) };
     });
     this.#dirty = new Set();
-    return writes.concat(this.events.takeWrites());
+    return writes.concat(this.events.takeWrites(), this.migration.takeWrites(LADDER_PREFIX));
   }
 
   /** Loads a row from the database. */
   load({ key, value }: StoreRecord): void {
+    if (this.migration.load({ key, value })) return;
     const content = readVersioned(value, ROW_VERSION, 'row of the ladder table');
     if (key[1] === ROWS.policy) this.#policy = content as PolicyRow;
     else if (key[1] === ROWS.draining) this.#draining = new Set(content as number[]);
