@@ -20,6 +20,7 @@ import { initialRootPassword } from './root-password.js';
 import type { ServerOptions } from './server-options.js';
 import { type SrvConfig, srvFlags } from './srv-discovery.js';
 import { tlsFiles } from './tls-flags.js';
+import { type TracingConfig, tracingFlags } from './tracing.js';
 import { urlFlags, urlsOf } from './url-flags.js';
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error' | 'fatal' | 'silent';
@@ -127,6 +128,8 @@ export interface Config {
   readonly corsOrigins: readonly string[];
   readonly console?: boolean;
   readonly metrics?: 'basic' | 'extensive';
+  /** Null while tracing is off. */
+  readonly tracing?: TracingConfig | null;
   readonly logLevel: LogLevel;
   readonly logFormat: 'json' | 'pretty';
   /** `stderr`, `stdout`, or absolute paths of files. */
@@ -212,6 +215,7 @@ export function resolveOptions(given: ServerOptions, { terminal, hosts, warn }: 
     hostWhitelist: options.hostWhitelist ?? [],
     corsOrigins: options.cors ?? [],
     console: options.console,
+    tracing: tracingFlags(options),
     ...logFlags(options, terminal),
   };
 }

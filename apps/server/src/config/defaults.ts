@@ -71,6 +71,11 @@ export const DEFAULTS = {
   authToken: 'simple',
   authTokenTtlSeconds: 300,
   bcryptCost: 10,
+
+  enableDistributedTracing: false,
+  distributedTracingAddress: 'localhost:4317',
+  distributedTracingServiceName: 'etcd',
+  distributedTracingSamplingRate: 0,
 } as const satisfies ServerOptions;
 
 export type FilledOptions = ServerOptions & Required<Pick<ServerOptions, keyof typeof DEFAULTS>>;

@@ -295,4 +295,17 @@ export interface ServerOptions {
    * time than bcrypt takes at that cost. From 4 to 20. Default: 10.
    */
   readonly bcryptCost?: number;
+  /** Send a span of each sampled call to an OpenTelemetry collector. Default: false. */
+  readonly enableDistributedTracing?: boolean;
+  /** The collector, which takes OTLP over gRPC: HOST:PORT, or https://HOST:PORT for TLS. Default: "localhost:4317". */
+  readonly distributedTracingAddress?: string;
+  /** Service.name of the spans. Default: "etcd". */
+  readonly distributedTracingServiceName?: string;
+  /** Service.instance.id of the spans. Default: name. */
+  readonly distributedTracingInstanceId?: string;
+  /**
+   * How many of a million calls without a traceparent are sampled; for the others, the caller decides. From 0 to
+   * 1000000. Default: 0.
+   */
+  readonly distributedTracingSamplingRate?: number;
 }

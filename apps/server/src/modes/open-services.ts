@@ -20,6 +20,7 @@ import { Jwt } from '../dispatch/auth/jwt.js';
 import { hashCost, PasswordHash } from '../dispatch/auth/password-hash.js';
 import { Dispatcher } from '../dispatch/dispatcher.js';
 import { LeaderCalls } from '../dispatch/leader-calls.js';
+import type { Traces } from '../dispatch/traces.js';
 import type { Environment } from '../environment.js';
 import { type Ladder, openLadder } from '../ladder/ladder.js';
 import type { Registrar } from '../ladder/registrar.js';
@@ -77,6 +78,8 @@ export interface ServicesDeps extends OpenMember {
   readonly clientPort: ForwardingPort;
   readonly peerPort: PeerPort;
   readonly logger: Logger;
+  /** Null while tracing is off. */
+  readonly traces: Traces | null;
   /** The cluster has rejected this member. */
   readonly onRejected: (why: MemberRejection) => void;
 }
@@ -163,7 +166,8 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
   const guard = hostGuard(config, deps.clientPort.machineUrls);
   const { probes, drain, failed } = openProbes(member);
   const { routes } = deps.clientPort;
-  const backend = rpcBackend({ target: dispatcher, guard, probes, member, logger, routes }, grpcOptions(config));
+  const target = deps.traces?.around(dispatcher) ?? dispatcher;
+  const backend = rpcBackend({ target, guard, probes, member, logger, routes }, grpcOptions(config));
   metrics.grpcBytes = () => backend.grpcBytes;
   node.on('leader-change', () => {
     if (node.leader !== 0) metrics.leaderChanges.inc();

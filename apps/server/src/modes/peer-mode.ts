@@ -8,6 +8,7 @@ import { ClusterService } from '@understudy/protocol';
 import { type ClusterReport, formatId } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
 import { LeaderCalls } from '../dispatch/leader-calls.js';
+import { openTraces, type Traces } from '../dispatch/traces.js';
 import type { Environment } from '../environment.js';
 import { deferred } from '../member/deferred.js';
 import { bareReport } from '../peers/cluster-memory.js';
@@ -41,6 +42,7 @@ export async function openPeerMode(
   config: Config,
   context: StartContext,
 ): Promise<PeerMode | Exclude<StartedMember, { kind: 'member' }>> {
+  const traces = config.tracing ? await openTraces(config.tracing, deps.logger) : null;
   const rejections = new Rejections();
   const started = await openMember({ ...deps, onRejected: rejections.report }, config, context);
   if (started.kind !== 'member') return started;
@@ -48,7 +50,7 @@ export async function openPeerMode(
   try {
     // The node may have failed before there was a listener.
     if (member.node.failure !== null) throw member.node.failure;
-    const mode = new PeerMode(deps, config, member, rejections);
+    const mode = new PeerMode({ ...deps, traces }, config, member, rejections);
     await mode.open();
     return mode;
   } catch (error) {
@@ -64,6 +66,10 @@ export class MemberRejectedError extends Error {
   override readonly name = 'MemberRejectedError';
 }
 
+interface RunningDeps extends PeerModeDeps {
+  readonly traces: Traces | null;
+}
+
 /** Phases only follow in this order, and any may be skipped. */
 type Phase =
   | 'running'
@@ -74,7 +80,7 @@ type Phase =
 
 export class PeerMode implements Mode {
   readonly kind = 'peer';
-  readonly #deps: PeerModeDeps;
+  readonly #deps: RunningDeps;
   readonly #config: Config;
   readonly member: OpenMember;
   readonly services: OpenServices;
@@ -88,7 +94,7 @@ export class PeerMode implements Mode {
   readonly #end = deferred<ModeEnd>();
   readonly ended = this.#end.promise;
 
-  constructor(deps: PeerModeDeps, config: Config, member: OpenMember, rejections: Rejections) {
+  constructor(deps: RunningDeps, config: Config, member: OpenMember, rejections: Rejections) {
     this.#deps = deps;
     this.#config = config;
     this.member = member;
@@ -258,6 +264,9 @@ export class PeerMode implements Mode {
     try {
       await this.member.node.stop({ handOver });
       await this.#release();
+      // The next mode does not wait for the collector.
+      const lastSpans = this.#deps.traces?.close();
+      if (exits && lastSpans !== undefined) await lastSpans;
       this.#end.resolve(end);
     } catch (error) {
       await this.#fail(error);
@@ -273,6 +282,7 @@ export class PeerMode implements Mode {
     // Let the calls that failed with it be answered first.
     await new Promise((resolve) => setImmediate(resolve));
     void this.#release();
+    void this.#deps.traces?.close();
     this.#end.resolve({ kind: 'failed', error: explained });
     // For a program that continues after the server; the failure itself has been reported.
     await this.member.node.stop().catch(() => undefined);

@@ -1,7 +1,7 @@
 /** A unary call from the client port. Its signal, which aborts when the caller is gone, is created when first read. */
 import type { Call, Caller } from './service-table.js';
 
-type Given = Pick<Call, 'raw' | 'timeoutMs' | 'token' | 'commonName' | 'forwardedBy' | 'native' | 'requireLeader'>;
+type Given = Omit<Call, 'signal' | 'identity'>;
 
 export class AbortableCall implements Call {
   readonly raw: Uint8Array | null;
@@ -11,6 +11,7 @@ export class AbortableCall implements Call {
   readonly forwardedBy: string | undefined;
   readonly native: boolean;
   readonly requireLeader: boolean;
+  readonly trace: Call['trace'];
   identity: Caller | null | undefined;
   #controller: AbortController | null = null;
   #gone = false;
@@ -23,6 +24,7 @@ export class AbortableCall implements Call {
     this.forwardedBy = given.forwardedBy;
     this.native = given.native === true;
     this.requireLeader = given.requireLeader === true;
+    this.trace = given.trace;
   }
 
   get signal(): AbortSignal {

@@ -27,6 +27,8 @@ export interface Call {
   readonly native?: boolean;
   /** If true, the call fails if no leader is known, instead of waiting or reading an old state. */
   readonly requireLeader?: boolean;
+  /** The headers of W3C Trace Context as the caller sent them; undefined without a `traceparent`. */
+  readonly trace?: { readonly traceparent: string; readonly tracestate: string | undefined } | undefined;
   /** Aborted when the caller cancels or disconnects; undefined if that cannot be detected. */
   readonly signal?: AbortSignal | undefined;
   /** Set by the dispatcher. Null if the call has no credentials; undefined if authentication is off. */

@@ -29,6 +29,7 @@ export abstract class GrpcCall implements Call, StreamListener {
   readonly commonName: string | undefined;
   readonly forwardedBy: string | undefined;
   readonly requireLeader: boolean;
+  readonly trace: Call['trace'];
   raw: Uint8Array | null = null;
   identity: Caller | null | undefined = undefined;
   /** When the call began, on the server's clock. */
@@ -53,6 +54,7 @@ export abstract class GrpcCall implements Call, StreamListener {
     this.timeoutMs = head.timeoutMs;
     this.token = head.token;
     this.requireLeader = head.requireLeader;
+    this.trace = head.trace;
     this.commonName = head.forwardedBy === undefined ? session.commonName : undefined;
     this.forwardedBy = head.forwardedBy;
     this.startedTick = session.server.tick;

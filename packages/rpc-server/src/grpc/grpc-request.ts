@@ -11,6 +11,8 @@ import {
   StatusCode,
   services,
 } from '@understudy/protocol';
+import type { Call } from '../calls/service-table.js';
+import { traceContextIn } from '../calls/trace-context.js';
 import { forwardedBy } from '../http/forwarded.js';
 import type { HeaderMap } from '../http2/request-headers.js';
 
@@ -26,6 +28,7 @@ export interface GrpcHeaders {
   readonly timeoutMs: number | undefined;
   readonly token: string | undefined;
   readonly requireLeader: boolean;
+  readonly trace: Call['trace'];
   /** If it is set, the connection's certificate is not the caller's. */
   readonly forwardedBy: string | undefined;
 }
@@ -57,6 +60,7 @@ export function readGrpcHeaders(path: string, headers: HeaderMap): GrpcHeadersOr
     timeoutMs,
     token: headers['token'] ?? headers['authorization'],
     requireLeader: headers['hasleader'] === 'true',
+    trace: traceContextIn(headers),
     forwardedBy: forwardedBy(headers),
   };
 }

@@ -2,6 +2,7 @@
 import type { IncomingMessage } from 'node:http';
 import { parseGrpcTimeout, RpcError, StatusCode } from '@understudy/protocol';
 import type { Call } from '../calls/service-table.js';
+import { traceContextIn } from '../calls/trace-context.js';
 import { forwardedBy } from './forwarded.js';
 
 /** Throws an RpcError if the timeout is invalid. */
@@ -12,6 +13,12 @@ export function jsonCall({ headers }: IncomingMessage): Call {
     token: text(headers['grpc-metadata-token']) ?? headers.authorization,
     forwardedBy: forwardedBy(headers),
     requireLeader: headers['grpc-metadata-hasleader'] === 'true',
+    trace:
+      traceContextIn(headers) ??
+      traceContextIn({
+        traceparent: headers['grpc-metadata-traceparent'],
+        tracestate: headers['grpc-metadata-tracestate'],
+      }),
   };
 }
 

@@ -25,7 +25,7 @@ export function admitRequest(
   request.resume();
   response.writeHead(204, {
     'access-control-allow-methods': 'POST, GET, OPTIONS',
-    'access-control-allow-headers': 'content-type, authorization',
+    'access-control-allow-headers': 'content-type, authorization, traceparent, tracestate',
     'access-control-max-age': '600',
   });
   response.end();

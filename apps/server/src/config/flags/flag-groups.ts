@@ -6,6 +6,7 @@ import { LADDER_FLAGS } from './ladder-flags.js';
 import { MEMBER_FLAGS } from './member-flags.js';
 import { SECURITY_FLAGS } from './security-flags.js';
 import { STORAGE_FLAGS } from './storage-flags.js';
+import { TRACING_FLAGS } from './tracing-flags.js';
 import { UPGRADE_FLAGS } from './upgrade-flags.js';
 
 export const FLAG_GROUPS: readonly FlagGroup[] = [
@@ -16,4 +17,5 @@ export const FLAG_GROUPS: readonly FlagGroup[] = [
   UPGRADE_FLAGS,
   CLIENT_FLAGS,
   SECURITY_FLAGS,
+  TRACING_FLAGS,
 ];

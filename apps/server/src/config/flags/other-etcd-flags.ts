@@ -24,7 +24,6 @@ const BOLT = 'the state is not kept in bbolt';
 const SLOW = 'see understudy_event_loop_lag_seconds in /metrics';
 const PINGS = 'a connection between members ends when its pings stay unanswered, see --election-timeout';
 const V2_STAGES = ['not-yet', 'write-only', 'write-only-skip-check', 'write-only-drop-data', 'gone'];
-const NO_TRACES = 'no traces are sent; see /metrics';
 const COMPACTION = 'a compaction always runs in small steps';
 const ONE_QUESTION = 'has no effect: each question to the discovery service has a connection of its own';
 
@@ -138,11 +137,6 @@ export const OTHER_ETCD_FLAGS: readonly OtherEtcdFlag[] = [
     harmless: true,
   },
   { name: 'log-rotation-config-json', accepted: 'any', refusal: 'counts with --enable-log-rotation only' },
-  { name: 'enable-distributed-tracing', accepted: ['false'], refusal: NO_TRACES, harmless: true },
-  { name: 'distributed-tracing-address', accepted: ['localhost:4317'], refusal: NO_TRACES, harmless: true },
-  { name: 'distributed-tracing-service-name', accepted: ['etcd'], refusal: NO_TRACES, harmless: true },
-  { name: 'distributed-tracing-instance-id', accepted: [], refusal: NO_TRACES, harmless: true },
-  { name: 'distributed-tracing-sampling-rate', accepted: ['0'], refusal: NO_TRACES, harmless: true },
   { name: 'compaction-sleep-interval', accepted: ['10ms'], refusal: COMPACTION, harmless: true },
   { name: 'bootstrap-defrag-threshold-megabytes', accepted: ['0'], refusal: BOLT, harmless: true },
   { name: 'txn-mode-write-with-shared-buffer', accepted: ['true', 'false'], refusal: BOLT, harmless: true },
