@@ -7,7 +7,7 @@ import { unknownCommand } from './suggestions.js';
 /** Subheadings of the commands, in the order in which they are shown. */
 const TOPICS: Readonly<Record<string, readonly string[]>> = {
   ' Keys:': ['put', 'get', 'del', 'txn', 'watch', 'lease', 'lock', 'elect', 'compaction'],
-  ' Cluster:': ['status', 'member', 'standby', 'endpoint', 'move-leader', 'drain', 'cluster'],
+  ' Cluster:': ['status', 'member', 'standby', 'endpoint', 'move-leader', 'drain', 'leave', 'cluster'],
   ' Automation:': ['policy', 'plan', 'pause', 'resume'],
   ' Users:': ['auth', 'user', 'role'],
   ' Maintenance:': ['snapshot', 'recover', 'wal', 'alarm', 'defrag', 'downgrade', 'make-mirror', 'check'],

@@ -11,6 +11,7 @@ import { addEndpointCommands } from './commands/endpoint.js';
 import { addKvCommands } from './commands/kv.js';
 import { addLadderCommands } from './commands/ladder.js';
 import { addLeaseCommands } from './commands/lease.js';
+import { addLeaveCommand } from './commands/leave.js';
 import { addLockCommands } from './commands/lock.js';
 import { addMirrorCommand } from './commands/make-mirror.js';
 import { addMemberCommands } from './commands/member.js';
@@ -67,6 +68,7 @@ export function buildProgram(context: RunContext): Command {
   addCheckCommands(program, context);
   addCompletionCommands(program, context);
   addLadderCommands(program, context);
+  addLeaveCommand(program, context);
   addWalCommands(program, context);
   addRecoverCommand(program, context);
   addVersionCommand(program, context);

@@ -23,6 +23,8 @@ export {
 } from './config/discovered-hosts.js';
 export type { ServerOptions } from './config/server-options.js';
 export { type Environment, systemEnvironment } from './environment.js';
+export type { ReplicaSet } from './ladder/replica-set.js';
+export type { LeaveResult } from './modes/own-departure.js';
 export {
   type ListeningServer,
   RemovedError,

@@ -31,14 +31,18 @@ import { withOptionNames } from './config/option-names.js';
 import { withServedUrls } from './config/served-urls.js';
 import { withConsole } from './console/console-route.js';
 import { type Environment, systemEnvironment } from './environment.js';
+import type { ReplicaSet } from './ladder/replica-set.js';
 import { deferred } from './member/deferred.js';
 import { type FoundingMode, openFoundingMode } from './modes/founding-mode.js';
 import type { ModeEnd } from './modes/mode.js';
+import { type LeaveResult, OwnDeparture } from './modes/own-departure.js';
 import { openPeerMode, type PeerMode, type PeerModeDeps } from './modes/peer-mode.js';
+import { RolloutGate } from './modes/rollout-gate.js';
 import { openStandbyMode, type StandbyMode } from './modes/standby-mode.js';
 import { withDiscovered } from './peers/discovered-cluster.js';
 import { PeerPort } from './peers/peer-port.js';
 import { StatefulSet } from './peers/stateful-set.js';
+import { whyNotReady } from './services/readiness.js';
 import { ForwardingPort } from './standby/forwarding-port.js';
 import { formerPeerUrls } from './start/former-peer-urls.js';
 import type { StartContext } from './start/open-member.js';
@@ -64,7 +68,10 @@ export interface RunningServer {
   readonly joined: Promise<void>;
   /** Resolves when the server has ended, for whatever reason; never rejects. */
   readonly ended: Promise<ServerEnd>;
-  /** Transfers leadership, finishes the open requests and closes everything. Resolves when that is done. */
+  /**
+   * Transfers leadership, finishes the open requests and closes everything. Resolves when that is done. With
+   * `leaveOnStop`, and if its replica is scaled away, the member leaves first.
+   */
   stop(): Promise<void>;
 }
 
@@ -74,6 +81,14 @@ export interface ListeningServer extends RunningServer, AsyncDisposable {
   readonly peerUrls: readonly string[];
   /** The same for `listenMetricsUrls`. */
   readonly metricsUrls: readonly string[];
+  /**
+   * Hands over leadership and vote, and then ends the server; its address may return. If the member has not left within
+   * `timeoutMs` (default: `leaveTimeoutMs`), or is the last machine, the server keeps running. Call it only if the
+   * machine stops in any case: voters that are down are removed if the quorum depends on that.
+   */
+  leave(options?: { readonly timeoutMs?: number }): Promise<LeaveResult>;
+  /** Null if it serves clients, and a rollout may stop the next machine; else the reason. Never rejects. */
+  whyNotReady(): Promise<string | null>;
 }
 
 /** With `--on-removal=exit`, the member was removed from its cluster before this start: not a failure. */
@@ -87,6 +102,8 @@ export interface ServerDeps {
   readonly environment?: Environment;
   /** More paths for the client port, as in `StartOptions`. */
   readonly routes?: Readonly<Record<string, HttpRoute>>;
+  /** As in `StartOptions`. */
+  readonly replicaSet?: ReplicaSet;
   /** For tests: called with each `PeerMode` or `StandbyMode` of `@understudy/server/testing` when it begins. */
   readonly onMode?: (mode: object) => void;
 }
@@ -130,22 +147,43 @@ class Server implements ListeningServer {
   readonly #clientPort: ForwardingPort;
   readonly #certificates: TlsCertificates[] = [];
   #statefulSet: StatefulSet | null = null;
+  #replicaSet: ReplicaSet | undefined;
+  readonly #departure: OwnDeparture;
+  readonly #gate: RolloutGate;
   #mode: Mode | null = null;
+  /** Set at the end: whether the machine was a member then. */
+  #endedAs: 'ended' | 'none' | null = null;
   #stopping = false;
   readonly #joined = deferred<void>();
   readonly joined = this.#joined.promise;
   readonly #end = deferred<ServerEnd>();
   readonly ended = this.#end.promise;
 
-  constructor({ logger, environment = systemEnvironment, routes, onMode }: ServerDeps, config: Config) {
+  constructor({ logger, environment = systemEnvironment, routes, replicaSet, onMode }: ServerDeps, config: Config) {
     this.#onMode = onMode;
     this.#logger = logger;
     this.#environment = environment;
-    this.#peerPort = new PeerPort(environment.network);
+    this.#peerPort = new PeerPort(environment.network, (memberId) =>
+      this.#mode?.kind === 'peer' ? this.#mode.services.ladder.rollout.answer(memberId) : 'the leader is changing',
+    );
     const paths = withConsole(routes, config, () => this.#clientPort.machineUrls());
     const ownRoutes = paths && new HttpRoutes({ guard: hostGuard(config), logger }, paths, config.maxRequestBytes);
     this.#clientPort = new ForwardingPort(logger, environment.network, ownRoutes);
     this.#config = config;
+    this.#replicaSet = replicaSet;
+    this.#departure = new OwnDeparture({
+      logger,
+      config: () => this.#config,
+      replicaSet: () => this.#replicaSet,
+      member: () =>
+        this.#endedAs ?? (this.#mode?.kind === 'peer' ? this.#mode : this.#mode === null ? 'changing' : 'none'),
+    });
+    this.#gate = new RolloutGate({
+      whyNotServing: () => this.#whyNotServing(),
+      cluster: () => this.#clientPort.cluster,
+      memberId: () => this.memberId,
+      dial: () => this.#peerPort.dial,
+    });
   }
 
   get memberId(): number {
@@ -220,6 +258,7 @@ class Server implements ListeningServer {
     });
     const { statefulSet } = this.#config;
     if (statefulSet) this.#statefulSet = new StatefulSet(this.#deps(), statefulSet);
+    this.#replicaSet ??= this.#statefulSet ?? undefined;
     const onWait = (text: string): void => this.#clientPort.explainWait(text);
     const { dial } = this.#peerPort;
     this.#config = await withDiscovered({ logger: this.#logger, onWait, disk, dial }, this.#config);
@@ -247,7 +286,35 @@ class Server implements ListeningServer {
     });
   }
 
+  async whyNotReady(): Promise<string | null> {
+    if (this.#departure.isRunning) return 'leaving';
+    return (await this.#whyNotServing()) ?? this.#gate.whyClosed();
+  }
+
+  async #whyNotServing(): Promise<string | null> {
+    const mode = this.#mode;
+    if (this.#stopping || this.#endedAs !== null) return 'stopping';
+    if (mode?.kind === 'peer') return whyNotReady(mode.services.member);
+    return mode?.kind === 'standby' ? mode.probes.notReady() : 'starting';
+  }
+
+  async leave(options?: { readonly timeoutMs?: number }): Promise<LeaveResult> {
+    const result = await this.#departure.leave(options?.timeoutMs);
+    if (result.left) await this.#stopNow();
+    return result;
+  }
+
   async stop(): Promise<void> {
+    if (this.#mayLeave && !this.#stopping) await this.#departure.beforeStop();
+    await this.#stopNow();
+  }
+
+  /** An orchestrator stops and starts this machine. */
+  get #mayLeave(): boolean {
+    return this.#config.leaveOnStop === true || this.#replicaSet !== undefined;
+  }
+
+  async #stopNow(): Promise<void> {
     this.#stopping = true;
     this.#mode?.stop();
     await this.ended;
@@ -267,12 +334,20 @@ class Server implements ListeningServer {
   async #run(first: Mode): Promise<void> {
     let mode: Mode | null = first;
     let end: ServerEnd = { kind: 'stopped', reason: 'stopped' };
+    let isMember = false;
     try {
       while (mode !== null) {
         const modeEnd: ModeEnd = await mode.ended;
         const memberId: number = mode.memberId;
+        const hasLeft = modeEnd.kind === 'removed' && mode.kind === 'peer' && mode.services.isAskedToLeave();
+        isMember = mode.kind === 'peer' && modeEnd.kind !== 'removed';
         this.#mode = null;
         if (modeEnd.kind === 'failed') throw modeEnd.error;
+        if (hasLeft) {
+          await this.#setAside(memberId, modeEnd.cluster);
+          end = { kind: 'stopped', reason: 'this member has left the cluster; its data is set aside' };
+          break;
+        }
         if (modeEnd.kind === 'removed') end = { kind: 'stopped', reason: 'this member was removed from the cluster' };
         mode = this.#stopping ? null : await this.#openNext(modeEnd, memberId);
         if (mode !== null) this.#begin(mode);
@@ -282,6 +357,7 @@ class Server implements ListeningServer {
     } catch (error) {
       end = { kind: 'failed', error: await this.#explain(error) };
     }
+    this.#endedAs = isMember ? 'ended' : 'none';
     await this.#closePorts();
     this.#end.resolve(end);
   }
@@ -324,16 +400,20 @@ class Server implements ListeningServer {
   }
 
   /** The standby file is written first: after a crash before the log is archived there are both, and the log counts. */
+  async #setAside(memberId: number, cluster: Parameters<typeof newStandbyInfo>[0]) {
+    const { dataDir } = this.#config;
+    const { disk } = this.#environment;
+    await writeStandbyInfo(dataDir, newStandbyInfo(cluster), disk);
+    return archiveMember(dataDir, memberId, disk);
+  }
+
   async #standByAfter(
     memberId: number,
     cluster: Parameters<typeof newStandbyInfo>[0],
     reason = `member ${formatId(memberId)} was removed from the cluster`,
   ): Promise<Mode> {
-    const { dataDir } = this.#config;
     const { disk } = this.#environment;
-    const info = newStandbyInfo(cluster);
-    await writeStandbyInfo(dataDir, info, disk);
-    const directory = await archiveMember(dataDir, memberId, disk);
+    const directory = await this.#setAside(memberId, cluster);
     this.#logger.info({ directory }, `${reason}; its data is set aside, and this machine stands by`);
     // A member did not look into DNS at its start; a standby may know no other address.
     const onWait = (text: string): void => this.#clientPort.explainWait(text);
@@ -350,6 +430,8 @@ class Server implements ListeningServer {
       logger: this.#logger,
       peerPort: this.#peerPort,
       clientPort: this.#clientPort,
+      replicaSet: this.#replicaSet,
+      rollout: this.#mayLeave ? () => this.#gate.whyClosed() : undefined,
     };
   }
 

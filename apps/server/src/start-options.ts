@@ -9,6 +9,7 @@ import { findOwnHost } from './config/discovered-hosts.js';
 import { namingOptions } from './config/option-names.js';
 import type { ServerOptions } from './config/server-options.js';
 import type { Environment } from './environment.js';
+import { faultOfReplicaSet, type ReplicaSet } from './ladder/replica-set.js';
 import { createLogger, type Logger } from './telemetry/logger.js';
 
 const LEVELS = ['debug', 'info', 'warn', 'error'] as const;
@@ -25,6 +26,8 @@ export interface StartOptions extends ServerOptions {
    * A body may have up to `maxRequestBytes`.
    */
   readonly routes?: Readonly<Record<string, HttpRoute>>;
+  /** For machines that an orchestrator numbers and scales: the number of voters follows it. */
+  readonly replicaSet?: ReplicaSet;
   /** Disk and network. Default: those of the system. */
   readonly environment?: Environment;
 }
@@ -32,8 +35,10 @@ export interface StartOptions extends ServerOptions {
 /** Checks everything that a program has passed, and opens the log. Throws ConfigError, with the names of flags. */
 export async function resolveStart(all: StartOptions): Promise<{ readonly logger: Logger; readonly config: Config }> {
   if (!isRecord(all)) throw new ConfigError('the options must be an object');
-  const { logger: given, routes, environment: _, ...rest } = all;
+  const { logger: given, routes, replicaSet, environment: _, ...rest } = all;
   if (routes !== undefined && !isRecord(routes)) throw new ConfigError('routes: must be an object with paths as keys');
+  const fault = replicaSet === undefined ? null : faultOfReplicaSet(replicaSet);
+  if (fault !== null) throw new ConfigError(`replicaSet: ${fault}`);
   const options = checkOptions(rest);
   const warnings: string[] = [];
   const config = resolveOptions(options, {

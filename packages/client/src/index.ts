@@ -39,6 +39,7 @@ export type {
   LeaseLeasesResponse,
   LeaseRevokeResponse,
   LeaseTimeToLiveResponse,
+  LeaveResponse,
   Member,
   MemberAddResponse,
   MemberListResponse,
@@ -77,6 +78,7 @@ export type { Access, Auth, UserAddOptions } from './admin/auth.js';
 export type { Cluster, NewMember } from './admin/cluster.js';
 export type { ClusterPicture } from './admin/cluster-picture.js';
 export type { AddedMember, Ladder, PolicyWords, SetPolicyOptions, WhatIf } from './admin/ladder.js';
+export type { LeaveOptions } from './admin/leave.js';
 export type { HashKvOptions, Health, Maintenance } from './admin/maintenance.js';
 export type { PictureOptions } from './admin/observers.js';
 export type { SnapshotOptions, SnapshotProgress } from './admin/snapshot-download.js';

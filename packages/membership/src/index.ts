@@ -1,7 +1,9 @@
 export { type AddRequest, checkAddMember } from './commands/add-check.js';
 export { checkDrain, checkDrainCancel } from './commands/drain-check.js';
+export { checkLeave } from './commands/leave-check.js';
 export { checkRemoveMember } from './commands/remove-check.js';
 export { checkReplace, checkReplaceByStandby, type ReplaceRequest } from './commands/replace-check.js';
+export { checkRollout, type RolloutQuestion } from './commands/rollout-check.js';
 export { checkUpdate } from './commands/update-check.js';
 export {
   type Action,
@@ -48,6 +50,7 @@ export { pickTransferTarget, type TransferTarget } from './rules/transfer-target
 export type { AlarmKind, RaisedAlarm } from './view/alarm.js';
 export {
   type ClusterView,
+  type Leaving,
   MEMBER_DEFAULTS,
   MemberRole,
   type MemberView,
@@ -71,5 +74,6 @@ export {
   type TrackContext,
   trackMember,
 } from './view/member-health.js';
+export type { Replicas } from './view/replicas.js';
 export type { Reservation, StandbyPurpose, StandbyView } from './view/standby-view.js';
 export { isTrackNews, restoreTrack, saveTrack, type TrackRecord } from './view/track-record.js';

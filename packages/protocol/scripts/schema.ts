@@ -15,6 +15,7 @@ const protoFiles = [
   'v3lockpb',
   'v3electionpb',
   'understudy_v1',
+  'departure',
   'observer',
   'migration',
   'health',

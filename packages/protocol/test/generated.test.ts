@@ -102,6 +102,8 @@ it('the table has the kinds and paths of etcd', () => {
     'v3electionpb.Election',
     'understudy.v1.Ladder',
     'understudy.v1.Standby',
+    'understudy.v1.Departure',
+    'understudy.v1.Observer',
     'understudy.v1.Migration',
     'grpc.health.v1.Health',
     'grpc.reflection.v1.ServerReflection',

@@ -20,7 +20,7 @@ export {
   encodeConfChangeContext,
 } from './records/conf-change-context.js';
 export type { EventRecord } from './records/event-record.js';
-export { encodeLadderCommand, type SetPolicy, type Silence } from './records/ladder-requests.js';
+export { encodeLadderCommand, type LeaveMark, type SetPolicy, type Silence } from './records/ladder-requests.js';
 export { CHECKPOINTS_SINCE } from './records/lease-checkpoints.js';
 export { bootstrapClusterId, bootstrapMemberId, formatId, randomId } from './records/member-id.js';
 export {

@@ -22,6 +22,7 @@ describe('commands in the log', () => {
       setDrain: 21,
       setSilences: 22,
       recordEvents: 70,
+      setLeave: 62,
       registerStandbys: 30,
       forgetStandbys: 31,
       reserveStandby: 32,

@@ -97,6 +97,10 @@ describe.skipIf(reason !== undefined)(title, { timeout: 600_000 }, () => {
     await operator.sees(1, /^n1 n4 n5\n/, voters);
     await operator.sees(3, /^hello\nworld\n/, 'ctl get hello');
     expect(await operator.run(5, 'ctl get hello --consistency=s')).toBe('hello\nworld\n');
+
+    await operator.follow(next());
+    expect(await operator.server(4).exited()).toMatchObject({ code: 0 });
+    await operator.sees(1, /^n1 n5\n/, voters);
   });
 
   it.skipIf(lacksReleases())('upgrades from the last release, and goes back', async () => {

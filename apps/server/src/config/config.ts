@@ -64,6 +64,9 @@ export interface Config {
   /** Empty if not set. */
   readonly zone: string;
   readonly onRemoval: 'standby' | 'exit';
+  /** A stop begins by handing over the vote, for at most `leaveTimeoutMs`. */
+  readonly leaveOnStop?: boolean;
+  readonly leaveTimeoutMs?: number;
   readonly standbyMode: 'auto' | 'redirect' | 'forward';
   /** With it, a machine proves that it may become a member while users are on; null if there is none. */
   readonly clusterSecret?: Uint8Array | null;
@@ -177,7 +180,7 @@ export function resolveOptions(given: ServerOptions, { terminal, hosts, warn }: 
     ...pick(options, ['learnerSource', 'learnerBytesPerSecond', 'maxStalenessMs', 'forceNewCluster']),
     ...pick(options, ['maxRequestBytes', 'maxTxnOps', 'maxConcurrentStreams', 'bcryptCost', 'metrics']),
     ...pick(options, ['maxLogBytes', 'ballastBytes', 'walEngine', 'walParanoid', 'initialCorruptCheck']),
-    ...pick(options, ['maxClusterVersion', 'clusterVersionDelayMs']),
+    ...pick(options, ['maxClusterVersion', 'clusterVersionDelayMs', 'leaveOnStop', 'leaveTimeoutMs']),
     initialCluster: initialCluster(options, { name, advertisePeerUrls, advertiseClientUrls, join, discovered, role }),
     discovery: discoveryFlags(options, warn),
     srv: srvFlags(options),

@@ -26,6 +26,8 @@ export const DEFAULTS = {
 
   role: 'any',
   onRemoval: 'standby',
+  leaveOnStop: false,
+  leaveTimeoutMs: 30_000,
   standbyMode: 'auto',
   newMember: 'join',
   learnerSource: 'voter',

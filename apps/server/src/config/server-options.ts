@@ -115,6 +115,16 @@ export interface ServerOptions {
    */
   readonly onRemoval?: 'standby' | 'exit';
   /**
+   * At SIGTERM or SIGINT, hand over leadership and vote before stopping: for machines that do not return with their
+   * data. /readyz then holds a rollout until a voter may stop. Default: false.
+   */
+  readonly leaveOnStop?: boolean;
+  /**
+   * How long a stop waits for the member to leave; it waits for a successor for half of that. Choose less than the
+   * time after which the process is killed. From 1000 to 86400000. Default: 30000.
+   */
+  readonly leaveTimeoutMs?: number;
+  /**
    * How a standby serves clients: "redirect" (307), "forward", or "auto": it forwards gRPC and WebSocket and
    * redirects the rest. Default: "auto".
    */

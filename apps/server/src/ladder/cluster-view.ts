@@ -19,6 +19,8 @@ import { protocolOf } from '../member/cluster-version.js';
 import { ownFault, peerFault } from '../member/faults.js';
 import type { Member } from '../member/member.js';
 import type { HealthHistory, Observation } from './health-history.js';
+import { leavingOf } from './leave-mark.js';
+import { type ReplicaSet, replicasOf } from './replica-set.js';
 
 /** One moment on both clocks: the monotonic one of this process, and the system time that members record. */
 export interface Moment {
@@ -33,13 +35,14 @@ export interface ViewParts {
   /** Members whose machines stand by without their data. */
   readonly lost: ReadonlySet<number>;
   readonly alarms: readonly RaisedAlarm[];
+  readonly replicaSet?: ReplicaSet | undefined;
 }
 
 export function clusterView(
   member: Member,
   status: RaftNodeStatus,
   policy: Policy,
-  { tracks, standbys, lost, alarms }: ViewParts,
+  { tracks, standbys, lost, alarms, replicaSet }: ViewParts,
   { nowMs, epochMs }: Moment,
 ): ClusterView {
   const { confState, lastIndex } = status;
@@ -76,6 +79,8 @@ export function clusterView(
       origin: record.origin,
       addedAtMs: nowMs - ageMs(record.addedAtMs),
       draining: state.ladder.isDraining(record.id),
+      leaving: leavingOf(state.ladder.leaveOf(record.id), record, nowMs, epochMs),
+      ordinal: replicaSet?.ordinalOf(record) ?? null,
       replaces: record.replaces,
       pinned: state.ladder.isPinned(record),
       lost: lost.has(record.id),
@@ -94,9 +99,12 @@ export function clusterView(
     protocol: protocolOf(state.version),
     members,
     outgoingVoters: confState.votersOutgoing,
-    standbys,
+    standbys:
+      replicaSet === undefined ? standbys : standbys.map((one) => ({ ...one, ordinal: replicaSet.ordinalOf(one) })),
     removals: state.ladder.removals.map(({ atMs, memberIds }) => ({ atMs: nowMs - ageMs(atMs), memberIds })),
+    exemptsLost: true,
     alarms,
+    replicas: replicasOf(replicaSet),
   };
 }
 

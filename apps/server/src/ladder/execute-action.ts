@@ -4,7 +4,7 @@
  * are still in sync. All of this is checked in the turn that proposes.
  */
 import { setTimeout } from 'node:timers/promises';
-import type { Action, CheckResult } from '@understudy/membership';
+import { type Action, type CheckResult, quorumSize } from '@understudy/membership';
 import type { PeerProgress } from '@understudy/raft-node';
 import { commands, formatId } from '@understudy/state-machine';
 import type { Member } from '../member/member.js';
@@ -44,6 +44,9 @@ export async function executeAction(deps: ExecuteActionDeps, action: Action): Pr
     return cameToNothing('dropped', `no quorum answers: ${(error as Error).message}`);
   }
   if (action.type === 'remove') await untilFollowing(deps.member, action.memberIds);
+  if (action.type === 'remove' && action.cause === 'left' && !(await othersAnswer(deps.member, action.memberIds))) {
+    return cameToNothing('dropped', 'too few of the voters that would be left have just answered');
+  }
   const moved = whatMoved(deps, action);
   if (moved !== null) return cameToNothing('dropped', moved, true);
   try {
@@ -75,6 +78,27 @@ async function untilFollowing({ node, config }: Member, ids: readonly number[]):
     return ids.includes(id) && answers && (state !== 'replicate' || match < lastIndex);
   };
   while (node.status().peers.some(isBehind) && performance.now() < untilMs) await setTimeout(heartbeatIntervalMs);
+}
+
+/**
+ * A voter that leaves may take the last slack with it. The plan counts a voter that failed within the last election
+ * timeout, so the voters that are left must be a quorum by answers that come after it.
+ */
+async function othersAnswer({ node, config, id }: Member, leavingIds: readonly number[]): Promise<boolean> {
+  const { electionTimeoutMs, heartbeatIntervalMs } = config;
+  const { voters } = node.status().confState;
+  const rest = voters.filter((voter) => !leavingIds.includes(voter));
+  if (rest.length === voters.length) return true;
+  // Silences are counted in ticks.
+  for (let waitedMs = 0; waitedMs <= electionTimeoutMs; waitedMs += heartbeatIntervalMs) {
+    const fresh = node
+      .status()
+      .peers.filter(({ answeredMs }) => (answeredMs ?? Infinity) + heartbeatIntervalMs < waitedMs);
+    const answering = rest.filter((voter) => voter === id || fresh.some((peer) => peer.id === voter));
+    if (answering.length >= quorumSize(rest.length)) return true;
+    await setTimeout(heartbeatIntervalMs);
+  }
+  return false;
 }
 
 function whatMoved({ member, commands, checkPromote }: ExecuteActionDeps, action: Action): string | null {

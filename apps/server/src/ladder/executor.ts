@@ -24,6 +24,7 @@ import type { CurrentPolicy } from './current-policy.js';
 import { DecisionLog } from './decision-log.js';
 import { executeAction } from './execute-action.js';
 import { HealthHistory } from './health-history.js';
+import { type ReplicaSet, replicasOf } from './replica-set.js';
 import type { StandbyRegistry } from './standby-registry.js';
 
 /** The number of observations in an election timeout: it limits how late a silence is noticed. */
@@ -40,6 +41,7 @@ export interface ExecutorDeps {
   readonly policy: CurrentPolicy;
   readonly standbys: StandbyRegistry;
   readonly figures: LadderMetrics;
+  readonly replicaSet?: ReplicaSet | undefined;
 }
 
 export class LadderExecutor {
@@ -54,6 +56,8 @@ export class LadderExecutor {
   #stopped = false;
   /** The term in which this member led at the last observation; 0 if it did not lead. */
   #ledTerm = 0;
+  /** The number of replicas at the last observation. */
+  #replicas: number | undefined;
   /** No action is tried before this time, since the last one failed. */
   #notBeforeMs = 0;
   #faultToldAtMs = Number.NEGATIVE_INFINITY;
@@ -91,13 +95,14 @@ export class LadderExecutor {
 
   /** The cluster as this member, the leader, sees it now. */
   view(policy: Policy = this.#deps.policy.policy): ClusterView {
-    const { member, standbys } = this.#deps;
+    const { member, standbys, replicaSet } = this.#deps;
     const nowMs = performance.now();
     const parts = {
       tracks: this.#tracks,
       standbys: standbys.views(nowMs),
       lost: standbys.lostMembers(nowMs),
       alarms: this.#alarms.list,
+      replicaSet,
     };
     return clusterView(member, member.node.status(), policy, parts, { nowMs, epochMs: Date.now() });
   }
@@ -144,6 +149,9 @@ export class LadderExecutor {
     }
     const context = { lastIndex: status.lastIndex, ...policy.policy };
     if (this.#tracks.look(observeMembers(member, status), context, nowMs)) this.poke();
+    const replicas = replicasOf(this.#deps.replicaSet)?.count;
+    if (replicas !== this.#replicas) this.poke();
+    this.#replicas = replicas;
     const silences = this.#tracks.news(nowMs);
     if (silences === null) return;
     const request = { term: status.term, silences };

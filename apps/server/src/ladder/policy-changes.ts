@@ -4,6 +4,7 @@ import type { Call } from '@understudy/rpc-server';
 import { commands, type SetPolicy } from '@understudy/state-machine';
 import type { Member } from '../member/member.js';
 import type { CurrentPolicy } from './current-policy.js';
+import { type ReplicaSet, replicasOf } from './replica-set.js';
 
 export type PolicyChange =
   | { readonly ok: true }
@@ -15,10 +16,12 @@ const ATTEMPTS = 5;
 export class PolicyChanges {
   readonly #member: Member;
   readonly #policy: CurrentPolicy;
+  readonly #replicaSet: ReplicaSet | undefined;
 
-  constructor(member: Member, policy: CurrentPolicy) {
+  constructor(member: Member, policy: CurrentPolicy, replicaSet?: ReplicaSet) {
     this.#member = member;
     this.#policy = policy;
+    this.#replicaSet = replicaSet;
   }
 
   /**
@@ -27,13 +30,16 @@ export class PolicyChanges {
    */
   async setPolicy(words: readonly string[], version: number | null, call: Call): Promise<PolicyChange> {
     if (words.length === 0) return { ok: false, reason: 'invalid', text: 'no setting is given' };
+    const sized = words.some((word) => word.startsWith('activeSize='));
+    if (sized && replicasOf(this.#replicaSet) !== null) {
+      return { ok: false, reason: 'invalid', text: 'activeSize follows the number of replicas; scale them instead' };
+    }
     for (let attempt = 1; ; attempt += 1) {
       const now = this.#policy.version;
       if (version !== null && version !== now) return otherVersion(now, version);
       const { settings: before } = this.#policy;
       const tried = this.#policy.tried(words);
       if (!tried.ok) return { ok: false, reason: 'invalid', text: tried.text };
-      const sized = words.some((word) => word.startsWith('activeSize='));
       const { activeSizeBy: _fixed, ...byOperator } = tried.settings;
       const after = sized ? byOperator : tried.settings;
       const request = { version: now, ...difference(before, after, now === 0) };

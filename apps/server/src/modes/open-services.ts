@@ -23,7 +23,9 @@ import { LeaderCalls } from '../dispatch/leader-calls.js';
 import type { Traces } from '../dispatch/traces.js';
 import type { Environment } from '../environment.js';
 import { type Ladder, openLadder } from '../ladder/ladder.js';
+import { followOwnMark } from '../ladder/leave-mark.js';
 import type { Registrar } from '../ladder/registrar.js';
+import type { ReplicaSet } from '../ladder/replica-set.js';
 import { LeaseCheckpoints } from '../member/lease-checkpoints.js';
 import { Member } from '../member/member.js';
 import { addObserver } from '../observe/observer.js';
@@ -31,6 +33,7 @@ import type { PeerPort } from '../peers/peer-port.js';
 import { type MemberRejection, rejectionByState } from '../peers/rejection.js';
 import { addAuthService } from '../services/auth.js';
 import { addClusterService } from '../services/cluster.js';
+import { addDepartureService, type LeaveCall } from '../services/departure.js';
 import { addElectionService } from '../services/election.js';
 import { addHealthService } from '../services/health.js';
 import { addKvService } from '../services/kv.js';
@@ -59,12 +62,17 @@ import { ServerMetrics } from '../telemetry/metrics.js';
 import { reserveRegistry } from '../telemetry/reserve-metrics.js';
 import { type MemberProbes, openProbes } from './member-probes.js';
 import { metricsSource, peerMetrics } from './member-stats.js';
+import { withRollout } from './rollout-gate.js';
 
 export interface OpenServices extends MemberProbes {
   readonly member: Member;
   readonly ladder: Ladder;
   readonly dispatcher: Dispatcher;
   readonly backend: ClientBackend;
+  /** Asks the leader to let a member leave. */
+  readonly leave: LeaveCall;
+  /** This member is asked to leave, or was when it was removed: its process ends then. */
+  readonly isAskedToLeave: () => boolean;
   /** See `PublishLoop`. */
   readonly joined: Promise<void>;
   /** To be called before any client is served. Throws if this member must not serve. */
@@ -80,6 +88,9 @@ export interface ServicesDeps extends OpenMember {
   readonly logger: Logger;
   /** Null while tracing is off. */
   readonly traces: Traces | null;
+  readonly replicaSet?: ReplicaSet | undefined;
+  /** One more check of /readyz. */
+  readonly rollout?: (() => Promise<string | null>) | undefined;
   /** The cluster has rejected this member. */
   readonly onRejected: (why: MemberRejection) => void;
 }
@@ -114,10 +125,10 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
       }),
   });
   const standbys = openRegistrar(member, (): Policy => ladder.policy.policy);
-  const ladder: Ladder = openLadder(member, standbys.registrar, ladderMetrics);
+  const ladder: Ladder = openLadder(member, standbys.registrar, ladderMetrics, deps.replicaSet);
   metrics.include(reserveRegistry(member, ladder.executor), certificateRegistry(deps.clientPort, deps.peerPort));
   const checkpoints = new LeaseCheckpoints(member);
-  const { dispatcher, leaderCalls } = openTable(member, {
+  const { dispatcher, leaderCalls, leave } = openTable(member, {
     ladder,
     registrar: standbys.registrar,
     checkpoints,
@@ -151,6 +162,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
     version,
     ...notices,
     executor,
+    ladder.departures,
     standbys,
     compaction,
     defragmentation,
@@ -164,7 +176,8 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
     if (node.isLeader) metrics.counts.lateHeartbeats += Math.floor(lateMs / config.heartbeatIntervalMs);
   });
   const guard = hostGuard(config, deps.clientPort.machineUrls);
-  const { probes, drain, failed } = openProbes(member);
+  const { drain, failed, ...own } = openProbes(member);
+  const probes = withRollout(own.probes, deps.rollout);
   const { routes } = deps.clientPort;
   const target = deps.traces?.around(dispatcher) ?? dispatcher;
   const backend = rpcBackend({ target, guard, probes, member, logger, routes }, grpcOptions(config));
@@ -186,7 +199,8 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
   });
   expiry.leadershipChanged();
   return {
-    ...{ member, ladder, dispatcher },
+    ...{ member, ladder, dispatcher, leave },
+    isAskedToLeave: followOwnMark(state, deps.id, deps.life.bootCount),
     backend,
     probes,
     joined: publish.joined,
@@ -212,7 +226,7 @@ interface TableParts {
 function openTable(
   member: Member,
   { ladder, registrar, checkpoints, jwt, forwarder, files }: TableParts,
-): { dispatcher: Dispatcher; leaderCalls: LeaderCalls } {
+): { dispatcher: Dispatcher; leaderCalls: LeaderCalls; leave: LeaveCall } {
   const table = new ServiceTableBuilder();
   const leaderCalls = new LeaderCalls(member);
   const access = new Access(member, jwt, member.config.authTokenTtlMs);
@@ -221,6 +235,7 @@ function openTable(
   const leases = addLeaseService(table, member, leaderCalls, access, checkpoints);
   addClusterService(table, member, leaderCalls, ladder.commands);
   addLadderService(table, member, leaderCalls, ladder, registrar);
+  const leave = addDepartureService(table, member, leaderCalls, ladder.departures);
   addMaintenanceService(table, member, leaderCalls, access);
   addMemberView(table, member, access);
   addMigrationService(table, member);
@@ -235,7 +250,7 @@ function openTable(
   addAuthService(table, { member, access, passwords });
   // Last: it records the commands of the services above.
   addObserver(table, { member, access, passwords, leaderCalls, ladder, files });
-  return { dispatcher: new Dispatcher(member, table, access, leaderCalls, forwarder), leaderCalls };
+  return { dispatcher: new Dispatcher(member, table, access, leaderCalls, forwarder), leaderCalls, leave };
 }
 
 function openJwt({ jwt }: Config): Jwt | null {

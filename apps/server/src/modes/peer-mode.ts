@@ -24,9 +24,9 @@ import { Rejections } from '../start/rejections.js';
 import { markWiped, wipedText } from '../start/wiped-mark.js';
 import type { Logger } from '../telemetry/logger.js';
 import type { Mode, ModeEnd } from './mode.js';
-import { type OpenServices, openServices } from './open-services.js';
+import { type OpenServices, openServices, type ServicesDeps } from './open-services.js';
 
-export interface PeerModeDeps {
+export interface PeerModeDeps extends Pick<ServicesDeps, 'replicaSet' | 'rollout'> {
   readonly environment: Environment;
   readonly logger: Logger;
   readonly peerPort: PeerPort;
@@ -215,6 +215,8 @@ export class PeerMode implements Mode {
     this.services.stop();
     // Open requests may finish: one of them may be the request for this removal.
     this.services.backend.drain();
+    // The process is about to end, so its clients must not connect to it again.
+    if (this.services.isAskedToLeave()) this.#deps.clientPort.drain();
     await setTimeout(this.#config.electionTimeoutMs);
     if (this.#phase === 'leaving') this.#deps.clientPort.release();
   }
@@ -259,7 +261,8 @@ export class PeerMode implements Mode {
     this.#stopTasks();
     // If the process continues in another mode, its client port stays open.
     const isRemoved = end.kind === 'removed' && end.reason === undefined;
-    const exits = end.kind === 'stopped' || (isRemoved && this.#config.onRemoval === 'exit');
+    const exits =
+      end.kind === 'stopped' || (isRemoved && (this.#config.onRemoval === 'exit' || this.services.isAskedToLeave()));
     if (exits) this.#deps.clientPort.drain();
     try {
       await this.member.node.stop({ handOver });

@@ -3,6 +3,7 @@
  * ends when a committed configuration contains this machine as a member.
  */
 import { formerMemberIds, lockStandby, newStandbyInfo, readStandbyInfo, writeStandbyInfo } from '@understudy/data-dir';
+import type { ProbeSource } from '@understudy/rpc-server';
 import type { ClusterReport } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
 import type { Environment } from '../environment.js';
@@ -19,12 +20,15 @@ import { planJoin } from '../start/start-plan.js';
 import { certificateRegistry } from '../telemetry/certificate-metrics.js';
 import type { Logger } from '../telemetry/logger.js';
 import type { Mode, ModeEnd } from './mode.js';
+import { withRollout } from './rollout-gate.js';
 
 export interface StandbyModeDeps {
   readonly environment: Environment;
   readonly logger: Logger;
   readonly peerPort: PeerPort;
   readonly clientPort: ForwardingPort;
+  /** One more check of /readyz. */
+  readonly rollout?: (() => Promise<string | null>) | undefined;
 }
 
 /** `cluster` is what a log or the flags led to; null if nothing is known. Throws if the disk cannot be used. */
@@ -70,6 +74,7 @@ export class StandbyMode implements Mode {
   readonly ended: Promise<ModeEnd>;
   readonly #deps: StandbyModeDeps;
   readonly loop: StandbyLoop;
+  readonly probes: ProbeSource;
   readonly #unlock: () => Promise<void>;
 
   constructor(deps: StandbyModeDeps, config: Config, loop: StandbyLoop, unlock: () => Promise<void>) {
@@ -78,7 +83,8 @@ export class StandbyMode implements Mode {
     this.joined = loop.joined;
     this.#unlock = unlock;
     deps.peerPort.standBy(() => standbyMemory(loop.cluster));
-    deps.clientPort.standBy(config, loop, standbyProbes(loop, certificateRegistry(deps.clientPort, deps.peerPort)));
+    this.probes = standbyProbes(loop, certificateRegistry(deps.clientPort, deps.peerPort));
+    deps.clientPort.standBy(config, loop, withRollout(this.probes, deps.rollout));
     deps.logger.info(
       { registration: loop.registration, cluster: loop.cluster?.clusterId, client: config.listenClientUrls },
       'standing by',

@@ -31,8 +31,10 @@ export class PeerPort {
   #backend: PeerBackend | null = null;
   #memory: (() => ClusterMemory) | null = null;
   readonly #network: Network;
+  readonly #rollout: PeerPortDeps['rollout'];
 
-  constructor(network: Network) {
+  constructor(network: Network, rollout?: PeerPortDeps['rollout']) {
+    this.#rollout = rollout;
     this.#network = network;
   }
 
@@ -51,6 +53,7 @@ export class PeerPort {
           memory: () => this.#memory?.() ?? null,
           clusterReport: () => this.#backend?.clusterReport() ?? null,
           version: () => this.#backend?.version() ?? VERSION_REPORT.body,
+          rollout: this.#rollout,
           onUpgrade: (request, socket, head) => {
             if (this.#backend !== null) this.#backend.onUpgrade(request, socket, head);
             else if (this.#memory !== null) closeWith(socket, rawHttpResponse('404 Not Found', 'not found'));

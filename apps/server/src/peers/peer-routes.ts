@@ -1,6 +1,6 @@
 /**
- * The routes of the peer port: WebSocket streams for Raft, snapshots and standbys; GET /members and GET /version over
- * HTTP. Everything else is answered with 404; in standby mode, everything, with headers that say what the machine
+ * The routes of the peer port: WebSocket streams for Raft, snapshots and standbys; GET /members, /rollout and /version
+ * over HTTP. Everything else is answered with 404; in standby mode, everything, with headers that say what the machine
  * remembers.
  */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
@@ -20,6 +20,9 @@ import { MEMBERS_PATH } from './discovery.js';
 /** A standby opens its WebSocket to the leader here. */
 export const REGISTER_PATH = '/standby';
 
+/** A machine that has just started asks the leader here whether a rollout may go on. */
+export const ROLLOUT_PATH = '/rollout';
+
 export interface PeerPortDeps {
   /** Null until the ports are bound. */
   readonly machine: () => Machine | null;
@@ -29,6 +32,8 @@ export interface PeerPortDeps {
   readonly clusterReport: () => ClusterReport | null;
   /** The body of GET /version. */
   readonly version: () => object;
+  /** Why a rollout must wait, for this member or for a standby (0); null if it need not. */
+  readonly rollout?: ((memberId: number) => string | null) | undefined;
   readonly onUpgrade: UpgradeListener;
 }
 
@@ -56,6 +61,9 @@ function route(deps: PeerPortDeps, request: IncomingMessage, response: ServerRes
     const report = deps.clusterReport();
     if (report === null) answerText(response, 503, 'this member does not know its cluster yet');
     else answerJson(response, 200, report);
+  } else if (request.method === 'GET' && path === ROLLOUT_PATH && deps.rollout !== undefined) {
+    const member = new URLSearchParams(request.url?.split('?', 2)[1]).get('member') ?? '';
+    answerJson(response, 200, { waitsFor: deps.rollout(Number.parseInt(member, 16) || 0) });
   } else if (request.method === 'GET' && path === '/version') {
     answerJson(response, 200, deps.version());
   } else {

@@ -211,7 +211,7 @@ export function invalid(text: string): RpcError {
   return new RpcError(StatusCode.INVALID_ARGUMENT, `understudy: ${text}`, { outcome: 'not-applied' });
 }
 
-async function inOurWords<T>(command: () => Promise<T>): Promise<T> {
+export async function inOurWords<T>(command: () => Promise<T>): Promise<T> {
   try {
     return await command();
   } catch (error) {

@@ -6,6 +6,7 @@ import {
   type DemoteMemberResponse,
   type DrainResponse,
   LadderService,
+  type LeaveResponse,
   ObserverService,
   type PauseResponse,
   type PolicyField,
@@ -24,6 +25,7 @@ import type { Dispatcher } from '../calls/dispatcher.js';
 import { choice, known, type Names, wrong } from '../contracts/arguments.js';
 import { CALL_OPTIONS, type CallOptions, NO_OPTIONS } from '../contracts/call-options.js';
 import type { ClusterPicture } from './cluster-picture.js';
+import { type LeaveOptions, leave } from './leave.js';
 import type { Observers, PictureOptions } from './observers.js';
 
 /** Settings by name, written as on the command line: `{ failoverAfter: '2s' }`. The value `default` resets one. */
@@ -170,6 +172,15 @@ export class Ladder {
 
   cancelDrain(id: number, options: CallOptions = NO_OPTIONS): Promise<DrainResponse> {
     return this.dispatcher.ask(methods.drain, { id, cancel: true }, options);
+  }
+
+  /**
+   * Has a member hand over leadership and vote; then it is removed, and its process ends. Its address may return.
+   * Resolves when it has left, or after `waitMs` with `left: false` and the reason in `waitsFor`.
+   * @throws ClientError NOT_FOUND; FAILED_PRECONDITION for the last machine; PERMISSION_DENIED without the role root
+   */
+  leave(id: number, options: LeaveOptions = NO_OPTIONS): Promise<LeaveResponse> {
+    return leave(this.dispatcher, id, options);
   }
 
   /** The standbys. One that waits for an approval has the reason in `untrusted`. */

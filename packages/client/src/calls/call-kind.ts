@@ -1,5 +1,6 @@
 // What each method does to the store; this decides whether a failed call may be repeated.
 import {
+  DepartureService,
   isReadOnlyCall,
   LadderService,
   LeaseService,
@@ -11,6 +12,7 @@ import type { CallKind } from '../contracts/retry-policy.js';
 const IDEMPOTENT: ReadonlySet<string> = new Set([
   LeaseService.methods.leaseKeepAlive.path,
   MaintenanceService.methods.defragment.path,
+  DepartureService.methods.leave.path,
   LadderService.methods.drain.path,
   LadderService.methods.pause.path,
   LadderService.methods.resume.path,

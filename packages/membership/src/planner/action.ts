@@ -38,6 +38,8 @@ export type RemovalCause =
   | 'lost'
   /** An operator drains it. */
   | 'drained'
+  /** It leaves or is scaled away; or it is down, and would cost the quorum when such a voter stops. */
+  | 'left'
   /** Its replacement votes. */
   | 'replaced'
   /** The automation's own learner made no progress for `learnerStallMs`. */
@@ -112,7 +114,10 @@ export interface AlarmAction extends Planned {
   readonly raised: boolean;
 }
 
-/** Sets `activeSize`, which was `auto`, because the first standby registered. Changes the policy. */
+/**
+ * Sets `activeSize`: from the number of replicas, or, if it was `auto`, because the first standby registered or a voter
+ * leaves. Changes the policy.
+ */
 export interface FixSizeAction extends Planned {
   readonly type: 'fix-active-size';
   readonly size: number;

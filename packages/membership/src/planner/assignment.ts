@@ -6,6 +6,7 @@ import { waitedForUntil } from '../rules/down-time.js';
 import { flappingUntil } from '../rules/flapping.js';
 import { lagOf, type MemberView } from '../view/cluster-view.js';
 import { isLost } from '../view/fault.js';
+import { ordinalRank } from '../view/replicas.js';
 import type { Hold } from './hold.js';
 import type { Need } from './need.js';
 import { compareRanks } from './over-size.js';
@@ -77,6 +78,7 @@ function rankFor(
     // A failover learner can do nothing else, so it goes first and the others stay free.
     learner.promotion === 'failover' ? 0 : 1,
     zones.votersIn(learner.zone),
+    ordinalRank(learner),
     lagOf(view, learner),
     learner.id,
   ];

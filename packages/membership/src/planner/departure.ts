@@ -1,11 +1,13 @@
 /**
  * Removes voters that an operator wants gone: drained ones, and those whose replacement already votes. A live voter's
  * replacement is promoted first, then the voter is removed; if it leads, it transfers leadership before that. It stays
- * while its place can still be filled.
+ * while its place can still be filled. `leave.ts` has the rules for a voter whose machine is about to stop.
  */
 import { countsNow } from '../rules/quorum.js';
 import { describeMember, MemberRole, type MemberView } from '../view/cluster-view.js';
+import { isLeaver } from '../view/replicas.js';
 import { type Assignment, isHopeful } from './assignment.js';
+import { planLeave } from './leave.js';
 import { compareRanks, worstFirst } from './over-size.js';
 import { holdMember, type Situation, takesPlaceOf } from './situation.js';
 import { firstOf, hold, type Step } from './step.js';
@@ -24,15 +26,20 @@ export function planDeparture(
     voter.id,
   ];
   const ordered = [...leaving].sort((a, b) => compareRanks(order(a), order(b)));
-  const single = firstOf(ordered.map((voter) => depart(situation, voter, assignments, awaited)));
+  const single = firstOf(
+    ordered.map((voter) => (isLeaver(view, voter) ? planLeave : depart)(situation, voter, assignments, awaited)),
+  );
   const [first, second = worstFirst(situation, staying)[0]] = ordered;
   const downToOne = sized && target === 1 && voters.length === 3 && first !== undefined && second !== undefined;
-  if (single.candidate !== null || !downToOne) return single;
+  if (!downToOne) return single;
+  const leaver = [first, second].find((voter) => isLeaver(view, voter));
+  if (leaver === undefined ? single.candidate !== null : staying.length === 0) return single;
   // From three voters to the one that is wanted in one step: the cluster never stays at two, which is less safe.
-  const why = leaving.length === 2 ? 'they are drained' : 'one is drained, and activeSize is 1';
+  const drained = leaving.length === 2 ? 'they are drained' : 'one is drained, and activeSize is 1';
+  const why = leaver === undefined ? drained : 'one voter is wanted';
   const both = removeVoters(situation, {
     members: [first, second],
-    cause: 'drained',
+    cause: leaver === undefined ? 'drained' : 'left',
     automatic: false,
     slackFloor: 0,
     text: `remove ${describeMember(first)} and ${describeMember(second)}: ${why}`,

@@ -1,18 +1,20 @@
 /**
- * Removes learners and readers: drained or replaced ones; the automation's own that made no progress or are no longer
+ * Removes learners and readers: drained, leaving or replaced ones; the automation's own that made no progress or are no longer
  * needed; and, after an alarm, an operator's that never started or was silent for `removeDelayMs`. The quorum is not
  * affected.
  */
 import { formatAge, formatDuration } from '../policy/duration.js';
 import { describeDownTime, removalDueAt, stallDueAt } from '../rules/down-time.js';
 import { flappingUntil } from '../rules/flapping.js';
-import { describeMember, isAutomations, type MemberView } from '../view/cluster-view.js';
+import { describeMember, isAutomations, MemberRole, type MemberView } from '../view/cluster-view.js';
 import { describeLoss, isLost } from '../view/fault.js';
+import { isLeaver } from '../view/replicas.js';
 import type { RemovalCause } from './action.js';
 import type { Assignment } from './assignment.js';
-import { holdMember, replacedBy, type Situation, takesPlaceOf } from './situation.js';
+import { describeLeave } from './leave.js';
+import { areVotersSteady, holdMember, replacedBy, type Situation, takesPlaceOf } from './situation.js';
 import { act, firstOf, hold, NOTHING, type Step, stamp } from './step.js';
-import { holdWindow } from './voter-removal.js';
+import { holdWindow, isLossLimited } from './voter-removal.js';
 
 export function planLearnerRemoval(situation: Situation, assignments: readonly Assignment[]): Step {
   const all = [...situation.learners, ...situation.readers].sort((a, b) => a.id - b.id);
@@ -21,6 +23,9 @@ export function planLearnerRemoval(situation: Situation, assignments: readonly A
 
 function planOne(situation: Situation, assignments: readonly Assignment[], member: MemberView): Step {
   const who = describeMember(member);
+  if (isLeaver(situation.view, member)) {
+    return remove(situation, member, 'left', false, `remove ${who}: ${describeLeave(situation, member)}`);
+  }
   if (member.draining) return remove(situation, member, 'drained', false, `remove ${who}: it is drained`);
   const successor = situation.voters.find((voter) => takesPlaceOf(voter, member));
   if (successor !== undefined) {
@@ -28,9 +33,15 @@ function planOne(situation: Situation, assignments: readonly Assignment[], membe
     return remove(situation, member, 'replaced', false, text);
   }
   if (isLost(member) && !member.answers && situation.sized) {
-    return remove(situation, member, 'lost', true, `remove ${who}: ${describeLoss(member, 'it')}`);
+    return remove(situation, member, 'lost', isLossLimited(situation), `remove ${who}: ${describeLoss(member, 'it')}`);
   }
-  return isAutomations(member) ? planOwn(situation, assignments, member) : planOperators(situation, member);
+  const isOwn = isAutomations(member) || isReturnedReplica(member);
+  return isOwn ? planOwn(situation, assignments, member) : planOperators(situation, member);
+}
+
+/** A replica that does not vote stands by, also if it founded the cluster and was swapped out. */
+function isReturnedReplica({ ordinal, promotion, role, answers }: MemberView): boolean {
+  return ordinal != null && role === MemberRole.Learner && promotion === 'auto' && answers;
 }
 
 function planOwn(situation: Situation, assignments: readonly Assignment[], member: MemberView): Step {
@@ -45,7 +56,13 @@ function planOwn(situation: Situation, assignments: readonly Assignment[], membe
     return remove(situation, member, 'stalled', true, `remove ${who}: it has made no progress for ${since}`);
   }
   if (isSurplus(situation, assignments, member)) {
-    return remove(situation, member, 'surplus', true, `remove ${who}: no voter is missing any more`);
+    return remove(
+      situation,
+      member,
+      'surplus',
+      !isReturnedReplica(member),
+      `remove ${who}: no voter is missing any more`,
+    );
   }
   if (member.answers) return NOTHING;
   const limit = formatDuration(policy.learnerStallMs);
@@ -58,11 +75,10 @@ function planOwn(situation: Situation, assignments: readonly Assignment[], membe
  * would register again, and its past would be unknown.
  */
 function isSurplus(situation: Situation, assignments: readonly Assignment[], member: MemberView): boolean {
-  const { sized, staying, voters, leaving, policy, nowMs } = situation;
-  const steady = voters.every(({ answers, track }) => answers && track.silentSinceMs === null);
+  const { sized, staying, leaving, policy, nowMs } = situation;
   const placesFilled = staying.length > 0 && leaving.length === 0 && assignments.length === 0;
   const needed = replacedBy(situation, member) !== undefined || flappingUntil(member, policy, nowMs) !== null;
-  return sized && steady && placesFilled && !needed;
+  return sized && areVotersSteady(situation) && placesFilled && !needed;
 }
 
 function planOperators(situation: Situation, member: MemberView): Step {

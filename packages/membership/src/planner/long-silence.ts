@@ -7,14 +7,14 @@
  * `activeSize` is `auto`: its machine is there, and becomes a standby that can take the free place.
  */
 import { formatDuration } from '../policy/duration.js';
-import { describeDownTime, failoverDueAt, removalDueAt } from '../rules/down-time.js';
+import { describeDownTime, lossDelayMs, lossDueAt, removalDueAt } from '../rules/down-time.js';
 import { flappingUntil } from '../rules/flapping.js';
 import { describeMember, type MemberView } from '../view/cluster-view.js';
 import { describeLoss } from '../view/fault.js';
 import { worstFirst } from './over-size.js';
 import { holdMember, type Situation } from './situation.js';
 import { firstOf, hold, type Step } from './step.js';
-import { removeVoters } from './voter-removal.js';
+import { isLossLimited, removeVoters } from './voter-removal.js';
 
 export function planLongSilence(situation: Situation): Step {
   const silent = situation.staying.filter(({ answers }) => !answers);
@@ -46,15 +46,16 @@ function planOne(situation: Situation, voter: MemberView): Step {
 }
 
 function removeLost(situation: Situation, voter: MemberView): Step {
-  const { policy, nowMs } = situation;
+  const { view, policy, nowMs } = situation;
   const why = describeLoss(voter, describeMember(voter));
-  const dueAtMs = failoverDueAt(voter, policy);
+  const dueAtMs = lossDueAt(voter, policy, view.electionTimeoutMs);
   if (dueAtMs === null || nowMs < dueAtMs) {
-    const text = `${why}; after ${formatDuration(policy.failoverAfterMs)}${voter.lost ? ' of silence' : ''}, it is removed`;
+    const delay = formatDuration(lossDelayMs(voter, policy, view.electionTimeoutMs));
+    const text = `${why}; after ${delay}${voter.lost ? ' of silence' : ''}, it is removed`;
     return hold(holdMember(voter, 'silent-delay', text, dueAtMs));
   }
   return removeVoters(situation, {
-    ...{ members: [voter], cause: 'lost', automatic: true, slackFloor: 0 },
+    ...{ members: [voter], cause: 'lost', automatic: isLossLimited(situation), slackFloor: 0 },
     text: `remove ${describeMember(voter)}: ${describeLoss(voter, 'it')}`,
   });
 }

@@ -2,9 +2,10 @@
  * The next moment at which time alone may change the plan. A moment that is too early costs one plan that does nothing;
  * a missing one delays a repair until the next event.
  */
-import { failoverDueAt, removalDueAt, stallDueAt, waitedForUntil } from '../rules/down-time.js';
+import { failoverDueAt, lossDueAt, removalDueAt, stallDueAt, waitedForUntil } from '../rules/down-time.js';
 import { flappingUntil } from '../rules/flapping.js';
 import type { MemberView } from '../view/cluster-view.js';
+import { isLeaver } from '../view/replicas.js';
 import type { Situation } from './situation.js';
 
 /** Null if only a change of the view can matter. */
@@ -17,6 +18,8 @@ export function nextMoment(situation: Situation): number | null {
   for (const member of view.members) for (const atMs of momentsOf(situation, member)) consider(atMs);
   for (const { atMs } of view.removals) consider(atMs + policy.removalWindowMs);
   for (const { connected, lastSeenMs } of view.standbys) if (!connected) consider(lastSeenMs + policy.removeDelayMs);
+  // A voter that leaves waits for several things, each for a few election timeouts.
+  if (situation.leaving.some((voter) => isLeaver(view, voter))) consider(nowMs + view.electionTimeoutMs / 2);
   return nextMs === Number.POSITIVE_INFINITY ? null : nextMs;
 }
 
@@ -31,6 +34,7 @@ function momentsOf({ view, policy, nowMs }: Situation, member: MemberView): read
   return [
     flapsUntilMs,
     failoverDueAt(member, policy),
+    lossDueAt(member, policy, view.electionTimeoutMs),
     removalDueAt(member, policy),
     stallDueAt(member, policy),
     waitedForMs,

@@ -5,6 +5,7 @@
 import { describeSilence, failoverDueAt } from '../rules/down-time.js';
 import { flappingUntil } from '../rules/flapping.js';
 import { describeMember, type MemberView } from '../view/cluster-view.js';
+import { isLeaver } from '../view/replicas.js';
 import type { StandbyPurpose } from '../view/standby-view.js';
 import { worstFirst } from './over-size.js';
 import type { Situation } from './situation.js';
@@ -12,7 +13,7 @@ import { describeSize } from './size-text.js';
 
 export interface Need {
   readonly purpose: StandbyPurpose;
-  /** The voter that needs a replacement; 0 for `size`. */
+  /** The voter that needs a replacement; 0 for a place that is empty. */
   readonly forMemberId: number;
   /** It may be acted on now. */
   readonly due: boolean;
@@ -52,13 +53,13 @@ function silentNeeds(situation: Situation): Need[] {
 }
 
 function sizeNeeds(situation: Situation): Need[] {
-  const { staying, target, leaving } = situation;
+  const { view, staying, target, leaving } = situation;
   const drained = leaving.filter(({ draining }) => draining);
   const count = Math.max(0, target - staying.length);
   return Array.from({ length: count }, (_, place): Need => {
     const voter: MemberView | undefined = drained[place];
     if (voter !== undefined) {
-      const text = `${describeMember(voter)} is being drained`;
+      const text = `${describeMember(voter)} ${isLeaver(view, voter) ? 'is leaving' : 'is being drained'}`;
       return { purpose: 'drain', forMemberId: voter.id, due: true, dueAtMs: null, text };
     }
     return { purpose: 'size', forMemberId: 0, due: true, dueAtMs: null, text: describeSize(situation) };

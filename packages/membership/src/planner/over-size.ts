@@ -5,6 +5,7 @@
  */
 import { countsNow, toleranceOf } from '../rules/quorum.js';
 import { describeMember, lagOf, type MemberView } from '../view/cluster-view.js';
+import { ordinalRank } from '../view/replicas.js';
 import type { Situation } from './situation.js';
 import { describeSize } from './size-text.js';
 import { NOTHING, type Step } from './step.js';
@@ -24,23 +25,28 @@ export function planOverSize(situation: Situation): Step {
   const members: [MemberView, ...MemberView[]] = both ? [worst, second] : [worst];
   const text = `remove ${members.map(describeMember).join(' and ')}: ${describeSize(situation)}`;
   const slackFloor = toleranceOf(target);
-  return removeVoters(situation, { members, cause: 'over-size', automatic: true, slackFloor, text });
+  // Who scales the replicas has asked for it.
+  const automatic = worst.ordinal == null;
+  return removeVoters(situation, { members, cause: 'over-size', automatic, slackFloor, text });
 }
 
 /**
  * Sorts by usefulness, the least useful first: silent, recovering, added for a voter that stays after all, in the zone
- * with most voters, furthest behind, newest. The leader is last among equals.
+ * with most voters, furthest behind, newest. The leader is last among equals; among replicas, zone and ordinal come
+ * before that.
  */
 export function worstFirst(situation: Situation, voters: readonly MemberView[]): MemberView[] {
   if (voters.length < 2) return [...voters];
   const { view } = situation;
   const zones = new ZoneSpread(situation);
   const standsIn = ({ replaces }: MemberView): boolean => voters.some(({ id }) => id === replaces);
+  const areReplicas = voters.some(({ ordinal }) => ordinal != null);
   const rank = (voter: MemberView): number[] => [
     voter.answers ? 1 : 0,
     countsNow(voter) ? 1 : 0,
     voter.answers ? 0 : (voter.track.silentSinceMs ?? 0),
     standsIn(voter) ? 0 : 1,
+    ...(areReplicas ? [-zones.votersIn(voter.zone), -ordinalRank(voter)] : []),
     voter.id === view.leaderId ? 1 : 0,
     -zones.votersIn(voter.zone),
     -lagOf(view, voter),

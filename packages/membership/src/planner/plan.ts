@@ -11,7 +11,7 @@ import { type Action, changesConfig } from './action.js';
 import { planAlarms } from './alarm-step.js';
 import { assignLearners, readinessOf } from './assignment.js';
 import { planDeparture } from './departure.js';
-import { planFixSize } from './fix-size.js';
+import { planFixSize, planResize } from './fix-size.js';
 import type { Hold, HoldReason } from './hold.js';
 import { planLearnerRemoval } from './learner-removal.js';
 import { planLongSilence } from './long-silence.js';
@@ -23,6 +23,7 @@ import { assess, holdMember, type Situation } from './situation.js';
 import { planStandbys } from './standby-step.js';
 import { firstOf } from './step.js';
 import { planSwap } from './swap.js';
+import { moveNeeds } from './vote-move.js';
 
 export interface Plan {
   /**
@@ -52,8 +53,13 @@ export function plan(view: ClusterView, policy: Policy, nowMs: number): Plan {
 
 /** The plan, unless something forbids every action. */
 function decide(situation: Situation): { readonly actions: Action[]; readonly holds: Hold[] } {
+  // Everything else depends on the size.
+  const resize = planResize(situation);
+  if (resize !== undefined) return { actions: [resize], holds: [] };
   const readiness = readinessOf(situation);
-  const assignments = assignLearners(situation, needsOf(situation), readiness);
+  const repairs = needsOf(situation);
+  const needs = repairs.length > 0 ? repairs : moveNeeds(situation, readiness);
+  const assignments = assignLearners(situation, needs, readiness);
   const standbys = planStandbys(situation, assignments);
   const size = planFixSize(situation);
   const { candidate, holds } = firstOf([

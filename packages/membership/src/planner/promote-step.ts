@@ -69,10 +69,12 @@ function inOrder(situation: Situation, assignments: readonly Assignment[], ready
 
 /** How many of them are promoted in one step: 0, 1 or 2. */
 function stepSize(situation: Situation, [first, second]: readonly MemberView[]): number {
-  const { voters, staying, target, sized } = situation;
+  const { view, voters, staying, target, sized } = situation;
   if (first === undefined) return 0;
   // Two voters are allowed if `activeSize` is 2, or if one of them is about to leave.
-  const mayMakeTwo = (sized && target === 2) || staying.length === 0 || replacedBy(situation, first) !== undefined;
+  const movesOnlyVote = view.replicas != null && target === 1;
+  const oneLeaves = staying.length === 0 || movesOnlyVote || replacedBy(situation, first) !== undefined;
+  const mayMakeTwo = (sized && target === 2) || oneLeaves;
   if (voters.length > 1 || mayMakeTwo) return 1;
   return second === undefined ? 0 : 2;
 }

@@ -8,6 +8,7 @@ import type { Policy } from '../policy/policy.js';
 import { flappingUntil } from '../rules/flapping.js';
 import { checkPromote } from '../rules/promote-check.js';
 import { describeMember, isAutomations, type MemberView, type PromoteTriggers } from '../view/cluster-view.js';
+import { isLeaver } from '../view/replicas.js';
 import type { Hold } from './hold.js';
 import { holdMember, replacedBy, type Situation } from './situation.js';
 
@@ -24,9 +25,10 @@ export function triggersOf(member: MemberView, policy: Policy): PromoteTriggers 
   return isAutomations(member) ? { ...triggers, join: false } : triggers;
 }
 
-/** An operator added it to vote: it only needs to be in sync, not to have been so for long. */
+/** An operator added it to vote, or a voter that leaves waits for it: it only needs to be in sync, not to have been so for long. */
 function isAwaited(situation: Situation, learner: MemberView): boolean {
-  return learner.promotion === 'join' || replacedBy(situation, learner) !== undefined;
+  const isUrgent = situation.leaving.some((voter) => isLeaver(situation.view, voter));
+  return isUrgent || learner.promotion === 'join' || replacedBy(situation, learner) !== undefined;
 }
 
 /**

@@ -5,15 +5,17 @@
 import type { Policy } from '../policy/policy.js';
 import { slack } from '../rules/quorum.js';
 import { type ClusterView, findMember, MemberRole, type MemberView, membersInRole } from '../view/cluster-view.js';
+import { isLeaver } from '../view/replicas.js';
 import type { Hold, HoldReason } from './hold.js';
 
 export interface Situation {
+  /** In it, members that leave or are scaled away are `draining` too. */
   readonly view: ClusterView;
   readonly policy: Policy;
   readonly nowMs: number;
   /** By ascending id, as all lists of members here. */
   readonly voters: readonly MemberView[];
-  /** Voters that are drained, or whose replacement votes. */
+  /** Voters that are drained or leave, or whose replacement votes. */
   readonly leaving: readonly MemberView[];
   readonly staying: readonly MemberView[];
   readonly learners: readonly MemberView[];
@@ -30,7 +32,9 @@ export interface Situation {
   readonly slack: number;
 }
 
-export function assess(view: ClusterView, policy: Policy, nowMs: number): Situation {
+export function assess(given: ClusterView, policy: Policy, nowMs: number): Situation {
+  const members = given.members.map((member) => (isLeaver(given, member) ? { ...member, draining: true } : member));
+  const view = { ...given, members };
   const voters = membersInRole(view, MemberRole.Voter);
   const successors = voters.filter(({ replaces }) => replaces !== 0);
   const leaving = voters.filter((voter) => voter.draining || successors.some((other) => takesPlaceOf(other, voter)));
@@ -46,6 +50,11 @@ export function assess(view: ClusterView, policy: Policy, nowMs: number): Situat
     excess: Math.max(0, staying.length - pinned - target),
     slack: slack(view),
   };
+}
+
+/** Every voter answers, and has done so for the stabilization time if it was down. */
+export function areVotersSteady({ voters }: Situation): boolean {
+  return voters.every(({ answers, track }) => answers && track.silentSinceMs === null);
 }
 
 /** True if `successor` replaces `old`: an operator said so, or `old` is drained, which the operator may cancel. */

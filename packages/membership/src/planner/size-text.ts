@@ -5,10 +5,11 @@
 import { describeMember } from '../view/cluster-view.js';
 import type { Situation } from './situation.js';
 
-export function describeSize({ voters, leaving, policy }: Pick<Situation, 'voters' | 'leaving' | 'policy'>): string {
+export function describeSize({ view, voters, leaving, policy }: Situation): string {
   const { activeSize, activeSizeBy } = policy;
   const away = leaving.length === 0 ? '' : ` (${leaving.map(describeMember).join(', ')} to leave)`;
   const there = voters.length === 1 ? 'there is 1 voter' : `there are ${voters.length} voters`;
+  if (view.replicas != null) return `${there}${away}, and activeSize is ${activeSize} (it follows the replicas)`;
   const own = activeSizeBy === 'automation' ? ' (fixed when the first standby came; policy set changes it)' : '';
   return `${there}${away}, and activeSize is ${activeSize}${own}`;
 }

@@ -1,18 +1,26 @@
 /**
  * Chooses the standby to activate: it must be connected and allowed. Fewer failed activations come first, then the
- * zone.
+ * zone, then the ordinal.
  */
+import { isScaledAway, ordinalRank } from '../view/replicas.js';
 import type { StandbyView } from '../view/standby-view.js';
 import { compareRanks } from './over-size.js';
 import type { Situation } from './situation.js';
 import type { ZoneSpread } from './zone-spread.js';
 
 /** Why a standby cannot be activated. */
-export type Ineligible = 'standby-only' | 'drained' | 'not approved' | 'not connected' | 'of another protocol';
+export type Ineligible =
+  | 'standby-only'
+  | 'drained'
+  | 'scaled away'
+  | 'not approved'
+  | 'not connected'
+  | 'of another protocol';
 
 export function whyIneligible({ view }: Pick<Situation, 'view'>, standby: StandbyView): Ineligible | undefined {
   if (standby.standbyOnly) return 'standby-only';
   if (standby.drained) return 'drained';
+  if (isScaledAway(view, standby)) return 'scaled away';
   if (standby.untrusted !== undefined) return 'not approved';
   if (!standby.connected) return 'not connected';
   const { protocol } = standby;
@@ -29,6 +37,7 @@ export function bestStandby(free: Iterable<StandbyView>, zones: ZoneSpread): Sta
   const rank = (standby: StandbyView): number[] => [
     standby.failedActivations + (zones.isFull(standby.zone) ? 1 : 0),
     zones.votersIn(standby.zone),
+    ordinalRank(standby),
     standby.registrationId,
   ];
   let best: { readonly standby: StandbyView; readonly rank: number[] } | undefined;

@@ -4,6 +4,7 @@
  * reservation without a need, or of an earlier term, is released.
  */
 import { findMember, type MemberView } from '../view/cluster-view.js';
+import { isScaledAway } from '../view/replicas.js';
 import { describeStandby, type Reservation, type StandbyView } from '../view/standby-view.js';
 import type { Action } from './action.js';
 import { type Assignment, countLearners } from './assignment.js';
@@ -72,8 +73,8 @@ export function planStandbys(situation: Situation, assignments: readonly Assignm
   return { registry, step: activation(situation, kept, holds), unmet, awaited };
 }
 
-function isOverdue({ policy, nowMs }: Situation, { connected, lastSeenMs }: StandbyView): boolean {
-  return !connected && nowMs - lastSeenMs >= policy.removeDelayMs;
+function isOverdue({ view, policy, nowMs }: Situation, standby: StandbyView): boolean {
+  return !standby.connected && (isScaledAway(view, standby) || nowMs - standby.lastSeenMs >= policy.removeDelayMs);
 }
 
 /** The needs that a standby may meet: no learner is assigned, and the policy allows a promotion for it. */
@@ -167,6 +168,7 @@ function release(situation: Situation, { standby, reservation }: Reserved): Acti
 
 function forget(situation: Situation, standbys: readonly StandbyView[]): Action {
   const registrationIds = standbys.map(({ registrationId }) => registrationId).sort((a, b) => a - b);
-  const text = `forget ${standbys.length} standbys that were silent for removeDelay`;
+  const areGone = standbys.every((standby) => isScaledAway(situation.view, standby));
+  const text = `forget ${standbys.length} standbys that were ${areGone ? 'scaled away' : 'silent for removeDelay'}`;
   return { type: 'forget', registrationIds, ...stamp(situation, text) };
 }

@@ -3,7 +3,7 @@
  * transfers leadership first, and a limit within a window. Rules 1, 3, 6 and 7 of the planner.
  */
 import { formatDuration } from '../policy/duration.js';
-import { countsNow, slackWith } from '../rules/quorum.js';
+import { countsNow, slackWith, toleranceWith } from '../rules/quorum.js';
 import { pickTransferTarget } from '../rules/transfer-target.js';
 import { describeMember, type MemberView } from '../view/cluster-view.js';
 import type { RemovalCause } from './action.js';
@@ -15,7 +15,7 @@ export interface VoterRemoval {
   /** One, or two in a joint step. */
   readonly members: readonly [MemberView, ...MemberView[]];
   readonly cause: RemovalCause;
-  /** No operator asked for it: it counts against the limit of the window. */
+  /** It counts against the limit of the window. */
   readonly automatic: boolean;
   /** The lowest slack that the removal may lead to. A removal that does not lower the slack is always allowed. */
   readonly slackFloor: number;
@@ -43,7 +43,11 @@ function holdSlack(situation: Situation, { members, slackFloor, cause }: VoterRe
   const refused = (text: string): Hold => holdMember(first, 'slack', text);
   if (rest.length === 0) return refused(`${who} stays until another member votes: it is the only voter`);
   // The voter that would be left must be able to carry the cluster alone.
-  if (after < 0) return refused(`${who} stays: of the other voters, too few answer to be a quorum without it`);
+  if (after < 0 || (cause === 'left' && first.answers && toleranceWith(rest) < 0)) {
+    return refused(`${who} stays: of the other voters, too few answer to be a quorum without it`);
+  }
+  // Its machine stops anyway.
+  if (cause === 'left') return undefined;
   // Two voters are allowed if that was asked for, also on the way to one. A lost voter does not count as the third: the
   // other two were the whole quorum already, and once it is removed its machine can return as a new member.
   if (cause !== 'lost' && rest.length === 2 && !(situation.sized && situation.target <= 2)) {
@@ -61,6 +65,11 @@ function holdSlack(situation: Situation, { members, slackFloor, cause }: VoterRe
     return refused(`${who} stays: without it no other voter could fail`);
   }
   return undefined;
+}
+
+/** Whether the window limits the removal of a lost member, which never answers again and keeps its machine out. */
+export function isLossLimited({ view, policy }: Situation): boolean {
+  return view.exemptsLost !== true || policy.maxAutoRemovals === 0;
 }
 
 /** Undefined if one more automatic removal is allowed now. */

@@ -33,6 +33,24 @@ export function removalDueAt(member: MemberView, policy: Policy): number | null 
   return Math.max(failoverMs, silentSinceMs + policy.removeDelayMs);
 }
 
+/** The silence after which a replica that is back without its data is removed, in election timeouts. */
+const ELECTION_TIMEOUTS_TO_BE_LOST = 5;
+
+/**
+ * How long a lost voter must be silent before it is removed. Another machine may have claimed its URLs by mistake while
+ * it restarts; but an orchestrator runs each ordinal once.
+ */
+export function lossDelayMs({ ordinal }: MemberView, { failoverAfterMs }: Policy, electionTimeoutMs: number): number {
+  return ordinal == null
+    ? failoverAfterMs
+    : Math.min(failoverAfterMs, ELECTION_TIMEOUTS_TO_BE_LOST * electionTimeoutMs);
+}
+
+/** When a lost voter is removed; null while it answers. */
+export function lossDueAt(member: MemberView, policy: Policy, electionTimeoutMs: number): number | null {
+  return failoverDueAt(member, { ...policy, failoverAfterMs: lossDelayMs(member, policy, electionTimeoutMs) });
+}
+
 /** How long its present silence has lasted, for an operator. */
 export function describeSilence({ started, track, addedAtMs, fault }: MemberView, nowMs: number): string {
   // A founder has no time at which it was added.

@@ -19,6 +19,16 @@ export function countsNow(member: Pick<MemberView, 'answers' | 'recovering' | 'f
   return member.answers && !member.recovering && member.fault == null;
 }
 
+/** It counts, and writes would not wait for it: it is not being sent a snapshot. */
+export function isSound(member: MemberView): boolean {
+  return countsNow(member) && member.replication !== 'snapshot';
+}
+
+/** How many more could fail if these were the voters; negative if writes would stop or wait. */
+export function toleranceWith(voters: readonly MemberView[]): number {
+  return voters.filter(isSound).length - quorumSize(voters.length);
+}
+
 /**
  * The voters can commit a change now. Those with a full disk count here, though not in the slack: disks of one size fill
  * together, and only a change brings in a larger one.

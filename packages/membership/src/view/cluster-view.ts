@@ -5,6 +5,7 @@
 import type { RaisedAlarm } from './alarm.js';
 import type { MemberFault } from './fault.js';
 import type { MemberHealth } from './member-health.js';
+import type { Replicas } from './replicas.js';
 import type { StandbyView } from './standby-view.js';
 
 /** The rungs of the ladder. Only voters count in a quorum and can lead. */
@@ -47,6 +48,14 @@ export interface PromoteTriggers {
 /** Who decided to add a member. */
 export type Origin = 'operator' | 'automation';
 
+/** The request that a member leaves. */
+export interface Leaving {
+  /** Until then a voter waits for a successor that is in sight. */
+  readonly waitsUntilMs: number;
+  /** Its machine stops in any case. So voters that are down are removed first, if the quorum depends on that. */
+  readonly stops: boolean;
+}
+
 export interface MemberView {
   /** A safe integer, never 0. */
   readonly id: number;
@@ -80,6 +89,10 @@ export interface MemberView {
   readonly addedAtMs: number;
   /** An operator wants it removed: it is replaced first, if there is a replacement. */
   readonly draining: boolean;
+  /** It hands over its vote and is removed, with a replacement or without; null or missing if it stays. */
+  readonly leaving?: Leaving | null;
+  /** Its number among the replicas, from 0; null or missing if it has none. */
+  readonly ordinal?: number | null;
   /** The voter that it replaces (`member replace`); 0 for none. It keeps this until that voter is removed. */
   readonly replaces: number;
   /**
@@ -142,8 +155,12 @@ export interface ClusterView {
   readonly standbys: readonly StandbyView[];
   /** The automation's own removals, in any order; at least those within `removalWindowMs`. */
   readonly removals: readonly PastRemoval[];
+  /** If true, the removals of lost members neither count against `maxAutoRemovals` nor wait for it, unless it is 0. */
+  readonly exemptsLost?: boolean;
   /** The planner's alarms that are raised now. */
   readonly alarms: readonly RaisedAlarm[];
+  /** `activeSize` follows them. Null or missing if there are none, or if their number is unknown now. */
+  readonly replicas?: Replicas | null;
 }
 
 /** Entries that the leader has and that are not durable at the member; never negative. */

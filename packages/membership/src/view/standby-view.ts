@@ -6,11 +6,11 @@ import type { ProtocolRange } from './cluster-view.js';
 
 /** What a standby is kept, or activated, for. */
 export type StandbyPurpose =
-  /** There are fewer voters than `activeSize`. */
+  /** There are fewer voters than `activeSize`, or a vote moves to a better machine. */
   | 'size'
   /** A voter is silent. */
   | 'failover'
-  /** A voter is being drained. */
+  /** A voter is being drained, or leaves. */
   | 'drain';
 
 /** A reservation of a standby. It is replicated, and the entry that activates the standby must name its token. */
@@ -22,7 +22,7 @@ export interface Reservation {
    */
   readonly term: number;
   readonly purpose: StandbyPurpose;
-  /** The voter that it would replace; 0 for `size`. */
+  /** The voter that it would replace; 0 for a place that is empty. */
   readonly forMemberId: number;
 }
 
@@ -34,6 +34,8 @@ export interface StandbyView {
   readonly clientUrls: readonly string[];
   /** Empty if none was given. */
   readonly zone: string;
+  /** Its number among the replicas, from 0; null or missing if it has none. */
+  readonly ordinal?: number | null;
   /** `--role=standby-only`: it forwards requests, and is never activated. */
   readonly standbyOnly: boolean;
   /** An operator drained or removed this machine: the automation never activates it. */

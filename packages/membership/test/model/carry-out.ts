@@ -17,7 +17,7 @@ export interface Cluster {
   readonly nextId: number;
 }
 
-/** Removed machines register again when `returns`, those that lost their data, too; drained ones say so. */
+/** Removed machines register again when `returns`, also without their data, unless they leave; drained ones say so. */
 export interface Options {
   readonly returns: boolean;
 }
@@ -104,13 +104,14 @@ function remove(cluster: Cluster, action: Action & { type: 'remove' }, nowMs: nu
   const members = view.members.filter((member) => !gone.includes(member));
   const removals = action.automatic ? [...view.removals, { atMs: nowMs, memberIds: action.memberIds }] : view.removals;
   let { nextId } = cluster;
-  const back = options.returns ? gone.filter(({ answers, lost }) => answers || lost) : [];
+  const back = options.returns ? gone.filter(({ answers, lost, leaving }) => (answers || lost) && leaving == null) : [];
   const standbys = back.map((member) => ({
     registrationId: nextId++,
     name: member.name,
     peerUrls: member.peerUrls,
     clientUrls: [],
     zone: member.zone,
+    ordinal: member.ordinal ?? null,
     standbyOnly: false,
     drained: action.cause === 'drained' || action.cause === 'replaced',
     connected: true,
@@ -140,6 +141,7 @@ function activate(cluster: Cluster, action: Action & { type: 'activate' }, nowMs
     role: MemberRole.Learner,
     peerUrls: standby.peerUrls,
     zone: standby.zone,
+    ordinal: standby.ordinal ?? null,
     started: false,
     protocol: standby.protocol,
     promotion: action.promotion,

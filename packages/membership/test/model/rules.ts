@@ -203,7 +203,8 @@ export const RULES: Readonly<Record<string, Rule>> = {
   'removes so many in a window': ({ view, policy, nowMs }, action) => {
     if (action.type !== 'remove') return false;
     const asked = action.cause === 'drained' || action.cause === 'replaced';
-    if (asked === action.automatic) return 'counts what it should not, or does not count what it should';
+    const isFree = asked || (action.cause === 'lost' && view.exemptsLost === true && policy.maxAutoRemovals > 0);
+    if (isFree === action.automatic) return 'counts what it should not, or does not count what it should';
     const recent = view.removals.filter(({ atMs }) => atMs > nowMs - policy.removalWindowMs).length;
     return action.automatic && recent >= policy.maxAutoRemovals && `${recent} were removed`;
   },

@@ -58,7 +58,7 @@ export class World {
     const view: ClusterView = {
       ...{ term: 1, configIndex: 1, leaderId: 1, leadershipConfirmed: true, committedInTerm: true },
       ...{ configInFlight: false, lastIndex: 5_000, electionTimeoutMs: 1_000, protocol: 1 },
-      ...{ members: [], outgoingVoters: [], standbys: [], removals: [], alarms: [] },
+      ...{ members: [], outgoingVoters: [], standbys: [], removals: [], alarms: [], exemptsLost: seed % 2 === 1 },
     };
     this.cluster = { view, policy: policyOf(this.#pick(POLICIES)), nextId: 1_000 };
     const voters = 1 + this.#below(5);

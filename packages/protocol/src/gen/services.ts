@@ -130,6 +130,8 @@ import {
   LocateResponse,
   StandbyReport,
   StandbyInstruction,
+  LeaveRequest,
+  LeaveResponse,
   ObserveRequest,
   Observation,
   ReportRequest,
@@ -1045,6 +1047,26 @@ export const StandbyService: {
   },
 };
 
+export const DepartureService: {
+  readonly typeName: 'understudy.v1.Departure';
+  readonly methods: { readonly leave: MethodDescriptor<LeaveRequest, LeaveResponse, 'unary'> };
+} = {
+  typeName: 'understudy.v1.Departure',
+  methods: {
+    leave: {
+      service: 'understudy.v1.Departure',
+      name: 'Leave',
+      path: '/understudy.v1.Departure/Leave',
+      kind: 'unary',
+      input: LeaveRequest,
+      output: LeaveResponse,
+      http: [{ method: 'POST', path: '/understudy/v1/leave' }],
+      id: 75,
+      permission: 'admin',
+    },
+  },
+};
+
 export const ObserverService: {
   readonly typeName: 'understudy.v1.Observer';
   readonly methods: {
@@ -1227,6 +1249,7 @@ export const services: readonly ServiceDescriptor[] = [
   ElectionService,
   LadderService,
   StandbyService,
+  DepartureService,
   ObserverService,
   MigrationService,
   HealthService,

@@ -4416,6 +4416,172 @@ export const StandbyRemoval: MessageType<StandbyRemoval> = {
   },
 };
 
+export interface LeaveRequest {
+  id: number;
+  /** then the member stays; it waits for a successor for half of it. 0: a minute; at most a day */
+  timeoutMs: number;
+  /** its machine stops in any case: voters that are down are removed if the quorum depends on it */
+  stops: boolean;
+}
+
+export function sizeLeaveRequest(m: LeaveRequest): number {
+  let n = 0;
+  if (m.id !== 0) n += 1 + sizeOfUint64(m.id);
+  if (m.timeoutMs !== 0) n += 1 + sizeOfUint64(m.timeoutMs);
+  if (m.stops) n += 2;
+  return n;
+}
+
+export function writeLeaveRequest(m: LeaveRequest, w: WireWriter): void {
+  if (m.id !== 0) {
+    w.byte(8);
+    w.uint64(m.id);
+  }
+  if (m.timeoutMs !== 0) {
+    w.byte(16);
+    w.uint64(m.timeoutMs);
+  }
+  if (m.stops) {
+    w.byte(24);
+    w.bool(m.stops);
+  }
+}
+
+export function readLeaveRequest(r: WireReader, end: number): LeaveRequest {
+  let id: number = 0;
+  let timeoutMs: number = 0;
+  let stops: boolean = false;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 8:
+        id = r.uint64(end);
+        break;
+      case 16:
+        timeoutMs = r.uint64(end);
+        break;
+      case 24:
+        stops = r.bool(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.LeaveRequest', LeaveRequest.fields);
+    }
+  }
+
+  return { id, timeoutMs, stops };
+}
+
+export const LeaveRequest: MessageType<LeaveRequest> = {
+  typeName: 'understudy.v1.LeaveRequest',
+  fields: [
+    describeField(1, 'ID', 'ID', 'id', 'uint64'),
+    describeField(2, 'timeout_ms', 'timeoutMs', 'timeoutMs', 'uint64'),
+    describeField(3, 'stops', 'stops', 'stops', 'bool'),
+  ],
+  create(init?: Partial<LeaveRequest>): LeaveRequest {
+    return { id: init?.id ?? 0, timeoutMs: init?.timeoutMs ?? 0, stops: init?.stops ?? false };
+  },
+  sizeOf: sizeLeaveRequest,
+  encode(m: LeaveRequest): Uint8Array {
+    const w = beginMessage(sizeLeaveRequest(m));
+    writeLeaveRequest(m, w);
+    return w.take();
+  },
+  write: writeLeaveRequest,
+  encodeInto(m: LeaveRequest, w: WireWriter): void {
+    w.reserve(sizeLeaveRequest(m));
+    writeLeaveRequest(m, w);
+  },
+  decode(bytes: Uint8Array): LeaveRequest {
+    const r = new WireReader(bytes);
+    return readLeaveRequest(r, r.end);
+  },
+};
+
+export interface LeaveResponse {
+  header: ResponseHeader | undefined;
+  left: boolean;
+  /** why it has not left yet, in words */
+  waitsFor: string;
+}
+
+export function sizeLeaveResponse(m: LeaveResponse): number {
+  let n = 0;
+  if (m.header !== undefined) n += 1 + sizeOfLength(sizeResponseHeader(m.header));
+  if (m.left) n += 2;
+  if (m.waitsFor !== '') n += 1 + sizeOfString(m.waitsFor);
+  return n;
+}
+
+export function writeLeaveResponse(m: LeaveResponse, w: WireWriter): void {
+  if (m.header !== undefined) {
+    w.byte(10);
+    w.varint32(sizeResponseHeader(m.header));
+    writeResponseHeader(m.header, w);
+  }
+  if (m.left) {
+    w.byte(16);
+    w.bool(m.left);
+  }
+  if (m.waitsFor !== '') {
+    w.byte(26);
+    w.string(m.waitsFor);
+  }
+}
+
+export function readLeaveResponse(r: WireReader, end: number): LeaveResponse {
+  let header: ResponseHeader | undefined = undefined;
+  let left: boolean = false;
+  let waitsFor: string = '';
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        header = readResponseHeader(r, r.nested(end));
+        break;
+      case 16:
+        left = r.bool(end);
+        break;
+      case 26:
+        waitsFor = r.string(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.LeaveResponse', LeaveResponse.fields);
+    }
+  }
+
+  return { header, left, waitsFor };
+}
+
+export const LeaveResponse: MessageType<LeaveResponse> = {
+  typeName: 'understudy.v1.LeaveResponse',
+  fields: [
+    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    describeField(2, 'left', 'left', 'left', 'bool'),
+    describeField(3, 'waits_for', 'waitsFor', 'waitsFor', 'string'),
+  ],
+  create(init?: Partial<LeaveResponse>): LeaveResponse {
+    return { header: init?.header, left: init?.left ?? false, waitsFor: init?.waitsFor ?? '' };
+  },
+  sizeOf: sizeLeaveResponse,
+  encode(m: LeaveResponse): Uint8Array {
+    const w = beginMessage(sizeLeaveResponse(m));
+    writeLeaveResponse(m, w);
+    return w.take();
+  },
+  write: writeLeaveResponse,
+  encodeInto(m: LeaveResponse, w: WireWriter): void {
+    w.reserve(sizeLeaveResponse(m));
+    writeLeaveResponse(m, w);
+  },
+  decode(bytes: Uint8Array): LeaveResponse {
+    const r = new WireReader(bytes);
+    return readLeaveResponse(r, r.end);
+  },
+};
+
 /** A login for this stream alone. The member checks it against the users that it knows, so it needs no quorum. */
 export interface ObserveRequest {
   /** empty: the token or the certificate of the call counts */

@@ -1,5 +1,11 @@
 /** Commands that change the ladder table: its policy, the members to be replaced, and how long members have been silent. */
-import { ladderCodec, type SetDrain, type SetPolicy, type SetSilences } from '../records/ladder-requests.js';
+import {
+  ladderCodec,
+  type SetDrain,
+  type SetLeave,
+  type SetPolicy,
+  type SetSilences,
+} from '../records/ladder-requests.js';
 import { tableCommand } from './command.js';
 
 const ladderCommand = tableCommand('ladder');
@@ -16,6 +22,13 @@ export const setDrain = ladderCommand({
   since: 1,
   codec: ladderCodec<SetDrain>(),
   apply: (request, { ladder, members }) => ladder.setDrain(request, members),
+});
+
+export const setLeave = ladderCommand({
+  kind: 62,
+  since: 4,
+  codec: ladderCodec<SetLeave>(),
+  apply: (request, { ladder, members }) => ladder.setLeave(request, members),
 });
 
 export const setSilences = ladderCommand({

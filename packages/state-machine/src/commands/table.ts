@@ -5,7 +5,7 @@ import { changeAlarms, raiseAlarm } from './alarms.js';
 import type { Command } from './command.js';
 import { recordEvents } from './events.js';
 import { compact, compactByPolicy, deleteRange, put, txn } from './keys.js';
-import { setDrain, setPolicy, setSilences } from './ladder.js';
+import { setDrain, setLeave, setPolicy, setSilences } from './ladder.js';
 import { checkpointLeases, expireLease, leaseGrant, leaseRevoke } from './leases.js';
 import { publishMember } from './members.js';
 import { setMemoryLimit } from './memory.js';
@@ -32,6 +32,7 @@ export const commands = {
   raiseVersion,
   setPolicy,
   setDrain,
+  setLeave,
   setSilences,
   recordEvents,
   registerStandbys,

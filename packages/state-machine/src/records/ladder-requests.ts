@@ -18,6 +18,22 @@ export interface SetDrain {
   readonly draining: boolean;
 }
 
+/** The request that a member leaves. Times are milliseconds since 1970, by the clock of the leader that took it. */
+export interface LeaveMark {
+  /** It is for this run of the member's process, and not for a later one. */
+  readonly bootCount: number;
+  readonly sinceMs: number;
+  readonly untilMs: number;
+  /** The machine stops in any case. */
+  readonly stops: boolean;
+}
+
+/** Has a member leave, or clears the mark. */
+export interface SetLeave {
+  readonly id: number;
+  readonly mark: LeaveMark | null;
+}
+
 /** How long members have been silent, as measured by the leader of one term. */
 export interface SetSilences {
   /** In any other term, the command has no effect. */
@@ -40,11 +56,11 @@ export interface RaiseVersion {
   readonly version: number;
 }
 
-export function encodeLadderCommand(command: SetPolicy | SetDrain | SetSilences | RaiseVersion): Uint8Array {
+export function encodeLadderCommand(command: SetPolicy | SetDrain | SetLeave | SetSilences | RaiseVersion): Uint8Array {
   return withVersion(COMMAND_VERSION, command);
 }
 
-export function ladderCodec<C extends SetPolicy | SetDrain | SetSilences | RaiseVersion>(): {
+export function ladderCodec<C extends SetPolicy | SetDrain | SetLeave | SetSilences | RaiseVersion>(): {
   encode(command: C): Uint8Array;
   decode(bytes: Uint8Array): C;
 } {

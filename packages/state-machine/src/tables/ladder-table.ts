@@ -3,7 +3,7 @@
  * members have been silent, past removals, and the version of the cluster. Changes make no revision and no watch event.
  */
 import type { StoreRecord, StoreWrite } from '@understudy/store';
-import type { SetDrain, SetPolicy, SetSilences, Silence } from '../records/ladder-requests.js';
+import type { LeaveMark, SetDrain, SetLeave, SetPolicy, SetSilences, Silence } from '../records/ladder-requests.js';
 import type { MemberRecord } from '../records/member-record.js';
 import type { MemoryLimit } from '../records/memory-limit.js';
 import { readVersioned, withVersion } from '../records/versioned-json.js';
@@ -17,7 +17,7 @@ export const LADDER_PREFIX = 0x04;
 export const LADDER_TABLE_END = 0x05;
 
 const ROW_VERSION = 1;
-const ROWS = { policy: 1, draining: 2, silences: 3, removals: 4, version: 5, memoryLimits: 16 } as const;
+const ROWS = { policy: 1, draining: 2, silences: 3, removals: 4, version: 5, leaves: 6, memoryLimits: 16 } as const;
 /** Far more removals than the policy allows in any time window. */
 const REMOVALS_KEPT = 64;
 type Row = keyof typeof ROWS;
@@ -50,6 +50,8 @@ export class LadderTable {
   #policy: PolicyRow = { version: 0, sizeVersion: 0, fields: {} };
   /** Ids of members. Each is in the table of members. */
   #draining: ReadonlySet<number> = new Set();
+  /** By id. Each is in the table of members. */
+  #leaves: ReadonlyMap<number, LeaveMark> = new Map();
   #silences: readonly Silence[] = [];
   /** Oldest first. */
   #removals: readonly AutomaticRemoval[] = [];
@@ -86,6 +88,10 @@ export class LadderTable {
 
   isDraining(id: number): boolean {
     return this.#draining.has(id);
+  }
+
+  leaveOf(id: number): LeaveMark | undefined {
+    return this.#leaves.get(id);
   }
 
   /** As last reported by a leader. */
@@ -125,6 +131,15 @@ export class LadderTable {
     return DONE;
   }
 
+  setLeave({ id, mark }: SetLeave, members: MemberTable): LadderOutcome {
+    if (members.get(id) === undefined) return { ok: false, reason: 'unknown-member' };
+    const others = [...this.#leaves].filter(([other]) => other !== id);
+    this.#leaves = new Map(mark === null ? others : [...others, [id, mark]]);
+    this.#commands += 1;
+    this.#dirty.add('leaves');
+    return DONE;
+  }
+
   /** `entryTerm` is the term of the log entry. */
   setSilences({ term, silences }: SetSilences, entryTerm: number, members: MemberTable): LadderOutcome {
     if (term !== entryTerm) return { ok: false, reason: 'stale-term' };
@@ -157,6 +172,10 @@ export class LadderTable {
       this.#draining = new Set([...this.#draining].filter(stays));
       this.#dirty.add('draining');
     }
+    if (![...this.#leaves.keys()].every(stays)) {
+      this.#leaves = new Map([...this.#leaves].filter(([id]) => stays(id)));
+      this.#dirty.add('leaves');
+    }
     if (!this.#memoryLimits.every(({ memberId }) => stays(memberId))) {
       this.#memoryLimits = this.#memoryLimits.filter(({ memberId }) => stays(memberId));
       this.#dirty.add('memoryLimits');
@@ -183,6 +202,7 @@ export class LadderTable {
     const content = readVersioned(value, ROW_VERSION, 'row of the ladder table');
     if (key[1] === ROWS.policy) this.#policy = content as PolicyRow;
     else if (key[1] === ROWS.draining) this.#draining = new Set(content as number[]);
+    else if (key[1] === ROWS.leaves) this.#leaves = new Map(content as [number, LeaveMark][]);
     else if (key[1] === ROWS.silences) this.#silences = content as Silence[];
     else if (key[1] === ROWS.removals) this.#removals = content as AutomaticRemoval[];
     else if (key[1] === ROWS.version) this.#version = content as number;
@@ -195,6 +215,7 @@ export class LadderTable {
     if (row === 'policy') return this.#policy;
     if (row === 'version') return this.#version;
     if (row === 'memoryLimits') return this.#memoryLimits;
+    if (row === 'leaves') return [...this.#leaves];
     if (row === 'removals') return this.#removals;
     return row === 'draining' ? [...this.#draining] : this.#silences;
   }

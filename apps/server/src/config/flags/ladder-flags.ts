@@ -38,6 +38,21 @@ export const LADDER_FLAGS: FlagGroup = {
       help: 'what a removed member does: "standby": it becomes a standby; "exit": the process ends, as with etcd',
     },
     {
+      name: 'leave-on-stop',
+      own: true,
+      kind: 'boolean',
+      value: 'bool',
+      help: 'at SIGTERM or SIGINT, hand over leadership and vote before stopping: for machines that do not return with their data. /readyz then holds a rollout until a voter may stop',
+    },
+    {
+      name: 'leave-timeout',
+      own: true,
+      kind: 'duration',
+      value: 'duration',
+      range: [1000, 86_400_000],
+      help: 'how long a stop waits for the member to leave; it waits for a successor for half of that. Choose less than the time after which the process is killed',
+    },
+    {
       name: 'standby-mode',
       own: true,
       kind: 'text',

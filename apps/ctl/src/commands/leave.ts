@@ -1,0 +1,55 @@
+// The command `leave`: a member hands over leadership and vote, and its process ends.
+import { type Client, ClientError } from '@understudy/client';
+import { parseDuration } from '@understudy/membership';
+import { LeaveResponse } from '@understudy/protocol';
+import type { Command } from 'commander';
+import { badArgs, CtlError, ExitCode } from '../exit-code.js';
+import { lineWriter } from '../io.js';
+import { memberIdOf } from '../member-argument.js';
+import { hexId } from '../output/byte-text.js';
+import { type RunContext, withClient } from '../run-context.js';
+
+const MAX_WAIT_MS = 86_400_000;
+
+export function addLeaveCommand(program: Command, context: RunContext): void {
+  const command = program.command('leave').description('have a member hand over its vote and stop; it may return');
+  command
+    .argument('[words...]')
+    .usage('[options] <name or id>')
+    .option('--wait <duration>', 'the member stays if it has not left after this time', '1m')
+    .addHelpText(
+      'after',
+      '\nIt waits for a successor for half of that time. Unlike "drain", it also leaves without one, and its address is not barred.',
+    );
+  command.action(async ([word, ...more]: string[], { wait }: { wait: string }) => {
+    if (!word || more.length > 0) throw badArgs('leave command needs 1 argument: the name or id of a member');
+    const timeoutMs = Math.ceil(parseDuration(wait) ?? 0);
+    if (timeoutMs < 1 || timeoutMs > MAX_WAIT_MS) {
+      throw badArgs(`--wait: ${JSON.stringify(wait)} is not a duration from 1ms to 24h; write 30s or 5m`);
+    }
+    await withClient(context, command, async ({ client, printer }) => {
+      const id = await memberToLeave(client, word);
+      const say = lineWriter(context.io.stderr);
+      const onWait = (reason: string): void => say(`waiting: ${reason}`);
+      const answer = await client.ladder.leave(id, { waitMs: timeoutMs, onWait }).catch((error: unknown) => {
+        if (!(error instanceof ClientError) || !context.io.interrupted.aborted) throw error;
+        throw new CtlError(ExitCode.interrupted, `interrupted; the member may still leave until ${wait} are over`);
+      });
+      if (!answer.left)
+        throw new CtlError(ExitCode.error, `member ${hexId(id)} has not left in ${wait}: ${answer.waitsFor}`);
+      printer.report({ type: LeaveResponse, answer, lines: [`Member ${hexId(id)} has left`], tables: [] });
+    });
+  });
+}
+
+/** A standby has no member id, and nothing to hand over. */
+async function memberToLeave(client: Client, word: string): Promise<number> {
+  try {
+    return await memberIdOf(client, word);
+  } catch (error) {
+    if (!(error instanceof CtlError)) throw error;
+    const { standbys } = await client.ladder.standbyList();
+    if (!standbys.some(({ name }) => name === word)) throw error;
+    throw badArgs(`${JSON.stringify(word)} is a standby and has no vote to hand over: just stop it`);
+  }
+}

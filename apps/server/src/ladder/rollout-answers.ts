@@ -1,0 +1,50 @@
+/** The leader's answers to machines that have just started, and ask whether a rollout may go on. */
+import { type ClusterView, checkRollout } from '@understudy/membership';
+import type { Member } from '../member/member.js';
+import type { CurrentPolicy } from './current-policy.js';
+import type { LadderExecutor } from './executor.js';
+
+/** A member that has not asked for so long is taken to be ready. Longer than the usual interval of probes. */
+const WAITING_MS = 30_000;
+/** A voter that has missed more heartbeats than this may just have stopped. */
+const MISSED_HEARTBEATS = 2;
+
+export class RolloutAnswers {
+  readonly #member: Member;
+  readonly #policy: CurrentPolicy;
+  readonly #executor: Pick<LadderExecutor, 'view'>;
+  /** When each member was last told to wait, on the clock of `performance.now()`. */
+  readonly #heldAtMs = new Map<number, number>();
+
+  constructor(member: Member, policy: CurrentPolicy, executor: Pick<LadderExecutor, 'view'>) {
+    this.#member = member;
+    this.#policy = policy;
+    this.#executor = executor;
+  }
+
+  /** Why it must wait; null if it need not. `memberId` is 0 for a standby. */
+  answer(memberId: number): string | null {
+    const { node, state } = this.#member;
+    if (!node.isLeader) return 'the leader is changing';
+    const nowMs = performance.now();
+    for (const [id, atMs] of this.#heldAtMs)
+      if (id === memberId || nowMs - atMs > WAITING_MS) this.#heldAtMs.delete(id);
+    const question = { memberId, waitingIds: [...this.#heldAtMs.keys()] };
+    const check = checkRollout(this.#strictView(), question, this.#policy.policy, nowMs);
+    if (check.ok) return null;
+    if (state.members.get(memberId) !== undefined) this.#heldAtMs.set(memberId, nowMs);
+    return check.text;
+  }
+
+  /** A machine that is told to wait asks again, so a doubt costs little. */
+  #strictView(): ClusterView {
+    const { node, config, id: own } = this.#member;
+    const view = this.#executor.view();
+    const limitMs = MISSED_HEARTBEATS * config.heartbeatIntervalMs;
+    const late = node.status().peers.filter(({ id, answeredMs }) => id !== own && (answeredMs ?? Infinity) > limitMs);
+    const members = view.members.map((one) =>
+      late.some(({ id }) => id === one.id) ? { ...one, answers: false } : one,
+    );
+    return { ...view, members };
+  }
+}

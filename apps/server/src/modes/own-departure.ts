@@ -1,0 +1,142 @@
+/**
+ * How this process leaves its cluster: it asks the leader again and again until its member is removed, or the time is
+ * up. It votes and serves meanwhile. Also decides whether a stop begins with that.
+ */
+import { setTimeout as delay } from 'node:timers/promises';
+import { formatDuration } from '@understudy/membership';
+import { etcdErrors, RpcError, StatusCode } from '@understudy/protocol';
+import { hasLeft } from '@understudy/state-machine';
+import type { Config } from '../config/config.js';
+import { DEFAULTS } from '../config/defaults.js';
+import { type ReplicaSet, replicasOf } from '../ladder/replica-set.js';
+import { MAX_LEAVE_TIMEOUT_MS } from '../services/departure.js';
+import type { Logger } from '../telemetry/logger.js';
+import type { PeerMode } from './peer-mode.js';
+
+/** Whether a server has left its cluster; if not, why. */
+export type LeaveResult = { readonly left: true } | { readonly left: false; readonly reason: string };
+
+export interface OwnDepartureDeps {
+  readonly logger: Logger;
+  readonly config: () => Config;
+  readonly replicaSet: () => ReplicaSet | undefined;
+  /** The present member; `none` if the machine is not one; `changing` between two modes; `ended` if it ended as one. */
+  readonly member: () => PeerMode | 'none' | 'changing' | 'ended';
+}
+
+const ASK_EVERY_MS = 200;
+const ANSWER_TIMEOUT_MS = 2000;
+const LOG_EVERY_MS = 2000;
+/** For the only voter of several replicas, which merely restarts. */
+const RESTART_TIMEOUT_MS = 10_000;
+
+export class OwnDeparture {
+  readonly #deps: OwnDepartureDeps;
+  #running: Promise<LeaveResult> | null = null;
+
+  constructor(deps: OwnDepartureDeps) {
+    this.#deps = deps;
+  }
+
+  get isRunning(): boolean {
+    return this.#running !== null;
+  }
+
+  /** Calls that overlap share one attempt. Rejects only if `timeoutMs` is no such time. */
+  async leave(timeoutMs: number = this.#timeoutMs): Promise<LeaveResult> {
+    if (!(typeof timeoutMs === 'number' && timeoutMs >= 1 && timeoutMs <= MAX_LEAVE_TIMEOUT_MS)) {
+      throw new RangeError(`timeoutMs must be from 1 to ${MAX_LEAVE_TIMEOUT_MS}, not ${String(timeoutMs)}`);
+    }
+    this.#running ??= this.#leave(Math.ceil(timeoutMs)).finally(() => {
+      this.#running = null;
+    });
+    return this.#running;
+  }
+
+  /** Leaves if the stop calls for that. Never rejects. */
+  async beforeStop(): Promise<void> {
+    const timeoutMs = await this.#timeToLeave();
+    if (timeoutMs !== null) await this.leave(timeoutMs);
+  }
+
+  get #timeoutMs(): number {
+    return this.#deps.config().leaveTimeoutMs ?? DEFAULTS.leaveTimeoutMs;
+  }
+
+  /** Null if the machine keeps its vote, since it is expected back. */
+  async #timeToLeave(): Promise<number | null> {
+    const { name, advertisePeerUrls: peerUrls, leaveOnStop } = this.#deps.config();
+    if (leaveOnStop === true) return this.#timeoutMs;
+    const set = this.#deps.replicaSet();
+    await set?.refresh?.().catch(() => undefined);
+    const count = replicasOf(set)?.count;
+    const ordinal = set?.ordinalOf({ name, peerUrls }) ?? null;
+    if (count === undefined || ordinal === null) return null;
+    if (ordinal >= count) return this.#timeoutMs;
+    // Writes would stop until it is back, although another replica could take over.
+    const mode = this.#deps.member();
+    const voters = typeof mode === 'string' ? [] : mode.member.state.confState.voters;
+    const isOnlyVoter = typeof mode !== 'string' && voters.length === 1 && voters[0] === mode.memberId;
+    return isOnlyVoter && count > 1 ? Math.min(RESTART_TIMEOUT_MS, this.#timeoutMs) : null;
+  }
+
+  async #leave(timeoutMs: number): Promise<LeaveResult> {
+    const { logger } = this.#deps;
+    const untilMs = performance.now() + timeoutMs;
+    let waitsFor = 'no leader has answered';
+    let logged = { text: '', atMs: Number.NEGATIVE_INFINITY };
+    for (;;) {
+      const mode = this.#deps.member();
+      const leftMs = Math.ceil(untilMs - performance.now());
+      if (mode === 'none') return { left: true };
+      if (mode === 'ended') return { left: false, reason: 'the server has ended' };
+      if (leftMs <= 0) {
+        if (mode !== 'changing' && hasLeft(mode.memberId, mode.member.state)) return { left: true };
+        return this.#stay(`after ${formatDuration(timeoutMs)}: ${waitsFor}`);
+      }
+      const answer = mode === 'changing' ? null : await ask(mode, leftMs);
+      if (answer?.isFinal === true) return this.#stay(answer.text);
+      waitsFor = answer?.text ?? waitsFor;
+      if (answer !== null && waitsFor !== logged.text && performance.now() - logged.atMs >= LOG_EVERY_MS) {
+        logger.info(`leaving the cluster: ${waitsFor}`);
+        logged = { text: waitsFor, atMs: performance.now() };
+      }
+      await delay(Math.min(ASK_EVERY_MS, leftMs));
+    }
+  }
+
+  #stay(reason: string): LeaveResult {
+    this.#deps.logger.warn(`this member has not left the cluster: ${reason}`);
+    return { left: false, reason };
+  }
+}
+
+interface Answer {
+  readonly text: string;
+  /** Asking again would not help. */
+  readonly isFinal: boolean;
+}
+
+/** Null if there is no news. Never rejects. */
+async function ask({ services, memberId, member }: PeerMode, leftMs: number): Promise<Answer | null> {
+  // Its mode ends when another member confirms the removal.
+  if (hasLeft(memberId, member.state)) return null;
+  const timeoutMs = Math.min(leftMs, ANSWER_TIMEOUT_MS);
+  const late = new AbortController();
+  try {
+    const asked = services.leave({ id: memberId, timeoutMs: leftMs, stops: true }, { raw: null, timeoutMs });
+    const answer = await Promise.race([asked, delay(timeoutMs, null, { signal: late.signal })]);
+    return answer === null || answer.left ? null : { text: answer.waitsFor, isFinal: false };
+  } catch (error) {
+    if (!(error instanceof RpcError)) return { text: String(error), isFinal: false };
+    return { text: error.text.replace(/^\w+: /, ''), isFinal: isRefusal(error) };
+  } finally {
+    late.abort();
+  }
+}
+
+/** It is the last machine, or the cluster is too old. */
+function isRefusal({ text, code }: RpcError): boolean {
+  const isOurs = text.startsWith('understudy: ') && code === StatusCode.FAILED_PRECONDITION;
+  return isOurs || text === etcdErrors.notCapable.text;
+}

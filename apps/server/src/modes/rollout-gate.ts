@@ -1,0 +1,61 @@
+/**
+ * The part of readiness that holds a rollout. An orchestrator stops the next machine when this one is ready, so a
+ * process is not ready until the leader has said that this is safe. From then on the gate stays open: clients go to
+ * ready machines only, and the failure of one must not take the others away from them.
+ */
+import type { ProbeSource } from '@understudy/rpc-server';
+import { type ClusterReport, formatId } from '@understudy/state-machine';
+import { memoryInHeaders } from '../peers/cluster-memory.js';
+import type { Dial } from '../peers/dial.js';
+import { fetchAnswer } from '../peers/fetch-json.js';
+import { ROLLOUT_PATH } from '../peers/peer-routes.js';
+
+export interface RolloutGateDeps {
+  /** Why this machine would not serve a client now; null if it would. Never rejects. */
+  readonly whyNotServing: () => Promise<string | null>;
+  readonly cluster: () => ClusterReport | null;
+  /** 0 on a standby. */
+  readonly memberId: () => number;
+  readonly dial: () => Dial;
+}
+
+const ANSWER_TIMEOUT_MS = 1000;
+
+export class RolloutGate {
+  readonly #deps: RolloutGateDeps;
+  #isOpen = false;
+
+  constructor(deps: RolloutGateDeps) {
+    this.#deps = deps;
+  }
+
+  /** Why a rollout must wait; null if it may go on. Never rejects. */
+  async whyClosed(): Promise<string | null> {
+    if (this.#isOpen) return null;
+    // Until this process serves, the leader may still count the one before it.
+    const why = (await this.#deps.whyNotServing()) ?? (await this.#askLeader());
+    this.#isOpen ||= why === null;
+    return why;
+  }
+
+  async #askLeader(): Promise<string | null> {
+    const { cluster, memberId, dial } = this.#deps;
+    const { members = [], leaderId } = cluster() ?? {};
+    for (const url of members.find(({ id }) => id === leaderId)?.peerUrls ?? []) {
+      const question = `${url}${ROLLOUT_PATH}?member=${formatId(memberId())}`;
+      const answer = await fetchAnswer(question, { timeoutMs: ANSWER_TIMEOUT_MS, dial: dial() }).catch(() => null);
+      const { waitsFor } = (answer?.json ?? {}) as { waitsFor?: unknown };
+      if (waitsFor === null || typeof waitsFor === 'string') return waitsFor;
+      // A leader of an earlier release does not know the question, and the rollout may be the one that replaces it.
+      if (answer?.status === 404 && memoryInHeaders(answer.headers) === null) return null;
+    }
+    return 'no leader has said whether a voter may stop';
+  }
+}
+
+/** The same probes, with the check `rollout` in /readyz. Without a check they are returned as they are. */
+export function withRollout(probes: ProbeSource, rollout: (() => Promise<string | null>) | undefined): ProbeSource {
+  if (rollout === undefined) return probes;
+  const readyChecks = () => ({ ...(probes.readyChecks ?? { ready: () => probes.notReady() }), rollout });
+  return Object.create(probes, { readyChecks: { get: readyChecks } });
+}

@@ -1,0 +1,40 @@
+// Has a member leave: asks again and again until it has left, or the time is up.
+import { DepartureService, type LeaveResponse } from '@understudy/protocol';
+import type { Dispatcher } from '../calls/dispatcher.js';
+import { type Names, wrong } from '../contracts/arguments.js';
+import { CALL_OPTIONS, type CallOptions, optionsOf } from '../contracts/call-options.js';
+import { ClientError } from '../contracts/client-error.js';
+import { checkNumber } from '../contracts/client-options.js';
+
+/** Options of `client.ladder.leave`; `timeoutMs` is for each of its calls. */
+export interface LeaveOptions extends CallOptions {
+  /** The member stays if it has not left after this time. It waits for a successor for half of it. Default 60,000. */
+  readonly waitMs?: number | undefined;
+  /** Called with what the member waits for, whenever that changes. */
+  readonly onWait?: ((reason: string) => void) | undefined;
+}
+
+const NAMES: Names<LeaveOptions> = { ...CALL_OPTIONS, waitMs: true, onWait: true };
+const MAX_WAIT_MS = 86_400_000;
+const ASK_EVERY_MS = 250;
+
+export async function leave(dispatcher: Dispatcher, id: number, options: LeaveOptions): Promise<LeaveResponse> {
+  const { waitMs = 60_000, onWait, ...call } = optionsOf(options, NAMES) as LeaveOptions;
+  checkNumber('waitMs', waitMs, 1, MAX_WAIT_MS);
+  if (onWait !== undefined && typeof onWait !== 'function') throw wrong('onWait', onWait, 'a function');
+  const untilMs = performance.now() + waitMs;
+  let last: LeaveResponse | undefined;
+  for (;;) {
+    const request = { id, timeoutMs: Math.max(1, Math.ceil(untilMs - performance.now())), stops: false };
+    const answer = await dispatcher.ask(DepartureService.methods.leave, request, call).catch((error: unknown) => {
+      // The request stands while leaders change.
+      const isPassing = error instanceof ClientError && error.retryable && performance.now() < untilMs;
+      if (last === undefined || !isPassing) throw error;
+      return last;
+    });
+    if (answer.left || performance.now() >= untilMs) return answer;
+    if (answer.waitsFor !== last?.waitsFor) onWait?.(answer.waitsFor);
+    last = answer;
+    await new Promise((resolve) => setTimeout(resolve, Math.min(ASK_EVERY_MS, untilMs - performance.now())));
+  }
+}

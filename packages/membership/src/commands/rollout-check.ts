@@ -1,0 +1,69 @@
+/**
+ * Checks whether a rollout may stop the next machine, for one that has just started and would let it go on by being
+ * ready. It must wait while the loss of a voter would cost the quorum or the only copy of the data, unless waiting
+ * cannot change that, as with one or two machines.
+ *
+ * Clients go to ready machines only. So one voter is always let through, also if all machines have restarted.
+ */
+import { isComing } from '../planner/leave.js';
+import { triggersOf } from '../planner/promotion.js';
+import { assess, type Situation } from '../planner/situation.js';
+import { describeSize } from '../planner/size-text.js';
+import { whyIneligible } from '../planner/standby-choice.js';
+import type { Policy } from '../policy/policy.js';
+import { ALLOWED, type CheckResult, refuse } from '../rules/member-check.js';
+import { isSound, quorumSize } from '../rules/quorum.js';
+import { type ClusterView, describeMember } from '../view/cluster-view.js';
+import { isLeaver, ordinalRank } from '../view/replicas.js';
+
+export interface RolloutQuestion {
+  /** The member that asks; 0 for a standby. */
+  readonly memberId: number;
+  /** The members that have been told to wait, and still ask. */
+  readonly waitingIds: readonly number[];
+}
+
+export function checkRollout(view: ClusterView, question: RolloutQuestion, policy: Policy, nowMs: number): CheckResult {
+  const situation = assess(view, policy, nowMs);
+  const why = whyUnsafe(situation);
+  if (why === undefined || keepsServing(situation, question)) return ALLOWED;
+  return refuse('unhealthy', `no voter may stop yet: ${why}`);
+}
+
+function whyUnsafe(situation: Situation): string | undefined {
+  const { view, voters } = situation;
+  if (view.outgoingVoters.length > 0) return 'the voters are being changed';
+  const missing = voters.filter((voter) => !isSound(voter) || isLeaver(view, voter));
+  if (voters.length - missing.length > quorumSize(voters.length)) return undefined;
+  if (missing.length === 0) return isGrowing(situation) ? describeSize(situation) : undefined;
+  const states = missing.map((voter) => {
+    const state = isLeaver(view, voter) ? 'is leaving' : voter.answers ? 'is catching up' : 'is down';
+    return `${describeMember(voter)} ${state}`;
+  });
+  return states.join(', ');
+}
+
+/** A voter is missing, and a machine is on its way to a vote or to the second copy of the data. */
+function isGrowing(situation: Situation): boolean {
+  const { view, policy, voters, learners, target } = situation;
+  if (voters.length >= target) return false;
+  if (view.replicas != null) return true;
+  if (policy.autoPromote.size && view.standbys.some((one) => whyIneligible(situation, one) === undefined)) return true;
+  const coming = learners.filter((one) => triggersOf(one, policy).size && !one.draining && isComing(situation, one));
+  // Beside the only voter, one learner is not promoted.
+  const staysLearner = voters.length === 1 && coming.length === 1 && target > 2;
+  return coming.some(({ track }) => !staysLearner || track.closeSinceMs === null);
+}
+
+/**
+ * A rollout goes from high ordinals to low ones, so it stops no working voter after the lowest. Without ordinals the
+ * leader is let through if no other voter is ready.
+ */
+function keepsServing({ view, voters }: Situation, { memberId, waitingIds }: RolloutQuestion): boolean {
+  const sound = voters.filter(isSound);
+  const own = sound.find(({ id }) => id === memberId);
+  if (own === undefined || sound.length < quorumSize(voters.length)) return false;
+  const others = sound.filter((voter) => voter !== own);
+  if (own.ordinal != null) return others.every((other) => ordinalRank(other) > ordinalRank(own));
+  return own.id === view.leaderId && others.every(({ id }) => waitingIds.includes(id));
+}

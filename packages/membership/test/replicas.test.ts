@@ -1,0 +1,115 @@
+import { describe, expect, it } from 'vitest';
+import { type ClusterView, checkRollout, type MemberView, type Policy } from '../src/index.js';
+import { with_ } from './model/carry-out.js';
+import { comeToRest, replicaCluster, subsets, votersOf } from './model/departures.js';
+import { learner, NOW_MS, planned, policy, STEADY, silentFor, standby, view, voter } from './views.js';
+
+const pod = (ordinal: number, rest: Partial<MemberView> = {}): MemberView => voter(1 + ordinal, { ordinal, ...rest });
+const scaledTo = (count: number, maxVoters = 3) => ({ replicas: { count, maxVoters } });
+const ordinalsOf = (machines: readonly { ordinal?: number | null }[]) => machines.map(({ ordinal }) => ordinal).sort();
+
+/** For each vote in turn, the lowest ordinal in a zone with the fewest votes. */
+function bestVoters(zones: string, size: number): number[] {
+  const chosen: number[] = [];
+  const votesIn = (ordinal: number): number => chosen.filter((other) => zones[other] === zones[ordinal]).length;
+  while (chosen.length < size) {
+    const free = [...zones].map((_, ordinal) => ordinal).filter((ordinal) => !chosen.includes(ordinal));
+    chosen.push(free.sort((a, b) => votesIn(a) - votesIn(b) || a - b)[0] as number);
+  }
+  return chosen.sort();
+}
+
+describe('replicas', () => {
+  it.each([
+    ['aaaaaa', 3],
+    ['aabbcc', 3],
+    ['aaabab', 5],
+  ])('in the zones %s, with at most %i voters, reach the best voters from any, at any number', (zones, most) => {
+    for (const voting of [1, 3, 5].flatMap((size) => subsets(zones.length, size))) {
+      for (let count = 1; count <= zones.length; count++) {
+        const start = replicaCluster(zones, voting, voting.at(-count % voting.length) as number);
+        const { cluster, sizes } = comeToRest(with_(start, scaledTo(count, most)));
+        const size = count >= 5 && most === 5 ? 5 : count >= 3 ? 3 : 1;
+        const what = `voters ${voting}, scaled to ${count}`;
+        expect(ordinalsOf(cluster.view.members), what).toEqual(bestVoters(zones.slice(0, count), size));
+        expect(votersOf(cluster.view), what).toHaveLength(size);
+        expect(Math.min(...sizes), what).toBe(Math.min(size, voting.length));
+      }
+    }
+  });
+
+  it('change nothing while their number is unknown', () => {
+    expect(comeToRest(replicaCluster('aaaaa', [0, 3, 4], 4)).actions).toEqual([]);
+  });
+
+  it('keep their voters while the only one that stays is away', () => {
+    const { does, holds } = planned([pod(1), pod(2), pod(3)], { activeSize: 1 }, { leaderId: 2, ...scaledTo(1) });
+    expect(does).toEqual([]);
+    expect(holds).toEqual(expect.arrayContaining(['2 replacing', '3 replacing', '4 replacing']));
+  });
+
+  it('move no vote while a voter has just been down, or to a machine that keeps failing', () => {
+    const moves = (second: MemberView, failedActivations = 0): string[] => {
+      const standbys = [standby(20, { ordinal: 1, failedActivations })];
+      return planned([pod(0), second, pod(4)], { activeSize: 3 }, { standbys, ...scaledTo(5) }).does;
+    };
+    expect(moves(pod(2))).toEqual(['reserve 20 size 5']);
+    expect(moves(pod(2, { track: { ...STEADY, silentSinceMs: NOW_MS - 5_000 } }))).toEqual([]);
+    expect(moves(pod(2), 3)).toEqual([]);
+  });
+
+  it('remove a member that lost its volume after a few seconds, and forget standbys that are scaled away', () => {
+    const lostFor = (ms: number) =>
+      planned([pod(0), pod(1), pod(2, { lost: true, ...silentFor(ms) })], { activeSize: 3 }, scaledTo(3));
+    expect(lostFor(1_000).full.nextCheckAtMs).toBe(NOW_MS + 4_000);
+    expect(lostFor(5_000).does).toEqual(['remove 3 lost']);
+    const standbys = [1, 2].map((ordinal) => standby(20 + ordinal, { ordinal, connected: false }));
+    expect(planned([pod(0)], { activeSize: 1 }, { standbys, ...scaledTo(2) }).does).toEqual(['forget 22']);
+  });
+});
+
+describe('a rollout', () => {
+  const DOWN = silentFor(2_000);
+  /** Why the member with this id, or a standby (0), must wait; empty if it need not. */
+  function waits(
+    memberId: number,
+    members: readonly MemberView[],
+    activeSize: Policy['activeSize'],
+    rest: Partial<ClusterView> = {},
+    waitingIds: number[] = [],
+  ): string {
+    const check = checkRollout(view(members, rest), { memberId, waitingIds }, policy({ activeSize }), NOW_MS);
+    return check.ok ? '' : check.text;
+  }
+
+  it('goes on while a voter may fail, whatever learners and standbys do', () => {
+    expect(waits(3, [pod(0), pod(1), pod(2)], 3, scaledTo(3))).toBe('');
+    expect(waits(9, [pod(0), pod(1), pod(2), learner(9, { match: 0 })], 3, scaledTo(5))).toBe('');
+    expect(waits(0, [pod(0), pod(1), pod(2), pod(3, DOWN), pod(4)], 5, scaledTo(7, 5))).toBe('');
+  });
+
+  it('waits while a voter is down, leaves, gets a snapshot or is missing', () => {
+    expect(waits(3, [pod(0), pod(1, DOWN), pod(2)], 3, scaledTo(3))).toMatch(/n2 .* is down/);
+    expect(waits(0, [pod(0), pod(1), pod(4)], 3, scaledTo(4))).toMatch(/n5 .* is leaving/);
+    expect(waits(0, [pod(0), pod(1), pod(2, { replication: 'snapshot' })], 3, scaledTo(4))).toMatch(/catching up/);
+    expect(waits(3, [pod(0), pod(2)], 3, scaledTo(3))).toMatch(/there are 2 voters/);
+    expect(waits(0, [voter(1), voter(2)], 3, { standbys: [standby(20)] })).toMatch(/there are 2 voters/);
+  });
+
+  it('goes on if it can never be safe, as soon as there is a second copy of the data', () => {
+    expect(waits(0, [pod(0)], 1, { standbys: [standby(20, { ordinal: 1 })], ...scaledTo(2) })).toBe('');
+    expect(waits(2, [voter(1), voter(2)], 3)).toBe('');
+    expect(waits(2, [voter(1), learner(2)], 3)).toBe('');
+    expect(waits(2, [voter(1), learner(2, { track: { ...STEADY, closeSinceMs: null } })], 3)).not.toBe('');
+    expect(waits(2, [voter(1), learner(2), learner(3)], 3)).not.toBe('');
+  });
+
+  it('leaves one voter ready for clients: the lowest, or else the leader if all others wait', () => {
+    expect(waits(2, [pod(0, DOWN), pod(1), pod(2)], 3, { leaderId: 3, ...scaledTo(3) })).toBe('');
+    expect(waits(9, [pod(1), pod(2), learner(9, { ordinal: 0 })], 3, { leaderId: 2, ...scaledTo(3) })).not.toBe('');
+    const members = [voter(1), voter(2), voter(3, DOWN)];
+    expect(waits(1, members, 3)).not.toBe('');
+    expect(waits(1, members, 3, {}, [2])).toBe('');
+    expect(waits(2, members, 3, {}, [1])).not.toBe('');
+  });
+});
