@@ -46,6 +46,16 @@ test('a log in segments is moved whole, and nothing of them is left', async () =
   expect(await outcomeOf(directory)).toEqual({ error: null, same: true });
 });
 
+test('a start deletes segments that a move to LevelDB has left, so that no later damage makes them the log', async () => {
+  const directory = await closedLog('segments');
+  const kept = await temporaryDirectory();
+  await cp(join(directory, 'segments'), kept, { recursive: true });
+  await close(await openLog(directory, TO_LEVEL));
+  await cp(kept, join(directory, 'segments'), { recursive: true });
+  expect(await outcomeOf(directory)).toEqual({ error: null, same: true });
+  expect(await readdir(directory)).not.toContain('segments');
+});
+
 test('if the disk has no room for a copy in LevelDB, the log goes on in segments', async () => {
   const directory = await closedLog('segments');
   const log = await WalLevel.open({ directory, disk: { ...systemDisk, freeBytes: async () => 300_000 } }, TO_LEVEL);

@@ -15,7 +15,7 @@ import { listSegments, openSegments } from '../segments/open-segments.js';
 import { IDENTITY_FILE, OPENED_BY_NOTE, SEGMENTS_DIRECTORY, STORE_DIRECTORY } from './layout.js';
 import { type MoveDeps, type MoveOptions, moveToLevel, moveToSegments, removeSegments } from './move-records.js';
 import { describeHolder } from './opened-by.js';
-import { hasLog, isOnlyLock, leaveOnlyLock, segmentsInstead } from './which-engine.js';
+import { hasLog, hasWholeLog, isOnlyLock, leaveOnlyLock, segmentsInstead } from './which-engine.js';
 
 /** Entries are read back rarely and in long runs, so a block cache does not help. */
 const LEVEL_CACHE_BYTES = 1024 * 1024;
@@ -80,7 +80,8 @@ async function settle(
 ): Promise<LogStore | null> {
   const target = options.convert ? options.engine : null;
   if (segments === null) {
-    if (target === 'level') await removeSegments(deps.disk, options.directory);
+    // Segments beside a whole log are left of a move. After damage to the LevelDB, they would be taken for the log.
+    if (target === 'level' || hasWholeLog(deps.level)) await removeSegments(deps.disk, options.directory);
     return target === 'segments' ? moveToSegments(deps, options) : null;
   }
   await leaveOnlyLock(deps.level);

@@ -27,6 +27,11 @@ export async function hasLog(level: Store, hasSegments: boolean): Promise<boolea
   return !hasSegments && !isOnlyLock(level) && (await hasRecords(level));
 }
 
+/** True if the LevelDB has a log that is not recovering. */
+export function hasWholeLog(level: Store): boolean {
+  return stateOf(level)?.recovery === null;
+}
+
 /**
  * For a LevelDB that has a log beside segments: the segments, if that log is recovering and they have everything that it
  * has or misses; else null. `open` is only called if it is recovering; what it opened is closed unless it is returned.
