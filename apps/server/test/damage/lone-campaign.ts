@@ -3,6 +3,7 @@
  * refuses with a text that says what is damaged and what to do. Two directories: one whose log goes back to its
  * beginning, and one whose log is compacted, so that a lost state cannot be built again.
  */
+import { cpSync } from 'node:fs';
 import { cp, mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
@@ -33,14 +34,19 @@ interface Prepared {
   readonly content: string;
 }
 
-export async function damageLoneServers(seed: number, count: number): Promise<LoneOutcome> {
+export async function damageLoneServers(seed: number, count: number, engine: string): Promise<LoneOutcome> {
   const root = await mkdtemp(join(tmpdir(), 'damage-lone-'));
   const random = randomFrom(seed);
   const table = new VerdictTable();
   const faults: string[] = [];
+  const flags = [`--wal-engine=${engine}`];
   try {
-    const whole = await prepare(join(root, 'whole'), []);
-    const compacted = await prepare(join(root, 'compacted'), ['--snapshot-count=40', '--snapshot-catchup-entries=10']);
+    const whole = await prepare(join(root, 'whole'), flags);
+    const compacted = await prepare(join(root, 'compacted'), [
+      ...flags,
+      '--snapshot-count=40',
+      '--snapshot-catchup-entries=10',
+    ]);
     const list: { prepared: Prepared; damage: Damage }[] = [];
     for (const prepared of [whole, compacted]) {
       const damages = await planDamages(prepared.directory, prepared.older, Math.ceil(count / 2), random);
@@ -129,11 +135,12 @@ async function prepare(root: string, flags: readonly string[]): Promise<Prepared
   await lone.server.stop();
   lone = await start(live, flags);
   await write(lone.url, 'third', 20);
-  await cp(live, older, { recursive: true });
+  cpSync(live, older, { recursive: true });
   await write(lone.url, 'fourth', 30);
   const content = await contentOf(lone);
-  // As a killed process leaves it: everything is acknowledged, and nothing closed.
-  await cp(live, directory, { recursive: true });
+  // As a killed process leaves it: everything is acknowledged, and nothing closed. Copied in one turn, so that no
+  // write of the server, such as a checkpoint of leases, comes between two files.
+  cpSync(live, directory, { recursive: true });
   await lone.server.stop();
   return { flags, directory, older, content };
 }
