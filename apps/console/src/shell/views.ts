@@ -1,7 +1,11 @@
 // The views, in the order of the navigation. The first one is shown if the address names none.
 import type { FunctionComponent } from 'preact';
 import { CLUSTER_VIEWS } from '../cluster/cluster-views.js';
+import { KeysView } from '../keys/keys-view.js';
+import { LeasesView } from '../leases/leases-view.js';
+import { LocksView } from '../leases/locks-view.js';
 import type { IconName } from '../ui/icon.js';
+import { UsersView } from '../users/users-view.js';
 
 export interface ViewEntry {
   /** In the address: `#/keys`. */
@@ -11,4 +15,10 @@ export interface ViewEntry {
   readonly View: FunctionComponent;
 }
 
-export const VIEWS: readonly ViewEntry[] = [...CLUSTER_VIEWS];
+export const VIEWS: readonly ViewEntry[] = [
+  ...CLUSTER_VIEWS,
+  { id: 'keys', title: 'Keys', icon: 'key', View: KeysView },
+  { id: 'leases', title: 'Leases', icon: 'clock', View: LeasesView },
+  { id: 'locks', title: 'Locks', icon: 'lock', View: LocksView },
+  { id: 'users', title: 'Users', icon: 'users', View: UsersView },
+];

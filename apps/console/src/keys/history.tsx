@@ -1,0 +1,93 @@
+/** The versions of a key back to its creation or the last compaction, each with what it changed. */
+import { ClientError, type KeyValue } from '@understudy/client';
+import { useState } from 'preact/hooks';
+import { href } from '../session/route.js';
+import { client } from '../session/session.js';
+import { Button } from '../ui/button.js';
+import { bytes } from '../ui/format.js';
+import { Loaded } from '../ui/states.js';
+import { useLoad } from '../ui/use-load.js';
+import { Difference } from './difference.js';
+import type { Place } from './place.js';
+
+const STEP = 5;
+
+interface Versions {
+  /** The newest first. */
+  readonly list: readonly KeyValue[];
+  readonly end: 'more' | 'created' | 'compacted';
+}
+
+export function History({ kv, place }: { readonly kv: KeyValue; readonly place: Place }) {
+  const [wanted, want] = useState(STEP);
+  const load = useLoad((signal) => versionsUpTo(kv, wanted, signal), [kv.modRevision, wanted]);
+  return (
+    <Loaded load={load}>
+      {({ list, end }) => (
+        <div class="stack">
+          <ol class="versions">
+            {(end === 'more' ? list.slice(0, -1) : list).map((version, at) => (
+              <Version key={version.modRevision} kv={version} before={list[at + 1]} place={place} isOpen={at === 0} />
+            ))}
+          </ol>
+          {end === 'compacted' && <p class="muted">Earlier versions were removed by a compaction.</p>}
+          {end === 'more' && (
+            <div>
+              <Button small onClick={() => want(wanted + 2 * STEP)}>
+                Show earlier versions
+              </Button>
+            </div>
+          )}
+        </div>
+      )}
+    </Loaded>
+  );
+}
+
+interface VersionProps {
+  readonly kv: KeyValue;
+  readonly before: KeyValue | undefined;
+  readonly place: Place;
+  readonly isOpen: boolean;
+}
+
+function Version({ kv, before, place, isOpen }: VersionProps) {
+  const [open, setOpen] = useState(isOpen);
+  return (
+    <li>
+      <details open={open} onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
+        <summary>
+          Revision {kv.modRevision}
+          <span class="muted">
+            {kv.version === 1 ? 'created' : `version ${kv.version}`}, {bytes(kv.value.length)}
+          </span>
+        </summary>
+        {open && (
+          <div class="stack">
+            {before !== undefined && <Difference before={before.value} after={kv.value} />}
+            <a href={href('keys', { ...place, at: String(kv.modRevision) })}>Show the value at this revision</a>
+          </div>
+        )}
+      </details>
+    </li>
+  );
+}
+
+/** One more than wanted, to which the last one is compared. */
+async function versionsUpTo(newest: KeyValue, wanted: number, signal: AbortSignal): Promise<Versions> {
+  const list = [newest];
+  for (let last = newest; last.version > 1; ) {
+    if (list.length > wanted) return { list, end: 'more' };
+    try {
+      const { kv } = await client().get(last.key, { revision: last.modRevision - 1, signal });
+      // A transaction may have created the key and changed it again.
+      if (kv === undefined) break;
+      list.push(kv);
+      last = kv;
+    } catch (error) {
+      if (error instanceof ClientError && error.code === 'OUT_OF_RANGE') return { list, end: 'compacted' };
+      throw error;
+    }
+  }
+  return { list, end: 'created' };
+}

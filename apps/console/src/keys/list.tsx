@@ -1,0 +1,148 @@
+/** The folders and keys under the prefix, page by page. */
+import { useState } from 'preact/hooks';
+import { go, href } from '../session/route.js';
+import { client } from '../session/session.js';
+import { Button } from '../ui/button.js';
+import { Confirm } from '../ui/dialog.js';
+import { plural } from '../ui/format.js';
+import { Icon } from '../ui/icon.js';
+import { Badge, Card } from '../ui/layout.js';
+import { Empty, Loaded } from '../ui/states.js';
+import { Table } from '../ui/table.js';
+import { useLoad } from '../ui/use-load.js';
+import { listKeys, type Row } from './listing.js';
+import type { Place } from './place.js';
+import { type Access, covers, spanOfPrefix } from './spans.js';
+import { spell, unspell } from './spelling.js';
+import { type Changes, useReloadAfter } from './use-changes.js';
+
+/** A key may have a megabyte. */
+const MAX_NAME_BYTES = 300;
+
+interface Props {
+  readonly place: Place;
+  readonly access: Access;
+  readonly changes: Changes;
+}
+
+export function KeyList({ place, access, changes }: Props) {
+  const prefix = unspell(place.prefix ?? '');
+  const request = { readable: access.read, prefix, start: unspell(place.start ?? ''), flat: place.flat !== undefined };
+  const load = useLoad((signal) => listKeys(client(), request, signal), [place.start]);
+  useReloadAfter(changes, load);
+  const [deleting, setDeleting] = useState(false);
+  const span = spanOfPrefix(prefix);
+  const total = load.value?.total ?? 0;
+  const forbidden =
+    covers(access.write, span) && covers(access.read, span)
+      ? undefined
+      : 'Your roles may not read and write every key with this prefix.';
+  const deleteAll = prefix.length > 0 && total > 0 && (
+    <Button small kind="quiet" icon="trash" forbidden={forbidden} onClick={() => setDeleting(true)}>
+      Delete all
+    </Button>
+  );
+  return (
+    <Card flush title={load.value === undefined ? 'Keys' : plural(total, 'key')} actions={deleteAll}>
+      <Loaded load={load}>
+        {({ rows }) => <Rows rows={rows} place={place} isPartial={!covers(access.read, span)} />}
+      </Loaded>
+      <Pages next={load.value?.next ?? null} place={place} />
+      {deleting && (
+        <Confirm
+          danger
+          title="Delete all keys with this prefix?"
+          action={`Delete ${plural(total, 'key')}`}
+          done="Deleted."
+          run={() => client().delete({ prefix }).then(load.reload)}
+          onClose={() => setDeleting(false)}
+        >
+          <p class="mono">{place.prefix}</p>
+          <p>This deletes the keys in its folders too.</p>
+        </Confirm>
+      )}
+    </Card>
+  );
+}
+
+function Rows({
+  rows,
+  place,
+  isPartial,
+}: {
+  readonly rows: readonly Row[];
+  readonly place: Place;
+  readonly isPartial: boolean;
+}) {
+  const note = isPartial && 'Only the keys that your roles may read are listed.';
+  if (rows.length === 0) {
+    return (
+      <Empty
+        icon="key"
+        title={place.prefix === undefined && place.start === undefined ? 'No keys yet' : 'No keys here'}
+      >
+        {note || 'Keys appear here as soon as they are written.'}
+      </Empty>
+    );
+  }
+  const folder = unspell(place.prefix ?? '').lastIndexOf(0x2f) + 1;
+  const name = ({ kind, path }: Row) => {
+    const own = path.subarray(place.flat === undefined && folder < path.length ? folder : 0);
+    const target = kind === 'folder' ? { prefix: spell(path) } : { ...place, key: spell(path), at: undefined };
+    return (
+      <a class="key-row" href={href('keys', target)} aria-current={kind === 'key' && spell(path) === place.key}>
+        <Icon name={kind === 'folder' ? 'folder' : 'file'} />
+        <span class="mono">
+          {spell(own.subarray(0, MAX_NAME_BYTES))}
+          {own.length > MAX_NAME_BYTES && '…'}
+        </span>
+      </a>
+    );
+  };
+  const about = (row: Row) => (
+    <span class="muted key-about">
+      {row.kind === 'key' && row.kv.lease !== 0n && <Badge>lease</Badge>}
+      {row.kind === 'folder' ? plural(row.keys, 'key') : `revision ${row.kv.modRevision}`}
+    </span>
+  );
+  return (
+    <>
+      <Table
+        label="Keys and folders"
+        rows={rows}
+        rowKey={({ kind, path }) => `${kind} ${spell(path)}`}
+        columns={[
+          { title: 'Name', cell: name },
+          { title: 'Keys or last change', quiet: true, numeric: true, cell: about },
+        ]}
+      />
+      {note && <p class="muted key-foot">{note}</p>}
+    </>
+  );
+}
+
+/** Ranges have no offsets, so the way back is the list of the pages that were seen. */
+function Pages({ next, place }: { readonly next: Uint8Array | null; readonly place: Place }) {
+  const [earlier] = useState(() => new Map<string, string | undefined>());
+  if (next === null && place.start === undefined) return null;
+  const show = (start: string | undefined): void => go('keys', { ...place, start });
+  const forward = (): void => {
+    if (next === null) return;
+    earlier.set(spell(next), place.start);
+    show(spell(next));
+  };
+  return (
+    <nav class="row key-foot" aria-label="Pages of keys">
+      <Button
+        small
+        forbidden={place.start === undefined ? 'This is the first page.' : undefined}
+        onClick={() => show(earlier.get(place.start ?? ''))}
+      >
+        Previous
+      </Button>
+      <Button small forbidden={next === null ? 'This is the last page.' : undefined} onClick={forward}>
+        Next
+      </Button>
+    </nav>
+  );
+}

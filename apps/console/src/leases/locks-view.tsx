@@ -1,0 +1,114 @@
+/** Locks and elections: who holds each, and who waits, in order. */
+import type { KeyValue } from '@understudy/client';
+import { useState } from 'preact/hooks';
+import { leaseName } from '../keys/lease-name.js';
+import { spell } from '../keys/spelling.js';
+import { go, href, route } from '../session/route.js';
+import { client } from '../session/session.js';
+import { Button } from '../ui/button.js';
+import { count, plural } from '../ui/format.js';
+import { Badge, Card, Page } from '../ui/layout.js';
+import { Empty, Loaded, Notice } from '../ui/states.js';
+import { Table } from '../ui/table.js';
+import { useLoad } from '../ui/use-load.js';
+import { findLocks, type Lock } from './find-locks.js';
+import { Revoke } from './revoke.js';
+
+const REFRESH_MS = 2000;
+const MAX_ROWS = 20;
+const MAX_VALUE_BYTES = 100;
+
+export function LocksView() {
+  const prefix = route.value.params.get('prefix') ?? '';
+  const load = useLoad((signal) => findLocks(client(), prefix, signal), [prefix], REFRESH_MS);
+  const [revoking, setRevoking] = useState<bigint | null>(null);
+  const search = (event: SubmitEvent): void => {
+    event.preventDefault();
+    go('locks', { prefix: String(new FormData(event.currentTarget as HTMLFormElement).get('prefix')) || undefined });
+  };
+  return (
+    <Page title="Locks" lead="Locks and elections, each with its holder and its waiters in order.">
+      <form class="key-search" onSubmit={search}>
+        <input
+          key={prefix}
+          name="prefix"
+          class="mono"
+          aria-label="Prefix of the name"
+          placeholder="Prefix"
+          defaultValue={prefix}
+          spellcheck={false}
+        />
+        <Button type="submit" icon="search" label="List the locks with this prefix" />
+      </form>
+      <Loaded load={load}>
+        {({ locks, isPartial }) => (
+          <>
+            {isPartial && (
+              <Notice tone="warn" title="There may be more locks">
+                There are too many to look at all. Type the beginning of a name.
+              </Notice>
+            )}
+            {locks.map((lock) => (
+              <Queue key={lock.name} lock={lock} onRelease={setRevoking} />
+            ))}
+            {locks.length === 0 && (
+              <Card>
+                <Empty icon="lock" title="No lock is held">
+                  Try one with <code>ctl lock my-job</code>.
+                </Empty>
+              </Card>
+            )}
+          </>
+        )}
+      </Loaded>
+      {revoking !== null && (
+        <Revoke id={revoking} onRevoked={load.reload} onClose={() => setRevoking(null)}>
+          <p>The next waiter gets the lock. The holder may go on working until it notices.</p>
+        </Revoke>
+      )}
+    </Page>
+  );
+}
+
+function Queue({
+  lock: { name, queue },
+  onRelease,
+}: {
+  readonly lock: Lock;
+  readonly onRelease: (lease: bigint) => void;
+}) {
+  const holder = queue[0] as KeyValue;
+  const place = (kv: KeyValue) =>
+    kv === holder ? <Badge tone="good">holds</Badge> : <Badge>waits, {queue.indexOf(kv)}</Badge>;
+  const owner = ({ lease, value }: KeyValue) => (
+    <div class="lease">
+      <a class="mono" href={href('leases', { id: leaseName(lease) })}>
+        {leaseName(lease)}
+      </a>
+      {value.length > 0 && <span class="mono muted">{spell(value.subarray(0, MAX_VALUE_BYTES))}</span>}
+    </div>
+  );
+  const actions = (
+    <>
+      <span class="muted">{plural(queue.length - 1, 'waiter')}</span>
+      <Button small onClick={() => onRelease(holder.lease)}>
+        Release
+      </Button>
+    </>
+  );
+  return (
+    <Card flush title={<span class="mono">{name || '/'}</span>} actions={actions}>
+      <Table
+        label={`Queue of ${name}`}
+        rows={queue.slice(0, MAX_ROWS)}
+        rowKey={({ lease }) => leaseName(lease)}
+        columns={[
+          { title: 'Place', cell: place },
+          { title: 'Lease and value', cell: owner },
+          { title: 'Fencing token', numeric: true, cell: ({ createRevision }) => createRevision },
+        ]}
+      />
+      {queue.length > MAX_ROWS && <p class="muted key-foot">And {count(queue.length - MAX_ROWS)} more.</p>}
+    </Card>
+  );
+}

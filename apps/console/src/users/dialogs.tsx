@@ -1,0 +1,154 @@
+/** The dialogs that change users and roles. Each names its effect, and calls `onDone` after it. */
+import type { Access } from '@understudy/client';
+import type { ComponentChildren } from 'preact';
+import { useState } from 'preact/hooks';
+import { unspell } from '../keys/spelling.js';
+import { client } from '../session/session.js';
+import { Confirm } from '../ui/dialog.js';
+import { Choice, Field } from '../ui/fields.js';
+
+export interface DialogProps {
+  readonly onDone: () => void;
+  readonly onClose: () => void;
+}
+
+interface ChangeProps extends DialogProps {
+  readonly title: string;
+  readonly action: string;
+  readonly danger?: boolean;
+  readonly run: () => Promise<unknown>;
+  readonly children: ComponentChildren;
+}
+
+export function Change({ run, onDone, ...rest }: ChangeProps) {
+  return <Confirm {...rest} done="Done." run={() => run().then(onDone)} />;
+}
+
+interface TextProps {
+  readonly label: string;
+  readonly hint?: string;
+  readonly secret?: boolean;
+  readonly optional?: boolean;
+  readonly onInput: (text: string) => void;
+}
+
+function Text({ label, hint, secret, optional, onInput }: TextProps) {
+  return (
+    <Field label={label} hint={hint}>
+      <input
+        {...(secret ? { type: 'password', autocomplete: 'new-password' } : { autocomplete: 'off' })}
+        required={!optional}
+        spellcheck={false}
+        onInput={({ currentTarget }) => onInput(currentTarget.value)}
+      />
+    </Field>
+  );
+}
+
+export function AddUser(props: DialogProps) {
+  const [name, setName] = useState('');
+  const [password, setPassword] = useState('');
+  return (
+    <Change
+      {...props}
+      title="New user"
+      action="Add the user"
+      run={() => client().auth.userAdd(name, { password: password || undefined })}
+    >
+      <Text label="Name" onInput={setName} />
+      <Text
+        secret
+        optional
+        label="Password"
+        hint="Without one, the user needs a client certificate."
+        onInput={setPassword}
+      />
+    </Change>
+  );
+}
+
+export function ChangePassword({ user, ...props }: DialogProps & { readonly user: string }) {
+  const [password, setPassword] = useState('');
+  return (
+    <Change
+      {...props}
+      title="New password"
+      action="Change the password"
+      run={() => client().auth.userChangePassword(user, password)}
+    >
+      <p>
+        Every client of <span class="mono">{user}</span> must log in again, with the new password.
+      </p>
+      <Text secret label="Password" onInput={setPassword} />
+    </Change>
+  );
+}
+
+export function GrantRole({
+  user,
+  roles,
+  ...props
+}: DialogProps & { readonly user: string; readonly roles: readonly string[] }) {
+  const [role, setRole] = useState(roles[0] ?? '');
+  return (
+    <Change {...props} title="Grant a role" action="Grant the role" run={() => client().auth.userGrantRole(user, role)}>
+      <p>
+        <span class="mono">{user}</span> gets{' '}
+        {role === 'root' ? 'every permission, also on members and users' : 'all permissions of the role'}.
+      </p>
+      <Field label="Role">
+        <select value={role} onChange={({ currentTarget }) => setRole(currentTarget.value)}>
+          {roles.map((name) => (
+            <option key={name} value={name}>
+              {name}
+            </option>
+          ))}
+        </select>
+      </Field>
+    </Change>
+  );
+}
+
+export function AddRole(props: DialogProps) {
+  const [name, setName] = useState('');
+  return (
+    <Change {...props} title="New role" action="Add the role" run={() => client().auth.roleAdd(name)}>
+      <Text label="Name" onInput={setName} />
+    </Change>
+  );
+}
+
+const ACCESS = [
+  ['read', 'Read'],
+  ['write', 'Write'],
+  ['readwrite', 'Both'],
+] as const;
+const REACH = [
+  ['prefix', 'A prefix'],
+  ['key', 'One key'],
+  ['all', 'All keys'],
+] as const;
+
+export function GrantPermission({ role, ...props }: DialogProps & { readonly role: string }) {
+  const [access, setAccess] = useState<Access>('read');
+  const [reach, setReach] = useState<(typeof REACH)[number][0]>('prefix');
+  const [text, setText] = useState('');
+  const keys = reach === 'key' ? { key: unspell(text) } : { prefix: unspell(reach === 'all' ? '' : text) };
+  return (
+    <Change
+      {...props}
+      title="Grant a permission"
+      action="Grant the permission"
+      run={() => client().auth.roleGrantPermission(role, access, keys)}
+    >
+      <p>
+        Every user with the role <span class="mono">{role}</span> gets it at once.
+      </p>
+      <div class="row">
+        <Choice label="Access" value={access} options={ACCESS} onChange={setAccess} />
+        <Choice label="Keys" value={reach} options={REACH} onChange={setReach} />
+      </div>
+      {reach !== 'all' && <Text label={reach === 'key' ? 'Key' : 'Prefix'} onInput={setText} />}
+    </Change>
+  );
+}

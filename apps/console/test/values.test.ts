@@ -1,0 +1,74 @@
+/** How the bytes of keys and values are shown and edited. */
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { bytesOf, draftOf } from '../src/keys/draft.js';
+import { formatsOf, kubernetesKindOf, shown } from '../src/keys/formats.js';
+import { fromHex, spell, unspell } from '../src/keys/spelling.js';
+
+const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
+const PIECES = ['\\', 'x', 'X', '5c', 'ff', '\r', '\n', '\t', '\0', 'é', '😀', '\ufeff', '\u202e'].map((text) => [
+  ...utf8(text),
+]);
+/** Full of what a careless spelling would confuse. */
+const awkward = fc
+  .array(fc.oneof(fc.constantFrom(...PIECES), fc.array(fc.nat(255), { maxLength: 4 })))
+  .map((pieces) => Uint8Array.from(pieces.flat()));
+
+it('a spelt key is one visible line, and reads back as the same bytes', () => {
+  expect(spell(Uint8Array.of(...utf8('C:\\tmp/é\u202e\n'), 0xff))).toBe('C:\\tmp/é\\xe2\\x80\\xae\\x0a\\xff');
+  fc.assert(
+    fc.property(awkward, (bytes) => {
+      expect(spell(bytes)).not.toMatch(/\p{Cc}/u);
+      expect(unspell(spell(bytes))).toEqual(bytes);
+    }),
+    { numRuns: 500 },
+  );
+});
+
+it.each(['text', 'escaped', 'hex'] as const)('a value survives a text field as %s', (notation) => {
+  fc.assert(
+    fc.property(awkward, (bytes) => {
+      const draft = draftOf(bytes, notation);
+      const typed = draft.notation === 'file' ? draft : { ...draft, text: draft.text.replace(/\r\n?/g, '\n') };
+      expect(bytesOf(typed)).toEqual(bytes);
+    }),
+    { numRuns: 500 },
+  );
+});
+
+it('wrong hex names its fault', () => {
+  expect(() => fromHex('0a 1g')).toThrow('“g” is not');
+  expect(() => fromHex('0a 1')).toThrow('only one');
+});
+
+it('JSON is indented, and no number or name changes', () => {
+  const value = utf8('{"2":9007199254740993,"1":[],"1":["a,\\"{"]}');
+  expect(formatsOf(value)[0]).toBe('json');
+  expect(shown(value, 'json', 1000)).toBe('{\n  "2": 9007199254740993,\n  "1": [],\n  "1": [\n    "a,\\"{"\n  ]\n}');
+});
+
+const field = (number: number, ...parts: (string | number[])[]): number[] => {
+  const body = parts.flatMap((part) => (typeof part === 'string' ? [...utf8(part)] : part));
+  return [8 * number + 2, body.length, ...body];
+};
+const MAGIC = [...utf8('k8s\0')];
+
+it('a Kubernetes object shows its kind and its fields', () => {
+  const metadata = field(1, field(1, 'web'), field(11, field(1, 'app'), field(2, 'shop')));
+  const object = field(2, metadata, field(2, [8, 3], field(2, field(1, 'nginx'))));
+  const value = Uint8Array.from([...MAGIC, ...field(1, field(1, 'v1'), field(2, 'Pod')), ...object]);
+  expect([formatsOf(value)[0], kubernetesKindOf(value)]).toEqual(['kubernetes', 'Pod v1']);
+  expect(shown(value, 'kubernetes', 1000)).toBe(
+    'apiVersion: v1\nkind: Pod\nmetadata:\n  name: web\n  labels:\n    key: app\n    value: shop\n2:\n  1: 3\n  2:\n    1: nginx',
+  );
+  expect(formatsOf(value.subarray(0, -1))[0]).toBe('hex');
+});
+
+it('any bytes can be shown in each format that is offered', () => {
+  fc.assert(
+    fc.property(fc.constantFrom([], MAGIC, [0x7b]), awkward, (start, rest) => {
+      const value = Uint8Array.of(...start, ...rest, 0x2e);
+      for (const format of formatsOf(value)) expect(shown(value, format, 100)).not.toBe('');
+    }),
+  );
+});
