@@ -88,7 +88,7 @@ export class Dispatcher implements RpcTarget {
       this.#checkRole(method, request);
       this.#table.checks.get(method)?.(request);
       if (this.#awaitsLog(method) && isReadOnlyCall(method, request)) await this.#member.replay.wait();
-      this.#migration.check(method);
+      this.#migration.check(method, call);
       const { revision } = this.#access;
       let answer: object;
       try {

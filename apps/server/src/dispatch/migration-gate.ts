@@ -4,6 +4,7 @@
  */
 import {
   ElectionService,
+  etcdErrors,
   KVService,
   LeaseService,
   LockService,
@@ -12,9 +13,9 @@ import {
   RpcError,
   WatchService,
 } from '@understudy/protocol';
-import type { StreamHandler, StreamSink } from '@understudy/rpc-server';
+import type { Call, StreamHandler, StreamSink } from '@understudy/rpc-server';
 import type { ReplicatedState } from '@understudy/state-machine';
-import { CLOSED_FOR_MIGRATION, demandOpen } from '../member/migration-status.js';
+import { CLOSED_FOR_MIGRATION } from '../member/migration-status.js';
 
 const { snapshot, hash, hashKV } = MaintenanceService.methods;
 const SERVICES = [KVService, WatchService, LeaseService, LockService, ElectionService];
@@ -34,8 +35,12 @@ export class MigrationGate {
   }
 
   /** Throws an RpcError if the method is refused now. */
-  check({ path }: MethodDescriptor): void {
-    if (this.#state.ladder.migration.isClosed && GATED.has(path)) demandOpen(this.#state);
+  check({ path }: MethodDescriptor, call?: Call): void {
+    if (!this.#state.ladder.migration.isClosed || !GATED.has(path)) return;
+    // etcd's Go client tries a write at its next endpoint only after this very error. Kubernetes writes by transactions, so
+    // it can have the endpoints of both clusters.
+    const isGrpcTxn = path === KVService.methods.txn.path && call?.raw !== null && call?.native !== true;
+    throw RpcError.from(isGrpcTxn ? etcdErrors.notSupportedForLearner : CLOSED_FOR_MIGRATION);
   }
 
   /** Like `check`; then opens the stream. */

@@ -94,7 +94,7 @@ function claimMove(
 
 function begin(claim: MigrationClaim, { mvcc }: AppliedState): MigrationRecord | string {
   const { keys, leases } = mvcc.stats();
-  if (mvcc.revision > EMPTY_REVISION || mvcc.compactedRevision >= 0 || leases > 0) {
+  if (mvcc.revision > EMPTY_REVISION || leases > 0) {
     return `this cluster is not empty (revision ${mvcc.revision}, keys: ${keys}, leases: ${leases}); a move keeps etcd's revisions, so it needs a cluster that was never written to`;
   }
   const { intent, driver, sourceClusterId, sourceEndpoints } = claim;
