@@ -181,7 +181,7 @@ function givenPassword({ password }: RawFlags): string | undefined {
   return typeof password === 'string' ? password : undefined;
 }
 
-function fromEnvironment(env: Io['env'], flag: string): string | undefined {
+export function fromEnvironment(env: Io['env'], flag: string): string | undefined {
   const name = flag.toUpperCase().replaceAll('-', '_');
   return env[`UNDERSTUDYCTL_${name}`] ?? env[`ETCDCTL_${name}`];
 }
@@ -233,7 +233,7 @@ export function gatewayFor(flags: GlobalFlags, endpoint: string): EtcdGateway {
 }
 
 /** The client's own certificate, and the authorities that it trusts. */
-function proofFor(flags: GlobalFlags): { readonly tls: TlsOptions; readonly auth?: Credentials } {
+export function proofFor(flags: GlobalFlags): { readonly tls: TlsOptions; readonly auth?: Credentials } {
   const { cacert, cert, key, insecure } = flags.tls;
   if ((cert === '') !== (key === '')) {
     throw badArgs(`KeyFile and CertFile must both be present[key: ${key}, cert: ${cert}]`);

@@ -16,6 +16,7 @@ const SWITCHES: ReadonlySet<string> = new Set([
   '--detail',
   '--dry-run',
   '--explain',
+  '--from-insecure-skip-tls-verify',
   '--from-key',
   '--hex',
   '--ignore-lease',

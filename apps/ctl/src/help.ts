@@ -10,7 +10,7 @@ const TOPICS: Readonly<Record<string, readonly string[]>> = {
   ' Cluster:': ['status', 'member', 'standby', 'endpoint', 'move-leader', 'drain', 'leave', 'cluster'],
   ' Automation:': ['policy', 'plan', 'pause', 'resume'],
   ' Users:': ['auth', 'user', 'role'],
-  ' Maintenance:': ['snapshot', 'recover', 'wal', 'alarm', 'defrag', 'downgrade', 'make-mirror', 'check'],
+  ' Maintenance:': ['snapshot', 'recover', 'wal', 'alarm', 'defrag', 'downgrade', 'make-mirror', 'migrate', 'check'],
 };
 const OTHER_TOPIC = ' Other:';
 const COMMANDS = 'Commands:';

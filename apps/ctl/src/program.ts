@@ -15,6 +15,7 @@ import { addLeaveCommand } from './commands/leave.js';
 import { addLockCommands } from './commands/lock.js';
 import { addMirrorCommand } from './commands/make-mirror.js';
 import { addMemberCommands } from './commands/member.js';
+import { addMigrateCommands } from './commands/migrate.js';
 import { addMoveLeaderCommand } from './commands/move-leader.js';
 import { addRecoverCommand } from './commands/recover.js';
 import { addRoleCommands } from './commands/role.js';
@@ -65,6 +66,7 @@ export function buildProgram(context: RunContext): Command {
   addSnapshotCommands(program, context);
   addLockCommands(program, context);
   addMirrorCommand(program, context);
+  addMigrateCommands(program, context);
   addCheckCommands(program, context);
   addCompletionCommands(program, context);
   addLadderCommands(program, context);
@@ -111,9 +113,6 @@ export async function run(args: readonly string[], io: Io): Promise<number> {
 // Before the parse, which would blame the flags of a mistyped command.
 function refuseUnknownCommand({ command, rest: [word] }: CommandPath): void {
   if (word === undefined || command.commands.length === 0) return;
-  if (command.parent === null && word === 'migrate') {
-    throw badArgs('migrate: there is no v2 store here; to move from an etcd, give its snapshot to "snapshot restore"');
-  }
   throw unknownCommand(command, word);
 }
 

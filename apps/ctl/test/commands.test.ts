@@ -588,7 +588,6 @@ describe('help', () => {
 it.each([
   [['defrag', '--data-dir=/x'], /--data-dir: .*by itself/],
   [['snapshot', 'restore', 'file', '--wal-dir=/x'], /--wal-dir: .*--data-dir/],
-  [['migrate', 'now'], /migrate: .*snapshot restore/],
 ])("what etcdctl has for etcd's files alone is refused with the reason: %j", async (args, text) => {
   const { code, stderr } = await ctl(args);
   expect([code, stderr]).toEqual([128, expect.stringMatching(text)]);

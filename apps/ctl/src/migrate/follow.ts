@@ -1,0 +1,57 @@
+// ctl migrate: copies etcd, and follows it until a cutover or an abort takes the move over.
+import { badArgs, CtlError, ExitCode } from '../exit-code.js';
+import { hasFence } from './fence.js';
+import { Follower } from './follower.js';
+import { isFenced, type Move } from './move.js';
+import { secondsSince } from './reporter.js';
+
+const PROGRESS_MS = 5000;
+
+export async function follow(move: Move): Promise<void> {
+  const { source, target, reporter, endpoints } = move;
+  const { phase, summary } = target.status ?? {};
+  if (endpoints.length === 0) throw badArgs('migrate needs --from, with the endpoints of the etcd to move');
+  if (phase === 'open') throw new CtlError(ExitCode.error, `this cluster is open: it has ${summary}`);
+  if (isFenced(phase)) throw new CtlError(ExitCode.error, `a cutover has begun: ${summary}`);
+  await source.check();
+  if (await source.use((member) => hasFence(member, target))) {
+    throw new CtlError(ExitCode.error, 'etcd is still fenced; run "ctl migrate abort" first');
+  }
+  await target.claim('follow', source, endpoints);
+  const resumed = target.position.revision > 1 ? `, going on after revision ${target.position.revision}` : '';
+  reporter.say(`Moving from etcd ${source.version}, cluster ${source.clusterId}${resumed}`);
+  const progress = showProgress(move);
+  try {
+    await stayInStep(move);
+  } catch (error) {
+    if (move.io.interrupted.aborted) throw error;
+    await target.refresh().catch(() => undefined);
+    if (!target.isSuperseded || target.status?.intent === 'follow') throw error;
+    reporter.say(target.status?.intent === 'cutover' ? 'The cutover has taken over' : 'The move was aborted');
+  } finally {
+    clearInterval(progress);
+  }
+}
+
+async function stayInStep(move: Move): Promise<void> {
+  const { source, target, reporter } = move;
+  const beganMs = performance.now();
+  const follower = new Follower(move);
+  await follower.reach(source.revision);
+  await target.step({ phase: 'following' });
+  await follower.catchUp();
+  const position = `revision ${target.position.revision}, after ${secondsSince(beganMs)}`;
+  reporter.say(`In step at ${position}. Leave this running, and finish with "ctl migrate cutover"`);
+  await follower.reach(Number.POSITIVE_INFINITY);
+}
+
+function showProgress({ source, target, reporter }: Move): NodeJS.Timeout {
+  let shown = '';
+  return setInterval(() => {
+    const { revision } = target.position;
+    const ofEtcd = Math.max(revision, source.revision);
+    const line = `Revision ${revision} of ${ofEtcd}, ${ofEtcd - revision} behind`;
+    if (line !== shown) reporter.say(line);
+    shown = line;
+  }, PROGRESS_MS);
+}

@@ -1,0 +1,117 @@
+// Brings the target up to etcd, from wherever it is: by a watch, or by a snapshot if a watch cannot give what it lacks.
+import { CtlError, ExitCode } from '../exit-code.js';
+import { ChangeFeed, compactRevisionOf, isCompacted, type Revisions } from './change-feed.js';
+import type { EtcdMember } from './etcd-member.js';
+import { takeSnapshot } from './etcd-snapshot.js';
+import { HistorySender } from './history-sender.js';
+import type { Move } from './move.js';
+import { copySnapshot } from './snapshot-copy.js';
+
+/** etcd reads all the remaining history again for every thousand revisions that it sends to a watch. */
+const MAX_WATCHED_REVISIONS = 100_000;
+const CHECK_MS = 1000;
+/** The target is in step if it takes no longer to catch up. */
+const IN_STEP_MS = 500;
+/** A watch that reads history from the compacted revision lacks the deletions of that revision. */
+const LOSES_DELETIONS = /^3\.(4\.([12]?\d|3[0-3])|5\.(\d|1[0-5]))\b/;
+
+export class Follower {
+  readonly #move: Move;
+  /** It goes on receiving between two calls. */
+  #feed: ChangeFeed | null = null;
+  /** Of etcd, as last seen; and as last sent to the target. */
+  #compacted = 1;
+  #sentCompacted = 1;
+  #checkedAtMs = 0;
+
+  constructor(move: Move) {
+    this.#move = move;
+  }
+
+  /** False if etcd is still ahead after `maxMs`. */
+  async catchUp(maxMs = Number.POSITIVE_INFINITY): Promise<boolean> {
+    for (const untilMs = performance.now() + maxMs; performance.now() < untilMs; ) {
+      const revision = await this.#move.source.use((member) => member.revision());
+      const beganMs = performance.now();
+      await this.reach(revision);
+      if (performance.now() - beganMs <= IN_STEP_MS) return true;
+    }
+    return false;
+  }
+
+  /** Resolves when the target has this revision. */
+  reach(revision: number): Promise<void> {
+    const { source, target } = this.#move;
+    return source.use(async (member) => {
+      do {
+        if (this.#feed?.member !== member) this.#feed = await this.#resume(member);
+        if (target.position.revision >= revision || (await this.#follow(this.#feed))) continue;
+        this.#feed.close();
+        this.#feed = null;
+      } while (target.position.revision < revision);
+    });
+  }
+
+  /** Compacts the target as far as etcd has, if it has that revision. */
+  async compact(member: EtcdMember): Promise<void> {
+    const { target } = this.#move;
+    this.#compacted = await compactRevisionOf(member, this.#compacted);
+    this.#checkedAtMs = performance.now();
+    if (this.#compacted <= this.#sentCompacted || this.#compacted > target.position.revision) return;
+    const sender = new HistorySender(target);
+    sender.compactRevision = this.#compacted;
+    await sender.finish(0);
+    this.#sentCompacted = this.#compacted;
+  }
+
+  async #resume(member: EtcdMember): Promise<ChangeFeed> {
+    const { target, reporter } = this.#move;
+    const [{ revision }, head] = [target.position, await member.revision()];
+    if (head < revision) {
+      const text = `etcd is at revision ${head}, and this cluster has ${revision} of it: etcd was restored or made anew. Begin again with empty data directories here`;
+      throw new CtlError(ExitCode.error, text);
+    }
+    const isNear = revision > 1 && head - revision <= MAX_WATCHED_REVISIONS;
+    if (isNear && !(await isCompacted(member, revision))) return ChangeFeed.open(member, revision + 1);
+    // Before the snapshot, so that no compaction can come between the two.
+    const feed = await ChangeFeed.open(member, head + 1);
+    const snapshot = await takeSnapshot(member, reporter);
+    try {
+      const rest = revision === 1 ? '' : `, from revision ${revision + 1} on`;
+      reporter.say(`Copying a snapshot of revision ${snapshot.state.revision}${rest}`);
+      await copySnapshot(snapshot, target);
+    } finally {
+      await snapshot.close();
+    }
+    return feed;
+  }
+
+  /** Passes on what has arrived. False if the watch cannot give the next revision. */
+  async #follow(feed: ChangeFeed): Promise<boolean> {
+    const { target } = this.#move;
+    const arrived = await feed.next(CHECK_MS);
+    if (arrived.length === 0 && this.#compacted > target.position.revision) return false;
+    const sender = new HistorySender(target);
+    let whole = target.position.revision;
+    let isUnbroken = true;
+    for (const revisions of arrived) {
+      isUnbroken = await this.#continues(revisions, whole, feed.member);
+      if (!isUnbroken) break;
+      await sender.add(revisions.changes);
+      whole = Math.max(whole, revisions.changes.at(-1)?.modRevision ?? 0);
+    }
+    if (whole > target.position.revision) await sender.finish(whole);
+    if (performance.now() - this.#checkedAtMs >= CHECK_MS) await this.compact(feed.member);
+    return isUnbroken;
+  }
+
+  async #continues(
+    { changes: [first], isFromHistory }: Revisions,
+    whole: number,
+    member: EtcdMember,
+  ): Promise<boolean> {
+    if (first === undefined || first.modRevision > whole + 1) return false;
+    const mayLack = isFromHistory && first.modRevision > whole && LOSES_DELETIONS.test(this.#move.source.version);
+    return !mayLack || !(await isCompacted(member, whole));
+  }
+}

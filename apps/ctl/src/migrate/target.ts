@@ -1,0 +1,190 @@
+// The cluster that etcd moves into, as one ctl drives it: a session, and its steps. They are sent one at a time and
+// numbered, so that each can be repeated until the cluster answers.
+import { randomUUID } from 'node:crypto';
+import { hostname } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type Client, ClientError } from '@understudy/client';
+import {
+  etcdErrorName,
+  type MethodDescriptor,
+  MigrationService,
+  type MigrationStatus,
+  type MigrationStatusResponse,
+  type MigrationStepRequest,
+} from '@understudy/protocol';
+import { memberEndpoints } from '../client-endpoints.js';
+import { CtlError, describeError, ExitCode } from '../exit-code.js';
+import type { Reporter } from './reporter.js';
+
+export type Intent = 'follow' | 'cutover' | 'abort';
+type Step = Pick<MigrationStepRequest, 'claim' | 'history' | 'leases' | 'proof' | 'phase' | 'release'>;
+
+const { methods } = MigrationService;
+const HEARTBEAT_MS = 1000;
+/** A ctl that takes no step for so long is taken for dead. If it is not, its next step is refused. */
+const RIVAL_SILENCE_MS = 4000;
+const RETRY_MS = 200;
+const STEP_TIMEOUT_MS = 10_000;
+/** Within the time that ctl has after an interrupt. */
+const RELEASE_TIMEOUT_MS = 700;
+
+const REMEDIES: Readonly<Record<string, string>> = {
+  noSpace: 'raise --quota-backend-bytes or the memory of this cluster, disarm its alarm, and run the command again',
+  requestTooLarge: 'raise --max-request-bytes of this cluster, and run the command again',
+};
+
+export class Target {
+  readonly #client: Client;
+  readonly #reporter: Reporter;
+  readonly #session = randomUUID();
+  readonly #lost = new AbortController();
+  /** Aborted by an interrupt, and with the reason if a heartbeat is refused. */
+  readonly signal: AbortSignal;
+  #answer: MigrationStatusResponse;
+  #sequence = 0;
+  #steps: Promise<unknown> = Promise.resolve();
+  #sourceRevision: () => number = () => 0;
+  #heartbeat: NodeJS.Timeout | undefined;
+
+  /** Fails at once if the cluster does not answer. */
+  static async open(client: Client, reporter: Reporter, interrupted: AbortSignal): Promise<Target> {
+    const answer = await migrationStatusOf(client);
+    const { members } = await client.cluster.memberList();
+    client.setEndpoints([...client.endpoints, ...memberEndpoints(members, client.endpoints)]);
+    return new Target(client, reporter, interrupted, answer);
+  }
+
+  private constructor(client: Client, reporter: Reporter, interrupted: AbortSignal, answer: MigrationStatusResponse) {
+    this.#client = client;
+    this.#reporter = reporter;
+    this.#answer = answer;
+    this.signal = AbortSignal.any([interrupted, this.#lost.signal]);
+  }
+
+  /** As of the last answer; undefined if there is no move. */
+  get status(): MigrationStatus | undefined {
+    return this.#answer.status;
+  }
+
+  /** The last whole revision, and how many positions of the next one are taken. */
+  get position(): Pick<MigrationStatus, 'revision' | 'nextSub'> {
+    return this.status ?? { revision: 1, nextSub: 0 };
+  }
+
+  get clusterId(): number {
+    return this.#answer.header?.clusterId ?? 0;
+  }
+
+  get maxRequestBytes(): number {
+    return this.#answer.maxRequestBytes;
+  }
+
+  /** Another ctl has claimed the move since this one did, as of the last answer. */
+  get isSuperseded(): boolean {
+    return this.#heartbeat !== undefined && this.status?.session !== this.#session;
+  }
+
+  async refresh(): Promise<void> {
+    this.#answer = await migrationStatusOf(this.#client);
+  }
+
+  /** An abort takes the move from any other ctl, and a cutover from one that follows. */
+  async claim(
+    intent: Intent,
+    source: { readonly clusterId: string; readonly revision: number },
+    endpoints: readonly string[],
+  ) {
+    await this.refresh();
+    const rival = this.status;
+    const prevails = intent === 'abort' || (intent === 'cutover' && rival?.intent === 'follow');
+    if (rival !== undefined && !prevails) await this.#outwait(rival);
+    const driver = `${hostname()}, pid ${process.pid}`;
+    const origin = { sourceClusterId: source.clusterId, sourceEndpoints: [...endpoints] };
+    this.#sourceRevision = () => source.revision;
+    await this.step({ claim: { intent, previousSession: this.status?.session ?? '', driver, ...origin } });
+    this.#beat();
+  }
+
+  /** @throws CtlError if the cluster refuses it */
+  step(step: Step): Promise<void> {
+    const taken = this.#steps.then(async () => {
+      this.#answer = await this.call(methods.step, this.#request(step), STEP_TIMEOUT_MS);
+    });
+    this.#steps = taken.catch(() => undefined);
+    return taken;
+  }
+
+  /** Repeats the call until the cluster answers. */
+  async call<I extends object, O extends object>(
+    method: MethodDescriptor<I, O, 'unary'>,
+    request: I,
+    timeoutMs = STEP_TIMEOUT_MS,
+  ): Promise<O> {
+    const { signal } = this;
+    for (;;) {
+      try {
+        return await this.#client.call(method, request, { timeoutMs, signal, retry: 'at-least-once' });
+      } catch (error) {
+        signal.throwIfAborted();
+        if (!(error instanceof ClientError)) throw error;
+        if (error.code !== 'UNAVAILABLE' && error.code !== 'DEADLINE_EXCEEDED') throw refusalOf(error);
+        this.#reporter.waiting(`Waiting for this cluster: ${describeError(error)}`);
+      }
+      await sleep(RETRY_MS, undefined, { signal });
+    }
+  }
+
+  /** Ends the session, so that the next ctl need not wait. If the cluster does not answer, that one waits. */
+  async release(): Promise<void> {
+    clearTimeout(this.#heartbeat);
+    this.#lost.abort();
+    if (this.status?.session !== this.#session || this.status.driver === '') return;
+    const options = { timeoutMs: RELEASE_TIMEOUT_MS };
+    await this.#client.call(methods.step, this.#request({ release: true }), options).catch(() => undefined);
+  }
+
+  #request(step: Step): MigrationStepRequest {
+    const sourceRevision = this.#sourceRevision();
+    return { session: this.#session, sequence: ++this.#sequence, sourceRevision, atMs: 0, ...step };
+  }
+
+  #beat(): void {
+    if (this.signal.aborted) return;
+    this.#heartbeat = setTimeout(() => {
+      this.step({}).then(
+        () => this.#beat(),
+        (error: unknown) => this.#lost.abort(error),
+      );
+    }, HEARTBEAT_MS);
+  }
+
+  /** Watches its steps, since the clocks of two machines may differ. */
+  async #outwait(rival: MigrationStatus): Promise<void> {
+    if (rival.driver === '' || rival.silentMs > 2 * RIVAL_SILENCE_MS) return;
+    this.#reporter.waiting(`Waiting to see whether the ctl on ${rival.driver} still runs`);
+    for (const untilMs = performance.now() + RIVAL_SILENCE_MS; performance.now() < untilMs; ) {
+      await sleep(RETRY_MS, undefined, { signal: this.signal });
+      await this.refresh();
+      const { driver = '', session, sequence } = this.status ?? {};
+      if (driver === '') return;
+      if (session !== rival.session || sequence !== rival.sequence) {
+        throw new CtlError(ExitCode.error, `another ctl runs this move, on ${driver}; see "ctl migrate status"`);
+      }
+    }
+  }
+}
+
+export async function migrationStatusOf(client: Client): Promise<MigrationStatusResponse> {
+  try {
+    return await client.call(methods.status, {});
+  } catch (error) {
+    if (!(error instanceof ClientError) || error.code !== 'UNIMPLEMENTED') throw error;
+    throw new CtlError(ExitCode.badFeature, `${error.endpoint} runs a release that cannot move from a running etcd`);
+  }
+}
+
+function refusalOf(cause: ClientError): CtlError {
+  const remedy = REMEDIES[etcdErrorName(cause.message) ?? ''];
+  const text = cause.message.replace(/^understudy: /, '');
+  return new CtlError(ExitCode.error, remedy === undefined ? text : `${text}; ${remedy}`, { cause });
+}
