@@ -79,14 +79,23 @@ export class PublishLoop {
 
   #protocol({ protocol, addedAtMs }: MemberRecord): MemberRecord['protocol'] {
     const { maxClusterVersion = NEWEST_CLUSTER_VERSION } = this.#member.config;
-    const isFounder = protocol === null && addedAtMs === 0;
+    const isAsFounded = protocol === null && (addedAtMs === 0 || this.#wasFoundedWithThisRelease);
     const sinceMs = protocol?.max === PROTOCOL_MAX ? protocol.versions?.sinceMs : undefined;
     const versions = {
       min: Math.min(this.#directory.version ?? 2, maxClusterVersion),
       max: maxClusterVersion,
-      sinceMs: sinceMs ?? (isFounder ? 0 : Date.now()),
+      sinceMs: sinceMs ?? (isAsFounded ? 0 : Date.now()),
     };
     return { min: PROTOCOL_MIN, max: PROTOCOL_MAX, api: ETCD_API_VERSION, versions };
+  }
+
+  /** Then a member that joins before the version is raised has no earlier release to go back to. */
+  get #wasFoundedWithThisRelease(): boolean {
+    const founders = this.#member.state.members.list().filter(({ addedAtMs }) => addedAtMs === 0);
+    const published = founders.flatMap(({ protocol }) => protocol ?? []);
+    return (
+      published.length > 0 && published.every(({ max, versions }) => max === PROTOCOL_MAX && versions?.sinceMs === 0)
+    );
   }
 
   async #publish(known: MemberRecord): Promise<void> {
