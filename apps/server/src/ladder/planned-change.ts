@@ -23,6 +23,9 @@ import { type Marks, unusedId } from './marks.js';
 
 type Changes = ConfChange['changes'];
 
+/** Members of earlier releases would ignore the mark `unwanted`. */
+const UNWANTED_SINCE = 4;
+
 export function plannedChange(action: ConfigAction, tables: Tables, marks: Marks): ConfChange {
   switch (action.type) {
     case 'promote':
@@ -43,10 +46,12 @@ export function plannedChange(action: ConfigAction, tables: Tables, marks: Marks
  * The mark of a machine that an operator wants out counts for a whole entry. If that is one of two, it becomes a learner
  * in this step, and leaves with the next.
  */
-function remove({ memberIds, automatic }: RemoveAction, tables: Tables, marks: Marks): ConfChange {
+function remove({ memberIds, automatic, cause }: RemoveAction, tables: Tables, marks: Marks): ConfChange {
   const withdrawn = memberIds.filter((id) => isWithdrawn(id, tables));
   const isMixed = withdrawn.length > 0 && withdrawn.length < memberIds.length;
   const demoted = isMixed ? withdrawn : [];
+  // Otherwise a replica that is scaled away while it catches up would be the last choice from then on.
+  const isUnwanted = cause === 'left' || (cause === 'surplus' && !automatic);
   return changeOf(
     memberIds.map((nodeId) => ({
       type: demoted.includes(nodeId) ? ConfChangeType.AddLearnerNode : ConfChangeType.RemoveNode,
@@ -56,6 +61,7 @@ function remove({ memberIds, automatic }: RemoveAction, tables: Tables, marks: M
       members: demoted.map((id) => spare(recordOf(tables, id))),
       ...(automatic ? { automaticAtMs: marks.epochMs() } : {}),
       ...(withdrawn.length > 0 && !isMixed ? { withdrawn: true } : {}),
+      ...(isUnwanted && tables.ladder.version >= UNWANTED_SINCE ? { unwanted: true } : {}),
     },
   );
 }

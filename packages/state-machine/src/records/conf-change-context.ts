@@ -13,6 +13,8 @@ export interface ConfChangeContext {
   readonly automaticAtMs?: number;
   /** An operator removes these machines for good: the automation must not add them again. */
   readonly withdrawn?: boolean;
+  /** They are not wanted any more, so their activations have not failed. From version 4 of the cluster on. */
+  readonly unwanted?: boolean;
 }
 
 export interface Activation {

@@ -15,12 +15,12 @@ export function refuseActivation(change: ConfChange, standbys: StandbyTable): st
 
 /** `members` is the table before the change. */
 export function recordStandbyChanges(change: ConfChange, members: MemberTable, standbys: StandbyTable): void {
-  const { members: records, withdrawn = false } = decodeConfChangeContext(change.context);
+  const { members: records, withdrawn = false, unwanted = false } = decodeConfChangeContext(change.context);
   standbys.becameMembers(records.filter(({ id }) => members.get(id) === undefined));
   for (const { type, nodeId } of change.changes) {
     const member = members.get(nodeId);
     if (member === undefined) continue;
-    if (type === ConfChangeType.RemoveNode) standbys.memberRemoved(member, withdrawn);
+    if (type === ConfChangeType.RemoveNode) standbys.memberRemoved(member, withdrawn, unwanted);
     else if (type === ConfChangeType.AddNode) standbys.memberPromoted(member);
   }
 }

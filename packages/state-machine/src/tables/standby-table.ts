@@ -134,11 +134,11 @@ export class StandbyTable {
     if (registration !== '') this.#setHistory(machineKey(peerUrls), { ...NO_HISTORY, voted: true });
   }
 
-  /** `withdrawn`: an operator removes the machine for good. */
-  memberRemoved({ registration, peerUrls }: MemberRecord, withdrawn: boolean): void {
+  /** `withdrawn`: an operator removes the machine for good. `unwanted`: its activation does not count as failed. */
+  memberRemoved({ registration, peerUrls }: MemberRecord, withdrawn: boolean, unwanted = false): void {
     const key = machineKey(peerUrls);
     const past = this.#machines.get(key) ?? NO_HISTORY;
-    const failed = registration !== '' && !past.voted ? 1 : 0;
+    const failed = registration !== '' && !past.voted && !unwanted ? 1 : 0;
     this.#setHistory(key, {
       drained: past.drained || withdrawn,
       failedActivations: past.failedActivations + failed,
