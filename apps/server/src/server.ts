@@ -175,8 +175,7 @@ class Server implements ListeningServer {
       logger,
       config: () => this.#config,
       replicaSet: () => this.#replicaSet,
-      member: () =>
-        this.#endedAs ?? (this.#mode?.kind === 'peer' ? this.#mode : this.#mode === null ? 'changing' : 'none'),
+      mode: () => this.#endedAs ?? (this.#mode?.kind === 'founding' ? 'none' : (this.#mode ?? 'changing')),
     });
     this.#gate = new RolloutGate({
       whyNotServing: () => this.#whyNotServing(),

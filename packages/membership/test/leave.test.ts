@@ -70,7 +70,7 @@ describe('a voter that leaves', () => {
         standbys: [standby(20, { connected: false, lastSeenMs: NOW_MS - agoMs })],
       });
     expect(seen(500).does).toEqual([]);
-    expect(seen(500).full.nextCheckAtMs).toBeLessThan(NOW_MS + 2_500);
+    expect(seen(500).full.nextCheckAtMs).toBe(NOW_MS + 2_500);
     expect(seen(5_000).does).toEqual(['remove 3 left']);
   });
 

@@ -12,6 +12,7 @@ import { type ReplicaSet, replicasOf } from '../ladder/replica-set.js';
 import { MAX_LEAVE_TIMEOUT_MS } from '../services/departure.js';
 import type { Logger } from '../telemetry/logger.js';
 import type { PeerMode } from './peer-mode.js';
+import type { StandbyMode } from './standby-mode.js';
 
 /** Whether a server has left its cluster; if not, why. */
 export type LeaveResult = { readonly left: true } | { readonly left: false; readonly reason: string };
@@ -20,8 +21,8 @@ export interface OwnDepartureDeps {
   readonly logger: Logger;
   readonly config: () => Config;
   readonly replicaSet: () => ReplicaSet | undefined;
-  /** The present member; `none` if the machine is not one; `changing` between two modes; `ended` if it ended as one. */
-  readonly member: () => PeerMode | 'none' | 'changing' | 'ended';
+  /** `none` before a founding and after an end without a member; `changing` between two modes; `ended` if it ended as a member. */
+  readonly mode: () => PeerMode | StandbyMode | 'none' | 'changing' | 'ended';
 }
 
 const ASK_EVERY_MS = 200;
@@ -63,21 +64,24 @@ export class OwnDeparture {
     return this.#deps.config().leaveTimeoutMs ?? DEFAULTS.leaveTimeoutMs;
   }
 
+  get #isScaledAway(): boolean {
+    const { name, advertisePeerUrls: peerUrls } = this.#deps.config();
+    const set = this.#deps.replicaSet();
+    return (set?.ordinalOf({ name, peerUrls }) ?? -1) >= (replicasOf(set)?.count ?? Number.POSITIVE_INFINITY);
+  }
+
   /** Null if the machine keeps its vote, since it is expected back. */
   async #timeToLeave(): Promise<number | null> {
-    const { name, advertisePeerUrls: peerUrls, leaveOnStop } = this.#deps.config();
-    if (leaveOnStop === true) return this.#timeoutMs;
+    if (this.#deps.config().leaveOnStop === true) return this.#timeoutMs;
     const set = this.#deps.replicaSet();
     await set?.refresh?.().catch(() => undefined);
-    const count = replicasOf(set)?.count;
-    const ordinal = set?.ordinalOf({ name, peerUrls }) ?? null;
-    if (count === undefined || ordinal === null) return null;
-    if (ordinal >= count) return this.#timeoutMs;
+    if (this.#isScaledAway) return this.#timeoutMs;
     // Writes would stop until it is back, although another replica could take over.
-    const mode = this.#deps.member();
-    const voters = typeof mode === 'string' ? [] : mode.member.state.confState.voters;
-    const isOnlyVoter = typeof mode !== 'string' && voters.length === 1 && voters[0] === mode.memberId;
-    return isOnlyVoter && count > 1 ? Math.min(RESTART_TIMEOUT_MS, this.#timeoutMs) : null;
+    const mode = this.#deps.mode();
+    if (typeof mode === 'string' || mode.kind !== 'peer') return null;
+    const { voters } = mode.member.state.confState;
+    const isOnlyVoter = voters.length === 1 && voters[0] === mode.memberId;
+    return isOnlyVoter && (replicasOf(set)?.count ?? 0) > 1 ? Math.min(RESTART_TIMEOUT_MS, this.#timeoutMs) : null;
   }
 
   async #leave(timeoutMs: number): Promise<LeaveResult> {
@@ -86,16 +90,21 @@ export class OwnDeparture {
     let waitsFor = 'no leader has answered';
     let logged = { text: '', atMs: Number.NEGATIVE_INFINITY };
     for (;;) {
-      const mode = this.#deps.member();
+      const mode = this.#deps.mode();
       const leftMs = Math.ceil(untilMs - performance.now());
       if (mode === 'none') return { left: true };
       if (mode === 'ended') return { left: false, reason: 'the server has ended' };
+      if (mode !== 'changing' && mode.kind === 'standby') {
+        if (await unregister(mode, leftMs)) return { left: true };
+        continue;
+      }
       if (leftMs <= 0) {
         if (mode !== 'changing' && hasLeft(mode.memberId, mode.member.state)) return { left: true };
         return this.#stay(`after ${formatDuration(timeoutMs)}: ${waitsFor}`);
       }
       const answer = mode === 'changing' ? null : await ask(mode, leftMs);
-      if (answer?.isFinal === true) return this.#stay(answer.text);
+      // The leader moves the vote of a replica that is scaled away without being asked.
+      if (answer?.isFinal === true && !this.#isScaledAway) return this.#stay(answer.text);
       waitsFor = answer?.text ?? waitsFor;
       if (answer !== null && waitsFor !== logged.text && performance.now() - logged.atMs >= LOG_EVERY_MS) {
         logger.info(`leaving the cluster: ${waitsFor}`);
@@ -111,6 +120,24 @@ export class OwnDeparture {
   }
 }
 
+/** So that the cluster does not miss it. False if it was activated meanwhile, and has to leave as a member. */
+async function unregister({ loop, ended }: StandbyMode, leftMs: number): Promise<boolean> {
+  if (!loop.registered) return true;
+  loop.leave();
+  const end = await within(Math.min(leftMs, ANSWER_TIMEOUT_MS), ended);
+  return end?.kind !== 'activated';
+}
+
+/** Null if it takes longer. */
+async function within<T>(timeoutMs: number, work: Promise<T>): Promise<T | null> {
+  const done = new AbortController();
+  try {
+    return await Promise.race([work, delay(Math.max(0, timeoutMs), null, { signal: done.signal })]);
+  } finally {
+    done.abort();
+  }
+}
+
 interface Answer {
   readonly text: string;
   /** Asking again would not help. */
@@ -122,16 +149,13 @@ async function ask({ services, memberId, member }: PeerMode, leftMs: number): Pr
   // Its mode ends when another member confirms the removal.
   if (hasLeft(memberId, member.state)) return null;
   const timeoutMs = Math.min(leftMs, ANSWER_TIMEOUT_MS);
-  const late = new AbortController();
   try {
     const asked = services.leave({ id: memberId, timeoutMs: leftMs, stops: true }, { raw: null, timeoutMs });
-    const answer = await Promise.race([asked, delay(timeoutMs, null, { signal: late.signal })]);
+    const answer = await within(timeoutMs, asked);
     return answer === null || answer.left ? null : { text: answer.waitsFor, isFinal: false };
   } catch (error) {
     if (!(error instanceof RpcError)) return { text: String(error), isFinal: false };
     return { text: error.text.replace(/^\w+: /, ''), isFinal: isRefusal(error) };
-  } finally {
-    late.abort();
   }
 }
 

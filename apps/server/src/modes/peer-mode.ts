@@ -213,10 +213,14 @@ export class PeerMode implements Mode {
     this.#deps.logger.info('this member was removed from the cluster; it leaves when another member confirms that');
     this.services.drain();
     this.services.stop();
+    if (this.services.isAskedToLeave()) {
+      // Whoever asked may know no other endpoint, and asks again. After that, no client must connect: the process ends.
+      await setTimeout(this.#config.electionTimeoutMs / 2);
+      if (this.#phase !== 'leaving') return;
+      this.#deps.clientPort.drain();
+    }
     // Open requests may finish: one of them may be the request for this removal.
     this.services.backend.drain();
-    // The process is about to end, so its clients must not connect to it again.
-    if (this.services.isAskedToLeave()) this.#deps.clientPort.drain();
     await setTimeout(this.#config.electionTimeoutMs);
     if (this.#phase === 'leaving') this.#deps.clientPort.release();
   }

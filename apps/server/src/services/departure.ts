@@ -9,7 +9,7 @@ import { inOurWords, invalid } from './ladder.js';
 
 export type LeaveCall = (request: LeaveRequest, call: Call) => Promise<LeaveResponse>;
 
-const DEFAULT_TIMEOUT_MS = 60_000;
+export const DEFAULT_LEAVE_MS = 60_000;
 export const MAX_LEAVE_TIMEOUT_MS = 86_400_000;
 
 /** Returns the call as this member makes it for itself, without a user. */
@@ -21,7 +21,7 @@ export function addDepartureService(
 ): LeaveCall {
   const method = DepartureService.methods.leave;
   const answer: LeaveCall = async (request, call) => {
-    const timeoutMs = request.timeoutMs || DEFAULT_TIMEOUT_MS;
+    const timeoutMs = request.timeoutMs || DEFAULT_LEAVE_MS;
     if (timeoutMs > MAX_LEAVE_TIMEOUT_MS) throw invalid(`timeout_ms is ${timeoutMs}, and must be at most a day`);
     const waitsFor = await inOurWords(() => departures.leave({ ...request, timeoutMs }, call));
     return { header: member.header(), left: waitsFor === null, waitsFor: waitsFor ?? '' };

@@ -73,7 +73,7 @@ export class RegistrationSession {
       minProtocol: PROTOCOL_MIN,
       maxProtocol: PROTOCOL_MAX,
       clusterId: Number.parseInt(this.#cluster.clusterId, 16),
-      leaving: false,
+      leaving: this.#owner.leaving === true,
       configIndex: this.#cluster.appliedIndex,
     };
     if (secret === null) return report;

@@ -38,6 +38,8 @@ export interface LinkEnd {
 /** The standby that a link belongs to. */
 export interface LinkOwner {
   readonly registration: string;
+  /** It asks the leader to take it off the register. */
+  readonly leaving?: boolean;
   /** Called with each cluster that the leader sends; `syncIntervalMs` is the policy's; `untrusted` is why it is not activated. */
   onCluster(cluster: ClusterReport, syncIntervalMs: number, untrusted?: string): void;
 }
@@ -90,6 +92,7 @@ export class StandbyLoop {
   #info: StandbyInfo;
   #foreignUrls: readonly string[] = [];
   #registered = false;
+  #leaving = false;
   /** The last connection to a leader ended without a registration. */
   #wasRefused = false;
   /** As the leader said last. */
@@ -146,6 +149,12 @@ export class StandbyLoop {
     this.#watches.follow(null);
   }
 
+  /** Has the leader take this machine off the register, and then stops. */
+  leave(): void {
+    this.#leaving = true;
+    this.#round.abort();
+  }
+
   /** Resolves when this machine is a member, or with null when it was stopped. Rejects if the disk fails. */
   async run(): Promise<Activation | null> {
     await this.#deps.save(this.#info);
@@ -189,6 +198,7 @@ export class StandbyLoop {
       cluster,
       {
         registration: this.#info.registration,
+        leaving: this.#leaving,
         onCluster: (latest, syncIntervalMs, untrusted) => {
           if (syncIntervalMs > 0) this.#syncIntervalMs = syncIntervalMs;
           this.#learn(latest);
@@ -198,6 +208,7 @@ export class StandbyLoop {
       signal,
     );
     this.#registered = false;
+    if (this.#leaving && !signal.aborted) this.stop();
     if (signal.aborted) return registered;
     this.#wasRefused = !registered;
     if (registered) this.#deps.logger.info({ reason }, 'the connection to the leader ended');

@@ -10,13 +10,13 @@ import { checkNumber } from '../contracts/client-options.js';
 export interface LeaveOptions extends CallOptions {
   /** The member stays if it has not left after this time. It waits for a successor for half of it. Default 60,000. */
   readonly waitMs?: number | undefined;
-  /** Called with what the member waits for, whenever that changes. */
+  /** Called with what the member waits for, whenever more than a number in it changes. */
   readonly onWait?: ((reason: string) => void) | undefined;
 }
 
 const NAMES: Names<LeaveOptions> = { ...CALL_OPTIONS, waitMs: true, onWait: true };
 const MAX_WAIT_MS = 86_400_000;
-const ASK_EVERY_MS = 250;
+const ASK_EVERY_MS = 100;
 
 export async function leave(dispatcher: Dispatcher, id: number, options: LeaveOptions): Promise<LeaveResponse> {
   const { waitMs = 60_000, onWait, ...call } = optionsOf(options, NAMES) as LeaveOptions;
@@ -33,8 +33,13 @@ export async function leave(dispatcher: Dispatcher, id: number, options: LeaveOp
       return last;
     });
     if (answer.left || performance.now() >= untilMs) return answer;
-    if (answer.waitsFor !== last?.waitsFor) onWait?.(answer.waitsFor);
+    if (withoutNumbers(answer.waitsFor) !== withoutNumbers(last?.waitsFor ?? '')) onWait?.(answer.waitsFor);
     last = answer;
     await new Promise((resolve) => setTimeout(resolve, Math.min(ASK_EVERY_MS, untilMs - performance.now())));
   }
+}
+
+/** Ages and lags change from one answer to the next. */
+function withoutNumbers(text: string): string {
+  return text.replace(/(?<= )[\d.]+\w*/g, '');
 }

@@ -5,7 +5,7 @@
  */
 import { countsNow, toleranceWith } from '../rules/quorum.js';
 import { describeMember, type MemberView } from '../view/cluster-view.js';
-import { isScaledAway } from '../view/replicas.js';
+import { isLeaver, isScaledAway } from '../view/replicas.js';
 import type { StandbyView } from '../view/standby-view.js';
 import type { Assignment } from './assignment.js';
 import { worstFirst } from './over-size.js';
@@ -46,6 +46,19 @@ export function planLeave(
   const step = removeVoters(situation, { members, cause: 'left', automatic: false, slackFloor: 0, text });
   if (obstacle === undefined) return step;
   return { ...step, holds: [...step.holds, holdMember(voter, 'next', `${who} leaves after the voters that are down`)] };
+}
+
+/** When a voter that leaves may stop waiting. */
+export function leaveMoments({ view, leaving, learners }: Situation): number[] {
+  if (!leaving.some((voter) => isLeaver(view, voter))) return [];
+  const { standbys, electionTimeoutMs } = view;
+  return [
+    ...leaving.flatMap((voter) => voter.leaving?.waitsUntilMs ?? []),
+    ...learners.map(({ addedAtMs }) => addedAtMs + TO_BEGIN * electionTimeoutMs),
+    ...standbys.flatMap(({ connected, lastSeenMs }) =>
+      connected ? [] : lastSeenMs + TO_RECONNECT * electionTimeoutMs,
+    ),
+  ];
 }
 
 /** Why it goes, for an operator. */

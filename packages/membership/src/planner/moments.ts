@@ -5,7 +5,7 @@
 import { failoverDueAt, lossDueAt, removalDueAt, stallDueAt, waitedForUntil } from '../rules/down-time.js';
 import { flappingUntil } from '../rules/flapping.js';
 import type { MemberView } from '../view/cluster-view.js';
-import { isLeaver } from '../view/replicas.js';
+import { leaveMoments } from './leave.js';
 import type { Situation } from './situation.js';
 
 /** Null if only a change of the view can matter. */
@@ -18,8 +18,7 @@ export function nextMoment(situation: Situation): number | null {
   for (const member of view.members) for (const atMs of momentsOf(situation, member)) consider(atMs);
   for (const { atMs } of view.removals) consider(atMs + policy.removalWindowMs);
   for (const { connected, lastSeenMs } of view.standbys) if (!connected) consider(lastSeenMs + policy.removeDelayMs);
-  // A voter that leaves waits for several things, each for a few election timeouts.
-  if (situation.leaving.some((voter) => isLeaver(view, voter))) consider(nowMs + view.electionTimeoutMs / 2);
+  for (const atMs of leaveMoments(situation)) consider(atMs);
   return nextMs === Number.POSITIVE_INFINITY ? null : nextMs;
 }
 

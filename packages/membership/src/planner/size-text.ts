@@ -9,7 +9,10 @@ export function describeSize({ view, voters, leaving, policy }: Situation): stri
   const { activeSize, activeSizeBy } = policy;
   const away = leaving.length === 0 ? '' : ` (${leaving.map(describeMember).join(', ')} to leave)`;
   const there = voters.length === 1 ? 'there is 1 voter' : `there are ${voters.length} voters`;
-  if (view.replicas != null) return `${there}${away}, and activeSize is ${activeSize} (it follows the replicas)`;
+  if (voters.some(({ ordinal }) => ordinal != null)) {
+    const unknown = view.replicas == null ? ', whose number is unknown now' : '';
+    return `${there}${away}, and activeSize is ${activeSize} (it follows the replicas${unknown})`;
+  }
   const own = activeSizeBy === 'automation' ? ' (fixed when the first standby came; policy set changes it)' : '';
   return `${there}${away}, and activeSize is ${activeSize}${own}`;
 }

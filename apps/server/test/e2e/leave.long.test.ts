@@ -94,6 +94,14 @@ describe('a member that leaves', { timeout: 240_000 }, () => {
     await expectNothingLost(client, load);
   });
 
+  it('is taken off the register if it only stands by', async () => {
+    const spare = members.find(({ process }) => !process.running) as TestMember;
+    spare.process.start();
+    await seen('it stands by', async () => spare.process.output.includes('registered as a standby'));
+    expect(await spare.process.end('SIGTERM')).toMatchObject({ code: 0 });
+    await seen('no standby is missed', async () => (await ladderStatus(client)).standbys === 0);
+  });
+
   it('does not wait for its time if all machines stop', async () => {
     const all = running();
     const beganMs = performance.now();
