@@ -72,12 +72,15 @@ type Lease = Timed & { readonly kind: 'lease'; readonly ttl: number; readonly re
 /** The process is stopped, and starts after `ms` as the newest release, or as the former one. */
 export type Release = Aimed & { readonly kind: 'upgrade' | 'roll-back'; readonly ms: number };
 
+/** The number of replicas changes; null: it is unknown from now on. */
+type Scale = Timed & { readonly kind: 'scale'; readonly replicas: number | null };
+
 /** Waits for a moment of any member. Then its faults hit that member, whatever their target; `at` counts from then. */
 type Trap = Timed & { readonly kind: 'trap'; readonly moment: Moment; readonly faults: readonly AimedFault[] };
 
 /** An operator's command. */
 export type Command =
-  | (Aimed & { readonly kind: 'add' | 'add-learner' | 'promote' | 'remove' | 'drain' | 'replace' })
+  | (Aimed & { readonly kind: 'add' | 'add-learner' | 'promote' | 'remove' | 'drain' | 'replace' | 'leave' })
   /** `transfer`: it is to lead. `compact-log`: it keeps no entry that its state has. */
   | (Aimed & { readonly kind: 'transfer' | 'compact-log' })
   /** A change of the configuration that changes nothing, sent to this machine once, with hardly any time. */
@@ -87,7 +90,7 @@ export type Command =
   | (Timed & { readonly kind: 'resize'; readonly voters: number });
 
 export type AimedFault = Extract<Mishap | Damage | Command | Rush, Aimed>;
-export type LifeFault = Mishap | Damage | Command | Rush | Trap | Lease | Release;
+export type LifeFault = Mishap | Damage | Command | Rush | Trap | Lease | Release | Scale;
 
 /** Those that are drawn one by one. The others come together with faults that they depend on. */
 export const LIFE_FAULTS = [

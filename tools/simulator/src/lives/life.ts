@@ -19,6 +19,7 @@ import { HonestStatus } from './honest-status.js';
 import { Injector } from './injector.js';
 import { Observer } from './observer.js';
 import { Operator } from './operator.js';
+import { Orchestrator } from './orchestrator.js';
 import { Promises } from './promises.js';
 import { Referee } from './referee.js';
 import { lifeScheduleOf } from './schedule.js';
@@ -52,8 +53,8 @@ export function lifeOf(seed: number): LifePlan {
 }
 
 export async function live(plan: LifePlan, trace: Trace | null = null): Promise<RunResult> {
-  const { age, disaster, flags, founding, seed, voters } = plan.setup;
-  const options: FleetOptions = { seed, voters, flags, founding };
+  const { age, disaster, flags, founding, numbered = false, seed, voters } = plan.setup;
+  const options: FleetOptions = { seed, voters, flags, founding, numbered };
   const results: RunResult[] = [];
   try {
     await withFleet(options, async (fleet) => {
@@ -89,6 +90,7 @@ function traceFleet(fleet: Fleet, trace: Trace): void {
 class Life {
   private readonly injector: Injector;
   private readonly operator: Operator;
+  private readonly orchestrator: Orchestrator;
   private readonly promises: Promises;
   private readonly referee: Referee;
   private readonly observer: Observer;
@@ -118,6 +120,8 @@ class Life {
     this.promises = new Promises(fleet, referee);
     this.injector = new Injector(fleet, this.promises);
     this.operator = new Operator(fleet, this.promises, referee.losses);
+    this.orchestrator = new Orchestrator(fleet, referee, this.promises);
+    fleet.on('left', () => referee.count('members that left'));
     this.damager = new Damager(fleet, referee, this.operator);
     this.upgrader = new Upgrader(fleet, referee, this.promises, setup.former.version);
     this.caller = new Caller(fleet, referee, this.promises);
@@ -152,6 +156,7 @@ class Life {
       this.healed = true;
       this.damager.stop();
       this.injector.heal();
+      if (setup.numbered === true) this.orchestrator.scale(fleet.machines.length);
       this.upgrader.upgradeAll();
       this.tell(() => 'everything heals');
       await this.converge();
@@ -192,6 +197,9 @@ class Life {
       case 'roll-back':
         this.upgrader.inject(fault);
         break;
+      case 'scale':
+        this.orchestrator.scale(fault.replicas);
+        break;
       case 'lease':
         this.traffic.takeLease(fault.ttl, fault.renewsAfterMs);
         break;
@@ -227,6 +235,7 @@ class Life {
     const { checks, leaseEnds, versionGate } = this.referee;
     const { leader } = this.fleet;
     this.promises.look();
+    if (this.plan.setup.numbered === true && this.plan.setup.calm) this.orchestrator.look();
     checks.guard(() => versionGate.look());
     const works = leader?.serves === true && this.promises.undisturbedMs > SETTLED_MS;
     if (works && this.fleet.leading.state.version >= CHECKPOINTS_VERSION) checks.guard(() => leaseEnds.passed(LOOK_MS));
@@ -241,9 +250,11 @@ class Life {
         await this.runUntil(clock.now + LOOK_MS);
       }
     };
-    await rest(() =>
-      this.operator.rests ? unrestOf(this.fleet, this.referee.losses) : 'the operator has not finished',
-    );
+    await rest(() => {
+      if (!this.operator.rests) return 'the operator has not finished';
+      const misplaced = this.plan.setup.numbered === true ? this.orchestrator.unrest() : null;
+      return misplaced ?? unrestOf(this.fleet, this.referee.losses);
+    });
     this.traffic.stop();
     await this.serve();
     await rest(() => {

@@ -86,7 +86,8 @@ export class Operator {
       const peerUrls = machine.config.advertisePeerUrls;
       if (id === 0) await this.ask(({ ladder }) => ladder.commands.add({ role, peerUrls }, CALL));
     } else if (id !== 0) {
-      await this.ask(({ ladder: { commands } }) => {
+      await this.ask(({ ladder: { commands, departures } }): Promise<unknown> => {
+        if (command.kind === 'leave') return departures.leave({ id, timeoutMs: PATIENCE_MS, stops: false }, CALL);
         if (command.kind === 'promote') return commands.promote(id, CALL);
         if (command.kind === 'remove') return commands.remove(id, CALL);
         return command.kind === 'drain' ? commands.drain(id, true, CALL) : commands.replaceByStandby(id, CALL);

@@ -84,7 +84,7 @@ function newGeneration(safetyMs: number, voters: number): LifeFault[] {
   return [away, ...others, { at: 0.8 * safetyMs, kind: 'resize', voters: 1 }];
 }
 
-function drawn(random: Random, kind: (typeof LIFE_FAULTS)[number], at: number, machines: number): LifeFault {
+export function drawn(random: Random, kind: (typeof LIFE_FAULTS)[number], at: number, machines: number): LifeFault {
   const target = random.chance(0.3) ? 'leader' : random.below(machines);
   const ms = Math.round(random.pick([300, 2_000, 8_000, 20_000]) * random.between(0.5, 1.5));
   switch (kind) {

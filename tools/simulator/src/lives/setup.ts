@@ -29,6 +29,8 @@ export interface LifeSetup {
   readonly calm: boolean;
   /** Null unless the cluster is lost in this life. */
   readonly disaster: DisasterName | null;
+  /** Its machines are numbered replicas, which an orchestrator scales. */
+  readonly numbered?: boolean;
   readonly founding: Founding;
   /** Null if the life begins with the founding. */
   readonly age: Age | null;

@@ -6,7 +6,7 @@ import { EventEmitter } from 'node:events';
 import type { ClusterView, Plan } from '@understudy/membership';
 import { type ConfState, type Entry, EntryType } from '@understudy/raft-core';
 import type { LeaderChange } from '@understudy/raft-node';
-import type { Config } from '@understudy/server';
+import type { Config, ReplicaSet } from '@understudy/server';
 import { WsTransport } from '@understudy/server/testing';
 import { Random } from '../random.js';
 import { VirtualClock } from '../virtual-clock.js';
@@ -31,6 +31,8 @@ export interface FleetOptions {
   readonly founding?: Founding;
   /** Flags of every machine. */
   readonly flags?: readonly string[];
+  /** The machines are replicas, with ordinals in the order in which they were added. */
+  readonly numbered?: boolean;
 }
 
 /** Options of one machine. */
@@ -83,6 +85,8 @@ export interface FleetEvents {
   configuration: [Machine, ConfState];
   /** A member stops for good, because it was removed. */
   leaves: [memberId: number];
+  /** A process has ended, since its member was asked to leave. */
+  left: [Machine];
   /** A member takes the process of this one for dead. */
   dead: [memberId: number];
   /** A process ends by itself, because of its disk or what is on it. */
@@ -94,6 +98,8 @@ export class Fleet extends EventEmitter<FleetEvents> {
   readonly random: Random;
   readonly net: Net;
   readonly machines: Machine[] = [];
+  /** How many replicas are wanted; null while that is unknown. */
+  replicas: number | null = null;
   private readonly options: FleetOptions;
   private readonly byUrl = new Map<string, Machine>();
   private readonly configs = new Map<boolean, Config>();
@@ -104,6 +110,13 @@ export class Fleet extends EventEmitter<FleetEvents> {
     this.options = options;
     this.random = Random.of(options.seed ?? 1, 'fleet');
     this.net = new Net(this.clock, Random.of(options.seed ?? 1, 'net'));
+  }
+
+  /** Null unless the machines are numbered. */
+  get replicaSet(): ReplicaSet | null {
+    const ordinalOf = ({ peerUrls }: { readonly peerUrls: readonly string[] }): number =>
+      this.machines.findIndex((machine) => machine === this.at(peerUrls[0] ?? ''));
+    return this.options.numbered === true ? { wanted: () => this.replicas, ordinalOf } : null;
   }
 
   /** Adds machines `m1`, `m2` and so on; the first ones vote from the beginning. None is started. */

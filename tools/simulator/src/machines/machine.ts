@@ -131,7 +131,8 @@ export class Machine {
     const environment = environmentOf(process, { clock: this.fleet.clock, net: this.fleet.net, drive, files });
     this.happens(() => {
       const onMode = (mode: object): void => this.begins(mode as PeerMode | StandbyMode);
-      startServer({ logger, environment, onMode }, this.config).then(
+      const { replicaSet } = this.fleet;
+      startServer({ logger, environment, onMode, ...(replicaSet && { replicaSet }) }, this.config).then(
         (server) => {
           this.server = server;
           void server.ended.then((end) => this.ended(end));
@@ -248,8 +249,12 @@ export class Machine {
   }
 
   private ended(end: ServerEnd): void {
+    const hasLeft = end.kind === 'stopped' && end.reason.includes('has left the cluster');
+    if (hasLeft) this.fleet.emit('left', this);
+    // Its service manager starts it again.
+    if (hasLeft && !this.stopping) this.startsAgain = true;
     if (end.kind === 'failed') this.failed(end.error);
-    else if (this.stopping) this.fleet.clock.after(0, () => this.stopped());
+    else if (this.stopping || hasLeft) this.fleet.clock.after(0, () => this.stopped());
     else this.fleet.failed(this, end.reason);
   }
 
