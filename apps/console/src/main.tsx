@@ -2,8 +2,8 @@
 import './ui/tokens.css';
 import './ui/base.css';
 import { render } from 'preact';
-import { refreshSession } from './session/session.js';
+import { connect } from './session/session.js';
 import { App } from './shell/app.js';
 
 render(<App />, document.body);
-void refreshSession();
+void connect();

@@ -166,7 +166,8 @@ class Server implements ListeningServer {
     this.#peerPort = new PeerPort(environment.network, (memberId) =>
       this.#mode?.kind === 'peer' ? this.#mode.services.ladder.rollout.answer(memberId) : 'the leader is changing',
     );
-    const paths = withConsole(routes, config, () => this.#clientPort.machineUrls());
+    const machineUrls = (): string[] => [...this.#config.advertiseClientUrls, ...this.#clientPort.machineUrls()];
+    const paths = withConsole(routes, config, machineUrls);
     const ownRoutes = paths && new HttpRoutes({ guard: hostGuard(config), logger }, paths, config.maxRequestBytes);
     this.#clientPort = new ForwardingPort(logger, environment.network, ownRoutes);
     this.#config = config;

@@ -63,7 +63,10 @@ export async function page(sources, name) {
     loader: { '.html': 'copy', '.svg': 'copy' },
     platform: 'browser',
     target: ['chrome123', 'firefox124', 'safari17.5'],
-    format: 'esm',
+    // A module is fetched with an origin, which the server refuses behind a proxy that it does not know. The page could
+    // not say so then.
+    format: 'iife',
+    banner: { js: "'use strict';" },
     minify: true,
   });
   return [result];

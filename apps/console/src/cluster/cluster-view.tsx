@@ -1,30 +1,41 @@
-// The first view: the members of the cluster.
-import { LadderService } from '@understudy/protocol';
-import { client } from '../session/session.js';
-import { Card, Page } from '../ui/layout.js';
-import { Loaded } from '../ui/states.js';
-import { Table } from '../ui/table.js';
-import { useLoad } from '../ui/use-load.js';
+// The first view. What is most urgent is on top: the condition, alarms, then the ladder and what happens next.
+import './cluster-view.css';
+import type { ClusterPicture } from '@understudy/client';
+import { picture } from '../session/session.js';
+import { hexId } from '../ui/format.js';
+import { Page } from '../ui/layout.js';
+import { Alarms } from './alarms.js';
+import { Charts } from './charts.js';
+import { ClusterCommands } from './cluster-commands.js';
+import { RecentEvents } from './events.js';
+import { LadderStage } from './ladder-stage.js';
+import { MembersTable } from './members-table.js';
+import { Verdict } from './verdict.js';
 
 export function ClusterView() {
-  const status = useLoad((signal) => client().call(LadderService.methods.clusterStatus, {}, { signal }), [], 1000);
+  const now = picture();
+  const { state } = now;
   return (
-    <Page title="Cluster">
-      <Card flush>
-        <Loaded load={status}>
-          {({ members }) => (
-            <Table
-              label="Members"
-              rows={members}
-              rowKey={({ id }) => String(id)}
-              columns={[
-                { title: 'Name', cell: ({ name }) => name },
-                { title: 'Role', cell: ({ role, isLeader }) => (isLeader ? 'leader' : role) },
-              ]}
-            />
-          )}
-        </Loaded>
-      </Card>
+    <Page title="Cluster" lead={sourceOf(now)} actions={<ClusterCommands paused={state.status?.paused === true} />}>
+      <Verdict picture={now} />
+      <Alarms alarms={state.alarms} />
+      <LadderStage
+        state={state}
+        aside={<Charts />}
+        below={
+          <>
+            <RecentEvents />
+            <MembersTable state={state} />
+          </>
+        }
+      />
     </Page>
   );
+}
+
+function sourceOf({ state: { status, servedBy, confirmed, alarms }, lost }: ClusterPicture): string {
+  const name = status?.members.find(({ id }) => id === servedBy)?.name || hexId(servedBy);
+  if (lost !== undefined) return `The connection to ${name} is lost`;
+  if (!confirmed) return `As far as ${name} knows; no leader confirms it`;
+  return `Live from ${name} · term ${status?.term}${alarms.length === 0 ? ' · no alarms' : ''}`;
 }

@@ -7,14 +7,20 @@ const named = document.querySelector<HTMLMetaElement>('meta[name=machines]')?.co
 
 /** A person who is told `127.0.0.1` often types `localhost`. */
 export function isHome(url: string): boolean {
-  const plain = (origin: string): string => origin.replace('//localhost', '//127.0.0.1');
-  return plain(url) === plain(HOME);
+  const plain = (text: string): string => new URL(text).href.replace('//localhost', '//127.0.0.1');
+  return URL.canParse(url) && plain(url) === plain(HOME);
 }
 
-/** The client URLs of the cluster's machines when the page was loaded. A page with TLS never leaves it. */
-export const MACHINES = named.filter((url) => location.protocol === 'http:' || url.startsWith('https:'));
+/**
+ * False behind a proxy or a tunnel. The machines' own addresses may then be unreachable, or those of something else, so
+ * the page connects only to the address that served it.
+ */
+export const IS_DIRECT = named.some(isHome);
 
-export const ENDPOINTS = [HOME, ...MACHINES.filter((url) => !isHome(url))];
+/** A page with TLS never leaves it. */
+const isUsable = (url: string): boolean => location.protocol === 'http:' || url.startsWith('https:');
+
+export const ENDPOINTS = [HOME, ...named.filter((url) => IS_DIRECT && !isHome(url) && isUsable(url))];
 
 /** A browser hides why a WebSocket was refused. A plain request with the same origin gets the reason as text. */
 export async function whyRefused(): Promise<string | undefined> {

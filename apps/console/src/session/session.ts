@@ -1,59 +1,134 @@
-// The client of the page and who uses it. Credentials and tokens stay in that client: nothing is stored in the browser.
-import { computed, signal } from '@preact/signals';
-import { Client, ClientError } from '@understudy/client';
+// The client of the page, who uses it, and its picture of the cluster. Password and tokens stay in the memory of that
+// client: nothing is stored in the browser. A session is open once a picture arrives, which needs no quorum.
+import { batch, computed, signal } from '@preact/signals';
+import { Client, ClientError, type ClusterPicture, type Credentials } from '@understudy/client';
 import { etcdErrorName } from '@understudy/protocol';
-import { ENDPOINTS } from './endpoints.js';
+import { ENDPOINTS, HOME } from './endpoints.js';
 
 export interface User {
   readonly name: string;
+  /** Empty until the cluster has named them, which needs a quorum. */
   readonly roles: readonly string[];
 }
 
 export type Phase =
-  | { readonly kind: 'connecting' | 'login' | 'open' }
-  | { readonly kind: 'unreachable'; readonly error: unknown };
+  | { readonly kind: 'connecting' | 'open' }
+  | { readonly kind: 'login' | 'unreachable'; readonly error?: unknown };
+
+const RETRY_MS = 2000;
+/** If another machine takes over within this time, the page does not report that it lost one. */
+const FAILOVER_MS = 1500;
+/** A password is checked slowly on purpose. */
+const LOGIN_MS = 15_000;
 
 export const phase = signal<Phase>({ kind: 'connecting' });
+
+const latest = signal<ClusterPicture | undefined>(undefined);
+
+/** For views, which are shown only in an open session. A component that calls it is rendered again with each picture. */
+export function picture(): ClusterPicture {
+  if (latest.value === undefined) throw new Error('the session is not open');
+  return latest.value;
+}
 
 /** Null if users are off. */
 export const user = signal<User | null>(null);
 
-/** Why the calls of an administrator are forbidden; undefined if they are allowed. */
-export const needsRoot = computed(() =>
-  user.value === null || user.value.roles.includes('root')
-    ? undefined
-    : `This needs the role root, which ${user.value.name} does not have.`,
-);
+const rolesAreKnown = signal(false);
 
-let current = new Client({ endpoints: ENDPOINTS });
+/** Why the calls of an administrator are forbidden; undefined if they are allowed. */
+export const needsRoot = computed(() => {
+  if (user.value === null || user.value.roles.includes('root')) return undefined;
+  if (!rolesAreKnown.value) return 'This needs the role root, and the cluster has not yet confirmed your roles.';
+  return `This needs the role root, which ${user.value.name} does not have.`;
+});
+
+let current: Client | undefined;
 
 export function client(): Client {
+  if (current === undefined) throw new Error('the session has not begun');
   return current;
 }
 
-export async function refreshSession(): Promise<void> {
-  try {
-    await current.ladder.standbyList();
-    phase.value = { kind: 'open' };
-  } catch (error) {
-    const wantsUser = error instanceof ClientError && etcdErrorName(error.message) !== undefined;
-    phase.value = wantsUser ? { kind: 'login' } : { kind: 'unreachable', error };
-  }
-}
-
-export async function logIn(name: string, password: string): Promise<void> {
-  replaceClient(new Client({ endpoints: ENDPOINTS, auth: { user: name, password } }));
-  user.value = { name, roles: (await current.auth.userGet(name)).roles };
-  phase.value = { kind: 'open' };
+/** Ends the present session and begins another. Resolves when that is open, or has failed. */
+export function connect(auth?: Credentials): Promise<void> {
+  void current?.close();
+  const own = new Client({ endpoints: [HOME], auth });
+  current = own;
+  const settled = new Promise<void>((resolve) => void follow(own, auth, resolve).finally(resolve));
+  // Only now, since a client begins at a random one of its endpoints.
+  own.setEndpoints(ENDPOINTS);
+  return settled;
 }
 
 export function logOut(): void {
-  replaceClient(new Client({ endpoints: ENDPOINTS }));
-  user.value = null;
-  phase.value = { kind: 'login' };
+  leave({ kind: 'connecting' });
+  void connect();
 }
 
-function replaceClient(next: Client): void {
-  void current.close();
-  current = next;
+/** Asks again who the user is, and which roles it has. */
+export async function refreshSession(): Promise<void> {
+  await identify(client());
+}
+
+async function follow(own: Client, auth: Credentials | undefined, onOpen: () => void): Promise<void> {
+  /** The revision of users and roles at which the user was looked up; it changes if a role does. */
+  let identifiedAt: number | undefined;
+  let lostTimer: ReturnType<typeof setTimeout> | undefined;
+  try {
+    for await (const next of own.ladder.observe({ timeoutMs: auth === undefined ? undefined : LOGIN_MS })) {
+      clearTimeout(lostTimer);
+      if (next.lost !== undefined) {
+        lostTimer = setTimeout(() => (latest.value = next), FAILOVER_MS);
+        continue;
+      }
+      const { authRevision, confirmed } = next.state;
+      batch(() => {
+        latest.value = next;
+        if (authRevision === 0) user.value = null;
+        else user.value ??= { name: auth?.user ?? '', roles: [] };
+        if (phase.value.kind !== 'open') phase.value = { kind: 'open' };
+      });
+      onOpen();
+      if (authRevision === 0 || authRevision === identifiedAt || !confirmed) continue;
+      identifiedAt = authRevision;
+      void identify(own).then((isDone) => {
+        if (!isDone) identifiedAt = undefined;
+      });
+    }
+  } catch (error) {
+    if (own !== current) return;
+    if (wantsLogin(error)) leave({ kind: 'login', error: auth && error });
+    else {
+      leave({ kind: 'unreachable', error });
+      setTimeout(() => own === current && connect(auth), RETRY_MS);
+    }
+  } finally {
+    clearTimeout(lostTimer);
+  }
+}
+
+/** False if there was no answer. */
+async function identify(own: Client): Promise<boolean> {
+  const who = await own.auth.whoAmI().catch(() => undefined);
+  if (who === undefined || own !== current) return false;
+  batch(() => {
+    user.value = who.authEnabled ? { name: who.user, roles: who.roles } : null;
+    rolesAreKnown.value = true;
+  });
+  return true;
+}
+
+function leave(next: Phase): void {
+  batch(() => {
+    phase.value = next;
+    user.value = null;
+    rolesAreKnown.value = false;
+  });
+}
+
+function wantsLogin(error: unknown): boolean {
+  if (!(error instanceof ClientError)) return false;
+  const refusals = ['userEmpty', 'authFailed', 'noPasswordUser', 'userNotFound'];
+  return error.code === 'UNAUTHENTICATED' || refusals.includes(etcdErrorName(error.message) ?? '');
 }

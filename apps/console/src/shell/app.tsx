@@ -12,6 +12,7 @@ import { Brand } from './brand.js';
 import { Gate } from './gate.js';
 import { ThemeButton } from './theme.js';
 import { VIEWS, type ViewEntry } from './views.js';
+import { Warnings } from './warnings.js';
 
 export function App() {
   return phase.value.kind === 'open' ? <Shell /> : <Gate />;
@@ -53,6 +54,7 @@ function Shell() {
         </div>
       </header>
       <main ref={main} class="stack" tabIndex={-1}>
+        <Warnings isAtCluster={entry === VIEWS[0]} />
         {entry === undefined ? <NotFound /> : <Guarded key={entry.id} {...entry} />}
       </main>
       <Toasts />

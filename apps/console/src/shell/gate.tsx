@@ -1,8 +1,8 @@
 // What is shown until a session is open: the login, or why the cluster cannot be reached.
 import { useSignal } from '@preact/signals';
 import type { ComponentChildren, TargetedSubmitEvent } from 'preact';
-import { HOME, whyRefused } from '../session/endpoints.js';
-import { logIn, phase, refreshSession } from '../session/session.js';
+import { HOME, IS_DIRECT, whyRefused } from '../session/endpoints.js';
+import { connect, phase } from '../session/session.js';
 import { Button } from '../ui/button.js';
 import { Field } from '../ui/fields.js';
 import { Card } from '../ui/layout.js';
@@ -20,7 +20,7 @@ export function Gate() {
           <Loading text={HOME} />
         </Step>
       )}
-      {now.kind === 'login' && <Login />}
+      {now.kind === 'login' && <Login error={now.error} />}
       {now.kind === 'unreachable' && <Unreachable error={now.error} />}
     </main>
   );
@@ -35,17 +35,13 @@ function Step({ title, children }: { readonly title: string; readonly children: 
   );
 }
 
-function Login() {
-  const failure = useSignal<unknown>(undefined);
+function Login({ error }: { readonly error: unknown }) {
   const waiting = useSignal(false);
   const submit = async (event: TargetedSubmitEvent<HTMLFormElement>): Promise<void> => {
     event.preventDefault();
     const form = new FormData(event.currentTarget);
     waiting.value = true;
-    failure.value = undefined;
-    await logIn(String(form.get('user')), String(form.get('password'))).catch((error: unknown) => {
-      failure.value = error;
-    });
+    await connect({ user: String(form.get('user')), password: String(form.get('password')) });
     waiting.value = false;
   };
   return (
@@ -57,7 +53,7 @@ function Login() {
         <Field label="Password">
           <input name="password" type="password" autocomplete="current-password" />
         </Field>
-        {failure.value !== undefined && <Failure error={failure.value} />}
+        {error !== undefined && !waiting.value && <Failure title="You are not logged in." error={error} />}
         <Button type="submit" kind="primary" forbidden={waiting.value ? 'The password is being checked.' : undefined}>
           Log in
         </Button>
@@ -68,16 +64,19 @@ function Login() {
 }
 
 function Unreachable({ error }: { readonly error: unknown }) {
-  const refusal = useLoad(whyRefused, []);
+  const refusal = useLoad(whyRefused, [], 5000);
   return (
     <Step title="No member answers">
-      <Failure error={refusal.value ?? error} retry={refreshSession} />
-      <Notice tone="plain" title="Is there a reverse proxy?">
-        <p>
-          It must pass WebSockets on. If it changes the Host header, start the machines with{' '}
-          <code>--cors={location.origin}</code>. If it keeps it, use <code>--host-whitelist={location.hostname}</code>.
-        </p>
-      </Notice>
+      <Failure title="The page keeps trying." error={refusal.value ?? error} />
+      {!IS_DIRECT && (
+        <Notice tone="plain" title="Is there a reverse proxy?">
+          <p>
+            It must pass WebSockets on. If it changes the Host header, start the machines with{' '}
+            <code>--cors={location.origin}</code>. If it keeps it, use <code>--host-whitelist={location.hostname}</code>
+            .
+          </p>
+        </Notice>
+      )}
     </Step>
   );
 }

@@ -20,6 +20,8 @@ export function Dialog({ title, wide, onClose, children }: DialogProps) {
   const id = useId();
   useLayoutEffect(() => {
     const element = dialog.current;
+    // What was said before is not about this dialog.
+    toast('');
     element?.showModal();
     element?.querySelector<HTMLElement>('input, select, textarea')?.focus();
     return () => element?.close();

@@ -24,7 +24,7 @@ const PATHS = {
   info: `${circle(12, 12, 9)}M12 11v5M12 8h.1`,
   chevron: 'M9 6l6 6-6 6',
   refresh: 'M20 12a8 8 0 1 1-3-6.2L20 8M20 3v5h-5',
-  theme: `${circle(12, 12, 9)}M12 3v18M12 8l6-2M12 13l8.5-3M12 18l8-3`,
+  theme: `${circle(12, 12, 9)}M12 3v18M14 4v16M16 5v14M18 6v12`,
   leave: 'M10 4H4v16h6M10 12h11M17 8l4 4-4 4',
   star: 'M12 3l2.8 6 6.2.8-4.6 4.4 1.2 6.3L12 17.4l-5.6 3.1 1.2-6.3L3 9.8 9.2 9z',
   bolt: 'M13 2 4 14h7l-1 8 10-13h-7z',

@@ -60,13 +60,15 @@ export function Badge({ tone, children }: { readonly tone?: Tone | undefined; re
 
 export type Fact = readonly [name: string, value: ComponentChildren];
 
+const LONG_FACT = 18;
+
 /** Facts without a value are left out. */
 export function Facts({ items }: { readonly items: readonly Fact[] }) {
   const known = items.filter(([, value]) => value !== undefined && value !== false && value !== '');
   return (
     <dl class="facts">
       {known.map(([name, value]) => (
-        <div key={name}>
+        <div key={name} class={typeof value === 'string' && value.length > LONG_FACT ? 'long' : undefined}>
           <dt>{name}</dt>
           <dd>{value}</dd>
         </div>

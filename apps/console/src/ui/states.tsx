@@ -35,11 +35,18 @@ export function Notice({ tone, title, children }: Titled & { readonly tone: Tone
   );
 }
 
-export function Failure({ error, retry }: { readonly error: unknown; readonly retry?: (() => void) | undefined }) {
+interface FailureProps {
+  readonly error: unknown;
+  /** By default it says what the error means for the user. */
+  readonly title?: string;
+  readonly retry?: (() => void) | undefined;
+}
+
+export function Failure({ error, title = headline(error), retry }: FailureProps) {
   return (
     <div class="failure" role="alert">
-      <Notice tone="bad" title={headline(error)}>
-        <p>{error instanceof Error ? error.message : String(error)}</p>
+      <Notice tone="bad" title={title}>
+        <p>{error instanceof Error ? error.message.replace(/^(etcdserver|understudy): /, '') : String(error)}</p>
         {retry && (
           <Button small icon="refresh" onClick={retry}>
             Try again

@@ -1,0 +1,80 @@
+// All that is known of one machine, and its commands.
+import type { ClusterState } from '@understudy/protocol';
+import { useState } from 'preact/hooks';
+import { Button } from '../ui/button.js';
+import { Dialog } from '../ui/dialog.js';
+import { bytes, count, duration, plural } from '../ui/format.js';
+import { Badge, type Fact, Facts } from '../ui/layout.js';
+import { ChangeAddress } from './change-address.js';
+import { CommandDialog, whyNoCommand } from './command-dialog.js';
+import { commandsOf, type MachineCommand } from './machine-commands.js';
+import type { Machine } from './machines.js';
+import { Remarks } from './timeline.js';
+
+interface MachineDialogProps {
+  readonly machine: Machine;
+  readonly state: ClusterState;
+  readonly onClose: () => void;
+}
+
+export function MachineDialog({ machine, state, onClose }: MachineDialogProps) {
+  const [command, setCommand] = useState<MachineCommand | 'address'>();
+  const { name, role, health, member, standby } = machine;
+  if (command === 'address') return member && <ChangeAddress machine={machine} member={member} onClose={onClose} />;
+  if (command !== undefined) return <CommandDialog command={command} onClose={onClose} />;
+  const commands = commandsOf(machine);
+  const forbidden = whyNoCommand();
+  return (
+    <Dialog title={name} wide onClose={onClose}>
+      <div class="row">
+        <Badge>{role}</Badge>
+        <Badge tone={health.tone}>{health.text}</Badge>
+      </div>
+      <Facts items={factsOf(machine, state)} />
+      <Remarks title="Held back" texts={[member?.hold, standby?.untrusted].flatMap((text) => text || [])} />
+      {commands.length > 0 && (
+        <div class="row">
+          {member && (
+            <Button forbidden={forbidden} onClick={() => setCommand('address')}>
+              Change address
+            </Button>
+          )}
+          {commands.map((each) => (
+            <Button
+              key={each.verb}
+              kind={each.danger ? 'danger' : undefined}
+              forbidden={forbidden}
+              onClick={() => setCommand(each)}
+            >
+              {each.verb}
+            </Button>
+          ))}
+        </div>
+      )}
+      {commands.length > 0 && <p class="muted">{forbidden ?? 'Each command shows a preview before it is given.'}</p>}
+    </Dialog>
+  );
+}
+
+function factsOf({ ref, zone, member, standby }: Machine, { reports, timeMs, confirmed }: ClusterState): Fact[] {
+  const report = reports.find(({ id }) => id === member?.id);
+  const since = (atMs: number): string => duration(Math.max(0, timeMs - atMs));
+  const { clientUrls = [], peerUrls = [] } = member ?? standby ?? {};
+  return [
+    [member ? 'ID' : 'Registration', ref],
+    ['Zone', zone],
+    ['Client URLs', clientUrls.join(' ')],
+    ['Peer URLs', peerUrls.join(' ')],
+    ['Version', report?.version],
+    ['Running for', report && since(report.startedMs)],
+    ['In this role for', report && since(report.roleSinceMs)],
+    ['Lag', member && confirmed && plural(member.lag, 'entry', 'entries')],
+    ['Last index', report && count(report.lastIndex)],
+    ['Applied index', report && count(report.appliedIndex)],
+    ['Size on disk', report && bytes(report.diskBytes)],
+    ['Free disk', report?.freeBytes !== undefined && bytes(report.freeBytes)],
+    ['Added by', member?.origin],
+    ['Promotion', member?.role === 'learner' && member.promotion],
+    ['Failed activations', standby?.failedActivations],
+  ];
+}

@@ -1,0 +1,109 @@
+// The machines as the ladder draws them: on which rung each stands, and how it is doing. Pure.
+import type { ClusterState, LadderMember, StandbyEntry, TimelineStep } from '@understudy/protocol';
+import { bytes, count, duration, hexId, plural } from '../ui/format.js';
+
+export type Rung = 'leader' | 'voter' | 'learner' | 'standby' | 'lost';
+
+export interface Machine {
+  /** Stays the same when a standby becomes a member, or the reverse. */
+  readonly key: string;
+  /** What the server calls it now: its id as a member, or its registration. */
+  readonly ref: string;
+  readonly name: string;
+  readonly zone: string;
+  /** leader, voter, learner, reader or standby, or none after a removal. A lost machine keeps its role until the leader changes it. */
+  readonly role: string;
+  readonly rung: Rung;
+  readonly health: Health;
+  readonly member?: LadderMember;
+  readonly standby?: StandbyEntry;
+}
+
+interface Health {
+  readonly tone: 'good' | 'warn' | 'bad' | 'accent' | 'plain';
+  readonly text: string;
+  /** Of its copy of the data, from 0 to 1. */
+  readonly progress?: number;
+}
+
+export function machinesOf(state: ClusterState): Machine[] {
+  const members = (state.status?.members ?? []).map((member) => {
+    const ref = hexId(member.id);
+    const role = member.isLeader ? 'leader' : member.role;
+    const health = memberHealth(member, state.confirmed);
+    return { ref, name: member.name || ref, zone: member.zone, role, health, member };
+  });
+  const standbys = state.standbys.map((standby) => {
+    const { registration: ref, name, zone } = standby;
+    return { ref, name: name || ref, zone, role: 'standby', health: standbyHealth(standby, state.confirmed), standby };
+  });
+  return placed([...members, ...standbys]);
+}
+
+/** The machines after a step of a what-if. It names only the standbys that take part, so the others stay as they are. */
+export function machinesAfter(step: TimelineStep, now: readonly Machine[]): Machine[] {
+  const moved = step.machines.map(({ key: ref, name, zone, role, up }) => {
+    const before = now.find((machine) => machine.ref === ref);
+    const was = before?.role ?? 'new';
+    const health: Health = !up
+      ? { tone: 'bad', text: 'down' }
+      : { tone: was === role ? 'good' : 'accent', text: was === role ? 'up' : `was ${was}` };
+    return { ref, name: before?.name ?? (name || ref), zone, role, health };
+  });
+  const others = now.filter(({ ref }) => !moved.some((machine) => machine.ref === ref));
+  const removed = { role: 'none', health: { tone: 'bad', text: 'removed' } } as const;
+  return placed([...moved, ...others.map((machine) => (machine.standby ? machine : { ...machine, ...removed }))]);
+}
+
+export function votes({ role }: Machine): boolean {
+  return role === 'voter' || role === 'leader';
+}
+
+function placed(machines: readonly Omit<Machine, 'key' | 'rung'>[]): Machine[] {
+  const names = new Set<string>();
+  const all = machines.map((machine) => {
+    // Nothing keeps two machines from having one name.
+    const key = names.has(machine.name) ? `${machine.name} ${machine.ref}` : machine.name;
+    names.add(machine.name);
+    return { ...machine, key, rung: machine.health.tone === 'bad' ? 'lost' : rungOf(machine.role) };
+  });
+  return all.sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+}
+
+function rungOf(role: string): Rung {
+  return role === 'leader' || role === 'voter' || role === 'standby' ? role : 'learner';
+}
+
+function memberHealth(member: LadderMember, confirmed: boolean): Health {
+  const { fault, silentMs, snapshotSent, snapshotSize, lag } = member;
+  if (fault) return { tone: 'bad', text: fault.replaceAll('-', ' ') };
+  if (!member.started && !member.answers) return { tone: 'warn', text: 'not started' };
+  if (!member.answers) return { tone: 'bad', text: silence(silentMs) };
+  if (!confirmed) return { tone: 'good', text: 'answers' };
+  if (snapshotSize > 0) {
+    const text = `${bytes(snapshotSent)} of ${bytes(snapshotSize)}`;
+    return { tone: 'accent', text, progress: Math.min(1, snapshotSent / snapshotSize) };
+  }
+  if (member.recovering) return { tone: 'warn', text: 'refetches its data' };
+  if (member.draining) return { tone: 'warn', text: `draining, lag ${count(lag)}` };
+  if (member.isLeader) return { tone: 'good', text: `index ${count(member.match)}` };
+  if (lag === 0) return { tone: 'good', text: 'in sync' };
+  // Under load every follower is some entries behind.
+  if (member.closeMs > 0) return { tone: 'good', text: `lag ${count(lag)}` };
+  const progress = member.match / (member.match + lag);
+  return { tone: 'accent', text: `${plural(lag, 'entry', 'entries')} behind`, progress };
+}
+
+function standbyHealth(standby: StandbyEntry, confirmed: boolean): Health {
+  // Standbys report only to a leader.
+  if (!confirmed) return { tone: 'plain', text: 'not known' };
+  if (!standby.connected) return { tone: 'warn', text: silence(standby.silentMs) };
+  if (standby.untrusted) return { tone: 'warn', text: 'needs approval' };
+  if (standby.reserved) return { tone: 'accent', text: 'is called up' };
+  if (standby.drained) return { tone: 'plain', text: 'drained' };
+  return standby.standbyOnly ? { tone: 'plain', text: 'standby only' } : { tone: 'good', text: 'ready' };
+}
+
+function silence(ms: number): string {
+  return ms < 1000 ? 'silent' : `silent for ${duration(Math.round(ms / 1000) * 1000)}`;
+}

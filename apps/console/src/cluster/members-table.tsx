@@ -1,0 +1,36 @@
+// The members side by side: release, disk, and how long each has had its role.
+import type { ClusterState, MemberReport } from '@understudy/protocol';
+import { bytes, duration } from '../ui/format.js';
+import { Badge, Card } from '../ui/layout.js';
+import { type Column, Table } from '../ui/table.js';
+import { type Machine, machinesOf } from './machines.js';
+
+export function MembersTable({ state }: { readonly state: ClusterState }) {
+  const reported = (title: string, cell: (report: MemberReport) => string): Column<Machine> => ({
+    title,
+    numeric: true,
+    cell: ({ member }) => {
+      const report = state.reports.find(({ id }) => id === member?.id);
+      // The last report of a silent member is old.
+      return report === undefined || !member?.answers ? '–' : cell(report);
+    },
+  });
+  return (
+    <Card title="Members" flush>
+      <Table
+        label="Members"
+        rows={machinesOf(state).filter(({ member }) => member !== undefined)}
+        rowKey={({ ref }) => ref}
+        columns={[
+          { title: 'Name', cell: ({ name }) => <strong>{name}</strong> },
+          { title: 'Role', cell: ({ role, rung }) => (rung === 'lost' ? <Badge tone="bad">lost {role}</Badge> : role) },
+          reported('Version', ({ version }) => version),
+
+          reported('Size on disk', ({ diskBytes }) => bytes(diskBytes)),
+          reported('Free disk', ({ freeBytes }) => (freeBytes === undefined ? '–' : bytes(freeBytes))),
+          reported('In this role for', ({ roleSinceMs }) => duration(Math.max(0, state.timeMs - roleSinceMs))),
+        ]}
+      />
+    </Card>
+  );
+}

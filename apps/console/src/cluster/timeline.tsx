@@ -1,0 +1,83 @@
+// Steps that the leader will take, or would take, each with the failure tolerance after it.
+import './timeline.css';
+import type { PlanHold, TimelineStep } from '@understudy/protocol';
+import { duration } from '../ui/format.js';
+import { Badge } from '../ui/layout.js';
+import { Prose } from './prose.js';
+
+interface TimelineProps {
+  readonly label: string;
+  readonly steps: readonly TimelineStep[];
+  /** With these two, each step is a button. */
+  readonly selected?: number;
+  readonly onSelect?: (at: number) => void;
+}
+
+export function Timeline({ label, steps, selected, onSelect }: TimelineProps) {
+  return (
+    <ol class="timeline" aria-label={label}>
+      {steps.map((step, at) => (
+        <li key={at} data-tone={toneOf(step)}>
+          {onSelect === undefined ? (
+            <div>
+              <Step step={step} />
+            </div>
+          ) : (
+            <button type="button" aria-current={at === selected ? 'step' : undefined} onClick={() => onSelect(at)}>
+              <Step step={step} />
+            </button>
+          )}
+        </li>
+      ))}
+    </ol>
+  );
+}
+
+const hasQuorum = ({ answeringVoters, voters }: TimelineStep): boolean => 2 * answeringVoters > voters;
+
+const toneOf = (step: TimelineStep) => (!hasQuorum(step) ? 'bad' : step.failureTolerance === 0 ? 'warn' : 'good');
+
+export function timeOf({ type, afterMs }: TimelineStep): string {
+  if (type === 'now') return 'Now';
+  return afterMs < 500 ? 'At once' : `In ${duration(Math.round(afterMs / 1000) * 1000)}`;
+}
+
+function Step({ step }: { readonly step: TimelineStep }) {
+  return (
+    <>
+      <span class="step-head">
+        <strong>{timeOf(step)}</strong>{' '}
+        <Badge tone={toneOf(step)}>{hasQuorum(step) ? `${step.failureTolerance} may fail` : 'no quorum'}</Badge>
+      </span>{' '}
+      <span>
+        <Prose text={step.text} />
+      </span>
+    </>
+  );
+}
+
+/** What the leader holds back, and why. */
+export function Holds({ title, holds }: { readonly title: string; readonly holds: readonly PlanHold[] }) {
+  return <Remarks title={title} texts={holds.map(({ text }) => text)} />;
+}
+
+/** Thousands of standbys may each have a remark. */
+const MAX_REMARKS = 6;
+
+export function Remarks({ title, texts }: { readonly title: string; readonly texts: readonly string[] }) {
+  if (texts.length === 0) return null;
+  const distinct = [...new Set(texts)];
+  return (
+    <div class="remarks">
+      <strong>{title}</strong>
+      <ul class="muted">
+        {distinct.slice(0, MAX_REMARKS).map((text) => (
+          <li key={text}>
+            <Prose text={text} />
+          </li>
+        ))}
+        {distinct.length > MAX_REMARKS && <li>and {distinct.length - MAX_REMARKS} more</li>}
+      </ul>
+    </div>
+  );
+}

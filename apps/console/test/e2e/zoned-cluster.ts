@@ -1,0 +1,63 @@
+/** Real processes in three zones, and where the page draws them. */
+import { Client } from '@understudy/client';
+import { freePorts, TestCluster, type TestMember } from '@understudy/testbed';
+import type { Locator, Page } from 'playwright-core';
+
+/** The ladder is climbed in a few seconds. */
+export const QUICK_POLICY = '--policy=failoverAfter=2s stabilizationTime=500ms standbySyncInterval=500ms';
+
+const ZONES = ['a', 'b', 'c'];
+
+/** The voters n1, n2 and n3, in the zones a, b and c. */
+export async function startZoned(...flags: string[]): Promise<TestCluster> {
+  const cluster = await TestCluster.prepare({ voters: 0, flags });
+  const urls = (await freePorts(2 * ZONES.length)).map((port) => `http://127.0.0.1:${port}`);
+  const initial = `--initial-cluster=${ZONES.map((_, at) => `n${at + 1}=${urls[2 * at + 1]}`)}`;
+  const voters = ZONES.map((zone, at) =>
+    cluster.addMachine(`n${at + 1}`, urls[2 * at] as string, urls[2 * at + 1] as string, [initial, `--zone=${zone}`]),
+  );
+  for (const { process } of voters) process.start();
+  await cluster.leader().catch(async (error: unknown) => {
+    await cluster.stop();
+    throw error;
+  });
+  return cluster;
+}
+
+export async function startStandby(cluster: TestCluster, name: string, ...flags: string[]): Promise<TestMember> {
+  const machine = await cluster.prepareMachine(name, flags);
+  machine.process.start();
+  return machine;
+}
+
+export function clientOf(cluster: TestCluster, password?: string): Client {
+  const auth = password === undefined ? undefined : { user: 'root', password };
+  return new Client({ endpoints: cluster.endpoints.slice(0, ZONES.length), auth }, { timeoutMs: 30_000 });
+}
+
+/** The machines that the ladder shows on a rung; with `name`, only that one. */
+export function onRung(page: Page, rung: 'leader' | 'voter' | 'learner' | 'standby' | 'lost', name?: string): Locator {
+  return page.locator(`[data-rung=${rung}] [data-machine${name === undefined ? '' : `=${JSON.stringify(name)}`}]`);
+}
+
+export function headline(page: Page, text: string): Locator {
+  return page.getByRole('heading', { name: text, exact: true });
+}
+
+/**
+ * From now on the page notes the first time at which it has drawn each machine on each rung. The returned function reads
+ * those times, in milliseconds since 1970, by texts such as `n1 leader`.
+ */
+export async function recordRungs(page: Page): Promise<() => Promise<Record<string, number>>> {
+  const record = await page.evaluateHandle(() => {
+    const times: Record<string, number> = {};
+    new MutationObserver(() => {
+      for (const machine of document.querySelectorAll('[data-machine]')) {
+        const rung = machine.closest('[data-rung]')?.getAttribute('data-rung');
+        times[`${machine.getAttribute('data-machine')} ${rung}`] ??= Date.now();
+      }
+    }).observe(document.body, { childList: true, subtree: true });
+    return times;
+  });
+  return () => record.jsonValue();
+}
