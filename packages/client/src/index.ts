@@ -50,6 +50,7 @@ export type {
   MemberSeries,
   MemberUpdateResponse,
   MethodDescriptor,
+  MigrationStatus,
   MoveLeaderResponse,
   Outcome,
   PauseResponse,

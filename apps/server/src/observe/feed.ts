@@ -5,6 +5,7 @@
 import { setTimeout } from 'node:timers/promises';
 import type { ClusterEvent, ClusterState, MemberSeries, Observation } from '@understudy/protocol';
 import { deferred } from '../member/deferred.js';
+import { migrationStatus } from '../member/migration-status.js';
 import { repeat } from '../member/repeat.js';
 import { judged } from './state/condition.js';
 import type { LeaderState } from './state/leader-state.js';
@@ -124,7 +125,8 @@ export class Feed {
     this.#lastConfirmed = confirmed ?? this.#lastConfirmed;
     const known = confirmed ?? localState(this.#deps, this.#lastConfirmed);
     const ageMs = Math.round(performance.now() - this.#heardAtMs);
-    const state = judged({ ...known, servedBy: member.id, timeMs: Date.now(), ageMs, reports: reports.list() });
+    const own = { servedBy: member.id, timeMs: Date.now(), ageMs, reports: reports.list() };
+    const state = judged({ ...known, ...own, migration: migrationStatus(member.state) });
     const added = member.state.ladder.events.after(this.#events.at(-1)?.sequence ?? 0);
     const events = added.length === 0 ? this.#events : member.state.ladder.events.after(0);
     const series = reports.series();

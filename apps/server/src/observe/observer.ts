@@ -28,7 +28,7 @@ export function addObserver(table: ServiceTableBuilder, deps: ObserverDeps): voi
   const { member, leaderCalls, ladder } = deps;
   const { methods } = ObserverService;
   const recorder = new EventRecorder(member);
-  recordLeaderEvents(member, ladder.executor.decisions, recorder);
+  recordLeaderEvents(member, ladder, recorder);
   recordCommands(table, member, recorder);
 
   const own = new OwnReport(deps);

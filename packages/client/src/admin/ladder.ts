@@ -60,6 +60,8 @@ export interface WhatIf {
         readonly type: string;
         /** Named as in `fail`; for `add`, the name of the new member. */
         readonly machine?: string | undefined;
+        /** For `leave`, as its option. */
+        readonly waitMs?: number | undefined;
       })
     | undefined;
 }
@@ -101,7 +103,7 @@ export class Ladder {
    */
   async whatIf(scenario: WhatIf = {}, options: CallOptions = NO_OPTIONS): Promise<WhatIfResponse> {
     const { policy = {}, command, ...rest } = known(scenario, WHAT_IF);
-    const given = command && known(command, { ...ADDED, type: true, machine: true });
+    const given = command && known(command, { ...ADDED, type: true, machine: true, waitMs: true });
     const request = {
       ...rest,
       policy: fieldsOf(policy),

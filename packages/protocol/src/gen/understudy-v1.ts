@@ -4781,6 +4781,8 @@ export interface ClusterState {
   authRevision: number;
   /** faults, and what waits for something, in words */
   notes: string[];
+  /** absent if there never was a move from etcd */
+  migration: MigrationStatus | undefined;
 }
 
 export function sizeClusterState(m: ClusterState): number {
@@ -4801,6 +4803,7 @@ export function sizeClusterState(m: ClusterState): number {
   if (m.clusterVersion !== 0) n += 1 + sizeOfUint64(m.clusterVersion);
   if (m.authRevision !== 0) n += 1 + sizeOfUint64(m.authRevision);
   for (const item of m.notes) n += 2 + sizeOfString(item);
+  if (m.migration !== undefined) n += 2 + sizeOfLength(sizeMigrationStatus(m.migration));
   return n;
 }
 
@@ -4875,6 +4878,11 @@ export function writeClusterState(m: ClusterState, w: WireWriter): void {
     w.varint32(130);
     w.string(item);
   }
+  if (m.migration !== undefined) {
+    w.varint32(138);
+    w.varint32(sizeMigrationStatus(m.migration));
+    writeMigrationStatus(m.migration, w);
+  }
 }
 
 export function readClusterState(r: WireReader, end: number): ClusterState {
@@ -4894,6 +4902,7 @@ export function readClusterState(r: WireReader, end: number): ClusterState {
   let clusterVersion: number = 0;
   let authRevision: number = 0;
   const notes: string[] = [];
+  let migration: MigrationStatus | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -4946,6 +4955,9 @@ export function readClusterState(r: WireReader, end: number): ClusterState {
       case 130:
         notes.push(r.string(end));
         break;
+      case 138:
+        migration = readMigrationStatus(r, r.nested(end));
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.ClusterState', ClusterState.fields);
     }
@@ -4968,6 +4980,7 @@ export function readClusterState(r: WireReader, end: number): ClusterState {
     clusterVersion,
     authRevision,
     notes,
+    migration,
   };
 }
 
@@ -4993,6 +5006,7 @@ export const ClusterState: MessageType<ClusterState> = {
     describeField(14, 'cluster_version', 'clusterVersion', 'clusterVersion', 'uint64'),
     describeField(15, 'auth_revision', 'authRevision', 'authRevision', 'uint64'),
     describeField(16, 'notes', 'notes', 'notes', 'string', { repeated: true }),
+    describeField(17, 'migration', 'migration', 'migration', 'message', { messageType: () => MigrationStatus }),
   ],
   create(init?: Partial<ClusterState>): ClusterState {
     return {
@@ -5012,6 +5026,7 @@ export const ClusterState: MessageType<ClusterState> = {
       clusterVersion: init?.clusterVersion ?? 0,
       authRevision: init?.authRevision ?? 0,
       notes: init?.notes ?? [],
+      migration: init?.migration,
     };
   },
   sizeOf: sizeClusterState,
@@ -6017,6 +6032,8 @@ export interface WhatIfCommand {
   promote: string;
   /** for add and replace */
   zone: string;
+  /** for leave: `timeout_ms` of LeaveRequest */
+  waitMs: number;
 }
 
 export function sizeWhatIfCommand(m: WhatIfCommand): number {
@@ -6027,6 +6044,7 @@ export function sizeWhatIfCommand(m: WhatIfCommand): number {
   if (m.role !== '') n += 1 + sizeOfString(m.role);
   if (m.promote !== '') n += 1 + sizeOfString(m.promote);
   if (m.zone !== '') n += 1 + sizeOfString(m.zone);
+  if (m.waitMs !== 0) n += 1 + sizeOfUint64(m.waitMs);
   return n;
 }
 
@@ -6055,6 +6073,10 @@ export function writeWhatIfCommand(m: WhatIfCommand, w: WireWriter): void {
     w.byte(50);
     w.string(m.zone);
   }
+  if (m.waitMs !== 0) {
+    w.byte(56);
+    w.uint64(m.waitMs);
+  }
 }
 
 export function readWhatIfCommand(r: WireReader, end: number): WhatIfCommand {
@@ -6064,6 +6086,7 @@ export function readWhatIfCommand(r: WireReader, end: number): WhatIfCommand {
   let role: string = '';
   let promote: string = '';
   let zone: string = '';
+  let waitMs: number = 0;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -6086,12 +6109,15 @@ export function readWhatIfCommand(r: WireReader, end: number): WhatIfCommand {
       case 50:
         zone = r.string(end);
         break;
+      case 56:
+        waitMs = r.uint64(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.WhatIfCommand', WhatIfCommand.fields);
     }
   }
 
-  return { type, machine, peerUrls, role, promote, zone };
+  return { type, machine, peerUrls, role, promote, zone, waitMs };
 }
 
 export const WhatIfCommand: MessageType<WhatIfCommand> = {
@@ -6103,6 +6129,7 @@ export const WhatIfCommand: MessageType<WhatIfCommand> = {
     describeField(4, 'role', 'role', 'role', 'string'),
     describeField(5, 'promote', 'promote', 'promote', 'string'),
     describeField(6, 'zone', 'zone', 'zone', 'string'),
+    describeField(7, 'wait_ms', 'waitMs', 'waitMs', 'uint64'),
   ],
   create(init?: Partial<WhatIfCommand>): WhatIfCommand {
     return {
@@ -6112,6 +6139,7 @@ export const WhatIfCommand: MessageType<WhatIfCommand> = {
       role: init?.role ?? '',
       promote: init?.promote ?? '',
       zone: init?.zone ?? '',
+      waitMs: init?.waitMs ?? 0,
     };
   },
   sizeOf: sizeWhatIfCommand,

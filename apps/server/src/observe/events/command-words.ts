@@ -8,9 +8,12 @@ import {
   AlarmType,
   AuthService,
   ClusterService,
+  DepartureService,
+  isReadOnlyCall,
   LadderService,
   MaintenanceService,
   type MethodDescriptor,
+  MigrationService,
 } from '@understudy/protocol';
 import type { Member } from '../../member/member.js';
 import { nameById } from '../state/member-name.js';
@@ -20,11 +23,10 @@ export interface CommandWords {
   readonly text: string;
   /** The command ends the membership of the member that got it. */
   readonly removesSelf?: boolean;
-  /** Its caller repeats it until it is done. */
-  readonly polled?: boolean;
 }
 
-type Words<Request> = (request: Request, member: Member) => CommandWords;
+/** Undefined if this request is not recorded. */
+type Words<Request> = (request: Request, member: Member) => CommandWords | undefined;
 
 const row = <I extends object>({ path }: MethodDescriptor<I>, words: Words<I>) =>
   [path, words as Words<object>] as const;
@@ -79,6 +81,11 @@ const WORDS: ReadonlyMap<string, Words<object>> = new Map([
       ...reset.map((name) => `${name}=default`),
     ),
   ),
+  row(DepartureService.methods.leave, ({ id }, { id: own, state }) => {
+    // Its caller repeats it until the member has left.
+    if (state.ladder.leaveOf(id) !== undefined || state.members.get(id) === undefined) return undefined;
+    return { ...say('leave', 'leave', nameById(state, id)), removesSelf: id === own };
+  }),
   row(ladder.pause, () => say('pause', 'pause')),
   row(ladder.resume, () => say('resume', 'resume')),
   row(ladder.standbyApprove, ({ standby }) => say('approve', 'standby approve', standby)),
@@ -94,12 +101,16 @@ const WORDS: ReadonlyMap<string, Words<object>> = new Map([
       alarm === AlarmType.CORRUPT ? 'CORRUPT' : alarm === AlarmType.NOSPACE ? 'NOSPACE' : '',
     );
   }),
+  row(
+    MigrationService.methods.step,
+    ({ claim }) => claim && say('migrate', 'migrate', claim.intent === 'follow' ? '' : claim.intent),
+  ),
   row(AuthService.methods.authEnable, () => say('auth-enable', 'auth enable')),
   row(AuthService.methods.authDisable, () => say('auth-disable', 'auth disable')),
 ]);
 
-/** Undefined if calls of the method are not recorded. */
-export function wordsFor(method: MethodDescriptor, member: Member): ((request: object) => CommandWords) | undefined {
+/** Undefined if no call of the method is recorded. */
+export function wordsFor(method: MethodDescriptor): Words<object> | undefined {
   const words = WORDS.get(method.path);
-  return words && ((request) => words(request, member));
+  return words && ((request, member) => (isReadOnlyCall(method, request) ? undefined : words(request, member)));
 }

@@ -2,8 +2,10 @@
  * The events that a leader records: its election, its decisions, members that fall silent or answer again, and the
  * alarms of the store. Every member follows the last two in its tables, so a new leader repeats none.
  */
+import { describeFault, type MemberView } from '@understudy/membership';
 import type { ReplicatedState } from '@understudy/state-machine';
-import type { Decision, DecisionLog } from '../../ladder/decision-log.js';
+import type { Decision } from '../../ladder/decision-log.js';
+import type { Ladder } from '../../ladder/ladder.js';
 import type { Member } from '../../member/member.js';
 import { repeat } from '../../member/repeat.js';
 import { alarmsOf } from '../state/alarms.js';
@@ -12,15 +14,15 @@ import type { EventRecorder, NewEvent } from './event-recorder.js';
 
 const ALARM_CHECK_MS = 250;
 
-export function recordLeaderEvents(member: Member, decisions: DecisionLog, recorder: EventRecorder): void {
+export function recordLeaderEvents(member: Member, { executor }: Ladder, recorder: EventRecorder): void {
   const { node, state } = member;
   const record = (events: readonly NewEvent[]): void => {
     // Until a leader has applied an entry of its term, it may be replaying what has been recorded.
     if (node.isLeader && state.applied.term === node.term) for (const event of events) void recorder.record(event);
   };
-  decisions.onDecision = (decision) => void recorder.record(decisionEvent(decision));
+  executor.decisions.onDecision = (decision) => void recorder.record(decisionEvent(decision));
   followElections(member, recorder);
-  const silences = followSilences(state);
+  const silences = followSilences(state, () => (node.isLeader ? executor.view().members : []));
   state.on('ladder', () => record(silences()));
   const alarms = followAlarms(state);
   repeat(member, Math.max(ALARM_CHECK_MS, member.config.heartbeatIntervalMs), () => record(alarms()));
@@ -48,26 +50,31 @@ function followElections({ id, node, state, config }: Member, recorder: EventRec
   look();
 }
 
-/** The returned function gives the changes since its last call. */
-function followSilences(state: ReplicatedState): () => NewEvent[] {
+/** The returned function gives the changes since its last call. `seen` are the members as this leader sees them now. */
+function followSilences(state: ReplicatedState, seen: () => readonly MemberView[]): () => NewEvent[] {
   const hasStarted = (id: number): boolean => (state.members.get(id)?.directoryId ?? '') !== '';
-  const quietNow = (): number[] =>
-    state.ladder.silences.filter(({ quietForMs }) => quietForMs !== null).map(({ id }) => id);
+  const quiet = (): number[] =>
+    state.ladder.silences.flatMap(({ id, quietForMs }) => (quietForMs !== null && hasStarted(id) ? [id] : []));
+  const event = (id: number, type: string, text: string): NewEvent => {
+    return { kind: 'health', type, text: `${nameById(state, id)} ${text}` };
+  };
   let silences = state.ladder.silences;
-  let known = quietNow().filter(hasStarted);
+  let down = quiet();
   return () => {
     if (state.ladder.silences === silences) return [];
     silences = state.ladder.silences;
-    const before = known;
-    known = quietNow().filter(hasStarted);
-    const event = (id: number, type: string, text: string): NewEvent => {
-      return { kind: 'health', type, text: `${nameById(state, id)} ${text}` };
-    };
+    const members = new Map(seen().map((member) => [member.id, member]));
+    const before = down;
+    // A member that was only slow to start answers by the time that its silence is in the log.
+    down = quiet().filter((id) => before.includes(id) || members.get(id)?.answers !== true);
+    const fallen = down.filter((id) => !before.includes(id));
+    const risen = before.filter((id) => !down.includes(id) && hasStarted(id));
     return [
-      ...known.filter((id) => !before.includes(id)).map((id) => event(id, 'silent', 'is down')),
-      ...before
-        .filter((id) => !known.includes(id) && hasStarted(id))
-        .map((id) => event(id, 'answers', 'answers again')),
+      ...fallen.map((id) => {
+        const fault = members.get(id)?.fault;
+        return event(id, 'silent', fault == null ? 'is down' : describeFault(fault));
+      }),
+      ...risen.map((id) => event(id, 'answers', 'answers again')),
     ];
   };
 }

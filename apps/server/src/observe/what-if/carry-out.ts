@@ -68,17 +68,8 @@ function remove(model: Model, { memberIds, automatic }: RemoveAction): Model {
 function activate(model: Model, { registrationId, purpose, forMemberId, promotion, triggers }: ActivateAction): Model {
   const standby = model.standbys.find((one) => one.registrationId === registrationId);
   if (standby === undefined) return model;
-  const { key, name, peerUrls, zone } = standby;
+  const { key, name, peerUrls, zone, ordinal = null } = standby;
   const replaces = purpose === 'drain' ? forMemberId : 0;
-  return withNewMember(model, {
-    key,
-    name,
-    peerUrls,
-    zone,
-    promotion,
-    triggers,
-    replaces,
-    role: 'learner',
-    origin: 'automation',
-  });
+  const how = { role: 'learner', origin: 'automation', promotion, triggers, replaces } as const;
+  return withNewMember(model, { key, name, peerUrls, zone, ordinal, ...how });
 }

@@ -8,6 +8,7 @@ import {
   checkAddMember,
   checkDrain,
   checkDrainCancel,
+  checkLeave,
   checkPromote,
   checkRemoveMember,
   checkReplace,
@@ -18,6 +19,7 @@ import {
 } from '@understudy/membership';
 import type { WhatIfCommand } from '@understudy/protocol';
 import { canonicalPeerUrls } from '../../services/cluster.js';
+import { DEFAULT_LEAVE_MS } from '../../services/departure.js';
 import { invalid } from '../../services/ladder.js';
 import { isMember, labelOf, machineNamed, quoted } from './machines.js';
 import {
@@ -87,6 +89,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
       withMembers(model, [member.id], { draining: false }),
     ),
   ),
+  leave: onMember(leave),
   'move-leader': onMember((model, member) => {
     const who = labelOf(member);
     if (member.id === model.leaderId) return { ok: true, text: `${who} leads already`, model };
@@ -159,6 +162,15 @@ function replace(model: Model, old: ModelMember, command: WhatIfCommand): Tried 
 function drain(model: Model, member: ModelMember, before: CheckResult): Tried {
   const check = before.ok ? checkDrain(model, member.id, model.policy) : before;
   return checked(check, `${labelOf(member)} is drained`, () => withMembers(model, [member.id], { draining: true }));
+}
+
+function leave(model: Model, member: ModelMember, command: WhatIfCommand): Tried {
+  const { policy, nowMs } = model;
+  const waitMs = command.waitMs || DEFAULT_LEAVE_MS;
+  const leaving = { waitsUntilMs: nowMs + waitMs / 2, stops: false };
+  return checked(checkLeave(model, member.id, policy, nowMs), `${labelOf(member)} is asked to leave`, () =>
+    withMembers(model, [member.id], { leaving, leavesUntilMs: nowMs + waitMs }),
+  );
 }
 
 /** A standby with these URLs is the machine that comes. */

@@ -18,6 +18,8 @@ export interface ModelMember extends MemberView {
   readonly key: string;
   /** When it has caught up, if it answers. */
   readonly inSyncAtMs: number;
+  /** When a request that it leaves runs out. Absent for one that was made before, whose end the view does not have. */
+  readonly leavesUntilMs?: number;
 }
 
 export interface ModelStandby extends StandbyView {
@@ -58,7 +60,8 @@ export function advanced(model: Model, nowMs: number): Model {
   const context = { ...model.policy, lastIndex: model.lastIndex };
   const members = model.members.map((member): ModelMember => {
     const isInSync = member.answers && nowMs >= member.inSyncAtMs;
-    const now = isInSync ? { ...member, ...IN_SYNC, match: model.lastIndex } : member;
+    const leaving = nowMs < (member.leavesUntilMs ?? Number.POSITIVE_INFINITY) ? (member.leaving ?? null) : null;
+    const now = { ...member, leaving, ...(isInSync ? { ...IN_SYNC, match: model.lastIndex } : {}) };
     const track = trackMember(member.track, now, context, nowMs);
     // The observations between the two moments are left out: they would have seen progress, and short rounds.
     return {
@@ -107,13 +110,14 @@ export function withoutMembers(
   ids: readonly number[],
   isWithdrawn: (member: ModelMember) => boolean,
 ): Model {
-  const back = model.members.filter(
-    ({ id, answers, lost }) => ids.includes(id) && (lost || (answers && model.removedStandBy)),
-  );
+  const stops = ({ leaving, ordinal }: ModelMember): boolean =>
+    leaving != null || (ordinal ?? -1) >= (model.replicas?.count ?? Number.POSITIVE_INFINITY);
+  const comesBack = (member: ModelMember): boolean => member.lost || (member.answers && model.removedStandBy);
+  const back = model.members.filter((member) => ids.includes(member.id) && comesBack(member) && !stops(member));
   const standbys = back.map((member, at): ModelStandby => {
-    const { key, name, peerUrls, zone, protocol } = member;
+    const { key, name, peerUrls, zone, protocol, ordinal = null } = member;
     return {
-      ...{ key, name, peerUrls, zone, protocol },
+      ...{ key, name, peerUrls, zone, protocol, ordinal },
       registrationId: model.lastId + 1 + at,
       clientUrls: [],
       standbyOnly: false,

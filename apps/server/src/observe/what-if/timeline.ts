@@ -135,7 +135,12 @@ function takingPart(
   const byZone = new Map<string, number>();
   const best = all
     .filter(isUsable)
-    .sort((a, b) => a.failedActivations - b.failedActivations || a.registrationId - b.registrationId)
+    .sort(
+      (a, b) =>
+        a.failedActivations - b.failedActivations ||
+        (a.ordinal ?? 0) - (b.ordinal ?? 0) ||
+        a.registrationId - b.registrationId,
+    )
     .filter(({ zone }) => (byZone.set(zone, (byZone.get(zone) ?? 0) + 1).get(zone) as number) <= STANDBYS_A_ZONE);
   const wanted = all.filter((one) => one.reservation !== null || named.includes(one));
   const others = all.filter((one) => !isUsable(one)).slice(0, STANDBYS_A_ZONE);

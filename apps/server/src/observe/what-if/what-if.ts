@@ -32,6 +32,9 @@ export function whatIf(deps: WhatIfDeps, request: WhatIfRequest): WhatIfResponse
   const tried = deps.ladder.policy.tried(words);
   if (!tried.ok) throw invalid(tried.text);
   const model = presentModel(deps);
+  const setsSize = fields.some(({ name }) => name === 'activeSize');
+  if (setsSize && model.replicas != null)
+    throw invalid('activeSize follows the number of replicas; scale them instead');
   const named = fail.map((word) => machineNamed(model, word));
   const failing = [...named, ...failZones.flatMap((zone) => machinesIn(model, zone))];
   const subject =
@@ -43,8 +46,8 @@ export function whatIf(deps: WhatIfDeps, request: WhatIfRequest): WhatIfResponse
   if (failing.length > 0) timeline.fail(failing);
   if (ignorePaused && tried.policy.paused) words.push('paused=false');
   if (words.length > 0 && timeline.hasQuorum) {
-    const policy = { ...tried.policy, paused: tried.policy.paused && !ignorePaused };
-    const setsSize = fields.some(({ name }) => name === 'activeSize');
+    const { activeSizeBy: _fixed, ...byOperator } = tried.policy;
+    const policy = { ...(setsSize ? byOperator : tried.policy), paused: tried.policy.paused && !ignorePaused };
     timeline.note('policy', `the policy becomes ${words.join(' ')}`, withPolicy(timeline.model, policy, setsSize));
   }
   let refusal = '';

@@ -1,0 +1,169 @@
+import {
+  type ClusterView,
+  MEMBER_DEFAULTS,
+  type MemberView,
+  type Policy,
+  resolvePolicy,
+  type StandbyView,
+  trackMember,
+} from '@understudy/membership';
+import { WhatIfCommand } from '@understudy/protocol';
+import { describe, expect, it } from 'vitest';
+import { tryCommand } from '../src/observe/what-if/commands.js';
+import { machineNamed, machinesIn } from '../src/observe/what-if/machines.js';
+import { type Model, modelOf } from '../src/observe/what-if/model.js';
+import { summaryOf } from '../src/observe/what-if/summary.js';
+import { Timeline } from '../src/observe/what-if/timeline.js';
+
+const NOW_MS = 10_000_000;
+const PROTOCOL = { min: 1, max: 1 };
+const { policy: POLICY } = resolvePolicy({ activeSize: 3 }) as { policy: Policy };
+
+function member(id: number, rest: Partial<MemberView> = {}): MemberView {
+  const seen = { answers: true, replication: 'replicate', match: 100 } as const;
+  const track = {
+    ...trackMember(undefined, seen, { ...POLICY, lastIndex: 100 }, 0),
+    lastRoundMs: 1,
+    progressAtMs: NOW_MS,
+  };
+  const urls = { peerUrls: [`http://10.0.0.${id}:2380`] };
+  return {
+    ...MEMBER_DEFAULTS,
+    ...seen,
+    ...urls,
+    id,
+    name: `n${id}`,
+    role: 'voter',
+    started: true,
+    protocol: PROTOCOL,
+    track,
+    ...rest,
+  };
+}
+
+function standby(id: number, rest: Partial<StandbyView> = {}): StandbyView {
+  return {
+    ...{ registrationId: 1000 + id, name: `s${id}`, peerUrls: [`http://s${id}:2380`], clientUrls: [], zone: '' },
+    ...{ standbyOnly: false, drained: false, connected: true, lastSeenMs: NOW_MS, protocol: PROTOCOL },
+    ...{ failedActivations: 0, reservation: null, ...rest },
+  };
+}
+
+/** Three voters, of which n101 leads. */
+function model(rest: Partial<ClusterView> = {}, policy: Partial<Policy> = {}): Model {
+  const view: ClusterView = {
+    ...{
+      term: 2,
+      configIndex: 1,
+      leaderId: 101,
+      leadershipConfirmed: true,
+      committedInTerm: true,
+      configInFlight: false,
+    },
+    ...{ lastIndex: 100, electionTimeoutMs: 1000, protocol: 1, outgoingVoters: [], removals: [], alarms: [] },
+    ...{ members: [101, 102, 103].map((id) => member(id)), standbys: [standby(1)], ...rest },
+  };
+  return modelOf(view, { policy: { ...POLICY, ...policy }, nowMs: NOW_MS, copyMs: 4000, removedStandBy: true });
+}
+
+function played(start: Model, fail: readonly string[], command?: Partial<WhatIfCommand>): Timeline {
+  const failing = fail.map((word) => machineNamed(start, word));
+  const timeline = new Timeline(start, failing, failing);
+  if (failing.length > 0) timeline.fail(failing);
+  if (command !== undefined) {
+    const tried = tryCommand(timeline.model, WhatIfCommand.create(command), { strict: true });
+    if (!tried.ok) throw new Error(`refused: ${tried.text}`);
+    timeline.note('command', tried.text, tried.model);
+  }
+  expect(timeline.play()).toBe(true);
+  return timeline;
+}
+
+const brief = ({ steps }: Timeline): string[] =>
+  steps.map(({ afterMs, type, failureTolerance }) => `${afterMs / 1000} ${type} ${failureTolerance}`);
+
+describe('if machines fail', () => {
+  it("a standby takes the leader's place, at the times of the policy", () => {
+    const timeline = played(model(), ['n101']);
+    expect(brief(timeline)).toEqual([
+      ...['0 now 1', '0 failure 0', '1.5 election 0', '1.5 reserve 0', '15 activate 0', '19 in-sync 0', '29 swap 1'],
+      ...['300 alarm 1', '1800 remove 1'],
+    ]);
+    expect(summaryOf(timeline.steps)).toBe(
+      'The failure tolerance falls from 1 to 0, and is 1 after about 29s. In the end n102, n103 and s1 vote.',
+    );
+    const roles = timeline.steps.map(({ machines }) => machines.find(({ key }) => key.endsWith('3e9'))?.role);
+    expect([...new Set(roles)]).toEqual(['standby', 'learner', 'voter']);
+  });
+
+  it('a failover learner needs no copy', () => {
+    const members = [...model().members, member(104, { role: 'learner', promotion: 'failover' })];
+    expect(brief(played(model({ members }), ['n102'])).slice(0, 3)).toEqual(['0 now 1', '0 failure 0', '15 swap 1']);
+  });
+
+  it('nothing follows the loss of the quorum, or a pause', () => {
+    const lost = played(model(), ['n102', 'n103']);
+    expect([brief(lost), lost.hasQuorum]).toEqual([['0 now 1', '0 failure 0', '0 no-quorum 0'], false]);
+    const paused = played(model({}, { paused: true }), ['n102']);
+    expect([brief(paused), paused.holds[0]?.reason]).toEqual([['0 now 1', '0 failure 0'], 'paused']);
+  });
+
+  it('of thousands of standbys, the one is chosen that the planner would choose', () => {
+    const members = [101, 102, 103].map((id) => member(id, { zone: `z${id}` }));
+    const standbys = Array.from({ length: 3000 }, (_, at) => standby(at, { zone: at < 2990 ? 'z101' : 'z102' }));
+    const { steps } = played(model({ members, standbys }), ['n102', 's2990']);
+    expect(summaryOf(steps)).toContain('n101, n103 and s2991 vote');
+    expect(steps[0]?.machines.length).toBeLessThan(70);
+  });
+});
+
+describe('a command', () => {
+  it.each([
+    [{ type: 'drain', machine: 'n101' }, 'stays at 1. In the end n102, n103 and s1 vote.'],
+    [
+      { type: 'remove', machine: 'n101' },
+      'falls from 1 to 0, and is 1 after about 14s. In the end n102, n103 and s1 vote.',
+    ],
+    [
+      { type: 'demote', machine: 'n102' },
+      'falls from 1 to 0, and is 1 after about 14s. In the end n101, n103 and s1 vote.',
+    ],
+    [
+      { type: 'replace', machine: 'n102', peerUrls: ['http://new:2380'] },
+      'stays at 1. In the end n101, n103 and the new member vote.',
+    ],
+    [
+      { type: 'add', machine: 'n4', role: 'voter', peerUrls: ['http://new:2380'] },
+      'In the end n101, n102, n103 and n4 vote.',
+    ],
+    [{ type: 'leave', machine: 'n101' }, 'stays at 1. In the end n102, n103 and s1 vote.'],
+    [{ type: 'leave', machine: 'n102', waitMs: 2000 }, 'falls from 1 to 0'],
+    [{ type: 'move-leader', machine: '66' }, 'stays at 1. The voters stay the same.'],
+  ])('%j has its effect', (command, effect) => {
+    expect(summaryOf(played(model(), [], command).steps)).toContain(effect);
+  });
+
+  it('is refused by the checks of the real one, also for a failure that is only assumed', () => {
+    expect(() => played(model({ standbys: [] }), [], { type: 'drain', machine: 'n102' })).toThrow(
+      'two voters would be left',
+    );
+    expect(() => played(model(), ['n103'], { type: 'remove', machine: 'n102' })).toThrow('1 of 2 voters answer');
+  });
+
+  it.each([
+    [{ type: 'constructor' }, 'there is no command "constructor"'],
+    [{ type: 'drain' }, 'give the name or id'],
+    [{ type: 'drain', machine: 'n9' }, 'no machine has the name or id "n9"; there are n101, n102, n103 and s1'],
+    [{ type: 'add', role: 'boss' }, 'there is no role "boss"'],
+    [{ type: 'add', peerUrls: ['nowhere'] }, 'URLs are invalid'],
+  ])('%j is an error', (command, text) => {
+    expect(() => played(model(), [], command)).toThrow(text);
+  });
+});
+
+it('a name that two machines have, and a zone that none has, are errors', () => {
+  expect(() => machineNamed(model({ standbys: [standby(1, { name: 'n101' })] }), 'n101')).toThrow(
+    '2 machines are "n101"',
+  );
+  expect(() => machinesIn(model(), '')).toThrow('no machine has a zone');
+});
