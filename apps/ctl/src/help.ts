@@ -8,7 +8,7 @@ import { unknownCommand } from './suggestions.js';
 const TOPICS: Readonly<Record<string, readonly string[]>> = {
   ' Keys:': ['put', 'get', 'del', 'txn', 'watch', 'lease', 'lock', 'elect', 'compaction'],
   ' Cluster:': ['status', 'member', 'standby', 'endpoint', 'move-leader', 'drain', 'leave', 'cluster'],
-  ' Automation:': ['policy', 'plan', 'pause', 'resume'],
+  ' Automation:': ['policy', 'plan', 'events', 'pause', 'resume'],
   ' Users:': ['auth', 'user', 'role'],
   ' Maintenance:': ['snapshot', 'recover', 'wal', 'alarm', 'defrag', 'downgrade', 'make-mirror', 'migrate', 'check'],
 };

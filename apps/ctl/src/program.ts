@@ -8,6 +8,7 @@ import { addCompletionCommands } from './commands/completion.js';
 import { addDefragCommand } from './commands/defrag.js';
 import { addDowngradeCommands } from './commands/downgrade.js';
 import { addEndpointCommands } from './commands/endpoint.js';
+import { addEventsCommand } from './commands/events.js';
 import { addKvCommands } from './commands/kv.js';
 import { addLadderCommands } from './commands/ladder.js';
 import { addLeaseCommands } from './commands/lease.js';
@@ -17,6 +18,7 @@ import { addMirrorCommand } from './commands/make-mirror.js';
 import { addMemberCommands } from './commands/member.js';
 import { addMigrateCommands } from './commands/migrate.js';
 import { addMoveLeaderCommand } from './commands/move-leader.js';
+import { addPreviews } from './commands/previews.js';
 import { addRecoverCommand } from './commands/recover.js';
 import { addRoleCommands } from './commands/role.js';
 import { addSnapshotCommands } from './commands/snapshot.js';
@@ -54,6 +56,7 @@ export function buildProgram(context: RunContext): Command {
   addWatchCommand(program, context);
   addLeaseCommands(program, context);
   addStatusCommand(program, context);
+  addEventsCommand(program, context);
   addMemberCommands(program, context);
   addEndpointCommands(program, context);
   addMoveLeaderCommand(program, context);
@@ -74,6 +77,7 @@ export function buildProgram(context: RunContext): Command {
   addWalCommands(program, context);
   addRecoverCommand(program, context);
   addVersionCommand(program, context);
+  addPreviews(program, context);
   addHelpCommand(program);
   program
     .argument('[words...]')

@@ -5,17 +5,19 @@ import { badArgs } from '../exit-code.js';
 import { memberIdOf, memberWord } from '../member-argument.js';
 import { integerFlag } from '../number-argument.js';
 import { hexId } from '../output/byte-text.js';
-import { planReport, policyReport, standbyReport, statusReport } from '../output/ladder-reports.js';
+import { policyReport, standbyReport, statusReport } from '../output/ladder-reports.js';
 import type { Report } from '../output/report.js';
 import { type CommandScope, type RunContext, withClient } from '../run-context.js';
+import { settingArgument } from '../setting-argument.js';
 import { commandGroup } from './command-group.js';
+import { addPlanCommand } from './plan.js';
 import { addStandbyApprove } from './standby-approve.js';
 
 const { methods } = LadderService;
 
 export function addLadderCommands(program: Command, context: RunContext): void {
   addClusterStatus(program, context);
-  addPlan(program, context);
+  addPlanCommand(program, context);
   addDrain(program, context);
   addPause(program, context);
   addPolicy(program, context);
@@ -45,31 +47,6 @@ function addClusterStatus(program: Command, context: RunContext): void {
     noArguments(words, 'cluster status');
     await reporting(context, command, async ({ client }) => statusReport(await client.call(methods.clusterStatus, {})));
   });
-}
-
-function addPlan(program: Command, context: RunContext): void {
-  const command = program.command('plan').description('what the leader would do now; changes nothing');
-  command
-    .argument('[words...]')
-    .usage('[options] [name=value...]')
-    .option('--explain', 'also say what it would not do, and why')
-    .option('--ignore-paused', 'as if the automation were not paused')
-    .addHelpText(
-      'after',
-      '\nWith settings (failoverAfter=2s), as if the policy said so; see policy get for their names.',
-    );
-  command.action(async (words: string[], flags: { explain?: boolean; ignorePaused?: boolean }) => {
-    const request = { policy: words.map(settingArgument), ignorePaused: flags.ignorePaused ?? false };
-    await reporting(context, command, async ({ client }) =>
-      planReport(await client.call(methods.plan, request), flags.explain ?? false),
-    );
-  });
-}
-
-function settingArgument(word: string): { name: string; value: string } {
-  const cut = word.indexOf('=');
-  if (cut < 1) throw badArgs(`${JSON.stringify(word)} is not of the form name=value`);
-  return { name: word.slice(0, cut), value: word.slice(cut + 1) };
 }
 
 function addDrain(program: Command, context: RunContext): void {

@@ -23,10 +23,7 @@ export function addLeaveCommand(program: Command, context: RunContext): void {
     );
   command.action(async ([word, ...more]: string[], { wait }: { wait: string }) => {
     if (!word || more.length > 0) throw badArgs('leave command needs 1 argument: the name or id of a member');
-    const timeoutMs = Math.ceil(parseDuration(wait) ?? 0);
-    if (timeoutMs < 1 || timeoutMs > MAX_WAIT_MS) {
-      throw badArgs(`--wait: ${JSON.stringify(wait)} is not a duration from 1ms to 24h; write 30s or 5m`);
-    }
+    const timeoutMs = leaveWaitMs(wait);
     await withClient(context, command, async ({ client, printer }) => {
       const id = await memberToLeave(client, word);
       const say = lineWriter(context.io.stderr);
@@ -40,6 +37,12 @@ export function addLeaveCommand(program: Command, context: RunContext): void {
       printer.report({ type: LeaveResponse, answer, lines: [`Member ${hexId(id)} has left`], tables: [] });
     });
   });
+}
+
+export function leaveWaitMs(wait: string): number {
+  const waitMs = Math.ceil(parseDuration(wait) ?? 0);
+  if (waitMs >= 1 && waitMs <= MAX_WAIT_MS) return waitMs;
+  throw badArgs(`--wait: ${JSON.stringify(wait)} is not a duration from 1ms to 24h; write 30s or 5m`);
 }
 
 /** A standby has no member id, and nothing to hand over. */

@@ -55,7 +55,7 @@ interface PeerUrlFlags {
   clientUrls?: string;
 }
 
-interface AddFlags extends PeerUrlFlags {
+export interface AddFlags extends PeerUrlFlags {
   learner?: boolean;
   reader?: boolean;
   voter?: boolean;
@@ -97,7 +97,7 @@ function addAdd(group: Command, context: RunContext): void {
     if (words.length > 1) throw badArgs('too many arguments');
     const peerUrls = peerUrlList(flags);
     const newcomer = newcomerOf(name, flags);
-    const role = addedRole(flags);
+    const role = ROLES[roleWord(flags)];
     await withClient(context, command, async ({ client, printer }) => {
       const answer = isEtcds(flags)
         ? await client.call(methods.memberAdd, { peerUrls, isLearner: role === AddedRole.LEARNER })
@@ -139,13 +139,15 @@ function isEtcds({ reader, voter, promote, zone }: AddFlags): boolean {
   return reader !== true && voter !== true && promote === undefined && zone === undefined;
 }
 
-function addedRole({ learner, reader, voter, promote }: AddFlags): AddedRole {
+const ROLES = { join: AddedRole.JOIN, learner: AddedRole.LEARNER, reader: AddedRole.READER, voter: AddedRole.VOTER };
+
+export function roleWord({ learner, reader, voter, promote }: AddFlags): keyof typeof ROLES {
   const asked = [learner, reader, voter].filter((flag) => flag === true);
   if (asked.length > 1) throw badArgs('--learner, --reader and --voter are mutually exclusive');
   if (promote !== undefined && learner !== true) throw badArgs('--promote is for a --learner');
-  if (reader === true) return AddedRole.READER;
-  if (voter === true) return AddedRole.VOTER;
-  return learner === true ? AddedRole.LEARNER : AddedRole.JOIN;
+  if (reader === true) return 'reader';
+  if (voter === true) return 'voter';
+  return learner === true ? 'learner' : 'join';
 }
 
 async function addByLadder(

@@ -16,6 +16,8 @@ const { methods } = LadderService;
 const HEAD_START_MS = 500;
 /** For what the screen can do without. */
 const EXTRA_MS = 1000;
+/** A member without a leader first waits for the others. */
+const LOCAL_PICTURE_MS = 2000;
 
 export function addStatusCommand(program: Command, context: RunContext): void {
   const command = program
@@ -26,10 +28,24 @@ export function addStatusCommand(program: Command, context: RunContext): void {
     if (words.length > 0) throw badArgs('status command accepts no arguments');
     const columns = Math.min(context.io.columns ?? PAGE_COLUMNS, PAGE_COLUMNS);
     await withClient(context, command, async (scope) => {
+      const observing = scope.client.ladder.picture().catch(() => undefined);
       const seen = await look(scope);
-      scope.printer.report('status' in seen ? ledReport(seen, columns, Date.now()) : leaderlessReport(seen, columns));
+      const isLed = 'status' in seen;
+      const picture = await within(isLed ? EXTRA_MS : LOCAL_PICTURE_MS, observing);
+      scope.printer.report(
+        isLed ? ledReport({ ...seen, picture }, columns, Date.now()) : leaderlessReport(seen, columns, picture),
+      );
     });
   });
+}
+
+async function within<T>(ms: number, work: Promise<T>): Promise<T | undefined> {
+  const done = new AbortController();
+  try {
+    return await Promise.race([work, delay(ms, undefined, { signal: done.signal })]);
+  } finally {
+    done.abort();
+  }
 }
 
 async function look({ client, flags }: CommandScope): Promise<LeaderView | Survey> {

@@ -1,10 +1,12 @@
 // The status of a cluster whose leader does not answer: who is left, and what an operator can do. It claims only what
 // this machine has seen, since a member that it cannot reach may be up.
+import type { ClusterPicture } from '@understudy/client';
 import { ClusterStatusResponse } from '@understudy/protocol';
 import type { Survey, SurveyedMember } from '../../cluster-survey.js';
 import { hexId } from '../byte-text.js';
 import type { Report } from '../report.js';
-import { answerCount, endpointOf, inLadderOrder, nameOf, screen } from './screen.js';
+import { lastKnown, recentEvents, resourceTable } from './observed.js';
+import { answerCount, endpointOf, inLadderOrder, nameOf, screen, withoutIds } from './screen.js';
 
 interface Count {
   readonly up: readonly SurveyedMember[];
@@ -16,6 +18,7 @@ interface Count {
 export function leaderlessReport(
   { clusterId, members: found, leader }: Survey,
   columns: number,
+  picture?: ClusterPicture,
 ): Report<ClusterStatusResponse> {
   const members = [...found].sort((a, b) => inLadderOrder(a.member, b.member));
   const voters = members.filter(({ member }) => member.role === 'voter');
@@ -41,6 +44,9 @@ export function leaderlessReport(
       ['MACHINES', machines],
       ['PROBLEMS', problems],
       ['WHAT TO DO', advice(count, fullest)],
+      ['LAST KNOWN', lastKnown(picture)],
+      ['RECENT', recentEvents(picture).map(withoutIds)],
+      ['RESOURCES', resourceTable(picture)],
     ],
     columns,
   );

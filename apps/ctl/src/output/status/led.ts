@@ -1,4 +1,5 @@
 // The status of a cluster whose leader answers.
+import type { ClusterPicture } from '@understudy/client';
 import {
   ClusterStatusResponse,
   type Decision,
@@ -9,13 +10,15 @@ import {
 import { addressProblems } from '../../member-urls.js';
 import { commandWord, hexId } from '../byte-text.js';
 import type { Report, Table } from '../report.js';
-import { answerCount, endpointOf, inLadderOrder, nameOf, screen } from './screen.js';
+import { recentEvents, resourceTable } from './observed.js';
+import { age, answerCount, endpointOf, inLadderOrder, nameOf, screen, withoutIds } from './screen.js';
 
 export interface LeaderView {
   readonly status: ClusterStatusResponse;
   readonly standbys: readonly StandbyEntry[];
   /** Of the status of one member, which has the alarms of the store. */
   readonly errors: readonly string[];
+  readonly picture?: ClusterPicture | undefined;
 }
 
 /** More would not fit on a screen. */
@@ -34,12 +37,15 @@ export function ledReport(view: LeaderView, columns: number, nowMs: number): Rep
   const members = status.members.map((member) => ({ ...member, name: member.name || formerName(member, status) }));
   const machines = machineTable(members, standbys);
   const unlisted = status.standbys - Math.min(standbys.length, MAX_STANDBYS);
-  // The table has the ids.
   const plain = (text: string): string =>
-    text
-      .replace(/(?<=\S) \([0-9a-f]{16}\)/g, '')
-      .replace(/member ([0-9a-f]{16})/g, (words, hex) => members.find(({ id }) => hexId(id) === hex)?.name || words);
-  const recent = status.decisions.slice(-MAX_DECISIONS).map((decision) => pastAction(decision, nowMs));
+    withoutIds(text).replace(
+      /member ([0-9a-f]{16})/g,
+      (words, hex) => members.find(({ id }) => hexId(id) === hex)?.name || words,
+    );
+  const events = recentEvents(view.picture);
+  // A cluster of an earlier version has no events.
+  const recent =
+    events.length > 0 ? events : status.decisions.slice(-MAX_DECISIONS).map((decision) => pastAction(decision, nowMs));
   const lines = screen(
     [
       ['CLUSTER', summary(status)],
@@ -48,6 +54,7 @@ export function ledReport(view: LeaderView, columns: number, nowMs: number): Rep
       ['PROBLEMS', problems(view).map(plain)],
       ['NEXT', nextSteps(status).map(plain)],
       ['RECENT', recent.map(plain)],
+      ['RESOURCES', resourceTable(view.picture)],
     ],
     columns,
   );
@@ -166,16 +173,4 @@ function holdText({ reason, text, waitMs, memberId }: PlanHold, members: readonl
 function pastAction({ timeMs, outcome, text, detail }: Decision, nowMs: number): string {
   const result = outcome === 'done' ? '' : ` (${[outcome, detail].filter((part) => part !== '').join(': ')})`;
   return `${age(nowMs - timeMs)} ago: ${text}${result}`;
-}
-
-/** In its largest unit, of which there are at least two. */
-function age(ms: number): string {
-  const seconds = Math.max(1, Math.round(ms / 1000));
-  const units = [
-    ['d', 86_400],
-    ['h', 3600],
-    ['m', 60],
-  ] as const;
-  const [unit, size] = units.find(([, each]) => seconds >= 2 * each) ?? ['s', 1];
-  return `${Math.floor(seconds / size)}${unit}`;
 }

@@ -62,3 +62,20 @@ export function endpointOf({ clientUrls }: Pick<LadderMember, 'clientUrls'>): st
 export function answerCount(answering: number, voters: number): string {
   return `${answering} of ${voters} ${voters === 1 ? 'voter' : 'voters'} ${answering === 1 ? 'answers' : 'answer'}`;
 }
+
+/** In its largest unit, of which there are at least two. */
+export function age(ms: number): string {
+  const seconds = Math.max(1, Math.round(ms / 1000));
+  const units = [
+    ['d', 86_400],
+    ['h', 3600],
+    ['m', 60],
+  ] as const;
+  const [unit, size] = units.find(([, each]) => seconds >= 2 * each) ?? ['s', 1];
+  return `${Math.floor(seconds / size)}${unit}`;
+}
+
+/** `n2 (000489716ddd0aaf)` becomes `n2`: the table has the ids. */
+export function withoutIds(text: string): string {
+  return text.replace(/(?<=\S) \([0-9a-f]{16}\)/g, '');
+}

@@ -1,0 +1,82 @@
+// --dry-run for every command that changes members: the leader plays the command forward, and nothing is changed.
+import type { WhatIf } from '@understudy/client';
+import { type Command, CommanderError } from 'commander';
+import { badArgs, CtlError, ExitCode } from '../exit-code.js';
+import { commandAt } from '../help.js';
+import { urlList } from '../member-urls.js';
+import { timelineReport } from '../output/timeline-report.js';
+import { type RunContext, withClient } from '../run-context.js';
+import { policyWords } from '../setting-argument.js';
+import { leaveWaitMs } from './leave.js';
+import { type AddFlags, roleWord } from './member.js';
+
+interface Flags extends AddFlags {
+  cancel?: boolean;
+  wait?: string;
+}
+
+type Scenario = (words: readonly string[], flags: Flags) => WhatIf;
+
+/** A command with the name of one machine, and perhaps more words. */
+const on =
+  (type: string, mostWords = 1): Scenario =>
+  ([machine = '', ...more], { peerUrls, zone }) => {
+    if (machine === '') throw badArgs('give the name or id of a machine');
+    if (more.length >= mostWords) throw badArgs('too many arguments');
+    return { command: { type, machine, peerUrls: urlList('peer-urls', peerUrls), zone } };
+  };
+
+const plain =
+  (type: string): Scenario =>
+  (words) => {
+    if (words.length > 0) throw badArgs(`${type} command accepts no arguments`);
+    return { command: { type } };
+  };
+
+const SCENARIOS: Readonly<Record<string, Scenario>> = {
+  'member add': (words, flags) => {
+    const { command } = on('add')(words, flags);
+    return { command: { ...command, type: 'add', role: roleWord(flags), promote: flags.promote } };
+  },
+  'member promote': on('promote'),
+  'member demote': on('demote'),
+  'member replace': on('replace', 2),
+  'member remove': on('remove'),
+  'member update': on('update'),
+  'move-leader': on('move-leader'),
+  drain: (words, flags) => on(flags.cancel === true ? 'cancel-drain' : 'drain')(words, flags),
+  leave: (words, flags) => {
+    const { command } = on('leave')(words, flags);
+    return { command: { ...command, type: 'leave', waitMs: leaveWaitMs(flags.wait ?? '') } };
+  },
+  'standby approve': on('approve'),
+  pause: plain('pause'),
+  resume: plain('resume'),
+  'policy set': (words) => {
+    if (words.length === 0) throw badArgs('policy set command needs at least 1 argument');
+    return { policy: policyWords(words) };
+  },
+};
+
+/** To be called when the commands exist. */
+export function addPreviews(program: Command, context: RunContext): void {
+  for (const [path, scenario] of Object.entries(SCENARIOS)) {
+    const { command } = commandAt(program, path.split(' '));
+    command.option('--dry-run', 'only show what would happen, step by step').hook('preAction', async () => {
+      const { dryRun = false, ...flags } = command.opts<Flags & { dryRun?: boolean }>();
+      if (!dryRun) return;
+      await printWhatIf(context, command, scenario(command.args, flags));
+      // Ends the run as --help does, before the command's own action.
+      throw new CommanderError(ExitCode.ok, 'dry-run', '');
+    });
+  }
+}
+
+/** @throws CtlError if the command of the scenario would be refused */
+export function printWhatIf(context: RunContext, command: Command, scenario: WhatIf): Promise<void> {
+  return withClient(context, command, async ({ client, printer }) => {
+    const answer = await client.ladder.whatIf(scenario);
+    if (answer.refusal !== '') throw new CtlError(ExitCode.error, `the command would be refused: ${answer.refusal}`);
+    printer.report(timelineReport(answer, context.io.columns));
+  });
+}

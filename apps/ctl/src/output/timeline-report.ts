@@ -1,0 +1,30 @@
+// What would happen, step by step, with the failure tolerance after each step.
+import { formatDuration } from '@understudy/membership';
+import { type TimelineStep, WhatIfResponse } from '@understudy/protocol';
+import { PAGE_COLUMNS } from './columns.js';
+import type { Report } from './report.js';
+import { screen } from './status/screen.js';
+
+export function timelineReport(answer: WhatIfResponse, columns = PAGE_COLUMNS): Report<WhatIfResponse> {
+  const timeline = { titles: ['AFTER', 'VOTERS UP', 'MAY FAIL', 'WHAT HAPPENS'], rows: answer.steps.map(stepRow) };
+  const lines = screen(
+    [
+      ['EFFECT', [answer.summary]],
+      ['TIMELINE', timeline],
+      ['THEN HELD BACK', answer.holds.map(({ text }) => text)],
+      ['ASSUMED', answer.assumptions],
+    ],
+    Math.min(columns, PAGE_COLUMNS),
+  );
+  return { type: WhatIfResponse, answer, lines, tables: [timeline] };
+}
+
+function stepRow({ afterMs, type, text, voters, answeringVoters, failureTolerance }: TimelineStep): string[] {
+  const after = type === 'now' ? 'now' : roughly(afterMs);
+  const hasQuorum = type !== 'no-quorum' && 2 * answeringVoters > voters;
+  return [after, `${answeringVoters} of ${voters}`, hasQuorum ? String(failureTolerance) : 'NO QUORUM', text];
+}
+
+function roughly(ms: number): string {
+  return ms < 10_000 ? `${Math.round(ms / 100) / 10}s` : formatDuration(Math.round(ms / 1000) * 1000);
+}
