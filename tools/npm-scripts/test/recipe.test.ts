@@ -64,6 +64,17 @@ it('the notices have the licence of each library in a bundle, and of no other', 
   ]);
 });
 
+it('a library without a file gets the licence of another from its repository', async () => {
+  for (const name of ['bare', 'sibling']) {
+    library(name, 'console.log(1);');
+    const manifest = { name, version: '1.2.3', license: 'MIT', repository: { url: 'one' } };
+    write(`node_modules/${name}/package.json`, JSON.stringify(manifest));
+  }
+  rmSync(join(folder, 'node_modules/bare/LICENSE.md'));
+  await bundle(`import 'bare'; import 'sibling';`);
+  expect(bundled('THIRD-PARTY-NOTICES.txt')).toMatch(/bare 1\.2\.3\n-+\n\nterms of sibling/);
+});
+
 it('a library without a licence is refused by name', async () => {
   library('bare', 'console.log(1);');
   rmSync(join(folder, 'node_modules/bare/LICENSE.md'));
