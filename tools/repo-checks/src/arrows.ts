@@ -83,6 +83,12 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
     folders: ['bolt', 'schema', 'member'],
     shared: ['etcd-data-error', 'etcd-state'],
   },
+  'packages/backup': {
+    imports: ['mvcc'],
+    testImports: ['store', 'testbed'],
+    folders: ['stores', 'format', 'archive', 'restore', 'making'],
+    shared: ['backup-error'],
+  },
   'packages/rpc-server': {
     imports: ['protocol', 'text-files'],
     testImports: ['testbed'],
@@ -113,12 +119,24 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
     folders: ['session', 'ui', 'cluster', 'keys', 'leases', 'users', 'shell'],
   },
   'apps/ctl': {
-    imports: ['client', 'data-dir', 'etcd-data', 'membership', 'mvcc', 'protocol', 'store', 'text-files', 'wal-level'],
-    bundled: ['data-dir', 'etcd-data', 'membership', 'mvcc', 'store', 'wal-level'],
+    imports: [
+      'backup',
+      'client',
+      'data-dir',
+      'etcd-data',
+      'membership',
+      'mvcc',
+      'protocol',
+      'store',
+      'text-files',
+      'wal-level',
+    ],
+    bundled: ['backup', 'data-dir', 'etcd-data', 'membership', 'mvcc', 'store', 'wal-level'],
     testImports: ['server', 'testbed'],
   },
   'apps/server': {
     imports: [
+      'backup',
       'data-dir',
       'membership',
       'mvcc',
@@ -144,6 +162,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
       'services',
       'observe',
       'background',
+      'backup',
       'standby',
       'console',
       'modes',

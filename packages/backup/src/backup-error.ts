@@ -1,0 +1,35 @@
+/**
+ * - `invalid`: a URL, a key or an option cannot be used
+ * - `denied`: there are no credentials, or the store refuses them
+ * - `full`: the store has no room
+ * - `unavailable`: the store cannot be reached, is too slow, or has failed in another way
+ * - `damaged`: an object is incomplete or changed, or one is missing from a chain
+ * - `unsupported`: an object has the format of a later release
+ * - `no-key`: an object is encrypted with a key that was not given
+ * - `not-found`: there is no backup, or none with that revision or time
+ * - `other-cluster`: the prefix belongs to another cluster
+ * - `overtaken`: changes were compacted before they were backed up
+ */
+export type BackupErrorCode =
+  | ('invalid' | 'denied' | 'full' | 'unavailable')
+  | ('damaged' | 'unsupported' | 'no-key' | 'not-found' | 'other-cluster' | 'overtaken');
+
+export class BackupError extends Error {
+  override readonly name = 'BackupError';
+
+  constructor(
+    readonly code: BackupErrorCode,
+    message: string,
+    options?: { readonly cause?: unknown },
+  ) {
+    super(message, options);
+  }
+}
+
+export function hasCode(error: unknown, code: BackupErrorCode): error is BackupError {
+  return error instanceof BackupError && error.code === code;
+}
+
+export function damaged(name: string, what: string): BackupError {
+  return new BackupError('damaged', `${name} is damaged: ${what}`);
+}

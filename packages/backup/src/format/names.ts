@@ -1,0 +1,76 @@
+/** The names of objects. They say all that is needed to choose what a restore reads; the layout is in FORMAT.md. */
+import type { StoredObject } from '../stores/object-store.js';
+
+/** The backups of one cluster, from its founding or its restore on. */
+export interface Timeline {
+  /** From 1. */
+  readonly number: number;
+  /** The random id of the cluster's data, which a second founding with the same flags does not have. Hexadecimal. */
+  readonly ownerId: string;
+  /** Hexadecimal. */
+  readonly clusterId: string;
+}
+
+/** A state of the cluster. */
+export interface Point {
+  /** Of the last applied entry. It orders the states of a timeline, also those of one revision. */
+  readonly index: number;
+  readonly revision: number;
+  /** Milliseconds since 1970, by the clock of the member that made the backup. */
+  readonly timeMs: number;
+}
+
+/** A full backup, or the changes between two states. As a point, it is the state at its end. */
+export interface Backup extends Point, StoredObject {
+  readonly kind: 'full' | 'changes';
+  /** Of a full backup: the oldest revision in its history. Of changes: the revision that they follow. */
+  readonly fromRevision: number;
+  /** The index of the backup against which it lists leases and users; 0 if it has them all. */
+  readonly baseIndex: number;
+}
+
+export const TIMELINES = 'timelines';
+
+const TIMELINE_NAME = /^timelines\/(\d{6})-([\da-f]{16})-([\da-f]{16})$/;
+const BACKUP_NAME = /^\d{6}\/(full|changes)\/(\d{16})-(\d{1,16})-(\d{1,16})-(\d{1,16})-(\d{1,15})$/;
+
+export function timelineName({ number, ownerId, clusterId }: Timeline): string {
+  return `${TIMELINES}/${padded(number, 6)}-${ownerId}-${clusterId}`;
+}
+
+/** Null for a name of something else. */
+export function parseTimeline({ name }: StoredObject): Timeline | null {
+  const [, number, ownerId = '', clusterId = ''] = TIMELINE_NAME.exec(name) ?? [];
+  return number === undefined ? null : { number: Number(number), ownerId, clusterId };
+}
+
+export function folderOf(timeline: number, kind: Backup['kind']): string {
+  return `${padded(timeline, 6)}/${kind}`;
+}
+
+/** Sorts before the names of all backups with this index or a later one, and after all others. */
+export function beforeIndex(timeline: number, kind: Backup['kind'], index: number): string {
+  return `${folderOf(timeline, kind)}/${padded(index, 16)}`;
+}
+
+export function backupName(timeline: number, backup: Omit<Backup, keyof StoredObject>): string {
+  const { kind, index, baseIndex, fromRevision, revision, timeMs } = backup;
+  return [beforeIndex(timeline, kind, index), baseIndex, fromRevision, revision, timeMs].join('-');
+}
+
+/** Null for a name of something else. */
+export function parseBackup(object: StoredObject): Backup | null {
+  const [, kind, ...numbers] = BACKUP_NAME.exec(object.name) ?? [];
+  if (kind !== 'full' && kind !== 'changes') return null;
+  const [index = 0, baseIndex = 0, fromRevision = 0, revision = 0, timeMs = 0] = numbers.map(Number);
+  return { ...object, kind, index, baseIndex, fromRevision, revision, timeMs };
+}
+
+/** The object that a cluster writes in place of changes while it has none. */
+export function idleName(timeline: number): string {
+  return `${padded(timeline, 6)}/idle`;
+}
+
+function padded(number: number, digits: number): string {
+  return String(number).padStart(digits, '0');
+}

@@ -1,0 +1,15 @@
+export type { Archive } from './archive/archive.js';
+export { type BackupList, type Chain, listBackups } from './archive/list-backups.js';
+export { BackupError, type BackupErrorCode } from './backup-error.js';
+export { readKeyFile } from './format/keys.js';
+export type { Backup, Point, Timeline } from './format/names.js';
+export type { Policy } from './format/records.js';
+export { type BackupDuty, BackupMaker, type BackupMakerDeps } from './making/backup-maker.js';
+export type { BackupEvent, BackupTask } from './making/backup-schedule.js';
+export type { BackupSource, OpenSnapshot, Owner } from './making/backup-source.js';
+export type { BackupMakerOptions } from './making/maker-options.js';
+export type { RestoreTarget } from './restore/choose-chain.js';
+export { openRestore, type Restore, type RestoreOptions } from './restore/open-restore.js';
+export { type Verified, type VerifyOptions, verifyBackups } from './restore/verify-backups.js';
+export type { ObjectStore, StoredObject } from './stores/object-store.js';
+export { openStore } from './stores/open-store.js';

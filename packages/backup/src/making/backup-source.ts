@@ -1,0 +1,37 @@
+/** What a maker of backups needs from the member on which it runs. */
+import type { Mvcc } from '@understudy/mvcc';
+import type { Policy } from '../format/records.js';
+
+export interface BackupSource {
+  /** It may be replaced by a later state of the same cluster, with `moveWatchesTo`. */
+  readonly mvcc: Mvcc;
+  /** Of the last applied entry. It grows with every change, and is the same for the same state on every member. */
+  readonly index: number;
+  /** Another object after each change. */
+  readonly policy: Policy | null;
+  /** Resolves when the state has everything that was acknowledged before the call. */
+  catchUp(): Promise<void>;
+  /** Calls `read` when no change is between two of its steps. */
+  whenWhole<T>(read: () => T): Promise<T>;
+  /** The same on every member. */
+  owner(): Promise<Owner>;
+  /** The present state. */
+  openSnapshot(): Promise<OpenSnapshot>;
+}
+
+/** Ids have 16 hexadecimal digits. */
+export interface Owner {
+  /** Random, and made once for the data of a cluster. */
+  readonly ownerId: string;
+  readonly clusterId: string;
+  /** The `ownerId` of the timeline from which the cluster was restored; null if it was not. */
+  readonly restoredFrom: string | null;
+}
+
+export interface OpenSnapshot {
+  readonly index: number;
+  readonly revision: number;
+  /** A snapshot file of `@understudy/mvcc`. */
+  readonly chunks: AsyncIterable<Uint8Array>;
+  close(): void;
+}

@@ -1,0 +1,146 @@
+/** Makes a snapshot file of a past state from a chain of backups. It only reads from the store. */
+import { tmpdir } from 'node:os';
+import { packSnapshot, type SnapshotChange } from '@understudy/mvcc';
+import { type Archive, checkKeys, listTimeline, listTimelines } from '../archive/archive.js';
+import { BackupError } from '../backup-error.js';
+import type { Timeline } from '../format/names.js';
+import type { Policy } from '../format/records.js';
+import { type ChosenChain, chooseChain, type ListedTimeline, type RestoreTarget } from './choose-chain.js';
+import { Replay } from './replay.js';
+import { Spool } from './spool.js';
+import { survey } from './survey.js';
+
+export interface RestoreOptions extends RestoreTarget {
+  /**
+   * Added to the revision, and the history is compacted. 0 keeps the revision and the history. By default, the revision
+   * becomes a multiple of a billion that is at least a billion above every revision under the prefix.
+   */
+  readonly bumpRevision?: number | undefined;
+  /** For a temporary copy of the chain, as large as that is in the store. Default: the system's. */
+  readonly temporaryFolder?: string | undefined;
+  /** Called during the download. */
+  readonly onProgress?: (bytes: number, totalBytes: number) => void;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface Restore {
+  /** The one that it is from. */
+  readonly timeline: Timeline;
+  /** The revision that the cluster had in this state, and its time in milliseconds since 1970. */
+  readonly revision: number;
+  readonly timeMs: number;
+  /** The revision of the snapshot. */
+  readonly raisedRevision: number;
+  readonly keys: number;
+  readonly leases: number;
+  readonly users: number;
+  /** Null if the cluster had none. */
+  readonly policy: Policy | null;
+  /** About damaged backups that were not needed, and backups that were not encrypted although there are keys. */
+  readonly warnings: readonly string[];
+  /** A snapshot file of `@understudy/mvcc`. The same state gives the same bytes. */
+  snapshot(): AsyncIterable<Uint8Array>;
+  /** Frees the temporary copy. */
+  close(): Promise<void>;
+}
+
+const BILLION = 1e9;
+/** Half of all safe integers. The other half is left for later writes. */
+const MAX_REVISION = 2 ** 52;
+/** In seconds, for a lease that had ended before any backup saw it. */
+const UNKNOWN_TTL = 60;
+
+/** Downloads and checks everything that the state needs. Throws BackupError. */
+export async function openRestore(archive: Archive, options: RestoreOptions = {}): Promise<Restore> {
+  checkKeys(archive);
+  checkOptions(options);
+  const listed: ListedTimeline[] = [];
+  for (const timeline of await listTimelines(archive, options.signal)) {
+    listed.push({ timeline, backups: await listTimeline(archive, timeline.number, 'all', options.signal) });
+  }
+  const spool = await Spool.open(archive, options.temporaryFolder ?? tmpdir());
+  try {
+    const { timeline, chain, warnings } = await fetchChain(archive, listed, spool, options);
+    async function* history(replay = new Replay(options)): AsyncGenerator<readonly SnapshotChange[]> {
+      for (const backup of chain) yield* replay.read(backup, spool.content(backup, options.signal));
+    }
+    const state = new Replay(options);
+    const live = await survey(history(state), Infinity);
+    const revision = raisedRevision(state.revision, listed, options.bumpRevision);
+    const keepsHistory = revision === state.revision;
+    const compactRevision = keepsHistory ? state.compactRevision : revision;
+    const { compact } = keepsHistory ? await survey(history(), compactRevision) : live;
+    const content = { revision, compactRevision, leases: leasesOf(state, live.leasesInUse), ...state.access };
+    return {
+      ...{ timeline, revision: state.revision, timeMs: state.timeMs, raisedRevision: revision, policy: state.policy },
+      ...{ keys: live.keys, leases: content.leases.length, users: content.users.length, warnings },
+      snapshot: () => packSnapshot(content, () => compact(history())),
+      close: () => spool.close(),
+    };
+  } catch (error) {
+    await spool.close();
+    throw error;
+  }
+}
+
+function checkOptions(options: RestoreOptions): void {
+  for (const name of ['revision', 'timeMs', 'timeline', 'bumpRevision'] as const) {
+    const { [name]: value = 0 } = options;
+    if (!Number.isSafeInteger(value) || value < 0) {
+      throw new BackupError('invalid', `${name} must be a whole number that is not negative; it is ${value}`);
+    }
+  }
+  if (options.revision !== undefined && options.timeMs !== undefined) {
+    throw new BackupError('invalid', 'give a revision or a time, not both');
+  }
+}
+
+/** If a backup is damaged, it looks for another chain to the same target. */
+async function fetchChain(
+  { store, keys = [] }: Archive,
+  listed: readonly ListedTimeline[],
+  spool: Spool,
+  options: RestoreOptions,
+): Promise<ChosenChain & { warnings: string[] }> {
+  const faults = new Map<string, BackupError>();
+  for (;;) {
+    const chosen = chooseAround(store.url, listed, options, faults);
+    const found = await spool.fetch(chosen.chain, options.onProgress ?? (() => undefined), options.signal);
+    for (const [name, fault] of found) faults.set(name, fault);
+    if (found.size > 0) continue;
+    const warnings = [...faults.values()].map(({ message }) => `${message}; other backups were used in its place`);
+    const plain = keys.length === 0 ? undefined : chosen.chain.find(({ name }) => spool.unencrypted.has(name));
+    if (plain !== undefined) warnings.push(`${plain.name} is not encrypted, so the key does not prove who wrote it`);
+    return { ...chosen, warnings };
+  }
+}
+
+function chooseAround(
+  url: string,
+  listed: readonly ListedTimeline[],
+  target: RestoreTarget,
+  faults: ReadonlyMap<string, BackupError>,
+): ChosenChain {
+  try {
+    return chooseChain(url, listed, target, new Set(faults.keys()));
+  } catch (cause) {
+    const [first] = faults.values();
+    if (first === undefined) throw cause;
+    throw new BackupError('damaged', `${first.message}. Without it, ${(cause as Error).message}`, { cause });
+  }
+}
+
+/** It is rounded, so that members that are restored one after the other agree on it. */
+function raisedRevision(revision: number, listed: readonly ListedTimeline[], bump: number | undefined): number {
+  const highest = listed.flatMap(({ backups }) => backups).reduce((most, each) => Math.max(most, each.revision), 0);
+  const raised = bump === undefined ? (Math.ceil(highest / BILLION) + 1) * BILLION : revision + bump;
+  if (raised <= MAX_REVISION) return raised;
+  throw new BackupError('invalid', `the revision cannot go up to ${raised}; it may come to ${MAX_REVISION}`);
+}
+
+/** A key whose lease has ended after the target gets that lease back: it would otherwise never expire. */
+function leasesOf({ leases, formerLeases }: Replay, inUse: ReadonlySet<bigint>) {
+  return [...new Set([...leases.keys(), ...inUse])].map((id) => {
+    return { id, ttl: leases.get(id) ?? formerLeases.get(id) ?? UNKNOWN_TTL, remainingTtl: 0 };
+  });
+}
