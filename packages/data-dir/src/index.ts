@@ -30,7 +30,8 @@ export {
 export { openExistingLog } from './open-log.js';
 export { openState } from './open-state.js';
 export { canonicalUrl, type ExtraUrls, parseUrls } from './peer-urls.js';
-export { type RestoredMember, type RestoreOptions, restoreSnapshot } from './restore-snapshot.js';
+export { restoreFounder } from './restore-founder.js';
+export { checkRestore, type RestoredMember, type RestoreOptions, restoreSnapshot } from './restore-snapshot.js';
 export {
   clearStandbyInfo,
   newStandbyInfo,

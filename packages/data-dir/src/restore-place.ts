@@ -54,7 +54,7 @@ export async function openRestorePlace(dataDir: string): Promise<RestorePlace> {
 }
 
 /** False if there is nothing of that name. Throws ConfigError if there is something else. */
-async function isEmptyDirectory(dataDir: string): Promise<boolean> {
+export async function isEmptyDirectory(dataDir: string): Promise<boolean> {
   const names = await readdir(dataDir).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return null;
     throw new ConfigError(`data-dir "${dataDir}" cannot be used: ${error.message}`);

@@ -9,14 +9,16 @@ import type { SnapshotStatus } from '@understudy/mvcc';
 import { EMPTY_CONF_STATE, type SnapshotMeta } from '@understudy/raft-core';
 import {
   bootstrapClusterId,
-  type FirstState,
   formatId,
+  type Inheritance,
+  type MemberRecord,
   randomId,
   restoreState,
   StateDirectory,
 } from '@understudy/state-machine';
 import { WalLevel } from '@understudy/wal-level';
 import { ConfigError } from './config-error.js';
+import type { DataDirectory } from './data-directory.js';
 import {
   type ClusterFlags,
   clusterFromFlags,
@@ -25,7 +27,7 @@ import {
   refuseOtherPlace,
 } from './initial-cluster.js';
 import { parseUrls } from './peer-urls.js';
-import { openRestorePlace } from './restore-place.js';
+import { isEmptyDirectory, openRestorePlace } from './restore-place.js';
 
 export interface RestoreOptions {
   readonly name: string;
@@ -42,6 +44,8 @@ export interface RestoreOptions {
    * snapshot: then clients that use an old revision get the error `compacted`. Default 0.
    */
   readonly bumpRevision?: number;
+  /** For a snapshot that was made from backups. */
+  readonly inherited?: Inheritance;
 }
 
 export interface RestoredMember {
@@ -56,6 +60,12 @@ export interface RestoredMember {
 /** The log of the new cluster begins after this entry. */
 const START = { index: 1, term: 1 };
 
+/** Rejects as `restoreSnapshot` would for its flags or its directory, for a snapshot that takes long to get. */
+export async function checkRestore(options: RestoreOptions): Promise<void> {
+  refuseOtherPlace(flagsOf(options));
+  await isEmptyDirectory(resolve(options.dataDir));
+}
+
 /** Rejects with ConfigError if the flags or the directory cannot be used, with MvccError if the file is damaged. */
 export async function restoreSnapshot(
   chunks: AsyncIterable<Uint8Array>,
@@ -68,13 +78,8 @@ export async function restoreSnapshot(
   refuseOtherPlace(flags);
   const place = await openRestorePlace(dataDir);
   try {
-    const { state, wal } = place.directory;
-    const states = await StateDirectory.open(state);
-    const { status, revision, first } = await restoreState(states.current, chunks, options, (status) =>
-      firstState(flags, options, status),
-    );
-    const { memberId, clusterId } = first;
-    await beginLog(wal, first, status.hash);
+    const built = await buildMember(place.directory, chunks, options, (status) => newCluster(flags, options, status));
+    const { status, revision, memberId, clusterId } = built;
     await place.publish();
     return { memberId: formatId(memberId), clusterId: formatId(clusterId), snapshot: status, revision };
   } finally {
@@ -82,10 +87,32 @@ export async function restoreSnapshot(
   }
 }
 
-interface Identity {
+/** The members of a new cluster, all voters, and which of them this is. */
+interface NewCluster {
+  readonly members: readonly MemberRecord[];
   readonly memberId: number;
   readonly clusterId: number;
+}
+
+interface Identity extends NewCluster {
   readonly meta: SnapshotMeta;
+}
+
+/** Makes the state and the log in an empty folder. */
+export async function buildMember(
+  { state, wal }: DataDirectory,
+  chunks: AsyncIterable<Uint8Array>,
+  options: Pick<RestoreOptions, 'checkHash' | 'bumpRevision' | 'inherited'>,
+  clusterOf: (status: SnapshotStatus) => NewCluster,
+): Promise<NewCluster & { readonly status: SnapshotStatus; readonly revision: number }> {
+  const states = await StateDirectory.open(state);
+  const { status, revision, first } = await restoreState(states.current, chunks, options, (read): Identity => {
+    const cluster = clusterOf(read);
+    const voters = cluster.members.map(({ id }) => id);
+    return { ...cluster, meta: { ...START, confState: { ...EMPTY_CONF_STATE, voters } } };
+  });
+  await beginLog(wal, first, status.hash);
+  return { ...first, status, revision };
 }
 
 function findOwn<T extends { readonly name: string }>(members: readonly T[], name: string): T {
@@ -94,23 +121,21 @@ function findOwn<T extends { readonly name: string }>(members: readonly T[], nam
   return own;
 }
 
-/** The identity of the member, and the members and the first entry of the new cluster. */
-function firstState(flags: ClusterFlags, options: RestoreOptions, status: SnapshotStatus): Identity & FirstState {
+function newCluster(flags: ClusterFlags, options: RestoreOptions, status: SnapshotStatus): NewCluster {
   const { members } = clusterFromFlags(flags);
   const voters = members.map(({ id }) => id);
-  const own = findOwn(members, flags.name);
-  const meta = { ...START, confState: { ...EMPTY_CONF_STATE, voters } };
-  return { memberId: own.id, clusterId: restoredClusterId(voters, options, status), members, meta };
+  return { members, memberId: findOwn(members, flags.name).id, clusterId: restoredClusterId(voters, options, status) };
 }
 
 /** Never the id of the snapshot's cluster, nor that of empty machines with the same flags. */
 function restoredClusterId(
   voters: readonly number[],
-  { bumpRevision = 0 }: RestoreOptions,
+  { bumpRevision = 0, inherited }: RestoreOptions,
   { hash }: SnapshotStatus,
 ): number {
   // One member has nobody to agree with.
-  return voters.length === 1 ? randomId() : bootstrapClusterId(voters, `restored ${hash} ${bumpRevision}`);
+  if (voters.length === 1) return randomId();
+  return bootstrapClusterId(voters, `restored ${hash} ${bumpRevision}${JSON.stringify(inherited) ?? ''}`);
 }
 
 /** Parses the flags as the server does. */

@@ -79,4 +79,8 @@ export const methodIds: Readonly<Record<string, number>> = {
   'understudy.v1.Migration/Step': 94,
   'understudy.v1.Migration/Keys': 95,
   'understudy.v1.Migration/Hash': 96,
+  'understudy.v1.Backup/Status': 100,
+  'understudy.v1.Backup/Now': 101,
+  'understudy.v1.BackupPeer/Report': 102,
+  'understudy.v1.BackupPeer/Make': 103,
 };

@@ -18,6 +18,7 @@ const protoFiles = [
   'departure',
   'observer',
   'migration',
+  'understudy_backup',
   'health',
   'reflection',
 ];
@@ -162,8 +163,10 @@ interface HttpRule {
 function httpPaths(method: protobuf.Method): string[] {
   const options: Record<string, unknown>[] = method.parsedOptions ?? [];
   const rule = options.map((option) => option['(google.api.http)']).find((found) => found !== undefined);
-  // Not at the gateway: gRPC's own services, the stream of a range, as in etcd, and what only balancers ask.
-  const isLeftOut = plainName(method).startsWith('grpc.') || ['RangeStream', 'MemberView'].includes(method.name);
+  // Not at the gateway: gRPC's own services, the stream of a range, as in etcd, and what only balancers or members ask.
+  const isLeftOut =
+    /^(grpc|understudy\.v1\.BackupPeer)\./.test(plainName(method)) ||
+    ['RangeStream', 'MemberView'].includes(method.name);
   if (rule === undefined && isLeftOut) return [];
   if (rule === undefined) throw new Error(`${method.fullName}: no google.api.http option`);
   const more = (rule as HttpRule).additional_bindings ?? [];

@@ -105,6 +105,8 @@ it('the table has the kinds and paths of etcd', () => {
     'understudy.v1.Departure',
     'understudy.v1.Observer',
     'understudy.v1.Migration',
+    'understudy.v1.Backup',
+    'understudy.v1.BackupPeer',
     'grpc.health.v1.Health',
     'grpc.reflection.v1.ServerReflection',
   ]);

@@ -10,7 +10,7 @@ export { decodeEntry, encodeCommand, encodeEntry } from './commands/entry.js';
 export { bytesNeeded } from './commands/refusal.js';
 export { commands } from './commands/table.js';
 export { readText, renameDurably, writeDurably } from './database/durable-file.js';
-export { type FirstState, restoreState } from './database/restore-state.js';
+export { type FirstState, type Inheritance, restoreState } from './database/restore-state.js';
 export { StateDirectory } from './database/state-directory.js';
 export { closeStore, nextTurn } from './database/store-calls.js';
 export { commonVersion, NEWEST_CLUSTER_VERSION, versionsOf } from './records/cluster-version.js';

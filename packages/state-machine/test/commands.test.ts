@@ -35,6 +35,7 @@ describe('commands in the log', () => {
       raiseVersion: 50,
       setMemoryLimit: 61,
       migrate: 80,
+      nameBackupOwner: 90,
     });
   });
 

@@ -4,6 +4,7 @@ import { ConfigError, type InitialMember } from '@understudy/data-dir';
 import type { PolicySettings } from '@understudy/membership';
 import type { TlsFiles } from '@understudy/rpc-server';
 import { type JwtConfig, parseAuthToken } from './auth-token.js';
+import { type BackupConfig, backupConfig } from './backup-config.js';
 import { type BootstrapConfig, bootstrapFlags, bootstrapPolicy } from './bootstrap-flags.js';
 import { clusterSecret } from './cluster-secret.js';
 import type { ParsedFlags } from './command-line.js';
@@ -97,6 +98,8 @@ export interface Config {
   /** The maximum age of data that a learner or reader serves from its own state, in milliseconds; 0 for any. */
   readonly maxStalenessMs: number;
   readonly autoCompaction: AutoCompaction;
+  /** Null without `--backup-url`. */
+  readonly backup?: BackupConfig | null;
   readonly strictReconfigCheck: boolean;
   /** The cluster does not raise its version beyond this while this process is a member. */
   readonly maxClusterVersion?: number;
@@ -199,6 +202,7 @@ export function resolveOptions(given: ServerOptions, { terminal, hosts, warn }: 
       ...checkedPolicy(options.policy ?? {}, { snapshotCount, catchUpEntries }),
     },
     autoCompaction: autoCompaction(options),
+    backup: backupConfig(options, warn),
     initialRootPassword: initialRootPassword(options.initialRootPasswordFile),
     jwt: parseAuthToken(options.authToken, warn),
     authTokenTtlMs: options.authTokenTtlSeconds * 1000,

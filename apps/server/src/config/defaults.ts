@@ -51,6 +51,11 @@ export const DEFAULTS = {
   compactHashCheckEnabled: false,
   compactHashCheckTimeMs: 60_000,
 
+  backupIntervalMs: 10_000,
+  backupFullIntervalMs: 12 * 3_600_000,
+  backupRetentionMs: 168 * 3_600_000,
+  backupRestore: 'never',
+
   clusterVersionDelayMs: 3_600_000,
   maxClusterVersion: NEWEST_CLUSTER_VERSION,
 

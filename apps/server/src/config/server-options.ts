@@ -202,6 +202,27 @@ export interface ServerOptions {
    */
   readonly compactHashCheckTimeMs?: number;
   /**
+   * Where backups go: file:///DIRECTORY, or s3://BUCKET/PREFIX with the parameters endpoint, region, path-style and
+   * timeout.
+   */
+  readonly backupUrl?: string;
+  /** How often the changes are uploaded. From 100 to 2073600000. Default: 10000. */
+  readonly backupIntervalMs?: number;
+  /** How often a full backup is made. From 1000 to 9007199254740991. Default: 43200000. */
+  readonly backupFullIntervalMs?: number;
+  /**
+   * How long each state can be restored; the last good chain is never deleted. From 1000 to 9007199254740991.
+   * Default: 604800000.
+   */
+  readonly backupRetentionMs?: number;
+  /** Keys of 64 hexadecimal digits, one on each line: the first encrypts backups, and all decrypt. */
+  readonly backupKeyFile?: string;
+  /**
+   * Whether a cluster that this machine founds starts from the newest backup: never, always, or if-any exists.
+   * Default: "never".
+   */
+  readonly backupRestore?: 'never' | 'always' | 'if-any';
+  /**
    * How long all members run a new release before the cluster raises its version, which ends the way back. Default:
    * 3600000.
    */

@@ -11,6 +11,7 @@ import { LeaseExpiry } from '../background/lease-expiry.js';
 import { giveMemoryNotice } from '../background/memory-notice.js';
 import { OwnHealth } from '../background/own-health.js';
 import { PublishLoop } from '../background/publish-loop.js';
+import { openBackups } from '../backup/backups.js';
 import type { Config } from '../config/config.js';
 import { DEFAULTS } from '../config/defaults.js';
 import { hostGuard } from '../config/host-names.js';
@@ -128,7 +129,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
   const ladder: Ladder = openLadder(member, standbys.registrar, ladderMetrics, deps.replicaSet);
   metrics.include(reserveRegistry(member, ladder.executor), certificateRegistry(deps.clientPort, deps.peerPort));
   const checkpoints = new LeaseCheckpoints(member);
-  const { dispatcher, leaderCalls, leave } = openTable(member, {
+  const { dispatcher, leaderCalls, leave, backups } = openTable(member, {
     ladder,
     registrar: standbys.registrar,
     checkpoints,
@@ -167,6 +168,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
     compaction,
     defragmentation,
     corruption,
+    backups,
   ];
   state.counts.onGranted = (ttl) => metrics.works.leaseTtl.observe(ttl);
   state.counts.onApplied = (command, ok, durationMs) => metrics.operations.applied(command, ok, durationMs);
@@ -226,7 +228,7 @@ interface TableParts {
 function openTable(
   member: Member,
   { ladder, registrar, checkpoints, jwt, forwarder, files }: TableParts,
-): { dispatcher: Dispatcher; leaderCalls: LeaderCalls; leave: LeaveCall } {
+): { dispatcher: Dispatcher; leaderCalls: LeaderCalls; leave: LeaveCall; backups: { stop(): void } } {
   const table = new ServiceTableBuilder();
   const leaderCalls = new LeaderCalls(member);
   const access = new Access(member, jwt, member.config.authTokenTtlMs);
@@ -248,9 +250,10 @@ function openTable(
   addElectionService(table, { member, txn: kv.txn, ...leases, queue, access });
   const passwords = new PasswordHash(hashCost(member.config.bcryptCost ?? DEFAULTS.bcryptCost));
   addAuthService(table, { member, access, passwords });
+  const backups = openBackups(table, member, leaderCalls);
   // Last: it records the commands of the services above.
   addObserver(table, { member, access, passwords, leaderCalls, ladder, files });
-  return { dispatcher: new Dispatcher(member, table, access, leaderCalls, forwarder), leaderCalls, leave };
+  return { dispatcher: new Dispatcher(member, table, access, leaderCalls, forwarder), leaderCalls, leave, backups };
 }
 
 function openJwt({ jwt }: Config): Jwt | null {

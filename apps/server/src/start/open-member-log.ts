@@ -21,6 +21,7 @@ import type { PeerPort } from '../peers/peer-port.js';
 import { findRollbackInReports } from '../peers/rollback-check.js';
 import type { DiskTimings } from '../telemetry/disk-timings.js';
 import type { Logger } from '../telemetry/logger.js';
+import { foundFromBackup } from './found-from-backup.js';
 import { isFounder, planFounding, type WaitPlan, waitFor } from './founding-plan.js';
 import {
   type MemberPlan,
@@ -90,6 +91,7 @@ export async function openMemberLog(
   }
   const plan = activation ?? (await planFirstStart(deps, config));
   if (plan.kind === 'standby' || plan.kind === 'wait') return plan;
+  if (await foundFromBackup(plan, config, deps.logger)) return reopenLog(deps, config, place, null);
   return createLog(deps, config, place, plan).catch((error: unknown) => {
     throw explainLog(error, config);
   });

@@ -203,6 +203,13 @@ export {
   MigratedLeases,
   MigrationProof,
   MigrationKeysRequest,
+  BackupStatus,
+  BackupStatusRequest,
+  BackupStatusResponse,
+  BackupNowRequest,
+  BackupNowResponse,
+  BackupReportRequest,
+  BackupReportResponse,
 } from './understudy-v1.js';
 export { ServingStatus, ServingStatusEnum, HealthCheckRequest, HealthCheckResponse } from './grpc-health-v1.js';
 export {
@@ -229,6 +236,8 @@ export {
   DepartureService,
   ObserverService,
   MigrationService,
+  BackupService,
+  BackupPeerService,
   HealthService,
   ServerReflectionService,
   services,

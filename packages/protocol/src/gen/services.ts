@@ -144,6 +144,12 @@ import {
   MigrationStatusResponse,
   MigrationStepRequest,
   MigrationKeysRequest,
+  BackupStatusRequest,
+  BackupStatusResponse,
+  BackupNowRequest,
+  BackupNowResponse,
+  BackupReportRequest,
+  BackupReportResponse,
 } from './understudy-v1.js';
 import { HealthCheckRequest, HealthCheckResponse } from './grpc-health-v1.js';
 import { ServerReflectionRequest, ServerReflectionResponse } from './grpc-reflection-v1.js';
@@ -1183,6 +1189,74 @@ export const MigrationService: {
   },
 };
 
+export const BackupService: {
+  readonly typeName: 'understudy.v1.Backup';
+  readonly methods: {
+    readonly status: MethodDescriptor<BackupStatusRequest, BackupStatusResponse, 'unary'>;
+    readonly now: MethodDescriptor<BackupNowRequest, BackupNowResponse, 'unary'>;
+  };
+} = {
+  typeName: 'understudy.v1.Backup',
+  methods: {
+    status: {
+      service: 'understudy.v1.Backup',
+      name: 'Status',
+      path: '/understudy.v1.Backup/Status',
+      kind: 'unary',
+      input: BackupStatusRequest,
+      output: BackupStatusResponse,
+      http: [{ method: 'POST', path: '/understudy/v1/backup/status' }],
+      id: 100,
+      permission: 'user',
+    },
+    now: {
+      service: 'understudy.v1.Backup',
+      name: 'Now',
+      path: '/understudy.v1.Backup/Now',
+      kind: 'unary',
+      input: BackupNowRequest,
+      output: BackupNowResponse,
+      http: [{ method: 'POST', path: '/understudy/v1/backup/now' }],
+      id: 101,
+      permission: 'admin',
+    },
+  },
+};
+
+export const BackupPeerService: {
+  readonly typeName: 'understudy.v1.BackupPeer';
+  readonly methods: {
+    readonly report: MethodDescriptor<BackupReportRequest, BackupReportResponse, 'unary'>;
+    readonly make: MethodDescriptor<BackupNowRequest, BackupNowResponse, 'unary'>;
+  };
+} = {
+  typeName: 'understudy.v1.BackupPeer',
+  methods: {
+    report: {
+      service: 'understudy.v1.BackupPeer',
+      name: 'Report',
+      path: '/understudy.v1.BackupPeer/Report',
+      kind: 'unary',
+      input: BackupReportRequest,
+      output: BackupReportResponse,
+      http: [],
+      id: 102,
+      permission: 'admin',
+    },
+    make: {
+      service: 'understudy.v1.BackupPeer',
+      name: 'Make',
+      path: '/understudy.v1.BackupPeer/Make',
+      kind: 'unary',
+      input: BackupNowRequest,
+      output: BackupNowResponse,
+      http: [],
+      id: 103,
+      permission: 'admin',
+    },
+  },
+};
+
 export const HealthService: {
   readonly typeName: 'grpc.health.v1.Health';
   readonly methods: {
@@ -1252,6 +1326,8 @@ export const services: readonly ServiceDescriptor[] = [
   DepartureService,
   ObserverService,
   MigrationService,
+  BackupService,
+  BackupPeerService,
   HealthService,
   ServerReflectionService,
 ];

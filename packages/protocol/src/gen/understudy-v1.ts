@@ -7916,3 +7916,671 @@ export const MigrationKeysRequest: MessageType<MigrationKeysRequest> = {
     return readMigrationKeysRequest(r, r.end);
   },
 };
+
+export interface BackupStatus {
+  /** False if no member has a place for backups; all other fields are empty then. */
+  enabled: boolean;
+  /** Without its parameters. */
+  url: string;
+  /** The member that makes the backups; 0 if there is none at the moment. */
+  memberId: number;
+  memberName: string;
+  /** The timeline and the revision of the last good backup. */
+  timeline: number;
+  revision: number;
+  /** The last time at which the backups had everything, in milliseconds since 1970. 0 if none is known. */
+  lastGoodMs: number;
+  /** The time since then. If none is known, the time for which the member that answers has waited for one. */
+  ageMs: number;
+  /** The time of the last full backup, in milliseconds since 1970. */
+  lastFullMs: number;
+  /** How often the changes are uploaded. */
+  intervalMs: number;
+  fullRunning: boolean;
+  /** Empty if all is well. */
+  error: string;
+  /** The index of the last log entry in the last good backup. */
+  index: number;
+}
+
+export function sizeBackupStatus(m: BackupStatus): number {
+  let n = 0;
+  if (m.enabled) n += 2;
+  if (m.url !== '') n += 1 + sizeOfString(m.url);
+  if (m.memberId !== 0) n += 1 + sizeOfUint64(m.memberId);
+  if (m.memberName !== '') n += 1 + sizeOfString(m.memberName);
+  if (m.timeline !== 0) n += 1 + sizeOfUint64(m.timeline);
+  if (m.revision !== 0) n += 1 + sizeOfInt64(m.revision);
+  if (m.lastGoodMs !== 0) n += 1 + sizeOfInt64(m.lastGoodMs);
+  if (m.ageMs !== 0) n += 1 + sizeOfInt64(m.ageMs);
+  if (m.lastFullMs !== 0) n += 1 + sizeOfInt64(m.lastFullMs);
+  if (m.intervalMs !== 0) n += 1 + sizeOfInt64(m.intervalMs);
+  if (m.fullRunning) n += 2;
+  if (m.error !== '') n += 1 + sizeOfString(m.error);
+  if (m.index !== 0) n += 1 + sizeOfUint64(m.index);
+  return n;
+}
+
+export function writeBackupStatus(m: BackupStatus, w: WireWriter): void {
+  if (m.enabled) {
+    w.byte(8);
+    w.bool(m.enabled);
+  }
+  if (m.url !== '') {
+    w.byte(18);
+    w.string(m.url);
+  }
+  if (m.memberId !== 0) {
+    w.byte(24);
+    w.uint64(m.memberId);
+  }
+  if (m.memberName !== '') {
+    w.byte(34);
+    w.string(m.memberName);
+  }
+  if (m.timeline !== 0) {
+    w.byte(40);
+    w.uint64(m.timeline);
+  }
+  if (m.revision !== 0) {
+    w.byte(48);
+    w.int64(m.revision);
+  }
+  if (m.lastGoodMs !== 0) {
+    w.byte(56);
+    w.int64(m.lastGoodMs);
+  }
+  if (m.ageMs !== 0) {
+    w.byte(64);
+    w.int64(m.ageMs);
+  }
+  if (m.lastFullMs !== 0) {
+    w.byte(72);
+    w.int64(m.lastFullMs);
+  }
+  if (m.intervalMs !== 0) {
+    w.byte(80);
+    w.int64(m.intervalMs);
+  }
+  if (m.fullRunning) {
+    w.byte(88);
+    w.bool(m.fullRunning);
+  }
+  if (m.error !== '') {
+    w.byte(98);
+    w.string(m.error);
+  }
+  if (m.index !== 0) {
+    w.byte(104);
+    w.uint64(m.index);
+  }
+}
+
+export function readBackupStatus(r: WireReader, end: number): BackupStatus {
+  let enabled: boolean = false;
+  let url: string = '';
+  let memberId: number = 0;
+  let memberName: string = '';
+  let timeline: number = 0;
+  let revision: number = 0;
+  let lastGoodMs: number = 0;
+  let ageMs: number = 0;
+  let lastFullMs: number = 0;
+  let intervalMs: number = 0;
+  let fullRunning: boolean = false;
+  let error: string = '';
+  let index: number = 0;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 8:
+        enabled = r.bool(end);
+        break;
+      case 18:
+        url = r.string(end);
+        break;
+      case 24:
+        memberId = r.uint64(end);
+        break;
+      case 34:
+        memberName = r.string(end);
+        break;
+      case 40:
+        timeline = r.uint64(end);
+        break;
+      case 48:
+        revision = r.int64(end);
+        break;
+      case 56:
+        lastGoodMs = r.int64(end);
+        break;
+      case 64:
+        ageMs = r.int64(end);
+        break;
+      case 72:
+        lastFullMs = r.int64(end);
+        break;
+      case 80:
+        intervalMs = r.int64(end);
+        break;
+      case 88:
+        fullRunning = r.bool(end);
+        break;
+      case 98:
+        error = r.string(end);
+        break;
+      case 104:
+        index = r.uint64(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.BackupStatus', BackupStatus.fields);
+    }
+  }
+
+  return {
+    enabled,
+    url,
+    memberId,
+    memberName,
+    timeline,
+    revision,
+    lastGoodMs,
+    ageMs,
+    lastFullMs,
+    intervalMs,
+    fullRunning,
+    error,
+    index,
+  };
+}
+
+export const BackupStatus: MessageType<BackupStatus> = {
+  typeName: 'understudy.v1.BackupStatus',
+  fields: [
+    describeField(1, 'enabled', 'enabled', 'enabled', 'bool'),
+    describeField(2, 'url', 'url', 'url', 'string'),
+    describeField(3, 'member_id', 'memberId', 'memberId', 'uint64'),
+    describeField(4, 'member_name', 'memberName', 'memberName', 'string'),
+    describeField(5, 'timeline', 'timeline', 'timeline', 'uint64'),
+    describeField(6, 'revision', 'revision', 'revision', 'int64'),
+    describeField(7, 'last_good_ms', 'lastGoodMs', 'lastGoodMs', 'int64'),
+    describeField(8, 'age_ms', 'ageMs', 'ageMs', 'int64'),
+    describeField(9, 'last_full_ms', 'lastFullMs', 'lastFullMs', 'int64'),
+    describeField(10, 'interval_ms', 'intervalMs', 'intervalMs', 'int64'),
+    describeField(11, 'full_running', 'fullRunning', 'fullRunning', 'bool'),
+    describeField(12, 'error', 'error', 'error', 'string'),
+    describeField(13, 'index', 'index', 'index', 'uint64'),
+  ],
+  create(init?: Partial<BackupStatus>): BackupStatus {
+    return {
+      enabled: init?.enabled ?? false,
+      url: init?.url ?? '',
+      memberId: init?.memberId ?? 0,
+      memberName: init?.memberName ?? '',
+      timeline: init?.timeline ?? 0,
+      revision: init?.revision ?? 0,
+      lastGoodMs: init?.lastGoodMs ?? 0,
+      ageMs: init?.ageMs ?? 0,
+      lastFullMs: init?.lastFullMs ?? 0,
+      intervalMs: init?.intervalMs ?? 0,
+      fullRunning: init?.fullRunning ?? false,
+      error: init?.error ?? '',
+      index: init?.index ?? 0,
+    };
+  },
+  sizeOf: sizeBackupStatus,
+  encode(m: BackupStatus): Uint8Array {
+    const w = beginMessage(sizeBackupStatus(m));
+    writeBackupStatus(m, w);
+    return w.take();
+  },
+  write: writeBackupStatus,
+  encodeInto(m: BackupStatus, w: WireWriter): void {
+    w.reserve(sizeBackupStatus(m));
+    writeBackupStatus(m, w);
+  },
+  decode(bytes: Uint8Array): BackupStatus {
+    const r = new WireReader(bytes);
+    return readBackupStatus(r, r.end);
+  },
+};
+
+export type BackupStatusRequest = Record<never, never>;
+
+export function sizeBackupStatusRequest(_m: BackupStatusRequest): number {
+  return 0;
+}
+
+export function writeBackupStatusRequest(_m: BackupStatusRequest, _w: WireWriter): void {}
+
+export function readBackupStatusRequest(r: WireReader, end: number): BackupStatusRequest {
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    r.unexpected(tag, end, 'understudy.v1.BackupStatusRequest', BackupStatusRequest.fields);
+  }
+
+  return {};
+}
+
+export const BackupStatusRequest: MessageType<BackupStatusRequest> = {
+  typeName: 'understudy.v1.BackupStatusRequest',
+  fields: [],
+  create(): BackupStatusRequest {
+    return {};
+  },
+  sizeOf: sizeBackupStatusRequest,
+  encode(m: BackupStatusRequest): Uint8Array {
+    const w = beginMessage(sizeBackupStatusRequest(m));
+    writeBackupStatusRequest(m, w);
+    return w.take();
+  },
+  write: writeBackupStatusRequest,
+  encodeInto(m: BackupStatusRequest, w: WireWriter): void {
+    w.reserve(sizeBackupStatusRequest(m));
+    writeBackupStatusRequest(m, w);
+  },
+  decode(bytes: Uint8Array): BackupStatusRequest {
+    const r = new WireReader(bytes);
+    return readBackupStatusRequest(r, r.end);
+  },
+};
+
+export interface BackupStatusResponse {
+  header: ResponseHeader | undefined;
+  status: BackupStatus | undefined;
+}
+
+export function sizeBackupStatusResponse(m: BackupStatusResponse): number {
+  let n = 0;
+  if (m.header !== undefined) n += 1 + sizeOfLength(sizeResponseHeader(m.header));
+  if (m.status !== undefined) n += 1 + sizeOfLength(sizeBackupStatus(m.status));
+  return n;
+}
+
+export function writeBackupStatusResponse(m: BackupStatusResponse, w: WireWriter): void {
+  if (m.header !== undefined) {
+    w.byte(10);
+    w.varint32(sizeResponseHeader(m.header));
+    writeResponseHeader(m.header, w);
+  }
+  if (m.status !== undefined) {
+    w.byte(18);
+    w.varint32(sizeBackupStatus(m.status));
+    writeBackupStatus(m.status, w);
+  }
+}
+
+export function readBackupStatusResponse(r: WireReader, end: number): BackupStatusResponse {
+  let header: ResponseHeader | undefined = undefined;
+  let status: BackupStatus | undefined = undefined;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        header = readResponseHeader(r, r.nested(end));
+        break;
+      case 18:
+        status = readBackupStatus(r, r.nested(end));
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.BackupStatusResponse', BackupStatusResponse.fields);
+    }
+  }
+
+  return { header, status };
+}
+
+export const BackupStatusResponse: MessageType<BackupStatusResponse> = {
+  typeName: 'understudy.v1.BackupStatusResponse',
+  fields: [
+    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    describeField(2, 'status', 'status', 'status', 'message', { messageType: () => BackupStatus }),
+  ],
+  create(init?: Partial<BackupStatusResponse>): BackupStatusResponse {
+    return { header: init?.header, status: init?.status };
+  },
+  sizeOf: sizeBackupStatusResponse,
+  encode(m: BackupStatusResponse): Uint8Array {
+    const w = beginMessage(sizeBackupStatusResponse(m));
+    writeBackupStatusResponse(m, w);
+    return w.take();
+  },
+  write: writeBackupStatusResponse,
+  encodeInto(m: BackupStatusResponse, w: WireWriter): void {
+    w.reserve(sizeBackupStatusResponse(m));
+    writeBackupStatusResponse(m, w);
+  },
+  decode(bytes: Uint8Array): BackupStatusResponse {
+    const r = new WireReader(bytes);
+    return readBackupStatusResponse(r, r.end);
+  },
+};
+
+export interface BackupNowRequest {
+  /** Only the changes since the last backup, not a full one. */
+  changesOnly: boolean;
+}
+
+export function sizeBackupNowRequest(m: BackupNowRequest): number {
+  let n = 0;
+  if (m.changesOnly) n += 2;
+  return n;
+}
+
+export function writeBackupNowRequest(m: BackupNowRequest, w: WireWriter): void {
+  if (m.changesOnly) {
+    w.byte(8);
+    w.bool(m.changesOnly);
+  }
+}
+
+export function readBackupNowRequest(r: WireReader, end: number): BackupNowRequest {
+  let changesOnly: boolean = false;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 8:
+        changesOnly = r.bool(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.BackupNowRequest', BackupNowRequest.fields);
+    }
+  }
+
+  return { changesOnly };
+}
+
+export const BackupNowRequest: MessageType<BackupNowRequest> = {
+  typeName: 'understudy.v1.BackupNowRequest',
+  fields: [describeField(1, 'changes_only', 'changesOnly', 'changesOnly', 'bool')],
+  create(init?: Partial<BackupNowRequest>): BackupNowRequest {
+    return { changesOnly: init?.changesOnly ?? false };
+  },
+  sizeOf: sizeBackupNowRequest,
+  encode(m: BackupNowRequest): Uint8Array {
+    const w = beginMessage(sizeBackupNowRequest(m));
+    writeBackupNowRequest(m, w);
+    return w.take();
+  },
+  write: writeBackupNowRequest,
+  encodeInto(m: BackupNowRequest, w: WireWriter): void {
+    w.reserve(sizeBackupNowRequest(m));
+    writeBackupNowRequest(m, w);
+  },
+  decode(bytes: Uint8Array): BackupNowRequest {
+    const r = new WireReader(bytes);
+    return readBackupNowRequest(r, r.end);
+  },
+};
+
+export interface BackupNowResponse {
+  header: ResponseHeader | undefined;
+  /** After the backup. */
+  status: BackupStatus | undefined;
+  /** The revision of the backup. */
+  revision: number;
+  /** The size of a full backup in the store. */
+  bytes: number;
+}
+
+export function sizeBackupNowResponse(m: BackupNowResponse): number {
+  let n = 0;
+  if (m.header !== undefined) n += 1 + sizeOfLength(sizeResponseHeader(m.header));
+  if (m.status !== undefined) n += 1 + sizeOfLength(sizeBackupStatus(m.status));
+  if (m.revision !== 0) n += 1 + sizeOfInt64(m.revision);
+  if (m.bytes !== 0) n += 1 + sizeOfInt64(m.bytes);
+  return n;
+}
+
+export function writeBackupNowResponse(m: BackupNowResponse, w: WireWriter): void {
+  if (m.header !== undefined) {
+    w.byte(10);
+    w.varint32(sizeResponseHeader(m.header));
+    writeResponseHeader(m.header, w);
+  }
+  if (m.status !== undefined) {
+    w.byte(18);
+    w.varint32(sizeBackupStatus(m.status));
+    writeBackupStatus(m.status, w);
+  }
+  if (m.revision !== 0) {
+    w.byte(24);
+    w.int64(m.revision);
+  }
+  if (m.bytes !== 0) {
+    w.byte(32);
+    w.int64(m.bytes);
+  }
+}
+
+export function readBackupNowResponse(r: WireReader, end: number): BackupNowResponse {
+  let header: ResponseHeader | undefined = undefined;
+  let status: BackupStatus | undefined = undefined;
+  let revision: number = 0;
+  let bytes: number = 0;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        header = readResponseHeader(r, r.nested(end));
+        break;
+      case 18:
+        status = readBackupStatus(r, r.nested(end));
+        break;
+      case 24:
+        revision = r.int64(end);
+        break;
+      case 32:
+        bytes = r.int64(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.BackupNowResponse', BackupNowResponse.fields);
+    }
+  }
+
+  return { header, status, revision, bytes };
+}
+
+export const BackupNowResponse: MessageType<BackupNowResponse> = {
+  typeName: 'understudy.v1.BackupNowResponse',
+  fields: [
+    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    describeField(2, 'status', 'status', 'status', 'message', { messageType: () => BackupStatus }),
+    describeField(3, 'revision', 'revision', 'revision', 'int64'),
+    describeField(4, 'bytes', 'bytes', 'bytes', 'int64'),
+  ],
+  create(init?: Partial<BackupNowResponse>): BackupNowResponse {
+    return { header: init?.header, status: init?.status, revision: init?.revision ?? 0, bytes: init?.bytes ?? 0 };
+  },
+  sizeOf: sizeBackupNowResponse,
+  encode(m: BackupNowResponse): Uint8Array {
+    const w = beginMessage(sizeBackupNowResponse(m));
+    writeBackupNowResponse(m, w);
+    return w.take();
+  },
+  write: writeBackupNowResponse,
+  encodeInto(m: BackupNowResponse, w: WireWriter): void {
+    w.reserve(sizeBackupNowResponse(m));
+    writeBackupNowResponse(m, w);
+  },
+  decode(bytes: Uint8Array): BackupNowResponse {
+    const r = new WireReader(bytes);
+    return readBackupNowResponse(r, r.end);
+  },
+};
+
+export interface BackupReportRequest {
+  memberId: number;
+  appliedIndex: number;
+  /** It makes the backups. */
+  making: boolean;
+  /** Its attempts that have failed, in a row. */
+  failures: number;
+  /** As far as it knows. */
+  status: BackupStatus | undefined;
+}
+
+export function sizeBackupReportRequest(m: BackupReportRequest): number {
+  let n = 0;
+  if (m.memberId !== 0) n += 1 + sizeOfUint64(m.memberId);
+  if (m.appliedIndex !== 0) n += 1 + sizeOfUint64(m.appliedIndex);
+  if (m.making) n += 2;
+  if (m.failures !== 0) n += 1 + sizeOfUint32(m.failures);
+  if (m.status !== undefined) n += 1 + sizeOfLength(sizeBackupStatus(m.status));
+  return n;
+}
+
+export function writeBackupReportRequest(m: BackupReportRequest, w: WireWriter): void {
+  if (m.memberId !== 0) {
+    w.byte(8);
+    w.uint64(m.memberId);
+  }
+  if (m.appliedIndex !== 0) {
+    w.byte(16);
+    w.uint64(m.appliedIndex);
+  }
+  if (m.making) {
+    w.byte(24);
+    w.bool(m.making);
+  }
+  if (m.failures !== 0) {
+    w.byte(32);
+    w.uint32(m.failures);
+  }
+  if (m.status !== undefined) {
+    w.byte(42);
+    w.varint32(sizeBackupStatus(m.status));
+    writeBackupStatus(m.status, w);
+  }
+}
+
+export function readBackupReportRequest(r: WireReader, end: number): BackupReportRequest {
+  let memberId: number = 0;
+  let appliedIndex: number = 0;
+  let making: boolean = false;
+  let failures: number = 0;
+  let status: BackupStatus | undefined = undefined;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 8:
+        memberId = r.uint64(end);
+        break;
+      case 16:
+        appliedIndex = r.uint64(end);
+        break;
+      case 24:
+        making = r.bool(end);
+        break;
+      case 32:
+        failures = r.uint32(end);
+        break;
+      case 42:
+        status = readBackupStatus(r, r.nested(end));
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.BackupReportRequest', BackupReportRequest.fields);
+    }
+  }
+
+  return { memberId, appliedIndex, making, failures, status };
+}
+
+export const BackupReportRequest: MessageType<BackupReportRequest> = {
+  typeName: 'understudy.v1.BackupReportRequest',
+  fields: [
+    describeField(1, 'member_id', 'memberId', 'memberId', 'uint64'),
+    describeField(2, 'applied_index', 'appliedIndex', 'appliedIndex', 'uint64'),
+    describeField(3, 'making', 'making', 'making', 'bool'),
+    describeField(4, 'failures', 'failures', 'failures', 'uint32'),
+    describeField(5, 'status', 'status', 'status', 'message', { messageType: () => BackupStatus }),
+  ],
+  create(init?: Partial<BackupReportRequest>): BackupReportRequest {
+    return {
+      memberId: init?.memberId ?? 0,
+      appliedIndex: init?.appliedIndex ?? 0,
+      making: init?.making ?? false,
+      failures: init?.failures ?? 0,
+      status: init?.status,
+    };
+  },
+  sizeOf: sizeBackupReportRequest,
+  encode(m: BackupReportRequest): Uint8Array {
+    const w = beginMessage(sizeBackupReportRequest(m));
+    writeBackupReportRequest(m, w);
+    return w.take();
+  },
+  write: writeBackupReportRequest,
+  encodeInto(m: BackupReportRequest, w: WireWriter): void {
+    w.reserve(sizeBackupReportRequest(m));
+    writeBackupReportRequest(m, w);
+  },
+  decode(bytes: Uint8Array): BackupReportRequest {
+    const r = new WireReader(bytes);
+    return readBackupReportRequest(r, r.end);
+  },
+};
+
+export interface BackupReportResponse {
+  /** Its member_id says who is to make the backups. */
+  status: BackupStatus | undefined;
+}
+
+export function sizeBackupReportResponse(m: BackupReportResponse): number {
+  let n = 0;
+  if (m.status !== undefined) n += 1 + sizeOfLength(sizeBackupStatus(m.status));
+  return n;
+}
+
+export function writeBackupReportResponse(m: BackupReportResponse, w: WireWriter): void {
+  if (m.status !== undefined) {
+    w.byte(10);
+    w.varint32(sizeBackupStatus(m.status));
+    writeBackupStatus(m.status, w);
+  }
+}
+
+export function readBackupReportResponse(r: WireReader, end: number): BackupReportResponse {
+  let status: BackupStatus | undefined = undefined;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        status = readBackupStatus(r, r.nested(end));
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.BackupReportResponse', BackupReportResponse.fields);
+    }
+  }
+
+  return { status };
+}
+
+export const BackupReportResponse: MessageType<BackupReportResponse> = {
+  typeName: 'understudy.v1.BackupReportResponse',
+  fields: [describeField(1, 'status', 'status', 'status', 'message', { messageType: () => BackupStatus })],
+  create(init?: Partial<BackupReportResponse>): BackupReportResponse {
+    return { status: init?.status };
+  },
+  sizeOf: sizeBackupReportResponse,
+  encode(m: BackupReportResponse): Uint8Array {
+    const w = beginMessage(sizeBackupReportResponse(m));
+    writeBackupReportResponse(m, w);
+    return w.take();
+  },
+  write: writeBackupReportResponse,
+  encodeInto(m: BackupReportResponse, w: WireWriter): void {
+    w.reserve(sizeBackupReportResponse(m));
+    writeBackupReportResponse(m, w);
+  },
+  decode(bytes: Uint8Array): BackupReportResponse {
+    const r = new WireReader(bytes);
+    return readBackupReportResponse(r, r.end);
+  },
+};

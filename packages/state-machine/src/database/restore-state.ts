@@ -5,7 +5,9 @@
 import { raiseRevision, readSnapshot, type SnapshotStatus } from '@understudy/mvcc';
 import type { SnapshotMeta } from '@understudy/raft-core';
 import { openLevelStore, type Store, type StoreWrite } from '@understudy/store';
+import { BACKUPS_SINCE } from '../commands/backups.js';
 import type { MemberRecord } from '../records/member-record.js';
+import { LadderTable } from '../tables/ladder-table.js';
 import { MemberTable } from '../tables/member-table.js';
 import { RunningTableSum } from '../tables/table-sum.js';
 import { APPLIED_KEY, encodeAppliedRecord } from './applied-record.js';
@@ -17,6 +19,15 @@ export interface RestoreStateOptions {
   readonly checkHash: boolean;
   /** Added to the revision; if it is not 0, the history is compacted. Default 0. */
   readonly bumpRevision?: number;
+  readonly inherited?: Inheritance | undefined;
+}
+
+/** What a cluster gets from a backup beside the snapshot. With it, the cluster has the version that backups need. */
+export interface Inheritance {
+  /** The settings of the policy; null if there were none. */
+  readonly policy: Readonly<Record<string, unknown>> | null;
+  /** The owner of the backups. The cluster may go on under their prefix. */
+  readonly restoredFrom: string;
 }
 
 /** The content of the database other than keys. */
@@ -46,7 +57,7 @@ export async function restoreState<First extends FirstState>(
 async function fill<First extends FirstState>(
   store: Store,
   chunks: AsyncIterable<Uint8Array>,
-  { checkHash, bumpRevision = 0 }: RestoreStateOptions,
+  { checkHash, bumpRevision = 0, inherited }: RestoreStateOptions,
   firstState: (status: SnapshotStatus) => First,
 ): Promise<{ status: SnapshotStatus; revision: number; first: First }> {
   const records: Parameters<typeof readSnapshot>[2] = {
@@ -61,7 +72,7 @@ async function fill<First extends FirstState>(
   const first = firstState(status);
   const table = new MemberTable();
   for (const member of first.members) table.put(member);
-  const rows = table.takeWrites();
+  const rows = [...table.takeWrites(), ...(inherited === undefined ? [] : rowsOf(inherited))];
   const sum = new RunningTableSum();
   sum.apply(rows);
   const raised = bumpRevision === 0 ? null : raiseRevision(store, MVCC_PREFIX, status.sum, bumpRevision);
@@ -70,4 +81,12 @@ async function fill<First extends FirstState>(
   const last: StoreWrite[] = raised === null ? rows : [...rows, raised.write];
   await writeBatch(store, [...last, { type: 'put', key: APPLIED_KEY, value: applied }], true);
   return { status, revision, first };
+}
+
+function rowsOf({ policy, restoredFrom }: Inheritance): StoreWrite[] {
+  const ladder = new LadderTable();
+  ladder.raiseVersion(BACKUPS_SINCE);
+  ladder.setBackups({ ownerId: null, restoredFrom });
+  if (policy !== null) ladder.setPolicy({ version: null, set: policy, reset: [] });
+  return ladder.takeWrites();
 }

@@ -17,7 +17,16 @@ export const LADDER_PREFIX = 0x04;
 export const LADDER_TABLE_END = 0x05;
 
 const ROW_VERSION = 1;
-const ROWS = { policy: 1, draining: 2, silences: 3, removals: 4, version: 5, leaves: 6, memoryLimits: 16 } as const;
+const ROWS = {
+  policy: 1,
+  draining: 2,
+  silences: 3,
+  removals: 4,
+  version: 5,
+  leaves: 6,
+  memoryLimits: 16,
+  backups: 24,
+} as const;
 /** Far more removals than the policy allows in any time window. */
 const REMOVALS_KEPT = 64;
 type Row = keyof typeof ROWS;
@@ -33,6 +42,14 @@ export interface AutomaticRemoval {
   /** Milliseconds since 1970, by the clock of the leader that removed them. */
   readonly atMs: number;
   readonly memberIds: readonly number[];
+}
+
+/** Whose backups the cluster makes. The ids have sixteen hexadecimal digits. */
+export interface BackupsRow {
+  /** Random; null until the cluster makes backups. */
+  readonly ownerId: string | null;
+  /** The owner of the backups from which the cluster was restored; null if it was not. */
+  readonly restoredFrom: string | null;
 }
 
 interface PolicyRow {
@@ -58,6 +75,7 @@ export class LadderTable {
   /** 0 until it is raised to 3: earlier releases do not know the row. */
   #version = 0;
   #memoryLimits: readonly MemoryLimit[] = [];
+  #backups: BackupsRow = { ownerId: null, restoredFrom: null };
   /** Rows that differ from the database. */
   #dirty = new Set<Row>();
   #commands = 0;
@@ -160,6 +178,15 @@ export class LadderTable {
     return DONE;
   }
 
+  get backups(): BackupsRow {
+    return this.#backups;
+  }
+
+  setBackups(row: BackupsRow): void {
+    this.#backups = row;
+    this.#dirty.add('backups');
+  }
+
   recordRemoval(removal: AutomaticRemoval): void {
     this.#removals = [...this.#removals, removal].slice(-REMOVALS_KEPT);
     this.#dirty.add('removals');
@@ -205,6 +232,7 @@ export class LadderTable {
     else if (key[1] === ROWS.leaves) this.#leaves = new Map(content as [number, LeaveMark][]);
     else if (key[1] === ROWS.silences) this.#silences = content as Silence[];
     else if (key[1] === ROWS.removals) this.#removals = content as AutomaticRemoval[];
+    else if (key[1] === ROWS.backups) this.#backups = content as BackupsRow;
     else if (key[1] === ROWS.version) this.#version = content as number;
     else if (key[1] === ROWS.memoryLimits) this.#memoryLimits = content as MemoryLimit[];
     else if (key[1] === EVENT_ROWS) this.events.load(content);
@@ -213,6 +241,7 @@ export class LadderTable {
 
   #valueOf(row: Row): unknown {
     if (row === 'policy') return this.#policy;
+    if (row === 'backups') return this.#backups;
     if (row === 'version') return this.#version;
     if (row === 'memoryLimits') return this.#memoryLimits;
     if (row === 'leaves') return [...this.#leaves];

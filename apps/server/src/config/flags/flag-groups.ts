@@ -1,4 +1,5 @@
 /** All flags, in the order of the help. */
+import { BACKUP_FLAGS } from './backup-flags.js';
 import { CLIENT_FLAGS } from './client-flags.js';
 import { CLUSTER_FLAGS } from './cluster-flags.js';
 import type { FlagGroup } from './flag.js';
@@ -14,6 +15,7 @@ export const FLAG_GROUPS: readonly FlagGroup[] = [
   CLUSTER_FLAGS,
   LADDER_FLAGS,
   STORAGE_FLAGS,
+  BACKUP_FLAGS,
   UPGRADE_FLAGS,
   CLIENT_FLAGS,
   SECURITY_FLAGS,

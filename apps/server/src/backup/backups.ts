@@ -1,0 +1,94 @@
+/** The backups of a member: the calls about them, their metrics, and the work if it has `--backup-url`. */
+import { setTimeout } from 'node:timers/promises';
+import {
+  type BackupNowRequest,
+  type BackupNowResponse,
+  BackupPeerService,
+  BackupService,
+  type BackupStatus,
+  RpcError,
+  StatusCode,
+} from '@understudy/protocol';
+import type { ServiceTableBuilder } from '@understudy/rpc-server';
+import type { LeaderCalls } from '../dispatch/leader-calls.js';
+import type { Member } from '../member/member.js';
+import { Scraped } from '../telemetry/scraped.js';
+import { BackupCoordinator } from './backup-coordinator.js';
+import { BackupProgress } from './backup-progress.js';
+import { BackupWorker } from './backup-worker.js';
+
+/** The longest that a full backup on request may take. */
+const NOW_TIMEOUT_MS = 3_600_000;
+/** A new leader has chosen a member by then. */
+const CHOICE_MS = 2000;
+const CHECK_MS = 100;
+
+/** Adds the service to the table. Returns what ends the work. */
+export function openBackups(table: ServiceTableBuilder, member: Member, calls: LeaderCalls): { stop(): void } {
+  const { backup } = member.config;
+  const { methods } = BackupService;
+  const { methods: peer } = BackupPeerService;
+  const progress = new BackupProgress();
+  const coordinator = new BackupCoordinator(member, progress);
+  const report = calls.add(peer.report, async (request) => ({ status: coordinator.hear(request) }));
+  const worker = backup ? new BackupWorker({ member, progress, report }, backup) : null;
+  if (worker !== null) {
+    calls.serve(peer.make, (request) => worker.now(request));
+    member.metrics.include(metricsOf(worker).registry);
+  }
+
+  const status = (): BackupStatus => {
+    const heard = coordinator.status();
+    // It has just become the leader.
+    return heard.enabled || worker === null ? heard : worker.status();
+  };
+
+  const now = async (request: BackupNowRequest): Promise<BackupNowResponse> => {
+    const maker = await chosenMaker(coordinator);
+    const answer = await (maker === member.id && worker !== null
+      ? worker.now(request)
+      : calls.ask(maker, peer.make, request, NOW_TIMEOUT_MS));
+    if (answer.status !== undefined) progress.learn(answer.status);
+    return { ...answer, header: member.header() };
+  };
+
+  const askStatus = calls.add(methods.status, async () => ({ header: member.header(), status: status() }), {
+    repeatable: true,
+  });
+  const askNow = calls.add(methods.now, now);
+  table.add(methods.status, askStatus);
+  table.add(methods.now, (request, call) => askNow(request, { ...call, timeoutMs: call.timeoutMs ?? NOW_TIMEOUT_MS }));
+  return { stop: () => worker?.stop() };
+}
+
+async function chosenMaker(coordinator: BackupCoordinator): Promise<number> {
+  for (let waitedMs = 0; ; waitedMs += CHECK_MS) {
+    const { enabled, memberId, error } = coordinator.status();
+    if (memberId !== 0) return memberId;
+    if (waitedMs >= CHOICE_MS) {
+      const why = enabled ? error || 'no member is chosen for them yet' : 'no member has --backup-url';
+      const text = `understudy: no backups are made: ${why}`;
+      throw new RpcError(StatusCode.FAILED_PRECONDITION, text, { outcome: 'not-applied' });
+    }
+    await setTimeout(CHECK_MS);
+  }
+}
+
+function metricsOf(worker: BackupWorker): Scraped {
+  const scraped = new Scraped();
+  scraped.gauge(
+    'understudy_backup_age_seconds',
+    'Time since the backups last had everything; since the start, if this member knows of no backup.',
+    () => worker.status().ageMs / 1000,
+  );
+  scraped.gauge(
+    'understudy_backup_interval_seconds',
+    'How often the changes are to be uploaded.',
+    () => worker.status().intervalMs / 1000,
+  );
+  scraped.gauge('understudy_backup_failing', '1 while changes, full backups or their deletion fail.', () =>
+    Number(worker.isFailing),
+  );
+  scraped.counter('understudy_backup_failures_total', 'Failed attempts of this member.', () => worker.failures);
+  return scraped;
+}

@@ -1,0 +1,33 @@
+/** Which member makes the backups: one whose attempts succeed; of those a learner, else a follower, else the leader. Pure. */
+
+/** A member that has a place for backups, and has reported a moment ago. */
+export interface Candidate {
+  readonly id: number;
+  readonly role: 'learner' | 'follower' | 'leader';
+  /** It has not applied what the leader had at its previous report. */
+  readonly isBehind: boolean;
+  readonly isMakingFull: boolean;
+  /** When it last gave up after several failures; null if that was long ago, or never. */
+  readonly failedAtMs: number | null;
+}
+
+const RANKS = { learner: 0, follower: 1, leader: 2 } as const;
+
+/** 0 if there is no candidate. `current` keeps the duty unless another member is better. */
+export function chooseMaker(candidates: readonly Candidate[], current: number): number {
+  const kept = candidates.find(({ id }) => id === current);
+  if (kept?.isMakingFull) return current;
+  const traits = ({ id, role, isBehind, failedAtMs }: Candidate): number[] => [
+    // If all fail, they take turns.
+    failedAtMs ?? -1,
+    Number(isBehind && id !== current),
+    RANKS[role],
+    Number(id !== current),
+    id,
+  ];
+  const [best] = candidates.toSorted((a, b) => {
+    const others = traits(b);
+    return traits(a).reduce((order, trait, at) => order || trait - (others[at] as number), 0);
+  });
+  return best?.id ?? 0;
+}

@@ -1,0 +1,57 @@
+/** A member as the source of backups. */
+import type { BackupSource } from '@understudy/backup';
+import { writeSnapshot } from '@understudy/mvcc';
+import { formatId } from '@understudy/state-machine';
+import type { Member } from '../member/member.js';
+
+const CATCH_UP_MS = 3000;
+
+/** Empty if the state can be backed up. */
+export function whyNoBackups({ state }: Member): string {
+  // Until then, the history has gaps, and the leases are placeholders.
+  return state.ladder.migration.isClosed ? 'backups wait until the move from etcd has ended' : '';
+}
+
+export function memberSource(member: Member): BackupSource {
+  const { state, node } = member;
+  const clusterId = formatId(member.clusterId);
+  const catchUp = async (): Promise<void> => {
+    await node.readBarrier({ timeoutMs: CATCH_UP_MS }).catch((cause: Error) => {
+      throw new Error(`no leader confirms that this member has every write: ${cause.message}`, { cause });
+    });
+  };
+  const demandState = (): void => {
+    const why = whyNoBackups(member);
+    if (why !== '') throw new Error(why);
+  };
+  return {
+    get mvcc() {
+      return state.mvcc;
+    },
+    get index() {
+      return state.applied.index;
+    },
+    get policy() {
+      return state.ladder.policyVersion === 0 ? null : state.ladder.policyFields;
+    },
+    catchUp,
+    whenWhole: (read) =>
+      state.whenWhole(() => {
+        demandState();
+        return read();
+      }),
+    async owner() {
+      // The leader has named it before it gave out the duty.
+      if (state.ladder.backups.ownerId === null) await catchUp();
+      const { ownerId, restoredFrom } = state.ladder.backups;
+      if (ownerId === null) throw new Error('the cluster has not named the owner of its backups yet');
+      return { ownerId, restoredFrom, clusterId };
+    },
+    async openSnapshot() {
+      demandState();
+      const { index, term, revision, sum, batches, close } = await state.openExport();
+      const header = { clusterId, memberId: formatId(member.id), index, term, revision, sum };
+      return { index, revision, chunks: writeSnapshot(header, batches()), close };
+    },
+  };
+}

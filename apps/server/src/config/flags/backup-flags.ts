@@ -1,0 +1,54 @@
+/** Flags for continuous backups. */
+import { type FlagGroup, INTERVAL_RANGE_MS } from './flag.js';
+
+export const BACKUP_FLAGS: FlagGroup = {
+  heading: 'Backups',
+  flags: [
+    {
+      name: 'backup-url',
+      kind: 'text',
+      value: 'url',
+      own: true,
+      help: 'where backups go: file:///DIRECTORY, or s3://BUCKET/PREFIX with the parameters endpoint, region, path-style and timeout',
+    },
+    {
+      name: 'backup-interval',
+      kind: 'duration',
+      value: 'duration',
+      own: true,
+      range: INTERVAL_RANGE_MS,
+      help: 'how often the changes are uploaded',
+    },
+    {
+      name: 'backup-full-interval',
+      kind: 'duration',
+      value: 'duration',
+      own: true,
+      range: [1000, Number.MAX_SAFE_INTEGER],
+      help: 'how often a full backup is made',
+    },
+    {
+      name: 'backup-retention',
+      kind: 'duration',
+      value: 'duration',
+      own: true,
+      range: [1000, Number.MAX_SAFE_INTEGER],
+      help: 'how long each state can be restored; the last good chain is never deleted',
+    },
+    {
+      name: 'backup-key-file',
+      kind: 'text',
+      value: 'file',
+      own: true,
+      help: 'keys of 64 hexadecimal digits, one on each line: the first encrypts backups, and all decrypt',
+    },
+    {
+      name: 'backup-restore',
+      kind: 'text',
+      value: 'when',
+      own: true,
+      choices: ['never', 'always', 'if-any'],
+      help: 'whether a cluster that this machine founds starts from the newest backup: never, always, or if-any exists',
+    },
+  ],
+};

@@ -1,0 +1,63 @@
+/** `--backup-restore`: a machine that is about to found a cluster takes the state from the newest backup. */
+import { BackupError, openRestore, openStore, type Restore } from '@understudy/backup';
+import { ConfigError, restoreFounder } from '@understudy/data-dir';
+import type { BackupConfig } from '../config/backup-config.js';
+import type { Config } from '../config/config.js';
+import type { Logger } from '../telemetry/logger.js';
+import type { MemberPlan } from './start-plan.js';
+
+const PROGRESS_BYTES = 256 * 1024 * 1024;
+
+/** True if the data directory now has the only member of the new cluster; false if the plan is to be followed. */
+export async function foundFromBackup(plan: MemberPlan, { backup, dataDir }: Config, logger: Logger): Promise<boolean> {
+  const founder = plan.bootstrap.find(({ id }) => id === plan.memberId);
+  // A founder that starts late writes the first entries too, but its cluster exists.
+  const exists = Object.keys(plan.founders ?? {}).length > 0;
+  if (!backup || backup.restore === 'never' || founder === undefined || exists) return false;
+  // With registrations, this machine founds for all, and the others join whatever it founds.
+  if (plan.bootstrap.length > 1 && !founder.registration) {
+    throw new ConfigError(
+      '--backup-restore: --initial-cluster has several members, and each would restore by itself. Found the cluster with one, and let the others --join; or run "ctl backup restore" on each',
+    );
+  }
+  const restore = await openNewest(backup, dataDir, logger);
+  if (restore === null) return false;
+  const { timeline, revision, raisedRevision, timeMs, keys, policy, warnings } = restore;
+  try {
+    for (const warning of warnings) logger.warn(warning);
+    await restoreFounder(restore.snapshot(), dataDir, founder, { policy, restoredFrom: timeline.ownerId });
+  } finally {
+    await restore.close();
+  }
+  const time = new Date(timeMs).toISOString();
+  logger.info({ timeline: timeline.number, revision, raisedRevision, asOf: time, keys }, 'restored the newest backup');
+  return true;
+}
+
+/** Null if there is none, and the cluster may start empty. A store that fails is never taken for an empty one. */
+async function openNewest(
+  { url, keys, restore }: BackupConfig,
+  dataDir: string,
+  logger: Logger,
+): Promise<Restore | null> {
+  const store = openStore(url);
+  let shownAt = 0;
+  const onProgress = (bytes: number, totalBytes: number): void => {
+    if (bytes - shownAt < PROGRESS_BYTES) return;
+    shownAt = bytes;
+    logger.info({ bytes, totalBytes }, 'downloading backups');
+  };
+  logger.info({ url: store.url }, 'looking for the newest backup, to found the cluster from it');
+  try {
+    return await openRestore({ store, keys }, { temporaryFolder: dataDir, onProgress });
+  } catch (cause) {
+    if (!(cause instanceof BackupError)) throw cause;
+    if (cause.code !== 'not-found' || restore === 'always') {
+      throw new ConfigError(`--backup-restore: ${cause.message}`, { cause });
+    }
+    logger.warn(`${cause.message}; the cluster starts empty`);
+    return null;
+  } finally {
+    store.close();
+  }
+}

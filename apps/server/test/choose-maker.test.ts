@@ -1,0 +1,26 @@
+import { expect, it } from 'vitest';
+import { type Candidate, chooseMaker } from '../src/backup/choose-maker.js';
+
+const member = (id: number, role: Candidate['role'], rest: Partial<Candidate> = {}): Candidate => {
+  return { id, role, isBehind: false, isMakingFull: false, failedAtMs: null, ...rest };
+};
+const [LEADER, FOLLOWER, LEARNER] = [member(1, 'leader'), member(2, 'follower'), member(4, 'learner')];
+
+it.each<[string, Candidate[], current: number, chosen: number]>([
+  ['nobody without candidates', [], 2, 0],
+  ['the leader if it is alone', [LEADER], 2, 1],
+  ['a follower before the leader', [LEADER, FOLLOWER], 1, 2],
+  ['a learner before a follower', [LEADER, FOLLOWER, LEARNER], 2, 4],
+  ['no learner that is catching up', [FOLLOWER, { ...LEARNER, isBehind: true }], 2, 2],
+  ['the same follower again, even if it lags', [FOLLOWER, member(3, 'follower', { isBehind: true })], 3, 3],
+  ['the member that is in a full backup', [{ ...LEADER, isMakingFull: true }, LEARNER], 1, 1],
+  ['the leader before a learner that fails', [LEADER, { ...LEARNER, failedAtMs: 5 }], 4, 1],
+  [
+    'the one that failed first, if all fail',
+    [{ ...LEADER, failedAtMs: 4 }, member(2, 'follower', { failedAtMs: 5 })],
+    2,
+    1,
+  ],
+])('backups are made by %s', (_, candidates, current, chosen) => {
+  expect(chooseMaker(candidates, current)).toBe(chosen);
+});
