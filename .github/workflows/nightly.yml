@@ -25,6 +25,7 @@ jobs:
           - simulator
           - ladder
           - faults
+          - backups
           - conformance
           - kubernetes
           - etcd-tests

@@ -258,6 +258,25 @@ tests:
         exp_samples:
           - { labels: 'ALERTS{alertname="UnderstudyFewDescriptorsLeft", alertstate="firing", severity="warning", job="understudy", instance="a"}', value: 1 }
 
+  - name: a backup is old only if no member knows of a recent one, and a lasting failure is a warning
+    interval: 1m
+    input_series:
+      - { series: 'understudy_backup_age_seconds{job="understudy", instance="a"}', values: 5x4 65+60x15 5 }
+      - { series: 'understudy_backup_age_seconds{job="understudy", instance="cut-off"}', values: 600+60x21 }
+      - { series: 'understudy_backup_interval_seconds{job="understudy", instance="a"}', values: 10x21 }
+      - { series: 'understudy_backup_failing{job="understudy", instance="a"}', values: 0x4 1x15 0 }
+    promql_expr_test:
+      - { eval_time: 6m, expr: 'ALERTS{alertstate="firing"}', exp_samples: [] }
+      - eval_time: 7m
+        expr: ALERTS{alertstate="firing"}
+        exp_samples:
+          - { labels: 'ALERTS{alertname="UnderstudyBackupOld", alertstate="firing", severity="critical", job="understudy"}', value: 1 }
+      - eval_time: 20m
+        expr: ALERTS{alertstate="firing", severity="warning"}
+        exp_samples:
+          - { labels: 'ALERTS{alertname="UnderstudyBackupFailing", alertstate="firing", severity="warning", job="understudy"}', value: 1 }
+      - { eval_time: 21m, expr: 'ALERTS{alertstate="firing"}', exp_samples: [] }
+
   - name: a certificate is a warning in its last 14 days and critical in its last day, until it is renewed
     interval: 1m
     input_series:

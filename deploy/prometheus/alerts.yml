@@ -196,6 +196,24 @@ groups:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors."
           action: New clients will be refused. Find the client that leaks connections, or raise the limit (LimitNOFILE=).
 
+      - alert: UnderstudyBackupOld
+        expr: >-
+          min by (job) (understudy_backup_age_seconds{job=~"understudy.*"})
+          > 6 * max by (job) (understudy_backup_interval_seconds{job=~"understudy.*"})
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "The last good backup of {{ $labels.job }} is {{ $value | humanizeDuration }} old."
+          action: A disaster would lose all writes since. Run "ctl backup status", which has the cause.
+
+      - alert: UnderstudyBackupFailing
+        expr: max by (job) (understudy_backup_failing{job=~"understudy.*"}) == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "Backups of {{ $labels.job }}, or the deletion of old ones, keep failing."
+          action: Run "ctl backup status", which has the cause. Without full backups, a restore takes longer and longer.
+
       - alert: UnderstudyCertificateExpiresSoon
         expr: understudy_certificate_expiry_timestamp_seconds{job=~"understudy.*"} - time() < 14 * 86400 >= 86400
         labels: { severity: warning }

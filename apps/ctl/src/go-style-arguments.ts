@@ -7,6 +7,7 @@ const SWITCHES: ReadonlySet<string> = new Set([
   '--auto-compact',
   '--auto-defrag',
   '--cancel',
+  '--changes-only',
   '--cluster',
   '--count-only',
   '--data',

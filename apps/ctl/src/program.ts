@@ -3,6 +3,7 @@ import { Command, CommanderError } from 'commander';
 import { commandWords } from './called-command.js';
 import { addAlarmCommands } from './commands/alarm.js';
 import { addAuthCommands } from './commands/auth.js';
+import { addBackupCommands } from './commands/backup.js';
 import { addCheckCommands } from './commands/check.js';
 import { addCompletionCommands } from './commands/completion.js';
 import { addDefragCommand } from './commands/defrag.js';
@@ -67,6 +68,7 @@ export function buildProgram(context: RunContext): Command {
   addDefragCommand(program, context);
   addDowngradeCommands(program, context);
   addSnapshotCommands(program, context);
+  addBackupCommands(program, context);
   addLockCommands(program, context);
   addMirrorCommand(program, context);
   addMigrateCommands(program, context);

@@ -1,3 +1,9 @@
 // The code that reads and writes the files of a stopped member. It is imported only by commands that need it.
-export { findStoppedMember, inspectSurvivor, recoverSurvivor, restoreSnapshot } from '@understudy/data-dir';
+export {
+  checkRestore,
+  findStoppedMember,
+  inspectSurvivor,
+  recoverSurvivor,
+  restoreSnapshot,
+} from '@understudy/data-dir';
 export { syncFolder } from '@understudy/store';

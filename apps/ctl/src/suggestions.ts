@@ -5,7 +5,6 @@ import { CtlError, ExitCode } from './exit-code.js';
 
 /** By the path of the command as it was typed. */
 const OTHER_WORDS: ReadonlyMap<string, string> = new Map([
-  ['backup', 'snapshot save'],
   ['cluster-health', 'status'],
   ['delete', 'del'],
   ['health', 'endpoint health'],

@@ -27,6 +27,7 @@ const PARTS = {
     about: 'real processes under kills, power cuts, damage and lack of room',
     paths: /\/e2e\/(damage|corruption|copied-|power-cut|leader-kills|killed-|member-faults|hostile-|small-)/,
   },
+  backups: { about: 'backups to an S3 server, under kills and compactions', paths: /\/e2e\/backup-/ },
   conformance: {
     about: 'comparisons with etcd 3.7',
     paths: /^tools\/(conformance|testbed)\/|\/e2e\/(etcd-flags|etcd-metrics|certificates|tokens)\./,

@@ -21,6 +21,7 @@ const PACKAGES = {
   promtool: 'prometheus',
   protoc: 'protobuf-compiler',
   python3: 'python3-venv',
+  rclone: 'rclone',
   'systemd-analyze': 'systemd',
   'systemd-notify': 'systemd',
   unshare: 'util-linux',

@@ -5,16 +5,15 @@ import { badArgs, CtlError, ExitCode } from '../exit-code.js';
 import { type Io, lineWriter } from '../io.js';
 import { integerFlag } from '../number-argument.js';
 import type { RunContext } from '../run-context.js';
+import {
+  addMemberFlags,
+  type MemberFlags,
+  memberOptions,
+  restoredLine,
+  warnOfClusterOfOne,
+} from './restored-member.js';
 
-const CLUSTER_OF_ONE =
-  'Warning: without --initial-cluster, this is a cluster of one at http://localhost:2380, whatever flags the server gets. For several members, restore the file on each with --name, --initial-advertise-peer-urls and the same --initial-cluster';
-
-interface RestoreFlags {
-  name: string;
-  dataDir?: string;
-  initialCluster: string;
-  initialAdvertisePeerUrls: string;
-  initialClusterToken?: string;
+interface RestoreFlags extends MemberFlags {
   skipHashCheck?: boolean;
   bumpRevision: number;
   markCompacted?: boolean;
@@ -23,18 +22,7 @@ interface RestoreFlags {
 
 export function addSnapshotRestore(group: Command, { io }: RunContext): void {
   const command = group.command('restore').description('make the data directory of a member of a new cluster');
-  command
-    .argument('[words...]')
-    .usage('[options] <file>')
-    .option('--name <name>', 'of the member', 'default')
-    .option('--data-dir <directory>', 'to be made; it may be an empty volume (default: <name>.understudy)')
-    .option(
-      '--initial-cluster <list>',
-      'name=peer-url of every member, comma separated',
-      'default=http://localhost:2380',
-    )
-    .option('--initial-advertise-peer-urls <list>', 'of this member', 'http://localhost:2380')
-    .option('--initial-cluster-token <token>', 'distinguishes clusters with the same members')
+  addMemberFlags(command.argument('[words...]').usage('[options] <file>'))
     .option(
       '--skip-hash-check',
       'of the file as a whole; its records are checked all the same. Takes a bare database of etcd',
@@ -67,7 +55,7 @@ export function addSnapshotRestore(group: Command, { io }: RunContext): void {
       throw new CtlError(ExitCode.error, `open ${file}: no such file or directory`);
     });
     await restore(io, file, flags);
-    if (command.getOptionValueSource('initialCluster') === 'default') lineWriter(io.stderr)(CLUSTER_OF_ONE);
+    warnOfClusterOfOne(command, io, 'the file');
   });
 }
 
@@ -75,22 +63,13 @@ async function restore(io: Io, file: string, flags: RestoreFlags): Promise<void>
   // Loads parts of the server, which few commands need.
   const { restoreSnapshot } = await import('../server-parts.js');
   const { openRestoreSource } = await import('../snapshots/restore-source.js');
-  const dataDir = flags.dataDir ?? `${flags.name}.understudy`;
+  const member = memberOptions(flags);
   const checkHash = flags.skipHashCheck !== true;
   const source = await openRestoreSource(io, file, checkHash);
-  const { memberId, clusterId, snapshot, revision } = await restoreSnapshot(source.chunks, {
-    name: flags.name,
-    dataDir,
-    initialCluster: flags.initialCluster,
-    initialAdvertisePeerUrls: flags.initialAdvertisePeerUrls,
-    initialClusterToken: flags.initialClusterToken,
-    checkHash,
-    bumpRevision: flags.bumpRevision,
-  }).finally(() => source.close());
+  const options = { ...member, checkHash, bumpRevision: flags.bumpRevision };
+  const restored = await restoreSnapshot(source.chunks, options).finally(() => source.close());
   const print = lineWriter(io.stdout);
-  print(
-    `Restored ${snapshot.keys} keys at revision ${revision} to ${dataDir}: member ${memberId} of cluster ${clusterId}`,
-  );
+  print(restoredLine(restored, member.dataDir));
   for (const line of source.summary()) print(line);
   for (const line of source.warnings()) lineWriter(io.stderr)(line);
 }

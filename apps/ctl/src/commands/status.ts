@@ -1,7 +1,7 @@
 // status: the cluster on one screen, as its leader sees it, or else as the members see it that still answer.
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, ClientError } from '@understudy/client';
-import { etcdErrorName, LadderService, MaintenanceService } from '@understudy/protocol';
+import { BackupService, etcdErrorName, LadderService, MaintenanceService } from '@understudy/protocol';
 import type { Command } from 'commander';
 import { type Survey, surveyCluster } from '../cluster-survey.js';
 import { badArgs } from '../exit-code.js';
@@ -79,9 +79,10 @@ function lacksLeader({ members, leader }: Survey): boolean {
 async function askLeader(client: Client, signal: AbortSignal): Promise<LeaderView> {
   const status = await client.call(methods.clusterStatus, {}, { signal });
   const briefly = { signal, timeoutMs: EXTRA_MS };
-  const [list, own] = await Promise.all([
+  const [list, own, backups] = await Promise.all([
     client.call(methods.standbyList, {}, briefly).catch(() => undefined),
     client.call(MaintenanceService.methods.status, {}, briefly).catch(() => undefined),
+    client.call(BackupService.methods.status, {}, briefly).catch(() => undefined),
   ]);
-  return { status, standbys: list?.standbys ?? [], errors: own?.errors ?? [] };
+  return { status, standbys: list?.standbys ?? [], errors: own?.errors ?? [], backups: backups?.status };
 }

@@ -37,7 +37,13 @@ describe.skipIf(lacks('prometheus', 'promtool', 'openssl'))('with a real Prometh
     targets = ports.slice(4).map((port) => `127.0.0.1:${port}`);
     for (const [index, member] of cluster.members.entries()) {
       const urls = `http://${targets[index]},https://127.0.0.1:${ports[index]}`;
-      member.process.start([`--listen-metrics-urls=${urls}`, `--cert-file=${certFile}`, `--key-file=${keyFile}`]);
+      const backups = `--backup-url=file://${cluster.directory}/backups`;
+      member.process.start([
+        `--listen-metrics-urls=${urls}`,
+        `--cert-file=${certFile}`,
+        `--key-file=${keyFile}`,
+        backups,
+      ]);
     }
     await Promise.all(cluster.members.map(({ process }, index) => process.answers(`http://${targets[index]}/readyz`)));
     const rules = RULES.replace(/^ +for: .*\n/gm, '');

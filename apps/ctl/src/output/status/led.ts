@@ -1,6 +1,7 @@
 // The status of a cluster whose leader answers.
 import type { ClusterPicture } from '@understudy/client';
 import {
+  type BackupStatus,
   ClusterStatusResponse,
   type Decision,
   type LadderMember,
@@ -8,6 +9,7 @@ import {
   type StandbyEntry,
 } from '@understudy/protocol';
 import { addressProblems } from '../../member-urls.js';
+import { backupLines } from '../backup-status.js';
 import { commandWord, hexId } from '../byte-text.js';
 import type { Report, Table } from '../report.js';
 import { recentEvents, resourceTable } from './observed.js';
@@ -19,6 +21,7 @@ export interface LeaderView {
   /** Of the status of one member, which has the alarms of the store. */
   readonly errors: readonly string[];
   readonly picture?: ClusterPicture | undefined;
+  readonly backups?: BackupStatus | undefined;
 }
 
 /** More would not fit on a screen. */
@@ -51,6 +54,7 @@ export function ledReport(view: LeaderView, columns: number, nowMs: number): Rep
       ['CLUSTER', summary(status)],
       ['MACHINES', machines],
       ['MORE STANDBYS', unlisted > 0 ? [`${unlisted} more; "ctl standby list" has all.`] : []],
+      ['BACKUPS', backupLines(view.backups)],
       ['PROBLEMS', problems(view).map(plain)],
       ['NEXT', nextSteps(status).map(plain)],
       ['RECENT', recent.map(plain)],

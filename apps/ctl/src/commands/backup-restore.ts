@@ -1,0 +1,111 @@
+// backup restore: makes the data directory of a member of a new cluster from the backups, at any revision or time.
+import { existsSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import type { Restore, RestoreOptions } from '@understudy/backup';
+import type { Command } from 'commander';
+import { addArchiveFlags, withArchive } from '../backups/archive-flags.js';
+import { parseTime, timeText } from '../backups/time-argument.js';
+import { badArgs } from '../exit-code.js';
+import { type Io, lineWriter } from '../io.js';
+import { integerFlag } from '../number-argument.js';
+import type { RunContext } from '../run-context.js';
+import { progressOf } from '../snapshots/progress.js';
+import { counted } from '../snapshots/summary.js';
+import {
+  addMemberFlags,
+  type MemberFlags,
+  memberOptions,
+  restoredLine,
+  warnOfClusterOfOne,
+} from './restored-member.js';
+
+interface RestoreFlags extends MemberFlags {
+  toRevision?: number;
+  toTime?: number;
+  timeline?: number;
+  bumpRevision?: number;
+}
+
+export function addBackupRestore(group: Command, { io }: RunContext): void {
+  const command = group.command('restore').description('make the data directory of a member of a new cluster');
+  addArchiveFlags(command.argument('[words...]').usage('[options]'))
+    .option('--to-revision <revision>', 'the state right after this revision was made', atLeast(1, 'to-revision'))
+    .option('--to-time <time>', 'the last state at or before this time, as 2031-05-17T14:30:00Z', parseTime)
+    .option('--timeline <number>', 'of "backup list" (default: the newest that has the state)', atLeast(1, 'timeline'))
+    .option(
+      '--bump-revision <count>',
+      'raise the revision by this, and mark it compacted; 0 keeps revision and history (default: to a billion or more above every backup)',
+      atLeast(0, 'bump-revision'),
+    );
+  addMemberFlags(command).addHelpText(
+    'after',
+    '\nWithout --to-revision or --to-time, it restores the newest state: keys, leases, users, roles and the policy.\nRun it for every voter with the same flags, or for one, and let the others --join. It only reads from the store.',
+  );
+  command.action(async (words: string[], flags: RestoreFlags) => {
+    if (words.length > 0) throw badArgs('backup restore accepts no arguments; the backups are named by --backup-url');
+    if (flags.toRevision !== undefined && flags.toTime !== undefined) {
+      throw badArgs('give --to-revision or --to-time, not both');
+    }
+    await restore(command, io, flags);
+    warnOfClusterOfOne(command, io, 'the backup');
+  });
+}
+
+function atLeast(least: number, flag: string): (text: string) => number {
+  return (text) => {
+    const value = integerFlag(flag)(text);
+    if (value < least) throw badArgs(`--${flag} is ${value}; it must be at least ${least}`);
+    return value;
+  };
+}
+
+function restore(command: Command, io: Io, flags: RestoreFlags): Promise<void> {
+  return withArchive(command, io, async (archive, { openRestore }) => {
+    const { checkRestore, restoreSnapshot } = await import('../server-parts.js');
+    const member = { ...memberOptions(flags), checkHash: true };
+    await checkRestore(member);
+    const state = await openRestore(archive, restoreOptions(io, flags, member.dataDir));
+    try {
+      const inherited = { policy: state.policy, restoredFrom: state.timeline.ownerId };
+      const restored = await restoreSnapshot(withProgress(io, state), { ...member, inherited });
+      for (const line of [restoredLine(restored, member.dataDir), ...summary(state)]) lineWriter(io.stdout)(line);
+      for (const line of warnings(state, flags)) lineWriter(io.stderr)(`Warning: ${line}`);
+    } finally {
+      await state.close();
+    }
+  });
+}
+
+function restoreOptions(io: Io, flags: RestoreFlags, dataDir: string): RestoreOptions {
+  // On the volume that is to take the data: the system's temporary folder may be small, or in memory.
+  let temporaryFolder = resolve(dataDir);
+  while (!existsSync(temporaryFolder)) temporaryFolder = dirname(temporaryFolder);
+  const { toRevision: revision, toTime: timeMs, timeline, bumpRevision } = flags;
+  const onProgress = progressOf(io, 'Downloading');
+  return { revision, timeMs, timeline, bumpRevision, temporaryFolder, onProgress, signal: io.interrupted };
+}
+
+async function* withProgress(io: Io, state: Restore): AsyncGenerator<Uint8Array> {
+  const progress = progressOf(io, 'Restoring');
+  let bytes = 0;
+  for await (const chunk of state.snapshot()) {
+    bytes += chunk.length;
+    progress(bytes);
+    yield chunk;
+  }
+}
+
+function summary({ timeline, revision, raisedRevision, timeMs, leases, users, policy }: Restore): string[] {
+  const rest = `${counted(leases, 'lease')}, ${counted(users, 'user')} and ${policy === null ? 'no' : 'the'} policy`;
+  return [
+    `It is the state of revision ${revision} of timeline ${timeline.number}, as of ${timeText(timeMs)}, with ${rest}`,
+    raisedRevision === revision
+      ? 'The revision and the history are kept: restart all clients that have seen a later revision'
+      : `The revision is raised to ${raisedRevision} and marked as compacted, so that clients read again`,
+  ];
+}
+
+function warnings({ warnings: found, timeMs }: Restore, { toTime = 0 }: RestoreFlags): string[] {
+  const isEarlier = toTime > timeMs;
+  return [...found, ...(isEarlier ? [`the backups have no change between ${timeText(timeMs)} and --to-time`] : [])];
+}

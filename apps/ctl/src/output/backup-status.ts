@@ -1,0 +1,19 @@
+// How the backups are going, in words.
+import type { BackupStatus } from '@understudy/protocol';
+import { formatDuration } from '../go-duration.js';
+
+/** A backup is late after so many intervals. */
+const LATE_INTERVALS = 6;
+
+/** Empty if the cluster makes none. */
+export function backupLines(status: BackupStatus | undefined): string[] {
+  if (status?.enabled !== true) return [];
+  const { url, memberName, revision, lastGoodMs, ageMs, intervalMs, fullRunning, error } = status;
+  const age = formatDuration(Math.round(ageMs / 1000) * 1000);
+  const late = ageMs > LATE_INTERVALS * Math.max(intervalMs, 1000) ? 'LATE: ' : '';
+  const last =
+    lastGoodMs === 0 ? 'No good backup is known yet.' : `The last good backup is ${age} old, at revision ${revision}.`;
+  const maker = memberName === '' ? 'No member backs up' : `${memberName} backs up`;
+  const full = fullRunning ? ', and is making a full backup' : '';
+  return [`${late}${last} ${maker} to ${url}${full}.`, ...(error === '' ? [] : [`FAILING: ${error}`])];
+}
