@@ -4,6 +4,7 @@
  */
 import { AlarmType } from '@understudy/mvcc';
 import { type HealthQuestion, type NamedChecks, toRpcError } from '@understudy/rpc-server';
+import { awaitsRoot } from '../dispatch/auth/initial-root.js';
 import { refusesClients } from '../dispatch/learner-role.js';
 import { type DiskFault, diskFault } from '../member/faults.js';
 import type { Member } from '../member/member.js';
@@ -44,7 +45,7 @@ function whyNoWrite(member: Member): string | null {
 async function whyNoRead(member: Member): Promise<string | null> {
   try {
     await member.readBarrier({ raw: null, timeoutMs: READ_TIMEOUT_MS });
-    return null;
+    return awaitsRoot(member) ? 'AUTHENTICATION NOT ON YET' : null;
   } catch (error) {
     return `QGET ERROR:${toRpcError(error).text}`;
   }

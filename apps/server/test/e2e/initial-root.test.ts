@@ -49,14 +49,13 @@ describe('a new cluster with a password for root', () => {
 
   const logIn = (password: string) => post('auth/authenticate', { name: 'root', password });
 
-  it('refuses a client without a user from the first moment on', async () => {
+  it('refuses a client without a user from the first moment on, and is not ready before root can log in', async () => {
     first.process.start();
     const early = await waitUntil('an answer', () => post('kv/range', { key: PUT.key, serializable: true }));
     expect(early.message).toContain('authentication is not on yet');
     for (const member of cluster.members.slice(1)) member.process.start();
-    let answer = early;
-    while (answer.message === early.message) answer = await post('kv/put', PUT);
-    expect(answer.message).toBe('etcdserver: user name is empty');
+    await first.process.answers(`${first.clientUrl}/readyz`);
+    expect((await post('kv/put', PUT)).message).toBe('etcdserver: user name is empty');
   });
 
   it('lets root in with that password only', async () => {
