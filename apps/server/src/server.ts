@@ -3,6 +3,7 @@
  * while the process changes its mode: a peer that is removed becomes a standby, a standby that is activated becomes a
  * peer.
  */
+import { setTimeout } from 'node:timers/promises';
 import {
   archiveMember,
   Ballast,
@@ -305,6 +306,8 @@ class Server implements ListeningServer {
   }
 
   async stop(): Promise<void> {
+    const { stopDelayMs = 0 } = this.#config;
+    if (stopDelayMs > 0) await Promise.race([this.ended, setTimeout(stopDelayMs, undefined, { ref: false })]);
     if (this.#mayLeave && !this.#stopping) await this.#departure.beforeStop();
     await this.#stopNow();
   }

@@ -133,6 +133,8 @@ export interface Config {
   readonly hostWhitelist: readonly string[];
   readonly corsOrigins: readonly string[];
   readonly console?: boolean;
+  /** How long a stop waits before it begins; default 0. */
+  readonly stopDelayMs?: number;
   readonly metrics?: 'basic' | 'extensive';
   /** Null while tracing is off. */
   readonly tracing?: TracingConfig | null;
@@ -221,6 +223,7 @@ export function resolveOptions(given: ServerOptions, { terminal, hosts, warn }: 
     }),
     hostWhitelist: options.hostWhitelist ?? [],
     corsOrigins: options.cors ?? [],
+    stopDelayMs: options.stopDelayMs ?? 0,
     console: options.console,
     tracing: tracingFlags(options),
     ...logFlags(options, terminal),

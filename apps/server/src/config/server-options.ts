@@ -25,6 +25,11 @@ export interface ServerOptions {
   readonly initialAdvertisePeerUrls?: readonly string[];
   /** More URLs for /metrics, /livez and /readyz of this process. */
   readonly listenMetricsUrls?: readonly string[];
+  /**
+   * How long the server goes on serving after SIGTERM or SIGINT, so that a load balancer that is told at the same
+   * time, such as a service of Kubernetes, has dropped it when it stops. From 0 to 600000. Default: 0s.
+   */
+  readonly stopDelayMs?: number;
   /** "basic" or "extensive": also how long each gRPC call took, by method. Default: "basic". */
   readonly metrics?: 'basic' | 'extensive';
   /** The least level that is logged: debug, info, warn, error, fatal or silent. Default: "info". */

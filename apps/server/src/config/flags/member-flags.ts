@@ -51,6 +51,14 @@ export const MEMBER_FLAGS: FlagGroup = {
       help: 'more URLs for /metrics, /livez and /readyz of this process',
     },
     {
+      name: 'stop-delay',
+      own: true,
+      kind: 'duration',
+      value: 'duration',
+      range: [0, 600_000],
+      help: 'how long the server goes on serving after SIGTERM or SIGINT, so that a load balancer that is told at the same time, such as a service of Kubernetes, has dropped it when it stops (default: 0s)',
+    },
+    {
       name: 'metrics',
       kind: 'text',
       value: 'extent',
