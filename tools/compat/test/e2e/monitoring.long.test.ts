@@ -70,6 +70,12 @@ describe.skipIf(lacks('prometheus', 'promtool', 'openssl'))('with a real Prometh
   const values = async (query: string): Promise<number[]> => (await prometheus.query(query)).map(({ value }) => value);
   const hasData = (query: string) => waitUntil(query, async () => (await values(query)).length > 0, undefined, 500);
 
+  /** From the member itself: what Prometheus has may be older than the last election. */
+  async function leaderChanges(member: TestMember): Promise<number> {
+    const text = await (await fetch(`http://${targets[cluster.members.indexOf(member)]}/metrics`)).text();
+    return Number(/^etcd_server_leader_changes_seen_total (\d+)$/m.exec(text)?.[1]);
+  }
+
   async function firing(): Promise<string[]> {
     const alerts = await prometheus.query('group by (alertname) (ALERTS{alertstate="firing"})');
     const names = alerts.map(({ labels }) => String(labels['alertname']).replace('Understudy', ''));
@@ -122,6 +128,28 @@ describe.skipIf(lacks('prometheus', 'promtool', 'openssl'))('with a real Prometh
       return filled.filter((_, index) => results[index]?.length === 0);
     };
     await expect.poll(empty, PATIENCE).toEqual([]);
+    console.info(`all ${queries.length} queries of the dashboard return data`);
+  });
+
+  it("each series of etcd's rules exists, with the labels by which they select, group and divide", async () => {
+    await put(cluster.member('n1'));
+    const quantile = (name: string, labels = '') => `histogram_quantile(1, ${name}_seconds_bucket{${labels}})`;
+    const queries = [
+      'etcd_server_has_leader and etcd_server_leader_changes_seen_total and etcd_server_proposals_failed_total',
+      'etcd_mvcc_db_total_size_in_use_in_bytes / etcd_mvcc_db_total_size_in_bytes / etcd_server_quota_backend_bytes > 0',
+      'grpc_server_handled_total{grpc_type="unary", grpc_method="Put", grpc_code="OK"}',
+      quantile('grpc_server_handling', 'grpc_type="unary", grpc_method="Put"'),
+      quantile('etcd_network_peer_round_trip_time', 'To!=""'),
+      quantile('etcd_disk_wal_fsync_duration'),
+      quantile('etcd_disk_backend_commit_duration'),
+    ];
+    for (const query of queries) await hasData(query);
+    // Their thresholds are up to a second, and no quantile is above the highest bound of its histogram.
+    const histograms =
+      'grpc_server_handling|etcd_network_peer_round_trip_time|etcd_disk_(wal_fsync|backend_commit)_duration';
+    const aboveASecond = 'le=~"[2-9]([.].*)?"';
+    const wide = `count by (__name__) ({__name__=~"(${histograms})_seconds_bucket", ${aboveASecond}})`;
+    expect(await values(wide)).toHaveLength(4);
   });
 
   it('each series that the rules select exists', async () => {
@@ -149,28 +177,25 @@ describe.skipIf(lacks('prometheus', 'promtool', 'openssl'))('with a real Prometh
 
   it("a lost leader ends the failure tolerance, and moves the counters of etcd's rules", async () => {
     const leader = await cluster.leader();
-    const sum = async (query: string): Promise<number> => (await values(`sum(${query})`))[0] ?? 0;
-    const others = `{instance!="${targets[cluster.members.indexOf(leader)]}"}`;
-    const [changes, term] = [
-      await sum(`etcd_server_leader_changes_seen_total${others}`),
-      (await cluster.status(leader)).term,
-    ];
+    const others = cluster.members.filter((member) => member.process.running && member !== leader);
+    const before = await Promise.all(others.map(leaderChanges));
     const id = BigInt((await cluster.status(leader)).id).toString(16);
     await leader.process.end('SIGKILL');
     await expect.poll(firing, PATIENCE).toContain('NoFailureTolerance');
     await hasData(`rate(etcd_network_peer_sent_failures_total{To=~"0*${id}"}[5s]) > 1`);
-    // Each of the two sees at most one leader in a term: the time without one is no change.
-    const seen = (await sum(`etcd_server_leader_changes_seen_total${others}`)) - changes;
-    expect(seen).toBeGreaterThanOrEqual(2);
-    expect(seen).toBeLessThanOrEqual(2 * ((await cluster.status(await cluster.leader())).term - term));
+    const grown = async () => (await Promise.all(others.map(leaderChanges))).map((now, at) => now > Number(before[at]));
+    await expect.poll(grown, PATIENCE).toEqual([true, true]);
   });
 
   it("a lost quorum is reported, and moves the counters of etcd's rules", async () => {
     const leader = await cluster.leader();
     await cluster.members.find((member) => member.process.running && member !== leader)?.process.end('SIGKILL');
+    const changes = await leaderChanges(leader);
     expect((await put(leader)).ok).toBe(false);
     await expect.poll(firing, PATIENCE).toContain('NoLeader');
     await hasData('etcd_server_has_leader == 0');
+    // The time without a leader is no change.
+    expect(await leaderChanges(leader)).toBe(changes);
     await hasData('rate(etcd_server_proposals_failed_total[1m]) > 0');
     await hasData('grpc_server_handled_total{grpc_method="Put", grpc_code=~"Unavailable|DeadlineExceeded"}');
     await hasData('grpc_server_handling_seconds_sum{grpc_method="Put", grpc_type="unary"} > 0.15');
