@@ -85,8 +85,14 @@ export function tlsFiles(
     ciphers: cipherSuites(options.cipherSuites),
     ...{ clientCertFile: given.dialCert, clientKeyFile: given.dialKey },
     ...checks,
+    ...(side === 'client' && !isAuto ? dialAuthorities(options) : {}),
     ...versions(options),
   };
+}
+
+/** --trusted-ca-file would ask every client for a certificate. Without it, a standby must still trust the members. */
+function dialAuthorities({ peerCertFile = '', peerTrustedCaFile = '' }: FilledOptions): Pick<TlsFiles, 'dialCaFile'> {
+  return peerCertFile === '' || peerTrustedCaFile === '' ? {} : { dialCaFile: peerTrustedCaFile };
 }
 
 /** Why the certificates of others cannot be checked; null if they can. */

@@ -20,6 +20,11 @@ export interface TlsFiles {
   /** Shown when this process dials others, if that is to be another certificate; both or none. */
   readonly clientCertFile?: string;
   readonly clientKeyFile?: string;
+  /**
+   * Without `trustedCaFile`: if one of these authorities has signed `certFile`, they are trusted when this process dials
+   * others, in place of the system's.
+   */
+  readonly dialCaFile?: string;
   /** A list of revoked certificates, which are refused. */
   readonly crlFile?: string;
   /** If given, certificates of others must have one of these common names. */
@@ -44,6 +49,8 @@ export interface LoadedTls extends Identity {
   readonly dialling: Identity;
   /** In PEM. */
   readonly ca: string | null;
+  /** The authorities of the servers that this process dials, in PEM; null for the system's. */
+  readonly dialCa: string | null;
   /** The certificates in `ca`. */
   readonly trusted: readonly X509Certificate[];
   /** By flag, without its dashes. */
@@ -65,11 +72,13 @@ export function loadTlsFiles(files: TlsFiles, prefix: '' | 'peer-'): LoadedTls {
     if (dialling !== own) expiresAtMs.set(`${prefix}client-cert-file`, endOf(dialling.certificate));
     // An authority stays in the file beside its successor, so the last one counts.
     if (authorities.length > 0) expiresAtMs.set(`${prefix}trusted-ca-file`, Math.max(...authorities.map(endOf)));
+    const ca = trustedCaFile === '' ? null : authorities.map(String).join('');
     return {
       cert,
       key,
       dialling: { cert: dialling.cert, key: dialling.key },
-      ca: trustedCaFile === '' ? null : authorities.map(String).join(''),
+      ca,
+      dialCa: ca ?? ownAuthorities(files),
       trusted: authorities,
       expiresAtMs,
       warnings: [
@@ -81,10 +90,22 @@ export function loadTlsFiles(files: TlsFiles, prefix: '' | 'peer-'): LoadedTls {
   } catch (error) {
     const { file, message } = error as TextFileError;
     const flags = { 'cert-file': certFile, 'key-file': keyFile, 'trusted-ca-file': trustedCaFile };
-    const others = { 'client-cert-file': clientCertFile, 'client-key-file': clientKeyFile };
+    const others = {
+      'client-cert-file': clientCertFile,
+      'client-key-file': clientKeyFile,
+      'peer-trusted-ca-file': files.dialCaFile,
+    };
     const [name = 'cert-file'] = Object.entries({ ...flags, ...others }).find(([, one]) => one === file) ?? [];
     throw new PortError(`${flag(name)}: ${message}`);
   }
+}
+
+/** Those of `dialCaFile`; null unless one of them has signed this process's certificate, or another one of its chain. */
+function ownAuthorities({ certFile, dialCaFile = '' }: TlsFiles): string | null {
+  if (dialCaFile === '') return null;
+  const authorities = readCertificates(dialCaFile);
+  const isOwn = readCertificates(certFile).some((own) => authorities.some(({ publicKey }) => own.verify(publicKey)));
+  return isOwn ? authorities.map(String).join('') : null;
 }
 
 function endOf({ validTo }: X509Certificate): number {

@@ -78,7 +78,7 @@ export class TlsCertificates {
     this.#prefix = prefix;
     this.#logger = logger;
     this.#refusals = new RefusalLog(logger);
-    const names = [certFile, keyFile, trustedCaFile, clientCertFile, clientKeyFile];
+    const names = [certFile, keyFile, trustedCaFile, clientCertFile, clientKeyFile, files.dialCaFile ?? ''];
     this.#loaded = new ChangingFiles(names, () => this.#load());
     this.#revoked = new ChangingFiles([crlFile], () => this.#readRevoked(crlFile));
     this.#timer = setInterval(() => this.#refresh(), checkIntervalMs);
@@ -121,11 +121,11 @@ export class TlsCertificates {
       ...(selfSigned === undefined ? {} : { rejectUnauthorized: false }),
       ...(minVersion === undefined ? {} : { minVersion }),
       ...(maxVersion === undefined ? {} : { maxVersion }),
-      ...(loaded.value.ca === null ? {} : { allowPartialTrustChain: true }),
+      ...(loaded.value.dialCa === null ? {} : { allowPartialTrustChain: true }),
       checkServerIdentity: this.#checkServer,
     };
-    if (loaded.value.ca === null) return own;
-    return Object.defineProperty(own, 'ca', { enumerable: true, get: () => loaded.value.ca ?? undefined });
+    if (loaded.value.dialCa === null) return own;
+    return Object.defineProperty(own, 'ca', { enumerable: true, get: () => loaded.value.dialCa ?? undefined });
   }
 
   /** By flag, such as `peer-cert-file`: when what is in use expires, in milliseconds of Unix time. */
