@@ -27,12 +27,22 @@ const PACKAGES = {
   unshare: 'util-linux',
 } as const;
 
-export type Program = keyof typeof PACKAGES;
+/** Those that Debian lacks, each with the package of conda-forge. */
+const CONDA_PACKAGES = {
+  coredns: 'coredns',
+  helm: 'kubernetes-helm',
+  'kube-apiserver': 'kubernetes-server',
+  'kube-controller-manager': 'kubernetes-server',
+  'kube-proxy': 'kubernetes-server',
+  kubectl: 'kubernetes-client',
+} as const;
+
+export type Program = keyof typeof PACKAGES | keyof typeof CONDA_PACKAGES;
 
 /** For `skipIf`: true if one of them is not on PATH. Each missing program is reported, since a skip is silent. */
 export function lacks(...programs: readonly Program[]): boolean {
   const missing = programs.filter((program) => !isOnPath(program));
-  for (const program of missing) reportLack(`what needs ${program}; install it (Debian package ${PACKAGES[program]})`);
+  for (const program of missing) reportLack(`what needs ${program}; install it (${packageOf(program)})`);
   return missing.length > 0;
 }
 
@@ -41,6 +51,11 @@ export function reportLack(text: string): void {
   console.warn(`SKIPPED: ${text}`);
   const file = process.env['LACKING_FILE'];
   if (file !== undefined) appendFileSync(file, `${text}\n`);
+}
+
+function packageOf(program: Program): string {
+  if (program in PACKAGES) return `Debian package ${PACKAGES[program as keyof typeof PACKAGES]}`;
+  return `conda-forge package ${CONDA_PACKAGES[program as keyof typeof CONDA_PACKAGES]}`;
 }
 
 function isOnPath(program: Program): boolean {

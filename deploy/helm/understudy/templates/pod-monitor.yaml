@@ -1,0 +1,18 @@
+{{- if .Values.podMonitor.enabled -}}
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata:
+  name: {{ include "understudy.name" . }}
+  namespace: {{ .Release.Namespace | quote }}
+  labels: {{- merge (include "understudy.labels" . | fromYaml) (default dict .Values.podMonitor.labels) | toYaml | nindent 4 }}
+spec:
+  selector:
+    matchLabels: {{- include "understudy.selector" . | nindent 6 }}
+  podMetricsEndpoints:
+    - port: metrics
+      relabelings:
+        # The alert rules and the dashboard take each job that begins with "understudy" for one cluster.
+        - { targetLabel: job, replacement: "understudy/{{ .Release.Namespace }}/{{ .Release.Name }}" }
+        # A pod keeps its name, but not its address.
+        - { targetLabel: instance, sourceLabels: [__meta_kubernetes_pod_name] }
+{{- end }}
