@@ -555,6 +555,13 @@ importers:
       '@understudy/testbed':
         specifier: workspace:*
         version: link:../testbed
+      ws:
+        specifier: 'catalog:'
+        version: 8.23.0
+    devDependencies:
+      '@types/ws':
+        specifier: 'catalog:'
+        version: 8.18.2
 
   tools/conformance:
     dependencies:

@@ -28,6 +28,7 @@ jobs:
           - backups
           - conformance
           - kubernetes
+          - chart
           - etcd-tests
           - robustness
           - clients
@@ -49,8 +50,10 @@ jobs:
       # The runner has Java, Maven, Rust and Python.
       - if: matrix.part == 'clients' || matrix.part == 'robustness'
         run: sudo apt-get update && sudo apt-get install --yes protobuf-compiler libprotobuf-dev iproute2 nftables
-      - if: matrix.part != 'robustness'
+      - if: matrix.part == 'chart'
+        run: sudo --preserve-env env "PATH=$PATH" tools/compat/install-programs.sh >> "$GITHUB_PATH"
+      - if: matrix.part != 'robustness' && matrix.part != 'chart'
         run: npm run test:full -- "$PART"
-      # It cuts the network between members, which only root may do.
-      - if: matrix.part == 'robustness'
+      # They make network namespaces, which only root may do.
+      - if: matrix.part == 'robustness' || matrix.part == 'chart'
         run: sudo --preserve-env env "PATH=$PATH" npm run test:full -- "$PART"

@@ -1,8 +1,10 @@
 #!/bin/sh
-# Installs the programs with which the files of deploy/ are tested. For Debian and Ubuntu, as root.
+# Installs the programs with which the files of deploy/ are tested. For Debian and Ubuntu, as root. It prints one
+# folder, which belongs into PATH. Go 1.26 is not among them: install it from go.dev.
 set -eu
+exec 3>&1 >&2
 
-# Debian's packages would start Prometheus as a service. This file forbids that while they are installed.
+# Debian's packages would start Prometheus and etcd as services. This file forbids that while they are installed.
 policy=/usr/sbin/policy-rc.d
 if [ ! -e "$policy" ]; then
   trap 'rm -f "$policy"' EXIT
@@ -10,8 +12,19 @@ if [ ! -e "$policy" ]; then
   chmod 755 "$policy"
 fi
 
-had_prometheus=$(command -v prometheus || true)
+new_services=$(for name in prometheus etcd; do command -v $name >/dev/null || echo $name.service; done)
 apt-get update -qq
 DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends --no-upgrade \
-  buildah iproute2 openssl prometheus python3 systemd util-linux
-if [ -z "$had_prometheus" ] && [ -d /run/systemd/system ]; then systemctl disable prometheus.service; fi
+  buildah etcd-server iproute2 nftables openssl prometheus python3 systemd util-linux
+if [ -d /run/systemd/system ]; then for service in $new_services; do systemctl disable "$service"; done; fi
+
+# Debian has none of Kubernetes' programs.
+folder=${XDG_CACHE_HOME:-$HOME/.cache}/understudy-compat/kubernetes-programs
+conda=$(command -v micromamba || command -v mamba || command -v conda || true)
+if [ -z "$conda" ]; then
+  echo "The chart's tests need Kubernetes and Helm from conda-forge. Install micromamba, and run this again."
+  exit 0
+fi
+[ -x "$folder/bin/kube-apiserver" ] || "$conda" create --quiet --yes --prefix "$folder" --override-channels --channel conda-forge \
+  kubernetes-server=1.34 kubernetes-client=1.34 kubernetes-helm=4 coredns
+echo "$folder/bin" >&3

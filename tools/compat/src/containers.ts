@@ -1,12 +1,10 @@
-/**
- * Runs an image as an engine would, with the tools of util-linux: as process 1 and as the image's user, on a read-only root
- * with one volume. Each host has a network namespace, on a bridge that has no route out. Needs root.
- */
+/** Containers of one image, each with one volume and a network namespace, on a bridge that has no route out. Needs root. */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ServerProcess, waitUntil } from '@understudy/testbed';
 import { childrenOf } from './children.js';
+import { prepareContainer } from './container-command.js';
 import type { Image } from './container-image.js';
 
 export interface ContainerOptions {
@@ -18,24 +16,6 @@ export interface ContainerOptions {
   readonly memoryBytes: number;
 }
 
-/** Node reads the limit of memory from the files of version 1 or 2 of control groups, so there are both. */
-const ENTER = `
-  root=$1 volume=$2 folder=$3 user=$4 hosts=$5 bytes=$6; shift 6
-  mount --bind "$root" "$root"
-  mount --bind "$volume" "$root$folder"
-  mount --bind "$hosts" "$root/etc/hosts"
-  mount --bind /dev/null "$root/dev/null"
-  mount -t proc proc "$root/proc"
-  group=$root/sys/fs/cgroup
-  mount -t tmpfs tmpfs "$group"
-  mkdir "$group/memory"
-  for file in memory.max memory.high memory/memory.limit_in_bytes memory/memory.soft_limit_in_bytes; do
-    echo "$bytes" > "$group/$file"
-  done
-  mount -o remount,bind,ro "$root"
-  exec unshare --root="$root" --wd="$folder" --setuid="$user" --setgid="$user" /usr/bin/env -i "$@"
-`;
-
 export class Containers {
   readonly #image: Image;
   readonly #directory: string;
@@ -46,8 +26,6 @@ export class Containers {
   constructor(image: Image, directory: string) {
     this.#image = image;
     this.#directory = directory;
-    for (const folder of ['dev', 'proc', 'sys/fs/cgroup']) mkdirSync(join(image.root, folder), { recursive: true });
-    for (const file of ['dev/null', 'etc/hosts']) writeFileSync(join(image.root, file), '');
   }
 
   /** Gives each host an address, a name and a new volume. */
@@ -71,13 +49,16 @@ export class Containers {
   /** The only child of the returned process is process 1 of the container. */
   start({ host, command, environment = {}, memoryBytes }: ContainerOptions): ServerProcess {
     const { root, config } = this.#image;
-    const [user = ''] = config.User.split(':');
-    return this.#start('nsenter', [
-      ...[`--target=${this.#networks.get(host)}`, '--net', 'unshare', '--mount', '--pid', '--cgroup', '--kill-child'],
-      ...['sh', '-ec', ENTER, 'sh', root, join(this.#directory, host), config.WorkingDir, user],
-      ...[join(this.#directory, 'hosts'), String(memoryBytes)],
-      ...[...config.Env, ...Object.entries(environment).map((pair) => pair.join('=')), ...command],
-    ]);
+    const [user = 0, group = 0] = config.User.split(':').map(Number);
+    const args = prepareContainer(`/proc/${this.#networks.get(host)}/ns/net`, {
+      ...{ root, hostname: host, user, group, workingDir: config.WorkingDir, command, memoryBytes },
+      environment: [...config.Env, ...Object.entries(environment).map((pair) => pair.join('='))],
+      mounts: [
+        { source: join(this.#directory, host), target: config.WorkingDir },
+        { source: join(this.#directory, 'hosts'), target: '/etc/hosts' },
+      ],
+    });
+    return this.#start('nsenter', args);
   }
 
   async stop(): Promise<void> {

@@ -36,6 +36,7 @@ const PARTS = {
     about: "Kubernetes' storage tests and API server",
     paths: /^tools\/compat\/.*\/(kubernetes|apiserver)\./,
   },
+  chart: { about: "the Helm chart under Kubernetes' own controllers", paths: /^tools\/compat\/.*\/chart\./ },
   'etcd-tests': { about: "etcd's own end-to-end tests", paths: /^tools\/compat\/.*\/etcd-tests\./ },
   robustness: { about: "etcd's robustness checks", paths: /^tools\/compat\/.*\/robustness\./ },
   clients: { about: 'clients in Go, Java, Rust and Python', paths: /^tools\/compat\/.*\/clients\./ },

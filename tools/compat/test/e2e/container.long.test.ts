@@ -10,6 +10,7 @@ import { childOf } from '../../src/children.js';
 import { buildImage, type Image } from '../../src/container-image.js';
 import { Containers } from '../../src/containers.js';
 import { deployText } from '../../src/deploy-files.js';
+import { lacksRoot } from '../../src/lacks-root.js';
 
 interface Service {
   readonly command: readonly string[];
@@ -27,7 +28,7 @@ const { services } = parse(deployText('container/compose.yml'), { merge: true })
 };
 const HOSTS = Object.keys(services);
 
-describe.skipIf(lacks('buildah', 'unshare', 'ip') || lacksRoot())('the image', () => {
+describe.skipIf(lacks('buildah', 'unshare', 'ip') || lacksRoot('the image'))('the image', () => {
   let directory: string;
   let image: Image;
   let containers: Containers;
@@ -127,9 +128,3 @@ describe.skipIf(lacks('buildah', 'unshare', 'ip') || lacksRoot())('the image', (
     await expect.poll(() => read('n4'), PATIENCE).toBe('hello');
   });
 });
-
-function lacksRoot(): boolean {
-  if (process.getuid?.() === 0) return false;
-  console.warn('SKIPPED: the image, which needs root for its namespaces');
-  return true;
-}

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expectSafe, lacks, TARGET } from '@understudy/testbed';
 import { beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { lacksRoot } from '../../src/lacks-root.js';
 import { buildRobustness, faultListsOf, fetchRobustness, type RoundResult, runRound } from '../../src/robustness.js';
 
 const BUILD_MS = 1_800_000;
@@ -30,34 +31,37 @@ const rounds = Array.from({ length: countIn('ROBUSTNESS_ROUNDS', lists.length) }
   return [seed, lists[(seed - 1) % lists.length] as string] as const;
 });
 
-describe.skipIf(lacks('go', 'unshare', 'ip', 'nft') || lacksRoot())("etcd's robustness checks", () => {
-  let fetched = true;
+describe.skipIf(lacks('go', 'unshare', 'ip', 'nft') || lacksRoot("etcd's robustness checks"))(
+  "etcd's robustness checks",
+  () => {
+    let fetched = true;
 
-  beforeAll(async () => {
-    await fetchRobustness().catch((error: Error) => {
-      fetched = false;
-      console.warn(`SKIPPED: etcd's robustness checks, which cannot be fetched: ${error.message}`);
+    beforeAll(async () => {
+      await fetchRobustness().catch((error: Error) => {
+        fetched = false;
+        console.warn(`SKIPPED: etcd's robustness checks, which cannot be fetched: ${error.message}`);
+      });
+      if (fetched) await buildRobustness();
+    }, BUILD_MS);
+
+    beforeEach(({ skip }) => skip(!fetched));
+
+    test.for(rounds)('pass round %i: %s', ROUND, async ([seed, faults], { signal }) => {
+      const { Operations, Problems, Settings, Verdict } = await decided([`-seed=${seed}`, `-faults=${faults}`], signal);
+      const unsafe = (Problems ?? []).filter((problem) => !MAY_BE_SLOWNESS.test(problem));
+      expectSafe(Settings, unsafe);
+      expect({ Verdict, Problems }, Settings).toEqual({ Verdict: 'passed', Problems: null });
+      expect(Operations).toBeGreaterThan(LEAST_OPERATIONS);
     });
-    if (fetched) await buildRobustness();
-  }, BUILD_MS);
 
-  beforeEach(({ skip }) => skip(!fetched));
-
-  test.for(rounds)('pass round %i: %s', ROUND, async ([seed, faults], { signal }) => {
-    const { Operations, Problems, Settings, Verdict } = await decided([`-seed=${seed}`, `-faults=${faults}`], signal);
-    const unsafe = (Problems ?? []).filter((problem) => !MAY_BE_SLOWNESS.test(problem));
-    expectSafe(Settings, unsafe);
-    expect({ Verdict, Problems }, Settings).toEqual({ Verdict: 'passed', Problems: null });
-    expect(Operations).toBeGreaterThan(LEAST_OPERATIONS);
-  });
-
-  test.for(LIES)('find the lie %s', ROUND, async ([lie, check], { onTestFinished, signal }) => {
-    const folder = mkdtempSync(join(tmpdir(), 'lie-'));
-    onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-    const flags = [`-plant=${lie}`, '-traffic=put', '-faults=isolate-follower', '-hold=3s', `-dir=${folder}`];
-    expect((await decided(flags, signal)).Problems?.join('\n')).toMatch(check);
-  });
-});
+    test.for(LIES)('find the lie %s', ROUND, async ([lie, check], { onTestFinished, signal }) => {
+      const folder = mkdtempSync(join(tmpdir(), 'lie-'));
+      onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+      const flags = [`-plant=${lie}`, '-traffic=put', '-faults=isolate-follower', '-hold=3s', `-dir=${folder}`];
+      expect((await decided(flags, signal)).Problems?.join('\n')).toMatch(check);
+    });
+  },
+);
 
 async function decided(flags: readonly string[], signal: AbortSignal): Promise<RoundResult> {
   for (let attempt = 1; ; attempt++) {
@@ -65,12 +69,6 @@ async function decided(flags: readonly string[], signal: AbortSignal): Promise<R
     if (result.Verdict !== 'undecided' || attempt === ATTEMPTS) return result;
     console.warn(`the search for a linearization did not end, so the round runs again: ${result.Settings}`);
   }
-}
-
-function lacksRoot(): boolean {
-  if (process.getuid?.() === 0) return false;
-  console.warn("SKIPPED: etcd's robustness checks, which need root for their network namespaces");
-  return true;
 }
 
 function countIn(variable: string, byDefault: number): number {

@@ -1,0 +1,35 @@
+/** All scenarios by their names, and the verdict on an outcome. */
+import { type Outcome, seconds } from './outcome.js';
+import { PAGE_SCENARIOS } from './page-scenarios.js';
+import { randomSequence } from './random-sequence.js';
+import { SCENARIOS, type Scenario } from './scenarios.js';
+
+const NAMED = [...PAGE_SCENARIOS, ...SCENARIOS];
+const MAX_GAP_MS = 2000;
+
+export const SCENARIO_NAMES = NAMED.map(({ name }) => name);
+
+export function seedNames(count: number): string[] {
+  return Array.from({ length: count }, (_, index) => randomSequence(index + 1).name);
+}
+
+export function scenarioOf(name: string): Scenario {
+  const [, seed] = /^seed-([1-9]\d*)$/.exec(name) ?? [];
+  const scenario = seed === undefined ? NAMED.find((one) => one.name === name) : randomSequence(Number(seed));
+  if (scenario !== undefined) return scenario;
+  throw new Error(`there is no scenario "${name}"; there are ${SCENARIO_NAMES.join(', ')}, and seed-NUMBER`);
+}
+
+/** What must never happen, however busy the machine is. */
+export function faultsOf(outcome: Outcome): string[] {
+  const expected = { lost: 0, clusters: 1, personSteps: 0, crashes: 0, ...scenarioOf(outcome.name).expected };
+  if (outcome.problem !== null) return [outcome.problem];
+  return Object.entries(expected).flatMap(([name, wanted]) => {
+    const found = outcome[name as keyof typeof expected];
+    return found === wanted ? [] : [`${name}: ${found}, not ${wanted}`];
+  });
+}
+
+export function stallsOf({ longestGapMs }: Outcome): string[] {
+  return longestGapMs < MAX_GAP_MS ? [] : [`no write for ${seconds(longestGapMs)}`];
+}

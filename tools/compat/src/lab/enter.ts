@@ -1,0 +1,68 @@
+/** Builds what the lab needs while there is a network, and runs it in namespaces that have none. Needs root. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { cacheFolder, lacks } from '@understudy/testbed';
+import { buildImage } from '../container-image.js';
+import { ROOT } from '../deploy-files.js';
+import { lacksRoot } from '../lacks-root.js';
+import { run } from '../run.js';
+import type { LabParts } from './lab.js';
+import type { Outcome } from './outcome.js';
+
+export interface LabOrder extends LabParts {
+  /** Their names. */
+  readonly scenarios: readonly string[];
+  /** How many of them run side by side. */
+  readonly atOnce: number;
+  /** After them, a shell reads commands from standard input. */
+  readonly shell?: boolean;
+}
+
+/** With more, two cores are too few for the times that are measured. */
+export const AT_ONCE = 4;
+
+export function lacksLab(): boolean {
+  const kubernetes = ['kube-apiserver', 'kube-controller-manager', 'kube-proxy', 'kubectl', 'helm', 'coredns'] as const;
+  return (
+    lacks(...kubernetes, 'etcd', 'buildah', 'go', 'ip', 'nft', 'openssl', 'unshare') ||
+    lacksRoot('the chart in the lab')
+  );
+}
+
+export async function buildParts(directory: string): Promise<LabParts> {
+  const writer = join(cacheFolder('clients'), 'writer');
+  await run(['go', 'build', '-o', writer, './writer'], join(ROOT, 'tools/compat/clients/go'));
+  await mkdir(join(directory, 'image'));
+  return { directory, writer, image: await buildImage(join(directory, 'image')) };
+}
+
+/** Resolves when the lab and all of its processes have ended. */
+export async function runLab(
+  order: LabOrder,
+  onOutcome: (outcome: Outcome) => void,
+  signal?: AbortSignal,
+): Promise<void> {
+  const namespaces = ['--net', '--mount', '--pid', '--mount-proc', '--kill-child'];
+  const node = [process.execPath, `--import=tsx`, '--conditions=@understudy/source'];
+  const program = fileURLToPath(new URL('inside.ts', import.meta.url));
+  const child = spawn('unshare', [...namespaces, ...node, program, JSON.stringify(order)], {
+    // Neither a proxy nor a kubeconfig of the caller gets in.
+    env: { PATH: process.env['PATH'], TERM: process.env['TERM'] },
+    stdio: ['inherit', 'inherit', 'inherit', 'ipc'],
+    cwd: ROOT,
+    killSignal: 'SIGKILL',
+    signal,
+  });
+  child.on('message', (outcome) => onOutcome(outcome as Outcome));
+  const [code] = await once(child, 'close');
+  if (code !== 0) throw new Error(`the lab has ended with ${code}; its logs are in ${order.directory}`);
+}
+
+/** Keeps the logs if a scenario has failed. */
+export async function cleanUp(directory: string, hasFailed: boolean): Promise<void> {
+  const folders = hasFailed ? ['image', 'etcd'].map((name) => join(directory, name)) : [directory];
+  for (const folder of folders) await rm(folder, { recursive: true, force: true });
+}

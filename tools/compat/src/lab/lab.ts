@@ -1,0 +1,37 @@
+/** A Kubernetes cluster inside of this process's namespaces, in which many releases run side by side. */
+import { join } from 'node:path';
+import type { Image } from '../container-image.js';
+import { ControlPlane } from './control-plane.js';
+import { Network } from './network.js';
+import { Kubelet } from './node/kubelet.js';
+import { serveKubelet } from './node/kubelet-server.js';
+
+export interface LabParts {
+  /** For everything that the lab writes. */
+  readonly directory: string;
+  readonly image: Image;
+  /** The built `clients/go/writer`. */
+  readonly writer: string;
+}
+
+export interface Lab {
+  readonly network: Network;
+  readonly plane: ControlPlane;
+  readonly kubelet: Kubelet;
+  readonly writer: string;
+  /** For a shell in which helm and kubectl know this cluster and no other, with the namespace as the current one. */
+  environment(namespace: string): NodeJS.ProcessEnv;
+}
+
+export async function startLab({ directory, image, writer }: LabParts): Promise<Lab> {
+  const network = await Network.make(directory);
+  const plane = new ControlPlane(directory);
+  await plane.start();
+  const kubelet = new Kubelet({ api: plane.api, network, image, directory });
+  await kubelet.start();
+  serveKubelet(kubelet, plane.certificate);
+  const environment = (namespace: string): NodeJS.ProcessEnv => {
+    return { ...process.env, HOME: join(directory, 'home'), KUBECONFIG: plane.kubeconfig(namespace) };
+  };
+  return { network, plane, kubelet, writer, environment };
+}

@@ -1,0 +1,127 @@
+/** One release of the chart in a namespace of its own: the commands of a person, and what can be seen of the release. */
+import { execFile } from 'node:child_process';
+import { appendFileSync } from 'node:fs';
+import { get } from 'node:https';
+import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
+import { waitUntil } from '@understudy/testbed';
+import { ROOT } from '../deploy-files.js';
+import { pathOf } from './kube-api.js';
+import { isReady, type KeyedObject, ordinalOf, type Pod, type StatefulSet, secretText } from './kube-objects.js';
+import type { Lab } from './lab.js';
+import type { Tenant } from './node/kubelet.js';
+import type { PodLife } from './node/pod-life.js';
+
+/** From the root of the repository. */
+export const CHART = 'deploy/helm/understudy';
+/** Longer than the grace period. What has not happened by then would need a person. */
+export const PATIENCE_MS = 200_000;
+
+/** The answer of a member's peer port. */
+export interface MemberReport {
+  readonly members: readonly { readonly peerUrls: readonly string[]; readonly isLearner: boolean }[];
+}
+
+export class Release {
+  readonly lab: Lab;
+  readonly namespace: string;
+  readonly tenant: Tenant;
+  readonly #env: NodeJS.ProcessEnv;
+
+  /** Its namespace admits only pods that keep to the strictest of Kubernetes' security standards. */
+  static async inNewNamespace(lab: Lab, name: string): Promise<Release> {
+    const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };
+    await lab.plane.api.call('POST', '/api/v1/namespaces', { metadata: { name, labels } });
+    return new Release(lab, name);
+  }
+
+  private constructor(lab: Lab, namespace: string) {
+    this.lab = lab;
+    this.namespace = namespace;
+    this.tenant = lab.kubelet.tenant(namespace);
+    this.#env = lab.environment(namespace);
+  }
+
+  /** Runs commands in the root of the repository, and resolves to their output. Both are also in `commands.log`. */
+  shell(script: string): Promise<string> {
+    this.note(`$ ${script}`);
+    const options = { cwd: ROOT, env: this.#env, timeout: 2 * PATIENCE_MS };
+    return new Promise((resolve, reject) => {
+      execFile('bash', ['--norc', '-euo', 'pipefail', '-c', script], options, (error, stdout, stderr) => {
+        this.note(`${stdout}${stderr}`);
+        if (error === null) resolve(stdout);
+        else reject(new Error(`${script}: ${stderr}`));
+      });
+    });
+  }
+
+  note(text: string): void {
+    appendFileSync(join(this.tenant.logFolder, 'commands.log'), `${new Date().toISOString()} ${text.trim()}\n`);
+  }
+
+  /** In the order of their ordinals, with those that are being deleted. */
+  get pods(): Pod[] {
+    const pods = [...this.tenant.lives.values()].map(({ pod }) => pod).filter((pod) => ordinalOf(pod) >= 0);
+    return pods.sort((one, other) => ordinalOf(one) - ordinalOf(other));
+  }
+
+  lifeOf(ordinal: number): PodLife | undefined {
+    return this.tenant.find(`understudy-${ordinal}`);
+  }
+
+  /** Of the clients' service, or of one pod. */
+  host(ordinal?: number): string {
+    const name = ordinal === undefined ? 'understudy' : `understudy-${ordinal}.understudy-peers`;
+    return `${name}.${this.namespace}.svc.cluster.local`;
+  }
+
+  statefulSet(): Promise<StatefulSet> {
+    return this.lab.plane.api.call('GET', `/apis/apps/v1/namespaces/${this.namespace}/statefulsets/understudy`);
+  }
+
+  async secret(name: string, key: string): Promise<string> {
+    return secretText(await this.lab.plane.api.call<KeyedObject>('GET', pathOf('secrets', this.namespace, name)), key);
+  }
+
+  /** Throws with the state of the pods if it takes too long. */
+  async until(what: string, probe: () => Promise<boolean> | boolean): Promise<void> {
+    await waitUntil(what, probe, PATIENCE_MS, 500).catch(({ message, cause }: Error) => {
+      const pods = this.pods.map((pod) => `${ordinalOf(pod)} ${isReady(pod) ? 'ready' : 'not ready'}`);
+      throw new Error(`${message}; pods: ${pods.join(', ')}${cause === undefined ? '' : `; ${cause}`}`);
+    });
+  }
+
+  /** All that a person sees: there are as many pods as wanted, and each is of the newest template and ready. */
+  rolledOut(): Promise<void> {
+    return this.until('all pods are ready', async () => {
+      if (!this.pods.every(isReady)) return false;
+      const { metadata, spec, status } = await this.statefulSet();
+      const isDone = (pod: Pod): boolean =>
+        isReady(pod) && pod.metadata.labels?.['controller-revision-hash'] === status.updateRevision;
+      const { pods } = this;
+      return status.observedGeneration === metadata.generation && pods.length === spec.replicas && pods.every(isDone);
+    });
+  }
+
+  /** Resolves when pod 0 knows exactly these pods as voters. */
+  voters(...ordinals: number[]): Promise<void> {
+    return this.until(`the voters are ${ordinals}`, async () => {
+      const voters = (await this.#report()).members.filter(({ isLearner }) => !isLearner);
+      const found = voters.map(({ peerUrls }) => /-(\d+)\./.exec(String(peerUrls))?.[1]).sort();
+      if (String(found) !== String(ordinals)) throw new Error(`they are ${found}`);
+      return true;
+    });
+  }
+
+  async #report(): Promise<MemberReport> {
+    const volumes = this.lifeOf(0)?.pod.spec.volumes ?? [];
+    const name = volumes.find((volume) => volume.name === 'tls-secret')?.secret?.secretName ?? '';
+    const secret = await this.lab.plane.api.call<KeyedObject>('GET', pathOf('secrets', this.namespace, name));
+    const [ca, cert, key] = ['ca.crt', 'tls.crt', 'tls.key'].map((file) => secretText(secret, file));
+    const options = { ca, cert, key, agent: false, signal: AbortSignal.timeout(5000) };
+    return new Promise((resolve, reject) => {
+      const url = `https://${this.host(0)}:2380/members`;
+      get(url, options, (answer) => resolve(json(answer) as Promise<MemberReport>)).on('error', reject);
+    });
+  }
+}

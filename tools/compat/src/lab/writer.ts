@@ -1,0 +1,80 @@
+/** Runs `clients/go/writer`, and keeps what became of each of its puts. */
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { appendFileSync } from 'node:fs';
+import { createInterface } from 'node:readline';
+import { promisify } from 'node:util';
+
+export interface Put {
+  readonly key: string;
+  readonly endedMs: number;
+  /** If it was acknowledged. */
+  readonly revision?: number;
+  readonly error?: string;
+}
+
+export interface Credentials {
+  /** The authority, as PEM. */
+  readonly ca: string;
+  readonly password: string;
+}
+
+export class Writer {
+  readonly #program: string;
+  readonly #env: NodeJS.ProcessEnv;
+  readonly #logFile: string;
+  #process: ChildProcess | null = null;
+  /** Both in the order of their ends. */
+  readonly acknowledged: Put[] = [];
+  readonly failed: Put[] = [];
+
+  /** `logFile` gets the puts that fail. */
+  constructor(program: string, { ca, password }: Credentials, logFile: string) {
+    this.#program = program;
+    this.#env = { WRITER_CA: ca, WRITER_PASSWORD: password };
+    this.#logFile = logFile;
+  }
+
+  get isRunning(): boolean {
+    return this.#process !== null;
+  }
+
+  /** 0 before the first. */
+  get lastWriteMs(): number {
+    return this.acknowledged.at(-1)?.endedMs ?? 0;
+  }
+
+  start(endpoint: string): void {
+    const child = spawn(this.#program, ['put', endpoint, `${Date.now()}/`], { env: this.#env });
+    this.#process = child;
+    child.stderr.on('data', (bytes: Buffer) => appendFileSync(this.#logFile, bytes));
+    createInterface({ input: child.stdout }).on('line', (line) => {
+      const put = JSON.parse(line) as Put;
+      (put.error === undefined ? this.acknowledged : this.failed).push(put);
+      if (put.error !== undefined)
+        appendFileSync(this.#logFile, `${new Date(put.endedMs).toISOString()} ${put.error}\n`);
+    });
+  }
+
+  /** Resolves when the open puts have ended. */
+  async stop(): Promise<void> {
+    const child = this.#process;
+    this.#process = null;
+    child?.stdin?.end();
+    if (child?.exitCode === null) await once(child, 'close');
+  }
+
+  /** The longest time without an acknowledged put, from the last one before `sinceMs` until now. */
+  longestGapMs(sinceMs: number): number {
+    const times = [...this.acknowledged.map(({ endedMs }) => endedMs), Date.now()];
+    return times.reduce((most, at, index) => (at < sinceMs ? most : Math.max(most, at - (times[index - 1] ?? at))), 0);
+  }
+
+  /** The acknowledged keys that a linearizable read at `endpoint` does not have, or has with another revision. */
+  async missingAt(endpoint: string): Promise<string[]> {
+    const expected = [...this.acknowledged];
+    const { stdout } = await promisify(execFile)(this.#program, ['get', endpoint], { env: this.#env });
+    const revisions = JSON.parse(stdout) as Record<string, number>;
+    return expected.filter(({ key, revision }) => revisions[key] !== revision).map(({ key }) => key);
+  }
+}
