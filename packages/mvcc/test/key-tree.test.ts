@@ -19,7 +19,7 @@ function grow(steps: readonly number[]): { tree: KeyTree; model: Map<string, boo
     } else if (alive) {
       const entry = tree.get(key) as KeyEntry;
       entry.advance(3, 1, 0, 0, 0, 0);
-      tree.addLive(key, -1);
+      tree.addLive(key, -1, 3);
       model.set(key, false);
     } else {
       tree.remove(key);
@@ -80,7 +80,81 @@ test('a dead key that becomes live is counted again', () => {
   const { tree } = grow([...Array.from({ length: 300 }, (_, i) => i), 150]);
   expect(tree.liveBefore('0200')).toBe(199);
   (tree.get('0150') as KeyEntry).advance(4, 0, 4, 1, 0, 0);
-  tree.addLive('0150', 1);
+  tree.addLive('0150', 1, 4);
   expect(tree.liveBefore('0200')).toBe(200);
   expect(tree.liveKeyAt(150)).toBe('0150');
+});
+
+/** Each step makes a revision that creates or deletes a key. */
+function toggle(tree: KeyTree, key: string, revision: number): void {
+  const found = tree.get(key);
+  const entry = found ?? tree.table.add(key);
+  if (found === undefined) {
+    entry.set(revision, 0, revision, 1, 0, 0);
+    tree.insert(key, entry);
+  } else {
+    entry.advance(revision, entry.live ? 1 : 0, revision, 1, 0, 0);
+    tree.addLive(key, entry.live ? 1 : -1, revision);
+  }
+}
+
+function countInSteps(tree: KeyTree, revision: number, from: string, to: string) {
+  let [live, steps] = [0, 0];
+  for (let at: string | null = from; at !== null; steps++) {
+    const count = tree.countAt(revision, at, to, 200);
+    live += count.live;
+    at = count.resumeAt;
+  }
+  return { live, steps };
+}
+
+const nameOf = (number: number): string => String(number).padStart(5, '0');
+
+test('the count at an earlier revision stays correct while leaves are split and merged', () => {
+  const round = fc.record({
+    first: fc.nat(9_000),
+    keys: fc.nat(4_000),
+    stride: fc.constantFrom(1, 2, 7),
+    from: fc.nat(5_000),
+  });
+  fc.assert(
+    fc.property(fc.array(round, { minLength: 6, maxLength: 10 }), (rounds) => {
+      const tree = new KeyTree();
+      const deletedAt = new Map<string, number>();
+      let revision = 1;
+      let past = { revision, keys: [] as string[] };
+      const live = new Set<string>();
+      for (const [at, { first, keys, stride, from }] of rounds.entries()) {
+        for (let i = 0; i < keys; i++) {
+          const key = nameOf(first + i * stride);
+          toggle(tree, key, ++revision);
+          if (live.delete(key)) deletedAt.set(key, revision);
+          else if (live.add(key)) deletedAt.delete(key);
+        }
+        // As a compaction at the earlier revision does.
+        for (const [key, main] of deletedAt)
+          if (main < past.revision && at % 3 === 1 && deletedAt.delete(key)) tree.remove(key);
+        for (const [low, high] of [
+          ['', 'x'],
+          [nameOf(from), nameOf(2 * from)],
+        ] as const) {
+          const expected = past.keys.filter((key) => key >= low && key < high).length;
+          expect(countInSteps(tree, past.revision, low, high).live).toBe(expected);
+        }
+        if (at % 3 === 2) past = { revision, keys: [...live] };
+      }
+    }),
+    { numRuns: 10 },
+  );
+});
+
+test('a count at an earlier revision visits only leaves that have changed, and those only once', () => {
+  const tree = new KeyTree();
+  for (let number = 0; number < 20_000; number++) toggle(tree, nameOf(number), 2);
+  toggle(tree, nameOf(7_000), 3);
+  expect(countInSteps(tree, 2, '', 'x')).toEqual({ live: 20_000, steps: 1 });
+  for (let number = 1; number < 20_000; number += 50) toggle(tree, nameOf(number), 4);
+  expect(countInSteps(tree, 3, '', 'x').steps).toBeGreaterThan(50);
+  expect(countInSteps(tree, 3, '', 'x').live).toBe(19_999);
+  expect(countInSteps(tree, 3, nameOf(500), 'x')).toEqual({ live: 19_499, steps: 1 });
 });

@@ -1,7 +1,8 @@
 /** Iterates over the index in key order. Valid until a key is added to the index or removed from it; entries may change. */
 import type { KeyEntry } from './key-entry.js';
 import type { KeyTable } from './key-table.js';
-import type { KeyTree, Leaf } from './key-tree.js';
+import type { KeyTree } from './key-tree.js';
+import type { Leaf } from './tree-node.js';
 
 export class KeyCursor {
   private readonly table: KeyTable;

@@ -175,6 +175,11 @@ export class KeyEntry {
     return this.countBefore(revision + 1) - 1;
   }
 
+  existsAt(revision: number): boolean {
+    const position = this.positionAt(revision);
+    return position >= 0 && this.liveAt(position);
+  }
+
   /** How many versions are older than `revision`. */
   countBefore(revision: number): number {
     let low = 0;

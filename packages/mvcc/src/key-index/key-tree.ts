@@ -6,6 +6,8 @@
 import type { KeyEntry } from './key-entry.js';
 import type { KeyPage } from './key-page.js';
 import { KeyTable } from './key-table.js';
+import { PastCount } from './past-count.js';
+import { childFor, Inner, Leaf, type TreeNode } from './tree-node.js';
 
 /** Entries of a leaf, children of an inner node. */
 const CAPACITY = 64;
@@ -13,25 +15,6 @@ const CAPACITY = 64;
 const MINIMUM = CAPACITY / 4;
 /** The most that a merged node may have, so that the next insertion does not split it again. */
 const MERGED_CAPACITY = (CAPACITY * 3) / 4;
-
-export class Leaf {
-  /** The ids of the keys in the tree's table, in key order. ids.length <= CAPACITY */
-  ids: number[] = [];
-  /** The leaf with the next larger keys. */
-  next: Leaf | null = null;
-  /** Live entries. */
-  live = 0;
-}
-
-class Inner {
-  /** Keys in children[i] < separators[i] <= keys in children[i + 1] */
-  separators: string[] = [];
-  children: TreeNode[] = [];
-  /** Live entries in the subtree. */
-  live = 0;
-}
-
-type TreeNode = Leaf | Inner;
 
 export class KeyTree {
   readonly table = new KeyTable();
@@ -73,7 +56,7 @@ export class KeyTree {
     const at = this.table.lowerBound(leaf.ids, key);
     insertAt(leaf.ids, at, entry.id);
     this.size++;
-    if (entry.live) this.countOnPath(leaf, 1);
+    if (entry.live) this.countOnPath(leaf, 1, entry.main);
     else this.deadNameBytes += key.length;
     if (leaf.ids.length > CAPACITY) this.splitLeaf(leaf, at === leaf.ids.length - 1);
   }
@@ -89,7 +72,10 @@ export class KeyTree {
       leaf.ids = new Array<number>(Math.min(CAPACITY, page.length - row));
       for (let i = 0; i < leaf.ids.length; i++) leaf.ids[i] = page.firstId + row + i;
       this.size += leaf.ids.length;
-      this.countOnPath(leaf, this.liveIn(leaf));
+      // A page does not say when its keys were created, but that was not after their newest versions.
+      let newest = 0;
+      for (const id of leaf.ids) newest = Math.max(newest, this.table.entry(id).main);
+      this.countOnPath(leaf, this.liveIn(leaf), newest);
       if (leaf === last) continue;
       last.next = leaf;
       this.addChild(this.height - 1, last, firstKey, leaf);
@@ -108,9 +94,9 @@ export class KeyTree {
     if (ids.length < MINIMUM) this.refill();
   }
 
-  /** To be called when the entry of `key` becomes live (1) or dead (-1). */
-  addLive(key: string, change: 1 | -1): void {
-    this.countOnPath(this.descend(key), change);
+  /** To be called when the entry of `key` becomes live (1) or dead (-1) at `revision`. */
+  addLive(key: string, change: 1 | -1, revision: number): void {
+    this.countOnPath(this.descend(key), change, revision);
     this.deadNameBytes -= change * key.length;
   }
 
@@ -126,6 +112,13 @@ export class KeyTree {
     }
     const leaf = node as Leaf;
     return live + this.liveIn(leaf, this.table.lowerBound(leaf.ids, key));
+  }
+
+  /** The keys in [from, to) at a revision that is complete and not compacted, by visits to about `maxKeys` of them. */
+  countAt(revision: number, from: string, to: string, maxKeys: number): Pick<PastCount, 'live' | 'resumeAt'> {
+    const count = new PastCount(this.table, revision, maxKeys);
+    if (from < to) count.add(this.root, from, to);
+    return count;
   }
 
   /** The live key with `rank` live keys below it. 0 <= rank < live */
@@ -160,9 +153,14 @@ export class KeyTree {
     return node as Leaf;
   }
 
-  private countOnPath(leaf: Leaf, change: number): void {
+  private countOnPath(leaf: Leaf, change: number, revision: number): void {
     leaf.live += change;
-    for (let level = 0; level < this.height; level++) (this.path[level] as Inner).live += change;
+    if (leaf.stableSince < revision) leaf.stableSince = revision;
+    for (let level = 0; level < this.height; level++) {
+      const inner = this.path[level] as Inner;
+      inner.live += change;
+      if (inner.stableSince < revision) inner.stableSince = revision;
+    }
   }
 
   private splitLeaf(leaf: Leaf, appended: boolean): void {
@@ -175,6 +173,7 @@ export class KeyTree {
     leaf.next = right;
     right.live = this.liveIn(right);
     leaf.live -= right.live;
+    leaf.sharesKeysWith(right);
     this.addChild(this.height - 1, leaf, this.table.entry(right.ids[0] as number).key, right);
   }
 
@@ -185,6 +184,7 @@ export class KeyTree {
       root.separators.push(separator);
       root.children.push(left, right);
       root.live = left.live + right.live;
+      root.stableSince = Math.max(left.stableSince, right.stableSince);
       this.root = root;
       this.height++;
       return;
@@ -203,6 +203,7 @@ export class KeyTree {
     inner.separators.length = from - 1;
     for (const child of sibling.children) sibling.live += child.live;
     inner.live -= sibling.live;
+    inner.sharesKeysWith(sibling);
     this.addChild(level - 1, inner, raised, sibling);
   }
 
@@ -237,6 +238,7 @@ function mergeChildren(parent: Inner, at: number): boolean {
     for (const child of right.children) left.children.push(child);
   }
   left.live += right.live;
+  left.sharesKeysWith(right);
   removeAt(parent.separators, at);
   removeAt(parent.children, at + 1);
   return true;
@@ -245,18 +247,6 @@ function mergeChildren(parent: Inner, at: number): boolean {
 /** An empty node is always merged. */
 function fitTogether(left: number, right: number): boolean {
   return left + right <= MERGED_CAPACITY || left === 0 || right === 0;
-}
-
-/** The index of the child whose subtree `key` belongs to. */
-function childFor(separators: readonly string[], key: string): number {
-  let low = 0;
-  let high = separators.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((separators[middle] as string) <= key) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }
 
 function insertAt<T>(list: T[], at: number, value: T): void {

@@ -73,7 +73,8 @@ export class RangeCursor {
       this.walkFrom(lastKeys.from);
     } else if (needsWalk(state, request, revision)) {
       this.counted = false;
-      this.walkFrom(keyOf(request.key));
+      if (request.countOnly) this.walkAt = keyOf(request.key);
+      else this.walkFrom(keyOf(request.key));
     } else {
       const selection = select(state, request, revision);
       this.count = selection.count;
@@ -87,6 +88,7 @@ export class RangeCursor {
   prepare(maxKeys: number): boolean {
     if (this.walkAt === null) return true;
     const { state, request, revision, walked } = this;
+    if (walked === null) return this.countOn(this.walkAt, maxKeys);
     const cursor = new KeyCursor(state.index, this.walkAt, endOf(request.rangeEnd));
     const found: Candidate[] = [];
     const isIndexed = state.isIndexedAt(revision);
@@ -100,16 +102,15 @@ export class RangeCursor {
       const position = entry.positionAt(revision);
       if (position < 0 || !entry.liveAt(position)) continue;
       live++;
-      if (walked === null || request.countOnly || this.walkLeft === 0) continue;
+      if (this.walkLeft === 0) continue;
       this.walkLeft--;
       found.push(new Candidate(entry, position));
     }
     if (this.walkAt !== null) this.walkAt = cursor.resumeAt;
     if (!this.counted) this.count += live;
-    if (walked !== null) this.keep(walked, orderedOf(state, request, found));
+    this.keep(walked, orderedOf(state, request, found));
     if (this.walkAt !== null) return false;
-    if (walked === null) this.setCount(this.count);
-    else if (!this.counted) this.more = request.limit > 0 && walked.size > request.limit;
+    if (!this.counted) this.more = request.limit > 0 && walked.size > request.limit;
     return true;
   }
 
@@ -182,6 +183,14 @@ export class RangeCursor {
     this.walked = null;
     this.walkAt = null;
     this.release();
+  }
+
+  private countOn(from: string, maxKeys: number): boolean {
+    const { live, resumeAt } = this.state.index.countAt(this.revision, from, endOf(this.request.rangeEnd), maxKeys);
+    this.count += live;
+    this.walkAt = resumeAt;
+    if (resumeAt === null && !this.request.countOnly) this.setCount(this.count);
+    return resumeAt === null;
   }
 
   private keep(walked: SortedRuns<Ordered>, part: Ordered[]): void {

@@ -89,13 +89,7 @@ export function readRevision(state: KvState, requested: number): number | Refusa
 export function countKeys(state: KvState, from: string, to: string, revision: number): number {
   if (from >= to) return 0;
   if (state.isIndexedAt(revision)) return state.index.liveBefore(to) - state.index.liveBefore(from);
-  const cursor = new KeyCursor(state.index, from, to);
-  let count = 0;
-  for (let entry = cursor.next(); entry !== null; entry = cursor.next()) {
-    const position = entry.positionAt(revision);
-    if (position >= 0 && entry.liveAt(position)) count++;
-  }
-  return count;
+  return state.index.countAt(revision, from, to, Number.POSITIVE_INFINITY).live;
 }
 
 /** The first `limit` keys of [from, to) at `revision`, in key order. */

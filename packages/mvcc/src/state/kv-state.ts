@@ -151,7 +151,7 @@ export class KvState {
     } else {
       const lived = entry.live;
       entry.advance(main, mark, createRevision, version, checksum, size);
-      if (lived !== entry.live) this.index.addLive(key, lived ? -1 : 1);
+      if (lived !== entry.live) this.index.addLive(key, lived ? -1 : 1, main);
     }
     this.records++;
     this.bytes += size;
