@@ -46,6 +46,11 @@ describe('the options of a pod', () => {
     expect(pod({ autoTls: true }).options.listenClientUrls).toEqual(['https://0.0.0.0:2379']);
   });
 
+  it('let a standby forward HTTP too, unless clients are known by their certificates', () => {
+    const modes = [{}, { clientCertAuth: true }, { standbyMode: 'redirect' } as const];
+    expect(modes.map((options) => pod(options).options.standbyMode)).toEqual(['forward', 'auto', 'redirect']);
+  });
+
   it('are for IPv6 if the pod has that', () => {
     const facts = { hosts: parseHosts(`fd00::5 db-0.${DOMAIN} db-0`), env: { KUBERNETES_SERVICE_HOST: '::1' } };
     const { options, set } = pod({}, facts);
@@ -159,6 +164,16 @@ describe.skipIf(lacks('openssl'))('the replicas', () => {
     expect(set.wanted()).toBe(1);
   });
 
+  it('are not asked for again at a stop, if the StatefulSet is gone', async () => {
+    const { api, set } = await open();
+    set.stop();
+    api.fault = 404;
+    const before = api.requests.length;
+    await set.refresh();
+    // One request of the periodic reading may have been on its way.
+    expect(api.requests.length - before).toBeLessThanOrEqual(2);
+  });
+
   it('are unknown soon after the last answer, and the log says once why', async () => {
     const { directory, api, set, log } = await open();
     const faults = { 401: /token/, 403: /Role in namespace shop.*"get".*"db"/, 404: /shop has no StatefulSet db/ };
@@ -173,7 +188,7 @@ describe.skipIf(lacks('openssl'))('the replicas', () => {
     expect(await set.read()).toMatch(/cannot be asked: .*certificate/);
     rmSync(join(api.accountDir, 'token'));
     expect(await set.read()).toMatch(/token is missing or empty/);
-    vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 10_000);
+    vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 15_000);
     expect(set.wanted()).toBeNull();
   });
 });

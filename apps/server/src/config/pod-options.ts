@@ -76,6 +76,8 @@ export function podOptions(
     ...{ name: pod, listenPeerUrls, listenClientUrls },
     initialAdvertisePeerUrls: [statefulSet.peerUrl],
     advertiseClientUrls: given.advertiseClientUrls ?? [urlAt(host, listenClientUrls, 'listen-client-urls')],
+    // A client of a Service may not reach the pod that a redirect names. A certificate cannot be forwarded.
+    standbyMode: given.standbyMode ?? (given.clientCertAuth === true ? 'auto' : 'forward'),
     join: podUrls(statefulSet, JOINED_PODS),
   };
   return { options, statefulSet };

@@ -98,8 +98,8 @@ export class FoundingMode {
     let wait = { topic: '', sinceMs: 0 };
     const logged = new Set<string>();
     while (true) {
-      const plan = await this.#rule.plan(this.#registration);
-      if (signal.aborted) return null;
+      const plan = await unlessAborted(this.#rule.plan(this.#registration), signal);
+      if (plan === null) return null;
       if (plan.kind !== 'wait') return plan;
       this.#deps.clientPort.explainWait(`waiting: ${plan.reason}`);
       if (plan.topic !== wait.topic) wait = { topic: plan.topic, sinceMs: performance.now() };
@@ -111,4 +111,13 @@ export class FoundingMode {
       if (signal.aborted) return null;
     }
   }
+}
+
+/** A stop does not wait for name servers or machines that are silent. */
+function unlessAborted<Result>(result: Promise<Result>, signal: AbortSignal): Promise<Result | null> {
+  return new Promise((resolve, reject) => {
+    const aborted = (): void => resolve(null);
+    signal.addEventListener('abort', aborted);
+    result.then(resolve, reject).finally(() => signal.removeEventListener('abort', aborted));
+  });
 }

@@ -27,11 +27,14 @@ export interface Scale {
 export type Reading = Scale | string;
 
 const INTERVAL_MS = 2000;
-const TIMEOUT_MS = 2000;
+const TIMEOUT_MS = 5000;
 /** One request may fail without effect. */
 const FRESH_MS = 2 * (INTERVAL_MS + TIMEOUT_MS);
 /** A voter that is scaled away must not miss that because of one failed request. */
-const REFRESH = { withinMs: 3000, pauseMs: 250 } as const;
+const REFRESH = { withinMs: TIMEOUT_MS, pauseMs: 250 } as const;
+
+/** Asking again at once would give the same answer. */
+const REFUSALS: ReadonlySet<number> = new Set([401, 403, 404]);
 
 export class StatefulSet {
   readonly maxVoters: number;
@@ -41,6 +44,8 @@ export class StatefulSet {
   readonly #abort = new AbortController();
   /** `askedAtMs` is on the clock of `performance.now()`. */
   #last: { readonly scale: Scale; readonly askedAtMs: number } | null = null;
+  /** The last request got one of `REFUSALS`, as it does when the whole release is uninstalled. */
+  #isRefused = false;
   #logged = '';
 
   /** It reads until `stop` is called. */
@@ -71,7 +76,9 @@ export class StatefulSet {
     const done = new AbortController();
     const { signal } = done;
     const insist = async (): Promise<void> => {
-      while (typeof (await this.read()) === 'string') await setTimeout(REFRESH.pauseMs, undefined, { signal });
+      while (typeof (await this.read()) === 'string' && !this.#isRefused) {
+        await setTimeout(REFRESH.pauseMs, undefined, { signal });
+      }
     };
     await Promise.race([insist(), setTimeout(REFRESH.withinMs, undefined, { signal })]);
     done.abort();
@@ -108,6 +115,7 @@ export class StatefulSet {
 
   async #ask(): Promise<Reading> {
     const { apiUrl, name } = this.#config;
+    this.#isRefused = false;
     const token = await this.#accountFile('token');
     const ca = await this.#accountFile('ca.crt');
     const namespace = await this.#accountFile('namespace');
@@ -119,6 +127,7 @@ export class StatefulSet {
         dial: { connect, lookup, tls: { ca, allowPartialTrustChain: true } },
         headers: { authorization: `Bearer ${token}`, accept: 'application/json' },
       });
+      this.#isRefused = REFUSALS.has(status);
       return status === 200 ? scaleIn(json) : refusalOf(status, name, namespace);
     } catch (error) {
       return `the API at ${apiUrl} cannot be asked: ${causeOf(error as Error, TIMEOUT_MS)}`;

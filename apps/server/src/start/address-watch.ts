@@ -12,6 +12,8 @@ import type { Answer } from '../peers/discovery.js';
 import type { Logger } from '../telemetry/logger.js';
 import type { OpenMember } from './open-member.js';
 
+/** For a leader that misses a member. One that has only moved connects by itself. */
+const SEARCH_MS = 5000;
 /** While all members are connected, a search can only find a second cluster. */
 const QUIET_SEARCH_MS = 30_000;
 
@@ -42,7 +44,7 @@ export class AddressWatch {
     if (this.#isBusy) return;
     this.#isBusy = true;
     try {
-      if (this.#missesMember || performance.now() - this.#searchedAtMs > QUIET_SEARCH_MS) await this.#search();
+      if (performance.now() - this.#searchedAtMs >= this.#intervalMs) await this.#search();
       await this.#publish();
     } catch (error) {
       this.#deps.logger.debug({ err: error }, 'could not publish the new peer URL yet');
@@ -50,10 +52,12 @@ export class AddressWatch {
     this.#isBusy = false;
   }
 
-  get #missesMember(): boolean {
+  /** The time between two searches. Followers need no other member than the leader. */
+  get #intervalMs(): number {
     const { id, node, state, transport } = this.#deps.member;
+    if (node.leader === 0) return 0;
     const isMissing = (other: number): boolean => other !== id && transport.peerDetails(other)?.connected !== true;
-    return node.leader === 0 || (node.isLeader && state.members.list().some((record) => isMissing(record.id)));
+    return node.isLeader && state.members.list().some((record) => isMissing(record.id)) ? SEARCH_MS : QUIET_SEARCH_MS;
   }
 
   async #search(): Promise<void> {

@@ -86,7 +86,9 @@ export class IsolationWatch {
     const working = others.find(hasLeader);
     if (working !== undefined && this.#config.join.length > 0 && this.#hasOnlyFirstEntries) onUnused(working);
     else for (const other of others) this.#logOnce('error', explainOther(own, other, 'member'));
-    if (others.length === 0 && this.#checks >= PATIENT_SEARCHES) this.#logOnce('warn', NOBODY_LEADS);
+    if (others.length > 0 || this.#checks < PATIENT_SEARCHES) return;
+    const findsOthersItself = Boolean(this.#config.statefulSet ?? this.#config.bootstrap);
+    this.#logOnce('warn', findsOthersItself ? NO_MAJORITY : NOBODY_LEADS);
   }
 
   /** The first entries are of term 1; every leader has a higher one. A restored log begins after entry 1. */
@@ -108,3 +110,5 @@ function hasLeader({ leaderId }: ClusterReport): boolean {
 
 const NOBODY_LEADS =
   'this member finds no leader among the machines that it knows. If they were replaced while it was away, start it with --join=URL of a present member, in place of --initial-cluster or --bootstrap-expect';
+const NO_MAJORITY =
+  'this member finds no leader among the machines that it knows. More than half of the voters must run, with their data. If that data is lost for ever, run "understudyctl recover" on a member that has its own';

@@ -33,7 +33,7 @@ export function podFounding(config: Config, pod: StatefulSetConfig, set: Statefu
       )
     ).map(ifOwnAnswer);
   return {
-    intervalMs: 500,
+    intervalMs: 1000,
     async plan(registration) {
       const first = planByAnswers(config, registration, await ask(config.join));
       if (first !== null) return first;

@@ -8,7 +8,11 @@ const NAME = 'app.internal';
 async function openApp() {
   const site = await NamedSite.open();
   const list = (...addresses: string[]) => site.records.set(NAME, addresses);
-  const start = (name: string, settings: StartSettings = {}, flags = ['--bootstrap']): NamedServer => {
+  const start = (
+    name: string,
+    settings: StartSettings = {},
+    flags = ['--bootstrap', '--leave-on-stop'],
+  ): NamedServer => {
     const join = `--join=${settings.peerScheme ?? 'http'}://${NAME}:${site.peerPort}`;
     const server = site.start(name, [`--name=${name}`, join, ...flags], settings);
     list(...new Set([server.address, ...(site.records.get(NAME) ?? [])]));
@@ -54,11 +58,8 @@ describe.skipIf(lacksNamespaces())('machines behind one name', { timeout: 240_00
       const [old, next] = [running.shift() as NamedServer, start(name)];
       running.push(next);
       await next.joined();
-      const client = next.client();
-      const { members } = await client.cluster.memberList();
-      await client.cluster.memberRemove(members.find(({ clientUrls }) => clientUrls[0] === old.clientUrl)?.id ?? 0);
-      await votersAre(client, addressesOf(running));
       await end(old);
+      await votersAre(next.client(), addressesOf(running));
     }
     const returned = start('onlooker', {}, ['--role=standby-only']);
     await returned.joined();
@@ -84,7 +85,7 @@ describe.skipIf(lacksNamespaces())('machines behind one name', { timeout: 240_00
 
   it('do not found again while a standby remembers their cluster', async () => {
     const { site, start, end } = await openApp();
-    const founder = start('a');
+    const founder = start('a', {}, ['--bootstrap']);
     await founder.joined();
     await start('onlooker', {}, ['--role=standby-only']).joined();
     await end(founder);

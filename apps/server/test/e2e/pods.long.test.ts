@@ -1,13 +1,17 @@
 /** Pods with `--statefulset`, as real processes. The test is the API, DNS, the controller and the kubelet. */
-import { Authority } from '@understudy/testbed';
+import { renameSync } from 'node:fs';
+import { join } from 'node:path';
+import { Authority, waitUntil } from '@understudy/testbed';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { ApiServer } from '../api-server.js';
+import { GrpcPuts } from './grpc-puts.js';
 import { lacksNamespaces, type NamedServer, NamedSite, votersAre } from './named-site.js';
 
 const DOMAIN = 'peers.shop.svc.cluster.local';
 const hostOf = (ordinal: number): string => `db-${ordinal}.${DOMAIN}`;
 
-async function openSet(replicas: number) {
+/** `zones` has a letter for each ordinal. */
+async function openSet(replicas: number, zones = '') {
   const site = await NamedSite.open();
   const api = await ApiServer.start(site.directory);
   onTestFinished(() => api.close());
@@ -22,7 +26,8 @@ async function openSet(replicas: number) {
   const pod = (ordinal: number): NamedServer => pods[ordinal] as NamedServer;
   /** `isListed` is false while DNS has an older answer. */
   const start = (ordinal: number, { isListed = true, address = site.newAddress() } = {}): NamedServer => {
-    const settings = { fullName: hostOf(ordinal), env: api.env, peerScheme: 'https', address } as const;
+    const env = { ...api.env, UNDERSTUDY_ZONE: zones.charAt(ordinal) };
+    const settings = { fullName: hostOf(ordinal), env, peerScheme: 'https', address } as const;
     pods[ordinal] = site.start(`db-${ordinal}`, flags, settings);
     if (isListed) site.records.set(hostOf(ordinal), [address]);
     return pod(ordinal);
@@ -30,8 +35,38 @@ async function openSet(replicas: number) {
   return {
     ...{ site, api, pod, start },
     startAll: (...ordinals: number[]) => Promise.all(ordinals.map((ordinal) => start(ordinal).joined())),
+    /** SIGTERM for all at once; each must end well. */
+    stopAll: async (...ordinals: number[]) => {
+      const exits = await Promise.all(ordinals.map((ordinal) => pod(ordinal).process.end('SIGTERM')));
+      expect(exits.map(({ code }) => code)).toEqual(ordinals.map(() => 0));
+    },
     voters: (...ordinals: number[]) => votersAre(pod(0).client(), ordinals.map(hostOf)),
     valueAt: async (ordinal: number) => (await pod(ordinal).client().get('key')).kv?.text(),
+  };
+}
+
+/** Puts by gRPC and by JSON, none of which is repeated. The result stops that, and resolves with the failures. */
+function writeTo({ clientUrl }: NamedServer): () => Promise<string[]> {
+  const puts = new GrpcPuts([clientUrl], 30);
+  const failures: string[] = [];
+  let rounds = 0;
+  let isStopped = false;
+  const written = (async () => {
+    for (; !isStopped; rounds++) {
+      const { status, text } = await puts.put('load', 'value');
+      if (status !== '0') failures.push(text);
+      const answer = await fetch(`${clientUrl}/v3/kv/put`, { method: 'POST', body: '{"key":"bG9hZA=="}' });
+      const body = await answer.text();
+      if (!answer.ok) failures.push(body);
+    }
+  })().catch((error: unknown) => void failures.push(String(error)));
+  return async () => {
+    const from = rounds;
+    await waitUntil('more puts are answered', () => rounds > from + 3 || failures.length > 0);
+    isStopped = true;
+    await written;
+    puts.close();
+    return failures;
   };
 }
 
@@ -66,7 +101,7 @@ describe.skipIf(lacksNamespaces())('the pods of a StatefulSet', { timeout: 240_0
   });
 
   it('found no second cluster if pod 0 comes back first and empty, whatever DNS has cached', async () => {
-    const { site, pod, start, startAll, valueAt } = await openSet(3);
+    const { site, pod, start, startAll, voters, valueAt } = await openSet(3);
     await startAll(0, 1, 2);
     await pod(0).client().put('key', 'value');
     await Promise.all([0, 1, 2].map((ordinal) => pod(ordinal).process.end('SIGKILL')));
@@ -78,13 +113,15 @@ describe.skipIf(lacksNamespaces())('the pods of a StatefulSet', { timeout: 240_0
     await pod(3).process.stop();
     site.records.set(hostOf(0), [pod(0).address]);
     await startAll(1, 2);
-    await pod(0).logs(/standing by/);
+    await pod(0).logs(/published this member/);
+    await voters(0, 1, 2);
     expect([await valueAt(0), site.foundings]).toEqual(['value', 1]);
   });
 
   it('found no second cluster if an empty pod 0 is the one replica, while the others are not gone', async () => {
-    const { site, api, pod, start, startAll } = await openSet(5);
+    const { site, api, pod, start, startAll, stopAll, voters, valueAt } = await openSet(5);
     await startAll(0, 1, 2, 3, 4);
+    await pod(0).client().put('key', 'value');
     await pod(0).process.end('SIGKILL');
     site.wipe('db-0');
     for (const ordinal of [1, 2, 3, 4]) pod(ordinal).process.signal('SIGSTOP');
@@ -96,7 +133,67 @@ describe.skipIf(lacksNamespaces())('the pods of a StatefulSet', { timeout: 240_0
     api.pods = 1;
     await pod(0).waitsFor(/never had one: https:\/\/db-1\./);
     for (const ordinal of [1, 2, 3, 4]) pod(ordinal).process.signal('SIGCONT');
-    await pod(0).logs(/standing by/);
-    expect(site.foundings).toBe(1);
+    await stopAll(1, 2, 3, 4);
+    await voters(0);
+    expect([await valueAt(0), site.foundings]).toEqual(['value', 1]);
+  });
+
+  it('follow replicas from 1 to 5, to 1 and to 3, and fail no call to a pod that climbs', async () => {
+    const { site, api, pod, startAll, stopAll, voters, valueAt } = await openSet(1);
+    await startAll(0);
+    api.replicas = 5;
+    await startAll(1, 2, 3, 4);
+    let writers = [1, 2, 3].map((ordinal) => writeTo(pod(ordinal)));
+    await voters(0, 1, 2);
+    expect(await Promise.all(writers.map((stop) => stop()))).toEqual([[], [], []]);
+    await pod(0).client().put('key', 'value');
+
+    api.replicas = 1;
+    await stopAll(1, 2, 3, 4);
+    await voters(0);
+
+    site.wipe('db-2');
+    api.replicas = 3;
+    await startAll(1, 2);
+    writers = [1, 2].map((ordinal) => writeTo(pod(ordinal)));
+    await voters(0, 1, 2);
+    expect(await Promise.all(writers.map((stop) => stop()))).toEqual([[], []]);
+    expect([await valueAt(2), site.foundings]).toEqual(['value', 1]);
+  });
+
+  it('keep their votes at a restart, also if the API does not answer', async () => {
+    const { api, pod, startAll, stopAll } = await openSet(3);
+    await startAll(0, 1, 2);
+    const ids = async () => (await pod(0).client().cluster.memberList()).members.map(({ id }) => id);
+    const before = await ids();
+    for (const fault of [null, 'silent'] as const) {
+      api.fault = fault;
+      await stopAll(2);
+      await startAll(2);
+    }
+    expect(await ids()).toEqual(before);
+  });
+
+  it('set a volume aside that the cluster has given up, and vote again', async () => {
+    const { site, pod, start, startAll, voters, valueAt } = await openSet(3);
+    await startAll(0, 1, 2);
+    await pod(0).client().put('key', 'value');
+    const [volume, former] = [join(site.directory, 'db-2'), join(site.directory, 'former')];
+    await pod(2).process.end('SIGKILL');
+    renameSync(volume, former);
+    await start(2).logs(/published this member/);
+    await voters(0, 1, 2);
+    await pod(2).process.end('SIGKILL');
+    site.wipe('db-2');
+    renameSync(former, volume);
+    await start(2).logs(/its data is set aside.*published this member/s);
+    await voters(0, 1, 2);
+    expect(await valueAt(2)).toBe('value');
+  });
+
+  it('spread their votes over the zones that the pods are told', async () => {
+    const { startAll, voters } = await openSet(4, 'aabc');
+    await startAll(0, 1, 2, 3);
+    await voters(0, 2, 3);
   });
 });
