@@ -144,3 +144,20 @@ describe('a learner that the automation made', { timeout: 90_000 }, () => {
     expect(await isReady(other)).toBe(false);
   });
 });
+
+it('a member that is being removed forwards the writes that the leader refuses', { timeout: 90_000 }, async () => {
+  const leader = await machines.start('n1', `--policy=${QUICK_POLICY} activeSize=2`);
+  const machine = await machines.start('s', `--join=${leader.clientUrl}`);
+  const operator = clientOf(leader);
+  await waitUntil('both vote', async () => (await operator.ladder.status()).voters === 2);
+  const session = grpcTo(machine);
+  const errors: string[] = [];
+  // Until the member asks its clients to connect again.
+  const writers = Array.from({ length: 8 }, async () => {
+    while (!session.closed && !session.destroyed) errors.push(await grpcPut(session));
+  });
+  await operator.cluster.memberRemove(machine.server.memberId);
+  await Promise.all(writers);
+  expect(errors.filter((error) => error.includes('not in the cluster'))).toEqual([]);
+  expect(errors).toContain('');
+});

@@ -21,7 +21,7 @@ import {
   toRpcError,
   type UnaryHandler,
 } from '@understudy/rpc-server';
-import { closedAsStopped, isRefusal } from '../member/errors.js';
+import { closedAsStopped, isRefusal, isRefusedAsRemoved } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import type { Access } from './auth/access.js';
 import { DeferredStream } from './auth/deferred-stream.js';
@@ -75,6 +75,7 @@ export class Dispatcher implements RpcTarget {
   async #unary(method: MethodDescriptor, request: object, call: Call, via: CallForwarder | null): Promise<object> {
     const { rpcs } = this.#member.metrics;
     const beganMs = rpcs.now();
+    const arrivedMs = beganMs || performance.now();
     try {
       const handler = this.#table.unary.get(method);
       if (handler === undefined) throw unimplemented(method);
@@ -103,6 +104,11 @@ export class Dispatcher implements RpcTarget {
       rpcs.unary(method, StatusCode.OK, beganMs);
       return answer;
     } catch (error) {
+      if (via === null && isRefusedAsRemoved(error)) {
+        const timeoutMs = call.timeoutMs && Math.max(1, call.timeoutMs - (performance.now() - arrivedMs));
+        const rest = { ...call, timeoutMs };
+        return withinDeadline(this.#forwardOnceRemoved(method, request, rest, error), rest);
+      }
       const failed = toRpcError(closedAsStopped(error));
       if (failed.code === StatusCode.INTERNAL) {
         this.#member.logger.error({ err: error, method: method.path }, 'a call failed in a way that it should not');
@@ -110,6 +116,17 @@ export class Dispatcher implements RpcTarget {
       rpcs.unary(method, failed.code, beganMs);
       throw failed;
     }
+  }
+
+  /** The leader refuses a member's proposals before that member knows of its removal, and begins to forward. */
+  async #forwardOnceRemoved(method: MethodDescriptor, request: object, call: Call, refusal: unknown): Promise<object> {
+    const { forwarder } = this;
+    const { rpcs } = this.#member.metrics;
+    const beganMs = rpcs.now();
+    await forwarder?.untilRemoved?.();
+    if (forwarder?.takes(method, request, call) === true) return this.#unary(method, request, call, forwarder);
+    rpcs.unary(method, StatusCode.UNAVAILABLE, beganMs);
+    throw refusal;
   }
 
   /** Throws an RpcError if the stream cannot be opened, or if its client requires a leader and there is none. */

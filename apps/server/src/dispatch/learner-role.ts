@@ -10,6 +10,8 @@ import type { Member } from '../member/member.js';
 export interface CallForwarder {
   /** Whether this call is for a voter. */
   takes(method: MethodDescriptor, request: object, call: Call): boolean;
+  /** Resolves when this member has applied its own removal, or has waited for a while. Never rejects. */
+  untilRemoved?(): Promise<void>;
   /** A voter for one call; null if none can be reached, and this member is to serve the call itself. Never rejects. */
   connect(): Promise<RpcTarget | null>;
 }

@@ -74,6 +74,13 @@ function unlike(code: StatusCode, text: string, retryable: boolean): RpcStatus {
   return { code, text: `etcdserver: ${text}`, retryable, outcome: 'not-applied' };
 }
 
+const NOT_MEMBER = unlike(StatusCode.UNAVAILABLE, 'this member is not in the cluster yet, or any more', true);
+
+/** Nothing was applied, since the leader takes no more proposals from this member. */
+export function isRefusedAsRemoved(error: unknown): boolean {
+  return error instanceof RpcError && error.outcome === 'not-applied' && error.text === NOT_MEMBER.text;
+}
+
 /** The code and text of each, and whether another member may do better; the outcome is the failure's own. */
 const BY_RAFT_CODE: Readonly<Record<string, RpcStatus>> = {
   'no-leader': etcdErrors.noLeader,
@@ -85,7 +92,7 @@ const BY_RAFT_CODE: Readonly<Record<string, RpcStatus>> = {
   timeout: etcdErrors.timeout,
   'not-ready': etcdErrors.unhealthy,
   'invalid-target': etcdErrors.badLeaderTransferee,
-  'not-member': unlike(StatusCode.UNAVAILABLE, 'this member is not in the cluster yet, or any more', true),
+  'not-member': NOT_MEMBER,
   'conf-change-pending': unlike(StatusCode.UNAVAILABLE, 'another change of members is under way', true),
   'change-refused': unlike(StatusCode.FAILED_PRECONDITION, 'the members have changed meanwhile', false),
   'invalid-change': unlike(StatusCode.FAILED_PRECONDITION, 'the change of members makes no sense', false),

@@ -2,6 +2,7 @@
  * Forwards the calls of a member that does not vote, but has clients: a learner that the automation made, and a removed
  * member that is about to stand by. Its own state may be far behind, so it would make a write wait for all of the log.
  */
+import { setTimeout } from 'node:timers/promises';
 import { readKnownMembers } from '@understudy/data-dir';
 import { KVService, MaintenanceService, type MethodDescriptor, type RangeRequest } from '@understudy/protocol';
 import type { Call, RpcTarget } from '@understudy/rpc-server';
@@ -24,6 +25,8 @@ export interface LearnerForwardingDeps extends Pick<OpenMember, 'files'> {
 
 /** A voter that took no connection is left out for so long. */
 const RETRY_MS = 3000;
+/** A removal is applied within a few round trips. */
+const REMOVAL_LOOK_MS = 10;
 
 const { hash, hashKV, moveLeader } = MaintenanceService.methods;
 /** An answer of another member would be taken for this one's. */
@@ -95,6 +98,12 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
     // A certificate cannot be forwarded. Such a caller is served here, as by a follower.
     const isKnownByCertificate = call.commonName !== undefined && (call.token ?? '') === '';
     return !(isKnownByCertificate && this.#member.state.mvcc.auth.enabled);
+  }
+
+  async untilRemoved(): Promise<void> {
+    const { id, state, config } = this.#member;
+    const untilMs = performance.now() + config.electionTimeoutMs;
+    while (!hasLeft(id, state) && performance.now() < untilMs) await setTimeout(REMOVAL_LOOK_MS);
   }
 
   async connect(): Promise<RpcTarget | null> {
