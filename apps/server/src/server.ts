@@ -296,7 +296,7 @@ class Server implements ListeningServer {
     const mode = this.#mode;
     if (this.#stopping || this.#endedAs !== null) return 'stopping';
     if (mode?.kind === 'peer') return whyNotReady(mode.services.member);
-    return mode?.kind === 'standby' ? mode.probes.notReady() : 'starting';
+    return mode?.kind === 'standby' ? mode.probes.notReady() : this.#clientPort.waitsFor;
   }
 
   async leave(options?: { readonly timeoutMs?: number }): Promise<LeaveResult> {

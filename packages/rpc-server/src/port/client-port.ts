@@ -187,6 +187,11 @@ export class ClientPort {
     this.#waitsFor = reason;
   }
 
+  /** The reason of `explainWait`, or `starting`. */
+  get waitsFor(): string {
+    return this.#waitsFor;
+  }
+
   /** Detaches the backend. The ports stay bound and answer 503 until there is another one. */
   release(): void {
     const backend = this.#backend;
