@@ -319,6 +319,12 @@ importers:
         specifier: ^2.8.0
         version: 2.9.1
 
+  examples/web-app:
+    dependencies:
+      '@understudy/embedded':
+        specifier: workspace:*
+        version: link:../../packages/embedded
+
   packages/backup:
     dependencies:
       '@aws-sdk/client-s3':
@@ -378,6 +384,25 @@ importers:
       '@understudy/testbed':
         specifier: workspace:*
         version: link:../../tools/testbed
+
+  packages/embedded:
+    dependencies:
+      '@understudy/client':
+        specifier: workspace:*
+        version: link:../client
+      '@understudy/server':
+        specifier: workspace:*
+        version: link:../../apps/server
+      croner:
+        specifier: ^11.2.0
+        version: 11.2.0
+    devDependencies:
+      '@understudy/testbed':
+        specifier: workspace:*
+        version: link:../../tools/testbed
+      node-cron:
+        specifier: ^4.6.0
+        version: 4.6.0
 
   packages/etcd-data:
     dependencies:
@@ -2374,6 +2399,10 @@ packages:
   convert-source-map@2.0.0:
     resolution: {integrity: sha512-Kvp459HrV2FEJ1CAsi1Ku+MY3kasH19TFykTz2xWmMeq6bk2NU3XXvfJ+Q61m0xktWwt+1HSYf3JZsTms3aRJg==}
 
+  croner@11.2.0:
+    resolution: {integrity: sha512-+Aq6/3KuXdJLKVS7sjykUMyqgfIOogCJwcaqhB/6QU/toTrOnEWNhr5EPblhms5Wx+rlOr63N9m7al6lQR0NrQ==}
+    engines: {node: '>=18.0'}
+
   cross-spawn@7.0.6:
     resolution: {integrity: sha512-uV2QOWP2nWzsy2aMp8aRibhi9dlzF5Hgh5SHaB9OiTGEyDTiJJyx0uy51QXdyWbtAHNua4XJzUKca3OzKUd3vA==}
     engines: {node: '>= 8'}
@@ -2850,6 +2879,10 @@ packages:
 
   napi-macros@2.2.2:
     resolution: {integrity: sha512-hmEVtAGYzVQpCKdbQea4skABsdXW4RUh5t5mJ2zzqowJS2OyXZTU1KhDVFhx+NlWZ4ap9mqR9TcDO3LTTttd+g==}
+
+  node-cron@4.6.0:
+    resolution: {integrity: sha512-Si/bzYiKRHOB8/a99T2+SDGN582ONDMSTlJr5oCkT6GtnqPjZ2s10eoQRYkW9ZHwjVxONL+W8Fb+qR0AHMQsdg==}
+    engines: {node: '>=20'}
 
   node-emoji@2.2.0:
     resolution: {integrity: sha512-Z3lTE9pLaJF47NyMhd4ww1yFTAP8YhYI8SleJiHzM46Fgpm5cnNzSl9XfzFNqbaz+VlJrIj3fXQ4DeN1Rjm6cw==}
@@ -5054,6 +5087,8 @@ snapshots:
 
   convert-source-map@2.0.0: {}
 
+  croner@11.2.0: {}
+
   cross-spawn@7.0.6:
     dependencies:
       path-key: 3.1.1
@@ -5517,6 +5552,8 @@ snapshots:
   nanoid@3.3.20: {}
 
   napi-macros@2.2.2: {}
+
+  node-cron@4.6.0: {}
 
   node-emoji@2.2.0:
     dependencies:

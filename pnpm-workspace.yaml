@@ -2,6 +2,7 @@ packages:
   - packages/*
   - apps/*
   - tools/*
+  - examples/*
 
 # One version of each shared dependency. The pins run on Node 20.19; the newest majors of tsup, vitest, commander
 # and changesets want Node 22, TypeScript 6 and 7 break tsup's declarations

@@ -118,6 +118,11 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
     testImports: ['testbed'],
     folders: ['session', 'ui', 'cluster', 'keys', 'leases', 'users', 'shell'],
   },
+  'packages/embedded': {
+    imports: ['client', 'server'],
+    testImports: ['ctl', 'testbed'],
+    folders: ['contracts', 'link', 'member', 'coordination'],
+  },
   'apps/ctl': {
     imports: [
       'backup',

@@ -22,6 +22,7 @@ const PACKAGES = {
   protoc: 'protobuf-compiler',
   python3: 'python3-venv',
   rclone: 'rclone',
+  'redis-server': 'redis-server',
   'systemd-analyze': 'systemd',
   'systemd-notify': 'systemd',
   unshare: 'util-linux',

@@ -1,0 +1,198 @@
+/** What `join` returns. It checks the arguments; the parts in `coordination` do the work. */
+import { once, setMaxListeners } from 'node:events';
+import { Client } from '@understudy/client';
+import {
+  checkFunction,
+  checkName,
+  checkOptions,
+  checkSignal,
+  checkType,
+  checkWhole,
+  wrong,
+} from './contracts/arguments.js';
+import { ClusterError } from './contracts/cluster-error.js';
+import type { ResolvedOptions } from './contracts/join-options.js';
+import type { ClusterStatus } from './contracts/status.js';
+import { atMost, type Context, GRACE_MS, keyOf, linkTo } from './coordination/context.js';
+import {
+  CronJob,
+  type CronOptions,
+  type Job,
+  type JobRun,
+  type RunCoordinator,
+  runCoordinator,
+} from './coordination/jobs.js';
+import { encode } from './coordination/json.js';
+import { type Leader, type LeadOptions, lead } from './coordination/leader.js';
+import { LeasePool } from './coordination/lease-pool.js';
+import { type Hold, type LockOptions, Locks } from './coordination/locks.js';
+import { type SharedValue, WatchedValue } from './coordination/shared-value.js';
+import { MemberLink } from './link/member-link.js';
+
+export interface LeaveOptions {
+  /** With `dir`: this copy will not come back, so it hands over its vote. Without `dir` it always does. */
+  readonly forGood?: boolean | undefined;
+}
+
+/** Of all keys that this package writes. */
+const PREFIX = 'embedded/';
+
+export class Cluster implements AsyncDisposable {
+  /** The whole client, through this copy's member. `leave` closes it. The keys under `embedded/` are this package's. */
+  readonly client: Client;
+  /** Makes node-cron's `distributed` tasks run on one copy: `cron.setRunCoordinator(cluster.runCoordinator)`. */
+  readonly runCoordinator: RunCoordinator;
+  readonly #link: MemberLink;
+  readonly #context: Context;
+  readonly #leases: LeasePool;
+  readonly #locks: Locks;
+  readonly #jobs = new Map<string, Job>();
+  readonly #values = new Map<string, Promise<SharedValue<unknown>>>();
+  /** What `leave` waits for. */
+  readonly #work = new Set<Promise<unknown>>();
+  readonly #leaving = new AbortController();
+  #left: Promise<void> | undefined;
+
+  /** For `join`. */
+  static async start(program: string, options: ResolvedOptions): Promise<Cluster> {
+    const link = new MemberLink(program, options);
+    await link.start();
+    return new Cluster(link, options);
+  }
+
+  private constructor(link: MemberLink, { timeoutMs, logger }: ResolvedOptions) {
+    this.#link = link;
+    // There is one endpoint, which passes calls on in every role.
+    const options = { timeoutMs, excludeLearners: false, followLeader: false, backoffMaxMs: 500, keepAliveMs: 2000 };
+    this.client = new Client({ endpoints: [link.folder.clientUrl] }, options);
+    setMaxListeners(0, this.#leaving.signal);
+    this.#context = {
+      keys: this.client.namespace(PREFIX),
+      logger,
+      leaving: this.#leaving.signal,
+      track: (work) => this.#track(work),
+      explain: (what, error) => this.#explain(what, error),
+    };
+    this.#leases = new LeasePool(this.#context, (id, has) => link.noteLease(id, has));
+    this.#locks = new Locks(this.#context, this.#leases);
+    this.runCoordinator = runCoordinator(this.#context);
+  }
+
+  /** The cluster works from this copy, and a rollout may stop the next one: the answer for a readiness probe. */
+  get ready(): boolean {
+    return this.status().ready;
+  }
+
+  /** From memory. */
+  status(): ClusterStatus {
+    const { status } = this.#link;
+    return this.#leaving.signal.aborted ? { ...status, ready: false, reason: 'this copy leaves' } : status;
+  }
+
+  /** Resolves when `ready` is true. @throws ClusterError `stopped`, or the reason of the signal */
+  async whenReady(options: { readonly signal?: AbortSignal | undefined } = {}): Promise<void> {
+    checkSignal(checkOptions('whenReady', options, ['signal']).signal);
+    const { signal, unlink } = linkTo(this.#leaving.signal, options.signal);
+    while (!this.ready && !signal.aborted) await once(this.#link, 'status', { signal }).catch(() => undefined);
+    unlink();
+    signal.throwIfAborted();
+  }
+
+  /**
+   * Waits for the lock, calls `work`, and releases the lock when that has settled. Callers get their turn in order. A
+   * callback that asks for its own lock waits for ever.
+   *
+   * @throws ClusterError `unavailable`, `stopped` or `invalid-argument`; the reason of the signal; or what `work` throws
+   */
+  async lock<T>(name: string, work: (hold: Hold) => T, options: LockOptions = {}): Promise<Awaited<T>> {
+    this.#checkCall('lock', name, work);
+    checkSignal(checkOptions('lock', options, ['ttlSeconds', 'signal']).signal);
+    checkWhole('ttlSeconds', options.ttlSeconds, 2, 3600);
+    const what = `the lock ${JSON.stringify(name)}`;
+    return await this.#track(this.#locks.run(keyOf('locks', name), what, work, options));
+  }
+
+  /**
+   * Calls `work` each time that this copy becomes the leader of `name`. It leads until the signal is aborted, also if
+   * `work` returns. If `work` throws, the error is logged, and the copy steps down and stands again.
+   */
+  lead(name: string, work: (hold: Hold) => unknown, options: LeadOptions = {}): Leader {
+    this.#checkCall('lead', name, work);
+    checkWhole('ttlSeconds', checkOptions('lead', options, ['ttlSeconds']).ttlSeconds, 2, 3600);
+    return lead(this.#context, this.#locks, name, work, options);
+  }
+
+  /**
+   * Calls `work` on one of the copies at each time of the expression, which may begin with a field for seconds. Each time
+   * is claimed once: if the copy dies or `work` throws, that run is not repeated. After an outage, the latest time runs.
+   */
+  cron(name: string, expression: string, work: (run: JobRun) => unknown, options: CronOptions = {}): Job {
+    this.#checkCall('cron', name, work);
+    checkType('timezone', checkOptions('cron', options, ['timezone']).timezone, 'string');
+    if (this.#jobs.get(name)?.next) throw wrong('the name of a job', name, 'one that no other job of this copy has');
+    const job = new CronJob(this.#context, name, expression, work, options.timezone);
+    this.#jobs.set(name, job);
+    return job;
+  }
+
+  /**
+   * Resolves when the value was read, however long that takes. It is `initial` until a copy changes it. A second call
+   * with the same name returns the same object.
+   */
+  async value<T>(name: string, initial: T): Promise<SharedValue<T>> {
+    checkName('the name of a value', name);
+    const text = encode(`the initial state of the value ${JSON.stringify(name)}`, initial);
+    this.#leaving.signal.throwIfAborted();
+    const value = this.#values.get(name) ?? new WatchedValue(this.#context, name, text).open();
+    this.#values.set(name, value);
+    return (await value) as SharedValue<T>;
+  }
+
+  /**
+   * Aborts the signals of all callbacks, waits up to 5 s for them, frees the locks, and ends the member. Without `dir`,
+   * the member first hands its vote and data over. Afterwards nothing of this package keeps the process alive.
+   */
+  leave(options: LeaveOptions = {}): Promise<void> {
+    const { forGood = false } = checkOptions('leave', options, ['forGood']);
+    checkType('forGood', forGood, 'boolean');
+    this.#left ??= this.#leave(forGood);
+    return this.#left;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.leave();
+  }
+
+  async #leave(forGood: boolean): Promise<void> {
+    this.#leaving.abort(new ClusterError('stopped', 'this copy has left the cluster'));
+    await atMost(GRACE_MS, this.#idle());
+    await this.#leases.close();
+    await this.client.close();
+    await this.#link.leave(forGood);
+  }
+
+  async #idle(): Promise<void> {
+    while (this.#work.size > 0) await Promise.allSettled(this.#work);
+  }
+
+  #checkCall(call: string, name: string, work: unknown): void {
+    checkName(`the name for ${call}`, name);
+    checkFunction(`the callback of ${call}`, work);
+    this.#leaving.signal.throwIfAborted();
+  }
+
+  #track<T>(work: Promise<T>): Promise<T> {
+    const forget = (): void => void this.#work.delete(work);
+    this.#work.add(work);
+    work.then(forget, forget);
+    return work;
+  }
+
+  #explain(what: string, error: unknown): ClusterError {
+    if (this.#leaving.signal.aborted)
+      return new ClusterError('stopped', `${what}: this copy has left the cluster`, error);
+    const { reason } = this.#link.status;
+    const state = reason === null ? '' : `; this copy is not ready: ${reason}`;
+    return new ClusterError('unavailable', `${what}: ${(error as Error).message}${state}`, error);
+  }
+}

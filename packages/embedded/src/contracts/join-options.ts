@@ -1,0 +1,124 @@
+/** The options of `join`, and the part of them that the member's process gets. */
+import { isIPv6 } from 'node:net';
+import { resolve } from 'node:path';
+import { checkOptions, checkType, checkWhole, wrong } from './arguments.js';
+import { ClusterError } from './cluster-error.js';
+import { type ClusterLogger, resolveLogger } from './logger.js';
+
+export interface JoinOptions {
+  /**
+   * How the copies find each other: `'dns:NAME'`, a name with the address of each copy; a list of `host:port`, also as
+   * one text with commas; or `'alone'`, a cluster of one without a port. Undefined throws: a forgotten variable must not
+   * make a cluster of each copy.
+   */
+  readonly peers: string | readonly string[] | undefined;
+  /** The same on all copies, at least 16 characters. Who has it can read and change everything. Not for `'alone'`. */
+  readonly secret?: string | undefined;
+  /** Where the data is kept, so that it outlives a restart of all copies. Default: it ends with this copy. */
+  readonly dir?: string | undefined;
+  /** The port between the copies. Default: the one that `peers` names, if that is only one; else 7380. */
+  readonly port?: number | undefined;
+  /** The name or address at which the others reach this copy. Default: its own among `peers`. */
+  readonly host?: string | undefined;
+  /** A new cluster is founded only when `peers` leads to this many copies. Default 1. */
+  readonly expectedCopies?: number | undefined;
+  /** Opens a port for `ctl` and the console, such as `http://127.0.0.1:2379`. The secret does not protect it. */
+  readonly clientUrl?: string | undefined;
+  /** How long a call waits for a majority before it fails. Default 10,000. */
+  readonly timeoutMs?: number | undefined;
+  /** Default: warnings and errors go to standard error. */
+  readonly logger?: ClusterLogger | undefined;
+}
+
+/** `host` is as in a URL: an IPv6 address has brackets. */
+export interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** Plain data. `peers` is empty for `'alone'`. */
+export interface MemberOptions extends Pick<JoinOptions, 'dir' | 'host' | 'expectedCopies' | 'clientUrl'> {
+  readonly peers: readonly Address[];
+  readonly secret: string;
+  readonly port: number;
+}
+
+export interface ResolvedOptions {
+  readonly member: MemberOptions;
+  readonly timeoutMs: number;
+  readonly logger: ClusterLogger;
+}
+
+const DEFAULT_PORT = 7380;
+const MAX_PORT = 65_535;
+/** Whoever sees one handshake can try secrets against it at leisure. */
+const MIN_SECRET_CHARACTERS = 16;
+const HOST_AND_PORT = /^([\w.-]+|\[[\da-f:.]+\])(?::(\d+))?$/i;
+const NAMES = ['peers', 'secret', 'dir', 'port', 'host', 'expectedCopies', 'clientUrl', 'timeoutMs', 'logger'] as const;
+
+export function resolveOptions(options: JoinOptions = { peers: undefined }): ResolvedOptions {
+  const { dir, expectedCopies, clientUrl, timeoutMs = 10_000 } = checkOptions('join', options, NAMES);
+  checkType('dir', dir, 'string');
+  checkWhole('port', options.port, 1, MAX_PORT);
+  checkWhole('expectedCopies', expectedCopies, 1, 9);
+  checkWhole('timeoutMs', timeoutMs, 100, 3_600_000);
+  const named = parsePeers(options.peers);
+  const ports = [...new Set(named.flatMap(({ port }) => port ?? []))];
+  const port = options.port ?? (ports.length === 1 ? (ports[0] as number) : DEFAULT_PORT);
+  if (options.port === undefined && ports.length > 1) {
+    throw wrong('port', undefined, 'given, since peers names several ports: which one is this copy?');
+  }
+  checkClientUrl(clientUrl, port);
+  const member: MemberOptions = {
+    peers: named.map((peer) => ({ host: peer.host, port: peer.port ?? port })),
+    secret: named.length === 0 ? '' : checkedSecret(options.secret),
+    host: parseHost(options.host),
+    dir: dir === undefined ? undefined : resolve(dir),
+    ...{ port, expectedCopies, clientUrl },
+  };
+  return { member, timeoutMs, logger: resolveLogger(options.logger) };
+}
+
+function parsePeers(peers: JoinOptions['peers']): { host: string; port: number | undefined }[] {
+  if (peers === 'alone') return [];
+  const list = typeof peers === 'string' ? peers.split(',') : peers;
+  if (peers === '' || !Array.isArray(list) || list.length === 0) {
+    throw wrong('peers', peers, "'dns:NAME', a list of host:port, or 'alone'");
+  }
+  return list.map((peer: unknown) => {
+    const text = typeof peer === 'string' ? peer.trim().replace(/^dns:(?!\d+$)/, '') : '';
+    const [, host, port] = HOST_AND_PORT.exec(text) ?? [];
+    if (host === undefined || port === '0' || !URL.canParse(`http://${text}`)) {
+      throw wrong('an entry of peers', peer, "'dns:NAME', host or host:port");
+    }
+    return { host: host.toLowerCase(), port: port === undefined ? undefined : Number(port) };
+  });
+}
+
+function parseHost(given: string | undefined): string | undefined {
+  checkType('host', given, 'string');
+  if (given === undefined) return undefined;
+  const host = isIPv6(given) ? `[${given}]` : given;
+  if (HOST_AND_PORT.exec(host)?.[1] === host && !isWildcard(host)) return host.toLowerCase();
+  throw wrong('host', given, 'a name or an address at which the other copies reach this one, without a port');
+}
+
+export function isWildcard(host: string): boolean {
+  return host === '0.0.0.0' || host === '[::]';
+}
+
+/** The message never shows the secret. */
+function checkedSecret(secret: unknown): string {
+  const trimmed = typeof secret === 'string' ? secret.trim() : '';
+  if (trimmed.length >= MIN_SECRET_CHARACTERS) return trimmed;
+  const fault = typeof secret === 'string' ? `has ${trimmed.length} characters` : secret ? 'is no text' : 'is missing';
+  const advice = `all copies need the same one, of ${MIN_SECRET_CHARACTERS} characters or more: openssl rand -base64 32`;
+  throw new ClusterError('invalid-argument', `secret ${fault}; ${advice}`);
+}
+
+function checkClientUrl(url: string | undefined, port: number): void {
+  if (url === undefined) return;
+  const [, , own] = (typeof url === 'string' && url.startsWith('http://') && HOST_AND_PORT.exec(url.slice(7))) || [];
+  if (own === undefined || !URL.canParse(url)) throw wrong('clientUrl', url, 'http://HOST:PORT');
+  if (Number(own) === port) throw wrong('clientUrl', url, 'on another port than the one between the copies');
+}

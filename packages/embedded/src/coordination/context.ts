@@ -1,0 +1,70 @@
+/** What locks, leaders, jobs and values share, and how they wait. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Keyspace } from '@understudy/client';
+import { ClusterError } from '../contracts/cluster-error.js';
+import type { ClusterLogger } from '../contracts/logger.js';
+
+export interface Context {
+  /** The keys of this package. */
+  readonly keys: Keyspace;
+  readonly logger: ClusterLogger;
+  /** Aborted when `leave` begins, with a ClusterError `stopped`. */
+  readonly leaving: AbortSignal;
+  /** `leave` waits for this work, for up to `GRACE_MS`. */
+  track<T>(work: Promise<T>): Promise<T>;
+  /** The error for an app whose call has failed in the client. */
+  explain(what: string, error: unknown): ClusterError;
+}
+
+/** How long `leave` and `stop` wait for callbacks after they have aborted their signals. */
+export const GRACE_MS = 5000;
+/** Between two attempts in the background. */
+export const RETRY_MS = 500;
+
+/** For a call that changes nothing the second time. */
+export const REPEATABLE = { retry: 'at-least-once' } as const;
+
+/** No name is a prefix of another's key, as `a` would be of `a/b`. */
+export function keyOf(kind: string, name: string): string {
+  return `${kind}/${name.replace(/[%/]/g, encodeURIComponent)}`;
+}
+
+/** Ends early if the signal is aborted. */
+export async function pause(ms: number, signal: AbortSignal): Promise<void> {
+  await sleep(ms, undefined, { signal }).catch(() => undefined);
+}
+
+/** Resolves when the work has settled, or the time is over. */
+export async function atMost(ms: number, work: Promise<unknown>): Promise<void> {
+  const settled = new AbortController();
+  const end = (): void => settled.abort();
+  work.then(end, end);
+  await pause(ms, settled.signal);
+}
+
+export function stopped(what: string): ClusterError {
+  return new ClusterError('stopped', `${what} was stopped`);
+}
+
+export interface LinkedController extends AbortController {
+  unlink(): void;
+}
+
+/** Is aborted with any of the sources. Unlike with `AbortSignal.any`, a source that lives long does not keep it. */
+export function linkTo(...sources: readonly (AbortSignal | undefined)[]): LinkedController {
+  const controller = new AbortController();
+  const follow = ({ target }: Event): void => controller.abort((target as AbortSignal).reason);
+  for (const source of sources) {
+    if (source?.aborted) controller.abort(source.reason);
+    source?.addEventListener('abort', follow);
+  }
+  const unlink = (): void => {
+    for (const source of sources) source?.removeEventListener('abort', follow);
+  };
+  return Object.assign(controller, { unlink });
+}
+
+/** Whether the callback has only passed on the abort of its signal, as `fetch` and Node's timers do. */
+export function endedBy(signal: AbortSignal, error: unknown): boolean {
+  return signal.aborted && (error === signal.reason || (error as Error | undefined)?.name === 'AbortError');
+}

@@ -1,0 +1,137 @@
+/** Jobs that run on one copy: every copy wakes at the due time, and the one whose claim succeeds runs it. */
+import { compare, op } from '@understudy/client';
+import { wrong } from '../contracts/arguments.js';
+import { Claim } from './claims.js';
+import {
+  atMost,
+  type Context,
+  endedBy,
+  GRACE_MS,
+  keyOf,
+  linkTo,
+  pause,
+  REPEATABLE,
+  RETRY_MS,
+  stopped,
+} from './context.js';
+import { Schedule } from './schedule.js';
+
+export interface JobRun {
+  /** The time for which the job runs; after an outage it is in the past. */
+  readonly due: Date;
+  /** Aborted when the job is stopped, or this copy leaves. */
+  readonly signal: AbortSignal;
+}
+
+export interface CronOptions {
+  /** Such as `Europe/Berlin`. Default `UTC`, and not the machine's, in which copies may differ. */
+  readonly timezone?: string | undefined;
+}
+
+export interface Job {
+  /** The next due time; null after `stop`, or if there is none. */
+  readonly next: Date | null;
+  /** This copy claims no more times. Aborts the signal of a run, and waits up to 5 s for its end. */
+  stop(): Promise<void>;
+}
+
+/** For `setRunCoordinator` of node-cron, or the option `runCoordinator` of a task. */
+export interface RunCoordinator {
+  shouldRun(key: string, ttlMs?: number): Promise<boolean>;
+}
+
+/** Timers do not follow a change of the system's time, so it is read again this often. */
+const MAX_SLEEP_MS = 10_000;
+
+export class CronJob implements Job {
+  readonly #context: Context;
+  readonly #name: string;
+  readonly #schedule: Schedule;
+  readonly #work: (run: JobRun) => unknown;
+  readonly #stop: ReturnType<typeof linkTo>;
+  readonly #running: Promise<void>;
+
+  constructor(context: Context, name: string, expression: string, work: (run: JobRun) => unknown, timezone = 'UTC') {
+    this.#context = context;
+    this.#name = name;
+    this.#schedule = new Schedule(expression, timezone);
+    this.#work = work;
+    this.#stop = linkTo(context.leaving);
+    this.#running = context.track(this.#loop().finally(this.#stop.unlink));
+  }
+
+  get next(): Date | null {
+    return this.#stop.signal.aborted ? null : this.#schedule.after(new Date());
+  }
+
+  stop(): Promise<void> {
+    this.#stop.abort(stopped(`the job ${JSON.stringify(this.#name)}`));
+    return atMost(GRACE_MS, this.#running);
+  }
+
+  async #loop(): Promise<void> {
+    const { keys, logger, explain } = this.#context;
+    const { signal } = this.#stop;
+    const startedAt = new Date();
+    // All times up to this one are dealt with.
+    let done: Date | undefined;
+    // A claim whose outcome is not known stays, since it may have succeeded.
+    let open: { due: Date; claim: Claim } | undefined;
+    while (!signal.aborted) {
+      try {
+        done ??= await this.#scheduledSince(startedAt);
+        const due = this.#schedule.latest(done, new Date());
+        if (due === null) {
+          const next = this.#schedule.after(done);
+          if (next === null) return;
+          await pause(Math.min(MAX_SLEEP_MS, Math.max(1, next.getTime() - Date.now())), signal);
+          continue;
+        }
+        if (open?.due.getTime() !== due.getTime())
+          open = { due, claim: new Claim(keys, keyOf('jobs', this.#name), due) };
+        if (await open.claim.make()) await this.#run(due);
+        done = due;
+      } catch (error) {
+        if (!signal.aborted) logger.warn({}, explain(`the job ${JSON.stringify(this.#name)} waits`, error).message);
+        await pause(RETRY_MS, signal);
+      }
+    }
+  }
+
+  /** When the cluster first had the job with this schedule. Earlier times were not missed. */
+  async #scheduledSince(now: Date): Promise<Date> {
+    const key = `${keyOf('schedules', this.#name)}/${this.#schedule.id}`;
+    const result = await this.#context.keys.txn(
+      { compare: [compare.version(key, '=', 0)], success: [op.put(key, now.toISOString())], failure: [op.get(key)] },
+      { ...REPEATABLE, signal: this.#stop.signal },
+    );
+    return result.succeeded ? now : new Date(result.responses[0].result.kvs[0]?.text() ?? now);
+  }
+
+  async #run(due: Date): Promise<void> {
+    // A signal for each run, so that the listeners of one end with it.
+    const { signal, unlink } = linkTo(this.#stop.signal);
+    try {
+      await this.#work({ due: new Date(due), signal });
+    } catch (err) {
+      if (!endedBy(signal, err)) this.#context.logger.error({ err, name: this.#name, due }, 'a job has thrown');
+    }
+    unlink();
+  }
+}
+
+/** It has no `onComplete`, since a claim is never released. */
+export function runCoordinator({ keys, leaving, explain }: Context): RunCoordinator {
+  return {
+    async shouldRun(key) {
+      const [, name = '', time = ''] = /^(.*):(\d{4}-[\d-]+T[\d:.]+Z)$/s.exec(key) ?? [];
+      const due = new Date(time);
+      if (Number.isNaN(due.getTime()))
+        throw wrong('the key', key, "as node-cron makes it: the task's name, ':', a time");
+      if (leaving.aborted) return false;
+      return new Claim(keys, keyOf('node-cron', name), due).make().catch((error: unknown) => {
+        throw explain(`the task ${JSON.stringify(name)} was not claimed`, error);
+      });
+    },
+  };
+}

@@ -1,0 +1,107 @@
+/**
+ * The leases of this process. Each serves one lock at a time, so a lock whose release fails ends with its lease. After a
+ * clean release it serves the next, which saves two writes. It does so only while it is young: a request that was
+ * repeated may arrive late, and then holds a place in a queue until its lease ends.
+ */
+import { once } from 'node:events';
+import { compare, type LeaseKeeper, op } from '@understudy/client';
+import { atMost, type Context, REPEATABLE } from './context.js';
+
+export interface Lease {
+  readonly keeper: LeaseKeeper;
+  readonly ttlSeconds: number;
+  /** A token is this plus a revision. */
+  readonly epoch: number;
+  /** On the clock of `performance.now()`. */
+  readonly youngUntilMs: number;
+}
+
+const YOUNG_MS = 10_000;
+const REVOKE_MS = 1000;
+const EPOCH_KEY = 'epoch';
+/** Tokens of a later cluster are greater as long as the earlier one made fewer revisions than this. */
+const REVISIONS_PER_MS = 1000;
+
+export class LeasePool {
+  readonly #context: Context;
+  readonly #note: (id: bigint, has: boolean) => void;
+  readonly #all = new Set<Lease>();
+  /** Each with the timer that drops it. */
+  readonly #idle = new Map<Lease, NodeJS.Timeout>();
+
+  /** `note` is told which leases exist. */
+  constructor(context: Context, note: (id: bigint, has: boolean) => void) {
+    this.#context = context;
+    this.#note = note;
+  }
+
+  /** @throws ClientError */
+  async take(ttlSeconds: number, signal: AbortSignal): Promise<Lease> {
+    for (const [lease, timer] of this.#idle) {
+      if (lease.ttlSeconds !== ttlSeconds || lease.keeper.lostSignal.aborted) continue;
+      clearTimeout(timer);
+      this.#idle.delete(lease);
+      return lease;
+    }
+    return this.#grant(ttlSeconds, signal);
+  }
+
+  putBack(lease: Lease): void {
+    const leftMs = lease.youngUntilMs - performance.now();
+    if (leftMs <= 0 || !this.#all.has(lease)) void this.drop(lease);
+    else
+      this.#idle.set(
+        lease,
+        setTimeout(() => void this.drop(lease), leftMs),
+      );
+  }
+
+  /** If the cluster cannot be reached, the lease expires. */
+  async drop(lease: Lease): Promise<void> {
+    if (!this.#all.delete(lease)) return;
+    clearTimeout(this.#idle.get(lease));
+    this.#idle.delete(lease);
+    const { keeper } = lease;
+    const revoke = async (): Promise<void> => {
+      await keeper.close();
+      await this.#context.keys.lease.revoke(keeper.id, REPEATABLE).catch(() => undefined);
+      this.#note(keeper.id, false);
+    };
+    await this.#context.track(atMost(REVOKE_MS, revoke()));
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.#all].map((lease) => this.drop(lease)));
+  }
+
+  async #grant(ttlSeconds: number, signal: AbortSignal): Promise<Lease> {
+    const { lease: leases } = this.#context.keys;
+    const { id, ttl } = await leases.grant(ttlSeconds, { ...REPEATABLE, signal });
+    const keeper = leases.keepAlive(id, { ttl });
+    try {
+      // Only a renewal tells how long the lease lasts, since the answer to the grant may have waited. The epoch is read
+      // after the grant: so a lock on this lease has the epoch of the cluster that it is held in.
+      const renewed = once(keeper, 'renewed', { signal: keeper.lostSignal }).catch(() => undefined);
+      const [epoch] = await Promise.all([this.#epoch(signal), renewed]);
+      const lease = { keeper, ttlSeconds, epoch, youngUntilMs: performance.now() + YOUNG_MS };
+      this.#all.add(lease);
+      this.#note(id, true);
+      return lease;
+    } catch (error) {
+      await keeper.close();
+      throw error;
+    }
+  }
+
+  /** The time of the cluster's first lock. Revisions begin anew after a total loss; the clock does not. */
+  async #epoch(signal: AbortSignal): Promise<number> {
+    const { keys } = this.#context;
+    for (;;) {
+      const { kv } = await keys.get(EPOCH_KEY, { signal });
+      if (kv !== undefined) return Number(kv.text());
+      const epoch = String(Date.now() * REVISIONS_PER_MS);
+      const ifAbsent = { compare: [compare.version(EPOCH_KEY, '=', 0)], success: [op.put(EPOCH_KEY, epoch)] };
+      await keys.txn(ifAbsent, { ...REPEATABLE, signal });
+    }
+  }
+}

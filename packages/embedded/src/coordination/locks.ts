@@ -1,0 +1,100 @@
+/** Runs a callback while a lock of the client is held. Leaders are built on it too. */
+import type { ClientError, Lock } from '@understudy/client';
+import { ClusterError } from '../contracts/cluster-error.js';
+import { atMost, type Context, linkTo } from './context.js';
+import type { Lease, LeasePool } from './lease-pool.js';
+
+/** What the callback of a lock or a leader gets. */
+export interface Hold {
+  /** Greater than that of every earlier holder. Send it with each write, and let the receiver refuse lower ones. */
+  readonly token: number;
+  /** Aborted when the hold may be lost, and when this copy leaves. Reading `aborted` looks at the clock. */
+  readonly signal: AbortSignal;
+  /** False once another copy may hold it. It looks at the clock, so it is right also after a block or a pause. */
+  readonly held: () => boolean;
+}
+
+export interface LockOptions {
+  /** How long the lock outlasts a holder that is frozen or cut off, from 2 to 3,600. Default 10. */
+  readonly ttlSeconds?: number | undefined;
+  /** Ends the wait with its reason, and is passed on to the callback's signal. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+const DEFAULT_TTL_SECONDS = 10;
+/** The caller waits so long for the release, which then goes on in the background. */
+const RELEASE_MS = 1000;
+
+interface Taken {
+  readonly lock: Lock;
+  readonly lease: Lease;
+}
+
+export class Locks {
+  readonly #context: Context;
+  readonly #leases: LeasePool;
+
+  constructor(context: Context, leases: LeasePool) {
+    this.#context = context;
+    this.#leases = leases;
+  }
+
+  /** `what` names the lock in errors. */
+  async run<T>(key: string, what: string, work: (hold: Hold) => T, options: LockOptions): Promise<Awaited<T>> {
+    const stop = linkTo(this.#context.leaving, options.signal);
+    try {
+      const taken = await this.#take(key, what, options.ttlSeconds ?? DEFAULT_TTL_SECONDS, stop.signal);
+      try {
+        stop.signal.throwIfAborted();
+        return await work(holdOf(taken, what, stop));
+      } finally {
+        await atMost(RELEASE_MS, this.#release(taken));
+      }
+    } finally {
+      stop.unlink();
+    }
+  }
+
+  async #take(key: string, what: string, ttlSeconds: number, signal: AbortSignal): Promise<Taken> {
+    for (;;) {
+      signal.throwIfAborted();
+      let lease: Lease | undefined;
+      try {
+        lease = await this.#leases.take(ttlSeconds, signal);
+        const lock = await this.#context.keys.lock(key, { lease: lease.keeper.id, signal });
+        if (lock.held() && !lease.keeper.lostSignal.aborted) return { lock, lease };
+        await this.#leases.drop(lease);
+      } catch (error) {
+        if (lease !== undefined) void this.#leases.drop(lease);
+        signal.throwIfAborted();
+        // Otherwise the lease has ended during the wait, and the next one gets a new place in the queue.
+        if ((error as ClientError).code !== 'NOT_FOUND') throw this.#context.explain(`${what} was not taken`, error);
+      }
+    }
+  }
+
+  async #release({ lock, lease }: Taken): Promise<void> {
+    const wasHeld = lock.held();
+    const isReleased = await lock.release().then(
+      () => wasHeld,
+      () => false,
+    );
+    if (isReleased) this.#leases.putBack(lease);
+    else await this.#leases.drop(lease);
+  }
+}
+
+function holdOf({ lock, lease }: Taken, what: string, stop: AbortController): Hold {
+  const { lostSignal } = lock;
+  const { signal } = stop;
+  lostSignal.addEventListener('abort', () => {
+    stop.abort(new ClusterError('lost', `${what} may be another copy's by now`, lostSignal.reason));
+  });
+  // Reading the client's signal looks at the clock, and calls that listener if the time is over.
+  const aborted = (): boolean => lostSignal.aborted || Reflect.get(AbortSignal.prototype, 'aborted', signal);
+  const throwIfAborted = (): void => {
+    if (aborted()) throw signal.reason;
+  };
+  Object.defineProperties(signal, { aborted: { get: aborted }, throwIfAborted: { value: throwIfAborted } });
+  return { token: lease.epoch + lock.fencingToken, signal, held: () => lock.held() };
+}

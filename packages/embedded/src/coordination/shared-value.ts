@@ -1,0 +1,194 @@
+/** A value that each copy keeps in memory, follows by a watch, and changes by compare-and-swap. */
+import { randomUUID } from 'node:crypto';
+import { type ClientError, compare, type KeyValue, op } from '@understudy/client';
+import { checkFunction } from '../contracts/arguments.js';
+import { ClusterError } from '../contracts/cluster-error.js';
+import { type Context, keyOf, pause, REPEATABLE, RETRY_MS } from './context.js';
+import { decodeFrozen, encode } from './json.js';
+
+export interface SharedValue<T> {
+  /** From memory, and frozen. It may be stale, never goes back, and has this process's own changes. */
+  readonly current: T;
+  /**
+   * Stores what `change` makes of the latest value, atomically, and resolves with that. If another copy was faster,
+   * `change` is called again: so it must be synchronous, and do nothing else.
+   *
+   * @throws ClusterError `unavailable`, `outcome-unknown` or `invalid-argument`; or what `change` throws
+   */
+  update(change: (old: T) => T): Promise<T>;
+  /** Stores a value, whatever was there. It fails like `update`. */
+  set(value: T): Promise<T>;
+  /** Calls back when `current` changes; a copy that was cut off may skip values. Returns a function that ends this. */
+  onChange(listener: (value: T) => unknown): () => void;
+}
+
+/** After this time without a majority, the first read takes the member's own data. */
+const FIRST_READ_MS = 2000;
+/** The longest pause after a lost race. */
+const MAX_BACKOFF_MS = 50;
+const ANSWER_MS = 10_000;
+
+export class WatchedValue<T> implements SharedValue<T> {
+  readonly #context: Context;
+  readonly #name: string;
+  readonly #key: string;
+  /** Is written with each update, and says whose it was. */
+  readonly #writerKey: string;
+  readonly #initial: string;
+  readonly #listeners = new Set<{ readonly listener: (value: T) => unknown }>();
+  #text: string;
+  #current: T;
+  /** `#text` was the value at this revision. It only rises. */
+  #revision = 0;
+  /** The updates of this process take turns, so that they do not race each other. */
+  #updates: Promise<unknown> = Promise.resolve();
+
+  /** `initial` is JSON. */
+  constructor(context: Context, name: string, initial: string) {
+    this.#context = context;
+    this.#name = name;
+    this.#key = keyOf('values', name);
+    this.#writerKey = keyOf('writers', name);
+    this.#initial = initial;
+    this.#text = initial;
+    this.#current = decodeFrozen(initial);
+  }
+
+  /** Resolves when the value was read. */
+  async open(): Promise<this> {
+    const { keys, leaving, logger, explain } = this.#context;
+    const options = { timeoutMs: FIRST_READ_MS, signal: leaving };
+    for (let attempt = 1; ; attempt += 1) {
+      try {
+        const { kv, header } = await keys
+          .get(this.#key, options)
+          .catch(() => keys.get(this.#key, { ...options, consistency: 'serializable' }));
+        this.#learn(kv, header.revision);
+        void this.#follow();
+        return this;
+      } catch (error) {
+        leaving.throwIfAborted();
+        if (attempt === 1) logger.warn({}, explain(`${this.#what} cannot be read yet`, error).message);
+        await pause(RETRY_MS, leaving);
+      }
+    }
+  }
+
+  get current(): T {
+    return this.#current;
+  }
+
+  async update(change: (old: T) => T): Promise<T> {
+    checkFunction('the argument of update', change);
+    const updated = this.#updates.then(() => this.#update(change));
+    this.#updates = updated.catch(() => undefined);
+    return this.#context.track(updated);
+  }
+
+  async set(value: T): Promise<T> {
+    const text = encode(this.#what, value);
+    return this.update(() => JSON.parse(text) as T);
+  }
+
+  onChange(listener: (value: T) => unknown): () => void {
+    checkFunction('the argument of onChange', listener);
+    const entry = { listener };
+    this.#listeners.add(entry);
+    return () => void this.#listeners.delete(entry);
+  }
+
+  get #what(): string {
+    return `the value ${JSON.stringify(this.#name)}`;
+  }
+
+  async #follow(): Promise<void> {
+    const { keys, leaving: signal } = this.#context;
+    while (!signal.aborted) {
+      try {
+        for await (const { type, kv } of keys.watch(this.#key, { startRevision: this.#revision + 1, signal })) {
+          this.#learn(type === 'put' ? kv : undefined, kv.modRevision);
+        }
+      } catch {
+        // The next events are compacted.
+        const read = await keys.get(this.#key, { signal }).catch(() => undefined);
+        if (read !== undefined) this.#learn(read.kv, read.header.revision);
+      }
+      await pause(RETRY_MS, signal);
+    }
+  }
+
+  #learn(stored: Pick<KeyValue, 'text'> | undefined, revision: number): void {
+    if (revision <= this.#revision) return;
+    this.#revision = revision;
+    const text = stored?.text() ?? this.#initial;
+    if (text === this.#text) return;
+    const { logger } = this.#context;
+    try {
+      this.#current = decodeFrozen(text);
+      this.#text = text;
+    } catch (err) {
+      logger.error({ err, name: this.#name }, 'a value was stored that is not JSON; the last one stays');
+      return;
+    }
+    const value = this.#current;
+    for (const { listener } of this.#listeners) {
+      Promise.resolve(value)
+        .then(listener)
+        .catch((err: unknown) => logger.error({ err, name: this.#name }, 'the listener of a value has thrown'));
+    }
+  }
+
+  async #update(change: (old: T) => T): Promise<T> {
+    for (let lost = 0; ; lost += 1) {
+      const { kv, header } = await this.#context.keys.get(this.#key).catch((error: unknown) => {
+        throw this.#context.explain(`${this.#what} was not changed`, error);
+      });
+      this.#learn(kv, header.revision);
+      // If the watch has brought a later value meanwhile, the swap fails.
+      const text = encode(`the new state of ${this.#what}`, change(JSON.parse(this.#text) as T));
+      const revision = await this.#swap(kv?.modRevision ?? 0, header.revision, text);
+      if (revision !== null) {
+        this.#learn({ text: () => text }, revision);
+        return decodeFrozen(text);
+      }
+      await pause(Math.random() * Math.min(MAX_BACKOFF_MS, 2 ** lost), this.#context.leaving);
+    }
+  }
+
+  /** Resolves with the revision of the change; null if it was not made, since the value had changed. */
+  async #swap(modRevision: number, readAt: number, text: string): Promise<number | null> {
+    const { keys, explain } = this.#context;
+    const writer = randomUUID();
+    const txn = {
+      compare: [compare.modRevision(this.#key, '=', modRevision)],
+      success: [op.put(this.#key, text), op.put(this.#writerKey, writer)],
+      failure: [op.get(this.#writerKey)],
+    } as const;
+    try {
+      const { succeeded, header } = await keys.txn(txn);
+      return succeeded ? header.revision : null;
+    } catch (error) {
+      if ((error as ClientError).outcome !== 'unknown') throw explain(`${this.#what} was not changed`, error);
+    }
+    try {
+      // The comparison holds for one of the attempts at most. If it fails now, the history tells whether one was made.
+      const result = await keys.txn(txn, REPEATABLE);
+      if (result.succeeded) return result.header.revision;
+      return await this.#revisionOf(writer, readAt, result.responses[0].result.kvs[0]?.modRevision ?? 0);
+    } catch (error) {
+      const { message } = explain(`${this.#what} may or may not have been changed`, error);
+      throw new ClusterError('outcome-unknown', message, error);
+    }
+  }
+
+  /** Of the update of `writer`, if it is one of those after `after` and up to `last`. */
+  async #revisionOf(writer: string, after: number, last: number): Promise<number | null> {
+    if (last <= after) return null;
+    const options = { startRevision: after + 1, signal: AbortSignal.timeout(ANSWER_MS) };
+    for await (const { kv } of this.#context.keys.watch(this.#writerKey, options)) {
+      if (kv.text() === writer) return kv.modRevision;
+      if (kv.modRevision >= last) return null;
+    }
+    throw new Error('the history of its changes did not arrive');
+  }
+}

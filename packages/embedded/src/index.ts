@@ -1,0 +1,10 @@
+export type { Cluster, LeaveOptions } from './cluster.js';
+export { ClusterError, type ClusterErrorCode } from './contracts/cluster-error.js';
+export type { JoinOptions } from './contracts/join-options.js';
+export type { ClusterLogger } from './contracts/logger.js';
+export type { ClusterStatus } from './contracts/status.js';
+export type { CronOptions, Job, JobRun, RunCoordinator } from './coordination/jobs.js';
+export type { Leader, LeadOptions } from './coordination/leader.js';
+export type { Hold, LockOptions } from './coordination/locks.js';
+export type { SharedValue } from './coordination/shared-value.js';
+export { join } from './join.js';

@@ -1,0 +1,17 @@
+/** The way in. It loads little, so that an app that was bundled with this package gets as far as the advice. */
+import type { Cluster } from './cluster.js';
+import { type JoinOptions, resolveOptions } from './contracts/join-options.js';
+import { memberProgram } from './link/member-program.js';
+
+/**
+ * Starts the member of this copy, and resolves when its port and data are open. It does not wait for the other copies:
+ * `ready` tells when the cluster works.
+ *
+ * @throws ClusterError `invalid-argument`, or `cannot-start`; nothing is left running then
+ */
+export async function join(options: JoinOptions): Promise<Cluster> {
+  const resolved = resolveOptions(options);
+  const program = memberProgram();
+  const { Cluster } = await import('./cluster.js');
+  return Cluster.start(program, resolved);
+}

@@ -1,0 +1,165 @@
+/**
+ * The app's side of the connection to its member. It starts the member's process if none runs, and again if it dies.
+ * The member ends when its last connection does, so no way in which the app ends leaves it behind.
+ */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { EventEmitter } from 'node:events';
+import type { Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ClusterError } from '../contracts/cluster-error.js';
+import type { MemberOptions, ResolvedOptions } from '../contracts/join-options.js';
+import type { ClusterLogger } from '../contracts/logger.js';
+import type { ClusterStatus } from '../contracts/status.js';
+import { MemberFolder } from './member-folder.js';
+import { type AppMessage, type MemberMessage, onMessage, send } from './messages.js';
+
+const POLL_MS = 10;
+/** Processes that one attempt starts: one may lose to the member of another worker, which may be about to end. */
+const MAX_SPAWNS = 4;
+/** The pause before the next start doubles while members die young. */
+const RESTART_MS = { first: 50, max: 5000, young: 10_000 } as const;
+/** Longer than the member takes to leave. */
+const LEAVE_MS = 35_000;
+
+/** Of the links of this process. */
+const foldersInUse = new Set<string>();
+
+export class MemberLink extends EventEmitter<{ status: [] }> {
+  readonly folder: MemberFolder;
+  status: ClusterStatus = { ready: false, reason: 'starting', role: null, address: null, clientUrl: null, pid: null };
+  readonly #program: string;
+  readonly #options: MemberOptions;
+  readonly #logger: ClusterLogger;
+  readonly #leases = new Set<bigint>();
+  readonly #leaving = new AbortController();
+  #socket: Socket | null = null;
+  #supervision: Promise<void> = Promise.resolve();
+  #forGood = false;
+
+  constructor(program: string, { member, logger }: ResolvedOptions) {
+    super();
+    this.setMaxListeners(0);
+    this.#program = program;
+    this.#options = member;
+    this.#logger = logger;
+    let instance = 0;
+    while (foldersInUse.has(MemberFolder.of(member, instance).path)) instance += 1;
+    this.folder = MemberFolder.of(member, instance);
+  }
+
+  /** @throws ClusterError `cannot-start` */
+  async start(): Promise<void> {
+    foldersInUse.add(this.folder.path);
+    try {
+      this.#supervision = this.#supervise(await this.#attach());
+    } catch (error) {
+      foldersInUse.delete(this.folder.path);
+      throw error;
+    }
+  }
+
+  noteLease(id: bigint, has: boolean): void {
+    if (has) this.#leases.add(id);
+    else this.#leases.delete(id);
+    this.#send({ type: 'lease', id: String(id), has });
+  }
+
+  /** Resolves when the member has ended, or at once if other workers still use it. */
+  async leave(forGood: boolean): Promise<void> {
+    this.#forGood = forGood;
+    this.#leaving.abort();
+    this.#send({ type: 'leave', forGood });
+    const timer = setTimeout(() => this.#socket?.destroy(), LEAVE_MS);
+    await this.#supervision;
+    clearTimeout(timer);
+    foldersInUse.delete(this.folder.path);
+  }
+
+  async #supervise(first: Attachment): Promise<void> {
+    const { signal } = this.#leaving;
+    let attachment: Attachment | null = first;
+    for (let pauseMs = 0; ; ) {
+      const sinceMs = performance.now();
+      await attachment?.closed;
+      this.#setStatus({ ...this.status, ready: false, reason: 'the member does not run', role: null, pid: null });
+      if (signal.aborted) return;
+      if (attachment) this.#logger.warn({}, 'the process of the member has ended; it is started again');
+      const diedYoung = performance.now() - sinceMs < RESTART_MS.young;
+      pauseMs = diedYoung ? Math.min(RESTART_MS.max, 2 * pauseMs || RESTART_MS.first) : 0;
+      // A copy that leaves now starts its member once more, which has the data to hand over.
+      await sleep(pauseMs, undefined, { signal }).catch(() => undefined);
+      attachment = await this.#attach().catch((error: Error) => {
+        this.#logger.error({}, `the member cannot start: ${error.message}`);
+        return null;
+      });
+    }
+  }
+
+  /** Resolves when the member's server has started. */
+  async #attach(): Promise<Attachment> {
+    let child: ChildProcess | undefined;
+    let fault: string | null = 'none was started';
+    try {
+      for (let spawns = 0; ; await sleep(POLL_MS)) {
+        this.folder.ensure();
+        const socket = await this.folder.connect();
+        const attachment = socket && (await this.#greet(socket));
+        if (attachment !== null) return attachment;
+        if (fault === null) continue;
+        if (++spawns > MAX_SPAWNS)
+          throw new ClusterError('cannot-start', `the member's process cannot start: ${fault}`);
+        fault = null;
+        child = this.#spawn()
+          .on('error', (error) => (fault = error.message))
+          .on('exit', (code, signal) => (fault = `it has ended with ${signal ?? `exit code ${code}`}`));
+      }
+    } finally {
+      // Until now, this pipe has kept it from ending without an app.
+      child?.stdin?.destroy();
+      child?.unref();
+    }
+  }
+
+  #spawn(): ChildProcess {
+    // What the app preloads, such as a tracer, a debugger with its port or certificates, is not for the member.
+    const env = { ...process.env, NODE_OPTIONS: undefined, NODE_EXTRA_CA_CERTS: undefined };
+    return spawn(process.execPath, [this.#program, this.folder.path], { env, stdio: ['pipe', 'ignore', 'inherit'] });
+  }
+
+  /** Null if the member ends without an answer. */
+  #greet(socket: Socket): Promise<Attachment | null> {
+    const closed = new Promise<void>((resolve) => socket.once('close', () => resolve()));
+    this.#socket = socket;
+    this.#send({ type: 'attach', options: this.#options });
+    for (const id of this.#leases) this.noteLease(id, true);
+    if (this.#leaving.signal.aborted) this.#send({ type: 'leave', forGood: this.#forGood });
+    return new Promise((resolve, reject) => {
+      let failure: ClusterError | undefined;
+      void closed.then(() => {
+        if (failure !== undefined) reject(failure);
+        else resolve(this.#leaving.signal.aborted ? { closed } : null);
+      });
+      onMessage<MemberMessage>(socket, (message) => {
+        if (message.type === 'log') this.#logger[message.level](message.fields, message.text);
+        else if (message.type === 'failed') failure = new ClusterError('cannot-start', message.text);
+        else {
+          this.#setStatus(message.status);
+          resolve({ closed });
+        }
+      });
+    });
+  }
+
+  #send(message: AppMessage): void {
+    if (this.#socket !== null) send(this.#socket, message);
+  }
+
+  #setStatus(status: ClusterStatus): void {
+    this.status = status;
+    this.emit('status');
+  }
+}
+
+interface Attachment {
+  readonly closed: Promise<void>;
+}

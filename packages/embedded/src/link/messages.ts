@@ -1,0 +1,44 @@
+/** What an app and its member say to each other beside the calls of the client: one JSON message a line. */
+import type { Socket } from 'node:net';
+import { createInterface } from 'node:readline';
+import type { MemberOptions } from '../contracts/join-options.js';
+import type { LogLevel } from '../contracts/logger.js';
+import type { ClusterStatus } from '../contracts/status.js';
+
+export type AppMessage =
+  /** The first one starts the server. */
+  | { readonly type: 'attach'; readonly options: MemberOptions }
+  /** The member revokes the leases that an app has when it dies. */
+  | { readonly type: 'lease'; readonly id: string; readonly has: boolean }
+  /** The member closes the connection; for the last app, by ending. */
+  | { readonly type: 'leave'; readonly forGood: boolean };
+
+export type MemberMessage =
+  /** The first one says that the server has started. */
+  | { readonly type: 'status'; readonly status: ClusterStatus }
+  | { readonly type: 'failed'; readonly text: string }
+  | { readonly type: 'log'; readonly level: LogLevel; readonly fields: object; readonly text: string };
+
+export function send<Message extends AppMessage | MemberMessage>(socket: Socket, message: Message): void {
+  if (socket.writable) socket.write(`${JSON.stringify(message, readable)}\n`);
+}
+
+function readable(_key: string, value: unknown): unknown {
+  return value instanceof Error || typeof value === 'bigint' ? String(value) : value;
+}
+
+export function onMessage<Message>(socket: Socket, listener: (message: Message) => void): void {
+  const lines = createInterface({ input: socket });
+  // An error is followed by 'close' of the socket.
+  for (const emitter of [lines, socket]) emitter.on('error', () => undefined);
+  lines.on('line', (line) => {
+    let message: Message;
+    try {
+      message = JSON.parse(line) as Message;
+    } catch {
+      // The other side was killed within a line.
+      return;
+    }
+    listener(message);
+  });
+}

@@ -1,0 +1,129 @@
+/**
+ * Runs one server for the apps that are attached: one, or the workers of a `node:cluster`. It starts with the first and
+ * ends with the last. Without `dir`, the data ends with it, so it hands over first.
+ */
+import type { Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { MemberOptions } from '../contracts/join-options.js';
+import type { LogLevel } from '../contracts/logger.js';
+import type { MemberFolder } from '../link/member-folder.js';
+import { type AppMessage, onMessage, send } from '../link/messages.js';
+import type { Member } from './member.js';
+
+/** How long the handover may take: if an app waits for it, and if the app is dead and its successor needs the port. */
+const HANDOVER_MS = { asked: 25_000, orphaned: 2000 } as const;
+/** For what follows the handover. */
+const STOP_MS = { asked: 5000, orphaned: 1500 } as const;
+const STATUS_MS = { ready: 500, notReady: 200 } as const;
+/** The lines for an app that is blocked wait up to this size; later ones are dropped. */
+const MAX_UNSENT_BYTES = 1024 * 1024;
+
+export class MemberProcess {
+  readonly #folder: MemberFolder;
+  /** No earlier member has left data in the folder. */
+  readonly #isFirst: boolean;
+  /** The attached apps, each with its leases. */
+  readonly #apps = new Map<Socket, Set<string>>();
+  /** Get the log: the attached apps, and the last one while it waits for the end. */
+  readonly #readers = new Set<Socket>();
+  #member: Promise<Member> | null = null;
+  #revoking: Promise<unknown> = Promise.resolve();
+  #ending = false;
+
+  constructor(folder: MemberFolder, isFirst: boolean) {
+    this.#folder = folder;
+    this.#isFirst = isFirst;
+  }
+
+  accept(socket: Socket): void {
+    socket.once('close', () => this.#died(socket));
+    onMessage<AppMessage>(socket, (message) => {
+      // An app that comes now finds the connection closed by the end, and starts the next member.
+      if (this.#ending) return;
+      if (message.type === 'attach') this.#attach(socket, message.options);
+      else if (message.type === 'lease') this.#apps.get(socket)?.[message.has ? 'add' : 'delete'](message.id);
+      else this.#leave(socket, message.forGood);
+    });
+  }
+
+  endIfUnused(): void {
+    if (this.#apps.size === 0) void this.#end('orphaned', false);
+  }
+
+  #attach(socket: Socket, options: MemberOptions): void {
+    this.#apps.set(socket, new Set());
+    this.#readers.add(socket);
+    this.#member ??= this.#start(options);
+  }
+
+  #leave(socket: Socket, forGood: boolean): void {
+    this.#apps.delete(socket);
+    if (this.#apps.size > 0) socket.end();
+    else void this.#end('asked', forGood);
+  }
+
+  /** Its locks are free at once: a dead process does not continue, as a paused one would. */
+  #died(socket: Socket): void {
+    const leases = this.#apps.get(socket);
+    this.#readers.delete(socket);
+    if (leases === undefined) return;
+    this.#apps.delete(socket);
+    this.#revoking = Promise.all([this.#revoking, this.#member?.then((member) => member.revoke([...leases]))]);
+    this.endIfUnused();
+  }
+
+  async #start(options: MemberOptions): Promise<Member> {
+    try {
+      // Only now, since a process that finds another member in the folder ends at once.
+      const { Member } = await import('./member.js');
+      const at = (level: LogLevel) => (fields: object, text: string) => this.#log(level, fields, text);
+      const member = await Member.start(this.#folder, options, {
+        info: at('info'),
+        warn: at('warn'),
+        error: at('error'),
+      });
+      void this.#report(member);
+      // The apps start the next one, with the same data.
+      void member.ended.then(() => this.#ending || process.exit(1));
+      return member;
+    } catch (error) {
+      for (const socket of this.#readers) send(socket, { type: 'failed', text: (error as Error).message });
+      if (this.#isFirst) this.#folder.remove();
+      process.exit(1);
+    }
+  }
+
+  async #report(member: Member): Promise<void> {
+    const told = new WeakMap<Socket, string>();
+    while (!this.#ending) {
+      const status = await member.status();
+      const text = JSON.stringify(status);
+      for (const socket of this.#apps.keys()) {
+        if (told.get(socket) !== text) send(socket, { type: 'status', status });
+        told.set(socket, text);
+      }
+      await sleep(status.ready ? STATUS_MS.ready : STATUS_MS.notReady);
+    }
+  }
+
+  /** To one app, so that the workers' common log has each line once. */
+  #log(level: LogLevel, fields: object, text: string): void {
+    const reader = [...this.#readers].find(({ writable }) => writable);
+    if (reader !== undefined && reader.writableLength < MAX_UNSENT_BYTES) {
+      send(reader, { type: 'log', level, fields, text });
+    }
+  }
+
+  async #end(how: 'asked' | 'orphaned', forGood: boolean): Promise<void> {
+    if (this.#ending) return;
+    this.#ending = true;
+    const stop = async (): Promise<void> => {
+      await this.#revoking;
+      await (await this.#member)?.stop(forGood, HANDOVER_MS[how]);
+    };
+    await Promise.race([stop(), sleep(HANDOVER_MS[how] + STOP_MS[how])]);
+    // Workers that still run may need the data of an earlier member.
+    if (this.#member !== null || this.#isFirst) this.#folder.remove();
+    process.exit(0);
+  }
+}

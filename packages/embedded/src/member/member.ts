@@ -1,0 +1,140 @@
+/** The server, set up for the copies of an app: three vote, machines come and go, and history is compacted. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import {
+  type ListeningServer,
+  type ServerOptions,
+  type StartOptions,
+  startServer,
+  systemEnvironment,
+} from '@understudy/server';
+import type { MemberOptions } from '../contracts/join-options.js';
+import type { ClusterLogger } from '../contracts/logger.js';
+import type { ClusterStatus } from '../contracts/status.js';
+import type { MemberFolder } from '../link/member-folder.js';
+import { memberUrls } from './member-urls.js';
+import { serverLogger } from './server-logger.js';
+import { sharedPort } from './shared-port.js';
+
+/** A copy that is gone rarely returns, and the data is small: so the ladder acts sooner than it does for servers. */
+const POLICY: NonNullable<ServerOptions['policy']> = {
+  activeSize: 3,
+  stabilizationTimeMs: 500,
+  standbySyncIntervalMs: 1000,
+  failoverAfterMs: 5000,
+  removeDelayMs: 60_000,
+  learnerStallMs: 60_000,
+  maxAutoRemovals: 9,
+  removalWindowMs: 60_000,
+};
+
+const HISTORY = '5m';
+/** The member of a killed app may have the port and the directory for so long. */
+const PREDECESSOR_MS = 5000;
+const RETRY_MS = 100;
+const REVOKE_MS = 1500;
+
+/** The server's names for the options of `join`. */
+const OPTION_NAMES = new Map([
+  ['listenPeerUrls', 'port'],
+  ['listenClientUrls', 'clientUrl'],
+  ['dataDir', 'dir'],
+  ['bootstrapExpect', 'expectedCopies'],
+]);
+
+export class Member {
+  /** Resolves when the server has ended, for whatever reason. */
+  readonly ended: Promise<void>;
+  readonly #server: ListeningServer;
+  readonly #options: MemberOptions;
+  readonly #address: string;
+  #hasJoined = false;
+
+  private constructor(server: ListeningServer, options: MemberOptions, address: string, logger: ClusterLogger) {
+    this.#server = server;
+    this.#options = options;
+    this.#address = address;
+    void server.joined.then(() => {
+      this.#hasJoined = true;
+    });
+    this.ended = server.ended.then((end) => {
+      if (end.kind === 'failed') logger.error({ err: end.error }, 'the member stops');
+    });
+  }
+
+  /** Errors name the options of `join`. */
+  static async start(folder: MemberFolder, options: MemberOptions, logger: ClusterLogger): Promise<Member> {
+    const { address, urls } = await memberUrls(folder, options);
+    const server = await startWhenFree({
+      ...urls,
+      ...joining(options),
+      name: address,
+      ...(options.dir === undefined ? { dataDir: folder.dataDir, ballastBytes: 0 } : { dataDir: options.dir }),
+      // A redirect would lead to the port between the copies.
+      standbyMode: 'forward',
+      autoCompactionRetention: HISTORY,
+      logger: serverLogger(logger),
+      environment: { ...systemEnvironment, network: sharedPort(systemEnvironment.network, options, logger) },
+    });
+    return new Member(server, options, address, logger);
+  }
+
+  async status(): Promise<ClusterStatus> {
+    const server = this.#server;
+    const isAlone = this.#options.peers.length === 0;
+    // The server would ask its leader about the rollout, at a port that is not open if it is alone.
+    const reason = isAlone ? (this.#hasJoined ? null : 'starting') : await server.whyNotReady();
+    return {
+      ready: reason === null,
+      reason,
+      role: server.mode === 'peer' ? 'member' : server.mode,
+      address: isAlone ? null : this.#address,
+      clientUrl: server.clientUrls[1] ?? null,
+      pid: process.pid,
+    };
+  }
+
+  /** If this fails, the leases expire. */
+  async revoke(leases: readonly string[]): Promise<void> {
+    if (leases.length === 0) return;
+    const { Client } = await import('@understudy/client');
+    const options = {
+      excludeLearners: false,
+      followLeader: false,
+      timeoutMs: REVOKE_MS,
+      retry: 'at-least-once',
+    } as const;
+    const client = new Client({ endpoints: this.#server.clientUrls.slice(0, 1) }, options);
+    await Promise.allSettled(leases.map((id) => client.lease.revoke(BigInt(id))));
+    await client.close();
+  }
+
+  /** A member whose data is kept is expected back, so it keeps its vote unless it goes `forGood`. */
+  async stop(forGood: boolean, timeoutMs: number): Promise<void> {
+    const { peers, dir } = this.#options;
+    // The server logs it if there is no handover.
+    if (peers.length > 0 && (forGood || dir === undefined)) await this.#server.leave({ timeoutMs });
+    await this.#server.stop();
+  }
+}
+
+function joining({ peers, expectedCopies }: MemberOptions): ServerOptions {
+  if (peers.length === 0) return {};
+  return {
+    join: peers.map(({ host, port }) => `http://${host}:${port}`),
+    bootstrap: true,
+    ...(expectedCopies === undefined ? {} : { bootstrapExpect: expectedCopies }),
+    policy: POLICY,
+  };
+}
+
+async function startWhenFree(options: StartOptions): Promise<ListeningServer> {
+  for (const deadlineMs = performance.now() + PREDECESSOR_MS; ; await sleep(RETRY_MS)) {
+    try {
+      return await startServer(options);
+    } catch (error) {
+      const { message } = error as Error;
+      if (message.includes('is in use') && performance.now() < deadlineMs) continue;
+      throw new Error(message.replace(/\w+/g, (word) => OPTION_NAMES.get(word) ?? word));
+    }
+  }
+}

@@ -1,0 +1,119 @@
+// Five copies without `dir`, each on a machine of its own, which find each other by a name in a shared hosts file.
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { waitUntil } from '@understudy/testbed';
+import { Machines } from '../../../../apps/ctl/test/e2e/machines.js';
+import { run } from './installed.js';
+import { Journal } from './journal.js';
+
+const MACHINES = 10;
+const OPTIONS = JSON.stringify({ peers: 'dns:app.internal', secret: 'the secret of this test' });
+const ENV = { ...process.env, PATH: `${process.env['PATH']}:/usr/sbin:/sbin` };
+
+export interface Copy {
+  readonly name: string;
+  readonly machine: number;
+  /** It leads a process group, in which its member is too. */
+  readonly app: ChildProcess;
+}
+
+export class Fleet {
+  readonly copies = new Set<Copy>();
+  readonly journal: Journal;
+  readonly #machines: Machines;
+  readonly #folder: string;
+  #started = 0;
+
+  private constructor(machines: Machines, folder: string) {
+    this.#machines = machines;
+    this.#folder = folder;
+    this.journal = new Journal(join(folder, 'journal'));
+  }
+
+  /** `folder` has the installed package. */
+  static async create(folder: string): Promise<Fleet> {
+    const fleet = new Fleet(await Machines.create(MACHINES), folder);
+    writeFileSync(join(folder, 'hosts'), '');
+    for (let machine = 1; machine <= MACHINES; machine++) {
+      await fleet.#run(machine, 'mount', '--bind', join(folder, 'hosts'), '/etc/hosts');
+    }
+    return fleet;
+  }
+
+  /** The next machine without a copy, so that addresses change. */
+  machineAfter(machine: number): number {
+    const next = (machine % MACHINES) + 1;
+    return [...this.copies].some((copy) => copy.machine === next) ? this.machineAfter(next) : next;
+  }
+
+  /** With an empty disk. */
+  start(machine: number): Copy {
+    const name = `c${++this.#started}@${machine}`;
+    const disk = join(this.#folder, name);
+    mkdirSync(disk);
+    const program = [join(this.#folder, 'loaded-copy.mjs'), name, join(this.#folder, 'journal'), OPTIONS];
+    const app = spawn('nsenter', [...this.#machines.on(machine), process.execPath, ...program], {
+      detached: true,
+      env: { ...ENV, TMPDIR: disk },
+      stdio: ['pipe', 'inherit', 'inherit'],
+    });
+    const copy = { name, machine, app };
+    this.copies.add(copy);
+    this.#publish();
+    return copy;
+  }
+
+  /** `whom` is the app alone, or all of its machine. Resolves when the app has ended. */
+  async end(copy: Copy, signal: NodeJS.Signals, whom: 'app' | 'machine'): Promise<void> {
+    const ended = once(copy.app, 'exit');
+    this.signal(copy, signal, whom);
+    await ended;
+    this.copies.delete(copy);
+    this.#publish();
+  }
+
+  signal({ app, name }: Copy, signal: NodeJS.Signals, whom: 'app' | 'member' | 'machine'): void {
+    const pids = { app: app.pid, member: this.journal.last('status', name)?.pid, machine: -(app.pid as number) };
+    if (!pids[whom]) throw new Error(`${name} has no ${whom}`);
+    process.kill(pids[whom], signal);
+  }
+
+  /** Moves these machines to a network of their own, or back. */
+  async connect(copies: readonly Copy[], network: 'hub' | 'island'): Promise<void> {
+    const moves = copies.map(({ machine }) => `ip link set to${machine} master ${network}`);
+    const island = 'ip link show island || ip link add island up type bridge';
+    await this.#run(0, 'sh', '-ec', [island, ...moves].join(';'));
+  }
+
+  async ready(...copies: readonly Copy[]): Promise<void> {
+    for (const { name } of copies)
+      await waitUntil(`${name} is ready`, () => this.journal.last('status', name)?.ready ?? false);
+  }
+
+  /** Resolves when each copy is ready, and has made an update from now on. */
+  async working(): Promise<void> {
+    const nowMs = Number(process.hrtime.bigint()) / 1e6;
+    for (const { name } of this.copies) {
+      await waitUntil(`${name} makes updates`, () => (this.journal.last('updated', name)?.at ?? 0) > nowMs);
+    }
+    await this.ready(...this.copies);
+  }
+
+  async close(): Promise<void> {
+    const alive = [...this.copies].filter(({ app }) => app.exitCode === null && app.signalCode === null);
+    await Promise.all(alive.map((copy) => this.end(copy, 'SIGKILL', 'machine')));
+    this.#machines.close();
+  }
+
+  /** In place and at one size, since the machines have this very file mounted. */
+  #publish(): void {
+    const lines = [...this.copies].map(({ machine }) => `10.0.0.${machine} app.internal\n`);
+    writeFileSync(join(this.#folder, 'hosts'), lines.join('').padEnd(1000, '\n'), { flag: 'r+' });
+  }
+
+  #run(machine: number, ...command: readonly string[]): Promise<unknown> {
+    return run('nsenter', [...this.#machines.on(machine), ...command], { env: ENV });
+  }
+}
