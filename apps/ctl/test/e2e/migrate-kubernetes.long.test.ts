@@ -11,6 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { freePorts, lacks, ServerProcess, waitUntil } from '@understudy/testbed';
 import { expect, onTestFinished, test } from 'vitest';
 import { type Side, says, sideOfTest, startMigrate } from './live-move.js';
+import { runProgram } from './processes.js';
 
 const START_MS = 300_000;
 const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps';
@@ -35,7 +36,7 @@ class ControlPlane {
     const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
     const accountKey = this.#file('accounts.key', String(privateKey.export({ type: 'pkcs1', format: 'pem' })));
     const server = run('kube-apiserver', {
-      ...{ 'etcd-servers': endpoints.join(','), 'etcd-compaction-interval': '10s' },
+      ...{ 'etcd-servers': endpoints.join(','), 'etcd-compaction-interval': '15s' },
       ...{ 'etcd-cafile': caFile, 'etcd-certfile': certFile, 'etcd-keyfile': keyFile },
       ...{ 'bind-address': '127.0.0.1', 'advertise-address': '127.0.0.1', 'endpoint-reconciler-type': 'none' },
       ...{ 'secure-port': new URL(this.#url).port, 'tls-cert-file': certFile, 'tls-private-key-file': keyFile },
@@ -138,7 +139,10 @@ test.skipIf(lacks('etcd', 'openssl', 'kube-apiserver', 'kube-controller-manager'
   'Kubernetes is moved without a new list, and a watch misses no event',
   { timeout: 900_000 },
   async () => {
-    const etcd = await sideOfTest('etcd', { voters: 3, tls: true, flags: [] });
+    // As kubeadm sets it. Without it, the watch of a quiet resource is behind the compaction whenever it reconnects.
+    const isOld = /Version: 3\.[45]\./.test((await runProgram('etcd', ['--version'])).stdout);
+    const flags = [`--${isOld ? 'experimental-' : ''}watch-progress-notify-interval=5s`];
+    const etcd = await sideOfTest('etcd', { voters: 3, tls: true, flags });
     const ours = await sideOfTest('understudy', { voters: 3, tls: etcd.files ?? true, flags: [] });
     await Promise.all([etcd.start(), ours.start()]);
     await says(startMigrate(etcd, ours), /In step/);

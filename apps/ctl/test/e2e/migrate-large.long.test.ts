@@ -9,6 +9,7 @@ import { describe, expect, test } from 'vitest';
 import { ALL, bytes, CTL, put, range, type Side, says, sideOfTest, startMigrate, txn } from './live-move.js';
 import { runProgram } from './processes.js';
 
+const { hashKV } = MaintenanceService.methods;
 const LONG_MS = 900_000;
 const WRITES_A_SECOND = 1000;
 /** Makes a process print its greatest resident memory when it ends. */
@@ -77,6 +78,10 @@ describe.skipIf(lacks('etcd', 'etcdctl'))('a large etcd', { timeout: 2 * LONG_MS
     const { count, header } = await ours.call(range, { ...ALL, countOnly: true });
     expect(count).toBe(keys);
     expect(header?.revision).toBeGreaterThanOrEqual(revision);
+    await ours.first.process.end('SIGKILL');
+    await ours.start();
+    const hashes = ours.members.map(async (member) => (await ours.at(member)).call(hashKV, { revision: 0 }));
+    expect(new Set((await Promise.all(hashes)).map(({ hash }) => hash)).size).toBe(1);
     console.log(`${keys} keys, ${rate} writes a second: in step after ${inStep}, writes paused for ${pause}`);
   });
 
@@ -87,7 +92,7 @@ describe.skipIf(lacks('etcd', 'etcdctl'))('a large etcd', { timeout: 2 * LONG_MS
       ...[`--name=${name}`, `--data-dir=${dataDir}`],
       ...[`--initial-cluster=${name}=${peerUrl}`, `--initial-advertise-peer-urls=${peerUrl}`],
     ];
-    const hashOf = async (side: Side) => (await side.call(MaintenanceService.methods.hashKV)).hash;
+    const hashOf = async (side: Side) => (await side.call(hashKV)).hash;
     await fill(await etcd.start(), 250_000, 3900);
     const hash = await hashOf(etcd);
     await runProgram('etcdctl', [...etcd.flags('target'), 'snapshot', 'save', path('etcd.db')], {}, '', LONG_MS);

@@ -21,7 +21,7 @@ import {
 import { runProgram } from './processes.js';
 
 const { leaseGrant, leaseTimeToLive } = LeaseService.methods;
-const PATIENT = ['--bcrypt-cost=4'];
+const PATIENT = ['--bcrypt-cost=4', '--heartbeat-interval=300', '--election-timeout=3000'];
 
 const single = async (kind: ServerKind) => (await sideOfTest(kind)).start();
 const write = (side: Side, key: string, value = '') => side.call(put, { key: bytes(key), value: bytes(value) });
