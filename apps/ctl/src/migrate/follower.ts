@@ -12,6 +12,8 @@ const MAX_WATCHED_REVISIONS = 100_000;
 const CHECK_MS = 1000;
 /** The target is in step if it takes no longer to catch up. */
 const IN_STEP_MS = 500;
+/** The same, once it has stopped gaining on etcd. */
+const SLOWLY_IN_STEP_MS = 5000;
 /** A watch that reads history from the compacted revision lacks the deletions of that revision. */
 const LOSES_DELETIONS = /^3\.(4\.([12]?\d|3[0-3])|5\.(\d|1[0-5]))\b/;
 
@@ -30,11 +32,14 @@ export class Follower {
 
   /** False if etcd is still ahead after `maxMs`. */
   async catchUp(maxMs = Number.POSITIVE_INFINITY): Promise<boolean> {
+    let lastMs = Number.POSITIVE_INFINITY;
     for (const untilMs = performance.now() + maxMs; performance.now() < untilMs; ) {
       const revision = await this.#move.source.use((member) => member.revision());
       const beganMs = performance.now();
       await this.reach(revision);
-      if (performance.now() - beganMs <= IN_STEP_MS) return true;
+      const tookMs = performance.now() - beganMs;
+      if (tookMs <= IN_STEP_MS || (tookMs >= lastMs && tookMs <= SLOWLY_IN_STEP_MS)) return true;
+      lastMs = tookMs;
     }
     return false;
   }
