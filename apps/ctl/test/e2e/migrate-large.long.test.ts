@@ -12,8 +12,8 @@ import { runProgram } from './processes.js';
 const { hashKV } = MaintenanceService.methods;
 const LONG_MS = 900_000;
 const WRITES_A_SECOND = 1000;
-/** Makes a process print its greatest resident memory when it ends. */
-const MEASURE = `--import=data:text/javascript,process.on('exit',()=>console.log('KiB',process.resourceUsage().maxRSS))`;
+/** Makes a process print its use of memory and processor when it ends. */
+const MEASURE = `--import=data:text/javascript,process.on('exit',()=>console.log(JSON.stringify(process.resourceUsage())))`;
 
 const keyOf = (at: number): Buffer => bytes(`/registry/things/${String(at).padStart(8, '0')}`);
 
@@ -54,9 +54,11 @@ async function measured(...words: string[]): Promise<string> {
   const beganMs = performance.now();
   const { code, stdout, stderr } = await runProgram(process.execPath, [MEASURE, CTL, ...words], {}, '', LONG_MS);
   expect(code, stderr).toBe(0);
-  const mib = Math.round(Number(/KiB (\d+)/.exec(stdout)?.[1]) / 1024);
+  const used: NodeJS.ResourceUsage = JSON.parse(stdout.trimEnd().split('\n').at(-1) ?? '');
+  const mib = Math.round(used.maxRSS / 1024);
+  const processor = ((used.userCPUTime + used.systemCPUTime) / 1e6).toFixed(1);
   expect(mib).toBeLessThan(512);
-  return `${words[1]}: ${((performance.now() - beganMs) / 1000).toFixed(1)} s, ${mib} MiB`;
+  return `${words[1]}: ${((performance.now() - beganMs) / 1000).toFixed(1)} s, ${processor} s of processor, ${mib} MiB`;
 }
 
 describe.skipIf(lacks('etcd', 'etcdctl'))('a large etcd', { timeout: 2 * LONG_MS }, () => {
