@@ -21,6 +21,7 @@ export type {
   AuthUserGrantRoleResponse,
   AuthUserListResponse,
   AuthUserRevokeRoleResponse,
+  BackupStatus,
   ClusterAlarm,
   ClusterEvent,
   ClusterState,

@@ -1,5 +1,5 @@
 // --dry-run for every command that changes members: the leader plays the command forward, and nothing is changed.
-import type { WhatIf } from '@understudy/client';
+import { ClientError, type WhatIf } from '@understudy/client';
 import { type Command, CommanderError } from 'commander';
 import { badArgs, CtlError, ExitCode } from '../exit-code.js';
 import { commandAt } from '../help.js';
@@ -75,7 +75,10 @@ export function addPreviews(program: Command, context: RunContext): void {
 /** @throws CtlError if the command of the scenario would be refused */
 export function printWhatIf(context: RunContext, command: Command, scenario: WhatIf): Promise<void> {
   return withClient(context, command, async ({ client, printer }) => {
-    const answer = await client.ladder.whatIf(scenario);
+    const answer = await client.ladder.whatIf(scenario).catch((error: unknown) => {
+      if (!(error instanceof ClientError) || error.code !== 'UNIMPLEMENTED') throw error;
+      throw new CtlError(ExitCode.badFeature, `${error.endpoint} runs an earlier release, which has no previews`);
+    });
     if (answer.refusal !== '') throw new CtlError(ExitCode.error, `the command would be refused: ${answer.refusal}`);
     printer.report(timelineReport(answer, context.io.columns));
   });

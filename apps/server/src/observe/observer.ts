@@ -1,5 +1,12 @@
 /** understudy.v1.Observer: the stream of the state, the reports of members, what-if, and who the caller is. */
-import { ObserverService, type ReportRequest, type ReportResponse, type WhatIfRequest } from '@understudy/protocol';
+import {
+  ObserverService,
+  type ReportRequest,
+  type ReportResponse,
+  RpcError,
+  StatusCode,
+  type WhatIfRequest,
+} from '@understudy/protocol';
 import type { ServiceTableBuilder } from '@understudy/rpc-server';
 import type { LeaderCalls } from '../dispatch/leader-calls.js';
 import type { Ladder } from '../ladder/ladder.js';
@@ -12,7 +19,7 @@ import { recordLeaderEvents } from './events/leader-events.js';
 import { Feed } from './feed.js';
 import { serveObserver } from './observe-stream.js';
 import { LeaderState } from './state/leader-state.js';
-import { MemberReports } from './state/member-reports.js';
+import { isOfEarlierRelease, MemberReports } from './state/member-reports.js';
 import { OwnReport, type OwnReportDeps } from './state/own-report.js';
 import { Sampler } from './state/sampler.js';
 import { whatIf } from './what-if/what-if.js';
@@ -47,7 +54,14 @@ export function addObserver(table: ServiceTableBuilder, deps: ObserverDeps): voi
     return new AnswerStream(sink, (request, stream) => serveObserver({ ...deps, feed }, request, call, stream));
   });
 
-  const forecast = new Leadership(member).before(async (request: WhatIfRequest) => whatIf(deps, request));
-  table.add(methods.whatIf, leaderCalls.add(methods.whatIf, forecast, { repeatable: true }));
+  const confirmed = new Leadership(member).before(async (request: WhatIfRequest) => whatIf(deps, request));
+  const forecast = leaderCalls.add(methods.whatIf, confirmed);
+  table.add(methods.whatIf, (request, call) => forecast(request, call).catch(explainEarlierRelease));
   table.add(methods.whoAmI, (_request, call) => whoAmI(deps, call));
+}
+
+function explainEarlierRelease(error: unknown): never {
+  if (!isOfEarlierRelease(error)) throw error;
+  const text = 'understudy: the leader runs an earlier release, which cannot play its plan forward';
+  throw new RpcError(StatusCode.FAILED_PRECONDITION, text, { outcome: 'not-applied' });
 }

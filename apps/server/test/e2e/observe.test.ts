@@ -1,9 +1,17 @@
 // One cluster through its life, as observers see it: three voters, a learner and a standby; then users; then the leader
 // is lost, and then the quorum.
+import { connect } from 'node:http2';
 import { Client, type ClientDeps } from '@understudy/client';
-import { AlarmAction, AlarmType, MaintenanceService } from '@understudy/protocol';
+import {
+  AlarmAction,
+  AlarmType,
+  GRPC_PREFIX_BYTES,
+  MaintenanceService,
+  Observation as Message,
+  ObserverService,
+} from '@understudy/protocol';
 import { TestCluster, type TestMember } from '@understudy/testbed';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { leaderOf, namesIn, Observation } from './observation.js';
 
 const ROOT = { user: 'root', password: 'r' };
@@ -54,7 +62,9 @@ describe('the stream', () => {
       const { state } = await observation.until(
         `${machine.name} shows all`,
         ({ state }) =>
-          state.standbys[0]?.connected === true && state.reports.length === 4 && state.condition === 'healthy',
+          state.standbys[0]?.connected === true &&
+          state.reports.filter(({ diskBytes, freeBytes = 0 }) => diskBytes > 0 && freeBytes > 0).length === 4 &&
+          state.condition === 'healthy',
       );
       expect(state).toMatchObject({
         confirmed: true,
@@ -63,12 +73,29 @@ describe('the stream', () => {
         standbys: [{ name: 's1', zone: 'west' }],
         policy: expect.arrayContaining([expect.objectContaining({ name: 'failoverAfter', value: '1m' })]),
       });
-      for (const { version, startedMs, diskBytes, freeBytes } of state.reports) {
+      for (const { version, startedMs } of state.reports) {
         expect(version).toMatch(/^\d+\.\d+\.\d+/);
         expect(Date.now() - startedMs).toBeLessThan(600_000);
-        expect(Math.min(diskBytes, freeBytes ?? 0)).toBeGreaterThan(0);
       }
       await observation.close();
+    }
+  });
+
+  it('comes over gRPC too, also from a standby', async () => {
+    for (const name of ['l1', 's1']) {
+      const session = connect(cluster.member(name).clientUrl);
+      onTestFinished(() => session.destroy());
+      const { path } = ObserverService.methods.observe;
+      const call = session.request({ ':method': 'POST', ':path': path, 'content-type': 'application/grpc' });
+      // An empty message.
+      call.end(new Uint8Array(GRPC_PREFIX_BYTES));
+      let bytes = Buffer.alloc(0);
+      for await (const chunk of call) {
+        bytes = Buffer.concat([bytes, chunk]);
+        if (bytes.length >= GRPC_PREFIX_BYTES + bytes.readUInt32BE(1)) break;
+      }
+      const { state, whole } = Message.decode(bytes.subarray(GRPC_PREFIX_BYTES).subarray(0, bytes.readUInt32BE(1)));
+      expect([whole, state?.status?.members.length]).toEqual([true, 4]);
     }
   });
 
@@ -204,15 +231,20 @@ describe('with users', () => {
 
   it('without a quorum a user still logs in, is told what to do, and gets nothing else', async () => {
     const [left, gone] = voters() as [TestMember, TestMember];
+    const standby = await cluster.prepareMachine('s2', [`--join=${left.peerUrl}`]);
+    standby.process.start();
+    await observe(standby, { auth: ADA }).until('it stands by', ({ state }) => state.standbys[0]?.connected === true);
     await Promise.all([gone, cluster.member('s1')].map(({ process }) => process.end('SIGKILL')));
-    for (const member of [left, cluster.member('l1')]) {
+    for (const member of [left, cluster.member('l1'), standby]) {
       const picture = await observe(member, { auth: ADA }).until(
         'no quorum',
         ({ state }) => state.condition === 'no-quorum',
       );
       expect(picture.state).toMatchObject({
         confirmed: false,
-        summary: expect.stringContaining(`${member.name} reaches 1 of 3 voters, and a leader needs 2`),
+        summary: expect.stringContaining(
+          `${member === standby ? left.name : member.name} reaches 1 of 3 voters, and a leader needs 2`,
+        ),
         advice: [expect.stringContaining(`Start ${gone.name} or s1 again`), expect.stringContaining('ctl recover')],
         status: { leader: 0, failureTolerance: 0 },
       });

@@ -1,6 +1,6 @@
 // One attempt to observe the cluster at one endpoint. It has a connection of its own: those of the pool are used only
 // after a login, which needs a quorum and a voter.
-import { type ClusterState, Observation, ObserverService, RpcError } from '@understudy/protocol';
+import { type ClusterState, Observation, ObserverService, RpcError, StatusCode } from '@understudy/protocol';
 import { Connection, type ConnectionOptions } from '../connections/connection.js';
 import type { Endpoint } from '../connections/endpoint.js';
 import type { EndpointPoolDeps } from '../connections/endpoint-pool.js';
@@ -86,11 +86,14 @@ export class ObservationLink {
   private end(cause: Error, redirect?: string): void {
     if (this.over) return;
     this.close();
-    const { name: endpoint } = this.endpoint;
-    const error =
-      cause instanceof RpcError
-        ? serverError(cause, endpoint, 'not-applied')
-        : new ClientError('UNAVAILABLE', cause.message, { outcome: 'not-applied', retryable: true, endpoint, cause });
-    this.events.ended(this, error, redirect);
+    this.events.ended(this, errorOf(cause, this.endpoint.name), redirect);
   }
+}
+
+function errorOf(cause: Error, endpoint: string): ClientError {
+  const details = { outcome: 'not-applied', endpoint, cause } as const;
+  if (!(cause instanceof RpcError))
+    return new ClientError('UNAVAILABLE', cause.message, { ...details, retryable: true });
+  if (cause.code !== StatusCode.UNIMPLEMENTED) return serverError(cause, endpoint, 'not-applied');
+  return new ClientError('UNIMPLEMENTED', `${endpoint} runs an earlier release, which cannot be observed`, details);
 }

@@ -4783,6 +4783,8 @@ export interface ClusterState {
   notes: string[];
   /** absent if there never was a move from etcd */
   migration: MigrationStatus | undefined;
+  /** absent if no member has a place for backups, or if not confirmed */
+  backup: BackupStatus | undefined;
 }
 
 export function sizeClusterState(m: ClusterState): number {
@@ -4804,6 +4806,7 @@ export function sizeClusterState(m: ClusterState): number {
   if (m.authRevision !== 0) n += 1 + sizeOfUint64(m.authRevision);
   for (const item of m.notes) n += 2 + sizeOfString(item);
   if (m.migration !== undefined) n += 2 + sizeOfLength(sizeMigrationStatus(m.migration));
+  if (m.backup !== undefined) n += 2 + sizeOfLength(sizeBackupStatus(m.backup));
   return n;
 }
 
@@ -4883,6 +4886,11 @@ export function writeClusterState(m: ClusterState, w: WireWriter): void {
     w.varint32(sizeMigrationStatus(m.migration));
     writeMigrationStatus(m.migration, w);
   }
+  if (m.backup !== undefined) {
+    w.varint32(146);
+    w.varint32(sizeBackupStatus(m.backup));
+    writeBackupStatus(m.backup, w);
+  }
 }
 
 export function readClusterState(r: WireReader, end: number): ClusterState {
@@ -4903,6 +4911,7 @@ export function readClusterState(r: WireReader, end: number): ClusterState {
   let authRevision: number = 0;
   const notes: string[] = [];
   let migration: MigrationStatus | undefined = undefined;
+  let backup: BackupStatus | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -4958,6 +4967,9 @@ export function readClusterState(r: WireReader, end: number): ClusterState {
       case 138:
         migration = readMigrationStatus(r, r.nested(end));
         break;
+      case 146:
+        backup = readBackupStatus(r, r.nested(end));
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.ClusterState', ClusterState.fields);
     }
@@ -4981,6 +4993,7 @@ export function readClusterState(r: WireReader, end: number): ClusterState {
     authRevision,
     notes,
     migration,
+    backup,
   };
 }
 
@@ -5007,6 +5020,7 @@ export const ClusterState: MessageType<ClusterState> = {
     describeField(15, 'auth_revision', 'authRevision', 'authRevision', 'uint64'),
     describeField(16, 'notes', 'notes', 'notes', 'string', { repeated: true }),
     describeField(17, 'migration', 'migration', 'migration', 'message', { messageType: () => MigrationStatus }),
+    describeField(18, 'backup', 'backup', 'backup', 'message', { messageType: () => BackupStatus }),
   ],
   create(init?: Partial<ClusterState>): ClusterState {
     return {
@@ -5027,6 +5041,7 @@ export const ClusterState: MessageType<ClusterState> = {
       authRevision: init?.authRevision ?? 0,
       notes: init?.notes ?? [],
       migration: init?.migration,
+      backup: init?.backup,
     };
   },
   sizeOf: sizeClusterState,

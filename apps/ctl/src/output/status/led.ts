@@ -12,7 +12,7 @@ import { addressProblems } from '../../member-urls.js';
 import { backupLines } from '../backup-status.js';
 import { commandWord, hexId } from '../byte-text.js';
 import type { Report, Table } from '../report.js';
-import { recentEvents, resourceTable } from './observed.js';
+import { migrationLines, recentEvents, resourceTable } from './observed.js';
 import { age, answerCount, endpointOf, inLadderOrder, nameOf, screen, withoutIds } from './screen.js';
 
 export interface LeaderView {
@@ -51,7 +51,7 @@ export function ledReport(view: LeaderView, columns: number, nowMs: number): Rep
     events.length > 0 ? events : status.decisions.slice(-MAX_DECISIONS).map((decision) => pastAction(decision, nowMs));
   const lines = screen(
     [
-      ['CLUSTER', summary(status)],
+      ['CLUSTER', [...summary(status), ...migrationLines(view.picture)]],
       ['MACHINES', machines],
       ['MORE STANDBYS', unlisted > 0 ? [`${unlisted} more; "ctl standby list" has all.`] : []],
       ['BACKUPS', backupLines(view.backups)],

@@ -42,6 +42,12 @@ function load(samples: readonly MemberSample[], of: (sample: MemberSample) => [c
   return `${short((1000 * count) / sum(({ spanMs }) => spanMs))}/s, ${short(meanMs)}ms`;
 }
 
+/** Until the cluster is open. */
+export function migrationLines(picture: ClusterPicture | undefined): string[] {
+  const { phase = 'open', summary = '' } = picture?.state.migration ?? {};
+  return phase === 'open' ? [] : [`Clients are refused during the move from etcd: ${summary}.`];
+}
+
 /** Oldest first. */
 export function recentEvents(picture: ClusterPicture | undefined): string[] {
   const nowMs = picture?.state.timeMs ?? 0;

@@ -4,6 +4,7 @@
  */
 import { setTimeout } from 'node:timers/promises';
 import {
+  BackupService,
   ClusterState,
   LadderService,
   type MethodDescriptor,
@@ -54,13 +55,16 @@ export class LeaderState {
   /** Rejects if no leader answers. */
   async assemble(): Promise<ClusterState> {
     const { member, access } = this.#deps;
+    const { isLeader } = member.node;
     const { clusterStatus, standbyList, policyGet } = LadderService.methods;
     // In one turn, so that they share one confirmation by the quorum, and see the same moment.
-    const [status, { standbys }, { settings }, forecast] = await Promise.all([
+    const [status, { standbys }, { settings }, forecast, backups] = await Promise.all([
       this.#call(clusterStatus),
       this.#call(standbyList),
       this.#call(policyGet),
-      this.#call(ObserverService.methods.whatIf).catch(() => undefined),
+      // A leader of an earlier release has neither.
+      isLeader ? this.#call(ObserverService.methods.whatIf).catch(() => undefined) : undefined,
+      isLeader ? this.#call(BackupService.methods.status) : undefined,
     ]);
     const members = status.members.map((each) => ({ ...each, name: memberName(member.state, each) }));
     const listed = standbys.sort(byUrgency).slice(0, MAX_STANDBYS);
@@ -76,6 +80,7 @@ export class LeaderState {
       policy: settings,
       next: forecast?.steps.slice(1).map((step) => ({ ...step, machines: [] })) ?? [],
       alarms: alarmsOf(member.state, members),
+      backup: backups?.status?.enabled === true ? backups.status : undefined,
       clusterVersion: member.state.version,
       authRevision: access.revision,
       notes: status.explain.slice(1).filter((line) => !isPlan(line)),
