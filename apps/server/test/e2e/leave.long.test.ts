@@ -2,7 +2,7 @@
 import { rm } from 'node:fs/promises';
 import { Client } from '@understudy/client';
 import { TestCluster, type TestMember } from '@understudy/testbed';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFailed } from 'vitest';
 import { ladderStatus, namesIn, seen, voted } from './ladder-status.js';
 import { expectNothingLost, WriteLoad } from './write-load.js';
 
@@ -79,15 +79,17 @@ describe('a member that leaves', { timeout: 240_000 }, () => {
   });
 
   it('goes at SIGTERM together with another, without a spare; both return, with their data and without', async () => {
-    const head = await leader();
-    const both = [head, running().find((member) => member !== head) as TestMember];
+    onTestFailed(() => console.error(members.map(({ process }) => process.output).join('\n\n')));
+    // It has --join, by which it finds the cluster with an empty disk.
+    const joiner = members[3] as TestMember;
+    const both = [joiner, [await leader(), ...running()].find((member) => member !== joiner) as TestMember];
     const exits = await Promise.all(both.map(({ process }) => process.end('SIGTERM')));
     expect(exits).toMatchObject([{ code: 0 }, { code: 0 }]);
     await load.more(5);
     const [last] = running() as [TestMember];
     expect(await namesIn(client, 'voter')).toEqual([last.name]);
     await expect(client.ladder.leave(await idOf(last))).rejects.toThrow(/only voter, and nobody can take its place/);
-    await rm(head.dataDir, { recursive: true });
+    await rm(joiner.dataDir, { recursive: true });
     for (const { process } of both) process.start();
     await voted(client, names(running()));
     await load.stop();
