@@ -23,11 +23,15 @@ export interface Lab {
   environment(namespace: string): NodeJS.ProcessEnv;
 }
 
+/** Many pods share few cores, and a login that takes some seconds is no fault of theirs. */
+const PATIENT_CTL = ['UNDERSTUDYCTL_COMMAND_TIMEOUT=30s', 'UNDERSTUDYCTL_DIAL_TIMEOUT=30s'];
+
 export async function startLab({ directory, image, writer }: LabParts): Promise<Lab> {
   const network = await Network.make(directory);
   const plane = new ControlPlane(directory);
   await plane.start();
-  const kubelet = new Kubelet({ api: plane.api, network, image, directory });
+  const config = { ...image.config, Env: [...image.config.Env, ...PATIENT_CTL] };
+  const kubelet = new Kubelet({ api: plane.api, network, image: { ...image, config }, directory });
   await kubelet.start();
   serveKubelet(kubelet, plane.certificate);
   const environment = (namespace: string): NodeJS.ProcessEnv => {
