@@ -1,5 +1,5 @@
 // The alarms that are raised, each with what to do.
-import { AlarmType, type ClusterAlarm } from '@understudy/protocol';
+import { AlarmType, type ClusterAlarm, type ClusterState } from '@understudy/protocol';
 import { useState } from 'preact/hooks';
 import { client } from '../session/session.js';
 import { Button } from '../ui/button.js';
@@ -15,13 +15,26 @@ const BLOCKING = new Map([
   ['CORRUPT', { alarm: AlarmType.CORRUPT, effect: 'If that member still has other data, clients may read it.' }],
 ]);
 
-export function Alarms({ alarms }: { readonly alarms: readonly ClusterAlarm[] }) {
-  if (alarms.length === 0) return null;
+export function hasAlarms({ alarms, backup }: ClusterState): boolean {
+  return alarms.length > 0 || Boolean(backup?.error);
+}
+
+export function Alarms({ state }: { readonly state: ClusterState }) {
+  const { alarms, backup } = state;
+  if (!hasAlarms(state)) return null;
   return (
     <Card title="Alarms">
       {alarms.map((alarm) => (
         <Alarm key={`${alarm.kind} ${alarm.memberId}`} {...alarm} />
       ))}
+      {backup?.error && (
+        <Notice tone="warn" title="Backups are failing">
+          <p>
+            <Prose text={backup.error} />
+          </p>
+          <p>What to do: Check that the members can write to {backup.url}. They keep trying.</p>
+        </Notice>
+      )}
     </Card>
   );
 }

@@ -4,28 +4,38 @@ import type { ClusterPicture } from '@understudy/client';
 import { picture } from '../session/session.js';
 import { hexId } from '../ui/format.js';
 import { Page } from '../ui/layout.js';
-import { Alarms } from './alarms.js';
+import { Alarms, hasAlarms } from './alarms.js';
+import { BackupCard } from './backup-card.js';
 import { Charts } from './charts.js';
 import { ClusterCommands } from './cluster-commands.js';
 import { RecentEvents } from './events.js';
 import { LadderStage } from './ladder-stage.js';
 import { MembersTable } from './members-table.js';
+import { isUnderWay, MoveCard } from './move-card.js';
 import { Verdict } from './verdict.js';
 
 export function ClusterView() {
   const now = picture();
   const { state } = now;
+  const moves = isUnderWay(state.migration);
   return (
     <Page title="Cluster" lead={sourceOf(now)} actions={<ClusterCommands paused={state.status?.paused === true} />}>
       <Verdict picture={now} />
-      <Alarms alarms={state.alarms} />
+      <Alarms state={state} />
+      {moves && <MoveCard status={state.migration} />}
       <LadderStage
         state={state}
-        aside={<Charts />}
+        aside={
+          <>
+            <Charts />
+            {!moves && <MoveCard status={state.migration} />}
+          </>
+        }
         below={
           <>
             <RecentEvents />
             <MembersTable state={state} />
+            <BackupCard state={state} />
           </>
         }
       />
@@ -33,9 +43,10 @@ export function ClusterView() {
   );
 }
 
-function sourceOf({ state: { status, servedBy, confirmed, alarms }, lost }: ClusterPicture): string {
+function sourceOf({ state, lost }: ClusterPicture): string {
+  const { status, servedBy, confirmed } = state;
   const name = status?.members.find(({ id }) => id === servedBy)?.name || hexId(servedBy);
   if (lost !== undefined) return `The connection to ${name} is lost`;
   if (!confirmed) return `As far as ${name} knows; no leader confirms it`;
-  return `Live from ${name} · term ${status?.term}${alarms.length === 0 ? ' · no alarms' : ''}`;
+  return `Live from ${name} · term ${status?.term}${hasAlarms(state) ? '' : ' · no alarms'}`;
 }

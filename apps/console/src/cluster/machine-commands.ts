@@ -17,7 +17,7 @@ export function commandsOf(machine: Machine): MachineCommand[] {
     .filter((row) => row !== false)
     .map(([type, verb, action, done, run]) => ({
       ...{ verb, action, done, run },
-      danger: type === 'remove',
+      danger: type === 'remove' || type === 'leave',
       preview: { command: { type, machine: machine.ref } },
     }));
 }
@@ -59,6 +59,7 @@ function rowsOf(machine: Machine): (Row | false)[] {
     draining
       ? ['cancel-drain', 'Cancel drain', `Keep ${name} in the cluster`, `${name} stays.`, () => ladder.cancelDrain(id)]
       : ['drain', 'Drain', `Take ${name} out when it is safe`, `${name} is draining.`, () => ladder.drain(id)],
+    ['leave', 'Leave', `Have ${name} hand over and stop`, `${name} has left.`, () => leave(id)],
     ['remove', 'Remove', `Remove ${name} from the cluster now`, `${name} is removed.`, () => cluster.memberRemove(id)],
   ];
 }
@@ -75,4 +76,9 @@ async function moveLeader(id: number): Promise<void> {
       'Only the leader takes this command, and this page is connected to another member. Open the console at the leader, or run "ctl move-leader".',
     );
   }
+}
+
+async function leave(id: number): Promise<void> {
+  const { left, waitsFor } = await client().ladder.leave(id);
+  if (!left) throw new Error(`It has not left within a minute, and stays: ${waitsFor}`);
 }

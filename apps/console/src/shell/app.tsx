@@ -47,7 +47,7 @@ function Shell() {
             </a>
           ))}
         </nav>
-        <div class="account">
+        <div class="own-user">
           <bdi class="muted">{user.value?.name ?? 'Users are off'}</bdi>
           <ThemeButton />
           {user.value !== null && <Button kind="quiet" small icon="leave" label="Log out" onClick={logOut} />}

@@ -26,7 +26,7 @@ describe.skipIf(lacks('chromium'))('the console in Chromium', () => {
     await headline(page, '1 machine may fail now').waitFor();
     await onRung(page, 'standby', 'n4').getByText('ready').waitFor();
     await onRung(page, 'leader').waitFor();
-    expect(await onRung(page, 'voter').count()).toBe(2);
+    await onRung(page, 'voter').nth(1).waitFor();
     expect(await findingsOf(page)).toEqual([]);
   });
 

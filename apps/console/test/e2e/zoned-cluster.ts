@@ -1,10 +1,10 @@
 /** Real processes in three zones, and where the page draws them. */
 import { Client } from '@understudy/client';
-import { freePorts, TestCluster, type TestMember } from '@understudy/testbed';
+import { freePorts, TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
 import type { Locator, Page } from 'playwright-core';
 
 /** The ladder is climbed in a few seconds. */
-export const QUICK_POLICY = '--policy=failoverAfter=2s stabilizationTime=500ms standbySyncInterval=500ms';
+export const QUICK_POLICY = '--policy=failoverAfter=2s stabilizationTime=2s standbySyncInterval=500ms';
 
 const ZONES = ['a', 'b', 'c'];
 
@@ -17,7 +17,13 @@ export async function startZoned(...flags: string[]): Promise<TestCluster> {
     cluster.addMachine(`n${at + 1}`, urls[2 * at] as string, urls[2 * at + 1] as string, [initial, `--zone=${zone}`]),
   );
   for (const { process } of voters) process.start();
-  await cluster.leader().catch(async (error: unknown) => {
+  // A page knows only the machines that have published their client URLs before it is loaded.
+  const namesAll = async (url: string): Promise<boolean> => {
+    const page = await (await fetch(`${url}/console`)).text();
+    return cluster.endpoints.every((each) => page.includes(each));
+  };
+  const allNameAll = async (): Promise<boolean> => (await Promise.all(cluster.endpoints.map(namesAll))).every(Boolean);
+  await waitUntil('voters that know each other', allNameAll).catch(async (error: unknown) => {
     await cluster.stop();
     throw error;
   });

@@ -1,0 +1,46 @@
+import { ClusterState, ClusterStatusResponse, LadderMember, MemberSample } from '@understudy/protocol';
+import { describe, expect, it } from 'vitest';
+import { loadPoints } from '../src/cluster/load-points.js';
+import { machinesOf } from '../src/cluster/machines.js';
+
+function shown(...fields: Partial<LadderMember>[]) {
+  const members = fields.map((each, id) =>
+    LadderMember.create({ id, name: 'n', role: 'learner', started: true, answers: true, ...each }),
+  );
+  return machinesOf(ClusterState.create({ confirmed: true, status: ClusterStatusResponse.create({ members }) }));
+}
+
+describe('a machine on the ladder', () => {
+  it('shows the progress of its snapshot, and then of its log', () => {
+    expect(shown({ snapshotSent: 1024, snapshotSize: 4096, lag: 900 })[0]?.health).toMatchObject({
+      text: '1 KiB of 4 KiB',
+      progress: 0.25,
+    });
+    expect(shown({ match: 3000, lag: 1000 })[0]?.health).toMatchObject({
+      text: '1,000 entries behind',
+      progress: 0.75,
+    });
+  });
+
+  it('is lost if it answers but cannot write', () => {
+    expect(shown({ role: 'voter', fault: 'disk-full' })).toMatchObject([
+      { rung: 'lost', role: 'voter', health: { text: 'disk full' } },
+    ]);
+  });
+
+  it('is told apart from another of the same name', () => {
+    expect(new Set(shown({}, {}).map(({ key }) => key)).size).toBe(2);
+  });
+});
+
+describe('the load of the cluster', () => {
+  it('adds up rates, weighs latencies by their calls, and has no latency without a call', () => {
+    const series = [
+      { writes: 6, writeUs: 1000, lag: 2 },
+      { writes: 2, writeUs: 5000, lag: 7 },
+    ].map((sample, id) => ({ id, samples: [MemberSample.create({ timeMs: 2000, spanMs: 2000, ...sample })] }));
+    expect(loadPoints(series)).toEqual([
+      { timeMs: 2000, writesPerSecond: 4, readsPerSecond: 0, writeMs: 2, readMs: undefined, lag: 7 },
+    ]);
+  });
+});
