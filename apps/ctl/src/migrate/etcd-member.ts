@@ -32,6 +32,7 @@ export interface MemberStatus extends StatusResponse {
 }
 
 const WINDOW_BYTES = 8 * 1024 * 1024;
+const { authenticate } = AuthService.methods;
 const { status, alarm } = MaintenanceService.methods;
 
 export class EtcdMember {
@@ -75,13 +76,14 @@ export class EtcdMember {
     }
   }
 
+  /** Other calls go on with the former token meanwhile. */
   async login(): Promise<void> {
     const { auth } = this.#access;
-    this.#token = undefined;
     if (auth === undefined) return;
-    const method = AuthService.methods.authenticate;
     try {
-      this.#token = method.output.decode(await this.#ask(method, { name: auth.user, password: auth.password })).token;
+      this.#token = authenticate.output.decode(
+        await this.#ask(authenticate, { name: auth.user, password: auth.password }),
+      ).token;
     } catch (error) {
       if (etcdErrorName((error as RpcError).text) !== 'authNotEnabled') throw error;
     }
@@ -120,7 +122,7 @@ export class EtcdMember {
     const isBidi = method.kind === 'bidi';
     const stream = this.#session.request({
       ...{ ':method': 'POST', ':path': method.path, 'content-type': 'application/grpc', te: 'trailers' },
-      ...(this.#token !== undefined && { token: this.#token }),
+      ...(this.#token !== undefined && method.path !== authenticate.path && { token: this.#token }),
       ...(isBidi && { hasleader: 'true' }),
     });
     stream.write(encodeGrpcMessage(method.input, request));
