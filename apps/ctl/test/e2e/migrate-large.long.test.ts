@@ -12,8 +12,14 @@ import { runProgram } from './processes.js';
 const { hashKV } = MaintenanceService.methods;
 const LONG_MS = 900_000;
 const WRITES_A_SECOND = 1000;
-/** Makes a process print its use of memory and processor when it ends. */
-const MEASURE = `--import=data:text/javascript,process.on('exit',()=>console.log(JSON.stringify(process.resourceUsage())))`;
+/** Makes a process print what it used. Its resident memory includes the files that LevelDB maps; its own does not. */
+const MEASURE = `--import=data:text/javascript,${encodeURIComponent(`
+  import { readFileSync } from 'node:fs';
+  let own = 0;
+  const look = () => (own = Math.max(own, Number(/RssAnon:\\s*(\\d+)/.exec(readFileSync('/proc/self/status'))[1])));
+  setInterval(look, 50).unref();
+  process.on('exit', () => console.log(JSON.stringify({ ...process.resourceUsage(), own: look() })));
+`)}`;
 
 const keyOf = (at: number): Buffer => bytes(`/registry/things/${String(at).padStart(8, '0')}`);
 
@@ -54,11 +60,11 @@ async function measured(...words: string[]): Promise<string> {
   const beganMs = performance.now();
   const { code, stdout, stderr } = await runProgram(process.execPath, [MEASURE, CTL, ...words], {}, '', LONG_MS);
   expect(code, stderr).toBe(0);
-  const used: NodeJS.ResourceUsage = JSON.parse(stdout.trimEnd().split('\n').at(-1) ?? '');
-  const mib = Math.round(used.maxRSS / 1024);
+  const used: NodeJS.ResourceUsage & { own: number } = JSON.parse(stdout.trimEnd().split('\n').at(-1) ?? '');
+  const mib = Math.round(used.own / 1024);
   const processor = ((used.userCPUTime + used.systemCPUTime) / 1e6).toFixed(1);
   expect(mib).toBeLessThan(512);
-  return `${words[1]}: ${((performance.now() - beganMs) / 1000).toFixed(1)} s, ${processor} s of processor, ${mib} MiB`;
+  return `${words[1]}: ${((performance.now() - beganMs) / 1000).toFixed(1)} s, ${processor} s of processor, ${mib} MiB, ${Math.round(used.maxRSS / 1024)} MiB with mapped files`;
 }
 
 describe.skipIf(lacks('etcd', 'etcdctl'))('a large etcd', { timeout: 2 * LONG_MS }, () => {
@@ -87,7 +93,8 @@ describe.skipIf(lacks('etcd', 'etcdctl'))('a large etcd', { timeout: 2 * LONG_MS
     console.log(`${keys} keys, ${rate} writes a second: in step after ${inStep}, writes paused for ${pause}`);
   });
 
-  test('goes in and out again as a file of 1 GB, in little memory', async () => {
+  test('goes in and out again as a file of 1 GB, in little memory', async ({ skip }) => {
+    if (process.platform !== 'linux') skip('memory is read from /proc');
     const [etcd, ours] = [await sideOfTest('etcd', { flags: [] }), await sideOfTest('understudy', { flags: [] })];
     const path = (name: string): string => join(etcd.cluster.directory, name);
     const place = ({ first: { name, dataDir, peerUrl } }: Side): string[] => [
