@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { type Candidate, chooseMaker } from '../src/backup/choose-maker.js';
 
 const member = (id: number, role: Candidate['role'], rest: Partial<Candidate> = {}): Candidate => {
-  return { id, role, isBehind: false, isMakingFull: false, failedAtMs: null, ...rest };
+  return { id, role, isReady: true, isMakingFull: false, failedAtMs: null, ...rest };
 };
 const [LEADER, FOLLOWER, LEARNER] = [member(1, 'leader'), member(2, 'follower'), member(4, 'learner')];
 
@@ -11,8 +11,8 @@ it.each<[string, Candidate[], current: number, chosen: number]>([
   ['the leader if it is alone', [LEADER], 2, 1],
   ['a follower before the leader', [LEADER, FOLLOWER], 1, 2],
   ['a learner before a follower', [LEADER, FOLLOWER, LEARNER], 2, 4],
-  ['no learner that is catching up', [FOLLOWER, { ...LEARNER, isBehind: true }], 2, 2],
-  ['the same follower again, even if it lags', [FOLLOWER, member(3, 'follower', { isBehind: true })], 3, 3],
+  ['no learner that is not ready', [FOLLOWER, { ...LEARNER, isReady: false }], 2, 2],
+  ['the same follower again', [FOLLOWER, member(3, 'follower')], 3, 3],
   ['the member that is in a full backup', [{ ...LEADER, isMakingFull: true }, LEARNER], 1, 1],
   ['the leader before a learner that fails', [LEADER, { ...LEARNER, failedAtMs: 5 }], 4, 1],
   [

@@ -3,7 +3,7 @@ import { readdir, rm, truncate, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { listTimeline } from '../src/archive/archive.js';
-import { listBackups, verifyBackups } from '../src/index.js';
+import { BackupError, listBackups, verifyBackups } from '../src/index.js';
 import { newArchive, restored, TestMember } from './member.js';
 
 afterEach(() => void vi.useRealTimers());
@@ -31,6 +31,7 @@ test('changes that did not fit into memory, or came before the start, are read f
   member.put('before', 'the start');
   const maker = member.maker(archive, { bufferBytes: 1000 });
   maker.setDuty('stand-in');
+  expect([1, 2].map((revision) => maker.hasChangesAfter({ revision }))).toEqual([false, true]);
   for (const key of ['a', 'b', 'c']) member.put(key, key.repeat(300_000));
   const revision = member.put('d', 'small');
   maker.setDuty('make');
@@ -115,6 +116,22 @@ describe('retention', () => {
     expect((await restored(archive, { timeMs: 102.5 * HOUR_MS })).lines[0]).toMatch(/^hour 102/);
     expect(await readdir(join(archive.folder, '000001/full'))).not.toContain('left.part');
     expect((await verifyBackups(archive)).faults).toEqual([]);
+  });
+
+  test('makes room in a store that is too full for a new backup', async () => {
+    vi.useFakeTimers({ toFake: ['Date'], now: HOUR_MS });
+    const archive = await newArchive();
+    const member = await TestMember.open();
+    const maker = await member.backUp(archive, { retentionMs: HOUR_MS });
+    vi.setSystemTime(1.5 * HOUR_MS);
+    const revision = member.put('a', 'b');
+    await maker.fullNow();
+    await maker.close();
+    vi.setSystemTime(5 * HOUR_MS);
+    archive.store.put = () => Promise.reject(new BackupError('full', 'no room'));
+    await expect(member.backUp(archive, { retentionMs: HOUR_MS })).rejects.toThrow('no room');
+    const chains = async () => (await listBackups(archive)).chains;
+    await vi.waitFor(async () => expect(await chains()).toMatchObject([{ full: { revision } }]), 60_000);
   });
 
   test('never deletes the last good chain, however old it is', async () => {

@@ -21,7 +21,7 @@ const MAX_FAILURES = 3;
 /** For so long, others are preferred to a member that has failed. */
 const DISFAVOUR_MS = 600_000;
 
-interface Heard extends Pick<Candidate, 'isBehind' | 'failedAtMs'> {
+interface Heard extends Pick<Candidate, 'isReady' | 'failedAtMs'> {
   readonly report: BackupReportRequest;
   readonly status: BackupStatus;
   readonly atMs: number;
@@ -56,7 +56,7 @@ export class BackupCoordinator {
     const hasFailed = making && id === this.#maker && report.failures >= MAX_FAILURES;
     this.#heard.set(id, {
       ...{ report, status, atMs, appliedIndex: state.applied.index },
-      isBehind: before === undefined || report.appliedIndex < before.appliedIndex,
+      isReady: making || (report.hasChanges && report.appliedIndex >= (before?.appliedIndex ?? 0)),
       failedAtMs: hasFailed ? atMs : (before?.failedAtMs ?? null),
     });
     this.#progress.learn(status);
@@ -116,10 +116,10 @@ export class BackupCoordinator {
     const { id: own, state } = this.#member;
     return [...this.#heard]
       .filter(([, { atMs }]) => nowMs - atMs < SILENCE_MS)
-      .map(([id, { isBehind, failedAtMs, status }]) => ({
+      .map(([id, { isReady, failedAtMs, status }]) => ({
         id,
         role: id === own ? 'leader' : isLearner(state.confState, id) ? 'learner' : 'follower',
-        isBehind,
+        isReady,
         isMakingFull: status.fullRunning,
         failedAtMs: failedAtMs !== null && nowMs - failedAtMs < DISFAVOUR_MS ? failedAtMs : null,
       }));

@@ -78,8 +78,11 @@ export class BackupWorker {
     const { member, report } = this.#deps;
     const { duty, failures } = this.#maker;
     const own = { memberId: member.id, appliedIndex: member.state.applied.index, making: duty === 'make', failures };
+    const status = this.status();
     this.#isReporting = true;
-    const answer = await report({ ...own, status: this.status() }, REPORT_CALL).catch(() => undefined);
+    const answer = await report({ ...own, status, hasChanges: this.#maker.hasChangesAfter(status) }, REPORT_CALL).catch(
+      () => undefined,
+    );
     this.#isReporting = false;
     if (answer?.status !== undefined && !this.#isStopped) this.#follow(answer.status);
   }

@@ -4,8 +4,8 @@
 export interface Candidate {
   readonly id: number;
   readonly role: 'learner' | 'follower' | 'leader';
-  /** It has not applied what the leader had at its previous report. */
-  readonly isBehind: boolean;
+  /** It is in step with the leader, and has all changes since the last good backup; or it is making the backups. */
+  readonly isReady: boolean;
   readonly isMakingFull: boolean;
   /** When it last gave up after several failures; null if that was long ago, or never. */
   readonly failedAtMs: number | null;
@@ -17,10 +17,11 @@ const RANKS = { learner: 0, follower: 1, leader: 2 } as const;
 export function chooseMaker(candidates: readonly Candidate[], current: number): number {
   const kept = candidates.find(({ id }) => id === current);
   if (kept?.isMakingFull) return current;
-  const traits = ({ id, role, isBehind, failedAtMs }: Candidate): number[] => [
+  const traits = ({ id, role, isReady, failedAtMs }: Candidate): number[] => [
+    Number(failedAtMs !== null),
+    Number(!isReady),
     // If all fail, they take turns.
-    failedAtMs ?? -1,
-    Number(isBehind && id !== current),
+    failedAtMs ?? 0,
     RANKS[role],
     Number(id !== current),
     id,

@@ -89,6 +89,11 @@ export class BackupMaker {
     this.#poll();
   }
 
+  /** Whether it has in memory every change after this revision. Then it can take over from there, whatever is compacted. */
+  hasChangesAfter({ revision }: Pick<Point, 'revision'>): boolean {
+    return this.#recent !== null && this.#recent.afterRevision <= revision;
+  }
+
   /** For a stand-in: another member has backed up everything to this point. */
   confirm(point: Omit<Point, 'timeMs'>): void {
     if (this.#making === null) this.#recent?.trim(point);

@@ -2,6 +2,7 @@
  * Makes backups for as long as one member has that duty: the changes at each interval, and full backups when they are due.
  * Every failure is reported and tried again. Nothing here is awaited by a write.
  */
+import { check } from '../archive/archive.js';
 import { prune } from '../archive/retention.js';
 import { hasCode } from '../backup-error.js';
 import type { Backup, Point, Timeline } from '../format/names.js';
@@ -33,6 +34,8 @@ const SILENT_INTERVALS = 3;
 const FULL_RETRY_FACTOR = 3;
 /** A full backup is due early if the changes since the last are larger than this, and than four times that one. */
 const LONG_CHAIN_BYTES = 256 * 1024 ** 2;
+/** While the store is full, old backups are looked for this often. */
+const MAKE_ROOM_MS = 3_600_000;
 
 export class BackupSchedule {
   /** The last error of each task that has not succeeded since. */
@@ -49,6 +52,7 @@ export class BackupSchedule {
   /** The full backup that is being uploaded. */
   #full: Promise<Backup> | null = null;
   #fullNotBeforeMs = 0;
+  #roomNotBeforeMs = 0;
   #pruning: Promise<void> = Promise.resolve();
 
   constructor(deps: ScheduleDeps, options: Required<BackupMakerOptions>) {
@@ -170,7 +174,7 @@ export class BackupSchedule {
         this.#full = null;
         this.errors.delete('full');
         this.#deps.onEvent({ kind: 'full', timeline: timeline.number, backup, tookMs: performance.now() - beganMs });
-        this.#pruning = this.#pruning.then(() => this.#prune(timeline.number, backup));
+        this.#prune(timeline.number, async () => backup);
       },
       (error: unknown) => {
         this.#full = null;
@@ -181,15 +185,28 @@ export class BackupSchedule {
     return { uploaded };
   }
 
-  async #prune(timeline: number, backup: Backup): Promise<void> {
+  /** `proven` gives a full backup that has just been read. */
+  #prune(timeline: number, proven: () => Promise<Backup>): void {
     const { archive, signal, onEvent } = this.#deps;
-    try {
-      const deleted = await prune(archive, { timeline, backup }, Date.now() - this.#options.retentionMs, signal);
-      this.errors.delete('retention');
-      if (deleted > 0) onEvent({ kind: 'pruned', deleted });
-    } catch (error) {
-      this.#failed('retention', error);
-    }
+    this.#pruning = this.#pruning
+      .then(proven)
+      .then((backup) => prune(archive, { timeline, backup }, Date.now() - this.#options.retentionMs, signal))
+      .then(
+        (deleted) => {
+          this.errors.delete('retention');
+          if (deleted > 0) onEvent({ kind: 'pruned', deleted });
+        },
+        (error: unknown) => this.#failed('retention', error),
+      );
+  }
+
+  /** A full store takes no new full backup, after which old ones would be deleted. So the last one is read again. */
+  #makeRoom(): void {
+    const { archive, signal } = this.#deps;
+    const { timeline, head } = this.#writer;
+    if (timeline === null || head === null || performance.now() < this.#roomNotBeforeMs) return;
+    this.#roomNotBeforeMs = performance.now() + MAKE_ROOM_MS;
+    this.#prune(timeline.number, () => check(archive, head.full.name, signal).then(() => head.full));
   }
 
   #safe({ number: timeline }: Timeline, { index, revision, timeMs }: Point, full: Backup): void {
@@ -203,6 +220,7 @@ export class BackupSchedule {
     const error = cause instanceof Error ? cause : new Error(String(cause));
     this.errors.set(task, error);
     this.#deps.onEvent({ kind: 'failed', task, error });
+    if (hasCode(error, 'full')) this.#makeRoom();
   }
 }
 

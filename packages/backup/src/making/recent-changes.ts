@@ -49,6 +49,11 @@ export class RecentChanges {
     this.#restart();
   }
 
+  /** It has every change after this revision. */
+  get afterRevision(): number {
+    return this.#after.revision;
+  }
+
   /** Call it now and then: a change of users without a write is noticed only here. */
   poll(): void {
     if (!this.#watch?.active) this.#restart();

@@ -8437,6 +8437,8 @@ export interface BackupReportRequest {
   failures: number;
   /** As far as it knows. */
   status: BackupStatus | undefined;
+  /** It has in memory all changes since the last good backup, so no compaction can leave a gap if it takes over. */
+  hasChanges: boolean;
 }
 
 export function sizeBackupReportRequest(m: BackupReportRequest): number {
@@ -8446,6 +8448,7 @@ export function sizeBackupReportRequest(m: BackupReportRequest): number {
   if (m.making) n += 2;
   if (m.failures !== 0) n += 1 + sizeOfUint32(m.failures);
   if (m.status !== undefined) n += 1 + sizeOfLength(sizeBackupStatus(m.status));
+  if (m.hasChanges) n += 2;
   return n;
 }
 
@@ -8471,6 +8474,10 @@ export function writeBackupReportRequest(m: BackupReportRequest, w: WireWriter):
     w.varint32(sizeBackupStatus(m.status));
     writeBackupStatus(m.status, w);
   }
+  if (m.hasChanges) {
+    w.byte(48);
+    w.bool(m.hasChanges);
+  }
 }
 
 export function readBackupReportRequest(r: WireReader, end: number): BackupReportRequest {
@@ -8479,6 +8486,7 @@ export function readBackupReportRequest(r: WireReader, end: number): BackupRepor
   let making: boolean = false;
   let failures: number = 0;
   let status: BackupStatus | undefined = undefined;
+  let hasChanges: boolean = false;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -8498,12 +8506,15 @@ export function readBackupReportRequest(r: WireReader, end: number): BackupRepor
       case 42:
         status = readBackupStatus(r, r.nested(end));
         break;
+      case 48:
+        hasChanges = r.bool(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.BackupReportRequest', BackupReportRequest.fields);
     }
   }
 
-  return { memberId, appliedIndex, making, failures, status };
+  return { memberId, appliedIndex, making, failures, status, hasChanges };
 }
 
 export const BackupReportRequest: MessageType<BackupReportRequest> = {
@@ -8514,6 +8525,7 @@ export const BackupReportRequest: MessageType<BackupReportRequest> = {
     describeField(3, 'making', 'making', 'making', 'bool'),
     describeField(4, 'failures', 'failures', 'failures', 'uint32'),
     describeField(5, 'status', 'status', 'status', 'message', { messageType: () => BackupStatus }),
+    describeField(6, 'has_changes', 'hasChanges', 'hasChanges', 'bool'),
   ],
   create(init?: Partial<BackupReportRequest>): BackupReportRequest {
     return {
@@ -8522,6 +8534,7 @@ export const BackupReportRequest: MessageType<BackupReportRequest> = {
       making: init?.making ?? false,
       failures: init?.failures ?? 0,
       status: init?.status,
+      hasChanges: init?.hasChanges ?? false,
     };
   },
   sizeOf: sizeBackupReportRequest,
