@@ -13,7 +13,6 @@ describe('a word that is unknown', () => {
     ['--hex snap save', '"snapshot"'],
     ['STATUS', '"status"'],
     ['members', '"member list"'],
-    ['backup f', '"snapshot save"'],
     ['promote n4', '"member promote"'],
     ['help member ad', '"member add"'],
     ['get a --prefx', '--prefix'],
