@@ -1,5 +1,5 @@
 /** `--backup-restore`: a machine that is about to found a cluster takes the state from the newest backup. */
-import { BackupError, openRestore, openStore, type Restore } from '@understudy/backup';
+import { BackupError, openRestore, openStore, type Policy, type Restore } from '@understudy/backup';
 import { ConfigError, restoreFounder } from '@understudy/data-dir';
 import type { BackupConfig } from '../config/backup-config.js';
 import type { Config } from '../config/config.js';
@@ -9,7 +9,8 @@ import type { MemberPlan } from './start-plan.js';
 const PROGRESS_BYTES = 256 * 1024 * 1024;
 
 /** True if the data directory now has the only member of the new cluster; false if the plan is to be followed. */
-export async function foundFromBackup(plan: MemberPlan, { backup, dataDir }: Config, logger: Logger): Promise<boolean> {
+export async function foundFromBackup(plan: MemberPlan, config: Config, logger: Logger): Promise<boolean> {
+  const { backup, dataDir } = config;
   const founder = plan.bootstrap.find(({ id }) => id === plan.memberId);
   // A founder that starts late writes the first entries too, but its cluster exists.
   const exists = Object.keys(plan.founders ?? {}).length > 0;
@@ -22,7 +23,8 @@ export async function foundFromBackup(plan: MemberPlan, { backup, dataDir }: Con
   }
   const restore = await openNewest(backup, dataDir, logger);
   if (restore === null) return false;
-  const { timeline, revision, raisedRevision, timeMs, keys, policy, warnings } = restore;
+  const { timeline, revision, raisedRevision, timeMs, keys, warnings } = restore;
+  const policy = policyOfFounder(restore.policy, config.policySettings, plan.bootstrap.length);
   try {
     for (const warning of warnings) logger.warn(warning);
     await restoreFounder(restore.snapshot(), dataDir, founder, { policy, restoredFrom: timeline.ownerId });
@@ -32,6 +34,14 @@ export async function foundFromBackup(plan: MemberPlan, { backup, dataDir }: Con
   const time = new Date(timeMs).toISOString();
   logger.info({ timeline: timeline.number, revision, raisedRevision, asOf: time, keys }, 'restored the newest backup');
   return true;
+}
+
+/** Without a size in its policy, the cluster would keep the one voter with which it starts. */
+export function policyOfFounder(restored: Policy | null, fromFlags: Policy, founders: number): Policy | null {
+  if (typeof restored?.['activeSize'] === 'number') return restored;
+  const { activeSize } = fromFlags;
+  if (typeof activeSize === 'number') return { ...(restored ?? fromFlags), activeSize };
+  return founders === 1 ? restored : { ...(restored ?? fromFlags), activeSize: founders };
 }
 
 /** Null if there is none, and the cluster may start empty. A store that fails is never taken for an empty one. */
