@@ -10,7 +10,9 @@ import type { MemberFolder } from '../link/member-folder.js';
 import { type AppMessage, onMessage, send } from '../link/messages.js';
 import type { Member } from './member.js';
 
-/** How long the handover may take: if an app waits for it, and if the app is dead and its successor needs the port. */
+/** An app waits for the end; or the app is dead, and its successor needs the port. */
+type End = 'asked' | 'orphaned';
+
 const HANDOVER_MS = { asked: 25_000, orphaned: 2000 } as const;
 /** For what follows the handover. */
 const STOP_MS = { asked: 5000, orphaned: 1500 } as const;
@@ -58,14 +60,15 @@ export class MemberProcess {
 
   #leave(socket: Socket, forGood: boolean): void {
     this.#apps.delete(socket);
-    if (this.#apps.size > 0) socket.end();
-    else void this.#end('asked', forGood);
+    if (this.#apps.size === 0) void this.#end('asked', forGood);
+    else if (this.#readers.delete(socket)) socket.end();
   }
 
   /** Its locks are free at once: a dead process does not continue, as a paused one would. */
   #died(socket: Socket): void {
     const leases = this.#apps.get(socket);
-    this.#readers.delete(socket);
+    // An app that is killed while it waits for the end leaves no more time than any other.
+    if (this.#readers.delete(socket) && this.#ending) this.#exitWithin('orphaned');
     if (leases === undefined) return;
     this.#apps.delete(socket);
     this.#revoking = Promise.all([this.#revoking, this.#member?.then((member) => member.revoke([...leases]))]);
@@ -114,14 +117,20 @@ export class MemberProcess {
     }
   }
 
-  async #end(how: 'asked' | 'orphaned', forGood: boolean): Promise<void> {
+  async #end(how: End, forGood: boolean): Promise<void> {
     if (this.#ending) return;
     this.#ending = true;
-    const stop = async (): Promise<void> => {
-      await this.#revoking;
-      await (await this.#member)?.stop(forGood, HANDOVER_MS[how]);
-    };
-    await Promise.race([stop(), sleep(HANDOVER_MS[how] + STOP_MS[how])]);
+    this.#exitWithin(how);
+    await this.#revoking;
+    await (await this.#member)?.stop(forGood, HANDOVER_MS[how]);
+    this.#exit();
+  }
+
+  #exitWithin(how: End): void {
+    setTimeout(() => this.#exit(), HANDOVER_MS[how] + STOP_MS[how]);
+  }
+
+  #exit(): void {
     // Workers that still run may need the data of an earlier member.
     if (this.#member !== null || this.#isFirst) this.#folder.remove();
     process.exit(0);

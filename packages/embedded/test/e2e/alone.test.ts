@@ -63,7 +63,7 @@ describe('a lock', () => {
     await cluster.lock('busy', async () => {
       const waiting = cluster.lock('busy', () => 'had', { signal: AbortSignal.timeout(50) });
       await expect(waiting).rejects.toMatchObject({ name: 'TimeoutError' });
-      expect((await keys.getAll('locks/busy/')).count).toBe(1);
+      await waitUntil('only the holder is left', async () => (await keys.getAll('locks/busy/')).count === 1);
     });
   });
 

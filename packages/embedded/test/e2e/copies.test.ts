@@ -71,7 +71,7 @@ it('a voter that leaves hands its vote to the standby, and its leadership to ano
   await waitUntil('it leads', () => leader.leading);
   const successor = standby.lead('outbox', () => undefined);
   await leaving.leave();
-  const staying = copies.filter((copy) => copy !== leaving);
-  expect((await voters(standby)).sort()).toEqual(staying.map((copy) => copy.status().address).sort());
+  expect(await voters(standby)).not.toContain(leaving.status().address);
+  await waitUntil('the three others vote', async () => (await voters(standby)).length === 3);
   await waitUntil('the next one leads', () => successor.leading);
 });

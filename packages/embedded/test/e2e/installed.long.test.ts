@@ -78,6 +78,18 @@ it('the member ends with an app that is killed, and leaves no file', async () =>
   expect(readdirSync(scratch)).toEqual([]);
 });
 
+it('the member ends with an app that is killed while it waits in vain for a handover', async () => {
+  const ports = await freePorts(3);
+  const shared = { peers: ports.map((port) => `127.0.0.1:${port}`), secret: 'the secret of this test' };
+  const apps = ports.map((port) => start(['holder.mjs', JSON.stringify({ ...shared, port })]));
+  const app = await waitUntil('one holds', () => apps.find(({ events }) => events('holds').length > 0) ?? null);
+  for (const { child } of apps) if (child !== app.child) process.kill(-(child.pid as number), 'SIGKILL');
+  app.child.kill('SIGTERM');
+  const { pid } = await app.nth('leaving the cluster');
+  app.child.kill('SIGKILL');
+  await waitUntil('the member has ended, long before its 25 s are over', () => !isRunning(pid), 15_000);
+});
+
 it('workers share one member, which frees the lock of a killed worker and ends with the last one', async () => {
   const app = start(['holder.mjs', '{"peers":"alone"}'], { WORKERS: '3' });
   const { pid } = await app.nth('joined', 2);
