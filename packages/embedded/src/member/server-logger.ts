@@ -8,7 +8,7 @@ const MISTAKEN = /^this machine publishes \S+ to clients/;
 /** A text, followed by its cause. */
 const ROUTINE = [
   /^a stranger was refused/,
-  /^no connection to the peer.*(response: (404|503)|removed)$/,
+  /^no connection to the peer.*(response: (404|503)|removed|wrong-member)$/,
   /^this member finds no leader among the machines/,
   /^this member has not left the cluster: .* is the only voter/,
 ];
