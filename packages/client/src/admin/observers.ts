@@ -1,5 +1,6 @@
 // Observations of the cluster. Each reads from one machine, and finds another if that one fails: endpoints are tried one
-// shortly after the other, and the first that sends a state is kept.
+// shortly after the other, and the first that sends a state is kept. If that machine stays without a leader, it may be
+// cut off from the rest, so the others are asked too, and one that has a leader takes over.
 import { etcdErrorName } from '@understudy/protocol';
 import { type Endpoint, offeredEndpoint, parseEndpoint } from '../connections/endpoint.js';
 import type { EndpointPool } from '../connections/endpoint-pool.js';
@@ -20,10 +21,13 @@ interface ObserversDeps extends LinkDeps {
 }
 
 const PICTURE_OPTIONS: Names<PictureOptions> = { timeoutMs: true, endpoint: true, signal: true };
+const NOT_APPLIED = { outcome: 'not-applied', retryable: true } as const;
 /** Until the next endpoint is tried too. */
 const STAGGER_MS = 150;
 /** Until an endpoint that has failed is tried again. */
 const AGAIN_MS = 1000;
+/** A machine without a leader for longer is not just waiting for an election. */
+const CUT_OFF_MS = 3000;
 /** Every machine would say the same. */
 const REFUSED_LOGINS: ReadonlySet<string | undefined> = new Set([
   'authFailed',
@@ -79,7 +83,7 @@ class Observer implements LinkEvents {
   private readonly deps: ObserversDeps;
   private readonly options: ResolvedClientOptions;
   private readonly pinned: Endpoint | undefined;
-  // by URL; only one while pictures arrive
+  // by URL; only one while confirmed pictures arrive
   private readonly links = new Map<string, ObservationLink>();
   // by URL, since the last picture
   private readonly failures = new Map<string, { readonly atMs: number; readonly error: ClientError }>();
@@ -116,11 +120,18 @@ class Observer implements LinkEvents {
   }
 
   observed(...[link, observation]: Parameters<LinkEvents['observed']>): void {
-    if (this.current !== link) {
+    const { confirmed, ageMs } = observation.state;
+    if (this.isRival(link) && !confirmed) {
+      link.close();
+      this.ended(link, new ClientError('UNAVAILABLE', `${link.endpoint.name} has no leader`, NOT_APPLIED), undefined);
+      return;
+    }
+    if (this.current !== link || confirmed) {
       this.current = link;
       this.stopSearching();
       this.failures.clear();
     }
+    if (!confirmed && ageMs > CUT_OFF_MS) this.dialNext();
     this.picture = nextPicture(this.picture, observation, link.endpoint.name);
     this.wake?.();
   }
@@ -129,6 +140,7 @@ class Observer implements LinkEvents {
     this.links.delete(link.endpoint.url);
     this.failures.set(link.endpoint.url, { atMs: performance.now(), error });
     if (redirect !== undefined && URL.canParse(redirect)) this.redirect = new URL(redirect).origin;
+    if (this.isRival(link)) return;
     // During an upgrade, another member may have the method.
     const isUnknown = this.candidates().every(({ url }) => this.failures.get(url)?.error.code === 'UNIMPLEMENTED');
     if (REFUSED_LOGINS.has(etcdErrorName(error.message)) || isUnknown) {
@@ -150,6 +162,11 @@ class Observer implements LinkEvents {
     this.current = undefined;
     this.stopSearching();
     this.wake?.();
+  }
+
+  /** It was dialled while another link sends pictures. */
+  private isRival(link: ObservationLink): boolean {
+    return this.current !== undefined && this.current !== link;
   }
 
   private searchIn(ms: number): void {
@@ -198,7 +215,7 @@ class Observer implements LinkEvents {
     const unknown = errors.find(({ code }) => code === 'UNIMPLEMENTED');
     const [cause] = errors;
     const reason = `no machine has sent the state within ${timeoutMs} ms${cause === undefined ? '' : `: ${cause.message}`}`;
-    const details = { outcome: 'not-applied', retryable: true, endpoint: cause?.endpoint, cause } as const;
+    const details = { ...NOT_APPLIED, endpoint: cause?.endpoint, cause };
     this.close(unknown ?? new ClientError('DEADLINE_EXCEEDED', reason, details));
   }
 }

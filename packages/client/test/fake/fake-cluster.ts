@@ -7,6 +7,7 @@ import {
   type AlarmMember,
   type Member,
   type MethodDescriptor,
+  type Observation,
   type ServerCall,
   ServerSession,
   SUBPROTOCOL,
@@ -39,6 +40,8 @@ export class FakeMember {
    * and has no message from the next one; or answered after so many milliseconds.
    */
   renewals: 'ignored' | 'too-late' | number | undefined = undefined;
+  /** What it sends to its observers, again and again. */
+  observation: Observation | undefined = undefined;
   port = 0;
   connections = 0;
   /** WebSocket messages that came in. */

@@ -24,6 +24,7 @@ import {
   MemberUpdateRequest,
   type MethodDescriptor,
   MoveLeaderRequest,
+  ObserverService,
   PutRequest,
   RangeRequest,
   type ResponseHeader,
@@ -255,7 +256,14 @@ export class FakeServices implements ServerHandler {
   open(method: MethodDescriptor, stream: ServerStream): void {
     this.member.calls.push(method.name);
     if (method.path === WatchService.methods.watch.path) this.watch(stream);
+    else if (method.path === ObserverService.methods.observe.path) this.observe(stream);
     else this.keepAlive(stream);
+  }
+
+  private observe(stream: ServerStream): void {
+    const timer = setInterval(() => this.member.observation && stream.send(this.member.observation), 20);
+    stream.onMessage = () => {};
+    stream.onCancel = () => clearInterval(timer);
   }
 
   private keepAlive(stream: ServerStream): void {
