@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { freePorts, waitUntil } from '@understudy/testbed';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { checkOptions } from '../src/config/check-options.js';
 import { DEFAULTS } from '../src/config/defaults.js';
 import { namingOptions } from '../src/config/option-names.js';
@@ -130,6 +130,18 @@ describe('options', () => {
     const { server } = await start({ dataDir: first.dataDir, logger, logLevel: 'warn' });
     expect(server.peerUrls).not.toEqual(first.server.peerUrls);
     expect(lines).toContainEqual(expect.objectContaining({ fields: { urls: first.server.peerUrls } }));
+  });
+
+  it('with rare heartbeats leave no timer after the stop, also if the server was observed', async () => {
+    const [set, clear] = [vi.spyOn(globalThis, 'setInterval'), vi.spyOn(globalThis, 'clearInterval')];
+    onTestFinished(() => void vi.restoreAllMocks());
+    const { server, url } = await start({ heartbeatIntervalMs: 1100, electionTimeoutMs: 5500 });
+    await server.joined;
+    const { body } = await fetch(`${url}/understudy/v1/observe`, { method: 'POST', body: '{}' });
+    await body?.getReader().read();
+    await server.stop();
+    const isLeft = (timer: NodeJS.Timeout) => timer.hasRef() && !clear.mock.calls.some(([one]) => one === timer);
+    await waitUntil('no timer is left', () => !set.mock.results.some(({ value }) => isLeft(value)), 10_000);
   });
 
   it('send the lines of the log to any logger, even to one that throws', async () => {

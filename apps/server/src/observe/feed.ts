@@ -34,6 +34,7 @@ const LISTEN_MS = 250;
 export class Feed {
   readonly #deps: FeedDeps;
   #readers = 0;
+  #endRefreshes: (() => void) | null = null;
   /** Null while nobody observes. */
   #issue: Issue | null = null;
   #version = 0;
@@ -57,17 +58,20 @@ export class Feed {
       this.#running = false;
       this.#poke();
     });
-    repeat(member, INTERVAL_MS, () => this.#poke());
-    repeat(member, LISTEN_MS, () => this.#listen());
+    repeat(member, Math.max(LISTEN_MS, member.config.heartbeatIntervalMs), () => this.#listen());
   }
 
   /** Issues appear until the returned function is called. */
   join(): () => void {
     this.#readers += 1;
-    if (this.#readers === 1) this.#poke();
+    if (this.#readers === 1) {
+      this.#endRefreshes = repeat(this.#deps.member, INTERVAL_MS, () => this.#poke());
+      this.#poke();
+    }
     return () => {
       this.#readers -= 1;
       if (this.#readers > 0) return;
+      this.#endRefreshes?.();
       this.#run += 1;
       this.#running = false;
       this.#issue = null;
@@ -75,9 +79,14 @@ export class Feed {
     };
   }
 
-  /** The newest issue, as soon as it is newer than this version. */
+  /** The newest issue, as soon as it is newer than this version. A first one has every event that this member has. */
   async after(version: number): Promise<Issue> {
-    return this.#issue !== null && this.#issue.version > version ? this.#issue : this.#next.promise;
+    const lacksEvents = version === 0 && this.#lastEvent < this.#deps.member.state.ladder.events.last;
+    return this.#issue !== null && this.#issue.version > version && !lacksEvents ? this.#issue : this.#next.promise;
+  }
+
+  get #lastEvent(): number {
+    return this.#events.at(-1)?.sequence ?? 0;
   }
 
   /** A learner never misses its leader, so only new entries count for it. */
@@ -127,7 +136,7 @@ export class Feed {
     const ageMs = Math.round(performance.now() - this.#heardAtMs);
     const own = { servedBy: member.id, timeMs: Date.now(), ageMs, reports: reports.list() };
     const state = judged({ ...known, ...own, migration: migrationStatus(member.state) });
-    const added = member.state.ladder.events.after(this.#events.at(-1)?.sequence ?? 0);
+    const added = member.state.ladder.events.after(this.#lastEvent);
     const events = added.length === 0 ? this.#events : member.state.ladder.events.after(0);
     const series = reports.series();
     const update = Object.freeze({ state, events: added, series: newSamples(series, this.#series), whole: false });

@@ -43,7 +43,8 @@ beforeAll(async () => {
   const policy = '--policy=activeSize=3 failoverAfter=60s stabilizationTime=300ms standbySyncInterval=500ms';
   cluster = await TestCluster.start({ flags: [policy, '--bcrypt-cost=4'] });
   const learner = await cluster.prepareMember('l1');
-  await clientOf(voters()).ladder.add({ peerUrls: [learner.peerUrl], role: 'learner' });
+  // No event may have this password.
+  await clientOf(voters()).ladder.add({ peerUrls: [learner.peerUrl.replace('//', '//u:secret@')], role: 'learner' });
   learner.process.start();
   (
     await cluster.prepareMachine('s1', ['--zone=west', `--join=${voters().map(({ clientUrl }) => clientUrl)}`])
@@ -115,6 +116,13 @@ describe('the stream', () => {
   });
 });
 
+it('a what-if of too many words is refused', async () => {
+  const peerUrls = Array.from({ length: 1001 }, (_, at) => `http://127.0.0.1:${at + 1}`);
+  await expect(clientOf(voters()).ladder.whatIf({ command: { type: 'add', peerUrls } })).rejects.toThrow(
+    'at most 1000',
+  );
+});
+
 describe('with users', () => {
   let root: Client;
   let anonymous: Observation;
@@ -164,12 +172,14 @@ describe('with users', () => {
   it('a command is an event with its user; one that is refused or changes nothing is none', async () => {
     const via = await follower();
     const client = clientOf([via], { auth: ROOT });
+    // Then the member has a picture from before the commands.
+    await observe(via, { auth: ROOT }).until('it runs', () => true);
     await client.ladder.resume();
     await expect(client.ladder.setPolicy({ activeSize: '99' })).rejects.toThrow('activeSize');
     await client.ladder.setPolicy({ maxReaders: '7' });
     const { events } = await client.ladder.picture();
     expect(events.filter(({ kind }) => kind === 'command').map(({ text, user }) => `${user}: ${text}`)).toEqual([
-      expect.stringMatching(/^: member add --peer-urls=\S+ --learner$/),
+      expect.stringMatching(/^: member add --peer-urls=[^@\s]+ --learner$/),
       ': auth enable',
       'root: policy set maxReaders=7',
     ]);

@@ -35,7 +35,9 @@ const say = (type: string, ...words: readonly string[]): CommandWords => ({
   text: words.filter((word) => word !== '').join(' '),
 });
 const flag = (name: string, value: string): string => (value === '' ? '' : `--${name}=${value}`);
-const urls = (peerUrls: readonly string[]): string => flag('peer-urls', peerUrls.join());
+/** The commands accept a URL with a user and a password, and ignore both. */
+const withoutLogin = (url: string): string => (url.includes('@') && URL.canParse(url) ? new URL(url).origin : url);
+const urls = (peerUrls: readonly string[]): string => flag('peer-urls', peerUrls.map(withoutLogin).join());
 const onMember =
   (type: string, command: string): Words<{ id: number }> =>
   ({ id }, { state }) =>

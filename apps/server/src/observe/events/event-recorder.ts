@@ -23,7 +23,7 @@ export class EventRecorder {
 
   constructor(member: Member) {
     this.#member = member;
-    repeat(member, RETRY_MS, () => void this.#flush());
+    repeat(member, Math.max(RETRY_MS, member.config.heartbeatIntervalMs), () => void this.#flush());
   }
 
   /** Resolves when the event is in the ring, or the first attempt has failed. Never rejects. */

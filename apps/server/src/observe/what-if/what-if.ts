@@ -25,8 +25,8 @@ const MAX_WORDS = 1000;
 /** Throws an RpcError if the request is malformed, or names a machine that there is not. */
 export function whatIf(deps: WhatIfDeps, request: WhatIfRequest): WhatIfResponse {
   const { fail, failZones, policy: fields, command, ignorePaused } = request;
-  if (fail.length + failZones.length + fields.length > MAX_WORDS) {
-    throw invalid(`at most ${MAX_WORDS} machines, zones and settings can be given`);
+  if (fail.length + failZones.length + fields.length + (command?.peerUrls.length ?? 0) > MAX_WORDS) {
+    throw invalid(`at most ${MAX_WORDS} machines, zones, settings and URLs can be given`);
   }
   const words = fields.map(({ name, value }) => `${name}=${value}`);
   const tried = deps.ladder.policy.tried(words);
@@ -36,7 +36,7 @@ export function whatIf(deps: WhatIfDeps, request: WhatIfRequest): WhatIfResponse
   if (setsSize && model.replicas != null)
     throw invalid('activeSize follows the number of replicas; scale them instead');
   const named = fail.map((word) => machineNamed(model, word));
-  const failing = [...named, ...failZones.flatMap((zone) => machinesIn(model, zone))];
+  const failing = [...named, ...[...new Set(failZones)].flatMap((zone) => machinesIn(model, zone))];
   const subject =
     command === undefined || command.machine === '' || command.type === 'add'
       ? []
