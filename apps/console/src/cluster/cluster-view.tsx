@@ -25,6 +25,7 @@ export function ClusterView() {
       {moves && <MoveCard status={state.migration} />}
       <LadderStage
         state={state}
+        isOld={now.lost !== undefined}
         aside={
           <>
             <Charts />

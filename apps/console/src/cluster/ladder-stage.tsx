@@ -19,12 +19,14 @@ const REFRESH_MS = 3000;
 
 interface StageProps {
   readonly state: ClusterState;
+  /** No machine answers, so the state says nothing about the present or the future. */
+  readonly isOld: boolean;
   /** On a wide screen these follow the ladder, and the future. Each column has its own length. */
   readonly below: ComponentChildren;
   readonly aside: ComponentChildren;
 }
 
-export function LadderStage({ state, below, aside }: StageProps) {
+export function LadderStage({ state, isOld, below, aside }: StageProps) {
   const machines = machinesOf(state);
   const [marked, setMarked] = useState<ReadonlySet<string>>(new Set());
   const [opened, setOpened] = useState<string>();
@@ -50,7 +52,7 @@ export function LadderStage({ state, below, aside }: StageProps) {
     <small class="muted">Click machines to see what happens if they fail</small>
   );
   return (
-    <div class="stage" data-simulated={step !== undefined}>
+    <div class="stage" data-simulated={step !== undefined} data-old={isOld}>
       <Card title="Ladder" actions={hint} flush>
         <Ladder
           machines={step ? machinesAfter(step, machines) : machines}
@@ -61,7 +63,7 @@ export function LadderStage({ state, below, aside }: StageProps) {
       </Card>
       <div class="stack stage-aside">
         {fail.length === 0 ? (
-          <Next state={state} />
+          !isOld && <Next state={state} />
         ) : (
           <Card
             title="What if"

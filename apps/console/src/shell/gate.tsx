@@ -68,6 +68,12 @@ function Unreachable({ error }: { readonly error: unknown }) {
   return (
     <Step title="No member answers">
       <Failure title="The page keeps trying." error={refusal.value ?? error} />
+      <Notice tone="plain" title="Are the members down?">
+        <p>
+          Start them again with the same data directories, or mend the network. That loses nothing. A standby has no
+          data, so it cannot take their place or show their state.
+        </p>
+      </Notice>
       {!IS_DIRECT && (
         <Notice tone="plain" title="Is there a reverse proxy?">
           <p>

@@ -1,5 +1,5 @@
 // One page through the life of one cluster: it is served by the leader, which dies; a standby climbs; the quorum is lost.
-import { lacks, type TestCluster, type TestMember } from '@understudy/testbed';
+import { lacks, type TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Browser, findingsOf } from './browser.js';
@@ -68,5 +68,15 @@ describe.skipIf(lacks('chromium'))('the console in Chromium', () => {
   it('says that its picture is old if no machine is left', async () => {
     await Promise.all(cluster.members.map(({ process }) => process.running && process.end('SIGKILL')));
     await headline(page, 'No machine answers this page').waitFor();
+    expect(await page.locator('.ladder').evaluate((ladder) => getComputedStyle(ladder).filter)).toBe('grayscale(1)');
+    expect(await headline(page, 'What happens next').count()).toBe(0);
+  });
+
+  it('says what to do if it is opened at a machine that reaches no member', async () => {
+    const { clientUrl } = await startStandby(cluster, 'n5');
+    await waitUntil('its page', async () => (await fetch(`${clientUrl}/console`)).ok);
+    await page.goto(`${clientUrl}/console`);
+    await headline(page, 'No member answers').waitFor();
+    expect(await page.getByText('with the same data directories').count()).toBe(1);
   });
 });
