@@ -26,6 +26,8 @@ export function lead(
   const what = `the leadership of ${JSON.stringify(name)}`;
   const stop = linkTo(context.leaving);
   let current: Hold | undefined;
+  /** Ends the present term, although its callback still runs. */
+  let abandon = (): void => undefined;
 
   /** Resolves with false if the callback has failed. */
   const term = async (hold: Hold): Promise<boolean> => {
@@ -42,6 +44,12 @@ export function lead(
     }
   };
 
+  const termUnlessAbandoned = (hold: Hold): Promise<boolean> =>
+    new Promise((resolve) => {
+      abandon = () => resolve(true);
+      void term(hold).then(resolve);
+    });
+
   const campaign = async (): Promise<void> => {
     const { signal } = stop;
     while (!signal.aborted) {
@@ -49,8 +57,8 @@ export function lead(
       const turn = linkTo(signal);
       const endTerm = (): void => turn.abort(stopped(what));
       try {
-        const options = { ttlSeconds, signal: turn.signal };
-        const ok = await locks.run(keyOf('leaders', name), what, (hold) => term(hold).finally(endTerm), options);
+        const serve = (hold: Hold): Promise<boolean> => termUnlessAbandoned(hold).finally(endTerm);
+        const ok = await locks.run(keyOf('leaders', name), what, serve, { ttlSeconds, ends: turn.signal });
         if (!ok) await pause(AFTER_ERROR_MS, signal);
       } catch (error) {
         if (!signal.aborted) context.logger.warn({}, (error as ClusterError).message);
@@ -66,9 +74,11 @@ export function lead(
     get leading() {
       return current?.held() === true;
     },
-    stop() {
+    async stop() {
       stop.abort(stopped(what));
-      return atMost(GRACE_MS, running);
+      await atMost(GRACE_MS, running);
+      abandon();
+      await running;
     },
   };
 }

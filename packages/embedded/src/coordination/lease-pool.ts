@@ -5,7 +5,7 @@
  */
 import { once } from 'node:events';
 import { compare, type LeaseKeeper, op } from '@understudy/client';
-import { atMost, type Context, REPEATABLE } from './context.js';
+import { atMost, type Context, linkTo, REPEATABLE } from './context.js';
 
 export interface Lease {
   readonly keeper: LeaseKeeper;
@@ -78,10 +78,11 @@ export class LeasePool {
     const { lease: leases } = this.#context.keys;
     const { id, ttl } = await leases.grant(ttlSeconds, { ...REPEATABLE, signal });
     const keeper = leases.keepAlive(id, { ttl });
+    const wait = linkTo(signal, keeper.lostSignal);
     try {
       // Only a renewal tells how long the lease lasts, since the answer to the grant may have waited. The epoch is read
       // after the grant: so a lock on this lease has the epoch of the cluster that it is held in.
-      const renewed = once(keeper, 'renewed', { signal: keeper.lostSignal }).catch(() => undefined);
+      const renewed = once(keeper, 'renewed', { signal: wait.signal }).catch(() => undefined);
       const [epoch] = await Promise.all([this.#epoch(signal), renewed]);
       const lease = { keeper, ttlSeconds, epoch, youngUntilMs: performance.now() + YOUNG_MS };
       this.#all.add(lease);
@@ -90,6 +91,8 @@ export class LeasePool {
     } catch (error) {
       await keeper.close();
       throw error;
+    } finally {
+      wait.unlink();
     }
   }
 

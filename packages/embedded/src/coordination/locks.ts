@@ -17,8 +17,13 @@ export interface Hold {
 export interface LockOptions {
   /** How long the lock outlasts a holder that is frozen or cut off, from 2 to 3,600. Default 10. */
   readonly ttlSeconds?: number | undefined;
-  /** Ends the wait with its reason, and is passed on to the callback's signal. */
+  /** Ends the wait with its reason. It has no effect once the callback has begun. */
   readonly signal?: AbortSignal | undefined;
+}
+
+interface RunOptions extends LockOptions {
+  /** Ends the wait too, and is passed on to the callback's signal. */
+  readonly ends?: AbortSignal;
 }
 
 const DEFAULT_TTL_SECONDS = 10;
@@ -40,17 +45,19 @@ export class Locks {
   }
 
   /** `what` names the lock in errors. */
-  async run<T>(key: string, what: string, work: (hold: Hold) => T, options: LockOptions): Promise<Awaited<T>> {
-    const stop = linkTo(this.#context.leaving, options.signal);
+  async run<T>(key: string, what: string, work: (hold: Hold) => T, options: RunOptions): Promise<Awaited<T>> {
+    const stop = linkTo(this.#context.leaving, options.ends);
+    const wait = linkTo(stop.signal, options.signal);
     try {
-      const taken = await this.#take(key, what, options.ttlSeconds ?? DEFAULT_TTL_SECONDS, stop.signal);
+      const taken = await this.#take(key, what, options.ttlSeconds ?? DEFAULT_TTL_SECONDS, wait.signal);
       try {
-        stop.signal.throwIfAborted();
+        wait.signal.throwIfAborted();
         return await work(holdOf(taken, what, stop));
       } finally {
         await atMost(RELEASE_MS, this.#release(taken));
       }
     } finally {
+      wait.unlink();
       stop.unlink();
     }
   }

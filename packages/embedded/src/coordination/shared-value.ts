@@ -1,5 +1,6 @@
 /** A value that each copy keeps in memory, follows by a watch, and changes by compare-and-swap. */
 import { randomUUID } from 'node:crypto';
+import { isPromise } from 'node:util/types';
 import { type ClientError, compare, type KeyValue, op } from '@understudy/client';
 import { checkFunction } from '../contracts/arguments.js';
 import { ClusterError } from '../contracts/cluster-error.js';
@@ -42,6 +43,8 @@ export class WatchedValue<T> implements SharedValue<T> {
   #revision = 0;
   /** The updates of this process take turns, so that they do not race each other. */
   #updates: Promise<unknown> = Promise.resolve();
+  /** Of the last update that could not read. Those that waited behind it fail too, or their timeouts would add up. */
+  #failure: ClusterError | undefined;
 
   /** `initial` is JSON. */
   constructor(context: Context, name: string, initial: string) {
@@ -80,7 +83,11 @@ export class WatchedValue<T> implements SharedValue<T> {
 
   async update(change: (old: T) => T): Promise<T> {
     checkFunction('the argument of update', change);
-    const updated = this.#updates.then(() => this.#update(change));
+    const earlier = this.#failure;
+    const updated = this.#updates.then(() => {
+      if (this.#failure !== earlier) throw this.#failure;
+      return this.#update(change);
+    });
     this.#updates = updated.catch(() => undefined);
     return this.#context.track(updated);
   }
@@ -141,11 +148,12 @@ export class WatchedValue<T> implements SharedValue<T> {
   async #update(change: (old: T) => T): Promise<T> {
     for (let lost = 0; ; lost += 1) {
       const { kv, header } = await this.#context.keys.get(this.#key).catch((error: unknown) => {
-        throw this.#context.explain(`${this.#what} was not changed`, error);
+        this.#failure = this.#context.explain(`${this.#what} was not changed`, error);
+        throw this.#failure;
       });
       this.#learn(kv, header.revision);
       // If the watch has brought a later value meanwhile, the swap fails.
-      const text = encode(`the new state of ${this.#what}`, change(JSON.parse(this.#text) as T));
+      const text = encode(`the new state of ${this.#what}`, this.#changedBy(change));
       const revision = await this.#swap(kv?.modRevision ?? 0, header.revision, text);
       if (revision !== null) {
         this.#learn({ text: () => text }, revision);
@@ -153,6 +161,15 @@ export class WatchedValue<T> implements SharedValue<T> {
       }
       await pause(Math.random() * Math.min(MAX_BACKOFF_MS, 2 ** lost), this.#context.leaving);
     }
+  }
+
+  #changedBy(change: (old: T) => T): T {
+    const next = change(JSON.parse(this.#text) as T);
+    if (!isPromise(next)) return next;
+    // Nobody else has this promise, so its rejection would end the app.
+    next.catch(() => undefined);
+    const text = `the function that updates ${this.#what} has returned a promise; it must be synchronous`;
+    throw new ClusterError('invalid-argument', text);
   }
 
   /** Resolves with the revision of the change; null if it was not made, since the value had changed. */

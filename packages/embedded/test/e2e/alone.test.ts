@@ -67,6 +67,28 @@ describe('a lock', () => {
     });
   });
 
+  it('is kept, and its callback goes on, if the signal is aborted after the wait', async () => {
+    const limit = new AbortController();
+    const work = ({ signal, held }: Hold): boolean[] => {
+      limit.abort();
+      return [signal.aborted, held()];
+    };
+    expect(await cluster.lock('limited', work, { signal: limit.signal })).toEqual([false, true]);
+  });
+
+  it('obeys its signal while the first renewal of its lease has no answer', async () => {
+    const limit = new AbortController();
+    const keeper = keys.lease.keepAlive((await keys.lease.grant(10)).id);
+    await keeper.close();
+    const silence = vi.spyOn(Object.getPrototypeOf(keeper) as typeof keeper, 'emit').mockReturnValue(false);
+    onTestFinished(() => silence.mockRestore());
+    const waiting = cluster.lock('unrenewed', () => 'had', { ttlSeconds: 3600, signal: limit.signal });
+    await waitUntil('a renewal was not reported', () => silence.mock.calls.length > 0);
+    await keys.get('epoch');
+    limit.abort(new Error('too late'));
+    await expect(waiting).rejects.toThrow('too late');
+  });
+
   it('counts as lost right after a block that was longer than its lease', async () => {
     await cluster.lock('blocked', ({ held, signal }) => {
       expect(held()).toBe(true);
@@ -92,6 +114,14 @@ describe('a leader', () => {
     expect(holds.map(({ signal }) => signal.aborted)).toEqual([true, false]);
     expect(holds[1]?.token).toBeGreaterThan(holds[0]?.token as number);
     await second.stop();
+  });
+
+  it('steps down after a stop, also if its callback ignores the signal', async () => {
+    const stubborn = cluster.lead('stubborn', () => new Promise(() => undefined));
+    await waitUntil('it leads', () => stubborn.leading);
+    await stubborn.stop();
+    expect(stubborn.leading).toBe(false);
+    await waitUntil('its place is free', async () => (await keys.getAll('leaders/stubborn/')).count === 0);
   });
 
   it('steps down if its callback throws, and stands again', async () => {
@@ -176,7 +206,19 @@ describe('a value', () => {
     const count = await cluster.value('kept', 1);
     await expect(count.update(() => JSON.parse('{'))).rejects.toThrow(SyntaxError);
     await expect(count.update((async () => 2) as never)).rejects.toMatchObject({ code: 'invalid-argument' });
+    const rejecting = (): Promise<never> => Promise.reject(new Error('nobody awaits this'));
+    await expect(count.update(rejecting as never)).rejects.toThrow('it must be synchronous');
     expect(await count.update((old) => old + 1)).toBe(2);
+  });
+
+  it('fails the updates that wait behind one that has found no majority', async () => {
+    const count = await cluster.value('backlog', 0);
+    const timeout = new ClientError('DEADLINE_EXCEEDED', 'no leader', { outcome: 'not-applied' });
+    const get = vi.spyOn(Object.getPrototypeOf(keys) as Keyspace, 'get').mockRejectedValueOnce(timeout);
+    const results = await Promise.allSettled([1, 2, 3].map(() => count.update((old) => old + 1)));
+    get.mockRestore();
+    expect(results).toMatchObject(Array(3).fill({ reason: { code: 'unavailable' } }));
+    expect(await count.update((old) => old + 1)).toBe(1);
   });
 
   it.each([
