@@ -195,12 +195,13 @@ describe('a prefix', () => {
     expect(await restored(archive, { timeMs: HOUR_MS })).toMatchObject({ timeline: { number: 1 }, keys: 1 });
   });
 
-  test('gets a new timeline if the cluster is behind its own backups', async () => {
+  // Each start adds entries to the log, which may make up for the lost ones.
+  test.each([1, 9])('gets a new timeline if the cluster is behind its own backups, at index %i', async (index) => {
     const archive = await newArchive();
     const member = await TestMember.open();
     member.put('a', 'b');
     await (await member.backUp(archive)).close();
-    await (await TestMember.open()).backUp(archive);
+    await Object.assign(await TestMember.open(), { index }).backUp(archive);
     expect((await listBackups(archive)).chains.map(({ timeline }) => timeline.number)).toEqual([1, 2]);
   });
 });

@@ -102,6 +102,47 @@ test('a time within one upload gives the keys, users, policy and leases of that 
   await expect(restored(archive, { timeMs: 999 })).rejects.toThrow('no backup that old; the first is of 1970');
 });
 
+test('a time just before a full backup has the writes since the last changes', async () => {
+  vi.useFakeTimers({ toFake: ['Date'], now: 1000 });
+  const archive = await newArchive();
+  const member = await TestMember.open();
+  const maker = await member.backUp(archive);
+  const openSnapshot = member.openSnapshot.bind(member);
+  member.openSnapshot = () => {
+    vi.setSystemTime(2000);
+    member.put('a', 'while the changes were uploaded');
+    vi.setSystemTime(3000);
+    return openSnapshot();
+  };
+  await maker.fullNow();
+  member.put('a', 'after the full backup');
+  await maker.changesNow();
+  expect((await restored(archive, { timeMs: 2500 })).lines).toEqual(member.states.get(2));
+});
+
+test('a time whose changes are compacted or damaged is refused, but not one of an idle cluster', async () => {
+  vi.useFakeTimers({ toFake: ['Date'], now: 1000 });
+  const archive = await newArchive();
+  const member = await TestMember.open();
+  await (await member.backUp(archive)).close();
+  for (const value of ['2', '3']) member.put('a', value);
+  member.apply((mvcc) => mvcc.compact(3));
+  vi.setSystemTime(2000);
+  const maker = await member.backUp(archive);
+  await expect(restored(archive, { timeMs: 1500 })).rejects.toThrow(/changes from .* are missing; .* restored is 1,/);
+  expect((await restored(archive, { timeMs: 1000 })).revision).toBe(1);
+
+  vi.setSystemTime(3000);
+  await maker.fullNow();
+  expect((await restored(archive, { timeMs: 2500 })).revision).toBe(3);
+
+  member.put('a', '4');
+  vi.setSystemTime(4000);
+  await maker.changesNow();
+  await truncate(join(archive.folder, (await namesIn(archive)).at(-1) ?? ''), 60);
+  await expect(restored(archive, { timeMs: 3500 })).rejects.toThrow(/is damaged.* restored is 3,/);
+});
+
 test('a damaged full backup is passed over, and damaged or missing changes are named, not skipped', async () => {
   const archive = await newArchive();
   const member = await TestMember.open();

@@ -42,9 +42,9 @@ export class TimelineWriter {
     this.#checksLeft = 0;
     let timeline = await claimTimeline(archive, await source.owner(), silenceMs, signal);
     let head = await findHead(archive, timeline.number, this.head, signal);
-    if (head !== null && head.backup.index > source.index) await source.catchUp();
+    if (isAhead(head, source)) await source.catchUp();
     // The backups are ahead of the cluster: all its disks were set back, and it goes on with another history.
-    if (head !== null && head.backup.index > source.index) {
+    if (isAhead(head, source)) {
       timeline = await beginTimeline(archive, timeline, timeline.number + 1, signal);
       head = null;
     }
@@ -101,6 +101,11 @@ export class TimelineWriter {
     const name = backupName(timeline, fields);
     return { ...fields, name, bytes: await upload(this.#deps.archive, name, content, this.#deps.signal) };
   }
+}
+
+/** The index is not enough: each start adds entries to the log. */
+function isAhead(head: Head | null, { index, mvcc }: BackupSource): boolean {
+  return head !== null && (head.backup.index > index || head.backup.revision > mvcc.revision);
 }
 
 async function* contentOf(writer: RecordWriter, { chunks }: OpenSnapshot): AsyncGenerator<Uint8Array> {

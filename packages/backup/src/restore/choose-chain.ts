@@ -31,24 +31,24 @@ export function chooseChain(
   target: RestoreTarget,
   unusable: ReadonlySet<string>,
 ): ChosenChain {
+  const { revision, timeMs = Infinity } = target;
+  // A full backup has no times in it, so one after the time must not take the changes away from the chain before it.
+  const isUsable = (backup: Backup): boolean =>
+    !unusable.has(backup.name) && (backup.kind === 'changes' || backup.timeMs <= timeMs);
   const timelines = listed
     .filter(({ timeline, backups }) => backups.length > 0 && (target.timeline ?? timeline.number) === timeline.number)
-    .map((each) => ({ ...each, links: linksOf(each.backups.filter(({ name }) => !unusable.has(name))) }));
+    .map((each) => ({ ...each, links: linksOf(each.backups.filter(isUsable)) }));
   if (timelines.length === 0) {
     const where = target.timeline === undefined ? '' : ` in timeline ${target.timeline}`;
     throw new BackupError('not-found', `${url} has no backup${where}`);
   }
   for (const { timeline, backups, links } of timelines.toReversed()) {
-    const { revision, timeMs = Infinity } = target;
     const end = revision === undefined ? linkAtTime(backups, links, timeMs) : linkWith(links, revision);
     if (end !== undefined) return { timeline, chain: chainTo(end) };
   }
-  if (target.revision !== undefined) {
+  if (revision !== undefined) {
     const ranges = timelines.flatMap(({ links }) => rangesOf(links)).join(', ') || 'none';
-    throw new BackupError(
-      'not-found',
-      `${url} has no backup of revision ${target.revision}; it has revisions ${ranges}`,
-    );
+    throw new BackupError('not-found', `${url} has no backup of revision ${revision}; it has revisions ${ranges}`);
   }
   const firstMs = (timelines[0] as ListedTimeline).backups.reduce(
     (least, each) => Math.min(least, each.timeMs),
@@ -66,20 +66,37 @@ function linkWith(links: readonly Link[], revision: number): Link | undefined {
 }
 
 function linkAtTime(backups: readonly Backup[], links: readonly Link[], timeMs: number): Link | undefined {
-  const last = backups.toSorted(byAge).findLast((backup) => backup.timeMs <= timeMs);
+  const sorted = backups.toSorted(byAge);
+  const last = sorted.findLast((backup) => backup.timeMs <= timeMs);
   if (last === undefined) return undefined;
   // The changes after it have the writes of the last seconds before the time.
   const next = links.find(
     ({ backup, previous }) => backup.index > last.index && previous !== null && previous.backup.timeMs <= timeMs,
   );
-  const end = next ?? links.findLast(({ backup }) => backup.index === last.index);
-  if (end !== undefined) return end;
-  const whole = links.findLast(({ backup }) => backup.index < last.index)?.backup;
+  if (next !== undefined) return next;
+  const end = links.findLast(({ backup }) => backup.index === last.index);
+  if (end === undefined) {
+    const whole = links.findLast(({ backup }) => backup.index < last.index)?.backup;
+    throw unrestorable(`the chain to revision ${last.revision} lacks a backup`, whole);
+  }
+  const later = sorted.find(({ index }) => index > last.index);
+  if (later === undefined || last.timeMs === timeMs) return end;
+  const isUnbroken =
+    later.kind === 'full' ? later.revision === last.revision : links.some(({ backup }) => backup === later);
+  if (isUnbroken) return end;
+  throw unrestorable(`the changes from ${timeOf(last)} to ${timeOf(later)} are missing`, last);
+}
+
+function unrestorable(why: string, whole: Backup | undefined): BackupError {
   const rest =
     whole === undefined
       ? 'there is no whole chain before it'
-      : `the last revision before it that can be restored is ${whole.revision}, of ${new Date(whole.timeMs).toISOString()}`;
-  throw new BackupError('damaged', `the chain to revision ${last.revision} lacks a backup; ${rest}`);
+      : `the last revision before it that can be restored is ${whole.revision}, of ${timeOf(whole)}`;
+  return new BackupError('damaged', `${why}; ${rest}`);
+}
+
+function timeOf({ timeMs }: Backup): string {
+  return new Date(timeMs).toISOString();
 }
 
 function rangesOf(links: readonly Link[]): string[] {
