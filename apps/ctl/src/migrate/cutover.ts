@@ -57,12 +57,12 @@ export class Cutover {
   async #awaitStop(): Promise<void> {
     const { target, reporter } = this.#move;
     for (let proof = target.status?.proof; ; proof = undefined) {
+      const isOfEarlierRun = proof !== undefined;
       while (proof === undefined) {
         await this.#fenceAndProve();
         proof = target.status?.proof;
       }
-      reporter.say(`Stop every member of etcd now: ${proof.members.map(({ name }) => name).join(', ')}`);
-      const change = await new OldMembers(this.#move, proof).awaitStop(this.#assumedStopped);
+      const change = await new OldMembers(this.#move, proof).awaitStop(this.#assumedStopped, isOfEarlierRun);
       if (change === null) return;
       reporter.say(`Leave etcd running: ${change}, so the proof begins again`);
     }

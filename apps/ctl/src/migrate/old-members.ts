@@ -1,11 +1,12 @@
 // Waits until the members of etcd have stopped. A fenced etcd still renews leases, so a holder that stayed there would
 // keep a lock that the target gives to another. Silence proves nothing: a member may be paused, or cut off from ctl alone.
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Member, MigrationProof, RpcError } from '@understudy/protocol';
+import { type Member, type MigrationProof, RpcError } from '@understudy/protocol';
 import { EtcdMember } from './etcd-member.js';
 import { authVersionOf, isSameVersion } from './etcd-tables.js';
 import { hasFence } from './fence.js';
 import type { Move } from './move.js';
+import { refusalOf } from './source.js';
 
 const POLL_MS = 100;
 const PROBE_TIMEOUT_MS = 2000;
@@ -21,6 +22,10 @@ export class OldMembers {
   readonly #admitted = new WeakSet<EtcdMember>();
   /** How etcd has changed since the proof, if it has. */
   #change: string | null = null;
+  /** A member has told its revision. */
+  #isInspected = false;
+  /** Of the login, at an endpoint that the operator has given. */
+  #refusal: Error | null = null;
 
   constructor(move: Move, proof: MigrationProof) {
     this.#move = move;
@@ -28,13 +33,16 @@ export class OldMembers {
   }
 
   /** Resolves with null when all have stopped, or with a change of etcd that voids the proof. */
-  async awaitStop(assumedStopped: readonly string[]): Promise<string | null> {
+  async awaitStop(assumedStopped: readonly string[], isOfEarlierRun: boolean): Promise<string | null> {
     const { reporter, target } = this.#move;
     const close = (): void => {
       for (const connection of this.#connections.values()) connection.close();
     };
     target.signal.addEventListener('abort', close);
     try {
+      if (isOfEarlierRun) await this.#checkProof();
+      if (this.#change !== null) return this.#change;
+      reporter.say(`Stop every member of etcd now: ${this.#proof.members.map(({ name }) => name).join(', ')}`);
       for (;;) {
         const obstacles = await this.#obstacles(assumedStopped);
         target.signal.throwIfAborted();
@@ -46,6 +54,18 @@ export class OldMembers {
       target.signal.removeEventListener('abort', close);
       close();
     }
+  }
+
+  /** Nobody has watched etcd since the proof, and once it is stopped, nobody can tell whether it has changed. */
+  async #checkProof(): Promise<void> {
+    const { reporter, target } = this.#move;
+    await this.#obstacles([]);
+    target.signal.throwIfAborted();
+    if (this.#refusal !== null) throw this.#refusal;
+    if (this.#isInspected) return;
+    reporter.waiting(
+      `Warning: no member of etcd confirms the proof of revision ${this.#proof.revision}. If its alarm was disarmed since, this cluster lacks the later writes`,
+    );
   }
 
   async #obstacles(assumedStopped: readonly string[]): Promise<string[]> {
@@ -82,7 +102,10 @@ export class OldMembers {
       const member = this.#connect(url);
       if (await member.isUnderstudy()) return { is: 'stopped' };
       // Without a quorum these calls fail, and etcd cannot change.
-      const isOther = await this.#inspect(member).catch(() => false);
+      const isOther = await this.#inspect(member).catch((error: unknown) => {
+        if (error instanceof RpcError && this.#move.endpoints.includes(url)) this.#refusal ??= refusalOf(error, url);
+        return false;
+      });
       return { is: isOther ? 'stopped' : 'answering' };
     } catch (error) {
       const { cause, message } = error as RpcError;
@@ -113,6 +136,7 @@ export class OldMembers {
     this.#admitted.add(member);
     const { clusterId, revision, leader } = await member.status();
     if (clusterId !== source.clusterId) return true;
+    this.#isInspected = true;
     if (revision > this.#proof.revision) this.#change = `etcd has taken writes, up to revision ${revision}`;
     if (leader === 0) return false;
     if (!(await hasFence(member, target))) this.#change ??= 'the fence of etcd was lifted';

@@ -154,7 +154,7 @@ export async function listMembers(member: EtcdMember): Promise<Member[]> {
 }
 
 /** Null if another member, or a later attempt, may do better. */
-function refusalOf(error: RpcError, url: string): CtlError | null {
+export function refusalOf(error: RpcError, url: string): CtlError | null {
   const name = etcdErrorName(error.text);
   const refuse = (why: string): CtlError => new CtlError(ExitCode.error, `${url}: ${error.text}; ${why}`);
   if (name === 'authFailed') return refuse('check --from-user and its password');

@@ -158,9 +158,12 @@ describe.skipIf(lacks('etcd'))('a move from a running etcd', { sequential: true 
       alarm: AlarmType.CORRUPT,
     });
     await write('late');
+    const blind = migrate('cutover', '--from-user=root:wrong');
+    await blind.says(/Error: |Stop every/);
+    expect(await blind.interrupt()).toMatchObject({ stdout: '', stderr: expect.stringContaining('check --from-user') });
     const again = migrate('cutover');
     await again.says(
-      /etcd has taken writes, up to revision 15.*at revision 15, compacted at 12; took 2 leases, 2 users/s,
+      /^Leave etcd running: etcd has taken writes, up to revision 15.*at revision 15, compacted at 12; took 2 leases, 2 users/s,
     );
     const expected = await etcd.view(compacted);
 
@@ -169,9 +172,10 @@ describe.skipIf(lacks('etcd'))('a move from a running etcd', { sequential: true 
     await again.interrupt();
     await etcd.kill();
     expect(await refusal('abort')).toMatch(/no etcd answers.*start etcd/);
-    expect((await migrate('cutover').ended).stdout).toMatch(
-      /open at revision 15\netcd's users and passwords have replaced/,
-    );
+    expect(await migrate('cutover').ended).toMatchObject({
+      stdout: expect.stringMatching(/open at revision 15\netcd's users and passwords have replaced/),
+      stderr: expect.stringContaining('no member of etcd confirms the proof of revision 15'),
+    });
     expect(await migrate('cutover').ended).toMatchObject({ code: 0, stdout: expect.stringContaining('is open') });
 
     ours.usePassword('old');

@@ -43,6 +43,7 @@ function summaryOf(status: Omit<MigrationStatus, 'summary'>): string {
     const position = `${phase} ${etcd}: revision ${revision} of ${sourceRevision}, ${sourceRevision - revision} behind`;
     return isRun ? position : `${position}; no "ctl migrate" has run for ${Math.round(silentMs / 1000)} s`;
   }
-  const fenced = `${etcd} is fenced${phase === 'proven' ? `, equal at revision ${revision}, and must be stopped` : ''}`;
-  return isRun ? fenced : `${fenced}; run "ctl migrate cutover" again, or "ctl migrate abort"`;
+  const fenced = `${etcd} is fenced${phase === 'proven' ? `, equal at revision ${revision}` : ''}`;
+  if (!isRun) return `${fenced}; run "ctl migrate cutover" again before you stop etcd, or "ctl migrate abort"`;
+  return phase === 'proven' ? `${fenced}, and must be stopped` : fenced;
 }
