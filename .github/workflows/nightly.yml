@@ -18,6 +18,7 @@ jobs:
       matrix:
         part:
           - membership
+          - embedded
           - packages
           - server
           - lives
@@ -26,6 +27,8 @@ jobs:
           - ladder
           - faults
           - backups
+          - migrations
+          - console
           - conformance
           - kubernetes
           - chart
@@ -50,7 +53,11 @@ jobs:
       # The runner has Java, Maven, Rust and Python.
       - if: matrix.part == 'clients' || matrix.part == 'robustness'
         run: sudo apt-get update && sudo apt-get install --yes protobuf-compiler libprotobuf-dev iproute2 nftables
-      - if: matrix.part == 'chart'
+      - if: matrix.part == 'backups' || matrix.part == 'embedded'
+        run: sudo apt-get update && sudo apt-get install --yes rclone redis-server
+      - if: matrix.part == 'console'
+        run: bash .ci/install-chromium
+      - if: matrix.part == 'chart' || matrix.part == 'migrations'
         run: sudo --preserve-env env "PATH=$PATH" tools/compat/install-programs.sh >> "$GITHUB_PATH"
       - if: matrix.part != 'robustness' && matrix.part != 'chart'
         run: npm run test:full -- "$PART"

@@ -11,6 +11,7 @@ interface Part {
 /** A file belongs to the first part whose pattern matches its path. The last part takes the rest, so none is forgotten. */
 const PARTS = {
   membership: { about: 'the planner on every small cluster, and on random lives', paths: /^packages\/membership\// },
+  embedded: { about: 'copies of an app under faults, and beside Redis', paths: /^packages\/embedded\// },
   packages: {
     about: 'unused code, the packages as published, their long tests, programs of earlier releases',
     paths: /^packages\/|^tools\/npm-scripts\/|\/released-programs\./,
@@ -28,6 +29,8 @@ const PARTS = {
     paths: /\/e2e\/(damage|corruption|copied-|power-cut|leader-kills|killed-|member-faults|hostile-|small-)/,
   },
   backups: { about: 'backups to an S3 server, under kills and compactions', paths: /\/e2e\/backup-/ },
+  migrations: { about: 'moves from a running etcd', paths: /\/e2e\/migrate/ },
+  console: { about: 'the web page in Chromium', paths: /^apps\/console\// },
   conformance: {
     about: 'comparisons with etcd 3.7',
     paths: /^tools\/(conformance|testbed)\/|\/e2e\/(etcd-flags|etcd-metrics|certificates|tokens)\./,
