@@ -340,9 +340,6 @@ importers:
       '@understudy/store':
         specifier: workspace:*
         version: link:../store
-      '@understudy/testbed':
-        specifier: workspace:*
-        version: link:../../tools/testbed
 
   packages/client:
     dependencies:

@@ -374,7 +374,7 @@ describe('every method of the table', () => {
   const leader = { leader: { ...name, key: base64('z/1'), rev: '1', lease: '9' } };
   /** Requests that touch what the user may not touch, by method or by permission. */
   const TOUCHING: Readonly<Record<string, object>> = {
-    ...{ lease_list: {}, alarm: { action: 'ACTIVATE', alarm: 'NOSPACE' } },
+    ...{ Step: { session: 's' }, lease_list: {}, alarm: { action: 'ACTIVATE', alarm: 'NOSPACE' } },
     ...{ range: key('z'), put: put('z'), delete_range: key('z'), write_all: { revision: 1 } },
     ...{ txn: { compare: [{ key: base64('z') }] }, watch: { create_request: key('z') } },
     ...{
