@@ -1,5 +1,5 @@
 /**
- * The app's side of the connection to its member. It starts the member's process if none runs, and again if it dies.
+ * The app's side of the connection to its member. It starts the member's process if none runs, and again if it dies or hangs.
  * The member ends when its last connection does, so no way in which the app ends leaves it behind.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -20,6 +20,9 @@ const MAX_SPAWNS = 4;
 const RESTART_MS = { first: 50, max: 5000, young: 10_000 } as const;
 /** Longer than the member takes to leave. */
 const LEAVE_MS = 35_000;
+
+/** Counted in ticks of the app's own timer, so that a blocked app does not take its member for silent. */
+const SILENT_SECONDS = { notReady: 5, killed: 30 } as const;
 
 /** Of the links of this process. */
 const foldersInUse = new Set<string>();
@@ -133,6 +136,7 @@ export class MemberLink extends EventEmitter<{ status: [] }> {
     this.#send({ type: 'attach', options: this.#options });
     for (const id of this.#leases) this.noteLease(id, true);
     if (this.#leaving.signal.aborted) this.#send({ type: 'leave', forGood: this.#forGood });
+    const heard = this.#watchSilence(closed);
     return new Promise((resolve, reject) => {
       let failure: ClusterError | undefined;
       void closed.then(() => {
@@ -143,11 +147,37 @@ export class MemberLink extends EventEmitter<{ status: [] }> {
         if (message.type === 'log') this.#logger[message.level](message.fields, message.text);
         else if (message.type === 'failed') failure = new ClusterError('cannot-start', message.text);
         else {
+          heard();
           this.#setStatus(message.status);
           resolve({ closed });
         }
       });
     });
+  }
+
+  /** Returns what to call at each status. Before the first one, the member may take long to open its data. */
+  #watchSilence(closed: Promise<void>): () => void {
+    let seconds = Number.NEGATIVE_INFINITY;
+    const timer = setInterval(() => {
+      const { pid } = this.status;
+      // A member that leaves reports no more.
+      if (pid === null || this.#leaving.signal.aborted) return;
+      seconds += 1;
+      if (seconds === SILENT_SECONDS.notReady) {
+        this.#setStatus({ ...this.status, ready: false, reason: 'the process of the member does not answer' });
+      } else if (seconds === SILENT_SECONDS.killed) {
+        this.#logger.error({ pid }, `the process of the member has not answered for ${seconds} s; it is killed`);
+        try {
+          process.kill(pid, 'SIGKILL');
+        } catch {
+          // Another worker was first.
+        }
+      }
+    }, 1000).unref();
+    void closed.then(() => clearInterval(timer));
+    return () => {
+      seconds = 0;
+    };
   }
 
   #send(message: AppMessage): void {

@@ -14,7 +14,7 @@ export type AppMessage =
   | { readonly type: 'leave'; readonly forGood: boolean };
 
 export type MemberMessage =
-  /** The first one says that the server has started. */
+  /** The first one says that the server has started, and each later one that the process does not hang. */
   | { readonly type: 'status'; readonly status: ClusterStatus }
   | { readonly type: 'failed'; readonly text: string }
   | { readonly type: 'log'; readonly level: LogLevel; readonly fields: object; readonly text: string };

@@ -16,7 +16,7 @@ type End = 'asked' | 'orphaned';
 const HANDOVER_MS = { asked: 25_000, orphaned: 2000 } as const;
 /** For what follows the handover. */
 const STOP_MS = { asked: 5000, orphaned: 1500 } as const;
-const STATUS_MS = { ready: 500, notReady: 200 } as const;
+const STATUS_MS = { ready: 500, notReady: 200, repeated: 2000 } as const;
 /** The lines for an app that is blocked wait up to this size; later ones are dropped. */
 const MAX_UNSENT_BYTES = 1024 * 1024;
 
@@ -97,15 +97,18 @@ export class MemberProcess {
   }
 
   async #report(member: Member): Promise<void> {
-    const told = new WeakMap<Socket, string>();
-    while (!this.#ending) {
-      const status = await member.status();
-      const text = JSON.stringify(status);
+    let status = await member.status();
+    const tell = (): void => {
       for (const socket of this.#apps.keys()) {
-        if (told.get(socket) !== text) send(socket, { type: 'status', status });
-        told.set(socket, text);
+        if (socket.writableLength < MAX_UNSENT_BYTES) send(socket, { type: 'status', status });
       }
+    };
+    // The next status may wait for the cluster, and an app takes silence for a hang.
+    setInterval(tell, STATUS_MS.repeated);
+    while (!this.#ending) {
+      tell();
       await sleep(status.ready ? STATUS_MS.ready : STATUS_MS.notReady);
+      if (!this.#ending) status = await member.status();
     }
   }
 

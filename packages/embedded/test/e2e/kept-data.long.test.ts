@@ -61,6 +61,16 @@ it('without a majority there are no locks and no jobs, and values stay readable'
   await waitUntil('the job runs', () => dues.length > 0);
 });
 
+it('a member that hangs makes its copy not ready, and is replaced', { timeout: 120_000 }, async () => {
+  const copy = copies[0] as Cluster;
+  await copy.whenReady();
+  const { pid } = copy.status();
+  process.kill(pid as number, 'SIGSTOP');
+  await waitUntil('it says why', () => copy.status().reason?.includes('does not answer') ?? false);
+  await copy.whenReady();
+  expect(copy.status().pid).not.toBe(pid);
+});
+
 it('tokens rise after a total loss', async () => {
   const before = await (copies[0] as Cluster).lock('any', ({ token }) => token);
   await leaveAll();
