@@ -13,6 +13,8 @@ const DIFFERENCES: readonly RegExp[] = [
   /^apps\/ctl\/test\/readme\.test/,
   // These are durations now, as they are for flags.
   /policy-settings\.test\.ts: "1(s1m|\.5m|\.2345s)" is none$/,
+  // It lists all services, of which there are more.
+  /^packages\/protocol\/test\/generated\.test.*(table|method|service)/,
   // It counts the steps of a change, which are fewer.
   /long-change\.test\.ts: a transaction of many short deletions$/,
 ];
