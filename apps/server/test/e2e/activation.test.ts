@@ -87,7 +87,7 @@ describe('a voter that is lost', { timeout: 240_000 }, () => {
 
 describe('a voter whose data is lost', { timeout: 240_000 }, () => {
   it('votes again under a new id without an operator, also if it was one of three', async () => {
-    await begin(1, 'failoverAfter=3s removeDelay=10m');
+    await begin(1, PATIENT);
     const [, wiped] = (await join_('m2', 'm3')) as [TestMember, TestMember];
     await ladder.voters(['n1', 'm2', 'm3']);
     const before = (await ladder.members()).find(({ name }) => name === 'm3');
@@ -95,6 +95,8 @@ describe('a voter whose data is lost', { timeout: 240_000 }, () => {
     await rm(wiped.dataDir, { recursive: true });
     wiped.process.start();
     await waitUntil('it says why', () => /has its peer URLs; it is to be removed first/.test(wiped.process.output));
+    // Only now: a machine that starts slowly would otherwise have nothing to wait for.
+    await ladder.set({ failoverAfter: '3s' });
     await waitUntil('its old self is gone', async () => !(await ladder.members()).some(({ ID }) => ID === before?.ID));
     await ladder.voters(['n1', 'm2', 'm3']);
     expect((await ladder.decisions()).some((text) => /its machine is back without its data/.test(text))).toBe(true);
