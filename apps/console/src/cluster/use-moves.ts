@@ -14,7 +14,15 @@ interface Place {
 export function useMoves(): RefObject<HTMLDivElement | null> {
   const root = useRef<HTMLDivElement>(null);
   const places = useRef(new Map<string | undefined, Place>());
-  const focused = document.activeElement;
+  const focused = useRef<HTMLElement | null>(null);
+  useLayoutEffect(() => {
+    const note = ({ target }: FocusEvent): void => {
+      // A dialog returns the focus when it closes, but cannot if the machine has moved meanwhile.
+      if (target instanceof Element && !target.closest('dialog')) focused.current = target.closest('[data-machine]');
+    };
+    document.addEventListener('focusin', note);
+    return () => document.removeEventListener('focusin', note);
+  }, []);
   useLayoutEffect(() => {
     const before = places.current;
     places.current = new Map();
@@ -22,10 +30,11 @@ export function useMoves(): RefObject<HTMLDivElement | null> {
       const key = element.dataset['machine'];
       const { offsetLeft: left, offsetTop: top } = element;
       places.current.set(key, { element, left, top });
+      const hasLostFocus = focused.current?.isConnected === false && focused.current.dataset['machine'] === key;
+      if (hasLostFocus) element.querySelector('button')?.focus({ preventScroll: true });
       const old = before.get(key);
       // On another rung it is another element.
       if (old === undefined || old.element === element) continue;
-      if (old.element.contains(focused)) element.querySelector('button')?.focus({ preventScroll: true });
       if (matchMedia('(prefers-reduced-motion)').matches) continue;
       element.animate({ translate: [`${old.left - left}px ${old.top - top}px`, '0 0'], zIndex: [1, 1] }, MOVE);
     }
