@@ -16,12 +16,13 @@ const NOBODY_READS = 141;
 
 const args = process.argv.slice(2);
 const interrupted = new AbortController();
+// The listener is never removed: without one, a signal would end this process and leave the program under a lock running.
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-  process.once(signal, () => {
+  process.on(signal, () => {
+    if (interrupted.signal.aborted) process.exit(INTERRUPTED);
     interrupted.abort();
     const graceMs = LONG_GRACE.has(calledCommand(args)) ? LONG_GRACE_MS : GRACE_MS;
     setTimeout(() => process.exit(INTERRUPTED), graceMs).unref();
-    process.once(signal, () => process.exit(INTERRUPTED));
   });
 }
 
