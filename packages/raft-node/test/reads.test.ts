@@ -66,6 +66,14 @@ describe('a read barrier', () => {
     expect(read.error).toBeNull();
   });
 
+  test('that begins during an election waits for its end', () => {
+    const { cluster, leader, followers } = three();
+    const [asked, next] = followers;
+    cluster.transfer(leader.id, next);
+    while (cluster.member(asked).core.leader !== 0) cluster.time.run(1);
+    expect(cluster.settle(cluster.read(asked)).error).toBeNull();
+  });
+
   test('fails soon after the leader is gone, however many rounds were open', () => {
     const { cluster, leader, followers } = three();
     const [asked] = followers;

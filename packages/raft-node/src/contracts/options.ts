@@ -31,7 +31,7 @@ export interface RaftNodeOptions {
   readonly proposalTimeoutMs?: number;
   /**
    * How long a proposal waits for a leader that accepts it, each time that it needs one, ms; then it is refused.
-   * Default: two election timeouts. 0: it does not wait.
+   * Reads wait until the leader has been gone for this long. Default: two election timeouts. 0: nothing waits.
    */
   readonly leaderWaitMs?: number;
   /** Default 7,000. */

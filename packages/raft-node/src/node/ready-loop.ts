@@ -107,7 +107,7 @@ export class ReadyLoop<Result, Local> {
 
   #askReads(): void {
     const { raw, reads } = this.components;
-    if (raw.lead === 0) reads.refuseWaiting('no-leader', 'no leader is known');
+    if (raw.lead === 0) reads.refuseUnlessElecting();
     else if (reads.due) raw.readIndex(reads.open());
   }
 

@@ -57,6 +57,8 @@ export class PendingReads {
   // Number of readers in all three.
   #count = 0;
   #lastNumber: number;
+  // Ticks since a leader was known.
+  #leaderlessTicks = Number.POSITIVE_INFINITY;
 
   /** `run` is random in [0, 2^32): the upper part of this run's request numbers. */
   constructor(
@@ -115,6 +117,7 @@ export class PendingReads {
 
   /** New numbers for the rounds that were asked `retryTicks` ago. */
   tick(): number[] {
+    this.#leaderlessTicks = 0;
     const numbers: number[] = [];
     for (const round of this.#asked) {
       if (++round.askedTicks >= this.limits.retryTicks) this.#askAgain(round, numbers);
@@ -124,6 +127,7 @@ export class PendingReads {
 
   /** There is no leader to ask again: rounds that have waited an election's length for one are refused. */
   tickWithoutLeader(): void {
+    this.#leaderlessTicks++;
     for (const round of this.#asked) {
       if (++round.askedTicks < this.limits.leaderWaitTicks) continue;
       this.#forget(round);
@@ -133,29 +137,34 @@ export class PendingReads {
 
   /** New numbers for all rounds: the leader that was asked is no longer the leader. */
   leaderChanged(): number[] {
+    this.#leaderlessTicks = 0;
     const numbers: number[] = [];
     for (const round of this.#asked) this.#askAgain(round, numbers);
     return numbers;
   }
 
-  /** There is no leader: refuses the reads whose round was not sent yet. */
-  refuseWaiting(code: RaftNodeErrorCode, why: string): void {
-    const waiting = this.#waiting;
-    this.#waiting = [];
-    for (const read of waiting) this.refuse(read, code, why);
+  /** There is no leader. New reads wait for the election that follows its loss; after that, they are refused at once. */
+  refuseUnlessElecting(): void {
+    if (this.#leaderlessTicks >= this.limits.leaderWaitTicks) this.#refuseWaiting('no-leader', 'no leader is known');
   }
 
   refuseAll(code: RaftNodeErrorCode, why: string, cause?: unknown): void {
     const rounds = [...this.#asked, ...this.#confirmed];
     this.#asked = [];
     this.#confirmed = [];
-    this.refuseWaiting(code, why);
+    this.#refuseWaiting(code, why);
     for (const round of rounds) for (const read of round.readers) this.refuse(read, code, why, cause);
   }
 
   refuse(read: PendingRead, code: RaftNodeErrorCode, why: string, cause?: unknown): void {
     if (!this.#end(read)) return;
     read.done(new RaftNodeError(code, why, { cause }), 0);
+  }
+
+  #refuseWaiting(code: RaftNodeErrorCode, why: string): void {
+    const waiting = this.#waiting;
+    this.#waiting = [];
+    for (const read of waiting) this.refuse(read, code, why);
   }
 
   #askAgain(round: Round, numbers: number[]): void {
