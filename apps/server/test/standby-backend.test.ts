@@ -241,6 +241,18 @@ describe('the client port of a standby, over HTTP/2', () => {
     expect(received).toHaveLength(1);
   });
 
+  it('refuses a call that crosses the GOAWAY of a member, so that its client repeats it', async () => {
+    const leaving = createTcpServer((socket) => {
+      socket.write(frame(4, 0, 0));
+      // Its last stream is 0.
+      socket.on('data', (bytes) => bytes.includes('message') && socket.end(frame(7, 0, 0, Buffer.alloc(8))));
+    });
+    await new Promise<void>((resolve) => leaving.listen(0, '127.0.0.1', resolve));
+    ends.push(() => void leaving.close());
+    const standbyUrl = await standby('auto', [`http://127.0.0.1:${(leaving.address() as AddressInfo).port}`]);
+    await expect(ask(standbyUrl, GRPC, 'message')).rejects.toThrow(/REFUSED_STREAM/);
+  });
+
   it('leaves a member that accepts a connection and says nothing, and does not wait for it once another leads', async () => {
     const mute = createTcpServer((socket) => ends.push(() => socket.destroy()));
     await new Promise<void>((resolve) => mute.listen(0, '127.0.0.1', resolve));

@@ -105,8 +105,11 @@ export class ForwardedStream implements StreamListener {
     call.on('error', () => undefined);
     call.on('close', () => {
       if (stream.closed || this.#answerEnded) return;
+      // A member that stops refuses the calls that cross its GOAWAY. Clients of gRPC repeat such a call by themselves.
+      const isRefused = call.rstCode === constants.NGHTTP2_REFUSED_STREAM && !stream.headersSent;
       // Clients of etcd open a watch again after UNAVAILABLE, but not after a stream was reset with CANCEL.
-      if (!stream.headersSent || session.destroyed) this.fail(`the member at ${target.host} does not answer`);
+      if (!isRefused && (!stream.headersSent || session.destroyed))
+        this.fail(`the member at ${target.host} does not answer`);
       else stream.reset((call.rstCode || constants.NGHTTP2_CANCEL) as ErrorCode);
     });
   }
