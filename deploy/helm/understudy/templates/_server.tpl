@@ -59,6 +59,9 @@
   valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } }
 - name: NODE_OPTIONS
   value: --max-semi-space-size=16 --max-old-space-size={{ div (include "understudy.memoryMiB" .) 2 }}
+{{- /* On the volume, the compiled code outlasts the pod, whose next start is faster. */}}
+- name: NODE_COMPILE_CACHE
+  value: /var/lib/understudy/cache
 {{- /* With the following, "kubectl exec POD -- ctl" needs no flags. */}}
 - name: UNDERSTUDYCTL_ENDPOINTS
   value: {{ include "understudy.scheme" . }}://$(POD_NAME).{{ include "understudy.podDomain" . }}:2379

@@ -48,6 +48,8 @@ export class PasswordHash {
    * hash. A digest covers the stored hash, so it becomes invalid with the password.
    */
   readonly #proven = new Set<string>();
+  /** The checks in progress, by those digests. */
+  readonly #checks = new Map<string, Promise<boolean>>();
   readonly #key = randomBytes(HASH_BYTES);
   readonly #bcrypt = new Bcrypt();
 
@@ -71,14 +73,19 @@ export class PasswordHash {
     const isScrypt = compared.startsWith('scrypt$');
     if (!isScrypt && !isBcryptHash(compared)) return false;
     const digest = createHmac('sha256', this.#key).update(`${compared} ${password}`).digest('base64');
+    // A client whose token has ended logs in for each of its open calls.
+    const earlier = this.#checks.get(digest);
+    if (earlier !== undefined) await earlier.catch(() => undefined);
     if (this.#proven.has(digest)) return true;
-    return this.#inTurn(signal, async () => {
+    const check = this.#inTurn(signal, async () => {
       if (this.#proven.has(digest)) return true;
       const matches = await (isScrypt ? scryptMatches(password, compared) : this.#bcrypt.matches(password, compared));
       const right = matches && stored !== undefined;
       if (right) this.#remember(digest);
       return right;
     });
+    this.#checks.set(digest, check);
+    return check.finally(() => this.#checks.delete(digest));
   }
 
   #remember(digest: string): void {
