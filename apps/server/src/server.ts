@@ -47,6 +47,7 @@ import { whyNotReady } from './services/readiness.js';
 import { ForwardingPort } from './standby/forwarding-port.js';
 import { formerPeerUrls } from './start/former-peer-urls.js';
 import type { StartContext } from './start/open-member.js';
+import { unconnectedVoters } from './start/peer-faults.js';
 import { resolveStart, type StartOptions } from './start-options.js';
 import type { Logger } from './telemetry/logger.js';
 
@@ -164,8 +165,8 @@ class Server implements ListeningServer {
     this.#onMode = onMode;
     this.#logger = logger;
     this.#environment = environment;
-    this.#peerPort = new PeerPort(environment.network, (memberId) =>
-      this.#mode?.kind === 'peer' ? this.#mode.services.ladder.rollout.answer(memberId) : 'the leader is changing',
+    this.#peerPort = new PeerPort(environment.network, (...question) =>
+      this.#mode?.kind === 'peer' ? this.#mode.services.ladder.rollout.answer(...question) : 'the leader is changing',
     );
     const machineUrls = (): string[] => [...this.#config.advertiseClientUrls, ...this.#clientPort.machineUrls()];
     const paths = withConsole(routes, config, machineUrls);
@@ -183,6 +184,7 @@ class Server implements ListeningServer {
       whyNotServing: () => this.#whyNotServing(),
       cluster: () => this.#clientPort.cluster,
       memberId: () => this.memberId,
+      unconnectedIds: () => (this.#mode?.kind === 'peer' ? unconnectedVoters(this.#mode.member) : []),
       dial: () => this.#peerPort.dial,
     });
   }

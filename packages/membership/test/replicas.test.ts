@@ -96,6 +96,18 @@ describe('a rollout', () => {
     expect(waits(0, [voter(1), voter(2)], 3, { standbys: [standby(20)] })).toMatch(/there are 2 voters/);
   });
 
+  it('waits while a voter has no quorum of connections without the next one that stops', () => {
+    const check = (count: number, unconnectedIds: number[], memberId = 2) => {
+      const members = Array.from({ length: count }, (_, ordinal) => pod(ordinal));
+      const question = { memberId, waitingIds: [], unconnectedIds };
+      return checkRollout(view(members, scaledTo(count, count)), question, policy({ activeSize: count }), NOW_MS);
+    };
+    expect(check(3, [3])).toMatchObject({ text: expect.stringMatching(/n2 .* has no connection to n3/) });
+    expect(check(5, [3, 4]).ok).toBe(false);
+    expect(check(5, [3]).ok).toBe(true);
+    expect(check(3, [3], 0).ok).toBe(true);
+  });
+
   it('goes on if it can never be safe, as soon as there is a second copy of the data', () => {
     expect(waits(0, [pod(0)], 1, { standbys: [standby(20, { ordinal: 1 })], ...scaledTo(2) })).toBe('');
     expect(waits(2, [voter(1), voter(2)], 3)).toBe('');

@@ -23,13 +23,13 @@ export class RolloutAnswers {
   }
 
   /** Why it must wait; null if it need not. `memberId` is 0 for a standby. */
-  answer(memberId: number): string | null {
+  answer(memberId: number, unconnectedIds: readonly number[]): string | null {
     const { node, state } = this.#member;
     if (!node.isLeader) return 'the leader is changing';
     const nowMs = performance.now();
     for (const [id, atMs] of this.#heldAtMs)
       if (id === memberId || nowMs - atMs > WAITING_MS) this.#heldAtMs.delete(id);
-    const question = { memberId, waitingIds: [...this.#heldAtMs.keys()] };
+    const question = { memberId, unconnectedIds, waitingIds: [...this.#heldAtMs.keys()] };
     const check = checkRollout(this.#strictView(), question, this.#policy.policy, nowMs);
     if (check.ok) return null;
     if (state.members.get(memberId) !== undefined) this.#heldAtMs.set(memberId, nowMs);

@@ -17,9 +17,9 @@ export interface MemberProbes {
 /** What /readyz asks of a member that stops. */
 const STOPPING = { ready: async () => 'stopping' };
 
-export function openProbes(member: Member): MemberProbes {
+export function openProbes(member: Member, isServedByVoter?: () => Promise<boolean>): MemberProbes {
   const { node, state, metrics } = member;
-  const ready = readyChecks(member);
+  const ready = readyChecks(member, isServedByVoter);
   let stopping = false;
   let live = true;
   const probes: ProbeSource = {

@@ -129,12 +129,13 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
   const ladder: Ladder = openLadder(member, standbys.registrar, ladderMetrics, deps.replicaSet);
   metrics.include(reserveRegistry(member, ladder.executor), certificateRegistry(deps.clientPort, deps.peerPort));
   const checkpoints = new LeaseCheckpoints(member);
+  const forwarder = new LearnerForwarding(member, deps);
   const { dispatcher, leaderCalls, leave, backups } = openTable(member, {
     ladder,
     registrar: standbys.registrar,
     checkpoints,
     jwt,
-    forwarder: new LearnerForwarding(member, deps),
+    forwarder,
     files: deps.files,
   });
   deps.setPeerCallHandler((body) => leaderCalls.answer(body));
@@ -178,7 +179,8 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
     if (node.isLeader) metrics.counts.lateHeartbeats += Math.floor(lateMs / config.heartbeatIntervalMs);
   });
   const guard = hostGuard(config, deps.clientPort.machineUrls);
-  const { drain, failed, ...own } = openProbes(member);
+  // An orchestrator sends clients to ready machines only, and the last voter may leave as soon as this one has its vote.
+  const { drain, failed, ...own } = openProbes(member, deps.rollout && (() => forwarder.isServed()));
   const probes = withRollout(own.probes, deps.rollout);
   const { routes } = deps.clientPort;
   const target = deps.traces?.around(dispatcher) ?? dispatcher;

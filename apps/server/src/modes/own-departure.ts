@@ -28,8 +28,8 @@ export interface OwnDepartureDeps {
 const ASK_EVERY_MS = 200;
 const ANSWER_TIMEOUT_MS = 2000;
 const LOG_EVERY_MS = 2000;
-/** For the only voter of several replicas, which merely restarts. */
-const RESTART_TIMEOUT_MS = 10_000;
+/** For the only voter of several replicas, which merely restarts. DNS may give a former address of the other for 30 s. */
+const RESTART_TIMEOUT_MS = 45_000;
 
 export class OwnDeparture {
   readonly #deps: OwnDepartureDeps;

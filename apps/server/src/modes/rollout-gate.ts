@@ -16,6 +16,8 @@ export interface RolloutGateDeps {
   readonly cluster: () => ClusterReport | null;
   /** 0 on a standby. */
   readonly memberId: () => number;
+  /** The other voters that this member has no connection to. */
+  readonly unconnectedIds: () => readonly number[];
   readonly dial: () => Dial;
 }
 
@@ -39,10 +41,11 @@ export class RolloutGate {
   }
 
   async #askLeader(): Promise<string | null> {
-    const { cluster, memberId, dial } = this.#deps;
+    const { cluster, memberId, unconnectedIds, dial } = this.#deps;
+    const query = [`member=${formatId(memberId())}`, ...unconnectedIds().map((id) => `unconnected=${formatId(id)}`)];
     const { members = [], leaderId } = cluster() ?? {};
     for (const url of members.find(({ id }) => id === leaderId)?.peerUrls ?? []) {
-      const question = `${url}${ROLLOUT_PATH}?member=${formatId(memberId())}`;
+      const question = `${url}${ROLLOUT_PATH}?${query.join('&')}`;
       const answer = await fetchAnswer(question, { timeoutMs: ANSWER_TIMEOUT_MS, dial: dial() }).catch(() => null);
       const { waitsFor } = (answer?.json ?? {}) as { waitsFor?: unknown };
       if (waitsFor === null || typeof waitsFor === 'string') return waitsFor;

@@ -33,7 +33,7 @@ export interface PeerPortDeps {
   /** The body of GET /version. */
   readonly version: () => object;
   /** Why a rollout must wait, for this member or for a standby (0); null if it need not. */
-  readonly rollout?: ((memberId: number) => string | null) | undefined;
+  readonly rollout?: ((memberId: number, unconnectedIds: readonly number[]) => string | null) | undefined;
   readonly onUpgrade: UpgradeListener;
 }
 
@@ -62,8 +62,9 @@ function route(deps: PeerPortDeps, request: IncomingMessage, response: ServerRes
     if (report === null) answerText(response, 503, 'this member does not know its cluster yet');
     else answerJson(response, 200, report);
   } else if (request.method === 'GET' && path === ROLLOUT_PATH && deps.rollout !== undefined) {
-    const member = new URLSearchParams(request.url?.split('?', 2)[1]).get('member') ?? '';
-    answerJson(response, 200, { waitsFor: deps.rollout(Number.parseInt(member, 16) || 0) });
+    const query = new URLSearchParams(request.url?.split('?', 2)[1]);
+    const ids = (name: string): number[] => query.getAll(name).map((id) => Number.parseInt(id, 16) || 0);
+    answerJson(response, 200, { waitsFor: deps.rollout(ids('member')[0] ?? 0, ids('unconnected')) });
   } else if (request.method === 'GET' && path === '/version') {
     answerJson(response, 200, deps.version());
   } else {

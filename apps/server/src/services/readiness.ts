@@ -51,15 +51,21 @@ async function whyNoRead(member: Member): Promise<string | null> {
   }
 }
 
-/** The checks of /readyz: etcd's, and one of the disk. A member beyond its quota still serves reads, and is ready. */
-export function readyChecks(member: Member): NamedChecks {
+/**
+ * The checks of /readyz: etcd's, and one of the disk. A member beyond its quota still serves reads, and is ready. So is
+ * one that `isServedByVoter`, whatever its own state has.
+ */
+export function readyChecks(member: Member, isServedByVoter?: () => Promise<boolean>): NamedChecks {
   const { node, state } = member;
   return {
     data_corruption: async () => (state.mvcc.alarms.active(AlarmType.corrupt) ? 'ALARM CORRUPT' : null),
     disk_writable: async () => whyNoWrite(member),
     // Answered from memory, as long as the process is live.
     serializable_read: async () => null,
-    linearizable_read: async () => (node.leader === 0 ? 'RAFT NO LEADER' : whyNoRead(member)),
+    linearizable_read: async () => {
+      if ((await isServedByVoter?.()) === true) return null;
+      return node.leader === 0 ? 'RAFT NO LEADER' : whyNoRead(member);
+    },
     non_learner: async () => (refusesClients(member) ? 'LEARNER' : null),
   };
 }

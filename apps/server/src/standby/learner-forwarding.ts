@@ -4,7 +4,15 @@
  */
 import { setTimeout } from 'node:timers/promises';
 import { readKnownMembers } from '@understudy/data-dir';
-import { KVService, MaintenanceService, type MethodDescriptor, type RangeRequest } from '@understudy/protocol';
+import {
+  type HealthCheckResponse,
+  HealthService,
+  KVService,
+  MaintenanceService,
+  type MethodDescriptor,
+  type RangeRequest,
+  ServingStatus,
+} from '@understudy/protocol';
 import type { Call, RpcTarget } from '@understudy/rpc-server';
 import { type ClusterReport, clusterReport, formatId, hasLeft } from '@understudy/state-machine';
 import { isOfItself } from '../dispatch/learner-methods.js';
@@ -117,6 +125,14 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
       this.#failedAtMs.set(url, performance.now());
     }
     return null;
+  }
+
+  /** Whether a voter would serve a call that is forwarded now. Never rejects. */
+  async isServed(): Promise<boolean> {
+    const voter = await this.connect();
+    const call = { raw: null, timeoutMs: this.#member.config.electionTimeoutMs };
+    const answer = await voter?.unary(HealthService.methods.check, { service: '' }, call).catch(() => undefined);
+    return (answer as HealthCheckResponse | undefined)?.status === ServingStatus.SERVING;
   }
 
   close(): void {

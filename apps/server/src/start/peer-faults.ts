@@ -15,3 +15,8 @@ export function peerFaults({ state, transport }: Pick<OpenMember, 'state' | 'tra
     return fault === null ? [] : [{ memberId: id, name, cause: fault.cause }];
   });
 }
+
+/** The ids of the other voters that have no connection to this member now, whatever the cause. */
+export function unconnectedVoters({ id, state, transport }: Pick<OpenMember, 'id' | 'state' | 'transport'>): number[] {
+  return state.confState.voters.filter((voter) => voter !== id && transport.peerStatus(voter)?.connected !== true);
+}

@@ -21,13 +21,16 @@ export interface RolloutQuestion {
   readonly memberId: number;
   /** The members that have been told to wait, and still ask. */
   readonly waitingIds: readonly number[];
+  /** The voters that the asking member has no connection to. Default: none. */
+  readonly unconnectedIds?: readonly number[];
 }
 
 export function checkRollout(view: ClusterView, question: RolloutQuestion, policy: Policy, nowMs: number): CheckResult {
   const situation = assess(view, policy, nowMs);
-  const why = whyUnsafe(situation);
-  if (why === undefined || keepsServing(situation, question)) return ALLOWED;
-  return refuse('unhealthy', `no voter may stop yet: ${why}`);
+  const unsafe = whyUnsafe(situation);
+  if (unsafe !== undefined && keepsServing(situation, question)) return ALLOWED;
+  const why = unsafe ?? whyCutOff(situation, question);
+  return why === undefined ? ALLOWED : refuse('unhealthy', `no voter may stop yet: ${why}`);
 }
 
 function whyUnsafe(situation: Situation): string | undefined {
@@ -41,6 +44,16 @@ function whyUnsafe(situation: Situation): string | undefined {
     return `${describeMember(voter)} ${state}`;
   });
   return states.join(', ');
+}
+
+/** The next to stop may be the leader. Two voters that it reaches need not reach each other, as with outdated names. */
+function whyCutOff({ voters }: Situation, { memberId, unconnectedIds = [] }: RolloutQuestion): string | undefined {
+  const sound = voters.filter(isSound);
+  const own = sound.find(({ id }) => id === memberId);
+  const apart = sound.filter(({ id }) => unconnectedIds.includes(id));
+  if (own === undefined || apart.length === 0 || sound.length - apart.length > quorumSize(voters.length))
+    return undefined;
+  return `${describeMember(own)} has no connection to ${apart.map(describeMember).join(', ')}`;
 }
 
 /** A voter is missing, and a machine is on its way to a vote or to the second copy of the data. */

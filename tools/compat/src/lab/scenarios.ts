@@ -75,6 +75,15 @@ export const SCENARIOS: readonly Scenario[] = [
     },
   },
   {
+    name: 'two-replicas-cached-dns',
+    async run(trial) {
+      trial.release.tenant.resolver = RESOLVERS.cached;
+      await trial.install('replicas=2');
+      // Pod 0 hands its vote to a pod whose former address is still in the cache.
+      await steps.restartWithSlowPod(trial, 0, 10_000);
+    },
+  },
+  {
     name: 'five-voters',
     mostVoters: 5,
     async run(trial) {

@@ -19,6 +19,8 @@ export interface Credentials {
   readonly password: string;
 }
 
+const NOTED_GAP_MS = 500;
+
 export class Writer {
   readonly #program: string;
   readonly #env: NodeJS.ProcessEnv;
@@ -28,7 +30,7 @@ export class Writer {
   readonly acknowledged: Put[] = [];
   readonly failed: Put[] = [];
 
-  /** `logFile` gets the puts that fail. */
+  /** `logFile` gets the puts that fail, the pauses of writes, and the states of the connection. */
   constructor(program: string, { ca, password }: Credentials, logFile: string) {
     this.#program = program;
     this.#env = { WRITER_CA: ca, WRITER_PASSWORD: password };
@@ -50,9 +52,10 @@ export class Writer {
     child.stderr.on('data', (bytes: Buffer) => appendFileSync(this.#logFile, bytes));
     createInterface({ input: child.stdout }).on('line', (line) => {
       const put = JSON.parse(line) as Put;
+      const gapMs = put.endedMs - (this.lastWriteMs || put.endedMs);
+      const note = put.error ?? (gapMs >= NOTED_GAP_MS ? `the first write for ${gapMs} ms` : null);
+      if (note !== null) appendFileSync(this.#logFile, `${new Date(put.endedMs).toISOString()} ${note}\n`);
       (put.error === undefined ? this.acknowledged : this.failed).push(put);
-      if (put.error !== undefined)
-        appendFileSync(this.#logFile, `${new Date(put.endedMs).toISOString()} ${put.error}\n`);
     });
   }
 

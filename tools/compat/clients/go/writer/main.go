@@ -59,6 +59,7 @@ func put(client *clientv3.Client, prefix string) {
 		io.Copy(io.Discard, os.Stdin)
 		close(ended)
 	}()
+	go logConnection(client)
 	var calls sync.WaitGroup
 	defer calls.Wait()
 	ticks := time.Tick(interval)
@@ -69,6 +70,15 @@ func put(client *clientv3.Client, prefix string) {
 		case <-ticks:
 			calls.Go(func() { report(putOne(client, fmt.Sprintf("%s%d", prefix, n))) })
 		}
+	}
+}
+
+// logConnection tells a wait for a connection from a wait for an answer.
+func logConnection(client *clientv3.Client) {
+	connection := client.ActiveConnection()
+	for state := connection.GetState(); connection.WaitForStateChange(client.Ctx(), state); {
+		state = connection.GetState()
+		fmt.Fprintln(os.Stderr, time.Now().UTC().Format("2006-01-02T15:04:05.000Z"), "connection", state)
 	}
 }
 
