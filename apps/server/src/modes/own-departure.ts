@@ -70,6 +70,12 @@ export class OwnDeparture {
     return (set?.ordinalOf({ name, peerUrls }) ?? -1) >= (replicasOf(set)?.count ?? Number.POSITIVE_INFINITY);
   }
 
+  /** The leader moves the vote of a replica that is scaled away unasked, and a silent learner may be a replica whose name is outdated. */
+  #mayLeaveLater(mode: PeerMode | 'changing'): boolean {
+    const hasLearner = mode !== 'changing' && mode.member.state.confState.learners.length > 0;
+    return this.#isScaledAway || (hasLearner && this.#deps.replicaSet() !== undefined);
+  }
+
   /** Null if the machine keeps its vote, since it is expected back. */
   async #timeToLeave(): Promise<number | null> {
     if (this.#deps.config().leaveOnStop === true) return this.#timeoutMs;
@@ -103,8 +109,7 @@ export class OwnDeparture {
         return this.#stay(`after ${formatDuration(timeoutMs)}: ${waitsFor}`);
       }
       const answer = mode === 'changing' ? null : await ask(mode, leftMs);
-      // The leader moves the vote of a replica that is scaled away without being asked.
-      if (answer?.isFinal === true && !this.#isScaledAway) return this.#stay(answer.text);
+      if (answer?.isFinal === true && !this.#mayLeaveLater(mode)) return this.#stay(answer.text);
       waitsFor = answer?.text ?? waitsFor;
       if (answer !== null && waitsFor !== logged.text && performance.now() - logged.atMs >= LOG_EVERY_MS) {
         logger.info(`leaving the cluster: ${waitsFor}`);

@@ -149,7 +149,8 @@ export async function checkPassword(
   if (!auth.enabled) throw RpcError.from(etcdErrors.authNotEnabled);
   const user: UserRecord | undefined = auth.user(name);
   if (user?.noPassword === true) throw RpcError.from(etcdErrors.noPasswordUser);
-  if (!(await passwords.matches(password, user?.passwordHash, signal))) throw RpcError.from(etcdErrors.authFailed);
+  if (!(await passwords.matches(password, user?.passwordHash, signal, name)))
+    throw RpcError.from(etcdErrors.authFailed);
 }
 
 /** Null if the password has changed before the token was applied. */

@@ -17,6 +17,7 @@ import type { Call, RpcTarget } from '@understudy/rpc-server';
 import { type ClusterReport, clusterReport, formatId, hasLeft } from '@understudy/state-machine';
 import { isOfItself } from '../dispatch/learner-methods.js';
 import { type CallForwarder, isMadeByAutomation } from '../dispatch/learner-role.js';
+import { withinDeadline } from '../dispatch/within-deadline.js';
 import type { Member } from '../member/member.js';
 import type { PeerPort } from '../peers/peer-port.js';
 import type { OpenMember } from '../start/open-member.js';
@@ -100,8 +101,7 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
   takes(method: MethodDescriptor, request: object, call: Call): boolean {
     if (!this.forwards && this.#asking === null) return false;
     if (call.forwardedBy !== undefined || isOfItself(method) || OF_THIS_MEMBER.has(method.path)) return false;
-    // Its own record has its directory once it has applied the log up to its first start.
-    if ((this.#record?.directoryId ?? '') === '') return true;
+    if (!this.#hasOwnState) return true;
     if (method.path === KVService.methods.range.path && (request as RangeRequest).serializable) return false;
     // A certificate cannot be forwarded. Such a caller is served here, as by a follower.
     const isKnownByCertificate = call.commonName !== undefined && (call.token ?? '') === '';
@@ -127,12 +127,15 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
     return null;
   }
 
-  /** Whether a voter would serve a call that is forwarded now. Never rejects. */
+  /** Whether every call is forwarded now, as by a standby, and a voter would serve it. Never rejects. */
   async isServed(): Promise<boolean> {
-    const voter = await this.connect();
+    if (!this.forwards || this.#hasOwnState) return false;
     const call = { raw: null, timeoutMs: this.#member.config.electionTimeoutMs };
-    const answer = await voter?.unary(HealthService.methods.check, { service: '' }, call).catch(() => undefined);
-    return (answer as HealthCheckResponse | undefined)?.status === ServingStatus.SERVING;
+    const asked = this.connect().then(
+      (voter) => voter?.unary(HealthService.methods.check, { service: '' }, call) ?? {},
+    );
+    const answer: Partial<HealthCheckResponse> = await withinDeadline(asked, call).catch(() => ({}));
+    return answer.status === ServingStatus.SERVING;
   }
 
   close(): void {
@@ -141,6 +144,11 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
 
   get #record() {
     return this.#member.state.members.get(this.#member.id);
+  }
+
+  /** Its own record has its directory once it has applied the log up to its first start. */
+  get #hasOwnState(): boolean {
+    return (this.#record?.directoryId ?? '') !== '';
   }
 
   get #reportedSelf() {

@@ -48,7 +48,7 @@ export class PasswordHash {
    * hash. A digest covers the stored hash, so it becomes invalid with the password.
    */
   readonly #proven = new Set<string>();
-  /** The checks in progress, by those digests. */
+  /** The checks in progress, by such a digest and the name of the user. */
   readonly #checks = new Map<string, Promise<boolean>>();
   readonly #key = randomBytes(HASH_BYTES);
   readonly #bcrypt = new Bcrypt();
@@ -67,14 +67,15 @@ export class PasswordHash {
   }
 
   /** If `stored` is undefined, there is no such user: resolves with false after the same time as for one. */
-  async matches(password: string, stored: string | undefined, signal?: AbortSignal): Promise<boolean> {
+  async matches(password: string, stored: string | undefined, signal?: AbortSignal, name = ''): Promise<boolean> {
     if (stored === undefined) this.#nobody ??= this.of('');
     const compared = stored ?? (await (this.#nobody as Promise<string>));
     const isScrypt = compared.startsWith('scrypt$');
     if (!isScrypt && !isBcryptHash(compared)) return false;
     const digest = createHmac('sha256', this.#key).update(`${compared} ${password}`).digest('base64');
-    // A client whose token has ended logs in for each of its open calls.
-    const earlier = this.#checks.get(digest);
+    // A client whose token has ended logs in for each of its open calls. With the name, unknown users share no more than others.
+    const login = `${digest} ${name}`;
+    const earlier = this.#checks.get(login);
     if (earlier !== undefined) await earlier.catch(() => undefined);
     if (this.#proven.has(digest)) return true;
     const check = this.#inTurn(signal, async () => {
@@ -84,8 +85,8 @@ export class PasswordHash {
       if (right) this.#remember(digest);
       return right;
     });
-    this.#checks.set(digest, check);
-    return check.finally(() => this.#checks.delete(digest));
+    this.#checks.set(login, check);
+    return check.finally(() => this.#checks.delete(login));
   }
 
   #remember(digest: string): void {
