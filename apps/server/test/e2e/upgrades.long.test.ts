@@ -99,6 +99,8 @@ describe.skipIf(lacksReleases())('a cluster', { timeout: TIMEOUT_MS }, () => {
       process.start();
     }
     await seen('both stand by', async () => (await ladderStatus(client)).standbys === 2);
+    // Users are on, and from that version on a machine without the cluster's secret needs this.
+    if (version >= 3) for (const { name } of machines) await client.ladder.standbyApprove(name);
     await mixed.roll(cluster.members.slice(0, 3), SERVER_BIN, 'SIGTERM');
     await setPolicy(client, { activeSize: '5' });
     await voted(client, ['n1', 'n2', 'n3', 'n4', 'n5']);
