@@ -3,9 +3,9 @@
  * collector notices late.
  */
 
-export const SLAB_BYTES = 64 * 1024;
+export const SLAB_BYTES = 256 * 1024;
 /** Spare slabs to keep. */
-const MAX_SPARE = 256;
+const MAX_SPARE = 64;
 
 export class SlabPool {
   private readonly spare: Buffer[] = [];

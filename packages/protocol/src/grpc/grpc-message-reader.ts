@@ -7,6 +7,12 @@ import { GRPC_PREFIX_BYTES } from './grpc-message.js';
 export type GrpcMessageListener = (payload: Uint8Array, compressed: boolean) => void;
 
 const FIRST_BODY_BYTES = 16 * 1024;
+/** The whole length is taken once this part of it has arrived, which spares most messages a second copy. */
+const TRUSTED_PART = 1 / 8;
+
+function roomFor(wanted: number, arrived: number, least: number): number {
+  return arrived >= wanted * TRUSTED_PART ? wanted : Math.min(wanted, Math.max(arrived, least));
+}
 
 export class GrpcMessageReader {
   private readonly maxMessageBytes: number;
@@ -55,7 +61,7 @@ export class GrpcMessageReader {
         at += length;
       } else {
         // Memory grows with the received bytes, not with the announced length.
-        this.body = new Uint8Array(Math.min(length, FIRST_BODY_BYTES));
+        this.body = new Uint8Array(roomFor(length, chunk.length - at, FIRST_BODY_BYTES));
         this.filled = 0;
         this.wanted = length;
       }
@@ -76,7 +82,7 @@ export class GrpcMessageReader {
   }
 
   private grown(room: Uint8Array, needed: number): Uint8Array {
-    const body = new Uint8Array(Math.min(this.wanted, Math.max(needed, 2 * room.length)));
+    const body = new Uint8Array(roomFor(this.wanted, needed, 2 * room.length));
     body.set(room.subarray(0, this.filled));
     this.body = body;
     return body;
