@@ -177,7 +177,8 @@ describe('the sizes of the state', () => {
   };
 
   it('never have more in use than in total, also if the files are smaller than the records', async () => {
-    await begin();
+    // LevelDB compresses, and has long values too before version 4.
+    await begin('--max-cluster-version=3');
     for (let i = 0; i < 20; i++) await client.put('key', 'x'.repeat(100_000));
     await jsonCall(lone.clientUrl, '/v3/maintenance/defragment', {});
     const { total, inUse } = await status();

@@ -36,13 +36,13 @@ export async function replaceMember<T>(dataDir: string, change: (copy: DataDirec
   }
 }
 
-/** LevelDB never changes the tables that it has written, so the copy has hard links to them, which take no room. */
+/** Tables never change, and value files only grow. So the copy has hard links to them, which take no room. */
 async function copyTree(from: string, to: string): Promise<void> {
   await mkdir(to, { mode: 0o700 });
   for (const entry of await readdir(from, { withFileTypes: true })) {
     const [source, target] = [join(from, entry.name), join(to, entry.name)];
     if (entry.isDirectory()) await copyTree(source, target);
-    else if (entry.name.endsWith('.ldb')) await link(source, target).catch(() => copyFile(source, target));
+    else if (/\.(ldb|values)$/.test(entry.name)) await link(source, target).catch(() => copyFile(source, target));
     else if (entry.name !== 'LOCK') await copyFile(source, target, constants.COPYFILE_FICLONE);
   }
 }

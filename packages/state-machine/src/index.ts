@@ -12,7 +12,6 @@ export { commands } from './commands/table.js';
 export { readText, renameDurably, writeDurably } from './database/durable-file.js';
 export { type FirstState, type Inheritance, restoreState } from './database/restore-state.js';
 export { StateDirectory } from './database/state-directory.js';
-export { closeStore, nextTurn } from './database/store-calls.js';
 export { commonVersion, NEWEST_CLUSTER_VERSION, versionsOf } from './records/cluster-version.js';
 export {
   type ConfChangeContext,
@@ -40,6 +39,7 @@ export type {
 } from './records/standby-record.js';
 export type { TokenGrant } from './records/token-grant.js';
 export { ReplicatedState } from './replicated-state.js';
+export { closeStore, nextTurn } from './store/store-calls.js';
 export { applyChange, refuseChange, type Tables } from './tables/conf-changes.js';
 export { hasLeft, type KnownMembership } from './tables/has-left.js';
 export { type LadderOutcome, LadderTable } from './tables/ladder-table.js';

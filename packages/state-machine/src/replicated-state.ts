@@ -7,6 +7,7 @@ import { EventEmitter } from 'node:events';
 import { LongChange, type Mvcc, type MvccOptions } from '@understudy/mvcc';
 import type { ConfChange, ConfState, SnapshotMeta } from '@understudy/raft-core';
 import type { Command, LongApply, StagedSnapshot, StateMachine, StateSnapshot } from '@understudy/raft-node';
+import type { StoreError } from '@understudy/store';
 import { type ApplyResult, applyCommand } from './commands/apply.js';
 import { ApplyCounts } from './commands/apply-counts.js';
 import type { Observers } from './commands/command.js';
@@ -20,9 +21,9 @@ import type { StateDirectory } from './database/state-directory.js';
 import { flushDatabase } from './database/state-flush.js';
 import { exportOf, type StateExport, snapshotOf } from './database/state-views.js';
 import { StepGate } from './database/step-gate.js';
-import { closeStore, nextTurn, reclaimSpace } from './database/store-calls.js';
 import { impliedVersion } from './records/cluster-version.js';
 import type { TokenGrant } from './records/token-grant.js';
+import { closeStore, nextTurn, reclaimSpace } from './store/store-calls.js';
 import { applyChange, refuseChange } from './tables/conf-changes.js';
 import type { LadderTable } from './tables/ladder-table.js';
 import type { MemberTable } from './tables/member-table.js';
@@ -60,7 +61,7 @@ export interface ReplicatedStateDeps {
    */
   readonly onDamage?: (damage: string) => void;
   /**
-   * From so many versions on, the key index is saved, and the next opening with this option does not read the records
+   * From so many versions or 64 MiB on, the key index is saved, and the next opening with this option does not read the records
    * that it has: they are checked in the background, and the event `damage` must be handled. Default: all are read.
    */
   readonly indexedRecords?: number;
@@ -250,6 +251,7 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
       });
     });
     const { store, mvcc } = this.#database;
+    await store.collector.collectAll();
     for (const range of mvcc.recordRanges(DEFRAGMENT_PIECES)) await reclaimSpace(store, range);
     this.diskUsage.changed();
   }
@@ -335,7 +337,19 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
     this.diskUsage.changed();
     this.#durable = durable;
     this.#index?.flushed();
+    this.#collectValues();
     return durable;
+  }
+
+  /** If the disk has no room for that, a later flush tries again. */
+  #collectValues(): void {
+    const { store, mvcc } = this.#database;
+    const { bytes, compacting, pendingDeletes } = mvcc.stats();
+    if (compacting || pendingDeletes > 0) return;
+    store.collector.collectIfDue(bytes).catch((error: StoreError) => {
+      // A snapshot may have replaced the state meanwhile.
+      if (error.code !== 'full' && store === this.#database.store) this.#failed(error);
+    });
   }
 
   /** Replaces the state with the staged database, by one rename. */

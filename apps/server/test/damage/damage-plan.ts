@@ -148,6 +148,7 @@ export function fileClass(file: string): string {
 }
 
 function levelClass(name: string): string {
+  if (name.endsWith('.values')) return 'value file';
   if (name.endsWith('.log')) return 'LevelDB log';
   if (name.endsWith('.ldb')) return 'LevelDB table';
   return name.startsWith('MANIFEST') ? 'LevelDB manifest' : `LevelDB ${name}`;

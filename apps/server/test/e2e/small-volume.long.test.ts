@@ -75,10 +75,13 @@ describe.skipIf(!canMount())('a small volume', () => {
     const server = await serverOn(150, [`--max-log-bytes=${MIB}`]);
     for (let key = 0; key < 60; key++) await server.put(`key ${key}`);
     expect((await server.defragment()).status).toBe(200);
-    await server.leave(10 * MIB);
+    // Each value file has a little that is unused then.
+    for (let key = 0; key < 60; key += 8) await server.call('kv/deleterange', { key: base64(`key ${key}`) });
+    await server.call('kv/compaction', { revision: await server.put('key'), physical: true });
+    await server.leave(6 * MIB);
     expect((await server.defragment()).body).toMatchObject({
       code: 8,
-      message: expect.stringMatching(/up to \d+ MiB are needed, and \d+ MiB are free/),
+      message: expect.stringMatching(/\d+ MiB are needed, and \d+ MiB are free/),
     });
     const revision = await server.call('kv/deleterange', { key: base64('key'), range_end: base64('kez') });
     await server.call('kv/compaction', { revision, physical: true });

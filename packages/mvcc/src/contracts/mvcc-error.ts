@@ -10,6 +10,8 @@ export interface Damage {
     | 'misplaced-record'
     /** Every record is valid, but some are missing or outdated. */
     | 'wrong-sum';
+  /** The key of the damaged record in the store, hexadecimal, if it is known. */
+  readonly key?: string;
   readonly message: string;
 }
 

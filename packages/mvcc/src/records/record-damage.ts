@@ -27,7 +27,8 @@ export function describeFault(fault: 'unknown-version' | 'bad-record', value: Ui
 }
 
 export function damageAt(kind: Damage['kind'], key: Uint8Array, what: string): Damage {
-  return { kind, message: `record ${Buffer.from(key).toString('hex')}: ${what}` };
+  const hexKey = Buffer.from(key).toString('hex');
+  return { kind, key: hexKey, message: `record ${hexKey}: ${what}` };
 }
 
 function hex(sum: RecordsSum): string {

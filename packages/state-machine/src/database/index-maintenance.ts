@@ -6,12 +6,15 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import type { CheckOutcome, Mvcc, UnreadCheck } from '@understudy/mvcc';
+import { nextTurn } from '../store/store-calls.js';
 import type { IndexFolder } from './index-folder.js';
-import { nextTurn } from './store-calls.js';
 
 /** Saved again when this share of the records is newer than the index; after a start or at rest, a smaller one. */
 const STALE_SHARE = 0.5;
 const STALE_SHARE_AT_REST = 0.05;
+/** And when so many bytes are newer, for each record and in all: the time of a start must not grow with the values. */
+const STALE_BYTES_A_RECORD = 512;
+const MIN_STALE_BYTES = 64 * 1024 * 1024;
 /** A state is at rest if it gets no more revisions than these in this time. */
 const REST_REVISIONS = 50;
 const REST_MS = 1000;
@@ -27,6 +30,7 @@ export class IndexMaintenance {
   #work: Promise<void> | null = null;
   /** The value of `#written` and the compacted revision, as of the saved index. */
   #covered: number;
+  #coveredPutBytes = 0;
   /** Compaction waits meanwhile. */
   isSaving = false;
   #checking: Promise<void> = Promise.resolve();
@@ -94,8 +98,9 @@ export class IndexMaintenance {
   }
 
   #isDue(staleShare: number): boolean {
-    const { records, compacting } = this.mvcc.stats();
-    if (records < this.minRecords || compacting || this.folder.isInvalid) return false;
+    const { records, bytes, putBytes, compacting } = this.mvcc.stats();
+    if ((records < this.minRecords && bytes < MIN_STALE_BYTES) || compacting || this.folder.isInvalid) return false;
+    if (putBytes - this.#coveredPutBytes >= Math.max(MIN_STALE_BYTES, records * STALE_BYTES_A_RECORD)) return true;
     if (this.#written - this.#covered >= records * staleShare) return true;
     const isCompacted = this.mvcc.compactedRevision !== this.#compacted;
     return isCompacted && performance.now() - this.#savedAtMs >= COMPACTED_INTERVAL_MS;
@@ -126,6 +131,7 @@ export class IndexMaintenance {
 
   async #save(): Promise<void> {
     this.#covered = this.#written;
+    this.#coveredPutBytes = this.mvcc.stats().putBytes;
     this.#compacted = this.mvcc.compactedRevision;
     this.isSaving = true;
     // Without a new index, the next start only takes longer.

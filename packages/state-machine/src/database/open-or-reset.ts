@@ -1,10 +1,10 @@
 /** Opens the state at a start. A damaged state is reported first and deleted only then, never repaired. */
 import type { MvccOptions } from '@understudy/mvcc';
+import { closeStore } from '../store/store-calls.js';
 import { IndexFolder } from './index-folder.js';
 import type { ReceivedSnapshot } from './received-snapshot.js';
 import { openStateDatabase, StateDamageError, type StateDatabase, type StateEvents } from './state-database.js';
 import type { StateDirectory } from './state-directory.js';
-import { closeStore } from './store-calls.js';
 
 interface StatePlace {
   readonly directory: StateDirectory;

@@ -4,8 +4,8 @@
  * unsynced data at once, and delay every other sync on that disk.
  */
 import { compareBytes, type Store, type StoreCursor, type StoreRecord } from '@understudy/store';
+import { writeBatch } from '../store/store-calls.js';
 import { type ReceivedRecord, RecordDecoder, SnapshotStreamError } from './snapshot-stream.js';
-import { writeBatch } from './store-calls.js';
 
 const BATCH_BYTES = 1024 * 1024;
 /** Handing more of them to the store would take a turn of the event loop too long. */

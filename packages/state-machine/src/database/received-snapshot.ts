@@ -6,6 +6,7 @@ import { createHash } from 'node:crypto';
 import type { MvccOptions } from '@understudy/mvcc';
 import type { SnapshotMeta } from '@understudy/raft-core';
 import type { Disk } from '@understudy/store';
+import { closeStore } from '../store/store-calls.js';
 import { APPLIED_KEY } from './applied-record.js';
 import { ReceivedRecords } from './received-records.js';
 import { SnapshotStreamError } from './snapshot-stream.js';
@@ -16,7 +17,6 @@ import {
   type StateDatabase,
   type StateEvents,
 } from './state-database.js';
-import { closeStore } from './store-calls.js';
 
 export interface ReceivedSnapshot {
   /** SHA-256 of the applied record, hexadecimal. That record has the sums of all others, which were compared. */

@@ -7,12 +7,12 @@ import type { SnapshotMeta } from '@understudy/raft-core';
 import { openLevelStore, type Store, type StoreWrite } from '@understudy/store';
 import { BACKUPS_SINCE } from '../commands/backups.js';
 import type { MemberRecord } from '../records/member-record.js';
+import { closeStore, writeBatch } from '../store/store-calls.js';
 import { LadderTable } from '../tables/ladder-table.js';
 import { MemberTable } from '../tables/member-table.js';
 import { RunningTableSum } from '../tables/table-sum.js';
 import { APPLIED_KEY, encodeAppliedRecord } from './applied-record.js';
 import { MVCC_PREFIX, openStateDatabase } from './state-database.js';
-import { closeStore, writeBatch } from './store-calls.js';
 
 export interface RestoreStateOptions {
   /** False: the hash at the end of the file is not checked. */

@@ -3,7 +3,7 @@
  * u32][key][value], little-endian, in key order.
  */
 import type { StoreCursor, StoreRecord, StoreSnapshot } from '@understudy/store';
-import { nextRecords } from './store-calls.js';
+import { nextRecords } from '../store/store-calls.js';
 
 const STREAM_VERSION = 1;
 const RECORD_HEADER_BYTES = 8;

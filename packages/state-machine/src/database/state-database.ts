@@ -6,23 +6,27 @@ import { promisify } from 'node:util';
 import { Mvcc, type MvccDeps, type MvccOptions, type SavedIndex } from '@understudy/mvcc';
 import { EMPTY_CONF_STATE, type SnapshotMeta } from '@understudy/raft-core';
 import { type Disk, type Store, type StoreRecord, systemDisk } from '@understudy/store';
+import { closeStore, nextRecords } from '../store/store-calls.js';
+import { ValueFiles } from '../store/value-files.js';
+import { ValueStore } from '../store/value-store.js';
 import { LADDER_PREFIX, LADDER_TABLE_END, LadderTable } from '../tables/ladder-table.js';
 import { MEMBER_PREFIX, MEMBER_TABLE_END, MemberTable } from '../tables/member-table.js';
 import { STANDBY_PREFIX, STANDBY_TABLE_END, StandbyTable } from '../tables/standby-table.js';
 import { EMPTY_TABLE_SUM, RunningTableSum } from '../tables/table-sum.js';
 import { APPLIED_KEY, type AppliedRecord, decodeAppliedRecord } from './applied-record.js';
-import { closeStore, nextRecords } from './store-calls.js';
 
 /** The first byte of every key of the key-value state. */
 export const MVCC_PREFIX = 0x10;
 const ROWS_A_READ = 256;
+/** The version of the cluster from which on long values are in files of their own. */
+const VALUE_FILES_SINCE = 4;
 
 export class StateDamageError extends Error {
   override readonly name = 'StateDamageError';
 }
 
 export interface StateDatabase {
-  readonly store: Store;
+  readonly store: ValueStore;
   readonly mvcc: Mvcc;
   readonly members: MemberTable;
   readonly ladder: LadderTable;
@@ -70,7 +74,7 @@ export async function openStateDatabase(
 
 /** `sources`: what the key-value state need not read from the store. */
 export async function loadStateDatabase(
-  store: Store,
+  store: ValueStore,
   directory: string,
   options: MvccOptions,
   events: StateEvents,
@@ -80,6 +84,7 @@ export async function loadStateDatabase(
   const tablesSum = await checkTables(store, applied, directory);
   const members = await loadTable(store, new MemberTable(), MEMBER_PREFIX, MEMBER_TABLE_END);
   const ladder = await loadTable(store, new LadderTable(), LADDER_PREFIX, LADDER_TABLE_END);
+  store.mayUseFiles = () => ladder.version >= VALUE_FILES_SINCE;
   const standbys = await loadTable(store, new StandbyTable(), STANDBY_PREFIX, STANDBY_TABLE_END);
   const deps = { store, prefix: MVCC_PREFIX, expectedSum: applied?.recordsSum ?? null, ...sources, ...events };
   const mvcc = await openMvcc(deps, directory, options);
@@ -87,7 +92,17 @@ export async function loadStateDatabase(
   return { store, mvcc, members, ladder, standbys, tablesSum, durable: { index, term, confState } };
 }
 
-export async function openStateStore(disk: Disk, directory: string): Promise<Store> {
+export async function openStateStore(disk: Disk, directory: string): Promise<ValueStore> {
+  const ordered = await openOrderedStore(disk, directory);
+  try {
+    return new ValueStore(ordered, await ValueFiles.open(disk, directory), MVCC_PREFIX);
+  } catch (error) {
+    await closeStore(ordered);
+    throw error;
+  }
+}
+
+async function openOrderedStore(disk: Disk, directory: string): Promise<Store> {
   try {
     return await disk.openStore(directory, { cacheBytes: BLOCK_CACHE_BYTES, writeBufferBytes: WRITE_BUFFER_BYTES });
   } catch (error) {
@@ -139,9 +154,15 @@ async function eachRow(store: Store, first: number, end: number, take: (row: Sto
   }
 }
 
-async function openMvcc(deps: MvccDeps, directory: string, options: MvccOptions): Promise<Mvcc> {
+async function openMvcc(
+  deps: MvccDeps & { readonly store: ValueStore },
+  directory: string,
+  options: MvccOptions,
+): Promise<Mvcc> {
   const outcome = await promisify(Mvcc.open)(deps, options);
   if (outcome === null) throw new Error('the state gave no outcome');
   if (outcome.ok) return outcome.mvcc;
-  throw new StateDamageError(`the state in ${directory} is damaged: ${JSON.stringify(outcome.damage)}`);
+  const { key, ...damage } = outcome.damage;
+  const file = key === undefined ? undefined : deps.store.fileOf(Buffer.from(key, 'hex'));
+  throw new StateDamageError(`the state in ${directory} is damaged: ${JSON.stringify({ ...damage, file })}`);
 }

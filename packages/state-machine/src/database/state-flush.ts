@@ -5,9 +5,9 @@
 import { promisify } from 'node:util';
 import type { SnapshotMeta } from '@understudy/raft-core';
 import type { StoreWrite } from '@understudy/store';
+import { nextTurn, writeBatch } from '../store/store-calls.js';
 import { APPLIED_KEY, encodeAppliedRecord } from './applied-record.js';
 import type { StateDatabase } from './state-database.js';
-import { nextTurn, writeBatch } from './store-calls.js';
 
 /** Records that are collected, copied or released in one turn: a few milliseconds. */
 const RECORDS_A_TURN = 2000;

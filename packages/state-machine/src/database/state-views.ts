@@ -6,9 +6,9 @@ import type { RecordsSum } from '@understudy/mvcc';
 import type { SnapshotMeta } from '@understudy/raft-core';
 import type { StateSnapshot } from '@understudy/raft-node';
 import type { StoreRecord } from '@understudy/store';
+import { batchesOf } from '../store/store-calls.js';
 import { encodeRecords } from './snapshot-stream.js';
 import type { StateDatabase } from './state-database.js';
-import { batchesOf } from './store-calls.js';
 
 /** The content of a snapshot file. */
 export interface StateExport {

@@ -5,7 +5,7 @@
  * 1. The first release.
  * 2. Logs in segments, checkpoints of leases.
  * 3. The version itself is stored and raised by a command.
- * 4. Leaving, the ring of events, backups, and the move from etcd.
+ * 4. Leaving, the ring of events, backups, the move from etcd, and value files.
  */
 import { CHECKPOINTS_SINCE } from './lease-checkpoints.js';
 import type { MemberRecord, MemberVersions } from './member-record.js';

@@ -51,22 +51,20 @@ async function copyOut(files: MemoryFiles, from: string, to: string): Promise<vo
   const found = files.get(from);
   if (found instanceof MemoryFile) return writeFile(to, found.content);
   if (found instanceof MemoryMedium) {
-    return withStore(to, (store) => promisify(store.batch).call(store, putsOf(found.view()), { sync: false }));
-  }
-  await mkdir(to);
+    await withStore(to, (store) => promisify(store.batch).call(store, putsOf(found.view()), { sync: false }));
+  } else await mkdir(to);
   for (const name of files.names(from)) await copyOut(files, `${from}/${name}`, join(to, name));
 }
 
 async function copyIn(from: string, files: MemoryFiles, to: string): Promise<void> {
   const entries = (await readdir(from, { withFileTypes: true })).sort((a, b) => (a.name < b.name ? -1 : 1));
-  if (entries.some(({ name }) => name.startsWith('MANIFEST-'))) {
+  const isStore = entries.some(({ name }) => name.startsWith('MANIFEST-'));
+  if (isStore) {
     const medium = new MemoryMedium();
     medium.apply(putsOf(await withStore(from, recordsOf)), true);
     files.set(to, medium);
-    return;
-  }
-  files.set(to, 'folder');
-  for (const entry of entries) {
+  } else files.set(to, 'folder');
+  for (const entry of entries.filter(({ name }) => !isStore || name.endsWith('.values'))) {
     const [source, target] = [join(from, entry.name), `${to}/${entry.name}`];
     if (entry.isDirectory()) await copyIn(source, files, target);
     else replaceFile(files, target, new Uint8Array(await readFile(source)));

@@ -32,8 +32,19 @@ export function damageState(files: MemoryFiles, older: MemoryFiles, how: StateDa
   const { path } = currentState(files);
   const medium = (how === 'older' ? older : files).get(path);
   if (!(medium instanceof MemoryMedium)) return false;
+  const values = files.names(path).map((name) => `${path}/${name}`);
+  if (how === 'flip' && values.length > 0 && random.chance(0.5)) return flipIn(files, random.pick(values), random);
   if (how !== 'older') return damageRecords(medium, how, random);
   files.set(path, medium);
+  return true;
+}
+
+function flipIn(files: MemoryFiles, path: string, random: Random): boolean {
+  const content = Uint8Array.from(fileAt(files, path).content);
+  if (content.length === 0) return false;
+  const at = random.below(content.length);
+  content[at] = (content[at] as number) ^ (1 << random.below(8));
+  replaceFile(files, path, content);
   return true;
 }
 

@@ -59,7 +59,13 @@ export class Operator {
 
   private async tryOnce(kind: 'transfer' | 'compact-log' | 'touch', machine: Machine): Promise<unknown> {
     if (kind === 'transfer') return this.fleet.leader?.call(({ node }) => node.transferLeadership(machine.memberId));
-    if (kind === 'compact-log') return machine.call(({ node }) => node.snapshot({ keepEntries: 0 }));
+    if (kind === 'compact-log') {
+      return machine.call(async ({ node, state }) => {
+        await node.snapshot({ keepEntries: 0 });
+        // It waits for a compaction turn by turn, in which no virtual time would pass.
+        if (!state.mvcc.stats().compacting) await state.defragment();
+      });
+    }
     if (this.moving.has(machine)) return;
     return machine.call(({ id, ladder }) => ladder.commands.update(id, machine.config.advertisePeerUrls, HASTY_CALL));
   }

@@ -1,0 +1,99 @@
+/** Reads records whose values may be in value files. Values that are near each other in a file take one read. */
+import type { StoreCursor, StoreRecord } from '@understudy/store';
+import { decodePointer, type Place } from './pointer.js';
+import { nextRecords } from './store-calls.js';
+import type { ValueFiles } from './value-files.js';
+
+/** No more is read for one call, unless a single value is longer. */
+const STEP_BYTES = 256 * 1024;
+/** Reading past so many unused bytes costs less than another read. */
+const MAX_GAP_BYTES = 16 * 1024;
+const NO_BYTES = new Uint8Array(0);
+const NO_RECORDS: readonly StoreRecord[] = [];
+
+export class ValueCursor implements StoreCursor {
+  // Records as the ordered store has them; those before `#taken` were returned.
+  #stored = NO_RECORDS;
+  #taken = 0;
+
+  constructor(
+    private readonly ordered: StoreCursor,
+    private readonly files: ValueFiles,
+    /** Only the records of such keys may be pointers. */
+    private readonly prefix: number,
+    private readonly onClose?: () => void,
+  ) {}
+
+  next(maxRecords: number, done: (error: Error | null, records: readonly StoreRecord[]) => void): void {
+    this.#next(maxRecords).then(
+      (records) => done(null, records),
+      (error: Error) => done(error, NO_RECORDS),
+    );
+  }
+
+  close(): void {
+    this.ordered.close();
+    this.onClose?.();
+  }
+
+  async #next(maxRecords: number): Promise<readonly StoreRecord[]> {
+    if (this.#taken === this.#stored.length) {
+      this.#stored = await nextRecords(this.ordered, maxRecords);
+      this.#taken = 0;
+    }
+    const records = await readValues(
+      this.files,
+      this.prefix,
+      this.#stored.slice(this.#taken, this.#taken + maxRecords),
+    );
+    this.#taken += records.length;
+    return records;
+  }
+}
+
+interface Span {
+  readonly file: number;
+  readonly at: number;
+  length: number;
+  /** With the positions of their records. */
+  readonly places: Map<number, Place>;
+}
+
+/** The first of these records, at least one, with their values. A pointer that leads nowhere gives an empty value. */
+export async function readValues(
+  files: ValueFiles,
+  prefix: number,
+  stored: readonly StoreRecord[],
+): Promise<readonly StoreRecord[]> {
+  const records: StoreRecord[] = [];
+  const spans: Span[] = [];
+  for (let bytes = 0; records.length < stored.length && bytes < STEP_BYTES; ) {
+    const record = stored[records.length] as StoreRecord;
+    const place = record.key[0] === prefix ? decodePointer(record.value) : null;
+    if (place !== null && files.has(place)) bytes += include(spans, place, records.length);
+    records.push(place === null ? record : { key: record.key, value: NO_BYTES });
+  }
+  // One after the other: the writes of the log need the same threads.
+  for (const span of spans) {
+    const bytes = await files.read(span);
+    for (const [position, { at, length }] of span.places) {
+      const { key } = records[position] as StoreRecord;
+      records[position] = { key, value: bytes.subarray(at - span.at, at - span.at + length) };
+    }
+  }
+  return records;
+}
+
+/** Returns how many more bytes are to be read. */
+function include(spans: Span[], place: Place, position: number): number {
+  let span = spans[spans.length - 1];
+  const gap = span?.file === place.file ? place.at - span.at - span.length : -1;
+  if (span === undefined || gap < 0 || gap > MAX_GAP_BYTES) {
+    span = { file: place.file, at: place.at, length: 0, places: new Map() };
+    spans.push(span);
+  }
+  const more = place.at + place.length - span.at - span.length;
+  span.length += more;
+  span.places.set(position, place);
+  return more;
+}

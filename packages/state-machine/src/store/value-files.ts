@@ -1,0 +1,261 @@
+/**
+ * The value files of a store: values one after the other, with nothing in between. Only the newest file grows, and no
+ * byte is written twice. Bytes that no pointer leads to are unused, such as those that a crash has left at the end.
+ */
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { type Disk, type LogFile, StoreError } from '@understudy/store';
+import type { Place } from './pointer.js';
+
+const NAME = /^(\d{6,15})\.values$/;
+const MIB = 1024 * 1024;
+/** All files stay open. So a file ends at a part of the size of all, and there are some 90 for 10 GB. */
+const FILES_OF_ONE_SIZE = 16;
+export const MIN_FILE_BYTES = 8 * MIB;
+const MAX_FILE_BYTES = 1024 * MIB;
+/** Each run is one write with a sync. This is more than most flushes have. */
+const RUN_BYTES = 2 * MIB;
+const NO_BYTES = new Uint8Array(0);
+
+export function fileName(number: number): string {
+  return `${String(number).padStart(6, '0')}.values`;
+}
+
+class ValueFile {
+  /** Runs whose pointers are not stored yet. */
+  unsettled = 0;
+  /** Views and reads that may need it. */
+  holds = 0;
+  /** No stored pointer leads to it. It is deleted when nothing holds it. */
+  isRetired = false;
+
+  constructor(
+    readonly number: number,
+    /** With the runs that are not written yet. */
+    public bytes: number,
+    /** Null until the first run is written. */
+    public log: LogFile | null,
+  ) {}
+}
+
+/** Copies of values that follow each other in a file. */
+export interface Run {
+  readonly file: ValueFile;
+  readonly at: number;
+  readonly memory: Uint8Array;
+  length: number;
+}
+
+export class ValueFiles {
+  readonly #files = new Map<number, ValueFile>();
+  /** Takes new values; null if the next one begins a file. */
+  #growing: ValueFile | null = null;
+  #lastNumber = 0;
+  #spareMemory: Uint8Array | null = null;
+  /** Reads and removals, which `close` waits for. They never reject. */
+  readonly #running = new Set<Promise<unknown>>();
+  #isClosed = false;
+
+  static async open(disk: Disk, folder: string): Promise<ValueFiles> {
+    const files = new ValueFiles(disk, folder);
+    const numbers = (await disk.list(folder)).flatMap((name) => NAME.exec(name)?.[1] ?? []).map(Number);
+    try {
+      for (const number of numbers.sort((a, b) => a - b)) await files.#openFile(number);
+      return files;
+    } catch (error) {
+      await files.close();
+      throw error;
+    }
+  }
+
+  private constructor(
+    private readonly disk: Disk,
+    readonly folder: string,
+  ) {}
+
+  /** The size of all files but the retired ones. */
+  get bytes(): number {
+    let bytes = 0;
+    for (const file of this.#files.values()) if (!file.isRetired) bytes += file.bytes;
+    return bytes;
+  }
+
+  /** Whether retired files still take their space. */
+  get areHeld(): boolean {
+    return [...this.#files.values()].some(({ isRetired }) => isRetired);
+  }
+
+  freeBytes(): Promise<number> {
+    return this.disk.freeBytes?.(this.folder) ?? Promise.resolve(Number.POSITIVE_INFINITY);
+  }
+
+  /** Gives the value a place, and copies it to the last of `runs`, or to a new one. */
+  append(value: Uint8Array, runs: Run[]): Place {
+    const { length } = value;
+    let run = runs[runs.length - 1];
+    const isAtEnd = run?.file === this.#growing && run.at + run.length === run.file.bytes;
+    if (run === undefined || !isAtEnd || run.length + length > run.memory.length) {
+      run = this.#beginRun(length);
+      runs.push(run);
+    }
+    run.memory.set(value, run.length);
+    run.length += length;
+    run.file.bytes += length;
+    return { file: run.file.number, at: run.file.bytes - length, length };
+  }
+
+  /** Makes the runs durable, and then calls `storePointers`. One call at a time. */
+  async write(runs: readonly Run[], storePointers: () => Promise<void>): Promise<void> {
+    try {
+      for (const run of runs) await this.#writeRun(run);
+      await storePointers();
+    } finally {
+      for (const { file } of runs) file.unsettled -= 1;
+    }
+  }
+
+  /** Fewer bytes, or none, if the place is not in a file. */
+  readSync(place: Place): Uint8Array {
+    const file = this.#fileWith(place);
+    try {
+      return file?.log?.readSync(place.at, place.length) ?? NO_BYTES;
+    } catch (error) {
+      throw this.#failure('read', place.file, error);
+    }
+  }
+
+  /** Like `readSync`. */
+  async read(place: Place): Promise<Uint8Array> {
+    const file = this.#fileWith(place);
+    if (file?.log == null) return NO_BYTES;
+    const release = this.#hold([file]);
+    try {
+      return (await this.#track(promisify(file.log.read)(place.at, place.length))) ?? NO_BYTES;
+    } catch (error) {
+      throw this.#failure('read', place.file, error);
+    } finally {
+      release();
+    }
+  }
+
+  /** False if the place is not in a file. */
+  has(place: Place): boolean {
+    return this.#fileWith(place) !== undefined;
+  }
+
+  /** Keeps the files that the store has pointers to now, until the returned function is called. */
+  hold(): () => void {
+    return this.#hold([...this.#files.values()].filter(({ isRetired }) => !isRetired));
+  }
+
+  /** The next value begins a new file. */
+  seal(): void {
+    this.#growing = null;
+  }
+
+  /** The sizes of the files that will get no more pointers, by their numbers. */
+  sealed(): ReadonlyMap<number, number> {
+    const isSealed = (file: ValueFile): boolean => file !== this.#growing && file.unsettled === 0 && !file.isRetired;
+    return new Map([...this.#files.values()].filter(isSealed).map(({ number, bytes }) => [number, bytes]));
+  }
+
+  /** No stored pointer leads to this file any more. Resolves when it is deleted, or left to the views that hold it. */
+  async retire(number: number): Promise<void> {
+    this.#assertOpen();
+    const file = this.#files.get(number) as ValueFile;
+    file.isRetired = true;
+    await this.#removeIfUnused(file);
+  }
+
+  /** No write may be running. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await Promise.all(this.#running);
+    const files = [...this.#files.values()];
+    this.#files.clear();
+    for (const { log } of files) if (log !== null) await promisify(log.close)();
+  }
+
+  async #openFile(number: number): Promise<void> {
+    const { disk } = this;
+    const path = this.#pathOf(number);
+    const bytes = await (disk.sizeOf?.(path) ?? disk.read(path).then((content) => content?.length));
+    this.#growing = new ValueFile(number, bytes ?? 0, await disk.openLog(path));
+    this.#files.set(number, this.#growing);
+    this.#lastNumber = number;
+  }
+
+  #beginRun(length: number): Run {
+    const fileBytes = Math.min(MAX_FILE_BYTES, Math.max(MIN_FILE_BYTES, this.bytes / FILES_OF_ONE_SIZE));
+    if (this.#growing === null || this.#growing.bytes >= fileBytes) {
+      this.#lastNumber += 1;
+      this.#growing = new ValueFile(this.#lastNumber, 0, null);
+      this.#files.set(this.#lastNumber, this.#growing);
+    }
+    const file = this.#growing;
+    file.unsettled += 1;
+    const spare = length <= RUN_BYTES ? this.#spareMemory : null;
+    if (spare !== null) this.#spareMemory = null;
+    return { file, at: file.bytes, memory: spare ?? Buffer.allocUnsafeSlow(Math.max(RUN_BYTES, length)), length: 0 };
+  }
+
+  async #writeRun({ file, at, memory, length }: Run): Promise<void> {
+    try {
+      if (file.log === null) {
+        await this.disk.allocate(this.#pathOf(file.number), 0);
+        file.log = await this.disk.openLog(this.#pathOf(file.number));
+      }
+      await promisify(file.log.write)(at, memory.subarray(0, length));
+    } catch (error) {
+      throw this.#failure('write', file.number, error);
+    }
+    if (memory.length === RUN_BYTES) this.#spareMemory = memory;
+  }
+
+  /** A damaged pointer may have any length, and no memory must be taken for that. */
+  #fileWith({ file, at, length }: Place): ValueFile | undefined {
+    this.#assertOpen();
+    const found = this.#files.get(file);
+    return found !== undefined && at + length <= found.bytes ? found : undefined;
+  }
+
+  #assertOpen(): void {
+    if (this.#isClosed) throw new StoreError('closed', `the value files of ${this.folder} are closed`);
+  }
+
+  #hold(files: readonly ValueFile[]): () => void {
+    let held = files;
+    for (const file of held) file.holds += 1;
+    return () => {
+      for (const file of held) {
+        file.holds -= 1;
+        // If that fails, the next start finds the file unused.
+        if (file.isRetired) this.#removeIfUnused(file).catch(() => undefined);
+      }
+      held = [];
+    };
+  }
+
+  async #removeIfUnused({ number, holds, log }: ValueFile): Promise<void> {
+    if (holds > 0 || this.#isClosed) return;
+    this.#files.delete(number);
+    const closed = log === null ? Promise.resolve() : promisify(log.close)();
+    await this.#track(closed.then(() => this.disk.remove(this.#pathOf(number))));
+  }
+
+  #track<T>(work: Promise<T>): Promise<T> {
+    const ended: Promise<unknown> = work.catch(() => undefined).finally(() => this.#running.delete(ended));
+    this.#running.add(ended);
+    return work;
+  }
+
+  #pathOf(number: number): string {
+    return join(this.folder, fileName(number));
+  }
+
+  #failure(doing: 'read' | 'write', number: number, cause: unknown): StoreError {
+    const { code, message } = cause as NodeJS.ErrnoException;
+    const isFull = code === 'ENOSPC' || code === 'EDQUOT';
+    return new StoreError(isFull ? 'full' : 'io', `${doing} ${this.#pathOf(number)}: ${message}`, { cause });
+  }
+}
