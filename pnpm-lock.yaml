@@ -199,9 +199,6 @@ importers:
       level:
         specifier: 'catalog:'
         version: 10.0.0
-      yaml:
-        specifier: ^2.8.0
-        version: 2.9.1
     devDependencies:
       '@understudy/backup':
         specifier: workspace:*
