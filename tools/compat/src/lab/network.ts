@@ -67,6 +67,11 @@ export class Network {
     await during().finally(() => run(['nft', `delete ${element}`], '/'));
   }
 
+  /** Whether kube-proxy sends the connections of a service to this address. */
+  async isEndpoint(address: string): Promise<boolean> {
+    return (await run(['nft', 'list table ip kube-proxy'], '/')).includes(`dnat to ${address}:`);
+  }
+
   #subnet(namespace: string): { readonly number: number; host: number } {
     const subnet = this.#subnets.get(namespace) ?? { number: this.#subnets.size + 1, host: 0 };
     this.#subnets.set(namespace, subnet);

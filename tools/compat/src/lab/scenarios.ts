@@ -120,6 +120,11 @@ export const SCENARIOS: readonly Scenario[] = [
         }),
       );
       await steps.cutOffFromApi(trial, 1, 10_000);
+      // After an outage of the API server, kube-proxy may send clients to the address of a deleted pod for a minute.
+      const address = release.lifeOf(1)?.sandbox?.address ?? '';
+      await trial.step('kube-proxy catches up', () =>
+        release.until('the service has pod 1', () => release.lab.network.isEndpoint(address)),
+      );
       await steps.scale(trial, 1);
     },
   },
