@@ -1,7 +1,7 @@
 import { createServer } from 'node:http';
 import pino from 'pino';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { DescriptorReserve } from '../src/http/descriptor-reserve.js';
+import { DescriptorReserve, reservesWithin } from '../src/http/descriptor-reserve.js';
 
 const said: { level: number; msg: string; refused?: number }[] = [];
 const logger = pino({}, { write: (line: string) => void said.push(JSON.parse(line)) });
@@ -15,6 +15,16 @@ afterEach(() => {
 });
 
 describe('a reserve of file descriptors', () => {
+  it.each([
+    { limit: 300, firstForFiles: 236 },
+    { limit: 4096, firstForFiles: 3840 },
+    { limit: 65_536, firstForFiles: 65_024 },
+  ])('keeps more for files if the limit is higher: $limit', ({ limit, firstForFiles }) => {
+    const { members, clients } = reservesWithin(limit, logger);
+    expect([members.admits(firstForFiles - 1), members.admits(firstForFiles)]).toEqual([true, false]);
+    expect([clients.admits(firstForFiles - 65), clients.admits(firstForFiles - 64)]).toEqual([true, false]);
+  });
+
   it('refuses connections with a descriptor near the limit, and logs the begin and the end of the shortage', () => {
     const reserve = new DescriptorReserve(logger, 'clients', 100, 1000);
     expect([899, 900, 999].map((descriptor) => reserve.admits(descriptor))).toEqual([true, false, false]);

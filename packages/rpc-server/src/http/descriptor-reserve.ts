@@ -8,8 +8,9 @@ import { readFileSync } from 'node:fs';
 import type { Server, Socket } from 'node:net';
 import type { Logger } from '../calls/logger.js';
 
-/** Descriptors that no connection may use. */
-const FOR_FILES = 64;
+/** No connection may use a sixteenth of the descriptors, within these bounds. A state of 10 GB has some 90 files open. */
+const MIN_FOR_FILES = 64;
+const MAX_FOR_FILES = 512;
 /** More descriptors that clients may not use, so that members and probes can always connect. */
 const FOR_MEMBERS = 64;
 /** A shortage counts as over when no connection was refused for this time. */
@@ -22,10 +23,14 @@ export interface DescriptorReserves {
 }
 
 export function descriptorReserves(logger: Logger): DescriptorReserves {
-  const limit = descriptorLimit();
+  return reservesWithin(descriptorLimit(), logger);
+}
+
+export function reservesWithin(limit: number, logger: Logger): DescriptorReserves {
+  const forFiles = Math.min(MAX_FOR_FILES, Math.max(MIN_FOR_FILES, Math.floor(limit / 16)));
   return {
-    clients: new DescriptorReserve(logger, 'clients', FOR_FILES + FOR_MEMBERS, limit),
-    members: new DescriptorReserve(logger, 'members and probes', FOR_FILES, limit),
+    clients: new DescriptorReserve(logger, 'clients', forFiles + FOR_MEMBERS, limit),
+    members: new DescriptorReserve(logger, 'members and probes', forFiles, limit),
   };
 }
 
