@@ -59,7 +59,8 @@ export class Caller {
     const { method, raw, request } = this.referee.operations.toCall(operation);
     const call = { raw, timeoutMs };
     if (!isUnique(operation) && dispatcher.forwarder?.takes(method, request, call)) return { kind: 'not-applied' };
-    const answer = await dispatcher.unary(method, request, call);
+    // A member also forwards a call if it learns of its removal meanwhile, unless the call was forwarded to it.
+    const answer = await dispatcher.unary(method, request, isUnique(operation) ? call : { ...call, forwardedBy: '' });
     const changed = operation.kind === 'put' || detailOf(answer) > 0;
     return { kind: 'done', revision: revisionOf(answer), kvs: [], changed };
   }
