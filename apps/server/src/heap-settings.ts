@@ -1,6 +1,6 @@
 /**
- * How the server's process collects garbage and compiles code. For the program, not for the library: V8 has one set of flags. They are set
- * once, before the server is loaded, and never again, since V8 does not expect them to change while it works.
+ * How the server's process collects garbage and compiles code. For the program, not for the library: V8 has one set of
+ * flags. They are set once, before the server is loaded: V8 does not expect them to change while it works.
  */
 import type { Memory } from '@understudy/mvcc';
 
