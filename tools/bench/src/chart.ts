@@ -1,10 +1,10 @@
 /** The ratios as a chart for docs/benchmarks.md: an SVG whose colours can be read on light and on dark pages. */
 import type { Line } from './comparison.js';
 
-const WIDTH = 840;
+const WIDTH = 860;
 const ROW = 20;
 const TOP = 40;
-const NAMES = 380;
+const NAMES = 400;
 /** Bars end here, however long they would be. */
 const MOST = 4;
 const SCALE = (WIDTH - NAMES - 60) / MOST;

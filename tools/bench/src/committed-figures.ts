@@ -1,37 +1,40 @@
 /**
- * The figures that were committed last, in `figures.json`: only ratios are kept, since absolute figures depend on the
+ * The figures that were committed last, in `figures.json`. Only ratios are compared, since absolute figures depend on the
  * machine. A line is worse if the runs of now are all beyond those of then, and the medians differ by more than noise.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import type { Line } from './comparison.js';
+import type { Failures, Line } from './comparison.js';
 
 const FILE = fileURLToPath(new URL('../figures.json', import.meta.url));
 /** Medians of two runs of the same code differ by so much on a quiet machine. */
 const NOISE = 0.1;
 
-export interface CommittedFigures {
+export interface ScenarioFigures {
   readonly machine: string;
   readonly lines: readonly Line[];
+  readonly failures: readonly Failures[];
 }
 
-/** Null if none were committed yet. */
-export function readFigures(file = FILE): CommittedFigures | null {
+/** By the name of the scenario. */
+export type Figures = Readonly<Record<string, ScenarioFigures>>;
+
+export const linesOf = (figures: Figures): Line[] => Object.values(figures).flatMap(({ lines }) => lines);
+
+export function readFigures(file = FILE): Figures {
   try {
-    return JSON.parse(readFileSync(file, 'utf8')) as CommittedFigures;
+    return JSON.parse(readFileSync(file, 'utf8')) as Figures;
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return {};
     throw error;
   }
 }
 
-/** Lines that were not measured this time stay as they are. */
-export function saveFigures(machine: string, lines: readonly Line[], file = FILE): readonly Line[] {
-  const measured = lines.filter(({ ratio }) => ratio !== null);
-  const names = new Set(measured.map(({ name }) => name));
-  const kept = readFigures(file)?.lines.filter(({ name }) => !names.has(name)) ?? [];
-  const all = [...kept, ...measured];
-  writeFileSync(file, `${JSON.stringify({ machine, lines: all }, null, 2)}\n`);
+/** Keeps only `scenarios`, in their order. Those that were not measured this time stay as they are. */
+export function saveFigures(scenarios: readonly string[], measured: Figures, file = FILE): Figures {
+  const known = { ...readFigures(file), ...measured };
+  const all = Object.fromEntries(scenarios.flatMap((name) => (known[name] === undefined ? [] : [[name, known[name]]])));
+  writeFileSync(file, `${JSON.stringify(all, null, 2)}\n`);
   return all;
 }
 

@@ -1,7 +1,5 @@
-/** The figures of a run: the same of our cluster and of etcd's, taken in turns, so that the ratios hold on a busy machine. */
-import type { ServerKind } from '@understudy/testbed';
+/** The figures of a scenario: the same of two sides, taken in turns, so that the ratios hold on a busy machine. */
 import { median } from './latencies.js';
-import { print } from './print.js';
 
 /** What a figure says. */
 export interface Measure {
@@ -12,50 +10,61 @@ export interface Measure {
 
 /** A figure of all runs. */
 export interface Line extends Measure {
+  /** Medians of the first side, and of the second if that was measured. */
   readonly ours: number;
-  /** Ours to etcd's; null if etcd was not measured. */
+  readonly theirs?: number;
+  /** Ours to theirs in each pair of runs; null without a pair. */
   readonly ratio: { readonly median: number; readonly lowest: number; readonly highest: number } | null;
 }
 
-const NAME_WIDTH = 46;
+/** The requests of a load that failed, in all runs together. */
+export interface Failures {
+  readonly name: string;
+  ours: number;
+  theirs: number;
+}
 
 export class Comparison {
-  readonly #values = new Map<string, { measure: Measure; of: Record<ServerKind, number[]> }>();
+  readonly sides: readonly [ours: string, theirs: string];
+  readonly #values = new Map<string, { measure: Measure; ours: number[]; theirs: number[] }>();
+  readonly #failures = new Map<string, Failures>();
 
-  add(kind: ServerKind, measure: Measure, value: number): void {
-    let found = this.#values.get(measure.name);
-    if (found === undefined) {
-      found = { measure, of: { understudy: [], etcd: [] } };
-      this.#values.set(measure.name, found);
-    }
-    found.of[kind].push(value);
+  constructor(ours = 'understudy', theirs = 'etcd') {
+    this.sides = [ours, theirs];
+  }
+
+  add(side: string, measure: Measure, value: number): void {
+    const found = this.#values.get(measure.name) ?? { measure, ours: [], theirs: [] };
+    found[this.#whose(side)].push(value);
+    this.#values.set(measure.name, found);
+  }
+
+  addFailures(side: string, name: string, count: number): void {
+    if (count === 0) return;
+    const found = this.#failures.get(name) ?? { name, ours: 0, theirs: 0 };
+    found[this.#whose(side)] += count;
+    this.#failures.set(name, found);
   }
 
   lines(): Line[] {
-    return [...this.#values.values()].map(({ measure, of }) => {
-      const ratios = of.understudy.flatMap((ours, run) => {
-        const theirs = of.etcd[run];
-        return theirs === undefined || theirs === 0 ? [] : [ours / theirs];
+    return [...this.#values.values()].map(({ measure, ours, theirs }) => {
+      const ratios = ours.flatMap((value, run) => {
+        const other = theirs[run];
+        return other === undefined || other === 0 ? [] : [value / other];
       });
       const ratio =
         ratios.length === 0
           ? null
           : { median: median(ratios), lowest: Math.min(...ratios), highest: Math.max(...ratios) };
-      return { ...measure, ours: median(of.understudy), ratio };
+      return { ...measure, ours: median(ours), ...(theirs.length > 0 && { theirs: median(theirs) }), ratio };
     });
   }
 
-  print(): void {
-    print();
-    print(`${'median of all runs'.padEnd(NAME_WIDTH)} ${'ours'.padStart(12)}        to etcd's   from   to`);
-    for (const { name, unit, ours, ratio } of this.lines()) {
-      const figure = `${name.padEnd(NAME_WIDTH)} ${shown(ours).padStart(12)} ${unit.padEnd(6)}`;
-      const compared = ratio === null ? '' : ` x${[ratio.median, ratio.lowest, ratio.highest].map(shown).join('   ')}`;
-      print(figure + compared);
-    }
+  failures(): Failures[] {
+    return [...this.#failures.values()];
   }
-}
 
-export function shown(value: number): string {
-  return value >= 100 ? String(Math.round(value)) : String(Number(value.toPrecision(3)));
+  #whose(side: string): 'ours' | 'theirs' {
+    return side === this.sides[0] ? 'ours' : 'theirs';
+  }
 }

@@ -14,14 +14,15 @@ const IN_FLIGHT = 16;
 
 const [endpoints = '', first = '', end = '', valueBytes = ''] = process.argv.slice(2);
 const client = new Client({ endpoints: endpoints.split(',') });
-const value = randomValue(Number(valueBytes));
 let next = Number(first);
 
 async function fill(): Promise<void> {
   while (next < Number(end)) {
     const from = next;
     next = Math.min(from + KEYS_A_TXN, Number(end));
-    const success = Array.from({ length: next - from }, (_, index) => op.put(keyOf(from + index), value));
+    const success = Array.from({ length: next - from }, (_, index) =>
+      op.put(keyOf(from + index), randomValue(Number(valueBytes))),
+    );
     await client.txn({ success });
   }
 }

@@ -2,27 +2,32 @@
  * How the cost of a cluster grows with the number of keys, voters and watchers: our servers alone, printed as one table
  * in Markdown.
  */
-import { TestCluster } from '@understudy/testbed';
+import { setTimeout as delay } from 'node:timers/promises';
+import { TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
 import type { FillResult } from './fill.js';
-import { runLoad } from './load-process.js';
-import { type Measurement, measure } from './measure.js';
+import { nodeScript, runLoad } from './load-process.js';
+import { type LoadShape, leaderFirst, type Measurement, measure } from './measure.js';
 import { print } from './print.js';
-import { processUsage } from './process-usage.js';
-import { membersToRestart, restart } from './restart.js';
 import { LARGE } from './server-flags.js';
-import type { WatchLoadResult } from './watch-load.js';
 
 export interface GrowthOptions {
   /** Ascending. */
   readonly keys: readonly number[];
   readonly voters: readonly number[];
+  /** These rows need the Go load. */
   readonly watchers: readonly number[];
   readonly valueBytes: number;
 }
 
 /** Puts of one measurement: they overwrite keys, so that their number stays as it is. */
 const PUTS = 10_000;
-const MB = 1024 * 1024;
+/** A member that has run for a while has saved the index of its keys, which its next start uses. */
+const SETTLED_MS = 4000;
+const RESTART_TIMEOUT_MS = 120_000;
+/** Asked more often, a server that starts would have much to answer. */
+const POLL_MS = 20;
+/** More would measure how fast the load reads them. */
+const MOST_EVENTS_A_SECOND = 20_000;
 
 export async function benchGrowth({ keys, voters, watchers, valueBytes }: GrowthOptions): Promise<void> {
   print();
@@ -31,11 +36,15 @@ export async function benchGrowth({ keys, voters, watchers, valueBytes }: Growth
   await withVoters(3, async (cluster) => {
     let stored = 0;
     for (const count of keys) {
-      await runLoad<FillResult>('./fill.ts', [cluster.endpoints.join(','), stored, count, valueBytes]);
+      await runLoad<FillResult>([
+        ...nodeScript('./fill.ts'),
+        cluster.endpoints.join(','),
+        ...[stored, count, valueBytes].map(String),
+      ]);
       stored = count;
       printRow(`${named(count)} keys, 3 voters`, {
         ...(await putCosts(cluster, count, valueBytes)),
-        restartMs: await restart(await membersToRestart(cluster, 'a follower')),
+        restartMs: await restartMs((await leaderFirst(cluster))[1] as TestMember),
       });
     }
   });
@@ -83,36 +92,53 @@ function printRow(name: string, costs: Costs): void {
 
 async function putCosts(cluster: TestCluster, keys: number, valueBytes: number): Promise<Costs> {
   const load = (clients: number, puts: number): Promise<Measurement> =>
-    measure(cluster, {
-      inFlight: clients,
+    withoutFailures(cluster, {
+      client: 'grpc',
+      op: 'put',
+      clients,
       connections: clients,
-      puts,
+      requests: puts,
       valueBytes,
-      firstKey: 0,
       keys,
-      protocol: 'grpc',
     });
   const many = await load(100, PUTS);
   const one = await load(1, PUTS / 10);
   return {
-    putsPerSecond: many.putsPerSecond,
+    putsPerSecond: many.perSecond,
     putP50Ms: one.p50Ms,
-    putCpuUs: many.serverCpuUsPerPut[0] as number,
-    memoryMb: Math.max(...one.serverRssMb),
+    putCpuUs: many.leaderCpuUs,
+    memoryMb: Math.max(...one.rssMb),
   };
 }
 
 async function watchCosts(cluster: TestCluster, watchers: number, valueBytes: number): Promise<Costs> {
-  const { clientUrl, process } = await cluster.leader();
-  const before = processUsage(process.pid).cpuMs;
-  const puts = Math.max(20, Math.ceil(1000 / watchers));
-  const { result } = await runLoad<WatchLoadResult>('./watch-load.ts', [clientUrl, watchers, puts, valueBytes]);
-  const used = processUsage(process.pid);
-  return {
-    eventP50Ms: result.p50Ms,
-    eventCpuUs: ((used.cpuMs - before) * 1000) / result.events,
-    memoryMb: used.rssBytes / MB,
-  };
+  const { p50Ms, leaderCpuUs, rssMb } = await withoutFailures(cluster, {
+    client: 'go',
+    op: 'fan-out',
+    leaderOnly: true,
+    watchers,
+    connections: Math.ceil(watchers / 100),
+    perSecond: Math.min(200, MOST_EVENTS_A_SECOND / watchers),
+    requests: Math.max(20, Math.ceil(1000 / watchers)),
+    valueBytes,
+  });
+  return { eventP50Ms: p50Ms, eventCpuUs: leaderCpuUs, memoryMb: rssMb[0] as number };
+}
+
+async function withoutFailures(cluster: TestCluster, shape: LoadShape): Promise<Measurement> {
+  const result = await measure(cluster, shape);
+  if (result.failures > 0) throw new Error(`${result.failures} requests failed`);
+  return result;
+}
+
+async function restartMs({ process, clientUrl }: TestMember): Promise<number> {
+  await delay(SETTLED_MS);
+  await process.end('SIGKILL');
+  const began = performance.now();
+  process.start();
+  const healthy = async (): Promise<boolean> => (await fetch(`${clientUrl}/health`)).ok;
+  await waitUntil(`${clientUrl} answers`, healthy, RESTART_TIMEOUT_MS, POLL_MS);
+  return performance.now() - began;
 }
 
 async function withVoters(voters: number, work: (cluster: TestCluster) => Promise<void>): Promise<void> {

@@ -18,7 +18,14 @@ export interface IdleOptions {
 export async function benchIdle(comparison: Comparison, { seconds, settleSeconds, etcd }: IdleOptions): Promise<void> {
   await withClusters(etcd, async (clusters) => {
     for (const cluster of clusters) {
-      await measure(cluster, { inFlight: 16, puts: 1000, valueBytes: 256, firstKey: 0, protocol: 'grpc' });
+      const { failures } = await measure(cluster, {
+        client: 'grpc',
+        op: 'put',
+        clients: 16,
+        requests: 1000,
+        valueBytes: 256,
+      });
+      comparison.addFailures(cluster.kind, 'puts before idle time', failures);
     }
     await delay(2000);
     await measureIdle(comparison, 'idle at first', clusters, seconds);

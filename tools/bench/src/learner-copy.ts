@@ -68,6 +68,7 @@ export async function benchLearnerCopy(comparison: Comparison, options: LearnerC
       const copy = await copyTo(kind, options);
       comparison.add(kind, { name: `${name}: time`, unit: 's', better: 'less' }, copy.copySeconds);
       comparison.add(kind, { name: `${name}: p99 of puts`, unit: 'ms', better: 'less' }, copy.during.p99Ms);
+      comparison.addFailures(kind, name, copy.before.failures + copy.during.failures);
       print(resultRow(kind, run, copy));
     }
   }
@@ -120,7 +121,14 @@ async function copyTo(kind: ServerKind, options: LearnerCopyOptions): Promise<Co
   try {
     const puts = Math.ceil((options.megabytes * 1024 * 1024) / VALUE_BYTES);
     const protocol = kind === 'etcd' ? 'grpc' : 'native';
-    await measure(cluster, { inFlight: 32, puts, valueBytes: VALUE_BYTES, firstKey: 0, protocol });
+    const fill = await measure(cluster, {
+      client: protocol,
+      op: 'put',
+      clients: 32,
+      requests: puts,
+      valueBytes: VALUE_BYTES,
+    });
+    if (fill.failures > 0) throw new Error(`${fill.failures} of the ${puts} puts before the copy failed`);
     const leader = await cluster.leader();
     // Writes pending data of the initial puts to disk, so that it does not disturb the measurement.
     await run('sync');

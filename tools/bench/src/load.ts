@@ -1,77 +1,49 @@
 /**
- * A load process: puts with a fixed number in flight, until a count is reached. Prints one JSON line.
- * Arguments: PROTOCOL ENDPOINTS IN_FLIGHT COUNT VALUE_BYTES FIRST_KEY CLIENTS KEYS, where PROTOCOL is `native` or `grpc`,
- * and KEYS is the number of distinct keys; after them, the load begins again with the first.
+ * The load process in Node: puts with a fixed number in flight, until a count is reached. Its argument is a `LoadOrder`
+ * as JSON, and it prints a `LoadResult`.
  */
 import { keyOf, randomValue } from './keys.js';
-import { type LatencySummary, summarize } from './latencies.js';
+import { summarize } from './latencies.js';
+import type { LoadOrder, LoadResult } from './measure.js';
 import { openWriteClient, type WriteClient } from './write-client.js';
 
-export interface LoadResult extends LatencySummary {
-  readonly puts: number;
-  readonly seconds: number;
-  readonly failures: number;
-  /** User and system time of the load process itself during the load. */
-  readonly cpuMs: number;
-}
+const order = JSON.parse(process.argv[2] ?? '') as LoadOrder;
+const { clients = 1, requests = 1, valueBytes = 0, firstKey = 0, keys = requests } = order;
 
 /** A client that gets an answer sends the next put. */
-function run(
-  clients: readonly WriteClient[],
-  inFlight: number,
-  count: number,
-  value: Uint8Array,
-  firstKey: number,
-  keys: number,
-): Promise<LoadResult> {
+function run(connections: readonly WriteClient[], count: number): Promise<LoadResult> {
   const samples = new Float64Array(count);
-  const cpuBefore = process.cpuUsage();
   const began = performance.now();
   let issued = 0;
   let finished = 0;
   let failures = 0;
   return new Promise((resolve) => {
-    const issue = (client: WriteClient): void => {
+    const issue = (connection: WriteClient): void => {
       const number = issued;
       issued += 1;
       const sent = performance.now();
-      client.put(keyOf(firstKey + (number % keys)), value, (error) => {
+      connection.put(keyOf(firstKey + (number % keys)), randomValue(valueBytes), (error) => {
         samples[number] = performance.now() - sent;
         if (error !== null) failures += 1;
         finished += 1;
-        if (issued < count) issue(client);
+        if (issued < count) issue(connection);
         else if (finished === count) {
-          const cpu = process.cpuUsage(cpuBefore);
-          resolve({
-            puts: count,
-            seconds: (performance.now() - began) / 1000,
-            failures,
-            cpuMs: (cpu.user + cpu.system) / 1000,
-            ...summarize(samples),
-          });
+          const seconds = (performance.now() - began) / 1000;
+          resolve({ answered: count - failures, failures, seconds, ...summarize(samples) });
         }
       });
     };
-    for (let i = 0; i < Math.min(inFlight, count); i += 1) issue(clients[i % clients.length] as WriteClient);
+    for (let i = 0; i < Math.min(clients, count); i += 1) issue(connections[i % connections.length] as WriteClient);
   });
 }
 
-const [
-  protocol = '',
-  endpoints = '',
-  inFlight = '',
-  count = '',
-  valueBytes = '',
-  firstKey = '',
-  wanted = '',
-  keys = '',
-] = process.argv.slice(2);
-const clients: WriteClient[] = [];
-while (clients.length < Number(wanted)) clients.push(await openWriteClient(protocol, endpoints.split(',')));
-const value = randomValue(Number(valueBytes));
-// A short warm-up, so that connections exist and the code is compiled when the measurement begins.
-const warmUp = Math.min(2000, Math.ceil(Number(count) / 10));
-await run(clients, Number(inFlight), warmUp, value, Number(firstKey), Number(keys));
-const result = await run(clients, Number(inFlight), Number(count), value, Number(firstKey), Number(keys));
+const connections: WriteClient[] = [];
+while (connections.length < (order.connections ?? 1)) {
+  connections.push(await openWriteClient(order.client, order.endpoints));
+}
+// A short warm-up, so that connections exist and this code is compiled when the measurement begins.
+const warmUp = await run(connections, Math.min(2000, Math.ceil(requests / 10)));
+const measured = await run(connections, requests);
+const result: LoadResult = { ...measured, failures: warmUp.failures + measured.failures, warmUps: warmUp.answered };
 process.stdout.write(`${JSON.stringify(result)}\n`);
-for (const client of clients) await client.close();
+for (const connection of connections) await connection.close();

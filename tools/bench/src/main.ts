@@ -8,73 +8,86 @@ import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { chartOf } from './chart.js';
-import { readFigures, saveFigures, worseLines } from './committed-figures.js';
+import { type Figures, linesOf, readFigures, saveFigures, worseLines } from './committed-figures.js';
 import { Comparison } from './comparison.js';
+import { failovers } from './failover.js';
+import { buildGoLoad } from './go-load.js';
 import { benchGrowth } from './growth.js';
 import { benchIdle } from './idle.js';
 import { benchLearnerCopy } from './learner-copy.js';
-import { benchLogins } from './logins.js';
-import { benchLongAnswers } from './long-answers.js';
 import { etcdVersion, machineFacts } from './machine.js';
 import { stolenShare } from './machine-noise.js';
 import { benchMemory } from './memory.js';
+import { kubernetesNodes } from './nodes.js';
+import { inPairs, type Side, type Work } from './pairs.js';
 import { print } from './print.js';
-import { benchPuts } from './puts.js';
-import { benchRestart } from './restart.js';
+import { bytesWritten, restarts } from './restart.js';
+import { largePuts, putsOfMany, putsOfOne, reads, SMALL_BYTES, sharedWatches, smallGets, updates } from './shapes.js';
 import { benchStandbys } from './standbys.js';
-import { benchWatches } from './watches.js';
+import { tableOf } from './table.js';
 
 const CHART = fileURLToPath(new URL('../../../docs/benchmarks.svg', import.meta.url));
-const COMPARED = ['puts', 'watches', 'restart', 'idle', 'memory', 'learner', 'logins', 'answers'] as const;
-const SCENARIOS = [...COMPARED, 'standbys', 'growth'] as const;
+const NEED_GO = ['large-puts', 'gets', 'updates', 'reads', 'watches', 'restart', 'failover', 'nodes'] as const;
+const COMPARED = ['puts', ...NEED_GO, 'idle', 'memory', 'learner'] as const;
+const SCENARIOS = [...COMPARED, 'engines', 'standbys', 'growth'] as const;
 type Scenario = (typeof SCENARIOS)[number];
+
+const SCENARIOS_HELP = `
+Scenarios under etcd's Go client, each run on a new cluster (without Go, only puts and engines run, under a Node client):
+  puts        256 bytes, by 1 client and by 1,000
+  large-puts  64 kB, by 16 clients
+  gets        one small key, by 1,000 clients
+  updates     compare and put of 3 kB by 100 clients, with a watch on each member, as Kubernetes writes
+  reads       pages of 500 values of 3 kB by 4 clients, and single values by 100, as Kubernetes reads
+  watches     1,000 watchers of one key, which share ten streams
+  restart     bytes written by 100,000 puts, and restarts after a kill right after them
+  failover    the pause of writes after the leader is killed, or falls silent
+  nodes       how many Kubernetes nodes could renew their leases
+  engines     puts and bytes written with --wal-engine level, to those with segments
+Scenarios under a Node client:
+  idle        processor time and memory at rest
+  memory      memory after puts
+  learner     a learner's copy under load
+  standbys    what standbys cost the leader
+  growth      costs by the number of keys, voters and watchers (the watchers need Go)
+
+CPU is the processor time of all members for one operation, unless a line names the leader.`;
 
 const command = new Command('bench')
   .description('Measures clusters of real processes, beside etcd if it is installed.')
   .addOption(
     new Option('--only <scenarios...>', 'some of the scenarios')
       .choices(SCENARIOS)
-      .default(COMPARED, `${COMPARED.join()}: all lines that are compared`),
+      .default(COMPARED, 'all but engines, standbys and growth'),
   )
-  .option('--runs <count>', 'interleaved runs of each load and restart', count, 5)
-  .option('--puts <count>', 'puts: in one run with many clients', count, 50_000)
-  .option('--value-bytes <bytes>', 'size of a value', count, 256)
-  .option('--watchers <count>', 'watches: how many of one key', count, 1000)
-  .option('--watched-puts <count>', 'watches: puts of that key in a run', count, 300)
-  .option('--restart-keys <counts>', 'restart: keys that are stored, with commas between', counts, [100_000, 1_000_000])
+  .option('--runs <count>', "pairs of runs of each scenario under etcd's Go client", count, 5)
+  .option('--percent <count>', 'of the requests, keys and seconds of those scenarios, for a short trial', count, 100)
   .option('--rss-puts <count>', 'memory: puts before it is read', count, 200_000)
   .option('--idle-seconds <seconds>', 'idle: how long', count, 30)
   .option('--settle-seconds <seconds>', 'idle: how long the servers rest before it is measured again', count, 300)
   .option('--learner-megabytes <count>', 'learner: what it has to copy', count, 500)
   .option('--learner-runs <count>', 'learner: copies, each on a cluster of its own', count, 5)
   .option('--learner-load <count>', 'learner: puts a second meanwhile', count, 1000)
-  .option('--users <count>', 'logins: how many at once', count, 100)
-  .option('--answer-megabytes <count>', 'answers: size of one by gRPC, up to 1000; a tenth as JSON', count, 1000)
   .option('--standbys <count>', 'standbys: how many', count, 100)
   .option('--standby-seconds <seconds>', 'standbys: how long the leader is watched', count, 60)
   .option('--growth-keys <counts>', 'growth: keys that are stored', counts, [1e3, 1e4, 1e5, 1e6, 1e7])
   .option('--growth-voters <counts>', 'growth: voters', counts, [1, 3, 5, 7])
   .option('--growth-watchers <counts>', 'growth: watchers of one key', counts, [1, 100, 10_000])
   .addOption(new Option('--wal-engine <engine>', 'of the logs of our members').choices(['segments', 'level']))
-  .option('--save', 'write the ratios to tools/bench/figures.json, and their chart to docs/benchmarks.svg')
-  .option('--no-etcd', 'measure only our own clusters');
+  .option('--save', 'replace the measured scenarios in tools/bench/figures.json, and draw docs/benchmarks.svg')
+  .option('--no-etcd', 'measure only our own clusters')
+  .addHelpText('after', SCENARIOS_HELP);
 
 const options = command.parse().opts<{
   only: readonly Scenario[];
   runs: number;
-  puts: number;
-  valueBytes: number;
-  watchers: number;
-  watchedPuts: number;
-  restartKeys: readonly number[];
+  percent: number;
   rssPuts: number;
   idleSeconds: number;
   settleSeconds: number;
   learnerMegabytes: number;
   learnerRuns: number;
   learnerLoad: number;
-  users: number;
-  answerMegabytes: number;
   standbys: number;
   standbySeconds: number;
   growthKeys: readonly number[];
@@ -90,22 +103,40 @@ if (options.walEngine !== undefined) process.env['UNDERSTUDY_WAL_ENGINE'] = opti
 const version = options.etcd ? etcdVersion() : null;
 const etcd = version !== null;
 const machine = `${machineFacts()} · ${etcd ? `etcd ${version}` : 'without etcd'}`;
-const { runs, valueBytes } = options;
-const comparison = new Comparison();
 print(machine);
-print(`${valueBytes}-byte values, distinct keys; CPU in µs per put; servers leader first`);
 if (options.walEngine !== undefined) print(`--wal-engine=${options.walEngine}`);
+const go = buildGoLoad();
+if (!go) print(`Go is not installed: a Node client sends the puts, and these are left out: ${NEED_GO.join(', ')}`);
+if (options.save && !(etcd && go && options.percent === 100)) {
+  command.error('error: --save needs etcd, Go and --percent 100, or the figures could not be compared with later ones');
+}
 
-const RUN: Readonly<Record<Scenario, () => Promise<void>>> = {
-  puts: () => benchPuts(comparison, { runs, puts: options.puts, valueBytes, etcd }),
-  watches: () =>
-    benchWatches(comparison, { runs, watchers: options.watchers, puts: options.watchedPuts, valueBytes, etcd }),
-  restart: async () => {
-    for (const keys of options.restartKeys) await benchRestart(comparison, { runs, keys, valueBytes, etcd });
+const valueBytes = SMALL_BYTES;
+const pairs = { runs: options.runs, scale: options.percent / 100, client: go ? 'go' : 'grpc' } as const;
+const servers: Side[] = [{ name: 'understudy' }, ...(etcd ? [{ name: 'etcd', kind: 'etcd' } as const] : [])];
+const besideEtcd =
+  (...works: Work[]) =>
+  (comparison: Comparison) =>
+    inPairs(comparison, { ...pairs, sides: servers }, works);
+
+const RUN: Readonly<Record<Scenario, (comparison: Comparison) => Promise<void>>> = {
+  puts: besideEtcd(putsOfOne, putsOfMany),
+  'large-puts': besideEtcd(largePuts),
+  gets: besideEtcd(smallGets),
+  updates: besideEtcd(updates),
+  reads: besideEtcd(reads),
+  watches: besideEtcd(sharedWatches),
+  restart: besideEtcd(restarts),
+  failover: besideEtcd(failovers),
+  nodes: besideEtcd(kubernetesNodes),
+  engines: (comparison) => {
+    const sides = comparison.sides.map((name) => ({ name, flags: [`--wal-engine=${name}`] }));
+    return inPairs(comparison, { ...pairs, sides }, [putsOfOne, putsOfMany, bytesWritten]);
   },
-  idle: () => benchIdle(comparison, { seconds: options.idleSeconds, settleSeconds: options.settleSeconds, etcd }),
-  memory: () => benchMemory(comparison, { puts: options.rssPuts, valueBytes, etcd }),
-  learner: () =>
+  idle: (comparison) =>
+    benchIdle(comparison, { seconds: options.idleSeconds, settleSeconds: options.settleSeconds, etcd }),
+  memory: (comparison) => benchMemory(comparison, { puts: options.rssPuts, valueBytes, etcd }),
+  learner: (comparison) =>
     benchLearnerCopy(comparison, {
       runs: options.learnerRuns,
       megabytes: options.learnerMegabytes,
@@ -113,32 +144,46 @@ const RUN: Readonly<Record<Scenario, () => Promise<void>>> = {
       beforeSeconds: 10,
       etcd,
     }),
-  logins: () => benchLogins(comparison, { runs, users: options.users, etcd }),
-  answers: () => benchLongAnswers(comparison, { runs, megabytes: options.answerMegabytes, etcd }),
   standbys: () => benchStandbys({ count: options.standbys, seconds: options.standbySeconds }),
   growth: () =>
     benchGrowth({
       keys: options.growthKeys,
       voters: options.growthVoters,
-      watchers: options.growthWatchers,
+      watchers: go ? options.growthWatchers : [],
       valueBytes,
     }),
 };
+
+const finished = new Map<Scenario, Comparison>();
 for (const scenario of options.only) {
+  if (!go && NEED_GO.some((name) => name === scenario)) continue;
+  print(`\n${scenario}`);
+  const comparison = scenario === 'engines' ? new Comparison('level', 'segments') : new Comparison();
+  const began = performance.now();
   const stolen = stolenShare();
-  // A whole run takes more than half an hour, so one failure must not cost the figures of the others.
-  await RUN[scenario]().catch((error: unknown) => {
+  try {
+    await RUN[scenario](comparison);
+    finished.set(scenario, comparison);
+  } catch (error) {
+    // A whole run takes more than half an hour, so one failure must not cost the figures of the others.
     console.error(`the scenario ${scenario} failed:`, error);
     process.exitCode = 1;
-  });
-  print(`${scenario}: the host of this machine took ${stolen().toFixed(1)} % of its processors`);
+  }
+  const seconds = Math.round((performance.now() - began) / 1000);
+  print(`${scenario}: ${seconds} s, in which the host of this machine took ${stolen().toFixed(1)} % of its processors`);
 }
 
-const lines = comparison.lines();
-if (lines.length > 0) comparison.print();
-const worse = worseLines(lines, readFigures()?.lines ?? []);
+const compared = [...finished].filter(([scenario]) => COMPARED.some((name) => name === scenario));
+const engines = finished.get('engines');
+for (const comparisons of [compared.map(([, comparison]) => comparison), engines ? [engines] : []]) {
+  if (comparisons.length > 0) print(`\n${tableOf(comparisons)}`);
+}
+const figures: Figures = Object.fromEntries(
+  compared.map(([scenario, each]) => [scenario, { machine, lines: each.lines(), failures: each.failures() }]),
+);
+const worse = go && options.percent === 100 ? worseLines(linesOf(figures), linesOf(readFigures())) : [];
 if (worse.length > 0) print(`\nworse than the committed figures:\n  ${worse.join('\n  ')}`);
-if (options.save) writeFileSync(CHART, chartOf(saveFigures(machine, lines)));
+if (options.save) writeFileSync(CHART, chartOf(linesOf(saveFigures(COMPARED, figures))));
 
 function count(text: string): number {
   const value = Number(text);

@@ -1,61 +1,102 @@
 /** One load against one running cluster, with the servers' own costs. */
-import type { TestCluster } from '@understudy/testbed';
-import type { LoadResult } from './load.js';
-import { runLoad } from './load-process.js';
-import { machineBusyMs, processUsage, writtenBytes } from './process-usage.js';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { TestCluster, TestMember } from '@understudy/testbed';
+import { goLoadPath } from './go-load.js';
+import { nodeScript, runLoad } from './load-process.js';
+import { endedChildrenCpuMs, machineBusyMs, mainThreadCpuMs, processUsage, writtenBytes } from './process-usage.js';
 
-/** The protocol of the load: our own client's, or gRPC. */
-export type Protocol = 'native' | 'grpc';
+/** etcd's Go client; or, for puts alone, one in Node: our own, or a minimal one for gRPC, which uses only the leader. */
+export type LoadClient = 'go' | 'native' | 'grpc';
 
+/** `../load/main.go` has the same fields, and chooses the operation. */
 export interface LoadShape {
-  readonly inFlight: number;
-  readonly puts: number;
-  readonly valueBytes: number;
-  readonly firstKey: number;
-  /** How many distinct keys; after them, the load begins again with the first. Default: one for each put. */
-  readonly keys?: number;
-  /** Those in flight are spread over so many clients. Default 1. */
+  readonly client: LoadClient;
+  readonly op: 'put' | 'get' | 'list' | 'update' | 'renew' | 'fan-out' | 'failover' | 'first-read';
+  /** Each has one request in flight. */
+  readonly clients?: number;
+  /** The clients share them. They go to the members in turn, and the first to the leader. */
   readonly connections?: number;
-  /** Default native. */
-  readonly protocol?: Protocol;
+  readonly leaderOnly?: boolean;
+  /** A load ends after so many requests, or else after `seconds`. */
+  readonly requests?: number;
+  readonly seconds?: number;
+  readonly perSecond?: number;
+  readonly valueBytes?: number;
+  readonly firstKey?: number;
+  /** How many distinct keys; after them, puts begin again with the first. Default: one for each request. */
+  readonly keys?: number;
+  readonly watchers?: number;
+}
+
+/** What a load process gets as its argument. */
+export type LoadOrder = LoadShape & { readonly endpoints: readonly string[] };
+
+export interface LoadResult {
+  /** Requests; of a fan-out, events. */
+  readonly answered: number;
+  readonly failures: number;
+  /** Requests that the process sent before those that count. */
+  readonly warmUps?: number;
+  /** How long the load took; of a failover or a restart, how long the cluster did not serve. */
+  readonly seconds: number;
+  readonly p50Ms: number;
+  readonly p99Ms: number;
 }
 
 export interface Measurement extends LoadResult {
-  readonly putsPerSecond: number;
-  /** In the order of the members, the leader first; CPU microseconds per put. */
-  readonly serverCpuUsPerPut: readonly number[];
-  readonly serverRssMb: readonly number[];
-  readonly clientCpuUsPerPut: number;
-  /** By all servers, to their disks. */
-  readonly writtenBytesPerPut: number;
+  readonly perSecond: number;
+  /** Processor time an operation: of all members, of the leader, and of the leader's main thread. */
+  readonly clusterCpuUs: number;
+  readonly leaderCpuUs: number;
+  readonly mainThreadCpuUs: number;
+  /** An operation and member. */
+  readonly writtenBytes: number;
+  /** The leader's comes first. */
+  readonly rssMb: readonly number[];
   /** CPU that neither the servers nor the load used, in cores. */
   readonly otherCores: number;
 }
 
-export async function measure(cluster: TestCluster, shape: LoadShape): Promise<Measurement> {
+export function runShape(members: readonly TestMember[], shape: LoadShape, onCue?: () => void): Promise<LoadResult> {
+  const endpoints = (shape.leaderOnly ? members.slice(0, 1) : members).map(({ clientUrl }) => clientUrl);
+  const order: LoadOrder = { clients: 1, connections: 1, keys: shape.requests ?? 1, ...shape, endpoints };
+  const program = shape.client === 'go' ? [goLoadPath()] : nodeScript('./load.ts');
+  return runLoad([...program, JSON.stringify(order)], onCue);
+}
+
+export async function leaderFirst(cluster: TestCluster): Promise<[TestMember, ...TestMember[]]> {
   const leader = await cluster.leader();
-  const members = [leader, ...cluster.members.filter((member) => member !== leader)];
-  const endpoints = members.map((member) => member.clientUrl);
-  const pids = members.map((member) => member.process.pid);
-  const before = pids.map((pid) => processUsage(pid).cpuMs);
-  const writtenBefore = writtenBytes(pids);
-  const busyBefore = machineBusyMs();
-  const began = performance.now();
-  const { protocol = 'native', inFlight, puts, valueBytes, firstKey, connections = 1, keys = puts } = shape;
-  const args = [protocol, endpoints.join(','), inFlight, puts, valueBytes, firstKey, connections, keys];
-  const load = await runLoad<LoadResult>('./load.ts', args);
-  const elapsedMs = performance.now() - began;
-  const serverCpuMs = pids.map((pid, index) => processUsage(pid).cpuMs - (before[index] as number));
-  // The servers' figures include the warm-up and the start of the load process; its puts are counted too.
-  const totalPuts = load.result.puts + Math.min(2000, Math.ceil(load.result.puts / 10));
-  const others = machineBusyMs() - busyBefore - serverCpuMs.reduce((sum, ms) => sum + ms, 0) - load.cpuMs;
+  return [leader, ...cluster.members.filter((member) => member !== leader)];
+}
+
+/** The servers' costs include what they do in `afterMs` after the load. */
+export async function measure(cluster: TestCluster, shape: LoadShape, afterMs = 0): Promise<Measurement> {
+  const members = await leaderFirst(cluster);
+  const pids = members.map(({ process }) => process.pid);
+  const leader = members[0].process.pid;
+  const counters = () => ({
+    clusterMs: pids.reduce((sum, pid) => sum + processUsage(pid).cpuMs, 0),
+    leaderMs: processUsage(leader).cpuMs,
+    mainThreadMs: mainThreadCpuMs(leader),
+    loadMs: endedChildrenCpuMs(),
+    machineMs: machineBusyMs(),
+    clockMs: performance.now(),
+    bytes: writtenBytes(pids),
+  });
+  const before = counters();
+  const result = await runShape(members, shape);
+  await delay(afterMs);
+  const after = counters();
+  const used = (counter: keyof typeof after): number => after[counter] - before[counter];
+  const operations = result.answered + (result.warmUps ?? 0);
   return {
-    ...load.result,
-    putsPerSecond: load.result.puts / load.result.seconds,
-    serverCpuUsPerPut: serverCpuMs.map((ms) => (ms * 1000) / totalPuts),
-    serverRssMb: pids.map((pid) => processUsage(pid).rssBytes / 1024 / 1024),
-    clientCpuUsPerPut: (load.result.cpuMs * 1000) / load.result.puts,
-    writtenBytesPerPut: (writtenBytes(pids) - writtenBefore) / totalPuts,
-    otherCores: Math.max(0, others / elapsedMs),
+    ...result,
+    perSecond: result.answered / result.seconds,
+    clusterCpuUs: (used('clusterMs') * 1000) / operations,
+    leaderCpuUs: (used('leaderMs') * 1000) / operations,
+    mainThreadCpuUs: (used('mainThreadMs') * 1000) / operations,
+    writtenBytes: used('bytes') / operations / pids.length,
+    rssMb: pids.map((pid) => processUsage(pid).rssBytes / 1024 / 1024),
+    otherCores: Math.max(0, (used('machineMs') - used('clusterMs') - used('loadMs')) / used('clockMs')),
   };
 }

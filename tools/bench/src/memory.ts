@@ -15,9 +15,10 @@ export async function benchMemory(comparison: Comparison, { puts, valueBytes, et
     print();
     for (const cluster of clusters) {
       const { kind } = cluster;
-      const result = await measure(cluster, { inFlight: 256, puts, valueBytes, firstKey: 0, protocol: 'grpc' });
-      print(`${kind}: ${rounded(result.serverRssMb)} MB after ${puts} puts of distinct keys, leader first`);
-      for (const rssMb of result.serverRssMb) {
+      const result = await measure(cluster, { client: 'grpc', op: 'put', clients: 256, requests: puts, valueBytes });
+      comparison.addFailures(kind, 'memory after puts', result.failures);
+      print(`${kind}: ${rounded(result.rssMb)} MB after ${puts} puts of distinct keys, leader first`);
+      for (const rssMb of result.rssMb) {
         comparison.add(kind, { name: 'memory after puts', unit: 'MB', better: 'less' }, rssMb);
       }
     }

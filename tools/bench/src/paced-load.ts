@@ -19,7 +19,6 @@ const TICK_MS = 2;
 
 const [protocol = '', endpoints = '', rate = '', valueBytes = ''] = process.argv.slice(2);
 const client = await openWriteClient(protocol, endpoints.split(','));
-const value = randomValue(Number(valueBytes));
 const everyMs = 1000 / Number(rate);
 let samples: number[] = [];
 let failures = 0;
@@ -32,7 +31,7 @@ const timer = setInterval(() => {
   for (; sent < due; sent += 1) {
     const dueMs = began + sent * everyMs;
     waiting += 1;
-    client.put(`paced/${sent}`, value, (error) => {
+    client.put(`paced/${sent}`, randomValue(Number(valueBytes)), (error) => {
       waiting -= 1;
       if (error !== null) failures += 1;
       samples.push(performance.now() - dueMs);

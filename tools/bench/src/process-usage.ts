@@ -3,6 +3,9 @@ import { readFileSync } from 'node:fs';
 
 /** USER_HZ, which Linux fixes at 100 for every architecture that Node runs on. */
 const TICKS_PER_SECOND = 100;
+/** Where the user time is in a `stat` file, after the command; the system time follows it. */
+const OWN_TIME_FIELD = 11;
+const CHILDREN_TIME_FIELD = 13;
 
 export interface ProcessUsage {
   /** User and system time since the process began. */
@@ -11,12 +14,22 @@ export interface ProcessUsage {
 }
 
 export function processUsage(pid: number): ProcessUsage {
-  const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-  // The second field is the command in parentheses, which may contain spaces, so the fields after it are counted.
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   const status = readFileSync(`/proc/${pid}/status`, 'utf8');
   const rssKb = Number(/^VmRSS:\s+(\d+) kB$/m.exec(status)?.[1] ?? 0);
-  return { cpuMs: ((Number(fields[11]) + Number(fields[12])) * 1000) / TICKS_PER_SECOND, rssBytes: rssKb * 1024 };
+  return { cpuMs: cpuMsIn(`/proc/${pid}/stat`, OWN_TIME_FIELD), rssBytes: rssKb * 1024 };
+}
+
+/** In Node, this thread runs the event loop. */
+export const mainThreadCpuMs = (pid: number): number => cpuMsIn(`/proc/${pid}/task/${pid}/stat`, OWN_TIME_FIELD);
+
+/** Of all processes that this one has started and that have ended. */
+export const endedChildrenCpuMs = (): number => cpuMsIn('/proc/self/stat', CHILDREN_TIME_FIELD);
+
+function cpuMsIn(file: string, field: number): number {
+  const stat = readFileSync(file, 'utf8');
+  // The second field is the command in parentheses, which may contain spaces, so the fields after it are counted.
+  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  return ((Number(fields[field]) + Number(fields[field + 1])) * 1000) / TICKS_PER_SECOND;
 }
 
 /** What the processes have given the kernel to write to disks since they began, all added up. */

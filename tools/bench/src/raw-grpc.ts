@@ -2,7 +2,6 @@
  * The leanest gRPC client that can load an etcd server from Node: hand-made HTTP/2 frames for one unary method, so
  * that the comparison is not held back by a general client. Requests use literal headers without a dynamic table;
  * of a response only the frames are read: a DATA frame is an answer, a stream that ends without one is an error.
- * Of streams that stay open, the messages are counted.
  * RFC 9113 (frames, flow control), RFC 7541 section 6.2.2 (literals), gRPC over HTTP/2.
  */
 import { connect, type Socket } from 'node:net';
@@ -24,7 +23,6 @@ const OUR_WINDOW = 1 << 30;
 interface Stream {
   readonly done: (error: Error | null) => void;
   answered: boolean;
-  readonly messages: MessageCounter | null;
 }
 
 export class RawGrpcClient {
@@ -82,20 +80,9 @@ export class RawGrpcClient {
     body[0] = 0;
     body.writeUInt32BE(message.length, 1);
     body.set(message, 5);
-    const stream: Stream = { done, answered: false, messages: null };
+    const stream: Stream = { done, answered: false };
     if (this.#waiting.length > 0 || body.length > this.#window) this.#waiting.push({ body, stream });
     else this.#send(body, stream);
-  }
-
-  /** Sends one message and leaves the stream open; `onMessage` is called for each message that comes. */
-  listen(message: Uint8Array, onMessage: () => void): void {
-    const body = Buffer.alloc(5 + message.length);
-    body.writeUInt32BE(message.length, 1);
-    body.set(message, 5);
-    const done = (error: Error | null): void => {
-      throw error ?? new Error('the server ended a stream');
-    };
-    this.#send(body, { done, answered: false, messages: new MessageCounter(onMessage) });
   }
 
   close(): void {
@@ -104,13 +91,12 @@ export class RawGrpcClient {
   }
 
   #send(body: Buffer, stream: Stream): void {
-    const ends = stream.messages === null ? FLAG_END_STREAM : 0;
     const id = this.#nextStream;
     this.#nextStream += 2;
     this.#window -= body.length;
     this.#streams.set(id, stream);
     this.#outbox.push(frame(FRAME_HEADERS, FLAG_END_HEADERS, id, this.#headers));
-    this.#outbox.push(frame(FRAME_DATA, ends, id, body));
+    this.#outbox.push(frame(FRAME_DATA, FLAG_END_STREAM, id, body));
     if (this.#flushing) return;
     this.#flushing = true;
     setImmediate(() => {
@@ -139,7 +125,6 @@ export class RawGrpcClient {
       case FRAME_DATA: {
         const stream = this.#streams.get(id);
         if (stream !== undefined) stream.answered = true;
-        stream?.messages?.take(body);
         this.#acknowledge(body.length);
         if ((flags & FLAG_END_STREAM) !== 0) this.#finish(id);
         return;
@@ -198,35 +183,6 @@ export class RawGrpcClient {
     this.#streams.clear();
     this.#waiting = [];
     for (const stream of streams) stream.done(error);
-  }
-}
-
-/** Finds the ends of a stream's messages: each is behind a flag and its length, however it is cut into frames. */
-class MessageCounter {
-  readonly #onMessage: () => void;
-  #prefix: number[] = [];
-  #left = 0;
-
-  constructor(onMessage: () => void) {
-    this.#onMessage = onMessage;
-  }
-
-  take(bytes: Buffer): void {
-    let at = 0;
-    while (at < bytes.length) {
-      if (this.#prefix.length < 5) {
-        this.#prefix.push(bytes[at] as number);
-        at += 1;
-        if (this.#prefix.length < 5) continue;
-        this.#left = Buffer.from(this.#prefix).readUInt32BE(1);
-      }
-      const taken = Math.min(this.#left, bytes.length - at);
-      this.#left -= taken;
-      at += taken;
-      if (this.#left > 0) continue;
-      this.#prefix = [];
-      this.#onMessage();
-    }
   }
 }
 

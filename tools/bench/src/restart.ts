@@ -1,74 +1,32 @@
 /**
- * How long servers with many keys take from their start until they answer linearizable reads: a follower whose cluster
- * runs on, and a whole cluster.
+ * What 100,000 puts write to disk, and how long members that are killed right after them take from their start until one
+ * answers a linearizable read: a follower whose cluster runs on, and then the whole cluster.
  */
-import { setTimeout } from 'node:timers/promises';
-import type { TestCluster, TestMember } from '@understudy/testbed';
-import { waitUntil } from '@understudy/testbed';
-import { withClusters } from './clusters.js';
-import type { Comparison } from './comparison.js';
-import { measure } from './measure.js';
-import { print, row } from './print.js';
-import { processUsage } from './process-usage.js';
+import type { TestMember } from '@understudy/testbed';
+import { leaderFirst, runShape } from './measure.js';
+import type { Run } from './pairs.js';
+import { SMALL_BYTES } from './shapes.js';
 
-export interface RestartOptions {
-  readonly runs: number;
-  readonly keys: number;
-  readonly valueBytes: number;
-  readonly etcd: boolean;
+/** What the servers write in this time after the last put counts too. */
+const AFTER_PUTS_MS = 1000;
+
+export async function bytesWritten(run: Run): Promise<void> {
+  const name = 'written a put and member';
+  const shape = { op: 'put', clients: 100, connections: 10, requests: 100_000, valueBytes: SMALL_BYTES } as const;
+  run.add(name, (await run.load(name, shape, AFTER_PUTS_MS)).writtenBytes, 'bytes');
 }
 
-type Restarted = 'a follower' | 'a cluster';
-
-/** Asked more often, a server that starts would have much to answer. */
-const POLL_MS = 20;
-const PATIENCE_MS = 120_000;
-/** A member that has run for a while has saved the index of its keys, which its next start uses. */
-const SETTLED_MS = 4000;
-
-export async function benchRestart(comparison: Comparison, options: RestartOptions): Promise<void> {
-  const { runs, keys, valueBytes } = options;
-  const count = keys.toLocaleString('en');
-  await withClusters(options.etcd, async (clusters) => {
-    for (const cluster of clusters) {
-      const protocol = cluster.kind === 'etcd' ? 'grpc' : 'native';
-      await measure(cluster, { inFlight: 256, puts: keys, valueBytes, firstKey: 0, protocol });
-    }
-    print();
-    print(row([`${count} keys`, 'restart of', 'ms', 'CPU ms', 'RSS MB']));
-    for (const what of ['a follower', 'a cluster'] satisfies Restarted[]) {
-      for (let run = 0; run < runs; run += 1) {
-        for (const cluster of clusters) {
-          const members = await membersToRestart(cluster, what);
-          const ms = await restart(members);
-          const used = members.map(({ process }) => processUsage(process.pid));
-          const cpuMs = used.reduce((sum, each) => sum + each.cpuMs, 0);
-          const rssMb = Math.max(...used.map(({ rssBytes }) => rssBytes)) / 1024 / 1024;
-          print(row([cluster.kind, what, Math.round(ms), Math.round(cpuMs), Math.round(rssMb)]));
-          const name = `restart of ${what}, ${count} keys`;
-          comparison.add(cluster.kind, { name, unit: 'ms', better: 'less' }, ms);
-        }
-      }
-    }
-  });
+export async function restarts(run: Run): Promise<void> {
+  await bytesWritten(run);
+  const members = await leaderFirst(run.cluster);
+  run.add('restart after 100,000 puts: a follower', await restartMs(members.slice(-1)), 'ms');
+  run.add('restart after 100,000 puts: the cluster', await restartMs(members), 'ms');
 }
 
-export async function membersToRestart(cluster: TestCluster, what: Restarted): Promise<readonly TestMember[]> {
-  if (what === 'a cluster') return cluster.members;
-  const leader = await cluster.leader();
-  return [cluster.members.find((member) => member !== leader) as TestMember];
-}
-
-/** They are killed: a graceful stop may leave less to do for its next start. */
-export async function restart(members: readonly TestMember[], afterMs = SETTLED_MS): Promise<number> {
-  await setTimeout(afterMs);
+async function restartMs(members: readonly TestMember[]): Promise<number> {
   await Promise.all(members.map(({ process }) => process.end('SIGKILL')));
-  const began = performance.now();
-  for (const { process } of members) process.start();
-  await Promise.all(
-    members.map(({ clientUrl }) =>
-      waitUntil(`${clientUrl} answers`, async () => (await fetch(`${clientUrl}/health`)).ok, PATIENCE_MS, POLL_MS),
-    ),
-  );
-  return performance.now() - began;
+  const { seconds } = await runShape(members, { client: 'go', op: 'first-read' }, () => {
+    for (const { process } of members) process.start();
+  });
+  return seconds * 1000;
 }

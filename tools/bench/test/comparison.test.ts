@@ -3,8 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { chartOf } from '../src/chart.js';
-import { readFigures, saveFigures, worseLines } from '../src/committed-figures.js';
+import { linesOf, readFigures, saveFigures, worseLines } from '../src/committed-figures.js';
 import { Comparison, type Line } from '../src/comparison.js';
+import { tableOf } from '../src/table.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'bench-figures-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -35,15 +36,31 @@ test('a line is worse if it differs by more than noise, in the direction that is
   expect(worseLines(now(98, 112), before)).toEqual([]);
 });
 
-test('saved figures replace those of the same name, and the chart has a bar for each', () => {
+test('saving replaces the measured scenarios, keeps the others with their machine, and drops those that are gone', () => {
   const file = join(directory, 'figures.json');
-  expect(readFigures(file)).toBeNull();
-  saveFigures('a machine', [line('a', 'more', [1], [2]), line('b', 'less', [1], [2])], file);
-  const all = saveFigures('another', [line('b', 'less', [3], [2]), line('without etcd', 'less', [3], [])], file);
-  expect(readFigures(file)).toEqual({ machine: 'another', lines: all });
-  expect(all.map(({ name, ratio }) => [name, ratio?.median])).toEqual([
-    ['a', 0.5],
-    ['b', 1.5],
+  const of = (machine: string, ...lines: Line[]) => ({ machine, lines, failures: [] });
+  expect(readFigures(file)).toEqual({});
+  const kept = of('a machine', line('kept', 'more', [1], [2]));
+  const old = of('a machine', line('old', 'less', [1], [2]));
+  saveFigures(['a', 'b', 'gone'], { a: old, b: kept, gone: old }, file);
+  const measured = of('another', line('new', 'less', [3], [2]), line('ours alone', 'less', [3], []));
+  const all = saveFigures(['a', 'b', 'never measured'], { a: measured }, file);
+  expect(readFigures(file)).toEqual({ a: measured, b: kept });
+  expect(linesOf(all).map(({ name }) => name)).toEqual(['new', 'ours alone', 'kept']);
+  expect(chartOf(linesOf(all)).match(/<rect /g)?.length).toBe(2);
+});
+
+test('the table has both sides, the ratio with its spread, and failed requests only where there were some', () => {
+  const comparison = new Comparison('level', 'segments');
+  const p99 = { name: 'put: p99', unit: 'ms', better: 'less' } as const;
+  for (const value of [1000, 3000]) comparison.add('level', p99, value);
+  for (const value of [2000, 2000]) comparison.add('segments', p99, value);
+  comparison.addFailures('level', 'get', 0);
+  for (const count of [3, 4]) comparison.addFailures('segments', 'put', count);
+  expect(tableOf([comparison]).split('\n')).toEqual([
+    '|  | level | segments | ratio | spread |',
+    '| --- | --- | --- | --- | --- |',
+    '| put: p99 | 2,000 ms | 2,000 ms | 1.00 | 0.50 to 1.50 |',
+    '| put: **failed requests** in all runs | 0 | 7 |  |  |',
   ]);
-  expect(chartOf(all).match(/<rect /g)?.length).toBe(2);
 });

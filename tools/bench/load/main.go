@@ -1,0 +1,72 @@
+// Command load puts one load on a cluster with etcd's Go client. Its only argument is a Shape as JSON, and its last
+// line of output is a Result as JSON. ../src/measure.ts has the same two types.
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"log"
+	"os"
+)
+
+// Shape describes a load. Each operation reads only the fields that it needs.
+type Shape struct {
+	Op string
+	// The leader's comes first. Connections go to them in turn.
+	Endpoints   []string
+	Clients     int
+	Connections int
+	// A load ends after so many requests, or else after so many seconds.
+	Requests   int
+	Seconds    float64
+	PerSecond  float64
+	ValueBytes int
+	// Requests use the keys from FirstKey to FirstKey+Keys-1.
+	FirstKey int
+	Keys     int
+	Watchers int
+}
+
+func main() {
+	log.SetFlags(0)
+	if len(os.Args) != 2 {
+		log.Fatal("usage: load SHAPE")
+	}
+	var shape Shape
+	check(json.Unmarshal([]byte(os.Args[1]), &shape))
+	check(json.NewEncoder(os.Stdout).Encode(run(shape)))
+}
+
+func run(shape Shape) Result {
+	switch shape.Op {
+	case "put":
+		return closedLoop(shape, put(shape))
+	case "get":
+		return closedLoop(shape, get(shape))
+	case "list":
+		return closedLoop(shape, list(shape))
+	case "update":
+		return closedLoop(shape, update(shape))
+	case "renew":
+		return closedLoop(shape, renew(shape))
+	case "fan-out":
+		return fanOut(shape)
+	case "failover":
+		return failover(shape)
+	case "first-read":
+		return firstRead(shape)
+	}
+	log.Fatalf("unknown operation %q", shape.Op)
+	return Result{}
+}
+
+// cue tells the bench that this is the moment to stop or start servers.
+func cue() {
+	fmt.Println("cue")
+}
+
+func check(err error) {
+	if err != nil {
+		log.Fatal(err)
+	}
+}

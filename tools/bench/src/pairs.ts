@@ -1,0 +1,103 @@
+/** Runs of the same work on two sides in turns, each on a new cluster of three. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { TestCluster, type TestClusterOptions } from '@understudy/testbed';
+import type { Comparison, Measure } from './comparison.js';
+import { type LoadClient, type LoadShape, type Measurement, measure } from './measure.js';
+import { print } from './print.js';
+import { QUIET } from './server-flags.js';
+import { shown } from './table.js';
+
+export interface Side extends Pick<TestClusterOptions, 'kind' | 'flags'> {
+  /** As the comparison knows it. */
+  readonly name: string;
+}
+
+export interface PairsOptions {
+  readonly sides: readonly Side[];
+  readonly runs: number;
+  /** Multiplies the requests, keys and seconds of each load. */
+  readonly scale: number;
+  readonly client: LoadClient;
+}
+
+export type Shape = Omit<LoadShape, 'client'>;
+export type Work = (run: Run) => Promise<void>;
+
+const WARM_UP_SECONDS = 2;
+const AFTER_WARM_UP_MS = 300;
+
+/** The sides take turns at being first, so that neither always finds the disk busy with what the other has left. */
+export async function inPairs(comparison: Comparison, options: PairsOptions, works: readonly Work[]): Promise<void> {
+  for (let pair = 1; pair <= options.runs; pair += 1) {
+    for (const work of works) {
+      for (const side of pair % 2 === 1 ? options.sides : options.sides.toReversed()) {
+        print(`pair ${pair} of ${options.runs}, ${side.name}`);
+        const cluster = await TestCluster.start({ ...side, flags: [...QUIET, ...(side.flags ?? [])] });
+        try {
+          await work(new Run(comparison, cluster, side.name, options));
+        } finally {
+          await Promise.all(cluster.members.map(({ process }) => process.end('SIGKILL')));
+          await cluster.stop();
+        }
+      }
+    }
+  }
+}
+
+/** One side's run: loads its cluster, and gives the figures and all failures to the comparison. */
+export class Run {
+  readonly cluster: TestCluster;
+  readonly #comparison: Comparison;
+  readonly #side: string;
+  readonly #options: PairsOptions;
+
+  constructor(comparison: Comparison, cluster: TestCluster, side: string, options: PairsOptions) {
+    this.cluster = cluster;
+    this.#comparison = comparison;
+    this.#side = side;
+    this.#options = options;
+  }
+
+  scaled(count: number): number {
+    return Math.ceil(count * this.#options.scale);
+  }
+
+  /** The servers' costs include what they do in `afterMs` after the load. */
+  async load(name: string, shape: Shape, afterMs = 0): Promise<Measurement> {
+    const { requests, keys, firstKey, seconds } = shape;
+    const sizes = {
+      ...(requests !== undefined && { requests: this.scaled(requests) }),
+      ...(keys !== undefined && { keys: this.scaled(keys) }),
+      ...(firstKey !== undefined && { firstKey: this.scaled(firstKey) }),
+      ...(seconds !== undefined && { seconds: seconds * this.#options.scale }),
+    };
+    const result = await measure(this.cluster, { ...shape, ...sizes, client: this.#options.client }, afterMs);
+    this.addFailures(name, result.failures);
+    return result;
+  }
+
+  /** The same after a warm-up with a tenth of the requests, or of two seconds. */
+  async warmLoad(name: string, shape: Shape): Promise<Measurement> {
+    const { requests } = shape;
+    await this.load(name, { ...shape, ...(requests ? { requests: requests / 10 } : { seconds: WARM_UP_SECONDS }) });
+    if (requests) await delay(AFTER_WARM_UP_MS);
+    const result = await this.load(name, shape);
+    print(`  ${name}: ${shown(result.seconds, 's')}, while other processes used ${result.otherCores.toFixed(2)} cores`);
+    return result;
+  }
+
+  async fill(keys: number, valueBytes: number): Promise<void> {
+    const shape = { op: 'put', clients: 200, connections: 20, requests: keys, valueBytes } as const;
+    await this.load('puts before a load', shape);
+  }
+
+  add(name: string, value: number, unit: string, better: Measure['better'] = 'less'): void {
+    this.#comparison.add(this.#side, { name, unit, better }, value);
+    print(`  ${name}: ${shown(value, unit)}`);
+  }
+
+  addFailures(name: string, count: number): void {
+    this.#comparison.addFailures(this.#side, name, count);
+    if (count > 0) print(`  ${name}: ${count} failed requests`);
+  }
+}

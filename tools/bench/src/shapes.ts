@@ -1,0 +1,77 @@
+/** Loads whose clients ask as fast as they are answered, and watchers of one key. */
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Measurement } from './measure.js';
+import type { Run, Shape } from './pairs.js';
+
+export const SMALL_BYTES = 256;
+/** A typical object of Kubernetes. */
+const OBJECT_BYTES = 3072;
+/** Reads are measured when the servers have finished writing what was put. */
+const REST_MS = 4000;
+
+async function addSpeed(run: Run, name: string, shape: Shape): Promise<Measurement> {
+  const result = await run.warmLoad(name, shape);
+  run.add(`${name}: a second`, result.perSecond, '', 'more');
+  addCosts(run, name, result);
+  return result;
+}
+
+function addCosts(run: Run, name: string, { p50Ms, p99Ms, clusterCpuUs }: Measurement): void {
+  run.add(`${name}: p50`, p50Ms, 'ms');
+  run.add(`${name}: p99`, p99Ms, 'ms');
+  run.add(`${name}: CPU`, clusterCpuUs, 'µs');
+}
+
+export async function putsOfOne(run: Run): Promise<void> {
+  await addSpeed(run, 'put, 1 client', { op: 'put', leaderOnly: true, requests: 6000, valueBytes: SMALL_BYTES });
+}
+
+export async function putsOfMany(run: Run): Promise<void> {
+  const name = 'put, 1,000 clients';
+  const shape = { op: 'put', clients: 1000, connections: 100, requests: 120_000, valueBytes: SMALL_BYTES } as const;
+  const result = await addSpeed(run, name, shape);
+  run.add(`${name}: CPU of the leader`, result.leaderCpuUs, 'µs');
+  // The event loop is our limit on a machine with many cores. No thread of etcd has such a role.
+  if (run.cluster.kind !== 'etcd') run.add(`${name}: CPU of the leader's main thread`, result.mainThreadCpuUs, 'µs');
+}
+
+export async function largePuts(run: Run): Promise<void> {
+  await addSpeed(run, 'put of 64 kB', { op: 'put', clients: 16, connections: 4, requests: 4000, valueBytes: 65_536 });
+}
+
+export async function smallGets(run: Run): Promise<void> {
+  await run.fill(1, SMALL_BYTES);
+  await addSpeed(run, 'get, 1,000 clients', { op: 'get', clients: 1000, connections: 100, requests: 150_000, keys: 1 });
+}
+
+/** As Kubernetes writes, with a watch that wants previous values on each member. */
+export async function updates(run: Run): Promise<void> {
+  const objects = { keys: 20_000, valueBytes: OBJECT_BYTES };
+  await run.fill(objects.keys, OBJECT_BYTES);
+  const shape = { op: 'update', clients: 100, connections: 10, seconds: 8, watchers: 3, ...objects } as const;
+  await addSpeed(run, 'compare and put of 3 kB, watched', shape);
+}
+
+/** As Kubernetes reads: pages out of the last 30,000 objects, then single ones out of all 60,000. */
+export async function reads(run: Run): Promise<void> {
+  const all = { keys: 60_000 };
+  await run.fill(all.keys, OBJECT_BYTES);
+  await delay(run.scaled(REST_MS));
+  const half = { firstKey: all.keys / 2, keys: all.keys / 2 };
+  await addSpeed(run, 'page of 500 values of 3 kB', { op: 'list', clients: 4, connections: 3, seconds: 6, ...half });
+  await addSpeed(run, 'get of 3 kB', { op: 'get', clients: 100, connections: 10, seconds: 6, ...all });
+}
+
+/** The events a second are given by the rate of puts, so only their costs are figures. */
+export async function sharedWatches(run: Run): Promise<void> {
+  const name = 'event, 1,000 watchers on ten streams';
+  const shape = {
+    op: 'fan-out',
+    watchers: 1000,
+    connections: 10,
+    perSecond: 20,
+    requests: 200,
+    valueBytes: 64,
+  } as const;
+  addCosts(run, name, await run.warmLoad(name, shape));
+}
