@@ -204,8 +204,8 @@ export class RawNode {
   }
 
   /**
-   * Crash failover: this peer closed its connections, and dialling it again failed. Must not be called for connections
-   * that this side closed, for back-pressure or for a timeout.
+   * Crash failover: this peer is most likely gone, as when it closed its connections and dialling it again failed. If a
+   * majority reports a leader that still works, the only harm is a needless election.
    */
   reportDisconnected(id: number): void {
     if (id !== 0 && id === this.raft.lead) handleDeadLeader(this.raft);

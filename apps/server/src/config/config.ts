@@ -77,6 +77,8 @@ export interface Config {
   readonly heartbeatIntervalMs: number;
   /** >= 5 heartbeat intervals. */
   readonly electionTimeoutMs: number;
+  /** A leader that has been punctual is replaced before the election timeout. Not if a user has chosen that. */
+  readonly earlyFailover?: boolean;
   readonly snapshotCount: number;
   readonly catchUpEntries: number;
   readonly quotaBackendBytes: number;
@@ -195,6 +197,7 @@ export function resolveOptions(given: ServerOptions, { terminal, hosts, warn }: 
     clusterSecret: clusterSecret(options.clusterSecretFile),
     clusterToken: options.initialClusterToken,
     clusterTokenGiven: given.initialClusterToken !== undefined,
+    earlyFailover: given.electionTimeoutMs === undefined,
     quotaBackendBytes: quotaOf(options.quotaBackendBytes),
     grpcKeepAliveMinTimeMs: options.grpcKeepaliveMinTimeMs,
     grpcKeepAliveIntervalMs: options.grpcKeepaliveIntervalMs,

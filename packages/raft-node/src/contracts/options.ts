@@ -138,6 +138,11 @@ export interface RaftNodeOptions {
    * same happens if a quorum connects and has no leader. Default true.
    */
   readonly crashFailover?: boolean;
+  /**
+   * A leader that falls silent is replaced after half the election timeout, but at least five heartbeats, if neither it
+   * nor the followers were late in the last 300 election timeouts. Needs `crashFailover`. Default false.
+   */
+  readonly earlyFailover?: boolean;
   /** A leader whose disk stalls transfers leadership. Default true. */
   readonly stalledLeaderHandover?: boolean;
 
@@ -163,13 +168,16 @@ export interface RaftNodeOptions {
   readonly drainTimeoutMs?: number;
 }
 
-type Defaulted = Required<Omit<RaftNodeOptions, 'bootstrap' | 'validateConfChange' | 'onPeerCall' | 'freeBytes'>>;
+type Defaulted = Required<
+  Omit<RaftNodeOptions, 'bootstrap' | 'validateConfChange' | 'onPeerCall' | 'freeBytes' | 'earlyFailover'>
+>;
 
 export interface ResolvedOptions extends Defaulted {
   readonly bootstrap: RaftNodeOptions['bootstrap'] | null;
   readonly validateConfChange: ((change: ConfChange, confState: ConfState) => string | null) | null;
   readonly onPeerCall: ((from: number, body: Uint8Array) => Promise<Uint8Array>) | null;
   readonly freeBytes?: (() => number) | null;
+  readonly earlyFailover?: boolean;
 }
 
 const KIB = 1024;
@@ -217,6 +225,7 @@ export function resolveOptions(options: RaftNodeOptions): ResolvedOptions {
     learnerCommitLatencyMs: options.learnerCommitLatencyMs ?? Math.ceil(electionTimeoutMs / 2),
     snapshotKeepMs: options.snapshotKeepMs ?? 10_000,
     crashFailover: options.crashFailover ?? true,
+    earlyFailover: options.earlyFailover ?? false,
     stalledLeaderHandover: options.stalledLeaderHandover ?? true,
     validateConfChange: options.validateConfChange ?? null,
     onPeerCall: options.onPeerCall ?? null,
@@ -238,7 +247,12 @@ export function toTicks(options: Pick<ResolvedOptions, 'heartbeatIntervalMs'>, m
   return Math.ceil(ms / options.heartbeatIntervalMs);
 }
 
-const FLAGS: ReadonlySet<string> = new Set(['applyKeepsData', 'crashFailover', 'stalledLeaderHandover']);
+const FLAGS: ReadonlySet<string> = new Set([
+  'applyKeepsData',
+  'crashFailover',
+  'earlyFailover',
+  'stalledLeaderHandover',
+]);
 const CALLBACKS: ReadonlySet<string> = new Set(['validateConfChange', 'onPeerCall', 'freeBytes']);
 /** Checked by itself; every other field is a number. */
 const OTHERS: ReadonlySet<string> = new Set(['bootstrap', 'learnerSource']);
@@ -268,6 +282,7 @@ function checkRelations(options: ResolvedOptions): void {
       `is ${options.electionTimeoutMs}, below 5 times heartbeatIntervalMs (${options.heartbeatIntervalMs})`,
     );
   }
+  if (options.earlyFailover && !options.crashFailover) refuse('earlyFailover', 'is on, and needs crashFailover');
   const message = options.maxAppendBytes + options.maxProposalBytes;
   if (message > MAX_MESSAGE_BYTES) {
     refuse('maxAppendBytes', `and maxProposalBytes are ${message} together, above ${MAX_MESSAGE_BYTES}`);

@@ -14,6 +14,7 @@ import type { CallDone } from '../requests/peer-calls.js';
 import type { PendingProposal, ProposalDone } from '../requests/pending-proposals.js';
 import type { ReadDone } from '../requests/pending-reads.js';
 import type { Waiter } from '../requests/timer-wheel.js';
+import { LeaderSilence } from './leader-silence.js';
 import { type ComponentHooks, createComponents, type NodeComponents, type NodeCoreDeps } from './node-components.js';
 import { QuorumConnectivity } from './quorum-connectivity.js';
 import { ReadyLoop } from './ready-loop.js';
@@ -25,6 +26,8 @@ export class NodeCore<Result, Local> {
   readonly #components: NodeComponents<Result, Local>;
   readonly #readyLoop: ReadyLoop<Result, Local>;
   readonly #quorum: QuorumConnectivity;
+  /** Null without `earlyFailover`. */
+  readonly #leaderSilence: LeaderSilence | null;
 
   // A turn has been asked for and has not begun.
   #awake = false;
@@ -39,6 +42,9 @@ export class NodeCore<Result, Local> {
     this.#components = createComponents(deps, options, this.#hooks());
     this.#readyLoop = new ReadyLoop(this.#components, deps.effects, options);
     this.#quorum = new QuorumConnectivity(options.id);
+    this.#leaderSilence = options.earlyFailover
+      ? new LeaderSilence(this.#ticks(options.electionTimeoutMs), (id) => this.#components.traffic.silence(id))
+      : null;
   }
 
   get leader(): number {
@@ -161,7 +167,8 @@ export class NodeCore<Result, Local> {
 
   // Input.
 
-  tick(): void {
+  /** `lateMs` is the time since this tick was due. */
+  tick(lateMs = 0): void {
     this.#input(() => {
       const {
         learners,
@@ -183,6 +190,8 @@ export class NodeCore<Result, Local> {
       // and its successor has sent nothing yet.
       if (this.#quorum.take(this.confState) && raw.lead === 0) raw.reportQuorumConnected();
       raw.tick();
+      const ownSilence = 1 + lateMs / this.#options.heartbeatIntervalMs;
+      if (this.#leaderSilence?.tick(raw.lead, ownSilence)) raw.reportDisconnected(raw.lead);
       if (raw.lead === 0) reads.tickWithoutLeader();
       else for (const number of reads.tick()) raw.readIndex(number);
       proposals.tryAgain();

@@ -126,7 +126,7 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
       options,
     );
     this.#ticker = new Ticker(this.#clock, options.heartbeatIntervalMs, (lateMs) => {
-      this.#core.tick();
+      this.#core.tick(lateMs);
       this.emit('tick', lateMs);
     });
   }

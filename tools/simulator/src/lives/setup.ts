@@ -86,8 +86,10 @@ function fleetOf(seed: number, size: number | null) {
     spares: generations ? 4 : random.integer(voters === 7 ? 0 : 1, 3),
     flags: [
       `--policy=${policy.join(' ')}`,
-      `--heartbeat-interval=${ELECTION_TIMEOUT_MS / 5}`,
-      `--election-timeout=${ELECTION_TIMEOUT_MS}`,
+      // Fewer heartbeats make a life cheaper, but only the default timing replaces a silent leader early.
+      ...(Random.of(seed, 'timing').chance(0.25)
+        ? []
+        : [`--heartbeat-interval=${ELECTION_TIMEOUT_MS / 5}`, `--election-timeout=${ELECTION_TIMEOUT_MS}`]),
       `--snapshot-count=${random.pick([20, 60, 10_000])}`,
       `--snapshot-catchup-entries=${catchUpEntries}`,
       '--auto-compaction-mode=periodic',
