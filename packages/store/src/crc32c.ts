@@ -1,17 +1,20 @@
 /**
- * CRC32C (Castagnoli, reflected polynomial 0x82F63B78) by table. Short inputs are read by bytes, long ones as words,
- * which is 1.6 times as fast but needs a view. A native addon is slower up to a kilobyte, by the cost of its call, twice
- * as fast above, and takes 12 MB of memory.
+ * CRC32C (Castagnoli, reflected polynomial 0x82F63B78) by table. Long inputs are shortened first, which is several times
+ * as fast. A native addon takes 12 MB of memory, and the cost of its call makes it slower up to a kilobyte.
  */
+import { MAX_INPUT_BYTES, Shortener } from './crc32c-shortener.js';
 
 const POLYNOMIAL = 0x82f63b78;
 const TABLES = buildTables();
-/** From this length on, the view is worth its cost. The tables fit only the words of a little-endian machine. */
-const LONG_BYTES = new Uint8Array(Uint16Array.of(1).buffer)[0] === 1 ? 512 : Number.POSITIVE_INFINITY;
+/** From this length on, the copy that shortening needs is worth its cost. */
+const LONG_BYTES = 512;
+
+/** Undefined until the first long input. */
+let shortener: Shortener | null | undefined;
 
 /** Table k at offset 256 * k: the checksum of a byte followed by k zero bytes. */
 function buildTables(): Int32Array {
-  const tables = new Int32Array(16 * 256);
+  const tables = new Int32Array(8 * 256);
   for (let byte = 0; byte < 256; byte++) {
     let crc = byte;
     for (let bit = 0; bit < 8; bit++) crc = crc & 1 ? (crc >>> 1) ^ POLYNOMIAL : crc >>> 1;
@@ -29,24 +32,21 @@ function buildTables(): Int32Array {
  * `crc32c(b, crc32c(a))` is the checksum of a followed by b.
  */
 export function crc32c(bytes: Uint8Array, seed = 0, from = 0, to = bytes.length): number {
-  if (to - from < LONG_BYTES || to > bytes.length) return ~overBytes(~seed, bytes, from, to) >>> 0;
-  const aligned = from + (-(bytes.byteOffset + from) & 3);
-  const words = new Int32Array(bytes.buffer, bytes.byteOffset + aligned, ((to - aligned) >>> 4) << 2);
-  const crc = overWords(overBytes(~seed, bytes, from, aligned), words);
-  return ~overBytes(crc, bytes, aligned + words.byteLength, to) >>> 0;
+  const isLong = to - from >= LONG_BYTES && to <= bytes.length;
+  return ~(isLong ? overLong(~seed, bytes, from, to) : overBytes(~seed, bytes, from, to)) >>> 0;
 }
 
-/** Four words a step. */
-function overWords(before: number, words: Int32Array): number {
+function overLong(before: number, bytes: Uint8Array, from: number, to: number): number {
+  if (shortener === undefined) shortener = Shortener.create();
   let crc = before;
-  for (let at = 0; at < words.length; at += 4) {
-    crc =
-      ofWord(words[at + 3] as number, 0) ^
-      ofWord(words[at + 2] as number, 1024) ^
-      ofWord(words[at + 1] as number, 2048) ^
-      ofWord((words[at] as number) ^ crc, 3072);
+  let at = from;
+  while (shortener !== null && to - at >= LONG_BYTES) {
+    const length = Math.min(to - at, MAX_INPUT_BYTES);
+    const resultBytes = shortener.shorten(crc, new Uint8Array(bytes.buffer, bytes.byteOffset + at, length));
+    crc = overBytes(0, shortener.memory, shortener.resultAt, shortener.resultAt + resultBytes);
+    at += length;
   }
-  return crc;
+  return overBytes(crc, bytes, at, to);
 }
 
 /** `table` is the offset of the table for the word's last byte. */
@@ -63,7 +63,7 @@ function ofWord(word: number, table: number): number {
 function overBytes(before: number, bytes: Uint8Array, from: number, to: number): number {
   let crc = before;
   let at = from;
-  // The casts are sound: every index is below `to`, and the tables have 4,096 entries.
+  // The casts are sound: every index is below `to`, and the tables have 2,048 entries.
   for (const end = to - 7; at < end; at += 8) {
     crc ^=
       (bytes[at] as number) |

@@ -58,8 +58,8 @@ export async function openLogFile(
   return {
     write: (position, bytes, done) => writeAll(descriptor, position, bytes, done),
     readSync(position, length) {
-      const bytes = new Uint8Array(length);
-      return bytes.subarray(0, readSync(descriptor, bytes, 0, length, position));
+      const bytes = Buffer.allocUnsafe(length);
+      return new Uint8Array(bytes.buffer, bytes.byteOffset, readSync(descriptor, bytes, 0, length, position));
     },
     read(position, length, done) {
       read(descriptor, new Uint8Array(length), 0, length, position, (error, count, bytes) => {

@@ -1,5 +1,7 @@
+import { randomBytes } from 'node:crypto';
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
+import { Shortener } from '../src/crc32c-shortener.js';
 import { crc32c } from '../src/index.js';
 
 /** The definition, one bit a step. */
@@ -30,4 +32,27 @@ test('any bytes give what the definition gives, whole or in two parts', () => {
       expect(crc32c(bytes.subarray(at), crc32c(bytes.subarray(0, at)))).toBe(expected);
     }),
   );
+});
+
+const LONG = randomBytes(70_000);
+/** Each remainder of a step, and both sides of the limits for shortening. */
+const LENGTHS = [505, 32_760, 33_270, 65_530].flatMap((from) => Array.from({ length: 17 }, (_, i) => from + i));
+
+afterEach(() => {
+  vi.unstubAllGlobals();
+});
+
+test('long inputs are shortened, and give what the definition gives', () => {
+  expect(Shortener.create()).not.toBeNull();
+  for (const length of LENGTHS) {
+    expect(crc32c(LONG, crc32c(LONG, 0, 0, 3), 3, 3 + length)).toBe(bitwise(LONG.subarray(0, 3 + length)));
+  }
+});
+
+test('a process without WebAssembly gets the same checksums', async () => {
+  vi.resetModules();
+  const fresh = await import('../src/crc32c.js');
+  vi.stubGlobal('WebAssembly', undefined);
+  expect(Shortener.create()).toBeNull();
+  expect(fresh.crc32c(LONG)).toBe(bitwise(LONG));
 });
