@@ -4,7 +4,8 @@
  * streams take turns.
  */
 import type { Duplex } from 'node:stream';
-import { GRPC_PREFIX_BYTES, type MessageType, WireWriter } from '@understudy/protocol';
+import { GRPC_PREFIX_BYTES, type MessageType } from '@understudy/protocol';
+import { FrameBuffer } from './frame-buffer.js';
 import { ConnectionError, ErrorCode } from './http2-errors.js';
 import {
   DEFAULT_WINDOW_BYTES,
@@ -20,13 +21,13 @@ import type { Http2Stream } from './http2-stream.js';
 
 /** If the socket has more unsent bytes than this, nothing more is read or written. */
 const CONGESTED_BYTES = 1024 * 1024;
-const SLAB_BYTES = 64 * 1024;
 /** The HPACK instruction that sets the table's size to 0 (RFC 7541, section 6.3). */
 const EMPTY_TABLE = 0x20;
 
 export class Http2Output {
   readonly #socket: Duplex;
-  readonly #writer = new WireWriter(SLAB_BYTES);
+  readonly #buffer = new FrameBuffer();
+  readonly #writer = this.#buffer.writer;
   /** Called when the whole answer of a stream is written. */
   readonly #onEnded: (stream: Http2Stream) => void;
   readonly #onWritable: (stream: Http2Stream) => void;
@@ -122,9 +123,7 @@ export class Http2Output {
     trailers: Uint8Array,
   ): number {
     const length = GRPC_PREFIX_BYTES + size;
-    if (length > MAX_FRAME_BYTES || length > this.#sendWindow || length > stream.sendWindow || this.congested) {
-      return 0;
-    }
+    if (length > this.#roomFor(stream)) return 0;
     const writer = this.#writer;
     const before = writer.length;
     writer.reserve(3 * FRAME_HEADER_BYTES + headers.length + length + trailers.length);
@@ -144,8 +143,15 @@ export class Http2Output {
     return length;
   }
 
-  pend(stream: Http2Stream, bytes: number): void {
-    this.pendingBytes += bytes;
+  /** Sends what the windows and the socket allow; the rest waits in the stream. */
+  data(stream: Http2Stream, bytes: Uint8Array): void {
+    if (stream.pendingBytes === 0 && bytes.length <= this.#roomFor(stream)) {
+      this.#writeData(stream, bytes);
+      return;
+    }
+    stream.pending.push(bytes);
+    stream.pendingBytes += bytes.length;
+    this.pendingBytes += bytes.length;
     this.pump(stream);
   }
 
@@ -155,8 +161,8 @@ export class Http2Output {
 
   /** Writes as much of a stream as the windows and the socket allow. */
   pump(stream: Http2Stream): void {
-    while (stream.pendingBytes > 0 && !this.congested) {
-      const room = Math.min(stream.sendWindow, this.#sendWindow, MAX_FRAME_BYTES);
+    while (stream.pendingBytes > 0) {
+      const room = this.#roomFor(stream);
       if (room <= 0) break;
       this.#writePiece(stream, room);
     }
@@ -191,16 +197,17 @@ export class Http2Output {
     stream.endBlock = null;
   }
 
+  /** The most data that the stream may send in its next frame. */
+  #roomFor(stream: Http2Stream): number {
+    return this.congested ? 0 : Math.min(stream.sendWindow, this.#sendWindow, MAX_FRAME_BYTES);
+  }
+
   #writePiece(stream: Http2Stream, room: number): void {
     const piece = stream.pending[stream.head] as Uint8Array;
     const bytes = piece.subarray(stream.headSent, stream.headSent + room);
-    this.#frame(bytes.length, FrameType.DATA, 0, stream.id);
-    this.#writer.raw(bytes);
     stream.headSent += bytes.length;
     stream.pendingBytes -= bytes.length;
     this.pendingBytes -= bytes.length;
-    stream.sendWindow -= bytes.length;
-    this.#sendWindow -= bytes.length;
     if (stream.headSent === piece.length) {
       stream.head += 1;
       stream.headSent = 0;
@@ -209,8 +216,17 @@ export class Http2Output {
       stream.pending = [];
       stream.head = 0;
     }
+    this.#writeData(stream, bytes);
+  }
+
+  #writeData(stream: Http2Stream, bytes: Uint8Array): void {
+    this.#buffer.data(stream.id, bytes);
+    stream.sendWindow -= bytes.length;
+    this.#sendWindow -= bytes.length;
+    this.answered = true;
     // Large answers are split into several writes.
-    if (this.#writer.length > SLAB_BYTES) this.flush();
+    if (this.#buffer.isFull) this.flush();
+    this.#flushSoon();
   }
 
   /** Writes a frame's header and reserves bytes for its body, which the caller must write next. */
@@ -218,6 +234,10 @@ export class Http2Output {
     this.#writer.reserve(FRAME_HEADER_BYTES + length);
     writeFrameHeader(this.#writer, length, type, flags, streamId);
     if (type === FrameType.DATA || type === FrameType.HEADERS) this.answered = true;
+    this.#flushSoon();
+  }
+
+  #flushSoon(): void {
     if (this.#flushing) return;
     this.#flushing = true;
     process.nextTick(this.#flushLater);
@@ -229,9 +249,9 @@ export class Http2Output {
   };
 
   flush(): void {
-    if (this.#writer.length === 0) return;
-    if (this.#socket.destroyed || this.#socket.writableEnded) this.#writer.discard();
-    else if (!this.#socket.write(this.#writer.take()) && this.congested) this.#socket.pause();
+    if (this.#buffer.isEmpty) return;
+    this.#buffer.writeTo(this.#socket);
+    if (this.congested && !this.#socket.writableEnded) this.#socket.pause();
     // In the next round: a client that reads at once would otherwise keep the event loop with one long answer.
     if (this.#draining.size > 0) setImmediate(this.#notifyLater);
   }

@@ -78,11 +78,7 @@ export class Http2Stream {
   /** Returns false if too much waits to be sent: wait for `onWritable`. `bytes` is not copied, and must not change. */
   sendData(bytes: Uint8Array): boolean {
     if (this.closed || this.localEnded) return false;
-    if (bytes.length > 0) {
-      this.pending.push(bytes);
-      this.pendingBytes += bytes.length;
-      this.#connection.output.pend(this, bytes.length);
-    }
+    if (bytes.length > 0) this.#connection.output.data(this, bytes);
     const hasRoom = this.pendingBytes <= HIGH_WATER_BYTES && !this.#connection.output.congested;
     if (!hasRoom) {
       this.wantsDrain = true;
