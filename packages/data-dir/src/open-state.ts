@@ -23,6 +23,8 @@ export interface StatePlace {
   readonly onFlush: (durationMs: number) => void;
   /** See the option of `ReplicatedState.open`, and its event `damage`. */
   readonly indexedRecords?: number;
+  /** The cache of values grows up to this size while reads miss it. By default it stays at 4 MiB. */
+  readonly maxCacheBytes?: number;
   readonly logger: Logger;
 }
 
@@ -58,7 +60,7 @@ export async function openState(
   const open = (): Promise<ReplicatedState> =>
     ReplicatedState.open({
       directory: states,
-      mvccOptions: mvccOptions(config),
+      mvccOptions: mvccOptions(place, config),
       onFlush: place.onFlush,
       ...(place.indexedRecords === undefined ? {} : { indexedRecords: place.indexedRecords }),
       onDamage: discard,
@@ -92,10 +94,14 @@ function recoverFrom(log: WalLevel, { durable }: ReplicatedState, reason: string
   return promisify(log.beginRecovery).call(log, recovery);
 }
 
-/** The size of the cache of flushed values. */
+/** The first size of the cache of flushed values. */
 const VALUE_CACHE_BYTES = 4 * 1024 * 1024;
 
 /** As in etcd, the minimum time-to-live of a lease is one and a half election timeouts, rounded up to seconds. */
-function mvccOptions({ electionTimeoutMs }: StateOptions): MvccOptions {
-  return { minLeaseTtl: Math.ceil((3 * electionTimeoutMs) / 2 / 1000), cacheBytes: VALUE_CACHE_BYTES };
+function mvccOptions({ maxCacheBytes = 0 }: StatePlace, { electionTimeoutMs }: StateOptions): MvccOptions {
+  return {
+    minLeaseTtl: Math.ceil((3 * electionTimeoutMs) / 2 / 1000),
+    cacheBytes: VALUE_CACHE_BYTES,
+    maxCacheBytes: Math.max(VALUE_CACHE_BYTES, maxCacheBytes),
+  };
 }

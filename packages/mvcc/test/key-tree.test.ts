@@ -19,7 +19,7 @@ function grow(steps: readonly number[]): { tree: KeyTree; model: Map<string, boo
     } else if (alive) {
       const entry = tree.get(key) as KeyEntry;
       entry.advance(3, 1, 0, 0, 0, 0);
-      tree.addLive(key, -1, 3);
+      tree.addLive(entry, -1, 3);
       model.set(key, false);
     } else {
       tree.remove(key);
@@ -80,7 +80,7 @@ test('a dead key that becomes live is counted again', () => {
   const { tree } = grow([...Array.from({ length: 300 }, (_, i) => i), 150]);
   expect(tree.liveBefore('0200')).toBe(199);
   (tree.get('0150') as KeyEntry).advance(4, 0, 4, 1, 0, 0);
-  tree.addLive('0150', 1, 4);
+  tree.addLive(tree.get('0150') as KeyEntry, 1, 4);
   expect(tree.liveBefore('0200')).toBe(200);
   expect(tree.liveKeyAt(150)).toBe('0150');
 });
@@ -94,7 +94,7 @@ function toggle(tree: KeyTree, key: string, revision: number): void {
     tree.insert(key, entry);
   } else {
     entry.advance(revision, entry.live ? 1 : 0, revision, 1, 0, 0);
-    tree.addLive(key, entry.live ? 1 : -1, revision);
+    tree.addLive(entry, entry.live ? 1 : -1, revision);
   }
 }
 

@@ -1,4 +1,6 @@
+import type { Store } from '@understudy/store';
 import { writeBatch } from '@understudy/store/testing';
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Mvcc, RecordsSum, SavedIndex } from '../src/index.js';
 import { revisionKey } from '../src/records/record-key.js';
@@ -33,8 +35,19 @@ function save(mvcc: Mvcc, between: () => void = () => undefined, versionsAPiece 
   return pieces;
 }
 
-function kept(pieces: readonly Uint8Array[]): SavedIndex {
-  return { read: (piece, done) => done(pieces[piece] ?? null) };
+function kept(pieces: readonly Uint8Array[], dropLists?: readonly Uint8Array[]): SavedIndex {
+  const index: SavedIndex = { read: (piece, done) => done(pieces[piece] ?? null) };
+  return dropLists === undefined ? index : { ...index, readDropList: (list, done) => done(dropLists[list] ?? null) };
+}
+
+/** Flushes, and adds the list of what that has deleted. */
+async function flushKeeping(mvcc: Mvcc, store: Store, dropLists: Uint8Array[]): Promise<RecordsSum> {
+  const walk = mvcc.beginFlush();
+  await writeBatch(store, walk.next(Number.POSITIVE_INFINITY), true);
+  mvcc.flushed();
+  const list = walk.dropList();
+  if (list !== null) dropLists.push(list);
+  return walk.sum;
 }
 
 /** Everything that a client can see. */
@@ -183,6 +196,70 @@ describe('an opening with a saved index', () => {
     const sum = await flush(mvcc, store);
     await damage(store, mvcc.revision);
     expect(await openOutcome(store, sum, { savedIndex })).toMatchObject({ ok: false, damage: { kind: 'bad-record' } });
+  });
+});
+
+describe('a saved index with the lists of what was deleted since', () => {
+  const key = fc.constantFrom('a', 'b', 'c', 'd', 'e', 'f\xff');
+  const action = fc.record({
+    kind: fc.constantFrom(
+      'put',
+      'put',
+      'lease',
+      'twice',
+      'delete',
+      'revoke',
+      'compact',
+      'step',
+      'step',
+      'flush',
+      'save',
+    ),
+    key,
+    back: fc.nat(3),
+  });
+
+  it('fits after every flush, also in the middle of a compaction', async () => {
+    const property = fc.asyncProperty(fc.array(action, { minLength: 60, maxLength: 120 }), async (actions) => {
+      const { store } = await fresh();
+      const mvcc = await open(store, null, { options: { compactionStepKeys: 2, maxPendingDeletes: 3 } });
+      let pieces = save(mvcc);
+      let dropLists: Uint8Array[] = [];
+      for (const { kind, key, back } of actions) {
+        if (kind === 'put') ok(mvcc.put(putOf(key, `v${back}`)));
+        if (kind === 'lease') mvcc.leaseGrant(7n, 60);
+        if (kind === 'lease') ok(mvcc.put(putOf(key, 'leased', { lease: 7n })));
+        if (kind === 'twice') ok(mvcc.txn({ compare: [], success: [opPut('g', '1'), opPut(key, '2')], failure: [] }));
+        if (kind === 'delete') ok(mvcc.deleteRange(deleteOf(key)));
+        if (kind === 'revoke') mvcc.leaseRevoke(7n);
+        if (kind === 'compact') mvcc.compact(mvcc.revision - back);
+        if (kind === 'step') for (let i = 0; i <= back; i++) mvcc.step();
+        if (kind === 'save') [pieces, dropLists] = [save(mvcc), []];
+        if (kind !== 'flush') continue;
+        const sum = await flushKeeping(mvcc, store, dropLists);
+        const indexed = await open(store, sum, { savedIndex: kept(pieces, dropLists) });
+        expect(indexed.unread).not.toBeNull();
+        expect(contentOf(indexed)).toEqual(contentOf(await open(store, sum)));
+        expect(await check(indexed)).toBeNull();
+      }
+    });
+    await fc.assert(property, { numRuns: 25 });
+  });
+
+  it('is ignored if a list is missing or damaged, but not if one comes twice', async () => {
+    const { mvcc, store } = await written();
+    const pieces = save(mvcc);
+    const dropLists: Uint8Array[] = [];
+    ok(mvcc.compact(mvcc.revision));
+    drain(mvcc);
+    const sum = await flushKeeping(mvcc, store, dropLists);
+    const list = dropLists[0] as Uint8Array;
+    const damaged = Uint8Array.from(list, (byte, at) => (at === 20 ? byte ^ 64 : byte));
+    for (const lists of [[], [damaged], [list.subarray(0, 3)], [list, list]]) {
+      const opened = await open(store, sum, { savedIndex: kept(pieces, lists) });
+      expect(opened.unread !== null).toBe(lists.length === 2);
+      expect(contentOf(opened)).toEqual(contentOf(mvcc));
+    }
   });
 });
 

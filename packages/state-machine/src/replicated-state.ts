@@ -329,14 +329,14 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
   async #flushNow(): Promise<SnapshotMeta> {
     if (this.#flushFailure !== null) throw this.#flushFailure;
     const flushing = this.#stepGate.look(() => flushDatabase(this.#database, this.#applied));
-    const { durable, tookMs } = await flushing.catch((error: Error) => {
+    const { durable, dropList, tookMs } = await flushing.catch((error: Error) => {
       this.#flushFailure = error;
       throw error;
     });
     this.#deps.onFlush?.(tookMs);
     this.diskUsage.changed();
     this.#durable = durable;
-    this.#index?.flushed();
+    this.#index?.flushed(dropList);
     this.#collectValues();
     return durable;
   }
@@ -398,7 +398,7 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
 
   get #isCompacting(): boolean {
     const { compacting, readers } = this.mvcc.stats();
-    // A save of the index ends soon after a compaction has begun; other readers may take any time.
+    // A save of the index hurries once a compaction waits; other readers may take any time.
     return compacting && (readers === 0 || this.#index?.isSaving === true);
   }
 

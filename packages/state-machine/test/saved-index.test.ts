@@ -79,6 +79,51 @@ it('a state at rest saves its index again, although few records are newer', asyn
   await state.close();
 });
 
+/** Replaces the first key, and compacts its former version away. */
+async function replaceAndCompact(state: ReplicatedState): Promise<void> {
+  put(state, state.applied.index + 1, { key: Buffer.from('k1') });
+  state.mvcc.compact(state.mvcc.revision);
+  while (state.mvcc.step());
+  await completed((done) => state.flush((error) => done(error)));
+}
+
+it('a compaction leaves the index as it is, and the next starts use it', async () => {
+  const database = await stateWithIndex();
+  const before = await readFile(`${database}.index/0`);
+  for (const start of [1, 2, 3]) {
+    const state = await open();
+    expect(state.mvcc.unread?.records).toBe(start === 1 ? KEYS : KEYS - 1);
+    await replaceAndCompact(state);
+    await state.close();
+  }
+  expect(await readFile(`${database}.index/0`)).toEqual(before);
+  expect((await readdir(`${database}.index`)).sort()).toEqual(['0', 'dropped.0', 'dropped.1', 'dropped.2']);
+});
+
+it('the index is saved again if a list of deleted versions could not be written', async () => {
+  const database = await stateWithIndex();
+  const before = await readFile(`${database}.index/0`);
+  const full: Disk = {
+    ...systemDisk,
+    write: (path, ...rest) =>
+      path.includes('dropped') ? Promise.reject(new Error('full')) : systemDisk.write(path, ...rest),
+  };
+  const directory = await StateDirectory.open(root, full);
+  const state = await ReplicatedState.open({ directory, mvccOptions: {}, indexedRecords: KEYS });
+  (await state.openExport()).close();
+  await replaceAndCompact(state);
+  await expect
+    .poll(async () => {
+      await completed((done) => state.flush((error) => done(error)));
+      return readFile(`${database}.index/0`);
+    })
+    .not.toEqual(before);
+  await state.close();
+  const again = await open();
+  expect(again.mvcc.unread?.records).toBe(KEYS);
+  await again.close();
+});
+
 it('a start without the option reads all records', async () => {
   await stateWithIndex();
   const state = await ReplicatedState.open({ directory: await StateDirectory.open(root), mvccOptions: {} });

@@ -89,6 +89,10 @@ type PeerCallHandler = (body: Uint8Array) => Promise<Uint8Array>;
 /** A smaller state is read in some 50 ms. */
 const INDEXED_RECORDS = 10_000;
 
+/** The most that reads make the cache of values grow to, and the same as a share of the limit for the state. */
+const MAX_CACHE_BYTES = 128 * 1024 * 1024;
+const CACHE_SHARE = 1 / 8;
+
 /**
  * Small flushes: each is in memory three times on its way to the disk, the allocator keeps the most that was ever needed,
  * and a start applies again what was not flushed.
@@ -134,6 +138,10 @@ async function openParts(
       onFlush,
       logger: deps.logger,
       indexedRecords: INDEXED_RECORDS,
+      maxCacheBytes: Math.min(
+        MAX_CACHE_BYTES,
+        Math.floor((deps.environment.memoryLimit?.totalBytes ?? 0) * CACHE_SHARE),
+      ),
     };
     const state = await openState(place, config, { log, known });
     try {
@@ -185,6 +193,7 @@ async function startMember(deps: OpenMemberDeps, config: Config, parts: MemberPa
       ...(plan.bootstrap.length === 0 ? {} : { bootstrap: { members: bootstrapMembers(plan) } }),
       heartbeatIntervalMs: config.heartbeatIntervalMs,
       electionTimeoutMs: config.electionTimeoutMs,
+      earlyFailover: config.earlyFailover ?? false,
       maxProposalBytes: Math.ceil(config.maxRequestBytes * PROPOSAL_HEADROOM),
       snapshotEntries: config.snapshotCount,
       applyKeepsData: false,

@@ -11,6 +11,8 @@ export interface MvccOptions {
    * the frequently read keys do not fit, so that reads reach the disk. At most 4 GiB are used.
    */
   readonly cacheBytes?: number;
+  /** The cache grows up to this size while reads miss it. Default: `cacheBytes`. */
+  readonly maxCacheBytes?: number;
   /** Index entries that one `step` of compaction visits. Default 2,000: about a millisecond. */
   readonly compactionStepKeys?: number;
   /** Deletions that compaction leaves for the next flush before it waits for that flush. Default 20,000. */
@@ -34,6 +36,7 @@ export interface MvccOptions {
 export interface ResolvedOptions {
   readonly minLeaseTtl: number;
   readonly cacheBytes: number;
+  readonly maxCacheBytes?: number;
   readonly compactionStepKeys: number;
   readonly maxPendingDeletes: number;
   readonly catchUpRecords: number;
@@ -47,9 +50,11 @@ export const MAX_LEASE_TTL = 9_000_000_000;
 
 /** Throws a RangeError that names the field. */
 export function resolveOptions(options: MvccOptions = {}): ResolvedOptions {
+  const cacheBytes = integer('cacheBytes', options.cacheBytes ?? 8 << 20, 0, 2 ** 40);
   return {
     minLeaseTtl: integer('minLeaseTtl', options.minLeaseTtl ?? 1, 1, MAX_LEASE_TTL),
-    cacheBytes: integer('cacheBytes', options.cacheBytes ?? 8 << 20, 0, 2 ** 40),
+    cacheBytes,
+    maxCacheBytes: integer('maxCacheBytes', options.maxCacheBytes ?? cacheBytes, cacheBytes, 2 ** 40),
     compactionStepKeys: integer('compactionStepKeys', options.compactionStepKeys ?? 2_000, 1, 1_000_000),
     maxPendingDeletes: integer('maxPendingDeletes', options.maxPendingDeletes ?? 20_000, 1, 10_000_000),
     catchUpRecords: integer('catchUpRecords', options.catchUpRecords ?? 256, 1, 100_000),

@@ -8,10 +8,19 @@ import { KeyCursor } from '../key-index/key-cursor.js';
 import type { KeyEntry } from '../key-index/key-entry.js';
 import type { KvState } from '../state/kv-state.js';
 import { CompactionHashes } from './compaction-hashes.js';
+import { DropList } from './drop-list.js';
 
 export interface CompactionLimits {
   readonly compactionStepKeys: number;
   readonly maxPendingDeletes: number;
+}
+
+/** The stored versions that a flush deletes. */
+export interface Deletions {
+  /** In threes: main, sub, checksum. */
+  readonly versions: readonly number[];
+  /** The same by key; null if there are none. */
+  readonly dropList: DropList | null;
 }
 
 export class Compaction {
@@ -22,6 +31,7 @@ export class Compaction {
   private resumeAt: string | null = null;
   /** Stored versions to delete with the next flush: main, sub, checksum of each. */
   private deletes: number[] = [];
+  private dropList: DropList | null = null;
   readonly hashes = new CompactionHashes();
   /** Versions removed since the opening. */
   removed = 0;
@@ -75,10 +85,10 @@ export class Compaction {
     if (this.resumeAt === null) this.scrubbed = this.target;
   }
 
-  /** The deletions for this flush, in threes: main, sub, checksum. */
-  takeDeletes(): readonly number[] {
-    const taken = this.deletes;
+  takeDeletions(): Deletions {
+    const taken = { versions: this.deletes, dropList: this.dropList };
     this.deletes = [];
+    this.dropList = null;
     return taken;
   }
 
@@ -87,6 +97,7 @@ export class Compaction {
     const dropped = entry.countDroppedBy(this.target);
     if (dropped === 0) return 'kept-versions';
     const removed = Math.min(dropped, this.limits.maxPendingDeletes);
+    const deletesBefore = this.deletes.length;
     this.removed += removed;
     for (let position = 0; position < removed; position++) {
       const main = entry.mainAt(position);
@@ -94,6 +105,10 @@ export class Compaction {
       if (!this.state.log.drop(main, sub)) this.deletes.push(main, sub, entry.checksumAt(position));
       this.state.records--;
       this.state.bytes -= entry.sizeAt(position);
+    }
+    if (this.deletes.length > deletesBefore) {
+      this.dropList ??= new DropList();
+      this.dropList.add(entry, removed - 1);
     }
     if (removed === entry.count) return 'nothing';
     entry.dropOldest(removed);

@@ -22,7 +22,7 @@ export class KeySet {
     if (entry === undefined) return;
     // The tree removes only dead keys.
     entry.set(0, tombstoneMark, 0, 0, 0, 0);
-    this.tree.addLive(key, -1, 0);
+    this.tree.addLive(entry, -1, 0);
     this.tree.remove(key);
   }
 }

@@ -24,6 +24,8 @@ export class KeyTree {
   /** The inner nodes of the last descent from the root, and the index of the chosen child in each. */
   private readonly path: Inner[] = [];
   private readonly taken: number[] = [];
+  /** Where `addLive` has left the path; null if it has changed since. Keys are often deleted in their order. */
+  private lastCounted: Leaf | null = null;
   /** All entries, including dead ones. */
   size = 0;
   /** The length of all dead keys together. */
@@ -94,10 +96,11 @@ export class KeyTree {
     if (ids.length < MINIMUM) this.refill();
   }
 
-  /** To be called when the entry of `key` becomes live (1) or dead (-1) at `revision`. */
-  addLive(key: string, change: 1 | -1, revision: number): void {
-    this.countOnPath(this.descend(key), change, revision);
-    this.deadNameBytes -= change * key.length;
+  /** To be called when the entry becomes live (1) or dead (-1) at `revision`. */
+  addLive(entry: KeyEntry, change: 1 | -1, revision: number): void {
+    if (this.lastCounted?.ids.includes(entry.id) !== true) this.lastCounted = this.descend(entry.key);
+    this.countOnPath(this.lastCounted, change, revision);
+    this.deadNameBytes -= change * entry.keyLength;
   }
 
   /** Live keys below `key`. */
@@ -142,6 +145,7 @@ export class KeyTree {
   }
 
   private descend(key: string): Leaf {
+    this.lastCounted = null;
     let node = this.root;
     for (let level = 0; level < this.height; level++) {
       const inner = node as Inner;

@@ -14,8 +14,7 @@ export function* revokeInSteps(
   const keys = yield* inOrder(state, lease);
   let deleted = 0;
   for (let id = keys.next(); id !== undefined; id = keys.next()) {
-    const entry = state.index.table.entry(id);
-    state.delete(entry.key, entry);
+    state.delete(state.index.table.entry(id));
     if (++deleted % STEP_KEYS === 0) yield;
   }
   yield* beforeEnd();

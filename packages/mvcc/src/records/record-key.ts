@@ -31,7 +31,7 @@ export function revisionKey(prefix: number, main: number, sub: number): Uint8Arr
   key[0] = prefix;
   key[1] = RecordKind.revision;
   writeUint53(key, main, 2);
-  key.writeUInt32BE(sub, 10);
+  writeUint32(key, sub, 10);
   return key;
 }
 
@@ -60,8 +60,16 @@ export function isNamedKind(kind: number | null | undefined): kind is NamedKind 
 }
 
 export function writeUint53(target: Buffer, value: number, at: number): void {
-  target.writeUInt32BE(Math.floor(value / 0x100000000), at);
-  target.writeUInt32BE(value >>> 0, at + 4);
+  writeUint32(target, Math.floor(value / 0x100000000), at);
+  writeUint32(target, value >>> 0, at + 4);
+}
+
+/** Without the checks of `writeUInt32BE`, which cost more than the write. */
+export function writeUint32(target: Uint8Array, value: number, at: number): void {
+  target[at] = value >>> 24;
+  target[at + 1] = value >>> 16;
+  target[at + 2] = value >>> 8;
+  target[at + 3] = value;
 }
 
 export function readUint53(source: Uint8Array, at: number): number {

@@ -4,7 +4,7 @@
  */
 import { crc32c } from '@understudy/store';
 import type { KeyValue } from '../contracts/key-value.js';
-import { readUint32, readUint53, writeUint53 } from './record-key.js';
+import { readUint32, readUint53, writeUint32, writeUint53 } from './record-key.js';
 
 const FORMAT_VERSION = 1;
 const TOMBSTONE_FLAG = 1;
@@ -24,8 +24,14 @@ export function putSize(key: Uint8Array, value: Uint8Array): number {
   return KEY_AT + key.length + value.length;
 }
 
-export function tombstoneSize(key: Uint8Array): number {
-  return KEY_AT + key.length;
+/** A key that need not be made into bytes of its own. */
+export interface KeySource {
+  readonly keyLength: number;
+  copyKey(target: Uint8Array, at: number): void;
+}
+
+export function tombstoneSize({ keyLength }: KeySource): number {
+  return KEY_AT + keyLength;
 }
 
 /** Writes `putSize` bytes to `target` from `at` on. Returns the checksum, as an int32. */
@@ -42,32 +48,33 @@ export function encodePut(
 ): number {
   target[at + FLAGS_AT] = 0;
   writeUint53(target, main, at + MAIN_AT);
-  target.writeUInt32BE(sub, at + SUB_AT);
+  writeUint32(target, sub, at + SUB_AT);
   writeUint53(target, createRevision, at + CREATE_AT);
   writeUint53(target, version, at + VERSION_AT);
   if (lease === 0n) writeUint53(target, 0, at + LEASE_AT);
   else target.writeBigInt64BE(lease, at + LEASE_AT);
-  target.writeUInt32BE(key.length, at + KEY_LENGTH_AT);
+  writeUint32(target, key.length, at + KEY_LENGTH_AT);
   target.set(key, at + KEY_AT);
   target.set(value, at + KEY_AT + key.length);
   return seal(target, at, putSize(key, value));
 }
 
 /** Writes `tombstoneSize` bytes to `target` from `at` on. Returns the checksum, as an int32. */
-export function encodeTombstone(target: Buffer, at: number, main: number, sub: number, key: Uint8Array): number {
-  target.fill(0, at + FLAGS_AT, at + KEY_AT);
+export function encodeTombstone(target: Buffer, at: number, main: number, sub: number, key: KeySource): number {
+  // By a loop: a call of `fill` costs as much as the rest.
+  for (let i = CREATE_AT; i < KEY_LENGTH_AT; i++) target[at + i] = 0;
   target[at + FLAGS_AT] = TOMBSTONE_FLAG;
   writeUint53(target, main, at + MAIN_AT);
-  target.writeUInt32BE(sub, at + SUB_AT);
-  target.writeUInt32BE(key.length, at + KEY_LENGTH_AT);
-  target.set(key, at + KEY_AT);
+  writeUint32(target, sub, at + SUB_AT);
+  writeUint32(target, key.keyLength, at + KEY_LENGTH_AT);
+  key.copyKey(target, at + KEY_AT);
   return seal(target, at, tombstoneSize(key));
 }
 
 function seal(target: Buffer, at: number, size: number): number {
   const checksum = crc32c(target, 0, at + BODY_AT, at + size);
   target[at] = FORMAT_VERSION;
-  target.writeUInt32BE(checksum, at + CHECKSUM_AT);
+  writeUint32(target, checksum, at + CHECKSUM_AT);
   return checksum | 0;
 }
 

@@ -93,7 +93,7 @@ export function deleteKey(state: KvState, request: DeleteRangeRequest): Deleted 
   const entry = liveEntry(state, request.key);
   if (entry === undefined) return { deleted: 0, prevKvs };
   if (request.prevKv) prevKvs.push(keyValueOf(state.reader.copy(entry, entry.newest), false));
-  state.delete(keyOf(request.key), entry);
+  state.delete(entry);
   return { deleted: 1, prevKvs };
 }
 
@@ -106,7 +106,7 @@ export function* deleteKeys(state: KvState, request: DeleteRangeRequest, pace: P
   for (let entry = cursor.nextLive(); entry !== null; entry = cursor.nextLive()) {
     if (pace.isDue(request.prevKv ? 'read' : 'visit')) yield;
     if (request.prevKv) prevKvs.push(keyValueOf(state.reader.copy(entry, entry.newest), false));
-    state.delete(entry.key, entry);
+    state.delete(entry);
     deleted++;
   }
   return { deleted, prevKvs };

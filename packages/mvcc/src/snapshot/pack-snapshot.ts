@@ -5,7 +5,14 @@ import { roleRecord, userRecord } from '../auth/foreign-auth.js';
 import { leaseKey, metaKey, namedKey, readUint32, revisionKey } from '../records/record-key.js';
 import { type NamedKind, RecordKind, RunningSum } from '../records/records-sum.js';
 import { encodeLease, encodeMeta, encodeRow, stateChecksumOf } from '../records/state-record.js';
-import { checksumOf, encodePut, encodeTombstone, putSize, tombstoneSize } from '../records/version-record.js';
+import {
+  checksumOf,
+  encodePut,
+  encodeTombstone,
+  type KeySource,
+  putSize,
+  tombstoneSize,
+} from '../records/version-record.js';
 import type { SnapshotChange, SnapshotContent } from './snapshot-content.js';
 import { writeSnapshot } from './snapshot-writer.js';
 
@@ -47,8 +54,9 @@ export async function* packSnapshot(
 
 export function encodeVersion(change: SnapshotChange): Buffer {
   const { key, value, modRevision, sub, deleted } = change;
-  const record = Buffer.allocUnsafe(deleted ? tombstoneSize(key) : putSize(key, value));
-  if (deleted) encodeTombstone(record, 0, modRevision, sub, key);
+  const source: KeySource = { keyLength: key.length, copyKey: (target, at) => target.set(key, at) };
+  const record = Buffer.allocUnsafe(deleted ? tombstoneSize(source) : putSize(key, value));
+  if (deleted) encodeTombstone(record, 0, modRevision, sub, source);
   else encodePut(record, 0, modRevision, sub, change.createRevision, change.version, change.lease, key, value);
   return record;
 }

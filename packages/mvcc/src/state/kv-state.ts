@@ -4,7 +4,7 @@
  */
 import type { Store } from '@understudy/store';
 import { AuthState } from '../auth/auth-state.js';
-import { bytesOf, keyOf } from '../contracts/key-bytes.js';
+import { keyOf } from '../contracts/key-bytes.js';
 import type { KeyEntry } from '../key-index/key-entry.js';
 import { KeyTree } from '../key-index/key-tree.js';
 import { type Lease, LeaseTable } from '../key-index/lease-table.js';
@@ -13,6 +13,7 @@ import type { Meta } from '../records/state-record.js';
 import { encodePut, encodeTombstone, putSize, tombstoneSize } from '../records/version-record.js';
 import { AlarmTable } from '../tables/alarm-table.js';
 import type { NamedTable } from '../tables/named-table.js';
+import type { CacheSize } from './record-cache.js';
 import { RecordReader } from './record-reader.js';
 import { UnflushedLog } from './unflushed-log.js';
 
@@ -44,8 +45,8 @@ export class KvState {
   readonly log = new UnflushedLog(FIRST_REVISION);
   readonly reader: RecordReader;
 
-  constructor(store: Store, prefix: number, cacheBytes: number, onDamagedRecord: () => void = () => undefined) {
-    this.reader = new RecordReader(store, prefix, this.log, this.index.table, cacheBytes, onDamagedRecord);
+  constructor(store: Store, prefix: number, cacheSize: CacheSize, onDamagedRecord: () => void = () => undefined) {
+    this.reader = new RecordReader(store, prefix, this.log, this.index.table, cacheSize, onDamagedRecord);
   }
 
   /** Begins a read that needs all versions. The returned function ends it, once, and then calls `released`. */
@@ -90,15 +91,16 @@ export class KvState {
   }
 
   /** The key must be live. */
-  delete(key: string, entry: KeyEntry): void {
+  delete(entry: KeyEntry): void {
     const main = this.revision + 1;
     const sub = this.changes++;
-    const keyBytes = bytesOf(key);
     const { log } = this;
-    const size = tombstoneSize(keyBytes);
+    const size = tombstoneSize(entry);
     log.reserve(size);
-    const checksum = encodeTombstone(log.slab, log.at, main, sub, keyBytes);
-    this.addVersion(key, entry, main, sub * 2 + 1, 0, 0, checksum, size);
+    entry.advance(main, sub * 2 + 1, 0, 0, encodeTombstone(log.slab, log.at, main, sub, entry), size);
+    this.index.addLive(entry, -1, main);
+    this.records++;
+    this.bytes += size;
     log.append(main, entry.id, size);
     this.leases.attach(entry, null);
   }
@@ -151,7 +153,7 @@ export class KvState {
     } else {
       const lived = entry.live;
       entry.advance(main, mark, createRevision, version, checksum, size);
-      if (lived !== entry.live) this.index.addLive(key, lived ? -1 : 1, main);
+      if (lived !== entry.live) this.index.addLive(entry, lived ? -1 : 1, main);
     }
     this.records++;
     this.bytes += size;

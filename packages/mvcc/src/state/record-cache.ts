@@ -1,7 +1,9 @@
 /**
  * A cache of the newest flushed records, in one block of memory used as a ring buffer: its size is exact, and it makes
  * no garbage. Each index entry stores the offset of its record. Reads return views, which later additions overwrite.
+ * The ring grows if reads have filled most of it, so a state that is only written keeps the smallest one.
  */
+import type { ResolvedOptions } from '../contracts/options.js';
 import type { KeyEntry } from '../key-index/key-entry.js';
 import type { KeyTable } from '../key-index/key-table.js';
 
@@ -9,8 +11,11 @@ import type { KeyTable } from '../key-index/key-table.js';
 const LARGEST_SHARE = 16;
 /** Evicted slots at the front of the lists before they are removed. */
 const SLACK_SLOTS = 4_096;
+const GROWTH = 1.25;
 /** An offset has 32 bits in the index. */
 const MAX_BYTES = 2 ** 32 - 1;
+
+export type CacheSize = Pick<ResolvedOptions, 'cacheBytes' | 'maxCacheBytes'>;
 
 export class RecordCache {
   private block: Uint8Array | null = null;
@@ -20,13 +25,18 @@ export class RecordCache {
   private keyIds: number[] = [];
   private offsets: number[] = [];
   private oldest = 0;
-  private readonly bytes: number;
+  /** The size of the ring. bytes <= maxBytes */
+  private bytes: number;
+  private readonly maxBytes: number;
+  /** Bytes that were added for reads, less those that were added for writes, since the ring last was full. */
+  private readExcess = 0;
 
   constructor(
     private readonly keys: KeyTable,
-    bytes: number,
+    { cacheBytes, maxCacheBytes = cacheBytes }: CacheSize,
   ) {
-    this.bytes = Math.min(bytes, MAX_BYTES);
+    this.bytes = Math.min(cacheBytes, MAX_BYTES);
+    this.maxBytes = Math.min(maxCacheBytes, MAX_BYTES);
   }
 
   /** Null if it is not cached. */
@@ -36,13 +46,11 @@ export class RecordCache {
   }
 
   /** `record` must be the newest version of a live key. */
-  add(entry: KeyEntry, record: Uint8Array): void {
+  add(entry: KeyEntry, record: Uint8Array, cause: 'read' | 'write'): void {
     if (record.length * LARGEST_SHARE > this.bytes) return;
+    this.readExcess += cause === 'read' ? record.length : -record.length;
+    if (this.head + record.length > this.bytes) this.growOrWrap(record.length);
     this.block ??= new Uint8Array(this.bytes);
-    if (this.head + record.length > this.bytes) {
-      this.evict(this.head, this.bytes);
-      this.head = 0;
-    }
     const end = this.head + record.length;
     this.evict(this.head, end);
     this.block.set(record, this.head);
@@ -50,6 +58,23 @@ export class RecordCache {
     this.keyIds.push(entry.id);
     this.offsets.push(this.head);
     this.head = end;
+  }
+
+  private growOrWrap(needed: number): void {
+    const grown = Math.min(Math.ceil(this.bytes * GROWTH), this.maxBytes);
+    if (this.readExcess > 0 && this.head + needed <= grown) {
+      this.bytes = grown;
+      if (this.block !== null && this.block.length < grown) {
+        // Allocated once, since a copy of a large ring would stop the process. The system gives it pages as they are used.
+        const whole = new Uint8Array(this.maxBytes);
+        whole.set(this.block);
+        this.block = whole;
+      }
+    } else {
+      this.evict(this.head, this.bytes);
+      this.head = 0;
+    }
+    this.readExcess = 0;
   }
 
   /** Removes the records in [from, to), which are the oldest. */

@@ -8,7 +8,7 @@ import type { KeyEntry } from '../key-index/key-entry.js';
 import type { KeyTable } from '../key-index/key-table.js';
 import { revisionKey } from '../records/record-key.js';
 import { checksumOf, faultOf } from '../records/version-record.js';
-import { RecordCache } from './record-cache.js';
+import { type CacheSize, RecordCache } from './record-cache.js';
 import type { Segment, UnflushedLog } from './unflushed-log.js';
 
 export class RecordReader {
@@ -19,10 +19,10 @@ export class RecordReader {
     private readonly prefix: number,
     private readonly log: UnflushedLog,
     private readonly keys: KeyTable,
-    cacheBytes: number,
+    cacheSize: CacheSize,
     private readonly onDamagedRecord: () => void,
   ) {
-    this.cache = new RecordCache(keys, cacheBytes);
+    this.cache = new RecordCache(keys, cacheSize);
   }
 
   /** A view, valid until the next call of any method. Throws MvccError `damaged-record`, StoreError. */
@@ -45,7 +45,7 @@ export class RecordReader {
       if (entry.main < segment.first || entry.main >= segment.end) continue;
       if (segment.startOf(entry.main) + (entry.mark >>> 1) !== at) continue;
       const view = segment.view(at);
-      if (view !== null) this.cache.add(entry, view);
+      if (view !== null) this.cache.add(entry, view, 'write');
     }
   }
 
@@ -62,7 +62,7 @@ export class RecordReader {
     if (faultOf(record) !== null || checksumOf(record) !== entry.checksumAt(position)) {
       throw this.damaged(`version ${main}.${sub} in the store is not what was written`);
     }
-    if (entry.isNewest(position) && entry.live) this.cache.add(entry, record);
+    if (entry.isNewest(position) && entry.live) this.cache.add(entry, record, 'read');
     return record;
   }
 

@@ -3,7 +3,7 @@
  * roles and alarms, and the meta record. Also updates the sum over all stored records.
  */
 import type { StoreWrite } from '@understudy/store';
-import type { Compaction } from '../history/compaction.js';
+import type { Compaction, Deletions } from '../history/compaction.js';
 import { metaKey, revisionKey } from '../records/record-key.js';
 import { RecordKind, type RecordsSum, type RunningSum } from '../records/records-sum.js';
 import { encodeMeta, type Meta, stateChecksumOf } from '../records/state-record.js';
@@ -32,8 +32,7 @@ export class FlushWalk {
 
   constructor(
     private readonly segment: Segment,
-    /** Stored versions that compaction drops, in threes: main, sub, checksum. */
-    private readonly deletes: readonly number[],
+    private readonly deletions: Deletions,
     /** Copied versions, and all writes that are not versions. They come last. */
     private rest: readonly StoreWrite[],
     private readonly prefix: number,
@@ -47,6 +46,14 @@ export class FlushWalk {
   /** The sum over all records including this flush. Valid only after `next` has returned everything. */
   get sum(): RecordsSum {
     return this.running.value();
+  }
+
+  /**
+   * What this flush deletes of a saved index; null if it deletes nothing. Once the batch is durable, keep it for
+   * `SavedIndex.readDropList`, and the index still fits.
+   */
+  dropList(): Uint8Array | null {
+    return this.deletions.dropList?.encode() ?? null;
   }
 
   /** The next writes, with at most `maxRecords` versions and deletions of versions. An empty list is the end. */
@@ -74,7 +81,7 @@ export class FlushWalk {
   }
 
   private addDeletes(writes: StoreWrite[], maxRecords: number): boolean {
-    const { deletes } = this;
+    const deletes = this.deletions.versions;
     for (; this.deletesAt < deletes.length && writes.length < maxRecords; this.deletesAt += 3) {
       // The casts are sound: each deletion has three numbers.
       const main = deletes[this.deletesAt] as number;
@@ -112,13 +119,13 @@ export class Flush {
   /** The flush contains everything applied before the call, and nothing that is applied later. */
   begin(): FlushWalk {
     const segment = this.state.log.beginFlush();
-    const deletes = this.compaction.takeDeletes();
+    const deletions = this.compaction.takeDeletions();
     const rest: StoreWrite[] = [];
     this.state.log.copied.collect(this.prefix, rest, this.running);
     this.state.leases.collect(this.prefix, rest, this.running);
     for (const table of this.state.tables.values()) table.collect(this.prefix, rest, this.running);
     this.collectMeta(rest);
-    return new FlushWalk(segment, deletes, rest, this.prefix, this.running, this.state.revision);
+    return new FlushWalk(segment, deletions, rest, this.prefix, this.running, this.state.revision);
   }
 
   /**

@@ -8,6 +8,7 @@
  * All numbers are little-endian, revisions are doubles.
  */
 import { crc32 } from 'node:zlib';
+import { ByteList, viewOf } from '../collections/byte-list.js';
 import type { KeyValue } from '../contracts/key-value.js';
 import { KeyEntry } from '../key-index/key-entry.js';
 import { MAX_NAME_BYTES, MAX_ROWS, ROW_BYTES, Row } from '../key-index/key-page.js';
@@ -49,35 +50,11 @@ export interface PieceHeader {
 /** What a row has of a key's newest version, beyond what is known of every version. */
 export type Newest = Pick<KeyValue, 'createRevision' | 'version' | 'lease'>;
 
-/** Bytes that grow at their end. */
-class Section {
-  bytes = new Uint8Array(4096);
-  view = viewOf(this.bytes);
-  length = 0;
-
-  get written(): Uint8Array {
-    return this.bytes.subarray(0, this.length);
-  }
-
-  /** Returns the position of `length` more bytes. May replace `bytes` and `view`. */
-  extend(length: number): number {
-    const at = this.length;
-    this.length += length;
-    if (this.length > this.bytes.length) {
-      const larger = new Uint8Array(2 * this.length);
-      larger.set(this.bytes);
-      this.bytes = larger;
-      this.view = viewOf(larger);
-    }
-    return at;
-  }
-}
-
 export class PieceWriter {
-  private readonly rows = new Section();
-  private readonly names = new Section();
-  private readonly notes = new Section();
-  private readonly piece = new Section();
+  private readonly rows = new ByteList();
+  private readonly names = new ByteList();
+  private readonly notes = new ByteList();
+  private readonly piece = new ByteList();
   private sum = new RunningSum();
   private recordBytes = 0;
   /** The checksum of the last piece. */
@@ -226,8 +203,4 @@ function addVersions(entry: KeyEntry, view: DataView, from: number, to: number):
     const mark = view.getUint32(at + 8, true);
     entry.addOlder(view.getFloat64(at, true), mark, view.getInt32(at + 12, true), view.getUint32(at + 16, true));
   }
-}
-
-function viewOf(bytes: Uint8Array): DataView {
-  return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }

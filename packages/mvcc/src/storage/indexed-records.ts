@@ -4,6 +4,7 @@
  * must then be opened without it, whatever was found.
  */
 import type { Store, StoreCursor, StoreRecord } from '@understudy/store';
+import { applyDropList } from '../history/drop-list.js';
 import { revisionKey, stateRange } from '../records/record-key.js';
 import type { RecordsSum, RunningSum } from '../records/records-sum.js';
 import type { KvState } from '../state/kv-state.js';
@@ -13,6 +14,8 @@ import { PieceReader } from './index-piece.js';
 export interface SavedIndex {
   /** Piece `piece`, counted from 0, as it was written; null if it cannot be read. */
   read(piece: number, done: (bytes: Uint8Array | null) => void): void;
+  /** The results of `FlushWalk.dropList` since the index was saved, counted from 0; null after the last one. */
+  readDropList?(list: number, done: (bytes: Uint8Array | null) => void): void;
 }
 
 const NO_RECORDS: readonly StoreRecord[] = [];
@@ -28,7 +31,7 @@ export class IndexedRecords implements StoreCursor {
     private readonly store: Store,
     private readonly prefix: number,
     private readonly index: SavedIndex,
-    state: KvState,
+    private readonly state: KvState,
     /** Over all records; the versions of the index are added to it. */
     private readonly sum: RunningSum,
   ) {
@@ -56,20 +59,34 @@ export class IndexedRecords implements StoreCursor {
   private restore(piece: number, done: (isRestored: boolean) => void): void {
     this.index.read(piece, (bytes) => {
       const header = bytes === null ? null : this.pieces.add(bytes);
-      if (header === null) {
-        done(false);
-        return;
+      if (header === null) done(false);
+      else if (!header.isLast) this.restore(piece + 1, done);
+      else {
+        this.drop(0, () => {
+          this.readAfter(header.revision);
+          done(true);
+        });
       }
-      if (!header.isLast) {
-        this.restore(piece + 1, done);
-        return;
-      }
-      this.sum.merge(this.pieces.sum.value());
-      this.revision = header.revision;
-      this.cursor.close();
-      const { lt } = stateRange(this.prefix);
-      this.cursor = this.store.cursor({ gte: revisionKey(this.prefix, header.revision + 1, 0), ...(lt && { lt }) });
-      done(true);
     });
+  }
+
+  private drop(list: number, done: () => void): void {
+    if (this.index.readDropList === undefined) {
+      done();
+      return;
+    }
+    this.index.readDropList(list, (bytes) => {
+      if (bytes === null) return done();
+      applyDropList(bytes, this.state, this.pieces.sum);
+      this.drop(list + 1, done);
+    });
+  }
+
+  private readAfter(revision: number): void {
+    this.sum.merge(this.pieces.sum.value());
+    this.revision = revision;
+    this.cursor.close();
+    const { lt } = stateRange(this.prefix);
+    this.cursor = this.store.cursor({ gte: revisionKey(this.prefix, revision + 1, 0), ...(lt && { lt }) });
   }
 }

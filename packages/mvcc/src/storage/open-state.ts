@@ -21,7 +21,7 @@ export function openState(deps: MvccDeps, options: ResolvedOptions, done: Done):
     openFromAll(deps, options, done);
     return;
   }
-  const state = new KvState(store, prefix, options.cacheBytes, onDamagedRecord);
+  const state = new KvState(store, prefix, options, onDamagedRecord);
   const sum = new RunningSum();
   const records = new IndexedRecords(store, prefix, savedIndex, state, sum);
   const scan = new OpenScan(
@@ -46,7 +46,7 @@ export function openState(deps: MvccDeps, options: ResolvedOptions, done: Done):
 
 function openFromAll(deps: MvccDeps, options: ResolvedOptions, done: Done): void {
   const { store, prefix, records, expectedSum, onDamagedRecord } = deps;
-  const state = new KvState(store, prefix, options.cacheBytes, onDamagedRecord);
+  const state = new KvState(store, prefix, options, onDamagedRecord);
   const cursor = records ?? store.cursor(stateRange(prefix));
   new OpenScan(cursor, state, expectedSum, options.openRecords, (error, outcome) => {
     done(error, outcome?.ok === true ? opened(state, outcome.opened, null) : outcome);

@@ -1,6 +1,7 @@
 /**
- * The saved key index of a state database: a folder beside it, with a file for each piece. It only makes the next start
- * faster. So nothing is synced, and a file that a crash has damaged is ignored by the state.
+ * The saved key index of a state database: a folder beside it, with a file for each piece, and one for each flush that
+ * has deleted versions since. It only makes the next start faster. So nothing is synced, and a file that a crash
+ * has damaged is ignored by the state.
  */
 import { join } from 'node:path';
 import type { Mvcc, SavedIndex } from '@understudy/mvcc';
@@ -12,6 +13,8 @@ const VERSIONS_A_PIECE = 4096;
 const READ_AHEAD = 4;
 /** Ends the name of the folder of an index that is being saved. */
 const NEXT = '.next';
+/** Begins the name of a list of deleted versions; its number follows. */
+const DROP_LIST = 'dropped.';
 /** Overwrites the format version of the first piece. */
 const INVALID = new Uint8Array(8);
 
@@ -27,6 +30,10 @@ export class IndexFolder implements SavedIndex {
   isInvalid = false;
   /** Pieces that are read before they are asked for, by their numbers. */
   readonly #ahead = new Map<number, Promise<Uint8Array | null>>();
+  /** How many lists of deleted versions the index has. Infinity if one could not be written. */
+  dropLists = 0;
+  /** Lists are added, and the index is replaced, one at a time. */
+  #changes: Promise<void> = Promise.resolve();
 
   constructor(
     private readonly disk: Disk,
@@ -38,19 +45,34 @@ export class IndexFolder implements SavedIndex {
 
   read(piece: number, done: (bytes: Uint8Array | null) => void): void {
     for (let next = piece; next < piece + READ_AHEAD; next++) {
-      if (!this.#ahead.has(next))
-        this.#ahead.set(
-          next,
-          this.disk.read(join(this.#path, String(next))).catch(() => null),
-        );
+      if (!this.#ahead.has(next)) this.#ahead.set(next, this.#read(String(next)));
     }
     void this.#ahead.get(piece)?.then(done);
     this.#ahead.delete(piece);
   }
 
-  /** To be called before `invalidate` can be needed. */
+  readDropList(list: number, done: (bytes: Uint8Array | null) => void): void {
+    void this.#read(`${DROP_LIST}${list}`).then(done);
+  }
+
+  /** To be called before `invalidate` or `addDropList` can be needed. */
   async prepare(): Promise<void> {
-    await this.#openFirst(this.#path).catch(() => undefined);
+    try {
+      await this.#openFirst(this.#path);
+      this.dropLists = (await this.disk.list(this.#path)).filter((name) => name.startsWith(DROP_LIST)).length;
+    } catch {
+      // There is no index.
+    }
+  }
+
+  /** Does nothing if there is no index, or if it lacks an earlier list. */
+  addDropList(list: Uint8Array): void {
+    void this.#change(async () => {
+      if (this.#first.length === 0 || this.dropLists === Number.POSITIVE_INFINITY) return;
+      await this.disk.write(join(this.#path, `${DROP_LIST}${this.dropLists++}`), list, { sync: false }).catch(() => {
+        this.dropLists = Number.POSITIVE_INFINITY;
+      });
+    });
   }
 
   /**
@@ -68,11 +90,7 @@ export class IndexFolder implements SavedIndex {
         piece = index.next(VERSIONS_A_PIECE);
         if (piece !== null) await pause();
       }
-      await this.#openFirst(next);
-      if (this.isInvalid) throw new Error('a damaged record was found');
-      await this.disk.remove(this.#path);
-      await this.disk.rename(next, this.#path);
-      this.#close(this.#first.splice(0, this.#first.length - 1));
+      await this.#change(() => this.#replaceBy(next));
     } catch (error) {
       // It would only take space.
       await this.disk.remove(next);
@@ -92,8 +110,28 @@ export class IndexFolder implements SavedIndex {
     }
   }
 
-  close(): void {
+  async close(): Promise<void> {
+    await this.#changes;
     this.#close(this.#first.splice(0));
+  }
+
+  #read(name: string): Promise<Uint8Array | null> {
+    return this.disk.read(join(this.#path, name)).catch(() => null);
+  }
+
+  #change(change: () => Promise<void>): Promise<void> {
+    const changed = this.#changes.then(change);
+    this.#changes = changed.catch(() => undefined);
+    return changed;
+  }
+
+  async #replaceBy(next: string): Promise<void> {
+    await this.#openFirst(next);
+    if (this.isInvalid) throw new Error('a damaged record was found');
+    await this.disk.remove(this.#path);
+    await this.disk.rename(next, this.#path);
+    this.dropLists = 0;
+    this.#close(this.#first.splice(0, this.#first.length - 1));
   }
 
   async #openFirst(folder: string): Promise<void> {

@@ -15,11 +15,11 @@ const STALE_SHARE_AT_REST = 0.05;
 /** And when so many bytes are newer, for each record and in all: the time of a start must not grow with the values. */
 const STALE_BYTES_A_RECORD = 512;
 const MIN_STALE_BYTES = 64 * 1024 * 1024;
+/** And when it has so many lists of deleted versions, each of which a start reads. */
+const MAX_DROP_LISTS = 256;
 /** A state is at rest if it gets no more revisions than these in this time. */
 const REST_REVISIONS = 50;
 const REST_MS = 1000;
-/** After a compaction, the index does not fit any more. */
-const COMPACTED_INTERVAL_MS = 30_000;
 const CHECKED_RECORDS = 256;
 /** Pauses are so many times as long as the work before them, but not longer than the limit. */
 const PAUSES = 4;
@@ -28,14 +28,13 @@ const MAX_PAUSE_MS = 50;
 export class IndexMaintenance {
   readonly #end = new AbortController();
   #work: Promise<void> | null = null;
-  /** The value of `#written` and the compacted revision, as of the saved index. */
+  /** `#written`, and two of the state's counts, as of the saved index. */
   #covered: number;
   #coveredPutBytes = 0;
+  #coveredRemoved = 0;
   /** Compaction waits meanwhile. */
   isSaving = false;
   #checking: Promise<void> = Promise.resolve();
-  #compacted: number;
-  #savedAtMs = Number.NEGATIVE_INFINITY;
   #stepBeganMs = 0;
   #rest: NodeJS.Timeout | undefined;
 
@@ -47,7 +46,6 @@ export class IndexMaintenance {
     private readonly minRecords: number,
   ) {
     this.#covered = mvcc.unread?.records ?? 0;
-    this.#compacted = mvcc.compactedRevision;
   }
 
   /** Resolves when all records on disk are known to be sound. Rejects if they are not, or if the state closes before. */
@@ -73,7 +71,8 @@ export class IndexMaintenance {
   }
 
   /** To be called after each flush. */
-  flushed(): void {
+  flushed(dropList: Uint8Array | null): void {
+    if (dropList !== null) this.folder.addDropList(dropList);
     if (this.#isDue(STALE_SHARE)) this.#run(() => this.#save());
     this.#saveAtRest();
   }
@@ -83,7 +82,7 @@ export class IndexMaintenance {
     this.#end.abort();
     clearTimeout(this.#rest);
     await this.#work;
-    this.folder.close();
+    await this.folder.close();
   }
 
   /** A damaged record was read: the next start reads all, even if the process ends as soon as this returns. */
@@ -98,12 +97,13 @@ export class IndexMaintenance {
   }
 
   #isDue(staleShare: number): boolean {
-    const { records, bytes, putBytes, compacting } = this.mvcc.stats();
-    if ((records < this.minRecords && bytes < MIN_STALE_BYTES) || compacting || this.folder.isInvalid) return false;
+    const { records, bytes, putBytes, removed, compacting } = this.mvcc.stats();
+    if (compacting || this.folder.isInvalid) return false;
+    if (this.folder.dropLists >= MAX_DROP_LISTS) return true;
+    if (records < this.minRecords && bytes < MIN_STALE_BYTES) return false;
     if (putBytes - this.#coveredPutBytes >= Math.max(MIN_STALE_BYTES, records * STALE_BYTES_A_RECORD)) return true;
     if (this.#written - this.#covered >= records * staleShare) return true;
-    const isCompacted = this.mvcc.compactedRevision !== this.#compacted;
-    return isCompacted && performance.now() - this.#savedAtMs >= COMPACTED_INTERVAL_MS;
+    return removed - this.#coveredRemoved >= records * STALE_SHARE;
   }
 
   /** Under load, the processor is needed for writes. After it, a save spares the next start the records of that load. */
@@ -131,13 +131,13 @@ export class IndexMaintenance {
 
   async #save(): Promise<void> {
     this.#covered = this.#written;
-    this.#coveredPutBytes = this.mvcc.stats().putBytes;
-    this.#compacted = this.mvcc.compactedRevision;
+    const { putBytes, removed } = this.mvcc.stats();
+    this.#coveredPutBytes = putBytes;
+    this.#coveredRemoved = removed;
     this.isSaving = true;
     // Without a new index, the next start only takes longer.
     await this.folder.save(this.mvcc, () => this.#pauseSaving()).catch(() => undefined);
     this.isSaving = false;
-    this.#savedAtMs = performance.now();
   }
 
   async #check(unread: UnreadCheck): Promise<void> {
@@ -161,10 +161,9 @@ export class IndexMaintenance {
     this.onDamage(damage);
   }
 
-  async #pauseSaving(): Promise<void> {
-    await this.#pause();
-    // The index would not fit the state after the compaction, which waits for this.
-    if (this.mvcc.compactedRevision !== this.#compacted) throw new Error('a compaction has begun');
+  /** A compaction waits for the end of the save. */
+  #pauseSaving(): Promise<void> {
+    return this.mvcc.stats().compacting ? this.#nextTurn() : this.#pause();
   }
 
   async #nextTurn(): Promise<void> {

@@ -14,6 +14,8 @@ const RECORDS_A_TURN = 2000;
 
 export interface Flushed {
   readonly durable: SnapshotMeta;
+  /** For the saved index. */
+  readonly dropList: Uint8Array | null;
   /** Since the call. */
   readonly tookMs: number;
 }
@@ -44,5 +46,5 @@ export async function flushDatabase(database: StateDatabase, at: SnapshotMeta): 
     await promisify(batch.write).call(batch, { sync: true });
   }
   while (!mvcc.flushed(RECORDS_A_TURN)) await nextTurn();
-  return { durable: at, tookMs: performance.now() - beganMs };
+  return { durable: at, dropList: versions.dropList(), tookMs: performance.now() - beganMs };
 }
