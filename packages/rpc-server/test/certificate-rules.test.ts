@@ -118,6 +118,23 @@ describe.skipIf(lacks('openssl'))('certificates of others', () => {
     expect(await dial({ allowedCommonNames: ['alice'] }, '')).toBe('welcome, server');
   });
 
+  it('are dialled with one context until the own certificate is renewed, and then with the new one', async () => {
+    const { port } = await serve({});
+    const pair = root.sign('before', 'renewed');
+    const { port: ownPort, certificates } = await serve(pair);
+    const { dial } = certificates;
+    const first = dial.secureContext;
+    expect(first).toBeDefined();
+    expect(await ask(port, null, dial)).toBe('welcome, before');
+    expect(certificates.dial.secureContext).toBe(first);
+
+    for (const file of ['certFile', 'keyFile'] as const) writeFileSync(pair[file], readFileSync(alice[file]));
+    // A connection makes it look at its files.
+    await ask(ownPort, alice);
+    expect(await ask(port, null, dial)).toBe('welcome, alice');
+    expect(certificates.dial.secureContext).toBe(dial.secureContext);
+  });
+
   it('are trusted by an intermediate without its root, in both directions and after a reload', async () => {
     const trustedCaFile = join(directory, 'trusted.crt');
     writeFileSync(trustedCaFile, readFileSync(team.caFile));

@@ -1,7 +1,6 @@
 /** How this machine connects to others. */
 import type { LookupFunction } from 'node:net';
-import { createSecureContext, type SecureContext } from 'node:tls';
-import type { DialTls, TlsCertificates } from '@understudy/rpc-server';
+import type { DialTls } from '@understudy/rpc-server';
 import type { Connect } from '@understudy/transport-ws';
 import { systemNames } from './names/names.js';
 
@@ -15,19 +14,3 @@ export interface Dial {
 }
 
 export const SYSTEM_DIAL: Dial = { tls: undefined, connect: undefined, lookup: systemNames.lookup };
-
-const contexts = new WeakMap<TlsCertificates, { readonly files: string; readonly context: SecureContext }>();
-
-/** With one context for all connections, until the files change: making it takes longer than a handshake. */
-export function dialTlsOf(certificates: TlsCertificates | null): DialTls | undefined {
-  if (certificates === null) return undefined;
-  const { dial } = certificates;
-  const get = (): SecureContext => {
-    const files = `${dial.cert}${dial.key}${dial.ca}`;
-    let made = contexts.get(certificates);
-    if (made?.files !== files) made = { files, context: createSecureContext({ ...certificates.dial }) };
-    contexts.set(certificates, made);
-    return made.context;
-  };
-  return Object.defineProperty(dial, 'secureContext', { enumerable: true, get });
-}
