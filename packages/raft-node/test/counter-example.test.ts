@@ -1,7 +1,10 @@
+import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { freePorts } from '@understudy/testbed';
 import { expect, test } from 'vitest';
 import { startCounter } from '../examples/counter.js';
@@ -44,9 +47,23 @@ test('the example counts on three members, survives the loss of its leader, and 
   }
 });
 
-test('the README shows the example as it is', async () => {
+test('the program of the README prints what its comments say, and ends', async () => {
+  const cwd = await mkdtemp(join(tmpdir(), 'count-'));
+  const tsx = createRequire(import.meta.url).resolve('tsx');
+  const program = join(import.meta.dirname, '../examples/count.ts');
+  try {
+    const args = ['--conditions=@understudy/source', '--import', tsx, program];
+    const env = { ...process.env, FORCE_COLOR: '0' };
+    const { stdout } = await promisify(execFile)(process.execPath, args, { cwd, env, timeout: 25_000 });
+    expect(stdout).toBe('5\n10\n15\n[ 15, 15, 15 ]\n');
+  } finally {
+    await rm(cwd, { recursive: true });
+  }
+}, 30_000);
+
+test.each(['counter.ts', 'count.ts'])('the README shows %s as it is', async (name) => {
   const [readme, example] = await Promise.all(
-    ['README.md', 'examples/counter.ts'].map((path) => readFile(join(import.meta.dirname, '..', path), 'utf8')),
+    ['README.md', `examples/${name}`].map((path) => readFile(join(import.meta.dirname, '..', path), 'utf8')),
   );
   expect(readme).toContain(`\`\`\`ts\n${example}\`\`\`\n`);
 });
