@@ -1,8 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
-import { example } from '../examples/keep-a-log.js';
-import { temporaryDirectory } from './wal-directory.js';
+import { expect, onTestFinished, test, vi } from 'vitest';
 
 const here = import.meta.dirname;
 
@@ -10,5 +8,8 @@ test('the example of the README is the one in examples, and runs', async () => {
   const readme = await readFile(join(here, '../README.md'), 'utf8');
   const source = await readFile(join(here, '../examples/keep-a-log.ts'), 'utf8');
   expect(readme).toContain(`\`\`\`ts\n${source}\`\`\``);
-  expect(await example(await temporaryDirectory())).toBe('boot 2: to be, or not to be');
+  const log = vi.spyOn(console, 'log').mockImplementation(() => {});
+  onTestFinished(() => log.mockRestore());
+  await import('../examples/keep-a-log.js');
+  expect(log.mock.calls).toEqual([['boot 2: to be, or not to be']]);
 });
