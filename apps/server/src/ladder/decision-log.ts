@@ -28,20 +28,20 @@ export class DecisionLog {
   /** Called for each decision that is kept. */
   onDecision: ((decision: Decision) => void) | null = null;
   readonly #logger: Logger;
-  readonly #figures: LadderMetrics;
+  readonly #metrics: LadderMetrics;
   /** The oldest is overwritten; `#next` is where. */
   readonly #ring: Decision[] = [];
   #next = 0;
 
-  constructor(logger: Logger, figures: LadderMetrics) {
+  constructor(logger: Logger, metrics: LadderMetrics) {
     this.#logger = logger;
-    this.#figures = figures;
+    this.#metrics = metrics;
   }
 
   /** A decision that fails like the one before is only counted, not kept or logged again. */
   add(decision: Decision): void {
     const { type, text, outcome, detail, term, configIndex } = decision;
-    this.#figures.countAction(type, outcome);
+    this.#metrics.countAction(type, outcome);
     const last = this.#ring.at(this.#next - 1);
     const isRepeated = last?.type === type && last.outcome === outcome && last.detail === detail && last.term === term;
     if (isRepeated && outcome !== 'done') return;

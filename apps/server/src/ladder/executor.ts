@@ -40,7 +40,7 @@ export interface ExecutorDeps {
   readonly member: Member;
   readonly policy: CurrentPolicy;
   readonly standbys: StandbyRegistry;
-  readonly figures: LadderMetrics;
+  readonly metrics: LadderMetrics;
   readonly replicaSet?: ReplicaSet | undefined;
 }
 
@@ -66,7 +66,7 @@ export class LadderExecutor {
     const { member } = deps;
     this.#deps = deps;
     this.#tracks = new HealthHistory(member.config.electionTimeoutMs);
-    this.decisions = new DecisionLog(member.logger, deps.figures);
+    this.decisions = new DecisionLog(member.logger, deps.metrics);
     member.state.on('ladder', () => {
       this.#tracks.restore(member.state.ladder.silences, performance.now());
       this.poke();
@@ -130,11 +130,11 @@ export class LadderExecutor {
   }
 
   #look(): void {
-    const { member, policy, figures } = this.#deps;
+    const { member, policy, metrics } = this.#deps;
     if (!member.node.isLeader) {
       if (this.#ledTerm !== 0) {
         this.#alarms.clear();
-        figures.planned(null);
+        metrics.planned(null);
       }
       this.#ledTerm = 0;
       return;
@@ -184,13 +184,13 @@ export class LadderExecutor {
   }
 
   async #runRound(): Promise<void> {
-    const { member, figures } = this.#deps;
+    const { member, metrics } = this.#deps;
     // The next round begins with the end of the actions that run, or with the first look at the members.
     if (this.#acting || this.#stopped || !member.node.isLeader || !this.#tracks.looked) return;
     const { commands } = member.state.ladder;
     const now = this.plan();
     const alarms = countBy(this.#alarms.list, ({ alarm }) => alarm);
-    figures.planned({ slack: now.slack, holds: countBy(now.holds, ({ reason }) => reason), alarms });
+    metrics.planned({ slack: now.slack, holds: countBy(now.holds, ({ reason }) => reason), alarms });
     if (now.nextCheckAtMs !== null) this.#planAt(Math.max(now.nextCheckAtMs, performance.now() + PAUSE_MS));
     if (now.actions.length === 0) return;
     if (performance.now() < this.#notBeforeMs) {

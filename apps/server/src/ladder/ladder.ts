@@ -25,11 +25,11 @@ export interface Ladder {
 export function openLadder(
   member: Member,
   standbys: StandbyRegistry,
-  figures: LadderMetrics,
+  metrics: LadderMetrics,
   replicaSet?: ReplicaSet,
 ): Ladder {
   const policy = new CurrentPolicy(member);
-  const executor = new LadderExecutor({ member, policy, standbys, figures, replicaSet });
+  const executor = new LadderExecutor({ member, policy, standbys, metrics, replicaSet });
   return {
     policy,
     changes: new PolicyChanges(member, policy, replicaSet),

@@ -35,7 +35,7 @@ export interface LearnerForwardingDeps extends Pick<OpenMember, 'files'> {
 /** A voter that took no connection is left out for so long. */
 const RETRY_MS = 3000;
 /** A removal is applied within a few round trips. */
-const REMOVAL_LOOK_MS = 10;
+const REMOVAL_POLL_MS = 10;
 
 const { hash, hashKV, moveLeader } = MaintenanceService.methods;
 /** An answer of another member would be taken for this one's. */
@@ -111,7 +111,7 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
   async untilRemoved(): Promise<void> {
     const { id, state, config } = this.#member;
     const untilMs = performance.now() + config.electionTimeoutMs;
-    while (!hasLeft(id, state) && performance.now() < untilMs) await setTimeout(REMOVAL_LOOK_MS);
+    while (!hasLeft(id, state) && performance.now() < untilMs) await setTimeout(REMOVAL_POLL_MS);
   }
 
   async connect(): Promise<RpcTarget | null> {
