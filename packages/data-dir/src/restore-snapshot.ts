@@ -5,6 +5,7 @@
  * gets its place only when it is complete, checked and durable.
  */
 import { resolve } from 'node:path';
+import { promisify } from 'node:util';
 import type { SnapshotStatus } from '@understudy/mvcc';
 import { EMPTY_CONF_STATE, type SnapshotMeta } from '@understudy/raft-core';
 import {
@@ -156,16 +157,10 @@ function flagsOf({
 async function beginLog(directory: string, { memberId, clusterId, meta }: Identity, hash: string): Promise<void> {
   const log = await WalLevel.open({ directory }, { identity: { memberId, clusterId }, engine: 'segments' });
   try {
-    await durable((done) => log.beginInstall({ ...meta, hash }, done));
+    await promisify(log.beginInstall).call(log, { ...meta, hash });
     const hardState = { term: meta.term, vote: 0, commit: meta.index };
-    await durable((done) => log.append({ hardState, entries: [], snapshot: meta, mustSync: true }, done));
+    await promisify(log.append).call(log, { hardState, entries: [], snapshot: meta, mustSync: true });
   } finally {
-    await durable((done) => log.close(done));
+    await promisify(log.close).call(log);
   }
-}
-
-function durable(start: (done: (error: Error | null) => void) => void): Promise<void> {
-  return new Promise((resolve, reject) => {
-    start((error) => (error === null ? resolve() : reject(error)));
-  });
 }

@@ -1,5 +1,6 @@
 /** The incarnation of a member, as its handshakes describe it, and what to do if its directory is an older copy. */
 import { randomInt } from 'node:crypto';
+import { promisify } from 'node:util';
 import type { LifeClaim } from '@understudy/transport-ws';
 import type { WalLevel } from '@understudy/wal-level';
 import type { Logger } from '../telemetry/logger.js';
@@ -26,9 +27,6 @@ export function markVoteLost(log: WalLevel, logger: Logger, forgotten: string): 
     'this data directory is an older copy of itself: the member refetches its data from its peers and does not vote any more; to restore its vote, remove it and add it again';
   logger.error({ forgotten }, text);
   const cause = { reason: `rolled back: ${forgotten}`, voteProven: false };
-  return new Promise((resolve, reject) => {
-    log.beginRecovery({ ...cause, highWaterIndex: log.lastIndex(), highWaterTerm: log.hardState.term }, (error) =>
-      error === null ? resolve() : reject(error),
-    );
-  });
+  const highWater = { highWaterIndex: log.lastIndex(), highWaterTerm: log.hardState.term };
+  return promisify(log.beginRecovery).call(log, { ...cause, ...highWater });
 }
