@@ -19,7 +19,8 @@ function followersOf(cluster: VirtualCluster): number[] {
 
 /** What the leader sends to these members arrives late. */
 function delay(cluster: VirtualCluster, ms: number, to = followersOf(cluster)): void {
-  for (const id of to) cluster.holdFrames(cluster.elect().id, id);
+  const leader = cluster.elect();
+  for (const id of to) cluster.holdFrames(leader.id, id);
   cluster.time.run(ms);
   cluster.releaseFrames();
   cluster.time.run(1000);
@@ -49,6 +50,23 @@ describe.each(SEEDS)('early failover, seed %i', (seed) => {
     delay(cluster, 800);
     expect(cluster.elect().core.term).toBe(term);
     cluster.time.run(300_000);
+    expect(failoverMs(cluster)).toBeLessThan(650);
+  });
+
+  it('has one needless election at most, if the first delay is a long one', () => {
+    const cluster = calmCluster(seed);
+    const { term } = cluster.elect().core;
+    for (let stall = 0; stall < 4; stall++) delay(cluster, 800);
+    expect(cluster.elect().core.term).toBe(term + 1);
+  });
+
+  it('takes a crash with a quick restart for no delay', () => {
+    const cluster = calmCluster(seed);
+    const { id } = cluster.elect();
+    cluster.crash(id);
+    cluster.time.run(600);
+    cluster.start(id);
+    cluster.time.run(6000);
     expect(failoverMs(cluster)).toBeLessThan(650);
   });
 

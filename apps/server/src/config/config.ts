@@ -77,7 +77,10 @@ export interface Config {
   readonly heartbeatIntervalMs: number;
   /** >= 5 heartbeat intervals. */
   readonly electionTimeoutMs: number;
-  /** A leader that has been punctual is replaced before the election timeout. Not if a user has chosen that. */
+  /**
+   * A leader that has been punctual is replaced before the election timeout. Not if a user has chosen the timeout, and
+   * not in a program that embeds the server, whose own code may block it at any time.
+   */
   readonly earlyFailover?: boolean;
   readonly snapshotCount: number;
   readonly catchUpEntries: number;
@@ -150,7 +153,9 @@ export const CLUSTER_VERSION_DELAY_MS = DEFAULTS.clusterVersionDelayMs;
 
 /** `hosts` is the result of `discoverHosts`; without it, this machine is `localhost`, and the start looks for peers in DNS. */
 export function resolveConfig(flags: ParsedFlags, terminal: boolean, hosts: DiscoveredHosts = NO_HOSTS): Config {
-  return resolveOptions(optionsOfFlags(flags), { terminal, hosts, warn: (text) => flags.warn?.(text) });
+  const options = optionsOfFlags(flags);
+  const config = resolveOptions(options, { terminal, hosts, warn: (text) => flags.warn?.(text) });
+  return { ...config, earlyFailover: options.electionTimeoutMs === undefined };
 }
 
 interface ResolveContext {
@@ -197,7 +202,6 @@ export function resolveOptions(given: ServerOptions, { terminal, hosts, warn }: 
     clusterSecret: clusterSecret(options.clusterSecretFile),
     clusterToken: options.initialClusterToken,
     clusterTokenGiven: given.initialClusterToken !== undefined,
-    earlyFailover: given.electionTimeoutMs === undefined,
     quotaBackendBytes: quotaOf(options.quotaBackendBytes),
     grpcKeepAliveMinTimeMs: options.grpcKeepaliveMinTimeMs,
     grpcKeepAliveIntervalMs: options.grpcKeepaliveIntervalMs,

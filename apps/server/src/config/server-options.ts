@@ -161,8 +161,8 @@ export interface ServerOptions {
   /** Time between heartbeats of a leader. From 1 to 10000. Default: 100. */
   readonly heartbeatIntervalMs?: number;
   /**
-   * Silence of the leader after which a member stands for election; at least 5 heartbeats. If it is not given, half
-   * the default applies while no heartbeat has been late for 5 minutes. From 50 to 50000. Default: 1000.
+   * Silence of the leader after which a member stands for election; at least 5 heartbeats. From 50 to 50000.
+   * Default: 1000.
    */
   readonly electionTimeoutMs?: number;
   /** Entries applied between two compactions of the log. From 1 to 10000000. Default: 10000. */

@@ -43,7 +43,9 @@ export class NodeCore<Result, Local> {
     this.#readyLoop = new ReadyLoop(this.#components, deps.effects, options);
     this.#quorum = new QuorumConnectivity(options.id);
     this.#leaderSilence = options.earlyFailover
-      ? new LeaderSilence(this.#ticks(options.electionTimeoutMs), (id) => this.#components.traffic.silence(id))
+      ? new LeaderSilence(options.id, this.#ticks(options.electionTimeoutMs), (id) =>
+          this.#components.traffic.silence(id),
+        )
       : null;
   }
 
@@ -191,7 +193,7 @@ export class NodeCore<Result, Local> {
       if (this.#quorum.take(this.confState) && raw.lead === 0) raw.reportQuorumConnected();
       raw.tick();
       const ownSilence = 1 + lateMs / this.#options.heartbeatIntervalMs;
-      if (this.#leaderSilence?.tick(raw.lead, ownSilence)) raw.reportDisconnected(raw.lead);
+      if (this.#leaderSilence?.tick(raw.lead, this.confState.voters, ownSilence)) raw.reportDisconnected(raw.lead);
       if (raw.lead === 0) reads.tickWithoutLeader();
       else for (const number of reads.tick()) raw.readIndex(number);
       proposals.tryAgain();
@@ -233,6 +235,7 @@ export class NodeCore<Result, Local> {
 
   /** The peer's process is gone. */
   peerDead(peer: number): void {
+    this.#leaderSilence?.forget(peer);
     this.#input(() => this.#components.raw.reportDisconnected(peer));
   }
 

@@ -16,7 +16,7 @@ export const STORAGE_FLAGS: FlagGroup = {
       kind: 'milliseconds',
       value: 'ms',
       range: [50, 50_000],
-      help: 'silence of the leader after which a member stands for election; at least 5 heartbeats. If it is not given, half the default applies while no heartbeat has been late for 5 minutes',
+      help: 'silence of the leader after which a member stands for election; at least 5 heartbeats',
     },
     {
       name: 'snapshot-count',
