@@ -246,6 +246,19 @@ describe('a saved index with the lists of what was deleted since', () => {
     await fc.assert(property, { numRuns: 25 });
   });
 
+  it('has short lists, however long the keys are', async () => {
+    const { mvcc, store } = await fresh();
+    const dropLists: Uint8Array[] = [];
+    for (let i = 0; i < 24; i++) ok(mvcc.put(putOf(`${i % 12}`.padEnd(1024 * 1024), 'v')));
+    await flush(mvcc, store);
+    ok(mvcc.compact(mvcc.revision));
+    while (mvcc.stats().compacting) {
+      drain(mvcc);
+      await flushKeeping(mvcc, store, dropLists);
+    }
+    expect(dropLists.map(({ length }) => length >> 20)).toEqual([4, 4, 4]);
+  });
+
   it('is ignored if a list is missing or damaged, but not if one comes twice', async () => {
     const { mvcc, store } = await written();
     const pieces = save(mvcc);

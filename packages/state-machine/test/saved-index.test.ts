@@ -1,5 +1,5 @@
 /** The key index of a large state is saved beside it, and what a start has not read is checked afterwards. */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -115,13 +115,43 @@ it('the index is saved again if a list of deleted versions could not be written'
   await expect
     .poll(async () => {
       await completed((done) => state.flush((error) => done(error)));
-      return readFile(`${database}.index/0`);
+      return readFile(`${database}.index/0`).catch(() => before);
     })
     .not.toEqual(before);
   await state.close();
   const again = await open();
   expect(again.mvcc.unread?.records).toBe(KEYS);
   await again.close();
+});
+
+it('a compaction on a nearly full disk deletes the index, and a new one is tried only once', async () => {
+  const database = await stateWithIndex();
+  let saves = 0;
+  const nearlyFull: Disk = {
+    ...systemDisk,
+    freeBytes: async (folder) => {
+      if (folder.endsWith('.next')) saves += 1;
+      return 16 * 1024 * 1024;
+    },
+  };
+  const directory = await StateDirectory.open(root, nearlyFull);
+  const state = await ReplicatedState.open({ directory, mvccOptions: {}, indexedRecords: KEYS });
+  (await state.openExport()).close();
+  for (let round = 0; round < 20; round++) await replaceAndCompact(state);
+  await state.close();
+  expect(existsSync(`${database}.index`)).toBe(false);
+  expect(saves).toBe(1);
+});
+
+it('a state that has become small gets a small index', async () => {
+  const database = await stateWithIndex();
+  const before = await savedBytes(database);
+  const state = await open();
+  (await state.openExport()).close();
+  state.mvcc.deleteRange({ key: Buffer.from('k2'), rangeEnd: Buffer.from('l'), prevKv: false });
+  await replaceAndCompact(state);
+  await expect.poll(async () => (await savedBytes(database)) || before, { timeout: 10_000 }).toBeLessThan(before / 2);
+  await state.close();
 });
 
 it('a start without the option reads all records', async () => {

@@ -50,7 +50,12 @@ export class Compaction {
 
   /** There is work that need not wait for a flush or a reader. */
   get ready(): boolean {
-    return this.pending && this.state.pins === 0 && this.pendingDeletes < this.limits.maxPendingDeletes;
+    return this.pending && this.state.pins === 0 && !this.isFull;
+  }
+
+  /** The next flush has as many deletions as one may have. */
+  private get isFull(): boolean {
+    return this.pendingDeletes >= this.limits.maxPendingDeletes || this.dropList?.isFull === true;
   }
 
   get pendingDeletes(): number {
@@ -77,7 +82,7 @@ export class Compaction {
       if (left === 'nothing') emptied.push(entry.key);
       if (left === 'compacted-versions') break;
       entry = cursor.next();
-      if (visited === this.limits.compactionStepKeys || this.pendingDeletes >= this.limits.maxPendingDeletes) break;
+      if (visited === this.limits.compactionStepKeys || this.isFull) break;
     }
     this.resumeAt = entry?.key ?? null;
     // After the walk, since a removal invalidates the cursor.

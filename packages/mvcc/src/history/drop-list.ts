@@ -18,12 +18,18 @@ const HEADER_BYTES = 8;
 const SUB_AT = 8;
 const LENGTH_AT = 12;
 const NAME_AT = 16;
+/** Only very long names reach this before the limit on the number of deletions. */
+const FULL_BYTES = 4 * 1024 * 1024;
 
 export class DropList {
   private readonly list = new ByteList();
 
   constructor() {
     this.list.extend(HEADER_BYTES);
+  }
+
+  get isFull(): boolean {
+    return this.list.length >= FULL_BYTES;
   }
 
   /** The key loses its versions up to `position`. */

@@ -3,14 +3,13 @@
  * no garbage. Each index entry stores the offset of its record. Reads return views, which later additions overwrite.
  * The ring grows if reads have filled most of it, so a state that is only written keeps the smallest one.
  */
+import { NumberQueue } from '../collections/number-queue.js';
 import type { ResolvedOptions } from '../contracts/options.js';
 import type { KeyEntry } from '../key-index/key-entry.js';
 import type { KeyTable } from '../key-index/key-table.js';
 
 /** Records above 1/16 of the block are not cached: they would evict too many others. */
 const LARGEST_SHARE = 16;
-/** Evicted slots at the front of the lists before they are removed. */
-const SLACK_SLOTS = 4_096;
 const GROWTH = 1.25;
 /** An offset has 32 bits in the index. */
 const MAX_BYTES = 2 ** 32 - 1;
@@ -21,10 +20,9 @@ export class RecordCache {
   private block: Uint8Array | null = null;
   /** Where the next record goes. */
   private head = 0;
-  /** The cached records, oldest first, from `oldest` on: the ids of their keys and, in parallel, their offsets. */
-  private keyIds: number[] = [];
-  private offsets: number[] = [];
-  private oldest = 0;
+  /** The cached records, oldest first: the ids of their keys and, in parallel, their offsets. */
+  private readonly keyIds = new NumberQueue();
+  private readonly offsets = new NumberQueue();
   /** The size of the ring. bytes <= maxBytes */
   private bytes: number;
   private readonly maxBytes: number;
@@ -79,18 +77,13 @@ export class RecordCache {
 
   /** Removes the records in [from, to), which are the oldest. */
   private evict(from: number, to: number): void {
-    while (this.oldest < this.keyIds.length) {
-      const offset = this.offsets[this.oldest] as number;
-      if (offset < from || offset >= to) break;
-      const id = this.keyIds[this.oldest++] as number;
+    const { keyIds, offsets } = this;
+    while (offsets.length > 0 && offsets.first >= from && offsets.first < to) {
+      const offset = offsets.take();
+      const id = keyIds.take();
       if (!this.keys.isLive(id)) continue;
       const entry = this.keys.entry(id);
       if (entry.cachedAt === offset) entry.cachedAt = -1;
-    }
-    if (this.oldest > SLACK_SLOTS && this.oldest > this.keyIds.length / 2) {
-      this.keyIds = this.keyIds.slice(this.oldest);
-      this.offsets = this.offsets.slice(this.oldest);
-      this.oldest = 0;
     }
   }
 }

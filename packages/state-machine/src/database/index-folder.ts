@@ -3,7 +3,7 @@
  * has deleted versions since. It only makes the next start faster. So nothing is synced, and a file that a crash
  * has damaged is ignored by the state.
  */
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { Mvcc, SavedIndex } from '@understudy/mvcc';
 import type { Disk, OpenFile } from '@understudy/store';
 
@@ -15,6 +15,8 @@ const READ_AHEAD = 4;
 const NEXT = '.next';
 /** Begins the name of a list of deleted versions; its number follows. */
 const DROP_LIST = 'dropped.';
+/** The index leaves so much of the disk to the log and the state: a compaction may be what frees a full one. */
+const SPARED_BYTES = 32 * 1024 * 1024;
 /** Overwrites the format version of the first piece. */
 const INVALID = new Uint8Array(8);
 
@@ -30,8 +32,10 @@ export class IndexFolder implements SavedIndex {
   isInvalid = false;
   /** Pieces that are read before they are asked for, by their numbers. */
   readonly #ahead = new Map<number, Promise<Uint8Array | null>>();
-  /** How many lists of deleted versions the index has. Infinity if one could not be written. */
+  /** How many lists of deleted versions the index has. */
   dropLists = 0;
+  /** The index was deleted for lack of a list, and no save has begun since. */
+  isLost = false;
   /** Lists are added, and the index is replaced, one at a time. */
   #changes: Promise<void> = Promise.resolve();
 
@@ -41,6 +45,10 @@ export class IndexFolder implements SavedIndex {
     database: string,
   ) {
     this.#path = indexFolderOf(database);
+  }
+
+  get exists(): boolean {
+    return this.#first.length > 0;
   }
 
   read(piece: number, done: (bytes: Uint8Array | null) => void): void {
@@ -65,14 +73,20 @@ export class IndexFolder implements SavedIndex {
     }
   }
 
-  /** Does nothing if there is no index, or if it lacks an earlier list. */
+  /** If the list cannot be written, the index does not fit any more, and is deleted. */
   addDropList(list: Uint8Array): void {
     void this.#change(async () => {
-      if (this.#first.length === 0 || this.dropLists === Number.POSITIVE_INFINITY) return;
-      await this.disk.write(join(this.#path, `${DROP_LIST}${this.dropLists++}`), list, { sync: false }).catch(() => {
-        this.dropLists = Number.POSITIVE_INFINITY;
+      if (!this.exists) return;
+      await this.#write(join(this.#path, `${DROP_LIST}${this.dropLists++}`), list).catch(() => {
+        this.isLost = true;
+        return this.#remove();
       });
     });
+  }
+
+  /** Deletes the index. */
+  remove(): Promise<void> {
+    return this.#change(() => this.#remove());
   }
 
   /**
@@ -81,12 +95,13 @@ export class IndexFolder implements SavedIndex {
    */
   async save(mvcc: Mvcc, pause: () => Promise<void>): Promise<void> {
     const next = `${this.#path}${NEXT}`;
+    this.isLost = false;
     await this.disk.remove(next);
     await this.disk.makeFolder(next);
     const index = mvcc.saveIndex();
     try {
       for (let piece = index.next(VERSIONS_A_PIECE), number = 0; piece !== null; number++) {
-        await this.disk.write(join(next, String(number)), piece, { sync: false });
+        await this.#write(join(next, String(number)), piece);
         piece = index.next(VERSIONS_A_PIECE);
         if (piece !== null) await pause();
       }
@@ -119,6 +134,19 @@ export class IndexFolder implements SavedIndex {
     return this.disk.read(join(this.#path, name)).catch(() => null);
   }
 
+  async #write(path: string, bytes: Uint8Array): Promise<void> {
+    const freeBytes = (await this.disk.freeBytes?.(dirname(path))) ?? Number.POSITIVE_INFINITY;
+    if (freeBytes < bytes.length + SPARED_BYTES) throw new Error('the disk is nearly full');
+    await this.disk.write(path, bytes, { sync: false });
+  }
+
+  async #remove(): Promise<void> {
+    this.dropLists = 0;
+    // What stays of it is ignored by the next start, or still fits.
+    await this.disk.remove(this.#path).catch(() => undefined);
+    this.#close(this.#first.splice(0));
+  }
+
   #change(change: () => Promise<void>): Promise<void> {
     const changed = this.#changes.then(change);
     this.#changes = changed.catch(() => undefined);
@@ -131,6 +159,7 @@ export class IndexFolder implements SavedIndex {
     await this.disk.remove(this.#path);
     await this.disk.rename(next, this.#path);
     this.dropLists = 0;
+    this.isLost = false;
     this.#close(this.#first.splice(0, this.#first.length - 1));
   }
 

@@ -98,12 +98,12 @@ export class IndexMaintenance {
 
   #isDue(staleShare: number): boolean {
     const { records, bytes, putBytes, removed, compacting } = this.mvcc.stats();
-    if (compacting || this.folder.isInvalid) return false;
-    if (this.folder.dropLists >= MAX_DROP_LISTS) return true;
-    if (records < this.minRecords && bytes < MIN_STALE_BYTES) return false;
+    const { exists, isInvalid, isLost, dropLists } = this.folder;
+    if (compacting || isInvalid || (!exists && records < this.minRecords && bytes < MIN_STALE_BYTES)) return false;
+    if (isLost || dropLists >= MAX_DROP_LISTS) return true;
     if (putBytes - this.#coveredPutBytes >= Math.max(MIN_STALE_BYTES, records * STALE_BYTES_A_RECORD)) return true;
-    if (this.#written - this.#covered >= records * staleShare) return true;
-    return removed - this.#coveredRemoved >= records * STALE_SHARE;
+    if (this.#written - this.#covered >= Math.max(1, records * staleShare)) return true;
+    return removed - this.#coveredRemoved > records * STALE_SHARE;
   }
 
   /** Under load, the processor is needed for writes. After it, a save spares the next start the records of that load. */
@@ -138,6 +138,8 @@ export class IndexMaintenance {
     // Without a new index, the next start only takes longer.
     await this.folder.save(this.mvcc, () => this.#pauseSaving()).catch(() => undefined);
     this.isSaving = false;
+    // Or each flush would try again.
+    if (this.folder.dropLists >= MAX_DROP_LISTS && !this.#end.signal.aborted) await this.folder.remove();
   }
 
   async #check(unread: UnreadCheck): Promise<void> {
