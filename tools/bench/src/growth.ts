@@ -4,8 +4,7 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
-import type { FillResult } from './fill.js';
-import { nodeScript, runLoad } from './load-process.js';
+import { fillKeys } from './load-process.js';
 import { type LoadShape, leaderFirst, type Measurement, measure } from './measure.js';
 import { print } from './print.js';
 import { LARGE } from './server-flags.js';
@@ -36,11 +35,7 @@ export async function benchGrowth({ keys, voters, watchers, valueBytes }: Growth
   await withVoters(3, async (cluster) => {
     let stored = 0;
     for (const count of keys) {
-      await runLoad<FillResult>([
-        ...nodeScript('./fill.ts'),
-        cluster.endpoints.join(','),
-        ...[stored, count, valueBytes].map(String),
-      ]);
+      await fillKeys(cluster, { from: stored, to: count, valueBytes });
       stored = count;
       printRow(`${named(count)} keys, 3 voters`, {
         ...(await putCosts(cluster, count, valueBytes)),

@@ -3,18 +3,16 @@
  * whether there was an election, and how much the leader's memory grows. Runs with etcd alternate with ours: on a noisy
  * machine, the median of the runs' ratios is more reliable than single runs.
  */
-import { type ChildProcessByStdio, execFile, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { createInterface } from 'node:readline';
-import type { Readable, Writable } from 'node:stream';
+import { execFile } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { freePorts, type ServerKind, TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
+import { type ServerKind, TestCluster, type TestMember } from '@understudy/testbed';
+import { addLearner } from './add-learner.js';
 import type { Comparison } from './comparison.js';
 import { idleSyncP99Ms, stolenShare } from './machine-noise.js';
 import { measure } from './measure.js';
 import type { Phase } from './paced-load.js';
+import { PacedLoad } from './paced-process.js';
 import { print, row } from './print.js';
 import { processUsage } from './process-usage.js';
 import { LARGE } from './server-flags.js';
@@ -45,15 +43,9 @@ interface Copy {
 
 const run = promisify(execFile);
 const VALUE_BYTES = 8192;
-const LOAD = fileURLToPath(new URL('./paced-load.ts', import.meta.url));
-const COPY_TIMEOUT_MS = 300_000;
-/** The load ends with its input; this limit is for the case that the bench has died. */
-const LOAD_TIMEOUT_MS = 2 * COPY_TIMEOUT_MS;
 const SETTLE_MS = 3000;
 const IDLE_SYNC_MS = 2000;
 const SAMPLE_MS = 100;
-/** Asking servers for their progress is load too, which the phase before does not have. */
-const POLL_MS = 250;
 /** The log of the initial puts is compacted, so that the learner needs a snapshot. */
 const FLAGS = [...LARGE, '--snapshot-count=5000'];
 
@@ -164,51 +156,4 @@ async function copyTo(kind: ServerKind, options: LearnerCopyOptions): Promise<Co
   }
 }
 
-/** Resolves when the learner has everything that was committed at the last status request. */
-async function addLearner(cluster: TestCluster, leader: TestMember): Promise<TestMember> {
-  const learner = await cluster.prepareMember('learner');
-  // etcd refuses the learner until its peers have been connected for a while.
-  await waitUntil('the learner is added', async () => {
-    const body = JSON.stringify({ peerURLs: [learner.peerUrl], isLearner: true });
-    return (await fetch(`${leader.clientUrl}/v3/cluster/member/add`, { method: 'POST', body })).ok;
-  });
-  // Not by its status: etcd opens its client port some seconds after it has the state.
-  const metricsUrl = `http://127.0.0.1:${(await freePorts(1))[0]}`;
-  learner.process.start([`--listen-metrics-urls=${metricsUrl}`]);
-  const hasState = async (): Promise<boolean> => {
-    const metrics = await (await fetch(`${metricsUrl}/metrics`)).text();
-    const applied = Number(/^etcd_server_proposals_applied_total (\S+)$/m.exec(metrics)?.[1]);
-    return applied > 0 && (await cluster.status(leader)).appliedIndex - applied < 2000;
-  };
-  await waitUntil('the learner has the state', hasState, COPY_TIMEOUT_MS, POLL_MS);
-  return learner;
-}
-
 const rssMb = (member: TestMember): number => processUsage(member.process.pid).rssBytes / 1024 / 1024;
-
-class PacedLoad {
-  readonly #child: ChildProcessByStdio<Writable, Readable, null>;
-  readonly #lines: AsyncIterator<string>;
-
-  constructor(protocol: string, leader: TestMember, cluster: TestCluster, putsPerSecond: number) {
-    const others = cluster.members.filter((member) => member !== leader);
-    const endpoints = [leader, ...others].map((member) => member.clientUrl).join(',');
-    const args = [...process.execArgv, LOAD, protocol, endpoints, String(putsPerSecond), '256'];
-    this.#child = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'inherit'], timeout: LOAD_TIMEOUT_MS });
-    this.#lines = createInterface({ input: this.#child.stdout })[Symbol.asyncIterator]();
-  }
-
-  /** Ends a phase and returns its figures; the next one begins. */
-  async mark(): Promise<Phase> {
-    this.#child.stdin.write('\n');
-    const { value, done } = await this.#lines.next();
-    if (done === true) throw new Error('the load process has ended');
-    return JSON.parse(value) as Phase;
-  }
-
-  async end(): Promise<void> {
-    const ended = once(this.#child, 'close');
-    this.#child.stdin.end();
-    await ended;
-  }
-}

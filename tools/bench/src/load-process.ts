@@ -3,8 +3,9 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import type { TestCluster } from '@understudy/testbed';
 
-const LOAD_TIMEOUT_MS = 600_000;
+const LOAD_TIMEOUT_MS = 1_800_000;
 
 /** The command that runs a script beside this file. */
 export const nodeScript = (script: string): string[] => [
@@ -24,4 +25,12 @@ export async function runLoad<T>([program = '', ...args]: readonly string[], onC
   const [code, signal] = await once(child, 'close');
   if (code !== 0) throw new Error(`the load process ended with ${signal ?? `exit code ${code}`}`);
   return JSON.parse(last) as T;
+}
+
+/** Stores every `step`th key, by their numbers, as fast as the cluster takes them. */
+export async function fillKeys(
+  cluster: TestCluster,
+  { from = 0, to, step = 1, valueBytes }: { from?: number; to: number; step?: number; valueBytes: number },
+): Promise<void> {
+  await runLoad([...nodeScript('./fill.ts'), cluster.endpoints.join(','), ...[from, to, valueBytes, step].map(String)]);
 }

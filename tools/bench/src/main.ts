@@ -14,6 +14,7 @@ import { failovers } from './failover.js';
 import { buildGoLoad } from './go-load.js';
 import { benchGrowth } from './growth.js';
 import { benchIdle } from './idle.js';
+import { benchDeletion, benchLargeState } from './large-state.js';
 import { benchLearnerCopy } from './learner-copy.js';
 import { etcdVersion, machineFacts } from './machine.js';
 import { stolenShare } from './machine-noise.js';
@@ -29,7 +30,7 @@ import { tableOf } from './table.js';
 const CHART = fileURLToPath(new URL('../../../docs/benchmarks.svg', import.meta.url));
 const NEED_GO = ['large-puts', 'gets', 'updates', 'reads', 'watches', 'restart', 'failover', 'nodes'] as const;
 const COMPARED = ['puts', ...NEED_GO, 'idle', 'memory', 'learner'] as const;
-const SCENARIOS = [...COMPARED, 'engines', 'standbys', 'growth'] as const;
+const SCENARIOS = [...COMPARED, 'engines', 'standbys', 'growth', 'deletion', 'large-state'] as const;
 type Scenario = (typeof SCENARIOS)[number];
 
 const SCENARIOS_HELP = `
@@ -50,6 +51,8 @@ Scenarios under a Node client:
   learner     a learner's copy under load
   standbys    what standbys cost the leader
   growth      costs by the number of keys, voters and watchers (the watchers need Go)
+  deletion    how long puts wait while half of all keys are deleted, with one voter and with three
+  large-state 10 GB: fill, then restart, compact, defragment and feed a learner under 1,000 puts a second; needs 50 GB of disk
 
 CPU is the processor time of all members for one operation, unless a line names the leader.`;
 
@@ -58,7 +61,7 @@ const command = new Command('bench')
   .addOption(
     new Option('--only <scenarios...>', 'some of the scenarios')
       .choices(SCENARIOS)
-      .default(COMPARED, 'all but engines, standbys and growth'),
+      .default(COMPARED, 'those that are compared with etcd'),
   )
   .option('--runs <count>', "pairs of runs of each scenario under etcd's Go client", count, 5)
   .option('--percent <count>', 'of the requests, keys and seconds of those scenarios, for a short trial', count, 100)
@@ -73,6 +76,8 @@ const command = new Command('bench')
   .option('--growth-keys <counts>', 'growth: keys that are stored', counts, [1e3, 1e4, 1e5, 1e6, 1e7])
   .option('--growth-voters <counts>', 'growth: voters', counts, [1, 3, 5, 7])
   .option('--growth-watchers <counts>', 'growth: watchers of one key', counts, [1, 100, 10_000])
+  .option('--deletion-keys <count>', 'deletion: keys that are stored', count, 2_000_000)
+  .option('--large-keys <count>', 'large-state: keys, with 3,400 bytes each', count, 3_000_000)
   .addOption(new Option('--wal-engine <engine>', 'of the logs of our members').choices(['segments', 'level']))
   .option('--save', 'replace the measured scenarios in tools/bench/figures.json, and draw docs/benchmarks.svg')
   .option('--no-etcd', 'measure only our own clusters')
@@ -93,6 +98,8 @@ const options = command.parse().opts<{
   growthKeys: readonly number[];
   growthVoters: readonly number[];
   growthWatchers: readonly number[];
+  deletionKeys: number;
+  largeKeys: number;
   walEngine?: string;
   save?: true;
   etcd: boolean;
@@ -152,6 +159,8 @@ const RUN: Readonly<Record<Scenario, (comparison: Comparison) => Promise<void>>>
       watchers: go ? options.growthWatchers : [],
       valueBytes,
     }),
+  deletion: () => benchDeletion(options.deletionKeys),
+  'large-state': () => benchLargeState(options.largeKeys),
 };
 
 const finished = new Map<Scenario, Comparison>();
