@@ -1,7 +1,6 @@
 /**
  * The saved key index of a state database: a folder beside it, with a file for each piece, and one for each flush that
- * has deleted versions since. It only makes the next start faster. So nothing is synced, and a file that a crash
- * has damaged is ignored by the state.
+ * has deleted versions since. It only makes the next start faster: what a crash has damaged is ignored by the state.
  */
 import { dirname, join } from 'node:path';
 import type { Mvcc, SavedIndex } from '@understudy/mvcc';
@@ -137,7 +136,8 @@ export class IndexFolder implements SavedIndex {
   async #write(path: string, bytes: Uint8Array): Promise<void> {
     const freeBytes = (await this.disk.freeBytes?.(dirname(path))) ?? Number.POSITIVE_INFINITY;
     if (freeBytes < bytes.length + SPARED_BYTES) throw new Error('the disk is nearly full');
-    await this.disk.write(path, bytes, { sync: false });
+    // Or the system would write a whole large index at once, half a minute later, and hold up the syncs of the log.
+    await this.disk.write(path, bytes, { sync: true });
   }
 
   async #remove(): Promise<void> {
