@@ -70,6 +70,19 @@ describe.each(SEEDS)('early failover, seed %i', (seed) => {
     expect(failoverMs(cluster)).toBeLessThan(650);
   });
 
+  it('does not expect its former followers to speak', () => {
+    const cluster = calmCluster(seed);
+    const former = cluster.elect();
+    const [next, other] = followersOf(cluster) as [number, number];
+    cluster.settle(cluster.transfer(former.id, next));
+    cluster.time.run(600);
+    cluster.settle(
+      cluster.request((done) => cluster.member(other).core.callPeer(former.id, Buffer.from('?'), 1000, done)),
+    );
+    cluster.time.run(3000);
+    expect(failoverMs(cluster)).toBeLessThan(650);
+  });
+
   it('keeps a leader that only a minority misses', () => {
     const cluster = calmCluster(seed);
     const { term } = cluster.elect().core;

@@ -21,6 +21,7 @@ export class LeaderSilence {
    * leader that was replaced needlessly counts as late when it speaks again.
    */
   readonly #awaited = new Map<number, number>();
+  #lastLeader = 0;
   /** The ticks that must still pass without a delay. */
   #ticksToCalm: number;
 
@@ -44,6 +45,9 @@ export class LeaderSilence {
       if (silence <= before || silence >= OUTAGE * this.electionTicks) this.#awaited.delete(member);
       else this.#awaited.set(member, silence);
     }
+    // Followers do not speak to a former leader.
+    if (leader !== 0 && leader !== this.self && this.#lastLeader === this.self) this.#awaited.clear();
+    if (leader !== 0) this.#lastLeader = leader;
     for (const member of leader === this.self ? voters : [leader]) {
       if (this.silenceOf(member) === 1) this.#awaited.set(member, 1);
     }
