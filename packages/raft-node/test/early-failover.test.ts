@@ -63,22 +63,12 @@ describe.each(SEEDS)('early failover, seed %i', (seed) => {
   it('takes a crash with a quick restart for no delay', () => {
     const cluster = calmCluster(seed);
     const { id } = cluster.elect();
+    cluster.settle(cluster.propose(id, 'last word'));
     cluster.crash(id);
     cluster.time.run(600);
     cluster.start(id);
     cluster.time.run(6000);
-    expect(failoverMs(cluster)).toBeLessThan(650);
-  });
-
-  it('does not expect its former followers to speak', () => {
-    const cluster = calmCluster(seed);
-    const former = cluster.elect();
-    const [next, other] = followersOf(cluster) as [number, number];
-    cluster.settle(cluster.transfer(former.id, next));
-    cluster.time.run(600);
-    cluster.settle(
-      cluster.request((done) => cluster.member(other).core.callPeer(former.id, Buffer.from('?'), 1000, done)),
-    );
+    cluster.settle(cluster.transfer(cluster.elect().id, id));
     cluster.time.run(3000);
     expect(failoverMs(cluster)).toBeLessThan(650);
   });

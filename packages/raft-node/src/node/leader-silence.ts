@@ -21,7 +21,8 @@ export class LeaderSilence {
    * leader that was replaced needlessly counts as late when it speaks again.
    */
   readonly #awaited = new Map<number, number>();
-  #lastLeader = 0;
+  /** Members whose processes have ended since the last tick, which would find that they have just spoken. */
+  readonly #ended = new Set<number>();
   /** The ticks that must still pass without a delay. */
   #ticksToCalm: number;
 
@@ -45,18 +46,17 @@ export class LeaderSilence {
       if (silence <= before || silence >= OUTAGE * this.electionTicks) this.#awaited.delete(member);
       else this.#awaited.set(member, silence);
     }
-    // Followers do not speak to a former leader.
-    if (leader !== 0 && leader !== this.self && this.#lastLeader === this.self) this.#awaited.clear();
-    if (leader !== 0) this.#lastLeader = leader;
     for (const member of leader === this.self ? voters : [leader]) {
-      if (this.silenceOf(member) === 1) this.#awaited.set(member, 1);
+      if (this.silenceOf(member) === 1 && !this.#ended.has(member)) this.#awaited.set(member, 1);
     }
+    this.#ended.clear();
     return this.silenceOf(leader) === this.#limit && this.#ticksToCalm <= 0;
   }
 
   /** The member's process has ended, so its silence is no delay. */
   forget(member: number): void {
     this.#awaited.delete(member);
+    this.#ended.add(member);
   }
 
   #silenceEnded(ticks: number): void {
