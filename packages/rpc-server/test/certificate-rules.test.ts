@@ -122,17 +122,14 @@ describe.skipIf(lacks('openssl'))('certificates of others', () => {
     const { port } = await serve({});
     const pair = root.sign('before', 'renewed');
     const { port: ownPort, certificates } = await serve(pair);
-    const { dial } = certificates;
-    const first = dial.secureContext;
-    expect(first).toBeDefined();
-    expect(await ask(port, null, dial)).toBe('welcome, before');
-    expect(certificates.dial.secureContext).toBe(first);
+    const first = certificates.dialContext;
+    expect(await ask(port, null, { secureContext: first })).toBe('welcome, before');
+    expect(certificates.dialContext).toBe(first);
 
     for (const file of ['certFile', 'keyFile'] as const) writeFileSync(pair[file], readFileSync(alice[file]));
     // A connection makes it look at its files.
     await ask(ownPort, alice);
-    expect(await ask(port, null, dial)).toBe('welcome, alice');
-    expect(certificates.dial.secureContext).toBe(dial.secureContext);
+    expect(await ask(port, null, { secureContext: certificates.dialContext })).toBe('welcome, alice');
   });
 
   it('are trusted by an intermediate without its root, in both directions and after a reload', async () => {

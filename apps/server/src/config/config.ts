@@ -155,7 +155,7 @@ export const CLUSTER_VERSION_DELAY_MS = DEFAULTS.clusterVersionDelayMs;
 export function resolveConfig(flags: ParsedFlags, terminal: boolean, hosts: DiscoveredHosts = NO_HOSTS): Config {
   const options = optionsOfFlags(flags);
   const config = resolveOptions(options, { terminal, hosts, warn: (text) => flags.warn?.(text) });
-  return { ...config, earlyFailover: options.electionTimeoutMs === undefined };
+  return options.electionTimeoutMs === undefined ? { ...config, earlyFailover: true } : config;
 }
 
 interface ResolveContext {

@@ -1,6 +1,6 @@
 /** How this machine connects to others. */
 import type { LookupFunction } from 'node:net';
-import type { DialTls } from '@understudy/rpc-server';
+import type { DialTls, TlsCertificates } from '@understudy/rpc-server';
 import type { Connect } from '@understudy/transport-ws';
 import { systemNames } from './names/names.js';
 
@@ -14,3 +14,10 @@ export interface Dial {
 }
 
 export const SYSTEM_DIAL: Dial = { tls: undefined, connect: undefined, lookup: systemNames.lookup };
+
+/** With one context for all connections. */
+export function dialTlsOf(certificates: TlsCertificates | null): DialTls | undefined {
+  if (certificates === null) return undefined;
+  const get = (): unknown => certificates.dialContext;
+  return Object.defineProperty(certificates.dial, 'secureContext', { enumerable: true, get });
+}

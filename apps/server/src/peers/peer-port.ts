@@ -12,7 +12,7 @@ import type { ClusterReport } from '@understudy/state-machine';
 import type { Network } from '../environment.js';
 import { VERSION_REPORT } from '../version.js';
 import type { ClusterMemory } from './cluster-memory.js';
-import type { Dial } from './dial.js';
+import { type Dial, dialTlsOf } from './dial.js';
 import { createPeerServer, type PeerPortDeps } from './peer-routes.js';
 
 export interface PeerBackend {
@@ -74,7 +74,7 @@ export class PeerPort {
 
   /** For connections to peers. */
   get dial(): Dial {
-    return { tls: this.#tls?.dial, connect: this.#network.connect, lookup: this.#network.lookup };
+    return { tls: dialTlsOf(this.#tls), connect: this.#network.connect, lookup: this.#network.lookup };
   }
 
   open(backend: PeerBackend): void {

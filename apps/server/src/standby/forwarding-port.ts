@@ -8,7 +8,7 @@ import type { ClusterReport } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
 import { hostGuard } from '../config/host-names.js';
 import type { Network } from '../environment.js';
-import type { Dial } from '../peers/dial.js';
+import { type Dial, dialTlsOf } from '../peers/dial.js';
 import type { Logger } from '../telemetry/logger.js';
 import { VERSION_REPORT } from '../version.js';
 import { clientTargets } from './client-target.js';
@@ -61,7 +61,7 @@ export class ForwardingPort extends ClientPort {
   /** For the client ports of other machines. */
   get dial(): Dial {
     const { connectAsClient, connect, lookup } = this.#network;
-    return { tls: this.dialTls, connect: connectAsClient ?? connect, lookup };
+    return { tls: dialTlsOf(this.certificates), connect: connectAsClient ?? connect, lookup };
   }
 
   /** As the present mode knows it, or the last one. */
@@ -95,7 +95,7 @@ export class ForwardingPort extends ClientPort {
     this.#forwarder ??= new StandbyBackend(
       {
         guard: hostGuard(config, this.machineUrls),
-        ...{ tls: this.dialTls, lookup: this.#network.lookup, routes: this.routes },
+        ...{ tls: this.dial.tls, lookup: this.#network.lookup, routes: this.routes },
         connect: this.#network.connectAsClient,
         targets: () => this.targets(),
         standby: () => this.#registration,

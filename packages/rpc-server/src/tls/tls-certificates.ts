@@ -41,8 +41,6 @@ export interface DialTls {
   readonly minVersion?: SecureContextOptions['minVersion'];
   readonly maxVersion?: SecureContextOptions['maxVersion'];
   readonly checkServerIdentity?: typeof checkServerIdentity;
-  /** Made of the certificates and versions above. Node takes it in their place: leave it out to change one of them. */
-  readonly secureContext?: SecureContext;
 }
 
 interface TlsServer {
@@ -114,10 +112,31 @@ export class TlsCertificates {
 
   /** Its properties are getters, so that each spread has the present certificates. */
   get dial(): DialTls {
-    return Object.defineProperty(this.#dialOptions(), 'secureContext', {
-      enumerable: true,
-      get: () => this.#dialContext(),
-    });
+    const loaded = this.#loaded;
+    const { selfSigned, minVersion, maxVersion } = this.files;
+    const own = {
+      get cert() {
+        return loaded.value.dialling.cert;
+      },
+      get key() {
+        return loaded.value.dialling.key;
+      },
+      ...(selfSigned === undefined ? {} : { rejectUnauthorized: false }),
+      ...(minVersion === undefined ? {} : { minVersion }),
+      ...(maxVersion === undefined ? {} : { maxVersion }),
+      ...(loaded.value.dialCa === null ? {} : { allowPartialTrustChain: true }),
+      checkServerIdentity: this.#checkServer,
+    };
+    if (loaded.value.dialCa === null) return own;
+    return Object.defineProperty(own, 'ca', { enumerable: true, get: () => loaded.value.dialCa ?? undefined });
+  }
+
+  /** `dial` as a context, the same until the certificates are renewed: making one takes longer than a handshake. */
+  get dialContext(): SecureContext {
+    const loaded = this.#loaded.value;
+    const context = this.#dialContexts.get(loaded) ?? createSecureContext(this.dial);
+    this.#dialContexts.set(loaded, context);
+    return context;
   }
 
   /** By flag, such as `peer-cert-file`: when what is in use expires, in milliseconds of Unix time. */
@@ -145,34 +164,6 @@ export class TlsCertificates {
 
   #rules(names: Pick<TlsFiles, 'allowedCommonNames' | 'allowedHosts'>): CertificateRules {
     return { ...names, revoked: this.#revoked.value, trusted: this.#loaded.value.trusted };
-  }
-
-  #dialOptions(): DialTls {
-    const loaded = this.#loaded;
-    const { selfSigned, minVersion, maxVersion } = this.files;
-    const own = {
-      get cert() {
-        return loaded.value.dialling.cert;
-      },
-      get key() {
-        return loaded.value.dialling.key;
-      },
-      ...(selfSigned === undefined ? {} : { rejectUnauthorized: false }),
-      ...(minVersion === undefined ? {} : { minVersion }),
-      ...(maxVersion === undefined ? {} : { maxVersion }),
-      ...(loaded.value.dialCa === null ? {} : { allowPartialTrustChain: true }),
-      checkServerIdentity: this.#checkServer,
-    };
-    if (loaded.value.dialCa === null) return own;
-    return Object.defineProperty(own, 'ca', { enumerable: true, get: () => loaded.value.dialCa ?? undefined });
-  }
-
-  /** One for all connections with the same certificates, since making it takes longer than a handshake. */
-  #dialContext(): SecureContext {
-    const loaded = this.#loaded.value;
-    const context = this.#dialContexts.get(loaded) ?? createSecureContext(this.#dialOptions());
-    this.#dialContexts.set(loaded, context);
-    return context;
   }
 
   #context(): SecureContextOptions {

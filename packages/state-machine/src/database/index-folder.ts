@@ -66,7 +66,8 @@ export class IndexFolder implements SavedIndex {
   async prepare(): Promise<void> {
     try {
       await this.#openFirst(this.#path);
-      this.dropLists = (await this.disk.list(this.#path)).filter((name) => name.startsWith(DROP_LIST)).length;
+      const names = new Set(await this.disk.list(this.#path));
+      while (names.has(`${DROP_LIST}${this.dropLists}`)) this.dropLists++;
     } catch {
       // There is no index.
     }

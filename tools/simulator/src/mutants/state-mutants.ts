@@ -122,8 +122,8 @@ export const STATE_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: `${MVCC}/storage/flush.ts`,
-        find: '    const deletes = this.compaction.takeDeletes();\n',
-        replace: '    const deletes = this.compaction.takeDeletes().slice(3);\n',
+        find: '    const deletes = this.deletions.versions;\n',
+        replace: '    const deletes = this.deletions.versions.slice(3);\n',
       },
     ],
   },
