@@ -50,7 +50,7 @@ test('saving replaces the measured scenarios, keeps the others with their machin
   expect(chartOf(linesOf(all)).match(/<rect /g)?.length).toBe(2);
 });
 
-test('the table has both sides, the ratio with its spread, and failed requests only where there were some', () => {
+test('the table has both sides, the ratio with its spread, and failed requests only if there were some', () => {
   const comparison = new Comparison('level', 'segments');
   const p99 = { name: 'put: p99', unit: 'ms', better: 'less' } as const;
   for (const value of [1000, 3000]) comparison.add('level', p99, value);
