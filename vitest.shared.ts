@@ -15,6 +15,9 @@ const EVERY = 'test/**/*.test.ts';
 const CI_UNIT = 'test/{coverage,damage,safety}.long.test.ts';
 const CI_E2E = 'test/e2e/{ladder,power-cut,replace-all,standby-outages}.long.test.ts';
 
+/** Campaigns take seconds, which is too long for each of thousands of mutants. */
+const CAMPAIGNS = 'test/{crash,damage,every-cluster,random-life,safety}.test.ts';
+
 interface Tier {
   readonly include: string;
   readonly exclude?: readonly string[];
@@ -35,6 +38,7 @@ const TIERS: Readonly<Record<string, Tier>> = {
   e2e: E2E_TIER,
   'quick-unit': { ...UNIT_TIER, omit: SLOW_FILES },
   'quick-e2e': { ...E2E_TIER, omit: SLOW_FILES },
+  mutation: { include: EVERY, exclude: [LONG, E2E, CAMPAIGNS] },
   'ci-unit': { include: CI_UNIT },
   'ci-e2e': { include: CI_E2E },
 };

@@ -25,7 +25,7 @@ const COMMANDS = {
   'test:full': { build: 'bundle', module: 'tools/npm-scripts/tiers.ts', args: ['full'] },
   'test:ci': { build: 'bundle', module: 'tools/npm-scripts/tiers.ts', args: ['ci'] },
   'test:watch': { bin: 'vitest', args: ['watch'], env: { UNDERSTUDY_TIER: 'quick-unit' } },
-  'test:mutation': { module: 'tools/npm-scripts/mutation.ts', env: { UNDERSTUDY_TIER: 'unit' } },
+  'test:mutation': { module: 'tools/npm-scripts/mutation.ts', env: { UNDERSTUDY_TIER: 'mutation' } },
   build: { build: 'build' },
   bench: { build: 'bundle', bin: 'pnpm', args: ['--silent', '--filter', '@understudy/bench', 'run', 'bench'] },
   sim: { bin: 'pnpm', args: ['--silent', '--filter', '@understudy/simulator', 'run', 'sim'] },

@@ -64,6 +64,11 @@ function configOf(name: string, mutate: readonly string[]): object {
     disableTypeChecks: false,
     // The first run has every test, on sources that count each step.
     dryRunTimeoutMinutes: 30,
+    // A mutant that runs out of time counts as noticed, so a busy machine must not cause that.
+    timeoutMS: 10_000,
+    // A second run repeats only what a changed source or test can affect.
+    incremental: true,
+    incrementalFile: join(RESULTS, `${name}.json`),
     reporters: ['clear-text', 'progress', 'html'],
     clearTextReporter: { reportTests: false, logTests: false },
     htmlReporter: { fileName: join(RESULTS, `${name}.html`) },
