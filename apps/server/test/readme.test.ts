@@ -2,8 +2,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { formatPolicySettings, policySettingNames, resolvePolicy } from '@understudy/membership';
-import { expect, it } from 'vitest';
-import { embed } from '../examples/embed.js';
+import { expect, it, onTestFinished, vi } from 'vitest';
 
 const readme = await readFile(join(import.meta.dirname, '../README.md'), 'utf8');
 
@@ -11,12 +10,11 @@ it('the example of the README is the one in examples, and serves', async () => {
   const source = await readFile(join(import.meta.dirname, '../examples/embed.ts'), 'utf8');
   expect(readme).toContain(`\`\`\`ts\n${source}\`\`\``);
   const directory = await mkdtemp(join(tmpdir(), 'embedded-'));
-  const server = await embed(directory);
-  const [client] = server.clientUrls;
-  expect((await fetch(`${client}/readyz`)).status).toBe(200);
-  expect(await (await fetch(`${client}/hello?name=you`)).text()).toBe('hello, you');
-  await server.stop();
-  expect(await server.ended).toEqual({ kind: 'stopped', reason: 'stopped' });
+  vi.spyOn(process, 'argv', 'get').mockReturnValue(['node', 'example', directory]);
+  const log = vi.spyOn(console, 'log').mockImplementation(() => {});
+  onTestFinished(() => void vi.restoreAllMocks());
+  await import('../examples/embed.js');
+  expect(log.mock.calls).toEqual([['hello, you'], ['stopped']]);
   await rm(directory, { recursive: true });
 });
 

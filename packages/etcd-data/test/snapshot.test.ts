@@ -1,7 +1,6 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
-import { example } from '../examples/copy.js';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { isEtcdData } from '../src/index.js';
 import { type Content, put, read, sample, scratch, textOf, write } from './samples.js';
 
@@ -72,7 +71,11 @@ test('the example of the README is the one in examples, and runs', async () => {
   expect(readme).toContain(`\`\`\`ts\n${source}\`\`\``);
   const folder = scratch();
   const from = await write(join(folder, 'from'), { state, history });
-  expect(await example(from, join(folder, 'to'))).toBe('revision 4, without 2 users');
+  vi.spyOn(process, 'argv', 'get').mockReturnValue(['node', 'example', from, join(folder, 'to')]);
+  const log = vi.spyOn(console, 'log').mockImplementation(() => {});
+  onTestFinished(() => void vi.restoreAllMocks());
+  await import('../examples/copy.js');
+  expect(log.mock.calls).toEqual([['revision 4, without 2 users']]);
   const copy = await read(join(folder, 'to'));
   expect([copy.state.users, textOf(copy.history)]).toEqual([[], textOf(history)]);
 });

@@ -1,17 +1,15 @@
-import { crc32c, openLevelStore } from '@understudy/store';
-import { completed, readRange } from '@understudy/store/testing';
+import { promisify } from 'node:util';
+import { crc32c, makeScratchDirectory, openLevelStore } from '@understudy/store';
 
-export async function example(directory: string): Promise<string[]> {
-  const store = await openLevelStore(directory, { cacheBytes: 1024 * 1024 });
-  const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
+const { path } = await makeScratchDirectory('roles');
+const store = await openLevelStore(path);
+const value = Buffer.from('warden');
+await promisify(store.batch).call(store, [{ type: 'put', key: Buffer.from('role/7'), value }], { sync: true });
 
-  const value = bytes('warden');
-  await completed((done) => store.batch([{ type: 'put', key: bytes('role/7'), value }], { sync: true }, done));
-
-  const read = store.getSync(bytes('role/7')) ?? new Uint8Array();
-  const intact = crc32c(read) === crc32c(value);
-  const records = await readRange(store, { gte: bytes('role/'), lt: bytes('role0') });
-
-  await completed((done) => store.close(done));
-  return [intact ? 'intact' : 'damaged', ...records.map(({ key }) => new TextDecoder().decode(key))];
+const cursor = store.cursor({ gte: Buffer.from('role/'), lt: Buffer.from('role0') });
+for (const record of await promisify(cursor.next).call(cursor, 100)) {
+  const state = crc32c(record.value) === crc32c(value) ? 'intact' : 'damaged';
+  console.log(`${Buffer.from(record.key)} is ${state}`); // role/7 is intact
 }
+cursor.close();
+await promisify(store.close).call(store);
