@@ -144,8 +144,6 @@ export class WalLevel extends StoreLog {
   }
 }
 
-function load(deps: LoadDeps, options: LoadOptions): Promise<LoadedLog> {
-  return new Promise((resolve, reject) => {
-    loadLog(deps, options, (error, log) => (log === null ? reject(error) : resolve(log)));
-  });
+async function load(deps: LoadDeps, options: LoadOptions): Promise<LoadedLog> {
+  return (await promisify(loadLog)(deps, options)) as LoadedLog;
 }

@@ -107,7 +107,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
   const metrics = new ServerMetrics(
     () => metricsSource(deps, config),
     () => peerMetrics(deps),
-    { lag, disk: deps.disk, peers: deps.peerTimings, ladder: ladderMetrics },
+    { lag, disk: deps.disk, peers: deps.peerTimings, ladder: ladderMetrics, grpcBytes: () => backend.grpcBytes },
     { extensive: config.metrics === 'extensive' },
   );
   const member = new Member({
@@ -185,7 +185,6 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
   const { routes } = deps.clientPort;
   const target = deps.traces?.around(dispatcher) ?? dispatcher;
   const backend = rpcBackend({ target, guard, probes, member, logger, routes }, grpcOptions(config));
-  metrics.grpcBytes = () => backend.grpcBytes;
   node.on('leader-change', () => {
     if (node.leader !== 0) metrics.leaderChanges.inc();
     expiry.leadershipChanged();

@@ -18,6 +18,7 @@ import { type MetricsSource, stateRegistry } from './state-metrics.js';
 
 /** Metrics that are measured in the process, and not read from the member. */
 export interface ProcessMetrics {
+  readonly grpcBytes: () => GrpcBytes;
   readonly lag: EventLoopLag;
   readonly disk: DiskTimings;
   readonly peers: PeerTimings;
@@ -34,8 +35,6 @@ interface Seen {
   readonly peers: readonly PeerMetrics[];
 }
 
-const NO_BYTES: GrpcBytes = { receivedBytes: 0, sentBytes: 0 };
-
 export class ServerMetrics {
   readonly #registry = new Registry();
   readonly leaderChanges: Counter;
@@ -45,8 +44,6 @@ export class ServerMetrics {
   /** As of the last scrape: all of its values are of one moment. */
   #seen: Seen;
   readonly rpcs: RpcCounts;
-  /** Set once there is a gRPC server. */
-  grpcBytes: () => GrpcBytes = () => NO_BYTES;
 
   readonly counts = new MemberCounts();
   readonly works: MemberMetrics;
@@ -56,7 +53,7 @@ export class ServerMetrics {
   constructor(
     source: () => MetricsSource,
     peers: () => readonly PeerMetrics[],
-    { lag, disk, peers: peerTimings, ladder }: ProcessMetrics,
+    { lag, disk, peers: peerTimings, ladder, grpcBytes }: ProcessMetrics,
     { extensive }: MetricsOptions = { extensive: false },
   ) {
     this.#look = () => {
@@ -65,7 +62,7 @@ export class ServerMetrics {
     };
     this.#seen = this.#look();
     const member = (): MetricsSource => this.#seen.member;
-    this.rpcs = new RpcCounts(() => this.grpcBytes(), extensive);
+    this.rpcs = new RpcCounts(grpcBytes, extensive);
     this.works = new MemberMetrics(
       this.counts,
       () => member().applied,

@@ -202,10 +202,8 @@ async function scanned(
   onEntry: (entry: LoggedEntry) => void,
 ): Promise<LogScan> {
   const systemBootId = await readSystemBootId();
-  return new Promise((resolve, reject) => {
-    const deps = { store, highWater, systemBootId, onEntry: (entry: Entry) => onEntry(loggedEntry(entry)) };
-    scanLog(deps, (error, scan) => (scan === null ? reject(error) : resolve(scan)));
-  });
+  const deps = { store, highWater, systemBootId, onEntry: (entry: Entry) => onEntry(loggedEntry(entry)) };
+  return (await promisify(scanLog)(deps)) as LogScan;
 }
 
 function loggedEntry({ index, term, type, data }: Entry): LoggedEntry {

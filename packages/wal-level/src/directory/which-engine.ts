@@ -96,13 +96,11 @@ function stateOf(store: LogStore): LogState | null | undefined {
   return record.ok ? record.value : null;
 }
 
-function hasRecords(level: Store): Promise<boolean> {
+async function hasRecords(level: Store): Promise<boolean> {
   const cursor = level.cursor({});
-  return new Promise((resolve, reject) => {
-    cursor.next(1, (error, records) => {
-      cursor.close();
-      if (error === null) resolve(records.length > 0);
-      else reject(error);
-    });
-  });
+  try {
+    return (await promisify(cursor.next).call(cursor, 1)).length > 0;
+  } finally {
+    cursor.close();
+  }
 }

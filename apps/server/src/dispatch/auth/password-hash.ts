@@ -3,7 +3,8 @@
  * a thread of the pool that disk writes need too. Users that were restored from etcd keep their bcrypt hash until they
  * get a new password, so that an export can give it back.
  */
-import { createHmac, randomBytes, scrypt, timingSafeEqual } from 'node:crypto';
+import { createHmac, randomBytes, type ScryptOptions, scrypt, timingSafeEqual } from 'node:crypto';
+import { promisify } from 'node:util';
 import { etcdErrors, RpcError } from '@understudy/protocol';
 import { Bcrypt, isBcryptHash } from './bcrypt.js';
 
@@ -126,9 +127,6 @@ async function scryptMatches(password: string, stored: string): Promise<boolean>
 }
 
 function derive(password: string, salt: Buffer, cost: HashCost, bytes: number): Promise<Buffer> {
-  return new Promise((resolve, reject) => {
-    scrypt(password, salt, bytes, { ...cost, maxmem: MAX_MEMORY_BYTES }, (error, hash) =>
-      error === null ? resolve(hash) : reject(error),
-    );
-  });
+  const options = { ...cost, maxmem: MAX_MEMORY_BYTES };
+  return promisify<string, Buffer, number, ScryptOptions, Buffer>(scrypt)(password, salt, bytes, options);
 }
