@@ -58,7 +58,9 @@ jobs:
       - if: matrix.part == 'console'
         run: bash .ci/install-chromium
       - if: matrix.part == 'chart' || matrix.part == 'migrations'
-        run: sudo --preserve-env env "PATH=$PATH" tools/compat/install-programs.sh >> "$GITHUB_PATH"
+        run: |
+          folder=$(sudo --preserve-env env "PATH=$PATH" tools/compat/install-programs.sh)
+          echo "$folder" >> "$GITHUB_PATH"
       - if: matrix.part != 'robustness' && matrix.part != 'chart'
         run: npm run test:full -- "$PART"
       # They make network namespaces, which only root may do.
