@@ -15,9 +15,6 @@ const EVERY = 'test/**/*.test.ts';
 const CI_UNIT = 'test/{coverage,damage,safety}.long.test.ts';
 const CI_E2E = 'test/e2e/{ladder,power-cut,replace-all,standby-outages}.long.test.ts';
 
-/** Campaigns take seconds, which is too long for each of thousands of mutants. */
-const CAMPAIGNS = 'test/{crash,damage,every-cluster,random-life,safety}.test.ts';
-
 interface Tier {
   readonly include: string;
   readonly exclude?: readonly string[];
@@ -25,6 +22,8 @@ interface Tier {
   readonly omit?: readonly string[];
   /** Default 2, for two cores. Some unit tests wait for a while, and end-to-end tests wait more than they work. */
   readonly filesAtATime?: number;
+  /** A test with the tag `campaign` tries many cases for a second or more: too long for each of thousands of mutants. */
+  readonly skipsCampaigns?: boolean;
 }
 
 const UNIT_TIER: Tier = { include: EVERY, exclude: [LONG, E2E], filesAtATime: 3 };
@@ -38,7 +37,7 @@ const TIERS: Readonly<Record<string, Tier>> = {
   e2e: E2E_TIER,
   'quick-unit': { ...UNIT_TIER, omit: SLOW_FILES },
   'quick-e2e': { ...E2E_TIER, omit: SLOW_FILES },
-  mutation: { include: EVERY, exclude: [LONG, E2E, CAMPAIGNS] },
+  mutation: { ...UNIT_TIER, skipsCampaigns: true },
   'ci-unit': { include: CI_UNIT },
   'ci-e2e': { include: CI_E2E },
 };
@@ -48,7 +47,8 @@ function selectTier(name: string): Tier {
   throw new Error(`UNDERSTUDY_TIER is '${name}'; it may be ${Object.keys(TIERS).join(', ')}`);
 }
 
-const { include, exclude = [], omit = [], filesAtATime = 2 } = selectTier(process.env['UNDERSTUDY_TIER'] ?? 'default');
+const tier = selectTier(process.env['UNDERSTUDY_TIER'] ?? 'default');
+const { include, exclude = [], omit = [], filesAtATime = 2, skipsCampaigns = false } = tier;
 
 /** Of the packages in `folders`, which ends with a slash. */
 export function configOf(folders = ''): ViteUserConfig {
@@ -59,6 +59,7 @@ export function configOf(folders = ''): ViteUserConfig {
     test: {
       include: below([include]),
       exclude: [...configDefaults.exclude, ...below(exclude), ...omit],
+      tags: [{ name: 'campaign', ...(skipsCampaigns && { skip: true }) }],
       globalSetup: fileURLToPath(new URL('tools/npm-scripts/fresh-build.ts', import.meta.url)),
       // Of a test that hangs. What takes a second on a quiet machine takes many on a slow one.
       testTimeout: 120_000,

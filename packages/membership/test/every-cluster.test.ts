@@ -1,3 +1,4 @@
+/** @module-tag campaign */
 import { expect, it } from 'vitest';
 import { everyCluster, everyClusterWithLosses } from './model/every-cluster.js';
 import { exhaust } from './model/exhaust.js';

@@ -15,7 +15,7 @@ function everyFate(voters: number): Fate[][] {
 const count = (fates: readonly Fate[], fate: Fate): number => fates.filter((one) => one === fate).length;
 const LED = [1, 2, 3, 4, 5].flatMap(everyFate).filter((fates) => count(fates, 'down') * 2 < fates.length);
 
-describe('in every cluster of up to five voters that stay, leave or are down', () => {
+describe('in every cluster of up to five voters that stay, leave or are down', { tags: 'campaign' }, () => {
   it('all that leave are gone if none is down, but for the last machine, and spares take their places first', () => {
     for (const fates of LED.filter((one) => count(one, 'down') === 0 && count(one, 'leaves') > 0)) {
       for (const spares of [0, 1, 2, 5]) {

@@ -98,7 +98,7 @@ describe('plan', () => {
     expect(planned([...VOTERS, learner(4, { answers: false })]).full.nextCheckAtMs).toBeNull();
   });
 
-  it('plans nothing new before the moment that it names, if only time passes', () => {
+  it('plans nothing new before the moment that it names, if only time passes', { tags: 'campaign' }, () => {
     const given = { maxAutoRemovals: 0, learnerStallMs: 1_000_000, failoverAfterMs: 30_000 };
     const early = [];
     for (const cluster of [...everyCluster(499), ...everyClusterWithLosses(499)]) {
@@ -168,7 +168,7 @@ describe('plan', () => {
     expect(full.explain).toContain('but for the pause: promote n4 (0000000000000004), 0 entries behind');
   });
 
-  it('plans the same for any order of members and standbys', () => {
+  it('plans the same for any order of members and standbys', { tags: 'campaign' }, () => {
     for (const cluster of everyCluster(499)) {
       const { members, standbys } = cluster.view;
       const turned = { ...cluster.view, members: [...members].reverse(), standbys: [...standbys].reverse() };

@@ -24,19 +24,23 @@ describe('replicas', () => {
     ['aaaaaa', 3],
     ['aabbcc', 3],
     ['aaabab', 5],
-  ])('in the zones %s, with at most %i voters, reach the best voters from any, at any number', (zones, most) => {
-    for (const voting of [1, 3, 5].flatMap((size) => subsets(zones.length, size))) {
-      for (let count = 1; count <= zones.length; count++) {
-        const start = replicaCluster(zones, voting, voting.at(-count % voting.length) as number);
-        const { cluster, sizes } = comeToRest(with_(start, scaledTo(count, most)));
-        const size = count >= 5 && most === 5 ? 5 : count >= 3 ? 3 : 1;
-        const what = `voters ${voting}, scaled to ${count}`;
-        expect(ordinalsOf(cluster.view.members), what).toEqual(bestVoters(zones.slice(0, count), size));
-        expect(votersOf(cluster.view), what).toHaveLength(size);
-        expect(Math.min(...sizes), what).toBe(Math.min(size, voting.length));
+  ])(
+    'in the zones %s, with at most %i voters, reach the best voters from any, at any number',
+    { tags: 'campaign' },
+    (zones, most) => {
+      for (const voting of [1, 3, 5].flatMap((size) => subsets(zones.length, size))) {
+        for (let count = 1; count <= zones.length; count++) {
+          const start = replicaCluster(zones, voting, voting.at(-count % voting.length) as number);
+          const { cluster, sizes } = comeToRest(with_(start, scaledTo(count, most)));
+          const size = count >= 5 && most === 5 ? 5 : count >= 3 ? 3 : 1;
+          const what = `voters ${voting}, scaled to ${count}`;
+          expect(ordinalsOf(cluster.view.members), what).toEqual(bestVoters(zones.slice(0, count), size));
+          expect(votersOf(cluster.view), what).toHaveLength(size);
+          expect(Math.min(...sizes), what).toBe(Math.min(size, voting.length));
+        }
       }
-    }
-  });
+    },
+  );
 
   it('change nothing while their number is unknown', () => {
     expect(comeToRest(replicaCluster('aaaaa', [0, 3, 4], 4)).actions).toEqual([]);

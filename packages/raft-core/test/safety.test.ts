@@ -1,3 +1,4 @@
+/** @module-tag campaign */
 import { describe, expect, it } from 'vitest';
 import { chaosRuns, seen, VARIANTS } from './safety-runs.js';
 

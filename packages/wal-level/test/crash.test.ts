@@ -1,3 +1,4 @@
+/** @module-tag campaign */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { EMPTY_MODEL, type ModelLog, outline, outlineOf, perform, SMALL_LOG, someWork } from './log-model.js';

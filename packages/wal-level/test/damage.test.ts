@@ -1,3 +1,4 @@
+/** @module-tag campaign */
 import { cp, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';

@@ -118,7 +118,7 @@ function endingDisk(changes: number): Disk {
   return disk;
 }
 
-test('a move that ends anywhere is done again, and loses nothing', async () => {
+test('a move that ends anywhere is done again, and loses nothing', { tags: 'campaign' }, async () => {
   const former = await closedLog('level');
   let finished = false;
   for (let changes = 0; !finished; changes += 1) {

@@ -71,7 +71,7 @@ describe('damage of segments', () => {
     bit: fc.nat(7),
   });
 
-  test('never shows a wrong log, or one without an acknowledged write', () => {
+  test('never shows a wrong log, or one without an acknowledged write', { tags: 'campaign' }, () => {
     let noticed = 0;
     fc.assert(
       fc.property(fc.array(someWork, { minLength: 2, maxLength: 40 }), damage, (work, { kind, which, place, bit }) => {

@@ -1,4 +1,5 @@
 /** The contract of the log, step by step, on both engines. */
+import { deepEqual } from 'node:assert';
 import type { Entry } from '@understudy/raft-core';
 import { StoreError } from '@understudy/store';
 import { describe, expect, test } from 'vitest';
@@ -149,7 +150,7 @@ describe.each(MEMORY_ENGINES)('on %s', (_name, newDisk) => {
       expect(log.statistics().tailBytes).toBeLessThanOrEqual(64 * 1024);
       expect(log.entries(10, 20, 1 << 20)).toBe('pending');
       expect(log.term(10)).toBe(1);
-      expect(readWhole(process)).toEqual(entriesFrom(1, 2000, 1, 100));
+      deepEqual(readWhole(process), entriesFrom(1, 2000, 1, 100));
     });
 
     test('a fetch is bounded in bytes, reads at least one entry, and serves the next read', () => {

@@ -65,7 +65,9 @@ describe.each(HOMES)('a log in %s', (home) => {
     ]);
   });
 
-  test('an image of the directory at any moment opens as a log at or after what was acknowledged', async () => {
+  test('an image of the directory at any moment opens as a log at or after what was acknowledged', {
+    tags: 'campaign',
+  }, async () => {
     const directory = await temporaryDirectory();
     const log = await openLog(directory);
     let acknowledged = 0;
@@ -129,7 +131,7 @@ describe.each(HOMES)('a log in %s', (home) => {
     await expect.poll(() => log.statistics().unreclaimedEntries).toBe(0);
   });
 
-  test('paranoid or not, random work leaves what the model has, across restarts', async () => {
+  test('paranoid or not, random work leaves what the model has, across restarts', { tags: 'campaign' }, async () => {
     const lives = fc.array(fc.array(someWork, { minLength: 1, maxLength: 25 }), { minLength: 1, maxLength: 4 });
     const options = { tailBytes: 64 * 1024, readCacheBytes: 64 * 1024, reclaimStepEntries: 16 };
     await fc.assert(
@@ -162,7 +164,7 @@ describe.each(HOMES)('a log in %s', (home) => {
 describe.each(ENGINES)('a directory with %s', (engine) => {
   const openLog = openerOf(engine);
 
-  test('a killed process keeps what it acknowledged, and its lock is free', async () => {
+  test('a killed process keeps what it acknowledged, and its lock is free', { tags: 'campaign' }, async () => {
     const directory = await temporaryDirectory();
     const script = join(import.meta.dirname, 'append-forever.ts');
     const child = spawn(
