@@ -22,11 +22,11 @@ const PARTS = {
   simulator: { about: 'simulated clusters, and scenarios with standbys', paths: /^tools\/simulator\// },
   ladder: {
     about: 'real processes that are activated, promoted and replaced',
-    paths: /\/e2e\/(ladder|learner|standby|replace-all|lost-zone|many-machines|operator-races|\w+-voter)/,
+    paths: /\/e2e\/(ladder|learner|standby|replace-all|lost-zone|reader|many-machines|operator-races|\w+-voter)/,
   },
   faults: {
     about: 'real processes under kills, power cuts, damage and lack of room',
-    paths: /\/e2e\/(damage|corruption|copied-|power-cut|leader-kills|killed-|member-faults|hostile-|small-)/,
+    paths: /\/e2e\/(.*damage|corruption|copied-|power-cut|.*-kills|killed-|failed-|member-faults|hostile-|small-)/,
   },
   backups: { about: 'backups to an S3 server, under kills and compactions', paths: /\/e2e\/backup-/ },
   migrations: { about: 'moves from a running etcd', paths: /\/e2e\/migrate/ },
