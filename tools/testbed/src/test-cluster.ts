@@ -51,6 +51,8 @@ export interface MemberStatus {
   readonly appliedIndex: number;
   readonly revision: number;
   readonly isLearner: boolean;
+  /** The machine is a standby, and this is the status of the member that it has named. */
+  readonly isRedirected: boolean;
 }
 
 export class TestCluster {
@@ -186,6 +188,7 @@ export class TestCluster {
       appliedIndex: Number(body.raftAppliedIndex ?? 0),
       revision: Number(body.header.revision ?? 0),
       isLearner: body.isLearner === true,
+      isRedirected: response.redirected,
     };
   }
 
@@ -199,7 +202,7 @@ export class TestCluster {
         const [first] = statuses;
         if (first === undefined || first.leader === '0') return null;
         if (statuses.some((status) => status.leader !== first.leader)) return null;
-        return running[statuses.findIndex((status) => status.id === first.leader)] ?? null;
+        return running[statuses.findIndex(({ id, isRedirected }) => id === first.leader && !isRedirected)] ?? null;
       },
       timeoutMs,
     );
