@@ -1,0 +1,151 @@
+import { describe, expect, it } from 'vitest';
+import type { MemberView } from '../src/index.js';
+import { type Changes, fateOf, voters } from './fate.js';
+import { LAST_INDEX, NOW_MS, planned, silentFor } from './views.js';
+
+const DRAINED = { draining: true };
+const DOWN = silentFor(1_000);
+const PINNED = { pinned: true };
+
+describe('the slack keeps a voter', () => {
+  it('if the others would be no quorum', () => {
+    expect(fateOf(2, voters(5, { 2: DRAINED, 4: DOWN, 5: DOWN }))).toEqual([
+      'slack | n2 stays: of the other voters, too few answer to be a quorum without it',
+    ]);
+  });
+
+  it('that is drained, if no other could fail afterwards', () => {
+    expect(fateOf(2, voters(5, { 2: DRAINED, 5: DOWN }))).toEqual([
+      'slack | n2 stays: without it no other voter could fail; it must be 1 at least',
+    ]);
+  });
+
+  it('that is over-size, if fewer could fail afterwards than the wanted size tolerates', () => {
+    expect(fateOf(6, voters(7, { 7: { ...PINNED, ...DOWN } }), { activeSize: 5 })).toEqual([
+      expect.stringMatching(/^slack \| n6 stays: without it only 1 other voters? could fail; it must be 2 at least$/),
+    ]);
+  });
+
+  it('that answers, if two would be left, even if two are wanted', () => {
+    expect(fateOf(3, voters(3), { activeSize: 2 })).toEqual(['slack | n3 stays: without it no other voter could fail']);
+  });
+
+  it('but not one whose removal leaves the slack as it is, however low', () => {
+    expect(planned(voters(6, { 5: DOWN, 6: DOWN }), { activeSize: 5 }).does).toEqual(['remove 6 over-size']);
+    expect(
+      planned(voters(8, { 7: { ...PINNED, ...DOWN }, 8: { ...PINNED, ...DOWN } }), { activeSize: 5 }).does,
+    ).toEqual(['remove 6 over-size']);
+  });
+
+  it('but not for a snapshot that another voter is being sent, unless it leaves', () => {
+    const sent = { replication: 'snapshot' } as const;
+    expect(planned(voters(4, { 2: sent, 3: sent, 4: DRAINED })).does).toEqual(['remove 4 drained']);
+    const leaves = { leaving: { waitsUntilMs: NOW_MS, stops: false } };
+    expect(planned(voters(4, { 2: sent, 3: sent, 4: leaves }), { activeSize: 3 }).does).toEqual([]);
+    expect(planned(voters(3, { 2: sent, 3: { ...leaves, ...DOWN } }), { activeSize: 3 }).does).toEqual([
+      'remove 3 left',
+    ]);
+  });
+});
+
+describe('one of three voters stays, since two would be left,', () => {
+  const TWO = 'two-voters | without n3 two voters would be left, and two stop when either fails';
+
+  it.each<[string, Changes, string]>([
+    ['drained', { 3: DRAINED }, `${TWO}; it leaves when another one votes`],
+    ['replaced', { 2: { replaces: 3 } }, `${TWO}; it leaves when another one votes`],
+    ['silent for longer than removeDelay', { 3: silentFor(3_600_000) }, TWO],
+  ])('if it is %s', (_, changes, held) => {
+    expect(fateOf(3, voters(3, changes), { activeSize: 3 }).at(-1)).toBe(held);
+  });
+});
+
+describe('a leader that is to be removed', () => {
+  it('hands over to the voter with most of the log', () => {
+    const members = voters(4, { 1: { match: LAST_INDEX - 1 }, 2: DRAINED });
+    expect(fateOf(2, members, {}, { leaderId: 2 })).toEqual([
+      'transfer to 3 | hand over to n3, since n2 leads and is to be removed',
+    ]);
+  });
+
+  it('stays while no other voter replicates', () => {
+    const probed = { replication: 'probe' } as const;
+    expect(fateOf(1, voters(4, { 1: DRAINED, 2: probed, 3: probed, 4: probed }))).toEqual([
+      'no-successor | n1 leads and is to be removed; no other voter answers and replicates',
+    ]);
+  });
+});
+
+describe('maxAutoRemovals', () => {
+  const REMOVED = 'remove 4 over-size, counted | remove n4: there are 4 voters, and activeSize is 3';
+  const waits = (who: string, most: number): string =>
+    `the removal of ${who} waits: the automation removes at most ${most} in 5m (maxAutoRemovals, removalWindow)`;
+
+  it.each<[number, number[], string]>([
+    [1, [299], `removal-limit for 1s | ${waits('n4', 1)}`],
+    [1, [300], REMOVED],
+    [2, [60, 400], REMOVED],
+    [2, [60, 240], `removal-limit for 1m | ${waits('n4', 2)}`],
+    [2, [180, 60, 240], `removal-limit for 2m | ${waits('n4', 2)}`],
+    [0, [], `removal-limit | ${waits('n4', 0)}`],
+  ])('of %i, after removals %j seconds ago, decides whether and when the next follows', (most, ages, fate) => {
+    const removals = ages.map((seconds) => ({ atMs: NOW_MS - seconds * 1_000, memberIds: [9] }));
+    expect(fateOf(4, voters(4), { activeSize: 3, maxAutoRemovals: most }, { removals })).toEqual([fate]);
+  });
+
+  it('holds back both voters of a joint removal', () => {
+    expect(fateOf(3, voters(3), { activeSize: 1, maxAutoRemovals: 0 })).toEqual([
+      `removal-limit | ${waits('n3 and n2', 0)}`,
+    ]);
+  });
+});
+
+describe('of more voters than activeSize', () => {
+  const replica = (ordinal: number, zone = ''): Partial<MemberView> => ({ ordinal, zone });
+
+  it.each<[string, Changes, number, string]>([
+    ['the one furthest behind goes', { 2: { match: LAST_INDEX - 1 } }, 1, 'remove 2 over-size'],
+    ['the leader stays, though it is the newest', {}, 4, 'remove 3 over-size'],
+    [
+      'the leader stays, though its zone is crowded',
+      { 1: { zone: 'b' }, 2: { zone: 'c' }, 3: { zone: 'a' }, 4: { zone: 'a' } },
+      4,
+      'remove 3 over-size',
+    ],
+    [
+      'the replica with the highest ordinal goes, though it leads',
+      { 1: replica(0), 2: replica(3), 3: replica(1), 4: replica(2) },
+      2,
+      'transfer to 1',
+    ],
+    [
+      'a replica in a crowded zone goes before a higher one',
+      { 1: replica(0, 'a'), 2: replica(1, 'a'), 3: replica(2, 'b'), 4: replica(3, 'c') },
+      1,
+      'remove 2 over-size',
+    ],
+    ['one that is no replica goes first', { 1: replica(0), 3: replica(1), 4: replica(2) }, 1, 'remove 2 over-size'],
+  ])('%s', (_, changes, leaderId, does) => {
+    expect(planned(voters(4, changes), { activeSize: 3 }, { leaderId }).does).toEqual([does]);
+  });
+
+  it('the one of two that does not lead goes', () => {
+    expect(planned(voters(2), { activeSize: 1 }, { leaderId: 2 }).does).toEqual(['remove 1 over-size']);
+  });
+
+  it('two go at once only from three to one', () => {
+    expect(fateOf(3, voters(3), { activeSize: 1 })).toEqual([
+      'remove 2,3 over-size, counted | remove n3 and n2: there are 3 voters, and activeSize is 1',
+    ]);
+    expect(planned(voters(5), { activeSize: 3 }).does).toEqual(['remove 5 over-size']);
+    expect(planned(voters(4, { 4: PINNED }), { activeSize: 1 }).does).toEqual(['remove 3 over-size']);
+    expect(planned(voters(3, { 3: PINNED }), { activeSize: 1 })).toMatchObject({ does: [], holds: ['2 slack'] });
+  });
+
+  it('a replica goes uncounted, and the text says where the size comes from', () => {
+    const members = voters(4, { 1: replica(0), 2: replica(1), 3: replica(2), 4: replica(3) });
+    const text = 'remove 4 over-size | remove n4: there are 4 voters, and activeSize is 3 (it follows the replicas';
+    expect(fateOf(4, members, { activeSize: 3 }, { replicas: { count: 4, maxVoters: 3 } })).toEqual([`${text})`]);
+    expect(fateOf(4, members, { activeSize: 3 })).toEqual([`${text}, whose number is unknown now)`]);
+  });
+});
