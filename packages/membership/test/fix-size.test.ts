@@ -25,7 +25,7 @@ describe('an activeSize of auto', () => {
   it('is fixed at nine at most; beyond that the operator is asked', () => {
     expect(planned(voters(9), {}, STANDBY)).toMatchObject({ does: ['size 9'], holds: [] });
     expect(fateOf(0, voters(10), {}, STANDBY)).toEqual([
-      'size | standbys are registered, and activeSize is auto; it cannot be fixed at 11, set it to 1 to 9',
+      'size | standbys came, and activeSize is auto; it cannot be fixed at 11, set it to 1 to 9',
     ]);
   });
 });

@@ -74,6 +74,19 @@ describe('with an activeSize of 1', () => {
     expect(fateOf(2, voters(3, changes), ONE)).toEqual([does]);
   });
 
+  it('the reason names no drain that nobody has asked for', () => {
+    expect(fateOf(2, voters(3, { 3: { replaces: 2 } }), ONE)).toEqual([
+      'remove 2,3 drained | remove n2 and n3: one voter is wanted',
+    ]);
+  });
+
+  it('a voter that an operator has pinned is not taken along', () => {
+    expect(planned(voters(3, { 2: leaves(0), 3: { pinned: true } }), ONE).does).toEqual(['remove 2 left']);
+    expect(fateOf(2, voters(3, { 2: DRAINED, 3: { pinned: true } }), ONE)).toEqual([
+      expect.stringMatching(/^slack \| n2 stays: without it no other voter could fail/),
+    ]);
+  });
+
   it('a drained voter that is down goes alone', () => {
     expect(planned(voters(3, { 2: { ...DRAINED, ...DOWN } }), ONE).does).toEqual(['remove 2 drained']);
   });

@@ -22,7 +22,7 @@ describe('the slack keeps a voter', () => {
 
   it('that is over-size, if fewer could fail afterwards than the wanted size tolerates', () => {
     expect(fateOf(6, voters(7, { 7: { ...PINNED, ...DOWN } }), { activeSize: 5 })).toEqual([
-      expect.stringMatching(/^slack \| n6 stays: without it only 1 other voters? could fail; it must be 2 at least$/),
+      'slack | n6 stays: without it only 1 other voter could fail; it must be 2 at least',
     ]);
   });
 

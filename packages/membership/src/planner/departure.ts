@@ -19,7 +19,7 @@ export function planDeparture(
   assignments: readonly Assignment[],
   awaited: ReadonlySet<number>,
 ): Step {
-  const { view, leaving, staying, voters, target, sized } = situation;
+  const { view, leaving, staying, voters, target, sized, excess } = situation;
   const order = (voter: MemberView): number[] => [
     voter.id === view.leaderId ? 1 : 0,
     countsNow(voter) ? 1 : 0,
@@ -29,14 +29,14 @@ export function planDeparture(
   const single = firstOf(
     ordered.map((voter) => (isLeaver(view, voter) ? planLeave : depart)(situation, voter, assignments, awaited)),
   );
-  const [first, second = worstFirst(situation, staying)[0]] = ordered;
+  const [first, second = excess > 0 ? worstFirst(situation, staying)[0] : undefined] = ordered;
   const downToOne = sized && target === 1 && voters.length === 3 && first !== undefined && second !== undefined;
   if (!downToOne) return single;
   const leaver = [first, second].find((voter) => isLeaver(view, voter));
   if (leaver === undefined ? single.candidate !== null : staying.length === 0) return single;
   // From three voters to the one that is wanted in one step: the cluster never stays at two, which is less safe.
-  const drained = leaving.length === 2 ? 'they are drained' : 'one is drained, and activeSize is 1';
-  const why = leaver === undefined ? drained : 'one voter is wanted';
+  const drained = second.draining ? 'they are drained' : 'one is drained, and activeSize is 1';
+  const why = leaver === undefined && first.draining ? drained : 'one voter is wanted';
   const both = removeVoters(situation, {
     members: [first, second],
     cause: leaver === undefined ? 'drained' : 'left',

@@ -57,9 +57,8 @@ function holdSlack(situation: Situation, { members, slackFloor, cause }: VoterRe
   }
   const lowers = after < situation.slack;
   if (lowers && after < slackFloor) {
-    return refused(
-      `${who} stays: without it ${after === 0 ? 'no other voter' : `only ${after} other voters`} could fail; it must be ${slackFloor} at least`,
-    );
+    const others = after === 0 ? 'no other voter' : `only ${after} other ${after === 1 ? 'voter' : 'voters'}`;
+    return refused(`${who} stays: without it ${others} could fail; it must be ${slackFloor} at least`);
   }
   if (members.some(({ answers }) => answers) && after < 1 && rest.length > 1) {
     return refused(`${who} stays: without it no other voter could fail`);

@@ -13,8 +13,8 @@ export interface Policy {
    */
   readonly activeSize: number | 'auto';
   /**
-   * The automation set `activeSize` when the first standby came, and no operator has changed it since. For information
-   * only.
+   * The automation set `activeSize` when a standby came or a voter left, and no operator has changed it since. For
+   * information only.
    */
   readonly activeSizeBy?: 'automation';
   /** When `auto` learners become voters; a learner's own triggers take precedence. */
