@@ -1,0 +1,82 @@
+import { describe, expect, it } from 'vitest';
+import { type ClusterView, checkRollout, type MemberView, type RolloutQuestion } from '../src/index.js';
+import { learner, NOW_MS, policy, silentFor, standby, view, voter } from './views.js';
+import { n, verdict } from './wording.js';
+
+const DOWN = silentFor(2_000);
+const PAIR = [voter(1), voter(2)];
+const waits = (why: string): string => `unhealthy: no voter may stop yet: ${why}`;
+
+/** Voters with the ids from 1, of which the last `down` are silent. */
+function voters(count: number, down: number): MemberView[] {
+  return Array.from({ length: count }, (_, at) => voter(at + 1, at < count - down ? {} : DOWN));
+}
+const numbered = (members: readonly MemberView[]): MemberView[] =>
+  members.map((member) => ({ ...member, ordinal: member.id - 1 }));
+
+/** A standby asks, unless the question names a member. */
+function ask(
+  members: readonly MemberView[],
+  activeSize: number,
+  question: Partial<RolloutQuestion> = {},
+  rest: Partial<ClusterView> = {},
+): string {
+  const asked = { memberId: 0, waitingIds: [], ...question };
+  return verdict(checkRollout(view(members, rest), asked, policy({ activeSize }), NOW_MS));
+}
+
+describe('a rollout', () => {
+  it('waits while the voters are being changed', () => {
+    expect(ask(voters(3, 0), 3, {}, { outgoingVoters: [1] })).toBe(waits('the voters are being changed'));
+  });
+
+  it('waits for a learner that is about to vote', () => {
+    const ofThree = waits('there are 2 voters, and activeSize is 3');
+    expect(ask([...PAIR, learner(3)], 3)).toBe(ofThree);
+    expect(ask([...PAIR, learner(3, { promotion: 'join' })], 3)).toBe(ofThree);
+    expect(ask([voter(1), learner(2)], 2)).toBe(waits('there is 1 voter, and activeSize is 2'));
+  });
+
+  it.each<[string, Partial<MemberView>]>([
+    ['needs a command', { promotion: 'manual' }],
+    ['is drained', { draining: true }],
+    ['is silent', DOWN],
+  ])('does not wait for a learner that %s', (_, state) => {
+    expect(ask([...PAIR, learner(3, state)], 3)).toBe('ok');
+  });
+
+  it('does not wait for a standby that is never activated', () => {
+    expect(ask(PAIR, 3, {}, { standbys: [standby(9, { standbyOnly: true })] })).toBe('ok');
+  });
+
+  it('counts only the connections to voters that work', () => {
+    expect(ask(voters(5, 1), 5, { memberId: 2, unconnectedIds: [5] })).toBe('ok');
+    expect(ask(voters(5, 1), 5, { memberId: 2, unconnectedIds: [3, 5] })).toBe(
+      waits(`${n(2)} has no connection to ${n(3)}`),
+    );
+  });
+});
+
+describe('the voter that is let through for clients', () => {
+  const TWO_DOWN = waits(`${n(4)} is down, ${n(5)} is down`);
+
+  it('has the lowest ordinal of all that work', () => {
+    const answers = [1, 2, 3].map((memberId) => ask(numbered(voters(5, 2)), 5, { memberId }));
+    expect(answers).toEqual(['ok', TWO_DOWN, TWO_DOWN]);
+  });
+
+  it('is, without ordinals, the leader once every other voter waits', () => {
+    expect(ask(voters(5, 2), 5, { memberId: 1, waitingIds: [2] })).toBe(TWO_DOWN);
+    expect(ask(voters(5, 2), 5, { memberId: 1, waitingIds: [2, 3] })).toBe('ok');
+  });
+
+  it('waits too if there is no quorum', () => {
+    expect(ask(numbered(voters(3, 2)), 3, { memberId: 1 })).toBe(waits(`${n(2)} is down, ${n(3)} is down`));
+  });
+
+  it('waits too if it lacks connections', () => {
+    expect(ask(numbered(voters(3, 0)), 3, { memberId: 1, unconnectedIds: [2, 3] })).toBe(
+      waits(`${n(1)} has no connection to ${n(2)}, ${n(3)}`),
+    );
+  });
+});
