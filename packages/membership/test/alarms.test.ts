@@ -28,10 +28,9 @@ describe('an alarm', () => {
     ]);
   });
 
-  it('is not raised for the past silences of a leader whose place a standby can take', () => {
-    expect(
-      planned([voter(1, FLAPPING), voter(2), voter(3)], { activeSize: 3 }, { standbys: [standby(9)] }).alarms,
-    ).toEqual([]);
+  it.each([0, 1])('is not raised for the past silences of a leader, with %i standbys', (count) => {
+    const standbys = [standby(9)].slice(0, count);
+    expect(planned([voter(1, FLAPPING), voter(2), voter(3)], { activeSize: 3 }, { standbys }).alarms).toEqual([]);
   });
 
   it('comes at a removeDelay shorter than learnerStall only for a learner of an operator', () => {

@@ -30,6 +30,10 @@ describe('a rollout', () => {
     expect(ask(voters(3, 0), 3, {}, { outgoingVoters: [1] })).toBe(waits('the voters are being changed'));
   });
 
+  it('takes a voter that answers and cannot write for down', () => {
+    expect(ask([voter(1, { fault: 'disk-stalled' }), voter(2), voter(3)], 3)).toBe(waits(`${n(1)} is down`));
+  });
+
   it('waits for a learner that is about to vote', () => {
     const ofThree = waits('there are 2 voters, and activeSize is 3');
     expect(ask([...PAIR, learner(3)], 3)).toBe(ofThree);

@@ -32,6 +32,17 @@ describe('a drain', () => {
     expect(checkDrain(cluster, 3, policy({ activeSize: 2 }))).toMatchObject({ reason: 'two-voters' });
   });
 
+  it('says of a standby that fills an empty place that it is needed, not that it is reserved', () => {
+    const refusal = verdict(checkDrain(view(PAIR, { standbys: [standby(9)] }), 2, policy({ activeSize: 3 })));
+    expect(refusal).toContain('no standby can be activated: 1 needed for another place');
+  });
+
+  it('is refused if a pinned voter would stay beside the one that is wanted', () => {
+    const one = policy({ activeSize: 1 });
+    expect(checkDrain(view(TRIO), 2, one).ok).toBe(true);
+    expect(checkDrain(view([...PAIR, voter(3, { pinned: true })]), 2, one)).toMatchObject({ reason: 'two-voters' });
+  });
+
   it('is refused if one of three voters would be left, or none', () => {
     expect(verdict(checkDrain(view([...PAIR, voter(3, DRAINED)]), 2))).toBe(
       `two-voters: without ${n(2)} one voter would be left to carry the cluster alone; no more can come: there is no ` +

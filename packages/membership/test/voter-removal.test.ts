@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { MemberView } from '../src/index.js';
 import { type Changes, fateOf, voters } from './fate.js';
-import { LAST_INDEX, NOW_MS, planned, silentFor } from './views.js';
+import { LAST_INDEX, NOW_MS, planned, STEADY, silentFor } from './views.js';
 
 const DRAINED = { draining: true };
 const DOWN = silentFor(1_000);
@@ -148,4 +148,10 @@ describe('of more voters than activeSize', () => {
     expect(fateOf(4, members, { activeSize: 3 }, { replicas: { count: 4, maxVoters: 3 } })).toEqual([`${text})`]);
     expect(fateOf(4, members, { activeSize: 3 })).toEqual([`${text}, whose number is unknown now)`]);
   });
+});
+
+it('of voters that all answer, one that keeps falling silent is the one too many', () => {
+  const falls = [50_000, 40_000, 30_000].map((agoMs) => NOW_MS - agoMs);
+  const members = voters(4, { 2: { track: { ...STEADY, falls } } });
+  expect(planned(members, { activeSize: 3 }).does).toEqual(['remove 2 over-size']);
 });

@@ -3,10 +3,12 @@
  * voters are down, since it cannot hurt the quorum. A voter must pass etcd's strict check: enough voters have started
  * for the new quorum, and all of them answer.
  */
+
 import type { Policy } from '../policy/policy.js';
 import { ALLOWED, type CheckOptions, type CheckResult, refuse, STRICT } from '../rules/member-check.js';
 import { countsNow, quorumSize } from '../rules/quorum.js';
 import { type ClusterView, describeMember, findMember, MemberRole, membersInRole } from '../view/cluster-view.js';
+import { thereAre } from '../view/counted.js';
 import { checkPeerUrls } from './peer-urls.js';
 
 export interface AddRequest {
@@ -39,13 +41,13 @@ function checkLearners(view: ClusterView, policy: Policy): CheckResult {
   // A learner that is gone costs the leader nothing, and must not block its replacement.
   const count = membersInRole(view, MemberRole.Learner).filter(({ answers, started }) => answers || !started).length;
   if (count < policy.maxLearners) return ALLOWED;
-  return refuse('too-many-learners', `there are ${count} learners, and maxLearners is ${policy.maxLearners}`);
+  return refuse('too-many-learners', `${thereAre(count, 'learner')}, and maxLearners is ${policy.maxLearners}`);
 }
 
 function checkReaders(view: ClusterView, policy: Policy): CheckResult {
   const count = membersInRole(view, MemberRole.Reader).length;
   if (count < policy.maxReaders) return ALLOWED;
-  return refuse('too-many-readers', `there are ${count} readers, and maxReaders is ${policy.maxReaders}`);
+  return refuse('too-many-readers', `${thereAre(count, 'reader')}, and maxReaders is ${policy.maxReaders}`);
 }
 
 function checkNewVoter(view: ClusterView): CheckResult {

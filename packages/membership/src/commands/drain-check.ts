@@ -33,8 +33,9 @@ export function checkLeaving(view: ClusterView, voter: MemberView, policy: Polic
   if (left === 0) {
     return refuse('last-voter', `${who} is the last voter that is not drained, and nobody could replace it`);
   }
-  // If one voter is wanted, the last two leave in one step. Of two voters, either may leave.
-  const downToOne = (sized && target === 1) || (left === 1 && voters.length <= 2);
+  // If one voter is wanted, the last two leave in one step, unless a pinned one stays too. Of two voters, either may leave.
+  const keepsTwo = staying.length === 2 && staying.some(({ pinned }) => pinned);
+  const downToOne = (sized && target === 1 && !keepsTwo) || (left === 1 && voters.length <= 2);
   if (left >= 3 || downToOne) return ALLOWED;
   const rest =
     left === 1

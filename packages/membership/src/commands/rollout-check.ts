@@ -40,7 +40,8 @@ function whyUnsafe(situation: Situation): string | undefined {
   if (voters.length - missing.length > quorumSize(voters.length)) return undefined;
   if (missing.length === 0) return isGrowing(situation) ? describeSize(situation) : undefined;
   const states = missing.map((voter) => {
-    const state = isLeaver(view, voter) ? 'is leaving' : voter.answers ? 'is catching up' : 'is down';
+    const works = voter.answers && voter.fault == null;
+    const state = isLeaver(view, voter) ? 'is leaving' : works ? 'is catching up' : 'is down';
     return `${describeMember(voter)} ${state}`;
   });
   return states.join(', ');

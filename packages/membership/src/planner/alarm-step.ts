@@ -31,8 +31,9 @@ export function planAlarms(situation: Situation, unmet: readonly Need[]): AlarmA
     if (member.fault != null) raise(member.fault === 'vote-lost' ? 'vote-lost' : 'cannot-write', member.id);
   }
   for (const { purpose, due, forMemberId } of unmet) {
-    // For a flapping voter, the alarm `flapping` is enough.
-    if (purpose === 'failover' && due && !causes.has(`${forMemberId} flapping`)) raise('no-replacement', forMemberId);
+    // For a flapping voter, the alarm `flapping` is enough, and one that leads is not down.
+    const isFlapping = causes.has(`${forMemberId} flapping`) || forMemberId === situation.view.leaderId;
+    if (purpose === 'failover' && due && !isFlapping) raise('no-replacement', forMemberId);
   }
   const raised = new Set(situation.view.alarms.map(({ alarm, memberId }) => `${memberId} ${alarm}`));
   const missing = [...causes].filter(([key]) => !raised.has(key)).map(([, cause]) => ({ ...cause, raised: true }));

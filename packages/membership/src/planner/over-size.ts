@@ -3,6 +3,7 @@
  * healthy one is removed only if the slack stays at what the wanted size gives. From three to one is one joint step, as
  * from one to three.
  */
+import { flappingUntil } from '../rules/flapping.js';
 import { countsNow, toleranceOf } from '../rules/quorum.js';
 import { describeMember, lagOf, type MemberView } from '../view/cluster-view.js';
 import { ordinalRank } from '../view/replicas.js';
@@ -31,13 +32,13 @@ export function planOverSize(situation: Situation): Step {
 }
 
 /**
- * Sorts by usefulness, the least useful first: silent, recovering, added for a voter that stays after all, in the zone
- * with most voters, furthest behind, newest. The leader is last among equals; among replicas, zone and ordinal come
- * before that.
+ * Sorts by usefulness, the least useful first: silent, recovering, flapping, added for a voter that stays after all, in
+ * the zone with most voters, furthest behind, newest. The leader is last among equals; among replicas, zone and ordinal
+ * come before that.
  */
 export function worstFirst(situation: Situation, voters: readonly MemberView[]): MemberView[] {
   if (voters.length < 2) return [...voters];
-  const { view } = situation;
+  const { view, policy, nowMs } = situation;
   const zones = new ZoneSpread(situation);
   const standsIn = ({ replaces }: MemberView): boolean => voters.some(({ id }) => id === replaces);
   const areReplicas = voters.some(({ ordinal }) => ordinal != null);
@@ -45,6 +46,7 @@ export function worstFirst(situation: Situation, voters: readonly MemberView[]):
     voter.answers ? 1 : 0,
     countsNow(voter) ? 1 : 0,
     voter.answers ? 0 : (voter.track.silentSinceMs ?? 0),
+    flappingUntil(voter, policy, nowMs) === null ? 1 : 0,
     standsIn(voter) ? 0 : 1,
     ...(areReplicas ? [-zones.votersIn(voter.zone), -ordinalRank(voter)] : []),
     voter.id === view.leaderId ? 1 : 0,

@@ -2,13 +2,15 @@
  * The number of voters and the wanted number, for an operator: which voters leave, who set the size, and what changes
  * it.
  */
+
 import { describeMember } from '../view/cluster-view.js';
+import { thereAre } from '../view/counted.js';
 import type { Situation } from './situation.js';
 
 export function describeSize({ view, voters, leaving, policy }: Situation): string {
   const { activeSize, activeSizeBy } = policy;
   const away = leaving.length === 0 ? '' : ` (${leaving.map(describeMember).join(', ')} to leave)`;
-  const there = voters.length === 1 ? 'there is 1 voter' : `there are ${voters.length} voters`;
+  const there = thereAre(voters.length, 'voter');
   if (voters.some(({ ordinal }) => ordinal != null)) {
     const unknown = view.replicas == null ? ', whose number is unknown now' : '';
     return `${there}${away}, and activeSize is ${activeSize} (it follows the replicas${unknown})`;

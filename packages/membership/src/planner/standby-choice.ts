@@ -54,7 +54,8 @@ export function describeIneligible(situation: Pick<Situation, 'view'>): string {
   if (standbys.length === 0) return 'there is no standby';
   const counts = new Map<string, number>();
   for (const standby of standbys) {
-    const why = whyIneligible(situation, standby) ?? 'reserved for another place';
+    const why =
+      whyIneligible(situation, standby) ?? `${standby.reservation === null ? 'needed' : 'reserved'} for another place`;
     counts.set(why, (counts.get(why) ?? 0) + 1);
   }
   const reasons = [...counts].sort(([a], [b]) => (a < b ? -1 : 1)).map(([why, count]) => `${count} ${why}`);

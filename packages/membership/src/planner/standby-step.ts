@@ -3,7 +3,9 @@
  * activated with the token of its reservation. So a need leads to one activation, however many leaders plan it. A
  * reservation without a need, or of an earlier term, is released.
  */
+
 import { findMember, type MemberView } from '../view/cluster-view.js';
+import { counted, thereAre } from '../view/counted.js';
 import { isScaledAway } from '../view/replicas.js';
 import { describeStandby, type Reservation, type StandbyView } from '../view/standby-view.js';
 import type { Action } from './action.js';
@@ -135,7 +137,7 @@ function activation(situation: Situation, kept: ReadonlyMap<Need, Reserved>, hol
       held('suspect', `${who} is reserved: ${need.text}`, need.dueAtMs);
     } else if (learners >= policy.maxLearners) {
       const limit = `maxLearners is ${policy.maxLearners}`;
-      held('too-many-learners', `${who} is to be activated; there are ${learners} learners, and ${limit}`, null);
+      held('too-many-learners', `${who} is to be activated; ${thereAre(learners, 'learner')}, and ${limit}`, null);
     } else if (candidate !== null) {
       held('next', `${who} is to be activated, and waits for the change that goes first`, null);
     } else {
@@ -169,6 +171,7 @@ function release(situation: Situation, { standby, reservation }: Reserved): Acti
 function forget(situation: Situation, standbys: readonly StandbyView[]): Action {
   const registrationIds = standbys.map(({ registrationId }) => registrationId).sort((a, b) => a - b);
   const areGone = standbys.every((standby) => isScaledAway(situation.view, standby));
-  const text = `forget ${standbys.length} standbys that were ${areGone ? 'scaled away' : 'silent for removeDelay'}`;
+  const why = areGone ? 'scaled away' : 'silent for removeDelay';
+  const text = `forget ${counted(standbys.length, 'standby')} that ${standbys.length === 1 ? 'was' : 'were'} ${why}`;
   return { type: 'forget', registrationIds, ...stamp(situation, text) };
 }

@@ -2,10 +2,12 @@
  * The rules for every removal of a voter by the automation, whatever its cause: the slack, never two voters, the leader
  * transfers leadership first, and a limit within a window. Rules 1, 3, 6 and 7 of the planner.
  */
+
 import { formatDuration } from '../policy/duration.js';
 import { countsNow, slackWith, toleranceWith } from '../rules/quorum.js';
 import { pickTransferTarget } from '../rules/transfer-target.js';
 import { describeMember, type MemberView } from '../view/cluster-view.js';
+import { counted } from '../view/counted.js';
 import type { RemovalCause } from './action.js';
 import type { Hold } from './hold.js';
 import { holdMember, type Situation } from './situation.js';
@@ -57,7 +59,7 @@ function holdSlack(situation: Situation, { members, slackFloor, cause }: VoterRe
   }
   const lowers = after < situation.slack;
   if (lowers && after < slackFloor) {
-    const others = after === 0 ? 'no other voter' : `only ${after} other ${after === 1 ? 'voter' : 'voters'}`;
+    const others = after === 0 ? 'no other voter' : `only ${counted(after, 'other voter')}`;
     return refused(`${who} stays: without it ${others} could fail; it must be ${slackFloor} at least`);
   }
   if (members.some(({ answers }) => answers) && after < 1 && rest.length > 1) {
