@@ -1,6 +1,7 @@
 // `npm run test:mutation`: Stryker changes a package's sources in many small ways, and reports each change that the
 // package's unit tests do not notice. It is installed at the first use, so that nobody else waits for its packages.
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runCaptured } from './src/captured-command.mjs';
 import { ROOT } from './src/root.mjs';
@@ -27,7 +28,10 @@ export async function main([name = '', ...files]: readonly string[]): Promise<nu
   const configPath = join(RESULTS, `${name}.config.json`);
   mkdirSync(RESULTS, { recursive: true });
   writeFileSync(configPath, JSON.stringify(configOf(name, mutate)));
-  const step = { name, bin: 'stryker', args: ['run', configPath] };
+  // Tests that a mutant ends leave their folders behind, by the gigabyte.
+  const scratch = mkdtempSync(join(tmpdir(), 'mutation-'));
+  process.once('exit', () => rmSync(scratch, { recursive: true, force: true }));
+  const step = { name, bin: 'stryker', args: ['run', configPath], env: { TMPDIR: scratch } };
   const { ok } = await runStep(step, { root: ROOT, folder: RESULTS, tools: STRYKER_HOME });
   return ok ? 0 : 1;
 }
