@@ -3,7 +3,6 @@
  * voters are down, since it cannot hurt the quorum. A voter must pass etcd's strict check: enough voters have started
  * for the new quorum, and all of them answer.
  */
-
 import type { Policy } from '../policy/policy.js';
 import { ALLOWED, type CheckOptions, type CheckResult, refuse, STRICT } from '../rules/member-check.js';
 import { countsNow, quorumSize } from '../rules/quorum.js';

@@ -2,7 +2,6 @@
  * The number of voters and the wanted number, for an operator: which voters leave, who set the size, and what changes
  * it.
  */
-
 import { describeMember } from '../view/cluster-view.js';
 import { thereAre } from '../view/counted.js';
 import type { Situation } from './situation.js';

@@ -3,7 +3,6 @@
  * activated with the token of its reservation. So a need leads to one activation, however many leaders plan it. A
  * reservation without a need, or of an earlier term, is released.
  */
-
 import { findMember, type MemberView } from '../view/cluster-view.js';
 import { counted, thereAre } from '../view/counted.js';
 import { isScaledAway } from '../view/replicas.js';

@@ -2,7 +2,6 @@
  * The rules for every removal of a voter by the automation, whatever its cause: the slack, never two voters, the leader
  * transfers leadership first, and a limit within a window. Rules 1, 3, 6 and 7 of the planner.
  */
-
 import { formatDuration } from '../policy/duration.js';
 import { countsNow, slackWith, toleranceWith } from '../rules/quorum.js';
 import { pickTransferTarget } from '../rules/transfer-target.js';
