@@ -35,7 +35,7 @@ const TIERS: Readonly<Record<string, Tier>> = {
   full: { include: LONG },
   unit: UNIT_TIER,
   e2e: E2E_TIER,
-  'quick-unit': { ...UNIT_TIER, omit: SLOW_FILES },
+  'quick-unit': { ...UNIT_TIER, omit: SLOW_FILES, filesAtATime: 4 },
   'quick-e2e': { ...E2E_TIER, omit: SLOW_FILES },
   mutation: { ...UNIT_TIER, skipsCampaigns: true },
   'ci-unit': { include: CI_UNIT },
