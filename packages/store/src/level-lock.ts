@@ -7,17 +7,16 @@ import { symlink, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { Level } from 'level';
 import { toStoreError } from './level-errors.js';
+import { LOCK_FILE, refuseOwnLock } from './own-locks.js';
 import { makeScratchDirectory } from './scratch-directory.js';
-
-const LOCK_FILE = 'LOCK';
 
 /**
  * Resolves with a function that releases the lock. Rejects with StoreError: `locked` if a process has the store open,
- * `io`. Must not be used for a store that this process has open: the system's lock belongs to the process, which would
- * lose it.
+ * this one too; `io`.
  */
 export async function lockLevel(directory: string): Promise<() => Promise<void>> {
   const doing = `lock ${directory}`;
+  refuseOwnLock(directory, doing);
   const aside = await makeScratchDirectory('understudy-lock');
   try {
     // Without a lock file the store is not locked; an empty one is made, as LevelDB does.

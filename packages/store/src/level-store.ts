@@ -7,6 +7,7 @@ import { Level } from 'level';
 import { toStoreError } from './level-errors.js';
 import { findLevelFault, findManifestFault } from './level-files/verify.js';
 import { type LevelStoreOptions, type ResolvedLevelStoreOptions, resolveLevelStoreOptions } from './level-options.js';
+import { noteOwnLock, refuseOwnLock } from './own-locks.js';
 import { demandRoom } from './rewrite-room.js';
 import type {
   Done,
@@ -103,6 +104,7 @@ function addTo(batch: ChainedBatch, writes: readonly StoreWrite[]): void {
  */
 export async function openLevelStore(directory: string, options: LevelStoreOptions = {}): Promise<LevelStore> {
   const resolved = resolveLevelStoreOptions(options);
+  refuseOwnLock(directory, `open ${directory}`);
   try {
     const fault = resolved.verifyTables ? await findLevelFault(directory) : null;
     if (fault !== null) throw new StoreError('corrupted', `open ${directory}: ${fault}`);
@@ -115,6 +117,7 @@ export async function openLevelStore(directory: string, options: LevelStoreOptio
       maxOpenFiles: resolved.maxOpenFiles,
       compression: resolved.compression,
     });
+    level.once('closed', noteOwnLock(directory));
     return new LevelStore(level, directory, resolved);
   } catch (error) {
     const refused = toStoreError(error, `open ${directory}`);

@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -27,6 +27,22 @@ test('a store that another process has open cannot be locked, and can once that 
   const again = await lockLevel(directory);
   await again();
 });
+
+test.each([lockLevel, openLevelStore])(
+  '%o is refused for a store of this process, which keeps its lock',
+  async (take) => {
+    const directory = await temporaryDirectory();
+    const store = await openLevelStore(directory);
+    await expect(take(`${directory}/.`)).rejects.toMatchObject({ name: 'StoreError', code: 'locked' });
+    const script = `await new (await import('level')).Level(process.argv[1]).open()`;
+    const other = spawnSync(process.execPath, ['--input-type=module', '-e', script, directory], {
+      cwd: import.meta.dirname,
+    });
+    expect(other.stderr.toString()).toContain('LEVEL_LOCKED');
+    await completed((done) => store.close(done));
+    await (await lockLevel(directory))();
+  },
+);
 
 test('a lock changes nothing in the store', async () => {
   const directory = await temporaryDirectory();

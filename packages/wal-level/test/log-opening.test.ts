@@ -87,7 +87,7 @@ describe('a refusal names', () => {
 
   test.each<[string, StoreWrite[]]>([
     ['there are entries up to 15', []],
-    ['the directory was opened 1 times, the log is empty', [11, 12, 13, 14, 15].map((index) => del(entryKey(index)))],
+    ['the log is empty after start 1 of this directory', [11, 12, 13, 14, 15].map((index) => del(entryKey(index)))],
   ])('a log without state and high-water record: %s', (text, changes) => {
     const [disk, process] = written(del(STATE_KEY), ...changes);
     disk.highWater.content = null;

@@ -170,7 +170,7 @@ describe.each(ENGINES)('the report of a log with %s', (engine) => {
         what: 'missing',
         where: 'state',
         index: 1,
-        detail: 'the directory was opened 1 times, the log is empty',
+        detail: 'the log is empty after start 1 of this directory',
       },
       acknowledged: null,
       recovery: { voteProven: false },

@@ -192,7 +192,7 @@ function stateOf(scan: LogScan | null, highWater: HighWaterRead, damage: Damage 
 
 /** The same decision as at a start. */
 function lostWhole({ bootCount }: DirectoryIdentity): Damage {
-  const detail = `the directory was opened ${bootCount} times, the log is empty`;
+  const detail = `the log is empty after start ${bootCount} of this directory`;
   return { what: 'missing', where: 'state', index: 1, detail };
 }
 

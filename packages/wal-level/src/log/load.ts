@@ -153,7 +153,7 @@ class LogLoader {
     if (this.#options.damage !== undefined) return this.#options.damage;
     if (verdict.kind === 'damaged') return verdict.damage;
     if (verdict.kind !== 'new' || identity.bootCount === 0) return null;
-    const detail = `the directory was opened ${identity.bootCount} times, the log is empty`;
+    const detail = `the log is empty after start ${identity.bootCount} of this directory`;
     return { what: 'missing', where: 'state', index: 1, detail };
   }
 
