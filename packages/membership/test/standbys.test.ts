@@ -122,7 +122,7 @@ describe('standbys', () => {
     const { full } = planned(members, { activeSize: 3, activeSizeBy: 'automation' });
     expect(full.holds.find(({ memberId }) => memberId === 5)?.text).toBe(
       'n5 (0000000000000005) is ready; no voter is missing: there are 4 voters (n3 (0000000000000003) to leave), ' +
-        'and activeSize is 3 (fixed when a standby came or a voter left; policy set changes it)',
+        'and activeSize is 3 (fixed when the first standby came; policy set changes it)',
     );
   });
 
