@@ -105,9 +105,10 @@ describe('the stream', () => {
     const client = clientOf([busy]);
     const observation = observe(cluster.member('l1'));
     for (let n = 0; n < 7; n++) await client.put('key', String(n));
-    const id = Number((await cluster.status(busy)).id);
-    const { state } = await observation.until('seven writes', ({ series }) => {
-      const samples = series.find((each) => each.id === id)?.samples ?? [];
+    const { id, appliedIndex } = await cluster.status(busy);
+    const { state } = await observation.until('seven writes', ({ series, state: { status } }) => {
+      if ((status?.lastIndex ?? 0) < appliedIndex) return false;
+      const samples = series.find((each) => each.id === Number(id))?.samples ?? [];
       return samples.reduce((sum, { writes, writeUs }) => sum + (writeUs > 0 ? writes : 0), 0) >= 7;
     });
     const later = await observation.until('two seconds', (picture) => picture.state.timeMs > state.timeMs + 2000);
