@@ -81,12 +81,16 @@ export function tickRecovery(raft: Raft): void {
   for (const { id } of raft.tracker.voters) if (id !== raft.id) sendRecovering(raft, id, recovery.id);
 }
 
-/** Checks the sender of a message. Only voters campaign, and only voters lead. */
-export function noteStranger(raft: Raft, { from, type }: Message): void {
+/**
+ * Checks the sender of a message. Only voters campaign, and only voters lead. A candidate whose log ends within what
+ * is applied here knows no later config change: it was removed.
+ */
+export function noteStranger(raft: Raft, { from, type, index }: Message): void {
   if (raft.recovery === null || raft.tracker.isVoter(from)) return;
   const { App, Heartbeat, PreVote, Snap, Vote } = MessageType;
-  const fromVoter = type === PreVote || type === Vote || type === App || type === Heartbeat || type === Snap;
-  if (fromVoter) raft.recovery.configurationIsOld = true;
+  const campaigns = (type === PreVote || type === Vote) && index > raft.log.applied;
+  const leads = type === App || type === Heartbeat || type === Snap;
+  if (campaigns || leads) raft.recovery.configurationIsOld = true;
 }
 
 /** Another member is recovering. If this member leads, the other also asks it up to which index it must refetch. */

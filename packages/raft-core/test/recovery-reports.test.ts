@@ -101,10 +101,20 @@ describe('the status of a recovery', () => {
   ] as const)('trusts its configuration unless a stranger acts as a voter: after %s, stuck is %s', (type, stuck) => {
     const member = recovering([1, 2]);
     const snapshot = type === 'Snap' ? member.snapshot() : null;
-    tell(member, MessageType[type], { from: 9, term: 2, snapshot });
+    tell(member, MessageType[type], { from: 9, term: 2, index: 11, snapshot });
     wait(member, 20);
     expect(member.node.recovery?.stuck).toBe(stuck);
   });
+
+  it.each(['PreVote', 'Vote'] as const)(
+    'is stuck despite the %s of a removed member, whose log is not ahead',
+    (type) => {
+      const member = recovering([1, 2]);
+      tell(member, MessageType[type], { from: 9, term: 2, index: 10, logTerm: 1 });
+      wait(member, 20);
+      expect(member.node.recovery?.stuck).toBe(true);
+    },
+  );
 });
 
 describe('a snapshot for a lost state', () => {
