@@ -52,6 +52,7 @@ describe('a refusal names', () => {
     ['unreadable entry at index 13: a key is not that of an entry', put(Uint8Array.of(...entryKey(12), 0), GARBAGE)],
     ['unreadable state: the state record has a wrong checksum', put(STATE_KEY, GARBAGE)],
     ['missing state at index 1: there is no state record; batch 3 with index 15 was acknowledged', del(STATE_KEY)],
+    ['unreadable state: the state record belongs in another place', put(STATE_KEY, encodeSnapshot(snapshotAt(8, 2)))],
     ['missing snapshot at index 10: the state record refers to it', del(SNAPSHOT_KEY)],
     ['unreadable install at index 30: the record has a wrong checksum', put(INSTALL_KEY, GARBAGE)],
     [

@@ -12,7 +12,7 @@ import type { Damage, DamageKind } from '../records/damage.js';
 import { type HighWater, type HighWaterRead, isExact } from '../records/high-water.js';
 import { indexOfKey } from '../records/keys.js';
 import { type LogPoint, type LogState, NEW_LOG_STATE } from '../records/log-state.js';
-import { type EntryRead, type RecordRead, readEntry } from '../records/record.js';
+import { describeFault, type EntryRead, type RecordRead, readEntry } from '../records/record.js';
 
 export interface LogEvidence {
   /** Null if there is no state record. */
@@ -68,7 +68,7 @@ export class LogInspector {
     if (index !== expected) return this.#rejectMissing(expected);
     const read = readEntry(index, bytes);
     if (!read.ok)
-      return this.#reject('unreadable', index, `the record of ${bytes.length} bytes has a wrong ${read.reason}`);
+      return this.#reject('unreadable', index, `the record of ${bytes.length} bytes ${describeFault(read.reason)}`);
     return this.#link(read.value);
   }
 
@@ -83,7 +83,7 @@ export class LogInspector {
       return this.#damaged('unreadable', 'high-water', null, 'neither high-water.0 nor high-water.1 is intact');
     if (state === null) return this.#judgeStateless();
     if (!state.ok) {
-      return this.#damaged('unreadable', 'state', null, `the state record has a wrong ${state.reason}`);
+      return this.#damaged('unreadable', 'state', null, `the state record ${describeFault(state.reason)}`);
     }
     const acknowledged = this.#highWater;
     if (acknowledged === null) {

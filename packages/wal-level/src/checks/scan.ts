@@ -10,7 +10,7 @@ import type { Damage, DamagePlace } from '../records/damage.js';
 import type { HighWaterRead } from '../records/high-water.js';
 import { ENTRIES_END, entryKey, INSTALL_KEY, indexOfKey, SNAPSHOT_KEY, STATE_KEY } from '../records/keys.js';
 import { decodeState, type LogPoint } from '../records/log-state.js';
-import type { RecordRead } from '../records/record.js';
+import { describeFault, type RecordRead } from '../records/record.js';
 import { decodeInstall, decodeSnapshot } from '../records/snapshot-record.js';
 import { type LogEvidence, LogInspector, type Verdict } from './inspect.js';
 
@@ -120,7 +120,7 @@ class LogScanner {
     if (found === null) {
       return index === 0 ? { value: null, damage: null } : damaged('missing', 'the state record refers to it');
     }
-    if (!found.ok) return damaged('unreadable', `the record has a wrong ${found.reason}`);
+    if (!found.ok) return damaged('unreadable', `the record ${describeFault(found.reason)}`);
     if (found.value.index === index) return { value: found.value, damage: null };
     return damaged('contradiction', `the record is of index ${found.value.index}`);
   }

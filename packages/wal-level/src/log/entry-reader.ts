@@ -6,7 +6,7 @@ import { RollingChain } from '../records/chain.js';
 import type { Damage } from '../records/damage.js';
 import { entryKey, indexOfKey } from '../records/keys.js';
 import type { LogPoint } from '../records/log-state.js';
-import { readEntry } from '../records/record.js';
+import { describeFault, type RecordFault, readEntry } from '../records/record.js';
 
 const STEP_RECORDS = 256;
 
@@ -110,6 +110,6 @@ class EntryReader {
   }
 }
 
-function unreadable(index: number, reason: string): Damage {
-  return { what: 'unreadable', where: 'entry', index, detail: `the record has a wrong ${reason}` };
+function unreadable(index: number, reason: RecordFault): Damage {
+  return { what: 'unreadable', where: 'entry', index, detail: `the record ${describeFault(reason)}` };
 }

@@ -28,6 +28,11 @@ export type RecordFault =
   /** Intact, but a field is out of range. */
   | 'field';
 
+/** Completes a sentence that begins with the record. */
+export function describeFault(fault: RecordFault): string {
+  return fault === 'misplaced' ? 'belongs in another place' : `has a wrong ${fault}`;
+}
+
 export type RecordRead<T> =
   | { readonly ok: true; readonly value: T }
   | { readonly ok: false; readonly reason: RecordFault };
