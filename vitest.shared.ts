@@ -3,6 +3,7 @@
 import { fileURLToPath } from 'node:url';
 import { configDefaults, defineConfig, type ViteUserConfig } from 'vitest/config';
 import { SLOW_FILES } from './tools/npm-scripts/src/slow-files.js';
+import { SoonestFailure } from './tools/npm-scripts/src/soonest-failure.js';
 
 const LONG = 'test/**/*.long.test.ts';
 const E2E = 'test/e2e/**/*.test.ts';
@@ -22,8 +23,11 @@ interface Tier {
   readonly omit?: readonly string[];
   /** Default 2, for two cores. Some unit tests wait for a while, and end-to-end tests wait more than they work. */
   readonly filesAtATime?: number;
-  /** A test with the tag `campaign` tries many cases for a second or more: too long for each of thousands of mutants. */
-  readonly skipsCampaigns?: boolean;
+  /**
+   * The tests run for each of thousands of mutants, until one fails. Those with the tag `campaign` are left out, since
+   * each tries many cases for a second or more.
+   */
+  readonly forMutants?: boolean;
 }
 
 const UNIT_TIER: Tier = { include: EVERY, exclude: [LONG, E2E], filesAtATime: 3 };
@@ -37,7 +41,7 @@ const TIERS: Readonly<Record<string, Tier>> = {
   e2e: E2E_TIER,
   'quick-unit': { ...UNIT_TIER, omit: SLOW_FILES, filesAtATime: 4 },
   'quick-e2e': { ...E2E_TIER, omit: SLOW_FILES },
-  mutation: { ...UNIT_TIER, skipsCampaigns: true },
+  mutation: { ...UNIT_TIER, forMutants: true },
   'ci-unit': { include: CI_UNIT },
   'ci-e2e': { include: CI_E2E },
 };
@@ -48,7 +52,10 @@ function selectTier(name: string): Tier {
 }
 
 const tier = selectTier(process.env['UNDERSTUDY_TIER'] ?? 'default');
-const { include, exclude = [], omit = [], filesAtATime = 2, skipsCampaigns = false } = tier;
+const { include, exclude = [], omit = [], filesAtATime = 2, forMutants = false } = tier;
+
+/** Of a test that hangs. What takes a second on a quiet machine takes many on a slow one. */
+const TIMEOUT_MS = forMutants ? 10_000 : 120_000;
 
 /** Of the packages in `folders`, which ends with a slash. */
 export function configOf(folders = ''): ViteUserConfig {
@@ -59,11 +66,11 @@ export function configOf(folders = ''): ViteUserConfig {
     test: {
       include: below([include]),
       exclude: [...configDefaults.exclude, ...below(exclude), ...omit],
-      tags: [{ name: 'campaign', ...(skipsCampaigns && { skip: true }) }],
+      tags: [{ name: 'campaign', ...(forMutants && { skip: true }) }],
+      ...(forMutants && { sequence: { sequencer: SoonestFailure } }),
       globalSetup: fileURLToPath(new URL('tools/npm-scripts/fresh-build.ts', import.meta.url)),
-      // Of a test that hangs. What takes a second on a quiet machine takes many on a slow one.
-      testTimeout: 120_000,
-      hookTimeout: 120_000,
+      testTimeout: TIMEOUT_MS,
+      hookTimeout: TIMEOUT_MS,
       maxWorkers: filesAtATime,
       // One process runs many files, and loads modules once. So a file leaves nothing behind: no timer, no mock, no server.
       isolate: false,

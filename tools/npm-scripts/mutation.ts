@@ -60,7 +60,8 @@ function configOf(name: string, mutate: readonly string[]): object {
   return {
     mutate,
     testRunner: 'vitest',
-    vitest: { configFile: `packages/${name}/vitest.config.ts`, dir: `packages/${name}` },
+    // Stryker knows which tests reach a mutant; vitest need not search the imports for them each time.
+    vitest: { configFile: `packages/${name}/vitest.config.ts`, dir: `packages/${name}`, related: false },
     // Stryker works on a copy of these files.
     ignorePatterns: ['/*', '!/*.json', '!/*.ts', '!/packages', '!/tools', 'dist'],
     tempDirName: join(RESULTS, 'sandbox'),
