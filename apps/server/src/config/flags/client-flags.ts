@@ -58,6 +58,6 @@ export const CLIENT_FLAGS: FlagGroup = {
       help: 'more Host names to accept from HTTP clients; * for any',
     },
     { name: 'cors', kind: 'list', value: 'origins', help: 'web origins to accept besides our own; * for any' },
-    { name: 'console', kind: 'boolean', value: 'bool', help: 'serve the web console at /console' },
+    { name: 'console', kind: 'boolean', value: 'bool', own: true, help: 'serve the web console at /console' },
   ],
 };
