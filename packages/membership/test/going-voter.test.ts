@@ -83,12 +83,13 @@ describe('with an activeSize of 1', () => {
   it('a voter that an operator has pinned is not taken along', () => {
     expect(planned(voters(3, { 2: leaves(0), 3: { pinned: true } }), ONE).does).toEqual(['remove 2 left']);
     expect(fateOf(2, voters(3, { 2: DRAINED, 3: { pinned: true } }), ONE)).toEqual([
-      expect.stringMatching(/^slack \| n2 stays: without it no other voter could fail/),
+      'two-voters | without n2 two voters would be left, and two stop when either fails; n3 stays too, since an ' +
+        'operator promoted it. Drain that one, or remove n2 all the same',
     ]);
   });
 
-  it('a drained voter that is down goes alone', () => {
-    expect(planned(voters(3, { 2: { ...DRAINED, ...DOWN } }), ONE).does).toEqual(['remove 2 drained']);
+  it.each([false, true])('a drained voter that is down goes alone (another is pinned: %s)', (pinned) => {
+    expect(planned(voters(3, { 2: { ...DRAINED, ...DOWN }, 3: { pinned } }), ONE).does).toEqual(['remove 2 drained']);
   });
 
   it('four voters lose one at a time', () => {

@@ -16,13 +16,13 @@ describe('the slack keeps a voter', () => {
 
   it('that is drained, if no other could fail afterwards', () => {
     expect(fateOf(2, voters(5, { 2: DRAINED, 5: DOWN }))).toEqual([
-      'slack | n2 stays: without it no other voter could fail; it must be 1 at least',
+      'slack | n2 stays: without it no other voter could fail; at least 1 must be able to',
     ]);
   });
 
   it('that is over-size, if fewer could fail afterwards than the wanted size tolerates', () => {
     expect(fateOf(6, voters(7, { 7: { ...PINNED, ...DOWN } }), { activeSize: 5 })).toEqual([
-      'slack | n6 stays: without it only 1 other voter could fail; it must be 2 at least',
+      'slack | n6 stays: without it only 1 other voter could fail; at least 2 must be able to',
     ]);
   });
 
@@ -139,7 +139,7 @@ describe('of more voters than activeSize', () => {
     ]);
     expect(planned(voters(5), { activeSize: 3 }).does).toEqual(['remove 5 over-size']);
     expect(planned(voters(4, { 4: PINNED }), { activeSize: 1 }).does).toEqual(['remove 3 over-size']);
-    expect(planned(voters(3, { 3: PINNED }), { activeSize: 1 })).toMatchObject({ does: [], holds: ['2 slack'] });
+    expect(planned(voters(3, { 3: PINNED }), { activeSize: 1 })).toMatchObject({ does: [], holds: ['2 two-voters'] });
   });
 
   it('a replica goes uncounted, and the text says where the size comes from', () => {

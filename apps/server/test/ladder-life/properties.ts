@@ -115,7 +115,10 @@ export function unfinished(cluster: Cluster, { holds }: Plan): string[] {
   if (well < wanted && takers > 0 && (voters.length > 1 || takers > 1)) {
     left.push(`a voter is missing beside ${takers} that could take its place: ${well} of ${wanted}; ${why}`);
   }
-  if (voters.some(({ draining }) => draining) && takers > 0 && well >= wanted) {
+  // A pinned voter keeps three from becoming one, and no place is free for a fourth.
+  const keepsTwo = staying.length === 2 && staying.some(({ pinned }) => pinned);
+  const isExplained = keepsTwo && holds.some(({ reason }) => reason === 'two-voters');
+  if (voters.some(({ draining }) => draining) && takers > 0 && well >= wanted && !isExplained) {
     left.push(`a voter is drained, and still there: ${why}`);
   }
   return left;

@@ -51,15 +51,22 @@ function holdSlack(situation: Situation, { members, slackFloor, cause }: VoterRe
   if (cause === 'left') return undefined;
   // Two voters are allowed if that was asked for, also on the way to one. A lost voter does not count as the third: the
   // other two were the whole quorum already, and once it is removed its machine can return as a new member.
-  if (cause !== 'lost' && rest.length === 2 && !(situation.sized && situation.target <= 2)) {
-    const until = cause === 'drained' || cause === 'replaced' ? '; it leaves when another one votes' : '';
-    const text = `without ${who} two voters would be left, and two stop when either fails${until}`;
-    return holdMember(first, 'two-voters', text);
+  if (cause !== 'lost' && rest.length === 2) {
+    const two = `without ${who} two voters would be left, and two stop when either fails`;
+    if (!situation.sized || situation.target > 2) {
+      const until = cause === 'drained' || cause === 'replaced' ? '; it leaves when another one votes' : '';
+      return holdMember(first, 'two-voters', `${two}${until}`);
+    }
+    const pinned = rest.find((voter) => voter.pinned && !voter.draining);
+    if (situation.target === 1 && pinned !== undefined && first.answers) {
+      const why = `${describeMember(pinned)} stays too, since an operator promoted it`;
+      return holdMember(first, 'two-voters', `${two}; ${why}. Drain that one, or remove ${who} all the same`);
+    }
   }
   const lowers = after < situation.slack;
   if (lowers && after < slackFloor) {
     const others = after === 0 ? 'no other voter' : `only ${counted(after, 'other voter')}`;
-    return refused(`${who} stays: without it ${others} could fail; it must be ${slackFloor} at least`);
+    return refused(`${who} stays: without it ${others} could fail; at least ${slackFloor} must be able to`);
   }
   if (members.some(({ answers }) => answers) && after < 1 && rest.length > 1) {
     return refused(`${who} stays: without it no other voter could fail`);
