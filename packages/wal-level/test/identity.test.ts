@@ -79,6 +79,7 @@ test('a crash in the middle of a change of cluster leaves the older copy, which 
   const forced = { ...identity(4), clusterId: 99, formerClusterId: 7 };
   for (const [file, record] of [
     [copy(3), { ok: true, value: forced } as const],
+    [copy(1), { ok: true, value: forced } as const],
     [{ ok: true, value: forced } as const, copy(3)],
   ] as const) {
     expect(judgeIdentity({ file, record, inUse: true, expected: null })).toMatchObject({
@@ -86,6 +87,6 @@ test('a crash in the middle of a change of cluster leaves the older copy, which 
       identity: { clusterId: 99 },
     });
   }
-  const older = { file: copy(2), record: { ok: true, value: forced } as const, inUse: true, expected: null };
+  const older = { file: { ok: true, value: forced } as const, record: copy(2), inUse: true, expected: null };
   expect(judgeIdentity(older)).toMatchObject({ kind: 'refused', code: 'identity-conflict' });
 });

@@ -85,6 +85,12 @@ describe('a write', () => {
     expect([process.log.term(11), readWhole(process)]).toEqual([2, entriesFrom(11, 2, 2)]);
   });
 
+  test('of an install is refused if the next start could not read its hash', () => {
+    const { log } = filled();
+    expect(() => log.beginInstall({ ...snapshotAt(500, 1), hash: 'a'.repeat(1025) }, ignore)).toThrow('too long');
+    expect(log.pendingInstall).toBeNull();
+  });
+
   test('of entries keeps an announced install, and its abandonment is durable', () => {
     const disk = new MemoryDisk();
     const first = filled(disk);

@@ -19,6 +19,7 @@ import { damagedError, toWalError, WalError } from '../contracts/wal-error.js';
 import { encodeHighWater, type HighWaterSlot } from '../records/high-water.js';
 import type { DirectoryIdentity } from '../records/identity.js';
 import type { LogPoint } from '../records/log-state.js';
+import { MAX_HASH_BYTES } from '../records/snapshot-record.js';
 import { BatchEncoder, type EncodedBatch } from './batch-encoder.js';
 import { BatchPlan } from './batch-plan.js';
 import { EntryFetcher } from './entry-fetcher.js';
@@ -207,6 +208,7 @@ export class StoreLog implements RaftLog {
   }
 
   beginInstall(intent: InstallIntent, done: Done): void {
+    assert(Buffer.byteLength(intent.hash) <= MAX_HASH_BYTES, 'the hash of a snapshot is too long to be read back');
     this.#enqueue({ kind: 'begin-install', intent }, true, 0, done);
   }
 

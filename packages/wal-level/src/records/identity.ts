@@ -99,21 +99,24 @@ function judgeNameless(evidence: IdentityEvidence): IdentityVerdict {
   return { kind: 'new', member: evidence.expected };
 }
 
-/** A crash between the two writes of a start leaves boot counts that differ by one; the higher one is valid. */
+/** A crash between the two writes of a start leaves different boot counts; the higher one is valid. */
 function newer(a: DirectoryIdentity | null, b: DirectoryIdentity | null): DirectoryIdentity | null {
   if (a === null || b === null) return a ?? b;
   return a.bootCount >= b.bootCount ? a : b;
 }
 
-function sameOwner(a: DirectoryIdentity, b: DirectoryIdentity): boolean {
-  return a.memberId === b.memberId && a.directoryId === b.directoryId && sameCluster(a, b);
+function sameOwner(file: DirectoryIdentity, record: DirectoryIdentity): boolean {
+  return file.memberId === record.memberId && file.directoryId === record.directoryId && sameCluster(file, record);
 }
 
-/** A crash between the two writes of a change of cluster leaves one old copy: the one with the lower boot count. */
-function sameCluster(a: DirectoryIdentity, b: DirectoryIdentity): boolean {
-  if (a.clusterId === b.clusterId) return true;
-  const [older, younger] = a.bootCount < b.bootCount ? [a, b] : [b, a];
-  return younger.formerClusterId !== 0 && younger.bootCount === older.bootCount + 1;
+/**
+ * A crash between the two writes of a change of cluster leaves one old copy. The record is written first, so each further
+ * start that fails there leaves the file further behind. A record that is far behind is a log from before the change.
+ */
+function sameCluster(file: DirectoryIdentity, record: DirectoryIdentity): boolean {
+  if (file.clusterId === record.clusterId) return true;
+  if (record.bootCount > file.bootCount) return record.formerClusterId !== 0;
+  return file.formerClusterId !== 0 && file.bootCount === record.bootCount + 1;
 }
 
 function refuse(code: IdentityRefusal, detail: string): IdentityVerdict {

@@ -6,7 +6,7 @@ import { frameRecord, RecordKind, type RecordRead, unframeRecord } from './recor
 
 /** No cluster has this many members: a higher count means a broken record, and must not allocate memory. */
 const MAX_MEMBERS = 100_000;
-const MAX_HASH_BYTES = 1024;
+export const MAX_HASH_BYTES = 1024;
 
 export function encodeSnapshot(meta: SnapshotMeta): Uint8Array {
   return frameRecord(RecordKind.Snapshot, encodeBody(meta, ''));
