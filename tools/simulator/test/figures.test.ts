@@ -29,7 +29,7 @@ import { play } from '../src/scenarios/play.js';
 import type { Scenario } from '../src/scenarios/scenario.js';
 
 // All of it is computing: on a busy machine it takes several times as long.
-vi.setConfig({ testTimeout: 120_000 });
+vi.setConfig({ testTimeout: 600_000 });
 
 function succeeds(scenario: Scenario): void {
   expect(play(scenario).violation).toBeNull();

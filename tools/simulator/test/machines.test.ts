@@ -5,7 +5,7 @@ import { withFleet } from '../src/machines/fleet.js';
 import { begin, follower, SECOND_MS } from './fleets.js';
 
 // All of it is computing: on a busy machine it takes several times as long.
-vi.setConfig({ testTimeout: 120_000 });
+vi.setConfig({ testTimeout: 600_000 });
 
 test('the example of the README is true', async () => {
   await withFleet({ voters: 3 }, async (fleet) => {

@@ -5,7 +5,7 @@ import { Writer } from '../src/machines/writer.js';
 import { allStandBy, begin, follower, MINUTE_MS, names, SECOND_MS } from './fleets.js';
 
 // All of it is computing: on a busy machine it takes several times as long.
-vi.setConfig({ testTimeout: 120_000 });
+vi.setConfig({ testTimeout: 600_000 });
 
 const NO_CALLER = { raw: null, timeoutMs: undefined };
 

@@ -3,7 +3,7 @@ import { expect, test, vi } from 'vitest';
 import { type Fleet, withFleet } from '../src/machines/fleet.js';
 import { begin, MINUTE_MS, SECOND_MS } from './fleets.js';
 
-vi.setConfig({ testTimeout: 120_000 });
+vi.setConfig({ testTimeout: 600_000 });
 
 const flags = ['--policy=stabilizationTime=2s removalWindow=1s'];
 

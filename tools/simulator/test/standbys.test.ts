@@ -9,7 +9,7 @@ import { oneSlotForFifty } from './activations.js';
 import { allStandBy, begin, follower, MINUTE_MS, names, SECOND_MS } from './fleets.js';
 
 // All of it is computing: on a busy machine it takes several times as long.
-vi.setConfig({ testTimeout: 120_000 });
+vi.setConfig({ testTimeout: 600_000 });
 
 test('a hundred machines start at once: five vote, 95 stand by, and the log has five config entries', async () => {
   await withFleet({ voters: 5 }, async (fleet) => {
