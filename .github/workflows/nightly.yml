@@ -24,6 +24,7 @@ jobs:
           - lives
           - mutants
           - simulator
+          - scenarios
           - ladder
           - faults
           - backups

@@ -19,7 +19,11 @@ const PARTS = {
   server: { about: 'models of the ladder, damaged directories, the soak', paths: /^apps\/server\/test\/(?!e2e\/)/ },
   lives: { about: 'simulated lives of whole fleets', paths: /^tools\/simulator\/test\/lives\./ },
   mutants: { about: "the simulator's planted bugs", paths: /^tools\/simulator\/test\/mutants\./ },
-  simulator: { about: 'simulated clusters, and scenarios with standbys', paths: /^tools\/simulator\// },
+  simulator: {
+    about: 'simulated clusters under seeded faults',
+    paths: /^tools\/simulator\/test\/(coverage|seeds|shrink)\./,
+  },
+  scenarios: { about: 'simulated fleets with standbys, replacements and scaling', paths: /^tools\/simulator\// },
   ladder: {
     about: 'real processes that are activated, promoted and replaced',
     paths: /\/e2e\/(ladder|learner|standby|replace-all|lost-zone|reader|many-machines|operator-races|\w+-voter)/,

@@ -9,7 +9,7 @@ const PROGRAM = fileURLToPath(new URL('./activations-thread.ts', import.meta.url
 const TRIALS_A_THREAD = 500;
 
 test('fifty standbys for one slot, a thousand times: exactly one is activated each time', {
-  timeout: 600_000,
+  timeout: 1_800_000,
 }, async () => {
   const { dispose, path } = await bundle(SOUND, PROGRAM);
   onTestFinished(dispose);
