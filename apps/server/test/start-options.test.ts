@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { connect } from 'node:http2';
@@ -219,6 +220,17 @@ describe('routes', () => {
     await waitUntil('the connection without a member behind it has ended', () => session.closed);
     await server.joined;
     await expectRoutes(url);
+  });
+
+  it('do not make a waiting machine look ready to a gRPC client, which has other endpoints for its calls', async () => {
+    const peers = (await freePorts(2)).map((port) => `http://127.0.0.1:${port}`);
+    const { url } = await start({ join: peers, bootstrapExpect: 2, routes, listenPeerUrls: peers.slice(0, 1) });
+    const session = connect(url);
+    onTestFinished(() => session.destroy());
+    const first = await Promise.race(
+      ['remoteSettings', 'close'].map((event) => once(session, event).then(() => event)),
+    );
+    expect(first).toBe('close');
   });
 
   it('get no body above the limit, and their faults are logged', async () => {

@@ -16,6 +16,7 @@ import { createHttpServer } from '../http/http-server.js';
 import { bindUrls, type Listen, listenOnSystem } from '../http/listeners.js';
 import { Http2Forwarding } from '../proxy/forward-http2.js';
 import type { DialTls, TlsCertificates } from '../tls/tls-certificates.js';
+import { awaitFirstRequest } from './first-request.js';
 import type { HttpRoutes } from './http-routes.js';
 import { answerProbe, type ProbeSource, type VersionReport } from './probes.js';
 import {
@@ -101,13 +102,8 @@ export class ClientPort {
         }
       },
       onHttp2: (socket) => {
-        if ((this.#backend ?? this.#routesAlone) === undefined || this.#draining) {
-          closeWith(socket);
-          return;
-        }
-        this.#http2Sockets.add(socket);
-        if (this.#backend === null) this.#routesAlone?.accept(socket);
-        else this.#backend.onHttp2(socket, this.#commonName(socket));
+        if (this.#backend === null && routes !== undefined) awaitFirstRequest(socket, () => this.#http2(socket));
+        else this.#http2(socket);
       },
     };
     this.#http1 = createHttp1(this.#handlers, timeouts);
@@ -225,6 +221,16 @@ export class ClientPort {
     for (const socket of sockets) if (!this.#http2Sockets.has(socket)) socket.destroySoon();
     await Promise.all(closed);
     clearTimeout(cut);
+  }
+
+  #http2(socket: Socket): void {
+    if ((this.#backend ?? this.#routesAlone) === undefined || this.#draining) {
+      closeWith(socket);
+      return;
+    }
+    this.#http2Sockets.add(socket);
+    if (this.#backend === null) this.#routesAlone?.accept(socket);
+    else this.#backend.onHttp2(socket, this.#commonName(socket));
   }
 
   #request(request: IncomingMessage, response: ServerResponse): void {
