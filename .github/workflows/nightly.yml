@@ -33,6 +33,8 @@ jobs:
           - conformance
           - kubernetes
           - chart
+          - chart-a
+          - chart-b
           - etcd-tests
           - robustness
           - clients
@@ -58,12 +60,12 @@ jobs:
         run: sudo apt-get update && sudo apt-get install --yes rclone redis-server
       - if: matrix.part == 'console'
         run: bash .ci/install-chromium
-      - if: matrix.part == 'chart' || matrix.part == 'migrations'
+      - if: startsWith(matrix.part, 'chart') || matrix.part == 'migrations'
         run: |
           folder=$(sudo --preserve-env env "PATH=$PATH" tools/compat/install-programs.sh)
           echo "$folder" >> "$GITHUB_PATH"
-      - if: matrix.part != 'robustness' && matrix.part != 'chart'
+      - if: matrix.part != 'robustness' && !startsWith(matrix.part, 'chart')
         run: npm run test:full -- "$PART"
       # They make network namespaces, which only root may do.
-      - if: matrix.part == 'robustness' || matrix.part == 'chart'
+      - if: matrix.part == 'robustness' || startsWith(matrix.part, 'chart')
         run: sudo --preserve-env env "PATH=$PATH" npm run test:full -- "$PART"

@@ -1,0 +1,5 @@
+// The chart in the lab: the second half of 50 random sequences.
+import { seedNames } from '../../src/lab/catalogue.js';
+import { describeLab } from '../describe-lab.js';
+
+describeLab(seedNames(50).slice(25));
