@@ -9,6 +9,10 @@ const DIFFERENCES: readonly RegExp[] = [
   /^(packages\/client\/test\/types|apps\/server\/test\/young-generation)\.test/,
   // The same exit codes, without the texts of Go's library.
   /^apps\/ctl\/test\/commands\.test.* ends with \d+ and one line$/,
+  // It takes every word below "Commands:" in the help for a command; the global options are there now.
+  /^apps\/ctl\/test\/commands\.test\.ts: is there for the tool and for every command$/,
+  // `migrate` was refused, and is a command now.
+  /^apps\/ctl\/test\/commands\.test.* is refused with the reason: \["migrate","now"\]$/,
   // `member add` prints one more variable.
   /^apps\/ctl\/test\/readme\.test/,
   // These are durations now, as they are for flags.
