@@ -19,6 +19,7 @@ jobs:
         part:
           - membership
           - embedded
+          - install
           - packages
           - server
           - lives

@@ -12,6 +12,7 @@ interface Part {
 const PARTS = {
   membership: { about: 'the planner on every small cluster, and on random lives', paths: /^packages\/membership\// },
   embedded: { about: 'copies of an app under faults, and beside Redis', paths: /^packages\/embedded\// },
+  install: { about: 'installs from a git URL, with each package manager', paths: /\/e2e\/install\./ },
   packages: {
     about: 'unused code, the packages as published, their long tests, programs of earlier releases',
     paths: /^packages\/|^tools\/npm-scripts\/|\/released-programs\./,
