@@ -10,10 +10,10 @@ const E2E = 'test/e2e/**/*.test.ts';
 const EVERY = 'test/**/*.test.ts';
 
 /**
- * Of the long tier, what shows most in a quarter of an hour: every kind of fault of the simulator, what damage and chaos do
- * to log and core, and on real processes outages, a power cut and the replacement of every voter.
+ * Of the long tier, what shows most in a few minutes: every kind of fault of the simulator, what chaos does to the core,
+ * and on real processes outages, a power cut and the replacement of every voter.
  */
-const CI_UNIT = 'test/{coverage,damage,safety}.long.test.ts';
+const CI_UNIT = 'test/{coverage,safety}.long.test.ts';
 const CI_E2E = 'test/e2e/{ladder,power-cut,replace-all,standby-outages}.long.test.ts';
 
 interface Tier {
