@@ -2,8 +2,9 @@
  * Reads the segments of a log, oldest first, and finds where it ends. Pure.
  *
  * Frames have growing sequence numbers. The last one may have been written in part: it is dropped, and the next write has
- * its number again, in its place or in the next segment. What else is unreadable is skipped up to the next frame, which the mark finds; the log's own checks notice what is lost by that.
- * The bytes of an earlier use of a file have lower sequence numbers, so they never count.
+ * its number again, in its place or in the next segment. What else is unreadable is skipped up to the next frame, which the
+ * mark finds; the log's own checks notice what is lost by that. The bytes of an earlier use of a file have lower sequence
+ * numbers, so they never count.
  */
 import { type Frame, hasWholeValues, MARK_BYTES, readFrame } from './frame.js';
 import { RecordTable } from './record-table.js';
@@ -59,7 +60,7 @@ export class SegmentScan {
 
   /** `bytes` are the whole file; they must not change before `finish`. */
   add(segment: number, bytes: Uint8Array): void {
-    if (this.#previous > 0 && segment !== this.#previous + 1) this.#note(segment - 1, 'the file is missing');
+    if (this.#previous > 0 && segment !== this.#previous + 1) this.#note(this.#previous + 1, 'the file is missing');
     this.#previous = segment;
     const marks = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
     let end = 0;
