@@ -1,4 +1,5 @@
-// Every way to another machine, with a look-up that takes longer than the time for a dial.
+// Every way to another machine, with a look-up that takes longer than the time for a dial. The standby's first two
+// targets never answer.
 import { once } from 'node:events';
 import { connect as connectHttp2 } from 'node:http2';
 import type { LookupFunction } from 'node:net';
@@ -12,7 +13,8 @@ import { StandbyBackend } from '../src/standby/standby-backend.js';
 import { VERSION_REPORT } from '../src/version.js';
 import { startLoneServer } from './lone-server.js';
 
-const lookup: LookupFunction = (_host, { all }, done) => {
+const lookup: LookupFunction = (host, { all }, done) => {
+  if (host !== 'member.test') return;
   setTimeout(done, 2200, null, all === true ? [{ address: '127.0.0.1', family: 4 }] : '127.0.0.1', 4);
 };
 
@@ -27,7 +29,7 @@ it('a member is asked for its cluster, and is forwarded HTTP/1.1, HTTP/2 and Web
   await standby.listen([url], [], guard, null);
   const deps = {
     guard,
-    targets: () => [named(lone.clientUrl)],
+    targets: () => ['http://gone.test', 'http://lost.test', named(lone.clientUrl)],
     tls: undefined,
     lookup,
     onDefect: () => expect.unreachable(),

@@ -6,6 +6,7 @@ import { type ClientHttp2Session, connect } from 'node:http2';
 import type { Socket } from 'node:net';
 import type { DialTls } from '../tls/tls-certificates.js';
 import { dialSocket, type ForwardOptions } from './member-socket.js';
+import { type DialEnd, dialStaggered } from './staggered-dial.js';
 
 /** How often a member is asked for a sign of life; it has until the next time to answer. */
 const LIFE_CHECK_MS = 5000;
@@ -16,33 +17,31 @@ export interface MemberSession {
 }
 
 /** Null if none of them answers. Never rejects. */
-export async function dialFirst(
+export function dialFirst(
   targets: readonly URL[],
   tls: DialTls | undefined,
   options: ForwardOptions,
 ): Promise<MemberSession | null> {
-  for (const target of targets) {
-    const session = await dial(target, tls, options);
-    if (session !== null) return { session, target };
-  }
-  return null;
-}
-
-function dial(target: URL, tls: DialTls | undefined, options: ForwardOptions): Promise<ClientHttp2Session | null> {
   return new Promise((resolve) => {
-    const { socket, answered } = dialSocket(target, { ...tls, ALPNProtocols: ['h2'] }, options);
-    socket.once('close', () => resolve(null));
-    // A session that is made earlier would not end before its socket has connected.
-    socket.once(target.protocol === 'https:' ? 'secureConnect' : 'connect', () => {
-      const session = connect(target.origin, { createConnection: () => socket, settings: { enablePush: false } });
-      // An error is followed by 'close', on the session and its streams, which is handled.
-      session.on('error', () => undefined);
-      session.once('remoteSettings', () => {
-        answered();
-        closeWhenSilent(session, socket);
-        resolve(session);
+    const dial = (target: URL, end: DialEnd): Socket => {
+      const { socket, answered } = dialSocket(target, { ...tls, ALPNProtocols: ['h2'] }, options);
+      socket.once('close', end.failed);
+      // A session that is made earlier would not end before its socket has connected.
+      socket.once(target.protocol === 'https:' ? 'secureConnect' : 'connect', () => {
+        const session = connect(target.origin, { createConnection: () => socket, settings: { enablePush: false } });
+        // An error is followed by 'close', on the session and its streams, which is handled.
+        session.on('error', () => undefined);
+        session.once('remoteSettings', () => {
+          if (socket.destroyed) return;
+          answered();
+          end.answered();
+          closeWhenSilent(session, socket);
+          resolve({ session, target });
+        });
       });
-    });
+      return socket;
+    };
+    dialStaggered(targets, dial, () => resolve(null));
   });
 }
 

@@ -9,6 +9,7 @@ import { answerText } from '../http/http-answer.js';
 import type { DialTls } from '../tls/tls-certificates.js';
 import { dialDeadline } from './dial-deadline.js';
 import { DIAL_TIMEOUT_MS, type ForwardOptions, markOf } from './member-socket.js';
+import { type DialEnd, dialStaggered } from './staggered-dial.js';
 
 /** Headers of the connection, which are not forwarded (RFC 9110, section 7.6.1). */
 const HOP_HEADERS: ReadonlySet<string> = new Set([
@@ -42,7 +43,7 @@ export function forwardedHeaders(
   };
 }
 
-/** Tries the targets in order until one accepts a connection; nothing of the request has been sent before. */
+/** Sends the request to the first of the targets that accepts a connection, and to no other. */
 export function forwardRequest(
   request: IncomingMessage,
   response: ServerResponse,
@@ -50,28 +51,23 @@ export function forwardRequest(
   tls: DialTls | undefined,
   options: ForwardOptions = {},
 ): void {
-  let onward: ClientRequest | null = null;
-  response.on('close', () => onward?.destroy());
-  const attempt = (position: number): void => {
-    const target = targets[position];
-    if (response.destroyed) return;
-    if (target === undefined) {
-      request.resume();
-      answerText(response, 503, 'no member of the cluster takes a connection');
-      return;
-    }
-    onward = passOn(request, response, target, { ...options, tls }, () => attempt(position + 1));
-  };
-  attempt(0);
+  if (response.destroyed) return;
+  const dial = (target: URL, end: DialEnd): ClientRequest =>
+    passOn(request, response, target, { ...options, tls }, end);
+  const dialling = dialStaggered(targets, dial, () => {
+    request.resume();
+    answerText(response, 503, 'no member of the cluster takes a connection');
+  });
+  response.on('close', dialling.destroy);
 }
 
-/** `onUnreachable` is called if the target accepts no connection; then nothing has been sent. */
+/** Nothing is sent before the target has accepted the connection. */
 function passOn(
   request: IncomingMessage,
   response: ServerResponse,
   target: URL,
   options: ForwardOptions & { readonly tls: DialTls | undefined },
-  onUnreachable: () => void,
+  end: DialEnd,
 ): ClientRequest {
   const secure = target.protocol === 'https:';
   const { hostname, port } = target;
@@ -93,8 +89,10 @@ function passOn(
   options.onConnection?.(target, onward);
   let connected = false;
   const begin = (): void => {
+    if (onward.destroyed) return;
     connected = true;
     deadline.cancel();
+    end.answered();
     request.pipe(onward);
   };
   onward.once('socket', (socket) => {
@@ -110,7 +108,7 @@ function passOn(
   onward.on('error', (error) => {
     deadline.cancel();
     if (!connected) {
-      onUnreachable();
+      end.failed();
       return;
     }
     request.resume();

@@ -9,8 +9,9 @@ import { closeWith, rawHttpResponse } from '../http/closing-response.js';
 import type { DialTls } from '../tls/tls-certificates.js';
 import { forwardedHeaders } from './forward-http.js';
 import { dialSocket, type ForwardOptions } from './member-socket.js';
+import { type DialEnd, dialStaggered } from './staggered-dial.js';
 
-/** Tries the targets in order until one answers the handshake; no call has been sent before. */
+/** Takes the first of the targets that answers the handshake; no call has been sent before. */
 export function forwardUpgrade(
   request: IncomingMessage,
   socket: Duplex,
@@ -19,31 +20,28 @@ export function forwardUpgrade(
   tls: DialTls | undefined,
   options: ForwardOptions = {},
 ): { close(): void } {
-  let member: Socket | null = null;
-  socket.on('error', () => socket.destroy());
-  socket.once('close', () => member?.destroy());
-  const attempt = (position: number): void => {
-    const target = targets[position];
-    if (socket.destroyed) return;
-    if (target === undefined) {
-      closeWith(socket, rawHttpResponse('503 Service Unavailable', 'no member of the cluster takes a connection'));
-      return;
-    }
+  const pipe = { close: () => socket.destroy() };
+  if (socket.destroyed) return pipe;
+  const dial = (target: URL, end: DialEnd): Socket => {
     const { socket: onward, answered } = dialSocket(target, tls, options);
-    member = onward;
-    const next = (): void => attempt(position + 1);
-    onward.once('close', next);
+    onward.once('close', end.failed);
     onward.write(handshake(request, target, options));
     onward.once('data', (first: Buffer) => {
       answered();
-      onward.off('close', next).once('close', () => socket.destroy());
+      end.answered();
+      onward.once('close', () => socket.destroy());
       socket.write(first);
       onward.write(head);
       socket.pipe(onward).pipe(socket);
     });
+    return onward;
   };
-  attempt(0);
-  return { close: () => socket.destroy() };
+  socket.on('error', () => socket.destroy());
+  const dialling = dialStaggered(targets, dial, () =>
+    closeWith(socket, rawHttpResponse('503 Service Unavailable', 'no member of the cluster takes a connection')),
+  );
+  socket.once('close', dialling.destroy);
+  return pipe;
 }
 
 function handshake(request: IncomingMessage, target: URL, options: ForwardOptions): string {
