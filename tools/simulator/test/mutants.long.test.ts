@@ -1,6 +1,7 @@
 /** Every planted bug is found by the seeds and invariants of an ordinary run: on whole servers, and most in clusters too. */
 import { beforeAll, expect, test } from 'vitest';
-import { huntEach, type Kill } from '../src/mutants/hunt.js';
+import { huntEach, type Kill, rowOf } from '../src/mutants/hunt.js';
+import { lastSeed } from '../src/mutants/last-seeds.js';
 import { inLives } from '../src/mutants/mutant.js';
 import { MUTANTS } from '../src/mutants/mutants.js';
 
@@ -16,6 +17,9 @@ beforeAll(() => {
   hunts = huntEach(mutants, { maxSeeds: MAX_SEEDS, threads: THREADS });
 });
 
-test.each(rows)('the mutant %s is found in %s', { timeout: TIMEOUT }, async (_name, _runs, at) => {
-  expect((await hunts[at])?.found?.seed).toBeTypeOf('number');
+test.each(rows)('the mutant %s is found in %s', { timeout: TIMEOUT }, async (_name, runs, at) => {
+  const kill = await (hunts[at] as Promise<Kill>);
+  // A search from seed 1 on takes minutes, where the recorded seed takes seconds.
+  if (kill.found?.seed !== lastSeed(kill.mutant)) console.info(`outdated seed of ${runs}: ${rowOf(kill, MAX_SEEDS)}`);
+  expect(kill.found?.seed).toBeTypeOf('number');
 });

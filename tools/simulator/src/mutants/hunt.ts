@@ -98,7 +98,7 @@ export async function huntAll(chosen: readonly Mutant[], options: HuntOptions, r
   return alive === 0;
 }
 
-function rowOf({ found, mutant }: Kill, maxSeeds: number): string {
+export function rowOf({ found, mutant }: Kill, maxSeeds: number): string {
   const outcome = found === null ? `not in ${maxSeeds} | nothing` : `${found.seed} | \`${found.invariant}\``;
   return `| \`${mutant.name}\` | ${mutant.mistake} | ${outcome} |`;
 }

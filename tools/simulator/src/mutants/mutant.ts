@@ -18,7 +18,7 @@ export interface Mutant {
   /** A description of the mistake. */
   readonly mistake: string;
   readonly edits: readonly Edit[];
-  /** For lives, if `edits` change the state machine of the simulated clusters: the same mistake in the server's. */
+  /** The same mistake for lives, if a server has another state machine than the simulated clusters, or one more guard. */
   readonly serverEdits?: readonly Edit[];
   /** What looks for it, unless lives are asked for; default `clusters`. */
   readonly runs?: RunKind;

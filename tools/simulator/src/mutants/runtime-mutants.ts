@@ -1,8 +1,15 @@
 /** Mistakes in the runtime and in the log: what becomes durable when, and what follows from it. */
-import type { Mutant } from './mutant.js';
+import type { Edit, Mutant } from './mutant.js';
 
 const NODE = 'packages/raft-node/src';
 const WAL = 'packages/wal-level/src';
+
+const CUT_AT_DAMAGE: Edit = {
+  file: `${WAL}/checks/inspect.ts`,
+  find: 'if (!neverAcknowledged || last === null) {',
+  replace:
+    "const cut = this.#intact;\n    if (cut.index > 0) {\n      const { hardState } = this.#state;\n      const commit = Math.min(hardState.commit, cut.index);\n      const droppedThrough = Math.max(this.#highestIndex, this.#state.last.index);\n      return { kind: 'torn-tail-dropped', state: { ...this.#state, last: cut, hardState: { ...hardState, commit } }, droppedThrough };\n    }\n    if (!neverAcknowledged || last === null) {",
+};
 
 export const RUNTIME_MUTANTS: readonly Mutant[] = [
   {
@@ -193,12 +200,14 @@ export const RUNTIME_MUTANTS: readonly Mutant[] = [
   {
     name: 'corrupt-tail-truncated',
     mistake: 'a log with a damaged record is cut off before it and used',
-    edits: [
+    edits: [CUT_AT_DAMAGE],
+    // A server notices most such cuts in a second way: its state is ahead of the log.
+    serverEdits: [
+      CUT_AT_DAMAGE,
       {
-        file: `${WAL}/checks/inspect.ts`,
-        find: 'if (!neverAcknowledged || last === null) {',
-        replace:
-          "const cut = this.#intact;\n    if (cut.index > 0) {\n      const { hardState } = this.#state;\n      const commit = Math.min(hardState.commit, cut.index);\n      const droppedThrough = Math.max(this.#highestIndex, this.#state.last.index);\n      return { kind: 'torn-tail-dropped', state: { ...this.#state, last: cut, hardState: { ...hardState, commit } }, droppedThrough };\n    }\n    if (!neverAcknowledged || last === null) {",
+        file: 'packages/data-dir/src/log-and-state.ts',
+        find: "if (index <= log.lastIndex() || log.recovering !== null) return { kind: 'agree' };",
+        replace: "if (index >= 0) return { kind: 'agree' };",
       },
     ],
   },

@@ -165,9 +165,9 @@ export const STATE_MUTANTS: readonly Mutant[] = [
     mistake: 'the log is compacted up to a state that is only in the cache of the system',
     serverEdits: [
       {
-        file: `${STATE}/database/state-flush.ts`,
-        find: 'first.concat(rest()), true)',
-        replace: 'first.concat(rest()), false)',
+        file: `${STATE}/store/value-store.ts`,
+        find: 'writeBatch(this.ordered, kept, true)',
+        replace: 'writeBatch(this.ordered, kept, false)',
       },
     ],
     edits: [
