@@ -103,3 +103,14 @@ test('what does not go with a database is refused, and nothing is written', asyn
   }
   expect(await db.keys().all()).toEqual([]);
 });
+
+test('the format is 3, and a call to raise it further is refused, since no earlier release would notice', async () => {
+  const log = await WalLevel.open({ db: await database() }, NEW);
+  await log.raiseFormat(3);
+  await expect(log.raiseFormat(4)).rejects.toMatchObject({
+    code: 'invalid-argument',
+    message: 'a log in a database has format 3; only a directory can have format 4',
+  });
+  expect(log.format).toBe(3);
+  await close(log);
+});

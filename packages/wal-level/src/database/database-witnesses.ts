@@ -8,6 +8,7 @@ import type { StoreWrite } from '@understudy/store';
 import type { HighWaterDevice } from '../contracts/high-water-device.js';
 import type { Witnesses } from '../contracts/log-home.js';
 import type { LogStore } from '../contracts/log-store.js';
+import { WalError } from '../contracts/wal-error.js';
 import { joinSlots, newHighWaterFile, SLOT_BYTES } from '../records/high-water.js';
 import { decodeIdentity, encodeIdentity } from '../records/identity.js';
 import { HIGH_WATER_KEYS, SECOND_IDENTITY_KEY } from '../records/keys.js';
@@ -18,7 +19,12 @@ export function databaseWitnesses(store: LogStore): Witnesses {
     identity: identity === undefined ? null : decodeIdentity(identity),
     // No release before format 3 opens a database.
     raisedTo: 3,
-    raiseFormat: async () => {},
+    raiseFormat: async (_identity, { to }) => {
+      throw new WalError(
+        'invalid-argument',
+        `a log in a database has format 3; only a directory can have format ${to}`,
+      );
+    },
     writeIdentity: (written) => put(store, [SECOND_IDENTITY_KEY], encodeIdentity(written)),
     openHighWater: async ({ create }) => {
       const read = (): Uint8Array | null => joinSlots(HIGH_WATER_KEYS.map((key) => store.getSync(key) ?? null));

@@ -69,7 +69,7 @@ export class SegmentScan {
       if (frame !== null && (frame.sequence > this.#sequence || this.#replacesHeld(frame))) {
         if (at > end) this.#note(segment, `bytes ${end} to ${at - 1} are not readable`);
         else if (frame.sequence > this.#sequence + 1 && this.#sequence > 0) {
-          this.#note(segment, `writes ${this.#sequence + 1} to ${frame.sequence - 1} before byte ${at} are missing`);
+          this.#note(segment, missingWrites(this.#sequence + 1, frame.sequence - 1, at));
         }
         if (frame.sequence > this.#sequence) this.#applyHeld();
         this.#held = { bytes, frame, segment, at };
@@ -119,6 +119,12 @@ export class SegmentScan {
   #note(segment: number, detail: string): void {
     this.#fault ??= { segment, detail };
   }
+}
+
+function missingWrites(first: number, last: number, at: number): string {
+  return first === last
+    ? `write ${first} before byte ${at} is missing`
+    : `writes ${first} to ${last} before byte ${at} are missing`;
 }
 
 /**
