@@ -1,7 +1,9 @@
 /** Machines on virtual time: runs replay, and leave nothing behind. */
 import { readFileSync } from 'node:fs';
 import { expect, test, vi } from 'vitest';
+import { shareTurn } from '../../../packages/rpc-server/src/calls/share-turn.js';
 import { withFleet } from '../src/machines/fleet.js';
+import { VirtualProcess } from '../src/machines/virtual-process.js';
 import { begin, follower, SECOND_MS } from './fleets.js';
 
 // All of it is computing: on a busy machine it takes several times as long.
@@ -57,6 +59,16 @@ test('a timer that Node would run at once fails the run', async () => {
     });
   await waiting(2 ** 31 - 1);
   await expect(waiting(2 ** 31)).rejects.toThrow('a timer is set to 2147483648 ms');
+});
+
+test('a process that is killed in its long work delays that of no other', async () => {
+  await withFleet({ voters: 1 }, async (fleet) => {
+    const killed = new VirtualProcess('killed');
+    expect(killed.inspect(shareTurn)).toBeUndefined();
+    killed.end();
+    await fleet.run(SECOND_MS);
+    expect(new VirtualProcess('other').inspect(shareTurn)).toBeUndefined();
+  });
 });
 
 test('a process reads its own clocks', async () => {

@@ -6,30 +6,38 @@
 /** Work that begins before this is over may take as long again. */
 const SHARE_MS = 4;
 
-/** When long work began in this turn; null if it has not. */
-let beganMs: number | null = null;
-const waiting = new Set<() => void>();
+interface Turn {
+  /** When long work began in this turn; null if it has not. */
+  beganMs: number | null;
+  readonly waiting: Set<() => void>;
+}
+
+/** A global, so that all copies of this module share it, and a simulator can give each of its processes another one. */
+const TURN = Symbol.for('understudy.turn');
+const ofProcess = globalThis as { [TURN]?: Turn };
 
 /** To be awaited between the steps of long work. A step must be short. */
 export function shareTurn(): Promise<void> | undefined {
-  if (beganMs === null) {
-    begin();
+  ofProcess[TURN] ??= { beganMs: null, waiting: new Set() };
+  const turn = ofProcess[TURN];
+  if (turn.beganMs === null) {
+    begin(turn);
     return undefined;
   }
-  if (waiting.size === 0 && performance.now() - beganMs < SHARE_MS) return undefined;
+  if (turn.waiting.size === 0 && performance.now() - turn.beganMs < SHARE_MS) return undefined;
   return new Promise((resolve) => {
-    waiting.add(resolve);
+    turn.waiting.add(resolve);
   });
 }
 
-function begin(): void {
-  beganMs = performance.now();
+function begin(turn: Turn): void {
+  turn.beganMs = performance.now();
   setImmediate(() => {
-    beganMs = null;
-    const [next] = waiting;
+    turn.beganMs = null;
+    const [next] = turn.waiting;
     if (next === undefined) return;
-    waiting.delete(next);
-    begin();
+    turn.waiting.delete(next);
+    begin(turn);
     next();
   });
 }

@@ -111,15 +111,17 @@ export async function withRealTimers<T>(work: () => Promise<T>): Promise<T> {
 
 export async function onVirtualTime<T>(clock: VirtualClock, random: Random, run: () => Promise<T>): Promise<T> {
   const restore: (() => void)[] = [];
-  const replace = (of: unknown, name: string, value: unknown): void => {
-    const owner = of as Owner;
+  const define = (owner: object, name: PropertyKey, virtual: PropertyDescriptor): void => {
     const descriptor = Object.getOwnPropertyDescriptor(owner, name);
-    Object.defineProperty(owner, name, { value, configurable: true, writable: true });
+    Object.defineProperty(owner, name, { ...virtual, configurable: true });
     restore.push(() => {
-      if (descriptor === undefined) delete owner[name];
+      if (descriptor === undefined) Reflect.deleteProperty(owner, name);
       else Object.defineProperty(owner, name, descriptor);
     });
   };
+  const replace = (owner: object, name: string, value: unknown): void => define(owner, name, { value, writable: true });
+  // Of `shareTurn`. A process that is killed in its turn would keep it, and long work everywhere would wait for ever.
+  define(globalThis, Symbol.for('understudy.turn'), valueOfEachProcess());
   for (const [name, value] of Object.entries(timersOn(clock))) replace(globalThis, name, value);
   replace(timersPromises, 'setTimeout', delayOn(clock));
   replace(timersPromises, 'setImmediate', () => delayOn(clock)(0));
@@ -149,6 +151,15 @@ export async function onVirtualTime<T>(clock: VirtualClock, random: Random, run:
     for (let i = restore.length - 1; i >= 0; i--) restore[i]?.();
     syncBuiltinESMExports();
   }
+}
+
+/** The driver of the simulation has one too. */
+function valueOfEachProcess(): PropertyDescriptor {
+  const values = new Map<VirtualProcess | null, unknown>();
+  return {
+    get: () => values.get(VirtualProcess.current),
+    set: (value) => values.set(VirtualProcess.current, value),
+  };
 }
 
 function clocks(): ProcessClocks {
