@@ -115,8 +115,8 @@ export class Checks {
   }
 
   onStateDurable(process: Observed, meta: SnapshotMeta): void {
-    this.ledger.member(process.id).stateIndex = meta.index;
     this.tell('onStateDurable', (check) => check.onStateDurable(process, meta));
+    this.ledger.member(process.id).stateIndex = meta.index;
   }
 
   onStateReplaced(process: Observed): void {

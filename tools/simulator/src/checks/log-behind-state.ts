@@ -20,8 +20,9 @@ export class LogBehindState implements Check {
   }
 
   onStateDurable({ id, installing }: Observed, { index }: SnapshotMeta): void {
-    const { durable } = this.ledger.member(id);
-    if (installing || index <= durable.last) return;
+    const { durable, stateIndex } = this.ledger.member(id);
+    // A compaction flushes without a new entry, also while the log has yet to follow an installed snapshot.
+    if (installing || index === stateIndex || index <= durable.last) return;
     throw new Violation(this.name, `member ${id} has its state durable to ${index}; its log is to ${durable.last}`);
   }
 }

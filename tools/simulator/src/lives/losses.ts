@@ -1,4 +1,5 @@
 /** A server finds entries or a part of its state missing only if its files were damaged. */
+import type { SnapshotMeta } from '@understudy/raft-core';
 import type { Check, LoadedFacts } from '../checks/check.js';
 import type { Ledger } from '../checks/ledger.js';
 import type { Observed } from '../checks/observed.js';
@@ -37,7 +38,7 @@ export class Losses implements Check {
     this.logs.delete(id);
   }
 
-  onStateDurable({ id }: Observed): void {
-    if (this.ledger.member(id).stateIndex >= (this.states.get(id) ?? 0)) this.states.delete(id);
+  onStateDurable({ id }: Observed, { index }: SnapshotMeta): void {
+    if (index >= (this.states.get(id) ?? 0)) this.states.delete(id);
   }
 }
