@@ -664,6 +664,9 @@ importers:
         specifier: 'catalog:'
         version: 14.0.3
     devDependencies:
+      '@understudy/rpc-server':
+        specifier: workspace:*
+        version: link:../../packages/rpc-server
       esbuild:
         specifier: 0.28.2
         version: 0.28.2

@@ -1,7 +1,7 @@
 /** Machines on virtual time: runs replay, and leave nothing behind. */
 import { readFileSync } from 'node:fs';
+import { shareTurn } from '@understudy/rpc-server';
 import { expect, test, vi } from 'vitest';
-import { shareTurn } from '../../../packages/rpc-server/src/calls/share-turn.js';
 import { withFleet } from '../src/machines/fleet.js';
 import { VirtualProcess } from '../src/machines/virtual-process.js';
 import { begin, follower, SECOND_MS } from './fleets.js';
