@@ -19,7 +19,7 @@ beforeAll(() => {
 
 test.each(rows)('the mutant %s is found in %s', { timeout: TIMEOUT }, async (_name, runs, at) => {
   const kill = await (hunts[at] as Promise<Kill>);
-  // A search from seed 1 on takes minutes, where the recorded seed takes seconds.
+  // A search from seed 1 on takes minutes; the recorded seed takes seconds.
   if (kill.found?.seed !== lastSeed(kill.mutant)) console.info(`outdated seed of ${runs}: ${rowOf(kill, MAX_SEEDS)}`);
   expect(kill.found?.seed).toBeTypeOf('number');
 });

@@ -1,6 +1,6 @@
 /**
- * The log is never compacted beyond the state's last synced index, and the state never has an entry that is not durable
- * in the local log.
+ * The log is never compacted beyond the state's last synced index, and no flush adds an entry to the state that is not
+ * durable in the local log.
  */
 import type { SnapshotMeta } from '@understudy/raft-core';
 import { Violation } from '../violation.js';
