@@ -65,7 +65,9 @@ export class HonestStatus {
     if (machine === null) return null;
     const { awaySinceMs, drive, name, peer, peerSinceMs, resumedAtMs } = machine;
     const { net } = this.fleet;
-    if (lasts(awaySinceMs)) return 'does not run';
+    // A node answers before its start has ended, which takes long on a slow disk.
+    const hasNode = machine.starts && leader.isConnectedTo(id);
+    if (!hasNode && lasts(awaySinceMs)) return 'does not run';
     if (lasts(net.silentSinceMs(name, leader.name)) || lasts(net.silentSinceMs(leader.name, name))) return 'is cut off';
     if (peer === null || !machine.serves) return null;
     if (peer.log.recovering !== null && lasts(peerSinceMs)) return 'has lost entries';

@@ -34,6 +34,9 @@ export function unrestOf(fleet: Fleet, losses: Losses): string | null {
     if (peer === null && standby?.connected !== true) return `${name} is neither a member nor a standby`;
     if (peer !== null && member?.answers !== true) return `${name} is a peer, and does not answer the leader`;
     if (peer !== null && peer.node.leader !== node.id) return `${name} does not follow`;
+    // A dial whose packets were lost ends only at its deadline, and writes are refused meanwhile.
+    if (peer !== null && machine !== leader && !machine.isConnectedTo(node.id))
+      return `${name} lacks a stream to the leader`;
     // It may catch up by a snapshot, which leaves the outcome of its writes unknown.
     if (peer !== null && peer.node.appliedIndex < node.appliedIndex) return `${name} is behind`;
   }

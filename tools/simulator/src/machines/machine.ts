@@ -94,9 +94,19 @@ export class Machine {
     return this.stopping || this.peer?.node.failure != null;
   }
 
+  /** Its process runs, is not paused, and has no mode yet. */
+  get starts(): boolean {
+    return this.process?.standsStill === false && this.peer === null && this.standby === null;
+  }
+
   /** It is a member and is not paused. */
   get serves(): boolean {
     return this.peer !== null && this.process?.standsStill === false;
+  }
+
+  /** It is a member, and has both of its streams to that one. */
+  isConnectedTo(memberId: number): boolean {
+    return this.inspect(() => this.peer?.transport.peerStatus(memberId)?.connected === true);
   }
 
   /** The addresses at which it looks for its cluster. */
