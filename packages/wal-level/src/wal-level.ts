@@ -70,7 +70,8 @@ export class WalLevel extends StoreLog {
     });
     let highWater: HighWaterDevice | null = null;
     try {
-      const create = records.store.getSync(STATE_KEY) === undefined;
+      // The identity is written after the high-water record, so it shows that there was one.
+      const create = witnesses.identity === null && records.store.getSync(STATE_KEY) === undefined;
       highWater = await witnesses.openHighWater({ lagMs: log.highWaterLagMs, create });
       const loadOptions: LoadOptions = {
         log,

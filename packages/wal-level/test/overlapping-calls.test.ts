@@ -103,6 +103,14 @@ describe('a compaction', () => {
     expect([outcomes, log.firstIndex(), log.lastIndex()]).toEqual([[null], 61, 60]);
   });
 
+  test('is refused at the call if the batch that is being written removes its entry', () => {
+    const { log, queue, store } = filled();
+    Object.assign(store, { batch: () => {} });
+    log.append({ ...appendOf(50, 1, 2), hardState: hardStateOf(2, 0, 0) }, ignore);
+    queue.drain();
+    expect(() => log.compact(80, ignore)).toThrow('compaction at 80, but the log ends at 50');
+  });
+
   test('lets all remaining entries be replaced, although the record before them is deleted', () => {
     const disk = new MemoryDisk();
     const process = filled(disk);

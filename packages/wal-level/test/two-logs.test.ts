@@ -59,6 +59,17 @@ describe('segments that stay the log beside a recovering one', () => {
     expect(outline(await openLog(directory))).toEqual(['segments', 'clean', 5, hardStateOf(2, 6, 3)]);
   });
 
+  test('keep their own vote if it has given none in their term', async () => {
+    const directory = await inSegments();
+    const log = await openLog(directory);
+    const before = await imageOf(directory);
+    await append(log, writeOf({ hardState: hardStateOf(2, 5, 3) }));
+    await close(log);
+    await putBack(before, directory, HIGH_WATER);
+    await runFirstRelease(await emptyLevel(directory));
+    expect(outline(await openLog(directory))).toEqual(['segments', 'clean', 5, hardStateOf(2, 5, 3)]);
+  });
+
   test('keep a later term of their own, which the high-water record had missed', async () => {
     const directory = await inSegments();
     const log = await openLog(directory);

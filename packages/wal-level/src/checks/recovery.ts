@@ -40,6 +40,8 @@ type PromiseMade = Pick<HardState, 'term' | 'vote'>;
 function provenPromise(state: LogState | null, read: HighWaterRead): PromiseMade | null {
   if (read.kind !== 'read') return null;
   const { highWater, complete } = read;
+  // A start makes a blank record if it finds neither that nor a state record, also after both were lost.
+  if (state === null && highWater.counter === 0) return null;
   if (state === null || state.counter < highWater.counter) return complete ? highWater : null;
   // The lost slot may be one batch newer than the remaining one.
   if (!complete && state.counter === highWater.counter) return null;

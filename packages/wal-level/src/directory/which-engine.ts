@@ -52,7 +52,8 @@ export async function segmentsInstead(level: Store, open: () => Promise<LogStore
 function continued(segments: LogStore, kept: LogState, begun: LogState): LogStore {
   // After a start that ended before it had emptied the LevelDB.
   if (kept.counter > begun.counter) return segments;
-  const { term, vote } = begun.hardState.term >= kept.hardState.term ? begun.hardState : kept.hardState;
+  const [own, other] = [kept.hardState, begun.hardState];
+  const { term, vote } = other.term > own.term || (other.term === own.term && other.vote !== 0) ? other : own;
   let state: Uint8Array | null = encodeState({
     ...kept,
     counter: begun.counter + 1,

@@ -3,8 +3,8 @@
  * only, and is given its disk, file and clock, so that a simulator can run it.
  *
  * The steps of a batch are: sync it, write the high-water record, make it readable, acknowledge it. Callbacks are made
- * in the order of the calls, and never before a call returns. After a failed write nothing more is accepted, since the
- * content of the disk is unknown.
+ * in the order of the accepted calls, and never before a call returns. After a failed write nothing more is accepted,
+ * since the content of the disk is unknown.
  */
 import assert from 'node:assert/strict';
 import type { Entry, HardState, LogReadFailure, SnapshotMeta } from '@understudy/raft-core';
@@ -235,6 +235,7 @@ export class StoreLog implements RaftLog {
     const firstNew = this.#queue.firstEntryIndex();
     const isNew = index > this.#queuedFloorIndex;
     assert(!isNew || index < firstNew, `compaction at ${index}, but entries from ${firstNew} on are not durable yet`);
+    assert(index <= this.#queuedLastIndex, `compaction at ${index}, but the log ends at ${this.#queuedLastIndex}`);
     this.#queuedFloorIndex = Math.max(this.#queuedFloorIndex, index);
     this.#enqueue({ kind: 'compact', index }, index >= this.firstIndex(), 0, done);
   }
