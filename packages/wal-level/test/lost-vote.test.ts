@@ -5,9 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { inspectLog, type WalEngine } from '../src/index.js';
 import { newHighWaterFile, SLOT_BYTES } from '../src/records/high-water.js';
 import { hardStateOf, writeOf } from './memory-log.js';
-import { append, close, ENGINES, openLog, temporaryDirectory } from './wal-directory.js';
-
-const HIGH_WATER = ['high-water.0', 'high-water.1'];
+import { append, close, ENGINES, HIGH_WATER, openLog, temporaryDirectory } from './wal-directory.js';
 
 async function afterLoss(engine: WalEngine): Promise<string> {
   const directory = await temporaryDirectory();

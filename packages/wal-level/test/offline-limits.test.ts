@@ -8,7 +8,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { inspectLog } from '../src/index.js';
 import { entryKey } from '../src/records/keys.js';
 import { appendOf, entryAt, writeOf } from './memory-log.js';
-import { append, close, imageOf, openLog, temporaryDirectory } from './wal-directory.js';
+import { append, close, HIGH_WATER, imageOf, openLog, temporaryDirectory } from './wal-directory.js';
 
 async function logOf(entry = entryAt(1)): Promise<string> {
   const directory = await temporaryDirectory();
@@ -25,7 +25,7 @@ test('a broken batch that was never acknowledged is no damage, and the report en
   const before = await imageOf(directory);
   await append(log, appendOf(4, 2));
   await close(log);
-  for (const name of ['high-water.0', 'high-water.1']) await cp(join(before, name), join(directory, name));
+  for (const name of HIGH_WATER) await cp(join(before, name), join(directory, name));
   const store = await openLevelStore(join(directory, 'log'));
   await completed((done) => store.batch([{ type: 'del', key: entryKey(5) }], { sync: true }, done));
   await completed((done) => store.close(done));

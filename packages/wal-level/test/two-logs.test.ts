@@ -9,9 +9,16 @@ import { inspectLog, WalLevel } from '../src/index.js';
 import { STATE_KEY } from '../src/records/keys.js';
 import { cutLog } from './closed-log.js';
 import { appendOf, entriesFrom, hardStateOf, writeOf } from './memory-log.js';
-import { append, close, compact, imageOf, openLog, readWholeLog, temporaryDirectory } from './wal-directory.js';
-
-const HIGH_WATER = ['high-water.0', 'high-water.1'];
+import {
+  append,
+  close,
+  compact,
+  HIGH_WATER,
+  imageOf,
+  openLog,
+  readWholeLog,
+  temporaryDirectory,
+} from './wal-directory.js';
 
 /** A closed log in segments, with entries 1 to 3 in one batch and 4 to 5 in the next, in term 2 without a vote. */
 async function inSegments(): Promise<string> {

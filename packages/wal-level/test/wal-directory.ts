@@ -30,6 +30,7 @@ export async function openLog(directory: string, options: WalLevelOptions = {}):
   return log;
 }
 
+export const HIGH_WATER = ['high-water.0', 'high-water.1'];
 export const ENGINES = ['level', 'segments'] as const;
 export const HOMES = [...ENGINES, 'a sublevel', 'a sublevel and a directory'] as const;
 

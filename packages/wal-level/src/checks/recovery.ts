@@ -40,7 +40,7 @@ type PromiseMade = Pick<HardState, 'term' | 'vote'>;
 function provenPromise(state: LogState | null, read: HighWaterRead): PromiseMade | null {
   if (read.kind !== 'read') return null;
   const { highWater, complete } = read;
-  // A start makes a blank record if it finds neither that nor a state record, also after both were lost.
+  // A blank record proves nothing: a start may have made it in the place of a lost one.
   if (state === null && highWater.counter === 0) return null;
   if (state === null || state.counter < highWater.counter) return complete ? highWater : null;
   // The lost slot may be one batch newer than the remaining one.

@@ -235,6 +235,7 @@ export class StoreLog implements RaftLog {
     const firstNew = this.#queue.firstEntryIndex();
     const isNew = index > this.#queuedFloorIndex;
     assert(!isNew || index < firstNew, `compaction at ${index}, but entries from ${firstNew} on are not durable yet`);
+    // The batch that is being written may shorten the log.
     assert(index <= this.#queuedLastIndex, `compaction at ${index}, but the log ends at ${this.#queuedLastIndex}`);
     this.#queuedFloorIndex = Math.max(this.#queuedFloorIndex, index);
     this.#enqueue({ kind: 'compact', index }, index >= this.firstIndex(), 0, done);
