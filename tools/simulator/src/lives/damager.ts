@@ -2,8 +2,9 @@
 import { isMember } from '@understudy/raft-core';
 import type { Fleet } from '../machines/fleet.js';
 import type { Machine, Peer } from '../machines/machine.js';
+import type { Random } from '../random.js';
 import type { Damage } from './fault.js';
-import { damageLog, damageState } from './file-damage.js';
+import { damageLog, damageState, loseHighWater } from './file-damage.js';
 import type { Operator } from './operator.js';
 import type { Referee } from './referee.js';
 import { aimed } from './target.js';
@@ -11,6 +12,8 @@ import { aimed } from './target.js';
 /** The age of an older copy of the files. */
 const OLDER_MS = 3_000;
 const LEAST_VOTERS = 3;
+/** The share of the damaged logs that also lose both files of their high-water record. */
+const WITH_HIGH_WATER = 0.3;
 
 export class Damager {
   private stopped = false;
@@ -19,6 +22,7 @@ export class Damager {
     private readonly fleet: Fleet,
     private readonly referee: Referee,
     private readonly operator: Operator,
+    private readonly random: Random,
   ) {}
 
   stop(): void {
@@ -45,6 +49,10 @@ export class Damager {
       } else if (damage.kind === 'damage' && damageLog(files, older, damage.how, random)) {
         this.referee.losses.logs.add(memberId);
         this.referee.count('logs damaged');
+        if (this.random.chance(WITH_HIGH_WATER)) {
+          loseHighWater(files);
+          this.referee.count('high-water records lost too');
+        }
       } else if (damage.kind === 'damage-state' && damageState(files, older, damage.how, random)) {
         this.referee.losses.stateDamaged(memberId);
         this.referee.count('states damaged');

@@ -27,6 +27,10 @@ export function damageLog(files: MemoryFiles, older: MemoryFiles, how: LogDamage
   return true;
 }
 
+export function loseHighWater(files: MemoryFiles): void {
+  for (const path of HIGH_WATER) files.remove(path);
+}
+
 /** Like `damageLog`. */
 export function damageState(files: MemoryFiles, older: MemoryFiles, how: StateDamage, random: Random): boolean {
   const { path } = currentState(files);

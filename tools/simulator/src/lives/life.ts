@@ -122,7 +122,7 @@ class Life {
     this.operator = new Operator(fleet, this.promises, referee.losses);
     this.orchestrator = new Orchestrator(fleet, referee, this.promises);
     fleet.on('left', () => referee.count('members that left'));
-    this.damager = new Damager(fleet, referee, this.operator);
+    this.damager = new Damager(fleet, referee, this.operator, Random.of(setup.seed, 'damager'));
     this.upgrader = new Upgrader(fleet, referee, this.promises, setup.former.version);
     this.caller = new Caller(fleet, referee, this.promises);
     this.traffic = new Traffic(fleet, this.caller, referee, setup);

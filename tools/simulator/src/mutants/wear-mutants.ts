@@ -3,6 +3,7 @@ import type { Mutant } from './mutant.js';
 
 const SERVER = 'apps/server/src';
 const STATE = 'packages/state-machine/src';
+const WAL = 'packages/wal-level/src';
 
 const WEAR: readonly Omit<Mutant, 'runs'>[] = [
   {
@@ -84,9 +85,22 @@ const WEAR: readonly Omit<Mutant, 'runs'>[] = [
     mistake: 'the number of the segment that has an entry loses its upper bits',
     edits: [
       {
-        file: 'packages/wal-level/src/segments/entry-positions.ts',
+        file: `${WAL}/segments/entry-positions.ts`,
         find: 'this.#segments[slot] = segment;',
         replace: 'this.#segments[slot] = segment >>> 0;',
+      },
+    ],
+  },
+  {
+    name: 'blank-high-water-trusted',
+    mistake:
+      'a log that lost its records and its high-water record makes a blank one, and takes that for proof of no vote',
+    edits: [
+      { file: `${WAL}/wal-level.ts`, find: 'witnesses.identity === null && ', replace: '' },
+      {
+        file: `${WAL}/checks/recovery.ts`,
+        find: 'if (state === null && highWater.counter === 0) return null;',
+        replace: '',
       },
     ],
   },
