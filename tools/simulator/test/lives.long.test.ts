@@ -1,4 +1,4 @@
-/** Twenty simulated hours of lives that the quick tier does not run. */
+/** Twenty simulated hours of lives that CI does not run. */
 import { expect, test } from 'vitest';
 import { DISASTER_NAMES } from '../src/disasters/disasters.js';
 import { bundleWorker, SOUND } from '../src/mutants/build.js';

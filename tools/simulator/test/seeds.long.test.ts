@@ -1,4 +1,4 @@
-/** Twenty simulated hours of seeds that the quick tier does not run. */
+/** Twenty simulated hours of seeds that CI does not run. */
 import { expect, test } from 'vitest';
 import { bundleWorker, SOUND } from '../src/mutants/build.js';
 import { campaignInThreads } from '../src/runs/campaign-in-threads.js';
