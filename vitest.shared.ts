@@ -11,10 +11,10 @@ const EVERY = 'test/**/*.test.ts';
 
 /**
  * Of the long tier, what shows most in a few minutes: every kind of fault of the simulator, what chaos does to the core,
- * and on real processes outages, a power cut and the replacement of every voter.
+ * and on real processes a power cut and the replacement of every voter.
  */
 const CI_UNIT = 'test/{coverage,safety}.long.test.ts';
-const CI_E2E = 'test/e2e/{ladder,power-cut,replace-all,standby-outages}.long.test.ts';
+const CI_E2E = 'test/e2e/{power-cut,replace-all}.long.test.ts';
 
 interface Tier {
   readonly include: string;
