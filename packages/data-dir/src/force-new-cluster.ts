@@ -52,7 +52,11 @@ export async function forceNewCluster(log: WalLevel, state: ReplicatedState): Pr
   if (durable.index > log.lastIndex()) {
     // The log has lost entries that the state contains. They are committed, so the log continues after them.
     const { term, vote } = log.hardState;
-    const hardState = { term: Math.max(term, durable.term), vote, commit: durable.index };
+    const hardState = {
+      term: Math.max(term, durable.term),
+      vote: term < durable.term ? 0 : vote,
+      commit: durable.index,
+    };
     await promisify(log.append).call(log, { hardState, entries: [], snapshot: durable, mustSync: true });
   }
   const lastIndex = log.lastIndex();

@@ -119,6 +119,12 @@ describe('a start on a log that lost entries', () => {
     expect(at.disk.recovering?.highWaterIndex).toBe(10);
   });
 
+  test('takes no vote into the later term of its state', () => {
+    const at = disks({ last: 10, commit: 8 }, { index: 7, term: 6 });
+    at.disk.damage(4);
+    expect(start(at).state?.hardState).toEqual({ term: 6, vote: 0, commit: 7 });
+  });
+
   test('is refused if the state belongs to another log', () => {
     const at = disks({ last: 10, commit: 8 }, { index: 5, term: 1 });
     at.disk.damage(6);

@@ -87,14 +87,18 @@ function finishInstall(deps: StartDeps, done: (error: Error | null) => void): vo
 
 /** The state is already the snapshot's; this makes the log begin after it. */
 function beginAfter(log: RaftLog, intent: InstallIntent, done: (error: Error | null) => void): void {
-  const { term, vote, commit } = log.hardState;
-  const { index, confState } = intent;
-  const hardState = {
-    term: Math.max(term, intent.term),
-    vote: term < intent.term ? 0 : vote,
-    commit: Math.max(commit, index),
+  const { index, term, confState } = intent;
+  const snapshot = { index, term, confState };
+  log.append({ hardState: behind(snapshot, log.hardState), entries: [], snapshot, mustSync: true }, done);
+}
+
+/** The hard state of a log that begins after `snapshot`. A vote belongs to its term. */
+function behind(snapshot: SnapshotMeta, { term, vote, commit }: HardState): HardState {
+  return {
+    term: Math.max(term, snapshot.term),
+    vote: term < snapshot.term ? 0 : vote,
+    commit: Math.max(commit, snapshot.index),
   };
-  log.append({ hardState, entries: [], snapshot: { index, term: intent.term, confState }, mustSync: true }, done);
 }
 
 function finish(deps: StartDeps, hardState: HardState, done: StartDone): void {
@@ -103,8 +107,8 @@ function finish(deps: StartDeps, hardState: HardState, done: StartDone): void {
   if (log.recovering !== null && applied.index > log.lastIndex()) {
     // Everything in the state is committed, so the log may continue after it; the entries between the two are lost.
     const { index, term, confState } = applied;
-    const promised = { term: Math.max(hardState.term, term), vote: hardState.vote, commit: index };
     const restart = { index, term, confState };
+    const promised = behind(restart, hardState);
     log.append({ hardState: promised, entries: [], snapshot: restart, mustSync: true }, (error) =>
       error === null ? judge(deps, promised, done) : done(error, null),
     );
