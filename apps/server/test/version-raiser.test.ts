@@ -105,6 +105,25 @@ it('one member holds the version back', async () => {
   expect([state.version, ...raiser.explain()]).toEqual([2, expect.stringContaining('n2 has --max-cluster-version=2')]);
 });
 
+it.each([
+  ['founded', 0],
+  ['upgraded', 1],
+])(
+  'a member of a cluster that was %s has the time to publish that it went back when a hold ends',
+  async (_, sinceMs) => {
+    const { state, raiser, publish } = leaderOf(upgraded({ sinceMs }), upgraded({ sinceMs, max: 3 }));
+    await vi.advanceTimersByTimeAsync(HOUR_MS);
+    publish(2, upgraded({ sinceMs }));
+    raiser.check();
+    await vi.advanceTimersByTimeAsync(3000);
+    expect(raiser.explain()).toEqual([
+      'the cluster has version 3, not yet 4: all members must answer for some seconds',
+    ]);
+    await vi.advanceTimersByTimeAsync(3000);
+    expect(state.version).toBe(4);
+  },
+);
+
 it('a cluster gets the newest version that all members support, and the next one later', async () => {
   const third = { min: 1, max: 4, versions: { min: 2, max: 3, sinceMs: Date.now() } };
   const { state, raiser, publish } = leaderOf(upgraded(), third);

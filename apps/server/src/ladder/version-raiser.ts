@@ -18,12 +18,17 @@ export class VersionRaiser {
   readonly stop: () => void;
   #steadyChecks = 0;
   #raising = false;
+  /** A member has kept the way back open, so another one may have taken it. */
+  #wasHeld: boolean;
 
   constructor(member: Member) {
     this.#member = member;
+    this.#wasHeld = this.#isHeld;
     this.stop = repeat(member, CHECK_INTERVAL_MS, () => {
+      const isHeld = this.#isHeld;
+      this.#wasHeld ||= isHeld;
       if (!this.#isPending) return;
-      this.#steadyChecks = this.#silent().length === 0 ? this.#steadyChecks + 1 : 0;
+      this.#steadyChecks = !isHeld && this.#silent().length === 0 ? this.#steadyChecks + 1 : 0;
       this.check();
     });
   }
@@ -63,7 +68,7 @@ export class VersionRaiser {
       latestMs = Math.max(latestMs, versions.sinceMs);
     }
     // No member has ever run another release.
-    if (latestMs === 0) return '';
+    if (latestMs === 0 && !this.#wasHeld) return '';
     const leftMs = latestMs + (config.clusterVersionDelayMs ?? CLUSTER_VERSION_DELAY_MS) - Date.now();
     if (leftMs > 0) return `members may go back for another ${formatDuration(Math.ceil(leftMs / 1000) * 1000)}`;
     const [silent] = this.#silent();
@@ -73,6 +78,11 @@ export class VersionRaiser {
 
   get #target(): number {
     return Math.min(commonVersion(this.#member.state.members.list()), NEWEST_CLUSTER_VERSION);
+  }
+
+  get #isHeld(): boolean {
+    const { version } = this.#member.state;
+    return version < NEWEST_CLUSTER_VERSION && this.#target === version;
   }
 
   get #isPending(): boolean {
