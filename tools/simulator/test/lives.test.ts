@@ -7,7 +7,7 @@ import { campaign } from '../src/runs/campaign.js';
 import { LIFE_CASES, loadCases } from '../src/runs/cases.js';
 
 /** Small fleets that have every kind of fault between them. */
-const LIVES = [25, 27, 32, 41, 160, 181, 229, 301, 344, 362, 422, 538, 613, 663, 683, 768, 829, 836, 889, 931, 937];
+const LIVES = [18, 25, 27, 32, 41, 160, 181, 229, 301, 344, 362, 422, 538, 613, 663, 683, 768, 829, 836, 889, 931, 937];
 /** The long tier has the other kinds too. */
 const DISASTERS = {
   'majority-wiped': 6,
@@ -23,6 +23,7 @@ const LEAST = {
   'batches watched': 1_000,
   'commands carried out': 15,
   'disks wiped': 2,
+  'high-water records lost too': 1,
   'leaders lost as a voter left': 1,
   'leases renewed': 10,
   'logs damaged': 3,
