@@ -17,8 +17,8 @@ export interface MvccStats {
   /** A compaction is in progress, or waits for a flush or a reader. */
   readonly compacting: boolean;
   /**
-   * Open range cursors, comparisons, hashes and saves of the index, long reads for watches, and long changes. While there
-   * are any, compaction removes nothing.
+   * Open range cursors, comparisons, hashes and saves of the index, long reads for watches, and long changes. Compaction
+   * keeps the versions that they need.
    */
   readonly readers: number;
   /** Versions and tombstones that compaction removed since the opening. */
@@ -42,7 +42,7 @@ export function statsOf(state: KvState, hub: WatchHub, compaction: Compaction): 
     unflushedRecords: state.log.records,
     pendingDeletes: compaction.pendingDeletes,
     compacting: compaction.pending,
-    readers: state.pins,
+    readers: state.pins.size,
     removed: compaction.removed,
     putBytes: state.putBytes,
     leases: state.leases.size,

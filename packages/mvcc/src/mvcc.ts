@@ -128,6 +128,16 @@ export class Mvcc {
     return this.state.compacted;
   }
 
+  /** History before this revision is removed from memory, and with the next flush from the store. At most `compactedRevision`. */
+  get physicallyCompactedRevision(): number {
+    return this.compaction.scrubbed;
+  }
+
+  /** The oldest revision that an open reader needs; Infinity if there is none. Compaction does not go beyond it. */
+  get pinnedRevision(): number {
+    return this.state.pins.oldestRevision;
+  }
+
   /** flushedRevision <= revision */
   get flushedRevision(): number {
     return this.flush.revision;
@@ -156,7 +166,7 @@ export class Mvcc {
     return this.reads.range(request);
   }
 
-  /** Like `range`, in pieces, for ranges too large for one turn. Close it: compaction waits for it. */
+  /** Like `range`, in pieces, for ranges too large for one turn. Close it: it pins its revision. */
   openRange(request: RangeRequest): Outcome<{ readonly cursor: RangeCursor }> {
     return this.reads.openRange(request);
   }
@@ -179,7 +189,7 @@ export class Mvcc {
 
   /**
    * Makes the comparisons of a transaction that only reads, in steps, for one that compares very many keys. Call `step`
-   * until it returns true, then `openTxn`, and close them: compaction waits for it.
+   * until it returns true, then `openTxn`, and close them: later compactions wait for that.
    */
   openComparisons(request: TxnRequest): Outcome<{ readonly comparisons: Comparisons }> {
     return this.reads.openComparisons(request);
@@ -345,7 +355,7 @@ export class Mvcc {
 
   /**
    * A hash over the history up to `revision`, computed in steps; 0 means the current revision. Members with the same
-   * compacted revision have the same hash. Close it: compaction waits for it.
+   * compacted revision have the same hash. Close it: later compactions wait for it.
    */
   openHash(revision: number): Outcome<{ readonly walk: HashWalk }> {
     return this.hashes.openHash(revision);

@@ -11,6 +11,7 @@ import type { StoreError } from '@understudy/store';
 import { type ApplyResult, applyCommand } from './commands/apply.js';
 import { ApplyCounts } from './commands/apply-counts.js';
 import type { Observers } from './commands/command.js';
+import { CompactionGate } from './database/compaction-gate.js';
 import { DiskUsage } from './database/disk-usage.js';
 import { IndexFolder } from './database/index-folder.js';
 import { IndexMaintenance } from './database/index-maintenance.js';
@@ -99,6 +100,7 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
   /** What the event `damage` has reported, which may be before there is a listener; else null. */
   damage: string | null = null;
   readonly #stepGate = new StepGate();
+  readonly #collectionGate = new CompactionGate();
   /** Null without `indexedRecords`. */
   #index: IndexMaintenance | null;
   #stepping = false;
@@ -239,9 +241,11 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
     });
   }
 
-  /** Frees disk space, a part of the state at a time. Waits for a running compaction, unless readers delay it. */
+  /** Frees disk space, a part of the state at a time. Waits for earlier compactions, as far as readers allow them. */
   async defragment(): Promise<void> {
-    while (!this.#closed && this.#isCompacting) await nextTurn();
+    const { compactedRevision } = this.mvcc;
+    const reachable = (): number => Math.min(compactedRevision, this.mvcc.pinnedRevision);
+    while (!this.#closed && this.mvcc.physicallyCompactedRevision < reachable()) await nextTurn();
     await new Promise<void>((resolve, reject) => {
       this.flush((error) => {
         if (error === null) return resolve();
@@ -328,6 +332,8 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
 
   async #flushNow(): Promise<SnapshotMeta> {
     if (this.#flushFailure !== null) throw this.#flushFailure;
+    // Before the flush: what compaction removes meanwhile is still in the store afterwards.
+    const usedBytes = this.#collectionGate.tryPass(this.mvcc) ? this.mvcc.stats().bytes : null;
     const flushing = this.#stepGate.look(() => flushDatabase(this.#database, this.#applied));
     const { durable, dropList, tookMs } = await flushing.catch((error: Error) => {
       this.#flushFailure = error;
@@ -337,16 +343,14 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
     this.diskUsage.changed();
     this.#durable = durable;
     this.#index?.flushed(dropList);
-    this.#collectValues();
+    if (usedBytes !== null) this.#collectValues(usedBytes);
     return durable;
   }
 
   /** If the disk has no room for that, a later flush tries again. */
-  #collectValues(): void {
-    const { store, mvcc } = this.#database;
-    const { bytes, compacting, pendingDeletes } = mvcc.stats();
-    if (compacting || pendingDeletes > 0) return;
-    store.collector.collectIfDue(bytes).catch((error: StoreError) => {
+  #collectValues(usedBytes: number): void {
+    const { store } = this.#database;
+    store.collector.collectIfDue(usedBytes).catch((error: StoreError) => {
       // A snapshot may have replaced the state meanwhile.
       if (error.code !== 'full' && store === this.#database.store) this.#failed(error);
     });
@@ -394,12 +398,6 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
   #damaged(damage: string): void {
     this.damage = damage;
     this.emit('damage', damage);
-  }
-
-  get #isCompacting(): boolean {
-    const { compacting, readers } = this.mvcc.stats();
-    // A save of the index hurries once a compaction waits; other readers may take any time.
-    return compacting && (readers === 0 || this.#index?.isSaving === true);
   }
 
   #keepIndex(): IndexMaintenance | null {

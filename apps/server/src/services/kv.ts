@@ -151,13 +151,13 @@ async function proposeTxn(member: Member, request: TxnRequest, call: Call): Prom
 
 async function compact(member: Member, request: CompactionRequest, call: Call): Promise<CompactionResponse> {
   succeeded(await member.propose(commands.compact, request, call, call.raw));
-  if (request.physical) await compactionDone(member);
+  if (request.physical) await compactionDone(member, request.revision);
   return { header: member.header() };
 }
 
-/** The records go in the background, as reads that hold them end; a flush carries the last of them. */
-async function compactionDone(member: Member): Promise<void> {
-  while (member.state.mvcc.stats().compacting) {
+/** Waits only for the history before `revision`: later compactions may be pending at every moment. */
+async function compactionDone(member: Member, revision: number): Promise<void> {
+  while (member.state.mvcc.physicallyCompactedRevision < revision) {
     await new Promise((resolve) => setTimeout(resolve, COMPACTION_POLL_MS));
     if (member.state.mvcc.stats().pendingDeletes > 0) await member.node.snapshot().catch(throwFromRaft);
   }

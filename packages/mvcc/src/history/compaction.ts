@@ -1,7 +1,8 @@
 /**
  * Removes compacted versions from index and store in the background, some keys at a time. Reads cannot observe the
  * progress: the compacted revision changes when the request is applied. The versions of a key are removed oldest
- * first, so that a tombstone is never removed before the versions that it hides.
+ * first, so that a tombstone is never removed before the versions that it hides. Each round over the keys has a fixed
+ * target: the compacted revision, or the oldest pinned one if that is lower.
  */
 import { END_OF_KEYS } from '../contracts/key-bytes.js';
 import { KeyCursor } from '../key-index/key-cursor.js';
@@ -50,7 +51,8 @@ export class Compaction {
 
   /** There is work that need not wait for a flush or a reader. */
   get ready(): boolean {
-    return this.pending && this.state.pins === 0 && !this.isFull;
+    if (!this.pending || this.isFull) return false;
+    return this.state.pins.allowCompactionAt(this.resumeAt === null ? this.scrubbed + 1 : this.target);
   }
 
   /** The next flush has as many deletions as one may have. */
@@ -71,7 +73,7 @@ export class Compaction {
     if (!this.ready) return;
     if (this.resumeAt === null) {
       if (!this.hashes.step(this.state.index, this.limits.compactionStepKeys)) return;
-      this.target = this.hashes.hashedUpTo ?? this.state.compacted;
+      this.target = Math.min(this.hashes.hashedUpTo ?? this.state.compacted, this.state.pins.oldestRevision);
       this.resumeAt = '';
     }
     const cursor = new KeyCursor(this.state.index, this.resumeAt, END_OF_KEYS);

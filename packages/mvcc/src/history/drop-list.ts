@@ -67,8 +67,7 @@ export function applyDropList(list: Uint8Array, state: KvState, sum: RunningSum)
 function dropUpTo(state: KvState, sum: RunningSum, key: string, main: number, sub: number): void {
   const entry = state.index.get(key);
   if (entry === undefined) return;
-  let dropped = entry.countBefore(main);
-  while (dropped < entry.count && entry.mainAt(dropped) === main && entry.subAt(dropped) <= sub) dropped++;
+  const dropped = entry.countBeforeVersion(main, sub + 1);
   for (let position = 0; position < dropped; position++) {
     sum.subtract(RecordKind.revision, entry.mainAt(position), entry.subAt(position), entry.checksumAt(position));
     state.records--;

@@ -1,4 +1,4 @@
-/** The requests for a hash over the history. Compaction waits until a walk is closed, and `released` is called then. */
+/** The requests for a hash over the history. Later compactions wait until a walk is closed, and `released` is called then. */
 import type { Outcome } from '../contracts/outcome.js';
 import { readRevision } from '../requests/selection.js';
 import type { KvState } from '../state/kv-state.js';

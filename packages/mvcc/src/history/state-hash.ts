@@ -2,7 +2,7 @@
  * A hash over the history up to a revision: all versions at or before it that the last compaction keeps, whether or not
  * the others are removed already. It is computed from the checksums in the index, without disk reads. If members with
  * the same compacted revision have different hashes, they have diverged. It is computed in steps; until it is closed,
- * compaction waits.
+ * later compactions wait.
  */
 import type { KeyEntry } from '../key-index/key-entry.js';
 import { VersionWalk } from '../key-index/version-walk.js';
@@ -40,7 +40,7 @@ export function addVersions(
 export interface HashSteps {
   /** Visits at most `maxKeys` keys. Null if there are more. */
   step(maxKeys: number): KvHash | null;
-  /** Until then, compaction waits. */
+  /** Until then, later compactions wait. */
   close(): void;
 }
 
@@ -56,7 +56,7 @@ export class HashWalk implements HashSteps {
     /** What only later compactions drop must not be removed yet. */
     private readonly compactRevision: number = state.compacted,
   ) {
-    this.release = state.pin(released);
+    this.release = state.pins.pinRevision(compactRevision, released);
   }
 
   step(maxKeys: number): KvHash | null {

@@ -192,6 +192,13 @@ export class KeyEntry {
     return low;
   }
 
+  /** How many versions are older than version `main`.`sub`, which need not exist. */
+  countBeforeVersion(main: number, sub: number): number {
+    let position = this.countBefore(main);
+    while (position < this.count && this.mainAt(position) === main && this.subAt(position) < sub) position++;
+    return position;
+  }
+
   /**
    * How many of the oldest versions a compaction at `revision` drops. It keeps all versions from `revision` on, for
    * watches, and the version that is live at `revision`, for reads.

@@ -1,6 +1,6 @@
 /**
  * Visits all versions in the index, a limited number at a time, also if one key has millions. Requests may be applied
- * between the steps, but compaction must remove nothing.
+ * between the steps, and compaction may run: each version that it keeps is visited once.
  */
 import { END_OF_KEYS } from '../contracts/key-bytes.js';
 import { KeyCursor } from './key-cursor.js';
@@ -13,8 +13,8 @@ const VERSIONS_PER_KEY = 16;
 export class VersionWalk {
   /** The key to continue with; null if all were visited. */
   private resumeAt: string | null = '';
-  /** How many versions of that key were visited. */
-  private resumeAfter = 0;
+  /** The next version of a key that was visited in part. Not a position, which compaction would shift. */
+  private partial: { readonly key: string; readonly main: number; readonly sub: number } | null = null;
 
   /** `visit` gets a key with the positions of some versions, from `from` to below `to`. True if all are visited. */
   step(index: KeyTree, maxKeys: number, visit: (entry: KeyEntry, from: number, to: number) => void): boolean {
@@ -26,16 +26,18 @@ export class VersionWalk {
         this.resumeAt = null;
         return true;
       }
-      const from = this.resumeAfter;
+      const { partial } = this;
+      const from =
+        partial !== null && partial.key === entry.key ? entry.countBeforeVersion(partial.main, partial.sub) : 0;
       const to = Math.min(entry.count, from + left);
       visit(entry, from, to);
       if (to < entry.count) {
         this.resumeAt = entry.key;
-        this.resumeAfter = to;
+        this.partial = { key: entry.key, main: entry.mainAt(to), sub: entry.subAt(to) };
         return false;
       }
       left -= to - from;
-      this.resumeAfter = 0;
+      this.partial = null;
     }
     this.resumeAt = cursor.resumeAt;
     return false;

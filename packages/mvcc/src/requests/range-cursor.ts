@@ -1,5 +1,5 @@
 /**
- * Reads a range in pieces, at one revision, for responses too large for one turn. Compaction waits until the cursor is
+ * Reads a range in pieces, at one revision, for responses too large for one turn. It pins that revision until it is
  * released or closed. Results in key order are looked up on demand. Any other order needs a walk over all keys first,
  * which `prepare` does, also in pieces.
  */
@@ -50,10 +50,8 @@ export class RangeCursor {
   /** `count` was known before the walk. */
   private counted = true;
   private closed = false;
-  /** Compaction waits for this cursor. Never true after `close`. */
-  private held = true;
-  /** Compaction may have changed the positions of versions that were found before. */
-  private moved = false;
+  /** Null while the revision is not pinned: after `release` or `close`. */
+  private unpin: (() => void) | null;
 
   constructor(
     private readonly state: KvState,
@@ -81,7 +79,7 @@ export class RangeCursor {
       this.more = selection.more;
       this.candidates = selection.candidates;
     }
-    state.pins++;
+    this.unpin = state.pins.pinRevision(revision, released);
   }
 
   /** Continues the walk that an order, a bound or an old revision needs, by at most `maxKeys` keys. True if it is done. */
@@ -160,19 +158,16 @@ export class RangeCursor {
 
   /** Lets compaction continue. Call `hold` before you use the cursor again. */
   release(): void {
-    if (!this.held) return;
-    this.held = false;
-    this.moved = true;
-    this.state.pins--;
-    this.released();
+    const { unpin } = this;
+    this.unpin = null;
+    unpin?.();
   }
 
   /** Lets compaction wait again after `release`. False if the revision was compacted meanwhile: the cursor is of no use then. */
   hold(): boolean {
-    if (this.held) return true;
+    if (this.unpin !== null) return true;
     if (this.closed || this.revision < this.state.compacted) return false;
-    this.held = true;
-    this.state.pins++;
+    this.unpin = this.state.pins.pinRevision(this.revision, this.released);
     return true;
   }
 
@@ -213,12 +208,13 @@ export class RangeCursor {
   /** Null at the end. */
   private nextCandidate(): Candidate | null {
     if (this.closed) return null;
-    if (!this.held) throw new MvccError('misuse', 'the range is read while compaction does not wait for it');
+    if (this.unpin === null) throw new MvccError('misuse', 'the range is read while compaction does not wait for it');
     while (!this.prepare(Number.POSITIVE_INFINITY));
     const found = this.walked === null ? this.nextFound() : this.nextWalked(this.walked);
-    if (found === null || !this.moved) return found;
-    // Its key still has this version, and so the same entry: the revision is not compacted.
-    return new Candidate(found.entry, found.entry.positionAt(this.revision));
+    if (found === null) return null;
+    // Compaction keeps this version and its entry, but may have removed older ones since it was found.
+    const position = found.entry.positionAt(this.revision);
+    return position === found.position ? found : new Candidate(found.entry, position);
   }
 
   private nextWalked(walked: SortedRuns<Ordered>): Candidate | null {

@@ -96,7 +96,7 @@ export interface OpenTxn {
 
 /**
  * The comparisons of a transaction that only reads, made in steps, all as of one revision. The state may change meanwhile,
- * but compaction waits until this is closed.
+ * but later compactions wait until this is closed.
  */
 export class Comparisons {
   /** The transaction sees the state at this revision. */
@@ -116,7 +116,8 @@ export class Comparisons {
     this.compacted = state.compacted;
     const pace = new Pace();
     this.steps = decideInSteps(request, (compare) => holdsAt(state, compare, this.revision, pace));
-    this.release = state.pin(released);
+    // The ranges of the chosen branch may name any revision that is not compacted yet.
+    this.release = state.pins.pinRevision(this.compacted, released);
   }
 
   /** True if all are made. Throws the errors of a read. */

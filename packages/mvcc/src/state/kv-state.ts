@@ -13,6 +13,7 @@ import type { Meta } from '../records/state-record.js';
 import { encodePut, encodeTombstone, putSize, tombstoneSize } from '../records/version-record.js';
 import { AlarmTable } from '../tables/alarm-table.js';
 import type { NamedTable } from '../tables/named-table.js';
+import { Pins } from './pins.js';
 import type { CacheSize } from './record-cache.js';
 import { RecordReader } from './record-reader.js';
 import { UnflushedLog } from './unflushed-log.js';
@@ -35,8 +36,7 @@ export class KvState {
   putBytes = 0;
   /** A long change is between two of its steps. Readers see the revision before it. */
   paused = false;
-  /** The number of readers that need all versions: while it is not 0, compaction removes nothing. */
-  pins = 0;
+  readonly pins = new Pins();
   readonly leases = new LeaseTable(this.index.table);
   readonly auth = new AuthState();
   readonly alarms = new AlarmTable();
@@ -47,18 +47,6 @@ export class KvState {
 
   constructor(store: Store, prefix: number, cacheSize: CacheSize, onDamagedRecord: () => void = () => undefined) {
     this.reader = new RecordReader(store, prefix, this.log, this.index.table, cacheSize, onDamagedRecord);
-  }
-
-  /** Begins a read that needs all versions. The returned function ends it, once, and then calls `released`. */
-  pin(released: () => void): () => void {
-    let isPinned = true;
-    this.pins++;
-    return () => {
-      if (!isPinned) return;
-      isPinned = false;
-      this.pins--;
-      released();
-    };
   }
 
   /** The newest revision that reads see. Within a transaction, this is the one that it makes. */

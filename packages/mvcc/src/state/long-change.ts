@@ -48,12 +48,14 @@ export function assertNoLongChange(state: KvState): void {
 export type MaybeLong<Result> = Result | LongChange<Result>;
 
 export class LongChange<Result> {
+  private readonly unpin: () => void;
+
   constructor(
     private readonly state: KvState,
     private steps: Steps<Result>,
-    private readonly released: () => void,
+    released: () => void,
   ) {
-    state.pins++;
+    this.unpin = state.pins.pinIndex(released);
     state.paused = true;
   }
 
@@ -66,8 +68,7 @@ export class LongChange<Result> {
       state.paused = true;
       return null;
     }
-    state.pins--;
-    this.released();
+    this.unpin();
     return { result: value as Result };
   }
 

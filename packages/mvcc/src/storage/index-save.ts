@@ -25,7 +25,7 @@ export class IndexSave {
     private readonly revision: number,
     released: () => void,
   ) {
-    this.release = state.pin(released);
+    this.release = state.pins.pinIndex(released);
   }
 
   /**

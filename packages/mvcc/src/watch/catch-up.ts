@@ -35,6 +35,7 @@ interface LongRead {
   readonly records: number;
   /** Gathers the events of a record, and returns its size. */
   readonly gather: (at: number) => number;
+  readonly unpin: () => void;
   /** The next record. */
   at: number;
 }
@@ -131,12 +132,12 @@ export class CatchUp {
   private beginLong(first: number, last: number, records: number, gather: LongRead['gather']): void {
     this.deps.hub.beginReading(first, last);
     // Compaction must not remove the versions before they are read.
-    this.deps.state.pins++;
-    this.long = { last, records, gather, at: 0 };
+    const unpin = this.deps.state.pins.pinRevision(first);
+    this.long = { last, records, gather, unpin, at: 0 };
   }
 
   private continueLong(long: LongRead): void {
-    const { hub, state } = this.deps;
+    const { hub } = this.deps;
     // All its watchers may have been cancelled.
     while (long.at < long.records && hub.reading.size > 0) {
       if (this.full) return;
@@ -144,7 +145,7 @@ export class CatchUp {
       this.bytes += long.gather(long.at++);
     }
     this.long = null;
-    state.pins--;
+    long.unpin();
     hub.endReading(long.last);
   }
 

@@ -7,6 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import type { CheckOutcome, Mvcc, UnreadCheck } from '@understudy/mvcc';
 import { nextTurn } from '../store/store-calls.js';
+import { CompactionGate } from './compaction-gate.js';
 import type { IndexFolder } from './index-folder.js';
 
 /** Saved again when this share of the records is newer than the index; after a start or at rest, a smaller one. */
@@ -32,8 +33,8 @@ export class IndexMaintenance {
   #covered: number;
   #coveredPutBytes = 0;
   #coveredRemoved = 0;
-  /** Compaction waits meanwhile. */
-  isSaving = false;
+  /** A save suspends compaction, so the two take turns. */
+  readonly #gate = new CompactionGate();
   #checking: Promise<void> = Promise.resolve();
   #stepBeganMs = 0;
   #rest: NodeJS.Timeout | undefined;
@@ -97,9 +98,9 @@ export class IndexMaintenance {
   }
 
   #isDue(staleShare: number): boolean {
-    const { records, bytes, putBytes, removed, compacting } = this.mvcc.stats();
+    const { records, bytes, putBytes, removed } = this.mvcc.stats();
     const { exists, isInvalid, isLost, dropLists } = this.folder;
-    if (compacting || isInvalid || (!exists && records < this.minRecords && bytes < MIN_STALE_BYTES)) return false;
+    if (isInvalid || (!exists && records < this.minRecords && bytes < MIN_STALE_BYTES)) return false;
     if (isLost || dropLists >= MAX_DROP_LISTS) return true;
     if (putBytes - this.#coveredPutBytes >= Math.max(MIN_STALE_BYTES, records * STALE_BYTES_A_RECORD)) return true;
     if (this.#written - this.#covered >= Math.max(1, records * staleShare)) return true;
@@ -130,14 +131,13 @@ export class IndexMaintenance {
   }
 
   async #save(): Promise<void> {
+    if (!this.#gate.tryPass(this.mvcc)) return;
     this.#covered = this.#written;
     const { putBytes, removed } = this.mvcc.stats();
     this.#coveredPutBytes = putBytes;
     this.#coveredRemoved = removed;
-    this.isSaving = true;
     // Without a new index, the next start only takes longer.
     await this.folder.save(this.mvcc, () => this.#pauseSaving()).catch(() => undefined);
-    this.isSaving = false;
     // Or each flush would try again.
     if (this.folder.dropLists >= MAX_DROP_LISTS && !this.#end.signal.aborted) await this.folder.remove();
   }
