@@ -9,9 +9,7 @@ import { type Listen, listenOnSystem } from '@understudy/rpc-server';
 import { type Disk, systemDisk } from '@understudy/store';
 import type { Connect } from '@understudy/transport-ws';
 import { memoryLimitOf, processMemory } from './memory-limit.js';
-import { systemNames } from './peers/names/names.js';
-
-export { systemNames };
+import { systemNames } from './net/dns/names.js';
 
 export interface Environment {
   readonly disk: Disk;

@@ -7,8 +7,8 @@ import { open } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { Names } from '../src/peers/names/names.js';
-import { candidatesOf, hasOtherSources, parseResolvConf } from '../src/peers/names/system-files.js';
+import { Names } from '../src/net/dns/names.js';
+import { candidatesOf, hasOtherSources, parseResolvConf } from '../src/net/dns/system-files.js';
 
 const [A, AAAA, SRV] = [1, 28, 33];
 

@@ -10,7 +10,7 @@ import { resolveConfig } from '../src/config/config.js';
 import { discoverOwnHost, localAddressFor } from '../src/config/discovered-hosts.js';
 import { optionsOfFlags } from '../src/config/flag-options.js';
 import { lookUpPeers, type SrvConfig, type SrvResolver, srvFlags } from '../src/config/srv-discovery.js';
-import { SYSTEM_DIAL } from '../src/peers/dial.js';
+import { SYSTEM_DIAL } from '../src/net/dial.js';
 import { withDiscovered } from '../src/peers/discovered-cluster.js';
 import { awaitSrvPeers, refreshSrvPeers, type SrvDeps } from '../src/peers/srv-peers.js';
 

@@ -157,6 +157,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
     ],
     testImports: ['client', 'ctl', 'testbed'],
     folders: [
+      'net',
       'config',
       'telemetry',
       'peers',

@@ -4,8 +4,8 @@
  */
 
 import { isIP, isIPv6 } from 'node:net';
-import { systemNames } from '../environment.js';
-import { hostOf, isLocalOnly, isLoopback, isOfThisMachine, isWildcard, withHost } from './address-kinds.js';
+import { hostOf, isLocalOnly, isLoopback, isOfThisMachine, isWildcard, withHost } from '../net/address-kinds.js';
+import { systemNames } from '../net/dns/names.js';
 import type { Config } from './config.js';
 
 /** The addresses of a name. */

@@ -2,7 +2,7 @@
 import { isIP } from 'node:net';
 import { ConfigError, canonicalUrl } from '@understudy/data-dir';
 import type { PolicySettings } from '@understudy/membership';
-import { hostOf } from './address-kinds.js';
+import { hostOf } from '../net/address-kinds.js';
 import type { ServerOptions } from './server-options.js';
 import { urlsOf } from './url-flags.js';
 

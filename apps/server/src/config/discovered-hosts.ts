@@ -7,7 +7,7 @@ import type { LookupAddress } from 'node:dns';
 import { isIPv6 } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { ConfigError } from '@understudy/data-dir';
-import { systemNames } from '../environment.js';
+import { systemNames } from '../net/dns/names.js';
 import { isOpenFounding } from './bootstrap-flags.js';
 import type { ParsedFlags } from './command-line.js';
 import { optionsOfFlags } from './flag-options.js';

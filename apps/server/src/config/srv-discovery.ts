@@ -5,7 +5,7 @@
 import type { SrvRecord } from 'node:dns';
 import { resolveSrv } from 'node:dns/promises';
 import { ConfigError, canonicalUrl } from '@understudy/data-dir';
-import { systemNames } from '../environment.js';
+import { systemNames } from '../net/dns/names.js';
 import type { ServerOptions } from './server-options.js';
 
 export interface SrvConfig {

@@ -5,9 +5,9 @@
  */
 import type { ProbeSource } from '@understudy/rpc-server';
 import { type ClusterReport, formatId } from '@understudy/state-machine';
+import type { Dial } from '../net/dial.js';
+import { fetchAnswer } from '../net/fetch-json.js';
 import { memoryInHeaders } from '../peers/cluster-memory.js';
-import type { Dial } from '../peers/dial.js';
-import { fetchAnswer } from '../peers/fetch-json.js';
 import { ROLLOUT_PATH } from '../peers/peer-routes.js';
 
 export interface RolloutGateDeps {

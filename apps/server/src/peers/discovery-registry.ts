@@ -14,7 +14,7 @@ import {
   RpcError,
 } from '@understudy/protocol';
 import type { DiscoveryConfig } from '../config/discovery-flags.js';
-import { grpcCall } from './grpc-call.js';
+import { grpcCall } from '../net/grpc-call.js';
 import type { Waiting } from './waiting.js';
 
 export interface StoredKey {

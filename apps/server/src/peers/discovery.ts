@@ -4,10 +4,10 @@
  * first.
  */
 import type { ClusterReport, MemberView } from '@understudy/state-machine';
-import { type Destination, destinationsOf, dialTo } from './addresses.js';
+import { type Destination, destinationsOf, dialTo } from '../net/addresses.js';
+import { type Dial, SYSTEM_DIAL } from '../net/dial.js';
+import { causeOf, type Fetched, fetchAnswer, fetchJson } from '../net/fetch-json.js';
 import { type ClusterMemory, type Machine, machineInHeaders, memoryInHeaders } from './cluster-memory.js';
-import { type Dial, SYSTEM_DIAL } from './dial.js';
-import { type Fetched, fetchAnswer, fetchJson } from './fetch-json.js';
 import { asFounders } from './founders.js';
 
 export const MEMBERS_PATH = '/members';
@@ -114,11 +114,6 @@ function answerIn(url: string, { status, headers, json }: Fetched): Answer {
   const cause =
     status === 503 ? 'it is starting' : `status ${status}: a standby of an earlier release, or no peer port`;
   return { url, kind: 'unsure', cause };
-}
-
-export function causeOf(error: Error, timeoutMs: number): string {
-  if (error instanceof AggregateError) return causeOf(error.errors[0], timeoutMs);
-  return error.name === 'AbortError' ? `no answer within ${timeoutMs} ms` : error.message;
 }
 
 /** The peer URLs of the members that a client URL lists; empty if `url` is not a client URL. */

@@ -10,9 +10,9 @@ import {
 } from '@understudy/rpc-server';
 import type { ClusterReport } from '@understudy/state-machine';
 import type { Network } from '../environment.js';
+import { type Dial, dialTlsOf } from '../net/dial.js';
 import { VERSION_REPORT } from '../version.js';
 import type { ClusterMemory } from './cluster-memory.js';
-import { type Dial, dialTlsOf } from './dial.js';
 import { createPeerServer, type PeerPortDeps } from './peer-routes.js';
 
 export interface PeerBackend {

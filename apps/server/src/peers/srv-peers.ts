@@ -5,12 +5,12 @@
  */
 import { ConfigError, sameUrls } from '@understudy/data-dir';
 import type { ClusterReport } from '@understudy/state-machine';
-import { hostOf } from '../config/address-kinds.js';
 import type { Config } from '../config/config.js';
 import { expectedMembers } from '../config/initial-cluster.js';
 import { lookUpPeers, type SrvAnswer, type SrvConfig, whyNoPeers } from '../config/srv-discovery.js';
-import { systemNames } from '../environment.js';
-import type { Dial } from './dial.js';
+import { hostOf } from '../net/address-kinds.js';
+import type { Dial } from '../net/dial.js';
+import { systemNames } from '../net/dns/names.js';
 import { askCluster } from './discovery.js';
 import { Waiting, type WaitingDeps } from './waiting.js';
 

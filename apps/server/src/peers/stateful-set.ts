@@ -8,9 +8,8 @@ import { setTimeout } from 'node:timers/promises';
 import { readText } from '@understudy/state-machine';
 import { ordinalIn, type StatefulSetConfig } from '../config/pod-options.js';
 import type { Environment } from '../environment.js';
+import { causeOf, fetchAnswer } from '../net/fetch-json.js';
 import type { Logger } from '../telemetry/logger.js';
-import { causeOf } from './discovery.js';
-import { fetchAnswer } from './fetch-json.js';
 
 export interface Scale {
   /** `spec.replicas` */

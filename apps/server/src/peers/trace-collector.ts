@@ -2,8 +2,9 @@
  * Sends batches of spans to an OpenTelemetry collector, as OTLP over gRPC. A batch that it does not take is dropped:
  * traces must never cost the store memory or time.
  */
+
+import { rawGrpcCall } from '../net/grpc-call.js';
 import type { Logger } from '../telemetry/logger.js';
-import { rawGrpcCall } from './grpc-call.js';
 
 const EXPORT_PATH = '/opentelemetry.proto.collector.trace.v1.TraceService/Export';
 const TIMEOUT_MS = 10_000;

@@ -1,10 +1,10 @@
 /** Asks machines for their cluster, by peer URLs or client URLs, and does not wait for silent ones if another has answered. */
 import { StandbyService } from '@understudy/protocol';
 import type { ClusterReport } from '@understudy/state-machine';
-import { type Destination, dialTo } from '../peers/addresses.js';
-import type { Dial } from '../peers/dial.js';
+import { type Destination, dialTo } from '../net/addresses.js';
+import type { Dial } from '../net/dial.js';
+import { fetchJson } from '../net/fetch-json.js';
 import { type Answer, followAnswers, reportsIn, someDestinations, survey } from '../peers/discovery.js';
-import { fetchJson } from '../peers/fetch-json.js';
 import type { Find } from './standby-loop.js';
 
 /** After a report that names a leader, others may still come for so long: they may be newer. */

@@ -8,7 +8,7 @@ import type { ClusterReport } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
 import { hostGuard } from '../config/host-names.js';
 import type { Network } from '../environment.js';
-import { type Dial, dialTlsOf } from '../peers/dial.js';
+import { type Dial, dialTlsOf } from '../net/dial.js';
 import type { Logger } from '../telemetry/logger.js';
 import { VERSION_REPORT } from '../version.js';
 import { clientTargets } from './client-target.js';

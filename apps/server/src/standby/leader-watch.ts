@@ -5,7 +5,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { StandbyReport } from '@understudy/protocol';
 import type { ClusterReport } from '@understudy/state-machine';
-import { type Dial, SYSTEM_DIAL } from '../peers/dial.js';
+import { type Dial, SYSTEM_DIAL } from '../net/dial.js';
 import { reportTo } from './registration-link.js';
 import { clusterOf, ReportExchange } from './report-exchange.js';
 import type { Watch } from './standby-loop.js';

@@ -3,7 +3,7 @@
  * are those of `registration-session.ts`.
  */
 import { StandbyService } from '@understudy/protocol';
-import { type Dial, SYSTEM_DIAL } from '../peers/dial.js';
+import { type Dial, SYSTEM_DIAL } from '../net/dial.js';
 import { REGISTER_PATH } from '../peers/peer-routes.js';
 import { RegistrationSession } from './registration-session.js';
 import type { ReportStream } from './report-exchange.js';

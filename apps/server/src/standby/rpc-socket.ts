@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import { ClientSession, SUBPROTOCOL } from '@understudy/protocol';
 import { dialDeadline } from '@understudy/rpc-server';
 import { type ClientOptions, WebSocket } from 'ws';
-import type { Dial } from '../peers/dial.js';
+import type { Dial } from '../net/dial.js';
 
 const DIAL_TIMEOUT_MS = 2000;
 const SEND_OPTIONS = { binary: true, compress: false } as const;

@@ -5,7 +5,7 @@
 import { request as requestHttp } from 'node:http';
 import { request as requestHttps } from 'node:https';
 import { dialDeadline, type ForwardOptions } from '@understudy/rpc-server';
-import type { Dial } from '../peers/dial.js';
+import type { Dial } from '../net/dial.js';
 
 /** How long a former leader has to show that it is still there. */
 export const SIGN_OF_LIFE_MS = 700;

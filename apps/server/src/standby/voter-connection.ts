@@ -10,7 +10,7 @@ import {
   type StreamHandler,
   type StreamSink,
 } from '@understudy/rpc-server';
-import type { Dial } from '../peers/dial.js';
+import type { Dial } from '../net/dial.js';
 import { RpcSocket } from './rpc-socket.js';
 
 /** An answer is one frame, however large the range. */

@@ -5,9 +5,9 @@
  */
 import { sameUrls } from '@understudy/data-dir';
 import { formatId } from '@understudy/state-machine';
-import { withHost } from '../config/address-kinds.js';
 import type { Config } from '../config/config.js';
 import { repeat } from '../member/repeat.js';
+import { withHost } from '../net/address-kinds.js';
 import type { Answer } from '../peers/discovery.js';
 import type { Logger } from '../telemetry/logger.js';
 import type { OpenMember } from './open-member.js';

@@ -7,8 +7,8 @@
 import { clusterFromFlags } from '@understudy/data-dir';
 import { type ClusterReport, formatId, randomId } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
+import type { Dial } from '../net/dial.js';
 import { bareReport } from '../peers/cluster-memory.js';
-import type { Dial } from '../peers/dial.js';
 import { type Answer, reportsIn, survey } from '../peers/discovery.js';
 import { type Founder, firstMembers } from './first-members.js';
 import { type MemberPlan, otherUrls, planByJoin, planJoin, type StartPlan } from './start-plan.js';

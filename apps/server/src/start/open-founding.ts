@@ -9,11 +9,11 @@
  */
 import { createHash } from 'node:crypto';
 import { isIP } from 'node:net';
-import { hostOf } from '../config/address-kinds.js';
 import { type BootstrapConfig, FIRST_VOTERS } from '../config/bootstrap-flags.js';
 import type { Config } from '../config/config.js';
-import { type Destination, describe, destinationsOf, dialTo } from '../peers/addresses.js';
-import type { Dial } from '../peers/dial.js';
+import { hostOf } from '../net/address-kinds.js';
+import { type Destination, describe, destinationsOf, dialTo } from '../net/addresses.js';
+import type { Dial } from '../net/dial.js';
 import { type Answer, survey } from '../peers/discovery.js';
 import {
   type FoundingRule,

@@ -3,12 +3,13 @@
  * founds one, and only if the API says which pods there are and each of them has answered that it never had a cluster.
  * A pod that is scaled away counts until it is gone: it may have all the data.
  */
-import { hostOf, withHost } from '../config/address-kinds.js';
+
 import { FIRST_VOTERS } from '../config/bootstrap-flags.js';
 import type { Config } from '../config/config.js';
 import { podUrls, type StatefulSetConfig } from '../config/pod-options.js';
-import { destinationsOf } from '../peers/addresses.js';
-import type { Dial } from '../peers/dial.js';
+import { hostOf, withHost } from '../net/address-kinds.js';
+import { destinationsOf } from '../net/addresses.js';
+import type { Dial } from '../net/dial.js';
 import { type Answer, survey } from '../peers/discovery.js';
 import type { Reading, StatefulSet } from '../peers/stateful-set.js';
 import {

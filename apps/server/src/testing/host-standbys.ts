@@ -3,7 +3,7 @@
  * They have no ports and no files, so they are registered as standby-only and never activated.
  */
 import { formatId, randomId } from '@understudy/state-machine';
-import { SYSTEM_DIAL } from '../peers/dial.js';
+import { SYSTEM_DIAL } from '../net/dial.js';
 import { searchCluster } from '../standby/cluster-search.js';
 import { watchVoter } from '../standby/leader-watch.js';
 import { linkToLeader } from '../standby/registration-link.js';

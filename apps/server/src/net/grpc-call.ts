@@ -10,7 +10,7 @@ import {
   type StatusCode,
 } from '@understudy/protocol';
 import { dialDeadline } from '@understudy/rpc-server';
-import { systemNames } from '../environment.js';
+import { systemNames } from './dns/names.js';
 
 const MAX_ANSWER_BYTES = 4 * 1024 * 1024;
 

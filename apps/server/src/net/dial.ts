@@ -2,10 +2,10 @@
 import type { LookupFunction } from 'node:net';
 import type { DialTls, TlsCertificates } from '@understudy/rpc-server';
 import type { Connect } from '@understudy/transport-ws';
-import { systemNames } from './names/names.js';
+import { systemNames } from './dns/names.js';
 
 export interface Dial {
-  /** For https; if undefined, Node's default authorities are trusted and no client certificate is sent. */
+  /** For https; if undefined, Node's default CAs are trusted and no client certificate is sent. */
   readonly tls: DialTls | undefined;
   /** Undefined for the system's network. */
   readonly connect: Connect | undefined;

@@ -4,7 +4,7 @@
  */
 import dns, { type LookupAddress } from 'node:dns';
 import { isIP, type LookupFunction } from 'node:net';
-import { hostOf } from '../config/address-kinds.js';
+import { hostOf } from './address-kinds.js';
 import type { Dial } from './dial.js';
 
 /** One of the machines behind a URL. */

@@ -90,3 +90,9 @@ async function readBounded(response: IncomingMessage): Promise<string | null> {
   }
   return Buffer.concat(chunks).toString('utf8');
 }
+
+/** Describes why `fetchAnswer` failed. */
+export function causeOf(error: Error, timeoutMs: number): string {
+  if (error instanceof AggregateError) return causeOf(error.errors[0], timeoutMs);
+  return error.name === 'AbortError' ? `no answer within ${timeoutMs} ms` : error.message;
+}
