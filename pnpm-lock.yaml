@@ -333,7 +333,6 @@ importers:
       '@understudy/mvcc':
         specifier: workspace:*
         version: link:../mvcc
-    devDependencies:
       '@understudy/store':
         specifier: workspace:*
         version: link:../store
@@ -406,6 +405,9 @@ importers:
       '@understudy/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@understudy/store':
+        specifier: workspace:*
+        version: link:../store
     devDependencies:
       fast-check:
         specifier: 'catalog:'

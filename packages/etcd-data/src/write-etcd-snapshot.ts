@@ -1,6 +1,6 @@
 /** Writes a snapshot that etcd restores. The file gets its name only when it is complete and on disk. */
-import { randomBytes } from 'node:crypto';
-import { type FileHandle, open, rename, rm } from 'node:fs/promises';
+import type { FileHandle } from 'node:fs/promises';
+import { writeFileAtomic } from '@understudy/store';
 import { BoltWriter, byKey, writeAt } from './bolt/bolt-writer.js';
 import { EtcdDataError } from './etcd-data-error.js';
 import type { Change, EtcdState } from './etcd-state.js';
@@ -16,17 +16,8 @@ export type SnapshotSource = (add: (changes: readonly Change[]) => Promise<void>
  * Replaces the file at `path`, and resolves to its size. If it rejects, nothing has changed: with an EtcdDataError, or
  * the error of `source` or of the file system.
  */
-export async function writeEtcdSnapshot(path: string, source: SnapshotSource): Promise<number> {
-  const part = `${path}.${randomBytes(4).toString('hex')}.part`;
-  const file = await open(part, 'wx+', 0o600);
-  try {
-    const bytes = await fill(file, source).finally(() => file.close());
-    await rename(part, path);
-    return bytes;
-  } catch (error) {
-    await rm(part, { force: true });
-    throw error;
-  }
+export function writeEtcdSnapshot(path: string, source: SnapshotSource): Promise<number> {
+  return writeFileAtomic(path, (file) => fill(file, source));
 }
 
 async function fill(file: FileHandle, source: SnapshotSource): Promise<number> {
@@ -48,7 +39,6 @@ async function fill(file: FileHandle, source: SnapshotSource): Promise<number> {
   // Read again, since the first pages are written last.
   const hash = await hashOf(file, bytes);
   await writeAt(file, hash, bytes);
-  await file.sync();
   return bytes + hash.length;
 }
 

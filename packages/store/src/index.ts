@@ -20,3 +20,4 @@ export type {
 export { StoreError, type StoreErrorCode } from './store-error.js';
 export { syncFile, syncFolder } from './sync.js';
 export { systemDisk } from './system-disk.js';
+export { type WriteFileAtomicOptions, writeFileAtomic } from './write-file-atomic.js';

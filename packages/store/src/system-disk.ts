@@ -1,6 +1,6 @@
 /** The disk of this machine: the system's files, and stores on LevelDB. */
 import { close as closeFile, fdatasync, open as openFile, writeSync } from 'node:fs';
-import { mkdir, open, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import type { Disk, OpenFile } from './disk.js';
@@ -10,6 +10,7 @@ import { openLevelStore } from './level-store.js';
 import { allocateFile, openLogFile } from './log-file.js';
 import { syncFolder } from './sync.js';
 import { freeBytes, reserveFile } from './volume.js';
+import { writeFileAtomic } from './write-file-atomic.js';
 
 const FILE_MODE = 0o600;
 const openDescriptor = promisify(openFile);
@@ -19,16 +20,7 @@ export const systemDisk: Disk = {
 
   async write(path, content, { sync }) {
     if (!sync) return writeFile(path, content);
-    // Written next to the file, and renamed over it once it is complete.
-    const temporary = `${path}.tmp`;
-    const file = await open(temporary, 'w', FILE_MODE);
-    try {
-      await file.writeFile(content);
-      await file.sync();
-    } finally {
-      await file.close();
-    }
-    await renameDurably(temporary, path);
+    await writeFileAtomic(path, (file) => file.writeFile(content), { mode: FILE_MODE, temporaryPath: `${path}.tmp` });
   },
 
   async open(path) {

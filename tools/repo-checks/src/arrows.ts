@@ -79,13 +79,13 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
     testImports: ['testbed'],
   },
   'packages/etcd-data': {
-    imports: ['protocol'],
+    imports: ['protocol', 'store'],
     folders: ['bolt', 'schema', 'member'],
     shared: ['etcd-data-error', 'etcd-state'],
   },
   'packages/backup': {
-    imports: ['mvcc'],
-    testImports: ['store', 'testbed'],
+    imports: ['mvcc', 'store'],
+    testImports: ['testbed'],
     folders: ['stores', 'format', 'archive', 'restore', 'making'],
     shared: ['backup-error'],
   },

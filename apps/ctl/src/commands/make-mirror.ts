@@ -1,6 +1,6 @@
 // make-mirror: copies a prefix of this cluster to another one and keeps it up to date until it is interrupted. Then it
 // reports whether the two are equal.
-import { access, constants, readFile, rename, writeFile } from 'node:fs/promises';
+import { access, constants, readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { type Client, Mirror, type MirrorDestination, type MirrorProgress } from '@understudy/client';
 import type { Command } from 'commander';
@@ -198,8 +198,10 @@ async function readState(file: string, name: string): Promise<number | undefined
   throw badArgs(`${file} is of another mirror: ${JSON.stringify(kept?.slice(0, 200))}`);
 }
 
+/** Precondition: `readState` has accepted the file, so it is absent or belongs to this mirror. */
 async function writeState(file: string, name: string, revision: number): Promise<void> {
   if (revision === 0) return;
-  await writeFile(`${file}.part`, `${name}\n${revision}\n`);
-  await rename(`${file}.part`, file);
+  const { writeFileAtomic } = await import('@understudy/store');
+  const options = { mode: 0o666, temporaryPath: `${file}.part` };
+  await writeFileAtomic(file, (handle) => handle.writeFile(`${name}\n${revision}\n`), options);
 }

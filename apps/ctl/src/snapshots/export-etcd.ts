@@ -1,8 +1,6 @@
 // Converts a snapshot of Understudy to one of etcd.
-import { dirname } from 'node:path';
 import { type EtcdState, type User, writeEtcdSnapshot } from '@understudy/etcd-data';
 import { type UnpackedSnapshot, unpackSnapshot } from '@understudy/mvcc';
-import { syncFolder } from '@understudy/store';
 import { hash } from 'bcryptjs';
 import { badArgs } from '../exit-code.js';
 import { type Io, lineWriter } from '../io.js';
@@ -37,7 +35,6 @@ export async function exportToEtcd(io: Io, { from, to, rootPassword }: ExportOpt
     // etcd would renew a lease by its checkpoint for ever, and still promise the whole time to its holder.
     return { ...portable.state, leases: content.leases.map((lease) => ({ ...lease, remainingTtl: 0 })) };
   });
-  await syncFolder(dirname(to));
 
   const { status, alarms } = unpacked;
   const { state, needPassword } = portable;

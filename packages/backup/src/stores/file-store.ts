@@ -1,12 +1,13 @@
 /** Objects as files in a directory. A file gets its name only when it is complete and on disk. */
-import { randomBytes } from 'node:crypto';
 import { createReadStream, type Stats } from 'node:fs';
-import { mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
+import { readdir, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { systemDisk, writeFileAtomic } from '@understudy/store';
 import { BackupError, type BackupErrorCode } from '../backup-error.js';
 import type { ObjectStore, StoredObject } from './object-store.js';
 
+/** The suffix of the temporary files of `writeFileAtomic`. */
 const UNFINISHED = '.part';
 const READ_BYTES = 256 * 1024;
 
@@ -29,20 +30,12 @@ export class FileStore implements ObjectStore {
 
   async put(name: string, chunks: AsyncIterable<Uint8Array>, signal?: AbortSignal): Promise<void> {
     const path = join(this.#root, name);
-    const part = `${path}.${randomBytes(4).toString('hex')}${UNFINISHED}`;
     try {
-      await makeFolder(dirname(path));
-      const file = await open(part, 'wx', 0o600);
-      try {
+      await systemDisk.makeFolder(dirname(path), 0o700);
+      await writeFileAtomic(path, async (file) => {
         for await (const chunk of chunks) await file.writeFile(chunk, { signal });
-        await file.sync();
-      } finally {
-        await file.close();
-      }
-      await rename(part, path);
-      await syncFolder(dirname(path));
+      });
     } catch (error) {
-      await rm(part, { force: true }).catch(() => undefined);
       throw this.#explain(error, `write ${name}`);
     }
   }
@@ -68,6 +61,7 @@ export class FileStore implements ObjectStore {
     });
   }
 
+  /** Deletes only temporary files, and only those last written before `beforeMs`. */
   async sweep(folder: string, beforeMs: number): Promise<void> {
     for (const [name, { mtimeMs }] of await this.#files(folder, (each) => each.endsWith(UNFINISHED))) {
       if (mtimeMs < beforeMs) await this.delete(name);
@@ -99,17 +93,4 @@ export class FileStore implements ObjectStore {
 
 function isAbsent(error: unknown): boolean {
   return (error as NodeJS.ErrnoException).code === 'ENOENT';
-}
-
-async function makeFolder(path: string): Promise<void> {
-  const first = await mkdir(path, { recursive: true, mode: 0o700 });
-  if (first === undefined) return;
-  for (let made = path; made.length >= first.length; made = dirname(made)) await syncFolder(dirname(made));
-}
-
-async function syncFolder(path: string): Promise<void> {
-  // Windows cannot open a folder.
-  if (process.platform === 'win32') return;
-  const folder = await open(path, 'r');
-  await folder.sync().finally(() => folder.close());
 }
