@@ -45,6 +45,7 @@ export {
   readSnapshot,
   type SnapshotSink,
   type SnapshotStatus,
+  verifySnapshot,
 } from './snapshot/snapshot-reader.js';
 export { writeSnapshot } from './snapshot/snapshot-writer.js';
 export { type UnpackedSnapshot, unpackSnapshot } from './snapshot/unpack-snapshot.js';

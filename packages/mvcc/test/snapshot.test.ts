@@ -1,6 +1,7 @@
+import { createHash } from 'node:crypto';
 import { readAll } from '@understudy/store/testing';
 import { expect, test, vi } from 'vitest';
-import { AlarmType, readSnapshot, writeSnapshot } from '../src/index.js';
+import { AlarmType, readSnapshot, verifySnapshot, writeSnapshot } from '../src/index.js';
 import { deleteOf, flush, fresh, prefix, putOf } from './harness.js';
 
 async function* one<T>(item: T): AsyncGenerator<T> {
@@ -104,19 +105,46 @@ test('a file with a flipped bit is refused as damaged, wherever the bit is', asy
   }
 });
 
-test('a file is refused as damaged if its header does not match its records, even if every hash is correct', async () => {
-  const { records, header } = await file();
-  const rewritten = async (more: object, kept = records): Promise<Buffer> => {
-    const chunks: Uint8Array[] = [];
-    for await (const chunk of writeSnapshot({ ...header, ...more }, one(kept))) chunks.push(chunk);
-    return Buffer.concat(chunks);
+test.each([
+  ['another revision in its header', /"revision":\d/, '"revision":9'],
+  ['no sum in its header', '"sum"', '"sun"'],
+  ['another number of records in its header', /"records":\d/, '"records":9'],
+  ['a corrupt value', 'vvvvvv', 'vvvwvv'],
+])('a file with %s is refused, even if its hash is correct', async (_what, right, wrong) => {
+  const { bytes, header } = await file();
+  expect(await verifySnapshot(one(bytes))).toMatchObject(header);
+  const body = Buffer.from(bytes.subarray(0, -32).toString('latin1').replace(right, wrong), 'latin1');
+  const rehashed = Buffer.concat([body, createHash('sha256').update(body).digest()]);
+  await expect(readSnapshot(one(rehashed), prefix)).rejects.toMatchObject({ code: 'damaged-snapshot' });
+  await expect(verifySnapshot(one(rehashed))).rejects.toMatchObject({ code: 'damaged-snapshot' });
+});
+
+/** The number of chunks that the writer yields before it refuses to go on. The first chunk is the header. */
+async function chunksBeforeRefusal(chunks: AsyncIterable<Uint8Array>): Promise<number> {
+  let count = 0;
+  const drain = async (): Promise<void> => {
+    for await (const _chunk of chunks) count++;
   };
-  await readSnapshot(one(await rewritten({})), prefix);
-  for (const wrong of [
-    await rewritten({ revision: 3 }),
-    await rewritten({ sum: null }),
-    await rewritten({}, records.slice(0, -1)),
-  ]) {
-    await expect(readSnapshot(one(wrong), prefix)).rejects.toMatchObject({ code: 'damaged-snapshot' });
+  await expect(drain()).rejects.toMatchObject({ code: 'damaged-snapshot' });
+  return count;
+}
+
+test('the writer yields no corrupt value, and finishes no file with a corrupt key', async () => {
+  const { records, header } = await file();
+  const flipped = (bytes: Uint8Array) => bytes.map((byte, at) => (at === bytes.length - 1 ? byte ^ 1 : byte));
+  for (const [at, { key, value }] of records.entries()) {
+    const withBadValue = records.with(at, { key, value: flipped(value) });
+    expect(await chunksBeforeRefusal(writeSnapshot(header, one(withBadValue)))).toBe(1);
+    const withBadKey = records.with(at, { key: flipped(key), value });
+    expect(await chunksBeforeRefusal(writeSnapshot(header, one(withBadKey)))).toBeLessThanOrEqual(2);
   }
+});
+
+test('the writer finishes no file whose intact records do not match the header', async () => {
+  const { records, header } = await file();
+  const oneMissing = records.slice(0, -1);
+  for (const wrong of [oneMissing, [...oneMissing, ...oneMissing.slice(-1)]]) {
+    expect(await chunksBeforeRefusal(writeSnapshot(header, one(wrong)))).toBe(2);
+  }
+  expect(await chunksBeforeRefusal(writeSnapshot({ ...header, revision: 3 }, one(records)))).toBe(2);
 });

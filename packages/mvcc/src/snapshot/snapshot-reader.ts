@@ -3,14 +3,14 @@
  * restore writes the records as they arrive, but must not use them before `readSnapshot` has resolved.
  */
 import { createHash, type Hash } from 'node:crypto';
-import { crc32c, type StoreRecord } from '@understudy/store';
+import type { StoreRecord } from '@understudy/store';
 import { keyOf } from '../contracts/key-bytes.js';
 import { MvccError } from '../contracts/mvcc-error.js';
 import { KeySet } from '../key-index/key-set.js';
-import { isNamedKind, kindOfKey, readUint32, readUint53 } from '../records/record-key.js';
-import { equalSums, RecordKind, RunningSum } from '../records/records-sum.js';
-import { decodeMeta, decodeRow, SMALL_RECORD_BYTES, stateChecksumOf, stateFaultOf } from '../records/state-record.js';
-import { checksumOf, faultOf, isTombstone, keyBytesOf, mainOf, subOf } from '../records/version-record.js';
+import { kindOfKey } from '../records/record-key.js';
+import { RecordKind } from '../records/records-sum.js';
+import { isTombstone, keyBytesOf } from '../records/version-record.js';
+import { damaged, RecordVerifier } from './record-verifier.js';
 import {
   BBOLT_MAGIC,
   BLOCK_BYTES,
@@ -57,21 +57,37 @@ export async function readSnapshot(
   { checkHash = true }: ReadSnapshotOptions = {},
 ): Promise<SnapshotStatus> {
   const parser = new SnapshotParser(prefix, checkHash);
+  const live = new KeySet();
+  let leases = 0;
   for await (const chunk of chunks) {
     const records = parser.push(chunk);
+    for (const { key, value } of records) {
+      const kind = kindOfKey(key);
+      if (kind === RecordKind.lease) leases++;
+      if (kind !== RecordKind.revision) continue;
+      if (isTombstone(value)) live.delete(keyOf(keyBytesOf(value)));
+      else live.add(keyOf(keyBytesOf(value)));
+    }
     if (records.length > 0) await sink.records(records);
   }
+  return { ...parser.end(), keys: live.size, leases };
+}
+
+/** Verifies a file and rejects as `readSnapshot` does. It counts no keys, so its memory does not grow with the file. */
+export async function verifySnapshot(chunks: AsyncIterable<Uint8Array>): Promise<SnapshotHeader> {
+  const parser = new SnapshotParser(ANY_PREFIX, true);
+  for await (const chunk of chunks) parser.push(chunk);
   return parser.end();
 }
 
+const ANY_PREFIX = 0;
 const END_MARK_BYTES = 4;
 /** The end mark with its padding, which may reach into a second block, and the trailer. */
 const MAX_TAIL_BYTES = 2 * BLOCK_BYTES + TRAILER_BYTES;
 
 class SnapshotParser {
   private readonly hash: Hash = createHash('sha256');
-  private readonly sum = new RunningSum();
-  private readonly live = new KeySet();
+  private readonly verifier = new RecordVerifier();
   private rest: Buffer = Buffer.alloc(0);
   /** Chunks that follow `rest`. They are joined only when they complete a record, so that no byte is copied often. */
   private waiting: Buffer[] = [];
@@ -80,8 +96,6 @@ class SnapshotParser {
   private header: SnapshotHeader | null = null;
   /** Bytes of the file that are processed and removed from `rest`. */
   private bytes = 0;
-  private leases = 0;
-  private revision: number | null = null;
   private ended = false;
 
   constructor(
@@ -116,8 +130,9 @@ class SnapshotParser {
       const key = Buffer.alloc(1 + keyBytes, this.prefix);
       key.set(this.rest.subarray(at + RECORD_HEADER_BYTES, at + RECORD_HEADER_BYTES + keyBytes), 1);
       const value = this.rest.subarray(at + RECORD_HEADER_BYTES + keyBytes, at + size);
-      this.checkRecord(key, value, this.bytes + at);
-      records.push({ key, value });
+      const record = { key, value };
+      this.verifier.add(record, this.bytes + at);
+      records.push(record);
       at += size;
     }
     this.take(at);
@@ -125,7 +140,7 @@ class SnapshotParser {
     return records;
   }
 
-  end(): SnapshotStatus {
+  end(): Omit<SnapshotStatus, 'keys' | 'leases'> {
     const { header } = this;
     if (header === null || !this.ended) {
       const read = this.waiting.reduce((sum, chunk) => sum + chunk.length, this.bytes + this.rest.length);
@@ -139,19 +154,8 @@ class SnapshotParser {
     this.take(tail);
     const found = this.hash.digest();
     if (this.checkHash && !found.equals(trailer)) throw damaged('its hash is not the one at its end');
-    const sum = this.sum.value();
-    if (!equalSums(sum, header.sum))
-      throw damaged(`it has ${sum.records} records, not ${header.sum.records} as in its header`);
-    if ((this.revision ?? 1) !== header.revision)
-      throw damaged(`it is of revision ${this.revision}, not ${header.revision}`);
-    return {
-      ...header,
-      bytes: this.bytes + TRAILER_BYTES,
-      hash: found.toString('hex'),
-      records: sum.records,
-      keys: this.live.size,
-      leases: this.leases,
-    };
+    this.verifier.end(header);
+    return { ...header, bytes: this.bytes + TRAILER_BYTES, hash: found.toString('hex'), records: header.sum.records };
   }
 
   private takeHeader(): boolean {
@@ -182,44 +186,9 @@ class SnapshotParser {
     this.bytes += bytes;
     this.rest = this.rest.subarray(bytes);
   }
-
-  private checkRecord(key: Uint8Array, value: Uint8Array, at: number): void {
-    const kind = kindOfKey(key);
-    if (kind === RecordKind.revision) {
-      this.checkVersion(key, value, at);
-      return;
-    }
-    const fault = kind === null ? 'unknown' : stateFaultOf(value, isNamedKind(kind) ? undefined : SMALL_RECORD_BYTES);
-    if (fault !== null) throw damaged(`${fault} at ${at}`);
-    const checksum = stateChecksumOf(value);
-    if (kind === RecordKind.meta) {
-      this.revision = decodeMeta(value).revision;
-      this.sum.add(kind, 0, 0, checksum);
-    } else if (kind === RecordKind.lease) {
-      this.leases++;
-      this.sum.add(kind, readUint32(key, 2), readUint32(key, 6), checksum);
-    } else if (isNamedKind(kind)) {
-      this.sum.add(kind, crc32c(Buffer.from(decodeRow(value).name)), 0, checksum);
-    }
-  }
-
-  private checkVersion(key: Uint8Array, value: Uint8Array, at: number): void {
-    const fault = faultOf(value);
-    if (fault !== null) throw damaged(`${fault} at ${at}`);
-    if (readUint53(key, 2) !== mainOf(value) || readUint32(key, 10) !== subOf(value)) {
-      throw damaged(`the key of the record at ${at} does not match its content`);
-    }
-    this.sum.add(RecordKind.revision, mainOf(value), subOf(value), checksumOf(value));
-    if (isTombstone(value)) this.live.delete(keyOf(keyBytesOf(value)));
-    else this.live.add(keyOf(keyBytesOf(value)));
-  }
 }
 
 function foreign(): MvccError {
   const advice = '"ctl snapshot restore" converts it, if it is a regular file';
   return new MvccError('foreign-snapshot', `this is a snapshot of etcd, which has another format: ${advice}`);
-}
-
-function damaged(what: string, cause?: unknown): MvccError {
-  return new MvccError('damaged-snapshot', `the snapshot is damaged: ${what}`, cause === undefined ? {} : { cause });
 }

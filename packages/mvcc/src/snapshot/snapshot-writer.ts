@@ -1,6 +1,7 @@
 /** Writes a snapshot file as a stream of chunks; the layout is in `snapshot-format.ts`. */
 import { createHash } from 'node:crypto';
 import type { StoreRecord } from '@understudy/store';
+import { RecordVerifier } from './record-verifier.js';
 import {
   BLOCK_BYTES,
   END_MARK,
@@ -11,12 +12,16 @@ import {
   type SnapshotHeader,
 } from './snapshot-format.js';
 
-/** `batches` must contain all records of the state, in key order, and nothing else. */
+/**
+ * `batches` must contain all records of the state, in key order, and nothing else. Throws MvccError `damaged-snapshot`
+ * instead of yielding a corrupt record, and instead of ending a file whose records do not match the header.
+ */
 export async function* writeSnapshot(
   header: SnapshotHeader,
   batches: AsyncIterable<readonly StoreRecord[]>,
 ): AsyncGenerator<Uint8Array> {
   const hash = createHash('sha256');
+  const verifier = new RecordVerifier();
   let bytes = 0;
   const counted = (chunk: Buffer): Buffer => {
     hash.update(chunk);
@@ -24,7 +29,15 @@ export async function* writeSnapshot(
     return chunk;
   };
   yield counted(preamble(header));
-  for await (const records of batches) yield counted(encodeRecords(records));
+  for await (const records of batches) {
+    let size = 0;
+    for (const record of records) {
+      verifier.add(record, bytes + size);
+      size += RECORD_HEADER_BYTES + record.key.length - 1 + record.value.length;
+    }
+    yield counted(encodeRecords(records, size));
+  }
+  verifier.end(header);
   const padding = (BLOCK_BYTES - ((bytes + 4) % BLOCK_BYTES)) % BLOCK_BYTES;
   const end = Buffer.alloc(4 + padding);
   end.writeUInt32LE(END_MARK, 0);
@@ -42,9 +55,7 @@ function preamble(header: SnapshotHeader): Buffer {
   return bytes;
 }
 
-function encodeRecords(records: readonly StoreRecord[]): Buffer {
-  let size = 0;
-  for (const { key, value } of records) size += RECORD_HEADER_BYTES + key.length - 1 + value.length;
+function encodeRecords(records: readonly StoreRecord[], size: number): Buffer {
   const chunk = Buffer.allocUnsafe(size);
   let at = 0;
   for (const { key, value } of records) {
