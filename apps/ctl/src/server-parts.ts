@@ -6,4 +6,3 @@ export {
   recoverSurvivor,
   restoreSnapshot,
 } from '@understudy/data-dir';
-export { syncFolder } from '@understudy/store';

@@ -1,7 +1,6 @@
 // snapshot save and status: writes the state of one member to a file, and describes the content of such a file.
 import { createReadStream } from 'node:fs';
-import { type FileHandle, open, rename, rm, stat } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { stat } from 'node:fs/promises';
 import type { Client } from '@understudy/client';
 import type { SnapshotStatus } from '@understudy/mvcc';
 import type { Command } from 'commander';
@@ -30,10 +29,11 @@ export function addSnapshotCommands(program: Command, context: RunContext): void
       if (flags.endpoints.length > 1) {
         throw badArgs(`snapshot must be requested to one selected node, not multiple [${flags.endpoints.join(' ')}]`);
       }
-      const kept = await isKept(file);
-      await (kept ? saveSnapshot : passSnapshotOn)(context, client, endpoint, file);
+      // Loads a state machine, which few commands need.
+      const { saveSnapshot } = await import('../snapshots/save-snapshot.js');
+      const target = await saveSnapshot(download(context, client, endpoint), file);
       // If the snapshot itself goes to standard output, messages go to standard error.
-      lineWriter(kept ? context.io.stdout : context.io.stderr)(`Snapshot saved at ${file}`);
+      lineWriter(target === 'file' ? context.io.stdout : context.io.stderr)(`Snapshot saved at ${file}`);
     });
   });
   addSnapshotRestore(group, context);
@@ -54,47 +54,10 @@ export function addSnapshotCommands(program: Command, context: RunContext): void
   });
 }
 
-/** Whether the target is a regular file or does not exist; a pipe or a device gets the bytes directly. */
-async function isKept(file: string): Promise<boolean> {
-  const found = await stat(file).catch(() => null);
-  if (found?.isDirectory() === true) throw new CtlError(ExitCode.error, `open ${file}: is a directory`);
-  return found === null || found.isFile();
-}
-
-async function passSnapshotOn(context: RunContext, client: Client, endpoint: string, file: string): Promise<void> {
-  const handle = await open(file, 'w').catch(ioFailed);
-  try {
-    await receive(context, client, endpoint, handle);
-  } finally {
-    await handle.close();
-  }
-}
-
-/**
- * The file is written under another name until it is complete, checked and on disk, so that a file of this name is
- * always valid.
- */
-async function saveSnapshot(context: RunContext, client: Client, endpoint: string, file: string): Promise<void> {
-  const part = `${file}.part`;
-  const handle = await open(part, 'w', 0o600).catch(ioFailed);
-  try {
-    await receive(context, client, endpoint, handle);
-    await handle.sync();
-    await handle.close();
-    await rename(part, file).catch(ioFailed);
-    const { syncFolder } = await import('../server-parts.js');
-    await syncFolder(dirname(file)).catch(ioFailed);
-  } catch (error) {
-    await handle.close().catch(() => {});
-    await rm(part, { force: true });
-    throw error;
-  }
-}
-
-async function receive({ io }: RunContext, client: Client, endpoint: string, handle: FileHandle): Promise<void> {
+function download({ io }: RunContext, client: Client, endpoint: string): AsyncIterable<Uint8Array> {
   const errorLine = lineWriter(io.stderr);
   let shownAt = 0;
-  const blobs = client.maintenance.snapshot({
+  return client.maintenance.snapshot({
     endpoint,
     signal: io.interrupted,
     onProgress: ({ bytes, remainingBytes }) => {
@@ -103,16 +66,11 @@ async function receive({ io }: RunContext, client: Client, endpoint: string, han
       errorLine(`${humanBytes(bytes)} of about ${humanBytes(bytes + remainingBytes)}`);
     },
   });
-  for await (const blob of blobs) {
-    for (let at = 0; at < blob.length; ) {
-      at += (await handle.write(blob, at).catch(ioFailed)).bytesWritten;
-    }
-  }
 }
 
 /** Reads all of it. @throws CtlError if it is no snapshot, or damaged */
 async function checkSnapshot(file: string): Promise<SnapshotStatus> {
-  // Imported only here: it is a state machine, which no other command needs.
+  // Loads a state machine, which few commands need.
   const { readSnapshot } = await import('@understudy/mvcc');
   try {
     await stat(file);
@@ -122,8 +80,4 @@ async function checkSnapshot(file: string): Promise<SnapshotStatus> {
     if (code === 'ENOENT') throw new CtlError(ExitCode.error, `stat ${file}: no such file or directory`);
     throw new CtlError(ExitCode.error, message, { cause: error });
   }
-}
-
-function ioFailed(cause: unknown): never {
-  throw new CtlError(ExitCode.error, (cause as Error).message, { cause });
 }

@@ -1,6 +1,6 @@
 // Users, snapshots, locks and mirrors: the tool against real servers.
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -36,7 +36,7 @@ describe('with a real server', { timeout: START_MS }, () => {
       stdout: `Snapshot saved at ${file}\n`,
       stderr: '',
     });
-    expect(existsSync(`${file}.part`)).toBe(false);
+    expect(readdirSync(directory).filter((name) => name.endsWith('.part'))).toEqual([]);
     const { stdout } = await ctl(['snapshot', 'status', file, '-w=json']);
     expect(JSON.parse(stdout)).toMatchObject({ revision: 3, totalKey: 2, totalSize: readFileSync(file).length });
     const bytes = readFileSync(file);
