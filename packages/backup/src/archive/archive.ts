@@ -1,5 +1,6 @@
 /** The backups under one prefix: a store, and the keys to its objects. */
 import { BackupError, hasCode } from '../backup-error.js';
+import { type BackupIdentity, verifyContent } from '../format/content.js';
 import { seal, unseal } from '../format/envelope.js';
 import { KEY_BYTES } from '../format/keys.js';
 import {
@@ -47,17 +48,21 @@ export async function listTimeline(
   return fulls.concat(await list('changes', scope === 'all' ? '' : beforeIndex(timeline, 'changes', newest)));
 }
 
-/** Writes an object and reads it back. If it differs then, it is deleted. Resolves with its size in the store. */
+/**
+ * Writes a backup and verifies it by reading it back. It is deleted only if that read shows it to be bad, not if the
+ * store fails. Resolves with its size in the store.
+ */
 export async function upload(
   archive: Archive,
-  name: string,
+  backup: BackupIdentity,
   content: AsyncIterable<Uint8Array>,
   signal: AbortSignal,
 ): Promise<number> {
   const { store, keys = [] } = archive;
+  const { name } = backup;
   await store.put(name, seal(name, content, keys[0]), signal);
   try {
-    return (await check(archive, name, signal)).bytes;
+    return (await check(archive, backup, signal)).bytes;
   } catch (cause) {
     if (!isFaultOfObject(cause)) throw cause;
     await store.delete(name, signal).catch(() => undefined);
@@ -65,12 +70,13 @@ export async function upload(
   }
 }
 
-/** Reads an object to its end. `keyId` is null if it is not encrypted. */
+/** Verifies the envelope and the content of a backup. `keyId` is null if it is not encrypted. */
 export async function check(
   { store, keys = [] }: Archive,
-  name: string,
+  backup: BackupIdentity,
   signal?: AbortSignal,
 ): Promise<{ readonly bytes: number; readonly keyId: string | null }> {
+  const { name } = backup;
   const found = { bytes: 0, keyId: null as string | null };
   async function* counted(): AsyncGenerator<Uint8Array> {
     for await (const chunk of store.get(name, signal)) {
@@ -81,8 +87,19 @@ export async function check(
   const onKey = (id: string | null): void => {
     found.keyId = id;
   };
-  for await (const _content of unseal(name, counted(), keys, onKey));
+  await verifyContent(backup, unseal(name, counted(), keys, onKey));
   return found;
+}
+
+/** Why the backup cannot be restored; null if it passes `check`. Throws if the store fails. */
+export async function findFault(archive: Archive, backup: Backup, signal: AbortSignal): Promise<BackupError | null> {
+  try {
+    await check(archive, backup, signal);
+    return null;
+  } catch (error) {
+    if (isFaultOfObject(error)) return error;
+    throw error;
+  }
 }
 
 /** The error is about one object, not about the store. */

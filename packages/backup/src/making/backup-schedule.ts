@@ -129,6 +129,9 @@ export class BackupSchedule {
     );
     const point = await this.#writeChanges(timeline);
     if (doubt !== null) throw doubt.error;
+    // The changes go first, since this may take long. They are not safe unless the full backup below them is good.
+    const fault = await this.#writer.verifyChain();
+    if (fault !== null) this.#failed('full', fault);
     const { head } = this.#writer;
     if (point === null || head === null) return this.#beginChain(timeline, wantsFull);
     this.#safe(timeline, point, head.full);
@@ -185,7 +188,7 @@ export class BackupSchedule {
     return { uploaded };
   }
 
-  /** `proven` gives a full backup that has just been read. */
+  /** `proven` gives a full backup whose records have just been verified. */
   #prune(timeline: number, proven: () => Promise<Backup>): void {
     const { archive, signal, onEvent } = this.#deps;
     this.#pruning = this.#pruning
@@ -206,7 +209,7 @@ export class BackupSchedule {
     const { timeline, head } = this.#writer;
     if (timeline === null || head === null || performance.now() < this.#roomNotBeforeMs) return;
     this.#roomNotBeforeMs = performance.now() + MAKE_ROOM_MS;
-    this.#prune(timeline.number, () => check(archive, head.full.name, signal).then(() => head.full));
+    this.#prune(timeline.number, () => check(archive, head.full, signal).then(() => head.full));
   }
 
   #safe({ number: timeline }: Timeline, { index, revision, timeMs }: Point, full: Backup): void {

@@ -66,6 +66,7 @@ export async function beginTimeline(
   // Of two clusters that claim one number, at least one sees the other here, and withdraws.
   const rival = rivalOf(timeline, await listTimelines(archive, signal));
   if (rival === undefined) return timeline;
+  // Only this cluster's own claim is deleted, before any backup was written under it.
   await archive.store.delete(timelineName(timeline), signal);
   throw refusal(
     `cluster ${rival.clusterId} has begun backups at ${archive.store.url} at the same time; ${OTHER_PREFIX}`,

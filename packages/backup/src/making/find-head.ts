@@ -9,6 +9,8 @@ import type { Backup } from '../format/names.js';
 export interface Head {
   readonly backup: Backup;
   readonly full: Backup;
+  /** This member has verified the records of the full backup. */
+  readonly isFullVerified: boolean;
   /** Of the changes since the full backup, in the store. */
   readonly changesBytes: number;
   /** It is not encrypted with the key that is used now. */
@@ -36,10 +38,12 @@ export async function findHead(
     // The changes after an older full backup are not listed.
     if (newestFull !== undefined && full.index < newestFull.index) return null;
     const changesBytes = chainTo(end).reduce((sum, { bytes }) => sum + bytes, -full.bytes);
-    if (backup.name === trusted?.backup.name) return { ...trusted, full, changesBytes };
+    const wasVerified = trusted?.full.name === full.name && trusted.isFullVerified;
+    if (backup.name === trusted?.backup.name) return { ...trusted, full, isFullVerified: wasVerified, changesBytes };
     try {
-      const { keyId } = await check(archive, backup.name, signal);
-      return { backup, full, changesBytes, hasOtherKey: keyId !== (key === undefined ? null : keyIdOf(key)) };
+      const { keyId } = await check(archive, backup, signal);
+      const hasOtherKey = keyId !== (key === undefined ? null : keyIdOf(key));
+      return { backup, full, isFullVerified: wasVerified || backup === full, changesBytes, hasOtherKey };
     } catch (cause) {
       if (hasCode(cause, 'no-key')) throw new BackupError('no-key', `${cause.message}; ${BOTH_KEYS}`, { cause });
       if (!hasCode(cause, 'damaged') && !hasCode(cause, 'not-found')) throw cause;

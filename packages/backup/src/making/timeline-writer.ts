@@ -1,5 +1,5 @@
 /** Adds backups to the timeline of a cluster. One call runs at a time, but for the upload of a full backup. */
-import { type Archive, upload } from '../archive/archive.js';
+import { type Archive, findFault, upload } from '../archive/archive.js';
 import { type Backup, backupName, idleName, type Point, type Timeline } from '../format/names.js';
 import { RecordWriter } from '../format/records.js';
 import type { BackupSource, OpenSnapshot } from './backup-source.js';
@@ -76,6 +76,17 @@ export class TimelineWriter {
     return point;
   }
 
+  /** Verifies the full backup of an inherited chain, once. If it is bad, drops the head and returns the fault. */
+  async verifyChain(): Promise<Error | null> {
+    if (this.head === null || this.head.isFullVerified) return null;
+    const { full } = this.head;
+    const fault = await findFault(this.#deps.archive, full, this.#deps.signal);
+    // A full backup may have been finished meanwhile.
+    if (this.head.full !== full) return null;
+    this.head = fault === null ? { ...this.head, isFullVerified: true } : null;
+    return fault;
+  }
+
   /** Resolves when the state is fixed. Changes may then be written while `uploaded` is pending. */
   async beginFull({ number }: Timeline): Promise<{ readonly uploaded: Promise<Backup> }> {
     const { source } = this.#deps;
@@ -93,13 +104,13 @@ export class TimelineWriter {
 
   #adopt(timeline: number, full: Backup): Backup {
     if (this.timeline?.number !== timeline) return full;
-    this.head = { backup: this.head?.backup ?? full, full, changesBytes: 0, hasOtherKey: false };
+    this.head = { backup: this.head?.backup ?? full, full, isFullVerified: true, changesBytes: 0, hasOtherKey: false };
     return full;
   }
 
   async #upload(timeline: number, fields: Omit<Backup, 'name' | 'bytes'>, content: AsyncIterable<Uint8Array>) {
-    const name = backupName(timeline, fields);
-    return { ...fields, name, bytes: await upload(this.#deps.archive, name, content, this.#deps.signal) };
+    const backup = { ...fields, name: backupName(timeline, fields) };
+    return { ...backup, bytes: await upload(this.#deps.archive, backup, content, this.#deps.signal) };
   }
 }
 

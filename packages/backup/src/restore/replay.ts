@@ -1,6 +1,7 @@
 /** One pass over a chain, up to the target: it yields the history, and collects the rest of the state. */
 import { type SnapshotChange, unpackSnapshot } from '@understudy/mvcc';
 import { damaged } from '../backup-error.js';
+import { awaitSnapshot, snapshotIn } from '../format/content.js';
 import type { Backup } from '../format/names.js';
 import { type Access, type BackupRecord, type Policy, readRecords } from '../format/records.js';
 import type { RestoreTarget } from './choose-chain.js';
@@ -49,11 +50,8 @@ export class Replay {
     // After a failure, the loop below ends, and the `await` after it throws.
     void unpacking.finally(() => writer.close()).catch(() => undefined);
     for await (const changes of readable) yield changes.filter(({ modRevision }) => modRevision <= this.#lastRevision);
-    const { content } = await unpacking.catch((error: Error) => {
-      throw error.name === 'MvccError' ? damaged(backup.name, error.message) : error;
-    });
-    const { revision, compactRevision, leases, ...access } = content;
-    if (revision !== backup.revision) throw damaged(backup.name, `it has revision ${revision}`);
+    const reading = unpacking.then(({ content }) => content);
+    const { revision, compactRevision, leases, ...access } = await awaitSnapshot(backup, reading);
     this.revision = Math.min(revision, this.#lastRevision);
     this.timeMs = backup.timeMs;
     this.compactRevision = compactRevision;
@@ -111,14 +109,5 @@ export class Replay {
     if (before !== undefined) this.formerLeases.set(id, before);
     if (ttl === 0) this.leases.delete(id);
     else this.leases.set(id, ttl);
-  }
-}
-
-async function* snapshotIn(batches: AsyncIterable<BackupRecord[]>, onPolicy: (policy: Policy | null) => void): Content {
-  for await (const records of batches) {
-    for (const record of records) {
-      if (record.kind === 'snapshot') yield record.bytes;
-      else if (record.kind === 'policy') onPolicy(record.policy);
-    }
   }
 }

@@ -7,6 +7,7 @@ import { type FileHandle, open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Archive } from '../archive/archive.js';
 import { BackupError, damaged, hasCode } from '../backup-error.js';
+import { verifyContent } from '../format/content.js';
 import { unseal } from '../format/envelope.js';
 import type { Backup } from '../format/names.js';
 import { withRetries } from './with-retries.js';
@@ -77,7 +78,8 @@ export class Spool {
     return this.#file.close();
   }
 
-  async #copy({ name, bytes }: Backup, place: number, onBytes: (bytes: number) => void, signal?: AbortSignal) {
+  async #copy(backup: Backup, place: number, onBytes: (bytes: number) => void, signal?: AbortSignal) {
+    const { name, bytes } = backup;
     const { store, keys = [] } = this.#archive;
     const file = this.#file;
     let copied = 0;
@@ -92,7 +94,8 @@ export class Spool {
         yield chunk;
       }
     }
-    for await (const _content of unseal(name, copying(), keys, (id) => id === null && this.unencrypted.add(name)));
+    const content = unseal(name, copying(), keys, (id) => id === null && this.unencrypted.add(name));
+    await verifyContent(backup, content);
     if (copied < bytes) throw damaged(name, `it has less than the ${bytes} bytes that are listed`);
     this.#places.set(name, place);
   }

@@ -1,0 +1,42 @@
+/** The content of a backup, inside its envelope. An intact envelope does not show that its writer had intact records. */
+import { verifySnapshot } from '@understudy/mvcc';
+import { damaged } from '../backup-error.js';
+import type { Backup } from './names.js';
+import { type BackupRecord, type Policy, readRecords } from './records.js';
+
+export type BackupIdentity = Pick<Backup, 'name' | 'kind' | 'revision'>;
+
+/**
+ * Reads the content to its end, in constant memory. For a full backup, it verifies every record of the snapshot and
+ * their sum; changes have no checksums but the envelope's. Throws BackupError `damaged`.
+ */
+export async function verifyContent(backup: BackupIdentity, content: AsyncIterable<Uint8Array>): Promise<void> {
+  if (backup.kind === 'full')
+    await awaitSnapshot(backup, verifySnapshot(snapshotIn(readRecords(backup.name, content))));
+  else for await (const _chunk of content);
+}
+
+/** Awaits a read of the snapshot in a full backup. Throws BackupError `damaged` if it is corrupt, or another state. */
+export async function awaitSnapshot<Read extends { readonly revision: number }>(
+  { name, revision }: BackupIdentity,
+  reading: Promise<Read>,
+): Promise<Read> {
+  const read = await reading.catch((error: Error) => {
+    throw error.name === 'MvccError' ? damaged(name, error.message) : error;
+  });
+  if (read.revision !== revision) throw damaged(name, `it has revision ${read.revision}`);
+  return read;
+}
+
+/** The bytes of the snapshot file in the records of a full backup. */
+export async function* snapshotIn(
+  batches: AsyncIterable<BackupRecord[]>,
+  onPolicy?: (policy: Policy | null) => void,
+): AsyncGenerator<Uint8Array> {
+  for await (const records of batches) {
+    for (const record of records) {
+      if (record.kind === 'snapshot') yield record.bytes;
+      else if (record.kind === 'policy') onPolicy?.(record.policy);
+    }
+  }
+}
