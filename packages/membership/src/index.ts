@@ -5,6 +5,7 @@ export { checkRemoveMember } from './commands/remove-check.js';
 export { checkReplace, checkReplaceByStandby, type ReplaceRequest } from './commands/replace-check.js';
 export { checkRollout, type RolloutQuestion } from './commands/rollout-check.js';
 export { checkUpdate } from './commands/update-check.js';
+export { type RecoveryCandidate, recoveryAdvice } from './diagnosis/recovery-advice.js';
 export {
   type Action,
   type ActivateAction,

@@ -46,7 +46,11 @@ export function survivorLines(survivor: Survivor): string[] {
       `kept, though this member does not know whether it was committed: index ${knownCommitted + 1} to ${lastIndex}`,
     );
   }
-  lines.push(`lost: whatever the others acknowledged after index ${lastIndex}`);
+  lines.push(
+    `to compare survivors: last term ${lastTerm}, last index ${lastIndex}; the highest term wins, then the highest index`,
+    // A later leader may have replaced every entry that is not known to be committed.
+    `may be lost: whatever the others acknowledged after index ${Math.min(knownCommitted, lastIndex)}`,
+  );
   if (damage !== null) lines.push(`the log is damaged: ${damage}`);
   if (survivor.acknowledgedIndex > lastIndex) {
     lines.push(`lost for certain: index ${lastIndex + 1} to ${survivor.acknowledgedIndex}, which this member had`);

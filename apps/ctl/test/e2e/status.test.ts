@@ -79,6 +79,7 @@ describe('without a quorum', { timeout: 180_000 }, () => {
       expect(screen).toContain('1 of 3 voters answers, and a leader needs 2.');
       expect(screen).toMatch(/n1 +voter +up.*\n +n2 +voter +no answer.*\n +n3 +voter +no answer.*\n +n4 +learner +up/);
       expect(screen).toMatch(/WHAT TO DO\n +1\. Start n2 or n3 again.*ctl recover/s);
+      expect(screen.replace(/\s+/g, ' ')).toMatch(/on n1, which .*last term [1-9].* of n2 and n3 is unknown/);
     }
   });
 });

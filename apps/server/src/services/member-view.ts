@@ -2,10 +2,12 @@
  * understudy.v1.Ladder/MemberView: the cluster as this member knows it. It needs no leader and no quorum, so that a
  * client finds the voters from a learner, and an operator sees what is left of a cluster.
  */
+
 import { LadderMember, LadderService, type MemberViewResponse } from '@understudy/protocol';
 import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
 import { isLearner } from '@understudy/state-machine';
 import type { Access } from '../dispatch/auth/access.js';
+import { logEndOf } from '../member/log-end.js';
 import type { Member } from '../member/member.js';
 
 const ANY_USER = { permission: 'user' } as const;
@@ -33,6 +35,7 @@ function viewOf(member: Member, withFaults: boolean): MemberViewResponse {
     header: member.header(),
     leader,
     lastIndex,
+    logEnd: logEndOf(member),
     appliedIndex: applied,
     members: members.list().map(({ id, name, clientUrls, reader }) => {
       const role = isLearner(confState, id) ? (reader ? 'reader' : 'learner') : 'voter';

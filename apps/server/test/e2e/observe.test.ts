@@ -256,7 +256,10 @@ describe('with users', () => {
         summary: expect.stringContaining(
           `${member === standby ? left.name : member.name} reaches 1 of 3 voters, and a leader needs 2`,
         ),
-        advice: [expect.stringContaining(`Start ${gone.name} or s1 again`), expect.stringContaining('ctl recover')],
+        advice: [
+          expect.stringContaining(`Start ${gone.name} or s1 again`),
+          expect.stringMatching(/ctl recover.*last term [1-9]/),
+        ],
         status: { leader: 0, failureTolerance: 0 },
       });
       expect(namesIn(picture, 'voter')).toEqual([left.name, gone.name, 's1']);

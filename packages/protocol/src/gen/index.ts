@@ -136,6 +136,7 @@ export {
   LadderMember,
   MemberViewRequest,
   MemberViewResponse,
+  LogEnd,
   MemberRef,
   PlannedAction,
   PlanHold,

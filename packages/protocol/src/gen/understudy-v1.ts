@@ -931,6 +931,8 @@ export interface MemberViewResponse {
   members: LadderMember[];
   /** why it cannot reach other members, in words; for users only */
   faults: string[];
+  /** absent: unknown, as from an earlier release */
+  logEnd?: LogEnd | undefined;
 }
 
 export function sizeMemberViewResponse(m: MemberViewResponse): number {
@@ -941,6 +943,7 @@ export function sizeMemberViewResponse(m: MemberViewResponse): number {
   if (m.appliedIndex !== 0) n += 1 + sizeOfUint64(m.appliedIndex);
   for (const item of m.members) n += 1 + sizeOfLength(sizeLadderMember(item));
   for (const item of m.faults) n += 1 + sizeOfString(item);
+  if (m.logEnd !== undefined) n += 1 + sizeOfLength(sizeLogEnd(m.logEnd));
   return n;
 }
 
@@ -971,6 +974,11 @@ export function writeMemberViewResponse(m: MemberViewResponse, w: WireWriter): v
     w.byte(50);
     w.string(item);
   }
+  if (m.logEnd !== undefined) {
+    w.byte(58);
+    w.varint32(sizeLogEnd(m.logEnd));
+    writeLogEnd(m.logEnd, w);
+  }
 }
 
 export function readMemberViewResponse(r: WireReader, end: number): MemberViewResponse {
@@ -980,6 +988,7 @@ export function readMemberViewResponse(r: WireReader, end: number): MemberViewRe
   let appliedIndex: number = 0;
   const members: LadderMember[] = [];
   const faults: string[] = [];
+  let logEnd: LogEnd | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -1002,12 +1011,15 @@ export function readMemberViewResponse(r: WireReader, end: number): MemberViewRe
       case 50:
         faults.push(r.string(end));
         break;
+      case 58:
+        logEnd = readLogEnd(r, r.nested(end));
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.MemberViewResponse', MemberViewResponse.fields);
     }
   }
 
-  return { header, leader, lastIndex, appliedIndex, members, faults };
+  return { header, leader, lastIndex, appliedIndex, members, faults, logEnd };
 }
 
 export const MemberViewResponse: MessageType<MemberViewResponse> = {
@@ -1019,6 +1031,7 @@ export const MemberViewResponse: MessageType<MemberViewResponse> = {
     describeField(4, 'applied_index', 'appliedIndex', 'appliedIndex', 'uint64'),
     describeField(5, 'members', 'members', 'members', 'message', { repeated: true, messageType: () => LadderMember }),
     describeField(6, 'faults', 'faults', 'faults', 'string', { repeated: true }),
+    describeField(7, 'log_end', 'logEnd', 'logEnd', 'message', { oneof: '_log_end', messageType: () => LogEnd }),
   ],
   create(init?: Partial<MemberViewResponse>): MemberViewResponse {
     return {
@@ -1028,6 +1041,7 @@ export const MemberViewResponse: MessageType<MemberViewResponse> = {
       appliedIndex: init?.appliedIndex ?? 0,
       members: init?.members ?? [],
       faults: init?.faults ?? [],
+      logEnd: init?.logEnd,
     };
   },
   sizeOf: sizeMemberViewResponse,
@@ -1044,6 +1058,90 @@ export const MemberViewResponse: MessageType<MemberViewResponse> = {
   decode(bytes: Uint8Array): MemberViewResponse {
     const r = new WireReader(bytes);
     return readMemberViewResponse(r, r.end);
+  },
+};
+
+/** The last entry that a member has, in its log or already in its state. Logs are ranked by term, then by index. */
+export interface LogEnd {
+  /** the term of that entry, not the member's current term */
+  term: number;
+  index: number;
+  /** the member has no usable state, and waits for a snapshot */
+  stateLost: boolean;
+}
+
+export function sizeLogEnd(m: LogEnd): number {
+  let n = 0;
+  if (m.term !== 0) n += 1 + sizeOfUint64(m.term);
+  if (m.index !== 0) n += 1 + sizeOfUint64(m.index);
+  if (m.stateLost) n += 2;
+  return n;
+}
+
+export function writeLogEnd(m: LogEnd, w: WireWriter): void {
+  if (m.term !== 0) {
+    w.byte(8);
+    w.uint64(m.term);
+  }
+  if (m.index !== 0) {
+    w.byte(16);
+    w.uint64(m.index);
+  }
+  if (m.stateLost) {
+    w.byte(24);
+    w.bool(m.stateLost);
+  }
+}
+
+export function readLogEnd(r: WireReader, end: number): LogEnd {
+  let term: number = 0;
+  let index: number = 0;
+  let stateLost: boolean = false;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 8:
+        term = r.uint64(end);
+        break;
+      case 16:
+        index = r.uint64(end);
+        break;
+      case 24:
+        stateLost = r.bool(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.LogEnd', LogEnd.fields);
+    }
+  }
+
+  return { term, index, stateLost };
+}
+
+export const LogEnd: MessageType<LogEnd> = {
+  typeName: 'understudy.v1.LogEnd',
+  fields: [
+    describeField(1, 'term', 'term', 'term', 'uint64'),
+    describeField(2, 'index', 'index', 'index', 'uint64'),
+    describeField(3, 'state_lost', 'stateLost', 'stateLost', 'bool'),
+  ],
+  create(init?: Partial<LogEnd>): LogEnd {
+    return { term: init?.term ?? 0, index: init?.index ?? 0, stateLost: init?.stateLost ?? false };
+  },
+  sizeOf: sizeLogEnd,
+  encode(m: LogEnd): Uint8Array {
+    const w = beginMessage(sizeLogEnd(m));
+    writeLogEnd(m, w);
+    return w.take();
+  },
+  write: writeLogEnd,
+  encodeInto(m: LogEnd, w: WireWriter): void {
+    w.reserve(sizeLogEnd(m));
+    writeLogEnd(m, w);
+  },
+  decode(bytes: Uint8Array): LogEnd {
+    const r = new WireReader(bytes);
+    return readLogEnd(r, r.end);
   },
 };
 
@@ -5082,6 +5180,8 @@ export interface MemberReport {
   appliedIndex: number;
   /** of this report */
   ageMs: number;
+  /** absent: unknown, as from an earlier release */
+  logEnd?: LogEnd | undefined;
 }
 
 export function sizeMemberReport(m: MemberReport): number {
@@ -5098,6 +5198,7 @@ export function sizeMemberReport(m: MemberReport): number {
   if (m.lastIndex !== 0) n += 1 + sizeOfUint64(m.lastIndex);
   if (m.appliedIndex !== 0) n += 1 + sizeOfUint64(m.appliedIndex);
   if (m.ageMs !== 0) n += 1 + sizeOfUint64(m.ageMs);
+  if (m.logEnd !== undefined) n += 1 + sizeOfLength(sizeLogEnd(m.logEnd));
   return n;
 }
 
@@ -5150,6 +5251,11 @@ export function writeMemberReport(m: MemberReport, w: WireWriter): void {
     w.byte(96);
     w.uint64(m.ageMs);
   }
+  if (m.logEnd !== undefined) {
+    w.byte(106);
+    w.varint32(sizeLogEnd(m.logEnd));
+    writeLogEnd(m.logEnd, w);
+  }
 }
 
 export function readMemberReport(r: WireReader, end: number): MemberReport {
@@ -5165,6 +5271,7 @@ export function readMemberReport(r: WireReader, end: number): MemberReport {
   let lastIndex: number = 0;
   let appliedIndex: number = 0;
   let ageMs: number = 0;
+  let logEnd: LogEnd | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -5205,6 +5312,9 @@ export function readMemberReport(r: WireReader, end: number): MemberReport {
       case 96:
         ageMs = r.uint64(end);
         break;
+      case 106:
+        logEnd = readLogEnd(r, r.nested(end));
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.MemberReport', MemberReport.fields);
     }
@@ -5223,6 +5333,7 @@ export function readMemberReport(r: WireReader, end: number): MemberReport {
     lastIndex,
     appliedIndex,
     ageMs,
+    logEnd,
   };
 }
 
@@ -5241,6 +5352,7 @@ export const MemberReport: MessageType<MemberReport> = {
     describeField(10, 'last_index', 'lastIndex', 'lastIndex', 'uint64'),
     describeField(11, 'applied_index', 'appliedIndex', 'appliedIndex', 'uint64'),
     describeField(12, 'age_ms', 'ageMs', 'ageMs', 'uint64'),
+    describeField(13, 'log_end', 'logEnd', 'logEnd', 'message', { oneof: '_log_end', messageType: () => LogEnd }),
   ],
   create(init?: Partial<MemberReport>): MemberReport {
     return {
@@ -5256,6 +5368,7 @@ export const MemberReport: MessageType<MemberReport> = {
       lastIndex: init?.lastIndex ?? 0,
       appliedIndex: init?.appliedIndex ?? 0,
       ageMs: init?.ageMs ?? 0,
+      logEnd: init?.logEnd,
     };
   },
   sizeOf: sizeMemberReport,

@@ -68,6 +68,8 @@ export interface NodeCoreStatus {
   readonly firstIndex: number;
   /** The last index that is durable in the local log. */
   readonly lastIndex: number;
+  /** The term of the entry at `lastIndex`; undefined if the log cannot tell. */
+  readonly lastTerm?: number | undefined;
   readonly confState: ConfState;
   /** Index of the entry that `confState` comes from, or of the state or snapshot that brought it. */
   readonly confIndex: number;
@@ -114,6 +116,7 @@ export function statusOf(
 ): NodeCoreStatus {
   const { applier, proposals, reads, receiver, sender } = components;
   const status = components.raw.status();
+  const lastTerm = log.term(log.lastIndex());
   return {
     id: status.id,
     term: status.term,
@@ -124,6 +127,7 @@ export function statusOf(
     durable,
     firstIndex: log.firstIndex(),
     lastIndex: log.lastIndex(),
+    lastTerm: typeof lastTerm === 'number' ? lastTerm : undefined,
     confState: applier.confState,
     confIndex: applier.confIndex,
     committedInTerm: status.committedInTerm,

@@ -1,6 +1,8 @@
 // The status of a cluster whose leader does not answer: who is left, and what an operator can do. It claims only what
 // this machine has seen, since a member that it cannot reach may be up.
+
 import type { ClusterPicture } from '@understudy/client';
+import { recoveryAdvice } from '@understudy/membership';
 import { ClusterStatusResponse } from '@understudy/protocol';
 import type { Survey, SurveyedMember } from '../../cluster-survey.js';
 import { hexId } from '../byte-text.js';
@@ -36,14 +38,13 @@ export function leaderlessReport(
     return [member.name || '-', member.role, stateOf(each), lag, endpointOf(member), hexId(member.id)];
   });
   const problems = problemsOf(members);
-  const fullest = members.find(({ view }) => view?.lastIndex === lastIndex);
   const machines = { titles: ['NAME', 'ROLE', 'STATE', 'LAG', 'ENDPOINT', 'ID'], rows };
   const lines = screen(
     [
       ['CLUSTER', summary(clusterId, count)],
       ['MACHINES', machines],
       ['PROBLEMS', problems],
-      ['WHAT TO DO', advice(count, fullest)],
+      ['WHAT TO DO', advice(count, members)],
       ['LAST KNOWN', lastKnown(picture)],
       ['RECENT', recentEvents(picture).map(withoutIds)],
       ['RESOURCES', resourceTable(picture)],
@@ -94,24 +95,18 @@ function problemsOf(members: readonly SurveyedMember[]): string[] {
   );
 }
 
-/** @param fullest the member with the longest log */
-function advice({ up, down, quorum, leader }: Count, fullest: SurveyedMember | undefined): string[] {
-  const again = 'Run this again: an election takes a few seconds.';
-  const peers = 'If it stays so, check that the voters reach each other at their peer URLs, and read their logs.';
-  if (up.length >= quorum) return [again, peers];
-  const names = down.map(({ member }) => nameOf(member));
-  const missing = quorum - up.length;
-  const which =
-    missing === names.length
-      ? names.join(' and ')
-      : missing === 1
-        ? names.join(' or ')
-        : `${missing} of ${names.join(', ')}`;
-  const start = `Start ${which} again with the same data directory, or mend the network. That loses nothing.`;
-  const survivor = fullest === undefined ? 'a member' : nameOf(fullest.member);
+function advice({ up, quorum, leader }: Count, members: readonly SurveyedMember[]): string[] {
+  const steps = recoveryAdvice(
+    members.map(({ member, view }) => ({
+      name: nameOf(member),
+      isVoter: member.role === 'voter',
+      answers: view !== undefined,
+      logEnd: view?.logEnd,
+    })),
+  );
+  if (up.length >= quorum) return steps;
   return [
     ...(leader === undefined ? [] : ['The voters may be up, and only out of reach from here. If they are down:']),
-    `1. ${start}`,
-    `2. Only if they are gone for good: stop all members, and run "ctl recover DATA-DIR" on ${survivor}, which has the longest log here. It says what may be lost, and asks first. Or restore a snapshot.`,
+    ...steps.map((step, at) => `${at + 1}. ${step}`),
   ];
 }

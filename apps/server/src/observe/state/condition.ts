@@ -1,6 +1,7 @@
 /** The condition of a cluster in a word and in a sentence, and what to do if it has no leader. Pure. */
+import { recoveryAdvice } from '@understudy/membership';
 import { type ClusterState, ClusterStatusResponse } from '@understudy/protocol';
-import { listed, nameOf } from './member-name.js';
+import { nameOf } from './member-name.js';
 
 type Judgement = Pick<ClusterState, 'condition' | 'summary' | 'advice'>;
 
@@ -19,34 +20,29 @@ function withLeader({ alarms }: ClusterState, status: ClusterStatusResponse): Ju
   };
 }
 
-function withoutLeader({ servedBy }: ClusterState, status: ClusterStatusResponse): Judgement {
+function withoutLeader({ servedBy, reports }: ClusterState, status: ClusterStatusResponse): Judgement {
   const { members, voters, answeringVoters, quorum } = status;
   const here = nameOf(members.find(({ id }) => id === servedBy) ?? { id: servedBy, name: '' });
-  const peers = 'that the members reach each other at their peer URLs, and read their logs.';
+  const advice = recoveryAdvice(
+    members.map((member) => ({
+      name: nameOf(member),
+      isVoter: member.role === 'voter',
+      answers: member.answers,
+      logEnd: reports.find(({ id }) => id === member.id)?.logEnd,
+    })),
+  );
   if (voters === 0) {
     const summary = `${here} has not heard from its cluster yet.`;
-    return { condition: 'no-leader', summary, advice: [`Check ${peers}`] };
+    return { condition: 'no-leader', summary, advice };
   }
   const reach = `${here} reaches ${answeringVoters} of ${count(voters)}`;
   if (answeringVoters >= quorum) {
-    const advice = ['Wait: an election takes a few seconds.', `If it stays so, check ${peers}`];
     return { condition: 'no-leader', summary: `No leader answers. ${reach}, which are enough to elect one.`, advice };
   }
-  const down = members
-    .filter(({ role, answers }) => role === 'voter' && !answers)
-    .map(nameOf)
-    .sort();
-  const missing = quorum - answeringVoters;
-  const which =
-    missing === down.length ? listed(down) : missing === 1 ? listed(down, 'or') : `${missing} of ${listed(down)}`;
-  const [fullest] = members.filter(({ answers }) => answers).sort((a, b) => b.match - a.match);
   return {
     condition: 'no-quorum',
     summary: `No quorum: ${reach}, and a leader needs ${quorum}. Only serializable reads work here.`,
-    advice: [
-      `Start ${which} again with the same data directory, or mend the network. That loses nothing.`,
-      `Only if they are gone for good, and not just out of reach from ${here}: stop all members, and run "ctl recover DATA-DIR" on ${fullest === undefined ? here : nameOf(fullest)}, which has the longest log of those that answer. It says what may be lost, and asks first. Or restore a backup.`,
-    ],
+    advice,
   };
 }
 

@@ -98,6 +98,8 @@ export class MemberReports {
       contact.answers = true;
     } catch (error) {
       contact.answers = isOfEarlierRelease(error);
+      // The member was downgraded, so its last report must not pass for a fresh one.
+      if (contact.answers) contact.report = undefined;
     }
     if (contact.answers) contact.answeredAtMs = performance.now();
     contact.asking = null;

@@ -1,6 +1,8 @@
 /** What this member says about itself: its release, since when it runs, and its disk. */
+
 import { setTimeout } from 'node:timers/promises';
 import type { MemberReport } from '@understudy/protocol';
+import { logEndOf } from '../../member/log-end.js';
 import type { Member } from '../../member/member.js';
 import { stateSizes } from '../../member/state-sizes.js';
 import type { OpenMember } from '../../start/open-member.js';
@@ -47,6 +49,7 @@ export class OwnReport {
       freeBytes: this.#freeBytes,
       keys: state.mvcc.stats().keys,
       lastIndex,
+      logEnd: logEndOf(this.#deps.member),
       appliedIndex: applied,
       ageMs: 0,
     };
