@@ -30,6 +30,7 @@ export type { LeaseCheckpoint, Lessor } from './leases/lessor.js';
 export type { OpenOutcome } from './mvcc.js';
 export { Mvcc } from './mvcc.js';
 export type { MvccStats } from './mvcc-stats.js';
+export { verifyRecord } from './records/record-damage.js';
 export type { RecordsSum } from './records/records-sum.js';
 export type { Memory, MemoryUse } from './requests/memory-use.js';
 export type { RangeCursor } from './requests/range-cursor.js';

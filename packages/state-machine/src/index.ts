@@ -12,6 +12,7 @@ export { commands } from './commands/table.js';
 export { readText, renameDurably, writeDurably } from './database/durable-file.js';
 export { type FirstState, type Inheritance, restoreState } from './database/restore-state.js';
 export { StateDirectory } from './database/state-directory.js';
+export type { Corruption, Integrity, IntegrityStatus, RecordSource, RepairPeer } from './integrity/contracts.js';
 export { commonVersion, NEWEST_CLUSTER_VERSION, versionsOf } from './records/cluster-version.js';
 export {
   type ConfChangeContext,
