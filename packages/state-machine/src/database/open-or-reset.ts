@@ -1,4 +1,4 @@
-/** Opens the state at a start. A damaged state is reported first and deleted only then, never repaired. */
+/** Opens the state at a start. A damaged state is reported first and set aside only then. */
 import type { MvccOptions } from '@understudy/mvcc';
 import { closeStore } from '../store/store-calls.js';
 import { IndexFolder } from './index-folder.js';

@@ -1,10 +1,11 @@
 /**
  * The directory of a member's state databases. The file CURRENT names the one in use. A snapshot from a peer is written
  * to a new database and installed by replacing CURRENT atomically, so that a crash leaves either the old state or the
- * new one. Databases that no file names are deleted at the next start.
+ * new one. A damaged database is set aside by a marker file beside it. Databases that no file names or marks are deleted
+ * at the next start.
  */
 import { randomBytes } from 'node:crypto';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import type { StagedSnapshot } from '@understudy/raft-node';
 import { crc32c, type Disk, systemDisk } from '@understudy/store';
 import { readText, writeDurably } from './durable-file.js';
@@ -15,9 +16,18 @@ const STAGED_FILE = 'STAGED';
 const DIRECTORY_NAME = /^state-[0-9a-f]{12}$/;
 /** Also of one that was not saved to its end. */
 const INDEX_NAME = /^state-[0-9a-f]{12}\.index/;
+/** Ends the name of the marker of a damaged database. */
+const DAMAGED = '.damaged';
 
 interface StagedFile extends StagedSnapshot {
   readonly directory: string;
+}
+
+interface Contents {
+  readonly current: string;
+  readonly staged: StagedFile | null;
+  readonly marked: Set<string>;
+  readonly damage: string | null;
 }
 
 export class StateDirectory {
@@ -25,29 +35,35 @@ export class StateDirectory {
   readonly #root: string;
   #current: string;
   #staged: StagedFile | null;
+  /** The names of the marked databases. */
+  readonly #marked: Set<string>;
 
-  /** Why it is not known which database is in use; null if it is known. While this is set, no database is deleted. */
+  /** Why no database can be used; null if one can. While this is set, no database is deleted. */
   readonly damage: string | null;
 
   static async open(root: string, disk: Disk = systemDisk): Promise<StateDirectory> {
     await disk.makeFolder(root);
     const directories = await stateDirectories(disk, root);
     const named = await readText(join(root, CURRENT_FILE), disk);
-    const damage = damageOf(root, named, directories);
+    const names = await disk.list(root);
+    const marked = new Set(directories.filter((name) => names.includes(`${name}${DAMAGED}`)));
+    const damage = damageOf(root, named, directories) ?? condemnationOf(root, named, marked);
     const current = damage === null && named !== undefined ? named.trim() : freshName();
-    if (damage !== null) return new StateDirectory(disk, root, current, null, damage);
+    if (damage !== null) return new StateDirectory(disk, root, { current, staged: null, marked, damage });
     if (named === undefined) await writeDurably(root, CURRENT_FILE, current, disk);
     const staged = readStaged(await readText(join(root, STAGED_FILE), disk));
     for (const name of directories) {
-      if (name !== current && name !== staged?.directory) await disk.remove(join(root, name));
+      if (name !== current && name !== staged?.directory && !marked.has(name)) await disk.remove(join(root, name));
     }
-    for (const name of await disk.list(root)) {
-      if (INDEX_NAME.test(name) && name !== indexFolderOf(current)) await disk.remove(join(root, name));
+    for (const name of names) {
+      const isKept = [current, ...marked].some((kept) => name === indexFolderOf(kept));
+      if (INDEX_NAME.test(name) && !isKept) await disk.remove(join(root, name));
     }
-    return new StateDirectory(disk, root, current, staged, null);
+    return new StateDirectory(disk, root, { current, staged, marked, damage: null });
   }
 
-  private constructor(disk: Disk, root: string, current: string, staged: StagedFile | null, damage: string | null) {
+  private constructor(disk: Disk, root: string, { current, staged, marked, damage }: Contents) {
+    this.#marked = marked;
     this.disk = disk;
     this.#root = root;
     this.#current = current;
@@ -55,16 +71,37 @@ export class StateDirectory {
     this.damage = damage;
   }
 
-  /** Deletes the state, so that it can be rebuilt. CURRENT names the new, empty database before the old one is deleted. */
+  /** Sets the state aside as damaged, and begins an empty one. */
   async startOver(): Promise<void> {
-    const kept = this.#staged?.directory === this.#current ? undefined : this.#staged?.directory;
-    this.#current = freshName();
-    // If CURRENT named a directory that does not exist, the next start would take it for damaged.
-    await this.disk.makeFolder(this.current);
-    await writeDurably(this.#root, CURRENT_FILE, this.#current, this.disk);
+    const staged = this.staged === null ? undefined : this.#staged?.directory;
     for (const name of await stateDirectories(this.disk, this.#root)) {
-      if (name !== this.#current && name !== kept) await this.remove(join(this.#root, name));
+      if (name !== staged) await this.#mark(name);
     }
+    const fresh = this.newDirectory();
+    // If CURRENT named a directory that does not exist, the next start would take it for damaged.
+    await this.disk.makeFolder(fresh);
+    await this.replaceCurrent(fresh);
+  }
+
+  /** Marks the database in use as damaged: it is kept when it is replaced, and no later start uses it. */
+  markCurrentDamaged(): Promise<void> {
+    return this.#mark(this.#current);
+  }
+
+  /** Makes a database from `newDirectory` the one in use. The next start deletes the former one, unless it is marked. */
+  async replaceCurrent(directory: string): Promise<void> {
+    this.#current = basename(directory);
+    await writeDurably(this.#root, CURRENT_FILE, this.#current, this.disk);
+  }
+
+  /** The databases that were set aside, in no particular order. */
+  get damaged(): readonly string[] {
+    return [...this.#marked].filter((name) => name !== this.#current).map((name) => join(this.#root, name));
+  }
+
+  /** Precondition: the database in use is verified and durable, and with the log it has all that the damaged ones had. */
+  async discardDamaged(): Promise<void> {
+    for (const directory of this.damaged) await this.remove(directory);
   }
 
   /** The database in use. */
@@ -98,9 +135,7 @@ export class StateDirectory {
 
   /** The commit point of an install. */
   async switchTo(staged: StagedSnapshot): Promise<void> {
-    const directory = this.directoryOf(staged);
-    this.#current = directory.slice(this.#root.length + 1);
-    await writeDurably(this.#root, CURRENT_FILE, this.#current, this.disk);
+    await this.replaceCurrent(this.directoryOf(staged));
   }
 
   async forgetStaged(): Promise<void> {
@@ -113,6 +148,12 @@ export class StateDirectory {
   async remove(directory: string): Promise<void> {
     await this.disk.remove(directory);
     await this.disk.remove(indexFolderOf(directory));
+    if (this.#marked.delete(basename(directory))) await this.disk.remove(`${directory}${DAMAGED}`);
+  }
+
+  async #mark(name: string): Promise<void> {
+    await writeDurably(this.#root, `${name}${DAMAGED}`, '', this.disk);
+    this.#marked.add(name);
   }
 }
 
@@ -133,6 +174,11 @@ function damageOf(root: string, named: string | undefined, directories: readonly
   // At the very first start, CURRENT exists before any database.
   if (directories.length === 0 || directories.includes(name)) return null;
   return `${file} names ${name}, which is not there; ${directories.join(', ')} is`;
+}
+
+function condemnationOf(root: string, named: string | undefined, marked: ReadonlySet<string>): string | null {
+  const name = named?.trim() ?? '';
+  return marked.has(name) ? `${join(root, name)} is marked as damaged` : null;
 }
 
 /** Null if the file is damaged: the snapshot then counts as not staged, and the log abandons a pending install. */
