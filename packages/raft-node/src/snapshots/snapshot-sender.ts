@@ -7,6 +7,7 @@
 import type { ConfState, Message, Snapshot } from '@understudy/raft-core';
 import type { StateMachine, StateSnapshot } from '../contracts/state-machine.js';
 import { writeFrame } from '../wire/frame.js';
+import { SnapshotBackoff } from './snapshot-backoff.js';
 import type { SnapshotDelegation } from './snapshot-delegation.js';
 import type { SnapshotPace, StreamSnapshot } from './stream-snapshot.js';
 
@@ -91,6 +92,7 @@ export class SnapshotSender {
   #promisedToLearners = 0;
   // Learners whose last source failed: this member sends them their snapshots itself.
   readonly #fedHere = new Set<number>();
+  readonly #backoff = new SnapshotBackoff();
 
   constructor(
     private readonly deps: SnapshotSenderDeps,
@@ -128,6 +130,7 @@ export class SnapshotSender {
 
   /** Called by the core, which sends the returned snapshot in its next Ready. */
   offer(to: number): Snapshot | 'unavailable' {
+    if (this.#backoff.isWaiting(to)) return 'unavailable';
     const { maxLearnerSnapshots, maxSnapshotStreams } = this.limits;
     const learner = this.#isLearner(to);
     // A peer that is being sent a snapshot already does not count twice.
@@ -142,7 +145,7 @@ export class SnapshotSender {
       return view.forCore;
     }
     if (view !== null) this.#retire(view);
-    this.#open();
+    this.#open(to);
     return 'unavailable';
   }
 
@@ -203,6 +206,7 @@ export class SnapshotSender {
   }
 
   tick(): void {
+    this.#backoff.tick();
     const view = this.#view;
     if (view === null || view.users > 0) return;
     const keepTicks = view.waiting ? Math.max(this.limits.keepTicks, MIN_OFFER_TICKS) : this.limits.keepTicks;
@@ -218,6 +222,7 @@ export class SnapshotSender {
     if (this.#view !== null) this.#retire(this.#view);
     if (this.#opening) this.#discardOpening = true;
     this.#fedHere.clear();
+    this.#backoff.clear();
   }
 
   /**
@@ -238,7 +243,7 @@ export class SnapshotSender {
     return count;
   }
 
-  #open(): void {
+  #open(to: number): void {
     if (this.#opening) {
       this.#discardOpening = false;
       return;
@@ -249,6 +254,7 @@ export class SnapshotSender {
       this.#opening = false;
       if (error !== null || snapshot === null) {
         this.deps.warn('opening a snapshot of the state', error ?? new Error('the state machine gave none'));
+        this.#backoff.failed(to);
         return;
       }
       if (this.#discardOpening) {
@@ -281,7 +287,13 @@ export class SnapshotSender {
     // The end of an aborted stream is not reported: the core has moved on.
     if (this.#streams.get(to) !== stream) return;
     this.#streams.delete(to);
-    if (error !== null) this.deps.warn(`sending a snapshot to member ${to}`, error);
+    if (error === null) this.#backoff.succeeded(to);
+    else {
+      this.deps.warn(`sending a snapshot to member ${to}`, error);
+      this.#backoff.failed(to);
+      // The cause may be in this view of the state, which does not see later repairs.
+      if (source === this.deps.self && !view.retired) this.#retire(view);
+    }
     this.deps.report(to, error === null ? 'finished' : 'failed');
   }
 
