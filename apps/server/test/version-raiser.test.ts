@@ -21,7 +21,7 @@ type Protocol = MemberRecord['protocol'];
 
 /** A member that begins to run this release now. */
 function upgraded(versions: { min?: number; max?: number; sinceMs?: number } = {}): Protocol {
-  return { min: 1, max: 5, versions: { min: 2, max: 4, sinceMs: Date.now(), ...versions } };
+  return { min: 1, max: 6, versions: { min: 2, max: 5, sinceMs: Date.now(), ...versions } };
 }
 
 /** Member 1 leads; its proposals are recorded, and a raise is applied. */
@@ -82,21 +82,21 @@ it('no command that is newer than the cluster reaches the log', async () => {
 it('a cluster that was founded with this release is raised as soon as all have started', async () => {
   const { state, raiser, publish } = leaderOf(upgraded({ sinceMs: 0 }), null);
   raiser.check();
-  expect(raiser.explain()).toEqual(['the cluster has version 2, not yet 4: the member at http://n2 has not started']);
+  expect(raiser.explain()).toEqual(['the cluster has version 2, not yet 5: the member at http://n2 has not started']);
   publish(2, upgraded({ sinceMs: 0 }));
   raiser.check();
-  expect([state.version, raiser.explain()]).toEqual([4, []]);
+  expect([state.version, raiser.explain()]).toEqual([5, []]);
 });
 
 it('an upgraded cluster is raised an hour after its last member', async () => {
   const { state, raiser, publish } = leaderOf(upgraded(), SECOND_RELEASE);
   await vi.advanceTimersByTimeAsync(2 * HOUR_MS);
-  expect(raiser.explain()).toEqual(['the cluster has version 2, not yet 4: n2 runs an earlier release']);
+  expect(raiser.explain()).toEqual(['the cluster has version 2, not yet 5: n2 runs an earlier release']);
   publish(2, upgraded());
   await vi.advanceTimersByTimeAsync(HOUR_MS - 60_000);
-  expect(raiser.explain()).toEqual(['the cluster has version 2, not yet 4: members may go back for another 1m']);
+  expect(raiser.explain()).toEqual(['the cluster has version 2, not yet 5: members may go back for another 1m']);
   await vi.advanceTimersByTimeAsync(61_000);
-  expect(state.version).toBe(4);
+  expect(state.version).toBe(5);
 });
 
 it('one member holds the version back', async () => {
@@ -117,10 +117,10 @@ it.each([
     raiser.check();
     await vi.advanceTimersByTimeAsync(3000);
     expect(raiser.explain()).toEqual([
-      'the cluster has version 3, not yet 4: all members must answer for some seconds',
+      'the cluster has version 3, not yet 5: all members must answer for some seconds',
     ]);
     await vi.advanceTimersByTimeAsync(3000);
-    expect(state.version).toBe(4);
+    expect(state.version).toBe(5);
   },
 );
 
@@ -128,12 +128,12 @@ it('a cluster gets the newest version that all members support, and the next one
   const third = { min: 1, max: 4, versions: { min: 2, max: 3, sinceMs: Date.now() } };
   const { state, raiser, publish } = leaderOf(upgraded(), third);
   await vi.advanceTimersByTimeAsync(2 * HOUR_MS);
-  expect(raiser.explain()).toEqual(['the cluster has version 3, not yet 4: n2 runs an earlier release']);
+  expect(raiser.explain()).toEqual(['the cluster has version 3, not yet 5: n2 runs an earlier release']);
   publish(2, upgraded({ min: 3 }));
   await vi.advanceTimersByTimeAsync(HOUR_MS - 60_000);
   expect(state.version).toBe(3);
   await vi.advanceTimersByTimeAsync(61_000);
-  expect(state.version).toBe(4);
+  expect(state.version).toBe(5);
 });
 
 it('a member that was silent has the time to publish that it went back', async () => {

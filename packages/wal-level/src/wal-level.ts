@@ -101,15 +101,15 @@ export class WalLevel extends StoreLog {
   }
 
   /**
-   * Raises the format of the directory to 3 or 4: from now on, earlier releases stop at it without changing anything. Call
+   * Raises the format of the directory to 3, 4 or 5: from now on, earlier releases stop at it without changing anything. Call
    * it once the log or its state machine has something that they do not know. Rejects with WalError `invalid-argument`,
    * `closed`, `full`, `io`.
    */
   async raiseFormat(to = FIRST_RAISED_FORMAT): Promise<void> {
-    if (to !== FIRST_RAISED_FORMAT && to !== NEWEST_FORMAT) {
+    if (!Number.isInteger(to) || to < FIRST_RAISED_FORMAT || to > NEWEST_FORMAT) {
       throw new WalError(
         'invalid-argument',
-        `a format is raised to ${FIRST_RAISED_FORMAT} or ${NEWEST_FORMAT}, not to ${to}`,
+        `a format is raised to a number from ${FIRST_RAISED_FORMAT} to ${NEWEST_FORMAT}, not to ${to}`,
       );
     }
     while (this.#raising !== null) await this.#raising.catch(() => {});

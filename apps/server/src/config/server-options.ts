@@ -232,7 +232,7 @@ export interface ServerOptions {
    * 3600000.
    */
   readonly clusterVersionDelayMs?: number;
-  /** Holds the cluster at this version while one member has the flag. From 1 to 4. Default: 4. */
+  /** Holds the cluster at this version while one member has the flag. From 1 to 5. Default: 5. */
   readonly maxClusterVersion?: number;
   /** Largest request accepted, up to 10 MiB. From 1024 to 10485760. Default: 1572864. */
   readonly maxRequestBytes?: number;

@@ -9,7 +9,7 @@ import { ETCD_API_VERSION, minorVersion } from '../version.js';
 const UNPUBLISHED = '3.4.0';
 
 /** The newest peer protocol of the release that brought each version of the cluster. */
-const PROTOCOLS = [1, 3, 4, 5] as const;
+const PROTOCOLS = [1, 3, 4, 5, 6] as const;
 
 /** The peer protocol that a machine must support to become a member of a cluster of this version. */
 export function protocolOf(version: number): number {

@@ -27,7 +27,7 @@ async function statusSays(text: RegExp): Promise<void> {
 }
 
 function isMarked({ dataDir }: TestMember): boolean {
-  return existsSync(join(dataDir, 'member', 'wal', 'identity', 'format-4'));
+  return existsSync(join(dataDir, 'member', 'wal', 'identity', 'format-5'));
 }
 
 /** Starts a release that must stop by itself. */
@@ -55,37 +55,37 @@ describe.skipIf(lacksReleases())('a cluster', { timeout: TIMEOUT_MS }, () => {
 
     await mixed.roll([first], SERVER_BIN, 'SIGTERM', [AT_ONCE]);
     await mixed.useFeatures(first);
-    await statusSays(new RegExp(`has version ${version}, not yet 4: n[23] runs an earlier release`));
+    await statusSays(new RegExp(`has version ${version}, not yet 5: n[23] runs an earlier release`));
     await mixed.useFeatures(second);
-    await check(`${version} → 4, one member`);
+    await check(`${version} → 5, one member`);
     await mixed.roll([first], earlier, 'SIGKILL');
-    await check(`4 → ${version}, that member, killed`);
+    await check(`5 → ${version}, that member, killed`);
 
     await mixed.roll(members, SERVER_BIN, 'SIGTERM');
     await mixed.useFeatures(third);
     await statusSays(/members may go back for another/);
-    await check(`${version} → 4, all in turn`);
+    await check(`${version} → 5, all in turn`);
     await mixed.roll([third, first, second], earlier, 'SIGTERM');
     await mixed.useFeatures(first);
-    await check(`4 → ${version}, all in turn`);
+    await check(`5 → ${version}, all in turn`);
 
     await mixed.restartAll(SERVER_BIN, 'SIGKILL', [AT_ONCE, `--max-cluster-version=${version}`]);
     await mixed.useFeatures(second);
     await statusSays(/has --max-cluster-version=/);
-    await check(`${version} → 4, all killed at once, version held`);
+    await check(`${version} → 5, all killed at once, version held`);
     await mixed.restartAll(earlier, 'SIGKILL');
-    await check(`4 → ${version}, all killed at once`);
+    await check(`5 → ${version}, all killed at once`);
 
     await mixed.roll(members, SERVER_BIN, 'SIGKILL', [AT_ONCE]);
     await seen('all directories are marked', async () => members.every(isMarked));
     await mixed.useFeatures(first);
-    await check(`${version} → 4, all killed in turn, version raised`);
+    await check(`${version} → 5, all killed in turn, version raised`);
     await mixed.stopAll('SIGKILL');
     const before = filesIn(mixed.cluster.directory);
     for (const release of EARLIER) await Promise.all(members.map((member) => expectStop(member, release.version)));
     expect(filesIn(mixed.cluster.directory)).toEqual(before);
     await mixed.restartAll(SERVER_BIN, 'SIGKILL');
-    await check('4 → 1, 2 and 3, which stop and change no byte, → 4');
+    await check('5 → 1 to 4, which stop and change no byte, → 5');
   });
 
   it.each(EARLIER)('of version $version activates standbys of both releases during an upgrade', async ({ version }) => {
@@ -106,10 +106,10 @@ describe.skipIf(lacksReleases())('a cluster', { timeout: TIMEOUT_MS }, () => {
     await voted(client, ['n1', 'n2', 'n3', 'n4', 'n5']);
     await mixed.useFeatures(cluster.member('n1'));
     await mixed.useFeatures(cluster.member('n4'));
-    await check(`${version} → 4, with a standby of each release activated`);
+    await check(`${version} → 5, with a standby of each release activated`);
   });
 
-  it('keeps its log if all members go from version 2 back to 1, which does not work, and then to 4', async () => {
+  it('keeps its log if all members go from version 2 back to 1, which does not work, and then to 5', async () => {
     mixed = await MixedCluster.start(scriptOf(1));
     const { members } = mixed.cluster;
     await mixed.roll(members, scriptOf(2), 'SIGTERM');
@@ -124,13 +124,13 @@ describe.skipIf(lacksReleases())('a cluster', { timeout: TIMEOUT_MS }, () => {
     );
     await Promise.all(members.map(({ process, peerUrl }) => process.answers(`${peerUrl}/members`)));
     await mixed.restartAll(SERVER_BIN, 'SIGKILL');
-    await check('2 → 1, all killed at once, → 4');
+    await check('2 → 1, all killed at once, → 5');
 
     // Now the directory says that it is not for that release.
     const [first] = members as [TestMember];
     await first.process.end('SIGKILL');
     await expectStop(first, 1);
     await run(first);
-    await check('4 → 1, which stops, → 4');
+    await check('5 → 1, which stops, → 5');
   });
 });

@@ -6,11 +6,13 @@
  * 2. Logs in segments, checkpoints of leases.
  * 3. The version itself is stored and raised by a command.
  * 4. Leaving, the ring of events, backups, the move from etcd, and value files.
+ * 5. Members fetch records from each other to repair corruption.
  */
 import { CHECKPOINTS_SINCE } from './lease-checkpoints.js';
 import type { MemberRecord, MemberVersions } from './member-record.js';
 
-export const NEWEST_CLUSTER_VERSION = 4;
+/** The type is not a literal, so that comparisons with any version compile against every release. */
+export const NEWEST_CLUSTER_VERSION: number = 5;
 
 /** Null if the member has never started. Releases before version 3 publish only their peer protocol. */
 export function versionsOf({ protocol }: MemberRecord): MemberVersions | null {
