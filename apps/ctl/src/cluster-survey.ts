@@ -1,12 +1,29 @@
 // What is left of a cluster whose leader does not answer: each member is asked for its own view. Nothing here needs a
 // quorum or a password, and no member can delay the others.
+
 import { type Client, ClientError } from '@understudy/client';
-import { ClusterService, LadderMember, LadderService, MemberViewResponse } from '@understudy/protocol';
+import {
+  type Problem,
+  parseEarlierStatus,
+  problemOf,
+  quorumSize,
+  rankProblems,
+  recoveryAdvice,
+} from '@understudy/membership';
+import {
+  ClusterService,
+  ClusterState,
+  ClusterStatusResponse,
+  LadderMember,
+  LadderService,
+  MemberViewResponse,
+} from '@understudy/protocol';
 import { memberEndpoints } from './client-endpoints.js';
 import { describeError } from './exit-code.js';
 import { clientFor, type GlobalFlags } from './global-flags.js';
+import { nameOf } from './output/status/screen.js';
 
-export interface SurveyedMember {
+interface SurveyedMember {
   readonly member: LadderMember;
   /** Its own view; undefined if it has not answered. */
   readonly view: MemberViewResponse | undefined;
@@ -14,16 +31,8 @@ export interface SurveyedMember {
   readonly failure: string;
 }
 
-export interface Survey {
-  readonly clusterId: number;
-  /** As the member knows them that has applied the most. */
-  readonly members: readonly SurveyedMember[];
-  /** The member that is said to lead; undefined if those that answer have no leader. */
-  readonly leader: LadderMember | undefined;
-}
-
-/** Undefined if no endpoint answers. */
-export async function surveyCluster(flags: GlobalFlags, signal: AbortSignal): Promise<Survey | undefined> {
+/** Undefined if no endpoint answers. `status.leader` is the member that is said to lead, if any. */
+export async function surveyCluster(flags: GlobalFlags, signal: AbortSignal): Promise<ClusterState | undefined> {
   // A login needs a quorum.
   const client = clientFor({ ...flags, user: '' }, flags.endpoints, { excludeLearners: false });
   const options = { timeoutMs: Math.min(flags.dialTimeoutMs, flags.commandTimeoutMs), signal };
@@ -57,7 +66,59 @@ export async function surveyCluster(flags: GlobalFlags, signal: AbortSignal): Pr
       url === undefined ? 'it has not published a client URL yet' : (failures.get(url) ?? `it does not serve ${url}`);
     return { member, view, failure: view === undefined ? failure : '' };
   });
-  return { clusterId, members, leader: claimedLeader(members) };
+  return stateOf(clusterId, members);
+}
+
+function stateOf(clusterId: number, members: readonly SurveyedMember[]): ClusterState {
+  const voters = members.filter(({ member }) => member.role === 'voter');
+  const answeringVoters = voters.filter(({ view }) => view !== undefined).length;
+  const quorum = quorumSize(voters.length);
+  const lastIndex = Math.max(...members.map(({ view }) => view?.lastIndex ?? 0));
+  const leader = claimedLeader(members)?.id ?? 0;
+  return ClusterState.create({
+    condition: answeringVoters < quorum && leader === 0 ? 'no-quorum' : 'no-leader',
+    status: ClusterStatusResponse.create({
+      header: { clusterId, memberId: 0, revision: 0, raftTerm: 0 },
+      leader,
+      voters: voters.length,
+      answeringVoters,
+      quorum,
+      slack: answeringVoters - quorum,
+      lastIndex,
+      members: members.map(({ member, view }) => ({
+        ...member,
+        started: member.clientUrls.length > 0,
+        answers: view !== undefined,
+        lag: lastIndex - (view?.lastIndex ?? lastIndex),
+      })),
+    }),
+    problems: { items: problemsOf(members) },
+    advice: recoveryAdvice(
+      members.map(({ member, view }) => ({
+        name: nameOf(member),
+        isVoter: member.role === 'voter',
+        answers: view !== undefined,
+        logEnd: view?.logEnd,
+      })),
+    ),
+  });
+}
+
+function problemsOf(members: readonly SurveyedMember[]): Problem[] {
+  const down = members.filter(({ view }) => view === undefined);
+  const reported = members.flatMap(({ member, view }) => {
+    const problems = view === undefined ? [] : (view.problems?.items ?? parseEarlierStatus(view).problems);
+    return problems.map((one) =>
+      one.code === 'unreachable' ? { ...one, text: `from ${nameOf(member)}, ${one.text}` } : one,
+    );
+  });
+  const links = reported.filter(({ code }) => code === 'unreachable');
+  return [
+    ...rankProblems(reported.filter((one) => !links.includes(one))),
+    ...down.map(({ member, failure }) => problemOf('unreachable', member, failure)),
+    // Each broken link between members that are up is a problem of its own.
+    ...links.filter(({ memberId }) => !down.some(({ member }) => member.id === memberId)),
+  ];
 }
 
 /** A learner has no election timer, and so it never misses a leader: its word counts only if no voter answers. */

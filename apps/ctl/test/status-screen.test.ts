@@ -1,15 +1,26 @@
-import { ClusterStatusResponse, Decision, LadderMember, PlanHold, StandbyEntry } from '@understudy/protocol';
+import type { Client } from '@understudy/client';
+import { problemOf } from '@understudy/membership';
+import {
+  AlarmType,
+  ClusterState,
+  ClusterStatusResponse,
+  Decision,
+  LadderMember,
+  PlanHold,
+  StandbyEntry,
+} from '@understudy/protocol';
 import { expect, it } from 'vitest';
-import { type LeaderView, ledReport } from '../src/output/status/led.js';
+import { leaderState } from '../src/leader-state.js';
+import { ledReport } from '../src/output/status/led.js';
 
 function member(id: number, fields: Partial<LadderMember> = {}): LadderMember {
   const urls = { peerUrls: [`http://10.0.0.${id}:2380`], clientUrls: [`http://10.0.0.${id}:2379`] };
   return LadderMember.create({ id, name: `n${id}`, role: 'voter', started: true, answers: true, ...urls, ...fields });
 }
 
-function screenOf(fields: Partial<ClusterStatusResponse>, more: Partial<LeaderView> = {}): string {
+function screenOf(fields: Partial<ClusterStatusResponse>, more: Partial<ClusterState> = {}): string {
   const status = ClusterStatusResponse.create({ voters: 3, answeringVoters: 2, quorum: 2, ...fields });
-  return ledReport({ status, standbys: [], errors: [], ...more }, 100, 0).lines.join('\n');
+  return ledReport({ answer: status, state: ClusterState.create({ status, ...more }) }, 100, 0).lines.join('\n');
 }
 
 it('says of each machine how it is, and each cause once', () => {
@@ -26,30 +37,41 @@ it('says of each machine how it is, and each cause once', () => {
         PlanHold.create({ memberId: 2, text: `${silence}; after 30m, it is removed`, waitMs: 1_791_000 }),
         PlanHold.create({ memberId: 2, text: `${silence}; n4 is to take its place` }),
       ],
-      explain: ['the quorum', `hold: ${silence}`, 'the disk of n3 has not answered for 4s'],
+      explain: ['the quorum', 'a sentence that is not shown'],
     },
-    { errors: ['memberID:1 alarm:NOSPACE '] },
+    { problems: { items: [problemOf('NOSPACE', member(1)), problemOf('disk-stalled', member(3))] } },
   );
   expect(screen).toContain('NO VOTER MAY FAIL');
   expect(screen).toMatch(
     /n2 +voter +silent for 9s +- .*\n +n3 +voter +disk stalled.*\n +n4 +learner +snapshot 25% +900/,
   );
-  expect(screen).toMatch(/PROBLEMS\n +Writes are refused.*\n.*\n +the disk of n3 has not answered for 4s\n\n/);
+  expect(screen).toMatch(/PROBLEMS\n +NOSPACE: n1 .*\n.*alarm disarm.*\n +n3 cannot write.*replace its disk\.\n\n/);
   expect(screen).toContain(
     'NEXT\n  n2 has been silent for 9s; n4 is to take its place; after 30m, it is removed (in 29m)',
   );
 });
 
-it('names a standby that climbs, and one that needs an approval', () => {
-  const screen = screenOf(
-    {
-      members: [member(5, { name: '', role: 'learner', registration: '00000000000000a5' })],
-      holds: [PlanHold.create({ memberId: 5, text: 'member 0000000000000005 is behind' })],
-      decisions: [Decision.create({ text: 'activate standby n5 (00000000000000a5) as a learner', outcome: 'done' })],
-    },
-    { standbys: [StandbyEntry.create({ name: 'n6', connected: true, untrusted: 'users are on' })] },
+it('fills the state from single calls if the leader runs an earlier release', async () => {
+  const answer = ClusterStatusResponse.create({
+    members: [member(5, { name: '', role: 'learner', registration: '00000000000000a5' })],
+    holds: [PlanHold.create({ memberId: 5, text: 'member 0000000000000005 is behind' })],
+    decisions: [Decision.create({ text: 'activate standby n5 (00000000000000a5) as a learner', outcome: 'done' })],
+    explain: [
+      'the quorum',
+      'but for the pause: promote n5',
+      'hold: paused',
+      'member 0000000000000005 cannot be reached: timeout',
+    ],
+  });
+  const client = {
+    call: async () => ({ standbys: [StandbyEntry.create({ name: 'n6', connected: true, untrusted: 'no secret' })] }),
+    maintenance: { alarms: async () => ({ alarms: [{ memberId: 5, alarm: AlarmType.NOSPACE }] }) },
+  } as unknown as Client;
+  const state = await leaderState(client, answer, undefined);
+  expect(state.problems?.items).toMatchObject([{ code: 'NOSPACE' }, { code: 'unreachable', memberId: 5 }]);
+  expect(ledReport({ answer, state }, 100, 0).lines.join('\n')).toMatch(
+    /n5 +learner.*\n +n6 +standby +needs approval.*NEXT\n +n5 is behind\n +but for the pause: promote n5/s,
   );
-  expect(screen).toMatch(/n5 +learner.*\n +n6 +standby +needs approval.*NEXT\n +n5 is behind/s);
 });
 
 it('stays one screen of text with long or hostile names and a thousand standbys', () => {

@@ -1,10 +1,9 @@
-// The first view. What is most urgent is on top: the condition, alarms, then the ladder and what happens next.
+// The first view. What is most urgent is on top: the condition, problems, then the ladder and what happens next.
 import './cluster-view.css';
 import type { ClusterPicture } from '@understudy/client';
 import { picture } from '../session/session.js';
 import { hexId } from '../ui/format.js';
 import { Page } from '../ui/layout.js';
-import { Alarms, hasAlarms } from './alarms.js';
 import { BackupCard } from './backup-card.js';
 import { Charts } from './charts.js';
 import { ClusterCommands } from './cluster-commands.js';
@@ -12,6 +11,7 @@ import { RecentEvents } from './events.js';
 import { LadderStage } from './ladder-stage.js';
 import { MembersTable } from './members-table.js';
 import { isUnderWay, MoveCard } from './move-card.js';
+import { Problems, problemsOf } from './problems.js';
 import { Verdict } from './verdict.js';
 
 export function ClusterView() {
@@ -21,7 +21,7 @@ export function ClusterView() {
   return (
     <Page title="Cluster" lead={sourceOf(now)} actions={<ClusterCommands paused={state.status?.paused === true} />}>
       <Verdict picture={now} />
-      <Alarms state={state} />
+      <Problems state={state} />
       {moves && <MoveCard status={state.migration} />}
       <LadderStage
         state={state}
@@ -49,5 +49,5 @@ function sourceOf({ state, lost }: ClusterPicture): string {
   const name = status?.members.find(({ id }) => id === servedBy)?.name || hexId(servedBy);
   if (lost !== undefined) return `The connection to ${name} is lost`;
   if (!confirmed) return `As far as ${name} knows; no leader confirms it`;
-  return `Live from ${name} · term ${status?.term}${hasAlarms(state) ? '' : ' · no alarms'}`;
+  return `Live from ${name} · term ${status?.term}${problemsOf(state).length > 0 ? '' : ' · no alarms'}`;
 }

@@ -42,7 +42,9 @@ export function messageValue<T extends object>(type: MessageType<T>, message: T)
     const one = (item: unknown): JsonValue =>
       nested === undefined ? scalar(item) : messageValue(nested, item as object);
     const value = Array.isArray(given) ? given.map(one) : one(given);
-    if (field.oneof === undefined) out[field.name] = value;
+    // The schema models `optional` as a oneof of one field. Scripts rely on that shape only for scalars.
+    const isOptionalMessage = nested !== undefined && field.oneof === `_${field.name}`;
+    if (field.oneof === undefined || isOptionalMessage) out[field.name] = value;
     else out[capitalized(field.oneof)] = { [camelCase(field.name)]: value };
   }
   return out;

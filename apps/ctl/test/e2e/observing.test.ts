@@ -96,3 +96,14 @@ it("the status has the last events, and each member's release and disk", async (
   );
   expect(screen[0]).toMatch(/ago: member add .*\n +n1 +\d+\.\d+\.\d+ +\d+[sm] +\d+ B of 2\.1 GB/s);
 });
+
+it('an alarm is the same problem in the status, the metrics and the health check', async () => {
+  const { clientUrl } = cluster.member('n1');
+  const get = async (path: string) => (await fetch(`${clientUrl}${path}`)).text();
+  const status = async () => JSON.parse((await ctl('status -w json')).stdout);
+  const body = JSON.stringify({ action: 'ACTIVATE', alarm: 'NOSPACE', memberID: (await status()).leader });
+  await fetch(`${clientUrl}/v3/maintenance/alarm`, { method: 'POST', body });
+  expect((await status()).problems.items[0]).toMatchObject({ code: 'NOSPACE', severity: 'critical', machine: 'n1' });
+  expect(await get('/metrics')).toContain('understudy_problems{code="NOSPACE",severity="critical"} 1');
+  expect(await get('/health')).toContain('ALARM NOSPACE');
+});

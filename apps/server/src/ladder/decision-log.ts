@@ -1,5 +1,5 @@
 /** The last decisions of this leader, for operators; each is also logged and counted. */
-import type { Action } from '@understudy/membership';
+import type { Action, AlarmAction } from '@understudy/membership';
 import type { LadderMetrics } from '../telemetry/ladder-metrics.js';
 import type { Logger } from '../telemetry/logger.js';
 
@@ -20,6 +20,8 @@ export interface Decision {
   readonly detail: string;
   /** The index of the resulting configuration; 0 if it did not change. */
   readonly configIndex: number;
+  /** The alarm that the decision raises or clears, if any. */
+  readonly alarm?: Pick<AlarmAction, 'alarm' | 'raised'>;
 }
 
 const KEPT = 100;

@@ -215,7 +215,8 @@ export class LadderExecutor {
       if (this.#stopped) return;
       const { term } = action;
       const { moved, ...carried } = await executeAction(deps, action);
-      this.decisions.add({ timeMs: Date.now(), term, type: action.type, text: action.text, ...carried });
+      const alarm = action.type === 'alarm' ? { alarm: action } : {};
+      this.decisions.add({ timeMs: Date.now(), term, type: action.type, text: action.text, ...alarm, ...carried });
       // If the size has changed, the other actions would be planned differently.
       if (carried.outcome === 'done' && action.type !== 'fix-active-size') continue;
       if (carried.outcome !== 'done' && !moved) this.#notBeforeMs = performance.now() + RETRY_MS;

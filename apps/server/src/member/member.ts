@@ -37,6 +37,8 @@ export interface MemberDeps extends MemoryRoomDeps {
   readonly diskFull: () => boolean;
   /** Members that this one cannot reach, with the reason as text. */
   readonly unreachable: () => string[];
+  /** The same as fields. Default: none. */
+  readonly peerFaults?: Member['peerFaults'];
 }
 
 /** After a start, how long reads from the own state wait for the log. */
@@ -63,6 +65,7 @@ export class Member {
   readonly memory: MemoryRoom;
   readonly diskFull: () => boolean;
   readonly unreachable: () => string[];
+  readonly peerFaults: () => readonly { readonly memberId: number; readonly cause: string }[];
   /** An alarm about the quota is being raised. */
   #raising: Promise<unknown> | null = null;
 
@@ -83,6 +86,7 @@ export class Member {
     this.memory = new MemoryRoom(deps);
     this.diskFull = deps.diskFull;
     this.unreachable = deps.unreachable;
+    this.peerFaults = deps.peerFaults ?? (() => []);
   }
 
   get isLearner(): boolean {

@@ -1,4 +1,5 @@
 /** What a member does for clients: its services, the backend of the client port, background tasks, metrics. */
+
 import { ConfigError } from '@understudy/data-dir';
 import type { Policy } from '@understudy/membership';
 import { type ClientBackend, type GrpcServerOptions, rpcBackend, ServiceTableBuilder } from '@understudy/rpc-server';
@@ -39,6 +40,7 @@ import { addElectionService } from '../services/election.js';
 import { addHealthService } from '../services/health.js';
 import { addKvService } from '../services/kv.js';
 import { addLadderService } from '../services/ladder.js';
+import { visibleProblems } from '../services/ladder-problems.js';
 import { addLeaseService } from '../services/lease.js';
 import { addLockService } from '../services/lock.js';
 import { LockQueue } from '../services/lock-queue.js';
@@ -60,6 +62,7 @@ import { EventLoopLag } from '../telemetry/event-loop-lag.js';
 import { LadderMetrics } from '../telemetry/ladder-metrics.js';
 import type { Logger } from '../telemetry/logger.js';
 import { ServerMetrics } from '../telemetry/metrics.js';
+import { problemRegistry } from '../telemetry/problem-metrics.js';
 import { reserveRegistry } from '../telemetry/reserve-metrics.js';
 import { type MemberProbes, openProbes } from './member-probes.js';
 import { metricsSource, peerMetrics } from './member-stats.js';
@@ -120,6 +123,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
     logger,
     memoryLimit: deps.environment.memoryLimit,
     diskFull: () => deps.ballast.missing,
+    peerFaults: () => peerFaults(deps),
     unreachable: () =>
       peerFaults(deps).map(({ memberId, name, cause }) => {
         return `member ${name === '' ? formatId(memberId) : name} cannot be reached: ${cause}`;
@@ -128,6 +132,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
   const standbys = openRegistrar(member, (): Policy => ladder.policy.policy);
   const ladder: Ladder = openLadder(member, standbys.registrar, ladderMetrics, deps.replicaSet);
   metrics.include(reserveRegistry(member, ladder.executor), certificateRegistry(deps.clientPort, deps.peerPort));
+  metrics.include(problemRegistry(() => visibleProblems(member, ladder, standbys.registrar)));
   const checkpoints = new LeaseCheckpoints(member);
   const forwarder = new LearnerForwarding(member, deps);
   const { dispatcher, leaderCalls, leave, backups } = openTable(member, {

@@ -7,7 +7,7 @@ import type { ClusterEvent, ClusterState, MemberSeries, Observation } from '@und
 import { deferred } from '../member/deferred.js';
 import { migrationStatus } from '../member/migration-status.js';
 import { repeat } from '../member/repeat.js';
-import { judged } from './state/condition.js';
+import { diagnosed } from './state/condition.js';
 import type { LeaderState } from './state/leader-state.js';
 import { type LocalStateDeps, localState } from './state/local-state.js';
 
@@ -135,7 +135,7 @@ export class Feed {
     const known = confirmed ?? localState(this.#deps, this.#lastConfirmed);
     const ageMs = Math.round(performance.now() - this.#heardAtMs);
     const own = { servedBy: member.id, timeMs: Date.now(), ageMs, reports: reports.list() };
-    const state = judged({ ...known, ...own, migration: migrationStatus(member.state) });
+    const state = diagnosed({ ...known, ...own, migration: migrationStatus(member.state) });
     const added = member.state.ladder.events.after(this.#lastEvent);
     const events = added.length === 0 ? this.#events : member.state.ladder.events.after(0);
     const series = reports.series();

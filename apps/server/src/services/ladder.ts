@@ -2,6 +2,7 @@
  * understudy.v1.Ladder: the leader's view, its plan and its past decisions, and an operator's commands. Refusals have
  * etcd's codes and our own texts, which name the reason.
  */
+
 import { type ClusterView, type Plan, parseTriggers, quorumSize, slack } from '@understudy/membership';
 import {
   AddedRole,
@@ -30,7 +31,8 @@ import type { Member } from '../member/member.js';
 import { canonicalPeerUrls, STATUS_BY_REASON } from './cluster.js';
 import { actionMessage, decisionMessage, holdMessage, holdOf, memberMessage, waitOf } from './ladder-messages.js';
 import { addPolicyMethods } from './ladder-policy.js';
-import { addStandbyMethods, explainUntrusted } from './standbys.js';
+import { visibleProblems } from './ladder-problems.js';
+import { addStandbyMethods, approvalProblems } from './standbys.js';
 
 export function addLadderService(
   table: ServiceTableBuilder,
@@ -85,6 +87,7 @@ class LadderAnswers {
     const plan = executor.plan();
     const nowMs = performance.now();
     const voters = view.members.filter(({ role }) => role === 'voter');
+    const prevented = policy.policy.paused ? executor.plan({ ...policy.policy, paused: false }).actions : undefined;
     return {
       header: this.#member.header(),
       leader: view.leaderId,
@@ -105,12 +108,14 @@ class LadderAnswers {
       explain: [
         ...plan.explain,
         ...this.#member.unreachable(),
-        ...explainUntrusted(this.#registrar),
+        ...approvalProblems(this.#registrar).map(({ text }) => text),
         ...this.#ladder.version.explain(),
       ],
       nextCheckMs: waitOf(plan, nowMs),
       decisions: executor.decisions.list().map(decisionMessage),
       standbys: view.standbys.length,
+      problems: { items: visibleProblems(this.#member, this.#ladder, this.#registrar) },
+      pausedActions: prevented && { items: prevented.map((action) => actionMessage(action, view)) },
     };
   }
 
@@ -186,7 +191,7 @@ class LadderAnswers {
 }
 
 /** Unlike the slack, without the voters that are being sent a snapshot: writes would wait for all of it. */
-function failureTolerance(view: ClusterView): number {
+export function failureTolerance(view: ClusterView): number {
   const members = view.members.map((one) => (one.replication === 'snapshot' ? { ...one, answers: false } : one));
   return Math.max(0, slack({ ...view, members }));
 }

@@ -9,6 +9,7 @@ import { isLearner } from '@understudy/state-machine';
 import type { Access } from '../dispatch/auth/access.js';
 import { logEndOf } from '../member/log-end.js';
 import type { Member } from '../member/member.js';
+import { localProblems } from '../member/problems.js';
 
 const ANY_USER = { permission: 'user' } as const;
 
@@ -42,5 +43,6 @@ function viewOf(member: Member, withFaults: boolean): MemberViewResponse {
       return LadderMember.create({ id, name, role, clientUrls: [...clientUrls] });
     }),
     faults: withFaults ? member.unreachable() : [],
+    problems: { items: withFaults ? localProblems(member) : [] },
   };
 }

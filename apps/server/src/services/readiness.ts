@@ -2,16 +2,17 @@
  * Checks whether this member would now serve a write or a linearizable read. It makes such a read, as etcd's /health
  * does.
  */
-import { AlarmType } from '@understudy/mvcc';
+
 import { type HealthQuestion, type NamedChecks, toRpcError } from '@understudy/rpc-server';
 import { awaitsRoot } from '../dispatch/auth/initial-root.js';
 import { refusesClients } from '../dispatch/learner-role.js';
-import { type DiskFault, diskFault } from '../member/faults.js';
 import type { Member } from '../member/member.js';
+import { ownProblems, storeAlarms } from '../member/problems.js';
 
 const READ_TIMEOUT_MS = 1000;
 
-const DISK_REASONS: Readonly<Record<DiskFault, string>> = {
+/** The problems that fail the check of the disk, by code, with the reason that a probe gets. */
+const DISK_REASONS: Readonly<Record<string, string>> = {
   'disk-stalled': 'DISK STALLED',
   'disk-full': 'DISK NOSPACE',
   'disk-failed': 'DISK FAILED',
@@ -28,17 +29,16 @@ export async function notReady(member: Member, question = ALL): Promise<string |
   if (!serializable && node.leader === 0) return 'RAFT NO LEADER';
   if (!serializable && refusesClients(member)) return 'LEARNER';
   const disk = whyNoWrite(member);
-  // The serializable question is that of liveness probes, and a restart does not mend a disk.
+  // The serializable question is that of liveness probes, and a restart does not fix a disk.
   if (disk === DISK_REASONS['disk-full'] ? !isLeftOut('NOSPACE') : disk !== null && !serializable) return disk;
-  const alarms = state.mvcc.alarms.list().map(({ type }) => (type === AlarmType.corrupt ? 'CORRUPT' : 'NOSPACE'));
+  const alarms = storeAlarms(state).map(({ code }) => code);
   const alarm = alarms.find((name) => !isLeftOut(name));
   if (alarm !== undefined) return `ALARM ${alarm}`;
   return serializable ? null : whyNoRead(member);
 }
 
 function whyNoWrite(member: Member): string | null {
-  const fault = diskFault(member.node) ?? (member.diskFull() ? 'disk-full' : null);
-  return fault === null ? null : DISK_REASONS[fault];
+  return ownProblems(member).flatMap(({ code }) => DISK_REASONS[code] ?? [])[0] ?? null;
 }
 
 /** The reason why a linearizable read fails now; null if it does not. Never rejects. */
@@ -58,7 +58,7 @@ async function whyNoRead(member: Member): Promise<string | null> {
 export function readyChecks(member: Member, isServedByVoter?: () => Promise<boolean>): NamedChecks {
   const { node, state } = member;
   return {
-    data_corruption: async () => (state.mvcc.alarms.active(AlarmType.corrupt) ? 'ALARM CORRUPT' : null),
+    data_corruption: async () => (storeAlarms(state).some(({ code }) => code === 'CORRUPT') ? 'ALARM CORRUPT' : null),
     disk_writable: async () => whyNoWrite(member),
     // Answered from memory, as long as the process is live.
     serializable_read: async () => null,

@@ -1,5 +1,5 @@
 /** The methods about standbys on the client port: their list, their approval, and where a new machine registers. */
-import type { StandbyView } from '@understudy/membership';
+import { type Problem, problemOf, type StandbyView } from '@understudy/membership';
 import { LadderService, RpcError, StandbyService, StatusCode, type StatusResponse } from '@understudy/protocol';
 import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
 import { formatId } from '@understudy/state-machine';
@@ -40,12 +40,17 @@ export function addStandbyMethods(
   }));
 }
 
-/** For the status of the cluster: the machines that wait for an approval, a line each. */
-export function explainUntrusted(registrar: Registrar): string[] {
+/** For the status of the cluster: the machines that wait for an approval, a few by name. */
+export function approvalProblems(registrar: Registrar): Problem[] {
   const waiting = machines(registrar).filter(({ untrusted, standbyOnly }) => untrusted !== undefined && !standbyOnly);
-  const lines = waiting.slice(0, MAX_NAMED).map((one) => `standby ${describe(one)} is not activated: ${one.untrusted}`);
-  const more = waiting.length - lines.length;
-  return more === 0 ? lines : [...lines, `${more} more standbys wait for an approval: see "ctl standby list"`];
+  const named = waiting.slice(0, MAX_NAMED).map((one) => {
+    // Any machine may report any name, so the text has its URLs too.
+    const machine = { name: describe(one), registration: formatId(one.registrationId) };
+    return { ...problemOf('needs-approval', machine, one.untrusted), machine: one.name };
+  });
+  const more = waiting.length - named.length;
+  const text = `${more} more standbys wait for an approval: see "ctl standby list"`;
+  return more === 0 ? named : [...named, { ...problemOf('needs-approval', null), text }];
 }
 
 /** Tools take an endpoint for the member whose id is in its status. A standby has no id, so its registration is there. */

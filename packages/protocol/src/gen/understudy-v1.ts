@@ -124,6 +124,10 @@ export interface ClusterStatusResponse {
   /** what this leader did, oldest first */
   decisions: Decision[];
   standbys: number;
+  /** those that the leader sees itself; absent from earlier releases */
+  problems?: ProblemList | undefined;
+  /** what the leader would do if it were not paused */
+  pausedActions?: PlannedActionList | undefined;
 }
 
 export function sizeClusterStatusResponse(m: ClusterStatusResponse): number {
@@ -148,6 +152,8 @@ export function sizeClusterStatusResponse(m: ClusterStatusResponse): number {
   if (m.nextCheckMs !== 0) n += 2 + sizeOfUint64(m.nextCheckMs);
   for (const item of m.decisions) n += 2 + sizeOfLength(sizeDecision(item));
   if (m.standbys !== 0) n += 2 + sizeOfUint64(m.standbys);
+  if (m.problems !== undefined) n += 2 + sizeOfLength(sizeProblemList(m.problems));
+  if (m.pausedActions !== undefined) n += 2 + sizeOfLength(sizePlannedActionList(m.pausedActions));
   return n;
 }
 
@@ -237,6 +243,16 @@ export function writeClusterStatusResponse(m: ClusterStatusResponse, w: WireWrit
     w.varint32(160);
     w.uint64(m.standbys);
   }
+  if (m.problems !== undefined) {
+    w.varint32(170);
+    w.varint32(sizeProblemList(m.problems));
+    writeProblemList(m.problems, w);
+  }
+  if (m.pausedActions !== undefined) {
+    w.varint32(178);
+    w.varint32(sizePlannedActionList(m.pausedActions));
+    writePlannedActionList(m.pausedActions, w);
+  }
 }
 
 export function readClusterStatusResponse(r: WireReader, end: number): ClusterStatusResponse {
@@ -260,6 +276,8 @@ export function readClusterStatusResponse(r: WireReader, end: number): ClusterSt
   let nextCheckMs: number = 0;
   const decisions: Decision[] = [];
   let standbys: number = 0;
+  let problems: ProblemList | undefined = undefined;
+  let pausedActions: PlannedActionList | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -324,6 +342,12 @@ export function readClusterStatusResponse(r: WireReader, end: number): ClusterSt
       case 160:
         standbys = r.uint64(end);
         break;
+      case 170:
+        problems = readProblemList(r, r.nested(end));
+        break;
+      case 178:
+        pausedActions = readPlannedActionList(r, r.nested(end));
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.ClusterStatusResponse', ClusterStatusResponse.fields);
     }
@@ -350,6 +374,8 @@ export function readClusterStatusResponse(r: WireReader, end: number): ClusterSt
     nextCheckMs,
     decisions,
     standbys,
+    problems,
+    pausedActions,
   };
 }
 
@@ -379,6 +405,14 @@ export const ClusterStatusResponse: MessageType<ClusterStatusResponse> = {
       messageType: () => Decision,
     }),
     describeField(20, 'standbys', 'standbys', 'standbys', 'uint64'),
+    describeField(21, 'problems', 'problems', 'problems', 'message', {
+      oneof: '_problems',
+      messageType: () => ProblemList,
+    }),
+    describeField(22, 'paused_actions', 'pausedActions', 'pausedActions', 'message', {
+      oneof: '_paused_actions',
+      messageType: () => PlannedActionList,
+    }),
   ],
   create(init?: Partial<ClusterStatusResponse>): ClusterStatusResponse {
     return {
@@ -402,6 +436,8 @@ export const ClusterStatusResponse: MessageType<ClusterStatusResponse> = {
       nextCheckMs: init?.nextCheckMs ?? 0,
       decisions: init?.decisions ?? [],
       standbys: init?.standbys ?? 0,
+      problems: init?.problems,
+      pausedActions: init?.pausedActions,
     };
   },
   sizeOf: sizeClusterStatusResponse,
@@ -418,6 +454,267 @@ export const ClusterStatusResponse: MessageType<ClusterStatusResponse> = {
   decode(bytes: Uint8Array): ClusterStatusResponse {
     const r = new WireReader(bytes);
     return readClusterStatusResponse(r, r.end);
+  },
+};
+
+export interface ClusterProblem {
+  /** a stable name, such as unreachable or NOSPACE; later releases add more */
+  code: string;
+  /** critical, warning or info */
+  severity: string;
+  /** the member that has it; 0: a standby, or the whole cluster */
+  memberId: number;
+  /** the standby that has it */
+  registration: string;
+  /** the name of that member or standby */
+  machine: string;
+  /** for people; the wording may change */
+  text: string;
+  /** what to do; may be empty */
+  remedy: string;
+}
+
+export function sizeClusterProblem(m: ClusterProblem): number {
+  let n = 0;
+  if (m.code !== '') n += 1 + sizeOfString(m.code);
+  if (m.severity !== '') n += 1 + sizeOfString(m.severity);
+  if (m.memberId !== 0) n += 1 + sizeOfUint64(m.memberId);
+  if (m.registration !== '') n += 1 + sizeOfString(m.registration);
+  if (m.machine !== '') n += 1 + sizeOfString(m.machine);
+  if (m.text !== '') n += 1 + sizeOfString(m.text);
+  if (m.remedy !== '') n += 1 + sizeOfString(m.remedy);
+  return n;
+}
+
+export function writeClusterProblem(m: ClusterProblem, w: WireWriter): void {
+  if (m.code !== '') {
+    w.byte(10);
+    w.string(m.code);
+  }
+  if (m.severity !== '') {
+    w.byte(18);
+    w.string(m.severity);
+  }
+  if (m.memberId !== 0) {
+    w.byte(24);
+    w.uint64(m.memberId);
+  }
+  if (m.registration !== '') {
+    w.byte(34);
+    w.string(m.registration);
+  }
+  if (m.machine !== '') {
+    w.byte(42);
+    w.string(m.machine);
+  }
+  if (m.text !== '') {
+    w.byte(50);
+    w.string(m.text);
+  }
+  if (m.remedy !== '') {
+    w.byte(58);
+    w.string(m.remedy);
+  }
+}
+
+export function readClusterProblem(r: WireReader, end: number): ClusterProblem {
+  let code: string = '';
+  let severity: string = '';
+  let memberId: number = 0;
+  let registration: string = '';
+  let machine: string = '';
+  let text: string = '';
+  let remedy: string = '';
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        code = r.string(end);
+        break;
+      case 18:
+        severity = r.string(end);
+        break;
+      case 24:
+        memberId = r.uint64(end);
+        break;
+      case 34:
+        registration = r.string(end);
+        break;
+      case 42:
+        machine = r.string(end);
+        break;
+      case 50:
+        text = r.string(end);
+        break;
+      case 58:
+        remedy = r.string(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.ClusterProblem', ClusterProblem.fields);
+    }
+  }
+
+  return { code, severity, memberId, registration, machine, text, remedy };
+}
+
+export const ClusterProblem: MessageType<ClusterProblem> = {
+  typeName: 'understudy.v1.ClusterProblem',
+  fields: [
+    describeField(1, 'code', 'code', 'code', 'string'),
+    describeField(2, 'severity', 'severity', 'severity', 'string'),
+    describeField(3, 'member_ID', 'memberID', 'memberId', 'uint64'),
+    describeField(4, 'registration', 'registration', 'registration', 'string'),
+    describeField(5, 'machine', 'machine', 'machine', 'string'),
+    describeField(6, 'text', 'text', 'text', 'string'),
+    describeField(7, 'remedy', 'remedy', 'remedy', 'string'),
+  ],
+  create(init?: Partial<ClusterProblem>): ClusterProblem {
+    return {
+      code: init?.code ?? '',
+      severity: init?.severity ?? '',
+      memberId: init?.memberId ?? 0,
+      registration: init?.registration ?? '',
+      machine: init?.machine ?? '',
+      text: init?.text ?? '',
+      remedy: init?.remedy ?? '',
+    };
+  },
+  sizeOf: sizeClusterProblem,
+  encode(m: ClusterProblem): Uint8Array {
+    const w = beginMessage(sizeClusterProblem(m));
+    writeClusterProblem(m, w);
+    return w.take();
+  },
+  write: writeClusterProblem,
+  encodeInto(m: ClusterProblem, w: WireWriter): void {
+    w.reserve(sizeClusterProblem(m));
+    writeClusterProblem(m, w);
+  },
+  decode(bytes: Uint8Array): ClusterProblem {
+    const r = new WireReader(bytes);
+    return readClusterProblem(r, r.end);
+  },
+};
+
+/** An empty list says that there are no problems. An absent list says nothing. */
+export interface ProblemList {
+  items: ClusterProblem[];
+}
+
+export function sizeProblemList(m: ProblemList): number {
+  let n = 0;
+  for (const item of m.items) n += 1 + sizeOfLength(sizeClusterProblem(item));
+  return n;
+}
+
+export function writeProblemList(m: ProblemList, w: WireWriter): void {
+  for (const item of m.items) {
+    w.byte(10);
+    w.varint32(sizeClusterProblem(item));
+    writeClusterProblem(item, w);
+  }
+}
+
+export function readProblemList(r: WireReader, end: number): ProblemList {
+  const items: ClusterProblem[] = [];
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        items.push(readClusterProblem(r, r.nested(end)));
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.ProblemList', ProblemList.fields);
+    }
+  }
+
+  return { items };
+}
+
+export const ProblemList: MessageType<ProblemList> = {
+  typeName: 'understudy.v1.ProblemList',
+  fields: [
+    describeField(1, 'items', 'items', 'items', 'message', { repeated: true, messageType: () => ClusterProblem }),
+  ],
+  create(init?: Partial<ProblemList>): ProblemList {
+    return { items: init?.items ?? [] };
+  },
+  sizeOf: sizeProblemList,
+  encode(m: ProblemList): Uint8Array {
+    const w = beginMessage(sizeProblemList(m));
+    writeProblemList(m, w);
+    return w.take();
+  },
+  write: writeProblemList,
+  encodeInto(m: ProblemList, w: WireWriter): void {
+    w.reserve(sizeProblemList(m));
+    writeProblemList(m, w);
+  },
+  decode(bytes: Uint8Array): ProblemList {
+    const r = new WireReader(bytes);
+    return readProblemList(r, r.end);
+  },
+};
+
+export interface PlannedActionList {
+  items: PlannedAction[];
+}
+
+export function sizePlannedActionList(m: PlannedActionList): number {
+  let n = 0;
+  for (const item of m.items) n += 1 + sizeOfLength(sizePlannedAction(item));
+  return n;
+}
+
+export function writePlannedActionList(m: PlannedActionList, w: WireWriter): void {
+  for (const item of m.items) {
+    w.byte(10);
+    w.varint32(sizePlannedAction(item));
+    writePlannedAction(item, w);
+  }
+}
+
+export function readPlannedActionList(r: WireReader, end: number): PlannedActionList {
+  const items: PlannedAction[] = [];
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        items.push(readPlannedAction(r, r.nested(end)));
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.PlannedActionList', PlannedActionList.fields);
+    }
+  }
+
+  return { items };
+}
+
+export const PlannedActionList: MessageType<PlannedActionList> = {
+  typeName: 'understudy.v1.PlannedActionList',
+  fields: [
+    describeField(1, 'items', 'items', 'items', 'message', { repeated: true, messageType: () => PlannedAction }),
+  ],
+  create(init?: Partial<PlannedActionList>): PlannedActionList {
+    return { items: init?.items ?? [] };
+  },
+  sizeOf: sizePlannedActionList,
+  encode(m: PlannedActionList): Uint8Array {
+    const w = beginMessage(sizePlannedActionList(m));
+    writePlannedActionList(m, w);
+    return w.take();
+  },
+  write: writePlannedActionList,
+  encodeInto(m: PlannedActionList, w: WireWriter): void {
+    w.reserve(sizePlannedActionList(m));
+    writePlannedActionList(m, w);
+  },
+  decode(bytes: Uint8Array): PlannedActionList {
+    const r = new WireReader(bytes);
+    return readPlannedActionList(r, r.end);
   },
 };
 
@@ -933,6 +1230,8 @@ export interface MemberViewResponse {
   faults: string[];
   /** absent: unknown, as from an earlier release */
   logEnd?: LogEnd | undefined;
+  /** those that this member sees itself; empty except for users */
+  problems?: ProblemList | undefined;
 }
 
 export function sizeMemberViewResponse(m: MemberViewResponse): number {
@@ -944,6 +1243,7 @@ export function sizeMemberViewResponse(m: MemberViewResponse): number {
   for (const item of m.members) n += 1 + sizeOfLength(sizeLadderMember(item));
   for (const item of m.faults) n += 1 + sizeOfString(item);
   if (m.logEnd !== undefined) n += 1 + sizeOfLength(sizeLogEnd(m.logEnd));
+  if (m.problems !== undefined) n += 1 + sizeOfLength(sizeProblemList(m.problems));
   return n;
 }
 
@@ -979,6 +1279,11 @@ export function writeMemberViewResponse(m: MemberViewResponse, w: WireWriter): v
     w.varint32(sizeLogEnd(m.logEnd));
     writeLogEnd(m.logEnd, w);
   }
+  if (m.problems !== undefined) {
+    w.byte(66);
+    w.varint32(sizeProblemList(m.problems));
+    writeProblemList(m.problems, w);
+  }
 }
 
 export function readMemberViewResponse(r: WireReader, end: number): MemberViewResponse {
@@ -989,6 +1294,7 @@ export function readMemberViewResponse(r: WireReader, end: number): MemberViewRe
   const members: LadderMember[] = [];
   const faults: string[] = [];
   let logEnd: LogEnd | undefined = undefined;
+  let problems: ProblemList | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -1014,12 +1320,15 @@ export function readMemberViewResponse(r: WireReader, end: number): MemberViewRe
       case 58:
         logEnd = readLogEnd(r, r.nested(end));
         break;
+      case 66:
+        problems = readProblemList(r, r.nested(end));
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.MemberViewResponse', MemberViewResponse.fields);
     }
   }
 
-  return { header, leader, lastIndex, appliedIndex, members, faults, logEnd };
+  return { header, leader, lastIndex, appliedIndex, members, faults, logEnd, problems };
 }
 
 export const MemberViewResponse: MessageType<MemberViewResponse> = {
@@ -1032,6 +1341,10 @@ export const MemberViewResponse: MessageType<MemberViewResponse> = {
     describeField(5, 'members', 'members', 'members', 'message', { repeated: true, messageType: () => LadderMember }),
     describeField(6, 'faults', 'faults', 'faults', 'string', { repeated: true }),
     describeField(7, 'log_end', 'logEnd', 'logEnd', 'message', { oneof: '_log_end', messageType: () => LogEnd }),
+    describeField(8, 'problems', 'problems', 'problems', 'message', {
+      oneof: '_problems',
+      messageType: () => ProblemList,
+    }),
   ],
   create(init?: Partial<MemberViewResponse>): MemberViewResponse {
     return {
@@ -1042,6 +1355,7 @@ export const MemberViewResponse: MessageType<MemberViewResponse> = {
       members: init?.members ?? [],
       faults: init?.faults ?? [],
       logEnd: init?.logEnd,
+      problems: init?.problems,
     };
   },
   sizeOf: sizeMemberViewResponse,
@@ -4864,7 +5178,7 @@ export interface ClusterState {
   confirmed: boolean;
   /** since served_by last heard of a leader, or since it started */
   ageMs: number;
-  /** without decisions, which are events */
+  /** without decisions, which are events, and without problems */
   status: ClusterStatusResponse | undefined;
   /** at most 200, those that matter first; if not confirmed, as last seen */
   standbys: StandbyEntry[];
@@ -4877,12 +5191,14 @@ export interface ClusterState {
   clusterVersion: number;
   /** of users and roles; 0: authentication is off */
   authRevision: number;
-  /** faults, and what waits for something, in words */
+  /** the texts of the problems that are not alarms */
   notes: string[];
   /** absent if there never was a move from etcd */
   migration: MigrationStatus | undefined;
   /** absent if no member has a place for backups, or if not confirmed */
   backup: BackupStatus | undefined;
+  /** all that are known, the most severe first; absent from earlier releases */
+  problems?: ProblemList | undefined;
 }
 
 export function sizeClusterState(m: ClusterState): number {
@@ -4905,6 +5221,7 @@ export function sizeClusterState(m: ClusterState): number {
   for (const item of m.notes) n += 2 + sizeOfString(item);
   if (m.migration !== undefined) n += 2 + sizeOfLength(sizeMigrationStatus(m.migration));
   if (m.backup !== undefined) n += 2 + sizeOfLength(sizeBackupStatus(m.backup));
+  if (m.problems !== undefined) n += 2 + sizeOfLength(sizeProblemList(m.problems));
   return n;
 }
 
@@ -4989,6 +5306,11 @@ export function writeClusterState(m: ClusterState, w: WireWriter): void {
     w.varint32(sizeBackupStatus(m.backup));
     writeBackupStatus(m.backup, w);
   }
+  if (m.problems !== undefined) {
+    w.varint32(154);
+    w.varint32(sizeProblemList(m.problems));
+    writeProblemList(m.problems, w);
+  }
 }
 
 export function readClusterState(r: WireReader, end: number): ClusterState {
@@ -5010,6 +5332,7 @@ export function readClusterState(r: WireReader, end: number): ClusterState {
   const notes: string[] = [];
   let migration: MigrationStatus | undefined = undefined;
   let backup: BackupStatus | undefined = undefined;
+  let problems: ProblemList | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -5068,6 +5391,9 @@ export function readClusterState(r: WireReader, end: number): ClusterState {
       case 146:
         backup = readBackupStatus(r, r.nested(end));
         break;
+      case 154:
+        problems = readProblemList(r, r.nested(end));
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.ClusterState', ClusterState.fields);
     }
@@ -5092,6 +5418,7 @@ export function readClusterState(r: WireReader, end: number): ClusterState {
     notes,
     migration,
     backup,
+    problems,
   };
 }
 
@@ -5119,6 +5446,10 @@ export const ClusterState: MessageType<ClusterState> = {
     describeField(16, 'notes', 'notes', 'notes', 'string', { repeated: true }),
     describeField(17, 'migration', 'migration', 'migration', 'message', { messageType: () => MigrationStatus }),
     describeField(18, 'backup', 'backup', 'backup', 'message', { messageType: () => BackupStatus }),
+    describeField(19, 'problems', 'problems', 'problems', 'message', {
+      oneof: '_problems',
+      messageType: () => ProblemList,
+    }),
   ],
   create(init?: Partial<ClusterState>): ClusterState {
     return {
@@ -5140,6 +5471,7 @@ export const ClusterState: MessageType<ClusterState> = {
       notes: init?.notes ?? [],
       migration: init?.migration,
       backup: init?.backup,
+      problems: init?.problems,
     };
   },
   sizeOf: sizeClusterState,
@@ -5182,6 +5514,8 @@ export interface MemberReport {
   ageMs: number;
   /** absent: unknown, as from an earlier release */
   logEnd?: LogEnd | undefined;
+  /** those that the member has found in itself */
+  problems?: ProblemList | undefined;
 }
 
 export function sizeMemberReport(m: MemberReport): number {
@@ -5199,6 +5533,7 @@ export function sizeMemberReport(m: MemberReport): number {
   if (m.appliedIndex !== 0) n += 1 + sizeOfUint64(m.appliedIndex);
   if (m.ageMs !== 0) n += 1 + sizeOfUint64(m.ageMs);
   if (m.logEnd !== undefined) n += 1 + sizeOfLength(sizeLogEnd(m.logEnd));
+  if (m.problems !== undefined) n += 1 + sizeOfLength(sizeProblemList(m.problems));
   return n;
 }
 
@@ -5256,6 +5591,11 @@ export function writeMemberReport(m: MemberReport, w: WireWriter): void {
     w.varint32(sizeLogEnd(m.logEnd));
     writeLogEnd(m.logEnd, w);
   }
+  if (m.problems !== undefined) {
+    w.byte(114);
+    w.varint32(sizeProblemList(m.problems));
+    writeProblemList(m.problems, w);
+  }
 }
 
 export function readMemberReport(r: WireReader, end: number): MemberReport {
@@ -5272,6 +5612,7 @@ export function readMemberReport(r: WireReader, end: number): MemberReport {
   let appliedIndex: number = 0;
   let ageMs: number = 0;
   let logEnd: LogEnd | undefined = undefined;
+  let problems: ProblemList | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -5315,6 +5656,9 @@ export function readMemberReport(r: WireReader, end: number): MemberReport {
       case 106:
         logEnd = readLogEnd(r, r.nested(end));
         break;
+      case 114:
+        problems = readProblemList(r, r.nested(end));
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.MemberReport', MemberReport.fields);
     }
@@ -5334,6 +5678,7 @@ export function readMemberReport(r: WireReader, end: number): MemberReport {
     appliedIndex,
     ageMs,
     logEnd,
+    problems,
   };
 }
 
@@ -5353,6 +5698,10 @@ export const MemberReport: MessageType<MemberReport> = {
     describeField(11, 'applied_index', 'appliedIndex', 'appliedIndex', 'uint64'),
     describeField(12, 'age_ms', 'ageMs', 'ageMs', 'uint64'),
     describeField(13, 'log_end', 'logEnd', 'logEnd', 'message', { oneof: '_log_end', messageType: () => LogEnd }),
+    describeField(14, 'problems', 'problems', 'problems', 'message', {
+      oneof: '_problems',
+      messageType: () => ProblemList,
+    }),
   ],
   create(init?: Partial<MemberReport>): MemberReport {
     return {
@@ -5369,6 +5718,7 @@ export const MemberReport: MessageType<MemberReport> = {
       appliedIndex: init?.appliedIndex ?? 0,
       ageMs: init?.ageMs ?? 0,
       logEnd: init?.logEnd,
+      problems: init?.problems,
     };
   },
   sizeOf: sizeMemberReport,

@@ -53,6 +53,8 @@ export class StandbyTable {
   /** Cached, since there may be thousands, and every plan lists them. */
   #sorted: readonly StandbyRecord[] | null = null;
   #machinesDirty = false;
+  /** By registration, for present members. Not stored and not replicated, so no command may depend on it. */
+  readonly #formerNames = new Map<string, string>();
 
   get size(): number {
     return this.#standbys.size;
@@ -60,6 +62,11 @@ export class StandbyTable {
 
   get(registration: string): StandbyRecord | undefined {
     return this.#standbys.get(registration);
+  }
+
+  /** The name that a member had as a standby, if this table has applied its activation since it was loaded. */
+  formerName(registration: string): string | undefined {
+    return this.#formerNames.get(registration);
   }
 
   /** The standby with exactly these peer URLs. */
@@ -122,6 +129,8 @@ export class StandbyTable {
   /** Removes these machines from the register. */
   becameMembers(members: readonly MemberRecord[]): void {
     for (const { registration, peerUrls } of members) {
+      const name = this.#standbys.get(registration)?.name;
+      if (name !== undefined) this.#formerNames.set(registration, name);
       this.#remove(registration);
       this.#remove(this.#byUrls.get(machineKey(peerUrls)) ?? '');
       // A member without a registration was added by an operator, which clears its history.
@@ -136,6 +145,7 @@ export class StandbyTable {
 
   /** `withdrawn`: an operator removes the machine for good. `unwanted`: its activation does not count as failed. */
   memberRemoved({ registration, peerUrls }: MemberRecord, withdrawn: boolean, unwanted = false): void {
+    this.#formerNames.delete(registration);
     const key = machineKey(peerUrls);
     const past = this.#machines.get(key) ?? NO_HISTORY;
     const failed = registration !== '' && !past.voted && !unwanted ? 1 : 0;

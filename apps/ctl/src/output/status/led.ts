@@ -1,7 +1,7 @@
 // The status of a cluster whose leader answers.
 import type { ClusterPicture } from '@understudy/client';
 import {
-  type BackupStatus,
+  type ClusterState,
   ClusterStatusResponse,
   type Decision,
   type LadderMember,
@@ -13,31 +13,24 @@ import { backupLines } from '../backup-status.js';
 import { commandWord, hexId } from '../byte-text.js';
 import type { Report, Table } from '../report.js';
 import { migrationLines, recentEvents, resourceTable } from './observed.js';
-import { age, answerCount, endpointOf, inLadderOrder, nameOf, screen, withoutIds } from './screen.js';
+import { age, answerCount, endpointOf, inLadderOrder, nameOf, problemLines, screen, withoutIds } from './screen.js';
 
-export interface LeaderView {
-  readonly status: ClusterStatusResponse;
-  readonly standbys: readonly StandbyEntry[];
-  /** Of the status of one member, which has the alarms of the store. */
-  readonly errors: readonly string[];
+interface LeaderView {
+  readonly state: ClusterState;
+  /** The leader's own answer, which is printed for programs. */
+  readonly answer: ClusterStatusResponse;
+  /** The source of events and load figures. */
   readonly picture?: ClusterPicture | undefined;
-  readonly backups?: BackupStatus | undefined;
 }
 
 /** More would not fit on a screen. */
 const MAX_STANDBYS = 6;
 const MAX_DECISIONS = 3;
 
-const ALARMS: Readonly<Record<string, string>> = {
-  NOSPACE:
-    'Writes are refused: the store is full (NOSPACE). Delete keys, then run "ctl compact REVISION", "ctl defrag --cluster" and "ctl alarm disarm".',
-  CORRUPT:
-    'The data of a member differs from that of the others (CORRUPT). "ctl alarm list" names it; replace it, then run "ctl alarm disarm".',
-};
-
 export function ledReport(view: LeaderView, columns: number, nowMs: number): Report<ClusterStatusResponse> {
-  const { status, standbys } = view;
-  const members = status.members.map((member) => ({ ...member, name: member.name || formerName(member, status) }));
+  const { state, answer } = view;
+  const { status = answer, standbys, backup, problems } = state;
+  const { members } = status;
   const machines = machineTable(members, standbys);
   const unlisted = status.standbys - Math.min(standbys.length, MAX_STANDBYS);
   const plain = (text: string): string =>
@@ -48,27 +41,21 @@ export function ledReport(view: LeaderView, columns: number, nowMs: number): Rep
   const events = recentEvents(view.picture);
   // A cluster of an earlier version has no events.
   const recent =
-    events.length > 0 ? events : status.decisions.slice(-MAX_DECISIONS).map((decision) => pastAction(decision, nowMs));
+    events.length > 0 ? events : answer.decisions.slice(-MAX_DECISIONS).map((decision) => pastAction(decision, nowMs));
   const lines = screen(
     [
       ['CLUSTER', [...summary(status), ...migrationLines(view.picture)]],
       ['MACHINES', machines],
       ['MORE STANDBYS', unlisted > 0 ? [`${unlisted} more; "ctl standby list" has all.`] : []],
-      ['BACKUPS', backupLines(view.backups)],
-      ['PROBLEMS', problems(view).map(plain)],
+      ['BACKUPS', backupLines(backup)],
+      ['PROBLEMS', [...problemLines(state), ...addressProblems(members)].map(plain)],
       ['NEXT', nextSteps(status).map(plain)],
       ['RECENT', recent.map(plain)],
       ['RESOURCES', resourceTable(view.picture)],
     ],
     columns,
   );
-  return { type: ClusterStatusResponse, answer: status, lines, tables: [machines] };
-}
-
-/** A member has no name until it has caught up. If it was a standby, the leader's decisions have that of the standby. */
-function formerName({ registration }: LadderMember, { decisions }: ClusterStatusResponse): string {
-  const named = decisions.flatMap(({ text }) => [...text.matchAll(/standby (.+?) \(([0-9a-f]{16})\)/g)]);
-  return named.find(([, , id]) => id === registration)?.[1] ?? '';
+  return { type: ClusterStatusResponse, answer: { ...answer, problems }, lines, tables: [machines] };
 }
 
 function summary(status: ClusterStatusResponse): string[] {
@@ -136,21 +123,7 @@ function standbyState({ connected, silentMs, reserved, standbyOnly, drained, unt
   return drained ? 'drained' : standbyOnly ? 'standby only' : 'ready';
 }
 
-function problems({ status, errors }: LeaderView): string[] {
-  const { explain, actions, members } = status;
-  // The leader's words begin with the quorum and the plan; the rest are faults.
-  const isPlan = (line: string): boolean =>
-    /^(hold|but for the pause): /.test(line) || actions.some(({ text }) => text === line);
-  return [
-    ...Object.entries(ALARMS).flatMap(([name, text]) =>
-      errors.some((error) => error.includes(`alarm:${name}`)) ? text : [],
-    ),
-    ...explain.slice(1).filter((line) => !isPlan(line)),
-    ...addressProblems(members),
-  ];
-}
-
-function nextSteps({ actions, holds, explain, members }: ClusterStatusResponse): string[] {
+function nextSteps({ actions, holds, pausedActions, members }: ClusterStatusResponse): string[] {
   // By what they begin with, so that "n1 has been silent for 2s" is said once.
   const bySubject = new Map<string, string[]>();
   // The table says who is silent.
@@ -162,7 +135,7 @@ function nextSteps({ actions, holds, explain, members }: ClusterStatusResponse):
   const steps = [
     ...actions.map(({ text }) => `now: ${text}`),
     ...waits,
-    ...explain.filter((line) => line.startsWith('but for the pause: ')),
+    ...(pausedActions?.items ?? []).map(({ text }) => `but for the pause: ${text}`),
   ];
   return steps.length > 0 ? steps : ['Nothing is to be done.'];
 }

@@ -1,5 +1,5 @@
 // The layout of `status`: sections under headings, with sentences that wrap and a table without a frame.
-import type { LadderMember } from '@understudy/protocol';
+import type { ClusterState, LadderMember } from '@understudy/protocol';
 import { hexId } from '../byte-text.js';
 import { gapAfter, linesOf, measure, share, wrapped } from '../columns.js';
 import type { Table } from '../report.js';
@@ -39,6 +39,14 @@ function table({ titles, rows }: Table, room: number): string[] {
   return [head, ...body]
     .flatMap((row) => linesOf(row, widths))
     .map((cells) => cells.map((cell, at) => cell + gapAfter(cell, widths[at] as number)).join(GAP));
+}
+
+/** Each problem with its remedy. A critical one begins with its code. */
+export function problemLines({ problems }: ClusterState): string[] {
+  return (problems?.items ?? []).map(({ code, severity, text, remedy }) => {
+    const line = remedy === '' ? text : `${text}. ${remedy}`;
+    return severity === 'critical' ? `${code.toUpperCase()}: ${line}` : line;
+  });
 }
 
 /** A member has no name before its first start. */

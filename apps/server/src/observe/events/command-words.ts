@@ -16,7 +16,7 @@ import {
   MigrationService,
 } from '@understudy/protocol';
 import type { Member } from '../../member/member.js';
-import { nameById } from '../state/member-name.js';
+import { nameById } from '../../member/member-name.js';
 
 export interface CommandWords {
   readonly type: string;

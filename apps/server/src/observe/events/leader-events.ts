@@ -7,9 +7,9 @@ import type { ReplicatedState } from '@understudy/state-machine';
 import type { Decision } from '../../ladder/decision-log.js';
 import type { Ladder } from '../../ladder/ladder.js';
 import type { Member } from '../../member/member.js';
+import { nameById } from '../../member/member-name.js';
+import { storeAlarms } from '../../member/problems.js';
 import { repeat } from '../../member/repeat.js';
-import { alarmsOf } from '../state/alarms.js';
-import { nameById } from '../state/member-name.js';
 import type { EventRecorder, NewEvent } from './event-recorder.js';
 
 const ALARM_CHECK_MS = 250;
@@ -28,10 +28,9 @@ export function recordLeaderEvents(member: Member, { executor }: Ladder, recorde
   repeat(member, Math.max(ALARM_CHECK_MS, member.config.heartbeatIntervalMs), () => record(alarms()));
 }
 
-function decisionEvent({ type, text, outcome, detail, term }: Decision): NewEvent {
-  const [, verb, alarm] = /^(raise|lower) alarm ([\w-]+)/.exec(text) ?? [];
+function decisionEvent({ type, text, outcome, detail, term, alarm }: Decision): NewEvent {
   if (alarm === undefined || outcome !== 'done') return { kind: 'decision', type, text, outcome, detail, term };
-  return { kind: 'alarm', type: alarm, text, outcome: verb === 'raise' ? 'raised' : 'cleared', term };
+  return { kind: 'alarm', type: alarm.alarm, text, outcome: alarm.raised ? 'raised' : 'cleared', term };
 }
 
 function followElections({ id, node, state, config }: Member, recorder: EventRecorder): void {
@@ -81,17 +80,17 @@ function followSilences(state: ReplicatedState, seen: () => readonly MemberView[
 
 /** The returned function gives the changes since its last call. */
 function followAlarms(state: ReplicatedState): () => NewEvent[] {
-  let known = alarmsOf(state);
+  let known = storeAlarms(state);
   return () => {
     const before = known;
-    known = alarmsOf(state);
+    known = storeAlarms(state);
     const without = (all: typeof known, others: typeof known) =>
-      all.filter(({ kind, memberId }) => !others.some((other) => other.kind === kind && other.memberId === memberId));
+      all.filter(({ code, memberId }) => !others.some((other) => other.code === code && other.memberId === memberId));
     return [
-      ...without(known, before).map(({ kind, text }) => {
+      ...without(known, before).map(({ code: kind, text }) => {
         return { kind: 'alarm', type: kind, outcome: 'raised', text: `raise alarm ${kind}: ${text}` };
       }),
-      ...without(before, known).map(({ kind, memberId }) => {
+      ...without(before, known).map(({ code: kind, memberId }) => {
         return {
           kind: 'alarm',
           type: kind,

@@ -1,18 +1,33 @@
-/** The condition of a cluster in a word and in a sentence, and what to do if it has no leader. Pure. */
-import { recoveryAdvice } from '@understudy/membership';
+/** Completes a state: all its problems, its condition in a word and in a sentence, and advice without a leader. Pure. */
+
+import { type Problem, problemOf, rankProblems, recoveryAdvice } from '@understudy/membership';
 import { type ClusterState, ClusterStatusResponse } from '@understudy/protocol';
-import { nameOf } from './member-name.js';
+import { nameOf } from '../../member/member-name.js';
+import { problemFields } from './alarms.js';
 
-type Judgement = Pick<ClusterState, 'condition' | 'summary' | 'advice'>;
+type Diagnosis = Pick<ClusterState, 'condition' | 'summary' | 'advice'>;
 
-export function judged(state: ClusterState): ClusterState {
+/** A member whose report is older has stopped answering, and its problems are unknown. */
+const FRESH_MS = 5000;
+
+export function diagnosed(known: ClusterState): ClusterState {
+  const state = { ...known, ...problemFields(allProblems(known)) };
   const status = state.status ?? ClusterStatusResponse.create();
   return { ...state, ...(state.confirmed ? withLeader(state, status) : withoutLeader(state, status)) };
 }
 
-function withLeader({ alarms }: ClusterState, status: ClusterStatusResponse): Judgement {
+function allProblems({ problems, reports, backup }: ClusterState): Problem[] {
+  return rankProblems([
+    ...(problems?.items ?? []),
+    ...reports.flatMap((report) => (report.ageMs < FRESH_MS ? (report.problems?.items ?? []) : [])),
+    ...(backup?.error ? [problemOf('backup-failing', null, backup.error)] : []),
+  ]);
+}
+
+function withLeader({ alarms, problems }: ClusterState, status: ClusterStatusResponse): Diagnosis {
   const { voters, answeringVoters, quorum, failureTolerance } = status;
-  const isWhole = failureTolerance === voters - quorum && answeringVoters === voters && alarms.length === 0;
+  const isAlarming = alarms.length > 0 || problems?.items.some(({ severity }) => severity === 'critical');
+  const isWhole = failureTolerance === voters - quorum && answeringVoters === voters && !isAlarming;
   return {
     condition: isWhole ? 'healthy' : 'degraded',
     summary: `${answeringVoters} of ${count(voters)} ${answeringVoters === 1 ? 'answers' : 'answer'}; ${tolerance(failureTolerance)}.`,
@@ -20,7 +35,7 @@ function withLeader({ alarms }: ClusterState, status: ClusterStatusResponse): Ju
   };
 }
 
-function withoutLeader({ servedBy, reports }: ClusterState, status: ClusterStatusResponse): Judgement {
+function withoutLeader({ servedBy, reports }: ClusterState, status: ClusterStatusResponse): Diagnosis {
   const { members, voters, answeringVoters, quorum } = status;
   const here = nameOf(members.find(({ id }) => id === servedBy) ?? { id: servedBy, name: '' });
   const advice = recoveryAdvice(

@@ -2,22 +2,27 @@
  * The state of the cluster as its leader sees it. It is put together from the answers of the leader's own methods, so it
  * says what these say, and a quorum has confirmed it. Other members fetch it with one call.
  */
+
 import { setTimeout } from 'node:timers/promises';
+import { parseEarlierStatus } from '@understudy/membership';
 import {
   BackupService,
   ClusterState,
+  type ClusterStatusResponse,
   LadderService,
   type MethodDescriptor,
   ObserverService,
   type PlanHold,
+  PlannedAction,
   type StandbyEntry,
 } from '@understudy/protocol';
 import type { ServiceTable } from '@understudy/rpc-server';
 import type { Access } from '../../dispatch/auth/access.js';
 import type { LeaderCalls } from '../../dispatch/leader-calls.js';
 import type { Member } from '../../member/member.js';
-import { alarmsOf } from './alarms.js';
-import { memberName } from './member-name.js';
+import { memberName } from '../../member/member-name.js';
+import { storeAlarms } from '../../member/problems.js';
+import { memberAlarms, problemFields } from './alarms.js';
 import { isOfEarlierRelease } from './member-reports.js';
 
 export interface LeaderStateDeps {
@@ -58,7 +63,7 @@ export class LeaderState {
     const { isLeader } = member.node;
     const { clusterStatus, standbyList, policyGet } = LadderService.methods;
     // In one turn, so that they share one confirmation by the quorum, and see the same moment.
-    const [status, { standbys }, { settings }, forecast, backups] = await Promise.all([
+    const [answer, { standbys }, { settings }, forecast, backups] = await Promise.all([
       this.#call(clusterStatus),
       this.#call(standbyList),
       this.#call(policyGet),
@@ -66,24 +71,21 @@ export class LeaderState {
       isLeader ? this.#call(ObserverService.methods.whatIf).catch(() => undefined) : undefined,
       isLeader ? this.#call(BackupService.methods.status) : undefined,
     ]);
+    const { problems, ...status } = this.#typed(answer);
     const members = status.members.map((each) => ({ ...each, name: memberName(member.state, each) }));
     const listed = standbys.sort(byUrgency).slice(0, MAX_STANDBYS);
     const isListed = ({ registration }: PlanHold): boolean =>
       registration === '' || listed.some((standby) => standby.registration === registration);
-    // The leader's words begin with the quorum and the plan; the rest are faults.
-    const isPlan = (line: string): boolean =>
-      /^(hold|but for the pause): /.test(line) || status.actions.some(({ text }) => text === line);
     return ClusterState.create({
       confirmed: true,
       status: { ...status, members, holds: status.holds.filter(isListed), decisions: [] },
       standbys: listed,
       policy: settings,
       next: forecast?.steps.slice(1).map((step) => ({ ...step, machines: [] })) ?? [],
-      alarms: alarmsOf(member.state, members),
+      ...problemFields(problems?.items ?? []),
       backup: backups?.status?.enabled === true ? backups.status : undefined,
       clusterVersion: member.state.version,
       authRevision: access.revision,
-      notes: status.explain.slice(1).filter((line) => !isPlan(line)),
     });
   }
 
@@ -91,15 +93,29 @@ export class LeaderState {
     const { member, leaderCalls } = this.#deps;
     const request = { samplesAfterMs: undefined, withState: true };
     try {
-      return (
-        (await leaderCalls.ask(member.node.leader, ObserverService.methods.report, request, ANSWER_MS)).state ?? null
-      );
+      const { state } = await leaderCalls.ask(member.node.leader, ObserverService.methods.report, request, ANSWER_MS);
+      if (state?.status === undefined) return null;
+      if (state.problems !== undefined) return state;
+      const { problems, ...status } = this.#typed(state.status);
+      return { ...state, status, problems };
     } catch (error) {
       if (!isOfEarlierRelease(error)) return null;
       // Its methods are forwarded one by one. It does not tell which users it has, so this member must have them all.
       await member.readBarrier({ raw: null, timeoutMs: ANSWER_MS });
       return this.assemble();
     }
+  }
+
+  /** Adds the fields that a leader of an earlier release does not send. */
+  #typed(status: ClusterStatusResponse): ClusterStatusResponse {
+    if (status.problems !== undefined) return status;
+    const { problems, pausedActions } = parseEarlierStatus(status);
+    const alarms = [...storeAlarms(this.#deps.member.state), ...status.members.flatMap(memberAlarms)];
+    return {
+      ...status,
+      problems: { items: [...alarms, ...problems] },
+      pausedActions: { items: pausedActions.map((text) => PlannedAction.create({ text })) },
+    };
   }
 
   #call<I extends object, O extends object>(method: MethodDescriptor<I, O, 'unary'>): Promise<O> {

@@ -1,14 +1,15 @@
 /** The state of the cluster if no leader answers: the tables of this member, and who answers it. */
-import { quorumSize } from '@understudy/membership';
+
+import { problemOf, quorumSize } from '@understudy/membership';
 import { ClusterState, ClusterStatusResponse, LadderMember, StandbyEntry } from '@understudy/protocol';
 import { isLearner, type MemberRecord, type StandbyRecord } from '@understudy/state-machine';
 import type { Access } from '../../dispatch/auth/access.js';
 import type { Ladder } from '../../ladder/ladder.js';
 import type { Member } from '../../member/member.js';
+import { memberName } from '../../member/member-name.js';
+import { localProblems } from '../../member/problems.js';
 import { policySettings } from '../../services/ladder-policy.js';
-import { alarmsOf } from './alarms.js';
 import { MAX_STANDBYS } from './leader-state.js';
-import { memberName } from './member-name.js';
 import type { MemberReports } from './member-reports.js';
 
 export interface LocalStateDeps {
@@ -27,6 +28,7 @@ export function localState(deps: LocalStateDeps, last: ClusterState | null): Clu
   const members = known.map((each) => ({ ...each, lag: each.answers && each.match > 0 ? lastIndex - each.match : 0 }));
   const voters = members.filter(({ role }) => role === 'voter');
   const answeringVoters = voters.filter(({ answers }) => answers).length;
+  const down = members.filter(({ started, answers }) => started && !answers);
   const quorum = quorumSize(voters.length);
   const status = ClusterStatusResponse.create({
     header: member.header(),
@@ -48,10 +50,9 @@ export function localState(deps: LocalStateDeps, last: ClusterState | null): Clu
       .slice(0, MAX_STANDBYS)
       .map((record) => standbyOf(record, last)),
     policy: policySettings(ladder.policy),
-    alarms: alarmsOf(state),
     clusterVersion: state.version,
     authRevision: access.revision,
-    notes: member.unreachable(),
+    problems: { items: [...localProblems(member), ...down.map((each) => problemOf('unreachable', each))] },
   });
 }
 

@@ -4,6 +4,7 @@ import { setTimeout } from 'node:timers/promises';
 import type { MemberReport } from '@understudy/protocol';
 import { logEndOf } from '../../member/log-end.js';
 import type { Member } from '../../member/member.js';
+import { ownProblems } from '../../member/problems.js';
 import { stateSizes } from '../../member/state-sizes.js';
 import type { OpenMember } from '../../start/open-member.js';
 import { SERVER_VERSION } from '../../version.js';
@@ -52,6 +53,7 @@ export class OwnReport {
       logEnd: logEndOf(this.#deps.member),
       appliedIndex: applied,
       ageMs: 0,
+      problems: { items: ownProblems(this.#deps.member) },
     };
   }
 

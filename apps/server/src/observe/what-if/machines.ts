@@ -1,6 +1,6 @@
 /** The machines of a model that a request names. Throws an RpcError that says what there is. */
 import { RpcError, StatusCode } from '@understudy/protocol';
-import { listed } from '../state/member-name.js';
+import { listed } from '../../member/member-name.js';
 import type { Model, ModelMember, ModelStandby } from './model.js';
 
 export type Machine = ModelMember | ModelStandby;

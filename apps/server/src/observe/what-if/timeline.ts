@@ -1,6 +1,8 @@
 /** Plays the planner forward on a model, and notes each step with the failure tolerance after it. Pure. */
+
 import { type Hold, pickTransferTarget, plan, slack } from '@understudy/membership';
 import type { TimelineMachine, TimelineStep } from '@understudy/protocol';
+import { failureTolerance } from '../../services/ladder.js';
 import { carryOut } from './carry-out.js';
 import { isMember, labelOf, type Machine, some } from './machines.js';
 import { advanced, type Model, type ModelStandby, withLeader } from './model.js';
@@ -43,13 +45,11 @@ export class Timeline {
   note(type: string, text: string, model: Model): void {
     this.#model = model;
     const voters = model.members.filter(({ role }) => role === 'voter');
-    // Writes would wait for a voter that is being sent a snapshot.
-    const members = model.members.map((one) => (one.replication === 'snapshot' ? { ...one, answers: false } : one));
     this.steps.push({
       afterMs: Math.round(model.nowMs - this.#beganMs),
       type,
       text: withoutIds(text),
-      failureTolerance: Math.max(0, slack({ ...model, members })),
+      failureTolerance: failureTolerance(model),
       voters: voters.length,
       answeringVoters: voters.filter(({ answers }) => answers).length,
       machines: [...model.members, ...model.standbys].map((machine) => machineOf(model, machine)),

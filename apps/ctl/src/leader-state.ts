@@ -1,0 +1,69 @@
+// The state of a cluster whose leader answers. A member's observation has it whole. If that is late, outdated or of an
+// earlier release, the state is filled from single calls.
+import type { Client } from '@understudy/client';
+import { parseEarlierStatus, problemOf, rankProblems } from '@understudy/membership';
+import {
+  AlarmType,
+  BackupService,
+  ClusterState,
+  type ClusterStatusResponse,
+  LadderService,
+  PlannedAction,
+} from '@understudy/protocol';
+
+/** The screen can do without the answers of these calls. */
+const BRIEFLY = { timeoutMs: 1000 };
+
+/** `status` is what the leader has just answered. */
+export async function leaderState(
+  client: Client,
+  status: ClusterStatusResponse,
+  observed: ClusterState | undefined,
+): Promise<ClusterState> {
+  const listStandbys = async () =>
+    (await client.call(LadderService.methods.standbyList, {}, BRIEFLY).catch(() => undefined))?.standbys;
+  if (observed?.problems !== undefined && isCurrent(observed, status)) {
+    // An observation has only some of very many standbys.
+    const all = observed.standbys.length < status.standbys ? await listStandbys() : undefined;
+    return { ...observed, standbys: all ?? observed.standbys };
+  }
+  const [standbys = [], backups, typed] = await Promise.all([
+    listStandbys(),
+    client.call(BackupService.methods.status, {}, BRIEFLY).catch(() => undefined),
+    status.problems === undefined ? fromEarlierRelease(client, status) : status,
+  ]);
+  const reported = observed?.reports.flatMap(({ problems }) => problems?.items ?? []) ?? [];
+  const problems = { items: rankProblems([...(typed.problems?.items ?? []), ...reported]) };
+  return ClusterState.create({
+    ...observed,
+    confirmed: true,
+    status: typed,
+    standbys,
+    backup: backups?.status,
+    problems,
+  });
+}
+
+function isCurrent({ confirmed, status: seen }: ClusterState, status: ClusterStatusResponse): boolean {
+  const counters = ['term', 'configIndex', 'policyVersion'] as const;
+  return confirmed && seen !== undefined && counters.every((name) => seen[name] >= status[name]);
+}
+
+async function fromEarlierRelease(client: Client, status: ClusterStatusResponse): Promise<ClusterStatusResponse> {
+  const { problems, pausedActions, standbyNames } = parseEarlierStatus(status);
+  const members = status.members.map((each) => ({
+    ...each,
+    name: each.name || (standbyNames.get(each.registration) ?? ''),
+  }));
+  const raised = await client.maintenance.alarms(BRIEFLY).catch(() => undefined);
+  const alarms = (raised?.alarms ?? []).map(({ alarm, memberId }) => {
+    const member = members.find(({ id }) => id === memberId) ?? { id: memberId, name: '' };
+    return problemOf(alarm === AlarmType.CORRUPT ? 'CORRUPT' : 'NOSPACE', member);
+  });
+  return {
+    ...status,
+    members,
+    problems: { items: [...alarms, ...problems] },
+    pausedActions: { items: pausedActions.map((text) => PlannedAction.create({ text })) },
+  };
+}

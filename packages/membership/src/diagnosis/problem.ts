@@ -1,0 +1,103 @@
+/**
+ * Everything that can be wrong with a cluster, one row for each kind. Programs decide by `code` and `severity`; the text
+ * and the remedy are for people, and may be reworded at any time.
+ */
+import type { AlarmKind } from '../view/alarm.js';
+import { describeMember } from '../view/cluster-view.js';
+import { describeFault, type MemberFault } from '../view/fault.js';
+
+export interface Problem {
+  /** A stable name of the kind. Later releases add more. */
+  readonly code: string;
+  /** `critical`: writes are refused or data is at risk. `warning`: it needs attention. `info`: it needs no action. */
+  readonly severity: string;
+  /** The member that has the problem; 0 for a standby or the whole cluster. */
+  readonly memberId: number;
+  /** The standby that has the problem; empty otherwise. */
+  readonly registration: string;
+  /** The name of that member or standby; empty if there is none. */
+  readonly machine: string;
+  readonly text: string;
+  /** What to do; empty if the text says it, or if there is nothing to do. */
+  readonly remedy: string;
+}
+
+const SEVERITIES = ['critical', 'warning', 'info'] as const;
+
+/** `says` continues a sentence that begins with the machine, or is a whole sentence if there is no machine. */
+type Kind = readonly [severity: (typeof SEVERITIES)[number], says: string, remedy: string];
+
+const FIX_DISK = 'Read its log, and free or replace its disk.';
+const CHECK_MEMBER = 'Check its disk and its network, or remove it.';
+
+/** The code of an alarm or a fault is its own name. */
+const KINDS = {
+  NOSPACE: [
+    'critical',
+    'has found the store full, so writes are refused',
+    'Delete keys, then run "ctl compact REVISION", "ctl defrag --cluster" and "ctl alarm disarm".',
+  ],
+  CORRUPT: [
+    'critical',
+    'has other data than the rest, so writes are refused',
+    'Replace this member, then run "ctl alarm disarm".',
+  ],
+  unreachable: ['warning', 'cannot be reached', 'Check that it runs, and the network to it.'],
+  flapping: ['warning', 'keeps becoming unreachable', 'Check its network and its load, or drain it.'],
+  'no-replacement': [
+    'warning',
+    'is down, and no machine can take its place',
+    'Start it again, or start a standby: a new machine with --join.',
+  ],
+  stalled: ['warning', 'makes no progress', CHECK_MEMBER],
+  'never-started': ['warning', 'was added and has not started', 'Start its machine, or remove it.'],
+  'cannot-write': ['warning', 'cannot write', FIX_DISK],
+  'disk-stalled': ['warning', describeFault('disk-stalled'), FIX_DISK],
+  'disk-full': ['warning', describeFault('disk-full'), FIX_DISK],
+  'disk-failed': ['warning', describeFault('disk-failed'), FIX_DISK],
+  'not-acknowledging': ['warning', describeFault('not-acknowledging'), CHECK_MEMBER],
+  'vote-lost': [
+    'warning',
+    describeFault('vote-lost'),
+    'Remove it, and let its machine join with an empty data directory.',
+  ],
+  recovering: ['warning', 'counts in no quorum until it has refetched its log', ''],
+  'needs-approval': ['warning', 'is not activated', ''],
+  'backup-failing': [
+    'warning',
+    'Backups are failing',
+    'Check that the members can write to the backup URL. They keep trying.',
+  ],
+  'version-pending': ['info', '', ''],
+  other: ['warning', '', ''],
+} satisfies Record<AlarmKind | MemberFault, Kind> & Record<string, Kind>;
+
+/** A member, by its id, or a standby, by its registration. */
+type Machine = { readonly name: string } & ({ readonly id: number } | { readonly registration: string });
+
+/** `machine` is null for a problem of the whole cluster. `detail` is added to the text, such as a cause. */
+export function problemOf(code: keyof typeof KINDS, machine: Machine | null, detail = ''): Problem {
+  const [severity, says, remedy] = KINDS[code];
+  const sentence = machine === null ? says : `${labelOf(machine)} ${says}`;
+  return {
+    code,
+    severity,
+    memberId: machine !== null && 'id' in machine ? machine.id : 0,
+    registration: machine === null || 'id' in machine ? '' : machine.registration,
+    machine: machine?.name ?? '',
+    text: [sentence, detail].filter((part) => part !== '').join(': '),
+    remedy,
+  };
+}
+
+function labelOf(machine: Machine): string {
+  return 'id' in machine ? machine.name || describeMember(machine) : `standby ${machine.name}`;
+}
+
+/** The most severe come first. If several observers report one problem of a member, the first report is kept. */
+export function rankProblems(problems: readonly Problem[]): Problem[] {
+  const rank = ({ severity }: Problem): number => (SEVERITIES as readonly string[]).indexOf(severity);
+  const isFirst = ({ code, memberId }: Problem, at: number): boolean =>
+    memberId === 0 || problems.findIndex((other) => other.code === code && other.memberId === memberId) === at;
+  return problems.filter(isFirst).sort((a, b) => rank(a) - rank(b));
+}
