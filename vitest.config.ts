@@ -1,17 +1,18 @@
-// Every package's tests in one run; the tiers of `npm test` and `npm run test:full` use it. The packages are one project,
-// since each project transforms and loads what it shares with others once more. The simulator replaces a module for all.
+// Every package's tests in one run, as one project for each kind of test. A project for each package would transform and
+// load shared modules many times. The simulator has its own, since it replaces a module for all files of a process.
 import { defineConfig, mergeConfig } from 'vitest/config';
-import { configOf } from './vitest.shared.js';
+import { configOf, DEFAULT_WORKERS } from './vitest.shared.js';
 
-const packages = mergeConfig(configOf('{packages,apps,tools}/*/'), {
-  test: { name: 'packages', exclude: ['tools/simulator/**'] },
-});
-const simulator = mergeConfig(configOf('tools/simulator/'), { test: { name: 'simulator' } });
+const TESTS = '{packages,apps,tools}/*/test';
 
 export default defineConfig({
   test: {
-    projects: [packages, simulator],
-    maxWorkers: packages['test'].maxWorkers,
+    projects: [
+      mergeConfig(configOf(TESTS), { test: { name: 'unit', exclude: [`${TESTS}/e2e/**`, 'tools/simulator/**'] } }),
+      mergeConfig(configOf('tools/simulator/test'), { test: { name: 'simulator' } }),
+      mergeConfig(configOf(`${TESTS}/e2e`), { test: { name: 'e2e' } }),
+    ],
+    maxWorkers: DEFAULT_WORKERS,
     passWithNoTests: true,
   },
 });

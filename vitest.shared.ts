@@ -1,49 +1,30 @@
 // One vitest configuration for every package: sources are used directly (only end-to-end tests need a build).
 // UNDERSTUDY_TIER picks one of `TIERS`; without it everything runs but `*.long.test.ts`.
 import { fileURLToPath } from 'node:url';
-import { configDefaults, defineConfig, type ViteUserConfig } from 'vitest/config';
+import { configDefaults, defineConfig, mergeConfig, type ViteUserConfig } from 'vitest/config';
 import { SLOW_FILES } from './tools/npm-scripts/src/slow-files.js';
 import { SoonestFailure } from './tools/npm-scripts/src/soonest-failure.js';
 
-const LONG = 'test/**/*.long.test.ts';
-const E2E = 'test/e2e/**/*.test.ts';
-const EVERY = 'test/**/*.test.ts';
-
-/**
- * Of the long tier, what shows most in a few minutes: every kind of fault of the simulator, what chaos does to the core,
- * and on real processes a power cut and the replacement of every voter.
- */
-const CI_UNIT = 'test/{coverage,safety}.long.test.ts';
-const CI_E2E = 'test/e2e/{power-cut,replace-all}.long.test.ts';
+const LONG = '**/*.long.test.ts';
+const EVERY = '**/*.test.ts';
 
 interface Tier {
+  /** A pattern for the files below a test folder. */
   readonly include: string;
   readonly exclude?: readonly string[];
-  /** Paths from the root of the repository; only a run that begins there leaves them out. */
-  readonly omit?: readonly string[];
-  /** Default 2, for two cores. Some unit tests wait for a while, and end-to-end tests wait more than they work. */
-  readonly filesAtATime?: number;
-  /**
-   * The tests run for each of thousands of mutants, until one fails. Those with the tag `campaign` are left out, since
-   * each tries many cases for a second or more.
-   */
+  /** The tests run for each of thousands of mutants, until one fails. Those with the tag `campaign` are left out. */
   readonly forMutants?: boolean;
 }
-
-const UNIT_TIER: Tier = { include: EVERY, exclude: [LONG, E2E], filesAtATime: 3 };
-const E2E_TIER: Tier = { include: E2E, exclude: [LONG], filesAtATime: 5 };
 
 const TIERS: Readonly<Record<string, Tier>> = {
   default: { include: EVERY, exclude: [LONG] },
   all: { include: EVERY },
   full: { include: LONG },
-  unit: UNIT_TIER,
-  e2e: E2E_TIER,
-  'quick-unit': { ...UNIT_TIER, omit: SLOW_FILES, filesAtATime: 4 },
-  'quick-e2e': { ...E2E_TIER, omit: SLOW_FILES },
-  mutation: { ...UNIT_TIER, forMutants: true },
-  'ci-unit': { include: CI_UNIT },
-  'ci-e2e': { include: CI_E2E },
+  quick: { include: EVERY, exclude: [LONG, ...SLOW_FILES] },
+  // The long tests that show most in a few minutes: every kind of simulated fault, the Raft core under chaos, and on real
+  // processes a power cut and the replacement of every voter.
+  'ci-long': { include: '{coverage,safety,power-cut,replace-all}.long.test.ts' },
+  mutation: { include: EVERY, exclude: [LONG, '**/e2e/**'], forMutants: true },
 };
 
 function selectTier(name: string): Tier {
@@ -52,26 +33,32 @@ function selectTier(name: string): Tier {
 }
 
 const tier = selectTier(process.env['UNDERSTUDY_TIER'] ?? 'default');
-const { include, exclude = [], omit = [], filesAtATime = 2, forMutants = false } = tier;
+const { include, exclude = [], forMutants = false } = tier;
 
-/** Of a test that hangs. What takes a second on a quiet machine takes many on a slow one. */
+/** The limit for a test that hangs. What takes a second on a quiet machine takes many on a slow one. */
 const TIMEOUT_MS = forMutants ? 10_000 : 120_000;
 
-/** Of the packages in `folders`, which ends with a slash. */
-export function configOf(folders = ''): ViteUserConfig {
-  const below = (patterns: readonly string[]): string[] => patterns.map((pattern) => `${folders}${pattern}`);
+/** Files at a time, for two cores. */
+export const DEFAULT_WORKERS = 2;
+
+/** The configuration for the tests below `folder`, which may be a pattern. */
+export function configOf(folder: string): ViteUserConfig {
   return defineConfig({
     resolve: { conditions: ['@understudy/source'] },
     ssr: { resolve: { conditions: ['@understudy/source'] } },
     test: {
-      include: below([include]),
-      exclude: [...configDefaults.exclude, ...below(exclude), ...omit],
-      tags: [{ name: 'campaign', ...(forMutants && { skip: true }) }],
+      include: [`${folder}/${include}`],
+      exclude: [...configDefaults.exclude, ...exclude],
+      tags: [
+        { name: 'campaign', description: 'Tries many cases, for a second or more.', ...(forMutants && { skip: true }) },
+        { name: 'slow', description: '`npm test` leaves it to CI.' },
+      ],
       ...(forMutants && { sequence: { sequencer: SoonestFailure } }),
       globalSetup: fileURLToPath(new URL('tools/npm-scripts/fresh-build.ts', import.meta.url)),
+      setupFiles: fileURLToPath(new URL('tools/npm-scripts/test-setup.ts', import.meta.url)),
+      expect: { poll: { timeout: TIMEOUT_MS / 4 } },
       testTimeout: TIMEOUT_MS,
       hookTimeout: TIMEOUT_MS,
-      maxWorkers: filesAtATime,
       // One process runs many files, and loads modules once. So a file leaves nothing behind: no timer, no mock, no server.
       isolate: false,
       passWithNoTests: true,
@@ -79,4 +66,4 @@ export function configOf(folders = ''): ViteUserConfig {
   });
 }
 
-export default configOf();
+export default mergeConfig(configOf('test'), { test: { maxWorkers: DEFAULT_WORKERS } });

@@ -8,7 +8,27 @@ on:
 permissions:
   contents: read
 
+env:
+  # Each job draws a seed, and prints it with the command that replays it.
+  TEST_SEED: random
+
 jobs:
+  # Most property tests belong to no part of the long tier.
+  ci:
+    name: CI with a random seed
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: ./.github/actions/set-up
+        with:
+          node: '24'
+          cache: ci
+      - run: .ci/run
+
   test:
     name: ${{ matrix.part }}
     runs-on: ubuntu-24.04

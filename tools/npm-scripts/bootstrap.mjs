@@ -24,7 +24,11 @@ const COMMANDS = {
   test: { build: 'bundle', module: 'tools/npm-scripts/tiers.ts', args: ['quick'] },
   'test:full': { build: 'bundle', module: 'tools/npm-scripts/tiers.ts', args: ['full'] },
   'test:ci': { build: 'bundle', module: 'tools/npm-scripts/tiers.ts', args: ['ci'] },
-  'test:watch': { bin: 'vitest', args: ['watch'], env: { UNDERSTUDY_TIER: 'quick-unit' } },
+  'test:watch': {
+    bin: 'vitest',
+    args: ['watch', '--project=!e2e', '--tagsFilter=!slow'],
+    env: { UNDERSTUDY_TIER: 'quick' },
+  },
   'test:mutation': { module: 'tools/npm-scripts/mutation.ts', env: { UNDERSTUDY_TIER: 'mutation' } },
   build: { build: 'build' },
   bench: { build: 'bundle', bin: 'pnpm', args: ['--silent', '--filter', '@understudy/bench', 'run', 'bench'] },

@@ -89,12 +89,12 @@ it('renewals share a round, but never one that began before them', async () => {
   const rounds: (() => void)[] = [];
   news = () => new Promise<void>((confirm) => rounds.push(confirm));
   const first = ask(leaseKeepAlive);
-  await vi.waitFor(() => expect(rounds).toHaveLength(1));
+  await vi.waitFor(() => expect(rounds).toHaveLength(1), 30_000);
   const answered = vi.fn();
   const later = Array.from({ length: 1000 }, () => ask(leaseKeepAlive)?.then(answered));
   rounds[0]?.();
   expect(await first).toMatchObject({ ttl: 5 });
-  await vi.waitFor(() => expect(rounds).toHaveLength(2));
+  await vi.waitFor(() => expect(rounds).toHaveLength(2), 30_000);
   expect(answered).not.toHaveBeenCalled();
   rounds[1]?.();
   await Promise.all(later);

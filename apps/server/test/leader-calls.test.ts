@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import { etcdErrors, LeaseService, MaintenanceService, RpcError, StatusCode } from '@understudy/protocol';
 import { RaftNodeError } from '@understudy/raft-node';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { LeaderCalls } from '../src/dispatch/leader-calls.js';
 import type { Member } from '../src/member/member.js';
 
@@ -52,11 +52,12 @@ describe('calls that only the leader can answer', () => {
   it('say that there is no leader while the caller still listens', async () => {
     const { calls } = pair();
     const ask = calls[1].add(leaseTimeToLive, () => answer('nobody'));
-    const begunMs = performance.now();
-    await expect(ask(leaseTimeToLive.input.create({ id: 7n }), CALL)).rejects.toMatchObject(
-      RpcError.from(etcdErrors.noLeader),
-    );
-    expect(performance.now() - begunMs).toBeLessThan(CALL.timeoutMs);
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    let failure: unknown;
+    Promise.resolve(ask(leaseTimeToLive.input.create({ id: 7n }), CALL)).catch((error) => (failure = error));
+    await vi.advanceTimersByTimeAsync(CALL.timeoutMs - 1);
+    expect(failure).toMatchObject(RpcError.from(etcdErrors.noLeader));
   });
 
   it('end early enough for the caller to get the error', async () => {

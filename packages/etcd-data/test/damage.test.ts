@@ -1,4 +1,4 @@
-/** Seeded damage to a snapshot. SIM_SEED chooses other damage. */
+/** Seeded damage to a snapshot. TEST_SEED chooses other damage. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
@@ -7,7 +7,6 @@ import { EtcdDataError } from '../src/index.js';
 import { type Content, read, sample, scratch, textOf, write } from './samples.js';
 
 const PAGE = 4096;
-const seed = Number(process.env['SIM_SEED'] ?? 1);
 const content = sample(80);
 
 type Harm = (bytes: Buffer) => Buffer;
@@ -55,7 +54,7 @@ test('every damage to a snapshot is refused', async () => {
     writeFileSync(file, harmed);
     expect((await readOrRefuse(file, true)) === null).toBe(!harmed.equals(bytes));
   });
-  await fc.assert(property, { seed, numRuns: 60 });
+  await fc.assert(property, { numRuns: 60 });
 });
 
 test('without the hash, damage is named or leaves every revision in its place', async () => {
@@ -73,7 +72,7 @@ test('without the hash, damage is named or leaves every revision in its place', 
     if (found === null) refused++;
     else expect([positions(content), firstLeaf]).toContain(positions(found));
   });
-  await fc.assert(property, { seed, numRuns: 400 });
+  await fc.assert(property, { numRuns: 400 });
   expect(refused).toBeGreaterThan(200);
 });
 

@@ -96,6 +96,6 @@ test('a damaged WAL gets an error of this package, or none', async () => {
       refused++;
     });
   });
-  await fc.assert(property, { seed: Number(process.env['SIM_SEED'] ?? 1), numRuns: 100 });
+  await fc.assert(property, { numRuns: 100 });
   expect(refused).toBeGreaterThan(30);
 });

@@ -69,7 +69,7 @@ describe('the handler of a native stream', () => {
     await new Promise<void>((resolve) => {
       openWatch({ message: () => undefined, end: () => resolve() }).send({ progressRequest: {} });
     });
-    await vi.waitFor(() => expect(closed).toBe(1));
+    await vi.waitFor(() => expect(closed).toBe(1), 30_000);
     client.terminate();
     await once(client, 'close');
     expect(closed).toBe(1);

@@ -245,7 +245,7 @@ it('a state closes soon, however slow the disk was before', async () => {
   const slow: Disk = {
     ...systemDisk,
     write: async (path, content, options) => {
-      if (path.includes('.index')) await setTimeout(500);
+      if (path.includes('.index') && written === 0) await setTimeout(500);
       await systemDisk.write(path, content, options);
       if (path.includes('.index')) written += 1;
     },

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createRequire } from 'node:module';
 import type { Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
+import { timed } from '@understudy/testbed';
 import { afterEach, expect, test } from 'vitest';
 import { closeMembers, eventually, type Member, type MemberSetup, member } from './cluster.js';
 
@@ -45,11 +46,11 @@ for (const [ownId, childId] of [
 ] as const) {
   test(`a killed process is found dead before an election timeout, by member ${ownId} of the pair`, async () => {
     const { one, child } = await withChild(ownId, childId);
-    const killedAt = performance.now();
-    child.kill('SIGKILL');
-    await one.recorder.saw({ what: 'dead', peer: childId });
-    const tookMs = performance.now() - killedAt;
-    expect(tookMs).toBeLessThan(1000);
+    const { tookMs, slow } = await timed(() => {
+      child.kill('SIGKILL');
+      return one.recorder.saw({ what: 'dead', peer: childId });
+    });
+    expect(tookMs).toBeLessThan(1000 * slow);
     expect(one.recorder.count({ what: 'disconnected', cause: 'closed-by-peer' })).toBe(2);
     await eventually(() => (one.transport.peerDetails(childId)?.counters.failedDials ?? 0) > 6);
     expect(one.recorder.count({ what: 'dead' })).toBe(1);

@@ -1,7 +1,16 @@
 /** @module-tag campaign */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { EMPTY_MODEL, type ModelLog, outline, outlineOf, perform, SMALL_LOG, someWork } from './log-model.js';
+import {
+  EMPTY_MODEL,
+  type ModelLog,
+  outline,
+  outlineOf,
+  perform,
+  SMALL_LOG,
+  someWork,
+  type Work,
+} from './log-model.js';
 import { MEMORY_ENGINES, MemoryDisk, MemoryProcess, SegmentDisk } from './memory-log.js';
 
 /**
@@ -52,6 +61,25 @@ function crashProperty(makeDisk: () => MemoryDisk | SegmentDisk, powerCut: boole
   });
 }
 
+/** Writes one batch after the other, and at the last acknowledgement drops everything that is not synced. */
+function expectDurable(disk: MemoryDisk | SegmentDisk, batches: readonly (readonly Work[])[]): void {
+  const process = new MemoryProcess(disk).open(SMALL_LOG);
+  let model = EMPTY_MODEL;
+  for (const batch of batches) {
+    const results: (Error | null)[] = [];
+    for (const work of batch) model = perform(process.log, model, work, (error) => results.push(error));
+    while (results.length < batch.length) expect(process.queue.step()).toBe(true);
+    expect(results).toEqual(batch.map(() => null));
+  }
+  process.kill();
+  if (disk instanceof SegmentDisk) disk.medium.crash(() => 0);
+  else disk.medium.crash(0);
+  disk.highWater.crash();
+  const restarted = new MemoryProcess(disk).open({ ...SMALL_LOG, rebooted: true });
+  expect(restarted.loaded?.verdict, JSON.stringify(batches)).toBe('clean');
+  expect(outlineOf(restarted), JSON.stringify(batches)).toBe(outline(model));
+}
+
 describe.each(MEMORY_ENGINES)('a log on %s', (_name, makeDisk) => {
   test('survives crashes of its process at any step', () => {
     fc.assert(crashProperty(makeDisk, false, false), { numRuns: 300 });
@@ -64,6 +92,19 @@ describe.each(MEMORY_ENGINES)('a log on %s', (_name, makeDisk) => {
   test('survives power cuts at any step if it is paranoid', () => {
     fc.assert(crashProperty(makeDisk, true, true), { numRuns: 150 });
   });
+
+  // Random cuts rarely find one missing sync, since the sync of the next batch covers it. This does not rely on a seed.
+  test.each(['append', 'replace', 'snapshot', 'vote'] as const)(
+    'keeps each %s, in a batch of any size, if the power fails right after its acknowledgement',
+    (kind) => {
+      for (let count = 1; count <= 64; count++) {
+        const write = { kind, count, back: count, size: 40 };
+        const append = { ...write, kind: 'append' } as const;
+        expectDurable(makeDisk(), [[append], [write]]);
+        expectDurable(makeDisk(), [[append, write]]);
+      }
+    },
+  );
 });
 
 test('a batch that a crash kept before it was acknowledged is part of the log', () => {

@@ -65,7 +65,7 @@ export const SLOW_FILES: readonly string[] = [
   'tools/conformance/test/e2e/users.test.ts',
   'tools/local-cluster/test/cluster.test.ts',
   'tools/local-cluster/test/e2e/tour.test.ts',
-  'tools/npm-scripts/test/second-attempt.test.ts',
+  'tools/npm-scripts/test/retry-policy.test.ts',
   'tools/simulator/test/disk.test.ts',
   'tools/simulator/test/figures.test.ts',
   'tools/simulator/test/lives.test.ts',

@@ -21,15 +21,26 @@ const PACKAGES: readonly Step[] = [
   { name: 'unused code', bin: 'knip', args: [] },
   { name: 'packages as published', bin: 'tsx', args: ['tools/repo-checks/publish.ts'] },
 ];
-const UNIT_AND_E2E = [vitest('unit tests', 'unit'), vitest('end-to-end tests', 'e2e')];
+const UNIT = '--project=!e2e';
+const E2E = '--project=e2e';
+const NOT_SLOW = '--tagsFilter=!slow';
 
-const QUICK = [...CHECKS, vitest('unit tests', 'quick-unit'), vitest('end-to-end tests', 'quick-e2e')];
+// There are more workers than cores: some unit tests wait for a while, and end-to-end tests wait more than they work.
+const UNIT_AND_E2E = [
+  vitest('unit tests', 'default', UNIT, '--maxWorkers=3'),
+  vitest('end-to-end tests', 'default', E2E, '--maxWorkers=5'),
+];
+const QUICK = [
+  ...CHECKS,
+  vitest('unit tests', 'quick', UNIT, NOT_SLOW, '--maxWorkers=4'),
+  vitest('end-to-end tests', 'quick', E2E, NOT_SLOW, '--maxWorkers=5'),
+];
 const CI = [
   ...CHECKS,
   ...UNIT_AND_E2E,
   ...PACKAGES,
-  vitest('some long tests', 'ci-unit'),
-  vitest('some long end-to-end tests', 'ci-e2e', ONE_BY_ONE),
+  vitest('some long tests', 'ci-long', UNIT),
+  vitest('some long end-to-end tests', 'ci-long', E2E, ONE_BY_ONE),
 ];
 
 /** `args` of `quick` go to vitest, and select among the slow files too. Those of `full` are the names of parts. */
@@ -64,7 +75,10 @@ function stepsOfPart(part: PartName, paths: readonly string[]): Step[] {
 function selecting(step: Step, args: readonly string[]): Step {
   const firstFlag = args.findIndex((arg) => arg.startsWith('-'));
   const files = firstFlag === -1 ? args : args.slice(0, firstFlag);
-  return { ...step, args: [...step.args, ...args.slice(files.length)], files };
+  // Vitest refuses an option that is given twice.
+  const setsWorkers = (arg: string): boolean => /^--max-?workers/i.test(arg);
+  const defaults = args.some(setsWorkers) ? step.args.filter((arg) => !setsWorkers(arg)) : step.args;
+  return { ...step, args: [...defaults, ...args.slice(files.length)], files };
 }
 
 function vitest(name: string, tier: string, ...flags: string[]): Step {

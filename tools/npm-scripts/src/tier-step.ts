@@ -1,11 +1,14 @@
 // One step of a test tier: a tool of node_modules/.bin whose output goes to the terminal. Steps that run vitest also
-// write a JSON report with the counts, and may get a second attempt.
+// write a JSON report with the counts, and may be retried after a timeout.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterSecondAttempt, worthASecondAttempt } from './second-attempt.js';
-import { total } from './tier-summary.js';
-import { type FileCounts, readReport } from './vitest-report.js';
+import { fileURLToPath } from 'node:url';
+import { filesToRetry } from './retry-policy.js';
+import type { FileReport, RunReport } from './run-reporter.js';
+import { type Counts, total } from './tier-summary.js';
+
+const REPORTER = fileURLToPath(new URL('run-reporter.ts', import.meta.url));
 
 export interface Step {
   readonly name: string;
@@ -14,23 +17,17 @@ export interface Step {
   /** The files that vitest runs, as paths or parts of paths. Default: all that its configuration includes. */
   readonly files?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
-  /**
-   * The step runs vitest: its tests are counted, and failed files are run once more, one at a time, unless
-   * `second-attempt.ts` forbids it.
-   */
+  /** The step runs vitest: its tests are counted, and `retry-policy.ts` applies. */
   readonly counted?: boolean;
 }
 
-export interface StepResult {
+/** `failed` is at least 1 unless `ok`, also if the step could not start. */
+export interface StepResult extends Counts {
   readonly name: string;
   readonly ok: boolean;
   readonly durationMs: number;
-  readonly passed: number;
-  /** At least 1 unless `ok`, also if the step could not start. */
-  readonly failed: number;
-  readonly skipped: number;
-  /** Tests that failed at first and passed when they were run again. */
-  readonly passedAgain: readonly string[];
+  /** Tests that timed out and were run once more. */
+  readonly retried: readonly string[];
 }
 
 export interface StepPlace {
@@ -45,45 +42,44 @@ export interface StepPlace {
 
 export async function runStep(step: Step, place: StepPlace): Promise<StepResult> {
   const startedAt = Date.now();
-  const { ok, files, passedAgain } = step.counted
+  const { ok, files, retried } = step.counted
     ? await runTests(step, place)
     : { ...NO_TESTS, ok: await run(step, place) };
-  const { passed, failed, skipped } = total(files);
+  const counts = total(files);
   const durationMs = Date.now() - startedAt;
-  return { name: step.name, ok, durationMs, passed, failed: ok ? failed : Math.max(1, failed), skipped, passedAgain };
+  return { name: step.name, ok, durationMs, ...counts, failed: Math.max(ok ? 0 : 1, counts.failed), retried };
 }
 
 interface TestsRun {
   readonly ok: boolean;
-  readonly files: readonly FileCounts[];
-  readonly passedAgain: readonly string[];
+  readonly files: readonly FileReport[];
+  readonly retried: readonly string[];
 }
 
-const NO_TESTS = { files: [], passedAgain: [] };
+const NO_TESTS = { files: [], retried: [] };
 
 async function runTests(step: Step, place: StepPlace): Promise<TestsRun> {
   const first = await runVitest(step, place);
-  const repeated = !first.ok ? worthASecondAttempt(first.files) : [];
-  if (repeated.length === 0) return { ...first, passedAgain: [] };
-  const names = repeated.flatMap(({ failures }) => failures);
-  console.log(`\n── ${step.name}, second attempt: ${names.join('; ')}`);
+  const timedOut = filesToRetry(first);
+  if (timedOut.length === 0) return { ...first, retried: [] };
+  const retried = timedOut.flatMap(({ failures }) => failures.map(({ name }) => name));
+  console.log(`\n── ${step.name}, retry after a timeout: ${retried.join('; ')}`);
   const args = [...new Set([...step.args, '--no-file-parallelism'])];
-  const again = await runVitest({ ...step, args, files: repeated.map(({ path }) => path) }, place);
-  const stillFailing = new Set(again.files.flatMap(({ failures }) => failures));
-  return {
-    ok: again.ok,
-    files: afterSecondAttempt(first.files, again.files),
-    passedAgain: again.ok ? names : names.filter((name) => !stillFailing.has(name)),
-  };
+  const paths = timedOut.map(({ path }) => path);
+  const second = await runVitest({ ...step, name: `${step.name} retry`, args, files: paths }, place);
+  // A file that the retry does not report keeps its failures.
+  const files = first.files.map((file) => second.files.find(({ path }) => path === file.path) ?? file);
+  return { ok: second.ok && total(files).failed === 0, files, retried };
 }
 
-async function runVitest(step: Step, place: StepPlace): Promise<Pick<TestsRun, 'ok' | 'files'>> {
+async function runVitest(step: Step, place: StepPlace): Promise<RunReport & { readonly ok: boolean }> {
   const reportPath = join(place.folder, `${step.name.replaceAll(' ', '-')}.vitest.json`);
   rmSync(reportPath, { force: true });
-  const reporting = ['--reporter=default', '--reporter=json', `--outputFile.json=${reportPath}`];
-  const ok = await run({ ...step, args: [...step.args, ...(step.files ?? []), ...reporting] }, place);
-  const files = readReport(readText(reportPath));
-  return { ok: ok && files !== null, files: files ?? [] };
+  // Our reporter comes first, since the default one renames the causes of errors as it prints them.
+  const args = [...step.args, ...(step.files ?? []), `--reporter=${REPORTER}`, '--reporter=default'];
+  const ok = await run({ ...step, args, env: { ...step.env, TEST_REPORT_FILE: reportPath } }, place);
+  const report = readReport(reportPath);
+  return { ...report, ok: ok && report.complete };
 }
 
 /** Returns whether the step ended with exit code 0. */
@@ -126,10 +122,10 @@ function exitCode(child: ChildProcess): Promise<number> {
   });
 }
 
-function readText(path: string): string {
+function readReport(path: string): RunReport {
   try {
-    return readFileSync(path, 'utf8');
+    return JSON.parse(readFileSync(path, 'utf8')) as RunReport;
   } catch {
-    return '';
+    return { files: [], complete: false };
   }
 }

@@ -4,11 +4,13 @@ export interface Counts {
   readonly passed: number;
   readonly failed: number;
   readonly skipped: number;
+  /** Tests that were left to CI because of their tag `slow`. They do not count as skipped. */
+  readonly deferred: number;
 }
 
 export function total(parts: readonly Counts[]): Counts {
   const sum = (field: keyof Counts): number => parts.reduce((count, part) => count + part[field], 0);
-  return { passed: sum('passed'), failed: sum('failed'), skipped: sum('skipped') };
+  return { passed: sum('passed'), failed: sum('failed'), skipped: sum('skipped'), deferred: sum('deferred') };
 }
 
 /** The last line of a run. */

@@ -1,12 +1,14 @@
 export { cacheFolder } from './cache-folder.js';
 export { Authority, type KeyPair, withChain } from './certificates.js';
 export { etcdTools } from './etcd-tools.js';
+export { expectEventually, failPendingExpectations } from './expect-eventually.js';
 export { expectSafe } from './expect-safe.js';
 export { freePorts } from './free-ports.js';
 export { lacks, type Program, reportLack } from './lacks.js';
 export { type LinkedMember, Links } from './links.js';
 export { lacksReleases, RELEASES, type Release, releasedServer, unpackRelease } from './releases.js';
 export { repeats } from './repeats.js';
+export { MAX_SEED, seededRandom, testSeed } from './seed.js';
 export { type Exit, ServerProcess } from './server-process.js';
 export { slowness, timed } from './slowness.js';
 export {

@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { PATIENCE_MS, waitUntil } from './wait-until.js';
+import { PATIENCE_MS, TimeoutError, waitUntil } from './wait-until.js';
 
 const STOP_TIMEOUT_MS = 30_000;
 /** Lines of output that are kept, for messages about a failed process. */
@@ -98,7 +98,8 @@ export class ServerProcess {
     try {
       await Promise.race([ended, waitUntil(`${url} answers`, async () => (await fetch(url)).ok, timeoutMs)]);
     } catch (error) {
-      throw new Error(`${(error as Error).message}\n${this.output}`, { cause: error });
+      const Failure = error instanceof TimeoutError ? TimeoutError : Error;
+      throw new Failure(`${(error as Error).message}\n${this.output}`, { cause: error });
     }
   }
 }

@@ -5,7 +5,7 @@ afterEach(() => void vi.unstubAllEnvs());
 
 it.each([
   ['full', 5],
-  ['ci-e2e', 2],
+  ['ci-long', 2],
 ])('in %s, five times are %i', (tier, times) => {
   vi.stubEnv('UNDERSTUDY_TIER', tier);
   expect(repeats(5)).toBe(times);

@@ -1,5 +1,5 @@
 // Backups to a real S3 server, rclone's, at the default interval: under kills and compactions, after the loss of all
-// machines, and what they cost a put. BACKUP_SECONDS is the length of the load (default 240); SIM_SEED replays its choices.
+// machines, and what they cost a put. BACKUP_SECONDS is the length of the load (default 240); TEST_SEED replays its choices.
 import { randomBytes } from 'node:crypto';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -7,14 +7,14 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import type { Client } from '@understudy/client';
 import { BackupService } from '@understudy/protocol';
-import { freePorts, lacks, ServerProcess, TestCluster, waitUntil } from '@understudy/testbed';
+import { freePorts, lacks, ServerProcess, TestCluster, testSeed, waitUntil } from '@understudy/testbed';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { capture } from '../capture.js';
 import { connect, keysAt, statusWhen, withRestored } from './backups.js';
 import { runCtl } from './processes.js';
 
 const LOAD_MS = 1000 * Number(process.env['BACKUP_SECONDS'] ?? 240);
-const SEED = Number(process.env['SIM_SEED'] ?? 1 + (Date.now() % 1e6));
+const SEED = testSeed();
 /** Ten, unless the run is too short for each successor to make a backup. */
 const KILLS = Math.min(10, Math.floor(LOAD_MS / 20_000));
 const SAMPLES = 20;

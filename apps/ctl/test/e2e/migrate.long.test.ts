@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DeleteRangeRequest, LeaseService, PutRequest } from '@understudy/protocol';
-import { lacks, type ServerKind, waitUntil } from '@understudy/testbed';
+import { expectEventually, lacks, type ServerKind, waitUntil } from '@understudy/testbed';
 import { describe, expect, test } from 'vitest';
 import {
   ALL,
@@ -69,7 +69,11 @@ describe.skipIf(lacks('etcd', 'etcdctl', 'openssl'))('a move from a running etcd
     const rest = keepBusy(etcd);
     const goesOn = async (): Promise<void> => {
       const revision = (await waitUntil('etcd answers', () => etcd.revision())) + 150;
-      await waitUntil(`revision ${revision} is moved`, async () => (await ours.movedRevision()) >= revision, 120_000);
+      await expectEventually(
+        `revision ${revision} is moved`,
+        async () => (await ours.movedRevision()) >= revision,
+        120_000,
+      );
     };
 
     let following = startMigrate(etcd, ours);

@@ -1,5 +1,5 @@
 // A quorum is lost for ever: one survivor of three is brought back, by the tool and by the flag.
-import { TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
+import { expectEventually, TestCluster, type TestMember } from '@understudy/testbed';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { capture } from '../capture.js';
 
@@ -22,7 +22,7 @@ beforeAll(async () => {
   }
   // Each of them is to survive alone, with everything.
   for (const member of cluster.members) {
-    await waitUntil(`${member.name} has every write`, async () => {
+    await expectEventually(`${member.name} has every write`, async () => {
       const { stdout } = await ask(member, 'get', 'key/20', '--consistency=s', '--print-value-only');
       return stdout === 'value 20\n';
     });

@@ -1,6 +1,6 @@
 // The tool and its client against three real servers.
 import { Client, type ClientError } from '@understudy/client';
-import { expectSafe, TestCluster, waitUntil } from '@understudy/testbed';
+import { expectEventually, expectSafe, TestCluster, waitUntil } from '@understudy/testbed';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { capture } from '../capture.js';
 
@@ -155,7 +155,7 @@ describe('the client', () => {
       acknowledged.filter((key) => !stored.has(key)),
     );
     const last = Math.max(...kvs.map((kv) => kv.modRevision));
-    await waitUntil('the watch has printed the last', () => heard.at(-1) === last);
+    await expectEventually('the watch has printed the last', () => heard.at(-1) === last);
     expect(heard).toEqual(Array.from({ length: last - revision }, (_, i) => revision + 1 + i));
     await client.close();
     await hearing;

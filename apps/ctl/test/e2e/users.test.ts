@@ -5,7 +5,7 @@ import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { EtcdGateway } from '@understudy/client';
-import { lacks, TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
+import { expectEventually, lacks, TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type CaptureOptions, capture } from '../capture.js';
 
@@ -156,7 +156,7 @@ describe('with a real server', { timeout: START_MS }, () => {
       await ctl(['put', `from/${value}`, value]);
       const abort = new AbortController();
       const running = ctl(words, { interrupted: abort.signal });
-      await waitUntil('it is there', async () => (await there()).includes(value), START_MS);
+      await expectEventually('it is there', async () => (await there()).includes(value), START_MS);
       abort.abort();
       expect(await running).toMatchObject({ code: 0, stderr: expect.stringContaining('the mirror is true') });
     }
@@ -177,7 +177,7 @@ describe('with a real server', { timeout: START_MS }, () => {
         interrupted: abort.signal,
       });
       const there = new EtcdGateway({ endpoint: target });
-      await waitUntil('it is there', async () => (await there.range('there/1')).count === 1, START_MS);
+      await expectEventually('it is there', async () => (await there.range('there/1')).count === 1, START_MS);
       await there.close();
       abort.abort();
       expect(await running).toMatchObject({ code: 0, stderr: expect.stringContaining('the mirror is true: 1 keys') });

@@ -2,7 +2,7 @@
 import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Client } from '@understudy/client';
-import { freePorts, TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
+import { expectEventually, freePorts, TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
 import { afterEach, expect, it } from 'vitest';
 import { base64, jsonCall } from '../json-call.js';
 import { expectNothingLost, WriteLoad } from './write-load.js';
@@ -34,7 +34,7 @@ it('a copy that is started while the original runs is refused and stops, and the
     `--initial-cluster=${initial.join(',')},copy=${peerUrl}`,
     '--initial-cluster-state=existing',
   ]);
-  await waitUntil('the original has what was written', () => holds(original, 'before', 'x'));
+  await expectEventually('the original has what was written', () => holds(original, 'before', 'x'));
   await cp(original.dataDir, copy.dataDir, { recursive: true });
 
   copy.process.start();
@@ -42,7 +42,7 @@ it('a copy that is started while the original runs is refused and stops, and the
   expect(copy.process.output).toMatch(/another process that lives runs on a copy of the data directory \S+copy/);
 
   await client.put('after', 'y');
-  await waitUntil('the original has what was written since', () => holds(original, 'after', 'y'));
+  await expectEventually('the original has what was written since', () => holds(original, 'after', 'y'));
   expect(original.process.output).not.toMatch(/older copy of itself/);
   // The term is unchanged: the copy caused no election.
   expect(await cluster.status(leader)).toMatchObject({ term });
@@ -61,7 +61,7 @@ async function caughtUp(member: TestMember, load: WriteLoad): Promise<void> {
   const last = [...load.acknowledged].at(-1);
   const client = new Client({ endpoints: [member.clientUrl] }, { timeoutMs: 20_000 });
   try {
-    await waitUntil(
+    await expectEventually(
       `${member.name} has caught up`,
       async () => last !== undefined && (await holds(member, last[0], last[1].value)),
       60_000,
@@ -149,7 +149,7 @@ it('a disk that is reverted while its member runs is detected by the leader from
   const victim = cluster.members.find((member) => member !== leader) as TestMember;
   const client = new Client({ endpoints: [leader.clientUrl] }, { timeoutMs: 20_000 });
   await client.put('old', 'x');
-  await waitUntil('the member has what was written', () => holds(victim, 'old', 'x'));
+  await expectEventually('the member has what was written', () => holds(victim, 'old', 'x'));
   const older = join(cluster.directory, 'older');
   await cp(victim.dataDir, older, { recursive: true });
   const load = new WriteLoad(client, 4);

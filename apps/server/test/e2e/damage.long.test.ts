@@ -3,7 +3,7 @@
 import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Client } from '@understudy/client';
-import { TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
+import { expectEventually, TestCluster, type TestMember } from '@understudy/testbed';
 import { afterEach, expect, it } from 'vitest';
 import {
   type ClassDamage,
@@ -41,7 +41,7 @@ async function healed(member: TestMember, load: WriteLoad, since: string): Promi
   const { process, clientUrl } = member;
   await process.answers(`${clientUrl}/health`, HEAL_MS);
   const whole = (): boolean => !said(member, RECOVERS, since) || said(member, REFETCHED, since);
-  await waitUntil(`${member.name} has everything back`, whole, HEAL_MS);
+  await expectEventually(`${member.name} has everything back`, whole, HEAL_MS);
   const expected = new Map([...load.acknowledged].map(([key, { value }]) => [base64(key), base64(value)]));
   let wrong: string[] = [];
   const same = async (): Promise<boolean> => {
@@ -51,7 +51,7 @@ async function healed(member: TestMember, load: WriteLoad, since: string): Promi
     wrong = [...expected].filter(([key, value]) => found.get(key) !== value).map(([key]) => key);
     return wrong.length === 0;
   };
-  await waitUntil('every acknowledged write is there', same, HEAL_MS).catch((error: Error) => {
+  await expectEventually('every acknowledged write is there', same, HEAL_MS).catch((error: Error) => {
     throw new Error(`${error.message}: ${wrong.length} of ${expected.size} are missing or wrong`);
   });
 }

@@ -1,5 +1,5 @@
 import { Client } from '@understudy/client';
-import { TestCluster, waitUntil } from '@understudy/testbed';
+import { expectEventually, TestCluster, waitUntil } from '@understudy/testbed';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { WriteLoad } from './write-load.js';
 
@@ -37,7 +37,7 @@ describe('a cluster that grows by a learner', { timeout: 180_000 }, () => {
     const n4 = cluster.member('n4');
     n4.process.start();
     const leader = await cluster.status(await cluster.leader());
-    await waitUntil('the learner has caught up', async () => {
+    await expectEventually('the learner has caught up', async () => {
       const status = await cluster.status(n4);
       return status.isLearner && status.revision >= leader.revision;
     });

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { Client, type WhatIf } from '@understudy/client';
-import { TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
+import { expectEventually, TestCluster, type TestMember } from '@understudy/testbed';
 import { expect, it, onTestFinished } from 'vitest';
 import { leaderOf, namesIn, Observation } from './observation.js';
 
@@ -152,7 +152,7 @@ it('previews come true, and the events outlast a restart of all members', { time
     cluster.members.filter(({ process }) => process.running).map(({ process }) => process.end('SIGKILL')),
   );
   for (const spare of spares) spare.process.start();
-  await waitUntil('the same events', async () => {
+  await expectEventually('the same events', async () => {
     const after = (await client.ladder.picture()).events;
     expect(after.slice(0, events.length)).toEqual(events);
     return true;

@@ -1,6 +1,6 @@
 import { Client } from '@understudy/client';
 import { AddedRole, KVService, LadderService, RangeRequest } from '@understudy/protocol';
-import { expectSafe, TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
+import { expectEventually, expectSafe, TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { namesIn } from './ladder-status.js';
 
@@ -50,9 +50,9 @@ describe('a reader', { timeout: 180_000 }, () => {
       const olderMs = performance.now() - acknowledgedMs;
       const answer = await range(true);
       const ageMs = answer.stalenessMs as number;
-      expect(ageMs).toBeLessThanOrEqual(MAX_STALENESS_MS);
+      expectSafe('a read is older than allowed', ageMs <= MAX_STALENESS_MS ? [] : [ageMs]);
       const found = Buffer.from(answer.kvs[0]?.value ?? '').toString() === wanted;
-      if (!found) expect(ageMs).toBeGreaterThanOrEqual(Math.floor(olderMs));
+      expectSafe('a read understates its age', found || ageMs >= Math.floor(olderMs) ? [] : [ageMs]);
       return found;
     };
     for (let i = 0; i < 100; i += 1) {
@@ -64,7 +64,7 @@ describe('a reader', { timeout: 180_000 }, () => {
     const acknowledgedMs = performance.now();
     while (performance.now() < acknowledgedMs + 500) expect(await aged('unheard', acknowledgedMs)).toBe(false);
     cluster.links.healAll();
-    await waitUntil('it has the new value', () => aged('unheard', acknowledgedMs));
+    await expectEventually('it has the new value', () => aged('unheard', acknowledgedMs));
   });
 
   it('accepts no writes, and never votes', async () => {

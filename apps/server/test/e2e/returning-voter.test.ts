@@ -1,5 +1,5 @@
 import { Client } from '@understudy/client';
-import { TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
+import { expectEventually, TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
 import { afterEach, it } from 'vitest';
 
 let cluster: TestCluster;
@@ -35,5 +35,5 @@ it('a voter that was away while all others were replaced catches up with members
   await client.put('after', 'all were replaced');
   const { revision } = await cluster.status(others[0] as TestMember);
   away.process.start();
-  await waitUntil('it has what they wrote', async () => (await cluster.status(away)).revision === revision);
+  await expectEventually('it has what they wrote', async () => (await cluster.status(away)).revision === revision);
 }, 180_000);

@@ -1,6 +1,6 @@
 // A mirror from a cluster of ours to a real etcd.
 import { AuthService, stringifyJson } from '@understudy/protocol';
-import { lacks, TestCluster, waitUntil } from '@understudy/testbed';
+import { expectEventually, lacks, TestCluster, waitUntil } from '@understudy/testbed';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Client, ClientError, EtcdGateway, Mirror, op } from '../../src/index.js';
 
@@ -33,7 +33,7 @@ describe.skipIf(lacks('etcd'))('a mirror to an etcd', { timeout: START_MS }, () 
     running.catch(() => {});
     await waitUntil('the copy is made', () => made.revision > 0, START_MS);
     const revision = await work(made);
-    await waitUntil(`revision ${revision} is mirrored`, () => made.revision >= revision, START_MS);
+    await expectEventually(`revision ${revision} is mirrored`, () => made.revision >= revision, START_MS);
     abort.abort();
     await running;
     return made;

@@ -1,6 +1,6 @@
 // Snapshots, hashes, locks, elections and mirrors, against real servers.
 import { createHash } from 'node:crypto';
-import { TestCluster, waitUntil } from '@understudy/testbed';
+import { expectEventually, TestCluster, waitUntil } from '@understudy/testbed';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Client } from '../../src/index.js';
 
@@ -104,15 +104,15 @@ describe('with one server', { timeout: START_MS }, () => {
       for await (const kv of other.election.observe('race', { signal: abort.signal })) seen.push(kv.text());
     })();
     const first = await client.election.campaign('race', 'one');
-    await waitUntil('the first is seen', () => seen.length === 1);
+    await expectEventually('the first is seen', () => seen.length === 1);
     await first.proclaim('one again');
-    await waitUntil('the proclamation is seen', () => seen.length === 2);
+    await expectEventually('the proclamation is seen', () => seen.length === 2);
     const next = other.election.campaign('race', 'two');
     await waitUntil('both campaign', async () => (await client.getAll('race/')).count === 2);
     expect((await client.election.leader('race'))?.text()).toBe('one again');
     await first.resign();
     const second = await next;
-    await waitUntil('the second is seen', () => seen.length === 3);
+    await expectEventually('the second is seen', () => seen.length === 3);
     expect(seen).toEqual(['one', 'one again', 'two']);
     await expect(first.proclaim('late')).rejects.toMatchObject({ code: 'NOT_FOUND' });
     abort.abort();

@@ -1,5 +1,5 @@
 // Mirrors between two real clusters, through what breaks on the way.
-import { TestCluster, waitUntil } from '@understudy/testbed';
+import { expectEventually, TestCluster, waitUntil } from '@understudy/testbed';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Client, Mirror, type MirrorOptions, type MirrorProgress, op } from '../../src/index.js';
 
@@ -44,7 +44,7 @@ describe('a mirror', { timeout: START_MS }, () => {
       mirror,
       progress,
       reached: async (revision) => {
-        await waitUntil(`revision ${revision} is mirrored`, () => mirror.revision >= revision, START_MS);
+        await expectEventually(`revision ${revision} is mirrored`, () => mirror.revision >= revision, START_MS);
       },
       stop: () => {
         abort.abort();

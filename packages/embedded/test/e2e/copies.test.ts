@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { freePorts, waitUntil } from '@understudy/testbed';
+import { expectEventually, freePorts, waitUntil } from '@understudy/testbed';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Cluster, join } from '../../src/index.js';
 import { portsOf, recordingLogger } from './observations.js';
@@ -39,7 +39,7 @@ it('three copies vote, and all four share locks and values', async () => {
   await waitUntil('three vote', async () => (await voters(standby)).length === 3);
   const counts = await Promise.all(copies.map((copy) => copy.value('count', 0)));
   await Promise.all([...counts, ...counts].map((count) => count.update((old) => old + 1)));
-  await waitUntil('all see all updates', () => counts.every(({ current }) => current === 8));
+  await expectEventually('all see all updates', () => counts.every(({ current }) => current === 8));
   const tokens: number[] = [];
   await Promise.all(copies.map((copy) => copy.lock('turns', ({ token }) => tokens.push(token))));
   expect(tokens).toEqual([...new Set(tokens)].sort());

@@ -2,12 +2,13 @@
 import { appendFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { reportLack, waitUntil } from '@understudy/testbed';
+import { reportLack, seededRandom, waitUntil } from '@understudy/testbed';
 import { expect, it, onTestFinished } from 'vitest';
 import { obstacle } from '../../../../apps/ctl/test/e2e/machines.js';
 import { type Copy, Fleet } from './fleet.js';
 import { install } from './installed.js';
 
+const random = seededRandom();
 const RUN_MS = Number(process.env['SOAK_SECONDS'] ?? 180) * 1000;
 const BETWEEN_FAULTS_MS = 3000;
 
@@ -15,7 +16,7 @@ const noMachines = await obstacle();
 if (noMachines !== undefined) reportLack(`five copies on machines of their own: ${noMachines}`);
 
 /** Some are shorter than a lease and the failover, and some longer. */
-const someMs = (): number => 1000 + Math.round(Math.random() * 9000);
+const someMs = (): number => 1000 + Math.round(random() * 9000);
 
 type Fault = (fleet: Fleet, copy: Copy, other: Copy) => Promise<unknown>;
 
@@ -23,7 +24,7 @@ const killing =
   (whom: 'app' | 'machine'): Fault =>
   async (fleet, copy) => {
     await fleet.end(copy, 'SIGKILL', whom);
-    fleet.start(Math.random() < 0.5 ? copy.machine : fleet.machineAfter(copy.machine));
+    fleet.start(random() < 0.5 ? copy.machine : fleet.machineAfter(copy.machine));
   };
 
 const freezing =
@@ -76,8 +77,7 @@ async function deploy(fleet: Fleet, order: 'start first' | 'stop first'): Promis
 
 /** Members first, since most faults do little to a standby. */
 function victims(fleet: Fleet): [Copy, Copy] {
-  const rank = ({ name }: Copy): number =>
-    Math.random() + (fleet.journal.last('status', name)?.role === 'member' ? 0 : 0.4);
+  const rank = ({ name }: Copy): number => random() + (fleet.journal.last('status', name)?.role === 'member' ? 0 : 0.4);
   const ranked = [...fleet.copies].map((copy) => ({ copy, rank: rank(copy) })).sort((a, b) => a.rank - b.rank);
   return ranked.map(({ copy }) => copy) as [Copy, Copy];
 }

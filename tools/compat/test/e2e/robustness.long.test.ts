@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expectSafe, lacks, TARGET } from '@understudy/testbed';
+import { expectSafe, lacks, TARGET, testSeed } from '@understudy/testbed';
 import { beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { lacksRoot } from '../../src/lacks-root.js';
 import { buildRobustness, faultListsOf, fetchRobustness, type RoundResult, runRound } from '../../src/robustness.js';
@@ -25,7 +25,7 @@ const LIES = [
 ] as const;
 
 const lists = faultListsOf(TARGET);
-const firstSeed = countIn('ROBUSTNESS_SEED', 1);
+const firstSeed = countIn('ROBUSTNESS_SEED', testSeed());
 const rounds = Array.from({ length: countIn('ROBUSTNESS_ROUNDS', lists.length) }, (_, at) => {
   const seed = firstSeed + at;
   return [seed, lists[(seed - 1) % lists.length] as string] as const;

@@ -15,7 +15,7 @@ import {
   type WatchResponse,
   WatchService,
 } from '@understudy/protocol';
-import { TestCluster, waitUntil } from '@understudy/testbed';
+import { expectEventually, TestCluster, waitUntil } from '@understudy/testbed';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
@@ -82,7 +82,7 @@ describe('@grpc/grpc-js', { timeout: 180_000 }, () => {
       await unary(KVService.methods.put, PutRequest.create({ key: bytes('watched'), value: bytes(String(i)) }));
     }
     const heard = (): string[] => told.flatMap(({ events }) => events.map(({ kv }) => text(kv?.value)));
-    await waitUntil('every change', () => heard().length === 50);
+    await expectEventually('every change', () => heard().length === 50);
     expect(heard()).toEqual(Array.from({ length: 50 }, (_, i) => String(i)));
     stream.cancel();
   });

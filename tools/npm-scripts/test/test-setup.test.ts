@@ -1,0 +1,23 @@
+import { seededRandom, testSeed } from '@understudy/testbed';
+import fc from 'fast-check';
+import { afterEach, expect, it, vi } from 'vitest';
+
+afterEach(() => void vi.unstubAllEnvs());
+
+it("a property test runs with the run's seed", () => {
+  expect(fc.check(fc.property(fc.nat(), () => true)).seed).toBe(testSeed());
+});
+
+it('random choices depend only on TEST_SEED', () => {
+  const draw = (seed: string): number[] => {
+    vi.stubEnv('TEST_SEED', seed);
+    return Array.from({ length: 5 }, seededRandom());
+  };
+  expect(draw('7')).toEqual(draw('7'));
+  expect(new Set([...draw('7'), ...draw('8')]).size).toBe(10);
+});
+
+it.each(['0', '1.5', 'seven', '1e10'])('the seed %s is refused', (seed) => {
+  vi.stubEnv('TEST_SEED', seed);
+  expect(testSeed).toThrow(`TEST_SEED is '${seed}'`);
+});
