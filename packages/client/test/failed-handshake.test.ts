@@ -55,6 +55,16 @@ describe('a failed handshake', () => {
     expect(await reason(await listen(standby))).toMatch(/HTTP 503 \(it knows no member\)$/);
   });
 
+  it.skipIf(lacks('openssl')).each(['TLSv1.2', 'TLSv1.3'] as const)(
+    'suggests that the client certificate was refused, in %s',
+    async (maxVersion) => {
+      const address = await listen(createHttps({ ...certificate(), requestCert: true, maxVersion }));
+      expect(await reason(`https://${address}`, { ...certificate(), rejectUnauthorized: false })).toMatch(
+        /probably refused the client certificate/,
+      );
+    },
+  );
+
   it('names https at a port without TLS', async () => {
     expect(await reason(`https://${await listen(createHttp())}`)).toMatch(/does not serve TLS; write it with http:/);
   });

@@ -1,11 +1,13 @@
-// Says why an endpoint took no WebSocket. The usual causes look alike to the system: the wrong scheme, and a proxy that
-// passes only gRPC.
+// Says why an endpoint took no WebSocket. The usual causes look alike to the system: the wrong scheme, a refused client
+// certificate, and a proxy that passes only gRPC.
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { connect } from 'node:tls';
 import type { Endpoint } from '../connections/endpoint.js';
 
 const PROXY = 'a proxy before a member must pass WebSocket (HTTP/1.1 upgrades) or plain TCP, not only gRPC';
+const REFUSED_CERTIFICATE =
+  'it probably refused the client certificate (untrusted CA, expired, revoked, or name not allowed), and its log says why';
 /** How long the search for a cause may delay the failure. */
 const PROBE_TIMEOUT_MS = 1000;
 const MAX_REASON_CHARACTERS = 200;
@@ -27,7 +29,12 @@ export async function explainRefusal(endpoint: Endpoint, response: IncomingMessa
 }
 
 /** For a handshake without an answer in HTTP/1.1; `error` itself if it says enough. Never rejects. */
-export async function explainFailure(endpoint: Endpoint, error: Error, signal: AbortSignal): Promise<Error> {
+export async function explainFailure(
+  endpoint: Endpoint,
+  error: Error,
+  hasCertificate: boolean,
+  signal: AbortSignal,
+): Promise<Error> {
   const { code = '', rawPacket } = error as NodeJS.ErrnoException & { rawPacket?: Buffer };
   const { name, secure } = endpoint;
   const because = (text: string): Error => new Error(text, { cause: error });
@@ -45,6 +52,9 @@ export async function explainFailure(endpoint: Endpoint, error: Error, signal: A
   }
   if (secure && /wrong version number|packet length too long/.test(error.message)) {
     return because(`${name} does not serve TLS; write it with ${schemeOf(endpoint)}://`);
+  }
+  if (hasCertificate && (code === 'ECONNRESET' || code === 'EPIPE')) {
+    return because(`${name} closed the connection (${error.message}); ${REFUSED_CERTIFICATE}; otherwise, ${PROXY}`);
   }
   if (!isUnreadable && error.message !== 'socket hang up' && !/^(read|write) E(CONNRESET|PIPE)/.test(error.message)) {
     return error;

@@ -12,6 +12,7 @@ const TEMPORARY_REDIRECT = 307;
 export function openSocket({ endpoint, protocol, tls, events }: SocketDeps, options: SocketOptions): Socket {
   const { socketPath, secure } = endpoint;
   const tlsOptions = secure ? { ...TRUST, ...tls } : undefined;
+  const hasCertificate = tlsOptions?.cert !== undefined;
   const dial: ClientOptions =
     socketPath === undefined
       ? { ...tlsOptions }
@@ -43,7 +44,7 @@ export function openSocket({ endpoint, protocol, tls, events }: SocketDeps, opti
   socket.on('error', async (error) => {
     if (explaining) return;
     explaining = tcp === undefined && !ended.signal.aborted;
-    events.closed({ error: explaining ? await explainFailure(endpoint, error, ended.signal) : error });
+    events.closed({ error: explaining ? await explainFailure(endpoint, error, hasCertificate, ended.signal) : error });
     socket.terminate();
   });
   socket.on('close', () => {

@@ -17,12 +17,13 @@ import type { Logger } from '../calls/logger.js';
 import { type CertificateRules, certificateFault } from './certificate-fault.js';
 import { commonNameOf, isForHost } from './certificate-names.js';
 import { ChangingFiles } from './changing-files.js';
-import { judgeClients, logFailedHandshakes } from './judge-clients.js';
+import { logFailedHandshakes } from './handshake-log.js';
 import { type LoadedTls, loadTlsFiles, type TlsFiles } from './load-tls-files.js';
 import { PortError } from './port-error.js';
 import { RefusalLog } from './refusal-log.js';
 import { type RevocationList, readRevocationLists } from './revocation-list.js';
 import { ensureSelfSigned } from './self-signed.js';
+import { verifyClients } from './verify-clients.js';
 
 /** How often the files are checked for changes, besides before each connection that a server accepts. */
 const CHECK_INTERVAL_MS = 2000;
@@ -100,14 +101,18 @@ export class TlsCertificates {
     };
   }
 
-  /** Later certificates are used too. A client whose certificate is refused gets an alert, and the log says why. */
+  /**
+   * Applies renewed certificates, allowed names and CRLs to a server. A refused client is disconnected, and the log says
+   * why. Add the server's connection listeners first: they then see only accepted clients.
+   */
   follow(server: TlsServer): void {
     const events = server as Server;
     this.#servers.push(server);
     this.#trustIntermediates(server);
     events.prependListener('connection', () => this.#refresh());
-    logFailedHandshakes(events, this.#refusals);
-    if (this.files.trustedCaFile !== '') judgeClients(events, () => this.#rules(this.files), this.#refusals);
+    const needsClientCert = this.files.trustedCaFile !== '';
+    logFailedHandshakes(events, this.#refusals, needsClientCert);
+    if (needsClientCert) verifyClients(events, () => this.#rules(this.files), this.#refusals);
   }
 
   /** Its properties are getters, so that each spread has the present certificates. */
@@ -158,7 +163,7 @@ export class TlsCertificates {
     // The other side is one of our servers, and those send all the authorities of their chain.
     const presented = { certificate, wasSent: () => true };
     const fault = certificateFault(presented, this.#rules(this.#prefix === 'peer-' ? this.files : {}));
-    if (fault !== null) return new Error(`refused the certificate of ${host}: ${fault.reason}`);
+    if (fault !== null) return new Error(`refused the certificate of ${host}: ${fault}`);
     return isForHost(certificate, host) ? undefined : checkServerIdentity(host, certificate);
   };
 

@@ -41,7 +41,7 @@ describe.skipIf(lacks('go', 'openssl')).each(certificateTable(directory))('a ser
       const pair = make();
       const { etcd, ours } = await (servers as SideBySide).ask((urls) => present(urls[group.port], pair));
       expect({ etcd: etcd.verdict, ours: ours.verdict }).toEqual({ etcd: ofEtcd, ours: ofOurs });
-      if (ofOurs === 'refused') expect(ours.error).toMatch(/alert/);
+      if (ofOurs === 'refused') expect(ours.error).toMatch(/alert|socket hang up|ECONNRESET|EPIPE/);
     });
   }
 });
