@@ -56,16 +56,24 @@ export async function refuseEtcdDirectory(path: string, disk: Disk = systemDisk)
 /** Whether the directory has never belonged to a cluster. Other files may be in it, and what a start left that failed. */
 export async function isUnused(path: string, disk: Disk = systemDisk): Promise<boolean> {
   const names = await namesIn(path, disk);
-  if (names.some((name) => name === NEXT || ARCHIVE_NAME.test(name))) return false;
+  if (names.some((name) => name === NEXT || name === FORMER || ARCHIVE_NAME.test(name))) return false;
   if (names.includes(STANDBY_FILE) && (await readStandbyInfo(path, disk).catch(() => null))?.cluster !== null) {
     return false;
   }
   return !(await namesIn(dataDirectoryOf(path).wal, disk)).includes('identity');
 }
 
-/** Empty if there is no such directory, or if it cannot be read. */
+/** Whether the member has a log or a state. */
+export async function hasMemberData(path: string): Promise<boolean> {
+  const { wal, state } = dataDirectoryOf(path);
+  return (await namesIn(wal, systemDisk)).includes('identity') || (await namesIn(state, systemDisk)).length > 0;
+}
+
+/** Empty if there is no such directory. Throws ConfigError if it cannot be listed, since it may still contain data. */
 function namesIn(path: string, disk: Disk): Promise<readonly string[]> {
-  return disk.list(path).catch(() => []);
+  return disk.list(path).catch((error: Error) => {
+    throw new ConfigError(`--data-dir: cannot use ${path}: ${error.message}`, { cause: error });
+  });
 }
 
 /** The paths in a data directory, whether they exist or not. */
@@ -100,7 +108,10 @@ export function commitCopy(path: string): Promise<void> {
   return systemDisk.rename(copyPath(path), join(path, NEXT));
 }
 
-/** Moves a committed copy, if there is one, to the member's place, and deletes leftovers. The member must be locked. */
+/**
+ * Moves a committed copy, if there is one, to the member's place, and deletes leftovers. The member must be locked. The
+ * former member is deleted only when its replacement is in place; throws ConfigError if that is missing.
+ */
 export async function installCopy(path: string, disk: Disk = systemDisk): Promise<void> {
   const [member, next, former] = [join(path, MEMBER), join(path, NEXT), join(path, FORMER)];
   const names = await namesIn(path, disk);
@@ -110,6 +121,10 @@ export async function installCopy(path: string, disk: Disk = systemDisk): Promis
       await disk.rename(member, former);
     }
     await disk.rename(next, member);
+  } else if (names.includes(FORMER) && !names.includes(MEMBER)) {
+    throw new ConfigError(
+      `--data-dir: ${former} is the only copy of the member's data: rename it to ${member} to use it, or delete it`,
+    );
   }
   for (const left of [copyPath(path), former]) await disk.remove(left);
 }
@@ -141,7 +156,10 @@ export async function lockMember(path: string, disk: Disk = systemDisk): Promise
   return (await namesIn(wal, disk)).includes('log') ? disk.lockStore(store) : async () => undefined;
 }
 
-/** Renames the data of the removed member `id`, and deletes the oldest archives beyond `ARCHIVES_KEPT`. */
+/**
+ * Renames the data of the removed member `id`, which must be closed. Only after that rename is durable does it delete the
+ * oldest archives beyond `ARCHIVES_KEPT`.
+ */
 export async function archiveMember(path: string, id: number, disk: Disk = systemDisk): Promise<string> {
   const earlier = await listArchives(path, disk);
   const number = Number(earlier.at(-1)?.number ?? 0) + 1;

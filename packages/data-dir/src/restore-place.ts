@@ -68,7 +68,7 @@ function isRestoreFolder(name: string, beginning: string): boolean {
   return name.startsWith(beginning) && RANDOM.test(name.slice(beginning.length));
 }
 
-/** Deletes the folders of interrupted restores. */
+/** Deletes folders that have the name of a restore and that no process has locked. A failed listing deletes nothing. */
 async function removeUnfinished(parent: string, beginning: string): Promise<void> {
   for (const name of await readdir(parent).catch(() => [])) {
     if (!isRestoreFolder(name, beginning)) continue;

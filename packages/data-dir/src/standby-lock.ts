@@ -26,6 +26,7 @@ async function open(disk: Disk, dataDir: string, again: boolean): Promise<Store>
       throw new ConfigError(`--data-dir: ${dataDir} is in use: another process stands by in it`);
     }
     if (!again || code !== 'corrupted') throw error;
+    // The store has no records. It is deleted only if it is corrupt: after another error, a process may hold its lock.
     await disk.remove(directory);
     return open(disk, dataDir, false);
   }

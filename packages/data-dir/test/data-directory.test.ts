@@ -1,8 +1,8 @@
-import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { isUnused, openDataDirectory, refuseEtcdDirectory } from '../src/data-directory.js';
+import { archiveMember, isUnused, openDataDirectory, refuseEtcdDirectory } from '../src/data-directory.js';
 
 let directory: string;
 beforeEach(async () => {
@@ -43,4 +43,27 @@ it('is unused until a member or a standby has run in it, also if a start has fai
   await rm(join(directory, 'member'), { recursive: true });
   await put('standby.json');
   expect(await isUnused(directory)).toBe(false);
+});
+
+const archiveName = (number: number): string => `removed-00000${number}-000000000000000${number}`;
+
+it.each([archiveName(1), 'member.next', 'member.former'])('a directory with %s is not unused', async (name) => {
+  await put(name, 'data');
+  expect(await isUnused(directory)).toBe(false);
+});
+
+it('a log that cannot be listed is not treated as absent', async () => {
+  await mkdir(join(directory, 'member'));
+  await symlink('wal', join(directory, 'member', 'wal'));
+  for (const use of [isUnused, openDataDirectory]) await expect(use(directory)).rejects.toThrow(/^--data-dir: .*ELOOP/);
+});
+
+it('only the oldest archive is deleted, and only after a newer one is in place', async () => {
+  const others = ['notes', `${archiveName(1)}.saved`, archiveName(2)];
+  for (const name of [archiveName(1), ...others]) await put(name, 'data');
+  await expect(archiveMember(directory, 3)).rejects.toThrow('ENOENT');
+  expect(await readdir(directory)).toContain(archiveName(1));
+  await put('member', 'data');
+  await archiveMember(directory, 3);
+  expect((await readdir(directory)).sort()).toEqual([...others, archiveName(3)]);
 });

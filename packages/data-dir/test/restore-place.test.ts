@@ -1,0 +1,26 @@
+import { symlink } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { openRestorePlace } from '../src/restore-place.js';
+import { addFiles, directoryWith, filesIn } from './files.js';
+
+it('a restore deletes only the leftovers of restores to the same directory', async () => {
+  const others = { 'a.restoring-by-hand/data': '', 'b.restoring-0123abcd/data': '' };
+  const parent = await directoryWith({ ...others, 'a.restoring-0123abcd/data': '' });
+  await (await openRestorePlace(join(parent, 'a'))).close();
+  expect(await filesIn(parent)).toEqual(others);
+});
+
+it('a restore is not published in a directory that has come into use meanwhile', async () => {
+  const path = await directoryWith({});
+  const place = await openRestorePlace(path);
+  await addFiles(path, { 'standby.json': '' });
+  await expect(place.publish().finally(place.close)).rejects.toThrow('exists');
+  expect(await filesIn(path)).toEqual({ 'standby.json': '' });
+});
+
+it('a directory that cannot be listed is not treated as absent', async () => {
+  const path = join(await directoryWith({}), 'loop');
+  await symlink(path, path);
+  await expect(openRestorePlace(path)).rejects.toThrow('ELOOP');
+});
