@@ -81,6 +81,22 @@ it('changes may be missing only up to the compaction of etcd', () => {
   expect(state.mvcc.compactedRevision).toBe(9);
 });
 
+it.each([
+  ['admin', 'root'],
+  ['root', 'reader'],
+])('a proof with authentication is refused if its only user is %s with the role %s', (name, role) => {
+  claim('a', 'follow');
+  step('a', history([[2, 0]], 2));
+  step('a', { phase: 'following' });
+  claim('b', 'cutover', 'a');
+  step('b', { phase: 'fenced' });
+  const users = [{ name: Buffer.from(name), password: Buffer.from('hash'), roles: [role], options: undefined }];
+  expect(step('b', { proof: MigrationProof.create({ revision: 2, authEnabled: true, users }) })).toMatch(
+    /no user root/,
+  );
+  expect(step('b', { phase: 'open' })).toMatch(/is fenced/);
+});
+
 it('the cluster opens only after a proof of its revision, which outlasts a restart with its users', async () => {
   claim('a', 'follow');
   step('a', history([[2, 0]], 2));
