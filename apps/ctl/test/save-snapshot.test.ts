@@ -7,6 +7,7 @@ import { packSnapshot } from '@understudy/mvcc';
 import { makeScratchDirectory } from '@understudy/store';
 import { expect, onTestFinished, test } from 'vitest';
 import { saveSnapshot } from '../src/snapshots/save-snapshot.js';
+import { capture } from './capture.js';
 
 const auth = { authEnabled: false, authRevision: 1, users: [], roles: [] };
 const version = { createRevision: 2, modRevision: 2, version: 1, lease: 0n, sub: 0, deleted: false };
@@ -69,4 +70,19 @@ test('a target that cannot be examined is not treated as absent', async () => {
   const { path } = await target();
   await symlink(path, path);
   await expect(saveSnapshot(download(good), path)).rejects.toThrow('ELOOP');
+});
+
+test.each([
+  ['/dev/null', 'is not a regular file'],
+  ['link', 'ELOOP'],
+])('an export does not replace a link to %s', async (destination, reason) => {
+  const { folder, path } = await target();
+  const link = join(folder, 'link');
+  await writeFile(path, good);
+  await symlink(destination, link);
+  expect(await capture(['snapshot', 'export', path, link])).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining(reason),
+  });
+  expect(await readlink(link)).toBe(destination);
 });

@@ -60,6 +60,15 @@ describe('a URL to listen on', () => {
     await expect(listen(url)).rejects.toThrow(/the path has \d+ bytes; that of a socket may have 10\d/);
   });
 
+  it('is refused if its path is a regular file, or a socket that is in use', async ({ onTestFinished }) => {
+    const directory = mkdtempSync(join(tmpdir(), 'sockets-'));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    writeFileSync(join(directory, 'file'), 'data');
+    await listen(`unix://${directory}/socket`);
+    for (const name of ['file', 'socket'])
+      await expect(listen(`unix://${directory}/${name}`)).rejects.toThrow('in use');
+  });
+
   it('is served by one worker of node:cluster only', { timeout: 60_000 }, async ({ onTestFinished }) => {
     const [port] = await freePorts(1);
     const directory = mkdtempSync(join(tmpdir(), 'workers-'));

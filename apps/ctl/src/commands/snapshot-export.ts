@@ -1,10 +1,10 @@
 // snapshot export: converts a snapshot file for etcd.
-import { stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { Command } from 'commander';
 import { badArgs, CtlError, ExitCode } from '../exit-code.js';
 import { askNewPassword } from '../password.js';
 import type { RunContext } from '../run-context.js';
+import { statIfExists } from '../snapshots/stat-if-exists.js';
 
 export function addSnapshotExport(group: Command, { io }: RunContext): void {
   const command = group.command('export').description('convert a snapshot file to one that etcd 3.4 to 3.7 restores');
@@ -29,10 +29,9 @@ export function addSnapshotExport(group: Command, { io }: RunContext): void {
   });
 }
 
+/** The export replaces `to`, so that must be absent, or a regular file other than the source. */
 async function checkFiles(from: string, to: string): Promise<void> {
-  const [source, target, folder] = await Promise.all(
-    [from, to, dirname(to)].map((path) => stat(path).catch(() => null)),
-  );
+  const [source, target, folder] = await Promise.all([from, to, dirname(to)].map(statIfExists));
   const refuse = (text: string): CtlError => new CtlError(ExitCode.error, text);
   if (!source) throw refuse(`open ${from}: no such file or directory`);
   if (source.isDirectory()) throw refuse(`open ${from}: is a directory; make a file with "snapshot save"`);

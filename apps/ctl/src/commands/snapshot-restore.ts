@@ -1,10 +1,10 @@
 // snapshot restore: makes the data directory of a member from a snapshot file, or from the data of an etcd.
-import { stat } from 'node:fs/promises';
 import type { Command } from 'commander';
 import { badArgs, CtlError, ExitCode } from '../exit-code.js';
 import { type Io, lineWriter } from '../io.js';
 import { integerFlag } from '../number-argument.js';
 import type { RunContext } from '../run-context.js';
+import { statIfExists } from '../snapshots/stat-if-exists.js';
 import {
   addMemberFlags,
   type MemberFlags,
@@ -51,9 +51,9 @@ export function addSnapshotRestore(group: Command, { io }: RunContext): void {
     if (bumpRevision > 0 !== markCompacted) {
       throw badArgs('--bump-revision (more than 0) and --mark-compacted go together: one needs the other');
     }
-    await stat(file).catch(() => {
+    if ((await statIfExists(file)) === null) {
       throw new CtlError(ExitCode.error, `open ${file}: no such file or directory`);
-    });
+    }
     await restore(io, file, flags);
     warnOfClusterOfOne(command, io, 'the file');
   });

@@ -1,9 +1,10 @@
 // Writes a snapshot that is being downloaded, and verifies it on the way. The hash at its end covers only the transfer:
 // a server may have computed it over corrupt records.
-import { type FileHandle, open, stat } from 'node:fs/promises';
+import { type FileHandle, open } from 'node:fs/promises';
 import { type MvccError, verifySnapshot } from '@understudy/mvcc';
 import { writeFileAtomic } from '@understudy/store';
 import { CtlError, ExitCode } from '../exit-code.js';
+import { statIfExists } from './stat-if-exists.js';
 
 /**
  * A regular file is created or replaced only by a complete, verified and durable snapshot. A pipe or a device is never
@@ -29,10 +30,7 @@ export async function saveSnapshot(blobs: AsyncIterable<Uint8Array>, path: strin
 }
 
 async function isFileOrAbsent(path: string): Promise<boolean> {
-  const found = await stat(path).catch((error: NodeJS.ErrnoException) => {
-    if (error.code === 'ENOENT') return null;
-    throw error;
-  });
+  const found = await statIfExists(path);
   if (found?.isDirectory() === true) throw new CtlError(ExitCode.error, `open ${path}: is a directory`);
   return found === null || found.isFile();
 }

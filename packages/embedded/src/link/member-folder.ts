@@ -56,27 +56,39 @@ export class MemberFolder {
     }
   }
 
-  /** Null if no member listens. */
-  connect(generation = this.#generation()): Promise<Socket | null> {
-    return new Promise((resolve) => {
-      const socket = connect(this.#control(generation), () => resolve(socket));
-      socket.on('error', () => resolve(null));
-    });
+  /** Null if no member can be reached. That does not show that none runs: `listen` decides that. */
+  async connect(): Promise<Socket | null> {
+    try {
+      return await this.#dial(this.#generation());
+    } catch {
+      return null;
+    }
   }
 
-  /** Resolves with the number of members that have listened here, this one included; null if another one runs. */
+  /**
+   * Resolves with the number of members that have listened here, this one included; null if another one may be running.
+   * Rejects if the folder cannot be listed.
+   */
   async listen(server: Server): Promise<number | null> {
     const last = this.#generation();
-    const running = await this.connect(last);
-    running?.destroy();
-    if (running !== null) return null;
+    try {
+      (await this.#dial(last)).destroy();
+      return null;
+    } catch (error) {
+      // Other errors, such as a full backlog, also occur while a member runs.
+      const { code } = error as NodeJS.ErrnoException;
+      if (code !== 'ENOENT' && code !== 'ECONNREFUSED') return null;
+    }
     return new Promise((resolve) => {
       server.on('error', () => resolve(null));
       server.listen(this.#control(last + 1), () => resolve(last + 1));
     });
   }
 
-  /** In one step, since a new worker may make the folder again at once. */
+  /**
+   * Deletes the folder with its data. Only the listening member may call it, when no app needs that data any more. The
+   * folder is renamed first, since a new worker may make it again at once.
+   */
   remove(): void {
     const aside = `${this.path}-${process.pid}`;
     try {
@@ -87,6 +99,13 @@ export class MemberFolder {
     }
   }
 
+  #dial(generation: number): Promise<Socket> {
+    return new Promise((resolve, reject) => {
+      const socket = connect(this.#control(generation), () => resolve(socket));
+      socket.on('error', reject);
+    });
+  }
+
   #control(generation: number): string {
     return join(this.path, `control-${generation}`);
   }
@@ -94,7 +113,8 @@ export class MemberFolder {
   #generation(): number {
     try {
       return readdirSync(this.path).reduce((last, name) => Math.max(last, Number(name.split('control-')[1] ?? 0)), 0);
-    } catch {
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
       return 0;
     }
   }

@@ -144,7 +144,7 @@ function refuseLongPath(path: string): void {
   throw new Error(`the path has ${bytes} bytes; that of a socket may have ${MAX_SOCKET_PATH_BYTES}`);
 }
 
-/** The socket file of a killed process stays behind, without a listener. */
+/** A killed process leaves its socket file behind. The path is deleted only if it is a socket that refuses connections. */
 async function removeLeftSocket(path: string): Promise<void> {
   const isSocket = await lstat(path).then(
     (found) => found.isSocket(),

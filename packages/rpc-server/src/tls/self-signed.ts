@@ -32,7 +32,10 @@ async function isValid(certFile: string, keyFile: string): Promise<boolean> {
   try {
     await readFile(keyFile);
     return Date.parse(new X509Certificate(await readFile(certFile)).validTo) > Date.now();
-  } catch {
+  } catch (error) {
+    const { code, syscall } = error as NodeJS.ErrnoException;
+    // A file that cannot be read may be valid, and clients may trust it.
+    if (syscall !== undefined && code !== 'ENOENT') throw error;
     // The file is missing, or incomplete after a crash: it is made again.
     return false;
   }

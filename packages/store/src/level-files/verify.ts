@@ -65,7 +65,7 @@ function numberOf(file: number): string {
  * of a new store leaves no more than its first manifest.
  */
 async function findOrphans(directory: string): Promise<string | null> {
-  const names = await readdir(directory).catch(() => []);
+  const names = (await ifAny(readdir(directory))) ?? [];
   const orphan = names.find((name) => /\.(ldb|sst|log)$/.test(name) || /^MANIFEST-(?!000001$)/.test(name));
   return orphan === undefined ? null : `CURRENT is missing, and ${orphan} is there`;
 }

@@ -215,11 +215,7 @@ function loggedEntry({ index, term, type, data }: Entry): LoggedEntry {
 
 /** If there is no lock file, the store is not locked, and none is made. */
 async function lockIfAny(directory: string, source: string): Promise<() => Promise<void>> {
-  try {
-    await stat(join(source, 'LOCK'));
-  } catch {
-    return async () => undefined;
-  }
+  if (!(await exists(join(source, 'LOCK')))) return async () => undefined;
   try {
     return await lockLevel(source);
   } catch (error) {
@@ -229,10 +225,20 @@ async function lockIfAny(directory: string, source: string): Promise<() => Promi
   }
 }
 
+/** Rejects with WalError if that is unknown: a store that cannot be read must not be reported as lost. */
+async function exists(path: string): Promise<boolean> {
+  try {
+    await stat(path);
+    return true;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return false;
+    throw toWalError(error, `inspect ${path}`);
+  }
+}
+
 async function copyStore(source: string, copy: string): Promise<void> {
   const skipped = /[\\/](LOCK|LOG|LOG\.old)$/;
-  const found = await stat(source).catch(() => null);
-  if (found === null) return;
+  if (!(await exists(source))) return;
   const mode = constants.COPYFILE_FICLONE;
   await cp(source, copy, { recursive: true, mode, filter: (path) => !skipped.test(path) });
 }
