@@ -1,5 +1,5 @@
 // Whole runs against fake members on real sockets.
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -408,6 +408,13 @@ describe('the state file of a mirror', () => {
     expect(await mirror(() => {})).toMatchObject({ code: 1, stderr: expect.stringMatching(/\nError: ENOENT.*\n$/) });
   });
 
+  it('is not overwritten if it belongs to another mirror', async () => {
+    writeFileSync(state, 'another mirror\n1\n');
+    const words = ['make-mirror', '--prefix=from/', '--dest-prefix=to/', `--state-file=${state}`];
+    expect((await ctl([...words, cluster.member(0).endpoint])).stderr).toContain('is of another mirror');
+    expect(readFileSync(state, 'utf8')).toBe('another mirror\n1\n');
+  });
+
   it('must be in a directory that exists', async () => {
     const words = ['make-mirror', `--state-file=${join(state, 'file')}`, cluster.member(0).endpoint];
     expect(await ctl(words)).toMatchObject({
@@ -604,4 +611,10 @@ it.each([
 
 it('version prints the version of the tool and of its API', async () => {
   expect((await capture(['version'])).stdout).toMatch(/^understudyctl version: \d+\.\d+\.\d+\nAPI version: 3\.7\n$/);
+});
+
+it.each(['perf', 'datascale'])('check %s refuses a prefix with keys, which its cleanup would delete', async (name) => {
+  await ctl(['put', 'used/k', 'v']);
+  expect((await ctl(['check', name, '--prefix=used/'])).stderr).toContain('has keys');
+  expect((await ctl(['get', 'used/k'])).stdout).toBe('used/k\nv\n');
 });

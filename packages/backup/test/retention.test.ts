@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { listTimeline } from '../src/archive/archive.js';
+import { idleAtMs, listTimeline } from '../src/archive/archive.js';
 import { prune } from '../src/archive/retention.js';
 import { type Archive, type Backup, BackupError } from '../src/index.js';
 import { newArchive, restored, TestMember } from './member.js';
@@ -95,4 +95,14 @@ test('a full store is not pruned on the strength of a corrupt backup', async () 
     maker.events.find((event) => event.kind === 'pruned' || (event.kind === 'failed' && event.task === 'retention'));
   expect(await vi.waitUntil(outcome, 60_000)).toMatchObject({ error: { code: 'damaged' } });
   expect(await hoursOfFulls(archive)).toEqual([0, 1, 2, 3]);
+});
+
+test('an idle cluster keeps its state at the start of the retention, and its sign of life', async () => {
+  const { archive, member } = await hourlyBackups();
+  vi.setSystemTime(5 * HOUR_MS);
+  member.apply(() => undefined);
+  const backup = await (await member.backUp(archive)).fullNow();
+  await prune(archive, { timeline: 1, backup }, 4 * HOUR_MS, signal);
+  expect(await hoursOfFulls(archive)).toEqual([3, 5]);
+  expect(await idleAtMs(archive, 1)).toBe(5 * HOUR_MS);
 });

@@ -77,3 +77,16 @@ test('a restore downloads again what has broken off', async () => {
   };
   expect((await restored(archive)).revision).toBe(1);
 });
+
+test('a sweep aborts only the uploads that began before its limit', async () => {
+  const { s3, archive } = await S3Server.start();
+  const rows = [2020, 2022].map((year) => {
+    const key = `a prefix/full/${year}`;
+    s3.uploads.set(key, []);
+    return `<Upload><Key>${key}</Key><UploadId>1</UploadId><Initiated>${year}-01-01T00:00:00Z</Initiated></Upload>`;
+  });
+  s3.fault = ({ method }, response) =>
+    method === 'GET' && response.end(`<Result>${rows.join('')}</Result>`).writableEnded;
+  await archive.store.sweep('full', Date.UTC(2021));
+  expect([...s3.uploads.keys()]).toEqual(['a prefix/full/2022']);
+});

@@ -1,8 +1,11 @@
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { promises as fs } from 'node:fs';
+import { type FileHandle, mkdir, mkdtemp, open as openFile, readFile, rm, writeFile } from 'node:fs/promises';
+import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import type { SnapshotMeta } from '@understudy/raft-core';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import type { StagedSnapshot, StateSnapshot } from '../src/contracts/state-machine.js';
 import { FileStateMachine } from '../src/index.js';
 
@@ -175,4 +178,52 @@ test('a restore that throws fails the install that needed it', async () => {
   const staged = await target.stageSnapshot(snapshot.meta, chunks(snapshot));
   const error = await new Promise((resolve) => target.installSnapshot(staged, resolve));
   expect(error).toMatchObject({ message: 'boom' });
+});
+
+test('a state that cannot be read is not treated as absent', async () => {
+  await mkdir(join(directory, 'a', 'state'), { recursive: true });
+  await expect(open()).rejects.toThrow('EISDIR');
+});
+
+test('an image that cannot be synced does not replace the state', async () => {
+  const first = await open();
+  applyAll(first, 'a');
+  await flush(first);
+  const handle = await openFile(join(directory, 'a', 'state'));
+  await handle.close();
+  const sync = vi.spyOn(Object.getPrototypeOf(handle) as FileHandle, 'sync').mockRejectedValue(new Error('EIO'));
+  onTestFinished(() => sync.mockRestore());
+  applyAll(first, 'bc');
+  await expect(flush(first)).rejects.toThrow('EIO');
+  expect((await open()).state.text).toBe('a');
+});
+
+test('a staged snapshot is not installed in place of another one', async () => {
+  const [sender, receiver] = [await open('sender'), await open()];
+  applyAll(sender, 'abc');
+  const snapshot = await snapshotOf(sender);
+  const staged = await receiver.machine.stageSnapshot(snapshot.meta, chunks(snapshot));
+  await expect(install(receiver, { ...staged, hash: 'another' })).rejects.toMatchObject({ code: 'damaged' });
+  expect((await open()).state.text).toBe('');
+});
+
+test('a snapshot is written only after the discarded one is deleted, since both have the same path', async () => {
+  const [sender, { machine }] = [await open('sender'), await open()];
+  applyAll(sender, 'abc');
+  const snapshot = await snapshotOf(sender);
+  const image = await buffer(chunks(snapshot));
+  async function* atOnce(): AsyncGenerator<Uint8Array> {
+    yield image;
+  }
+  const deleted = vi.fn();
+  vi.spyOn(fs, 'rm').mockImplementationOnce(() => new Promise(setImmediate).then(deleted));
+  const opened = vi.spyOn(fs, 'open');
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    vi.restoreAllMocks();
+    syncBuiltinESMExports();
+  });
+  machine.discardStaged();
+  await machine.stageSnapshot(snapshot.meta, atOnce());
+  expect(deleted).toHaveBeenCalledBefore(opened);
 });

@@ -95,6 +95,7 @@ async function requireEmpty(client: Client, prefix: string): Promise<void> {
   );
 }
 
+/** Deletes every key under the prefix. Precondition: `requireEmpty` passed before the check wrote there. */
 async function cleanUp({ client, flags: { endpoints } }: CommandScope, flags: CheckFlags): Promise<void> {
   const { header } = await client.delete({ prefix: flags.prefix });
   if (flags.autoCompact === true) await client.compact(header.revision, { physical: true, timeoutMs: 60_000 });

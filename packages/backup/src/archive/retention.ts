@@ -31,6 +31,7 @@ export async function prune(
     if (old.length > 0 && !(await isStored(archive, proven, signal))) break;
     for (const { name } of old) await store.delete(name, signal);
     deleted += old.length;
+    // The idle marker tells other clusters that the owner is alive, so it goes only with the last backup.
     if (old.length > 0 && old.length === backups.length) await store.delete(idleName(number), signal);
     for (const kind of ['full', 'changes'] as const) {
       // Not every server has this call, and not every role may make it.

@@ -112,6 +112,7 @@ export class S3Store implements ObjectStore {
     await this.#request(`delete ${name}`, signal, (s3, options) => s3.deleteObject(this.#target(name), options));
   }
 
+  /** Aborts only uploads that are known to have begun before `beforeMs`. */
   async sweep(folder: string, beforeMs: number, signal?: AbortSignal): Promise<void> {
     const { bucket: Bucket, prefix } = this.#place;
     const { Uploads = [] } = await this.#request('list unfinished uploads', signal, (s3, options) =>

@@ -88,6 +88,7 @@ export async function writeImage(path: string, image: Uint8Array): Promise<void>
   await moveImage(aside, path);
 }
 
+/** Replaces `to`. If that is the current state, `from` must be a complete and synced image. */
 export async function moveImage(from: string, to: string): Promise<void> {
   await rename(from, to);
   // As `syncFolder` of the store's package, on which this one does not depend: Windows cannot flush a directory.

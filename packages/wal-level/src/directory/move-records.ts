@@ -60,7 +60,7 @@ export async function moveToLevel(deps: MoveDeps, segments: LogStore, options: M
   return true;
 }
 
-/** For a log in the LevelDB. The folder loses its name first, so that a part of it is never taken for the log. */
+/** The LevelDB must have the log. The directory is renamed before it is deleted, so that no part of it passes for the log. */
 export async function removeSegments(disk: Disk, directory: string): Promise<void> {
   const unused = join(directory, UNUSED_SEGMENTS_DIRECTORY);
   await disk.remove(unused);

@@ -141,7 +141,10 @@ async function openLevel(disk: Disk, options: OpenRecordsOptions, segments: stri
   }
 }
 
-/** Renames the files, so that they can be analysed later; earlier ones are deleted. */
+/**
+ * Renames a damaged store for later analysis, and deletes the one kept before. The store must hold only the lock, or the
+ * caller must have allowed recovery and the identity file must be intact.
+ */
 async function setAside(disk: Disk, path: string): Promise<void> {
   // The files were read without the lock: another process may have just changed them.
   const release = await disk.lockStore(path);

@@ -100,7 +100,7 @@ export class SegmentSequence {
     if (this.#end >= this.#makeAt && this.#next === null && !this.#making && !this.#stopped) this.#makeNext();
   }
 
-  /** Removes all segments before `needed`, one after the other. */
+  /** Removes all segments before `needed`, oldest first. The durable log must need no record of them. */
   removeBefore(needed: number): void {
     const oldest = this.#segments[0] as number;
     if (oldest >= needed || this.#removing || this.#stopped) return;
