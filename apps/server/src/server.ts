@@ -26,6 +26,8 @@ import {
   type TlsFiles,
 } from '@understudy/rpc-server';
 import { formatId } from '@understudy/state-machine';
+import { withDiscovered } from './bootstrap/sources/discovered-cluster.js';
+import { StatefulSet } from './bootstrap/sources/stateful-set-api.js';
 import type { Config } from './config/config.js';
 import { hostGuard } from './config/host-names.js';
 import { withOptionNames } from './config/option-names.js';
@@ -34,15 +36,13 @@ import { withConsole } from './console/console-route.js';
 import { type Environment, systemEnvironment } from './environment.js';
 import type { ReplicaSet } from './ladder/replica-set.js';
 import { deferred } from './member/deferred.js';
-import { type FoundingMode, openFoundingMode } from './modes/founding-mode.js';
+import { type BootstrapMode, openBootstrapMode } from './modes/bootstrap-mode.js';
 import type { ModeEnd } from './modes/mode.js';
 import { type LeaveResult, OwnDeparture } from './modes/own-departure.js';
 import { openPeerMode, type PeerMode, type PeerModeDeps } from './modes/peer-mode.js';
 import { RolloutGate } from './modes/rollout-gate.js';
 import { openStandbyMode, type StandbyMode } from './modes/standby-mode.js';
-import { withDiscovered } from './peers/discovered-cluster.js';
 import { PeerPort } from './peers/peer-port.js';
-import { StatefulSet } from './peers/stateful-set.js';
 import { whyNotReady } from './services/readiness.js';
 import { ForwardingPort } from './standby/forwarding-port.js';
 import { formerPeerUrls } from './start/former-peer-urls.js';
@@ -51,7 +51,7 @@ import { unconnectedVoters } from './start/peer-faults.js';
 import { resolveStart, type StartOptions } from './start-options.js';
 import type { Logger } from './telemetry/logger.js';
 
-type Mode = PeerMode | StandbyMode | FoundingMode;
+type Mode = PeerMode | StandbyMode | BootstrapMode;
 
 /** Why a server has ended. */
 export type ServerEnd =
@@ -64,7 +64,7 @@ export interface RunningServer {
   readonly memberId: number;
   /** Where it listens for clients, with the ports that the system chose. */
   readonly clientUrls: readonly string[];
-  /** Null while it waits to found a cluster, between two modes, and after the end. */
+  /** Null while it waits to bootstrap a cluster, between two modes, and after the end. */
   readonly mode: 'peer' | 'standby' | null;
   /** Resolves when the process takes part in its cluster, as a member or a registered standby; that needs a leader. */
   readonly joined: Promise<void>;
@@ -178,7 +178,7 @@ class Server implements ListeningServer {
       logger,
       config: () => this.#config,
       replicaSet: () => this.#replicaSet,
-      mode: () => this.#endedAs ?? (this.#mode?.kind === 'founding' ? 'none' : (this.#mode ?? 'changing')),
+      mode: () => this.#endedAs ?? (this.#mode?.kind === 'bootstrap' ? 'none' : (this.#mode ?? 'changing')),
     });
     this.#gate = new RolloutGate({
       whyNotServing: () => this.#whyNotServing(),
@@ -206,7 +206,7 @@ class Server implements ListeningServer {
   }
 
   get mode(): 'peer' | 'standby' | null {
-    return this.#mode === null || this.#mode.kind === 'founding' ? null : this.#mode.kind;
+    return this.#mode === null || this.#mode.kind === 'bootstrap' ? null : this.#mode.kind;
   }
 
   /** If it fails, nothing is left open. */
@@ -370,7 +370,7 @@ class Server implements ListeningServer {
   #begin(mode: Mode): void {
     this.#mode = mode;
     void mode.joined.then(this.#joined.resolve);
-    if (mode.kind !== 'founding') this.#onMode?.(mode);
+    if (mode.kind !== 'bootstrap') this.#onMode?.(mode);
   }
 
   /** Null if the process is to end. */
@@ -393,7 +393,7 @@ class Server implements ListeningServer {
       case 'standby':
         return openStandbyMode(this.#deps(), this.#config, opened.cluster);
       case 'wait':
-        return openFoundingMode({ ...this.#deps(), statefulSet: this.#statefulSet }, this.#config);
+        return openBootstrapMode({ ...this.#deps(), statefulSet: this.#statefulSet }, this.#config);
       case 'removed':
         if (this.#config.onRemoval === 'exit') {
           throw new RemovedError(

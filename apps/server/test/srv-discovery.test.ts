@@ -5,14 +5,14 @@ import { join } from 'node:path';
 import { dataDirectoryOf } from '@understudy/data-dir';
 import { systemDisk } from '@understudy/store';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { withDiscovered } from '../src/bootstrap/sources/discovered-cluster.js';
+import { awaitSrvPeers, refreshSrvPeers, type SrvDeps } from '../src/bootstrap/sources/srv.js';
 import { type ParsedFlags, parseCommandLine } from '../src/config/command-line.js';
 import { resolveConfig } from '../src/config/config.js';
 import { discoverOwnHost, localAddressFor } from '../src/config/discovered-hosts.js';
 import { optionsOfFlags } from '../src/config/flag-options.js';
 import { lookUpPeers, type SrvConfig, type SrvResolver, srvFlags } from '../src/config/srv-discovery.js';
 import { SYSTEM_DIAL } from '../src/net/dial.js';
-import { withDiscovered } from '../src/peers/discovered-cluster.js';
-import { awaitSrvPeers, refreshSrvPeers, type SrvDeps } from '../src/peers/srv-peers.js';
 
 function flagsOf(...argv: string[]): ParsedFlags {
   const parsed = parseCommandLine(argv, {}, '0.0.0');

@@ -1,3 +1,4 @@
+/** The released `planStart` and `planRestart`. The rules of a first start are in `bootstrap-decision.test.ts`. */
 import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import {
@@ -8,16 +9,12 @@ import {
   type MemberView,
 } from '@understudy/state-machine';
 import { afterEach, describe, expect, it } from 'vitest';
+import type { MemberPlan } from '../src/bootstrap/decision.js';
+import type { StoredIdentity } from '../src/bootstrap/restart.js';
 import { parseCommandLine } from '../src/config/command-line.js';
 import { type Config, resolveConfig } from '../src/config/config.js';
 import { askCluster } from '../src/peers/discovery.js';
-import {
-  type MemberPlan,
-  planRestart,
-  planStart,
-  type StandbyPlan,
-  type StoredIdentity,
-} from '../src/start/start-plan.js';
+import { planRestart, planStart } from '../src/testing/released-plans.js';
 
 const URLS = { n1: 'http://a:1', n2: 'http://b:1', n3: 'http://c:1' };
 const INITIAL = Object.entries(URLS).map(([name, url]) => `${name}=${url}`);
@@ -78,20 +75,6 @@ async function plan(
   return { ...planned, pauses };
 }
 
-/** Of a start without a log that is expected to stand by. */
-async function planStandby(
-  config: Config,
-  reports: ClusterReport[],
-  info: Parameters<typeof planStart>[2] = null,
-): Promise<StandbyPlan> {
-  const never = (): never => {
-    throw new Error('it waits');
-  };
-  const planned = await planStart({ ask: async () => reports, onWait: never, pause: never }, config, info);
-  if (planned.kind !== 'standby') throw new Error(`it is a ${planned.kind}`);
-  return planned;
-}
-
 describe('a start without data, of a new cluster', () => {
   it('has the same members and ids on each of them', async () => {
     const first = await plan(configOf(), null);
@@ -100,35 +83,6 @@ describe('a start without data, of a new cluster', () => {
     expect(second.bootstrap).toEqual(first.bootstrap);
     expect(second.memberId).toBe(IDS[1]);
     expect(new Set(first.bootstrap.map(({ id }) => id))).toEqual(new Set(IDS));
-  });
-
-  it('still bootstraps if the others have started already and list it', async () => {
-    expect(await plan(configOf(), null, [report(WHOLE)])).toMatchObject({ kind: 'bootstrap', memberId: IDS[0] });
-  });
-
-  it('is refused if any of the others belongs to another cluster', async () => {
-    const answers = [report(WHOLE), report(WHOLE, 77)];
-    await expect(plan(configOf(), null, answers)).rejects.toThrow(
-      /cluster 0+4d already.*initial-cluster-state=existing/,
-    );
-  });
-
-  it('is refused if the member has run with another data directory', async () => {
-    const answers = [report([view(IDS[0] as number, URLS.n1, 'lost')])];
-    await expect(plan(configOf(), null, answers)).rejects.toThrow(/another data directory.*add it again/);
-  });
-
-  it('makes a removed member a standby, or is refused as in etcd', async () => {
-    const removed = report(WHOLE.slice(1));
-    expect(await planStandby(configOf(), [removed])).toEqual({ kind: 'standby', cluster: removed });
-    const exit = configOf('--on-removal=exit');
-    await expect(plan(exit, null, [removed])).rejects.toThrow(/was removed from the cluster/);
-  });
-
-  it('is refused if --initial-cluster has another URL for this member, or does not name it', async () => {
-    const other = (change: Partial<Config>) => plan({ ...configOf(), ...change }, null);
-    await expect(other({ name: 'n9' })).rejects.toThrow(/has no member "n9"; it has n1, n2, n3/);
-    await expect(other({ advertisePeerUrls: ['http://a:9'] })).rejects.toThrow(/has http:\/\/a:1 for "n1", but/);
   });
 
   it('has other cluster and member ids with another token', async () => {
@@ -169,68 +123,6 @@ describe('a start without data, of a member that joins', () => {
     await expect(plan(configOf(EXISTING), null, [report(WHOLE.slice(1))])).rejects.toThrow(
       /no member with peer URLs http:\/\/a:1; run "member add n1 --peer-urls=http:\/\/a:1" first/,
     );
-  });
-
-  it('is refused if its directory was lost, or if two clusters answer', async () => {
-    const wiped = report([view(4, URLS.n1, 'lost')]);
-    await expect(plan(configOf(EXISTING), null, [wiped])).rejects.toThrow(/another data directory/);
-    await expect(plan(configOf(EXISTING), null, [joined, report([], 77)])).rejects.toThrow(/two clusters/);
-  });
-});
-
-/** `n1` by --join, with the flags of one that was never named in an --initial-cluster. */
-function joining(...flags: string[]): Config {
-  const usual = ['--name=n1', `--listen-peer-urls=${URLS.n1}`, ...flags];
-  const parsed = parseCommandLine(usual, {}, '0.0.0');
-  if (parsed.kind !== 'run') throw new Error('not a run');
-  return resolveConfig(parsed.flags, false);
-}
-
-describe('a start without data, by --join', () => {
-  const join = `--join=${URLS.n2},${URLS.n3}`;
-  const all = `--join=${Object.values(URLS).join(',')}`;
-
-  it('makes a standby if the cluster does not list the machine, or does not answer yet', async () => {
-    const cluster = report(WHOLE.slice(1));
-    expect(await planStandby(joining(join), [cluster])).toEqual({ kind: 'standby', cluster });
-    expect(await planStandby(joining(join), [])).toEqual({ kind: 'standby', cluster: null });
-  });
-
-  it('makes the member that was added with its URLs, unless that has run with another directory', async () => {
-    const announced = report([...WHOLE.slice(1), view(4, URLS.n1)]);
-    expect(await plan(joining(join), null, [announced])).toMatchObject({ kind: 'join', memberId: 4 });
-    const lost = report([...WHOLE.slice(1), view(4, URLS.n1, 'lost')]);
-    expect(await planStandby(joining(join), [lost])).toMatchObject({ kind: 'standby' });
-  });
-
-  it('does not take a voter that was made for another data directory, or that one report knows as started', async () => {
-    const founder = report([{ ...view(4, URLS.n1), registration: '00000000000000aa' }]);
-    expect(await planStandby(joining(join), [founder])).toMatchObject({ kind: 'standby' });
-    const behind = [report([view(4, URLS.n1)]), report([view(4, URLS.n1, 'lost')])];
-    expect(await planStandby(joining(join), behind)).toMatchObject({ kind: 'standby' });
-  });
-
-  it('joins a bootstrap that an earlier release has begun, and starts none if there is another cluster', async () => {
-    const flags = ['--bootstrap-expect=3', all];
-    expect(await plan(joining(...flags), null, [report(WHOLE)])).toMatchObject({
-      kind: 'bootstrap',
-      clusterId: CLUSTER,
-    });
-    expect(await planStandby(joining(...flags), [report(WHOLE.slice(1), 77)])).toMatchObject({ kind: 'standby' });
-    expect(await planStandby(joining(...flags), [report(WHOLE.slice(1))])).toMatchObject({ kind: 'standby' });
-  });
-
-  it('is refused if two clusters answer', async () => {
-    await expect(plan(joining(join), null, [report(WHOLE), report([], 77)])).rejects.toThrow(/--join.*two clusters/);
-  });
-});
-
-describe('a start without a log, of a standby', () => {
-  const info = { registration: '00000000000000aa', cluster: report(WHOLE) };
-
-  it('is a standby again and never bootstraps, whatever the flags are and whichever machine answers', async () => {
-    expect(await planStandby(configOf(), [], info)).toEqual({ kind: 'standby', cluster: info.cluster });
-    expect(await planStandby(configOf(), [], { ...info, cluster: null })).toEqual({ kind: 'standby', cluster: null });
   });
 });
 

@@ -5,13 +5,11 @@ import { join } from 'node:path';
 import { Authority, lacks } from '@understudy/testbed';
 import pino from 'pino';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { StatefulSet } from '../src/bootstrap/sources/stateful-set-api.js';
 import { ordinalIn, type PodFacts, podOptions, type StatefulSetConfig } from '../src/config/pod-options.js';
 import type { ServerOptions } from '../src/config/server-options.js';
 import { systemEnvironment } from '../src/environment.js';
 import { parseHosts } from '../src/net/dns/system-files.js';
-import type { Answer } from '../src/peers/discovery.js';
-import { type Scale, StatefulSet } from '../src/peers/stateful-set.js';
-import { ifOwnAnswer, planFirstPod } from '../src/start/pod-founding.js';
 import { ApiServer } from './api-server.js';
 
 const DOMAIN = 'peers.shop.svc.cluster.local';
@@ -84,46 +82,6 @@ describe('the options of a pod', () => {
       'http://10.0.0.1:1',
     ];
     expect([urlOf(11), ...others].map((url) => ordinalIn(pod().set, url))).toEqual([11, null, null, null]);
-  });
-});
-
-describe('pod 0, if no pod knows a cluster,', () => {
-  const scale = (replicas: number, more: Partial<Scale> = {}): Scale => ({
-    ...{ replicas, pods: replicas, isObserved: true, isParallel: true },
-    ...more,
-  });
-  const never = (ordinal: number, answering = urlOf(ordinal)): Answer =>
-    ifOwnAnswer({
-      url: urlOf(ordinal),
-      kind: 'none',
-      registration: `${ordinal}`.repeat(16),
-      machine: { peerUrl: answering },
-    });
-  const silent = (ordinal: number): Answer => ({ url: urlOf(ordinal), kind: 'silent', cause: 'refused' });
-  const outcome = (reading: Scale | string, ...answers: Answer[]): string | string[] => {
-    const plan = planFirstPod(pod().set, reading, answers);
-    if (plan.kind === 'wait') return plan.reason;
-    return plan.kind === 'standby' ? [] : plan.bootstrap.flatMap(({ peerUrls }) => peerUrls).sort();
-  };
-
-  it('founds with one voter for one or two replicas, and else with the first three pods', () => {
-    expect(outcome(scale(1))).toEqual([urlOf(0)]);
-    expect(outcome(scale(2), never(1))).toEqual([urlOf(0)]);
-    expect(outcome(scale(5), ...[1, 2, 3, 4].map((ordinal) => never(ordinal)))).toEqual([0, 1, 2].map(urlOf));
-  });
-
-  it('waits for the API, for each pod, and until the pods that are scaled away are gone', () => {
-    expect(outcome('no answer')).toMatch(/only when the API says how many pods there are: no answer/);
-    expect(outcome(scale(5), never(1), never(2), never(3), silent(4))).toMatch(/db-4.*refused.*publishNotReady/);
-    expect(outcome(scale(2, { isParallel: false }), silent(1))).toMatch(/podManagementPolicy: Parallel/);
-    expect(outcome(scale(1), silent(3))).toMatch(/db-3/);
-    expect(outcome(scale(1, { pods: 2 }))).toMatch(/pods beyond 1 are gone/);
-    expect(outcome(scale(1, { isObserved: false }))).toMatch(/pods beyond 1 are gone/);
-    expect(outcome(scale(0))).toMatch(/no replicas/);
-  });
-
-  it('does not take the answer of one pod for that of another, whose address it has by now', () => {
-    expect(outcome(scale(3), never(1), never(2, urlOf(1)))).toMatch(/db-2.* \(its name leads to http:\/\/db-1\./);
   });
 });
 

@@ -50,7 +50,7 @@ const PARTS = {
   'etcd-tests': { about: "etcd's own end-to-end tests", paths: /^tools\/compat\/.*\/etcd-tests\./ },
   robustness: { about: "etcd's robustness checks", paths: /^tools\/compat\/.*\/robustness\./ },
   clients: { about: 'clients in Go, Java, Rust and Python', paths: /^tools\/compat\/.*\/clients\./ },
-  operations: { about: 'founding, upgrades, the tour, and everything else', paths: /^/ },
+  operations: { about: 'bootstrap, upgrades, the tour, and everything else', paths: /^/ },
 } as const satisfies Record<string, Part>;
 
 export type PartName = keyof typeof PARTS;

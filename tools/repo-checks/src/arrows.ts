@@ -161,6 +161,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
       'config',
       'telemetry',
       'peers',
+      'bootstrap',
       'member',
       'start',
       'ladder',

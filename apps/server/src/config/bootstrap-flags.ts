@@ -1,4 +1,4 @@
-/** Whether the machines of `--join` found a cluster among themselves, without a list of founders: see `open-founding.ts`. */
+/** Whether the machines of `--join` bootstrap a cluster among themselves, without a list of initial members. */
 import { isIP } from 'node:net';
 import { ConfigError, canonicalUrl } from '@understudy/data-dir';
 import type { PolicySettings } from '@understudy/membership';
@@ -11,8 +11,8 @@ export interface BootstrapConfig {
   readonly expect: number | undefined;
 }
 
-/** The first voters of a cluster that has at least so many machines. */
-export const FIRST_VOTERS = 3;
+/** The initial voters of a cluster that has at least so many machines. */
+export const INITIAL_VOTERS = 3;
 
 const MAX_EXPECTED = 9;
 
@@ -22,7 +22,7 @@ export function checkedExpect(expect: number): number {
 }
 
 /** `--bootstrap-expect` with a single name counts the addresses of that name, unless it is a URL of this machine. */
-export function isOpenFounding(options: ServerOptions): boolean {
+export function isDnsBootstrap(options: ServerOptions): boolean {
   const { bootstrap, bootstrapExpect, join = [] } = options;
   if (bootstrap !== undefined || bootstrapExpect === undefined || join.length !== 1) return bootstrap === true;
   const [url = ''] = urlsOf(join, 'join') ?? [];
@@ -31,14 +31,14 @@ export function isOpenFounding(options: ServerOptions): boolean {
   return isIP(hostOf(url)) === 0 && !own.some((each) => URL.canParse(each) && canonicalUrl(new URL(each)) === url);
 }
 
-/** A cluster that one machine has founded would otherwise keep that size. */
+/** A cluster that one machine has bootstrapped would otherwise keep that size. */
 export function bootstrapPolicy({ bootstrap, bootstrapExpect = 0 }: ServerOptions): PolicySettings {
-  return bootstrap === true ? { activeSize: Math.max(FIRST_VOTERS, bootstrapExpect) } : {};
+  return bootstrap === true ? { activeSize: Math.max(INITIAL_VOTERS, bootstrapExpect) } : {};
 }
 
-/** Null unless this machine takes part in such a founding. Throws ConfigError. */
+/** Null unless this machine takes part in such a bootstrap. Throws ConfigError. */
 export function bootstrapFlags(options: ServerOptions, advertisePeerUrls: readonly string[]): BootstrapConfig | null {
-  if (!isOpenFounding(options)) return null;
+  if (!isDnsBootstrap(options)) return null;
   if (options.join === undefined) {
     throw new ConfigError('--bootstrap: needs --join, with a name or a list that leads to all machines');
   }

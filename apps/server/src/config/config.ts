@@ -53,7 +53,7 @@ export interface Config {
   readonly discovery?: DiscoveryConfig | null;
   /** The SRV records that list the machines of the cluster; null without `--discovery-srv`. For a first start only. */
   readonly srv?: SrvConfig | null;
-  /** Set if the machines behind `join` may found a cluster among themselves. */
+  /** Set if the machines behind `join` may bootstrap a cluster among themselves. */
   readonly bootstrap?: BootstrapConfig | null;
   /** Set for a pod of a StatefulSet. */
   readonly statefulSet?: StatefulSetConfig | null;

@@ -8,7 +8,7 @@ import { isIPv6 } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { ConfigError } from '@understudy/data-dir';
 import { systemNames } from '../net/dns/names.js';
-import { isOpenFounding } from './bootstrap-flags.js';
+import { isDnsBootstrap } from './bootstrap-flags.js';
 import type { ParsedFlags } from './command-line.js';
 import { optionsOfFlags } from './flag-options.js';
 import type { ServerOptions } from './server-options.js';
@@ -40,7 +40,7 @@ export async function discoverHosts(flags: ParsedFlags): Promise<DiscoveredHosts
  */
 export async function findOwnHost(options: ServerOptions): Promise<DiscoveredHosts> {
   const srv = srvFlags(options);
-  if (srv === null && !isOpenFounding(options)) {
+  if (srv === null && !isDnsBootstrap(options)) {
     return { peers: [], ownHost: await localAddressFor(options.join?.[0] ?? '') };
   }
   const hasAddress =

@@ -48,7 +48,7 @@ function optionValue(flag: Flag, flags: ParsedFlags): unknown {
     return lenient(flag, ms, flags);
   }
   const list = text.split(',').flatMap((part) => part.trim() || []);
-  // Commas alone are a mistake of a template: the machine must not found a cluster instead of joining one.
+  // Commas alone are a mistake of a template: the machine must not bootstrap a cluster instead of joining one.
   const isNeeded = kind === 'urls' || name === 'initial-cluster';
   if (isNeeded && list.length === 0) throw new ConfigError(`--${name}: needs at least one URL`);
   return list;

@@ -4,7 +4,7 @@
  * they are not known before the start.
  */
 import { ConfigError, type InitialMember, namedMembers } from '@understudy/data-dir';
-import { checkedExpect, isOpenFounding } from './bootstrap-flags.js';
+import { checkedExpect, isDnsBootstrap } from './bootstrap-flags.js';
 import type { MachineRole } from './config.js';
 import type { ServerOptions } from './server-options.js';
 
@@ -33,7 +33,7 @@ export function initialCluster(options: ServerOptions, own: LocalMember): readon
       '--join: goes without --initial-cluster; a machine that joins gets the members from the cluster',
     );
   }
-  if (expect !== undefined && !isOpenFounding(options)) return expectedMembers(expect, own);
+  if (expect !== undefined && !isDnsBootstrap(options)) return expectedMembers(expect, own);
   if (own.join.length > 0) return [];
   if (own.role === 'standby-only') {
     throw new ConfigError('--role: a machine that only stands by needs a cluster to stand by for: give it --join');

@@ -49,7 +49,10 @@ export interface ServerOptions {
    * stands for all its addresses.
    */
   readonly join?: readonly string[];
-  /** The machines of join, which then has peer URLs, found a cluster if all of them answer that they never had one. */
+  /**
+   * The machines of join, which then has peer URLs, bootstrap a cluster if all of them answer that they never had
+   * one.
+   */
   readonly bootstrap?: boolean;
   /** How many machines of join, which then has peer URLs, are the voters of a new cluster; the others are standbys. */
   readonly bootstrapExpect?: number;
@@ -223,7 +226,7 @@ export interface ServerOptions {
   /** Keys of 64 hexadecimal digits, one on each line: the first encrypts backups, and all decrypt. */
   readonly backupKeyFile?: string;
   /**
-   * Whether a cluster that this machine founds starts from the newest backup: never, always, or if-any exists.
+   * Whether a cluster that this machine bootstraps starts from the newest backup: never, always, or if-any exists.
    * Default: "never".
    */
   readonly backupRestore?: 'never' | 'always' | 'if-any';

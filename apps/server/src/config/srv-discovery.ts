@@ -1,6 +1,6 @@
 /**
  * Finds peers by DNS, as etcd does: from the SRV records `_etcd-server._tcp` of a domain, and `_etcd-server-ssl._tcp`
- * for peers with TLS. Every machine gets the same list in the same order, as a founding requires.
+ * for peers with TLS. Every machine gets the same list in the same order, as a bootstrap requires.
  */
 import type { SrvRecord } from 'node:dns';
 import { resolveSrv } from 'node:dns/promises';
@@ -11,7 +11,7 @@ import type { ServerOptions } from './server-options.js';
 export interface SrvConfig {
   /** The names of the records, for peers with TLS and without. */
   readonly names: { readonly https: string; readonly http: string };
-  /** `--bootstrap-expect`; without it, all machines of the records are founders. */
+  /** `--bootstrap-expect`; without it, all machines of the records are initial members. */
   readonly expect: number | undefined;
 }
 

@@ -3,7 +3,7 @@
  * changes between them without a restart; its ports stay bound.
  */
 import type { ClusterReport } from '@understudy/state-machine';
-import type { MemberPlan } from '../start/start-plan.js';
+import type { MemberPlan } from '../bootstrap/decision.js';
 
 /** Why a mode has ended. */
 export type ModeEnd =
@@ -21,9 +21,9 @@ export type ModeEnd =
   | { readonly kind: 'rolled-back'; readonly forgotten: string }
   /** Of a peer: its state on disk is damaged. Opened again, it is built again. */
   | { readonly kind: 'damaged' }
-  /** Of a founder: the cluster exists already, and the standby file says so. */
+  /** A machine that waited to bootstrap has learned that the cluster exists, and the standby file says so. */
   | { readonly kind: 'exists' }
-  /** Of a standby or a founder: a committed configuration contains it as a member. */
+  /** A standby, or a machine that waited to bootstrap, is to start as a member. */
   | { readonly kind: 'activated'; readonly plan: MemberPlan };
 
 export interface Mode {

@@ -21,7 +21,7 @@ export interface OwnDepartureDeps {
   readonly logger: Logger;
   readonly config: () => Config;
   readonly replicaSet: () => ReplicaSet | undefined;
-  /** `none` before a founding and after an end without a member; `changing` between two modes; `ended` if it ended as a member. */
+  /** `none` before a bootstrap and after an end without a member; `changing` between two modes; `ended` if it ended as a member. */
   readonly mode: () => PeerMode | StandbyMode | 'none' | 'changing' | 'ended';
 }
 

@@ -5,6 +5,7 @@
 import { formerMemberIds, lockStandby, newStandbyInfo, readStandbyInfo, writeStandbyInfo } from '@understudy/data-dir';
 import type { ProbeSource } from '@understudy/rpc-server';
 import type { ClusterReport } from '@understudy/state-machine';
+import { planJoin } from '../bootstrap/existing-cluster.js';
 import type { Config } from '../config/config.js';
 import type { Environment } from '../environment.js';
 import { standbyMemory } from '../peers/cluster-memory.js';
@@ -16,7 +17,6 @@ import { linkToLeader } from '../standby/registration-link.js';
 import { type Activation, StandbyLoop } from '../standby/standby-loop.js';
 import { standbyFromConfig } from '../standby/standby-machine.js';
 import { standbyProbes } from '../standby/standby-metrics.js';
-import { planJoin } from '../start/start-plan.js';
 import { certificateRegistry } from '../telemetry/certificate-metrics.js';
 import type { Logger } from '../telemetry/logger.js';
 import type { Mode, ModeEnd } from './mode.js';

@@ -1,12 +1,12 @@
 /**
  * What a machine that is not a member remembers of a cluster. Its peer port answers 404, with this in the headers, so
- * that a machine with an empty disk does not found a cluster that exists already.
+ * that a machine with an empty disk does not bootstrap a cluster that exists already.
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import type { ClusterReport } from '@understudy/state-machine';
 
 export type ClusterMemory =
-  /** It never had a cluster. `registration` is empty unless it waits to found one; for `view`, see `open-founding.ts`. */
+  /** It never had a cluster. `registration` is empty unless it waits to bootstrap; for `view`, see `bootstrapByDns`. */
   | { readonly kind: 'none'; readonly registration: string; readonly view?: string | undefined }
   /** `peerUrls` are of the members that it knew last. */
   | { readonly kind: 'remembers'; readonly clusterId: string; readonly peerUrls: readonly string[] };

@@ -28,9 +28,9 @@ export function explainOther(own: OwnCluster, report: ClusterReport, role: 'memb
     case 'recovered':
       return `the members that answer are cluster ${report.clusterId}, which was recovered from cluster ${own.clusterId} without this machine; ${JOIN_ADVICE}`;
     case 'other-founding':
-      return `cluster ${own.clusterId} was founded or restored twice, and the members that answer have another store than this machine knows; ${advice}`;
+      return `cluster ${own.clusterId} was bootstrapped or restored twice, and the members that answer have another store than this machine knows; ${advice}`;
     default:
-      return `this machine belongs to cluster ${own.clusterId}, but the members that answer are cluster ${report.clusterId}: they were founded or restored separately, or not from the same snapshot file; ${advice}`;
+      return `this machine belongs to cluster ${own.clusterId}, but the members that answer are cluster ${report.clusterId}: they were bootstrapped or restored separately, or not from the same snapshot file; ${advice}`;
   }
 }
 

@@ -26,7 +26,7 @@ export const ROLLOUT_PATH = '/rollout';
 export interface PeerPortDeps {
   /** Null until the ports are bound. */
   readonly machine: () => Machine | null;
-  /** Null unless this process is a standby now, or waits to found a cluster. */
+  /** Null unless this process is a standby now, or waits to bootstrap a cluster. */
   readonly memory: () => ClusterMemory | null;
   /** Null until this member knows a cluster. */
   readonly clusterReport: () => ClusterReport | null;

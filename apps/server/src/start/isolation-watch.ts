@@ -4,12 +4,13 @@
  * standbys point to the cluster, and at those of the flags. It says each finding once.
  */
 import { type ClusterReport, formatId } from '@understudy/state-machine';
+import { contactsIn } from '../bootstrap/existing-cluster.js';
+import { otherUrls } from '../bootstrap/sources/flags.js';
 import type { Config } from '../config/config.js';
 import { repeat } from '../member/repeat.js';
 import { explainOther, relationTo } from '../peers/own-cluster.js';
 import type { Logger } from '../telemetry/logger.js';
 import type { OpenMember } from './open-member.js';
-import { contactsIn, otherUrls } from './start-plan.js';
 
 /** The time between two searches, in election timeouts. */
 const SEARCH_TIMEOUTS = 2;

@@ -5,11 +5,11 @@
 import { type KnownMembersFile, knownMembers } from '@understudy/data-dir';
 import type { RaftNode } from '@understudy/raft-node';
 import { type ApplyResult, hasLeft, type ReplicatedState } from '@understudy/state-machine';
+import type { MemberPlan } from '../bootstrap/decision.js';
 import { foundersAmong } from '../peers/founders.js';
 import type { Founding } from '../peers/founding.js';
 import { knownPeers } from '../peers/known-peers.js';
 import { PeerAddresses } from '../peers/peer-addresses.js';
-import type { MemberPlan } from './start-plan.js';
 
 export interface MembershipWatchDeps {
   readonly plan: MemberPlan;

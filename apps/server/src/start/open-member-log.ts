@@ -1,42 +1,29 @@
 /** Opens the log of a data directory, or creates one. The log has the identity of the member. */
-import { setTimeout } from 'node:timers/promises';
 import {
   ConfigError,
   type DataDirectory,
-  isUnused,
   type KnownMembers,
   openExistingLog,
   readKnownMembers,
-  readStandbyInfo,
   writeKnownMembers,
 } from '@understudy/data-dir';
 import { type ClusterReport, formatId } from '@understudy/state-machine';
-import { WalLevel, type WalLevelDeps, type WalLevelOptions } from '@understudy/wal-level';
+import { WalError, WalLevel, type WalLevelDeps, type WalLevelOptions } from '@understudy/wal-level';
+import { decideStart } from '../bootstrap/decide-start.js';
+import type { MemberPlan, StandbyPlan, Wait } from '../bootstrap/decision.js';
+import { type AskMembers, type StoredIdentity, verifyRestart } from '../bootstrap/restart.js';
+import { bootstrapFromBackup } from '../bootstrap/sources/backup.js';
+import { otherUrls } from '../bootstrap/sources/flags.js';
+import { refuseMarked } from '../bootstrap/wiped-mark.js';
 import type { Config } from '../config/config.js';
 import type { Environment } from '../environment.js';
-import { type Answer, findCluster, followAnswers, survey } from '../peers/discovery.js';
+import { findCluster } from '../peers/discovery.js';
 import { markVoteLost } from '../peers/incarnation.js';
 import { relationTo } from '../peers/own-cluster.js';
 import type { PeerPort } from '../peers/peer-port.js';
 import { findRollbackInReports } from '../peers/rollback-check.js';
 import type { DiskTimings } from '../telemetry/disk-timings.js';
 import type { Logger } from '../telemetry/logger.js';
-import { foundFromBackup } from './found-from-backup.js';
-import { isFounder, planFounding, type WaitPlan, waitFor } from './founding-plan.js';
-import {
-  type MemberPlan,
-  otherUrls,
-  planRestart,
-  planStart,
-  refuseRemembered,
-  type StandbyPlan,
-  type StartPlan,
-  type StartPlanDeps,
-  type StoredIdentity,
-} from './start-plan.js';
-import { markWiped, refuseMarked, WipedError } from './wiped-mark.js';
-
-const JOIN_RETRY_MS = 1000;
 
 /** The end of the log that is kept in memory for followers that lag: some 5,000 small entries. */
 const LOG_TAIL_BYTES = 2 * 1024 * 1024;
@@ -70,30 +57,38 @@ interface LogPlace {
   readonly memberDirectory: string;
 }
 
-/** If there is a log, the process is the member that the log names, whatever the flags say. */
+/** Carries out the bootstrap decision. No log is opened for a machine that stands by or waits. */
 export async function openMemberLog(
   directory: DataDirectory,
   timings: DiskTimings,
   config: Config,
   deps: MemberLogDeps,
   { activation, rolledBack }: StartContext,
-): Promise<OpenedLog | StandbyPlan | WaitPlan> {
+): Promise<OpenedLog | StandbyPlan | Wait> {
   const onSync = (durationMs: number, bytes: number): void => timings.walSynced(durationMs, bytes);
   const place: LogPlace = {
     wal: { directory: directory.wal, disk: deps.environment.disk, onSync },
     options: { engine: config.walEngine ?? 'segments', paranoid: config.walParanoid, tailBytes: LOG_TAIL_BYTES },
     memberDirectory: directory.member,
   };
+  const { environment, logger, peerPort } = deps;
   try {
-    return await reopenLog(deps, config, place, rolledBack);
+    await makeLogFolder(directory.wal, environment.disk);
+    const decision = await decideStart({ disk: environment.disk, dial: peerPort.dial, logger }, config, activation);
+    if (decision.kind === 'standby' || decision.kind === 'wait') return decision;
+    if (decision.kind === 'reopen') return await reopenLog(deps, config, place, rolledBack);
+    if (await bootstrapFromBackup(decision, config, logger)) return await reopenLog(deps, config, place, null);
+    return await createLog(deps, config, place, decision);
   } catch (error) {
-    if ((error as { code?: string }).code !== 'identity-required') throw explainLog(error, config);
-  }
-  const plan = activation ?? (await planFirstStart(deps, config));
-  if (plan.kind === 'standby' || plan.kind === 'wait') return plan;
-  if (await foundFromBackup(plan, config, deps.logger)) return reopenLog(deps, config, place, null);
-  return createLog(deps, config, place, plan).catch((error: unknown) => {
     throw explainLog(error, config);
+  }
+}
+
+/** Even a standby has the folder: it shows that a log can be created, and offline commands find it empty, not missing. */
+function makeLogFolder(path: string, disk: Environment['disk']): Promise<void> {
+  return disk.makeFolder(path).catch((cause: NodeJS.ErrnoException) => {
+    const isFull = cause.code === 'ENOSPC' || cause.code === 'EDQUOT';
+    throw new WalError(isFull ? 'full' : 'io', `open ${path}: ${cause.message}`, { cause });
   });
 }
 
@@ -115,13 +110,13 @@ async function reopenLog(
     const last = await readKnownMembers(memberDirectory, disk);
     const own = { clusterId: formatId(log.identity.clusterId), founders: last?.founders ?? {} };
     let reports: readonly ClusterReport[] = [];
-    const deps = planDeps(logger, async (urls) => {
-      // Another founding has the same ids: nothing that it says is about this member.
+    const askOwnCluster: AskMembers = async (urls) => {
+      // A second bootstrap has the same ids: nothing that it says is about this member.
       const found = await findCluster(urls, peerPort.dial);
       reports = found.filter((report) => relationTo(own, report) !== 'other-founding');
       return reports;
-    });
-    const plan = await planRestart(deps, config, log.identity, last?.members);
+    };
+    const plan = await verifyRestart(askOwnCluster, config, log.identity, last?.members);
     const unlisted = isUnlisted(log.identity, reports);
     // One that was removed meanwhile may start, to have that confirmed and to stand by.
     if (!unlisted) await refuseMarked(config.dataDir, log.identity, disk);
@@ -139,35 +134,6 @@ async function reopenLog(
   }
 }
 
-async function planFirstStart(
-  { environment: { disk }, logger, peerPort: { dial } }: MemberLogDeps,
-  config: Config,
-): Promise<StartPlan | WaitPlan> {
-  const info = await readStandbyInfo(config.dataDir, disk);
-  const hasOwnRule = Boolean(config.bootstrap ?? config.statefulSet);
-  if ((hasOwnRule || isFounder(config)) && (await isUnused(config.dataDir, disk))) {
-    if (hasOwnRule) return waitFor('the other machines have not been asked yet');
-    return planFounding(config, info?.registration ?? '', await survey(otherUrls(config), dial));
-  }
-  let answers: readonly Answer[] = [];
-  const deps = planDeps(logger, async (urls) => {
-    answers = await survey(urls, dial);
-    return followAnswers(answers, dial);
-  });
-  try {
-    const plan = await planStart(deps, config, info);
-    if (plan.kind === 'bootstrap') refuseRemembered(plan, answers);
-    return plan;
-  } catch (error) {
-    if (error instanceof WipedError) await markWiped(config.dataDir, error.seat, disk);
-    throw error;
-  }
-}
-
-function planDeps(logger: Logger, ask: StartPlanDeps['ask']): StartPlanDeps {
-  return { ask, onWait: (text) => logger.info(text), pause: () => setTimeout(JOIN_RETRY_MS) };
-}
-
 async function createLog(
   { environment: { disk }, logger }: MemberLogDeps,
   config: Config,
@@ -177,7 +143,7 @@ async function createLog(
   await refuseMarked(config.dataDir, plan, disk);
   if (plan.isFounding === true) {
     const voters = plan.bootstrap.flatMap(({ peerUrls }) => peerUrls);
-    logger.info({ cluster: formatId(plan.clusterId), voters }, 'founding a new cluster');
+    logger.info({ cluster: formatId(plan.clusterId), voters }, 'bootstrapping a new cluster');
   }
   logger.info(
     { kind: plan.kind, member: formatId(plan.memberId), cluster: formatId(plan.clusterId), directory: wal.directory },

@@ -3,6 +3,7 @@ import type { RaftNode } from '@understudy/raft-node';
 import { formatId, hasLeft, type Incarnation, type ReplicatedState } from '@understudy/state-machine';
 import { WsTransport } from '@understudy/transport-ws';
 import type { WalLevel } from '@understudy/wal-level';
+import type { MemberPlan } from '../bootstrap/decision.js';
 import type { Config } from '../config/config.js';
 import { admit } from '../peers/admission.js';
 import { foundersAmong, mergeFounders } from '../peers/founders.js';
@@ -13,13 +14,12 @@ import type { PeerPort } from '../peers/peer-port.js';
 import { type MemberRejection, rejectionByPeer } from '../peers/rejection.js';
 import { type Logger, libraryLogger } from '../telemetry/logger.js';
 import type { PeerTimings } from '../telemetry/peer-timings.js';
-import type { MemberPlan } from './start-plan.js';
 
 /** Most refusals end as soon as one of the two members has caught up. */
 const REFUSED_RETRY_MS = 1000;
 
 const OTHER_FOUNDING =
-  'a member with another store is refused: this cluster was founded or restored twice, with the same ids. Keep the machines of one of the two, and start the others with empty data directories';
+  'a member with another store is refused: this cluster was bootstrapped or restored twice, with the same ids. Keep the machines of one of the two, and start the others with empty data directories';
 
 export interface MemberTransportDeps {
   readonly logger: Logger;

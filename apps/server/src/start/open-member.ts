@@ -22,6 +22,7 @@ import {
 import type { Disk } from '@understudy/store';
 import type { WsTransport } from '@understudy/transport-ws';
 import type { WalLevel } from '@understudy/wal-level';
+import type { MemberPlan } from '../bootstrap/decision.js';
 import type { Config } from '../config/config.js';
 import type { Environment } from '../environment.js';
 import { clusterVersion } from '../member/cluster-version.js';
@@ -38,7 +39,6 @@ import { MembershipWatch } from './membership-watch.js';
 import { closeLog, openMemberLog, type StartContext } from './open-member-log.js';
 import { type MemberTransportDeps, openMemberTransport } from './open-member-transport.js';
 import { checkRestoredAlone } from './restored-alone.js';
-import type { MemberPlan } from './start-plan.js';
 
 export type { StartContext } from './open-member-log.js';
 
@@ -52,7 +52,7 @@ export type StartedMember =
   | { readonly kind: 'member'; readonly member: OpenMember }
   /** There is no log, and this machine is not a member. `cluster` is null if no cluster answers yet. */
   | { readonly kind: 'standby'; readonly cluster: ClusterReport | null }
-  /** There is no log, and this machine is a founder that has to wait for others. */
+  /** There is no log, and this machine has to wait for others before a cluster is bootstrapped. */
   | { readonly kind: 'wait' }
   /** Both its own state and another member say that it was removed. */
   | { readonly kind: 'removed'; readonly cluster: ClusterReport | null; readonly memberId: number };

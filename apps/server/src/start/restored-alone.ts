@@ -5,9 +5,9 @@
 import { ConfigError, sameUrls } from '@understudy/data-dir';
 import type { ReplicatedState } from '@understudy/state-machine';
 import type { WalLevel } from '@understudy/wal-level';
+import { otherUrls } from '../bootstrap/sources/flags.js';
 import type { Config } from '../config/config.js';
 import type { Logger } from '../telemetry/logger.js';
-import { otherUrls } from './start-plan.js';
 
 /** Throws ConfigError if the flags name other machines, and the only member was not restored for this one. */
 export function checkRestoredAlone(

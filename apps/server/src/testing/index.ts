@@ -19,6 +19,9 @@ export {
 } from '@understudy/state-machine';
 export { WsTransport } from '@understudy/transport-ws';
 export { PublishLoop } from '../background/publish-loop.js';
+export type { MemberPlan } from '../bootstrap/decision.js';
+export { planJoin } from '../bootstrap/existing-cluster.js';
+export type { StoredIdentity } from '../bootstrap/restart.js';
 export {
   isServedByLearner,
   /** @deprecated Use `isServedByLearner`. */
@@ -50,7 +53,6 @@ export {
   standbyFromConfig as machineOf,
 } from '../standby/standby-machine.js';
 export type { OpenMember } from '../start/open-member.js';
-export { type MemberPlan, planJoin, planRestart, planStart, type StoredIdentity } from '../start/start-plan.js';
 export {
   LadderMetrics,
   /** @deprecated Use `LadderMetrics`. */
@@ -64,3 +66,4 @@ export {
   commandKind,
   commandRequest,
 } from './released-commands.js';
+export { planRestart, planStart } from './released-plans.js';

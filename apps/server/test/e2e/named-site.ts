@@ -106,7 +106,7 @@ export class NamedSite {
 
   /** How many clusters the servers have founded. Complete only while their output is short. */
   get foundings(): number {
-    return this.#servers.filter(({ process }) => process.output.includes('founding a new cluster')).length;
+    return this.#servers.filter(({ process }) => process.output.includes('bootstrapping a new cluster')).length;
   }
 
   newAddress(): string {

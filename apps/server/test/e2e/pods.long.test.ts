@@ -82,7 +82,7 @@ describe.skipIf(lacksNamespaces())('the pods of a StatefulSet', { timeout: 240_0
     await pod(0).waitsFor(/cannot be asked: no answer within/);
     api.fault = null;
     await pod(0).waitsFor(/never had one: https:\/\/db-3\./);
-    await pod(1).waitsFor(/db-0 founds one/);
+    await pod(1).waitsFor(/db-0 bootstraps one/);
     expect(site.foundings).toBe(0);
     await start(3).joined();
     await voters(0, 1, 2);

@@ -109,5 +109,5 @@ function clustersIn(logFolder: string): number {
   const files = readdirSync(logFolder).filter((name) => name.startsWith('understudy-'));
   const log = files.map((name) => readFileSync(join(logFolder, name), 'utf8')).join('');
   const served = new Set(log.match(/"cluster":"\w+"(?=.*"msg":"serving")/g));
-  return Math.max(served.size, log.match(/"msg":"founding a new cluster/g)?.length ?? 0);
+  return Math.max(served.size, log.match(/"msg":"(bootstrapping|founding) a new cluster/g)?.length ?? 0);
 }

@@ -8,10 +8,10 @@ const WAL = 'packages/wal-level/src';
 const WEAR: readonly Omit<Mutant, 'runs'>[] = [
   {
     name: 'id-from-the-flags',
-    mistake: 'machines that have all lost their disks found an empty cluster with the id of the former one',
+    mistake: 'machines that have all lost their disks bootstrap an empty cluster with the id of the former one',
     edits: [
       {
-        file: `${SERVER}/start/first-members.ts`,
+        file: `${SERVER}/bootstrap/initial-members.ts`,
         find: '.map(({ peerUrls, registration }) => `',
         replace: ".map(({ peerUrls, seat: registration = '' }) => `",
       },
@@ -31,7 +31,7 @@ const WEAR: readonly Omit<Mutant, 'runs'>[] = [
   {
     name: 'wiped-takes-its-seat',
     mistake: 'a wiped machine with `--join` wants to be its former member, and ends at every start',
-    edits: [{ file: `${SERVER}/start/start-plan.ts`, find: '!isVacant(own)', replace: '!own' }],
+    edits: [{ file: `${SERVER}/bootstrap/existing-cluster.ts`, find: '!isVacant(own)', replace: '!own' }],
   },
   {
     name: 'standby-stays-behind',

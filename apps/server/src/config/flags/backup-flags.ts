@@ -48,7 +48,7 @@ export const BACKUP_FLAGS: FlagGroup = {
       value: 'when',
       own: true,
       choices: ['never', 'always', 'if-any'],
-      help: 'whether a cluster that this machine founds starts from the newest backup: never, always, or if-any exists',
+      help: 'whether a cluster that this machine bootstraps starts from the newest backup: never, always, or if-any exists',
     },
   ],
 };

@@ -30,7 +30,7 @@ export const CLUSTER_FLAGS: FlagGroup = {
       own: true,
       kind: 'boolean',
       value: 'bool',
-      help: 'the machines of --join, which then has peer URLs, found a cluster if all of them answer that they never had one',
+      help: 'the machines of --join, which then has peer URLs, bootstrap a cluster if all of them answer that they never had one',
     },
     {
       name: 'bootstrap-expect',

@@ -1,33 +1,33 @@
-/** `--backup-restore`: a machine that is about to found a cluster takes the state from the newest backup. */
+/** `--backup-restore`: a machine that is about to bootstrap a cluster takes the state from the newest backup. */
 import { BackupError, openRestore, openStore, type Policy, type Restore } from '@understudy/backup';
 import { ConfigError, restoreFounder } from '@understudy/data-dir';
-import type { BackupConfig } from '../config/backup-config.js';
-import type { Config } from '../config/config.js';
-import type { Logger } from '../telemetry/logger.js';
-import type { MemberPlan } from './start-plan.js';
+import type { BackupConfig } from '../../config/backup-config.js';
+import type { Config } from '../../config/config.js';
+import type { Logger } from '../../telemetry/logger.js';
+import type { MemberPlan } from '../decision.js';
 
 const PROGRESS_BYTES = 256 * 1024 * 1024;
 
 /** True if the data directory now has the only member of the new cluster; false if the plan is to be followed. */
-export async function foundFromBackup(plan: MemberPlan, config: Config, logger: Logger): Promise<boolean> {
+export async function bootstrapFromBackup(plan: MemberPlan, config: Config, logger: Logger): Promise<boolean> {
   const { backup, dataDir } = config;
-  const founder = plan.bootstrap.find(({ id }) => id === plan.memberId);
-  // A founder that starts late writes the first entries too, but its cluster exists.
+  const own = plan.bootstrap.find(({ id }) => id === plan.memberId);
+  // An initial member that starts late writes the first entries too, but its cluster exists.
   const exists = Object.keys(plan.founders ?? {}).length > 0;
-  if (!backup || backup.restore === 'never' || founder === undefined || exists) return false;
-  // With registrations, this machine founds for all, and the others join whatever it founds.
-  if (plan.bootstrap.length > 1 && !founder.registration) {
+  if (!backup || backup.restore === 'never' || own === undefined || exists) return false;
+  // With registrations, this machine bootstraps for all, and the others join whatever it bootstraps.
+  if (plan.bootstrap.length > 1 && !own.registration) {
     throw new ConfigError(
-      '--backup-restore: --initial-cluster has several members, and each would restore by itself. Found the cluster with one, and let the others --join; or run "ctl backup restore" on each',
+      '--backup-restore: --initial-cluster has several members, and each would restore by itself. Bootstrap the cluster with one, and let the others --join; or run "ctl backup restore" on each',
     );
   }
   const restore = await openNewest(backup, dataDir, logger);
   if (restore === null) return false;
   const { timeline, revision, raisedRevision, timeMs, keys, warnings } = restore;
-  const policy = policyOfFounder(restore.policy, config.policySettings, plan.bootstrap.length);
+  const policy = initialPolicy(restore.policy, config.policySettings, plan.bootstrap.length);
   try {
     for (const warning of warnings) logger.warn(warning);
-    await restoreFounder(restore.snapshot(), dataDir, founder, { policy, restoredFrom: timeline.ownerId });
+    await restoreFounder(restore.snapshot(), dataDir, own, { policy, restoredFrom: timeline.ownerId });
   } finally {
     await restore.close();
   }
@@ -37,11 +37,11 @@ export async function foundFromBackup(plan: MemberPlan, config: Config, logger: 
 }
 
 /** Without a size in its policy, the cluster would keep the one voter with which it starts. */
-export function policyOfFounder(restored: Policy | null, fromFlags: Policy, founders: number): Policy | null {
+export function initialPolicy(restored: Policy | null, fromFlags: Policy, voters: number): Policy | null {
   if (typeof restored?.['activeSize'] === 'number') return restored;
   const { activeSize } = fromFlags;
   if (typeof activeSize === 'number') return { ...(restored ?? fromFlags), activeSize };
-  return founders === 1 ? restored : { ...(restored ?? fromFlags), activeSize: founders };
+  return voters === 1 ? restored : { ...(restored ?? fromFlags), activeSize: voters };
 }
 
 /** Null if there is none, and the cluster may start empty. A store that fails is never taken for an empty one. */
@@ -57,7 +57,7 @@ async function openNewest(
     shownAt = bytes;
     logger.info({ bytes, totalBytes }, 'downloading backups');
   };
-  logger.info({ url: store.url }, 'looking for the newest backup, to found the cluster from it');
+  logger.info({ url: store.url }, 'looking for the newest backup, to bootstrap the cluster from it');
   try {
     return await openRestore({ store, keys }, { temporaryFolder: dataDir, onProgress });
   } catch (cause) {

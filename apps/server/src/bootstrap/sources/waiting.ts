@@ -1,5 +1,5 @@
 /** The pauses of a start that waits for something. The log has each reason once, however often the start asks again. */
-import type { Logger } from '../telemetry/logger.js';
+import type { Logger } from '../../telemetry/logger.js';
 
 const PAUSE_MS = 500;
 

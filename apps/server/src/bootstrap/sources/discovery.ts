@@ -1,12 +1,12 @@
 /**
- * Finds the first members of a new cluster through a running one, by the keys of etcd's v3 discovery, below
+ * Finds the initial members of a new cluster through a running one, by the keys of etcd's v3 discovery, below
  * `/_etcd/registry/TOKEN/`: whoever wants the cluster puts the number of members into `_config/size`, and each member puts
  * `NAME=URL` into `members/ID`. Those that come first make the cluster.
  */
 import { ConfigError, type InitialMember, namedMembers } from '@understudy/data-dir';
 import { bootstrapMemberId, formatId } from '@understudy/state-machine';
-import type { Config } from '../config/config.js';
-import type { DiscoveryConfig } from '../config/discovery-flags.js';
+import type { Config } from '../../config/config.js';
+import type { DiscoveryConfig } from '../../config/discovery-flags.js';
 import { DiscoveryRegistry, type StoredKey } from './discovery-registry.js';
 import { Waiting, type WaitingDeps } from './waiting.js';
 
@@ -28,7 +28,7 @@ export async function discoverMembers(
     throw new ConfigError(`--discovery-token: the number of members is not in the key ${key} of the service`);
   }
   const ownKey = `members/${formatId(bootstrapMemberId(advertisePeerUrls, token))}`;
-  const firstMembers = async (): Promise<readonly StoredKey[]> => {
+  const initialMembers = async (): Promise<readonly StoredKey[]> => {
     const all = await registry.range('members/', 'members0');
     // As in etcd, a value that names no member is skipped.
     const named = all.filter(({ value }) => value.includes('='));
@@ -40,11 +40,11 @@ export async function discoverMembers(
       `--discovery-token: the cluster has its ${size} members already; with --join, this machine takes part in it`,
     );
   };
-  refuseIfFull(await firstMembers());
+  refuseIfFull(await initialMembers());
   await registry.put(ownKey, advertisePeerUrls.map((url) => `${name}=${url}`).join(','));
   const waiting = new Waiting(deps, 'the other members');
   for (;;) {
-    const members = await firstMembers();
+    const members = await initialMembers();
     refuseIfFull(members);
     if (members.length === size) return membersOf(members);
     await waiting.pause(`${members.length} of ${size} have registered at the discovery service`, 'info');

@@ -1,15 +1,15 @@
 /**
  * Reads the StatefulSet of this pod from Kubernetes' API, with the pod's service account. That is the only request, and
- * it needs `get` on that one object. Token and authority are read for each request, since the kubelet replaces them.
+ * it needs `get` on that one object. Token and CA are read for each request, since the kubelet replaces them.
  * Without an answer the number of replicas is unknown: an old one is never used, so nothing changes.
  */
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { readText } from '@understudy/state-machine';
-import { ordinalIn, type StatefulSetConfig } from '../config/pod-options.js';
-import type { Environment } from '../environment.js';
-import { causeOf, fetchAnswer } from '../net/fetch-json.js';
-import type { Logger } from '../telemetry/logger.js';
+import { ordinalIn, type StatefulSetConfig } from '../../config/pod-options.js';
+import type { Environment } from '../../environment.js';
+import { causeOf, fetchAnswer } from '../../net/fetch-json.js';
+import type { Logger } from '../../telemetry/logger.js';
 
 export interface Scale {
   /** `spec.replicas` */

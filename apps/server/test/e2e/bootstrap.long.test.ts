@@ -62,7 +62,7 @@ async function equalThree(expected: number): Promise<Three> {
 }
 
 describe('with --bootstrap-expect', { timeout: 240_000 }, () => {
-  it('founders wait for the last one and say so once; the same flags on new disks give other ids', async () => {
+  it('initial members wait for the last one and say so once; the same flags on new disks give other ids', async () => {
     const [a, b, c] = await equalThree(3);
     start(a, b);
     await says(a, new RegExp(`never had one: ${c.peerUrl} \\(connect ECONNREFUSED`));
@@ -80,7 +80,7 @@ describe('with --bootstrap-expect', { timeout: 240_000 }, () => {
     expect((await reportOf(a)).clusterId).not.toBe(first.clusterId);
   });
 
-  it('machines that lose their disks one after the other found nothing', async () => {
+  it('machines that lose their disks one after the other bootstrap nothing', async () => {
     const begun = await equalMachines(3, 3, 'activeSize=3');
     cluster = begun.cluster;
     const machines = [...begun.machines] as Three;
@@ -95,7 +95,7 @@ describe('with --bootstrap-expect', { timeout: 240_000 }, () => {
     for (const { dataDir } of machines) expect(await readdir(dataDir)).toContain('standby.json');
   });
 
-  it('a founder that is wiped after it has answered is replaced, and the others found the cluster', async () => {
+  it('an initial member that is wiped after it has answered is replaced, and the others bootstrap the cluster', async () => {
     const machines = await equalThree(3);
     const [first, second, wiped] = machines.sort((one, other) => (one.peerUrl < other.peerUrl ? -1 : 1));
     start(second, wiped);
@@ -115,7 +115,7 @@ describe('with --bootstrap-expect', { timeout: 240_000 }, () => {
     expect((await reportOf(first)).members.map(({ id }) => id)).not.toContain(seat?.id ?? expect.unreachable());
   });
 
-  it('the only founder, back first and empty, waits for the others and gets the keys from them', async () => {
+  it('the only initial member, back first and empty, waits for the others and gets the keys from them', async () => {
     const [a, b, c] = await equalThree(1);
     start(a, b, c);
     await new LadderView(cluster).voters(['m1', 'm2', 'm3'], PATIENCE_MS);
@@ -137,7 +137,7 @@ describe('with --initial-cluster', { timeout: 240_000 }, () => {
     return [...cluster.members] as Three;
   }
 
-  it('two wiped voters that found again stop when the third returns, and its keys can be recovered', async () => {
+  it('two wiped voters that bootstrap again stop when the third returns, and its keys can be recovered', async () => {
     const [a, b, c] = await three();
     await kill(c);
     await wipe(a, b);
@@ -156,7 +156,7 @@ describe('with --initial-cluster', { timeout: 240_000 }, () => {
     expect(await hasKey(c)).toBe(true);
   });
 
-  it('a survivor that the second founding has removed keeps its data, and both sides say why', async () => {
+  it('a survivor that the second bootstrap has removed keeps its data, and both sides say why', async () => {
     const [a, b, c] = await three();
     const { id } = await cluster.status(c);
     await kill(c);
@@ -169,8 +169,8 @@ describe('with --initial-cluster', { timeout: 240_000 }, () => {
     start(a, b);
     await hasKey(a);
     start(c);
-    await says(c, /founded or restored twice/);
-    await says(a, /founded or restored twice/);
+    await says(c, /bootstrapped or restored twice/);
+    await says(a, /bootstrapped or restored twice/);
     expect(await hasKey(c, true)).toBe(true);
     expect(await hasKey(a)).toBe(false);
   });
@@ -183,12 +183,12 @@ describe('with --initial-cluster', { timeout: 240_000 }, () => {
     return [cluster.member('n1'), standby];
   }
 
-  it('a standby sends no client to a member that was wiped and has founded again, and says why', async () => {
+  it('a standby sends no client to a member that was wiped and has bootstrapped again, and says why', async () => {
     const [a, standby] = await oneWithStandby();
     await put(standby);
     await wipe(a);
     start(a);
-    await says(standby, /founded or restored twice.*empty data directory/);
+    await says(standby, /bootstrapped or restored twice.*empty data directory/);
     await expect(call(standby, 'kv/range', { key: KEY })).rejects.toThrow();
   });
 
@@ -200,7 +200,7 @@ describe('with --initial-cluster', { timeout: 240_000 }, () => {
     await says(standby, new RegExp(`${clusterId}.*registered as a standby`));
   });
 
-  it('a wiped voter that was refused founds nothing later, when no other answers', async () => {
+  it('a wiped voter that was refused bootstraps nothing later, when no other answers', async () => {
     const [a, b, c] = await three();
     await wipe(a);
     start(a);

@@ -1,11 +1,12 @@
-/** `--bootstrap`, with machines that are only their rules. Whole servers are in `e2e/join-by-name.long.test.ts`. */
+/** `--bootstrap`, with machines that are only `decide` and its source. Whole servers are in `e2e/join-by-name.long.test.ts`. */
 import { formatId } from '@understudy/state-machine';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { decide } from '../src/bootstrap/decide.js';
+import { DnsSource } from '../src/bootstrap/sources/dns.js';
 import { type Config, resolveOptions } from '../src/config/config.js';
 import { NO_HOSTS } from '../src/config/discovered-hosts.js';
 import type { ServerOptions } from '../src/config/server-options.js';
 import type { Answer } from '../src/peers/discovery.js';
-import { OpenFounding } from '../src/start/open-founding.js';
 
 const NAME = 'http://app.test:1';
 const urlOf = (n: number): string => `http://10.0.0.${n}:1`;
@@ -13,61 +14,59 @@ const configOf = (options: ServerOptions): Config =>
   resolveOptions({ join: [NAME], ...options }, { terminal: false, hosts: NO_HOSTS, warn: () => undefined });
 const CONFIG = configOf({ bootstrap: true });
 
+interface Waiting {
+  readonly source: DnsSource;
+  readonly config: Config;
+  view?: string | undefined;
+}
+
 /** Machine N is at 10.0.0.N, and the lowest N has the lowest registration. */
 class Machines {
-  /** The first voters of each cluster that was founded. */
-  readonly founded: string[][] = [];
-  readonly #rules = new Map<number, OpenFounding | 'founding' | 'silent'>();
+  /** The initial voters of each cluster that was bootstrapped. */
+  readonly bootstrapped: string[][] = [];
+  readonly #states = new Map<number, Waiting | 'starting' | 'silent'>();
   readonly #listed = new Map<number, readonly number[]>();
 
   constructor(count: number, bootstrapExpect?: number) {
     for (let n = 1; n <= count; n++) {
       const lookUp = async (url: string) =>
         (this.#listed.get(n) ?? []).map((other) => ({ url, address: { address: `10.0.0.${other}`, family: 4 } }));
-      const config = { ...CONFIG, advertisePeerUrls: [urlOf(n)] };
+      const config = { ...CONFIG, advertisePeerUrls: [urlOf(n)], bootstrap: { expect: bootstrapExpect } };
       const ask = async ({ address }: { address: { address: string } | null }) =>
         this.#answer(Number(address?.address.split('.')[3]));
-      this.#rules.set(n, new OpenFounding({ lookUp, ask }, config, { expect: bootstrapExpect }));
+      this.#states.set(n, { source: new DnsSource({ lookUp, ask }, config), config });
     }
   }
 
   silence(n: number): void {
-    this.#rules.set(n, 'silent');
+    this.#states.set(n, 'silent');
   }
 
   /** One round of machine `n`, to which DNS names `listed`. Resolves with what it waits for. */
   async step(n: number, ...listed: number[]): Promise<string> {
-    const rule = this.#rules.get(n);
-    if (typeof rule !== 'object') return '';
+    const state = this.#states.get(n);
+    if (typeof state !== 'object') return '';
     this.#listed.set(n, listed);
-    const plan = await rule.plan(formatId(n));
-    if (plan.kind === 'wait') return plan.reason;
-    if (plan.kind === 'bootstrap') this.founded.push(plan.bootstrap.flatMap(({ peerUrls }) => peerUrls).sort());
-    this.#rules.set(n, 'founding');
+    const disk = { hasLog: false, standby: { registration: formatId(n), cluster: null }, isUnused: true };
+    const answers = { machines: await state.source.askAll(), reports: [] };
+    const plan = decide(disk, answers, { ...state.config, nonce: formatId(100 + n) });
+    if (plan.kind === 'wait') {
+      state.view = plan.view ?? state.view;
+      return plan.reason;
+    }
+    if (plan.kind === 'bootstrap') this.bootstrapped.push(plan.bootstrap.flatMap(({ peerUrls }) => peerUrls).sort());
+    this.#states.set(n, 'starting');
     return '';
   }
 
   #answer(n: number): Answer {
-    const rule = this.#rules.get(n) ?? 'silent';
-    if (typeof rule === 'string') return { url: NAME, kind: rule === 'silent' ? rule : 'unsure', cause: rule };
-    return { url: NAME, kind: 'none', registration: formatId(n), view: rule.view, machine: { peerUrl: urlOf(n) } };
+    const state = this.#states.get(n) ?? 'silent';
+    if (typeof state === 'string') return { url: NAME, kind: state === 'silent' ? state : 'unsure', cause: state };
+    return { url: NAME, kind: 'none', registration: formatId(n), view: state.view, machine: { peerUrl: urlOf(n) } };
   }
 }
 
 describe('machines behind a name', () => {
-  it('found alone if one is listed, with one voter if two are, and with three if more are', async () => {
-    for (const [count, voters] of [
-      [1, 1],
-      [2, 1],
-      [5, 3],
-    ] as const) {
-      const machines = new Machines(count);
-      const all = Array.from({ length: count }, (_, at) => at + 1);
-      for (const n of all.toReversed()) await machines.step(n, ...all);
-      expect(machines.founded).toEqual([all.slice(0, voters).map(urlOf)]);
-    }
-  });
-
   it('wait for their own record, for each that is listed, and for as many as are expected', async () => {
     const machines = new Machines(2, 3);
     expect(await machines.step(1, 2)).toMatch(/does not lead to this machine/);
@@ -83,11 +82,11 @@ describe('machines behind a name', () => {
     expect(await machines.step(1, 1)).toMatch(/10.0.0.2 \(silent\)/);
     vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 31_000);
     await machines.step(1, 1);
-    expect(machines.founded).toEqual([[urlOf(1)]]);
+    expect(machines.bootstrapped).toEqual([[urlOf(1)]]);
   });
 
-  it('found one cluster in every order of rounds, whichever earlier state of DNS each round sees', async () => {
-    // The records appear in this order, so each new machine would be the founder.
+  it('bootstrap one cluster in every order of rounds, whichever earlier state of DNS each round sees', async () => {
+    // The records appear in this order, so each new machine would be the one to bootstrap.
     const states = [[3], [3, 2], [3, 2, 1]];
     const rounds = [1, 2, 3].flatMap((n) => states.flatMap((listed) => (listed.includes(n) ? [{ n, listed }] : [])));
     const length = 4;
@@ -96,15 +95,15 @@ describe('machines behind a name', () => {
       const order = [...code.toString(rounds.length).padStart(length, '0')].flatMap((at) => rounds[Number(at)] ?? []);
       for (const { n, listed } of order) await machines.step(n, ...listed);
       for (const n of [3, 2, 1]) await machines.step(n, 3, 2, 1);
-      expect(machines.founded, JSON.stringify(order)).toHaveLength(1);
+      expect(machines.bootstrapped, JSON.stringify(order)).toHaveLength(1);
     }
   });
 
-  it('do not found while one of them sees fewer, and may be about to found', async () => {
+  it('do not bootstrap while one of them sees fewer, and may be about to bootstrap', async () => {
     const machines = new Machines(2);
     expect(await machines.step(1, 1, 2)).toMatch(/see the same machines as this one: http:\/\/10.0.0.2:1/);
     await machines.step(2, 2);
-    expect(machines.founded).toEqual([[urlOf(2)]]);
+    expect(machines.bootstrapped).toEqual([[urlOf(2)]]);
   });
 });
 

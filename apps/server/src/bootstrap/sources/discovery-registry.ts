@@ -1,6 +1,6 @@
 /**
  * The keys of one token at a discovery service. It is asked by gRPC, as by etcd: a JSON gateway may be switched off, and
- * does not take a certificate for a user. Each call is repeated until the service answers it.
+ * does not take a certificate for a user. Each call is retried until the service answers it.
  */
 import { posix } from 'node:path';
 import { ConfigError } from '@understudy/data-dir';
@@ -13,8 +13,8 @@ import {
   RangeRequest,
   RpcError,
 } from '@understudy/protocol';
-import type { DiscoveryConfig } from '../config/discovery-flags.js';
-import { grpcCall } from '../net/grpc-call.js';
+import type { DiscoveryConfig } from '../../config/discovery-flags.js';
+import { grpcCall } from '../../net/grpc-call.js';
 import type { Waiting } from './waiting.js';
 
 export interface StoredKey {
@@ -90,7 +90,7 @@ function isError(error: unknown, { text }: { readonly text: string }): error is 
   return error instanceof RpcError && error.text === text;
 }
 
-/** The same text for the same fault, with the flag that may mend it. */
+/** The same text for the same fault, with the flag that may fix it. */
 function causeOf(error: Error & { reason?: string; code?: unknown }, endpoint: string): string {
   if (isError(error, etcdErrors.userEmpty)) return 'it has users; give --discovery-user or --discovery-cert';
   const text = (error.reason ?? error.message) || String(error.code);

@@ -1,17 +1,17 @@
 /**
  * Finds this machine's place in the SRV records. Records have names, while a machine may advertise an address, so both
  * are compared after resolving. A machine then takes the URL of its record, which all machines spell alike. A record
- * whose name does not resolve is never left out: machines would found clusters from different lists.
+ * whose name does not resolve is never left out: machines would bootstrap clusters from different lists.
  */
 import { ConfigError, sameUrls } from '@understudy/data-dir';
 import type { ClusterReport } from '@understudy/state-machine';
-import type { Config } from '../config/config.js';
-import { expectedMembers } from '../config/initial-cluster.js';
-import { lookUpPeers, type SrvAnswer, type SrvConfig, whyNoPeers } from '../config/srv-discovery.js';
-import { hostOf } from '../net/address-kinds.js';
-import type { Dial } from '../net/dial.js';
-import { systemNames } from '../net/dns/names.js';
-import { askCluster } from './discovery.js';
+import type { Config } from '../../config/config.js';
+import { expectedMembers } from '../../config/initial-cluster.js';
+import { lookUpPeers, type SrvAnswer, type SrvConfig, whyNoPeers } from '../../config/srv-discovery.js';
+import { hostOf } from '../../net/address-kinds.js';
+import type { Dial } from '../../net/dial.js';
+import { systemNames } from '../../net/dns/names.js';
+import { askCluster } from '../../peers/discovery.js';
 import { Waiting, type WaitingDeps } from './waiting.js';
 
 export interface SrvDeps extends WaitingDeps {
@@ -56,7 +56,7 @@ export function refreshSrvPeers(deps: SrvDeps, config: Config, srv: SrvConfig): 
   return Promise.race([refresh(), new Promise<Partial<Place>>((resolve) => setTimeout(resolve, REFRESH_MS, {}))]);
 }
 
-/** Or the reason to wait. */
+/** Resolves with the place, or with the reason to wait. */
 async function findPlace(deps: SrvDeps, config: Config, srv: SrvConfig): Promise<Place | string> {
   const { advertisePeerUrls: advertised } = config;
   const answer = await deps.lookUp(srv);
@@ -73,15 +73,15 @@ async function findPlace(deps: SrvDeps, config: Config, srv: SrvConfig): Promise
   }
   const expect = srv.expect ?? join.length;
   const members = (await deps.ask(join.filter((url) => url !== own))).flatMap((report) => report.members);
-  const mayFound = members.length === 0 && config.initialClusterState === 'new';
-  if (mayFound && join.length < expect) return `the records name ${join.length} of the ${expect} that are expected`;
-  if (mayFound && own === undefined && unresolved.length > 0) {
+  const mayBootstrap = members.length === 0 && config.initialClusterState === 'new';
+  if (mayBootstrap && join.length < expect) return `the records name ${join.length} of the ${expect} that are expected`;
+  if (mayBootstrap && own === undefined && unresolved.length > 0) {
     return `this machine may be one of them, but these names have no address: ${unresolved.join(', ')}`;
   }
   if (own === undefined) deps.logger.info({ records: join, advertised }, 'this machine is not in the SRV records');
   const isAddedAsAdvertised = members.some(({ peerUrls }) => sameUrls(peerUrls, advertised));
   const advertisePeerUrls = own === undefined || isAddedAsAdvertised ? advertised : [own];
-  const initialCluster = mayFound ? expectedMembers(expect, { ...config, join, advertisePeerUrls }) : [];
+  const initialCluster = mayBootstrap ? expectedMembers(expect, { ...config, join, advertisePeerUrls }) : [];
   return { join, advertisePeerUrls, initialCluster };
 }
 
@@ -110,7 +110,7 @@ function schemeOf(url: string): 'http' | 'https' {
   return url.startsWith('https:') ? 'https' : 'http';
 }
 
-/** With the other scheme. */
+/** The same URL with the other scheme. */
 function twinOf(url: string): string {
   return url.replace(/^https?/, (scheme) => (scheme === 'http' ? 'https' : 'http'));
 }

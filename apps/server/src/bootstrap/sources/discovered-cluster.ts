@@ -4,10 +4,10 @@
  */
 import { isUnused, readStandbyInfo } from '@understudy/data-dir';
 import type { Disk } from '@understudy/store';
-import type { Config } from '../config/config.js';
-import type { Dial } from '../net/dial.js';
-import { discoverMembers } from './discovery-service.js';
-import { awaitSrvPeers, refreshSrvPeers, srvDeps } from './srv-peers.js';
+import type { Config } from '../../config/config.js';
+import type { Dial } from '../../net/dial.js';
+import { discoverMembers } from './discovery.js';
+import { awaitSrvPeers, refreshSrvPeers, srvDeps } from './srv.js';
 import type { WaitingDeps } from './waiting.js';
 
 export interface DiscoveryDeps extends WaitingDeps {

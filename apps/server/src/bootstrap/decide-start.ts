@@ -1,0 +1,71 @@
+/** Runs `decide` at a start: probes as often as it asks for, and throws its refusal. */
+import { setTimeout } from 'node:timers/promises';
+import { formatId, randomId } from '@understudy/state-machine';
+import type { Disk } from '@understudy/store';
+import type { Config } from '../config/config.js';
+import type { Dial } from '../net/dial.js';
+import type { Logger } from '../telemetry/logger.js';
+import { decide } from './decide.js';
+import type { Ask, Decision, DecisionOptions, DiskState, MemberPlan, Refusal } from './decision.js';
+import { createProbe, hasLog, type Probe, readDiskState } from './probe.js';
+import { markWiped, WipedError } from './wiped-mark.js';
+
+const RETRY_MS = 1000;
+
+type StartDecision = Exclude<Decision, Ask | Refusal>;
+
+export interface StartDeps {
+  readonly disk: Disk;
+  readonly dial: Dial;
+  readonly logger: Logger;
+}
+
+export interface RetryDeps {
+  /** Called before each pause, with the reason. */
+  readonly onWait: (text: string) => void;
+  readonly pause: () => Promise<void>;
+}
+
+/**
+ * `activation` is what the previous mode of this process has decided, if anything; a log overrides it. Throws
+ * ConfigError, and the errors of the disk.
+ */
+export async function decideStart(
+  { disk, dial, logger }: StartDeps,
+  config: Config,
+  activation: MemberPlan | null,
+): Promise<StartDecision> {
+  if (activation !== null && !(await hasLog(config.dataDir, disk))) return activation;
+  const state = await readDiskState(config.dataDir, disk);
+  const retry: RetryDeps = { onWait: (text) => logger.info(text), pause: () => setTimeout(RETRY_MS) };
+  const probe = createProbe({ dial, statefulSet: null }, state, config);
+  const decision = await askUntilDecided(retry, probe, state, config);
+  if (decision.kind !== 'refuse') return decision;
+  if (decision.error instanceof WipedError) await markWiped(config.dataDir, decision.error.seat, disk);
+  throw decision.error;
+}
+
+export async function askUntilDecided(
+  deps: RetryDeps,
+  probe: Probe,
+  disk: DiskState,
+  config: Config,
+): Promise<Exclude<Decision, Ask>> {
+  const options = withNonce(config);
+  let decision = decide(disk, null, options);
+  let answered = 0;
+  for (let total = 1; decision.kind === 'ask'; total += 1) {
+    if (decision.reason !== null) {
+      deps.onWait(decision.reason);
+      await deps.pause();
+    }
+    const answers = await probe();
+    if (answers.reports.length > 0) answered += 1;
+    decision = decide(disk, { ...answers, attempts: { total, answered } }, options);
+  }
+  return decision;
+}
+
+export function withNonce(config: Config): DecisionOptions {
+  return { ...config, nonce: formatId(randomId()) };
+}

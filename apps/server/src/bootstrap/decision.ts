@@ -1,0 +1,96 @@
+/** The inputs and the outcomes of `decide`. */
+import { ConfigError, type StandbyInfo } from '@understudy/data-dir';
+import type { ClusterReport, MemberRecord } from '@understudy/state-machine';
+import type { Config } from '../config/config.js';
+import type { Answer } from '../peers/discovery.js';
+import type { Founders } from '../peers/founders.js';
+import type { KnownAtStart } from '../peers/known-peers.js';
+import type { Reading } from './sources/stateful-set-api.js';
+
+/** What the data directory holds. */
+export type DiskState = { readonly hasLog: true } | DiskWithoutLog;
+
+interface DiskWithoutLog {
+  readonly hasLog: false;
+  /** The standby file. A machine that waits to bootstrap has one too, for its registration. */
+  readonly standby: StandbyInfo | null;
+  /** The directory has never belonged to a cluster: it remembers none, and has no data of a removed member. */
+  readonly isUnused: boolean;
+}
+
+/** The result of one probe. */
+export interface Answers {
+  /** One answer for each machine that was asked, including those that were unreachable. */
+  readonly machines: readonly Answer[];
+  /** The reports of the members among them, and of further members to which the probe was referred. */
+  readonly reports: readonly ClusterReport[];
+  /** What Kubernetes' API says about the StatefulSet. Only pod 0 asks, and only if no pod knows a cluster. */
+  readonly scale?: Reading;
+  /** How many probes were made so far, including this one, and how many of them reached a member. Default: 1 each. */
+  readonly attempts?: { readonly total: number; readonly answered: number };
+}
+
+export interface DecisionOptions extends Config {
+  /** 16 random hexadecimal digits. If this machine bootstraps a cluster with random ids, they derive from it. */
+  readonly nonce: string;
+}
+
+export type Decision = StartPlan | Reopen | Ask | Wait | Refusal;
+
+export type StartPlan = MemberPlan | StandbyPlan;
+
+/** Start as a member. */
+export interface MemberPlan extends KnownAtStart {
+  /** `bootstrap` writes the first entries of the log, `join` receives them, and `restart` has them already. */
+  readonly kind: 'restart' | 'bootstrap' | 'join';
+  readonly clusterId: number;
+  /** The initial members, in the same order on all of them, if they are to be written to an empty log. */
+  readonly bootstrap: readonly MemberRecord[];
+  /** The directory ids of the initial members, if the cluster exists already. */
+  readonly founders?: Founders;
+  /** This machine has decided on the new cluster; the other initial members take their places in it. */
+  readonly isFounding?: boolean;
+}
+
+/** Start as a standby. */
+export interface StandbyPlan {
+  readonly kind: 'standby';
+  /** Null if no member answers yet. */
+  readonly cluster: ClusterReport | null;
+}
+
+/** Open the existing log, and restart as the member that it names. */
+interface Reopen {
+  readonly kind: 'reopen';
+}
+
+/** Probe the other machines and decide again, before the start completes. */
+export interface Ask {
+  readonly kind: 'ask';
+  /** Why the last answers were not enough. Null before the first probe. */
+  readonly reason: string | null;
+}
+
+/** Keep probing without a time limit, and tell the other machines meanwhile that this one never had a cluster. */
+export interface Wait {
+  readonly kind: 'wait';
+  readonly reason: string;
+  /** The reason without the details that change from one probe to the next. */
+  readonly topic: string;
+  /** The digest of the machines that this one sees. It replaces the one that the others were told before. */
+  readonly view?: string;
+}
+
+/** Fail the start. */
+export interface Refusal {
+  readonly kind: 'refuse';
+  readonly error: ConfigError;
+}
+
+export function waitFor(reason: string): Wait {
+  return { kind: 'wait', reason, topic: reason };
+}
+
+export function refuse(message: string): Refusal {
+  return { kind: 'refuse', error: new ConfigError(message) };
+}

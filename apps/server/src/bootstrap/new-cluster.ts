@@ -1,0 +1,170 @@
+/**
+ * The rules of `decide` for a new cluster with random ids, once no answer knows a cluster. Each machine that counts must
+ * have answered that it never had one: an unreachable machine may have all the data. Then exactly one machine
+ * bootstraps, and the other initial members join when it reports them. Pure.
+ */
+import { createHash } from 'node:crypto';
+import { INITIAL_VOTERS } from '../config/bootstrap-flags.js';
+import type { Config } from '../config/config.js';
+import { podUrls, type StatefulSetConfig } from '../config/pod-options.js';
+import type { Answer } from '../peers/discovery.js';
+import { type Answers, type DecisionOptions, type MemberPlan, type Wait, waitFor } from './decision.js';
+import { type InitialMachine, initialMembers } from './initial-members.js';
+import { initialUrls } from './sources/flags.js';
+
+/** A machine behind a DNS name that waits to bootstrap. */
+interface Candidate {
+  readonly registration: string;
+  readonly peerUrl: string;
+  readonly view: string | undefined;
+}
+
+/**
+ * Null if enough of the list has answered. The voters may have moved to any machine of it, so initial members that are
+ * no majority of the list also wait for the rest.
+ */
+export function waitForList(machines: readonly Answer[], config: Config): Wait | null {
+  const isMajority = 2 * config.initialCluster.length > new Set(config.join).size;
+  const isNeeded = ({ kind, url }: Answer): boolean =>
+    kind !== 'silent' || !isMajority || initialUrls(config).includes(url);
+  return waitForAll(machines.filter(isNeeded));
+}
+
+/** The waiting initial member with the lowest URL bootstraps: the lists of the machines may have different orders. */
+export function bootstrapByList(machines: readonly Answer[], options: DecisionOptions): MemberPlan | Wait {
+  const { advertisePeerUrls, nonce } = options;
+  const others = machinesAt(initialUrls(options), machines);
+  const waiting = others.filter(({ registration }) => registration !== '').flatMap(({ peerUrls }) => peerUrls);
+  const [first = ''] = [...advertisePeerUrls, ...waiting].sort();
+  return advertisePeerUrls.includes(first)
+    ? planBootstrap(advertisePeerUrls, others, nonce)
+    : waitForBootstrapBy(first);
+}
+
+/**
+ * Nobody has named the initial members, and each machine may see other addresses, since DNS changes and is cached. So a
+ * machine that has an answer from all that it sees, itself included, tells the others its view: a digest of their
+ * registrations. The lowest of them bootstraps, if all have the same view. A view only grows, since a waiting machine is
+ * still asked after it has left DNS. Two bootstrapping machines whose views overlap thus have the same view, and are the
+ * same machine. Disjoint views need name servers that disagree; `--bootstrap-expect` guards against that.
+ */
+export function bootstrapByDns(
+  registration: string,
+  machines: readonly Answer[],
+  options: DecisionOptions,
+): MemberPlan | Wait {
+  const unanswered = waitForAll(machines);
+  if (unanswered !== null) return unanswered;
+  const candidates = candidatesIn(machines);
+  const registrations = candidates.map((candidate) => candidate.registration);
+  if (!registrations.includes(registration)) {
+    return waitFor(`no machine knows a cluster, and ${options.join.join(', ')} does not lead to this machine yet`);
+  }
+  const view = createHash('sha256').update(registrations.join()).digest('hex').slice(0, 16);
+  const expect = options.bootstrap?.expect;
+  const disagreement = waitForAgreement({ registration, view }, candidates, expect ?? 1);
+  if (disagreement !== null) return { ...disagreement, view };
+  const others = candidates
+    .slice(1, expect ?? votersAmong(candidates.length))
+    .map(({ peerUrl, registration }) => ({ peerUrls: [peerUrl], registration }));
+  return planBootstrap(options.advertisePeerUrls, others, options.nonce);
+}
+
+/** Null if this machine, which is one of the candidates, may bootstrap. */
+function waitForAgreement(
+  own: Omit<Candidate, 'peerUrl'>,
+  candidates: readonly Candidate[],
+  expect: number,
+): Wait | null {
+  if (candidates.length < expect) {
+    return waitFor(`${candidates.length} of the ${expect} machines that are expected have answered`);
+  }
+  const [first, ...others] = candidates as [Candidate, ...Candidate[]];
+  if (first.registration !== own.registration) return waitForBootstrapBy(first.peerUrl);
+  const differing = others.filter(({ view }) => view !== own.view).map(({ peerUrl }) => peerUrl);
+  if (differing.length > 0) {
+    return waitFor(
+      `a cluster is bootstrapped only when these see the same machines as this one: ${differing.join(', ')}`,
+    );
+  }
+  const twin = candidates.find(({ peerUrl }, at) => candidates.findIndex((one) => one.peerUrl === peerUrl) < at);
+  return twin === undefined ? null : waitFor(`several machines advertise ${twin.peerUrl}; give each its own peer URL`);
+}
+
+/** Lists each candidate once, however many addresses lead to it, and in the same order on all machines. */
+function candidatesIn(machines: readonly Answer[]): Candidate[] {
+  const byRegistration = new Map<string, Candidate>();
+  for (const answer of machines) {
+    if (answer.kind !== 'none' || answer.registration === '') continue;
+    const { registration, view, machine } = answer;
+    byRegistration.set(registration, { registration, view, peerUrl: machine?.peerUrl ?? answer.url });
+  }
+  return [...byRegistration.values()].sort((one, other) => (one.registration < other.registration ? -1 : 1));
+}
+
+/**
+ * Only pod 0 bootstraps, and only if the API says which pods there are. A pod that is scaled away counts until it is
+ * gone: it may have all the data.
+ */
+export function bootstrapByStatefulSet(
+  pod: StatefulSetConfig,
+  { machines, scale = 'it has not been asked yet' }: Answers,
+  { nonce }: DecisionOptions,
+): MemberPlan | Wait {
+  if (pod.ordinal > 0) {
+    return waitFor(`no pod knows a cluster yet; ${pod.name}-0 bootstraps one, and says what it waits for`);
+  }
+  if (typeof scale === 'string') {
+    return waitFor(`a cluster is bootstrapped only when the API says how many pods there are: ${scale}`);
+  }
+  const { replicas, pods, isObserved, isParallel } = scale;
+  if (replicas === 0) return waitFor(`StatefulSet ${pod.name} asks for no replicas`);
+  if (pods > replicas || !isObserved) {
+    return waitFor(`a cluster is bootstrapped only when the pods beyond ${replicas} are gone: they may have one`);
+  }
+  const unanswered = waitForAll(machines);
+  if (unanswered !== null) {
+    const advice = isParallel
+      ? 'the headless Service needs publishNotReadyAddresses'
+      : 'the StatefulSet needs podManagementPolicy: Parallel';
+    return { ...unanswered, reason: `${unanswered.reason}. If that lasts: ${advice}` };
+  }
+  const voters = podUrls(pod, votersAmong(Math.min(replicas, pod.maxVoters)));
+  return planBootstrap([pod.peerUrl], machinesAt(voters, machines), nonce);
+}
+
+/** Null if each of the machines has said whether it had a cluster. */
+function waitForAll(machines: readonly Answer[]): Wait | null {
+  const missing = machines.filter((answer) => 'cause' in answer);
+  if (missing.length === 0) return null;
+  const causes = missing.map(({ url, cause }) => `${url} (${cause})`);
+  return {
+    kind: 'wait',
+    reason: `a cluster is bootstrapped only when these machines have answered that they never had one: ${causes.join(', ')}`,
+    topic: missing.map(({ url, kind }) => `${url} ${kind}`).join(),
+  };
+}
+
+function waitForBootstrapBy(peerUrl: string): Wait {
+  return waitFor(`all machines have answered, and ${peerUrl} bootstraps the cluster`);
+}
+
+/** Two voters survive no more failures than one. */
+function votersAmong(machines: number): number {
+  return machines < INITIAL_VOTERS ? 1 : INITIAL_VOTERS;
+}
+
+function machinesAt(urls: readonly string[], machines: readonly Answer[]): InitialMachine[] {
+  return machines.flatMap((answer) =>
+    answer.kind === 'none' && urls.includes(answer.url)
+      ? [{ peerUrls: [answer.url], registration: answer.registration }]
+      : [],
+  );
+}
+
+/** Plans a cluster whose voters are this machine, at `peerUrls`, and `others`. */
+function planBootstrap(peerUrls: readonly string[], others: readonly InitialMachine[], nonce: string): MemberPlan {
+  const { clusterId, members } = initialMembers([{ peerUrls, registration: nonce }, ...others]);
+  const [memberId = 0] = members.filter(({ registration }) => registration === nonce).map(({ id }) => id);
+  return { kind: 'bootstrap', memberId, clusterId, bootstrap: members, contacts: members, isFounding: true };
+}

@@ -1,0 +1,48 @@
+/** `--statefulset`: asks the other pods. A pod needs Kubernetes' API to bootstrap a cluster, but never to join one. */
+import { podUrls, type StatefulSetConfig } from '../../config/pod-options.js';
+import { hostOf, withHost } from '../../net/address-kinds.js';
+import { destinationsOf } from '../../net/addresses.js';
+import type { Dial } from '../../net/dial.js';
+import { type Answer, reportsIn, survey } from '../../peers/discovery.js';
+import type { Answers } from '../decision.js';
+import type { StatefulSet } from './stateful-set-api.js';
+
+/** Pod 0 asks at least so many names, whatever `replicas` is. */
+const PODS_LOOKED_FOR = 16;
+
+/** Asks the pods at `join`. If none knows a cluster, pod 0 reads the scale, and asks all pods that exist or should. */
+export async function askPods(
+  pod: StatefulSetConfig,
+  join: readonly string[],
+  set: StatefulSet | null,
+  dial: Dial,
+): Promise<Answers> {
+  const ask = async (urls: readonly string[]): Promise<Answers> => {
+    const others = urls.filter((url) => url !== pod.peerUrl);
+    const machines = (await survey(others, dial)).map(ifOwnAnswer);
+    return { machines, reports: reportsIn(machines) };
+  };
+  const first = await ask(join);
+  const knowsCluster = first.machines.some(({ kind }) => kind === 'member' || kind === 'remembers');
+  if (knowsCluster || pod.ordinal > 0 || set === null) return first;
+  const scale = await set.read();
+  const { replicas, pods } = typeof scale === 'string' ? { replicas: 0, pods: 0 } : scale;
+  const urls = podUrls(pod, Math.max(replicas, pods, PODS_LOOKED_FOR));
+  const exists = await Promise.all(urls.map((url, ordinal) => ordinal < replicas || mayExist(url, dial)));
+  return { ...(await ask(urls.filter((_, ordinal) => exists[ordinal]))), scale };
+}
+
+/** An address from a cache may belong to another pod by now, even to one of another cluster. */
+export function ifOwnAnswer(answer: Answer): Answer {
+  const { url, machine } = answer;
+  if ('cause' in answer || machine?.peerUrl === url) return answer;
+  return { url, kind: 'unsure', cause: `its name leads to ${machine?.peerUrl ?? 'a machine of an earlier release'}` };
+}
+
+/** False only if a name server says that there is no such name. The final dot keeps the search list out of it. */
+function mayExist(url: string, dial: Dial): Promise<boolean> {
+  return destinationsOf(withHost(url, `${hostOf(url)}.`), dial).then(
+    () => true,
+    (error: NodeJS.ErrnoException) => error.code !== 'ENOTFOUND',
+  );
+}

@@ -1,0 +1,34 @@
+/** The released entry points to the bootstrap decision. */
+import assert from 'node:assert';
+import type { StandbyInfo } from '@understudy/data-dir';
+import { askUntilDecided, type RetryDeps } from '../bootstrap/decide-start.js';
+import type { MemberPlan, StartPlan } from '../bootstrap/decision.js';
+import { type AskMembers, type StoredIdentity, verifyRestart } from '../bootstrap/restart.js';
+import { otherUrls } from '../bootstrap/sources/flags.js';
+import type { Config } from '../config/config.js';
+
+export interface StartPlanDeps extends RetryDeps {
+  readonly ask: AskMembers;
+}
+
+/** Plans a start without a log, by `--initial-cluster` or `--join`. `info` is the standby file. Throws ConfigError. */
+export async function planStart(deps: StartPlanDeps, config: Config, info: StandbyInfo | null): Promise<StartPlan> {
+  const probe = async () => ({ machines: [], reports: await deps.ask(otherUrls(config)) });
+  const decision = await askUntilDecided(deps, probe, { hasLog: false, standby: info, isUnused: false }, config);
+  if (decision.kind === 'refuse') throw decision.error;
+  assert(
+    decision.kind !== 'wait' && decision.kind !== 'reopen',
+    `a used directory without a log cannot ${decision.kind}`,
+  );
+  return decision;
+}
+
+/** Plans a start with a log. `known` are the last known members. Throws ConfigError. */
+export function planRestart(
+  deps: StartPlanDeps,
+  config: Config,
+  stored: StoredIdentity,
+  known: MemberPlan['contacts'] = [],
+): Promise<MemberPlan> {
+  return verifyRestart((urls) => deps.ask(urls), config, stored, known);
+}
