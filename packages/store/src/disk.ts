@@ -3,6 +3,7 @@
  * logs, folders, and stores.
  * `systemDisk` is the disk of this machine; a simulator passes its own.
  */
+import type { DamagedStore } from './damaged-store.js';
 import type { LevelStoreOptions } from './level-options.js';
 import type { Done, Store } from './store.js';
 
@@ -65,6 +66,8 @@ export interface Disk {
   lockStore(folder: string): Promise<() => Promise<void>>;
   /** Describes a fault in the store's own log, like `findLogFault`; null if none is found. */
   findStoreFault(folder: string): Promise<string | null>;
+  /** Reads what is left of a store that `openStore` may refuse. It changes no file; the store must not be open. */
+  readDamagedStore?(folder: string): Promise<DamagedStore>;
   /** The bytes that this process may still write to the volume of `folder`, which must exist. */
   freeBytes?(folder: string): Promise<number>;
   /** The length of a file; null if it does not exist. */

@@ -1,6 +1,7 @@
 export { borrowLevel, type LevelDatabase } from './borrowed-level.js';
 export { compareBytes } from './compare-bytes.js';
 export { crc32c } from './crc32c.js';
+export type { DamagedStore, SalvagedKey } from './damaged-store.js';
 export type { Disk, LogFile, OpenFile } from './disk.js';
 export { findLogFault } from './level-files/verify.js';
 export { lockLevel } from './level-lock.js';

@@ -4,6 +4,7 @@ import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/p
 import { dirname, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import type { Disk, OpenFile } from './disk.js';
+import { readDamagedLevel } from './level-files/salvage.js';
 import { findLogFault } from './level-files/verify.js';
 import { lockLevel } from './level-lock.js';
 import { openLevelStore } from './level-store.js';
@@ -45,6 +46,7 @@ export const systemDisk: Disk = {
   openStore: openLevelStore,
   lockStore: lockLevel,
   findStoreFault: findLogFault,
+  readDamagedStore: readDamagedLevel,
   freeBytes,
   sizeOf: async (path) => (await unlessMissing(stat(path), null))?.size ?? null,
   reserve: (path, length, signal) => reserveFile(path, length, FILE_MODE, signal),

@@ -5,8 +5,8 @@ import { crc32c } from '../crc32c.js';
 import { readU32, unmaskChecksum } from './byte-reader.js';
 
 export const BLOCK_BYTES = 32 * 1024;
-const HEADER_BYTES = 7;
-const RecordPart = { Full: 1, First: 2, Middle: 3, Last: 4 } as const;
+export const HEADER_BYTES = 7;
+export const RecordPart = { Full: 1, First: 2, Middle: 3, Last: 4 } as const;
 
 /** Why reading stopped: at the end of the file, within a record, or before a broken one; and at which byte. */
 export interface LogEnd {

@@ -1,4 +1,4 @@
-/** Decompresses a raw Snappy block; null if it is invalid. Only for LevelDB's own small index blocks. */
+/** Decompresses a raw Snappy block; null if it is invalid. */
 import { ByteReader } from './byte-reader.js';
 
 const MAX_BYTES = 64 * 1024 * 1024;

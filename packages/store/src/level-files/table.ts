@@ -6,14 +6,14 @@ import { crc32c } from '../crc32c.js';
 import { ByteReader, readU32, unmaskChecksum } from './byte-reader.js';
 import { decompressSnappy } from './snappy.js';
 
-const FOOTER_BYTES = 48;
+export const FOOTER_BYTES = 48;
 const MAGIC_LOW = 0x8b80fb57;
 const MAGIC_HIGH = 0xdb477524;
 /** After each block: one byte of compression, four of checksum. */
-const TRAILER_BYTES = 5;
-const UNCOMPRESSED = 0;
+export const TRAILER_BYTES = 5;
+export const UNCOMPRESSED = 0;
 
-interface BlockHandle {
+export interface BlockHandle {
   readonly offset: number;
   readonly size: number;
 }
@@ -58,7 +58,7 @@ function findBlockFault(table: Uint8Array, { offset, size }: BlockHandle): strin
 }
 
 /** Reads the handles in the values of a block; the keys are skipped. */
-function readHandles(table: Uint8Array, { offset, size }: BlockHandle): BlockHandle[] | null {
+export function readHandles(table: Uint8Array, { offset, size }: BlockHandle): BlockHandle[] | null {
   const raw = table.subarray(offset, offset + size);
   const block = table[offset + size] === UNCOMPRESSED ? raw : decompressSnappy(raw);
   if (block === null || block.length < 4) return null;
@@ -79,6 +79,6 @@ function readHandles(table: Uint8Array, { offset, size }: BlockHandle): BlockHan
   return reader.overrun ? null : handles;
 }
 
-function readHandle(reader: ByteReader): BlockHandle {
+export function readHandle(reader: ByteReader): BlockHandle {
   return { offset: reader.varint(), size: reader.varint() };
 }
