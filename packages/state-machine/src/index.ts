@@ -40,6 +40,7 @@ export type {
 } from './records/standby-record.js';
 export type { TokenGrant } from './records/token-grant.js';
 export { ReplicatedState } from './replicated-state.js';
+export { openDamagedState } from './salvage/damaged-state.js';
 export { closeStore, nextTurn } from './store/store-calls.js';
 export { applyChange, refuseChange, type Tables } from './tables/conf-changes.js';
 export { hasLeft, type KnownMembership } from './tables/has-left.js';

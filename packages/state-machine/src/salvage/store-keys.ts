@@ -1,0 +1,13 @@
+/** Where the immutable version records lie among the keys of a state database. All other records are small and mutable. */
+import { MVCC_PREFIX } from '../database/state-database.js';
+
+export const FIRST_KEY = Uint8Array.of(0);
+export const VERSIONS_START = Uint8Array.of(MVCC_PREFIX, 0x03);
+
+export function isVersionKey(key: Uint8Array): boolean {
+  return key[0] === MVCC_PREFIX && key[1] === VERSIONS_START[1];
+}
+
+export function keyAfter(key: Uint8Array): Uint8Array {
+  return Buffer.concat([key, FIRST_KEY]);
+}
