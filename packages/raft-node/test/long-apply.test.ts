@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { VirtualCluster } from '../src/testing/index.js';
 
 /** A turn of a member begins a millisecond after its cause: a command of many turns takes time. */
@@ -34,6 +34,15 @@ describe('a command of many turns', () => {
     expect([long.done, next.done, leader.machine.list]).toEqual([false, false, ['first']]);
     expect(cluster.settle(next, 30_000).value).toBe(3);
     expect(leader.machine.list).toEqual(['first', 'long 300', 'next']);
+  });
+
+  test('ends its turn, so that the state can be flushed before the next one starts', () => {
+    const { cluster, leader } = three();
+    const apply = vi.spyOn(leader.machine, 'apply');
+    for (const command of ['long 50', 'long 60']) cluster.propose(leader.id, command, 60_000);
+    for (let ms = 0; ms < 1000 && leader.machine.list.length < 2; ms++) cluster.time.run(1);
+    expect(leader.machine.list).toEqual(['first', 'long 50']);
+    expect(apply).toHaveBeenCalledTimes(1);
   });
 
   test('is waited for by a read that was asked after it was committed', () => {

@@ -134,10 +134,13 @@ export class Applier<Result, Local> {
       const { entries } = message;
       while (this.#position < entries.length && count < maxEntries && bytes < applyTurnBytes) {
         const entry = entries[this.#position] as Entry;
+        const isLong = this.#long !== null;
         if (!this.#apply(entry)) break;
         this.#position++;
         bytes += entry.data.length;
         if (++count % CLOCK_STRIDE === 0 && now() >= until) maxEntries = count;
+        // A state cannot be flushed during a long entry, so the next one must not start in the same turn.
+        if (isLong) maxEntries = count;
       }
       if (this.#position < entries.length) break;
       this.#queue.shift();
