@@ -28,6 +28,8 @@ export interface LogFile {
   /** Up to `length` bytes: fewer if the file ends before. Throws if it fails. */
   readSync(position: number, length: number): Uint8Array;
   read(position: number, length: number, done: (error: Error | null, bytes: Uint8Array | null) => void): void;
+  /** Shortens the file to `length`, which must not exceed its size. Durable once `done` is called. */
+  truncate?(length: number, done: Done): void;
   close(done: Done): void;
 }
 

@@ -8,7 +8,8 @@ import { toStoreError } from './level-errors.js';
 import { findLevelFault, findManifestFault } from './level-files/verify.js';
 import { type LevelStoreOptions, type ResolvedLevelStoreOptions, resolveLevelStoreOptions } from './level-options.js';
 import { noteOwnLock, refuseOwnLock } from './own-locks.js';
-import { demandRoom } from './rewrite-room.js';
+import { endOfPiece } from './range-piece.js';
+import { demandRoom, pieceBytes } from './rewrite-room.js';
 import type {
   Done,
   Store,
@@ -223,17 +224,29 @@ export class LevelStore implements Store {
     settle(this.#closed ? Promise.reject(this.#closedError('reclaim')) : this.#rewrite(range), doing, done);
   }
 
+  /** Works in pieces, so that the free space that it needs does not grow with the range. */
+  async #rewrite({ gte = FIRST, lt = BEHIND_ALL }: StoreRange): Promise<void> {
+    for (let from = gte; from !== lt; ) {
+      await demandRoom(this.#directory, { rangeBytes: 0, keptBytes: async () => 0 });
+      // This turns the log into a table. It also deletes the tables that only closed cursors needed, so measure after it.
+      await this.#level.mergeTables(FIRST, FIRST);
+      const maxBytes = await pieceBytes(this.#directory);
+      const to = await endOfPiece(from, lt, maxBytes, (end) => this.#level.tableBytes(from, end));
+      await this.#rewritePiece(from, to);
+      from = to;
+    }
+  }
+
   /**
    * LevelDB merges the tables of a range down to the lowest level in use, and leaves the tables there as they are, with
    * the data that was deleted later. So a change without effect is written above all of them first.
    */
-  async #rewrite({ gte = FIRST, lt = BEHIND_ALL }: StoreRange): Promise<void> {
+  async #rewritePiece(gte: Uint8Array, lt: Uint8Array): Promise<void> {
     const level = this.#level;
     await demandRoom(this.#directory, {
       rangeBytes: await level.tableBytes(gte, lt),
       keptBytes: async (limit) => (this.#views.size > 0 ? Number.POSITIVE_INFINITY : level.recordBytes(limit)),
     });
-    await level.mergeTables(FIRST, FIRST);
     await this.#follow(this.#lastBatch.then(() => level.deleteNothing(gte, lt)));
     await level.mergeTables(gte, lt);
   }

@@ -2,7 +2,7 @@
  * Files for logs on the system's disk. With O_DSYNC, a write and its sync are one call. In a file that has its place on
  * the disk already, a write changes no metadata, so it takes half the time of an append.
  */
-import { close, constants, fdatasync, open, read, readSync, write, writeSync } from 'node:fs';
+import { close, constants, fdatasync, ftruncate, open, read, readSync, write, writeSync } from 'node:fs';
 import { open as openHandle, rm } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import type { LogFile } from './disk.js';
@@ -66,6 +66,9 @@ export async function openLogFile(
         if (error === null) done(null, bytes.subarray(0, count));
         else done(error, null);
       });
+    },
+    truncate(length, done) {
+      ftruncate(descriptor, length, (error) => (error === null ? fdatasync(descriptor, done) : done(error)));
     },
     close: (done) => close(descriptor, (error) => done(error ?? null)),
   };

@@ -13,12 +13,19 @@ const MIB = 1024 * 1024;
 const NEIGHBOUR_BYTES = 48 * MIB;
 /** For what is written meanwhile, by this store and others. */
 const SPARE_BYTES = 4 * MIB;
+const MIN_PIECE_BYTES = 4 * MIB;
 
 export interface RewriteSizes {
   /** The bytes of the tables in the range. */
   readonly rangeBytes: number;
   /** The bytes of all records that a rewrite keeps. It may return any larger number once it is beyond `limit`. */
   readonly keptBytes: (limit: number) => Promise<number>;
+}
+
+/** How many bytes of tables to rewrite at a time, given the free space. */
+export async function pieceBytes(directory: string): Promise<number> {
+  const otherBytes = SPARE_BYTES + NEIGHBOUR_BYTES + (await sizeOfFiles(directory, '.log'));
+  return Math.max(MIN_PIECE_BYTES, ((await freeBytes(directory)) - otherBytes) / 2);
 }
 
 /** Rejects with StoreError `full`. */

@@ -64,6 +64,19 @@ export const diskCases: readonly DiskCase[] = [
     },
   },
   {
+    title: 'a truncated log file keeps its beginning',
+    async run(disk, folder) {
+      const path = join(folder, 'log');
+      await disk.write(path, bytes(1, 2, 3), { sync: true });
+      const file = await disk.openLog(path);
+      if (file.truncate !== undefined) {
+        await completed((done) => file.truncate?.(2, done));
+        assert.deepEqual([...((await disk.read(path)) ?? [])], [1, 2]);
+      }
+      await completed((done) => file.close(done));
+    },
+  },
+  {
     title: 'room is reserved by a file of that size, and a reservation that is aborted leaves none',
     async run(disk, folder) {
       if (disk.reserve === undefined) return;

@@ -84,6 +84,12 @@ export class MemoryDisk implements Disk {
         readSync,
         read: (position: number, length: number, done: (error: null, bytes: Uint8Array) => void) =>
           this.#dispatch(() => done(null, readSync(position, length))),
+        truncate: (length: number, done: Done) =>
+          this.#dispatch(() => {
+            file.content = file.content.subarray(0, length);
+            file.sync();
+            done(null);
+          }),
         close: (done: Done) => this.#dispatch(() => done(null)),
       };
     });
