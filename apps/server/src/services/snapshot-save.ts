@@ -3,7 +3,13 @@
  * pieces, as fast as the client takes them.
  */
 import { writeSnapshot } from '@understudy/mvcc';
-import { MaintenanceService, type SnapshotRequest, type SnapshotResponse } from '@understudy/protocol';
+import {
+  MaintenanceService,
+  RpcError,
+  type SnapshotRequest,
+  type SnapshotResponse,
+  StatusCode,
+} from '@understudy/protocol';
 import type { ServiceTableBuilder } from '@understudy/rpc-server';
 import { formatId } from '@understudy/state-machine';
 import type { Access } from '../dispatch/auth/access.js';
@@ -16,6 +22,8 @@ import { AnswerStream } from './answer-stream.js';
 const BLOB_BYTES = 64 * 1024;
 /** Of the hash at the end of a file, and of the rest of its last block. */
 const END_BYTES = 32;
+/** The export keeps deleted values on disk, so a client that stops reading loses it. */
+const MAX_STALL_MS = 60_000;
 
 type SnapshotStream = AnswerStream<SnapshotRequest, SnapshotResponse>;
 
@@ -44,8 +52,13 @@ async function save(member: Member, stream: SnapshotStream, demand: () => Promis
         // The size is an estimate until the end is there.
         left = Math.max(left - blob.length, END_BYTES);
         const remainingBytes = chunk.length === END_BYTES ? 0 : left;
-        if (!stream.send({ header: member.header(), remainingBytes, blob, version: STORAGE_VERSION }))
-          await stream.drained();
+        const hasCapacity = stream.send({ header: member.header(), remainingBytes, blob, version: STORAGE_VERSION });
+        if (!hasCapacity && !(await stream.drained(MAX_STALL_MS))) {
+          throw new RpcError(
+            StatusCode.ABORTED,
+            `the client read nothing of the snapshot for ${MAX_STALL_MS / 1000} s`,
+          );
+        }
         if (stream.closed) return;
       }
     }

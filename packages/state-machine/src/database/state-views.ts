@@ -1,12 +1,13 @@
 /**
  * Views of the state as of the last flush: a snapshot for a peer, and the records of the key-value state for a snapshot
- * file. They must be opened in the turn in which the flush ends. Each holds disk space until it is closed.
+ * file. They must be opened in the turn in which the flush ends. Each holds disk space until it is closed or expires.
  */
 import type { RecordsSum } from '@understudy/mvcc';
 import type { SnapshotMeta } from '@understudy/raft-core';
 import type { StateSnapshot } from '@understudy/raft-node';
 import type { StoreRecord } from '@understudy/store';
 import { batchesOf } from '../store/store-calls.js';
+import { ExpiringView } from './expiring-view.js';
 import { encodeRecords } from './snapshot-stream.js';
 import type { StateDatabase } from './state-database.js';
 
@@ -26,7 +27,7 @@ const EXPORT_RECORDS = 512;
 
 /** `meta` is the result of the flush. */
 export function snapshotOf({ store, mvcc }: StateDatabase, meta: SnapshotMeta): StateSnapshot {
-  const view = store.snapshot();
+  const view = new ExpiringView(store.snapshot());
   return {
     meta,
     sizeHint: mvcc.stats().bytes,
@@ -37,7 +38,7 @@ export function snapshotOf({ store, mvcc }: StateDatabase, meta: SnapshotMeta): 
 
 export function exportOf({ store, mvcc }: StateDatabase, { index, term }: SnapshotMeta): StateExport {
   const [range] = mvcc.recordRanges(1);
-  const view = store.snapshot();
+  const view = new ExpiringView(store.snapshot());
   return {
     index,
     term,
