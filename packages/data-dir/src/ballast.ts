@@ -54,7 +54,7 @@ export class Ballast {
     await this.#checking;
   }
 
-  /** Deletes the file; true if that made room. */
+  /** Deletes the file; true if that freed space. Precondition: a write has failed because the disk is full. */
   async release(): Promise<boolean> {
     const bytes = await this.#disk.sizeOf(this.#path).catch(() => null);
     await this.stop();

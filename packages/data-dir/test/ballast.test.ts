@@ -27,6 +27,16 @@ test('a full disk releases the ballast, which is made again once there is room f
   await second.stop();
 });
 
+test('a failure other than a full disk keeps the ballast', async () => {
+  const disk = new MemoryDisk();
+  const ballast = new Ballast('/data', 100, logger, disk);
+  await ballast.keep();
+  const failure = Object.assign(new Error('input/output error'), { code: 'EIO' });
+  expect(await explainDiskFull(failure, '/data', ballast)).toBe(failure);
+  await ballast.stop();
+  expect(await disk.sizeOf('/data/ballast')).toBe(100);
+});
+
 test('a ballast that is released while it is made does not stay', async () => {
   const disk = new MemoryDisk();
   const ballast = new Ballast('/data', 100, logger, disk);

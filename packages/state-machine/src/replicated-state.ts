@@ -101,6 +101,8 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
   damage: string | null = null;
   readonly #stepGate = new StepGate();
   readonly #collectionGate = new CompactionGate();
+  /** Defragmentations run one at a time, since each counts on the free space. Never rejects. */
+  #defragmented: Promise<void> = Promise.resolve();
   /** Null without `indexedRecords`. */
   #index: IndexMaintenance | null;
   #stepping = false;
@@ -242,7 +244,15 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
   }
 
   /** Frees disk space, a part of the state at a time. Waits for earlier compactions, as far as readers allow them. */
-  async defragment(): Promise<void> {
+  defragment(): Promise<void> {
+    const done = this.#defragmented.then(() => this.#defragment());
+    this.#defragmented = done.catch(() => undefined);
+    return done;
+  }
+
+  async #defragment(): Promise<void> {
+    // The check after a start keeps all files of that moment on disk.
+    await this.#index?.checked();
     const { compactedRevision } = this.mvcc;
     const reachable = (): number => Math.min(compactedRevision, this.mvcc.pinnedRevision);
     while (!this.#closed && this.mvcc.physicallyCompactedRevision < reachable()) await nextTurn();

@@ -78,7 +78,7 @@ describe.skipIf(!canMount())('a small volume', () => {
     // Each value file has a little that is unused then.
     for (let key = 0; key < 60; key += 8) await server.call('kv/deleterange', { key: base64(`key ${key}`) });
     await server.call('kv/compaction', { revision: await server.put('key'), physical: true });
-    await server.leave(6 * MIB);
+    await server.leave(3 * MIB);
     expect((await server.defragment()).body).toMatchObject({
       code: 8,
       message: expect.stringMatching(/\d+ MiB are needed, and \d+ MiB are free/),

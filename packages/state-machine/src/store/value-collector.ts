@@ -1,10 +1,12 @@
 /**
  * Gives the space of deleted values back. It finds out from the pointers how much of each value file is in use, writes
- * those values again, and deletes the file. A crash at any moment leaves only unused bytes.
+ * those values again, and deletes the file. If the free space is too small for a whole file, it moves the last
+ * values and truncates the file, step by step. A crash or an error at any moment leaves only unused bytes.
  */
+import { setTimeout as delay } from 'node:timers/promises';
 import { type Store, StoreError, type StoreRange, type StoreRecord } from '@understudy/store';
-import { decodePointer } from './pointer.js';
-import { batchesOf } from './store-calls.js';
+import { decodePointer, type Place } from './pointer.js';
+import { nextRecords } from './store-calls.js';
 import { readValues } from './value-cursor.js';
 import { MIN_FILE_BYTES, type ValueFiles } from './value-files.js';
 
@@ -22,6 +24,11 @@ const ROUND_PART = 1 / 8;
 /** For what is written meanwhile. */
 const SPARE_BYTES = 4 * MIB;
 const SKIPPED_CALLS = 16;
+/** A file is truncated by whole segments. A value belongs to the segment in which it starts. */
+const SEGMENT_BYTES = MIB;
+/** Short of space, a collection waits this long for views of retired bytes: enough for a read, not for a snapshot. */
+const VIEW_WAIT_MS = 2000;
+const VIEW_POLL_MS = 20;
 
 export interface ValueCollectorDeps {
   readonly ordered: Store;
@@ -34,13 +41,20 @@ export interface ValueCollectorDeps {
   readonly rewrite: (records: readonly StoreRecord[], stored: readonly StoreRecord[]) => Promise<void>;
 }
 
-/** The values of a file that are in use, and the first and the last of their keys. */
-interface Use {
-  readonly file: number;
-  readonly fileBytes: number;
+/** Some values that are in use: their size, where the last one ends, and the first and the last of their keys. */
+interface Values {
   bytes: number;
+  end: number;
   first: Uint8Array | null;
   last: Uint8Array | null;
+}
+
+const NO_VALUES: Readonly<Values> = { bytes: 0, end: 0, first: null, last: null };
+
+/** All such values of a file. */
+interface Use extends Values {
+  readonly file: number;
+  readonly fileBytes: number;
 }
 
 /** Its methods reject with StoreError: `full` if the disk has too little room, and then the store stays usable. */
@@ -78,17 +92,13 @@ export class ValueCollector {
 
   /** Resolves with the bytes that it has given back. */
   async #collect(unusedPart: number): Promise<number> {
-    const { files, written } = this.deps;
     const isWorthIt = ({ bytes, fileBytes }: Use): boolean =>
       fileBytes - bytes > fileBytes * unusedPart || fileBytes < SMALL_FILE_BYTES;
     // The emptiest first: they make room for the others.
     const uses = (await this.#uses()).filter(isWorthIt).sort((a, b) => a.bytes - b.bytes);
     for (let waiting = uses; waiting.length > 0; ) {
-      const round = await this.#roundOf(waiting);
-      await this.#moveOut(round);
-      await written();
-      for (const { file } of round) await files.retire(file);
-      waiting = waiting.slice(round.length);
+      const emptied = await this.#emptySome(waiting);
+      waiting = waiting.filter((use) => !emptied.includes(use));
     }
     return sum(uses.map(({ bytes, fileBytes }) => fileBytes - bytes));
   }
@@ -106,49 +116,112 @@ export class ValueCollector {
   /** Of the files that get no more pointers, so that their use can only shrink. */
   async #uses(): Promise<Use[]> {
     const { files, prefix } = this.deps;
-    const uses = new Map<number | undefined, Use>();
-    for (const [file, fileBytes] of files.sealed())
-      uses.set(file, { file, fileBytes, bytes: 0, first: null, last: null });
-    if (uses.size === 0) return [];
-    for await (const stored of this.#stored({ gte: Uint8Array.of(prefix) })) {
-      for (const { key, value } of stored) {
-        const place = key[0] === prefix ? decodePointer(value) : null;
-        const use = uses.get(place?.file);
-        if (place === null || use === undefined) continue;
-        use.bytes += place.length;
-        use.first ??= key;
-        use.last = key;
-      }
-    }
+    const uses = new Map([...files.sealed()].map(([file, fileBytes]) => [file, { ...NO_VALUES, file, fileBytes }]));
+    if (uses.size > 0) await this.#count({ gte: Uint8Array.of(prefix) }, ({ file }) => uses.get(file));
     return [...uses.values()];
   }
 
-  /** The first files, at least one. Those without a value in use are a round of their own, which needs no room. */
-  async #roundOf(waiting: readonly Use[]): Promise<readonly Use[]> {
-    const { files } = this.deps;
-    const { bytes: least } = waiting[0] as Use;
-    if (least === 0) return waiting.filter(({ bytes }) => bytes === 0);
-    const free = await files.freeBytes();
-    // While a view keeps the old files, a round makes no room for the next, and the disk must not end up full.
-    const needed = SPARE_BYTES + (files.areHeld ? 2 * sum(waiting.map(({ bytes }) => bytes)) : least);
-    if (needed > free) {
-      const sizes = `${Math.ceil(needed / MIB)} MiB are needed, and ${Math.floor(free / MIB)} MiB are free`;
-      throw new StoreError('full', `the disk of ${files.folder} has too little room to rewrite its files: ${sizes}`);
-    }
-    let room = Math.max(least, Math.min((free - SPARE_BYTES) / 2, files.bytes * ROUND_PART));
-    return waiting.filter(({ bytes }) => {
-      room -= bytes;
-      return room >= 0;
+  /** The segments that have values in use, from the end of the file to its start. */
+  async #segmentsOf(use: Use): Promise<(Values & { readonly start: number })[]> {
+    const segments = new Map<number, Values & { readonly start: number }>();
+    await this.#count(keyRangeOf([use]), ({ file, at }) => {
+      if (file !== use.file) return undefined;
+      const start = at - (at % SEGMENT_BYTES);
+      if (!segments.has(start)) segments.set(start, { ...NO_VALUES, start });
+      return segments.get(start);
     });
+    return [...segments.values()].sort((a, b) => b.start - a.start);
   }
 
-  async #moveOut(round: readonly Use[]): Promise<void> {
-    const keys = round.flatMap(({ first, last }) => (first === null || last === null ? [] : [first, last]));
-    const [gte, last] = [keys.sort(Buffer.compare)[0], keys.at(-1)];
-    if (gte === undefined || last === undefined) return;
-    const numbers = new Set<number | undefined>(round.map(({ file }) => file));
-    const lt = Buffer.concat([last, Uint8Array.of(0)]);
-    await this.#move({ gte, lt }, ({ value }) => numbers.has(decodePointer(value)?.file));
+  /** Adds each pointer of the range to its group, if it has one. */
+  async #count(range: StoreRange, groupOf: (place: Place) => Values | undefined): Promise<void> {
+    for await (const stored of this.#stored(range)) {
+      for (const { key, value } of stored) {
+        const place = key[0] === this.deps.prefix ? decodePointer(value) : null;
+        const group = place && groupOf(place);
+        if (!place || !group) continue;
+        group.bytes += place.length;
+        group.end = Math.max(group.end, place.at + place.length);
+        group.first ??= key;
+        group.last = key;
+      }
+    }
+  }
+
+  /** Retires at least one of the files, and resolves with those. Unused files go first, since that needs no space. */
+  async #emptySome(waiting: readonly Use[]): Promise<readonly Use[]> {
+    const { files } = this.deps;
+    let round = waiting.filter(({ bytes }) => bytes === 0);
+    if (round.length === 0) {
+      const smallest = waiting[0] as Use;
+      const usable = await this.#usableBytes(waiting);
+      if (smallest.bytes > usable && files.canTruncate(smallest.file)) {
+        for (const use of waiting) await this.#retire([use], use.end);
+        // New pointers take space too, so the file with the best yield goes first.
+        const sparsest = waiting.reduce((a, b) => (b.bytes / b.end < a.bytes / a.end ? b : a));
+        await this.#emptyFromEnd(sparsest);
+        return [sparsest];
+      }
+      this.#demand(smallest.bytes, usable);
+      round = firstWithin(waiting, Math.min(usable / 2, files.bytes * ROUND_PART));
+      const numbers = new Set(round.map(({ file }) => file));
+      await this.#moveOut(round, ({ file }) => numbers.has(file));
+    }
+    await this.#retire(round, 0);
+    return round;
+  }
+
+  /** Each step frees at least what it has written to other files, so the space needed is independent of the file's size. */
+  async #emptyFromEnd(use: Use): Promise<void> {
+    for (let left = await this.#segmentsOf(use); ; ) {
+      await this.#retire([use], Math.max(0, ...left.map(({ end }) => end)));
+      if (left.length === 0) return;
+      const usable = await this.#usableBytes(left);
+      // Half, so that a crash during the step leaves enough to continue.
+      const step = firstWithin(left, usable / 2);
+      this.#demand(bytesOf(step), usable);
+      const from = Math.min(...step.map(({ start }) => start));
+      await this.#moveOut(step, ({ file, at }) => file === use.file && at >= from);
+      left = left.slice(step.length);
+    }
+  }
+
+  /** The only call that deletes values. Precondition: `#moveOut` has resolved for all counted values beyond `length`. */
+  async #retire(uses: readonly Use[], length: number): Promise<void> {
+    // A value may have been skipped for a deletion that is visible, but not durable yet.
+    await this.deps.written();
+    for (const { file } of uses) await this.deps.files.retireFrom(file, length);
+  }
+
+  /** The free space that the next move may take. `waiting` is all that is still to be moved. */
+  async #usableBytes(waiting: readonly Values[]): Promise<number> {
+    const { files } = this.deps;
+    // While a view keeps the old bytes, a move frees nothing for the next, and the disk must not end up full.
+    const neededIfHeld = 2 * bytesOf(waiting);
+    for (let waitedMs = 0; ; waitedMs += VIEW_POLL_MS) {
+      const { areHeld } = files;
+      const usable = (await files.freeBytes()) - SPARE_BYTES;
+      if (!areHeld || usable >= neededIfHeld) return usable;
+      if (waitedMs >= VIEW_WAIT_MS) this.#demand(neededIfHeld, usable, '; retry after the running snapshot or backup');
+      await delay(VIEW_POLL_MS);
+    }
+  }
+
+  #demand(bytes: number, usableBytes: number, advice = ''): void {
+    if (bytes <= usableBytes) return;
+    const [needed, free] = [Math.ceil((bytes + SPARE_BYTES) / MIB), Math.floor((usableBytes + SPARE_BYTES) / MIB)];
+    const sizes = `${needed} MiB are needed, and ${free} MiB are free${advice}`;
+    throw new StoreError(
+      'full',
+      `the disk of ${this.deps.files.folder} has too little room to rewrite its files: ${sizes}`,
+    );
+  }
+
+  #moveOut(groups: readonly Values[], isMoved: (place: Place) => boolean): Promise<void> {
+    return this.#move(keyRangeOf(groups), ({ value }) => {
+      const place = decodePointer(value);
+      return place !== null && isMoved(place);
+    });
   }
 
   async #move(range: StoreRange, isMoved: (stored: StoreRecord) => boolean): Promise<void> {
@@ -162,8 +235,22 @@ export class ValueCollector {
     }
   }
 
-  #stored(range: StoreRange): AsyncIterable<readonly StoreRecord[]> {
-    return batchesOf(this.deps.ordered.cursor(range), RECORDS_A_STEP);
+  /** Opens a cursor for each batch: an open one keeps all tables on disk that LevelDB replaces meanwhile. */
+  async *#stored(range: StoreRange): AsyncIterable<readonly StoreRecord[]> {
+    const [last] = await this.#read({ ...range, reverse: true }, 1);
+    if (last === undefined) return;
+    // The end is fixed, or the scan could follow new writes forever.
+    for (let rest = { ...range, lt: keyAfter(last.key) }; ; ) {
+      const records = await this.#read(rest, RECORDS_A_STEP);
+      if (records.length === 0) return;
+      rest = { ...rest, gte: keyAfter((records.at(-1) as StoreRecord).key) };
+      yield records;
+    }
+  }
+
+  #read(range: StoreRange, maxRecords: number): Promise<readonly StoreRecord[]> {
+    const cursor = this.deps.ordered.cursor(range);
+    return nextRecords(cursor, maxRecords).finally(() => cursor.close());
   }
 
   #inTurn(work: () => Promise<void>): Promise<void> {
@@ -175,6 +262,30 @@ export class ValueCollector {
     this.#last = last;
     return done;
   }
+}
+
+/** At least one of the groups must have a value. */
+function keyRangeOf(groups: readonly Values[]): StoreRange {
+  const keys = groups.flatMap(({ first, last }) => (first === null || last === null ? [] : [first, last]));
+  keys.sort(Buffer.compare);
+  return { gte: keys[0] as Uint8Array, lt: keyAfter(keys.at(-1) as Uint8Array) };
+}
+
+function keyAfter(key: Uint8Array): Uint8Array {
+  return Buffer.concat([key, Uint8Array.of(0)]);
+}
+
+/** The first groups that fit into `maxBytes`, at least one. */
+function firstWithin<Group extends Values>(groups: readonly Group[], maxBytes: number): Group[] {
+  let total = 0;
+  return groups.filter(({ bytes }, position) => {
+    total += bytes;
+    return position === 0 || total <= maxBytes;
+  });
+}
+
+function bytesOf(groups: readonly Values[]): number {
+  return sum(groups.map(({ bytes }) => bytes));
 }
 
 function sum(numbers: readonly number[]): number {

@@ -1,7 +1,9 @@
 /**
  * The value files of a store: values one after the other, with nothing in between. Only the newest file grows, and no
  * byte is written twice. Bytes that no pointer leads to are unused, such as those that a crash has left at the end.
+ * Bytes are deleted only after `retireFrom` was called for them, and every view from before that call is closed.
  */
+import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { type Disk, type LogFile, StoreError } from '@understudy/store';
@@ -21,13 +23,19 @@ export function fileName(number: number): string {
   return `${String(number).padStart(6, '0')}.values`;
 }
 
+export function isValueFile(name: string): boolean {
+  return NAME.test(name);
+}
+
 class ValueFile {
   /** Runs whose pointers are not stored yet. */
   unsettled = 0;
-  /** Views and reads that may need it. */
-  holds = 0;
-  /** No stored pointer leads to it. It is deleted when nothing holds it. */
-  isRetired = false;
+  /** Views and reads, each with the end of the bytes that it may need. */
+  readonly holds = new Set<{ readonly end: number }>();
+  /** No stored pointer leads to the bytes from here on. At 0, the whole file is retired. */
+  retiredFrom = Number.POSITIVE_INFINITY;
+  /** Settles after its truncations and its removal, which must not overtake each other. Never rejects. */
+  trimmed: Promise<unknown> = Promise.resolve();
 
   constructor(
     readonly number: number,
@@ -36,6 +44,14 @@ class ValueFile {
     /** Null until the first run is written. */
     public log: LogFile | null,
   ) {}
+
+  get isRetired(): boolean {
+    return this.retiredFrom === 0;
+  }
+
+  get activeBytes(): number {
+    return Math.min(this.bytes, this.retiredFrom);
+  }
 }
 
 /** Copies of values that follow each other in a file. */
@@ -73,20 +89,26 @@ export class ValueFiles {
     readonly folder: string,
   ) {}
 
-  /** The size of all files but the retired ones. */
+  /** The size of all files, without retired bytes. */
   get bytes(): number {
     let bytes = 0;
-    for (const file of this.#files.values()) if (!file.isRetired) bytes += file.bytes;
+    for (const file of this.#files.values()) bytes += file.activeBytes;
     return bytes;
   }
 
-  /** Whether retired files still take their space. */
+  /** Whether retired bytes still take their space. */
   get areHeld(): boolean {
-    return [...this.#files.values()].some(({ isRetired }) => isRetired);
+    return [...this.#files.values()].some(({ retiredFrom, bytes }) => retiredFrom < bytes);
   }
 
-  freeBytes(): Promise<number> {
-    return this.disk.freeBytes?.(this.folder) ?? Promise.resolve(Number.POSITIVE_INFINITY);
+  canTruncate(number: number): boolean {
+    return this.#files.get(number)?.log?.truncate !== undefined;
+  }
+
+  /** Measures after the deletions that have begun. */
+  async freeBytes(): Promise<number> {
+    await Promise.all(this.#running);
+    return this.disk.freeBytes?.(this.folder) ?? Number.POSITIVE_INFINITY;
   }
 
   /** Gives the value a place, and copies it to the last of `runs`, or to a new one. */
@@ -128,7 +150,7 @@ export class ValueFiles {
   async read(place: Place): Promise<Uint8Array> {
     const file = this.#fileWith(place);
     if (file?.log == null) return NO_BYTES;
-    const release = this.#hold([file]);
+    const release = this.#hold(file, place.at + place.length);
     try {
       return (await this.#track(promisify(file.log.read)(place.at, place.length))) ?? NO_BYTES;
     } catch (error) {
@@ -145,7 +167,11 @@ export class ValueFiles {
 
   /** Keeps the files that the store has pointers to now, until the returned function is called. */
   hold(): () => void {
-    return this.#hold([...this.#files.values()].filter(({ isRetired }) => !isRetired));
+    const active = [...this.#files.values()].filter(({ isRetired }) => !isRetired);
+    const releases = active.map((file) => this.#hold(file, file.activeBytes));
+    return () => {
+      for (const release of releases) release();
+    };
   }
 
   /** The next value begins a new file. */
@@ -156,15 +182,19 @@ export class ValueFiles {
   /** The sizes of the files that will get no more pointers, by their numbers. */
   sealed(): ReadonlyMap<number, number> {
     const isSealed = (file: ValueFile): boolean => file !== this.#growing && file.unsettled === 0 && !file.isRetired;
-    return new Map([...this.#files.values()].filter(isSealed).map(({ number, bytes }) => [number, bytes]));
+    return new Map([...this.#files.values()].filter(isSealed).map(({ number, activeBytes }) => [number, activeBytes]));
   }
 
-  /** No stored pointer leads to this file any more. Resolves when it is deleted, or left to the views that hold it. */
-  async retire(number: number): Promise<void> {
+  /**
+   * Truncates a file to `length`; 0 deletes it. Precondition: the file is sealed, and no pointer leads to those bytes,
+   * also after a crash. Resolves when they are deleted, or left to the views that hold them.
+   */
+  async retireFrom(number: number, length: number): Promise<void> {
     this.#assertOpen();
+    assert(this.sealed().has(number), `value file ${number} is not sealed`);
     const file = this.#files.get(number) as ValueFile;
-    file.isRetired = true;
-    await this.#removeIfUnused(file);
+    file.retiredFrom = Math.min(file.retiredFrom, length);
+    await this.#trim(file);
   }
 
   /** No write may be running. */
@@ -223,24 +253,39 @@ export class ValueFiles {
     if (this.#isClosed) throw new StoreError('closed', `the value files of ${this.folder} are closed`);
   }
 
-  #hold(files: readonly ValueFile[]): () => void {
-    let held = files;
-    for (const file of held) file.holds += 1;
+  #hold(file: ValueFile, end: number): () => void {
+    const hold = { end };
+    file.holds.add(hold);
     return () => {
-      for (const file of held) {
-        file.holds -= 1;
-        // If that fails, the next start finds the file unused.
-        if (file.isRetired) this.#removeIfUnused(file).catch(() => undefined);
-      }
-      held = [];
+      // If that fails, the next start finds the bytes unused.
+      if (file.holds.delete(hold) && end >= file.retiredFrom) this.#trim(file).catch(() => undefined);
     };
   }
 
-  async #removeIfUnused({ number, holds, log }: ValueFile): Promise<void> {
-    if (holds > 0 || this.#isClosed) return;
-    this.#files.delete(number);
-    const closed = log === null ? Promise.resolve() : promisify(log.close)();
-    await this.#track(closed.then(() => this.disk.remove(this.#pathOf(number))));
+  /** Deletes the retired bytes, unless a view or a read may need some of them. */
+  async #trim(file: ValueFile): Promise<void> {
+    const { number, log, holds, retiredFrom } = file;
+    if (this.#isClosed || !this.#files.has(number) || [...holds].some(({ end }) => end > retiredFrom)) return;
+    if (file.isRetired) {
+      this.#files.delete(number);
+      await this.#afterTrims(file, async () => {
+        if (log !== null) await promisify(log.close)();
+        await this.disk.remove(this.#pathOf(number));
+      });
+    } else if (retiredFrom < file.bytes && log?.truncate !== undefined) {
+      file.bytes = retiredFrom;
+      await this.#afterTrims(file, promisify(log.truncate).bind(log, retiredFrom));
+    }
+  }
+
+  #afterTrims(file: ValueFile, trim: () => Promise<void>): Promise<void> {
+    const done = file.trimmed
+      .then(() => trim())
+      .catch((error: unknown) => {
+        throw this.#failure('shrink', file.number, error);
+      });
+    file.trimmed = done.catch(() => undefined);
+    return this.#track(done);
   }
 
   #track<T>(work: Promise<T>): Promise<T> {
@@ -253,7 +298,7 @@ export class ValueFiles {
     return join(this.folder, fileName(number));
   }
 
-  #failure(doing: 'read' | 'write', number: number, cause: unknown): StoreError {
+  #failure(doing: 'read' | 'write' | 'shrink', number: number, cause: unknown): StoreError {
     const { code, message } = cause as NodeJS.ErrnoException;
     const isFull = code === 'ENOSPC' || code === 'EDQUOT';
     return new StoreError(isFull ? 'full' : 'io', `${doing} ${this.#pathOf(number)}: ${message}`, { cause });
