@@ -8,6 +8,7 @@ import { AutoCompaction } from '../background/auto-compaction.js';
 import { AutoDefragmentation } from '../background/auto-defragmentation.js';
 import { CorruptionCheck } from '../background/corruption-check.js';
 import { followClusterVersion } from '../background/directory-format.js';
+import { DiskHeadroom } from '../background/disk-headroom.js';
 import { LeaseExpiry } from '../background/lease-expiry.js';
 import { giveMemoryNotice } from '../background/memory-notice.js';
 import { OwnHealth } from '../background/own-health.js';
@@ -122,13 +123,15 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
     metrics,
     logger,
     memoryLimit: deps.environment.memoryLimit,
-    diskFull: () => deps.ballast.missing,
+    diskFull: (): boolean => deps.ballast.missing || headroom.isLow,
     peerFaults: () => peerFaults(deps),
     unreachable: () =>
       peerFaults(deps).map(({ memberId, name, cause }) => {
         return `member ${name === '' ? formatId(memberId) : name} cannot be reached: ${cause}`;
       }),
   });
+  const freeBytes = () => deps.files.disk.freeBytes?.(deps.files.folder);
+  const headroom = new DiskHeadroom(member, freeBytes);
   const standbys = openRegistrar(member, (): Policy => ladder.policy.policy);
   const ladder: Ladder = openLadder(member, standbys.registrar, ladderMetrics, deps.replicaSet);
   metrics.include(reserveRegistry(member, ladder.executor), certificateRegistry(deps.clientPort, deps.peerPort));
@@ -158,7 +161,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
     config.autoCompaction.mode === 'off'
       ? null
       : new AutoCompaction(member, config.autoCompaction, logger, { ...deps.files, clusterId: deps.clusterId });
-  const defragmentation = new AutoDefragmentation(member, () => deps.files.disk.freeBytes?.(deps.files.folder));
+  const defragmentation = new AutoDefragmentation(member, freeBytes);
   const corruption = new CorruptionCheck(member, leaderCalls, config);
   const { version, executor } = ladder;
   const tasks = [
@@ -173,6 +176,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
     standbys,
     compaction,
     defragmentation,
+    headroom,
     corruption,
     backups,
   ];

@@ -1,6 +1,8 @@
 /** The disk space that the files of the state take. Measured on demand, at most once a second. */
 import { join } from 'node:path';
 import { type Disk, systemDisk } from '@understudy/store';
+import { isValueFile } from '../store/value-files.js';
+import { headroomBytes } from './headroom.js';
 
 const FRESH_MS = 1000;
 
@@ -37,6 +39,14 @@ export class DiskUsage {
     return this.#measuring;
   }
 
+  /** The free space that it takes to shrink a state of `keys` keys; null if `availableBytes` are enough. */
+  async headroomAbove(availableBytes: number, keys: number): Promise<number | null> {
+    // With ample space, no file is measured.
+    if (headroomBytes(Number.POSITIVE_INFINITY, keys) <= availableBytes) return null;
+    const bytes = headroomBytes(await sizeOf(this.#directory(), (name) => !isValueFile(name)), keys);
+    return bytes > availableBytes ? bytes : null;
+  }
+
   /** Files were written or deleted: the next call measures again. */
   changed(): void {
     this.#measuredAtMs = Number.NEGATIVE_INFINITY;
@@ -44,9 +54,9 @@ export class DiskUsage {
 }
 
 /** LevelDB may delete files meanwhile: those count as 0 bytes. */
-async function sizeOf({ current, disk }: Place): Promise<number> {
+async function sizeOf({ current, disk }: Place, isCounted: (name: string) => boolean = () => true): Promise<number> {
   const measuring = disk.sizeOf === undefined ? systemDisk : disk;
-  const names = await measuring.list(current).catch(() => []);
+  const names = (await measuring.list(current).catch(() => [])).filter(isCounted);
   const sizes = await Promise.all(names.map((name) => measuring.sizeOf?.(join(current, name)).catch(() => null)));
   return sizes.reduce((sum: number, size) => sum + (size ?? 0), 0);
 }

@@ -91,17 +91,18 @@ export class IndexFolder implements SavedIndex {
 
   /**
    * Replaces the index by that of the last flush. `pause` is awaited between pieces; if it rejects, the earlier index
-   * stays.
+   * stays. It also stays if the new one would leave less free space than `headroomBytes`.
    */
-  async save(mvcc: Mvcc, pause: () => Promise<void>): Promise<void> {
+  async save(mvcc: Mvcc, pause: () => Promise<void>, headroomBytes = 0): Promise<void> {
     const next = `${this.#path}${NEXT}`;
     this.isLost = false;
     await this.disk.remove(next);
     await this.disk.makeFolder(next);
+    const sparedBytes = Math.max(SPARED_BYTES, headroomBytes);
     const index = mvcc.saveIndex();
     try {
       for (let piece = index.next(VERSIONS_A_PIECE), number = 0; piece !== null; number++) {
-        await this.#write(join(next, String(number)), piece);
+        await this.#write(join(next, String(number)), piece, sparedBytes);
         piece = index.next(VERSIONS_A_PIECE);
         if (piece !== null) await pause();
       }
@@ -134,9 +135,9 @@ export class IndexFolder implements SavedIndex {
     return this.disk.read(join(this.#path, name)).catch(() => null);
   }
 
-  async #write(path: string, bytes: Uint8Array): Promise<void> {
+  async #write(path: string, bytes: Uint8Array, sparedBytes = SPARED_BYTES): Promise<void> {
     const freeBytes = (await this.disk.freeBytes?.(dirname(path))) ?? Number.POSITIVE_INFINITY;
-    if (freeBytes < bytes.length + SPARED_BYTES) throw new Error('the disk is nearly full');
+    if (freeBytes < bytes.length + sparedBytes) throw new Error('the disk is nearly full');
     // Or the system would write a whole large index at once, half a minute later, and hold up the syncs of the log.
     await this.disk.write(path, bytes, { sync: true });
   }

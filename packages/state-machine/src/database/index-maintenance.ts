@@ -8,6 +8,7 @@ import { promisify } from 'node:util';
 import type { CheckOutcome, Mvcc, UnreadCheck } from '@understudy/mvcc';
 import { nextTurn } from '../store/store-calls.js';
 import { CompactionGate } from './compaction-gate.js';
+import { headroomBytes } from './headroom.js';
 import type { IndexFolder } from './index-folder.js';
 
 /** Saved again when this share of the records is newer than the index; after a start or at rest, a smaller one. */
@@ -133,11 +134,11 @@ export class IndexMaintenance {
   async #save(): Promise<void> {
     if (!this.#gate.tryPass(this.mvcc)) return;
     this.#covered = this.#written;
-    const { putBytes, removed } = this.mvcc.stats();
+    const { putBytes, removed, bytes, keys } = this.mvcc.stats();
     this.#coveredPutBytes = putBytes;
     this.#coveredRemoved = removed;
     // Without a new index, the next start only takes longer.
-    await this.folder.save(this.mvcc, () => this.#pauseSaving()).catch(() => undefined);
+    await this.folder.save(this.mvcc, () => this.#pauseSaving(), headroomBytes(bytes, keys)).catch(() => undefined);
     // Or each flush would try again.
     if (this.folder.dropLists >= MAX_DROP_LISTS && !this.#end.signal.aborted) await this.folder.remove();
   }
