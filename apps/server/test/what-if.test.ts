@@ -8,7 +8,9 @@ import {
   trackMember,
 } from '@understudy/membership';
 import { WhatIfCommand } from '@understudy/protocol';
+import { formatId, LadderTable, MemberTable, newMemberRecord, StandbyTable } from '@understudy/state-machine';
 import { describe, expect, it } from 'vitest';
+import { carryOut } from '../src/observe/what-if/carry-out.js';
 import { tryCommand } from '../src/observe/what-if/commands.js';
 import { machineNamed, machinesIn } from '../src/observe/what-if/machines.js';
 import { type Model, modelOf } from '../src/observe/what-if/model.js';
@@ -49,6 +51,23 @@ function standby(id: number, rest: Partial<StandbyView> = {}): StandbyView {
   };
 }
 
+function tablesOf({ members, standbys }: ClusterView): Pick<Model, 'tables' | 'confState'> {
+  const tables = { members: new MemberTable(), ladder: new LadderTable(), standbys: new StandbyTable() };
+  for (const { id, peerUrls, zone, promotion, draining } of members) {
+    tables.members.put(newMemberRecord({ id, peerUrls, zone, promotion }));
+    tables.ladder.setDrain({ id, draining }, tables.members);
+  }
+  const reports = standbys.map(({ untrusted: _, ...one }) => ({
+    ...one,
+    protocol: PROTOCOL,
+    registration: formatId(one.registrationId),
+  }));
+  tables.standbys.register({ standbys: reports }, tables.members);
+  const ids = (role: string): number[] => members.filter((one) => one.role === role).map(({ id }) => id);
+  const simple = { votersOutgoing: [], learnersNext: [], autoLeave: false };
+  return { tables, confState: { voters: ids('voter'), learners: ids('learner'), ...simple } };
+}
+
 /** Three voters, of which n101 leads. */
 function model(rest: Partial<ClusterView> = {}, policy: Partial<Policy> = {}): Model {
   const view: ClusterView = {
@@ -63,7 +82,13 @@ function model(rest: Partial<ClusterView> = {}, policy: Partial<Policy> = {}): M
     ...{ lastIndex: 100, electionTimeoutMs: 1000, protocol: 1, outgoingVoters: [], removals: [], alarms: [] },
     ...{ members: [101, 102, 103].map((id) => member(id)), standbys: [standby(1)], ...rest },
   };
-  return modelOf(view, { policy: { ...POLICY, ...policy }, nowMs: NOW_MS, copyMs: 4000, removedStandBy: true });
+  return modelOf(view, {
+    ...tablesOf(view),
+    policy: { ...POLICY, ...policy },
+    nowMs: NOW_MS,
+    copyMs: 4000,
+    removedStandBy: true,
+  });
 }
 
 function played(start: Model, fail: readonly string[], command?: Partial<WhatIfCommand>): Timeline {
@@ -166,4 +191,25 @@ it('a name that two machines have, and a zone that none has, are errors', () => 
     '2 machines are "n101"',
   );
   expect(() => machinesIn(model(), '')).toThrow('no machine has a zone');
+});
+
+it('a removal of two voters, of which one is drained, only demotes that one, as the real change does', () => {
+  const members = [...model().members, member(104), member(105, { draining: true })];
+  const planned = { term: 2, configIndex: 1, text: '', cause: 'over-size', automatic: true } as const;
+  const after = carryOut(model({ members, standbys: [] }), { type: 'remove', memberIds: [104, 105], ...planned });
+  expect(after.members.slice(3)).toMatchObject([{ name: 'n105', role: 'learner' }]);
+  expect(after.standbys).toMatchObject([{ name: 'n104', drained: false }]);
+  expect(after.removals).toEqual([{ atMs: NOW_MS, memberIds: [104] }]);
+});
+
+it('the real tables stay unchanged', () => {
+  const start = model();
+  const { members, ladder, standbys } = start.tables;
+  const content = () => structuredClone([members.list(), standbys.list(), ladder.removals, ladder.isDraining(101)]);
+  const writes = () => [members, ladder, standbys].flatMap((table) => table.takeWrites());
+  const before = content();
+  writes();
+  expect(played(start, [], { type: 'drain', machine: 'n101' }).model.standbys).toMatchObject([{ drained: true }]);
+  played(start, ['n102']);
+  expect([content(), writes()]).toEqual([before, []]);
 });

@@ -42,7 +42,7 @@ export type { TokenGrant } from './records/token-grant.js';
 export { ReplicatedState } from './replicated-state.js';
 export { openDamagedState } from './salvage/damaged-state.js';
 export { closeStore, nextTurn } from './store/store-calls.js';
-export { applyChange, refuseChange, type Tables } from './tables/conf-changes.js';
+export { applyChange, copyTables, refuseChange, type Tables } from './tables/conf-changes.js';
 export { hasLeft, type KnownMembership } from './tables/has-left.js';
 export { type LadderOutcome, LadderTable } from './tables/ladder-table.js';
 export { MemberTable } from './tables/member-table.js';

@@ -109,7 +109,7 @@ export function clusterView(
 }
 
 /** The role in the configuration. A voter that a joint step removes already counts as a standby for the planner. */
-function roleOf({ id, reader }: MemberRecord, { confState }: RaftNodeStatus): MemberRole {
+export function roleOf({ id, reader }: MemberRecord, { confState }: Pick<RaftNodeStatus, 'confState'>): MemberRole {
   if (confState.voters.includes(id)) return MemberRole.Voter;
   if (!isLearner(confState, id)) return MemberRole.Standby;
   return reader ? MemberRole.Reader : MemberRole.Learner;

@@ -3,9 +3,9 @@
  * present view, and then the change is proposed. The services translate refusals. If another change is under way, or a
  * leader has just been elected, the command waits and is checked again.
  */
+
 import { once } from 'node:events';
 import {
-  type AddRequest,
   type CheckOptions,
   type CheckResult,
   type ClusterView,
@@ -21,21 +21,16 @@ import {
   type RefusalReason,
 } from '@understudy/membership';
 import { etcdErrors, RpcError } from '@understudy/protocol';
-import { type ConfChange, ConfChangeTransition, ConfChangeType } from '@understudy/raft-core';
+import type { ConfChange } from '@understudy/raft-core';
 import { RaftNodeError } from '@understudy/raft-node';
 import type { Call } from '@understudy/rpc-server';
-import {
-  type ConfChangeContext,
-  commands,
-  encodeConfChangeContext,
-  type MemberRecord,
-  newMemberRecord,
-} from '@understudy/state-machine';
+import { commands, type MemberRecord } from '@understudy/state-machine';
 import { fromRaft } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import type { CurrentPolicy } from './current-policy.js';
 import type { LadderExecutor } from './executor.js';
 import { MARKS, type Marks, unusedId } from './marks.js';
+import { addition, demotion, type NewMember, promotionToVoter, removal, urlUpdate } from './operator-change.js';
 
 /** How long a command waits for a change that is under way, unless its caller has less time. */
 const WAIT_MS = 5000;
@@ -49,13 +44,6 @@ export class RefusedChange extends Error {
     super(text);
     this.reason = reason;
   }
-}
-
-type Given = 'zone' | 'promotion' | 'triggers' | 'replaces';
-
-export interface NewMember extends Partial<Pick<MemberRecord, Given>> {
-  readonly role: AddRequest['role'];
-  readonly peerUrls: readonly string[];
 }
 
 export interface MemberCommandsDeps {
@@ -75,22 +63,18 @@ export class MemberCommands {
   }
 
   /** The id of the new member. */
-  async add({ role, ...given }: NewMember, call: Call): Promise<number> {
+  async add(given: NewMember, call: Call): Promise<number> {
     const { member, policy, marks = MARKS } = this.#deps;
     const id = unusedId(member.state.members, marks);
-    const reader = role === 'reader';
-    const promotion = role === 'join' ? 'join' : (given.promotion ?? 'manual');
-    const pin = role === 'voter' ? { pinnedAtVersion: policy.version } : {};
-    const record = newMemberRecord({ ...given, id, reader, promotion, ...pin, addedAtMs: marks.epochMs() });
-    const type = role === 'voter' ? ConfChangeType.AddNode : ConfChangeType.AddLearnerNode;
+    const change = addition({ ...given, id, addedAtMs: marks.epochMs() }, policy.version);
     await this.#attempt(call, async () => {
-      const { peerUrls, replaces } = record;
+      const { role, peerUrls, replaces = 0 } = given;
       this.#judge((view) =>
         replaces === 0
           ? checkAddMember(view, { id, role, peerUrls }, policy.policy, this.#options)
           : checkReplace(view, { id, peerUrls, replaces }, policy.policy),
       );
-      await this.#change(type, record, call);
+      await this.#change(change, call);
     });
     return id;
   }
@@ -100,37 +84,35 @@ export class MemberCommands {
       const record = this.#find(id);
       this.#judge((view) => checkRemoveMember(view, id, this.#options));
       if (id === this.#deps.member.id) await this.#handOver();
-      await this.#change(ConfChangeType.RemoveNode, record, call, { withdrawn: true });
+      await this.#change(removal(record), call);
     });
   }
 
   update(id: number, peerUrls: readonly string[], call: Call): Promise<void> {
     return this.#attempt(call, async () => {
-      const record = { ...this.#find(id), peerUrls };
+      const record = this.#find(id);
       this.#judge((view) => checkUpdate(view, id, peerUrls));
-      await this.#change(ConfChangeType.UpdateNode, record, call);
+      await this.#change(urlUpdate(record, peerUrls), call);
     });
   }
 
   promote(id: number, call: Call): Promise<void> {
     return this.#attempt(call, async () => {
       const { policy } = this.#deps;
-      const record = { ...this.#find(id), pinnedAtVersion: policy.version };
+      const record = this.#find(id);
       this.#judge((view) => checkPromote(view, id, policy.policy, this.#options));
-      await this.#change(ConfChangeType.AddNode, record, call);
+      await this.#change(promotionToVoter(record, policy.version), call);
     });
   }
 
   /** The voter stays as a learner that only a command promotes. */
   demote(id: number, call: Call): Promise<void> {
     return this.#attempt(call, async () => {
-      // The learner no longer replaces anyone; otherwise it would be promoted again.
-      const asLearner = { promotion: 'manual', triggers: {}, pinnedAtVersion: null, replaces: 0 } as const;
-      const record: MemberRecord = { ...this.#find(id), ...asLearner };
+      const record = this.#find(id);
       // Demoting a voter removes a vote, exactly as removing the voter does.
       this.#judge((view) => checkRemoveMember(view, id, this.#options));
       if (id === this.#deps.member.id) await this.#handOver();
-      await this.#change(ConfChangeType.AddLearnerNode, record, call);
+      await this.#change(demotion(record), call);
     });
   }
 
@@ -211,17 +193,7 @@ export class MemberCommands {
     await this.#deps.member.readBarrier({ raw: null, timeoutMs }).catch(() => undefined);
   }
 
-  async #change(
-    type: ConfChangeType,
-    record: MemberRecord,
-    call: Call,
-    context: Partial<ConfChangeContext> = {},
-  ): Promise<void> {
-    const change: ConfChange = {
-      transition: ConfChangeTransition.Auto,
-      changes: [{ type, nodeId: record.id }],
-      context: encodeConfChangeContext({ members: [record], ...context }),
-    };
+  async #change(change: ConfChange, call: Call): Promise<void> {
     const options = call.timeoutMs === undefined ? {} : { timeoutMs: call.timeoutMs };
     await this.#deps.member.node.changeMembership(change, options);
   }

@@ -116,11 +116,11 @@ function activate(action: ActivateAction, { members, standbys }: Tables, marks: 
   });
 }
 
-function changeOf(changes: Changes, context: ConfChangeContext): ConfChange {
+export function changeOf(changes: Changes, context: ConfChangeContext): ConfChange {
   return { transition: ConfChangeTransition.Auto, changes, context: encodeConfChangeContext(context) };
 }
 
-function recordOf({ members }: Tables, id: number): MemberRecord {
+export function recordOf({ members }: Tables, id: number): MemberRecord {
   const record = members.get(id);
   if (record === undefined) throw new ActionDropped(`member ${formatId(id)} is gone`);
   return record;

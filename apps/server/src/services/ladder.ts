@@ -204,12 +204,15 @@ const ROLES: ReadonlyMap<number, 'join' | 'learner' | 'reader' | 'voter'> = new 
 ]);
 
 /** `manual`, `auto`, or triggers that apply to this learner regardless of the policy. */
-function promotionOf(text: string): { readonly promotion?: MemberPromotion; readonly triggers?: MemberTriggers } {
+export function promotionOf(text: string): {
+  readonly promotion?: MemberPromotion;
+  readonly triggers?: MemberTriggers;
+} {
   if (text === '' || text === 'manual') return {};
   if (text === 'auto') return { promotion: 'auto' };
   const triggers = parseTriggers(text);
   if (triggers !== undefined) return { promotion: 'auto', triggers };
-  throw invalid(`promote must be manual, auto, or some of join,size,failover, not '${text}'`);
+  throw invalid(`promote must be manual, auto, or some of join,size,failover, not '${text.slice(0, 256)}'`);
 }
 
 export function invalid(text: string): RpcError {

@@ -12,6 +12,11 @@ export interface Tables {
   readonly standbys: StandbyTable;
 }
 
+/** Independent tables on which changes can be tried. They have no events and no migration, and must not be stored. */
+export function copyTables({ members, ladder, standbys }: Tables): Tables {
+  return { members: members.copy(), ladder: ladder.copy(), standbys: standbys.copy() };
+}
+
 /** The reason to refuse a configuration change; null to apply it. */
 export function refuseChange(change: ConfChange, { members, standbys }: Tables): string | null {
   return refuseConfChange(change, members) ?? refuseActivation(change, standbys);

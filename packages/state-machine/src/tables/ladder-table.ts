@@ -213,6 +213,20 @@ export class LadderTable {
     }
   }
 
+  /** See `copyTables`. The values can be shared, since every change replaces them. */
+  copy(): LadderTable {
+    const copy = new LadderTable();
+    copy.#policy = this.#policy;
+    copy.#draining = this.#draining;
+    copy.#leaves = this.#leaves;
+    copy.#silences = this.#silences;
+    copy.#removals = this.#removals;
+    copy.#version = this.#version;
+    copy.#memoryLimits = this.#memoryLimits;
+    copy.#backups = this.#backups;
+    return copy;
+  }
+
   /** Rows changed since the last call, for the next flush. */
   takeWrites(): StoreWrite[] {
     const writes = [...this.#dirty].map((row): StoreWrite => {

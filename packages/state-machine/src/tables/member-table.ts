@@ -66,6 +66,15 @@ export class MemberTable {
     }
   }
 
+  /** See `copyTables`. */
+  copy(): MemberTable {
+    const copy = new MemberTable();
+    for (const [id, record] of this.#members) copy.#members.set(id, record);
+    for (const id of this.#leaving) copy.#leaving.add(id);
+    for (const id of this.#removed) copy.#removed.add(id);
+    return copy;
+  }
+
   /** Rows changed since the last call, for the next flush. */
   takeWrites(): StoreWrite[] {
     const writes: StoreWrite[] = [];

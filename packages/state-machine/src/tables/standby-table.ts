@@ -156,6 +156,15 @@ export class StandbyTable {
     });
   }
 
+  /** See `copyTables`. */
+  copy(): StandbyTable {
+    const copy = new StandbyTable();
+    for (const [registration, record] of this.#standbys) copy.#standbys.set(registration, record);
+    for (const [urls, registration] of this.#byUrls) copy.#byUrls.set(urls, registration);
+    for (const [urls, history] of this.#machines) copy.#machines.set(urls, history);
+    return copy;
+  }
+
   /** Rows changed since the last call, for the next flush. */
   takeWrites(): StoreWrite[] {
     const writes = [...this.#dirty].map((registration): StoreWrite => {

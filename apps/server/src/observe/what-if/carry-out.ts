@@ -1,38 +1,34 @@
-/** What an action of the planner makes of a model. It follows `ladder/planned-change.ts`, which makes the real entries. */
-import { type Action, type ActivateAction, type RemoveAction, takesPlaceOf } from '@understudy/membership';
-import {
-  type Model,
-  type ModelMember,
-  withLeader,
-  withMembers,
-  withNewMember,
-  withoutMembers,
-  withStandby,
-} from './model.js';
+/** Applies an action of the planner to a model, with the change that the leader would propose for it. */
+import type { Action } from '@understudy/membership';
+import { formatId } from '@understudy/state-machine';
+import { plannedChange } from '../../ladder/planned-change.js';
+import { type Model, withLeader } from './model.js';
+import { withChange, withPolicy, withTables } from './table-changes.js';
 
 export function carryOut(model: Model, action: Action): Model {
   switch (action.type) {
     case 'promote':
-      return action.memberIds.reduce(promote, model);
-    case 'swap': {
-      const pinned = model.members.some(({ id, pinned }) => id === action.demoteId && pinned);
-      const spare = { role: 'learner', promotion: 'auto', triggers: { join: false }, pinned: false } as const;
-      return withMembers(withMembers(model, [action.promoteId], { role: 'voter', pinned }), [action.demoteId], spare);
-    }
+    case 'swap':
     case 'remove':
-      return remove(model, action);
-    case 'activate':
-      return activate(model, action);
+    case 'activate': {
+      let { lastId } = model;
+      // The model keeps times on its own clock, and reads none from the tables.
+      const change = plannedChange(action, model.tables, { newId: () => ++lastId, epochMs: () => 0 });
+      return withChange({ ...model, lastId }, change);
+    }
     case 'reserve': {
       const { registrationId, purpose, forMemberId, term } = action;
-      const reservation = { token: model.lastId + 1, term, purpose, forMemberId };
-      return { ...withStandby(model, registrationId, { reservation }), lastId: reservation.token };
+      const token = model.lastId + 1;
+      const request = { registration: formatId(registrationId), token, term, purpose, forMemberId };
+      return withTables({ ...model, lastId: token }, ({ standbys }) => standbys.reserve(request));
     }
-    case 'release':
-      return withStandby(model, action.registrationId, { reservation: null });
+    case 'release': {
+      const request = { registration: formatId(action.registrationId), token: action.token };
+      return withTables(model, ({ standbys }) => standbys.release(request));
+    }
     case 'forget': {
-      const forgotten = new Set(action.registrationIds);
-      return { ...model, standbys: model.standbys.filter(({ registrationId }) => !forgotten.has(registrationId)) };
+      const registrations = action.registrationIds.map(formatId);
+      return withTables(model, ({ standbys }) => standbys.forget({ registrations }));
     }
     case 'transfer-leadership':
       return withLeader(model, action.toId);
@@ -44,32 +40,4 @@ export function carryOut(model: Model, action: Action): Model {
     case 'fix-active-size':
       return withPolicy(model, { ...model.policy, activeSize: action.size }, true);
   }
-}
-
-/** A size that is set ends the protection of voters that an operator has made. */
-export function withPolicy(model: Model, policy: Model['policy'], setsSize: boolean): Model {
-  const members = setsSize ? model.members.map((member) => ({ ...member, pinned: false })) : model.members;
-  return { ...model, policy, members };
-}
-
-function promote(model: Model, id: number): Model {
-  const learner = model.members.find((member) => member.id === id) as ModelMember;
-  const pinned = learner.pinned || model.members.some((old) => old.pinned && takesPlaceOf(learner, old));
-  return withMembers(model, [id], { role: 'voter', pinned });
-}
-
-function remove(model: Model, { memberIds, automatic }: RemoveAction): Model {
-  const isWithdrawn = (old: ModelMember): boolean =>
-    old.draining || model.members.some((other) => takesPlaceOf(other, old));
-  const removals = automatic ? [...model.removals, { atMs: model.nowMs, memberIds }] : model.removals;
-  return { ...withoutMembers(model, memberIds, isWithdrawn), removals };
-}
-
-function activate(model: Model, { registrationId, purpose, forMemberId, promotion, triggers }: ActivateAction): Model {
-  const standby = model.standbys.find((one) => one.registrationId === registrationId);
-  if (standby === undefined) return model;
-  const { key, name, peerUrls, zone, ordinal = null } = standby;
-  const replaces = purpose === 'drain' ? forMemberId : 0;
-  const how = { role: 'learner', origin: 'automation', promotion, triggers, replaces } as const;
-  return withNewMember(model, { key, name, peerUrls, zone, ordinal, ...how });
 }

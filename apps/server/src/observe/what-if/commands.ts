@@ -1,7 +1,8 @@
 /**
- * An operator's commands, tried on a model. Each is judged by the checks that `ladder/member-commands.ts` makes, and has
- * the effect that it has there.
+ * An operator's commands, tried on a model. Each is validated by the checks that `ladder/member-commands.ts` makes, and
+ * applies the change that is proposed there.
  */
+
 import {
   type CheckOptions,
   type CheckResult,
@@ -14,24 +15,24 @@ import {
   checkReplace,
   checkReplaceByStandby,
   checkUpdate,
-  parseTriggers,
   pickTransferTarget,
 } from '@understudy/membership';
 import type { WhatIfCommand } from '@understudy/protocol';
+import {
+  addition,
+  demotion,
+  type NewMember,
+  promotionToVoter,
+  removal,
+  urlUpdate,
+} from '../../ladder/operator-change.js';
+import { recordOf } from '../../ladder/planned-change.js';
 import { canonicalPeerUrls } from '../../services/cluster.js';
 import { DEFAULT_LEAVE_MS } from '../../services/departure.js';
-import { invalid } from '../../services/ladder.js';
+import { invalid, promotionOf } from '../../services/ladder.js';
 import { isMember, labelOf, machineNamed, quoted } from './machines.js';
-import {
-  type Model,
-  type ModelMember,
-  type Newcomer,
-  withLeader,
-  withMembers,
-  withNewMember,
-  withoutMembers,
-  withStandby,
-} from './model.js';
+import { type Model, type ModelMember, withLeader, withMembers, withStandby } from './model.js';
+import { NEW_MEMBER, standbyAt, withChange, withTables } from './table-changes.js';
 
 /** `text` is what the command does, or why it is refused. */
 export type Tried =
@@ -42,7 +43,6 @@ type Command = (model: Model, command: WhatIfCommand, options: CheckOptions) => 
 type MemberCommand = (model: Model, member: ModelMember, command: WhatIfCommand, options: CheckOptions) => Tried;
 
 const ALLOWED = { ok: true } as const;
-const AS_LEARNER = { role: 'learner', promotion: 'manual', triggers: {}, pinned: false, replaces: 0 } as const;
 const ROLES = ['join', 'learner', 'reader', 'voter'] as const;
 
 const checked = (check: CheckResult, text: string, change: () => Model): Tried =>
@@ -60,34 +60,32 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   add,
   remove: onMember((model, { id, ...member }, _command, options) =>
     checked(checkRemoveMember(model, id, options), `${labelOf(member)} is removed${handOver(model, id).text}`, () =>
-      withoutMembers(handOver(model, id).model, [id], () => true),
+      withChange(handOver(model, id).model, removal(recordOf(model.tables, id))),
     ),
   ),
   promote: onMember((model, member, _command, options) => {
     if (member.role === 'voter') return { ok: true, text: `${labelOf(member)} is a voter already`, model };
     return checked(checkPromote(model, member.id, model.policy, options), `${labelOf(member)} becomes a voter`, () =>
-      withMembers(model, [member.id], { role: 'voter', pinned: true }),
+      withChange(model, promotionToVoter(recordOf(model.tables, member.id), model.tables.ladder.policyVersion)),
     );
   }),
   demote: onMember((model, { id, ...member }, _command, options) => {
     if (member.role !== 'voter') return { ok: true, text: `${labelOf(member)} does not vote anyway`, model };
     const text = `${labelOf(member)} becomes a learner${handOver(model, id).text}`;
     return checked(checkRemoveMember(model, id, options), text, () =>
-      withMembers(handOver(model, id).model, [id], AS_LEARNER),
+      withChange(handOver(model, id).model, demotion(recordOf(model.tables, id))),
     );
   }),
   replace: onMember(replace),
   update: onMember((model, member, command) => {
     const peerUrls = canonicalPeerUrls(command.peerUrls);
     return checked(checkUpdate(model, member.id, peerUrls), `${labelOf(member)} is reached at ${peerUrls}`, () =>
-      withMembers(model, [member.id], { peerUrls }),
+      withChange(model, urlUpdate(recordOf(model.tables, member.id), peerUrls)),
     );
   }),
   drain: onMember((model, member) => drain(model, member, ALLOWED)),
   'cancel-drain': onMember((model, member) =>
-    checked(checkDrainCancel(model, member.id), `${labelOf(member)} stays`, () =>
-      withMembers(model, [member.id], { draining: false }),
-    ),
+    checked(checkDrainCancel(model, member.id), `${labelOf(member)} stays`, () => withDrain(model, member.id, false)),
   ),
   leave: onMember(leave),
   'move-leader': onMember((model, member) => {
@@ -133,17 +131,9 @@ function add(model: Model, command: WhatIfCommand, options: CheckOptions): Tried
     model.policy,
     options,
   );
-  const how: Partial<Newcomer> =
-    role === 'join' ? { promotion: 'join' } : { role, pinned: role === 'voter', ...promotionOf(command.promote) };
-  const added = { ...machine, ...how };
-  return checked(check, `${added.name} is added as a ${added.role}`, () => withNewMember(model, added));
-}
-
-function promotionOf(text: string): Partial<Pick<Newcomer, 'promotion' | 'triggers'>> {
-  if (text === '' || text === 'manual') return {};
-  const triggers = text === 'auto' ? {} : parseTriggers(text);
-  if (triggers !== undefined) return { promotion: 'auto', triggers };
-  throw invalid(`promote must be manual, auto, or some of join,size,failover, not ${quoted(text)}`);
+  const added = { ...machine, role, ...promotionOf(command.promote) };
+  const text = `${machine.name} is added as a ${role === 'join' ? 'learner' : role}`;
+  return checked(check, text, () => withNewMember(model, added));
 }
 
 function replace(model: Model, old: ModelMember, command: WhatIfCommand): Tried {
@@ -155,13 +145,17 @@ function replace(model: Model, old: ModelMember, command: WhatIfCommand): Tried 
     model.policy,
   );
   return checked(check, `${machine.name} is added as a learner, to replace ${labelOf(old)}`, () =>
-    withNewMember(model, { ...machine, promotion: 'join', replaces: old.id }),
+    withNewMember(model, { ...machine, role: 'join', replaces: old.id }),
   );
 }
 
 function drain(model: Model, member: ModelMember, before: CheckResult): Tried {
   const check = before.ok ? checkDrain(model, member.id, model.policy) : before;
-  return checked(check, `${labelOf(member)} is drained`, () => withMembers(model, [member.id], { draining: true }));
+  return checked(check, `${labelOf(member)} is drained`, () => withDrain(model, member.id, true));
+}
+
+function withDrain(model: Model, id: number, draining: boolean): Model {
+  return withTables(model, ({ ladder, members }) => ladder.setDrain({ id, draining }, members));
 }
 
 function leave(model: Model, member: ModelMember, command: WhatIfCommand): Tried {
@@ -173,18 +167,15 @@ function leave(model: Model, member: ModelMember, command: WhatIfCommand): Tried
   );
 }
 
-/** A standby with these URLs is the machine that comes. */
-function newcomer({ standbys }: Model, command: WhatIfCommand, name: string): Newcomer {
+function newcomer(model: Model, command: WhatIfCommand, name: string): Pick<ModelMember, 'name' | 'peerUrls' | 'zone'> {
   const peerUrls = canonicalPeerUrls(command.peerUrls);
-  const standby = standbys.find((one) => one.peerUrls.some((url) => peerUrls.includes(url)));
-  const label = name.slice(0, 256) || standby?.name || 'the new member';
-  return {
-    key: standby?.key ?? 'new',
-    name: label,
-    role: 'learner',
-    peerUrls,
-    zone: command.zone || (standby?.zone ?? ''),
-  };
+  return { name: name.slice(0, 256) || standbyAt(model, peerUrls)?.name || NEW_MEMBER, peerUrls, zone: command.zone };
+}
+
+function withNewMember(model: Model, { name, ...given }: NewMember & { readonly name: string }): Model {
+  const id = model.lastId + 1;
+  const change = addition({ ...given, id, addedAtMs: 0 }, model.tables.ladder.policyVersion);
+  return withMembers(withChange({ ...model, lastId: id }, change), [id], { name });
 }
 
 /** A leader gives up its vote only after it has handed over. */

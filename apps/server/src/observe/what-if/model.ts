@@ -2,16 +2,17 @@
  * A cluster as a value, on which failures, commands and the planner's actions can be tried. Members that answer stay in
  * sync, those that are behind catch up at a known moment, and those that are down stay down. Pure.
  */
+
 import {
   type ClusterView,
   estimateCatchUpMs,
-  MEMBER_DEFAULTS,
   type MemberView,
   type Policy,
   type StandbyView,
   trackMember,
 } from '@understudy/membership';
-import { formatId } from '@understudy/state-machine';
+import type { ConfState } from '@understudy/raft-core';
+import { formatId, type Tables } from '@understudy/state-machine';
 
 export interface ModelMember extends MemberView {
   /** Of its machine, through all roles. */
@@ -29,6 +30,9 @@ export interface ModelStandby extends StandbyView {
 export interface Model extends ClusterView {
   readonly members: readonly ModelMember[];
   readonly standbys: readonly ModelStandby[];
+  /** May be the real tables, so only `table-changes.ts` changes them, on a copy. */
+  readonly tables: Tables;
+  readonly confState: ConfState;
   readonly policy: Policy;
   readonly nowMs: number;
   /** How long a new member needs to copy the state. */
@@ -39,7 +43,7 @@ export interface Model extends ClusterView {
   readonly lastId: number;
 }
 
-export type Basis = Pick<Model, 'policy' | 'nowMs' | 'copyMs' | 'removedStandBy'>;
+export type Basis = Pick<Model, 'tables' | 'confState' | 'policy' | 'nowMs' | 'copyMs' | 'removedStandBy'>;
 
 /** A change of members that is under way is taken as done. */
 export function modelOf(view: ClusterView, basis: Basis): Model {
@@ -81,60 +85,6 @@ export function withMembers(model: Model, ids: readonly number[], change: Partia
 
 export function withStandby(model: Model, id: number, change: Partial<ModelStandby>): Model {
   return { ...model, standbys: model.standbys.map((one) => (one.registrationId === id ? { ...one, ...change } : one)) };
-}
-
-export type Newcomer = Pick<ModelMember, 'key' | 'name' | 'role' | 'peerUrls'> & Partial<ModelMember>;
-
-/** Its machine starts at once. If that is a standby, it is none any more. */
-export function withNewMember(model: Model, newcomer: Newcomer): Model {
-  const { nowMs, policy, lastIndex, protocol } = model;
-  const copying = { answers: true, replication: 'snapshot', match: 0 } as const;
-  const member: ModelMember = {
-    ...MEMBER_DEFAULTS,
-    ...copying,
-    id: model.lastId + 1,
-    started: true,
-    protocol: { min: protocol, max: protocol },
-    addedAtMs: nowMs,
-    inSyncAtMs: nowMs + model.copyMs,
-    track: trackMember(undefined, copying, { ...policy, lastIndex }, nowMs),
-    ...newcomer,
-  };
-  const standbys = model.standbys.filter(({ key }) => key !== member.key);
-  return { ...model, members: [...model.members, member], standbys, lastId: member.id };
-}
-
-/** `isWithdrawn`: an operator wants the member out, so the automation does not take its machine again. */
-export function withoutMembers(
-  model: Model,
-  ids: readonly number[],
-  isWithdrawn: (member: ModelMember) => boolean,
-): Model {
-  const stops = ({ leaving, ordinal }: ModelMember): boolean =>
-    leaving != null || (ordinal ?? -1) >= (model.replicas?.count ?? Number.POSITIVE_INFINITY);
-  const comesBack = (member: ModelMember): boolean => member.lost || (member.answers && model.removedStandBy);
-  const back = model.members.filter((member) => ids.includes(member.id) && comesBack(member) && !stops(member));
-  const standbys = back.map((member, at): ModelStandby => {
-    const { key, name, peerUrls, zone, protocol, ordinal = null } = member;
-    return {
-      ...{ key, name, peerUrls, zone, protocol, ordinal },
-      registrationId: model.lastId + 1 + at,
-      clientUrls: [],
-      standbyOnly: false,
-      drained: isWithdrawn(member),
-      connected: true,
-      lastSeenMs: model.nowMs,
-      failedActivations: 0,
-      reservation: null,
-    };
-  });
-  return {
-    ...model,
-    members: model.members.filter(({ id }) => !ids.includes(id)),
-    standbys: [...model.standbys, ...standbys],
-    alarms: model.alarms.filter(({ memberId }) => !ids.includes(memberId)),
-    lastId: model.lastId + back.length,
-  };
 }
 
 export function withLeader(model: Model, leaderId: number): Model {

@@ -6,11 +6,11 @@ import type { Member } from '../../member/member.js';
 import { memberName } from '../../member/member-name.js';
 import { invalid } from '../../services/ladder.js';
 import { holdMessage } from '../../services/ladder-messages.js';
-import { withPolicy } from './carry-out.js';
 import { tryCommand } from './commands.js';
 import { machineNamed, machinesIn } from './machines.js';
 import { type Model, modelOf } from './model.js';
 import { summaryOf } from './summary.js';
+import { withPolicy } from './table-changes.js';
 import { Timeline, withoutIds } from './timeline.js';
 
 export interface WhatIfDeps {
@@ -68,6 +68,8 @@ function presentModel({ member: { state, config }, ladder }: WhatIfDeps): Model 
   return modelOf(
     { ...view, members },
     {
+      tables: state,
+      confState: state.confState,
       policy: ladder.policy.policy,
       nowMs: performance.now(),
       copyMs: 1000 * Math.max(1, Math.ceil(state.mvcc.stats().bytes / bytesPerSecond)),
