@@ -33,14 +33,12 @@ export class CtlError extends Error {
   }
 }
 
+/** A part of etcd's texts, which never change. */
 const AUTHENTICATION_FAILED = /authentication failed/;
 
 export function badArgs(message: string): CtlError {
   return new CtlError(ExitCode.badArgs, message);
 }
-
-/** The client's message for a call that timed out, with the cause. */
-const TOOK_TOO_LONG = /^the call took longer than \d+ ms(?:: (.*))?$/s;
 
 /** An error may repeat its input, which can be megabytes long. */
 const MAX_ERROR_CHARACTERS = 2000;
@@ -52,10 +50,15 @@ export function describeError(error: unknown): string {
 
 function wholeText(error: unknown): string {
   if (error instanceof ClientError && error.code === 'DEADLINE_EXCEEDED') {
-    const [, reason] = TOOK_TOO_LONG.exec(error.message) ?? [];
+    const reason = timeoutReason(error);
     return `context deadline exceeded${reason === undefined ? '' : ` (${reason})`}`;
   }
   return error instanceof Error ? error.message : String(error);
+}
+
+function timeoutReason({ waitedFor, endpoint, cause }: ClientError): string | undefined {
+  if (waitedFor === 'answer') return `${endpoint} has not answered`;
+  return waitedFor === 'connection' && cause instanceof Error ? cause.message : undefined;
 }
 
 export function exitCodeOf(error: unknown): number {

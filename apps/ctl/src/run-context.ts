@@ -58,14 +58,14 @@ const DIAGNOSIS_MS = 500;
 /** The error with what to do, if the member that was asked is up and not to blame. */
 async function explained(error: unknown, client: Client, io: Io): Promise<unknown> {
   if (!(error instanceof ClientError) || error.endpoint === undefined) return error;
-  const { endpoint, message, code } = error;
+  const { endpoint, message, waitedFor } = error;
   const told = (text: string): CtlError => new CtlError(ExitCode.error, text, { cause: error });
   if (etcdErrorName(message) === 'notSupportedForLearner') {
     return told(`${message} (${endpoint} is a learner, and no voter was reached; name one in --endpoints)`);
   }
   // Scripts compare etcd's text.
   if (etcdErrorName(message) === 'noLeader' && io.columns !== undefined) return told(`${message} (see "ctl status")`);
-  if (code !== 'DEADLINE_EXCEEDED' || !message.endsWith('has not answered')) return error;
+  if (waitedFor !== 'answer') return error;
   const status = await client.maintenance.status(endpoint, { timeoutMs: DIAGNOSIS_MS }).catch(() => undefined);
   if (status === undefined) return error;
   const state = status.leader === 0 ? 'has no leader' : 'did not finish the call in time';

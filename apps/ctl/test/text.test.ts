@@ -129,13 +129,14 @@ describe('command lines in the style of Go', () => {
 });
 
 describe('a call that took too long', () => {
-  const late = (reason = ''): string =>
-    describeError(
-      new ClientError('DEADLINE_EXCEEDED', `the call took longer than 5000 ms${reason}`, { outcome: 'unknown' }),
-    );
+  const late = (details = {}): string =>
+    describeError(new ClientError('DEADLINE_EXCEEDED', 'any text', { outcome: 'unknown', ...details }));
 
   it('is printed as by etcdctl, with the cause if there is one', () => {
     expect(late()).toBe('context deadline exceeded');
-    expect(late(': a:1: connect ECONNREFUSED')).toBe('context deadline exceeded (a:1: connect ECONNREFUSED)');
+    expect(late({ waitedFor: 'answer', endpoint: 'a:1' })).toBe('context deadline exceeded (a:1 has not answered)');
+    expect(late({ waitedFor: 'connection', cause: new Error('a:1: connect ECONNREFUSED') })).toBe(
+      'context deadline exceeded (a:1: connect ECONNREFUSED)',
+    );
   });
 });

@@ -46,7 +46,7 @@ async function serve({ onStopSignal, onStarted }: Launcher): Promise<number> {
   }
   for (const reason of parsed.ignored) logger.warn(`ignored: ${reason}`);
   void addressWarnings(config).then((warnings) => {
-    for (const warning of warnings) logger.warn(warning);
+    for (const { code, text } of warnings) logger.warn({ code }, text);
   });
   // The process still ends; this puts the reason in the log.
   process.on('uncaughtExceptionMonitor', (error) => {

@@ -135,7 +135,7 @@ async function openServer(deps: ServerDeps, config: Config): Promise<ListeningSe
   try {
     return await new Server(deps, config).start();
   } catch (error) {
-    throw error instanceof PortError ? new ConfigError(error.message, { cause: error }) : error;
+    throw error instanceof PortError ? new ConfigError(error.message, { ...error, cause: error }) : error;
   }
 }
 

@@ -36,9 +36,9 @@ export interface StartOptions extends ServerOptions {
 export async function resolveStart(all: StartOptions): Promise<{ readonly logger: Logger; readonly config: Config }> {
   if (!isRecord(all)) throw new ConfigError('the options must be an object');
   const { logger: given, routes, replicaSet, environment: _, ...rest } = all;
-  if (routes !== undefined && !isRecord(routes)) throw new ConfigError('routes: must be an object with paths as keys');
+  if (routes !== undefined && !isRecord(routes)) throw invalidOption('routes', 'must be an object with paths as keys');
   const fault = replicaSet === undefined ? null : faultOfReplicaSet(replicaSet);
-  if (fault !== null) throw new ConfigError(`replicaSet: ${fault}`);
+  if (fault !== null) throw invalidOption('replicaSet', fault);
   const options = checkOptions(rest);
   const warnings: string[] = [];
   const config = resolveOptions(options, {
@@ -50,9 +50,15 @@ export async function resolveStart(all: StartOptions): Promise<{ readonly logger
   const { name, logLevel, logFormat, logOutputs } = config;
   const logger = given === undefined ? createLogger(name, logLevel, logFormat, logOutputs) : loggerTo(given, logLevel);
   void addressWarnings(config).then((more) => {
-    for (const warning of [...warnings, ...more]) logger.warn(namingOptions(warning));
+    for (const warning of warnings) logger.warn(namingOptions(warning));
+    for (const { code, text } of more) logger.warn({ code }, namingOptions(text));
   });
   return { logger, config };
+}
+
+/** The error for an option that has no flag. */
+function invalidOption(option: string, detail: string): ConfigError {
+  return new ConfigError(`${option}: ${detail}`, { option, detail });
 }
 
 function isRecord(value: unknown): boolean {
@@ -61,8 +67,8 @@ function isRecord(value: unknown): boolean {
 
 function checkLogger(logger: ServerLogger | null, { logFormat, logOutputs }: ServerOptions): void {
   const missing = LEVELS.find((level) => typeof logger?.[level] !== 'function');
-  if (missing !== undefined) throw new ConfigError(`logger: has no method ${missing}`);
-  if ((logFormat ?? logOutputs) !== undefined) throw new ConfigError('logger: goes without logFormat and logOutputs');
+  if (missing !== undefined) throw invalidOption('logger', `has no method ${missing}`);
+  if ((logFormat ?? logOutputs) !== undefined) throw invalidOption('logger', 'goes without logFormat and logOutputs');
 }
 
 /** Hands the lines to `target` as they are, before pino would turn them into text. */

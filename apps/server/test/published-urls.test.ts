@@ -12,8 +12,12 @@ function configOf(line: string, ownHost: string | null = null): Config {
 
 const NAMES: Readonly<Record<string, string[]>> = { debian: ['127.0.1.1'], good: ['192.0.2.1'], other: ['192.0.2.7'] };
 
-function warningsOf(line: string): Promise<string[]> {
-  return addressWarnings(configOf(line), async (name) => NAMES[name] ?? Promise.reject(new Error('no such host')));
+async function warningsOf(line: string): Promise<string[]> {
+  const warnings = await addressWarnings(
+    configOf(line),
+    async (name) => NAMES[name] ?? Promise.reject(new Error('no such host')),
+  );
+  return warnings.map(({ text }) => text);
 }
 
 describe('without a flag for it, a machine', () => {

@@ -101,6 +101,17 @@ describe('options', () => {
     await expect(start({ dataDir })).rejects.toThrow(/^dataDir: .* is in use/);
   });
 
+  it('are fields of the error, with a code that says whether a retry can help', async () => {
+    const { server, dataDir } = await start();
+    await expect(start({ listenClientUrls: server.clientUrls })).rejects.toMatchObject({
+      code: 'in-use',
+      option: 'listenClientUrls',
+      detail: expect.stringMatching(/^cannot listen/),
+    });
+    await expect(start({ dataDir })).rejects.toMatchObject({ code: 'in-use', option: 'dataDir' });
+    await expect(start({ zone: 'is in use' })).rejects.toMatchObject({ code: 'invalid', option: 'zone' });
+  });
+
   it('leave paths and commands in a message as they are', () => {
     const rest = ': /a/--name is damaged; run "understudyctl recover --data-dir /a"';
     expect(namingOptions(`--data-dir${rest}`)).toBe(`dataDir${rest}`);

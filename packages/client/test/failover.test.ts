@@ -207,6 +207,7 @@ describe('a call that found no answer in its time', () => {
     const error = await outcomeOf(client.get('k', { timeoutMs: 50 }));
     expect(error).toMatchObject({
       message: `the call took longer than 50 ms: ${cluster.endpoints[0]} has not answered`,
+      waitedFor: 'answer',
       endpoint: cluster.endpoints[0],
     });
     const pinned = await outcomeOf(client.get('k', { timeoutMs: 50, endpoint: '127.0.0.1:2' }));

@@ -1,4 +1,28 @@
+interface ConfigErrorOptions extends ErrorOptions {
+  readonly code?: string | undefined;
+  readonly option?: string | undefined;
+  readonly detail?: string | undefined;
+}
+
 /** A flag, or a combination of flags, that cannot be used. The message is one line and names the flag. */
 export class ConfigError extends Error {
   override readonly name = 'ConfigError';
+  /** `in-use`: another process has the port or the directory, so a retry may succeed. Otherwise `invalid`. */
+  readonly code?: string;
+  /** The setting at fault, if it is a single one: `data-dir`, or `dataDir` for a program that gave options. */
+  readonly option?: string | undefined;
+  /** What is wrong with `option`: the message without that name. */
+  readonly detail?: string | undefined;
+
+  constructor(message?: string, options?: ConfigErrorOptions) {
+    super(message, options);
+    this.code = options?.code ?? 'invalid';
+    this.option = options?.option;
+    this.detail = options?.detail;
+  }
+
+  /** `flag` is a name without the leading dashes. */
+  static forFlag(flag: string, detail: string, options?: Pick<ConfigErrorOptions, 'code' | 'cause'>): ConfigError {
+    return new ConfigError(`--${flag}: ${detail}`, { ...options, option: flag, detail });
+  }
 }

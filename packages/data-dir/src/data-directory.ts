@@ -48,8 +48,9 @@ export async function refuseEtcdDirectory(path: string, disk: Disk = systemDisk)
   if (logNames.includes('identity')) return;
   if (!logNames.some((name) => name.endsWith('.wal')) && !(await namesIn(join(member, 'snap'), disk)).includes('db'))
     return;
-  throw new ConfigError(
-    `--data-dir: ${path} is the data directory of an etcd, which has other files: use another directory, and convert this one with "ctl snapshot restore"`,
+  throw ConfigError.forFlag(
+    'data-dir',
+    `${path} is the data directory of an etcd, which has other files: use another directory, and convert this one with "ctl snapshot restore"`,
   );
 }
 
@@ -72,7 +73,7 @@ export async function hasMemberData(path: string): Promise<boolean> {
 /** Empty if there is no such directory. Throws ConfigError if it cannot be listed, since it may still contain data. */
 function namesIn(path: string, disk: Disk): Promise<readonly string[]> {
   return disk.list(path).catch((error: Error) => {
-    throw new ConfigError(`--data-dir: cannot use ${path}: ${error.message}`, { cause: error });
+    throw ConfigError.forFlag('data-dir', `cannot use ${path}: ${error.message}`, { cause: error });
   });
 }
 
@@ -90,7 +91,7 @@ export async function makeDirectory(path: string, shown = path, disk: Disk = sys
   try {
     await disk.makeFolder(path, 0o700);
   } catch (error) {
-    throw new ConfigError(`--data-dir: cannot use ${shown}: ${(error as Error).message}`);
+    throw ConfigError.forFlag('data-dir', `cannot use ${shown}: ${(error as Error).message}`);
   }
 }
 
@@ -122,8 +123,9 @@ export async function installCopy(path: string, disk: Disk = systemDisk): Promis
     }
     await disk.rename(next, member);
   } else if (names.includes(FORMER) && !names.includes(MEMBER)) {
-    throw new ConfigError(
-      `--data-dir: ${former} is the only copy of the member's data: rename it to ${member} to use it, or delete it`,
+    throw ConfigError.forFlag(
+      'data-dir',
+      `${former} is the only copy of the member's data: rename it to ${member} to use it, or delete it`,
     );
   }
   for (const left of [copyPath(path), former]) await disk.remove(left);

@@ -24,8 +24,9 @@ export function namedMembers(text: string, isExisting: boolean): InitialMember[]
   const cluster = parseInitialCluster(text);
   const unnamed = cluster.get('');
   if (unnamed !== undefined && !isExisting) {
-    throw new ConfigError(
-      `--initial-cluster: "=${unnamed[0]}" is not NAME=URL; only a member of an existing cluster may have no name yet`,
+    throw ConfigError.forFlag(
+      'initial-cluster',
+      `"=${unnamed[0]}" is not NAME=URL; only a member of an existing cluster may have no name yet`,
     );
   }
   return [...cluster].map(([name, peerUrls]) => ({ name, peerUrls }));
@@ -45,11 +46,12 @@ export function refuseOtherPlace({
   const own = initialCluster.find((member) => member.name === name);
   if (own === undefined) {
     const names = initialCluster.map((member) => member.name).join(', ');
-    throw new ConfigError(`--initial-cluster: has no member "${name}"; it has ${names}`);
+    throw ConfigError.forFlag('initial-cluster', `has no member "${name}"; it has ${names}`);
   }
   if (!sameUrls(own.peerUrls, advertisePeerUrls)) {
-    throw new ConfigError(
-      `--initial-cluster: has ${own.peerUrls.join(',')} for "${name}", but --initial-advertise-peer-urls is ${advertisePeerUrls.join(',')}`,
+    throw ConfigError.forFlag(
+      'initial-cluster',
+      `has ${own.peerUrls.join(',')} for "${name}", but --initial-advertise-peer-urls is ${advertisePeerUrls.join(',')}`,
     );
   }
 }

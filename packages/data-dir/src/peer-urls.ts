@@ -17,7 +17,7 @@ export function parseUrls(text: string, flag: string, extra: ExtraUrls = {}): st
     .split(',')
     .map((part) => part.trim())
     .filter((part) => part !== '');
-  if (urls.length === 0) throw new ConfigError(`--${flag}: needs at least one URL`);
+  if (urls.length === 0) throw ConfigError.forFlag(flag, 'needs at least one URL');
   return urls.map((url) => parseUrl(url, flag, extra));
 }
 
@@ -26,27 +26,28 @@ const SOCKET = /^(unixs?):(?:\/\/|(?!\/\/))([^?#]+)$/;
 
 function parseUrl(text: string, flag: string, { anyPort = false, sockets = false }: ExtraUrls): string {
   if (SOCKET.test(text) && sockets) return text.replace(SOCKET, '$1://$2');
-  if (/^unixs?:/.test(text) && sockets) throw new ConfigError(`--${flag}: "${text}" needs a path, without "?" or "#"`);
+  if (/^unixs?:/.test(text) && sockets) throw ConfigError.forFlag(flag, `"${text}" needs a path, without "?" or "#"`);
   let url: URL;
   try {
     url = new URL(text);
   } catch {
-    throw new ConfigError(`--${flag}: "${text}" is not a URL; write it as http://HOST:PORT`);
+    throw ConfigError.forFlag(flag, `"${text}" is not a URL; write it as http://HOST:PORT`);
   }
   if (url.protocol !== 'http:' && url.protocol !== 'https:') {
-    throw new ConfigError(
-      `--${flag}: "${text}" has scheme "${url.protocol.slice(0, -1)}"; ${sockets ? 'http, https, unix and unixs' : 'only http and https'} are supported`,
+    throw ConfigError.forFlag(
+      flag,
+      `"${text}" has scheme "${url.protocol.slice(0, -1)}"; ${sockets ? 'http, https, unix and unixs' : 'only http and https'} are supported`,
     );
   }
   if (url.pathname !== '/' || url.search !== '' || url.hash !== '' || url.username !== '') {
-    throw new ConfigError(`--${flag}: "${text}" must not have a path, a query or a user`);
+    throw ConfigError.forFlag(flag, `"${text}" must not have a path, a query or a user`);
   }
   const [, host = ''] = /^\w+:\/\/([\d.]+)/.exec(text) ?? [];
   if (/(^|\.)0\d/.test(host)) {
-    throw new ConfigError(`--${flag}: "${text}" would mean ${url.hostname}; write ${host} without leading zeros`);
+    throw ConfigError.forFlag(flag, `"${text}" would mean ${url.hostname}; write ${host} without leading zeros`);
   }
   if (url.port === '0' && !anyPort) {
-    throw new ConfigError(`--${flag}: "${text}" has port 0; other machines need the actual port`);
+    throw ConfigError.forFlag(flag, `"${text}" has port 0; other machines need the actual port`);
   }
   return canonicalUrl(url);
 }
@@ -64,7 +65,7 @@ export function parseInitialCluster(text: string): Map<string, string[]> {
   const cluster = new Map<string, string[]>();
   for (const part of text.split(',').filter((piece) => piece.trim() !== '')) {
     const split = part.indexOf('=');
-    if (split < 0) throw new ConfigError(`--initial-cluster: "${part}" is not NAME=URL`);
+    if (split < 0) throw ConfigError.forFlag('initial-cluster', `"${part}" is not NAME=URL`);
     const name = part.slice(0, split).trim();
     const [url] = parseUrls(part.slice(split + 1), 'initial-cluster') as [string];
     const urls = cluster.get(name) ?? [];
@@ -75,7 +76,8 @@ export function parseInitialCluster(text: string): Map<string, string[]> {
   for (const [name, urls] of cluster) {
     for (const url of urls) {
       const other = seen.get(url);
-      if (other !== undefined) throw new ConfigError(`--initial-cluster: ${url} is given to "${other}" and "${name}"`);
+      if (other !== undefined)
+        throw ConfigError.forFlag('initial-cluster', `${url} is given to "${other}" and "${name}"`);
       seen.set(url, name);
     }
   }

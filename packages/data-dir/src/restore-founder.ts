@@ -21,7 +21,7 @@ export async function restoreFounder(
     await buildMember(partsOf(folder), chunks, { checkHash: true, inherited }, () => cluster);
     // This check comes last, since the download may take long.
     if (await hasMemberData(dataDir)) {
-      throw new ConfigError(`--data-dir: ${dataDir} has the data of a member; restore into an empty directory`);
+      throw ConfigError.forFlag('data-dir', `${dataDir} has the data of a member; restore into an empty directory`);
     }
     await commitCopy(dataDir);
   } finally {

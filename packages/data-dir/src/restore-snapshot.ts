@@ -118,7 +118,7 @@ export async function buildMember(
 
 function findOwn<T extends { readonly name: string }>(members: readonly T[], name: string): T {
   const own = members.find((member) => member.name === name);
-  if (own === undefined) throw new ConfigError(`--initial-cluster: has no member "${name}"`);
+  if (own === undefined) throw ConfigError.forFlag('initial-cluster', `has no member "${name}"`);
   return own;
 }
 

@@ -34,8 +34,9 @@ export async function readStandbyInfo(directory: string, disk: Disk = systemDisk
   } catch {
     // Reported below, like other invalid content.
   }
-  throw new ConfigError(
-    `--data-dir: ${join(directory, STANDBY_FILE)} cannot be read; remove it to let this machine register anew, with --join`,
+  throw ConfigError.forFlag(
+    'data-dir',
+    `${join(directory, STANDBY_FILE)} cannot be read; remove it to let this machine register anew, with --join`,
   );
 }
 

@@ -23,7 +23,9 @@ async function open(disk: Disk, dataDir: string, again: boolean): Promise<Store>
   } catch (error) {
     const { code } = error as { code?: string };
     if (code === 'locked') {
-      throw new ConfigError(`--data-dir: ${dataDir} is in use: another process stands by in it`);
+      throw ConfigError.forFlag('data-dir', `${dataDir} is in use: another process stands by in it`, {
+        code: 'in-use',
+      });
     }
     if (!again || code !== 'corrupted') throw error;
     // The store has no records. It is deleted only if it is corrupt: after another error, a process may hold its lock.

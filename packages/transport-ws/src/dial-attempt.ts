@@ -21,6 +21,16 @@ export type DialResult =
   /** `gone`: no process listens at any URL. */
   | { readonly kind: 'failed'; readonly gone: boolean; readonly error: unknown };
 
+/** An HTTP server has answered, but not with an upgrade. */
+export class UnexpectedResponse extends Error {
+  readonly httpStatus: number;
+
+  constructor(httpStatus: number) {
+    super(`Unexpected server response: ${httpStatus}`);
+    this.httpStatus = httpStatus;
+  }
+}
+
 export class DialAttempt {
   readonly #env: Environment;
   readonly #peer: number;
@@ -87,6 +97,10 @@ export class DialAttempt {
       if (!this.#over) this.#failedUrl(error);
     };
     ws.on('error', onError);
+    ws.once('unexpected-response', (_request, { statusCode = 0 }) => {
+      onError(new UnexpectedResponse(statusCode));
+      ws.terminate();
+    });
     ws.once('upgrade', (response: IncomingMessage) => {
       socket = response.socket;
     });

@@ -127,7 +127,7 @@ export class Environment {
     if (reason === 'duplicate') return;
     const key = `refused/${peer}/${by}/${reason}`;
     if (!this.reportToPeer(refusal) && this.#strangers.allows(key, 0)) {
-      this.logger?.warn('a stranger was refused', { ...refusal });
+      this.logger?.warn('a stranger was refused', { code: 'stranger-refused', ...refusal });
     }
     if (this.#logLimit.allows(key, this.clock.now())) this.#onRefused?.(refusal);
   }

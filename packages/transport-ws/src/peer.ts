@@ -2,7 +2,7 @@
 import type { DisconnectCause, Lane, PeerStatus, TransportHandlers } from '@understudy/raft-node';
 import { newCounters, type PeerCounters } from './counters.js';
 import { CrashDetector } from './crash-detector.js';
-import type { DialResult } from './dial-attempt.js';
+import { type DialResult, UnexpectedResponse } from './dial-attempt.js';
 import { DuplicateMemberWatch, type DuplicateVerdict, isCopy } from './duplicate-member-watch.js';
 import type { Environment } from './environment.js';
 import { causeOf, FaultWatch, type PeerFault } from './fault-watch.js';
@@ -99,7 +99,8 @@ export class Peer implements LinkOwner {
       this.#env.refused(result.refusal);
     } else {
       this.counters.failedDials += 1;
-      this.#failed(causeOf(result.error), false);
+      const { error } = result;
+      this.#failed(causeOf(error), false, error instanceof UnexpectedResponse ? { httpStatus: error.httpStatus } : {});
       if (result.gone && this.#crashDetector.foundNobody()) this.#handlers.onPeerDead(this.id);
     }
   }
@@ -108,7 +109,9 @@ export class Peer implements LinkOwner {
   refused({ by, reason }: Refusal): void {
     const mayPass = reason === 'unknown-member' || reason === 'busy';
     const why = reason === 'wrong-cluster' ? `${reason} (the two were founded or restored separately)` : reason;
-    this.#failed(by === 'peer' ? `it refuses this member: ${why}` : `it is refused: ${why}`, !mayPass);
+    this.#failed(by === 'peer' ? `it refuses this member: ${why}` : `it is refused: ${why}`, !mayPass, {
+      refusal: reason,
+    });
   }
 
   heard(): void {
@@ -145,10 +148,10 @@ export class Peer implements LinkOwner {
     this.#handlers.onDisconnected(this.id, lane, cause);
   }
 
-  #failed(cause: string, lasts: boolean): void {
+  #failed(cause: string, lasts: boolean, fields: { httpStatus?: number; refusal?: Refusal['reason'] }): void {
     // One open lane proves that the peer can be reached.
     if (this.control.stream !== null || this.bulk.stream !== null) return;
     if (!this.#faultWatch.failed(cause, this.#env.clock.now(), lasts)) return;
-    this.#env.logger?.warn('no connection to the peer', { peer: this.id, urls: this.#urls, cause });
+    this.#env.logger?.warn('no connection to the peer', { peer: this.id, urls: this.#urls, cause, ...fields });
   }
 }

@@ -1,4 +1,7 @@
 /** A fault that keeps members apart is reported once when it begins, and once when it is over. */
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { afterEach, expect, test } from 'vitest';
 import { causeOf } from '../src/fault-watch.js';
 import { closeMembers, eventually, introduce, type Member, type MemberSetup, member } from './cluster.js';
@@ -57,6 +60,18 @@ test('a peer that is of another cluster, and keeps coming', async () => {
   expect(causes.length).toBeGreaterThan(0);
   expect(new Set(causes).size).toBe(causes.length);
   for (const cause of causes) expect(cause).toMatch(/wrong-cluster/);
+  expect(lines[0]).toMatchObject({ refusal: 'wrong-cluster' });
+});
+
+test('an HTTP answer is logged with its status, and its connection is closed', async ({ onTestFinished }) => {
+  const server = createServer((_request, response) => response.writeHead(503).flushHeaders()).listen(0, '127.0.0.1');
+  onTestFinished(() => void server.close());
+  await once(server, 'listening');
+  const closed = new Promise((resolve) => server.once('connection', (socket) => socket.once('close', resolve)));
+  const { one, lines } = await talkative(1, { options: { faultAfterMs: 0 } });
+  one.transport.setPeers([{ id: 2, urls: [`http://127.0.0.1:${(server.address() as AddressInfo).port}`] }]);
+  await closed;
+  expect(lines).toMatchObject([{ peer: 2, httpStatus: 503 }]);
 });
 
 test('each error has its cause in words, the same each time', () => {

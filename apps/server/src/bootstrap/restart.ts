@@ -39,8 +39,9 @@ function restart(config: Config, stored: StoredIdentity, reports: readonly Clust
   const own = [stored.clusterId, stored.formerClusterId].map(formatId);
   const [first] = reports;
   if (first !== undefined && !reports.some(({ clusterId }) => own.includes(clusterId))) {
-    throw new ConfigError(
-      `--data-dir: ${config.dataDir}: ${explainOther({ clusterId: formatId(stored.clusterId) }, first, 'member')}`,
+    throw ConfigError.forFlag(
+      'data-dir',
+      `${config.dataDir}: ${explainOther({ clusterId: formatId(stored.clusterId) }, first, 'member')}`,
     );
   }
   // Needed if the replicated state, which contains the members, has to be rebuilt.

@@ -11,7 +11,13 @@ import type { Config } from './config.js';
 /** The addresses of a name. */
 type Resolver = (name: string) => Promise<readonly string[]>;
 
+interface AddressWarning {
+  readonly code: 'unusable-peer-url' | 'unusable-client-url';
+  readonly text: string;
+}
+
 interface Port {
+  readonly code: AddressWarning['code'];
   readonly callers: 'members' | 'clients';
   readonly listenFlag: string;
   readonly advertiseFlag: string;
@@ -20,9 +26,10 @@ interface Port {
 }
 
 /** One line for each such URL, with the flag that mends it. Never rejects. */
-export async function addressWarnings(config: Config, resolve: Resolver = systemResolver): Promise<string[]> {
+export async function addressWarnings(config: Config, resolve: Resolver = systemResolver): Promise<AddressWarning[]> {
   const ports: Port[] = [
     {
+      code: 'unusable-peer-url',
       callers: 'members',
       listenFlag: '--listen-peer-urls',
       advertiseFlag: '--initial-advertise-peer-urls',
@@ -30,6 +37,7 @@ export async function addressWarnings(config: Config, resolve: Resolver = system
       advertised: config.advertisePeerUrls,
     },
     {
+      code: 'unusable-client-url',
       callers: 'clients',
       listenFlag: '--listen-client-urls',
       advertiseFlag: '--advertise-client-urls',
@@ -39,8 +47,13 @@ export async function addressWarnings(config: Config, resolve: Resolver = system
   ];
   const peers = [...config.initialCluster.flatMap(({ peerUrls }) => peerUrls), ...config.join];
   const remote = [...peers, ...config.advertisePeerUrls].find((url) => !isLocalOnly(url));
-  const warnings = ports.flatMap((port) => port.advertised.map((url) => warningOf(url, port, remote, resolve)));
-  return (await Promise.all(warnings)).filter((warning) => warning !== null);
+  const warnings = ports.flatMap((port) =>
+    port.advertised.map(async (url) => {
+      const text = await warningOf(url, port, remote, resolve);
+      return text === null ? [] : [{ code: port.code, text }];
+    }),
+  );
+  return (await Promise.all(warnings)).flat();
 }
 
 /** @param remote a URL that shows that the cluster is not confined to this machine */

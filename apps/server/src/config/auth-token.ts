@@ -32,7 +32,8 @@ const JWT_OPTIONS = ['sign-method', 'pub-key', 'priv-key', 'ttl'];
 /** Null for simple tokens. As in etcd, an unknown option only gets a warning. */
 export function parseAuthToken(text: string, warn?: (text: string) => void): JwtConfig | null {
   const [kind, ...parts] = text.split(',');
-  if (kind !== 'simple' && kind !== 'jwt') throw new ConfigError(`--auth-token: "${kind}" is not one of simple, jwt`);
+  if (kind !== 'simple' && kind !== 'jwt')
+    throw ConfigError.forFlag('auth-token', `"${kind}" is not one of simple, jwt`);
   const given = new Map(parts.map((part) => splitOnce(part)));
   for (const name of given.keys()) {
     if (kind === 'simple') warn?.(`--auth-token: "${name}", since simple tokens have no options`);
@@ -41,11 +42,12 @@ export function parseAuthToken(text: string, warn?: (text: string) => void): Jwt
   if (kind === 'simple') return null;
   const method = given.get('sign-method') ?? '';
   if (!(JWT_METHODS as readonly string[]).includes(method)) {
-    throw new ConfigError(`--auth-token: sign-method "${method}" is not one of ${JWT_METHODS.join(', ')}`);
+    throw ConfigError.forFlag('auth-token', `sign-method "${method}" is not one of ${JWT_METHODS.join(', ')}`);
   }
   const ttl = given.get('ttl') || '5m';
   const ttlMs = parseDurationMs(ttl, 1000);
-  if (ttlMs === null || ttlMs < 1000) throw new ConfigError(`--auth-token: ttl "${ttl}" is no duration of at least 1s`);
+  if (ttlMs === null || ttlMs < 1000)
+    throw ConfigError.forFlag('auth-token', `ttl "${ttl}" is no duration of at least 1s`);
   return { method, publicKey: key(given, 'pub-key'), privateKey: key(given, 'priv-key'), ttlMs };
 }
 
@@ -60,6 +62,6 @@ function key(given: ReadonlyMap<string, string>, name: string): Buffer | null {
   try {
     return readFileSync(path);
   } catch (error) {
-    throw new ConfigError(`--auth-token: ${name} cannot be read: ${(error as Error).message}`);
+    throw ConfigError.forFlag('auth-token', `${name} cannot be read: ${(error as Error).message}`);
   }
 }

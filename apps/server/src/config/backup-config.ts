@@ -17,7 +17,7 @@ export interface BackupConfig {
 export function backupConfig(options: FilledOptions, warn: Warn): BackupConfig | null {
   const { backupUrl: url, backupKeyFile: keyFile, backupRestore: restore } = options;
   if (url === undefined) {
-    if (restore !== 'never') throw new ConfigError('--backup-restore: needs --backup-url');
+    if (restore !== 'never') throw ConfigError.forFlag('backup-restore', 'needs --backup-url');
     if (keyFile !== undefined) warn('--backup-key-file has no effect without --backup-url: no backups are made');
     return null;
   }
@@ -36,6 +36,6 @@ function checked<T>(flag: string, read: () => T): T {
   try {
     return read();
   } catch (error) {
-    throw error instanceof BackupError ? new ConfigError(`--${flag}: ${error.message}`) : error;
+    throw error instanceof BackupError ? ConfigError.forFlag(flag, error.message) : error;
   }
 }

@@ -18,7 +18,7 @@ const MAX_EXPECTED = 9;
 
 export function checkedExpect(expect: number): number {
   if (expect >= 1 && expect <= MAX_EXPECTED) return expect;
-  throw new ConfigError(`--bootstrap-expect: ${expect} is outside 1..${MAX_EXPECTED}`);
+  throw ConfigError.forFlag('bootstrap-expect', `${expect} is outside 1..${MAX_EXPECTED}`);
 }
 
 /** `--bootstrap-expect` with a single name counts the addresses of that name, unless it is a URL of this machine. */
@@ -40,13 +40,13 @@ export function bootstrapPolicy({ bootstrap, bootstrapExpect = 0 }: ServerOption
 export function bootstrapFlags(options: ServerOptions, advertisePeerUrls: readonly string[]): BootstrapConfig | null {
   if (!isDnsBootstrap(options)) return null;
   if (options.join === undefined) {
-    throw new ConfigError('--bootstrap: needs --join, with a name or a list that leads to all machines');
+    throw ConfigError.forFlag('bootstrap', 'needs --join, with a name or a list that leads to all machines');
   }
   if (options.initialClusterState === 'existing') {
-    throw new ConfigError('--bootstrap: goes without --initial-cluster-state=existing');
+    throw ConfigError.forFlag('bootstrap', 'goes without --initial-cluster-state=existing');
   }
   const expect = options.bootstrapExpect === undefined ? undefined : checkedExpect(options.bootstrapExpect);
   if (options.role === 'standby-only') return null;
-  if (advertisePeerUrls.length > 1) throw new ConfigError('--bootstrap: needs one peer URL a machine');
+  if (advertisePeerUrls.length > 1) throw ConfigError.forFlag('bootstrap', 'needs one peer URL a machine');
   return { expect };
 }

@@ -16,7 +16,7 @@ export function checkOptions(options: object): ServerOptions {
     if (flag === undefined) throw new ConfigError(unknownOption(name));
     if (value === undefined || (value === '' && flag.kind === 'text')) continue;
     const fault = faultOf(flag, value);
-    if (fault !== null) throw new ConfigError(`--${flag.name}: ${fault}`);
+    if (fault !== null) throw ConfigError.forFlag(flag.name, fault);
     if (!Array.isArray(value)) given[name] = value;
     else if (value.length > 0) given[name] = [...value];
   }

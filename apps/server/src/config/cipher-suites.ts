@@ -13,7 +13,7 @@ export function cipherSuites(names: readonly string[] = []): string {
     const suite = openSslName(given);
     if (known.has(suite.toUpperCase())) return suite;
     const why = BROKEN.test(given) ? 'is unsafe, since its cipher is broken; leave it out' : 'is not known here';
-    throw new ConfigError(`--cipher-suites: "${given}" ${why}`);
+    throw ConfigError.forFlag('cipher-suites', `"${given}" ${why}`);
   });
   return suites.join(':');
 }

@@ -29,5 +29,5 @@ function read(file: string): Buffer {
 }
 
 function refused(text: string): ConfigError {
-  return new ConfigError(`--cluster-secret-file: ${text}`);
+  return ConfigError.forFlag('cluster-secret-file', text);
 }

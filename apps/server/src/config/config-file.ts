@@ -43,16 +43,16 @@ export function addFromFile(file: string, given: Map<string, FlagValue>): readon
       const refusal = refusalOf(other, isDuration(other) ? withUnit(text) : text);
       if (refusal !== null) (other.harmless === true ? ignored : refused).push(refusal);
     } else if (flag === undefined) {
-      throw new ConfigError(`--config-file: ${file}: no flag is called ${JSON.stringify(written.slice(0, 80))}`);
+      throw ConfigError.forFlag('config-file', `${file}: no flag is called ${JSON.stringify(written.slice(0, 80))}`);
     } else if (!given.has(flag.name)) {
       try {
         given.set(flag.name, parseValue(flag, asOnCommandLine(flag, text)));
       } catch (error) {
-        throw new ConfigError(`--config-file: ${file}: ${written}: ${(error as Error).message}`);
+        throw ConfigError.forFlag('config-file', `${file}: ${written}: ${(error as Error).message}`);
       }
     }
   }
-  if (refused.length > 0) throw new ConfigError(`--config-file: ${file}: ${refused.join('; ')}`);
+  if (refused.length > 0) throw ConfigError.forFlag('config-file', `${file}: ${refused.join('; ')}`);
   return ignored;
 }
 
@@ -79,7 +79,7 @@ function readConfigFile(file: string): ReadonlyMap<string, string> {
   const { content, anchored } = readYaml(file);
   if (content === null || content === undefined) return values;
   if (typeof content !== 'object' || Array.isArray(content)) {
-    throw new ConfigError(`--config-file: ${file} must have names of flags as keys`);
+    throw ConfigError.forFlag('config-file', `${file} must have names of flags as keys`);
   }
   // A key that only holds values for `<<` or an alias may have any name.
   const isSetting = (key: string): boolean => Object.hasOwn(SECTIONS, key) || ownNameOf(key) !== null;
@@ -95,14 +95,14 @@ function addSection(file: string, path: string, content: object, values: Map<str
     if (!Object.hasOwn(SECTIONS, inner)) values.set(flagFor(key), textOf(file, inner, value));
     else if (value === null || value === undefined) continue;
     else if (typeof value === 'object' && !Array.isArray(value)) addSection(file, inner, value, values);
-    else throw new ConfigError(`--config-file: ${file}: ${inner} must be a section, with keys of its own`);
+    else throw ConfigError.forFlag('config-file', `${file}: ${inner} must be a section, with keys of its own`);
   }
 }
 
 function textOf(file: string, key: string, value: unknown): string {
   const items: readonly unknown[] = Array.isArray(value) ? value.flat() : [value];
   if (items.some((item) => typeof item === 'object' && item !== null)) {
-    throw new ConfigError(`--config-file: ${file}: ${key} must be a value or a list of values`);
+    throw ConfigError.forFlag('config-file', `${file}: ${key} must be a value or a list of values`);
   }
   return items.join(',');
 }

@@ -172,13 +172,15 @@ export function resolveOptions(given: ServerOptions, { terminal, hosts, warn }: 
   const { name, role, heartbeatIntervalMs, electionTimeoutMs, snapshotCount } = options;
   const { peers: discovered } = hosts;
   if (/[,=]|[^\S ]|^ | $/.test(name)) {
-    throw new ConfigError(
-      `--name: ${JSON.stringify(name)} must have no comma, "=", tab or line end, and no space at its ends`,
+    throw ConfigError.forFlag(
+      'name',
+      `${JSON.stringify(name)} must have no comma, "=", tab or line end, and no space at its ends`,
     );
   }
   if (electionTimeoutMs < 5 * heartbeatIntervalMs) {
-    throw new ConfigError(
-      `--election-timeout: ${electionTimeoutMs}ms must be at least 5 times --heartbeat-interval, ${heartbeatIntervalMs}ms`,
+    throw ConfigError.forFlag(
+      'election-timeout',
+      `${electionTimeoutMs}ms must be at least 5 times --heartbeat-interval, ${heartbeatIntervalMs}ms`,
     );
   }
   const dataDir = resolve(options.dataDir ?? `${name}.understudy`);
@@ -250,8 +252,9 @@ const MAX_ZONE_CHARACTERS = 100;
 
 function checkedZone(text: string): string {
   if (text.length > MAX_ZONE_CHARACTERS || /\s/.test(text)) {
-    throw new ConfigError(
-      `--zone: "${text.slice(0, 40)}" must have no space, and at most ${MAX_ZONE_CHARACTERS} characters`,
+    throw ConfigError.forFlag(
+      'zone',
+      `"${text.slice(0, 40)}" must have no space, and at most ${MAX_ZONE_CHARACTERS} characters`,
     );
   }
   return text;

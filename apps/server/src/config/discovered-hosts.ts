@@ -30,7 +30,7 @@ export async function discoverHosts(flags: ParsedFlags): Promise<DiscoveredHosts
   if (srv === null) return findOwnHost(options);
   const answer = await lookUpPeers(srv);
   const [first] = answer.urls;
-  if (first === undefined) throw new ConfigError(`--discovery-srv: ${whyNoPeers(srv, answer)}`);
+  if (first === undefined) throw ConfigError.forFlag('discovery-srv', whyNoPeers(srv, answer));
   return { peers: answer.urls, ownHost: await localAddressFor(first) };
 }
 

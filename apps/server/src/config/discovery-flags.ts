@@ -33,7 +33,7 @@ export function discoveryFlags(options: FilledOptions, warn: Warn): DiscoveryCon
     'bootstrap-expect': options.bootstrapExpect,
   };
   for (const [flag, value] of Object.entries(others)) {
-    if (value !== undefined) throw new ConfigError(`--discovery-token: goes without --${flag}`);
+    if (value !== undefined) throw ConfigError.forFlag('discovery-token', `goes without --${flag}`);
   }
   const tls = discoveryTls(options);
   const user = discoveryUser(options);
@@ -42,8 +42,9 @@ export function discoveryFlags(options: FilledOptions, warn: Warn): DiscoveryCon
   const endpoints = given.map((text) => endpoint(text, wantsTls ? 'https' : 'http'));
   const plain = wantsTls ? endpoints.find((url) => url.startsWith('http:')) : undefined;
   if (plain !== undefined && user !== null) {
-    throw new ConfigError(
-      `--discovery-endpoints: ${plain} is unsafe: other flags ask for TLS, and the password would go out in plain text; write https://`,
+    throw ConfigError.forFlag(
+      'discovery-endpoints',
+      `${plain} is unsafe: other flags ask for TLS, and the password would go out in plain text; write https://`,
     );
   }
   if (plain !== undefined) warn(`the flags of TLS for the discovery service, since ${plain} has no TLS`);
@@ -54,7 +55,7 @@ export function discoveryFlags(options: FilledOptions, warn: Warn): DiscoveryCon
 function endpoint(text: string, scheme: string): string {
   const url = /^https?:\/\//.test(text) ? text : `${scheme}://${text}`;
   if (!URL.canParse(url) || new URL(url).pathname !== '/') {
-    throw new ConfigError(`--discovery-endpoints: "${text}" is neither HOST:PORT nor http://HOST:PORT`);
+    throw ConfigError.forFlag('discovery-endpoints', `"${text}" is neither HOST:PORT nor http://HOST:PORT`);
   }
   return new URL(url).origin;
 }
@@ -82,7 +83,7 @@ function discoveryUser(options: FilledOptions): DiscoveryConfig['user'] {
   // As in etcd, a password that is given alone leaves the name as it is.
   const at = separate === undefined ? text.indexOf(':') : -1;
   if (at < 0 && separate === undefined) {
-    throw new ConfigError('--discovery-user: needs a password: write NAME:PASSWORD, or give --discovery-password');
+    throw ConfigError.forFlag('discovery-user', 'needs a password: write NAME:PASSWORD, or give --discovery-password');
   }
   return at < 0 ? { name: text, password: separate ?? '' } : { name: text.slice(0, at), password: text.slice(at + 1) };
 }

@@ -51,7 +51,8 @@ export function addFromEnvironment(env: Environment, given: Map<string, FlagValu
     try {
       given.set(flag.name, parseValue(flag, found.text));
     } catch (error) {
-      throw new ConfigError(`${found.variable}: ${(error as Error).message}`);
+      const detail = (error as Error).message;
+      throw new ConfigError(`${found.variable}: ${detail}`, { option: flag.name, detail });
     }
     if (found.isEtcds) fromEtcd.set(flag.name, found.variable);
   }
@@ -87,5 +88,5 @@ export function namingVariables(error: ConfigError, etcdVariables: readonly stri
   );
   const found = etcdVariables.filter((variable) => named.has(variable));
   if (found.length === 0) return error;
-  return new ConfigError(`${error.message} (set in the environment: ${found.join(', ')})`, { cause: error });
+  return new ConfigError(`${error.message} (set in the environment: ${found.join(', ')})`, { ...error, cause: error });
 }

@@ -37,11 +37,11 @@ export function parseFeatureGates(
     const [name = '', value = '', ...more] = part.split('=').map((piece) => piece.trim());
     const refusal = Object.hasOwn(GATES, name) ? GATES[name] : undefined;
     if (refusal === undefined) {
-      throw new ConfigError(`--feature-gates: "${name}" is not one of ${Object.keys(GATES).sort().join(', ')}`);
+      throw ConfigError.forFlag('feature-gates', `"${name}" is not one of ${Object.keys(GATES).sort().join(', ')}`);
     }
     const on = more.length === 0 ? parseBoolean(value) : null;
-    if (on === null) throw new ConfigError(`--feature-gates: "${part}" is neither ${name}=true nor ${name}=false`);
-    if (refusal?.value === on) throw new ConfigError(`--feature-gates: ${name}=${on}: ${refusal.reason}`);
+    if (on === null) throw ConfigError.forFlag('feature-gates', `"${part}" is neither ${name}=true nor ${name}=false`);
+    if (refusal?.value === on) throw ConfigError.forFlag('feature-gates', `${name}=${on}: ${refusal.reason}`);
     given.set(name, on);
   }
   return {

@@ -23,7 +23,7 @@ export function optionsOfFlags(flags: ParsedFlags): ServerOptions {
   const { configFile: _, featureGates = '', maxLearners, policy = '', logLevel, ...options } = values;
   const words = (policy as string).split(/\s+/).filter((word) => word !== '');
   const parsed = parsePolicySettings(words, maxLearners === undefined ? {} : { maxLearners: maxLearners as number });
-  if (!parsed.ok) throw new ConfigError(`--policy: ${parsed.text}`);
+  if (!parsed.ok) throw ConfigError.forFlag('policy', parsed.text);
   const level = (logLevel as string | undefined)?.toLowerCase();
   return checkOptions({
     ...options,
@@ -44,13 +44,13 @@ function optionValue(flag: Flag, flags: ParsedFlags): unknown {
   if (text === undefined || kind === 'text' || kind === 'policy') return text;
   if (kind === 'interval') {
     const ms = parseDurationMs(text, 1000);
-    if (ms === null) throw new ConfigError(`--${name}: "${text}" is not a duration; write 500ms, 5s or 30m`);
+    if (ms === null) throw ConfigError.forFlag(name, `"${text}" is not a duration; write 500ms, 5s or 30m`);
     return lenient(flag, ms, flags);
   }
   const list = text.split(',').flatMap((part) => part.trim() || []);
   // Commas alone are a mistake of a template: the machine must not bootstrap a cluster instead of joining one.
   const isNeeded = kind === 'urls' || name === 'initial-cluster';
-  if (isNeeded && list.length === 0) throw new ConfigError(`--${name}: needs at least one URL`);
+  if (isNeeded && list.length === 0) throw ConfigError.forFlag(name, 'needs at least one URL');
   return list;
 }
 

@@ -16,7 +16,8 @@ export async function refuseForgottenData(
   const isChosen = choosing.includes('ETCD_DATA_DIR') || (isNamed && dataDir === resolve(`${name}.understudy`));
   const withoutThem = resolve(`${isNamed ? 'default' : name}.understudy`);
   if (!isChosen || withoutThem === dataDir || !(await isUnused(dataDir)) || (await isUnused(withoutThem))) return;
-  throw new ConfigError(
-    `--data-dir: ${choosing.join(' and ')} would start a new member in ${dataDir}, but ${withoutThem} has the data of one; say with --data-dir which of them to use`,
+  throw ConfigError.forFlag(
+    'data-dir',
+    `${choosing.join(' and ')} would start a new member in ${dataDir}, but ${withoutThem} has the data of one; say with --data-dir which of them to use`,
   );
 }

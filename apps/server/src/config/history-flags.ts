@@ -9,13 +9,13 @@ export function autoCompaction(options: FilledOptions): AutoCompaction {
   if (parseDurationMs(text, 1) === 0) return { mode: 'off' };
   if (mode === 'revision') {
     if (!/^\d{1,15}$/.test(text)) {
-      throw new ConfigError(`--auto-compaction-retention: "${text}" is not a number of revisions`);
+      throw ConfigError.forFlag('auto-compaction-retention', `"${text}" is not a number of revisions`);
     }
     return { mode: 'revision', retentionRevisions: Number(text) };
   }
   const retentionMs = parseDurationMs(text, 3_600_000);
   if (retentionMs === null || retentionMs <= 0) {
-    throw new ConfigError(`--auto-compaction-retention: "${text}" is not a duration; write 1 (hour), 30m or 90s`);
+    throw ConfigError.forFlag('auto-compaction-retention', `"${text}" is not a duration; write 1 (hour), 30m or 90s`);
   }
   return { mode: 'periodic', retentionMs };
 }

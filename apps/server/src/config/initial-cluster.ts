@@ -23,20 +23,21 @@ export function initialCluster(options: ServerOptions, own: LocalMember): readon
   const expect = options.bootstrapExpect ?? (own.discovered.length > 0 ? own.discovered.length : undefined);
   if (options.discoverySrv !== undefined) {
     if (options.join !== undefined || text !== undefined) {
-      throw new ConfigError('--discovery-srv: goes without --join and --initial-cluster');
+      throw ConfigError.forFlag('discovery-srv', 'goes without --join and --initial-cluster');
     }
     // The start looks the records up.
     if (own.discovered.length === 0) return [];
   }
   if (text !== undefined && own.join.length > 0) {
-    throw new ConfigError(
-      '--join: goes without --initial-cluster; a machine that joins gets the members from the cluster',
+    throw ConfigError.forFlag(
+      'join',
+      'goes without --initial-cluster; a machine that joins gets the members from the cluster',
     );
   }
   if (expect !== undefined && !isDnsBootstrap(options)) return expectedMembers(expect, own);
   if (own.join.length > 0) return [];
   if (own.role === 'standby-only') {
-    throw new ConfigError('--role: a machine that only stands by needs a cluster to stand by for: give it --join');
+    throw ConfigError.forFlag('role', 'a machine that only stands by needs a cluster to stand by for: give it --join');
   }
   if (text === undefined) return [{ name: own.name, peerUrls: own.advertisePeerUrls }];
   return namedMembers(text, options.initialClusterState === 'existing');
@@ -48,22 +49,23 @@ export function expectedMembers(expect: number, own: Omit<LocalMember, 'discover
   checkedExpect(expect);
   const urls = [...new Set(join)];
   if (urls.length < expect) {
-    throw new ConfigError(`--bootstrap-expect: ${expect} machines are expected, but --join names ${urls.length}`);
+    throw ConfigError.forFlag('bootstrap-expect', `${expect} machines are expected, but --join names ${urls.length}`);
   }
   const ownClientUrl = urls.find((url) => advertiseClientUrls.includes(url) && !advertisePeerUrls.includes(url));
   if (ownClientUrl !== undefined) {
-    throw new ConfigError(
-      `--join: ${ownClientUrl} is this machine's client URL; with --bootstrap-expect, give peer URLs`,
+    throw ConfigError.forFlag(
+      'join',
+      `${ownClientUrl} is this machine's client URL; with --bootstrap-expect, give peer URLs`,
     );
   }
   const expected = urls.slice(0, expect);
   const mine = expected.filter((url) => advertisePeerUrls.includes(url));
   if (mine.length === 0) return [];
   if (own.role === 'standby-only') {
-    throw new ConfigError(`--role: this machine is one of the first ${expect} of --join, which become voters`);
+    throw ConfigError.forFlag('role', `this machine is one of the first ${expect} of --join, which become voters`);
   }
   if (mine.length > 1 || advertisePeerUrls.length > 1) {
-    throw new ConfigError('--bootstrap-expect: needs one peer URL a machine; use --initial-cluster for more');
+    throw ConfigError.forFlag('bootstrap-expect', 'needs one peer URL a machine; use --initial-cluster for more');
   }
   return expected.map((url) => ({ name: '', peerUrls: [url] }));
 }

@@ -13,7 +13,7 @@ export function logFlags(
 ): Pick<Config, 'logLevel' | 'logFormat' | 'logOutputs'> {
   const { logLevel, logFormat: format = terminal ? 'console' : 'json', logOutputs: outputs } = options;
   if (outputs.length > 1 && outputs.includes('default')) {
-    throw new ConfigError('--log-outputs: "default" goes without others');
+    throw ConfigError.forFlag('log-outputs', '"default" goes without others');
   }
   return {
     logLevel,

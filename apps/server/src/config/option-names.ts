@@ -1,4 +1,5 @@
 /** Messages are written with the names of flags. A program that gave options gets them with the names of those. */
+import { ConfigError } from '@understudy/data-dir';
 import { optionNameOf } from './flags/flag.js';
 import { flagOf } from './flags/flag-names.js';
 
@@ -6,15 +7,21 @@ import { flagOf } from './flags/flag-names.js';
 const QUOTE_OR_FLAG = /"(?:[^"\\]|\\.)*"|(?<![^\s(])--([a-z]+(?:-[a-z]+)*)/g;
 
 export function namingOptions(text: string): string {
-  return text.replace(QUOTE_OR_FLAG, (found, name: string | undefined) => {
-    const flag = name === undefined ? undefined : flagOf(name);
-    return flag === undefined || flag.flagOnly ? found : optionNameOf(flag);
-  });
+  return text.replace(QUOTE_OR_FLAG, (found, name: string | undefined) => optionFor(name) ?? found);
+}
+
+function optionFor(name: string | undefined): string | undefined {
+  const flag = name === undefined ? undefined : flagOf(name);
+  return flag === undefined || flag.flagOnly ? undefined : optionNameOf(flag);
 }
 
 /** Changes the error in place, so that it keeps its class and its cause. */
 export function withOptionNames(error: unknown): unknown {
   if (!(error instanceof Error)) return error;
+  if (error instanceof ConfigError) {
+    const { option, detail } = error;
+    Object.assign(error, { option: optionFor(option) ?? option, detail: detail && namingOptions(detail) });
+  }
   const { message, stack } = error;
   const renamed = namingOptions(message);
   if (renamed === message) return error;

@@ -51,8 +51,9 @@ export function podOptions(
   const [, name, ordinal] = POD_NAME.exec(pod) ?? [];
   if (name === undefined) {
     const source = given.name === undefined ? 'the host name' : '--name';
-    throw new ConfigError(
-      `--statefulset: ${source} is ${JSON.stringify(pod)}, but a pod of a StatefulSet is called SET-ORDINAL`,
+    throw ConfigError.forFlag(
+      'statefulset',
+      `${source} is ${JSON.stringify(pod)}, but a pod of a StatefulSet is called SET-ORDINAL`,
     );
   }
   const { hosts } = facts;
@@ -126,12 +127,13 @@ function refuseConflicts(given: ServerOptions): void {
 function hostOfPod(pod: string, domain: string | undefined, knownHosts: readonly string[]): string {
   if (domain !== undefined) {
     if (/^[a-z\d-]+(\.[a-z\d-]+)*\.?$/i.test(domain)) return `${pod}.${domain.toLowerCase().replace(/\.$/, '')}`;
-    throw new ConfigError(`--statefulset-domain: ${JSON.stringify(domain)} is not a domain`);
+    throw ConfigError.forFlag('statefulset-domain', `${JSON.stringify(domain)} is not a domain`);
   }
   const host = knownHosts.find((known) => known.startsWith(`${pod}.`));
   if (host !== undefined) return host.replace(/\.$/, '');
-  throw new ConfigError(
-    `--statefulset: /etc/hosts has no full name for ${pod}; set serviceName in the StatefulSet, or give --statefulset-domain`,
+  throw ConfigError.forFlag(
+    'statefulset',
+    `/etc/hosts has no full name for ${pod}; set serviceName in the StatefulSet, or give --statefulset-domain`,
   );
 }
 
@@ -139,23 +141,25 @@ function hostOfPod(pod: string, domain: string | undefined, knownHosts: readonly
 function urlAt(host: string, listened: readonly string[], flag: string): string {
   const url = urlsOf(listened, flag, { anyPort: true, sockets: true })?.find((each) => each.startsWith('http'));
   if (url === undefined || url.endsWith(':0')) {
-    throw new ConfigError(`--${flag}: with --statefulset it needs a fixed port, the same on all pods`);
+    throw ConfigError.forFlag(flag, 'with --statefulset it needs a fixed port, the same on all pods');
   }
   return withHost(url, host);
 }
 
 function checkedVoters(count: number): number {
   if (count % 2 === 1) return count;
-  throw new ConfigError(
-    `--statefulset-voters: ${count} voters tolerate no more failures than ${count - 1}; give an odd number`,
+  throw ConfigError.forFlag(
+    'statefulset-voters',
+    `${count} voters tolerate no more failures than ${count - 1}; give an odd number`,
   );
 }
 
 function apiUrlIn({ KUBERNETES_SERVICE_HOST: host = '', KUBERNETES_SERVICE_PORT: port = '443' }: NodeJS.ProcessEnv) {
   const url = `https://${isIPv6(host) ? `[${host}]` : host}:${port}`;
   if (URL.canParse(url)) return url;
-  throw new ConfigError(
-    '--statefulset: KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT name no API server; the flag is for a pod',
+  throw ConfigError.forFlag(
+    'statefulset',
+    'KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT name no API server; the flag is for a pod',
   );
 }
 

@@ -26,5 +26,5 @@ function read(file: string): string {
 }
 
 function refused(text: string): ConfigError {
-  return new ConfigError(`--initial-root-password-file: ${text}`);
+  return ConfigError.forFlag('initial-root-password-file', text);
 }

@@ -33,7 +33,7 @@ const TIMEOUT_MS = 7000;
 export function srvFlags(options: ServerOptions): SrvConfig | null {
   const { discoverySrv: domain, discoverySrvName: suffix } = options;
   if (domain === undefined) return null;
-  if (!/^[\w-]+(\.[\w-]+)*\.?$/.test(domain)) throw new ConfigError(`--discovery-srv: "${domain}" is not a domain`);
+  if (!/^[\w-]+(\.[\w-]+)*\.?$/.test(domain)) throw ConfigError.forFlag('discovery-srv', `"${domain}" is not a domain`);
   const service = (base: string): string => `_${base}${suffix === undefined ? '' : `-${suffix}`}._tcp.${domain}`;
   return {
     names: { https: service('etcd-server-ssl'), http: service('etcd-server') },

@@ -66,7 +66,7 @@ export function tlsFiles(
   for (const [flag, list] of Object.entries(urls)) {
     const secure = list.find((url) => url.startsWith('https:') || url.startsWith('unixs:'));
     if (secure !== undefined && certFile === '' && !isAuto) {
-      throw new ConfigError(`--${flag}: ${secure} asks for TLS; give --${names.cert} and --${names.key}`);
+      throw ConfigError.forFlag(flag, `${secure} asks for TLS; give --${names.cert} and --${names.key}`);
     }
   }
   const checks = checksOf(given, side, whyUnchecked(given, side, isAuto), warn);
@@ -118,7 +118,7 @@ function checksOf(given: Given, side: Side, unchecked: string | null, warn: Warn
     throw new ConfigError(`${asking[0]}: needs --${names.ca}; to trust every public authority would be unsafe`);
   }
   if (given.commonNames !== undefined && given.hosts !== undefined) {
-    throw new ConfigError(`--${names.commonNames}: goes without --${names.hosts}`);
+    throw ConfigError.forFlag(names.commonNames, `goes without --${names.hosts}`);
   }
   if (given.crl !== '' && given.ca === '') {
     warn(`--${names.crl}: without --${names.ca} nobody has to show a certificate, so anybody may connect`);
@@ -135,7 +135,7 @@ function versions({
   tlsMinVersion: min,
   tlsMaxVersion: max,
 }: FilledOptions): Pick<TlsFiles, 'minVersion' | 'maxVersion'> {
-  if (min > max) throw new ConfigError(`--tls-min-version: ${min} is above --tls-max-version, ${max}`);
+  if (min > max) throw ConfigError.forFlag('tls-min-version', `${min} is above --tls-max-version, ${max}`);
   return { minVersion: VERSIONS[min], maxVersion: VERSIONS[max] };
 }
 

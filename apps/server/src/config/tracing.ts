@@ -18,7 +18,7 @@ export function tracingFlags(options: FilledOptions): TracingConfig | null {
   const address = options.distributedTracingAddress;
   const isUrl = address.includes('://');
   if (address.includes(',') || !(isUrl || /.:\d+$/.test(address))) {
-    throw new ConfigError(`--${flag}: ${JSON.stringify(address)} is neither HOST:PORT nor https://HOST:PORT`);
+    throw ConfigError.forFlag(flag, `${JSON.stringify(address)} is neither HOST:PORT nor https://HOST:PORT`);
   }
   const [collectorUrl] = parseUrls(isUrl ? address : `http://${address}`, flag) as [string];
   return {

@@ -93,7 +93,7 @@ function refuseSharedPort(flag: string, urls: readonly string[]): void {
   const plain = urls.filter((url) => url.startsWith('http:') && !url.endsWith(':0'));
   const shared = plain.find((url) => urls.includes(url.replace('http', 'https')));
   if (shared === undefined) return;
-  throw new ConfigError(`--${flag}: ${shared} and https need ports of their own`);
+  throw ConfigError.forFlag(flag, `${shared} and https need ports of their own`);
 }
 
 /** Undefined if the flag is not given. */
@@ -105,7 +105,8 @@ function advertised(
   const given = urlsOf(urls, flag, LOCAL);
   const unknown = given?.find((url) => !listened.includes(url) && (url.endsWith(':0') || !url.startsWith('http')));
   if (unknown === undefined) return given;
-  throw new ConfigError(
-    `--${flag}: ${unknown} must be one of the URLs listened on; others need the actual host and port`,
+  throw ConfigError.forFlag(
+    flag,
+    `${unknown} must be one of the URLs listened on; others need the actual host and port`,
   );
 }

@@ -22,13 +22,16 @@ export function readYaml(file: string): YamlFile {
   try {
     text = readTextFile(file, MAX_BYTES);
   } catch (error) {
-    throw new ConfigError(`--config-file: ${(error as Error).message}`);
+    throw ConfigError.forFlag('config-file', (error as Error).message);
   }
   try {
     return parse(text);
   } catch (error) {
     const why = error instanceof RangeError ? 'it is nested without an end' : (error as Error).message.split('\n')[0];
-    throw new ConfigError(`--config-file: ${file} is not YAML: ${invisibleCharacterIn(text) ?? why?.slice(0, 200)}`);
+    throw ConfigError.forFlag(
+      'config-file',
+      `${file} is not YAML: ${invisibleCharacterIn(text) ?? why?.slice(0, 200)}`,
+    );
   }
 }
 

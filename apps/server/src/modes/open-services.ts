@@ -271,7 +271,7 @@ function openJwt({ jwt }: Config): Jwt | null {
   try {
     return new Jwt(jwt, jwt.ttlMs);
   } catch (error) {
-    throw new ConfigError(`--auth-token: ${(error as Error).message}`);
+    throw ConfigError.forFlag('auth-token', (error as Error).message);
   }
 }
 

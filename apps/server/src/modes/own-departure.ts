@@ -4,7 +4,7 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { formatDuration } from '@understudy/membership';
-import { etcdErrors, RpcError, StatusCode } from '@understudy/protocol';
+import { etcdErrorName, RpcError, StatusCode } from '@understudy/protocol';
 import { hasLeft } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
 import { DEFAULTS } from '../config/defaults.js';
@@ -106,10 +106,13 @@ export class OwnDeparture {
       }
       if (leftMs <= 0) {
         if (mode !== 'changing' && hasLeft(mode.memberId, mode.member.state)) return { left: true };
-        return this.#stay(`after ${formatDuration(timeoutMs)}: ${waitsFor}`);
+        return this.#stay('leave-timed-out', `after ${formatDuration(timeoutMs)}: ${waitsFor}`);
       }
       const answer = mode === 'changing' ? null : await ask(mode, leftMs);
-      if (answer?.isFinal === true && !this.#mayLeaveLater(mode)) return this.#stay(answer.text);
+      if (answer?.isFinal === true && !this.#mayLeaveLater(mode)) {
+        const isLast = mode !== 'changing' && mode.member.state.confState.voters.every((id) => id === mode.memberId);
+        return this.#stay(isLast ? 'last-voter' : 'leave-refused', answer.text);
+      }
       waitsFor = answer?.text ?? waitsFor;
       if (answer !== null && waitsFor !== logged.text && performance.now() - logged.atMs >= LOG_EVERY_MS) {
         logger.info(`leaving the cluster: ${waitsFor}`);
@@ -119,8 +122,8 @@ export class OwnDeparture {
     }
   }
 
-  #stay(reason: string): LeaveResult {
-    this.#deps.logger.warn(`this member has not left the cluster: ${reason}`);
+  #stay(code: string, reason: string): LeaveResult {
+    this.#deps.logger.warn({ code }, `this member has not left the cluster: ${reason}`);
     return { left: false, reason };
   }
 }
@@ -166,6 +169,6 @@ async function ask({ services, memberId, member }: PeerMode, leftMs: number): Pr
 
 /** It is the last machine, or the cluster is too old. */
 function isRefusal({ text, code }: RpcError): boolean {
-  const isOurs = text.startsWith('understudy: ') && code === StatusCode.FAILED_PRECONDITION;
-  return isOurs || text === etcdErrors.notCapable.text;
+  const name = etcdErrorName(text);
+  return code === StatusCode.FAILED_PRECONDITION && (name === undefined || name === 'notCapable');
 }

@@ -16,16 +16,20 @@ export async function forceByFlag({ dataDir }: Config, logger: Logger): Promise<
   const { member, wal } = dataDirectoryOf(dataDir);
   const report = await inspectLog(wal).catch((error: Error) => error);
   if (report instanceof Error) {
-    throw new ConfigError(`--force-new-cluster: ${report.message}`);
+    throw ConfigError.forFlag('force-new-cluster', report.message);
   }
   if (report.verdict === 'new') {
-    throw new ConfigError(`--force-new-cluster: ${dataDir} has no log of a member; leave the flag out to begin anew`);
+    throw ConfigError.forFlag(
+      'force-new-cluster',
+      `${dataDir} has no log of a member; leave the flag out to begin anew`,
+    );
   }
   if (report.identity !== null && report.identity.formerClusterId !== 0) {
     const known = await readKnownMembers(member);
     if (known !== null && known.members.length > 1) {
-      throw new ConfigError(
-        `--force-new-cluster: ${dataDir} was made a cluster of one already, and members have joined it since; remove the flag. To remove those members, use "understudyctl recover"`,
+      throw ConfigError.forFlag(
+        'force-new-cluster',
+        `${dataDir} was made a cluster of one already, and members have joined it since; remove the flag. To remove those members, use "understudyctl recover"`,
       );
     }
     logger.warn('--force-new-cluster has no effect any more: this is a new cluster already; remove the flag');

@@ -86,10 +86,10 @@ export class IsolationWatch {
     if (ours.some(hasLeader)) return;
     const working = others.find(hasLeader);
     if (working !== undefined && this.#config.join.length > 0 && this.#hasOnlyFirstEntries) onUnused(working);
-    else for (const other of others) this.#logOnce('error', explainOther(own, other, 'member'));
+    else for (const other of others) this.#logOnce('error', 'other-cluster', explainOther(own, other, 'member'));
     if (others.length > 0 || this.#checks < PATIENT_SEARCHES) return;
     const findsOthersItself = Boolean(this.#config.statefulSet ?? this.#config.bootstrap);
-    this.#logOnce('warn', findsOthersItself ? NO_MAJORITY : NOBODY_LEADS);
+    this.#logOnce('warn', 'no-leader-found', findsOthersItself ? NO_MAJORITY : NOBODY_LEADS);
   }
 
   /** The first entries are of term 1; every leader has a higher one. A restored log begins after entry 1. */
@@ -98,10 +98,10 @@ export class IsolationWatch {
     return log.recovering === null && log.firstIndex() === 1 && log.term(log.lastIndex()) === 1;
   }
 
-  #logOnce(level: 'warn' | 'error', text: string): void {
+  #logOnce(level: 'warn' | 'error', code: string, text: string): void {
     if (this.#logged.has(text)) return;
     this.#logged.add(text);
-    this.#deps.logger[level](text);
+    this.#deps.logger[level]({ code }, text);
   }
 }
 

@@ -173,6 +173,7 @@ function explainLog(error: unknown, config: Config): unknown {
   if (error instanceof ConfigError || (error as Error).name !== 'WalError') return error;
   const { code, message } = error as { code: string; message: string };
   if (code === 'full') return error;
-  if (code === 'locked') return new ConfigError(`--data-dir: ${config.dataDir} is in use: ${message}`);
-  return new ConfigError(`--data-dir: ${config.dataDir} cannot be used (${code}): ${message}`);
+  if (code === 'locked')
+    return ConfigError.forFlag('data-dir', `${config.dataDir} is in use: ${message}`, { code: 'in-use' });
+  return ConfigError.forFlag('data-dir', `${config.dataDir} cannot be used (${code}): ${message}`);
 }

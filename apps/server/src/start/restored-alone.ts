@@ -24,7 +24,8 @@ export function checkRestoredAlone(
     logger.warn(`${found}; the other machines of the flags are not members, and join it only with empty directories`);
     return;
   }
-  throw new ConfigError(
-    `--data-dir: ${found}, but this is ${config.advertisePeerUrls.join(',')} and the flags name other machines. Restore it again, with --name, --initial-advertise-peer-urls and an --initial-cluster of all voters`,
+  throw ConfigError.forFlag(
+    'data-dir',
+    `${found}, but this is ${config.advertisePeerUrls.join(',')} and the flags name other machines. Restore it again, with --name, --initial-advertise-peer-urls and an --initial-cluster of all voters`,
   );
 }

@@ -46,7 +46,7 @@ function destinationOf(output: string): WriteBytes {
   try {
     return openLogDestination(output);
   } catch (error) {
-    throw new ConfigError(`--log-outputs: ${output}: ${(error as Error).message}`);
+    throw ConfigError.forFlag('log-outputs', `${output}: ${(error as Error).message}`);
   }
 }
 

@@ -310,6 +310,7 @@ export class Dispatcher implements CallOwner {
       outcome: outcomeFor(spec.kind, call.outcome),
       retryable: true,
       endpoint: (state ?? call.avoid)?.endpoint.name ?? spec.pinned,
+      waitedFor: state === undefined ? 'connection' : 'answer',
       cause,
     });
     this.settle(call, true).reject(error);

@@ -12,6 +12,7 @@ export interface ClientErrorDetails {
   readonly retryable?: boolean;
   readonly endpoint?: string | undefined;
   readonly compactRevision?: number | undefined;
+  readonly waitedFor?: ClientError['waitedFor'];
   readonly cause?: unknown;
 }
 
@@ -30,6 +31,8 @@ export class ClientError extends Error {
   readonly endpoint: string | undefined;
   /** For a watch below the compaction: the oldest revision that is left. */
   readonly compactRevision: number | undefined;
+  /** For a call that timed out: it waited for the `answer` of `endpoint`, or for a `connection` (see `cause`). */
+  readonly waitedFor?: 'answer' | 'connection' | undefined;
 
   constructor(code: ClientErrorCode, message: string, details: ClientErrorDetails) {
     super(message, details.cause === undefined ? undefined : { cause: details.cause });
@@ -38,6 +41,7 @@ export class ClientError extends Error {
     this.retryable = details.retryable ?? false;
     this.endpoint = details.endpoint;
     this.compactRevision = details.compactRevision;
+    this.waitedFor = details.waitedFor;
   }
 }
 

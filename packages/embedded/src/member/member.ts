@@ -1,6 +1,7 @@
 /** The server, set up for the copies of an app: three vote, machines come and go, and history is compacted. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
+  type ConfigError,
   type ListeningServer,
   type ServerOptions,
   type StartOptions,
@@ -132,9 +133,10 @@ async function startWhenFree(options: StartOptions): Promise<ListeningServer> {
     try {
       return await startServer(options);
     } catch (error) {
-      const { message } = error as Error;
-      if (message.includes('is in use') && performance.now() < deadlineMs) continue;
-      throw new Error(message.replace(/\w+/g, (word) => OPTION_NAMES.get(word) ?? word));
+      const { code, option = '', detail } = error as ConfigError;
+      if (code === 'in-use' && performance.now() < deadlineMs) continue;
+      const name = OPTION_NAMES.get(option);
+      throw name === undefined ? error : new Error(`${name}: ${detail}`, { cause: error });
     }
   }
 }

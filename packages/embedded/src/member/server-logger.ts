@@ -3,20 +3,20 @@ import type { ServerLogger } from '@understudy/server';
 import type { ClusterLogger } from '../contracts/logger.js';
 
 /** The server does not know that the port between the copies leads to its client side too. */
-const MISTAKEN = /^this machine publishes \S+ to clients/;
+const MISTAKEN = 'unusable-client-url';
 
-/** A text, followed by its cause. */
-const ROUTINE = [
-  /^a stranger was refused/,
-  /^no connection to the peer.*(response: (404|503)|removed|wrong-member)$/,
-  /^this member finds no leader among the machines/,
-  /^this member has not left the cluster: .* is the only voter/,
-];
+/** A warning is routine if one of these fields has one of these values. */
+const ROUTINE = new Map<string, readonly unknown[]>([
+  ['code', ['stranger-refused', 'no-leader-found', 'last-voter']],
+  // A dialled copy is starting or standing by, or another copy has its address by now.
+  ['httpStatus', [404, 503]],
+  ['refusal', ['removed', 'wrong-member']],
+]);
 
 export function serverLogger(logger: ClusterLogger): ServerLogger {
-  const warn = (fields: { cause?: unknown }, text: string): void => {
-    if (MISTAKEN.test(text)) return;
-    const isRoutine = ROUTINE.some((pattern) => pattern.test(`${text}: ${fields.cause}`));
+  const warn = (fields: { code?: unknown }, text: string): void => {
+    if (fields.code === MISTAKEN) return;
+    const isRoutine = Object.entries(fields).some(([name, value]) => ROUTINE.get(name)?.includes(value));
     logger[isRoutine ? 'info' : 'warn'](fields, text);
   };
   return { ...logger, warn, debug: () => undefined };

@@ -52,7 +52,10 @@ export async function bindUrls(
       served.set(url, await listenOnUrl(url, open, createServer, listen));
     } catch (error) {
       for (const { server } of open) server.close();
-      throw new PortError(`--${flag}: cannot listen on ${url}: ${explain(error as NodeJS.ErrnoException)}`);
+      const failure = error as NodeJS.ErrnoException;
+      const detail = `cannot listen on ${url}: ${explain(failure)}`;
+      const code = failure.code === 'EADDRINUSE' ? 'in-use' : 'invalid';
+      throw new PortError(`--${flag}: ${detail}`, { code, option: flag, detail });
     }
   }
   const servers = open.map(({ server }) => server);

@@ -17,8 +17,9 @@ export async function bootstrapFromBackup(plan: MemberPlan, config: Config, logg
   if (!backup || backup.restore === 'never' || own === undefined || exists) return false;
   // With registrations, this machine bootstraps for all, and the others join whatever it bootstraps.
   if (plan.bootstrap.length > 1 && !own.registration) {
-    throw new ConfigError(
-      '--backup-restore: --initial-cluster has several members, and each would restore by itself. Bootstrap the cluster with one, and let the others --join; or run "ctl backup restore" on each',
+    throw ConfigError.forFlag(
+      'backup-restore',
+      '--initial-cluster has several members, and each would restore by itself. Bootstrap the cluster with one, and let the others --join; or run "ctl backup restore" on each',
     );
   }
   const restore = await openNewest(backup, dataDir, logger);
@@ -63,7 +64,7 @@ async function openNewest(
   } catch (cause) {
     if (!(cause instanceof BackupError)) throw cause;
     if (cause.code !== 'not-found' || restore === 'always') {
-      throw new ConfigError(`--backup-restore: ${cause.message}`, { cause });
+      throw ConfigError.forFlag('backup-restore', cause.message, { cause });
     }
     logger.warn(`${cause.message}; the cluster starts empty`);
     return null;

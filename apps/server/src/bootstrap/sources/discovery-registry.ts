@@ -65,7 +65,7 @@ export class DiscoveryRegistry {
           return await grpcCall(endpoint, method, request, { tls, timeoutMs, token: this.#token });
         } catch (error) {
           if (isError(error, etcdErrors.authFailed))
-            throw new ConfigError(`--discovery-user: ${endpoint}: ${error.text}`);
+            throw ConfigError.forFlag('discovery-user', `${endpoint}: ${error.text}`);
           this.#token = null;
           causes.push(`${endpoint}: ${causeOf(error as Error, endpoint)}`);
         }

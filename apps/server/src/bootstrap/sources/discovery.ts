@@ -25,7 +25,7 @@ export async function discoverMembers(
   const size = Number(stored?.value);
   if (!Number.isInteger(size) || size < 1) {
     const key = `${registry.prefix}_config/size`;
-    throw new ConfigError(`--discovery-token: the number of members is not in the key ${key} of the service`);
+    throw ConfigError.forFlag('discovery-token', `the number of members is not in the key ${key} of the service`);
   }
   const ownKey = `members/${formatId(bootstrapMemberId(advertisePeerUrls, token))}`;
   const initialMembers = async (): Promise<readonly StoredKey[]> => {
@@ -36,8 +36,9 @@ export async function discoverMembers(
   };
   const refuseIfFull = (members: readonly StoredKey[]): void => {
     if (members.length < size || members.some(({ key }) => key === ownKey)) return;
-    throw new ConfigError(
-      `--discovery-token: the cluster has its ${size} members already; with --join, this machine takes part in it`,
+    throw ConfigError.forFlag(
+      'discovery-token',
+      `the cluster has its ${size} members already; with --join, this machine takes part in it`,
     );
   };
   refuseIfFull(await initialMembers());
@@ -56,7 +57,8 @@ function membersOf(keys: readonly StoredKey[]): readonly InitialMember[] {
   const members = namedMembers(keys.map(({ value }) => value).join(','), false);
   if (members.length === keys.length) return members;
   const names = keys.map(({ value }) => value.slice(0, value.indexOf('='))).join(', ');
-  throw new ConfigError(
-    `--discovery-token: the members need different names, but are called ${names}; set --name on each, and use a new token`,
+  throw ConfigError.forFlag(
+    'discovery-token',
+    `the members need different names, but are called ${names}; set --name on each, and use a new token`,
   );
 }

@@ -69,7 +69,10 @@ async function findPlace(deps: SrvDeps, config: Config, srv: SrvConfig): Promise
   const join = answer.urls.filter((url) => !isTwin(url));
   const { own, twin, unresolved } = await findOwn(deps, config, join);
   if (own === undefined && twin !== undefined) {
-    throw new ConfigError(`--discovery-srv: the records have this machine as ${twin}, but it advertises ${advertised}`);
+    throw ConfigError.forFlag(
+      'discovery-srv',
+      `the records have this machine as ${twin}, but it advertises ${advertised}`,
+    );
   }
   const expect = srv.expect ?? join.length;
   const members = (await deps.ask(join.filter((url) => url !== own))).flatMap((report) => report.members);

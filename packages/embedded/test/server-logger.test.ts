@@ -1,0 +1,16 @@
+import { expect, it } from 'vitest';
+import { serverLogger } from '../src/member/server-logger.js';
+
+it.each([
+  [{ code: 'last-voter' }, ['info']],
+  [{ httpStatus: 503 }, ['info']],
+  [{ refusal: 'removed' }, ['info']],
+  [{ refusal: 'wrong-cluster' }, ['warn']],
+  [{ code: 'unusable-peer-url' }, ['warn']],
+  [{ code: 'unusable-client-url' }, []],
+])('a warning with %j is logged as %j, whatever its text', (fields, expected) => {
+  const levels: string[] = [];
+  const at = (level: string) => () => void levels.push(level);
+  serverLogger({ info: at('info'), warn: at('warn'), error: at('error') }).warn(fields, 'any text');
+  expect(levels).toEqual(expected);
+});
