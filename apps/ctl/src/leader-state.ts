@@ -1,5 +1,6 @@
 // The state of a cluster whose leader answers. A member's observation has it whole. If that is late, outdated or of an
 // earlier release, the state is filled from single calls.
+
 import type { Client } from '@understudy/client';
 import { parseEarlierStatus, problemOf, rankProblems } from '@understudy/membership';
 import {
@@ -10,6 +11,7 @@ import {
   LadderService,
   PlannedAction,
 } from '@understudy/protocol';
+import { FRESH_MS } from './output/status/observed.js';
 
 /** The screen can do without the answers of these calls. */
 const BRIEFLY = { timeoutMs: 1000 };
@@ -32,7 +34,8 @@ export async function leaderState(
     client.call(BackupService.methods.status, {}, BRIEFLY).catch(() => undefined),
     status.problems === undefined ? fromEarlierRelease(client, status) : status,
   ]);
-  const reported = observed?.reports.flatMap(({ problems }) => problems?.items ?? []) ?? [];
+  const fresh = observed?.reports.filter(({ ageMs }) => ageMs < FRESH_MS) ?? [];
+  const reported = fresh.flatMap(({ problems }) => problems?.items ?? []);
   const problems = { items: rankProblems([...(typed.problems?.items ?? []), ...reported]) };
   return ClusterState.create({
     ...observed,

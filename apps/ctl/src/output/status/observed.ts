@@ -12,7 +12,7 @@ const MAX_STANDBYS = 6;
 /** Rates are of the last ten seconds. */
 const LAST_SAMPLES = 5;
 /** A member whose report is older has stopped answering. */
-const FRESH_MS = 5000;
+export const FRESH_MS = 5000;
 
 export function resourceTable(picture: ClusterPicture | undefined): Table | [] {
   if (picture === undefined) return [];
