@@ -111,9 +111,17 @@ export type {
 export { type Bytes, type KeyRange, prefixEnd, toWireRange, type WireRange } from './kv/key-range.js';
 export { KeyValue, type KeyValueJson } from './kv/key-value.js';
 export type { DeleteFields, LeaseId, PutFields, RangeFields, ReadFields } from './kv/kv-requests.js';
-export type { DeleteResult, GetResult, OpResult, PutResult, RangeResult, TxnResult } from './kv/kv-results.js';
+export type {
+  DeleteResult,
+  GetResult,
+  OpResult,
+  PutResult,
+  RangeResult,
+  ResultOfKind,
+  TxnResult,
+} from './kv/kv-results.js';
 export { type CompareOperator, compare, op, type TxnBuilder, type TxnSpec } from './kv/txn.js';
-export type { DeleteOp, GetOp, PutOp, TxnOp, TxnResultOf } from './kv/txn-types.js';
+export type { DeleteOp, GetOp, PutOp, ResultList, TxnOp, TxnResultOf } from './kv/txn-types.js';
 export type { LeaseKeeper, LeaseKeeperEvents, LeaseKeeperOptions } from './leases/lease-keeper.js';
 export type { GrantOptions, Leases, TimeToLiveOptions } from './leases/leases.js';
 export { EtcdGateway, type EtcdGatewayDeps, type EtcdGatewayOptions } from './mirror/etcd-gateway.js';

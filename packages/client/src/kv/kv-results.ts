@@ -42,12 +42,25 @@ export interface DeleteResult {
   readonly prevKvs: readonly KeyValue[];
 }
 
+interface Results {
+  range: RangeResult;
+  put: PutResult;
+  delete: DeleteResult;
+  txn: TxnResult;
+}
+
+/**
+ * The result of one kind of operation. `Unexpected` is `any` for a kind that the types of a transaction's operations do
+ * not include. Its result then has all fields, so that in a union it hides no field of the expected kinds. With
+ * `in out`, the compiler compares only the type arguments, so both forms are assignable to each other.
+ */
+export interface ResultOfKind<Kind extends keyof Results, in out Unexpected = unknown> {
+  readonly type: Kind;
+  readonly result: 0 extends 1 & Unexpected ? RangeResult & PutResult & DeleteResult & TxnResult : Results[Kind];
+}
+
 /** The result of one operation of a transaction. */
-export type OpResult =
-  | { readonly type: 'range'; readonly result: RangeResult }
-  | { readonly type: 'put'; readonly result: PutResult }
-  | { readonly type: 'delete'; readonly result: DeleteResult }
-  | { readonly type: 'txn'; readonly result: TxnResult };
+export type OpResult = ResultOfKind<'range'> | ResultOfKind<'put'> | ResultOfKind<'delete'> | ResultOfKind<'txn'>;
 
 /** The result of a transaction. */
 export interface TxnResult {

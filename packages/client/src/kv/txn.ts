@@ -6,7 +6,16 @@
 //     .do(op.put('leader', 'me'))
 //     .otherwise(op.get('leader'))
 //     .commit();
-import { Compare, CompareResult, CompareTarget, type RequestOp, type TxnRequest } from '@understudy/protocol';
+import {
+  Compare,
+  CompareResult,
+  CompareTarget,
+  type DeleteRangeRequest,
+  type PutRequest,
+  type RangeRequest,
+  type RequestOp,
+  type TxnRequest,
+} from '@understudy/protocol';
 import { choice, known, leaseId, type Names, whole, wrong } from '../contracts/arguments.js';
 import type { CallOptions } from '../contracts/call-options.js';
 import { type Bytes, type KeyRange, toBytes, toWireRange } from './key-range.js';
@@ -20,7 +29,7 @@ import {
   rangeRequest,
 } from './kv-requests.js';
 import type { TxnResult } from './kv-results.js';
-import type { DeleteOp, GetOp, Ops, PutOp, TxnOp, TxnResultOf } from './txn-types.js';
+import type { DeleteOp, GetOp, OpFor, Ops, PutOp, TxnOp, TxnResultOf } from './txn-types.js';
 
 export type CompareOperator = '=' | '!=' | '>' | '<';
 
@@ -57,16 +66,24 @@ export const compare = {
 
 /** Operations of a transaction; each has its own type of result. */
 export const op = {
-  put: (key: Bytes, value: Bytes, fields: PutFields = {}): PutOp => ({
-    requestPut: putRequest(key, value, fields),
-  }),
-  get: (keys: Bytes | KeyRange, fields: RangeFields = {}): GetOp => ({
-    requestRange: rangeRequest(keys, fields),
-  }),
-  delete: (keys: Bytes | KeyRange, fields: DeleteFields = {}): DeleteOp => ({
+  put: <Expected>(
+    key: Bytes,
+    value: Bytes,
+    fields: PutFields = {},
+  ): OpFor<Expected, PutOp, { requestPut: PutRequest }> => ({ requestPut: putRequest(key, value, fields) }),
+  get: <Expected>(
+    keys: Bytes | KeyRange,
+    fields: RangeFields = {},
+  ): OpFor<Expected, GetOp, { requestRange: RangeRequest }> => ({ requestRange: rangeRequest(keys, fields) }),
+  delete: <Expected>(
+    keys: Bytes | KeyRange,
+    fields: DeleteFields = {},
+  ): OpFor<Expected, DeleteOp, { requestDeleteRange: DeleteRangeRequest }> => ({
     requestDeleteRange: deleteRequest(keys, fields),
   }),
-  txn: (txn: TxnSpec): TxnOp => ({ requestTxn: txnRequest(txn) }),
+  txn: <Expected>(txn: TxnSpec): OpFor<Expected, TxnOp, { requestTxn: TxnRequest }> => ({
+    requestTxn: txnRequest(txn),
+  }),
 } as const;
 
 export interface TxnSpec<S extends Ops = Ops, F extends Ops = Ops> {
@@ -107,7 +124,8 @@ function isOperation(part: RequestOp): boolean {
 
 /**
  * Builds a transaction; each method adds to the earlier calls. The methods take its operations so far from `this`, and no
- * member has their types: so one variable can hold builders with different operations.
+ * member has their types: so one variable can hold builders with different operations. The second signature of
+ * each is for calls whose `this` is not known to be a builder, as with `bind` or `Pick`.
  */
 export class TxnBuilder<_Success extends Ops = Ops, _Failure extends Ops = Ops> {
   private readonly send: (txn: TxnSpec, options: CallOptions | undefined) => Promise<TxnResult>;
@@ -129,7 +147,9 @@ export class TxnBuilder<_Success extends Ops = Ops, _Failure extends Ops = Ops> 
   do<O extends Ops, S extends Ops = Ops, F extends Ops = Ops>(
     this: TxnBuilder<S, F>,
     ...ops: O
-  ): TxnBuilder<[...S, ...O], F> {
+  ): TxnBuilder<[...S, ...O], F>;
+  do(...ops: RequestOp[]): this;
+  do(...ops: RequestOp[]): this {
     this.success.push(...ops);
     return this;
   }
@@ -138,14 +158,18 @@ export class TxnBuilder<_Success extends Ops = Ops, _Failure extends Ops = Ops> 
   otherwise<O extends Ops, S extends Ops = Ops, F extends Ops = Ops>(
     this: TxnBuilder<S, F>,
     ...ops: O
-  ): TxnBuilder<S, [...F, ...O]> {
+  ): TxnBuilder<S, [...F, ...O]>;
+  otherwise(...ops: RequestOp[]): this;
+  otherwise(...ops: RequestOp[]): this {
     this.failure.push(...ops);
     return this;
   }
 
   /** Executes the transaction. @throws ClientError */
-  commit<S extends Ops, F extends Ops>(this: TxnBuilder<S, F>, options?: CallOptions): Promise<TxnResultOf<S, F>> {
+  commit<S extends Ops, F extends Ops>(this: TxnBuilder<S, F>, options?: CallOptions): Promise<TxnResultOf<S, F>>;
+  commit(options?: CallOptions): Promise<TxnResultOf<Ops, Ops>>;
+  commit(options?: CallOptions): Promise<TxnResult> {
     const txn = { compare: this.compares, success: this.success, failure: this.failure };
-    return this.send(txn, options) as Promise<TxnResultOf<S, F>>;
+    return this.send(txn, options);
   }
 }

@@ -47,3 +47,32 @@ export async function resultsOfAnyKind(client: Client) {
   result = await client.txn({ success: [op.put('a', '2'), op.get('a')], failure: [op.get('b')] });
   return [kinds, result.responses[0]?.type, result.responses[5]];
 }
+
+export async function nestedResults(client: Client) {
+  const open = [...(await client.txn({ success: [op.get('a'), op.txn({})] })).responses];
+  for (const response of open) if (response.type === 'txn') open.push(...response.result.responses);
+  return open;
+}
+
+export async function arrayMethodsOnResults(client: Client) {
+  const { responses } = await client.txn({ success: [op.get('a')], failure: [op.delete('a')] });
+  const ranges = responses.filter((response) => response.type === 'range');
+  return responses.reduce((sum, { type }) => sum + type.length, ranges[0]?.result.count ?? 0);
+}
+
+export const aWrappedOperation: typeof op.put = (key, value) => {
+  const put = op.put(key, value, { prevKv: true });
+  return put;
+};
+
+export function partsOfABuilder(builder: TxnBuilder, committer: Pick<TxnBuilder, 'commit'>) {
+  const add = builder.do.bind(builder);
+  add(op.get('a'));
+  return committer.commit();
+}
+
+export async function* resultsByTheirFields(client: Client) {
+  const txn = client.txn();
+  txn.do(op.get('a'), op.put('a', '1'));
+  for (const { result } of (await txn.commit()).responses) yield 'kvs' in result ? result.kvs : result.header;
+}
