@@ -273,6 +273,11 @@ describe('close', () => {
     await closing;
   });
 
+  it.each(['SIGTERM', null, new Event('abort')])('works as a listener that gets %s', async (argument) => {
+    await Promise.resolve(argument).then(client.close.bind(client));
+    expect(await failureOf(client.get('k'))).toMatchObject({ code: 'CANCELLED' });
+  });
+
   it('can be called again while it waits for pending calls', async () => {
     await client.get('warm up');
     const held: ServerCall[] = [];

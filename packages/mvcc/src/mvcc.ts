@@ -251,10 +251,14 @@ export class Mvcc {
     return { ok: true, remainingTtl: lease.remainingTtl };
   }
 
-  /** Listing the keys sorts them all. With `withKeys` false, the list is empty. */
-  lease(id: bigint, withKeys = true): LeaseView | undefined {
+  /** Listing the keys sorts them all. */
+  lease(id: bigint): LeaseView | undefined;
+  /** With `withKeys` false, the list is empty. */
+  lease(id: bigint, withKeys?: boolean): LeaseView | undefined;
+  lease(id: bigint, withKeys?: boolean): LeaseView | undefined {
     const lease = this.state.leases.get(id);
-    return lease === undefined ? undefined : this.state.leases.view(lease, withKeys);
+    // As a callback of `map`, this method gets the index 0, which does not mean false.
+    return lease === undefined ? undefined : this.state.leases.view(lease, withKeys !== false);
   }
 
   /** Whether `holds` is true for every key on the lease; true if there is no such lease. */

@@ -89,3 +89,11 @@ test('leases, their checkpoints and their keys are restored after a restart', as
   expect(keysOf(again, -9n)).toEqual(['b']);
   expect(ok(again.leaseRevoke(-9n)).revision).toBe(6);
 });
+
+test('as a callback of map, the lookup of a lease lists its keys', async () => {
+  const { mvcc } = await fresh();
+  ok(mvcc.leaseGrant(1n, 60));
+  ok(mvcc.put(putOf('k', 'v', { lease: 1n })));
+  expect([1n].map(mvcc.lease, mvcc)[0]?.keys.map(text)).toEqual(['k']);
+  expect(mvcc.lease(1n, false)?.keys).toEqual([]);
+});

@@ -134,13 +134,17 @@ export abstract class ClientBase extends Keyspace implements AsyncDisposable {
   }
 
   /** Ends watches and keep-alives, fails pending calls with CANCELLED, and closes all connections. */
-  async close(options: CloseOptions = {}): Promise<void> {
-    const { finish } = known(options, CLOSE);
+  close(): Promise<void>;
+  /** With `finish`, it waits for pending calls first. */
+  close(options?: CloseOptions): Promise<void>;
+  async close(options?: CloseOptions): Promise<void> {
+    // As a listener, this method gets a signal name, an event or an error. Only a plain object can have a misspelled option.
+    if (options?.constructor === Object) known(options, CLOSE);
     const { watchers, keepers, dispatcher, pool, observers } = this.core;
     clearInterval(this.syncTimer);
     observers.close();
     await Promise.all([...watchers, ...keepers].map((each) => each.close()));
-    if (flag('finish', finish)) await dispatcher.finish();
+    if (flag('finish', options?.finish)) await dispatcher.finish();
     dispatcher.close();
     pool.close();
   }
