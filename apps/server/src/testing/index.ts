@@ -1,7 +1,6 @@
 /** For the simulator, which starts whole servers on virtual time, and for tests of single parts. */
 export { newStandbyInfo, type StandbyInfo } from '@understudy/data-dir';
 export {
-  applyChange,
   type ClusterReport,
   clusterReport,
   encodeCommand,
@@ -36,7 +35,6 @@ export type { StandbyMode } from '../modes/standby-mode.js';
 export { admit } from '../peers/admission.js';
 export { newIncarnation } from '../peers/incarnation.js';
 export { acknowledgedTo, IncarnationHistory } from '../peers/incarnation-history.js';
-export { knownPeers } from '../peers/known-peers.js';
 export { PeerAddresses } from '../peers/peer-addresses.js';
 export { type MemberRejection, rejectionByPeer, rejectionByState } from '../peers/rejection.js';
 export { clientTargets } from '../standby/client-target.js';
@@ -67,3 +65,4 @@ export {
   commandRequest,
 } from './released-commands.js';
 export { planRestart, planStart } from './released-plans.js';
+export { applyChange, knownPeers } from './released-signatures.js';

@@ -101,6 +101,11 @@ export class NodeCore<Result, Local> {
     return this.#components.proposals.count + this.#components.reads.count;
   }
 
+  /** @deprecated Use `pendingRequests`, which also counts reads. */
+  get pendingProposals(): number {
+    return this.#components.proposals.count;
+  }
+
   // Requests. Each calls `done` once: immediately if it is refused (and then returns null), or later.
 
   propose(

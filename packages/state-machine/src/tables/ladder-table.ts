@@ -192,6 +192,11 @@ export class LadderTable {
     this.#dirty.add('removals');
   }
 
+  /** @deprecated Use `recordRemoval`. */
+  noteRemoval(removal: AutomaticRemoval): void {
+    this.recordRemoval(removal);
+  }
+
   /** Removes marks and silences of former members. */
   membersChanged(members: MemberTable): void {
     const stays = (id: number): boolean => members.get(id) !== undefined;
