@@ -79,7 +79,7 @@ function importsOnlyExports(file: string, seen = new Set<string>()): boolean {
 
 /** The errors of the compiler, one a line. */
 export async function compile({ folder }: ReleasedPrograms): Promise<string[]> {
-  const output = await runIn(folder, 'tsc', '--pretty', 'false');
+  const output = await runIn(folder, 'typescript-7/bin/tsc', '--pretty', 'false');
   return output.split('\n').filter((line) => line.includes('error TS'));
 }
 
@@ -96,7 +96,7 @@ interface Report {
 export async function runTests({ folder }: ReleasedPrograms, files: readonly string[]) {
   await runIn(
     folder,
-    'vitest',
+    '.bin/vitest',
     'run',
     '--config=vitest.config.mjs',
     '--reporter=json',
@@ -115,13 +115,13 @@ export async function runTests({ folder }: ReleasedPrograms, files: readonly str
 export async function runClientExample({ folder }: ReleasedPrograms, endpoint: string): Promise<string> {
   const path = join(folder, 'packages', 'client', 'examples', 'basics.ts');
   await writeFile(path, readFileSync(path, 'utf8').replace('127.0.0.1:2379', endpoint));
-  return runIn(folder, 'tsx', '--conditions=@understudy/source', path);
+  return runIn(folder, '.bin/tsx', '--conditions=@understudy/source', path);
 }
 
-/** Resolves to the standard output, whatever the exit code. */
+/** Resolves to the standard output, whatever the exit code. `tool` is a path in `node_modules`. */
 function runIn(cwd: string, tool: string, ...args: string[]): Promise<string> {
   return new Promise((resolve, reject) => {
-    execFile(join(ROOT, 'node_modules', '.bin', tool), args, { cwd, maxBuffer: 2 ** 26 }, (error, output) => {
+    execFile(join(ROOT, 'node_modules', tool), args, { cwd, maxBuffer: 2 ** 26 }, (error, output) => {
       if (error === null || typeof error.code === 'number') resolve(output);
       else reject(error);
     });

@@ -21,6 +21,8 @@ export interface Release {
 export const RELEASES: readonly Release[] = [
   { version: 1, commit: '11490d5' },
   { version: 2, commit: 'bb635334' },
+  { version: 3, commit: '2c68805a' },
+  { version: 4, commit: 'c1fa51d8' },
 ];
 
 /** For `skipIf`: true if git or a released commit is missing, as in a shallow clone. */

@@ -1,14 +1,14 @@
 /** Upgrades from each released commit, built from git, and the ways back. It prints what was found after each step. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { NEWEST_CLUSTER_VERSION as NEWEST } from '@understudy/state-machine';
 import { lacksReleases, RELEASES, releasedServer, SERVER_BIN, type TestMember } from '@understudy/testbed';
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { ladderStatus, seen, setPolicy, voted } from './ladder-status.js';
 import { filesIn, MixedCluster, run } from './mixed-releases.js';
 
 const TIMEOUT_MS = 600_000;
-/** No package was released with version 3, but clusters run it. */
-const EARLIER = [...RELEASES, { version: 3, commit: '2c68805a' }];
+const EARLIER = RELEASES.filter(({ version }) => version < NEWEST);
 const AT_ONCE = '--cluster-version-delay=0';
 
 let mixed: MixedCluster;
@@ -27,7 +27,7 @@ async function statusSays(text: RegExp): Promise<void> {
 }
 
 function isMarked({ dataDir }: TestMember): boolean {
-  return existsSync(join(dataDir, 'member', 'wal', 'identity', 'format-5'));
+  return existsSync(join(dataDir, 'member', 'wal', 'identity', `format-${NEWEST}`));
 }
 
 /** Starts a release that must stop by itself. */
@@ -39,7 +39,7 @@ async function expectStop({ process }: TestMember, version: number): Promise<voi
 
 describe.skipIf(lacksReleases())('a cluster', { timeout: TIMEOUT_MS }, () => {
   beforeAll(async () => {
-    for (const release of EARLIER) scripts.set(release.version, await releasedServer(release));
+    for (const release of RELEASES) scripts.set(release.version, await releasedServer(release));
   }, TIMEOUT_MS);
 
   afterEach(async () => {
@@ -55,61 +55,64 @@ describe.skipIf(lacksReleases())('a cluster', { timeout: TIMEOUT_MS }, () => {
 
     await mixed.roll([first], SERVER_BIN, 'SIGTERM', [AT_ONCE]);
     await mixed.useFeatures(first);
-    await statusSays(new RegExp(`has version ${version}, not yet 5: n[23] runs an earlier release`));
+    await statusSays(new RegExp(`has version ${version}, not yet ${NEWEST}: n[23] runs an earlier release`));
     await mixed.useFeatures(second);
-    await check(`${version} → 5, one member`);
+    await check(`${version} → ${NEWEST}, one member`);
     await mixed.roll([first], earlier, 'SIGKILL');
-    await check(`5 → ${version}, that member, killed`);
+    await check(`${NEWEST} → ${version}, that member, killed`);
 
     await mixed.roll(members, SERVER_BIN, 'SIGTERM');
     await mixed.useFeatures(third);
     await statusSays(/members may go back for another/);
-    await check(`${version} → 5, all in turn`);
+    await check(`${version} → ${NEWEST}, all in turn`);
     await mixed.roll([third, first, second], earlier, 'SIGTERM');
     await mixed.useFeatures(first);
-    await check(`5 → ${version}, all in turn`);
+    await check(`${NEWEST} → ${version}, all in turn`);
 
     await mixed.restartAll(SERVER_BIN, 'SIGKILL', [AT_ONCE, `--max-cluster-version=${version}`]);
     await mixed.useFeatures(second);
     await statusSays(/has --max-cluster-version=/);
-    await check(`${version} → 5, all killed at once, version held`);
+    await check(`${version} → ${NEWEST}, all killed at once, version held`);
     await mixed.restartAll(earlier, 'SIGKILL');
-    await check(`5 → ${version}, all killed at once`);
+    await check(`${NEWEST} → ${version}, all killed at once`);
 
     await mixed.roll(members, SERVER_BIN, 'SIGKILL', [AT_ONCE]);
     await seen('all directories are marked', async () => members.every(isMarked));
     await mixed.useFeatures(first);
-    await check(`${version} → 5, all killed in turn, version raised`);
+    await check(`${version} → ${NEWEST}, all killed in turn, version raised`);
     await mixed.stopAll('SIGKILL');
     const before = filesIn(mixed.cluster.directory);
     for (const release of EARLIER) await Promise.all(members.map((member) => expectStop(member, release.version)));
     expect(filesIn(mixed.cluster.directory)).toEqual(before);
     await mixed.restartAll(SERVER_BIN, 'SIGKILL');
-    await check('5 → 1 to 4, which stop and change no byte, → 5');
+    await check(`${NEWEST} → all earlier versions, which stop and change no byte, → ${NEWEST}`);
   });
 
-  it.each(EARLIER)('of version $version activates standbys of both releases during an upgrade', async ({ version }) => {
-    mixed = await MixedCluster.start(scriptOf(version));
-    const { cluster, client } = mixed;
-    const join = `--join=${cluster.members.map(({ peerUrl }) => peerUrl).join(',')}`;
-    const machines = [await cluster.prepareMachine('n4', [join]), await cluster.prepareMachine('n5', [join])];
-    await setPolicy(client, { activeSize: '3', stabilizationTime: '1s' });
-    for (const [at, { process }] of machines.entries()) {
-      process.useScript(at === 0 ? scriptOf(version) : SERVER_BIN);
-      process.start();
-    }
-    await seen('both stand by', async () => (await ladderStatus(client)).standbys === 2);
-    // Users are on, and from that version on a machine without the cluster's secret needs this.
-    if (version >= 3) for (const { name } of machines) await client.ladder.standbyApprove(name);
-    await mixed.roll(cluster.members.slice(0, 3), SERVER_BIN, 'SIGTERM');
-    await setPolicy(client, { activeSize: '5' });
-    await voted(client, ['n1', 'n2', 'n3', 'n4', 'n5']);
-    await mixed.useFeatures(cluster.member('n1'));
-    await mixed.useFeatures(cluster.member('n4'));
-    await check(`${version} → 5, with a standby of each release activated`);
-  });
+  it.each(RELEASES)(
+    'of version $version activates standbys of both releases during an upgrade',
+    async ({ version }) => {
+      mixed = await MixedCluster.start(scriptOf(version));
+      const { cluster, client } = mixed;
+      const join = `--join=${cluster.members.map(({ peerUrl }) => peerUrl).join(',')}`;
+      const machines = [await cluster.prepareMachine('n4', [join]), await cluster.prepareMachine('n5', [join])];
+      await setPolicy(client, { activeSize: '3', stabilizationTime: '1s' });
+      for (const [at, { process }] of machines.entries()) {
+        process.useScript(at === 0 ? scriptOf(version) : SERVER_BIN);
+        process.start();
+      }
+      await seen('both stand by', async () => (await ladderStatus(client)).standbys === 2);
+      // Users are on, and from that version on a machine without the cluster's secret needs this.
+      if (version >= 3) for (const { name } of machines) await client.ladder.standbyApprove(name);
+      await mixed.roll(cluster.members.slice(0, 3), SERVER_BIN, 'SIGTERM');
+      await setPolicy(client, { activeSize: '5' });
+      await voted(client, ['n1', 'n2', 'n3', 'n4', 'n5']);
+      await mixed.useFeatures(cluster.member('n1'));
+      await mixed.useFeatures(cluster.member('n4'));
+      await check(`${version} → ${NEWEST}, with a standby of each release activated`);
+    },
+  );
 
-  it('keeps its log if all members go from version 2 back to 1, which does not work, and then to 5', async () => {
+  it('keeps its log if all members go from version 2 back to 1, which does not work, and then forward', async () => {
     mixed = await MixedCluster.start(scriptOf(1));
     const { members } = mixed.cluster;
     await mixed.roll(members, scriptOf(2), 'SIGTERM');
@@ -124,13 +127,13 @@ describe.skipIf(lacksReleases())('a cluster', { timeout: TIMEOUT_MS }, () => {
     );
     await Promise.all(members.map(({ process, peerUrl }) => process.answers(`${peerUrl}/members`)));
     await mixed.restartAll(SERVER_BIN, 'SIGKILL');
-    await check('2 → 1, all killed at once, → 5');
+    await check(`2 → 1, all killed at once, → ${NEWEST}`);
 
     // Now the directory says that it is not for that release.
     const [first] = members as [TestMember];
     await first.process.end('SIGKILL');
     await expectStop(first, 1);
     await run(first);
-    await check('5 → 1, which stops, → 5');
+    await check(`${NEWEST} → 1, which stops, → ${NEWEST}`);
   });
 });
