@@ -1,0 +1,5 @@
+/** Findings of `breakingChanges` since the last release that were reviewed and accepted, each with its reason. */
+export const ACCEPTED_CHANGES: readonly RegExp[] = [
+  // The union has the same members, which are now named types.
+  /^@understudy\/client: OpResult lost /,
+];

@@ -1,0 +1,49 @@
+import { fileURLToPath } from 'node:url';
+import { lacksReleases } from '@understudy/testbed';
+import { expect, it } from 'vitest';
+import { breakingChanges } from '../src/breaking-changes.js';
+import { releasedEntries } from '../src/released-entries.js';
+import { releasedNames } from '../src/released-names.js';
+
+const reportOf = (code: string): string => ['## API Report', '```ts', code, '```'].join('\n');
+
+it.each([
+  ['function f(a: A): R;', 'function f(a: A, b?: B): R;', 'f has other parameters'],
+  ['class C { m(a?: A): R; }', 'class C { m(a: A): R; }', 'C.m has other parameters'],
+  ['const o: { f: () => R };', 'const o: { f: (a?: A) => R };', 'o.f has other parameters'],
+  ['class C { m(): R; }', 'class C {}', 'C.m is gone'],
+  ['interface I {}', 'interface I { a: A }', 'I now requires a'],
+  ['interface I { a: A }', 'interface I { a?: A }', 'I no longer guarantees a'],
+  ["interface I { k: 'a' }", "interface I { k: 'a' | 'b' }", "I.k gained 'b'"],
+  ["type T = { k: 'a' } | { k: 'b' };", "type T = { k: 'a' } | null;", "T lost 'b'"],
+])('a change from %s to %s is breaking', (before, after, finding) => {
+  expect(breakingChanges(reportOf(before), reportOf(after))).toEqual([finding]);
+});
+
+it.each([
+  ['function f(a: A): R;', 'function f(b: A): R; function f(a: A, b: B): R;'],
+  ['class C { constructor(); }', 'class C { constructor(a?: A); m(): R; }'],
+  ['interface I {}', 'interface I { a?: A } interface J { a: A }'],
+  ["type T = 'a' | 'b';", "type T = 'b' | 'a';"],
+])('a change from %s to %s is compatible', (before, after) => {
+  expect(breakingChanges(reportOf(before), reportOf(after))).toEqual([]);
+});
+
+it('released names are values only if they exist at run time', () => {
+  const report = reportOf(`
+    export interface Both {} export const Both: B; export type Alias = A; export class Opaque {}
+    function local(): void; export { local as renamed }; export { Foreign }`);
+  const source = "export type { Opaque } from './a.js'; export { type Foreign } from 'b';";
+  expect(releasedNames({ report, source })).toEqual({
+    values: ['Both', 'renamed'],
+    types: ['Alias', 'Opaque', 'Foreign'],
+  });
+});
+
+it.skipIf(lacksReleases())('every API report of a release is an entry point', () => {
+  const names = releasedEntries(fileURLToPath(new URL('../../../', import.meta.url)), 'c1fa51d8').map(
+    ({ name }) => name,
+  );
+  expect(names).toHaveLength(23);
+  expect(names).toEqual(expect.arrayContaining(['@understudy/text-files', '@understudy/server/testing']));
+});
