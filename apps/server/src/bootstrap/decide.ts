@@ -16,7 +16,7 @@ import {
   type DecisionOptions,
   type DiskState,
   type Refusal,
-  refuse,
+  refuseFlag,
   waitFor,
 } from './decision.js';
 import { followMemory, followReports, joinAsAdded, joinOrStandBy, startAsInitialMember } from './existing-cluster.js';
@@ -92,7 +92,8 @@ function refuseIfMisplaced(config: Config): Refusal | null {
 function refuseIfRemembered(clusterId: number, { machines }: Answers): Refusal | null {
   const standby = machines.find((answer) => answer.kind === 'remembers' && answer.clusterId === formatId(clusterId));
   if (standby === undefined || reportsIn(machines).length > 0) return null;
-  return refuse(
-    `--initial-cluster: cluster ${formatId(clusterId)} exists already, says the standby at ${standby.url}, and is not bootstrapped again. Start its members; or, for a new cluster, use another --initial-cluster-token`,
+  return refuseFlag(
+    'initial-cluster',
+    `cluster ${formatId(clusterId)} exists already, says the standby at ${standby.url}, and is not bootstrapped again. Start its members; or, for a new cluster, use another --initial-cluster-token`,
   );
 }

@@ -91,6 +91,10 @@ export function waitFor(reason: string): Wait {
   return { kind: 'wait', reason, topic: reason };
 }
 
+export function refuseFlag(flag: string, detail: string): Refusal {
+  return { kind: 'refuse', error: ConfigError.forFlag(flag, detail) };
+}
+
 export function refuse(message: string): Refusal {
   return { kind: 'refuse', error: new ConfigError(message) };
 }

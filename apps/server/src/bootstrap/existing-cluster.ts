@@ -8,7 +8,15 @@ import type { Config } from '../config/config.js';
 import { bareReport } from '../peers/cluster-memory.js';
 import type { Answer } from '../peers/discovery.js';
 import { foundersIn } from '../peers/founders.js';
-import { type Answers, type Decision, type MemberPlan, type Refusal, refuse, type StandbyPlan } from './decision.js';
+import {
+  type Answers,
+  type Decision,
+  type MemberPlan,
+  type Refusal,
+  refuse,
+  refuseFlag,
+  type StandbyPlan,
+} from './decision.js';
 import { initialMembersIn } from './initial-members.js';
 import { otherUrls } from './sources/flags.js';
 import { WipedError } from './wiped-mark.js';
@@ -45,7 +53,7 @@ function joinAsRegistered(registration: string, reports: readonly ClusterReport[
 
 /** `--join`: this machine is a member if the cluster has one with its URLs that has never started; else a standby. */
 export function joinOrStandBy(reports: readonly ClusterReport[], config: Config): Decision {
-  const refusal = refuseIfTwoClusters('--join', reports);
+  const refusal = refuseIfTwoClusters('join', reports);
   if (refusal !== null) return refusal;
   const listed = ownEntries(reports, config);
   // A report that is behind may not know that the member has run.
@@ -66,7 +74,7 @@ function isVacant({ directoryId, registration, isLearner }: MemberView): boolean
 
 /** `--initial-cluster-state=existing`: this machine is the member that `member add` has made for its URLs. */
 export function joinAsAdded(answers: Answers, config: Config): Decision {
-  const refusal = refuseIfTwoClusters('--initial-cluster', answers.reports);
+  const refusal = refuseIfTwoClusters('initial-cluster', answers.reports);
   if (refusal !== null) return refusal;
   const [listed] = ownEntries(answers.reports, config);
   if (listed === undefined) return retryJoin(answers, config);
@@ -84,10 +92,14 @@ function retryJoin({ reports: [report], attempts }: Answers, config: Config): De
     return { kind: 'ask', reason };
   }
   const own = config.advertisePeerUrls.join(',');
+  if (report === undefined) {
+    return refuseFlag(
+      'initial-cluster',
+      `none of ${otherUrls(config).join(', ') || 'the other members'} answers; a joining member needs one`,
+    );
+  }
   return refuse(
-    report === undefined
-      ? `--initial-cluster: none of ${otherUrls(config).join(', ') || 'the other members'} answers; a joining member needs one`
-      : `cluster ${report.clusterId} has no member with peer URLs ${own}; run "member add ${config.name} --peer-urls=${own}" first`,
+    `cluster ${report.clusterId} has no member with peer URLs ${own}; run "member add ${config.name} --peer-urls=${own}" first`,
   );
 }
 
@@ -98,8 +110,9 @@ export function startAsInitialMember(reports: readonly ClusterReport[], config: 
   const own = members.find(({ peerUrls }) => sameUrls(peerUrls, config.advertisePeerUrls)) as MemberRecord;
   const other = reports.find((report) => report.clusterId !== formatId(clusterId));
   if (other !== undefined) {
-    return refuse(
-      `--initial-cluster: its members are cluster ${other.clusterId} already, not ${formatId(clusterId)}; if they were restored from a snapshot, restore the same file here. Else run "member add" there and start with --initial-cluster-state=existing`,
+    return refuseFlag(
+      'initial-cluster',
+      `its members are cluster ${other.clusterId} already, not ${formatId(clusterId)}; if they were restored from a snapshot, restore the same file here. Else run "member add" there and start with --initial-cluster-state=existing`,
     );
   }
   const known = reports.flatMap((report) => report.members.filter((member) => member.id === formatId(own.id)));
@@ -148,8 +161,9 @@ function refuseIfTwoClusters(flag: string, reports: readonly ClusterReport[]): R
   const [first] = reports;
   const other = reports.find(({ clusterId }) => clusterId !== first?.clusterId);
   if (first === undefined || other === undefined) return null;
-  return refuse(
-    `${flag}: its members are of two clusters, ${first.clusterId} and ${other.clusterId}; name those of one`,
+  return refuseFlag(
+    flag,
+    `its members are of two clusters, ${first.clusterId} and ${other.clusterId}; name those of one`,
   );
 }
 
