@@ -15,6 +15,11 @@ const NEEDS_THE_MACHINE = /\/e2e\/|^tools\/simulator\//;
 const CHECKS: readonly Step[] = [
   { name: 'format and lint', bin: 'biome', args: ['check', '.'] },
   { name: 'layers', bin: 'tsx', args: ['tools/repo-checks/layers.ts'] },
+  {
+    name: 'generated files',
+    bin: 'tsx',
+    args: ['--conditions=@understudy/source', 'apps/server/scripts/generate.ts', '--check'],
+  },
   { name: 'types', bin: 'tsc', args: ['--build'] },
 ];
 const PACKAGES: readonly Step[] = [

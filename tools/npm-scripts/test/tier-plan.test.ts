@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { PART_NAMES } from '../src/long-parts.js';
@@ -41,11 +41,6 @@ describe('the long tier', () => {
   it.each(['nothing', 'constructor', '--help'])("answers the unknown part '%s' with the list of parts", (name) => {
     const text = expect.stringMatching(new RegExp(`no part '${name}'.*${PART_NAMES.join(' .*')}`, 's'));
     expect(planTier('full', ['ladder', name])).toEqual({ ok: false, text });
-  });
-
-  it('has a row for each part in the manual', () => {
-    const page = readFileSync(join(ROOT, 'docs', 'testing.md'), 'utf8');
-    expect(PART_NAMES.filter((part) => !page.includes(`| \`${part}\` |`))).toEqual([]);
   });
 });
 

@@ -1,7 +1,10 @@
-/** The tables of docs/flags.md, and the type of the options, are made from the flags themselves; `vitest -u` writes them. */
-import { readFile } from 'node:fs/promises';
+/**
+ * `npm run generate:flags`: writes the type `ServerOptions` and the tables of docs/flags.md from the flag definitions.
+ * With `--check` it writes nothing, and fails if a file is out of date.
+ */
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { parseArgs } from 'node:util';
 import { defaultOf, type Flag, type FlagGroup, formatValue, helpOf, optionNameOf } from '../src/config/flags/flag.js';
 import { FLAG_GROUPS } from '../src/config/flags/flag-groups.js';
 import { FLAGS } from '../src/config/flags/flag-names.js';
@@ -9,6 +12,7 @@ import { OTHER_ETCD_FLAGS, type OtherEtcdFlag } from '../src/config/flags/other-
 import { namingOptions } from '../src/config/option-names.js';
 
 const PAGE = join(import.meta.dirname, '../../../docs/flags.md');
+const OPTIONS = join(import.meta.dirname, '../src/config/server-options.ts');
 const BEGIN = '<!-- flags -->\n';
 const END = '<!-- end of flags -->';
 const WRITTEN_DEFAULT = / \(default: (.*)\)$/;
@@ -21,25 +25,37 @@ Each may have the values that ask for what the server does anyway. Any other val
 |---|---|---|
 `;
 
-it('the page of flags has every flag, as --help describes it', async () => {
-  const page = await readFile(PAGE, 'utf8');
-  const [before = '', rest = ''] = page.split(BEGIN);
-  const after = rest.slice(rest.indexOf(END));
-  expect(after).toContain('## Exit codes');
-  const tables = `${FLAG_GROUPS.map(section).join('')}${OTHERS}${OTHER_ETCD_FLAGS.map(otherRow).join('')}`;
-  await expect(`${before}${BEGIN}${tables}\n${after}`).toMatchFileSnapshot(PAGE);
-});
+const { check } = parseArgs({ options: { check: { type: 'boolean' } } }).values;
+update(PAGE, flagsPage());
+update(OPTIONS, optionsSource());
 
-it('the type of the options has every flag, with its help, range and default', async () => {
-  const source = `// Generated from flags/ and defaults.ts by \`vitest run flags-page -u\`. Do not edit.
+function update(path: string, content: string): void {
+  if (readFileSync(path, 'utf8') === content) return;
+  if (check) {
+    console.error(`${path} is out of date; run npm run generate:flags`);
+    process.exitCode = 1;
+  } else {
+    writeFileSync(path, content);
+  }
+}
+
+function flagsPage(): string {
+  const [before = '', rest = ''] = readFileSync(PAGE, 'utf8').split(BEGIN);
+  if (!rest.includes(END)) throw new Error(`${PAGE} needs the markers ${BEGIN.trim()} and ${END}`);
+  const after = rest.slice(rest.indexOf(END));
+  const tables = `${FLAG_GROUPS.map(section).join('')}${OTHERS}${OTHER_ETCD_FLAGS.map(otherRow).join('')}`;
+  return `${before}${BEGIN}${tables}\n${after}`;
+}
+
+function optionsSource(): string {
+  return `// Generated from flags/ and defaults.ts by \`npm run generate:flags\`. Do not edit.
 import type { PolicySettings } from '@understudy/membership';
 
 /** The flags of the command, in camel case. The name of a time ends with its unit. */
 export interface ServerOptions {
 ${FLAGS.flatMap((flag) => (flag.flagOnly ? [] : field(flag))).join('')}}
 `;
-  await expect(source).toMatchFileSnapshot('../src/config/server-options.ts');
-});
+}
 
 function field(flag: Flag): string {
   const [meaning = '', written = JSON.stringify(defaultOf(flag))] = flag.help.split(WRITTEN_DEFAULT);
