@@ -311,7 +311,7 @@ describe('with authentication', () => {
     expect(await refusal('kv/put', put('a'), token as string)).toBe('invalid auth token');
   });
 
-  it('an unused token expires', async () => {
+  it('an unused token expires', { tags: ['slow'] }, async () => {
     const { u } = await begin('--auth-token-ttl=1');
     await waitUntil('the token is forgotten', async () => {
       // Asking is a use: only a pause lets it go.
@@ -423,7 +423,7 @@ describe('every method of the table', () => {
   });
 });
 
-describe('JSON Web Tokens', () => {
+describe('JSON Web Tokens', { tags: ['slow'] }, () => {
   it('are good until users and roles change, and say so then', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'jwt-'));
     try {

@@ -78,12 +78,15 @@ it('time without a leader does not count', async () => {
   expect(left(cluster)).toBeGreaterThanOrEqual(8);
 });
 
-it('many leases end in time too, for few entries besides their revocations', async () => {
+it('many leases end in time too, for few entries besides their revocations', {
+  tags: ['slow'],
+  timeout: 60_000,
+}, async () => {
   const count = 20_000;
   const cluster = await withLeases(5, count, 3, 2);
   expect(await rotate(cluster, 2000, 15_000)).toBeLessThanOrEqual(15_000);
   expect(cluster.log.length - 2 * count).toBeLessThan(200);
-}, 60_000);
+});
 
 it('leases that are renewed cost no entry, also at a single change of the leader', async () => {
   const cluster = await withLeases(30, 50);

@@ -107,7 +107,7 @@ describe('a lock', () => {
     expect(textOf((await third.answer)['key'])).toBe(`l/${hex(c)}`);
   });
 
-  it("is waited for as long as the caller's timeout, be it years", async () => {
+  it("is waited for as long as the caller's timeout, be it years", { tags: ['slow'] }, async () => {
     lone = await startLoneServer();
     const [a, b] = [await lease(), await lease()];
     const first = await call('lock/lock', { name, lease: a });
@@ -257,7 +257,7 @@ describe('a lock', () => {
   });
 });
 
-describe('an election', () => {
+describe('an election', { tags: ['slow'] }, () => {
   it('has one leader, which proclaims and resigns; the next one waits, and an observer gets every change in order', async () => {
     lone = await startLoneServer();
     expect((await call('election/leader', { name }))['error']).toBe('election: no leader');

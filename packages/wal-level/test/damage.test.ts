@@ -14,7 +14,7 @@ describe.each(ENGINES)('damage on disk, with %s', (engine) => {
     expect(await outcomeOf(await closedLog(engine))).toEqual({ error: null, same: true });
   });
 
-  test('a flipped bit anywhere in any file is noticed, or changes nothing', async () => {
+  test('a flipped bit anywhere in any file is noticed, or changes nothing', { tags: ['slow'] }, async () => {
     const noticed = await flipBits(engine === 'level' ? 6 : 12, engine);
     expect(noticed.get('damaged')).toBeGreaterThan(5);
   });
@@ -66,7 +66,7 @@ describe.each(ENGINES)('damage on disk, with %s', (engine) => {
     });
   });
 
-  test('a refused open changes nothing', async () => {
+  test('a refused open changes nothing', { tags: ['slow'] }, async () => {
     const [ending, at] = engine === 'level' ? ['.ldb', 100] : ['.segment', 4000];
     const directory = await closedLog(engine);
     const table = (await filesOf(directory)).find((file) => file.endsWith(ending)) ?? '';
@@ -92,7 +92,7 @@ test('a database that LevelDB itself refuses is damage', async () => {
   });
 });
 
-describe.each(ENGINES)('identity, with %s', (engine) => {
+describe.each(ENGINES)('identity, with %s', { tags: ['slow'] }, (engine) => {
   const openLog = openerOf(engine);
 
   test('a new directory needs one, and a known one can be opened without', async () => {

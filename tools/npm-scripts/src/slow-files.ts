@@ -1,5 +1,6 @@
 // The files of tests that `npm test` leaves out for their duration alone. They belong to the long tier, and unlike most
-// `*.long.test.ts` they run in CI, and under a plain `vitest`.
+// `*.long.test.ts` they run in CI, and under a plain `vitest`. Vitest must load a file to read its tags, so whole files
+// are listed here; single tests get the tag `slow`.
 
 export const SLOW_FILES: readonly string[] = [
   'apps/ctl/test/e2e/backup.test.ts',
@@ -7,7 +8,6 @@ export const SLOW_FILES: readonly string[] = [
   'apps/ctl/test/e2e/recover.test.ts',
   'apps/ctl/test/e2e/users.test.ts',
   'apps/ctl/test/e2e/wal-engines.test.ts',
-  'apps/server/test/auth.test.ts',
   'apps/server/test/code-cache.test.ts',
   'apps/server/test/damage/lone-campaign.test.ts',
   'apps/server/test/discovery-service.test.ts',
@@ -20,7 +20,6 @@ export const SLOW_FILES: readonly string[] = [
   'apps/server/test/e2e/kubeadm.test.ts',
   'apps/server/test/e2e/ladder.test.ts',
   'apps/server/test/e2e/late-damage.test.ts',
-  'apps/server/test/e2e/leader-kills.test.ts',
   'apps/server/test/e2e/learner-figures.test.ts',
   'apps/server/test/e2e/learner-source.test.ts',
   'apps/server/test/e2e/log-reader.test.ts',
@@ -39,13 +38,10 @@ export const SLOW_FILES: readonly string[] = [
   'apps/server/test/e2e/traces.test.ts',
   'apps/server/test/ladder-life/ladder-life.test.ts',
   'apps/server/test/learner-forwarding.test.ts',
-  'apps/server/test/lease-expiry.test.ts',
-  'apps/server/test/lock.test.ts',
   'apps/server/test/many-keys.test.ts',
   'apps/server/test/old-age.test.ts',
   'apps/server/test/range-list.test.ts',
   'apps/server/test/standby-trust.test.ts',
-  'packages/backup/test/restore.test.ts',
   'packages/client/test/e2e/mirror.test.ts',
   'packages/membership/test/every-cluster.test.ts',
   'packages/membership/test/random-life.test.ts',
@@ -57,8 +53,6 @@ export const SLOW_FILES: readonly string[] = [
   'packages/rpc-server/test/certificate-rules.test.ts',
   'packages/state-machine/test/saved-index.test.ts',
   'packages/transport-ws/test/death.test.ts',
-  'packages/wal-level/test/crash.test.ts',
-  'packages/wal-level/test/damage.test.ts',
   'tools/compat/test/e2e/released-programs.test.ts',
   'tools/conformance/test/e2e/etcdctl.test.ts',
   'tools/conformance/test/e2e/fuzz.test.ts',
@@ -74,6 +68,5 @@ export const SLOW_FILES: readonly string[] = [
   'tools/simulator/test/replacement.test.ts',
   'tools/simulator/test/replay.test.ts',
   'tools/simulator/test/scale-down.test.ts',
-  'tools/simulator/test/seeds.test.ts',
   'tools/simulator/test/standbys.test.ts',
 ];
