@@ -11,7 +11,7 @@
 import type { StoreRange } from '@understudy/store';
 import type { Access, AuthState } from './auth/auth-state.js';
 import { bytesOf } from './contracts/key-bytes.js';
-import { type Damage, MvccError } from './contracts/mvcc-error.js';
+import { type Damage, isDamagedRecord } from './contracts/mvcc-error.js';
 import { type MvccOptions, type ResolvedOptions, resolveOptions } from './contracts/options.js';
 import { type Outcome, refuse } from './contracts/outcome.js';
 import type { DeleteRangeRequest, PutRequest, RangeRequest, TxnRequest } from './contracts/request.js';
@@ -37,6 +37,7 @@ import { IndexSave } from './storage/index-save.js';
 import type { MvccDeps } from './storage/mvcc-deps.js';
 import type { Opened } from './storage/open-scan.js';
 import { openState } from './storage/open-state.js';
+import { StoredRecords } from './storage/stored-records.js';
 import type { UnreadCheck } from './storage/unread-check.js';
 import type { AlarmTable } from './tables/alarm-table.js';
 import { CatchUp } from './watch/catch-up.js';
@@ -50,6 +51,8 @@ export class Mvcc {
   readonly lessor: Lessor;
   /** Takes the history and the leases of another store. */
   readonly copy: HistoryCopy;
+  /** What the store must contain, for verification and repair. */
+  readonly stored: StoredRecords;
   private readonly writes: Writes;
   private readonly reads: Reads;
   private readonly hashes: Hashes;
@@ -71,12 +74,13 @@ export class Mvcc {
      */
     readonly unread: UnreadCheck | null,
   ) {
-    const { store, prefix } = deps;
+    const { store, prefix, onCorruption } = deps;
     this.lessor = new Lessor(state.leases, options.checkpointIntervalMs);
     this.compaction = new Compaction(state, options, opened.meta?.scrubbed ?? -1);
-    this.flush = new Flush(state, this.compaction, prefix, opened.sum, opened.metaChecksum);
+    this.flush = new Flush(state, this.compaction, prefix, opened, opened.metaChecksum);
+    this.stored = new StoredRecords(state, this.flush, prefix);
     const onReady = (): void => this.signal();
-    this.hub = new WatchHub(state, onReady);
+    this.hub = new WatchHub(state, onReady, onCorruption !== undefined);
     this.copy = new HistoryCopy(state, this.hub);
     this.writes = new Writes(state, {
       sendEvents: () => this.endApply(),
@@ -86,11 +90,12 @@ export class Mvcc {
     this.reads = new Reads(state, onReady);
     this.hashes = new Hashes(state, this.compaction.hashes, onReady);
     const onFailure = (error: Error): void => {
-      if (error instanceof MvccError && error.code === 'damaged-record') deps.onDamagedRecord?.();
+      if (isDamagedRecord(error)) deps.onDamagedRecord?.();
       (deps.onFailure ?? throwFailure)(error);
     };
     this.catchUp = new CatchUp(
-      { store, state, hub: this.hub, unread, onReady, onFailure },
+      // If the check finds damage that is then repaired, it never passes.
+      { store, state, hub: this.hub, unread: onCorruption ? null : unread, onReady, onFailure, onCorruption },
       prefix,
       options.catchUpRecords,
       options.catchUpBytes,
@@ -294,6 +299,11 @@ export class Mvcc {
 
   watch(request: WatchRequest, sink: WatchSink): Outcome<{ readonly watch: Watch }> {
     return this.hub.watch(request, sink);
+  }
+
+  /** Continues the watches that wait for a damaged record: see `onCorruption`. */
+  retryWatches(): void {
+    this.hub.retryStalled();
   }
 
   /**

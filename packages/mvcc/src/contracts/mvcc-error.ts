@@ -1,6 +1,6 @@
 /** Operating errors, and descriptions of damage. */
 
-/** Damage that was found while opening the state. The state must then be deleted and rebuilt. */
+/** What is wrong with a stored record, or with the records as a whole. */
 export interface Damage {
   readonly kind:
     | 'unknown-version'
@@ -35,4 +35,8 @@ export class MvccError extends Error {
   ) {
     super(message, options);
   }
+}
+
+export function isDamagedRecord(error: unknown): error is MvccError {
+  return error instanceof Error && 'code' in error && error.code === 'damaged-record';
 }

@@ -89,7 +89,9 @@ export class Compaction {
     this.resumeAt = entry?.key ?? null;
     // After the walk, since a removal invalidates the cursor.
     for (const key of emptied) this.state.index.remove(key);
-    if (this.resumeAt === null) this.scrubbed = this.target;
+    if (this.resumeAt !== null) return;
+    this.scrubbed = this.target;
+    this.state.changeCounts.forgetBefore(this.target);
   }
 
   takeDeletions(): Deletions {

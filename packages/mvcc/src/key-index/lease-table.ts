@@ -195,7 +195,8 @@ export class LeaseTable {
     this.leasedKeys--;
   }
 
-  private markChanged(lease: Lease): void {
+  /** The next flush writes the lease. */
+  markChanged(lease: Lease): void {
     // If a lease with this id was revoked since the last flush, the stored record is that one's.
     if (!this.changed.has(lease.id)) this.changed.set(lease.id, lease.stored);
   }

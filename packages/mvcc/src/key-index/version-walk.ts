@@ -11,10 +11,13 @@ import type { KeyTree } from './key-tree.js';
 const VERSIONS_PER_KEY = 16;
 
 export class VersionWalk {
-  /** The key to continue with; null if all were visited. */
-  private resumeAt: string | null = '';
   /** The next version of a key that was visited in part. Not a position, which compaction would shift. */
   private partial: { readonly key: string; readonly main: number; readonly sub: number } | null = null;
+
+  constructor(
+    /** The key to continue with; null if all were visited. */
+    private resumeAt: string | null = '',
+  ) {}
 
   /** `visit` gets a key with the positions of some versions, from `from` to below `to`. True if all are visited. */
   step(index: KeyTree, maxKeys: number, visit: (entry: KeyEntry, from: number, to: number) => void): boolean {

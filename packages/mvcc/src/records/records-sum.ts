@@ -61,6 +61,13 @@ export class RunningSum {
     this.records += other.records;
   }
 
+  /** The sum over the records of both; neither changes. */
+  plus(other: RunningSum): RecordsSum {
+    const both = new RunningSum(this.value());
+    both.merge(other.value());
+    return both.value();
+  }
+
   value(): RecordsSum {
     return { high: this.high, low: this.low, records: this.records };
   }

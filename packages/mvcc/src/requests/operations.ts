@@ -11,7 +11,7 @@ import { KeyCursor } from '../key-index/key-cursor.js';
 import type { KeyEntry } from '../key-index/key-entry.js';
 import { keyValueOf, valueBytesOf } from '../records/version-record.js';
 import type { KvState } from '../state/kv-state.js';
-import { noSteps, Pace, STEP_KEYS, STEP_READS, type Steps } from '../state/long-change.js';
+import { asDamagedRecord, noSteps, Pace, STEP_KEYS, STEP_READS, type Steps } from '../state/long-change.js';
 import { RangeCursor } from './range-cursor.js';
 import { type Candidate, readRevision, select } from './selection.js';
 
@@ -105,7 +105,13 @@ export function* deleteKeys(state: KvState, request: DeleteRangeRequest, pace: P
   const cursor = new KeyCursor(state.index, keyOf(request.key), endOf(request.rangeEnd));
   for (let entry = cursor.nextLive(); entry !== null; entry = cursor.nextLive()) {
     if (pace.isDue(request.prevKv ? 'read' : 'visit')) yield;
-    if (request.prevKv) prevKvs.push(keyValueOf(state.reader.copy(entry, entry.newest), false));
+    while (request.prevKv && prevKvs.length === deleted) {
+      try {
+        prevKvs.push(keyValueOf(state.reader.copy(entry, entry.newest), false));
+      } catch (error) {
+        yield asDamagedRecord(error);
+      }
+    }
     state.delete(entry);
     deleted++;
   }

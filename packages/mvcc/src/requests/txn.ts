@@ -8,7 +8,15 @@ import { type Outcome, type Reason, type Refusal, refuse } from '../contracts/ou
 import type { Compare, RequestOp, TxnRequest } from '../contracts/request.js';
 import { innerHeader, type ResponseOp, type TxnResponse } from '../contracts/response.js';
 import type { KvState } from '../state/kv-state.js';
-import { assertNoLongChange, atOnce, Pace, type Steps } from '../state/long-change.js';
+import {
+  asDamagedRecord,
+  assertNoLongChange,
+  atOnce,
+  Pace,
+  retrying,
+  type Steps,
+  untilDamage,
+} from '../state/long-change.js';
 import { holds, holdsAt, holdsInSteps } from './compare.js';
 import {
   type Deleted,
@@ -173,6 +181,17 @@ export function txnAtOnce(state: KvState, decision: Decision): Outcome<TxnRespon
   return endTxn(state, decision, atOnce(runOps(state, decision, new Pace())));
 }
 
+/** Like `txnAtOnce`. If an operation meets a damaged record, earlier ones may have run: returns the remaining steps. */
+export function txnUntilDamage(state: KvState, decision: Decision): Outcome<TxnResponse> | Steps<Outcome<TxnResponse>> {
+  const ops = runOps(state, decision, new Pace());
+  const step = untilDamage(ops);
+  return step.done === true ? endTxn(state, decision, step.value) : restOfTxn(state, decision, ops);
+}
+
+function* restOfTxn(state: KvState, decision: Decision, ops: Steps<ResponseOp[]>): Steps<Outcome<TxnResponse>> {
+  return endTxn(state, decision, yield* ops);
+}
+
 /** Like `decide` and `txnInSteps`, for a transaction that compares very many keys. */
 export function* compareInSteps(
   state: KvState,
@@ -180,7 +199,7 @@ export function* compareInSteps(
   beforeEnd: () => Steps<void>,
 ): Steps<Outcome<TxnResponse>> {
   const pace = new Pace();
-  const decision = yield* decideInSteps(request, (compare) => holdsInSteps(state, compare, pace));
+  const decision = yield* decideInSteps(request, (compare) => retrying(() => holdsInSteps(state, compare, pace)));
   const reason = refusalOfDecision(state, decision);
   return reason === null ? yield* txnInSteps(state, decision, beforeEnd) : refuse(reason);
 }
@@ -206,21 +225,27 @@ function* runOps(state: KvState, decision: Decision, pace: Pace): Steps<Response
   for (let i = 0; i < responses.length; i++) {
     if (pace.isDue('read')) yield;
     const { requestPut, requestDeleteRange, requestRange } = decision.ops[i] as RequestOp;
-    if (requestPut !== undefined) {
-      responses[i] = putAnswer(state, runPut(state, requestPut));
-    } else if (requestDeleteRange !== undefined) {
-      const isKey = requestDeleteRange.rangeEnd.length === 0;
-      const found = isKey ? deleteKey(state, requestDeleteRange) : yield* deleteKeys(state, requestDeleteRange, pace);
-      responses[i] = deleteAnswer(state, found);
-    } else if (requestRange !== undefined) {
-      const isKey = requestRange.rangeEnd.length === 0;
-      // The cast is sound: `refusalOfDecision` has checked the revision.
-      const found = isKey ? (runRange(state, requestRange) as RangeFound) : yield* readKeys(state, requestRange);
-      responses[i] = rangeAnswer(state, found);
-    } else {
-      // The cast is sound: the operation is a nested transaction, and `nested` has a decision for each.
-      const nested = decision.nested[next++] as Decision;
-      responses[i] = txnAnswer(nested, yield* runOps(state, nested, pace));
+    try {
+      if (requestPut !== undefined) {
+        responses[i] = putAnswer(state, runPut(state, requestPut));
+      } else if (requestDeleteRange !== undefined) {
+        const isKey = requestDeleteRange.rangeEnd.length === 0;
+        const found = isKey ? deleteKey(state, requestDeleteRange) : yield* deleteKeys(state, requestDeleteRange, pace);
+        responses[i] = deleteAnswer(state, found);
+      } else if (requestRange !== undefined) {
+        const isKey = requestRange.rangeEnd.length === 0;
+        // The cast is sound: `refusalOfDecision` has checked the revision.
+        const found = isKey ? (runRange(state, requestRange) as RangeFound) : yield* readKeys(state, requestRange);
+        responses[i] = rangeAnswer(state, found);
+      } else {
+        // The cast is sound: the operation is a nested transaction, and `nested` has a decision for each.
+        const nested = decision.nested[next++] as Decision;
+        responses[i] = txnAnswer(nested, yield* runOps(state, nested, pace));
+      }
+    } catch (error) {
+      // An operation reads before it changes anything, so it can be retried.
+      yield asDamagedRecord(error);
+      i--;
     }
   }
   return responses;

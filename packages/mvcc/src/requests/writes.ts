@@ -1,17 +1,28 @@
 /**
  * The requests that change keys, from their check to their response. A `start…` form returns a `LongChange` if the
  * request visits very many keys; the other forms finish at once.
+ *
+ * If `put` or a `start…` form throws MvccError `damaged-record`, it has changed nothing. A `start…` form that meets such a
+ * record midway returns a `LongChange`, which can go on after a repair.
  */
 import { type Outcome, refuse } from '../contracts/outcome.js';
 import type { DeleteRangeRequest, PutRequest, TxnRequest } from '../contracts/request.js';
 import type { DeleteRangeResponse, PutResponse, TxnResponse } from '../contracts/response.js';
 import { revokeInSteps } from '../leases/revoke.js';
 import type { KvState } from '../state/kv-state.js';
-import { assertNoLongChange, atOnce, LONG_KEYS, LongChange, type MaybeLong, type Steps } from '../state/long-change.js';
+import {
+  assertNoLongChange,
+  atOnce,
+  LONG_KEYS,
+  LongChange,
+  type MaybeLong,
+  type Steps,
+  untilDamage,
+} from '../state/long-change.js';
 import { hasLongComparisons, isLongDecision, keysInSpan } from './key-counts.js';
 import { deleteKey, deleteRangeInSteps, endDeletion, lacksLease, lacksPrevious, runPut } from './operations.js';
 import { checkAppliedTxn, checkDeleteRange, checkPut } from './request-check.js';
-import { compareInSteps, decideTxn, txnAtOnce, txnInSteps } from './txn.js';
+import { compareInSteps, decideTxn, txnAtOnce, txnInSteps, txnUntilDamage } from './txn.js';
 
 export interface LongChangeHooks {
   /** Sends the events of earlier requests, before a long change begins. */
@@ -50,8 +61,13 @@ export class Writes {
 
   startDeleteRange(request: DeleteRangeRequest): MaybeLong<Outcome<DeleteRangeResponse>> {
     const { state, hooks } = this;
-    const isLong = checkDeleteRange(request) === null && keysInSpan(state, request) > LONG_KEYS;
-    return isLong ? this.begin(deleteRangeInSteps(state, request, hooks.gatherEvents)) : this.deleteRange(request);
+    if (request.rangeEnd.length === 0 || checkDeleteRange(request) !== null) return this.deleteRange(request);
+    if (keysInSpan(state, request) > LONG_KEYS)
+      return this.begin(deleteRangeInSteps(state, request, hooks.gatherEvents));
+    assertNoLongChange(state);
+    const steps = deleteRangeInSteps(state, request);
+    const step = untilDamage(steps);
+    return step.done === true ? step.value : this.begin(steps);
   }
 
   txn(request: TxnRequest): Outcome<TxnResponse> {
@@ -66,8 +82,9 @@ export class Writes {
     }
     const decision = decideTxn(state, request);
     if ('ok' in decision) return decision;
-    const isLong = isLongDecision(state, decision);
-    return isLong ? this.begin(txnInSteps(state, decision, hooks.gatherEvents)) : txnAtOnce(state, decision);
+    if (isLongDecision(state, decision)) return this.begin(txnInSteps(state, decision, hooks.gatherEvents));
+    const outcome = txnUntilDamage(state, decision);
+    return 'ok' in outcome ? outcome : this.begin(outcome);
   }
 
   leaseRevoke(id: bigint): Outcome<{ readonly revision: number }> {

@@ -40,6 +40,7 @@ export class HistoryCopy {
     if (fault !== null) return fault;
     const { modRevision, sub, deleted } = change;
     this.raiseRevision(modRevision);
+    if (hasCompacted) state.changeCounts.forgetBefore(modRevision);
     const record = encodeVersion(change);
     const lease = deleted ? 0n : change.lease;
     const formerLease = previous?.lease ?? null;

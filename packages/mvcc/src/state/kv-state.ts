@@ -2,7 +2,6 @@
  * The keys at all their revisions. Changes are made one by one and become a revision with `endRevision`; until then,
  * only reads at `visibleRevision` see them. Callers must have checked the request: nothing is refused here.
  */
-import type { Store } from '@understudy/store';
 import { AuthState } from '../auth/auth-state.js';
 import { keyOf } from '../contracts/key-bytes.js';
 import type { KeyEntry } from '../key-index/key-entry.js';
@@ -13,9 +12,10 @@ import type { Meta } from '../records/state-record.js';
 import { encodePut, encodeTombstone, putSize, tombstoneSize } from '../records/version-record.js';
 import { AlarmTable } from '../tables/alarm-table.js';
 import type { NamedTable } from '../tables/named-table.js';
+import { ChangeCounts } from './change-counts.js';
 import { Pins } from './pins.js';
 import type { CacheSize } from './record-cache.js';
-import { RecordReader } from './record-reader.js';
+import { type ReaderDeps, RecordReader } from './record-reader.js';
 import { UnflushedLog } from './unflushed-log.js';
 
 /** The revision of an empty state, as in etcd. */
@@ -36,6 +36,7 @@ export class KvState {
   putBytes = 0;
   /** A long change is between two of its steps. Readers see the revision before it. */
   paused = false;
+  readonly changeCounts = new ChangeCounts();
   readonly pins = new Pins();
   readonly leases = new LeaseTable(this.index.table);
   readonly auth = new AuthState();
@@ -45,8 +46,8 @@ export class KvState {
   readonly log = new UnflushedLog(FIRST_REVISION);
   readonly reader: RecordReader;
 
-  constructor(store: Store, prefix: number, cacheSize: CacheSize, onDamagedRecord: () => void = () => undefined) {
-    this.reader = new RecordReader(store, prefix, this.log, this.index.table, cacheSize, onDamagedRecord);
+  constructor(deps: ReaderDeps, cacheSize: CacheSize) {
+    this.reader = new RecordReader(deps, this.log, this.index.table, cacheSize);
   }
 
   /** The newest revision that reads see. Within a transaction, this is the one that it makes. */
@@ -87,6 +88,7 @@ export class KvState {
     log.reserve(size);
     entry.advance(main, sub * 2 + 1, 0, 0, encodeTombstone(log.slab, log.at, main, sub, entry), size);
     this.index.addLive(entry, -1, main);
+    this.changeCounts.add(main);
     this.records++;
     this.bytes += size;
     log.append(main, entry.id, size);
@@ -143,6 +145,7 @@ export class KvState {
       entry.advance(main, mark, createRevision, version, checksum, size);
       if (lived !== entry.live) this.index.addLive(entry, lived ? -1 : 1, main);
     }
+    this.changeCounts.add(main);
     this.records++;
     this.bytes += size;
     return entry;

@@ -3,7 +3,7 @@
  * until the last step is done, readers see the revision before it, compaction waits, and nothing else may be applied or
  * flushed.
  */
-import { MvccError } from '../contracts/mvcc-error.js';
+import { isDamagedRecord, MvccError } from '../contracts/mvcc-error.js';
 import type { KvState } from './kv-state.js';
 
 /** Changes of fewer keys are made in one step. */
@@ -14,8 +14,25 @@ export const STEP_KEYS = 2000;
 /** Fewer if their values are read: the store may have to. */
 export const STEP_READS = 500;
 
-/** Each `yield` ends a step. */
-export type Steps<Result> = Generator<undefined, Result>;
+/** Each `yield` ends a step. A step that yields an error has met a damaged record, and the next one reads it again. */
+export type Steps<Result> = Generator<MvccError | undefined, Result>;
+
+/** The error of a damaged record, to be yielded. Any other is thrown. */
+export function asDamagedRecord(error: unknown): MvccError {
+  if (isDamagedRecord(error)) return error;
+  throw error;
+}
+
+/** Starts the steps again after a damaged record. They must have changed nothing by then. */
+export function* retrying<Result>(start: () => Steps<Result>): Steps<Result> {
+  for (;;) {
+    try {
+      return yield* start();
+    } catch (error) {
+      yield asDamagedRecord(error);
+    }
+  }
+}
 
 /** Spreads work over steps that consists of many short parts, as a transaction does. */
 export class Pace {
@@ -36,7 +53,14 @@ export function* noSteps(): Steps<void> {
 
 /** Runs all steps. */
 export function atOnce<Result>(steps: Steps<Result>): Result {
-  for (let step = steps.next(); ; step = steps.next()) if (step.done === true) return step.value;
+  const step = untilDamage(steps);
+  if (step.done === true) return step.value;
+  throw step.value;
+}
+
+/** Runs the steps up to the last one, or to one that meets a damaged record. */
+export function untilDamage<Result>(steps: Steps<Result>): IteratorResult<MvccError | undefined, Result> {
+  for (let step = steps.next(); ; step = steps.next()) if (step.done === true || step.value !== undefined) return step;
 }
 
 /** While a long change is in progress, only reads are allowed. */
@@ -59,13 +83,17 @@ export class LongChange<Result> {
     state.paused = true;
   }
 
-  /** Null if there is more to do. Must not be called again after it returned the result. Throws the errors of a read. */
+  /**
+   * Null if there is more to do. Must not be called again after it returned the result. Throws the errors of a read.
+   * After MvccError `damaged-record`, the change is still in progress, and the next call reads that record again.
+   */
   step(): { readonly result: Result } | null {
     const { state } = this;
     state.paused = false;
     const { done, value } = this.steps.next();
     if (done !== true) {
       state.paused = true;
+      if (value !== undefined) throw value;
       return null;
     }
     this.unpin();

@@ -3,7 +3,7 @@
  * with the checksum in the index, so that a damaged, outdated or misplaced one is never returned.
  */
 import type { Store } from '@understudy/store';
-import { MvccError } from '../contracts/mvcc-error.js';
+import { type Damage, MvccError } from '../contracts/mvcc-error.js';
 import type { KeyEntry } from '../key-index/key-entry.js';
 import type { KeyTable } from '../key-index/key-table.js';
 import { revisionKey } from '../records/record-key.js';
@@ -11,16 +11,22 @@ import { checksumOf, faultOf } from '../records/version-record.js';
 import { type CacheSize, RecordCache } from './record-cache.js';
 import type { Segment, UnflushedLog } from './unflushed-log.js';
 
+/** The part of `MvccDeps` that reads need. */
+export interface ReaderDeps {
+  readonly store: Store;
+  readonly prefix: number;
+  readonly onDamagedRecord?: (() => void) | undefined;
+  readonly onCorruption?: ((damage: Damage) => void) | undefined;
+}
+
 export class RecordReader {
   private readonly cache: RecordCache;
 
   constructor(
-    private readonly store: Store,
-    private readonly prefix: number,
+    private readonly deps: ReaderDeps,
     private readonly log: UnflushedLog,
     private readonly keys: KeyTable,
     cacheSize: CacheSize,
-    private readonly onDamagedRecord: () => void,
   ) {
     this.cache = new RecordCache(keys, cacheSize);
   }
@@ -57,17 +63,22 @@ export class RecordReader {
   private stored(entry: KeyEntry, position: number): Uint8Array {
     const main = entry.mainAt(position);
     const sub = entry.subAt(position);
-    const record = this.log.copied.get(main, sub) ?? this.store.getSync(revisionKey(this.prefix, main, sub));
-    if (record === undefined) throw this.damaged(`version ${main}.${sub} is missing in the store`);
-    if (faultOf(record) !== null || checksumOf(record) !== entry.checksumAt(position)) {
-      throw this.damaged(`version ${main}.${sub} in the store is not what was written`);
+    const { store, prefix, onCorruption } = this.deps;
+    const key = revisionKey(prefix, main, sub);
+    const record = this.log.copied.get(main, sub) ?? store.getSync(key);
+    if (record === undefined) throw this.damaged(key, `version ${main}.${sub} is missing in the store`);
+    // The store of a host that repairs has verified the checksum.
+    const isIntact = onCorruption !== undefined || faultOf(record) === null;
+    if (!isIntact || checksumOf(record) !== entry.checksumAt(position)) {
+      throw this.damaged(key, `version ${main}.${sub} in the store is not what was written`);
     }
     if (entry.isNewest(position) && entry.live) this.cache.add(entry, record, 'read');
     return record;
   }
 
-  private damaged(message: string): MvccError {
-    this.onDamagedRecord();
+  private damaged(key: Uint8Array, message: string): MvccError {
+    this.deps.onDamagedRecord?.();
+    this.deps.onCorruption?.({ kind: 'bad-record', key: Buffer.from(key).toString('hex'), message });
     return new MvccError('damaged-record', message);
   }
 }

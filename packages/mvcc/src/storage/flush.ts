@@ -5,11 +5,12 @@
 import type { StoreWrite } from '@understudy/store';
 import type { Compaction, Deletions } from '../history/compaction.js';
 import { metaKey, revisionKey } from '../records/record-key.js';
-import { RecordKind, type RecordsSum, type RunningSum } from '../records/records-sum.js';
+import { RecordKind, type RecordsSum, RunningSum } from '../records/records-sum.js';
 import { encodeMeta, type Meta, stateChecksumOf } from '../records/state-record.js';
 import { checksumOf } from '../records/version-record.js';
 import type { KvState } from '../state/kv-state.js';
 import type { Segment } from '../state/unflushed-log.js';
+import type { Opened } from './open-scan.js';
 
 export interface FlushBatch {
   /**
@@ -23,29 +24,35 @@ export interface FlushBatch {
   readonly revision: number;
 }
 
+type Sums = Pick<Opened, 'sum' | 'smallSum'>;
+
 /** The writes of one flush, in pieces. */
 export class FlushWalk {
   private at = 0;
   /** The lowest revision that the next record can have. */
   private main: number;
   private deletesAt = 0;
+  private isRestTaken = false;
+  /** Where the versions are added: the state's sum, until `rewind`. */
+  private running: RunningSum;
 
   constructor(
     private readonly segment: Segment,
     private readonly deletions: Deletions,
     /** Copied versions, and all writes that are not versions. They come last. */
-    private rest: readonly StoreWrite[],
+    private readonly rest: readonly StoreWrite[],
     private readonly prefix: number,
-    private readonly running: RunningSum,
+    private readonly sums: Sums,
     /** The revision of the store after this flush. */
     readonly revision: number,
   ) {
     this.main = segment.first;
+    this.running = sums.sum;
   }
 
   /** The sum over all records including this flush. Valid only after `next` has returned everything. */
   get sum(): RecordsSum {
-    return this.running.value();
+    return this.sums.sum.plus(this.sums.smallSum);
   }
 
   /**
@@ -60,10 +67,18 @@ export class FlushWalk {
   next(maxRecords: number): readonly StoreWrite[] {
     const writes: StoreWrite[] = [];
     if (!this.addVersions(writes, maxRecords) || !this.addDeletes(writes, maxRecords)) return writes;
-    const rest = this.rest;
-    this.rest = [];
-    for (const write of rest) writes.push(write);
+    if (!this.isRestTaken) for (const write of this.rest) writes.push(write);
+    this.isRestTaken = true;
     return writes;
+  }
+
+  /** Starts again, to write the same batch to another store. `next` must have returned everything. */
+  rewind(): void {
+    this.at = 0;
+    this.main = this.segment.first;
+    this.deletesAt = 0;
+    this.isRestTaken = false;
+    this.running = new RunningSum();
   }
 
   /** True if there are no more. */
@@ -99,13 +114,14 @@ export class Flush {
 
   /** Records of the flushed segment that are already released from memory. */
   private released = 0;
+  private isMetaTouched = false;
 
   constructor(
     private readonly state: KvState,
     private readonly compaction: Compaction,
     private readonly prefix: number,
-    /** The sum over the stored records, including the batch in progress. */
-    private readonly running: RunningSum,
+    /** The sums over the stored records, including the batch in progress. */
+    private readonly sums: Sums,
     /** The checksum of the stored meta record; null if there is none. */
     private storedMeta: number | null,
   ) {
@@ -113,7 +129,16 @@ export class Flush {
   }
 
   get sum(): RecordsSum {
-    return this.running.value();
+    return this.sums.sum.plus(this.sums.smallSum);
+  }
+
+  get smallSum(): RecordsSum {
+    return this.sums.smallSum.value();
+  }
+
+  /** The next flush writes the meta record. */
+  touchMeta(): void {
+    this.isMetaTouched = true;
   }
 
   /** The flush contains everything applied before the call, and nothing that is applied later. */
@@ -121,11 +146,11 @@ export class Flush {
     const segment = this.state.log.beginFlush();
     const deletions = this.compaction.takeDeletions();
     const rest: StoreWrite[] = [];
-    this.state.log.copied.collect(this.prefix, rest, this.running);
-    this.state.leases.collect(this.prefix, rest, this.running);
-    for (const table of this.state.tables.values()) table.collect(this.prefix, rest, this.running);
+    this.state.log.copied.collect(this.prefix, rest, this.sums.sum);
+    this.state.leases.collect(this.prefix, rest, this.sums.smallSum);
+    for (const table of this.state.tables.values()) table.collect(this.prefix, rest, this.sums.smallSum);
     this.collectMeta(rest);
-    return new FlushWalk(segment, deletions, rest, this.prefix, this.running, this.state.revision);
+    return new FlushWalk(segment, deletions, rest, this.prefix, this.sums, this.state.revision);
   }
 
   /**
@@ -149,9 +174,10 @@ export class Flush {
     const meta: Meta = { revision, compacted, scrubbed: this.compaction.scrubbed };
     const value = encodeMeta(meta);
     const checksum = stateChecksumOf(value);
-    if (checksum === this.storedMeta) return;
-    if (this.storedMeta !== null) this.running.subtract(RecordKind.meta, 0, 0, this.storedMeta);
-    this.running.add(RecordKind.meta, 0, 0, checksum);
+    if (checksum === this.storedMeta && !this.isMetaTouched) return;
+    this.isMetaTouched = false;
+    if (this.storedMeta !== null) this.sums.smallSum.subtract(RecordKind.meta, 0, 0, this.storedMeta);
+    this.sums.smallSum.add(RecordKind.meta, 0, 0, checksum);
     this.storedMeta = checksum;
     writes.push({ type: 'put', key: metaKey(this.prefix), value });
   }

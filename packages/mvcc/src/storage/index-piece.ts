@@ -165,6 +165,7 @@ export class PieceReader {
       else this.carried.push(viewOf(new Uint8Array(bytes.subarray(at + NOTE_BYTES, end))));
       at = end;
     }
+    for (let row = 0; row < page.length; row++) this.countChanges(new KeyEntry(page, row));
     const records = view.getUint32(Header.records, true);
     this.sum.merge({ high: view.getUint32(Header.sumHigh, true), low: view.getUint32(Header.sumLow, true), records });
     state.records += records;
@@ -172,6 +173,10 @@ export class PieceReader {
     this.last = header;
     this.previous = view.getUint32(Header.checksum, true);
     return header;
+  }
+
+  private countChanges(entry: KeyEntry): void {
+    for (let position = entry.newest; position >= 0; position--) this.state.changeCounts.add(entry.mainAt(position));
   }
 
   private nextHeader(bytes: Uint8Array): PieceHeader | null {

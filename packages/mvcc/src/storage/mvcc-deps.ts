@@ -1,5 +1,6 @@
 /** What the host gives to the state. */
 import type { Store, StoreCursor } from '@understudy/store';
+import type { Damage } from '../contracts/mvcc-error.js';
 import type { RecordsSum } from '../records/records-sum.js';
 import type { SavedIndex } from './indexed-records.js';
 
@@ -27,6 +28,12 @@ export interface MvccDeps {
    * then on, so that the next opening reads every record. Do that before returning: the error may end the process.
    */
   readonly onDamagedRecord?: (() => void) | undefined;
+  /**
+   * For a host that repairs records: see `Mvcc.stored`. Its store must check what it returns with `verifyRecord`, and
+   * fail with MvccError `damaged-record`. This is called for what only the index can tell: a missing or outdated record.
+   * A watch that needs a damaged record then waits for `Mvcc.retryWatches`, and `onFailure` is not called for it.
+   */
+  readonly onCorruption?: ((damage: Damage) => void) | undefined;
   /** Called if there is work for `step`, and there was none before. Any method may call it: only schedule `step` in it. */
   readonly onWork?: (() => void) | undefined;
   /**

@@ -5,17 +5,10 @@
 import type { StoreCursor, StoreRecord } from '@understudy/store';
 import { keyOf } from '../contracts/key-bytes.js';
 import type { Damage } from '../contracts/mvcc-error.js';
-import { damageAt, damageOfSum, damageOfVersion, describeFault } from '../records/record-damage.js';
+import { damageAt, damageOfSum, verifyRecord } from '../records/record-damage.js';
 import { isNamedKind, kindOfKey, readUint32 } from '../records/record-key.js';
 import { RecordKind, type RecordsSum, RunningSum } from '../records/records-sum.js';
-import {
-  decodeLease,
-  decodeMeta,
-  type Meta,
-  SMALL_RECORD_BYTES,
-  stateChecksumOf,
-  stateFaultOf,
-} from '../records/state-record.js';
+import { decodeLease, decodeMeta, type Meta, stateChecksumOf } from '../records/state-record.js';
 import {
   checksumOf,
   createRevisionOf,
@@ -29,7 +22,10 @@ import {
 import type { KvState } from '../state/kv-state.js';
 
 export interface Opened {
+  /** The sum over the versions. */
   readonly sum: RunningSum;
+  /** The sum over all other records. */
+  readonly smallSum: RunningSum;
   /** Null if the store was empty. */
   readonly meta: Meta | null;
   readonly metaChecksum: number | null;
@@ -38,6 +34,7 @@ export interface Opened {
 type ScanOutcome = { readonly ok: true; readonly opened: Opened } | { readonly ok: false; readonly damage: Damage };
 
 export class OpenScan {
+  private readonly smallSum = new RunningSum();
   private meta: Meta | null = null;
   private metaChecksum: number | null = null;
 
@@ -89,8 +86,8 @@ export class OpenScan {
       this.finish(null, { ok: false, damage });
       return false;
     }
-    const { sum, meta, metaChecksum } = this;
-    this.finish(null, { ok: true, opened: { sum, meta, metaChecksum } });
+    const { sum, smallSum, meta, metaChecksum } = this;
+    this.finish(null, { ok: true, opened: { sum, smallSum, meta, metaChecksum } });
     return false;
   }
 
@@ -100,41 +97,32 @@ export class OpenScan {
   }
 
   private checkRecord(key: Uint8Array, value: Uint8Array): Damage | null {
+    const damage = verifyRecord(key, value);
+    if (damage !== null) return damage;
     const kind = kindOfKey(key);
-    if (kind === RecordKind.revision) return this.checkVersion(key, value);
-    if (kind === null) return damageAt('misplaced-record', key, 'no record of this state has such a key');
-    const fault = stateFaultOf(value, isNamedKind(kind) ? undefined : SMALL_RECORD_BYTES);
-    if (fault !== null) return damageAt(fault, key, describeFault(fault, value));
-    if (isNamedKind(kind)) {
-      const placed = this.state.tables.get(kind)?.restore(key, value, this.sum) === true;
-      return placed ? null : damageAt('misplaced-record', key, 'it contains a row with another name');
-    }
-    return kind === RecordKind.meta ? this.takeMeta(value) : this.checkLease(key, value);
+    if (kind === RecordKind.revision) return this.takeVersion(key, value);
+    if (isNamedKind(kind)) this.state.tables.get(kind)?.restore(value, this.smallSum);
+    else if (kind === RecordKind.meta) this.takeMeta(value);
+    else this.takeLease(key, value);
+    return null;
   }
 
-  private takeMeta(value: Uint8Array): null {
+  private takeMeta(value: Uint8Array): void {
     this.meta = decodeMeta(value);
     this.metaChecksum = stateChecksumOf(value);
-    this.sum.add(RecordKind.meta, 0, 0, this.metaChecksum);
-    return null;
+    this.smallSum.add(RecordKind.meta, 0, 0, this.metaChecksum);
+    // An unfinished copy is not compacted yet, but history without gaps has no more revisions than records.
+    const { compacted, revision } = this.meta;
+    this.state.changeCounts.forgetBefore(Math.max(compacted, revision - (this.expectedSum?.records ?? 0)));
   }
 
-  private checkLease(key: Uint8Array, value: Uint8Array): Damage | null {
-    const lease = decodeLease(value);
-    const major = readUint32(key, 2);
-    const minor = readUint32(key, 6);
-    if ((BigInt(major) << 32n) + BigInt(minor) !== BigInt.asUintN(64, lease.id)) {
-      return damageAt('misplaced-record', key, `it contains lease ${lease.id}`);
-    }
+  private takeLease(key: Uint8Array, value: Uint8Array): void {
     const checksum = stateChecksumOf(value);
-    this.sum.add(RecordKind.lease, major, minor, checksum);
-    this.state.leases.restore(lease, checksum);
-    return null;
+    this.smallSum.add(RecordKind.lease, readUint32(key, 2), readUint32(key, 6), checksum);
+    this.state.leases.restore(decodeLease(value), checksum);
   }
 
-  private checkVersion(key: Uint8Array, value: Uint8Array): Damage | null {
-    const damage = damageOfVersion(key, value);
-    if (damage !== null) return damage;
+  private takeVersion(key: Uint8Array, value: Uint8Array): Damage | null {
     const main = mainOf(value);
     const sub = subOf(value);
     if (this.meta === null || main > this.meta.revision) {
@@ -156,6 +144,6 @@ export class OpenScan {
   }
 
   private checkSum(): Damage | null {
-    return damageOfSum(this.sum.value(), this.expectedSum ?? { high: 0, low: 0, records: 0 });
+    return damageOfSum(this.sum.plus(this.smallSum), this.expectedSum ?? { high: 0, low: 0, records: 0 });
   }
 }

@@ -16,12 +16,12 @@ type StateOutcome =
 type Done = (error: Error | null, outcome: StateOutcome | null) => void;
 
 export function openState(deps: MvccDeps, options: ResolvedOptions, done: Done): void {
-  const { store, prefix, savedIndex, expectedSum, onDamagedRecord } = deps;
+  const { store, prefix, savedIndex, expectedSum } = deps;
   if (savedIndex === undefined || deps.records !== undefined) {
     openFromAll(deps, options, done);
     return;
   }
-  const state = new KvState(store, prefix, options, onDamagedRecord);
+  const state = new KvState(deps, options);
   const sum = new RunningSum();
   const records = new IndexedRecords(store, prefix, savedIndex, state, sum);
   const scan = new OpenScan(
@@ -45,8 +45,8 @@ export function openState(deps: MvccDeps, options: ResolvedOptions, done: Done):
 }
 
 function openFromAll(deps: MvccDeps, options: ResolvedOptions, done: Done): void {
-  const { store, prefix, records, expectedSum, onDamagedRecord } = deps;
-  const state = new KvState(store, prefix, options, onDamagedRecord);
+  const { store, prefix, records, expectedSum } = deps;
+  const state = new KvState(deps, options);
   const cursor = records ?? store.cursor(stateRange(prefix));
   new OpenScan(cursor, state, expectedSum, options.openRecords, (error, outcome) => {
     done(error, outcome?.ok === true ? opened(state, outcome.opened, null) : outcome);

@@ -69,14 +69,17 @@ export class NamedTable<T extends object> {
     this.rows.delete(name);
   }
 
-  /** Adds a stored row while opening. The record's checksum must be correct. False if `key` contains another name. */
-  restore(key: Uint8Array, record: Uint8Array, sum: RunningSum): boolean {
+  /** Adds a stored row while opening. The record must be verified. */
+  restore(record: Uint8Array, sum: RunningSum): void {
     const { name, value } = decodeRow(record);
-    if (Buffer.compare(namedKey(0, this.kind, name).subarray(1), key.subarray(1)) !== 0) return false;
     const stored = stateChecksumOf(record);
     this.place(name, value as T, stored);
     sum.add(this.kind, hashOf(name), 0, stored);
-    return true;
+  }
+
+  /** The next flush writes every row. */
+  touchAll(): void {
+    for (const name of this.rows.keys()) this.markChanged(name);
   }
 
   /** Adds the changed rows to a flush and to the sum. */

@@ -7,7 +7,7 @@
  */
 import type { Store, StoreRecord } from '@understudy/store';
 import { keyOf } from '../contracts/key-bytes.js';
-import { MvccError } from '../contracts/mvcc-error.js';
+import { type Damage, isDamagedRecord, MvccError } from '../contracts/mvcc-error.js';
 import { revisionRange } from '../records/record-key.js';
 import { faultOf, keyBytesOf, mainOf, subOf } from '../records/version-record.js';
 import { FIRST_REVISION, type KvState } from '../state/kv-state.js';
@@ -20,12 +20,14 @@ export interface CatchUpDeps {
   readonly store: Store;
   readonly state: KvState;
   readonly hub: WatchHub;
-  /** See `Mvcc.unread`. A lost record of history is noticed only by this check. */
+  /** See `Mvcc.unread`. Reads of the records that it covers wait for it. */
   readonly unread: UnreadCheck | null;
   /** A read has ended, and there may be more to do. */
   readonly onReady: () => void;
   /** Reading failed: StoreError, or MvccError `damaged-record`. */
   readonly onFailure: (error: Error) => void;
+  /** See `MvccDeps`. */
+  readonly onCorruption: ((damage: Damage) => void) | undefined;
 }
 
 /** History that is gathered in several steps, for the watchers that are `reading`. */
@@ -170,7 +172,12 @@ export class CatchUp {
         if (entry.liveAt(position) ? watcher.request.noPut : watcher.request.noDelete) continue;
         this.records++;
         this.bytes += entry.sizeAt(position);
-        hub.gatherFor(watcher, new Change(state, watcher.from, state.reader.copy(entry, position)));
+        try {
+          hub.gatherFor(watcher, new Change(state, watcher.from, state.reader.copy(entry, position)));
+        } catch (error) {
+          hub.stall(watcher, error);
+        }
+        if (!watcher.isReceiving) return;
       }
     }
     hub.advance([watcher], last);
@@ -211,19 +218,24 @@ export class CatchUp {
     // If a restore has raised the revision, the compacted revision has no versions.
     if (first === this.deps.state.compacted) begin.push(first + 1);
     const cursor = this.deps.store.cursor(revisionRange(this.prefix, first, flushed));
+    const unpin = this.deps.state.pins.pinRevision(first);
+    const close = (): void => {
+      cursor.close();
+      unpin();
+    };
     const found: Uint8Array[] = [];
     let bytes = 0;
     this.reading = true;
     const read = (): void => cursor.next(this.maxRecords, take);
     const take = (error: Error | null, records: readonly StoreRecord[]): void => {
       if (this.closed) {
-        cursor.close();
+        close();
         return;
       }
-      const failure = error ?? append(found, records, begin);
+      const failure = error ?? this.damaged(append(found, records, begin, this.deps.onCorruption !== undefined));
       if (failure !== null) {
-        cursor.close();
-        this.deps.onFailure(failure);
+        close();
+        this.fail(first, failure);
         return;
       }
       for (const { value } of records) bytes += value.length;
@@ -235,7 +247,14 @@ export class CatchUp {
         read();
         return;
       }
-      cursor.close();
+      close();
+      const count = found.findLastIndex((record) => mainOf(record) <= last) + 1;
+      const isShort = count < this.deps.state.changeCounts.between(first, last);
+      const shortage = this.damaged(isShort ? `history lacks versions of revisions ${first} to ${last}` : null);
+      if (shortage !== null) {
+        this.fail(first, shortage);
+        return;
+      }
       this.reading = false;
       this.records = found.length;
       this.bytes = bytes;
@@ -243,6 +262,27 @@ export class CatchUp {
       this.deps.onReady();
     };
     read();
+  }
+
+  /** Reports a fault of the history that was read, if there is one. */
+  private damaged(message: string | null): MvccError | null {
+    if (message === null) return null;
+    this.deps.onCorruption?.({ kind: 'wrong-sum', message });
+    return new MvccError('damaged-record', message);
+  }
+
+  /** History from revision `first` on could not be read. */
+  private fail(first: number, error: Error): void {
+    const { hub, onCorruption, onFailure, onReady } = this.deps;
+    if (onCorruption === undefined || !isDamagedRecord(error)) {
+      onFailure(error);
+      return;
+    }
+    for (const watcher of hub.behind.all()) {
+      if (watcher.to !== null && watcher.minRevision === first) hub.stall(watcher, error);
+    }
+    this.reading = false;
+    onReady();
   }
 
   /**
@@ -282,21 +322,25 @@ export class CatchUp {
 }
 
 /**
- * Appends records to `found`, which must begin at one of the revisions in `begin`. Returns an error if they are
- * damaged.
+ * Appends records to `found`, which must begin at one of the revisions in `begin`. Returns their fault, if they
+ * have one.
  */
-function append(found: Uint8Array[], records: readonly StoreRecord[], begin: readonly number[]): MvccError | null {
+function append(
+  found: Uint8Array[],
+  records: readonly StoreRecord[],
+  begin: readonly number[],
+  areVerified: boolean,
+): string | null {
   let previous = found[found.length - 1];
   for (const { value } of records) {
-    if (faultOf(value) !== null)
-      return new MvccError('damaged-record', 'a version in the store is not what was written');
+    if (!areVerified && faultOf(value) !== null) return 'a version in the store is not what was written';
     const main = mainOf(value);
     const sub = subOf(value);
     const follows =
       previous === undefined
         ? begin.includes(main) && sub === 0
         : (main === mainOf(previous) && sub === subOf(previous) + 1) || (main === mainOf(previous) + 1 && sub === 0);
-    if (!follows) return new MvccError('damaged-record', `history has a gap before version ${main}.${sub}`);
+    if (!follows) return `history has a gap before version ${main}.${sub}`;
     found.push(value);
     previous = value;
   }

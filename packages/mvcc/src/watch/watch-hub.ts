@@ -6,6 +6,7 @@
  */
 import { endOf, keyOf } from '../contracts/key-bytes.js';
 import type { Event } from '../contracts/key-value.js';
+import { isDamagedRecord } from '../contracts/mvcc-error.js';
 import type { Outcome } from '../contracts/outcome.js';
 import type { KeyEntry } from '../key-index/key-entry.js';
 import type { KvState } from '../state/kv-state.js';
@@ -27,6 +28,7 @@ export class WatchHub {
   readonly reading = new WatcherGroup();
   private readonly synced = new WatcherGroup();
   private readonly blocked = new Set<Watcher>();
+  private readonly stalled = new Set<Watcher>();
   /** Watchers whose next revision is that of `long`. Empty if there is none. */
   private readonly waiting = new Set<Watcher>();
   /** Synced watchers have received all events up to this revision. notified <= state.revision */
@@ -41,6 +43,8 @@ export class WatchHub {
     private readonly state: KvState,
     /** Called when a watcher needs to read history. */
     private readonly onBehind: () => void,
+    /** The host repairs damaged records. Otherwise their errors are thrown. */
+    private readonly awaitsRepairs = false,
   ) {
     this.notified = state.revision;
   }
@@ -50,7 +54,7 @@ export class WatchHub {
   }
 
   get behindSize(): number {
-    return this.behind.size + this.reading.size;
+    return this.behind.size + this.reading.size + this.stalled.size;
   }
 
   get blockedSize(): number {
@@ -119,7 +123,7 @@ export class WatchHub {
     const { long } = this;
     if (long === null || long.main > this.notified) return null;
     this.long = null;
-    for (const watcher of long.touched) if (watcher.active) this.touched.push(watcher);
+    for (const watcher of long.touched) if (watcher.status === 'synced') this.touched.push(watcher);
     for (const watcher of this.waiting) this.place(watcher);
     return long.main;
   }
@@ -150,7 +154,11 @@ export class WatchHub {
     if (this.matched.length === 0) return;
     let position = entry.countBefore(main);
     while (entry.subAt(position) < sub) position++;
-    this.gatherForMatched(new Change(this.state, key, this.state.reader.copy(entry, position)), main, 0);
+    try {
+      this.gatherForMatched(new Change(this.state, key, this.state.reader.copy(entry, position)), main, 0);
+    } catch (error) {
+      for (const watcher of this.matched.splice(0)) this.stall(watcher, error);
+    }
   }
 
   private gatherForMatched(change: Change, main: number, first: number): void {
@@ -162,17 +170,37 @@ export class WatchHub {
 
   gatherFor(watcher: Watcher, change: Change): void {
     const { request, gathered } = watcher;
-    if (!watcher.active || (change.deletion ? request.noDelete : request.noPut)) return;
+    if (!watcher.isReceiving || (change.deletion ? request.noDelete : request.noPut)) return;
     if (request.prevKv && request.requiresPrevKv === true && change.lacksPrevKv) {
       this.endUpTo(watcher, this.state.compacted);
       return;
     }
+    let event: Event;
+    try {
+      event = change.event(request.prevKv);
+    } catch (error) {
+      if (watcher.status === 'synced') watcher.minRevision = (gathered[0] ?? change.event(false)).kv.modRevision;
+      this.stall(watcher, error);
+      return;
+    }
     if (gathered.length === 0 && watcher.status === 'synced') this.touched.push(watcher);
-    const event = change.event(request.prevKv);
     const beyond = gathered.push(event) - 1 - (request.maxEvents ?? gathered.length);
     if (beyond >= 0 && gathered[beyond]?.kv.modRevision === event.kv.modRevision) {
       this.endUpTo(watcher, event.kv.modRevision);
     }
+  }
+
+  /** The watcher reads history from its `minRevision` on after `retryStalled`. Throws an error that no repair can fix. */
+  stall(watcher: Watcher, error: unknown): void {
+    if (!this.awaitsRepairs || !isDamagedRecord(error)) throw error;
+    this.leave(watcher);
+    watcher.gathered = [];
+    watcher.status = 'stalled';
+    this.stalled.add(watcher);
+  }
+
+  retryStalled(): void {
+    for (const watcher of this.stalled) this.place(watcher);
   }
 
   /** Ends a watcher that cannot get its events up to and including `revision`. */
@@ -204,6 +232,7 @@ export class WatchHub {
   /** Sends the gathered events to watchers that are behind. History is then read up to revision `last` for them. */
   advance(watchers: readonly Watcher[], last: number): void {
     for (const watcher of watchers) {
+      if (!watcher.isReceiving) continue;
       if (watcher.gathered.length > 0) this.offer(watcher, last);
       else watcher.minRevision = last + 1;
       if (watcher.status !== 'behind') continue;
@@ -242,8 +271,8 @@ export class WatchHub {
 
   /** Moves all watchers to another hub with the same history. */
   moveTo(next: WatchHub): void {
-    const { synced, waiting, behind, reading, blocked } = this;
-    for (const watcher of [...synced.all(), ...waiting, ...behind.all(), ...reading.all(), ...blocked]) {
+    const { synced, waiting, behind, reading, blocked, stalled } = this;
+    for (const watcher of [...synced.all(), ...waiting, ...behind.all(), ...reading.all(), ...blocked, ...stalled]) {
       if (watcher.status === 'synced') watcher.minRevision = Math.max(watcher.minRevision, this.notified + 1);
       const { status } = watcher;
       this.leave(watcher);
@@ -275,13 +304,14 @@ export class WatchHub {
   private leave(watcher: Watcher): void {
     if (watcher.status === 'waiting') this.waiting.delete(watcher);
     else if (watcher.status === 'blocked') this.blocked.delete(watcher);
+    else if (watcher.status === 'stalled') this.stalled.delete(watcher);
     else watcher.group?.remove(watcher);
   }
 
   private offer(watcher: Watcher, revision: number): void {
     const events = watcher.gathered;
     watcher.gathered = [];
-    if (!watcher.active) return;
+    if (!watcher.isReceiving) return;
     if (watcher.sink.events({ revision, events })) {
       watcher.minRevision = revision + 1;
       return;

@@ -58,9 +58,9 @@ export interface Watch {
 /**
  * synced: gets new events as they are applied. waiting: up to date, but it joined during the long change that makes its next
  * revision, and will read that from history. behind: reads history until it is up to date. blocked: its sink has refused a
- * batch and has not resumed. ended: cancelled or compacted.
+ * batch and has not resumed. stalled: it needs a record that is being repaired. ended: cancelled or compacted.
  */
-export type WatcherStatus = 'synced' | 'waiting' | 'behind' | 'blocked' | 'ended';
+export type WatcherStatus = 'synced' | 'waiting' | 'behind' | 'blocked' | 'stalled' | 'ended';
 
 export class Watcher implements Watch {
   status: WatcherStatus = 'synced';
@@ -86,6 +86,11 @@ export class Watcher implements Watch {
 
   get active(): boolean {
     return this.status !== 'ended';
+  }
+
+  /** Whether events may be gathered for it. */
+  get isReceiving(): boolean {
+    return this.status !== 'ended' && this.status !== 'stalled';
   }
 
   progress(): number | null {
