@@ -24,6 +24,9 @@ export interface Command<Local> {
  * may be called meanwhile; they must wait until the state is consistent again.
  */
 export class LongApply<Result> {
+  /** Set it while the steps wait for something else: they then cause no turns, and run at least once a tick. */
+  isWaiting?: boolean;
+
   /** `step` gives null as long as there is more to do. A throw stops the process. */
   constructor(readonly step: () => { readonly result: Result } | null) {}
 }

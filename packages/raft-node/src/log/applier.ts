@@ -95,6 +95,11 @@ export class Applier<Result, Local> {
     return this.#queue.length === 0;
   }
 
+  /** There are entries to apply, and the first of them does not wait for the host. */
+  get hasWork(): boolean {
+    return !this.idle && this.#long?.isWaiting !== true;
+  }
+
   get queued(): number {
     let count = -this.#position;
     for (const message of this.#queue) count += message.entries.length;

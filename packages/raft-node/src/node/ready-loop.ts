@@ -55,7 +55,7 @@ export class ReadyLoop<Result, Local> {
       compaction.suspend(callback);
     }
     learners.observe();
-    return this.#due.length > 0 || !applier.idle || !outbox.isEmpty || raw.hasReady() || proposals.due;
+    return this.#due.length > 0 || applier.hasWork || !outbox.isEmpty || raw.hasReady() || proposals.due;
   }
 
   /** Calls back once everything that the core handed out is applied and no flush runs. */
