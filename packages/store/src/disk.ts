@@ -70,6 +70,13 @@ export interface Disk {
   findStoreFault(folder: string): Promise<string | null>;
   /** Reads what is left of a store that `openStore` may refuse. It changes no file; the store must not be open. */
   readDamagedStore?(folder: string): Promise<DamagedStore>;
+  /**
+   * Verifies the checksums in the files of a store that is open. Resolves with the first fault, or null. `pause` is
+   * awaited between two files.
+   */
+  verifyOpenStore?(folder: string, pause: () => Promise<void>): Promise<string | null>;
+  /** Gives a file a second name, which is durable when this resolves. Rejects if the volume cannot do that. */
+  link?(from: string, to: string): Promise<void>;
   /** The bytes that this process may still write to the volume of `folder`, which must exist. */
   freeBytes?(folder: string): Promise<number>;
   /** The length of a file; null if it does not exist. */

@@ -1,11 +1,11 @@
 /** The disk of this machine: the system's files, and stores on LevelDB. */
 import { close as closeFile, fdatasync, open as openFile, writeSync } from 'node:fs';
-import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { link, mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import type { Disk, OpenFile } from './disk.js';
 import { readDamagedLevel } from './level-files/salvage.js';
-import { findLogFault } from './level-files/verify.js';
+import { findLogFault, findOpenLevelFault } from './level-files/verify.js';
 import { lockLevel } from './level-lock.js';
 import { openLevelStore } from './level-store.js';
 import { allocateFile, openLogFile } from './log-file.js';
@@ -41,12 +41,18 @@ export const systemDisk: Disk = {
     if (made !== undefined) await syncAbove(path, made);
   },
 
+  async link(from, to) {
+    await link(from, to);
+    await syncFolder(dirname(to));
+  },
+
   rename: renameDurably,
   remove: (path) => rm(path, { recursive: true, force: true }),
   openStore: openLevelStore,
   lockStore: lockLevel,
   findStoreFault: findLogFault,
   readDamagedStore: readDamagedLevel,
+  verifyOpenStore: findOpenLevelFault,
   freeBytes,
   sizeOf: async (path) => (await unlessMissing(stat(path), null))?.size ?? null,
   reserve: (path, length, signal) => reserveFile(path, length, FILE_MODE, signal),

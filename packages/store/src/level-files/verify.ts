@@ -7,6 +7,7 @@ import { findTableFault } from './table.js';
 
 /** Any other content of CURRENT is damage, and may not even be a file name. */
 const MANIFEST_NAME = /^MANIFEST-\d+$/;
+const MISSING = Symbol('missing');
 
 /**
  * Describes the first fault found, with the file's name; null if there is none, or no LevelDB. Rejects on I/O errors.
@@ -18,16 +19,47 @@ export async function findLevelFault(directory: string): Promise<string | null> 
   // LevelDB detects faults of these files itself, and refuses to open.
   if (manifest === null) return null;
   for (const [file, size] of manifest.tables) {
-    const number = numberOf(file);
     // LevelDB detects a missing table. A process that has the store open may also have deleted it just now.
-    const table =
-      (await readIfAny(join(directory, `${number}.ldb`))) ?? (await readIfAny(join(directory, `${number}.sst`)));
-    if (table === null) continue;
-    if (table.length !== size) return `table ${number} has ${table.length} bytes in place of ${size}`;
-    const fault = findTableFault(table);
-    if (fault !== null) return `table ${number}: ${fault}`;
+    const fault = await checkTable(directory, file, size);
+    if (fault !== null && fault !== MISSING) return fault;
   }
   return null;
+}
+
+/**
+ * Like `findLevelFault`, for a store that is open and in use. It also finds what LevelDB would notice only at its next
+ * start: a broken manifest or log, and files that are gone. `pause` is awaited between two tables.
+ */
+export async function findOpenLevelFault(directory: string, pause: () => Promise<void>): Promise<string | null> {
+  const manifest = await findManifest(directory);
+  if (manifest === null || typeof manifest === 'string') return 'CURRENT or the manifest is missing or broken';
+  const missing: number[] = [];
+  for (const [file, size] of manifest.tables) {
+    const fault = await checkTable(directory, file, size);
+    if (fault === MISSING) missing.push(file);
+    else if (fault !== null) return fault;
+    await pause();
+  }
+  const logName = `${numberOf(manifest.log)}.log`;
+  const log = await readIfAny(join(directory, logName));
+  // The last record may be incomplete, since it is being written.
+  if (log !== null && endOfLog(log).how === 'broken') return `${logName}: ${findRecordFault(log)}`;
+  // LevelDB deletes a file only after the manifest has dropped it.
+  const later = await findManifest(directory);
+  if (later === null || typeof later === 'string') return null;
+  if (log === null && manifest.log > 0 && later.log === manifest.log) return `${logName} is missing`;
+  const lost = missing.find((file) => later.tables.has(file));
+  return lost === undefined ? null : `table ${numberOf(lost)} is missing`;
+}
+
+async function checkTable(directory: string, file: number, size: number): Promise<string | typeof MISSING | null> {
+  const number = numberOf(file);
+  const table =
+    (await readIfAny(join(directory, `${number}.ldb`))) ?? (await readIfAny(join(directory, `${number}.sst`)));
+  if (table === null) return MISSING;
+  if (table.length !== size) return `table ${number} has ${table.length} bytes in place of ${size}`;
+  const fault = findTableFault(table);
+  return fault === null ? null : `table ${number}: ${fault}`;
 }
 
 /** Null if it is missing or broken. */
