@@ -4,9 +4,15 @@
  * synced batch. One flush or install runs at a time.
  */
 import { EventEmitter } from 'node:events';
-import { LongChange, type Mvcc, type MvccOptions } from '@understudy/mvcc';
+import { isDamagedRecord, LongChange, type Mvcc, type MvccOptions, type UnreadCheck } from '@understudy/mvcc';
 import type { ConfChange, ConfState, SnapshotMeta } from '@understudy/raft-core';
-import type { Command, LongApply, StagedSnapshot, StateMachine, StateSnapshot } from '@understudy/raft-node';
+import {
+  type Command,
+  LongApply,
+  type StagedSnapshot,
+  type StateMachine,
+  type StateSnapshot,
+} from '@understudy/raft-node';
 import type { StoreError } from '@understudy/store';
 import { type ApplyResult, applyCommand } from './commands/apply.js';
 import { ApplyCounts } from './commands/apply-counts.js';
@@ -22,8 +28,13 @@ import type { StateDirectory } from './database/state-directory.js';
 import { flushDatabase } from './database/state-flush.js';
 import { exportOf, type StateExport, snapshotOf } from './database/state-views.js';
 import { StepGate } from './database/step-gate.js';
+import type { IntegrityHost } from './integrity/context.js';
+import type { Integrity } from './integrity/contracts.js';
+import { type SelfRepairOptions, StateIntegrity } from './integrity/state-integrity.js';
+import { waitingApply } from './integrity/waiting-apply.js';
 import { impliedVersion } from './records/cluster-version.js';
 import type { TokenGrant } from './records/token-grant.js';
+import { type Finding, findingOf } from './store/finding.js';
 import { closeStore, nextTurn, reclaimSpace } from './store/store-calls.js';
 import { applyChange, refuseChange } from './tables/conf-changes.js';
 import type { LadderTable } from './tables/ladder-table.js';
@@ -43,7 +54,7 @@ interface ReplicatedStateEvents {
   installed: [];
   /**
    * The background check of a large state has found that it is damaged on disk: open it again. Until then, reads of
-   * damaged records fail, and all others are right.
+   * damaged records fail, and all others are right. Never emitted with `selfRepair`.
    */
   damage: [string];
   /** The state on disk cannot be read: this member must stop. */
@@ -56,7 +67,7 @@ export interface ReplicatedStateDeps {
   /** Called after each flush with its duration. */
   readonly onFlush?: (durationMs: number) => void;
   /**
-   * Called if the state on disk is damaged. If it returns, the state is deleted and begins empty, at index 0. If it
+   * Called if the state on disk is damaged. If it returns, the state is set aside and begins empty, at index 0. If it
    * throws, the files stay, and `open` rejects with that error. Without this callback, `open` rejects with
    * StateDamageError.
    */
@@ -66,6 +77,11 @@ export interface ReplicatedStateDeps {
    * that it has: they are checked in the background, and the event `damage` must be handled. Default: all are read.
    */
   readonly indexedRecords?: number;
+  /**
+   * Repairs corruption while the state is open: see `integrity`. Without it, corruption is only detected, and an entry
+   * that needs a corrupt record throws.
+   */
+  readonly selfRepair?: SelfRepairOptions;
 }
 
 const DEFRAGMENT_PIECES = 16;
@@ -92,11 +108,8 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
   };
   /** The staged snapshot, still open after its check, so that the install need not read it again. */
   #received: ReceivedSnapshot | null;
-  readonly #events: StateEvents = {
-    onWork: () => this.#schedule(),
-    onFailure: (error) => this.#failed(error),
-    onDamagedRecord: () => this.#index?.invalidate(),
-  };
+  readonly #events: StateEvents;
+  readonly #integrity: StateIntegrity;
   /** What the event `damage` has reported, which may be before there is a listener; else null. */
   damage: string | null = null;
   readonly #stepGate = new StepGate();
@@ -122,28 +135,45 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
         if (state !== null) state.#failed(error);
       },
       onDamagedRecord: () => {
-        if (state !== null) state.#index?.invalidate();
+        if (state !== null) state.#invalidateIndex();
       },
+      onCorruption:
+        deps.selfRepair &&
+        ((damage) => {
+          if (state !== null) state.#found(findingOf(damage));
+        }),
     };
     const database = await openOrReset(deps, events);
     const staged = await openStaged(deps, events).catch(async (error) => {
       await closeStore(database.store);
       throw error;
     });
-    state = new ReplicatedState(deps, database, staged);
+    state = new ReplicatedState(deps, events, database, staged);
+    await state.#verifyFromNow('opened');
     await state.#index?.start();
     state.#schedule();
     return state;
   }
 
-  private constructor(deps: ReplicatedStateDeps, database: StateDatabase, staged: ReceivedSnapshot | null) {
+  private constructor(
+    deps: ReplicatedStateDeps,
+    events: StateEvents,
+    database: StateDatabase,
+    staged: ReceivedSnapshot | null,
+  ) {
     super();
     this.#deps = deps;
     this.#database = database;
     this.#received = staged;
     this.#durable = database.durable;
     this.#applied = database.durable;
-    this.#index = this.#keepIndex();
+    this.#events = events;
+    this.#index = this.#keepIndex(database.mvcc.unread);
+    this.#integrity = new StateIntegrity(this.#integrityHost(), () => this.#database, deps.selfRepair);
+  }
+
+  get integrity(): Integrity {
+    return this.#integrity;
   }
 
   get mvcc(): Mvcc {
@@ -182,10 +212,17 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
     return this.#applied.confState;
   }
 
-  /** A change of very many keys is applied in steps. */
+  /** A change of very many keys is applied in steps, and so is one that waits for the repair of a record. */
   apply(command: Command<object>): ApplyResult | LongApply<ApplyResult> {
-    const begun = applyCommand(command, this.#database, this.#observers);
-    return begun instanceof LongChange ? this.#stepGate.during(begun) : begun;
+    if (this.#deps.selfRepair === undefined) return this.#beginApply(command);
+    try {
+      const begun = this.#beginApply(command);
+      return begun instanceof LongApply ? waitingApply(() => begun, this.#integrity.findings) : begun;
+    } catch (error) {
+      if (!isDamagedRecord(error)) throw error;
+      const kept = { ...command, data: Buffer.from(command.data) };
+      return waitingApply(() => this.#beginApply(kept), this.#integrity.findings);
+    }
   }
 
   /** Calls `read` when no change is between two of its steps. For reads that are not at a revision. */
@@ -209,38 +246,30 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
     this.#database.mvcc.endApply();
   }
 
+  /** During a repair it may reach no later point than before. The log then keeps the entries since. */
   flush(done: (error: Error | null, durable: SnapshotMeta | null) => void): void {
     this.#flushes = this.#flushes
       .then(() => this.#flushNow())
       .then(
-        (durable) => done(null, durable),
-        (error: Error) => done(error, null),
+        () => done(null, this.#durable),
+        (error: Error) => (isDamagedRecord(error) ? done(null, this.#durable) : done(error, null)),
       );
   }
 
   openSnapshot(done: (error: Error | null, snapshot: StateSnapshot | null) => void): void {
-    this.flush((error, meta) => {
-      if (error !== null || meta === null) {
-        done(error, null);
-        return;
-      }
-      done(null, snapshotOf(this.#database, meta));
-    });
+    this.#openView(snapshotOf).then(
+      (snapshot) => done(null, snapshot),
+      (error: Error) => done(error, null),
+    );
   }
 
   /**
-   * The records of the key-value state at one moment, for a snapshot file. Close it: it holds disk space. Rejects if the
-   * check of the records on disk finds damage.
+   * The records of the key-value state at one moment, for a snapshot file. Close it: it holds disk space. It rejects, or
+   * its batches do, if the records on disk are corrupt and not repaired in time.
    */
   async openExport(): Promise<StateExport> {
-    await this.#index?.checked();
-    return new Promise((resolve, reject) => {
-      // In the callback itself: the next flush may begin as soon as it returns.
-      this.flush((error, meta) => {
-        if (meta === null) reject(error);
-        else resolve(exportOf(this.#database, meta));
-      });
-    });
+    if (this.#deps.selfRepair === undefined) await this.#index?.checked();
+    return this.#openView(exportOf);
   }
 
   /** Frees disk space, a part of the state at a time. Waits for earlier compactions, as far as readers allow them. */
@@ -255,7 +284,7 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
     await this.#index?.checked();
     const { compactedRevision } = this.mvcc;
     const reachable = (): number => Math.min(compactedRevision, this.mvcc.pinnedRevision);
-    while (!this.#closed && this.mvcc.physicallyCompactedRevision < reachable()) await nextTurn();
+    while (!this.#closed && this.mvcc.physicallyCompactedRevision < reachable()) await this.whenWhole(nextTurn);
     await new Promise<void>((resolve, reject) => {
       this.flush((error) => {
         if (error === null) return resolve();
@@ -318,10 +347,60 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
   async close(): Promise<void> {
     this.#closed = true;
     this.#stepGate.close();
+    this.#integrity.stop();
     await this.#flushes;
+    // An install may have started it again.
+    this.#integrity.stop();
+    await this.#integrity.saveProgress();
     await this.#index?.end();
     await this.#closeReceived();
     await closeStore(this.#database.store);
+  }
+
+  #beginApply(command: Command<object>): ApplyResult | LongApply<ApplyResult> {
+    const begun = applyCommand(command, this.#database, this.#observers);
+    return begun instanceof LongChange ? this.#stepGate.during(begun) : begun;
+  }
+
+  async #openView<View>(open: (database: StateDatabase, meta: SnapshotMeta, repaired: () => Promise<void>) => View) {
+    const repaired = (): Promise<void> => this.#integrity.repaired();
+    if (this.#integrity.findings.corruption !== null) await repaired();
+    return this.#exclusively(async () => open(this.#database, await this.#flushNow(), repaired));
+  }
+
+  /** Runs `work` while no flush or install runs. */
+  #exclusively<T>(work: () => Promise<T>): Promise<T> {
+    const result = this.#flushes.then(work);
+    const over = (): void => undefined;
+    this.#flushes = result.then(over, over);
+    return result;
+  }
+
+  #integrityHost(): IntegrityHost {
+    return {
+      directory: this.#deps.directory,
+      hasState: () => this.#applied.index > 0,
+      exclusively: (work) => this.#exclusively(work),
+      flush: () => this.#flushNow(),
+      rebuilding: async () => {
+        await this.#index?.end();
+        this.#index = null;
+      },
+      rebuilt: async (durable) => {
+        this.#durable = durable;
+        this.#index = this.#keepIndex(null);
+        await this.#index?.start();
+      },
+      fail: (error) => this.#failed(error),
+    };
+  }
+
+  #verifyFromNow(origin: 'opened' | 'received'): Promise<void> {
+    const { store } = this.#database;
+    store.verifyReads((finding) => {
+      if (store === this.#database.store) this.#found(finding);
+    });
+    return this.#integrity.start(origin);
   }
 
   async #closeReceived(): Promise<void> {
@@ -344,25 +423,29 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
     if (this.#flushFailure !== null) throw this.#flushFailure;
     // Before the flush: what compaction removes meanwhile is still in the store afterwards.
     const usedBytes = this.#collectionGate.tryPass(this.mvcc) ? this.mvcc.stats().bytes : null;
-    const flushing = this.#stepGate.look(() => flushDatabase(this.#database, this.#applied));
+    const flushing = this.#stepGate.look(() =>
+      flushDatabase(this.#database, this.#applied, () => this.#integrity.replaceStore()),
+    );
     const { durable, dropList, tookMs } = await flushing.catch((error: Error) => {
-      this.#flushFailure = error;
+      // A flush that a half-applied entry has kept from starting can be tried again.
+      if (!isDamagedRecord(error)) this.#flushFailure = error;
       throw error;
     });
     this.#deps.onFlush?.(tookMs);
     this.diskUsage.changed();
+    if (this.#integrity.rebuildTarget !== null) return durable;
     this.#durable = durable;
     this.#index?.flushed(dropList);
     if (usedBytes !== null) this.#collectValues(usedBytes);
     return durable;
   }
 
-  /** If the disk has no room for that, a later flush tries again. */
+  /** If free space is short or the store is corrupt, a later flush tries again. */
   #collectValues(usedBytes: number): void {
     const { store } = this.#database;
     store.collector.collectIfDue(usedBytes).catch((error: StoreError) => {
       // A snapshot may have replaced the state meanwhile.
-      if (error.code !== 'full' && store === this.#database.store) this.#failed(error);
+      if (error.code !== 'full' && !isDamagedRecord(error) && store === this.#database.store) this.#failed(error);
     });
   }
 
@@ -370,19 +453,23 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
   async #install(staged: StagedSnapshot): Promise<void> {
     const { directory } = this.#deps;
     const database = await this.#openStaged(staged);
-    const replaced = directory.current;
+    const replaced = [directory.current, this.#integrity.rebuildTarget].filter((path) => path !== null);
+    this.#integrity.stop();
     await directory.switchTo(staged);
     const old = this.#database;
     this.#database = database;
     this.#durable = database.durable;
     this.#applied = database.durable;
     old.mvcc.moveWatchesTo(database.mvcc);
+    await this.#verifyFromNow('received');
     await this.#index?.end();
-    this.#index = this.#keepIndex();
+    this.#index = this.#keepIndex(null);
     await this.#index?.start();
     await closeStore(old.store);
     await directory.forgetStaged();
-    await directory.remove(replaced);
+    // Precondition: CURRENT names a database whose records and sums were all verified.
+    for (const path of replaced) await directory.remove(path);
+    await directory.discardDamaged();
     this.#schedule();
     this.emit('installed');
     this.emit('ladder');
@@ -405,16 +492,34 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
     if (!this.#closed) this.emit('failure', error);
   }
 
-  #damaged(damage: string): void {
-    this.damage = damage;
-    this.emit('damage', damage);
+  #found(finding: Finding): void {
+    this.#invalidateIndex();
+    this.#integrity.report(finding);
   }
 
-  #keepIndex(): IndexMaintenance | null {
+  /** Without repairs, the next start must read every record. With them, the index is what verifies a peer's copy. */
+  #invalidateIndex(): void {
+    if (this.#deps.selfRepair === undefined) this.#index?.invalidate();
+  }
+
+  #foundAfterOpening(finding: Finding): void {
+    this.#found(finding);
+    if (this.#deps.selfRepair !== undefined) return;
+    this.damage = finding.detail;
+    this.emit('damage', finding.detail);
+  }
+
+  #keepIndex(unread: UnreadCheck | null): IndexMaintenance | null {
     const { directory, indexedRecords } = this.#deps;
     if (indexedRecords === undefined) return null;
     const folder = new IndexFolder(directory.disk, directory.current);
-    return new IndexMaintenance(this.mvcc, folder, (damage) => this.#damaged(damage), indexedRecords);
+    return new IndexMaintenance(
+      this.mvcc,
+      folder,
+      unread,
+      (finding) => this.#foundAfterOpening(finding),
+      indexedRecords,
+    );
   }
 
   /** Does the background work of the key-value state, one bounded step a turn. */
@@ -435,10 +540,16 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
   #flushDeletions(): void {
     if (this.#flushingDeletions || this.#closed || !this.#database.mvcc.awaitsFlush) return;
     this.#flushingDeletions = true;
-    this.flush((error) => {
-      this.#flushingDeletions = false;
-      if (error === null) this.#flushDeletions();
-      else this.#failed(error);
-    });
+    this.#exclusively(() => this.#flushNow()).then(
+      () => {
+        this.#flushingDeletions = false;
+        this.#flushDeletions();
+      },
+      (error: Error) => {
+        this.#flushingDeletions = false;
+        // An entry that waits for a repair is followed by a flush.
+        if (!isDamagedRecord(error)) this.#failed(error);
+      },
+    );
   }
 }

@@ -6,6 +6,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import type { CheckOutcome, Mvcc, UnreadCheck } from '@understudy/mvcc';
+import { type Finding, findingOf } from '../store/finding.js';
 import { nextTurn } from '../store/store-calls.js';
 import { CompactionGate } from './compaction-gate.js';
 import { headroomBytes } from './headroom.js';
@@ -43,16 +44,18 @@ export class IndexMaintenance {
   constructor(
     private readonly mvcc: Mvcc,
     private readonly folder: IndexFolder,
-    /** The state on disk is damaged. The next start reads all of it. */
-    private readonly onDamage: (damage: string) => void,
+    /** Null if all records were read, or the check of the others is over. */
+    private readonly unread: UnreadCheck | null,
+    /** That check has failed. */
+    private readonly onDamage: (finding: Finding) => void,
     private readonly minRecords: number,
   ) {
-    this.#covered = mvcc.unread?.records ?? 0;
+    this.#covered = unread?.records ?? 0;
   }
 
   /** Resolves when all records on disk are known to be sound. Rejects if they are not, or if the state closes before. */
   async checked(): Promise<void> {
-    const { unread } = this.mvcc;
+    const { unread } = this;
     if (unread === null || unread.isPassed) return;
     unread.whenPassed(() => undefined);
     await this.#checking;
@@ -62,7 +65,7 @@ export class IndexMaintenance {
   /** To be called once, before the state is used. */
   async start(): Promise<void> {
     await this.folder.prepare();
-    const { unread } = this.mvcc;
+    const { unread } = this;
     this.#run(async () => {
       if (unread !== null) {
         this.#checking = this.#check(unread);
@@ -147,21 +150,16 @@ export class IndexMaintenance {
     try {
       for (let more = true; more; ) {
         const outcome = (await promisify(unread.next).call(unread, CHECKED_RECORDS)) as CheckOutcome;
-        if (outcome.damage !== null) this.#damaged(outcome.damage.message);
+        if (outcome.damage !== null) this.onDamage(findingOf(outcome.damage));
         more = outcome.more;
         if (more) await (unread.isAwaited ? this.#nextTurn() : this.#pause());
       }
     } catch (error) {
       if (this.#end.signal.aborted) throw error;
-      this.#damaged((error as Error).message);
+      this.onDamage({ detail: (error as Error).message });
     } finally {
       unread.close();
     }
-  }
-
-  #damaged(damage: string): void {
-    this.folder.invalidate();
-    this.onDamage(damage);
   }
 
   /** A compaction waits for the end of the save. */

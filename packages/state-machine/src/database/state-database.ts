@@ -53,6 +53,8 @@ export interface StateEvents {
   readonly onFailure: (error: Error) => void;
   /** A read has found a damaged record. The process may end as soon as this returns. */
   readonly onDamagedRecord?: () => void;
+  /** Set if the host repairs records, and calls `verifyReads` of the store: see `MvccDeps`. */
+  readonly onCorruption?: MvccDeps['onCorruption'];
 }
 
 /** With a saved index, the records that it has are not checked yet: see `unread` of `Mvcc`. */
@@ -102,7 +104,7 @@ export async function openStateStore(disk: Disk, directory: string): Promise<Val
   }
 }
 
-async function openOrderedStore(disk: Disk, directory: string): Promise<Store> {
+export async function openOrderedStore(disk: Disk, directory: string): Promise<Store> {
   try {
     return await disk.openStore(directory, { cacheBytes: BLOCK_CACHE_BYTES, writeBufferBytes: WRITE_BUFFER_BYTES });
   } catch (error) {

@@ -3,8 +3,9 @@
  * pieces, over many turns of the event loop, and still written atomically. Flushes run one at a time.
  */
 import { promisify } from 'node:util';
+import { type FlushWalk, isDamagedRecord } from '@understudy/mvcc';
 import type { SnapshotMeta } from '@understudy/raft-core';
-import type { StoreWrite } from '@understudy/store';
+import { type Store, StoreError, type StoreWrite } from '@understudy/store';
 import { nextTurn, writeBatch } from '../store/store-calls.js';
 import { APPLIED_KEY, encodeAppliedRecord } from './applied-record.js';
 import type { StateDatabase } from './state-database.js';
@@ -20,8 +21,15 @@ export interface Flushed {
   readonly tookMs: number;
 }
 
-/** `at` is the last applied entry at the moment of the call. */
-export async function flushDatabase(database: StateDatabase, at: SnapshotMeta): Promise<Flushed> {
+/**
+ * `at` is the last applied entry at the moment of the call. If a corrupt store refuses the batch, `replaceStore` says
+ * whether another one takes it.
+ */
+export async function flushDatabase(
+  database: StateDatabase,
+  at: SnapshotMeta,
+  replaceStore = async (): Promise<boolean> => false,
+): Promise<Flushed> {
   const beganMs = performance.now();
   const { store, mvcc, members, ladder, standbys, tablesSum } = database;
   // All in this turn: entries that are applied later belong to the next flush.
@@ -32,19 +40,30 @@ export async function flushDatabase(database: StateDatabase, at: SnapshotMeta): 
     const applied = encodeAppliedRecord({ ...at, recordsSum: versions.sum, tablesSum: tablesSum.value() });
     return tables.concat([{ type: 'put', key: APPLIED_KEY, value: applied }]);
   };
-  const first = versions.next(RECORDS_A_TURN);
-  const second = versions.next(RECORDS_A_TURN);
-  if (second.length === 0) await writeBatch(store, first.concat(rest()), true);
-  else {
-    const batch = store.startBatch();
-    batch.add(first);
-    for (let piece = second; piece.length > 0; piece = versions.next(RECORDS_A_TURN)) {
-      await nextTurn();
-      batch.add(piece);
+  for (;;) {
+    try {
+      await write(store, versions, rest);
+      break;
+    } catch (error) {
+      if (!isDamagedRecord(error)) throw error;
+      if (!(await replaceStore())) throw new StoreError('corrupted', error.message, { cause: error });
+      versions.rewind();
     }
-    batch.add(rest());
-    await promisify(batch.write).call(batch, { sync: true });
   }
   while (!mvcc.flushed(RECORDS_A_TURN)) await nextTurn();
   return { durable: at, dropList: versions.dropList(), tookMs: performance.now() - beganMs };
+}
+
+async function write(store: Store, versions: FlushWalk, rest: () => readonly StoreWrite[]): Promise<void> {
+  const first = versions.next(RECORDS_A_TURN);
+  const second = versions.next(RECORDS_A_TURN);
+  if (second.length === 0) return writeBatch(store, first.concat(rest()), true);
+  const batch = store.startBatch();
+  batch.add(first);
+  for (let piece = second; piece.length > 0; piece = versions.next(RECORDS_A_TURN)) {
+    await nextTurn();
+    batch.add(piece);
+  }
+  batch.add(rest());
+  await promisify(batch.write).call(batch, { sync: true });
 }

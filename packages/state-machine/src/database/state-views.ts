@@ -7,9 +7,11 @@ import type { SnapshotMeta } from '@understudy/raft-core';
 import type { StateSnapshot } from '@understudy/raft-node';
 import type { StoreRecord } from '@understudy/store';
 import { batchesOf } from '../store/store-calls.js';
+import { contentChecks } from './content-check.js';
 import { ExpiringView } from './expiring-view.js';
 import { encodeRecords } from './snapshot-stream.js';
 import type { StateDatabase } from './state-database.js';
+import { verifiedView } from './verified-view.js';
 
 /** The content of a snapshot file. */
 export interface StateExport {
@@ -25,9 +27,10 @@ export interface StateExport {
 
 const EXPORT_RECORDS = 512;
 
-/** `meta` is the result of the flush. */
-export function snapshotOf({ store, mvcc }: StateDatabase, meta: SnapshotMeta): StateSnapshot {
-  const view = new ExpiringView(store.snapshot());
+/** `meta` is the result of the flush. See `verifiedView` for `repaired`. */
+export function snapshotOf(database: StateDatabase, meta: SnapshotMeta, repaired: () => Promise<void>): StateSnapshot {
+  const { mvcc } = database;
+  const view = new ExpiringView(verifiedView(database, contentChecks(database, meta.index, 'all'), repaired));
   return {
     meta,
     sizeHint: mvcc.stats().bytes,
@@ -36,9 +39,14 @@ export function snapshotOf({ store, mvcc }: StateDatabase, meta: SnapshotMeta): 
   };
 }
 
-export function exportOf({ store, mvcc }: StateDatabase, { index, term }: SnapshotMeta): StateExport {
+export function exportOf(
+  database: StateDatabase,
+  { index, term }: SnapshotMeta,
+  repaired: () => Promise<void>,
+): StateExport {
+  const { mvcc } = database;
   const [range] = mvcc.recordRanges(1);
-  const view = new ExpiringView(store.snapshot());
+  const view = new ExpiringView(verifiedView(database, contentChecks(database, index, 'key-value-state'), repaired));
   return {
     index,
     term,

@@ -2,7 +2,7 @@
  * Delays flushes, and reads that are not at a revision, while a long change is between two of its steps. Reads at a
  * revision need not wait: they see the revision before the change.
  */
-import type { LongChange } from '@understudy/mvcc';
+import { isDamagedRecord, type LongChange } from '@understudy/mvcc';
 import { LongApply } from '@understudy/raft-node';
 
 interface Waiter {
@@ -13,23 +13,35 @@ interface Waiter {
 export class StepGate {
   #changing = false;
   #closed = false;
+  /** The corrupt record that the last step has met; null if it has met none. */
+  #stall: Error | null = null;
   #waiting: Waiter[] = [];
 
   /** The change in the form that raft-node applies. Until its last step, `look` waits. */
   during<Result>(change: LongChange<Result>): LongApply<Result> {
     this.#changing = true;
     return new LongApply(() => {
-      const done = change.step();
-      if (done !== null) this.#changed();
-      return done;
+      this.#stall = null;
+      try {
+        const done = change.step();
+        if (done !== null) this.#changed();
+        return done;
+      } catch (error) {
+        if (isDamagedRecord(error)) this.#stalled(error);
+        throw error;
+      }
     });
   }
 
-  /** Calls `read` when no long change is in progress. Rejects if the state is closed before that. */
+  /**
+   * Calls `read` when no long change is in progress. Rejects if the state is closed before that, or if the change waits
+   * for the repair of a record, which may take any time.
+   */
   async look<T>(read: () => T): Promise<T> {
     // A loop, since another change may have begun by the time this continues.
     while (this.#changing) {
       if (this.#closed) throw closedError();
+      if (this.#stall !== null) throw this.#stall;
       await new Promise<void>((resolve, reject) => this.#waiting.push({ resolve, reject }));
     }
     return read();
@@ -39,6 +51,11 @@ export class StepGate {
   close(): void {
     this.#closed = true;
     for (const { reject } of this.#take()) reject(closedError());
+  }
+
+  #stalled(error: Error): void {
+    this.#stall = error;
+    for (const { reject } of this.#take()) reject(error);
   }
 
   #changed(): void {

@@ -64,6 +64,8 @@ export class ValueCollector {
   #leftBytes = 0;
   /** Calls of `collectIfDue` that do nothing, after a collection that had no room. */
   #skippedCalls = 0;
+  /** The files from which this collection could not move a value, since it is corrupt. They stay until its repair. */
+  readonly #kept = new Set<number>();
 
   constructor(private readonly deps: ValueCollectorDeps) {}
 
@@ -92,6 +94,7 @@ export class ValueCollector {
 
   /** Resolves with the bytes that it has given back. */
   async #collect(unusedPart: number): Promise<number> {
+    this.#kept.clear();
     const isWorthIt = ({ bytes, fileBytes }: Use): boolean =>
       fileBytes - bytes > fileBytes * unusedPart || fileBytes < SMALL_FILE_BYTES;
     // The emptiest first: they make room for the others.
@@ -100,7 +103,7 @@ export class ValueCollector {
       const emptied = await this.#emptySome(waiting);
       waiting = waiting.filter((use) => !emptied.includes(use));
     }
-    return sum(uses.map(({ bytes, fileBytes }) => fileBytes - bytes));
+    return sum(uses.filter(({ file }) => !this.#kept.has(file)).map(({ bytes, fileBytes }) => fileBytes - bytes));
   }
 
   async #moveToFiles(): Promise<void> {
@@ -175,7 +178,7 @@ export class ValueCollector {
   async #emptyFromEnd(use: Use): Promise<void> {
     for (let left = await this.#segmentsOf(use); ; ) {
       await this.#retire([use], Math.max(0, ...left.map(({ end }) => end)));
-      if (left.length === 0) return;
+      if (left.length === 0 || this.#kept.has(use.file)) return;
       const usable = await this.#usableBytes(left);
       // Half, so that a crash during the step leaves enough to continue.
       const step = firstWithin(left, usable / 2);
@@ -190,7 +193,7 @@ export class ValueCollector {
   async #retire(uses: readonly Use[], length: number): Promise<void> {
     // A value may have been skipped for a deletion that is visible, but not durable yet.
     await this.deps.written();
-    for (const { file } of uses) await this.deps.files.retireFrom(file, length);
+    for (const { file } of uses) if (!this.#kept.has(file)) await this.deps.files.retireFrom(file, length);
   }
 
   /** The free space that the next move may take. `waiting` is all that is still to be moved. */
@@ -217,10 +220,15 @@ export class ValueCollector {
     );
   }
 
-  #moveOut(groups: readonly Values[], isMoved: (place: Place) => boolean): Promise<void> {
-    return this.#move(keyRangeOf(groups), ({ value }) => {
+  async #moveOut(groups: readonly Values[], isMoved: (place: Place) => boolean): Promise<void> {
+    const range = keyRangeOf(groups);
+    await this.#move(range, ({ value }) => {
       const place = decodePointer(value);
       return place !== null && isMoved(place);
+    });
+    await this.#count(range, (place) => {
+      if (isMoved(place)) this.#kept.add(place.file);
+      return undefined;
     });
   }
 

@@ -21,6 +21,8 @@ export class ValueCursor implements StoreCursor {
     private readonly files: ValueFiles,
     /** Only the records of such keys may be pointers. */
     private readonly prefix: number,
+    /** Returns the records to pass on, or rejects. */
+    private readonly verify: (records: readonly StoreRecord[]) => Promise<readonly StoreRecord[]>,
     private readonly onClose?: () => void,
   ) {}
 
@@ -47,7 +49,7 @@ export class ValueCursor implements StoreCursor {
       this.#stored.slice(this.#taken, this.#taken + maxRecords),
     );
     this.#taken += records.length;
-    return records;
+    return this.verify(records);
   }
 }
 

@@ -7,6 +7,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { type Disk, type LogFile, StoreError } from '@understudy/store';
+import { isMediaError } from './finding.js';
 import type { Place } from './pointer.js';
 
 const NAME = /^(\d{6,15})\.values$/;
@@ -86,7 +87,7 @@ export class ValueFiles {
 
   private constructor(
     private readonly disk: Disk,
-    readonly folder: string,
+    public folder: string,
   ) {}
 
   /** The size of all files, without retired bytes. */
@@ -132,16 +133,22 @@ export class ValueFiles {
       for (const run of runs) await this.#writeRun(run);
       await storePointers();
     } finally {
-      for (const { file } of runs) file.unsettled -= 1;
+      this.abandon(runs);
     }
   }
 
-  /** Fewer bytes, or none, if the place is not in a file. */
+  /** No more pointers to these runs will be stored. */
+  abandon(runs: readonly Run[]): void {
+    for (const { file } of runs) file.unsettled -= 1;
+  }
+
+  /** Fewer bytes, or none, if the place is not in a file, or on a bad sector. */
   readSync(place: Place): Uint8Array {
     const file = this.#fileWith(place);
     try {
       return file?.log?.readSync(place.at, place.length) ?? NO_BYTES;
     } catch (error) {
+      if (isMediaError(error)) return NO_BYTES;
       throw this.#failure('read', place.file, error);
     }
   }
@@ -154,6 +161,7 @@ export class ValueFiles {
     try {
       return (await this.#track(promisify(file.log.read)(place.at, place.length))) ?? NO_BYTES;
     } catch (error) {
+      if (isMediaError(error)) return NO_BYTES;
       throw this.#failure('read', place.file, error);
     } finally {
       release();
@@ -197,6 +205,28 @@ export class ValueFiles {
     await this.#trim(file);
   }
 
+  /** The name of a file that is open but gone from the folder, so that the next start would lack it; null if none is. */
+  async findUnlinked(): Promise<string | null> {
+    const written = [...this.#files.values()].filter(({ log }) => log !== null);
+    const names = new Set(await this.disk.list(this.folder));
+    const lost = written.find(({ number, isRetired }) => !isRetired && !names.has(fileName(number)));
+    return lost === undefined ? null : fileName(lost.number);
+  }
+
+  /** Makes the files part of another folder too, and goes on there. No write may be running. */
+  async moveTo(folder: string): Promise<void> {
+    for (const file of [...this.#files.values()]) {
+      if (file.log === null || file.isRetired) continue;
+      const path = join(folder, fileName(file.number));
+      const isLinked = await this.disk.link?.(this.#pathOf(file.number), path).then(
+        () => true,
+        () => false,
+      );
+      if (isLinked !== true) await this.#copy(file, file.log, path);
+    }
+    this.folder = folder;
+  }
+
   /** No write may be running. */
   async close(): Promise<void> {
     this.#isClosed = true;
@@ -204,6 +234,19 @@ export class ValueFiles {
     const files = [...this.#files.values()];
     this.#files.clear();
     for (const { log } of files) if (log !== null) await promisify(log.close)();
+  }
+
+  /** Reads through the open descriptor, which also works if the file has lost its name. */
+  async #copy(file: ValueFile, source: LogFile, path: string): Promise<void> {
+    await this.disk.allocate(path, 0);
+    const copy = await this.disk.openLog(path);
+    for (let at = 0; at < file.activeBytes; at += RUN_BYTES) {
+      const bytes = await this.read({ file: file.number, at, length: Math.min(RUN_BYTES, file.activeBytes - at) });
+      await promisify(copy.write)(at, bytes);
+    }
+    file.log = copy;
+    await Promise.all(this.#running);
+    await promisify(source.close)();
   }
 
   async #openFile(number: number): Promise<void> {

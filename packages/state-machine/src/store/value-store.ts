@@ -2,8 +2,11 @@
  * The store of a state. LevelDB writes each value to its log, to a table, and again whenever it merges tables. So long
  * values are appended to value files, once, and the ordered store has pointers to them. A value is durable before its
  * pointer is written. Every batch is synced: a deleted pointer must not return after its file is gone.
+ *
+ * After `verifyReads`, every record with the prefix passes `#verify` on its way out, and a corrupt one is reported.
  */
 import { promisify } from 'node:util';
+import { isDamagedRecord, verifyRecord } from '@understudy/mvcc';
 import {
   compareBytes,
   type Done,
@@ -16,7 +19,9 @@ import {
   type StoreSnapshot,
   type StoreWrite,
 } from '@understudy/store';
-import { decodePointer, encodePointer } from './pointer.js';
+import { corruptionError, type Finding } from './finding.js';
+import { decodePointer, encodePointer, type Place } from './pointer.js';
+import { ReplaceableStore } from './replaceable-store.js';
 import { batchesOf, closeStore, writeBatch } from './store-calls.js';
 import { ValueCollector } from './value-collector.js';
 import { ValueCursor } from './value-cursor.js';
@@ -24,12 +29,16 @@ import { fileName, type Run, type ValueFiles } from './value-files.js';
 
 /** A shorter value is not worth a second read. */
 const LONG_BYTES = 256;
-const CLEARED_RECORDS = 1024;
+const RECORDS_A_STEP = 1024;
+
+/** Gives a good copy of the corrupt record with this key, if it can. */
+type Substitute = (key: Uint8Array) => Promise<Uint8Array | undefined>;
 
 export class ValueStore implements Store {
   /** Asked for each batch. While it is false, nothing is written that a release without value files could not read. */
   mayUseFiles: () => boolean = () => false;
   readonly collector: ValueCollector;
+  readonly ordered: ReplaceableStore;
   // The number of running and waiting writes, and a promise that settles after the last of them and never rejects.
   #writes = 0;
   #lastWrite: Promise<void> = Promise.resolve();
@@ -38,24 +47,120 @@ export class ValueStore implements Store {
   #closing: Promise<void> | null = null;
 
   constructor(
-    private readonly ordered: Store,
-    private readonly files: ValueFiles,
+    ordered: Store,
+    readonly files: ValueFiles,
     /** The first byte of the keys whose values may go to files. None of those may look like a pointer. */
     private readonly prefix: number,
   ) {
+    this.ordered = new ReplaceableStore(ordered);
     this.collector = new ValueCollector({
-      ...{ ordered, files, prefix },
+      ordered: this.ordered,
+      files,
+      prefix,
       mayUseFiles: () => this.mayUseFiles(),
       isLong: (record) => this.#isLong(record),
-      written: () => this.#inTurn(() => this.#write([], () => Promise.resolve())),
+      written: () =>
+        this.#inTurn(() => this.#write([], () => Promise.resolve())).then(() => this.ordered.assertComplete()),
       rewrite: (records, stored) => this.#rewrite(records, stored),
     });
   }
 
+  /** To be called once the state is open: the opening checks the records that it reads itself. */
+  verifyReads(onFinding: (finding: Finding) => void): void {
+    this.ordered.onFinding = onFinding;
+  }
+
+  report(finding: Finding): void {
+    this.ordered.onFinding?.(finding);
+  }
+
+  /** Throws a `corruptionError`. */
   getSync(key: Uint8Array): Uint8Array | undefined {
     const stored = this.ordered.getSync(key);
-    const place = stored !== undefined && key[0] === this.prefix ? decodePointer(stored) : null;
-    return place === null ? stored : this.files.readSync(place);
+    if (stored === undefined) return undefined;
+    const record = this.resolve({ key, value: stored });
+    const fault = this.#verify(record);
+    if (fault !== null) throw corruptionError(fault);
+    return record.value;
+  }
+
+  /** Undefined if the record is missing or corrupt. A value file is read without blocking. */
+  async readIntact(key: Uint8Array): Promise<Uint8Array | undefined> {
+    const stored = this.#storedIfReadable(key);
+    if (stored === undefined) return undefined;
+    const place = this.#placeOf({ key, value: stored });
+    const value = place === null ? stored : await this.files.read(place);
+    return this.#verify({ key, value }) === null ? value : undefined;
+  }
+
+  /** The records of a range, without the corrupt ones. */
+  async *intactRecords(range: StoreRange): AsyncGenerator<readonly StoreRecord[]> {
+    for await (const records of batchesOf(this.#cursor(range, asRead), RECORDS_A_STEP)) {
+      yield records.filter((record) => this.#verify(record) === null);
+    }
+  }
+
+  /** All records as the ordered store has them, not verified. `resolve` reads their values while it is open. */
+  unresolvedCursor(): StoreCursor {
+    const cursor = this.ordered.cursor({});
+    const release = this.files.hold();
+    return {
+      next: (maxRecords, done) => cursor.next(maxRecords, done),
+      close: () => {
+        cursor.close();
+        release();
+      },
+    };
+  }
+
+  /** The record with its value in the place of a pointer, not verified. */
+  resolve(stored: StoreRecord): StoreRecord {
+    const place = this.#placeOf(stored);
+    return place === null ? stored : { key: stored.key, value: this.files.readSync(place) };
+  }
+
+  /** Writes the records that `choose` returns once all earlier writes are over, and resolves with them. */
+  async putInTurn(choose: () => readonly StoreRecord[]): Promise<readonly StoreRecord[]> {
+    let records: readonly StoreRecord[] = [];
+    await this.#inTurn(async () => {
+      records = choose();
+      if (records.length === 0) return;
+      const runs: Run[] = [];
+      const split = this.#split(records.map(putOf), runs);
+      await this.#write(runs, () => writeBatch(this.ordered, split, true));
+    });
+    return records;
+  }
+
+  /** See `ReplaceableStore`. No batch may be under construction. */
+  beginReplacement(empty: Store): Promise<void> {
+    return this.#inTurn(async () => {
+      this.ordered.beginReplacement(empty);
+      if (isDamagedRecord(this.#failure)) this.#failure = null;
+    });
+  }
+
+  /**
+   * During a replacement, copies to the new store the pointers and short records of the keys that `choose` returns once
+   * all earlier writes are over. Resolves with the keys that have neither.
+   */
+  async carryOver(choose: () => readonly Uint8Array[]): Promise<readonly Uint8Array[]> {
+    const lost: Uint8Array[] = [];
+    await this.#inTurn(async () => {
+      const puts: StoreWrite[] = [];
+      for (const key of choose()) {
+        const value = this.#storedIfReadable(key);
+        const stored = value && { key, value };
+        if (stored && (this.#placeOf(stored) !== null || this.#verify(stored) === null)) puts.push(putOf(stored));
+        else lost.push(key);
+      }
+      await this.#write([], () => writeBatch(this.ordered, puts, true));
+    });
+    return lost;
+  }
+
+  moveFilesTo(folder: string): Promise<void> {
+    return this.#inTurn(() => this.files.moveTo(folder));
   }
 
   /** The name of the file that the pointer of this key leads to; undefined if it has none. */
@@ -90,14 +195,20 @@ export class ValueStore implements Store {
   }
 
   cursor(range: StoreRange): StoreCursor {
-    return new ValueCursor(this.ordered.cursor(range), this.files, this.prefix, this.files.hold());
+    return this.#cursor(range, this.ordered.onFinding === null ? asRead : (records) => this.#verifyAll(records));
   }
 
   snapshot(): StoreSnapshot {
+    return this.snapshotWith();
+  }
+
+  /** A snapshot whose cursors ask `substitute` before they fail at a corrupt record. */
+  snapshotWith(substitute?: Substitute): StoreSnapshot {
+    const verify = (records: readonly StoreRecord[]) => this.#verifyAll(records, substitute);
     const snapshot = this.ordered.snapshot();
     const release = this.files.hold();
     return {
-      cursor: (range) => new ValueCursor(snapshot.cursor(range), this.files, this.prefix),
+      cursor: (range) => new ValueCursor(snapshot.cursor(range), this.files, this.prefix, verify),
       close: () => {
         snapshot.close();
         release();
@@ -119,6 +230,45 @@ export class ValueStore implements Store {
     settle(this.#closing, done);
   }
 
+  /** Describes and reports the fault of a record; null if it has none. */
+  #verify({ key, value }: StoreRecord): string | null {
+    if (this.ordered.onFinding === null || key[0] !== this.prefix) return null;
+    const damage = verifyRecord(key, value);
+    if (damage === null) return null;
+    this.report({ key, detail: damage.message });
+    return `a record in the store is not what was written: ${damage.message}`;
+  }
+
+  async #verifyAll(records: readonly StoreRecord[], substitute?: Substitute): Promise<readonly StoreRecord[]> {
+    const faults = records.map((record) => this.#verify(record));
+    if (faults.every((fault) => fault === null)) return records;
+    const verified: StoreRecord[] = [];
+    for (const [position, { key, value }] of records.entries()) {
+      const fault = faults[position] ?? null;
+      const intact = fault === null ? value : await substitute?.(key);
+      if (intact === undefined) throw corruptionError(fault as string);
+      verified.push({ key, value: intact });
+    }
+    return verified;
+  }
+
+  #cursor(range: StoreRange, verify: typeof asRead): StoreCursor {
+    return new ValueCursor(this.ordered.cursor(range), this.files, this.prefix, verify, this.files.hold());
+  }
+
+  #storedIfReadable(key: Uint8Array): Uint8Array | undefined {
+    try {
+      return this.ordered.getSync(key);
+    } catch (error) {
+      if (isDamagedRecord(error)) return undefined;
+      throw error;
+    }
+  }
+
+  #placeOf({ key, value }: StoreRecord): Place | null {
+    return key[0] === this.prefix ? decodePointer(value) : null;
+  }
+
   #isLong({ key, value }: StoreRecord): boolean {
     return value.length >= LONG_BYTES && key[0] === this.prefix;
   }
@@ -132,22 +282,24 @@ export class ValueStore implements Store {
     });
   }
 
-  /** Writes the records again, but not those that have changed since they were read as `stored`. */
-  #rewrite(records: readonly StoreRecord[], stored: readonly StoreRecord[]): Promise<void> {
-    return this.#inTurn(async () => {
-      const unchanged = records.filter(({ key }, position) => {
-        const now = this.ordered.getSync(key);
-        return now !== undefined && compareBytes(now, (stored[position] as StoreRecord).value) === 0;
+  /** Writes the records again, but not those that are corrupt, or have changed since they were read as `stored`. */
+  async #rewrite(records: readonly StoreRecord[], stored: readonly StoreRecord[]): Promise<void> {
+    await this.putInTurn(() => {
+      // The former store still has the records that were deleted since.
+      this.ordered.assertComplete();
+      return records.filter((record, position) => {
+        const now = this.ordered.getSync(record.key);
+        const isUnchanged = now !== undefined && compareBytes(now, (stored[position] as StoreRecord).value) === 0;
+        return isUnchanged && this.#verify(record) === null;
       });
-      const runs: Run[] = [];
-      const puts = unchanged.map(({ key, value }) => ({ type: 'put' as const, key, value }));
-      const split = this.#split(puts, runs);
-      await this.#write(runs, () => writeBatch(this.ordered, split, true));
     });
   }
 
   #write(runs: readonly Run[], storePointers: () => Promise<void>): Promise<void> {
-    if (this.#failure !== null) return Promise.reject(this.#failure);
+    if (this.#failure !== null) {
+      this.files.abandon(runs);
+      return Promise.reject(this.#failure);
+    }
     return this.files.write(runs, () =>
       storePointers().catch((error: Error) => {
         this.#failure = error;
@@ -157,7 +309,7 @@ export class ValueStore implements Store {
   }
 
   async #clear(range: StoreRange): Promise<void> {
-    for await (const records of batchesOf(this.ordered.cursor(range), CLEARED_RECORDS)) {
+    for await (const records of batchesOf(this.ordered.cursor(range), RECORDS_A_STEP)) {
       const deletions = records.map(({ key }) => ({ type: 'del' as const, key }));
       await writeBatch(this, deletions, true);
     }
@@ -176,6 +328,14 @@ export class ValueStore implements Store {
     this.#lastWrite = written.then(over, over);
     return written;
   }
+}
+
+function asRead(records: readonly StoreRecord[]): Promise<readonly StoreRecord[]> {
+  return Promise.resolve(records);
+}
+
+function putOf({ key, value }: StoreRecord): StoreWrite {
+  return { type: 'put', key, value };
 }
 
 function copyOf(write: StoreWrite): StoreWrite {

@@ -13,15 +13,15 @@ export interface TableSum {
 export const EMPTY_TABLE_SUM: TableSum = Object.freeze({ rows: 0, sum: 0 });
 
 export class RunningTableSum {
-  /** The checksum of each row, by its key in hexadecimal. */
-  readonly #rows = new Map<string, number>();
+  /** Each row with its checksum, by its key in hexadecimal. */
+  readonly #rows = new Map<string, { readonly value: Uint8Array; readonly checksum: number }>();
   #sum = 0;
 
   add({ key, value }: StoreRecord): void {
     const name = Buffer.from(key).toString('hex');
     const checksum = crc32c(value, crc32c(key));
-    this.#sum = (this.#sum - (this.#rows.get(name) ?? 0) + checksum) >>> 0;
-    this.#rows.set(name, checksum);
+    this.#sum = (this.#sum - (this.#rows.get(name)?.checksum ?? 0) + checksum) >>> 0;
+    this.#rows.set(name, { value: new Uint8Array(value), checksum });
   }
 
   /** Adds the writes of a flush. */
@@ -32,13 +32,18 @@ export class RunningTableSum {
     }
   }
 
+  /** What the store has, or would have if it were intact. */
+  rows(): StoreRecord[] {
+    return Array.from(this.#rows, ([name, { value }]) => ({ key: Buffer.from(name, 'hex'), value }));
+  }
+
   value(): TableSum {
     return { rows: this.#rows.size, sum: this.#sum };
   }
 
   #remove(key: Uint8Array): void {
     const name = Buffer.from(key).toString('hex');
-    this.#sum = (this.#sum - (this.#rows.get(name) ?? 0)) >>> 0;
+    this.#sum = (this.#sum - (this.#rows.get(name)?.checksum ?? 0)) >>> 0;
     this.#rows.delete(name);
   }
 }
