@@ -64,7 +64,7 @@ export function joinOrStandBy(reports: readonly ClusterReport[], config: Config)
   const hasIdsFromFlags =
     config.initialCluster.length > 0 && report.clusterId === formatId(clusterFromFlags(config).clusterId);
   const isInitial = hasIdsFromFlags && clusterFromFlags(config).members.some(({ id }) => formatId(id) === own.id);
-  return isInitial ? startAsInitialMember([report], config) : planJoin(Number.parseInt(own.id, 16), report);
+  return isInitial ? startAsInitialMember([report], config) : joinAs(own, report, config);
 }
 
 /** A voter with a registration was made for one data directory, which may have voted without publishing itself. */
@@ -77,9 +77,12 @@ export function joinAsAdded(answers: Answers, config: Config): Decision {
   const refusal = refuseIfTwoClusters('initial-cluster', answers.reports);
   if (refusal !== null) return refusal;
   const [listed] = ownEntries(answers.reports, config);
-  if (listed === undefined) return retryJoin(answers, config);
-  const plan = planJoin(Number.parseInt(listed.own.id, 16), listed.report);
-  return refuseIfWiped(plan.clusterId, [listed.own], config) ?? plan;
+  return listed === undefined ? retryJoin(answers, config) : joinAs(listed.own, listed.report, config);
+}
+
+function joinAs(own: MemberView, report: ClusterReport, config: Config): Decision {
+  const plan = planJoin(Number.parseInt(own.id, 16), report);
+  return refuseIfWiped(plan.clusterId, [own], config) ?? plan;
 }
 
 function retryJoin({ reports: [report], attempts }: Answers, config: Config): Decision {
