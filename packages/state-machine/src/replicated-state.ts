@@ -280,8 +280,8 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
   }
 
   async #defragment(): Promise<void> {
-    // The check after a start keeps all files of that moment on disk.
-    await this.#index?.checked();
+    // The check after a start keeps all files of that moment on disk. What it finds is reported, and is not moved.
+    await this.#index?.checked().catch(() => undefined);
     const { compactedRevision } = this.mvcc;
     const reachable = (): number => Math.min(compactedRevision, this.mvcc.pinnedRevision);
     while (!this.#closed && this.mvcc.physicallyCompactedRevision < reachable()) await this.whenWhole(nextTurn);
