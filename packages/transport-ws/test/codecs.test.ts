@@ -146,7 +146,7 @@ function greetingOf(): Greeting {
 
 test('of two ranges the highest common version is chosen, and none of disjoint ones', () => {
   expect([chooseProtocol(1, 1), chooseProtocol(0, 9), chooseProtocol(2, 9), chooseProtocol(0, 0)]).toEqual([
-    1, 5, 5, 0,
+    1, 6, 6, 0,
   ]);
 });
 
