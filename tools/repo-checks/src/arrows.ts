@@ -72,7 +72,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
   'packages/state-machine': {
     imports: ['mvcc', 'protocol', 'raft-core', 'raft-node', 'store'],
     testImports: ['testbed'],
-    folders: ['records', 'tables', 'commands', 'store', 'database', 'integrity'],
+    folders: ['records', 'tables', 'commands', 'store', 'database', 'integrity', 'salvage'],
   },
   'packages/data-dir': {
     imports: ['mvcc', 'raft-core', 'raft-node', 'state-machine', 'store', 'wal-level'],

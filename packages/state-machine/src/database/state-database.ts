@@ -19,7 +19,7 @@ import { APPLIED_KEY, type AppliedRecord, decodeAppliedRecord } from './applied-
 export const MVCC_PREFIX = 0x10;
 const ROWS_A_READ = 256;
 /** The version of the cluster from which on long values are in files of their own. */
-const VALUE_FILES_SINCE = 4;
+export const VALUE_FILES_SINCE = 4;
 
 export class StateDamageError extends Error {
   override readonly name = 'StateDamageError';

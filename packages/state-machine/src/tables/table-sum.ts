@@ -12,6 +12,10 @@ export interface TableSum {
 
 export const EMPTY_TABLE_SUM: TableSum = Object.freeze({ rows: 0, sum: 0 });
 
+export function checksumOfRow({ key, value }: StoreRecord): number {
+  return crc32c(value, crc32c(key));
+}
+
 export class RunningTableSum {
   /** Each row with its checksum, by its key in hexadecimal. */
   readonly #rows = new Map<string, { readonly value: Uint8Array; readonly checksum: number }>();
@@ -19,7 +23,7 @@ export class RunningTableSum {
 
   add({ key, value }: StoreRecord): void {
     const name = Buffer.from(key).toString('hex');
-    const checksum = crc32c(value, crc32c(key));
+    const checksum = checksumOfRow({ key, value });
     this.#sum = (this.#sum - (this.#rows.get(name)?.checksum ?? 0) + checksum) >>> 0;
     this.#rows.set(name, { value: new Uint8Array(value), checksum });
   }
