@@ -86,8 +86,9 @@ const DAMAGES: readonly [string, RegExp, Change][] = [
 ];
 
 describe('a damaged state', () => {
-  it.each(DAMAGES)('is reported before it is deleted: %s', async (_what, text, how) => {
-    await change(await stateOnDisk(), how);
+  it.each(DAMAGES)('is reported before it is set aside: %s', async (_what, text, how) => {
+    const database = await stateOnDisk();
+    await change(database, how);
     await expect(open()).rejects.toThrow(text);
     const refusal = new Error('kept');
     await expect(
@@ -102,9 +103,10 @@ describe('a damaged state', () => {
     expect([state.durable.index, state.members.list(), state.durable.confState.voters]).toEqual([0, [], []]);
     await state.close();
     await (await open()).close();
+    expect((await StateDirectory.open(root)).damaged).toEqual([database]);
   });
 
-  it('is also deleted if CURRENT does not name it, or LevelDB does not open', async () => {
+  it('is also set aside if CURRENT does not name it, or LevelDB does not open', async () => {
     for (const damage of ['CURRENT', 'level']) {
       const database = await stateOnDisk();
       await writeFile(join(damage === 'level' ? database : root, 'CURRENT'), 'nonsense');

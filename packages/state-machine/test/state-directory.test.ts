@@ -2,6 +2,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { EMPTY_CONF_STATE } from '@understudy/raft-core';
+import { type Disk, systemDisk } from '@understudy/store';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { StateDirectory } from '../src/database/state-directory.js';
 
@@ -88,9 +89,72 @@ describe('state directory', () => {
     const { directory, staged } = await withStaged();
     const damaged = directory.current;
     await directory.startOver();
-    expect((await databases()).sort()).toEqual([basename(directory.current), basename(staged)].sort());
+    expect(await databases()).toContain(basename(staged));
+    expect(directory.damaged).toEqual([damaged]);
     expect(directory.current).not.toBe(damaged);
     const again = await StateDirectory.open(root);
     expect([again.current, again.damage, again.staged?.hash]).toEqual([directory.current, null, 'abc']);
+  });
+});
+
+describe('a damaged database', () => {
+  /** Runs `work` as a process that crashes after `changes` changes to the disk. Returns whether it got to its end. */
+  async function crashAfter(changes: number, work: (directory: StateDirectory) => Promise<void>): Promise<boolean> {
+    let left = Number.POSITIVE_INFINITY;
+    const change = (run: () => Promise<void>) => (left-- > 0 ? run() : Promise.reject(new Error('crash')));
+    const disk: Disk = {
+      ...systemDisk,
+      write: (...args) => change(() => systemDisk.write(...args)),
+      makeFolder: (...args) => change(() => systemDisk.makeFolder(...args)),
+      remove: (...args) => change(() => systemDisk.remove(...args)),
+    };
+    const directory = await StateDirectory.open(root, disk);
+    left = changes;
+    return work(directory).then(
+      () => true,
+      () => false,
+    );
+  }
+
+  async function withDatabase(): Promise<StateDirectory> {
+    const directory = await StateDirectory.open(root);
+    await mkdir(directory.current);
+    await mkdir(`${directory.current}.index`);
+    return directory;
+  }
+
+  it.each([0, 1, 2, 3])('survives a crash after %i steps of setting it aside', async (steps) => {
+    const { current } = await withDatabase();
+    expect(await crashAfter(steps, (directory) => directory.startOver())).toBe(steps === 3);
+    const restarted = await StateDirectory.open(root);
+    if (restarted.damage !== null || restarted.current === current) await restarted.startOver();
+    expect((await StateDirectory.open(root)).damaged).toContain(current);
+    expect(await databases()).toContain(`${basename(current)}.index`);
+  });
+
+  it.each([0, 1, 2, 3])('leaves its replacement intact in a crash after %i steps of discarding it', async (steps) => {
+    const directory = await withDatabase();
+    const damaged = basename(directory.current);
+    await directory.startOver();
+    expect(await crashAfter(steps, (each) => each.discardDamaged())).toBe(steps === 3);
+    const restarted = await StateDirectory.open(root);
+    await restarted.discardDamaged();
+    expect([restarted.current, restarted.damage]).toEqual([directory.current, null]);
+    expect(await databases()).toContain(basename(directory.current));
+    expect(await databases()).not.toContain(damaged);
+  });
+
+  it('is not discarded while it is in use, and no later start uses it', async () => {
+    const directory = await withDatabase();
+    await directory.markCurrentDamaged();
+    await directory.discardDamaged();
+    expect((await StateDirectory.open(root)).damage).toBe(`${directory.current} is marked as damaged`);
+  });
+
+  it('is kept with all other databases if CURRENT is lost, since any may be the newest', async () => {
+    const { directory, staged } = await withStaged();
+    await rm(join(root, 'CURRENT'));
+    await (await StateDirectory.open(root)).startOver();
+    expect((await StateDirectory.open(root)).damaged.toSorted()).toEqual([directory.current, staged].sort());
   });
 });
