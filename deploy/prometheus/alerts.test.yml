@@ -258,6 +258,22 @@ tests:
         exp_samples:
           - { labels: 'ALERTS{alertname="UnderstudyFewDescriptorsLeft", alertstate="firing", severity="warning", job="understudy", instance="a"}', value: 1 }
 
+  - name: corruption is a warning when it is found, and critical if it is not repaired
+    interval: 1m
+    input_series:
+      - { series: 'understudy_state_failed_checks_total{job="understudy", instance="a"}', values: 0 0 1x70 }
+      - { series: 'understudy_state_corrupt{job="understudy", instance="a"}', values: 0 0 1x12 0x57 }
+    promql_expr_test:
+      - eval_time: 5m
+        expr: ALERTS{alertstate="firing"}
+        exp_samples:
+          - { labels: 'ALERTS{alertname="UnderstudyCorruptionFound", alertstate="firing", severity="warning", job="understudy", instance="a"}', value: 1 }
+      - eval_time: 13m
+        expr: ALERTS{alertstate="firing", severity="critical"}
+        exp_samples:
+          - { labels: 'ALERTS{alertname="UnderstudyCorruptionNotRepaired", alertstate="firing", severity="critical", job="understudy", instance="a"}', value: 1 }
+      - { eval_time: 70m, expr: 'ALERTS{alertstate="firing"}', exp_samples: [] }
+
   - name: a backup is old only if no member knows of a recent one, and a lasting failure is a warning
     interval: 1m
     input_series:

@@ -196,6 +196,21 @@ groups:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors."
           action: New clients will be refused. Find the client that leaks connections, or raise the limit (LimitNOFILE=).
 
+      - alert: UnderstudyCorruptionFound
+        expr: increase(understudy_state_failed_checks_total{job=~"understudy.*"}[1h]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has found corrupt data on its disk."
+          action: The member repairs it from its peers. Check the disk, and replace it if this happens again.
+
+      - alert: UnderstudyCorruptionNotRepaired
+        expr: understudy_state_corrupt{job=~"understudy.*"} == 1
+        for: 10m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} cannot repair its corrupt data."
+          action: Run "ctl status", which says what the repair waits for.
+
       - alert: UnderstudyBackupOld
         expr: >-
           min by (job) (understudy_backup_age_seconds{job=~"understudy.*"})

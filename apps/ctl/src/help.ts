@@ -10,7 +10,18 @@ const TOPICS: Readonly<Record<string, readonly string[]>> = {
   ' Cluster:': ['status', 'member', 'standby', 'endpoint', 'move-leader', 'drain', 'leave', 'cluster'],
   ' Automation:': ['policy', 'plan', 'events', 'pause', 'resume'],
   ' Users:': ['auth', 'user', 'role'],
-  ' Maintenance:': ['snapshot', 'recover', 'wal', 'alarm', 'defrag', 'downgrade', 'make-mirror', 'migrate', 'check'],
+  ' Maintenance:': [
+    'snapshot',
+    'recover',
+    'wal',
+    'alarm',
+    'defrag',
+    'scrub',
+    'downgrade',
+    'make-mirror',
+    'migrate',
+    'check',
+  ],
 };
 const OTHER_TOPIC = ' Other:';
 const COMMANDS = 'Commands:';

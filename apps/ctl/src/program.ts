@@ -22,6 +22,7 @@ import { addMoveLeaderCommand } from './commands/move-leader.js';
 import { addPreviews } from './commands/previews.js';
 import { addRecoverCommand } from './commands/recover.js';
 import { addRoleCommands } from './commands/role.js';
+import { addScrubCommand } from './commands/scrub.js';
 import { addSnapshotCommands } from './commands/snapshot.js';
 import { addStatusCommand } from './commands/status.js';
 import { addTxnCommand } from './commands/txn.js';
@@ -66,6 +67,7 @@ export function buildProgram(context: RunContext): Command {
   addRoleCommands(program, context);
   addAlarmCommands(program, context);
   addDefragCommand(program, context);
+  addScrubCommand(program, context);
   addDowngradeCommands(program, context);
   addSnapshotCommands(program, context);
   addBackupCommands(program, context);

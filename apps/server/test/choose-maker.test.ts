@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { type Candidate, chooseMaker } from '../src/backup/choose-maker.js';
 
 const member = (id: number, role: Candidate['role'], rest: Partial<Candidate> = {}): Candidate => {
-  return { id, role, isReady: true, isMakingFull: false, failedAtMs: null, ...rest };
+  return { id, role, isReady: true, isCorrupt: false, isMakingFull: false, failedAtMs: null, ...rest };
 };
 const [LEADER, FOLLOWER, LEARNER] = [member(1, 'leader'), member(2, 'follower'), member(4, 'learner')];
 
@@ -12,6 +12,8 @@ it.each<[string, Candidate[], current: number, chosen: number]>([
   ['a follower before the leader', [LEADER, FOLLOWER], 1, 2],
   ['a learner before a follower', [LEADER, FOLLOWER, LEARNER], 2, 4],
   ['no learner that is not ready', [FOLLOWER, { ...LEARNER, isReady: false }], 2, 2],
+  ['the leader before a corrupt learner', [LEADER, { ...LEARNER, isCorrupt: true }], 4, 1],
+  ['the same member if all are corrupt', [2, 3].map((id) => member(id, 'follower', { isCorrupt: true })), 3, 3],
   ['the same follower again', [FOLLOWER, member(3, 'follower')], 3, 3],
   ['the member that is in a full backup', [{ ...LEADER, isMakingFull: true }, LEARNER], 1, 1],
   ['the leader before a learner that fails', [LEADER, { ...LEARNER, failedAtMs: 5 }], 4, 1],

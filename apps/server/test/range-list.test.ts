@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { Mvcc, RangeRequest } from '@understudy/mvcc';
+import { type Mvcc, MvccError, type RangeRequest } from '@understudy/mvcc';
 import { KeyValue, PutRequest, RangeRequest as RangeMessage } from '@understudy/protocol';
 import { StreamedList } from '@understudy/rpc-server';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
@@ -181,4 +181,30 @@ it('reads few records from the disk in each turn, also to find the length or the
   list.close();
   expect(most).toBeGreaterThan(0);
   expect(most).toBeLessThan(500);
+});
+
+/** A list whose reads from the disk fail `times` times, from the 100th on. */
+async function listWithCorruptRecord(times: number): Promise<StreamedList<KeyValue>> {
+  const openRange = vi.spyOn(mvcc, 'openRange');
+  const list = await listOf(all);
+  const { cursor } = openRange.mock.results[0]?.value ?? {};
+  const next = cursor.next.bind(cursor);
+  let [reads, nowMs] = [0, performance.now()];
+  vi.spyOn(performance, 'now').mockImplementation(() => ++nowMs);
+  cursor.next = (...args: unknown[]) => {
+    const kvs = next(...args);
+    if (++reads >= 100 && reads < 100 + times) throw new MvccError('damaged-record', 'a flipped bit');
+    return kvs;
+  };
+  return list;
+}
+
+it('a long range continues at the same key once a corrupt record is repaired', async () => {
+  const revisions = (kvs: KeyValue[]): string => kvs.map(({ modRevision }) => modRevision).join();
+  expect(revisions(rest(await listWithCorruptRecord(3)))).toBe(revisions(wholeOf(all)));
+});
+
+it('a long range fails with a retryable error if the record is not repaired', async () => {
+  const list = await listWithCorruptRecord(Number.POSITIVE_INFINITY);
+  expect(() => rest(list)).toThrow(expect.objectContaining({ codeName: 'UNAVAILABLE', retryable: true }));
 });

@@ -1,6 +1,6 @@
 /**
- * Decides what a start does about damage. If the other voters are a quorum without this member, it recovers from them.
- * Otherwise it refuses to start, with an error that describes the damage and what to do. Pure.
+ * Decides what a start does about damage. A log is recovered from the other voters if they are a quorum, and a state from
+ * any other member. Otherwise the member refuses to start, with an error that describes the damage and what to do. Pure.
  */
 import { ConfigError } from './config-error.js';
 import type { KnownMembers } from './known-members.js';
@@ -12,6 +12,11 @@ export function canRecoverFromPeers({ self, members }: KnownMembers): boolean {
   return others >= Math.floor(voters.length / 2) + 1;
 }
 
+/** A state has only committed entries, so one other member is enough to repair it, even a learner. */
+export function hasPeers({ self, members }: KnownMembers): boolean {
+  return members.some(({ id }) => id !== self);
+}
+
 /** The error for a damaged log, if there is no quorum to refetch it from. */
 export function damagedLogError(dataDir: string, damage: string): ConfigError {
   return ConfigError.forFlag(
@@ -20,11 +25,11 @@ export function damagedLogError(dataDir: string, damage: string): ConfigError {
   );
 }
 
-/** The error for a damaged state, if the log does not begin at entry 1 and there is no quorum to get a snapshot from. */
+/** The error for a damaged state, if the log does not begin at entry 1 and there is no other member. */
 export function damagedStateError(dataDir: string, damage: string): ConfigError {
   return ConfigError.forFlag(
     'data-dir',
-    `the state in ${dataDir} is damaged, the log does not go back far enough to build it again, and no quorum of other voters is known to get it from: ${damage}. Restore the directory from a copy. Or, if the cluster runs without this member, remove it there and add it again with an empty directory`,
+    `the state in ${dataDir} is damaged, the log does not go back far enough to rebuild it, and no other member is known to get it from: ${damage}. Restore the directory from a copy. Or keep the intact records with "understudyctl recover --salvage", which lists the lost keys. Or, if the cluster runs without this member, remove it there and add it again with an empty directory`,
   );
 }
 

@@ -1,6 +1,6 @@
 /**
- * Opens the state of a member beside its log, and checks that the two belong together. A damaged state is deleted if it
- * can be built again. A log that is behind its state recovers if there are peers to recover from. Everything else is
+ * Opens the state of a member beside its log, and checks that the two belong together. A damaged state is set aside if
+ * it can be rebuilt. A log that is behind its state recovers if there are peers to recover from. Everything else is
  * refused.
  */
 
@@ -10,7 +10,7 @@ import type { MvccOptions } from '@understudy/mvcc';
 import { ReplicatedState, StateDirectory } from '@understudy/state-machine';
 import { type Disk, systemDisk } from '@understudy/store';
 import type { WalLevel } from '@understudy/wal-level';
-import { canRecoverFromPeers, damagedLogError, damagedStateError } from './damage.js';
+import { canRecoverFromPeers, damagedLogError, damagedStateError, hasPeers } from './damage.js';
 import type { DataDirectory } from './data-directory.js';
 import type { KnownMembers } from './known-members.js';
 import { matchLogAndState } from './log-and-state.js';
@@ -26,6 +26,12 @@ export interface StatePlace {
   /** The cache of values grows up to this size while reads miss it. By default it stays at 4 MiB. */
   readonly maxCacheBytes?: number;
   readonly logger: Logger;
+  /** See the option of `ReplicatedState.open`. */
+  readonly selfRepair?: { readonly scrubIntervalMs: number };
+  /** `directory.state`, if the caller has opened it already. */
+  readonly states?: StateDirectory;
+  /** Called before a damaged state is set aside. */
+  readonly onDamage?: (damage: string) => void;
 }
 
 export interface StateOptions {
@@ -46,16 +52,20 @@ export async function openState(
 ): Promise<ReplicatedState> {
   const { log, known } = context;
   const { disk = systemDisk } = place;
-  const states = await StateDirectory.open(place.directory.state, disk);
+  const states = place.states ?? (await StateDirectory.open(place.directory.state, disk));
   const fault = await disk.findStoreFault(states.current);
   /** Adds the damaged file, if there is one. */
   const located = (damage: string): string =>
     fault === null ? damage : `${damage} (${relative(config.dataDir, states.current)}/${fault})`;
-  const discard = (found: string): void => {
+  let isReported = false;
+  const reportOrRefuse = (found: string): void => {
+    if (isReported) return;
+    isReported = true;
     const damage = located(found);
     // A log that begins at entry 1 can rebuild the state by itself.
-    if (log.firstIndex() > 1 && !canRecoverFromPeers(known)) throw damagedStateError(config.dataDir, damage);
-    place.logger.error({ damage }, 'the state is damaged: it is thrown away and built again');
+    if (log.firstIndex() > 1 && !hasPeers(known)) throw damagedStateError(config.dataDir, damage);
+    place.logger.error({ damage }, 'the state is damaged: it is set aside and rebuilt');
+    place.onDamage?.(damage);
   };
   const open = (): Promise<ReplicatedState> =>
     ReplicatedState.open({
@@ -63,7 +73,8 @@ export async function openState(
       mvccOptions: mvccOptions(place, config),
       onFlush: place.onFlush,
       ...(place.indexedRecords === undefined ? {} : { indexedRecords: place.indexedRecords }),
-      onDamage: discard,
+      ...(place.selfRepair === undefined ? {} : { selfRepair: place.selfRepair }),
+      onDamage: reportOrRefuse,
     });
   const state = await open();
   try {
@@ -78,7 +89,9 @@ export async function openState(
       await recoverFrom(log, state, agreement.damage);
       return state;
     }
-    discard(agreement.damage);
+    reportOrRefuse(agreement.damage);
+    // An empty state has nothing to set aside, and each restart would add one.
+    if (state.durable.index === 0) return state;
   } catch (error) {
     await state.close();
     throw error;

@@ -19,6 +19,7 @@ const protoFiles = [
   'observer',
   'migration',
   'understudy_backup',
+  'integrity',
   'health',
   'reflection',
 ];
@@ -165,8 +166,7 @@ function httpPaths(method: protobuf.Method): string[] {
   const rule = options.map((option) => option['(google.api.http)']).find((found) => found !== undefined);
   // Not at the gateway: gRPC's own services, the stream of a range, as in etcd, and what only balancers or members ask.
   const isLeftOut =
-    /^(grpc|understudy\.v1\.BackupPeer)\./.test(plainName(method)) ||
-    ['RangeStream', 'MemberView'].includes(method.name);
+    /^(grpc|understudy\.v1\.\w+Peer)\./.test(plainName(method)) || ['RangeStream', 'MemberView'].includes(method.name);
   if (rule === undefined && isLeftOut) return [];
   if (rule === undefined) throw new Error(`${method.fullName}: no google.api.http option`);
   const more = (rule as HttpRule).additional_bindings ?? [];

@@ -107,6 +107,8 @@ it('the table has the kinds and paths of etcd', () => {
     'understudy.v1.Migration',
     'understudy.v1.Backup',
     'understudy.v1.BackupPeer',
+    'understudy.v1.Integrity',
+    'understudy.v1.IntegrityPeer',
     'grpc.health.v1.Health',
     'grpc.reflection.v1.ServerReflection',
   ]);

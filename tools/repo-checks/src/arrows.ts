@@ -170,6 +170,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
       'observe',
       'background',
       'backup',
+      'integrity',
       'standby',
       'console',
       'modes',

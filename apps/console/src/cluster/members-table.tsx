@@ -28,9 +28,15 @@ export function MembersTable({ state }: { readonly state: ClusterState }) {
 
           reported('Size on disk', ({ diskBytes }) => bytes(diskBytes)),
           reported('Free disk', ({ freeBytes }) => (freeBytes === undefined ? '–' : bytes(freeBytes))),
+          reported('Verified', (report) => verified(report, state.timeMs)),
           reported('In this role for', ({ roleSinceMs }) => duration(Math.max(0, state.timeMs - roleSinceMs))),
         ]}
       />
     </Card>
   );
+}
+
+function verified({ integrity }: MemberReport, nowMs: number): string {
+  if (integrity === undefined) return 'unknown';
+  return integrity.verifiedMs === 0 ? 'never' : `${duration(Math.max(0, nowMs - integrity.verifiedMs))} ago`;
 }

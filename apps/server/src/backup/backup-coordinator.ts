@@ -116,10 +116,11 @@ export class BackupCoordinator {
     const { id: own, state } = this.#member;
     return [...this.#heard]
       .filter(([, { atMs }]) => nowMs - atMs < SILENCE_MS)
-      .map(([id, { isReady, failedAtMs, status }]) => ({
+      .map(([id, { isReady, failedAtMs, status, report }]) => ({
         id,
         role: id === own ? 'leader' : isLearner(state.confState, id) ? 'learner' : 'follower',
         isReady,
+        isCorrupt: report.corrupt === true,
         isMakingFull: status.fullRunning,
         failedAtMs: failedAtMs !== null && nowMs - failedAtMs < DISFAVOUR_MS ? failedAtMs : null,
       }));

@@ -79,8 +79,9 @@ export class BackupWorker {
     const { duty, failures } = this.#maker;
     const own = { memberId: member.id, appliedIndex: member.state.applied.index, making: duty === 'make', failures };
     const status = this.status();
+    const hasChanges = this.#maker.hasChangesAfter(status);
     this.#isReporting = true;
-    const answer = await report({ ...own, status, hasChanges: this.#maker.hasChangesAfter(status) }, REPORT_CALL).catch(
+    const answer = await report({ ...own, status, hasChanges, corrupt: member.isCorrupt }, REPORT_CALL).catch(
       () => undefined,
     );
     this.#isReporting = false;

@@ -1,4 +1,4 @@
-/** Which member makes the backups: one whose attempts succeed; of those a learner, else a follower, else the leader. Pure. */
+/** Which member makes the backups: a healthy one whose attempts succeed; a learner, else a follower, else the leader. Pure. */
 
 /** A member that has a place for backups, and has reported a moment ago. */
 export interface Candidate {
@@ -6,6 +6,7 @@ export interface Candidate {
   readonly role: 'learner' | 'follower' | 'leader';
   /** It is in step with the leader, and has all changes since the last good backup; or it is making the backups. */
   readonly isReady: boolean;
+  readonly isCorrupt: boolean;
   readonly isMakingFull: boolean;
   /** When it last gave up after several failures; null if that was long ago, or never. */
   readonly failedAtMs: number | null;
@@ -17,7 +18,8 @@ const RANKS = { learner: 0, follower: 1, leader: 2 } as const;
 export function chooseMaker(candidates: readonly Candidate[], current: number): number {
   const kept = candidates.find(({ id }) => id === current);
   if (kept?.isMakingFull) return current;
-  const traits = ({ id, role, isReady, failedAtMs }: Candidate): number[] => [
+  const traits = ({ id, role, isReady, isCorrupt, failedAtMs }: Candidate): number[] => [
+    Number(isCorrupt),
     Number(failedAtMs !== null),
     Number(!isReady),
     // If all fail, they take turns.

@@ -132,6 +132,8 @@ export interface Config {
   readonly corruptCheckIntervalMs: number;
   /** How often the leader looks whether there was a compaction, to compare the members then; 0 for never. */
   readonly compactHashCheckIntervalMs?: number;
+  /** How often all records on disk are verified; 0 for never. */
+  readonly scrubIntervalMs?: number;
   /** Null if clients are served without TLS. */
   readonly clientTls: TlsFiles | null;
   readonly peerTls: TlsFiles | null;
@@ -218,6 +220,7 @@ export function resolveOptions(given: ServerOptions, { terminal, hosts, warn }: 
     jwt: parseAuthToken(options.authToken, warn),
     authTokenTtlMs: options.authTokenTtlSeconds * 1000,
     watchProgressIntervalMs: options.watchProgressNotifyIntervalMs,
+    scrubIntervalMs: options.scrubIntervalMs,
     corruptCheckIntervalMs: options.corruptCheckTimeMs,
     compactHashCheckIntervalMs: options.compactHashCheckEnabled ? options.compactHashCheckTimeMs : 0,
     clientTls: tlsFiles({ options, dataDir, warn }, 'client', {

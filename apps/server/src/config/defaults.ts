@@ -46,6 +46,7 @@ export const DEFAULTS = {
   ballastBytes: 16 * MIB,
   walEngine: 'segments',
   walParanoid: false,
+  scrubIntervalMs: 24 * 3_600_000,
   initialCorruptCheck: false,
   corruptCheckTimeMs: 0,
   compactHashCheckEnabled: false,

@@ -193,6 +193,11 @@ export interface ServerOptions {
   /** Sync the high-water record at every write, not every 100 ms. Default: false. */
   readonly walParanoid?: boolean;
   /**
+   * How often this member verifies all records on its disk, and repairs corrupt ones from its peers; 0 for never.
+   * From 100 to 2073600000. Default: 86400000.
+   */
+  readonly scrubIntervalMs?: number;
+  /**
    * Before serving, compare the hash of its keys with those of its peers, and refuse to start if they differ.
    * Default: false.
    */

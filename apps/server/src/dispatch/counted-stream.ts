@@ -1,7 +1,7 @@
 /** Counts the messages and the end of a stream, whichever side ends it. */
 import { type MethodDescriptor, StatusCode } from '@understudy/protocol';
 import { type StreamHandler, type StreamSink, toRpcError } from '@understudy/rpc-server';
-import { closedAsStopped } from '../member/errors.js';
+import { fromState } from '../member/errors.js';
 import type { RpcCounts } from '../telemetry/rpc-counts.js';
 
 /** Throws what `open` throws. */
@@ -25,7 +25,7 @@ export function countStream(
       return sink.send(message);
     },
     end: (error) => {
-      const failed = error === undefined ? undefined : toRpcError(closedAsStopped(error));
+      const failed = error === undefined ? undefined : toRpcError(fromState(error));
       end(failed?.code ?? StatusCode.OK);
       sink.end(failed);
     },

@@ -21,7 +21,7 @@ import {
   toRpcError,
   type UnaryHandler,
 } from '@understudy/rpc-server';
-import { closedAsStopped, isRefusal, isRefusedAsRemoved } from '../member/errors.js';
+import { fromState, isRefusal, isRefusedAsRemoved, STATE_LOST } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import type { Access } from './auth/access.js';
 import { DeferredStream } from './auth/deferred-stream.js';
@@ -89,6 +89,7 @@ export class Dispatcher implements RpcTarget {
       this.#checkRole(method, request);
       this.#table.checks.get(method)?.(request);
       if (this.#awaitsLog(method) && isReadOnlyCall(method, request)) await this.#member.replay.wait();
+      this.#checkState(method);
       this.#migration.check(method, call);
       const { revision } = this.#access;
       let answer: object;
@@ -109,7 +110,7 @@ export class Dispatcher implements RpcTarget {
         const rest = { ...call, timeoutMs };
         return withinDeadline(this.#forwardOnceRemoved(method, request, rest, error), rest);
       }
-      const failed = toRpcError(closedAsStopped(error));
+      const failed = toRpcError(fromState(error));
       if (failed.code === StatusCode.INTERNAL) {
         this.#member.logger.error({ err: error, method: method.path }, 'a call failed in a way that it should not');
       }
@@ -184,6 +185,7 @@ export class Dispatcher implements RpcTarget {
       const opened = this.#member.replay.wait().then(() => this.#admitStream(method, sink, call, start));
       return new DeferredStream(sink, opened);
     }
+    this.#checkState(method);
     if (OPEN_TO_ALL.has(method.permission) || method.path === CHECKS_ITS_CALLER) return start();
     const admitted = this.#leaderCalls?.has(method) === true ? this.#leaderCalls.catchUp(call) : Promise.resolve();
     return new DeferredStream(sink, admitted.then(() => this.#access.demand(method, {}, call)).then(start));
@@ -192,6 +194,12 @@ export class Dispatcher implements RpcTarget {
   /** The answer could lack writes that this member acknowledged before its restart. */
   #awaitsLog(method: MethodDescriptor): boolean {
     return method.permission !== 'none' && !isOfItself(method) && !this.#member.replay.over;
+  }
+
+  /** The empty state that stands in for a damaged one would answer that no key and no user exists. */
+  #checkState(method: MethodDescriptor): void {
+    if (this.#member.isStateLost && method.permission !== 'none' && !isOfItself(method))
+      throw RpcError.from(STATE_LOST);
   }
 
   #checkRole(method: MethodDescriptor, request: object): void {

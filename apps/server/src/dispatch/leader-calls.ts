@@ -13,7 +13,7 @@ import {
   toStatusCode,
 } from '@understudy/protocol';
 import { type Call, toRpcError } from '@understudy/rpc-server';
-import { fromRaft } from '../member/errors.js';
+import { fromRaft, fromState } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 
 /** Of requests and of answers. */
@@ -114,7 +114,7 @@ export class LeaderCalls {
     try {
       return answered(await this.#run(body));
     } catch (error) {
-      return failed(toRpcError(error));
+      return failed(toRpcError(fromState(error)));
     }
   }
 

@@ -4,6 +4,7 @@
  */
 import {
   etcdErrors,
+  IntegrityService,
   KVService,
   LadderService,
   MaintenanceService,
@@ -17,8 +18,9 @@ import {
 
 const { defragment, status } = MaintenanceService.methods;
 const { observe, report } = ObserverService.methods;
+const { scrub } = IntegrityService.methods;
 const OF_ITSELF: ReadonlySet<string> = new Set(
-  [status, defragment, LadderService.methods.memberView, observe, report].map(({ path }) => path),
+  [status, defragment, scrub, LadderService.methods.memberView, observe, report].map(({ path }) => path),
 );
 const { range, rangeStream } = KVService.methods;
 

@@ -2,7 +2,7 @@
  * Converts reasons of the state machine and errors of Raft to etcd's codes and texts. A careful client must learn
  * whether it may try again, and whether the request may have been applied.
  */
-import type { Reason } from '@understudy/mvcc';
+import { isDamagedRecord, type Reason } from '@understudy/mvcc';
 import { etcdErrors, RpcError, type RpcStatus, StatusCode } from '@understudy/protocol';
 import { toRpcError } from '@understudy/rpc-server';
 import type { Refusal } from '@understudy/state-machine';
@@ -116,11 +116,25 @@ export function isOwnStop({ cause }: RpcError): boolean {
   return isRaftFailure(cause) && BY_RAFT_CODE[cause.code] === etcdErrors.stopped;
 }
 
-/**
- * The store is closed under a read that outlasts the stop of the server, or the arrival of a snapshot from a peer: the
- * caller may try again. Other errors are returned as they are.
- */
-export function closedAsStopped(error: unknown): unknown {
+/** The outcome is unknown, since a call may read after it has written, as that for a lock does. */
+const CORRUPT_RECORD: RpcStatus = {
+  code: StatusCode.UNAVAILABLE,
+  text: 'understudy: a record is corrupt on this member and awaits repair; retry, or use another member',
+  retryable: true,
+  outcome: 'unknown',
+};
+
+export const STATE_LOST: RpcStatus = {
+  code: StatusCode.UNAVAILABLE,
+  text: 'understudy: the state of this member is damaged and awaits repair; retry, or use another member',
+  retryable: true,
+  outcome: 'not-applied',
+};
+
+/** Converts the failures of a read that the caller may retry. Other errors are returned as they are. */
+export function fromState(error: unknown): unknown {
+  if (isDamagedRecord(error)) return RpcError.from(CORRUPT_RECORD, { cause: error });
+  // A read may outlast the stop of the server, or the arrival of a snapshot from a peer.
   const isClosed = error instanceof Error && error.name === 'StoreError' && 'code' in error && error.code === 'closed';
   return isClosed ? RpcError.from(etcdErrors.stopped, { cause: error }) : error;
 }

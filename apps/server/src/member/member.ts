@@ -41,6 +41,15 @@ export interface MemberDeps extends MemoryRoomDeps {
   readonly peerFaults?: Member['peerFaults'];
 }
 
+/** What the repair of the state has last found out. */
+interface RepairView {
+  /** The names of the damaged states that are kept. */
+  setAside: readonly string[];
+  /** What the repair waits for; empty if it makes progress, or if there is nothing to repair. */
+  obstacle: string;
+  hasHealthyPeer: boolean;
+}
+
 /** After a start, how long reads from the own state wait for the log. */
 const REPLAY_TIMEOUT_MS = 5000;
 
@@ -66,6 +75,7 @@ export class Member {
   readonly diskFull: () => boolean;
   readonly unreachable: () => string[];
   readonly peerFaults: () => readonly { readonly memberId: number; readonly cause: string }[];
+  readonly repair: RepairView = { setAside: [], obstacle: '', hasHealthyPeer: false };
   /** An alarm about the quota is being raised. */
   #raising: Promise<unknown> | null = null;
 
@@ -96,6 +106,16 @@ export class Member {
   /** A learner that serves linearizable reads as well. */
   get isReader(): boolean {
     return this.isLearner && this.state.members.get(this.id)?.reader === true;
+  }
+
+  /** The state is empty, and the log does not go back far enough to rebuild it. */
+  get isStateLost(): boolean {
+    return this.state.applied.index === 0 && this.node.status().stateLost;
+  }
+
+  /** The state has corruption that is not repaired, or is lost. */
+  get isCorrupt(): boolean {
+    return this.isStateLost || this.state.integrity.status().corruption !== null;
   }
 
   /** `revision` is that of the answer; by default the current one. */

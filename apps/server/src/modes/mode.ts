@@ -19,7 +19,7 @@ export type ModeEnd =
     }
   /** Of a peer: its data directory is an older copy of itself. It must be opened again as such. */
   | { readonly kind: 'rolled-back'; readonly forgotten: string }
-  /** Of a peer: its state on disk is damaged. Opened again, it is built again. */
+  /** The peer's state on disk was marked as damaged, or replaced. The member must be opened again. */
   | { readonly kind: 'damaged' }
   /** A machine that waited to bootstrap has learned that the cluster exists, and the standby file says so. */
   | { readonly kind: 'exists' }

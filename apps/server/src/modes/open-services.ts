@@ -25,6 +25,8 @@ import { Dispatcher } from '../dispatch/dispatcher.js';
 import { LeaderCalls } from '../dispatch/leader-calls.js';
 import type { Traces } from '../dispatch/traces.js';
 import type { Environment } from '../environment.js';
+import { openIntegrity } from '../integrity/open-integrity.js';
+import type { RepairHost } from '../integrity/repair-deps.js';
 import { type Ladder, openLadder } from '../ladder/ladder.js';
 import { followOwnMark } from '../ladder/leave-mark.js';
 import type { Registrar } from '../ladder/registrar.js';
@@ -86,7 +88,7 @@ export interface OpenServices extends MemberProbes {
   stop(): void;
 }
 
-export interface ServicesDeps extends OpenMember {
+export interface ServicesDeps extends OpenMember, Pick<RepairHost, 'reopen'> {
   readonly environment: Environment;
   readonly clientPort: ForwardingPort;
   readonly peerPort: PeerPort;
@@ -138,7 +140,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
   metrics.include(problemRegistry(() => visibleProblems(member, ladder, standbys.registrar)));
   const checkpoints = new LeaseCheckpoints(member);
   const forwarder = new LearnerForwarding(member, deps);
-  const { dispatcher, leaderCalls, leave, backups } = openTable(member, {
+  const { table, dispatcher, leaderCalls, leave, backups } = openTable(member, {
     ladder,
     registrar: standbys.registrar,
     checkpoints,
@@ -179,6 +181,7 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
     headroom,
     corruption,
     backups,
+    openIntegrity(table, member, leaderCalls, deps),
   ];
   state.counts.onGranted = (ttl) => metrics.works.leaseTtl.observe(ttl);
   state.counts.onApplied = (command, ok, durationMs) => metrics.operations.applied(command, ok, durationMs);
@@ -238,7 +241,13 @@ interface TableParts {
 function openTable(
   member: Member,
   { ladder, registrar, checkpoints, jwt, forwarder, files }: TableParts,
-): { dispatcher: Dispatcher; leaderCalls: LeaderCalls; leave: LeaveCall; backups: { stop(): void } } {
+): {
+  table: ServiceTableBuilder;
+  dispatcher: Dispatcher;
+  leaderCalls: LeaderCalls;
+  leave: LeaveCall;
+  backups: { stop(): void };
+} {
   const table = new ServiceTableBuilder();
   const leaderCalls = new LeaderCalls(member);
   const access = new Access(member, jwt, member.config.authTokenTtlMs);
@@ -263,7 +272,8 @@ function openTable(
   const backups = openBackups(table, member, leaderCalls);
   // Last: it records the commands of the services above.
   addObserver(table, { member, access, passwords, leaderCalls, ladder, files });
-  return { dispatcher: new Dispatcher(member, table, access, leaderCalls, forwarder), leaderCalls, leave, backups };
+  const dispatcher = new Dispatcher(member, table, access, leaderCalls, forwarder);
+  return { table, dispatcher, leaderCalls, leave, backups };
 }
 
 function openJwt({ jwt }: Config): Jwt | null {

@@ -99,7 +99,8 @@ export class PeerMode implements Mode {
     this.#config = config;
     this.member = member;
     this.#rejections = rejections;
-    this.services = openServices({ ...deps, ...member, onRejected: rejections.report }, config);
+    const reopen = (whileClosed: () => Promise<void>): void => void this.#stop({ kind: 'damaged' }, false, whileClosed);
+    this.services = openServices({ ...deps, ...member, onRejected: rejections.report, reopen }, config);
     this.joined = this.services.joined;
     this.#isolation = this.#watchIsolation();
     this.#addresses = config.bootstrap ? this.#watchAddresses() : null;
@@ -135,8 +136,6 @@ export class PeerMode implements Mode {
     const client = this.#config.listenClientUrls;
     void this.member.ballast.keep();
     logger.info({ id: formatId(id), cluster: formatId(clusterId), client }, 'serving');
-    state.on('damage', (damage) => this.#openAgain(damage));
-    if (state.damage !== null) this.#openAgain(state.damage);
   }
 
   #watchIsolation(): IsolationWatch {
@@ -167,12 +166,6 @@ export class PeerMode implements Mode {
         : leaderCalls.ask(node.leader, ClusterService.methods.memberUpdate, { id, peerUrls: [...peerUrls] }, timeoutMs);
     const survey = () => surveyAddresses(this.#config.join, peerPort.dial);
     return new AddressWatch({ member, logger, survey, updateUrls }, this.#config);
-  }
-
-  #openAgain(damage: string): void {
-    this.#deps.logger.error({ damage }, 'the state on disk is damaged: it is opened again');
-    const { voters } = this.member.state.confState;
-    void this.#stop({ kind: 'damaged' }, voters.length > 1);
   }
 
   stop(): void {
@@ -258,7 +251,7 @@ export class PeerMode implements Mode {
     await this.#fail(new MemberRejectedError(wipedText(dataDir, identity)));
   }
 
-  async #stop(end: ModeEnd, handOver: boolean): Promise<void> {
+  async #stop(end: ModeEnd, handOver: boolean, whileClosed?: () => Promise<void>): Promise<void> {
     if (!this.#beginStopping()) return;
     this.services.drain();
     // The background loops need a member that accepts proposals.
@@ -271,6 +264,7 @@ export class PeerMode implements Mode {
     try {
       await this.member.node.stop({ handOver });
       await this.#release();
+      await whileClosed?.();
       // The next mode does not wait for the collector.
       const lastSpans = this.#deps.traces?.close();
       if (exits && lastSpans !== undefined) await lastSpans;

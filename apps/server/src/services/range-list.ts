@@ -2,10 +2,10 @@
  * The keys of a range as the list of an answer. A short list is read before it is sent. A long one is read while it is sent,
  * a few milliseconds in each turn of the event loop, all at one revision: it is never whole in memory.
  */
-import type { Memory, Mvcc, RangeCursor, RangeRequest } from '@understudy/mvcc';
+import { isDamagedRecord, type Memory, type Mvcc, type RangeCursor, type RangeRequest } from '@understudy/mvcc';
 import { KeyValue, sizeOfLength } from '@understudy/protocol';
 import { StreamedList, shareTurn } from '@understudy/rpc-server';
-import { closedAsStopped, errorForReason } from '../member/errors.js';
+import { errorForReason, fromState } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 
 /** The longest list that is read before it is sent. */
@@ -29,6 +29,9 @@ const VALUE_TAG_BYTES = 1;
  * is compacted.
  */
 const HOLD_MS = 30_000;
+/** An answer that has begun reads a corrupt record again at this interval, so many times. */
+const REREAD_MS = 50;
+const MAX_REREADS = 40;
 
 /** Of the heap: a key that was put in order, and one that was read. */
 const ORDERED_KEY_BYTES = 200;
@@ -165,6 +168,9 @@ class RangeList extends StreamedList<KeyValue> {
   #late = false;
   /** True if nothing was read since the last check. */
   #idle = false;
+  /** Failed reads in a row, and when the next one is due. */
+  #rereads = 0;
+  #rereadAtMs = 0;
 
   /** `first` are the keys that were read from the cursor already. */
   constructor(member: Pick<Member, 'state'>, cursor: RangeCursor, first: readonly KeyValue[]) {
@@ -198,7 +204,7 @@ class RangeList extends StreamedList<KeyValue> {
       if (this.#late) this.#cursor?.release();
       return result;
     } catch (error) {
-      throw closedAsStopped(error);
+      throw fromState(error);
     }
   }
 
@@ -225,14 +231,35 @@ class RangeList extends StreamedList<KeyValue> {
     let kvs = this.#first.slice(this.#taken, this.#taken + MAX_KEYS);
     if (kvs.length === 0) {
       this.#first = [];
-      if (!this.#advance(cursor, this.#taken)) return [];
-      kvs = readSome(cursor, MAX_KEYS, MAX_BYTES);
-      this.#passed += kvs.length;
+      const read = this.#readOn(cursor);
+      if (read === null) return [];
+      kvs = read;
     }
     this.#taken += kvs.length;
     if (kvs.length > 0) return kvs;
     this.close();
     return null;
+  }
+
+  /**
+   * Null if it takes another step. A corrupt record gets time to be repaired: gRPC clients take an error in the middle of a
+   * message for a broken stream, and do not retry.
+   */
+  #readOn(cursor: RangeCursor): KeyValue[] | null {
+    if (performance.now() < this.#rereadAtMs) return null;
+    try {
+      if (!this.#advance(cursor, this.#taken)) return null;
+      const kvs = readSome(cursor, MAX_KEYS, MAX_BYTES);
+      this.#passed += kvs.length;
+      this.#rereads = 0;
+      return kvs;
+    } catch (error) {
+      if (!isDamagedRecord(error) || ++this.#rereads > MAX_REREADS) throw error;
+      this.#rereadAtMs = performance.now() + REREAD_MS;
+      cursor.rewind();
+      this.#passed = 0;
+      return null;
+    }
   }
 
   /** Advances the cursor over the first `keys` keys. False if that takes another step. */

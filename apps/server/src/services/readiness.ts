@@ -26,6 +26,8 @@ export async function notReady(member: Member, question = ALL): Promise<string |
   const { node, state } = member;
   const { exclude, serializable } = question;
   const isLeftOut = (alarm: string): boolean => exclude.includes(alarm);
+  const corrupt = serializable ? null : whyCorrupt(member);
+  if (corrupt !== null) return corrupt;
   if (!serializable && node.leader === 0) return 'RAFT NO LEADER';
   if (!serializable && refusesClients(member)) return 'LEARNER';
   const disk = whyNoWrite(member);
@@ -35,6 +37,13 @@ export async function notReady(member: Member, question = ALL): Promise<string |
   const alarm = alarms.find((name) => !isLeftOut(name));
   if (alarm !== undefined) return `ALARM ${alarm}`;
   return serializable ? null : whyNoRead(member);
+}
+
+/** A member that lacks some records stays ready if no other member would serve its clients better. */
+function whyCorrupt({ state, repair, isStateLost }: Member): string | null {
+  const { corruption } = state.integrity.status();
+  const isImpaired = isStateLost || corruption?.blocksApply || (corruption?.lacksCopies && repair.hasHealthyPeer);
+  return isImpaired ? `STATE CORRUPT: ${repair.obstacle || 'it is being repaired'}` : null;
 }
 
 function whyNoWrite(member: Member): string | null {
@@ -58,7 +67,8 @@ async function whyNoRead(member: Member): Promise<string | null> {
 export function readyChecks(member: Member, isServedByVoter?: () => Promise<boolean>): NamedChecks {
   const { node, state } = member;
   return {
-    data_corruption: async () => (storeAlarms(state).some(({ code }) => code === 'CORRUPT') ? 'ALARM CORRUPT' : null),
+    data_corruption: async () =>
+      storeAlarms(state).some(({ code }) => code === 'CORRUPT') ? 'ALARM CORRUPT' : whyCorrupt(member),
     disk_writable: async () => whyNoWrite(member),
     // Answered from memory, as long as the process is live.
     serializable_read: async () => null,

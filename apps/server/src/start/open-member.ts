@@ -18,15 +18,18 @@ import {
   hasLeft,
   type Incarnation,
   type ReplicatedState,
+  StateDirectory,
 } from '@understudy/state-machine';
 import type { Disk } from '@understudy/store';
 import type { WsTransport } from '@understudy/transport-ws';
 import type { WalLevel } from '@understudy/wal-level';
 import type { MemberPlan } from '../bootstrap/decision.js';
 import type { Config } from '../config/config.js';
+import { DEFAULTS } from '../config/defaults.js';
 import type { Environment } from '../environment.js';
 import { clusterVersion } from '../member/cluster-version.js';
 import type { Founding } from '../peers/founding.js';
+import { knownPeers } from '../peers/known-peers.js';
 import type { PeerBackend, PeerPort } from '../peers/peer-port.js';
 import { REGISTER_PATH } from '../peers/peer-routes.js';
 import { DiskTimings } from '../telemetry/disk-timings.js';
@@ -74,6 +77,11 @@ export interface OpenMember {
   readonly knownFile: KnownMembersFile;
   /** For further files of the member. */
   readonly files: { readonly disk: Disk; readonly folder: string };
+  readonly states: StateDirectory;
+  /** Why this start could not use the state on disk; null if it could. */
+  readonly damageAtStart: string | null;
+  /** The other members, also while there is no state that lists them. */
+  peerIds(): number[];
   /** Connects a removed member to those that are members by now. */
   meet(contacts: MemberPlan['contacts']): void;
   /** Also dials these members at these URLs, until the next call. */
@@ -132,8 +140,15 @@ async function openParts(
   const { log, plan, known, isUnlisted } = opened;
   try {
     const onFlush = (durationMs: number): void => disk.stateFlushed(durationMs);
+    const states = await StateDirectory.open(directory.state, deps.environment.disk);
+    let damageAtStart: string | null = null;
     const place = {
       directory,
+      states,
+      selfRepair: { scrubIntervalMs: config.scrubIntervalMs ?? DEFAULTS.scrubIntervalMs },
+      onDamage: (damage: string) => {
+        damageAtStart = damage;
+      },
       disk: deps.environment.disk,
       onFlush,
       logger: deps.logger,
@@ -146,7 +161,7 @@ async function openParts(
     const state = await openState(place, config, { log, known });
     try {
       checkRestoredAlone({ log, state }, config, deps.logger);
-      return await startMember(deps, config, { log, plan, state, isUnlisted, ...storage });
+      return await startMember(deps, config, { log, plan, state, states, damageAtStart, isUnlisted, ...storage });
     } catch (error) {
       await state.close();
       throw error;
@@ -157,7 +172,7 @@ async function openParts(
   }
 }
 
-interface MemberParts {
+interface MemberParts extends Pick<OpenMember, 'states' | 'damageAtStart'> {
   readonly log: WalLevel;
   readonly plan: MemberPlan;
   readonly state: ReplicatedState;
@@ -241,6 +256,9 @@ async function startMember(deps: OpenMemberDeps, config: Config, parts: MemberPa
     ballast,
     knownFile,
     files: { disk: deps.environment.disk, folder: parts.directory.member },
+    states: parts.states,
+    damageAtStart: parts.damageAtStart,
+    peerIds: () => knownPeers(plan, state).flatMap((peer) => (peer.id === id ? [] : peer.id)),
     meet: (contacts) => membership.meet(contacts),
     foundAt: (urls) => membership.foundAt(urls),
     setPeerCallHandler: (handler) => {

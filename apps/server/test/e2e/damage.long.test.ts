@@ -34,7 +34,7 @@ function said({ process }: TestMember, words: string, since: string): boolean {
 
 const RECOVERS = 'this member recovers';
 const REFETCHED = 'had lost is refetched';
-const REBUILT = 'thrown away and built again';
+const REBUILT = 'set aside and rebuilt';
 
 /** It serves, has no damage left to make good, and holds every acknowledged write, read from its own state. */
 async function healed(member: TestMember, load: WriteLoad, since: string): Promise<void> {

@@ -1,4 +1,4 @@
-/** A member with a large state serves before it has read all of it: damage that it finds later has the same end. */
+/** A member with a large state serves before it has read all of it: it repairs damage that it finds later. */
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Client, op } from '@understudy/client';
@@ -38,7 +38,7 @@ async function damageState(database: string): Promise<void> {
   await completed((done) => store.close(done));
 }
 
-it('a member that finds damage while it serves builds its state again, and goes on', { timeout: 180_000 }, async () => {
+it('a member that finds damage while it serves repairs it from its peers', { timeout: 180_000 }, async () => {
   cluster = await TestCluster.start();
   client = new Client({ endpoints: cluster.endpoints }, { timeoutMs: 60_000 });
   for (let txn = 0; txn < TXNS; txn++) {
@@ -55,8 +55,7 @@ it('a member that finds damage while it serves builds its state again, and goes 
   await member.process.stop();
   await damageState(database);
   member.process.start();
-  await waitUntil('a new state', async () => (await databaseOf(member)) !== database);
-  expect(member.process.output).toContain('the state on disk is damaged: it is opened again');
+  await waitUntil('the repair', async () => member.process.output.includes('repaired the state on disk'));
   await member.process.answers(`${member.clientUrl}/readyz`);
   const alone = new Client({ endpoints: [member.clientUrl] }, { timeoutMs: 60_000 });
   const { count } = await alone.range({ prefix: 'key/' }, { countOnly: true });

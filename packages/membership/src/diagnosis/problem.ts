@@ -42,6 +42,12 @@ const KINDS = {
     'has other data than the rest, so writes are refused',
     'Replace this member, then run "ctl alarm disarm".',
   ],
+  repairing: ['warning', 'is repairing corrupt data', 'If this happens again, replace its disk.'],
+  'repair-blocked': [
+    'critical',
+    'has corrupt data, and cannot repair it',
+    'Start all other members, and check its free disk space. If no good copy is left, restore a backup or run "ctl recover --salvage".',
+  ],
   unreachable: ['warning', 'cannot be reached', 'Check that it runs, and the network to it.'],
   flapping: ['warning', 'keeps becoming unreachable', 'Check its network and its load, or drain it.'],
   'no-replacement': [

@@ -214,6 +214,14 @@ export {
   BackupNowResponse,
   BackupReportRequest,
   BackupReportResponse,
+  IntegrityReport,
+  ScrubRequest,
+  ScrubResponse,
+  StateReadRequest,
+  StatePartRequest,
+  StateRecordsPart,
+  StateRecords,
+  StateRecord,
 } from './understudy-v1.js';
 export { ServingStatus, ServingStatusEnum, HealthCheckRequest, HealthCheckResponse } from './grpc-health-v1.js';
 export {
@@ -242,6 +250,8 @@ export {
   MigrationService,
   BackupService,
   BackupPeerService,
+  IntegrityService,
+  IntegrityPeerService,
   HealthService,
   ServerReflectionService,
   services,

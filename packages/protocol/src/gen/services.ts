@@ -150,6 +150,11 @@ import {
   BackupNowResponse,
   BackupReportRequest,
   BackupReportResponse,
+  ScrubRequest,
+  ScrubResponse,
+  StateReadRequest,
+  StatePartRequest,
+  StateRecordsPart,
 } from './understudy-v1.js';
 import { HealthCheckRequest, HealthCheckResponse } from './grpc-health-v1.js';
 import { ServerReflectionRequest, ServerReflectionResponse } from './grpc-reflection-v1.js';
@@ -1257,6 +1262,60 @@ export const BackupPeerService: {
   },
 };
 
+export const IntegrityService: {
+  readonly typeName: 'understudy.v1.Integrity';
+  readonly methods: { readonly scrub: MethodDescriptor<ScrubRequest, ScrubResponse, 'unary'> };
+} = {
+  typeName: 'understudy.v1.Integrity',
+  methods: {
+    scrub: {
+      service: 'understudy.v1.Integrity',
+      name: 'Scrub',
+      path: '/understudy.v1.Integrity/Scrub',
+      kind: 'unary',
+      input: ScrubRequest,
+      output: ScrubResponse,
+      http: [{ method: 'POST', path: '/understudy/v1/integrity/scrub' }],
+      id: 110,
+      permission: 'admin',
+    },
+  },
+};
+
+export const IntegrityPeerService: {
+  readonly typeName: 'understudy.v1.IntegrityPeer';
+  readonly methods: {
+    readonly read: MethodDescriptor<StateReadRequest, StateRecordsPart, 'unary'>;
+    readonly nextPart: MethodDescriptor<StatePartRequest, StateRecordsPart, 'unary'>;
+  };
+} = {
+  typeName: 'understudy.v1.IntegrityPeer',
+  methods: {
+    read: {
+      service: 'understudy.v1.IntegrityPeer',
+      name: 'Read',
+      path: '/understudy.v1.IntegrityPeer/Read',
+      kind: 'unary',
+      input: StateReadRequest,
+      output: StateRecordsPart,
+      http: [],
+      id: 111,
+      permission: 'admin',
+    },
+    nextPart: {
+      service: 'understudy.v1.IntegrityPeer',
+      name: 'NextPart',
+      path: '/understudy.v1.IntegrityPeer/NextPart',
+      kind: 'unary',
+      input: StatePartRequest,
+      output: StateRecordsPart,
+      http: [],
+      id: 112,
+      permission: 'admin',
+    },
+  },
+};
+
 export const HealthService: {
   readonly typeName: 'grpc.health.v1.Health';
   readonly methods: {
@@ -1328,6 +1387,8 @@ export const services: readonly ServiceDescriptor[] = [
   MigrationService,
   BackupService,
   BackupPeerService,
+  IntegrityService,
+  IntegrityPeerService,
   HealthService,
   ServerReflectionService,
 ];

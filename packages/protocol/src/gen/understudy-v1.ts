@@ -5516,6 +5516,8 @@ export interface MemberReport {
   logEnd?: LogEnd | undefined;
   /** those that the member has found in itself */
   problems?: ProblemList | undefined;
+  /** absent: unknown, as from an earlier release */
+  integrity?: IntegrityReport | undefined;
 }
 
 export function sizeMemberReport(m: MemberReport): number {
@@ -5534,6 +5536,7 @@ export function sizeMemberReport(m: MemberReport): number {
   if (m.ageMs !== 0) n += 1 + sizeOfUint64(m.ageMs);
   if (m.logEnd !== undefined) n += 1 + sizeOfLength(sizeLogEnd(m.logEnd));
   if (m.problems !== undefined) n += 1 + sizeOfLength(sizeProblemList(m.problems));
+  if (m.integrity !== undefined) n += 2 + sizeOfLength(sizeIntegrityReport(m.integrity));
   return n;
 }
 
@@ -5596,6 +5599,11 @@ export function writeMemberReport(m: MemberReport, w: WireWriter): void {
     w.varint32(sizeProblemList(m.problems));
     writeProblemList(m.problems, w);
   }
+  if (m.integrity !== undefined) {
+    w.varint32(162);
+    w.varint32(sizeIntegrityReport(m.integrity));
+    writeIntegrityReport(m.integrity, w);
+  }
 }
 
 export function readMemberReport(r: WireReader, end: number): MemberReport {
@@ -5613,6 +5621,7 @@ export function readMemberReport(r: WireReader, end: number): MemberReport {
   let ageMs: number = 0;
   let logEnd: LogEnd | undefined = undefined;
   let problems: ProblemList | undefined = undefined;
+  let integrity: IntegrityReport | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -5659,6 +5668,9 @@ export function readMemberReport(r: WireReader, end: number): MemberReport {
       case 114:
         problems = readProblemList(r, r.nested(end));
         break;
+      case 162:
+        integrity = readIntegrityReport(r, r.nested(end));
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.MemberReport', MemberReport.fields);
     }
@@ -5679,6 +5691,7 @@ export function readMemberReport(r: WireReader, end: number): MemberReport {
     ageMs,
     logEnd,
     problems,
+    integrity,
   };
 }
 
@@ -5702,6 +5715,10 @@ export const MemberReport: MessageType<MemberReport> = {
       oneof: '_problems',
       messageType: () => ProblemList,
     }),
+    describeField(20, 'integrity', 'integrity', 'integrity', 'message', {
+      oneof: '_integrity',
+      messageType: () => IntegrityReport,
+    }),
   ],
   create(init?: Partial<MemberReport>): MemberReport {
     return {
@@ -5719,6 +5736,7 @@ export const MemberReport: MessageType<MemberReport> = {
       ageMs: init?.ageMs ?? 0,
       logEnd: init?.logEnd,
       problems: init?.problems,
+      integrity: init?.integrity,
     };
   },
   sizeOf: sizeMemberReport,
@@ -8902,6 +8920,8 @@ export interface BackupReportRequest {
   status: BackupStatus | undefined;
   /** It has in memory all changes since the last good backup, so no compaction can leave a gap if it takes over. */
   hasChanges: boolean;
+  /** Its state has corruption that is not repaired. */
+  corrupt?: boolean | undefined;
 }
 
 export function sizeBackupReportRequest(m: BackupReportRequest): number {
@@ -8912,6 +8932,7 @@ export function sizeBackupReportRequest(m: BackupReportRequest): number {
   if (m.failures !== 0) n += 1 + sizeOfUint32(m.failures);
   if (m.status !== undefined) n += 1 + sizeOfLength(sizeBackupStatus(m.status));
   if (m.hasChanges) n += 2;
+  if (m.corrupt !== undefined) n += 2;
   return n;
 }
 
@@ -8941,6 +8962,10 @@ export function writeBackupReportRequest(m: BackupReportRequest, w: WireWriter):
     w.byte(48);
     w.bool(m.hasChanges);
   }
+  if (m.corrupt !== undefined) {
+    w.byte(56);
+    w.bool(m.corrupt);
+  }
 }
 
 export function readBackupReportRequest(r: WireReader, end: number): BackupReportRequest {
@@ -8950,6 +8975,7 @@ export function readBackupReportRequest(r: WireReader, end: number): BackupRepor
   let failures: number = 0;
   let status: BackupStatus | undefined = undefined;
   let hasChanges: boolean = false;
+  let corrupt: boolean | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -8972,12 +8998,15 @@ export function readBackupReportRequest(r: WireReader, end: number): BackupRepor
       case 48:
         hasChanges = r.bool(end);
         break;
+      case 56:
+        corrupt = r.bool(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.BackupReportRequest', BackupReportRequest.fields);
     }
   }
 
-  return { memberId, appliedIndex, making, failures, status, hasChanges };
+  return { memberId, appliedIndex, making, failures, status, hasChanges, corrupt };
 }
 
 export const BackupReportRequest: MessageType<BackupReportRequest> = {
@@ -8989,6 +9018,7 @@ export const BackupReportRequest: MessageType<BackupReportRequest> = {
     describeField(4, 'failures', 'failures', 'failures', 'uint32'),
     describeField(5, 'status', 'status', 'status', 'message', { messageType: () => BackupStatus }),
     describeField(6, 'has_changes', 'hasChanges', 'hasChanges', 'bool'),
+    describeField(7, 'corrupt', 'corrupt', 'corrupt', 'bool', { oneof: '_corrupt' }),
   ],
   create(init?: Partial<BackupReportRequest>): BackupReportRequest {
     return {
@@ -8998,6 +9028,7 @@ export const BackupReportRequest: MessageType<BackupReportRequest> = {
       failures: init?.failures ?? 0,
       status: init?.status,
       hasChanges: init?.hasChanges ?? false,
+      corrupt: init?.corrupt,
     };
   },
   sizeOf: sizeBackupReportRequest,
@@ -9073,5 +9104,584 @@ export const BackupReportResponse: MessageType<BackupReportResponse> = {
   decode(bytes: Uint8Array): BackupReportResponse {
     const r = new WireReader(bytes);
     return readBackupReportResponse(r, r.end);
+  },
+};
+
+export interface IntegrityReport {
+  /** it knows of corruption that is not repaired, or has no usable state */
+  corrupt: boolean;
+  /** since 1970, by its clock: the end of the last complete pass; 0: never */
+  verifiedMs: number;
+  /** of the running pass; absent if none runs */
+  passPercent?: number | undefined;
+  /** the names of the damaged states that it keeps */
+  setAside: string[];
+}
+
+export function sizeIntegrityReport(m: IntegrityReport): number {
+  let n = 0;
+  if (m.corrupt) n += 2;
+  if (m.verifiedMs !== 0) n += 1 + sizeOfUint64(m.verifiedMs);
+  if (m.passPercent !== undefined) n += 1 + sizeOfUint32(m.passPercent);
+  for (const item of m.setAside) n += 1 + sizeOfString(item);
+  return n;
+}
+
+export function writeIntegrityReport(m: IntegrityReport, w: WireWriter): void {
+  if (m.corrupt) {
+    w.byte(8);
+    w.bool(m.corrupt);
+  }
+  if (m.verifiedMs !== 0) {
+    w.byte(16);
+    w.uint64(m.verifiedMs);
+  }
+  if (m.passPercent !== undefined) {
+    w.byte(24);
+    w.uint32(m.passPercent);
+  }
+  for (const item of m.setAside) {
+    w.byte(34);
+    w.string(item);
+  }
+}
+
+export function readIntegrityReport(r: WireReader, end: number): IntegrityReport {
+  let corrupt: boolean = false;
+  let verifiedMs: number = 0;
+  let passPercent: number | undefined = undefined;
+  const setAside: string[] = [];
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 8:
+        corrupt = r.bool(end);
+        break;
+      case 16:
+        verifiedMs = r.uint64(end);
+        break;
+      case 24:
+        passPercent = r.uint32(end);
+        break;
+      case 34:
+        setAside.push(r.string(end));
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.IntegrityReport', IntegrityReport.fields);
+    }
+  }
+
+  return { corrupt, verifiedMs, passPercent, setAside };
+}
+
+export const IntegrityReport: MessageType<IntegrityReport> = {
+  typeName: 'understudy.v1.IntegrityReport',
+  fields: [
+    describeField(1, 'corrupt', 'corrupt', 'corrupt', 'bool'),
+    describeField(2, 'verified_ms', 'verifiedMs', 'verifiedMs', 'uint64'),
+    describeField(3, 'pass_percent', 'passPercent', 'passPercent', 'uint32', { oneof: '_pass_percent' }),
+    describeField(4, 'set_aside', 'setAside', 'setAside', 'string', { repeated: true }),
+  ],
+  create(init?: Partial<IntegrityReport>): IntegrityReport {
+    return {
+      corrupt: init?.corrupt ?? false,
+      verifiedMs: init?.verifiedMs ?? 0,
+      passPercent: init?.passPercent,
+      setAside: init?.setAside ?? [],
+    };
+  },
+  sizeOf: sizeIntegrityReport,
+  encode(m: IntegrityReport): Uint8Array {
+    const w = beginMessage(sizeIntegrityReport(m));
+    writeIntegrityReport(m, w);
+    return w.take();
+  },
+  write: writeIntegrityReport,
+  encodeInto(m: IntegrityReport, w: WireWriter): void {
+    w.reserve(sizeIntegrityReport(m));
+    writeIntegrityReport(m, w);
+  },
+  decode(bytes: Uint8Array): IntegrityReport {
+    const r = new WireReader(bytes);
+    return readIntegrityReport(r, r.end);
+  },
+};
+
+export type ScrubRequest = Record<never, never>;
+
+export function sizeScrubRequest(_m: ScrubRequest): number {
+  return 0;
+}
+
+export function writeScrubRequest(_m: ScrubRequest, _w: WireWriter): void {}
+
+export function readScrubRequest(r: WireReader, end: number): ScrubRequest {
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    r.unexpected(tag, end, 'understudy.v1.ScrubRequest', ScrubRequest.fields);
+  }
+
+  return {};
+}
+
+export const ScrubRequest: MessageType<ScrubRequest> = {
+  typeName: 'understudy.v1.ScrubRequest',
+  fields: [],
+  create(): ScrubRequest {
+    return {};
+  },
+  sizeOf: sizeScrubRequest,
+  encode(m: ScrubRequest): Uint8Array {
+    const w = beginMessage(sizeScrubRequest(m));
+    writeScrubRequest(m, w);
+    return w.take();
+  },
+  write: writeScrubRequest,
+  encodeInto(m: ScrubRequest, w: WireWriter): void {
+    w.reserve(sizeScrubRequest(m));
+    writeScrubRequest(m, w);
+  },
+  decode(bytes: Uint8Array): ScrubRequest {
+    const r = new WireReader(bytes);
+    return readScrubRequest(r, r.end);
+  },
+};
+
+/** The counts are those during the call. */
+export interface ScrubResponse {
+  verifiedBytes: number;
+  failedChecks: number;
+  repairedRecords: number;
+  /** describes what is not repaired; empty if nothing is left */
+  corruption: string;
+}
+
+export function sizeScrubResponse(m: ScrubResponse): number {
+  let n = 0;
+  if (m.verifiedBytes !== 0) n += 1 + sizeOfUint64(m.verifiedBytes);
+  if (m.failedChecks !== 0) n += 1 + sizeOfUint64(m.failedChecks);
+  if (m.repairedRecords !== 0) n += 1 + sizeOfUint64(m.repairedRecords);
+  if (m.corruption !== '') n += 1 + sizeOfString(m.corruption);
+  return n;
+}
+
+export function writeScrubResponse(m: ScrubResponse, w: WireWriter): void {
+  if (m.verifiedBytes !== 0) {
+    w.byte(8);
+    w.uint64(m.verifiedBytes);
+  }
+  if (m.failedChecks !== 0) {
+    w.byte(16);
+    w.uint64(m.failedChecks);
+  }
+  if (m.repairedRecords !== 0) {
+    w.byte(24);
+    w.uint64(m.repairedRecords);
+  }
+  if (m.corruption !== '') {
+    w.byte(34);
+    w.string(m.corruption);
+  }
+}
+
+export function readScrubResponse(r: WireReader, end: number): ScrubResponse {
+  let verifiedBytes: number = 0;
+  let failedChecks: number = 0;
+  let repairedRecords: number = 0;
+  let corruption: string = '';
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 8:
+        verifiedBytes = r.uint64(end);
+        break;
+      case 16:
+        failedChecks = r.uint64(end);
+        break;
+      case 24:
+        repairedRecords = r.uint64(end);
+        break;
+      case 34:
+        corruption = r.string(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.ScrubResponse', ScrubResponse.fields);
+    }
+  }
+
+  return { verifiedBytes, failedChecks, repairedRecords, corruption };
+}
+
+export const ScrubResponse: MessageType<ScrubResponse> = {
+  typeName: 'understudy.v1.ScrubResponse',
+  fields: [
+    describeField(1, 'verified_bytes', 'verifiedBytes', 'verifiedBytes', 'uint64'),
+    describeField(2, 'failed_checks', 'failedChecks', 'failedChecks', 'uint64'),
+    describeField(3, 'repaired_records', 'repairedRecords', 'repairedRecords', 'uint64'),
+    describeField(4, 'corruption', 'corruption', 'corruption', 'string'),
+  ],
+  create(init?: Partial<ScrubResponse>): ScrubResponse {
+    return {
+      verifiedBytes: init?.verifiedBytes ?? 0,
+      failedChecks: init?.failedChecks ?? 0,
+      repairedRecords: init?.repairedRecords ?? 0,
+      corruption: init?.corruption ?? '',
+    };
+  },
+  sizeOf: sizeScrubResponse,
+  encode(m: ScrubResponse): Uint8Array {
+    const w = beginMessage(sizeScrubResponse(m));
+    writeScrubResponse(m, w);
+    return w.take();
+  },
+  write: writeScrubResponse,
+  encodeInto(m: ScrubResponse, w: WireWriter): void {
+    w.reserve(sizeScrubResponse(m));
+    writeScrubResponse(m, w);
+  },
+  decode(bytes: Uint8Array): ScrubResponse {
+    const r = new WireReader(bytes);
+    return readScrubResponse(r, r.end);
+  },
+};
+
+export interface StateReadRequest {
+  /** the name of a damaged state; empty for the state in use */
+  setAside: string;
+  /** store keys */
+  keys: Uint8Array[];
+  /** instead of keys: the records from this store key on */
+  scanFrom?: Uint8Array | undefined;
+}
+
+export function sizeStateReadRequest(m: StateReadRequest): number {
+  let n = 0;
+  if (m.setAside !== '') n += 1 + sizeOfString(m.setAside);
+  for (const item of m.keys) n += 1 + sizeOfLength(item.length);
+  if (m.scanFrom !== undefined) n += 1 + sizeOfLength(m.scanFrom.length);
+  return n;
+}
+
+export function writeStateReadRequest(m: StateReadRequest, w: WireWriter): void {
+  if (m.setAside !== '') {
+    w.byte(10);
+    w.string(m.setAside);
+  }
+  for (const item of m.keys) {
+    w.byte(18);
+    w.bytes(item);
+  }
+  if (m.scanFrom !== undefined) {
+    w.byte(26);
+    w.bytes(m.scanFrom);
+  }
+}
+
+export function readStateReadRequest(r: WireReader, end: number): StateReadRequest {
+  let setAside: string = '';
+  const keys: Uint8Array[] = [];
+  let scanFrom: Uint8Array | undefined = undefined;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        setAside = r.string(end);
+        break;
+      case 18:
+        keys.push(r.bytes(end));
+        break;
+      case 26:
+        scanFrom = r.bytes(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.StateReadRequest', StateReadRequest.fields);
+    }
+  }
+
+  return { setAside, keys, scanFrom };
+}
+
+export const StateReadRequest: MessageType<StateReadRequest> = {
+  typeName: 'understudy.v1.StateReadRequest',
+  fields: [
+    describeField(1, 'set_aside', 'setAside', 'setAside', 'string'),
+    describeField(2, 'keys', 'keys', 'keys', 'bytes', { repeated: true }),
+    describeField(3, 'scan_from', 'scanFrom', 'scanFrom', 'bytes', { oneof: '_scan_from' }),
+  ],
+  create(init?: Partial<StateReadRequest>): StateReadRequest {
+    return { setAside: init?.setAside ?? '', keys: init?.keys ?? [], scanFrom: init?.scanFrom };
+  },
+  sizeOf: sizeStateReadRequest,
+  encode(m: StateReadRequest): Uint8Array {
+    const w = beginMessage(sizeStateReadRequest(m));
+    writeStateReadRequest(m, w);
+    return w.take();
+  },
+  write: writeStateReadRequest,
+  encodeInto(m: StateReadRequest, w: WireWriter): void {
+    w.reserve(sizeStateReadRequest(m));
+    writeStateReadRequest(m, w);
+  },
+  decode(bytes: Uint8Array): StateReadRequest {
+    const r = new WireReader(bytes);
+    return readStateReadRequest(r, r.end);
+  },
+};
+
+export interface StatePartRequest {
+  transfer: number;
+}
+
+export function sizeStatePartRequest(m: StatePartRequest): number {
+  let n = 0;
+  if (m.transfer !== 0) n += 1 + sizeOfUint64(m.transfer);
+  return n;
+}
+
+export function writeStatePartRequest(m: StatePartRequest, w: WireWriter): void {
+  if (m.transfer !== 0) {
+    w.byte(8);
+    w.uint64(m.transfer);
+  }
+}
+
+export function readStatePartRequest(r: WireReader, end: number): StatePartRequest {
+  let transfer: number = 0;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 8:
+        transfer = r.uint64(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.StatePartRequest', StatePartRequest.fields);
+    }
+  }
+
+  return { transfer };
+}
+
+export const StatePartRequest: MessageType<StatePartRequest> = {
+  typeName: 'understudy.v1.StatePartRequest',
+  fields: [describeField(1, 'transfer', 'transfer', 'transfer', 'uint64')],
+  create(init?: Partial<StatePartRequest>): StatePartRequest {
+    return { transfer: init?.transfer ?? 0 };
+  },
+  sizeOf: sizeStatePartRequest,
+  encode(m: StatePartRequest): Uint8Array {
+    const w = beginMessage(sizeStatePartRequest(m));
+    writeStatePartRequest(m, w);
+    return w.take();
+  },
+  write: writeStatePartRequest,
+  encodeInto(m: StatePartRequest, w: WireWriter): void {
+    w.reserve(sizeStatePartRequest(m));
+    writeStatePartRequest(m, w);
+  },
+  decode(bytes: Uint8Array): StatePartRequest {
+    const r = new WireReader(bytes);
+    return readStatePartRequest(r, r.end);
+  },
+};
+
+export interface StateRecordsPart {
+  data: Uint8Array;
+  /** asks for the next part; 0 in the last one */
+  transfer: number;
+}
+
+export function sizeStateRecordsPart(m: StateRecordsPart): number {
+  let n = 0;
+  if (m.data.length > 0) n += 1 + sizeOfLength(m.data.length);
+  if (m.transfer !== 0) n += 1 + sizeOfUint64(m.transfer);
+  return n;
+}
+
+export function writeStateRecordsPart(m: StateRecordsPart, w: WireWriter): void {
+  if (m.data.length > 0) {
+    w.byte(10);
+    w.bytes(m.data);
+  }
+  if (m.transfer !== 0) {
+    w.byte(16);
+    w.uint64(m.transfer);
+  }
+}
+
+export function readStateRecordsPart(r: WireReader, end: number): StateRecordsPart {
+  let data: Uint8Array = EMPTY_BYTES;
+  let transfer: number = 0;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        data = r.bytes(end);
+        break;
+      case 16:
+        transfer = r.uint64(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.StateRecordsPart', StateRecordsPart.fields);
+    }
+  }
+
+  return { data, transfer };
+}
+
+export const StateRecordsPart: MessageType<StateRecordsPart> = {
+  typeName: 'understudy.v1.StateRecordsPart',
+  fields: [
+    describeField(1, 'data', 'data', 'data', 'bytes'),
+    describeField(2, 'transfer', 'transfer', 'transfer', 'uint64'),
+  ],
+  create(init?: Partial<StateRecordsPart>): StateRecordsPart {
+    return { data: init?.data ?? EMPTY_BYTES, transfer: init?.transfer ?? 0 };
+  },
+  sizeOf: sizeStateRecordsPart,
+  encode(m: StateRecordsPart): Uint8Array {
+    const w = beginMessage(sizeStateRecordsPart(m));
+    writeStateRecordsPart(m, w);
+    return w.take();
+  },
+  write: writeStateRecordsPart,
+  encodeInto(m: StateRecordsPart, w: WireWriter): void {
+    w.reserve(sizeStateRecordsPart(m));
+    writeStateRecordsPart(m, w);
+  },
+  decode(bytes: Uint8Array): StateRecordsPart {
+    const r = new WireReader(bytes);
+    return readStateRecordsPart(r, r.end);
+  },
+};
+
+export interface StateRecords {
+  records: StateRecord[];
+}
+
+export function sizeStateRecords(m: StateRecords): number {
+  let n = 0;
+  for (const item of m.records) n += 1 + sizeOfLength(sizeStateRecord(item));
+  return n;
+}
+
+export function writeStateRecords(m: StateRecords, w: WireWriter): void {
+  for (const item of m.records) {
+    w.byte(10);
+    w.varint32(sizeStateRecord(item));
+    writeStateRecord(item, w);
+  }
+}
+
+export function readStateRecords(r: WireReader, end: number): StateRecords {
+  const records: StateRecord[] = [];
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        records.push(readStateRecord(r, r.nested(end)));
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.StateRecords', StateRecords.fields);
+    }
+  }
+
+  return { records };
+}
+
+export const StateRecords: MessageType<StateRecords> = {
+  typeName: 'understudy.v1.StateRecords',
+  fields: [
+    describeField(1, 'records', 'records', 'records', 'message', { repeated: true, messageType: () => StateRecord }),
+  ],
+  create(init?: Partial<StateRecords>): StateRecords {
+    return { records: init?.records ?? [] };
+  },
+  sizeOf: sizeStateRecords,
+  encode(m: StateRecords): Uint8Array {
+    const w = beginMessage(sizeStateRecords(m));
+    writeStateRecords(m, w);
+    return w.take();
+  },
+  write: writeStateRecords,
+  encodeInto(m: StateRecords, w: WireWriter): void {
+    w.reserve(sizeStateRecords(m));
+    writeStateRecords(m, w);
+  },
+  decode(bytes: Uint8Array): StateRecords {
+    const r = new WireReader(bytes);
+    return readStateRecords(r, r.end);
+  },
+};
+
+export interface StateRecord {
+  key: Uint8Array;
+  value: Uint8Array;
+}
+
+export function sizeStateRecord(m: StateRecord): number {
+  let n = 0;
+  if (m.key.length > 0) n += 1 + sizeOfLength(m.key.length);
+  if (m.value.length > 0) n += 1 + sizeOfLength(m.value.length);
+  return n;
+}
+
+export function writeStateRecord(m: StateRecord, w: WireWriter): void {
+  if (m.key.length > 0) {
+    w.byte(10);
+    w.bytes(m.key);
+  }
+  if (m.value.length > 0) {
+    w.byte(18);
+    w.bytes(m.value);
+  }
+}
+
+export function readStateRecord(r: WireReader, end: number): StateRecord {
+  let key: Uint8Array = EMPTY_BYTES;
+  let value: Uint8Array = EMPTY_BYTES;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        key = r.bytes(end);
+        break;
+      case 18:
+        value = r.bytes(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.StateRecord', StateRecord.fields);
+    }
+  }
+
+  return { key, value };
+}
+
+export const StateRecord: MessageType<StateRecord> = {
+  typeName: 'understudy.v1.StateRecord',
+  fields: [describeField(1, 'key', 'key', 'key', 'bytes'), describeField(2, 'value', 'value', 'value', 'bytes')],
+  create(init?: Partial<StateRecord>): StateRecord {
+    return { key: init?.key ?? EMPTY_BYTES, value: init?.value ?? EMPTY_BYTES };
+  },
+  sizeOf: sizeStateRecord,
+  encode(m: StateRecord): Uint8Array {
+    const w = beginMessage(sizeStateRecord(m));
+    writeStateRecord(m, w);
+    return w.take();
+  },
+  write: writeStateRecord,
+  encodeInto(m: StateRecord, w: WireWriter): void {
+    w.reserve(sizeStateRecord(m));
+    writeStateRecord(m, w);
+  },
+  decode(bytes: Uint8Array): StateRecord {
+    const r = new WireReader(bytes);
+    return readStateRecord(r, r.end);
   },
 };

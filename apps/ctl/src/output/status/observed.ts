@@ -1,6 +1,6 @@
 // The sections of `status` that come from one member's picture of the cluster. An earlier release has none.
 import type { ClusterPicture } from '@understudy/client';
-import type { MemberSample } from '@understudy/protocol';
+import type { MemberReport, MemberSample } from '@understudy/protocol';
 import { eventText } from '../event-reports.js';
 import { humanBytes } from '../human-bytes.js';
 import type { Table } from '../report.js';
@@ -26,10 +26,26 @@ export function resourceTable(picture: ClusterPicture | undefined): Table | [] {
     const free = freeBytes === undefined ? '-' : humanBytes(freeBytes);
     const writes = load(samples, ({ writes, writeUs }) => [writes, writeUs]);
     const reads = load(samples, ({ reads, readUs }) => [reads, readUs]);
-    return [[nameOf(member), version, age(state.timeMs - startedMs), data, free, writes, reads]];
+    return [
+      [
+        nameOf(member),
+        version,
+        age(state.timeMs - startedMs),
+        data,
+        free,
+        writes,
+        reads,
+        verified(report, state.timeMs),
+      ],
+    ];
   });
-  const titles = ['NAME', 'VERSION', 'UP FOR', 'DATA', 'DISK FREE', 'WRITES', 'READS'];
+  const titles = ['NAME', 'VERSION', 'UP FOR', 'DATA', 'DISK FREE', 'WRITES', 'READS', 'VERIFIED'];
   return rows.length === 0 ? [] : { titles, rows };
+}
+
+function verified({ integrity }: MemberReport, nowMs: number): string {
+  if (integrity === undefined) return 'unknown';
+  return integrity.verifiedMs === 0 ? 'never' : `${age(nowMs - integrity.verifiedMs)} ago`;
 }
 
 /** `120/s, 2.4ms` */

@@ -89,6 +89,13 @@ export const STORAGE_FLAGS: FlagGroup = {
       help: "etcd's switches, such as InitialCorruptCheck=true and CompactHashCheck=true; those that clients cannot notice are accepted",
     },
     {
+      name: 'scrub-interval',
+      kind: 'interval',
+      value: 'duration',
+      range: INTERVAL_RANGE_MS,
+      help: 'how often this member verifies all records on its disk, and repairs corrupt ones from its peers; 0 for never',
+    },
+    {
       name: 'initial-corrupt-check',
       kind: 'boolean',
       value: 'bool',

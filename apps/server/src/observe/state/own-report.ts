@@ -1,7 +1,7 @@
 /** What this member says about itself: its release, since when it runs, and its disk. */
 
 import { setTimeout } from 'node:timers/promises';
-import type { MemberReport } from '@understudy/protocol';
+import type { IntegrityReport, MemberReport } from '@understudy/protocol';
 import { logEndOf } from '../../member/log-end.js';
 import type { Member } from '../../member/member.js';
 import { ownProblems } from '../../member/problems.js';
@@ -51,6 +51,7 @@ export class OwnReport {
       keys: state.mvcc.stats().keys,
       lastIndex,
       logEnd: logEndOf(this.#deps.member),
+      integrity: integrityOf(this.#deps.member),
       appliedIndex: applied,
       ageMs: 0,
       problems: { items: ownProblems(this.#deps.member) },
@@ -75,4 +76,14 @@ export class OwnReport {
     this.#freeBytes = Number.isSafeInteger(bytes) ? bytes : undefined;
     this.#measureAtMs = performance.now() + MEASURE_EVERY_MS;
   }
+}
+
+function integrityOf({ state, repair, isCorrupt }: Member): IntegrityReport {
+  const { verifiedAtMs, passProgress } = state.integrity.status();
+  return {
+    corrupt: isCorrupt,
+    verifiedMs: Math.floor(verifiedAtMs ?? 0),
+    passPercent: passProgress === null ? undefined : Math.floor(100 * passProgress),
+    setAside: [...repair.setAside],
+  };
 }

@@ -1,0 +1,52 @@
+/**
+ * Decides what a corrupt member does beyond fetching records, which its state does by itself. A state that still serves
+ * is given up only if a healthy leader can replace it, and the disk can hold both. Pure.
+ */
+import type { Corruption } from '@understudy/state-machine';
+
+export interface Situation {
+  /** `lost` if the member has no usable state. */
+  readonly corruption: Pick<Corruption, 'isWide' | 'lacksCopies'> | 'lost';
+  /** For how long copies have been lacking although a healthy member answers. */
+  readonly lackingMs: number;
+  /** `healthy`: another member leads, and has just said so. `none` includes one that is corrupt or did not answer. */
+  readonly leader: 'self' | 'healthy' | 'none';
+  /** A healthy voter that can take over the leadership; 0 for none. */
+  readonly successor: number;
+  /** A snapshot is being received or installed. */
+  readonly isInstalling: boolean;
+  /** The cluster version allows asking peers for records. */
+  readonly canFetch: boolean;
+  /** The disk space that is missing for a second state; 0 if there is enough. */
+  readonly missingBytes: number;
+}
+
+export type Step =
+  /** `obstacle` is empty while the repair makes progress. */
+  | { readonly kind: 'wait'; readonly obstacle: string }
+  | { readonly kind: 'hand-over'; readonly to: number }
+  | { readonly kind: 'take-snapshot' }
+  | { readonly kind: 'reassemble' };
+
+/** A peer that lags or has just started gets this long to provide a copy. */
+const LACKING_LIMIT_MS = 5000;
+
+const wait = (obstacle = ''): Step => ({ kind: 'wait', obstacle });
+
+export function nextStep(situation: Situation): Step {
+  const { corruption, leader, successor, missingBytes } = situation;
+  if (situation.isInstalling) return wait();
+  const noSpace = `the disk needs ${Math.ceil(missingBytes / 2 ** 20)} MiB more free space for a new state beside the damaged one`;
+  if (corruption === 'lost') {
+    if (missingBytes > 0) return wait(noSpace);
+    return leader === 'healthy' ? wait() : { kind: 'reassemble' };
+  }
+  if (leader === 'self' && successor !== 0) return { kind: 'hand-over', to: successor };
+  const wantsSnapshot = corruption.isWide || (corruption.lacksCopies && situation.lackingMs >= LACKING_LIMIT_MS);
+  if (wantsSnapshot && leader === 'healthy') return missingBytes > 0 ? wait(noSpace) : { kind: 'take-snapshot' };
+  if (!corruption.lacksCopies || leader === 'healthy') return wait();
+  const noCopy = situation.canFetch
+    ? 'no reachable member has a copy'
+    : 'copying single records needs cluster version 5';
+  return wait(`${noCopy}, and no healthy leader can send a snapshot`);
+}

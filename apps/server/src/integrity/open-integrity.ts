@@ -1,0 +1,36 @@
+/** Connects the verification and repair of a member's state to its peers, its operators and its metrics. */
+import { IntegrityService } from '@understudy/protocol';
+import type { ServiceTableBuilder } from '@understudy/rpc-server';
+import type { LeaderCalls } from '../dispatch/leader-calls.js';
+import type { Member } from '../member/member.js';
+import { announceCorruption } from './announce.js';
+import { integrityRegistry } from './integrity-metrics.js';
+import { serveRecords } from './record-transfer.js';
+import type { RepairHost } from './repair-deps.js';
+import { RepairPeers } from './repair-peers.js';
+import { RepairSupervisor } from './repair-supervisor.js';
+import { scrub } from './scrub.js';
+import { SetAsideStates } from './set-aside-states.js';
+
+export function openIntegrity(
+  table: ServiceTableBuilder,
+  member: Member,
+  calls: LeaderCalls,
+  host: RepairHost,
+): { stop(): void } {
+  const { integrity } = member.state;
+  const setAside = new SetAsideStates(host.states);
+  const peers = new RepairPeers(member, calls, host);
+  serveRecords(calls, async (name) => (name === '' ? integrity : setAside.open(name)));
+  table.add(IntegrityService.methods.scrub, () => scrub(member));
+  member.metrics.include(integrityRegistry(member, host));
+  announceCorruption(member, host);
+  integrity.repairFrom(() => peers.sources());
+  const supervisor = new RepairSupervisor({ member, host, peers, setAside });
+  return {
+    stop: () => {
+      supervisor.stop();
+      setAside.close();
+    },
+  };
+}

@@ -1,0 +1,17 @@
+/** The parts that the steps of a repair share. */
+import type { Member } from '../member/member.js';
+import type { OpenMember } from '../start/open-member.js';
+import type { RepairPeers } from './repair-peers.js';
+import type { SetAsideStates } from './set-aside-states.js';
+
+export interface RepairHost extends Pick<OpenMember, 'log' | 'states' | 'peerIds' | 'damageAtStart'> {
+  /** Closes the member, calls `whileClosed`, and opens it again. Does nothing if the member is stopping already. */
+  reopen(whileClosed: () => Promise<void>): void;
+}
+
+export interface RepairDeps {
+  readonly member: Member;
+  readonly host: RepairHost;
+  readonly peers: RepairPeers;
+  readonly setAside: SetAsideStates;
+}

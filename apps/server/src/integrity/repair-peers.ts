@@ -1,0 +1,75 @@
+/** The other members as a repair sees them: which of them are healthy, and which states they can read records from. */
+import { MemberReport, ObserverService, ReportRequest } from '@understudy/protocol';
+import { formatId, type RepairPeer } from '@understudy/state-machine';
+import type { LeaderCalls } from '../dispatch/leader-calls.js';
+import type { Member } from '../member/member.js';
+import { isOfEarlierRelease } from '../observe/state/member-reports.js';
+import type { OpenMember } from '../start/open-member.js';
+import { remoteRecords } from './record-transfer.js';
+
+/** The cluster version from which members ask each other for records. */
+const RECORDS_SINCE = 5;
+const REPORT_TIMEOUT_MS = 1000;
+
+type Host = Pick<OpenMember, 'log' | 'peerIds'>;
+
+export class RepairPeers {
+  readonly #member: Member;
+  readonly #calls: Pick<LeaderCalls, 'ask'>;
+  readonly #host: Host;
+  /** The answers in the last survey; null for a member that gave none. */
+  #reports = new Map<number, MemberReport | null>();
+
+  constructor(member: Member, calls: Pick<LeaderCalls, 'ask'>, host: Host) {
+    this.#member = member;
+    this.#calls = calls;
+    this.#host = host;
+  }
+
+  /** A member without a state knows the version from the format of its log. */
+  get canFetch(): boolean {
+    return Math.max(this.#member.state.version, this.#host.log.format) >= RECORDS_SINCE;
+  }
+
+  /** The size of the largest state in the last survey. */
+  get stateBytes(): number {
+    return Math.max(0, ...[...this.#reports.values()].map((report) => report?.usedBytes ?? 0));
+  }
+
+  /**
+   * Asks all other members, and returns the healthy ones. An earlier release cannot tell, and counts as healthy: a
+   * snapshot from it is verified when it arrives. Never rejects.
+   */
+  async survey(): Promise<number[]> {
+    const ids = this.#host.peerIds();
+    this.#reports = new Map(await Promise.all(ids.map(async (id) => [id, await this.#ask(id)] as const)));
+    return [...this.#reports].flatMap(([id, report]) => (report === null || report.integrity?.corrupt ? [] : id));
+  }
+
+  /** Members that did not answer come last, and the leader, which has the most work, just before them. */
+  sources(): RepairPeer[] {
+    if (!this.canFetch) return [];
+    const { node, state } = this.#member;
+    const rank = (id: number): number => (this.#reports.get(id) === null ? 2 : Number(id === node.leader));
+    const ids = this.#host.peerIds().sort((a, b) => rank(a) - rank(b));
+    return ids.flatMap((id) => {
+      const name = state.members.get(id)?.name || formatId(id);
+      const states = ['', ...(this.#reports.get(id)?.integrity?.setAside ?? [])];
+      return states.map((setAside) => ({ name, ...remoteRecords(this.#calls, id, setAside) }));
+    });
+  }
+
+  async #ask(id: number): Promise<MemberReport | null> {
+    try {
+      const { report } = await this.#calls.ask(
+        id,
+        ObserverService.methods.report,
+        ReportRequest.create(),
+        REPORT_TIMEOUT_MS,
+      );
+      return report ?? null;
+    } catch (error) {
+      return isOfEarlierRelease(error) ? MemberReport.create() : null;
+    }
+  }
+}
