@@ -97,7 +97,16 @@ test('a full store is not pruned on the strength of a corrupt backup', async () 
   expect(await hoursOfFulls(archive)).toEqual([0, 1, 2, 3]);
 });
 
-test('an idle cluster keeps its state at the start of the retention, and its sign of life', async () => {
+test('the last full backup before the retention stays, even if no changes follow it', async () => {
+  const { archive, proven } = await hourlyBackups();
+  for (const { kind, name } of await listTimeline(archive, 1, 'all')) {
+    if (kind === 'changes') await archive.store.delete(name);
+  }
+  await prune(archive, proven, 2.5 * HOUR_MS, signal);
+  expect(await hoursOfFulls(archive)).toEqual([2, 3]);
+});
+
+test('the idle marker stays while its timeline has backups', async () => {
   const { archive, member } = await hourlyBackups();
   vi.setSystemTime(5 * HOUR_MS);
   member.apply(() => undefined);

@@ -92,3 +92,13 @@ test('a missing file is not made if its absence is a sign of damage, but with th
   const again = await openHighWaterFile({ scheduler }, { path, lagMs: 100, create: false });
   expect([...(again.initial?.subarray(SLOT_BYTES, SLOT_BYTES + 3) ?? [])]).toEqual([1, 2, 3]);
 });
+
+test('an intact slot is not reset by a later opening, nor before its first write', async () => {
+  const { scheduler, path, file } = await openFile();
+  await completed((done) => file.write(0, bytes, true, done));
+  await completed((done) => file.close(done));
+  const reopened = await openHighWaterFile({ scheduler }, { path, lagMs: 100, create: true });
+  await completed((done) => reopened.write(0, Uint8Array.of(9), true, done));
+  await completed((done) => reopened.close(done));
+  expect([...(await readFile(highWaterPath(path, 0))).subarray(0, 3)]).toEqual([9, 2, 3]);
+});
