@@ -9,7 +9,8 @@ import { type RunContext, withClient } from '../run-context.js';
 import { clusterEndpoints } from './endpoint.js';
 
 const PROGRESS_INTERVAL_MS = 2000;
-const PASS_TIMEOUT_MS = 6 * 3_600_000;
+/** The longest timeout that the client allows. */
+const PASS_TIMEOUT_MS = 3_600_000;
 
 export function addScrubCommand(program: Command, context: RunContext): void {
   const command = program
