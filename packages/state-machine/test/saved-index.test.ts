@@ -276,6 +276,8 @@ it('a defragmentation waits for a compaction that begins while the index is save
 it('an index is deleted with its database', async () => {
   const database = await stateWithIndex();
   await writeFile(join(root, 'CURRENT'), 'state-0123456789ab');
-  await (await StateDirectory.open(root)).startOver();
+  const directory = await StateDirectory.open(root);
+  await directory.startOver();
+  await directory.discardDamaged();
   expect((await readdir(root)).filter((name) => database.endsWith(name) || name.endsWith('.index'))).toEqual([]);
 });

@@ -67,6 +67,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
       'storage',
       'watch',
       'snapshot',
+      'salvage',
     ],
   },
   'packages/state-machine': {
