@@ -6,6 +6,8 @@ export const PAGE_COLUMNS = 100;
 /** A column of sentences is not made narrower than this. */
 const PROSE_COLUMNS = 24;
 
+const QUOTED_COMMAND = /(?<= )("ctl [^"]*"\S* *)/;
+
 function wordsOf(text: string): string[] {
   return text.split(/(?<=[ ,])(?! )/);
 }
@@ -18,7 +20,9 @@ export function wrapped(text: string, width: number): string[] {
     if (line === '' || widthOf((line + piece).trimEnd()) <= width) lines.push(line + piece);
     else lines.push(line, piece);
   };
-  for (const word of wordsOf(text)) {
+  // A quoted command stays on one line if it fits, so that it can be copied.
+  const isWhole = (part: string): boolean => part.startsWith('"') && widthOf(part.trimEnd()) <= width;
+  for (const word of text.split(QUOTED_COMMAND).flatMap((part) => (isWhole(part) ? part : wordsOf(part)))) {
     if (widthOf(word.trimEnd()) <= width) add(word);
     else for (const char of word) add(char);
   }
