@@ -2,7 +2,9 @@
 export {
   checkRestore,
   findStoppedMember,
+  inspectSalvage,
   inspectSurvivor,
   recoverSurvivor,
   restoreSnapshot,
+  salvageSurvivor,
 } from '@understudy/data-dir';

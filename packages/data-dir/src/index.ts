@@ -40,4 +40,4 @@ export {
   writeStandbyInfo,
 } from './standby-info.js';
 export { lockStandby } from './standby-lock.js';
-export { inspectSurvivor, recoverSurvivor, type Survivor } from './survivor.js';
+export { inspectSalvage, inspectSurvivor, recoverSurvivor, type Survivor, salvageSurvivor } from './survivor.js';

@@ -5,7 +5,7 @@
 import { constants } from 'node:fs';
 import { chown, copyFile, link, mkdir, readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { syncFile, syncFolder } from '@understudy/store';
+import { type Disk, syncFile, syncFolder, systemDisk } from '@understudy/store';
 import {
   commitCopy,
   copyPath,
@@ -16,6 +16,15 @@ import {
   lockMember,
   partsOf,
 } from './data-directory.js';
+
+/** The disk for a state in the copy. It cannot truncate a file, which would cut the original too. */
+export const copyDisk: Disk = {
+  ...systemDisk,
+  async openLog(path, options) {
+    const { write, read, readSync, close } = await systemDisk.openLog(path, options);
+    return { write, read, readSync, close };
+  },
+};
 
 /** Rejects with StoreError `locked` if a process runs on the directory. If `change` rejects, nothing is changed. */
 export async function replaceMember<T>(dataDir: string, change: (copy: DataDirectory) => Promise<T>): Promise<T> {
@@ -36,7 +45,7 @@ export async function replaceMember<T>(dataDir: string, change: (copy: DataDirec
   }
 }
 
-/** Tables never change, and value files only grow. So the copy has hard links to them, which take no room. */
+/** Tables never change, and on `copyDisk` value files only grow. So the copy has hard links to them. */
 async function copyTree(from: string, to: string): Promise<void> {
   await mkdir(to, { mode: 0o700 });
   for (const entry of await readdir(from, { withFileTypes: true })) {

@@ -5,9 +5,10 @@
 
 import { constants } from 'node:fs';
 import { cp } from 'node:fs/promises';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { RaftNode, type Transport } from '@understudy/raft-node';
-import { ReplicatedState, StateDirectory } from '@understudy/state-machine';
+import type { Losses } from '@understudy/state-machine';
 import { makeScratchDirectory } from '@understudy/store';
 import { inspectLog, WalLevel } from '@understudy/wal-level';
 import { ConfigError } from './config-error.js';
@@ -15,6 +16,7 @@ import { type DataDirectory, dataDirectoryOf, findStoppedMember } from './data-d
 import { type ForcedCluster, forceNewCluster, newClusterId } from './force-new-cluster.js';
 import { writeKnownMembers } from './known-members.js';
 import { replaceMember } from './replace-member.js';
+import { ORIGINALS, openSurvivorState, type RecoveryMode, type SurvivorState } from './survivor-state.js';
 
 export interface Survivor extends ForcedCluster {
   /** The revision of the keys after all entries of the log are applied. */
@@ -23,13 +25,24 @@ export interface Survivor extends ForcedCluster {
   readonly damage: string | null;
   /** The last index that this member has acknowledged. Entries between `lastIndex` and this one are lost. */
   readonly acknowledgedIndex: number;
+  /** Set if a salvage loses records. `originals` is the folder in which it keeps the damaged state. */
+  readonly salvage?: Losses & { readonly originals: string };
 }
 
 /**
  * Reports the result that `recoverSurvivor` would have, except the id of the new cluster. The directory is only read.
  * Needs room for a copy in the system's temporary directory. Rejects with ConfigError, or WalError `locked`, `io`.
  */
-export async function inspectSurvivor(dataDir: string): Promise<Survivor> {
+export function inspectSurvivor(dataDir: string): Promise<Survivor> {
+  return inspect(dataDir, 'exact');
+}
+
+/** Like `inspectSurvivor`, for `salvageSurvivor`. */
+export function inspectSalvage(dataDir: string): Promise<Survivor> {
+  return inspect(dataDir, 'salvage');
+}
+
+async function inspect(dataDir: string, mode: RecoveryMode): Promise<Survivor> {
   const { member, wal } = await findStoppedMember(dataDir);
   const report = await inspectLog(wal);
   if (report.verdict === 'new') throw new ConfigError(`${dataDir} has no log of a member`);
@@ -41,14 +54,15 @@ export async function inspectSurvivor(dataDir: string): Promise<Survivor> {
     const copy = dataDirectoryOf(scratch.path);
     const filter = (path: string): boolean => !/[\\/]LOCK$/.test(path);
     await cp(member, copy.member, { recursive: true, mode: constants.COPYFILE_FICLONE, filter });
-    const { forced, revision } = await withSurvivor(copy, async (log, state) => {
-      const outcome = await forceNewCluster(log, state);
-      return { forced: outcome, revision: await revisionAfter(log, state, outcome.memberId) };
+    const { forced, revision, losses } = await withSurvivor(copy, mode, async (log, opened) => {
+      const outcome = await forceNewCluster(log, opened.state);
+      return { forced: outcome, ...(await replay(log, opened)) };
     });
     const { damage, acknowledged, recovery } = report;
     return {
       ...forced,
       revision,
+      ...(losses && { salvage: { ...losses, originals: join(member, ORIGINALS) } }),
       damage: damage === null ? null : `${damage.what} ${damage.where}: ${damage.detail}`,
       acknowledgedIndex: Math.max(forced.lastIndex, acknowledged?.lastIndex ?? 0, recovery?.highWaterIndex ?? 0),
     };
@@ -62,14 +76,24 @@ export async function inspectSurvivor(dataDir: string): Promise<Survivor> {
  * repaired, StoreError `locked`, WalError `io`.
  */
 export function recoverSurvivor(dataDir: string): Promise<ForcedCluster> {
+  return recover(dataDir, 'exact');
+}
+
+/** Like `recoverSurvivor`, but keeps the intact records of a state that cannot be repaired, and gives up the others. */
+export function salvageSurvivor(dataDir: string): Promise<ForcedCluster> {
+  return recover(dataDir, 'salvage');
+}
+
+function recover(dataDir: string, mode: RecoveryMode): Promise<ForcedCluster> {
   return replaceMember(dataDir, (copy) =>
-    withSurvivor(copy, async (log, state) => {
+    withSurvivor(copy, mode, async (log, opened) => {
+      const { state } = opened;
       const forced = await forceNewCluster(log, state);
       const own = state.members.get(forced.memberId);
       const alone = { id: forced.memberId, peerUrls: own?.peerUrls ?? [], voter: true };
       await writeKnownMembers(copy.member, { self: forced.memberId, members: [alone] });
-      await state.close();
-      await promisify(log.close).call(log);
+      if (opened.salvaged !== null) await replay(log, opened);
+      else await state.close().then(() => promisify(log.close).call(log));
       return forced;
     }),
   );
@@ -78,27 +102,16 @@ export function recoverSurvivor(dataDir: string): Promise<ForcedCluster> {
 /** `work` must close log and state. If it rejects, they are closed here. */
 async function withSurvivor<T>(
   directory: DataDirectory,
-  work: (log: WalLevel, state: ReplicatedState) => Promise<T>,
+  mode: RecoveryMode,
+  work: (log: WalLevel, opened: SurvivorState) => Promise<T>,
 ): Promise<T> {
   const log = await WalLevel.open({ directory: directory.wal }, { recover: true, newClusterId: newClusterId() });
   try {
-    const state = await ReplicatedState.open({
-      directory: await StateDirectory.open(directory.state),
-      mvccOptions: {},
-      onDamage: (damage) => {
-        if (log.firstIndex() === 1) return;
-        throw new ConfigError(
-          `the state is damaged, and the log does not go back far enough to build it again: ${damage}`,
-        );
-      },
-    });
+    const opened = await openSurvivorState(directory, log, mode);
     try {
-      if (state.durable.index < log.firstIndex() - 1) {
-        throw new ConfigError(`the state ends at ${state.durable.index}, and the log begins at ${log.firstIndex()}`);
-      }
-      return await work(log, state);
+      return await work(log, opened);
     } catch (error) {
-      await state.close();
+      await opened.state.close();
       throw error;
     }
   } catch (error) {
@@ -119,8 +132,12 @@ const NO_PEERS: Transport = {
   stop: () => Promise.resolve(),
 };
 
-/** Runs the member without a network until it has applied everything. Closes log and state. */
-async function revisionAfter(log: WalLevel, state: ReplicatedState, id: number): Promise<number> {
+/** Runs the member without a network until it has applied everything, and finishes a salvage. Closes log and state. */
+async function replay(
+  log: WalLevel,
+  { state, salvaged }: SurvivorState,
+): Promise<{ revision: number; losses: Losses | undefined }> {
+  const id = log.identity.memberId;
   const node = await RaftNode.start({ log, transport: NO_PEERS, stateMachine: state }, { id });
   try {
     await new Promise<void>((resolve, reject) => {
@@ -131,7 +148,8 @@ async function revisionAfter(log: WalLevel, state: ReplicatedState, id: number):
       if (node.leader !== 0) resolve();
     });
     await node.readBarrier({ timeoutMs: REPLAY_TIMEOUT_MS });
-    return state.mvcc.revision;
+    const losses = await salvaged?.finish(state);
+    return { revision: state.mvcc.revision, losses };
   } finally {
     await node.stop();
   }

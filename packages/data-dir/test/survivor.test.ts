@@ -47,10 +47,16 @@ it('becomes a cluster of one', async () => {
   expect(await readdir(dataDir)).toEqual(['member']);
 });
 
-it('is left unchanged, with the id of its cluster, if the recovery fails', async () => {
+it('needs no salvage if its damaged state still has all records', async () => {
   await rm(join(dataDir, 'member', 'state', 'CURRENT'));
+  await recoverSurvivor(dataDir);
+  expect(await inspectSurvivor(dataDir)).toMatchObject({ removed: [], revision: 2 });
+});
+
+it('is left unchanged, with the id of its cluster, if the recovery fails', async () => {
+  await rm(join(dataDir, 'member', 'state'), { recursive: true });
   const before = await content();
-  await expect(recoverSurvivor(dataDir)).rejects.toThrow('the state is damaged');
+  await expect(recoverSurvivor(dataDir)).rejects.toThrow('the state ends at 0');
   expect(await content()).toEqual(before);
 });
 

@@ -36,6 +36,7 @@ export type { Memory, MemoryUse } from './requests/memory-use.js';
 export type { RangeCursor } from './requests/range-cursor.js';
 export { checkDeleteRange, checkPermission, checkPut, checkRange, checkTxn } from './requests/request-check.js';
 export type { Comparisons, OpenTxn } from './requests/txn.js';
+export { KvSalvage } from './salvage/kv-salvage.js';
 export { sumOfRecord } from './salvage/record-sum.js';
 export { VersionPool } from './salvage/version-pool.js';
 export type { EtcdHash } from './snapshot/etcd-hash.js';

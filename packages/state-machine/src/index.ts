@@ -42,6 +42,7 @@ export type { TokenGrant } from './records/token-grant.js';
 export { ReplicatedState } from './replicated-state.js';
 export { openDamagedState } from './salvage/damaged-state.js';
 export { reassembleState } from './salvage/reassemble.js';
+export { type Losses, type Salvaged, salvageState } from './salvage/salvage.js';
 export { closeStore, nextTurn } from './store/store-calls.js';
 export { applyChange, copyTables, refuseChange, type Tables } from './tables/conf-changes.js';
 export { hasLeft, type KnownMembership } from './tables/has-left.js';

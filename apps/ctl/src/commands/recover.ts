@@ -7,6 +7,7 @@ import type { Command } from 'commander';
 import { CtlError, ExitCode } from '../exit-code.js';
 import { type Io, lineWriter } from '../io.js';
 import { hexId } from '../output/byte-text.js';
+import { salvageLines } from '../output/salvage-lines.js';
 import type { RunContext } from '../run-context.js';
 
 const WORD = 'recover';
@@ -18,17 +19,22 @@ export function addRecoverCommand(program: Command, context: RunContext): void {
     .argument('<data-dir>', 'the --data-dir of a member that does not run')
     .option('--yes', 'do not ask')
     .option('--dry-run', 'only list what would be kept and lost')
-    .action(async (dataDir: string, flags: { yes?: boolean; dryRun?: boolean }) => {
+    .option('--salvage', 'if the state is damaged, keep its intact records and list the lost keys')
+    .action(async (dataDir: string, flags: { yes?: boolean; dryRun?: boolean; salvage?: boolean }) => {
       const line = lineWriter(context.io.stdout);
       // Imported only here: it is a whole server, which no other command needs.
-      const { inspectSurvivor, recoverSurvivor } = await import('../server-parts.js');
-      const survivor = await reached(() => inspectSurvivor(dataDir));
+      const parts = await import('../server-parts.js');
+      const [inspect, recover] =
+        flags.salvage === true
+          ? [parts.inspectSalvage, parts.salvageSurvivor]
+          : [parts.inspectSurvivor, parts.recoverSurvivor];
+      const survivor = await reached(() => inspect(dataDir));
       for (const text of survivorLines(survivor)) line(text);
       if (flags.dryRun === true) return;
       if (flags.yes !== true && !(await confirmed(context.io))) {
         throw new CtlError(ExitCode.error, 'nothing was changed');
       }
-      const { clusterId } = await reached(() => recoverSurvivor(dataDir));
+      const { clusterId } = await reached(() => recover(dataDir));
       line(`done: ${dataDir} is cluster ${hexId(clusterId)} now, of member ${hexId(survivor.memberId)} alone`);
       line('start it with its flags as they were, then add new members with empty directories');
       line('standbys follow it if they know its address; any other machine needs an empty directory and --join');
@@ -39,7 +45,7 @@ export function survivorLines(survivor: Survivor): string[] {
   const { memberId, formerClusterId, lastIndex, lastTerm, knownCommitted, revision, removed, damage } = survivor;
   const lines = [
     `member ${hexId(memberId)} of cluster ${hexId(formerClusterId)}`,
-    `kept: everything up to index ${lastIndex} of term ${lastTerm}, revision ${revision}`,
+    `kept: ${survivor.salvage ? 'the intact records' : 'everything'} up to index ${lastIndex} of term ${lastTerm}, revision ${revision}`,
   ];
   if (knownCommitted < lastIndex) {
     lines.push(
@@ -57,7 +63,7 @@ export function survivorLines(survivor: Survivor): string[] {
   }
   lines.push(`removed: ${removed.length === 0 ? 'nobody' : removed.map(hexId).join(', ')}`);
   lines.push('the other members must never run again: they would go on as the old cluster');
-  return lines;
+  return survivor.salvage ? lines.concat(salvageLines(survivor.salvage)) : lines;
 }
 
 async function confirmed(io: Io): Promise<boolean> {

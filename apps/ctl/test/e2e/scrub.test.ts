@@ -106,6 +106,28 @@ describe('members with corrupt records', { timeout: 180_000 }, () => {
     expect((await client.get('key/121')).kv?.text()).toBe(valueFor(21));
     for (const endpoint of cluster.endpoints) expect((await fetch(`${endpoint}/readyz`)).status).toBe(200);
   });
+
+  it('leave a sole survivor from which all other keys can be salvaged', async () => {
+    await Promise.all(cluster.members.map(({ process }) => process.end('SIGKILL')));
+    const survivor = cluster.member('n2');
+    survivor.process.start();
+    await waitUntil('the state is set aside', async () =>
+      (await fetch(`${survivor.clientUrl}/readyz`).then((answer) => answer.text())).includes('STATE CORRUPT'),
+    );
+    await survivor.process.stop();
+    expect(await ctl('recover', survivor.dataDir, '--yes')).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('--salvage'),
+    });
+    const { code, stdout, stderr } = await ctl('recover', survivor.dataDir, '--yes', '--salvage');
+    expect([code, stderr, stdout.match(/^lost key: \S+/gm)]).toEqual([0, '', ['lost key: "key/120"']]);
+    survivor.process.start();
+    await survivor.process.answers(`${survivor.clientUrl}/readyz`);
+    const at = `--endpoints=${survivor.clientUrl}`;
+    expect((await capture([at, 'get', '--prefix', 'key/'])).stdout.match(/<value \d+>/g)).toHaveLength(KEYS - 1);
+    expect(await capture([at, 'scrub'])).toMatchObject({ code: 0 });
+    expect(await readdir(join(survivor.dataDir, 'member', 'before-salvage'))).toHaveLength(1);
+  });
 });
 
 describe('a corrupt leader of two voters that cannot fetch records', { timeout: 180_000 }, () => {

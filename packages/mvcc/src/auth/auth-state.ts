@@ -36,9 +36,9 @@ export interface Caller {
 }
 
 /** The name of the administrator and of its role. */
-const ROOT = 'root';
+export const ROOT = 'root';
 /** The name of the only row in the table of settings. */
-const SETTINGS = 'settings';
+export const SETTINGS = 'settings';
 const FIRST_REVISION = 1;
 const DONE: AuthOutcome = { ok: true };
 

@@ -13,7 +13,7 @@ import type { Segment, UnflushedLog } from './unflushed-log.js';
 
 /** The part of `MvccDeps` that reads need. */
 export interface ReaderDeps {
-  readonly store: Store;
+  readonly store: Pick<Store, 'getSync'>;
   readonly prefix: number;
   readonly onDamagedRecord?: (() => void) | undefined;
   readonly onCorruption?: ((damage: Damage) => void) | undefined;

@@ -1,0 +1,29 @@
+// What `recover --salvage` loses, for people.
+import type { Survivor } from '@understudy/data-dir';
+import { quoted } from './byte-text.js';
+
+export function salvageLines(salvage: NonNullable<Survivor['salvage']>): string[] {
+  const { keys, records, unaccounted, replayedEntries, areTablesInDoubt, isAuthEnabled, originals } = salvage;
+  const lines = [
+    `the state is damaged, and only its intact records are kept; lost keys: ${keys.length}`,
+    ...keys.map(({ key, isGuessed }) => `lost key: ${quoted(key)}${isGuessed ? ' (?)' : ''}`),
+    keys.some(({ isGuessed }) => isGuessed) &&
+      '(?) the name is from the corrupt record; if it is garbled, the real key is missing or has an older value',
+    ...records.map(({ kind, name }) =>
+      kind === 'lease'
+        ? `lost lease: ${Buffer.from(name).toString('hex')}; its keys no longer expire`
+        : `lost ${kind}: ${quoted(name)}`,
+    ),
+    unaccounted > 0 &&
+      `lost records without a name: at least ${unaccounted}; their keys may be missing, have an older value, or be back after a deletion`,
+    replayedEntries === null &&
+      'lost: the writes after the last intact flush, since the log does not continue from there',
+    (replayedEntries ?? 0) > 0 &&
+      `entries applied again: ${replayedEntries}; one that compares a lost value may have another result`,
+    areTablesInDoubt && 'the records of members, policy and standbys cannot be verified: check them afterwards',
+    'lost: all history; the revision is raised and compacted, so watchers have to list again',
+    `authentication is ${isAuthEnabled ? 'enabled' : 'DISABLED'} afterwards`,
+    `the damaged state is kept in ${originals} until you delete it`,
+  ];
+  return lines.filter((line) => line !== false);
+}
