@@ -2,16 +2,17 @@ import { expect, it } from 'vitest';
 import { nextStep, type Situation, type Step } from '../src/integrity/next-step.js';
 
 const FOLLOWER: Situation = {
-  corruption: { isWide: false, lacksCopies: false },
+  corruption: { isWide: false, lacksCopies: false, missingBytes: 0 },
   lackingMs: 0,
   leader: 'healthy',
+  leaderCorruptMs: null,
   successor: 0,
   isInstalling: false,
   canFetch: true,
   missingBytes: 0,
 };
-const WIDE = { corruption: { isWide: true, lacksCopies: false } };
-const LACKING = { corruption: { isWide: false, lacksCopies: true }, lackingMs: 5000 };
+const WIDE = { corruption: { isWide: true, lacksCopies: false, missingBytes: 0 } };
+const LACKING = { corruption: { isWide: false, lacksCopies: true, missingBytes: 0 }, lackingMs: 5000 };
 const LOST = { corruption: 'lost' } as const;
 
 const CONTINUE: Step = { kind: 'wait', obstacle: '' };
@@ -31,6 +32,17 @@ it.each<[string, Partial<Situation>, Step]>([
   ['keeps the leadership and its state if all are corrupt', { ...WIDE, leader: 'self' }, CONTINUE],
   ['without a state waits for a healthy leader to send one', LOST, CONTINUE],
   ['without a state reassembles one otherwise', { ...LOST, leader: 'none' }, { kind: 'reassemble' }],
+  ['without a state gives a corrupt leader time', { ...LOST, leader: 'none', leaderCorruptMs: 29_999 }, CONTINUE],
+  [
+    'without a state does not wait for it for ever',
+    { ...LOST, leader: 'none', leaderCorruptMs: 30_000 },
+    { kind: 'reassemble' },
+  ],
+  [
+    'says that its rebuild lacks space',
+    { corruption: { isWide: false, lacksCopies: false, missingBytes: 1 } },
+    blocked('1 MiB more'),
+  ],
   ['without a state says that space is missing', { ...LOST, missingBytes: 3 * 2 ** 20 }, blocked('3 MiB more')],
 ])('a corrupt member %s', (_, facts, step) => {
   expect(nextStep({ ...FOLLOWER, ...facts })).toEqual(step);

@@ -28,6 +28,7 @@ import type { StateDirectory } from './database/state-directory.js';
 import { flushDatabase } from './database/state-flush.js';
 import { exportOf, type StateExport, snapshotOf } from './database/state-views.js';
 import { StepGate } from './database/step-gate.js';
+import type { AwaitRepair } from './database/verified-view.js';
 import type { IntegrityHost } from './integrity/context.js';
 import type { Integrity } from './integrity/contracts.js';
 import { type SelfRepairOptions, StateIntegrity } from './integrity/state-integrity.js';
@@ -362,9 +363,9 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
     return begun instanceof LongChange ? this.#stepGate.during(begun) : begun;
   }
 
-  async #openView<View>(open: (database: StateDatabase, meta: SnapshotMeta, repaired: () => Promise<void>) => View) {
-    const repaired = (): Promise<void> => this.#integrity.repaired();
-    if (this.#integrity.findings.corruption !== null) await repaired();
+  async #openView<View>(open: (database: StateDatabase, meta: SnapshotMeta, repaired: AwaitRepair) => View) {
+    const repaired: AwaitRepair = (key) => this.#integrity.repaired(key);
+    if (this.#integrity.findings.corruption !== null) await this.#integrity.repaired();
     return this.#exclusively(async () => open(this.#database, await this.#flushNow(), repaired));
   }
 

@@ -104,6 +104,19 @@ describe('a rebuild', () => {
     expect(existsSync(table)).toBe(false);
   });
 
+  it('lets a backup that has begun run to its end', async () => {
+    const own = await replica();
+    const view = await own.state.openExport();
+    await SURPLUS(own);
+    await own.state.integrity.verify();
+    await until(() => expect(own.corruption).toBeNull());
+    let records = 0;
+    for await (const batch of view.batches()) records += batch.length;
+    view.close();
+    expect(records).toBe(view.sum.records);
+    await own.healthy();
+  });
+
   it('waits for free space', async () => {
     const own = await replica();
     const freeBytes = vi.spyOn(own.disk, 'freeBytes').mockResolvedValue(1000);
@@ -112,6 +125,6 @@ describe('a rebuild', () => {
     await own.flush();
     expect(freeBytes).toHaveBeenCalled();
     expect((await readdir(own.root)).filter((name) => name.startsWith('state-'))).toHaveLength(1);
-    expect(own.corruption).not.toBeNull();
+    expect(own.corruption?.missingBytes).toBeGreaterThan(0);
   });
 });

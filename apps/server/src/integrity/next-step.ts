@@ -6,11 +6,13 @@ import type { Corruption } from '@understudy/state-machine';
 
 export interface Situation {
   /** `lost` if the member has no usable state. */
-  readonly corruption: Pick<Corruption, 'isWide' | 'lacksCopies'> | 'lost';
+  readonly corruption: Pick<Corruption, 'isWide' | 'lacksCopies' | 'missingBytes'> | 'lost';
   /** For how long copies have been lacking although a healthy member answers. */
   readonly lackingMs: number;
   /** `healthy`: another member leads, and has just said so. `none` includes one that is corrupt or did not answer. */
   readonly leader: 'self' | 'healthy' | 'none';
+  /** For how long another member has led without being healthy; null if none does. */
+  readonly leaderCorruptMs: number | null;
   /** A healthy voter that can take over the leadership; 0 for none. */
   readonly successor: number;
   /** A snapshot is being received or installed. */
@@ -30,20 +32,26 @@ export type Step =
 
 /** A peer that lags or has just started gets this long to provide a copy. */
 const LACKING_LIMIT_MS = 5000;
+/** A corrupt leader gets this long to repair itself. Its snapshot costs much less than a reassembly. */
+const LEADER_REPAIR_MS = 30_000;
 
 const wait = (obstacle = ''): Step => ({ kind: 'wait', obstacle });
+const waitForSpace = (bytes: number): Step =>
+  wait(`the disk needs ${Math.ceil(bytes / 2 ** 20)} MiB more free space for a new state beside the damaged one`);
 
 export function nextStep(situation: Situation): Step {
   const { corruption, leader, successor, missingBytes } = situation;
   if (situation.isInstalling) return wait();
-  const noSpace = `the disk needs ${Math.ceil(missingBytes / 2 ** 20)} MiB more free space for a new state beside the damaged one`;
   if (corruption === 'lost') {
-    if (missingBytes > 0) return wait(noSpace);
-    return leader === 'healthy' ? wait() : { kind: 'reassemble' };
+    if (missingBytes > 0) return waitForSpace(missingBytes);
+    const isSnapshotNear = leader === 'healthy' || (situation.leaderCorruptMs ?? LEADER_REPAIR_MS) < LEADER_REPAIR_MS;
+    return isSnapshotNear ? wait() : { kind: 'reassemble' };
   }
   if (leader === 'self' && successor !== 0) return { kind: 'hand-over', to: successor };
+  if (corruption.missingBytes > 0) return waitForSpace(corruption.missingBytes);
   const wantsSnapshot = corruption.isWide || (corruption.lacksCopies && situation.lackingMs >= LACKING_LIMIT_MS);
-  if (wantsSnapshot && leader === 'healthy') return missingBytes > 0 ? wait(noSpace) : { kind: 'take-snapshot' };
+  if (wantsSnapshot && leader === 'healthy')
+    return missingBytes > 0 ? waitForSpace(missingBytes) : { kind: 'take-snapshot' };
   if (!corruption.lacksCopies || leader === 'healthy') return wait();
   const noCopy = situation.canFetch
     ? 'no reachable member has a copy'

@@ -12,7 +12,18 @@ export async function reassemble(
   const opened = await Promise.allSettled(setAside.names.map((name) => setAside.open(name)));
   const own = opened.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
   const fits = ({ index, term }: SnapshotMeta): boolean => index > 0 && log.term(index) === term;
-  const result = await reassembleState({ directory: states, own, peers: peers.sources(), fits, signal });
+  // A snapshot that arrives meanwhile makes the rest of the work needless.
+  const installed = new AbortController();
+  const abort = (): void => installed.abort();
+  member.state.once('installed', abort);
+  const needless = AbortSignal.any([signal, installed.signal]);
+  const result = await reassembleState({
+    directory: states,
+    own,
+    peers: peers.sources(),
+    fits,
+    signal: needless,
+  }).finally(() => member.state.off('installed', abort));
   if (!result.ok) return peers.canFetch ? result.reason : `${result.reason}; copying records needs cluster version 5`;
   if (signal.aborted || !member.isStateLost) {
     await states.remove(result.path);

@@ -19,6 +19,7 @@ export class RepairSupervisor {
   readonly #stopChecks: () => void;
   #isChecking = false;
   #lackingSinceMs: number | null = null;
+  #leaderCorruptSinceMs: number | null = null;
   /** Handovers hold writes back, and a reassembly reads whole states, so both back off. */
   #backoff = { attempts: 0, untilMs: 0 };
 
@@ -66,6 +67,8 @@ export class RepairSupervisor {
     const nowMs = performance.now();
     const isLacking = corruption !== 'lost' && corruption.lacksCopies && healthy.length > 0;
     this.#lackingSinceMs = isLacking ? (this.#lackingSinceMs ?? nowMs) : null;
+    const isLeaderCorrupt = node.leader !== 0 && !node.isLeader && !healthy.includes(node.leader);
+    this.#leaderCorruptSinceMs = isLeaderCorrupt ? (this.#leaderCorruptSinceMs ?? nowMs) : null;
     const status = node.status();
     const [successor] = status.peers
       .filter(({ id, isLearner, recovering, fault }) => healthy.includes(id) && !isLearner && !recovering && !fault)
@@ -76,6 +79,7 @@ export class RepairSupervisor {
       corruption,
       lackingMs: nowMs - (this.#lackingSinceMs ?? nowMs),
       leader: node.isLeader ? 'self' : healthy.includes(node.leader) ? 'healthy' : 'none',
+      leaderCorruptMs: this.#leaderCorruptSinceMs === null ? null : nowMs - this.#leaderCorruptSinceMs,
       successor: successor?.id ?? 0,
       isInstalling: status.installing,
       canFetch: peers.canFetch,

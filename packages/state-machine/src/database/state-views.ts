@@ -11,7 +11,7 @@ import { contentChecks } from './content-check.js';
 import { ExpiringView } from './expiring-view.js';
 import { encodeRecords } from './snapshot-stream.js';
 import type { StateDatabase } from './state-database.js';
-import { verifiedView } from './verified-view.js';
+import { type AwaitRepair, verifiedView } from './verified-view.js';
 
 /** The content of a snapshot file. */
 export interface StateExport {
@@ -27,8 +27,8 @@ export interface StateExport {
 
 const EXPORT_RECORDS = 512;
 
-/** `meta` is the result of the flush. See `verifiedView` for `repaired`. */
-export function snapshotOf(database: StateDatabase, meta: SnapshotMeta, repaired: () => Promise<void>): StateSnapshot {
+/** `meta` is the result of the flush. */
+export function snapshotOf(database: StateDatabase, meta: SnapshotMeta, repaired: AwaitRepair): StateSnapshot {
   const { mvcc } = database;
   const view = new ExpiringView(verifiedView(database, contentChecks(database, meta.index, 'all'), repaired));
   return {
@@ -39,11 +39,7 @@ export function snapshotOf(database: StateDatabase, meta: SnapshotMeta, repaired
   };
 }
 
-export function exportOf(
-  database: StateDatabase,
-  { index, term }: SnapshotMeta,
-  repaired: () => Promise<void>,
-): StateExport {
+export function exportOf(database: StateDatabase, { index, term }: SnapshotMeta, repaired: AwaitRepair): StateExport {
   const { mvcc } = database;
   const [range] = mvcc.recordRanges(1);
   const view = new ExpiringView(verifiedView(database, contentChecks(database, index, 'key-value-state'), repaired));

@@ -7,15 +7,18 @@ import { corruptionError } from '../store/finding.js';
 import type { ContentCheck } from './content-check.js';
 import type { StateDatabase } from './state-database.js';
 
-/** `newCheck` makes the check for one cursor. `repaired` resolves when a corrupt record is worth another read. */
+/** Resolves when the corrupt record with this store key is worth another read. */
+export type AwaitRepair = (key: Uint8Array) => Promise<void>;
+
+/** `newCheck` makes the check for one cursor. */
 export function verifiedView(
   { store }: StateDatabase,
   newCheck: () => ContentCheck,
-  repaired: () => Promise<void>,
+  repaired: AwaitRepair,
 ): StoreSnapshot {
   // Versions never change, so the repaired one serves an older view too, and a long transfer need not start again.
   const view = store.snapshotWith(async (key) => {
-    await repaired();
+    await repaired(key);
     return store.readIntact(key);
   });
   const checked = (cursor: StoreCursor, check: ContentCheck): StoreCursor => ({

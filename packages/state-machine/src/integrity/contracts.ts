@@ -30,6 +30,8 @@ export interface Corruption {
   readonly lacksCopies: boolean;
   /** So much is corrupt that a snapshot from a healthy member would be faster. */
   readonly isWide: boolean;
+  /** The free disk space that a rebuild of the store waits for; 0 if it waits for none. */
+  readonly missingBytes: number;
   /** A committed entry waits for one of the records, and all later entries with it. */
   readonly blocksApply: boolean;
 }

@@ -16,6 +16,7 @@ export class Findings {
   /** See `Corruption` and `IntegrityStatus`. */
   lacksCopies = false;
   blocksApply = false;
+  missingBytes = 0;
   failedChecks = 0;
   repairedRecords = 0;
 
@@ -24,8 +25,8 @@ export class Findings {
   get corruption(): Corruption | null {
     if (this.#episode === null) return null;
     const { sinceMs, detail } = this.#episode;
-    const { records, lacksCopies, blocksApply } = this;
-    return { sinceMs, detail, records, lacksCopies, blocksApply, isWide: this.hasOverflowed };
+    const { records, lacksCopies, blocksApply, missingBytes } = this;
+    return { sinceMs, detail, records, lacksCopies, blocksApply, missingBytes, isWide: this.hasOverflowed };
   }
 
   get records(): number {
@@ -74,6 +75,7 @@ export class Findings {
     this.#keys.clear();
     this.#work.clear();
     this.hasOverflowed = false;
+    this.missingBytes = 0;
     this.#settle();
   }
 

@@ -14,7 +14,7 @@ const BYTE_MS = 1000 / (4 * 1024 * 1024);
 const SLEEP_MS = 250;
 const STEP_MS = 20;
 /** A fast pass works and rests in turns of this length. */
-const FAST_TURN_MS = 10;
+const FAST_TURN_MS = 5;
 
 /** Faster for a state that would otherwise take more than half of the interval. */
 export function slowPace(context: Context, intervalMs: number): Pace {

@@ -101,7 +101,7 @@ export class Scrubber {
     const { database, report } = this.context;
     const { stored } = database.mvcc;
     const { storeKey: key, main, sub, bytes } = version;
-    const value = await database.store.readIntact(key);
+    const value = this.isFast ? database.store.readIntactSync(key) : await database.store.readIntact(key);
     this.deps.onVerified(bytes);
     if (value !== undefined && stored.expects({ key, value })) return;
     if (stored.needs(version)) report({ key, detail: `version ${main}.${sub} is missing, or not what was written` });

@@ -1,5 +1,6 @@
 /** The `Integrity` of a `ReplicatedState`. It outlasts the databases that snapshots replace. */
 import { EventEmitter } from 'node:events';
+import { setTimeout as delay } from 'node:timers/promises';
 import type { StoreRecord } from '@understudy/store';
 import type { StateDatabase } from '../database/state-database.js';
 import { corruptionError, type Finding } from '../store/finding.js';
@@ -12,6 +13,7 @@ import { SelfRepair } from './self-repair.js';
 const ANSWER_BYTES = 1024 * 1024;
 /** How long a snapshot or a backup waits for a repair before it fails. */
 const REPAIR_WAIT_MS = 5000;
+const POLL_MS = 20;
 
 export interface SelfRepairOptions {
   /** The time between two passes of the scrubber; 0 for no periodic pass. */
@@ -31,7 +33,7 @@ export class StateIntegrity extends EventEmitter<IntegrityEvents> implements Int
     private readonly options: SelfRepairOptions | undefined,
   ) {
     super();
-    // Each snapshot or backup that waits for a repair listens.
+    // Each rebuild or caller that waits for a repair listens.
     this.setMaxListeners(0);
     this.on('repaired', () => database().mvcc.retryWatches());
   }
@@ -74,18 +76,16 @@ export class StateIntegrity extends EventEmitter<IntegrityEvents> implements Int
     return (await this.#repair?.rebuild.begin()) ?? false;
   }
 
-  /** Waits a limited time for the repair of known corruption, and rejects with a `corruptionError` after it. */
-  async repaired(): Promise<void> {
-    const { corruption } = this.findings;
-    if (corruption === null) return;
-    const late = new AbortController();
-    const timer = setTimeout(() => late.abort(), REPAIR_WAIT_MS).unref();
-    try {
-      await this.findings.repaired(late.signal);
-    } catch {
-      throw corruptionError(corruption.detail);
-    } finally {
-      clearTimeout(timer);
+  /**
+   * Waits a limited time for the repair of the version with this store key, or without one of all known corruption.
+   * Rejects with a `corruptionError` after that time.
+   */
+  async repaired(key?: Uint8Array): Promise<void> {
+    for (let waitedMs = 0; ; waitedMs += POLL_MS) {
+      const { corruption } = this.findings;
+      if (corruption === null || (key !== undefined && !this.findings.has(key))) return;
+      if (waitedMs >= REPAIR_WAIT_MS) throw corruptionError(corruption.detail);
+      await delay(POLL_MS);
     }
   }
 

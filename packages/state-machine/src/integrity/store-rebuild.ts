@@ -13,7 +13,7 @@ import { openOrderedStore } from '../database/state-database.js';
 import { isValueFile } from '../store/value-files.js';
 import { afterFlush, type Context, pause } from './context.js';
 
-const KEYS_A_STEP = 256;
+const KEYS_A_STEP = 512;
 const RETRY_MS = 100;
 const SPACE_RETRY_MS = 5000;
 /** For what is written meanwhile, and LevelDB's merges. */
@@ -68,7 +68,9 @@ export class StoreRebuild {
     for (const name of await disk.list(current)) {
       if (!isValueFile(name)) bytes += (await disk.sizeOf?.(join(current, name))) ?? 0;
     }
-    return bytes <= ((await disk.freeBytes?.(current)) ?? bytes);
+    const missingBytes = Math.max(0, bytes - ((await disk.freeBytes?.(current)) ?? bytes));
+    this.context.findings.missingBytes = missingBytes;
+    return missingBytes === 0;
   }
 
   async #run(target: string): Promise<void> {
@@ -76,9 +78,9 @@ export class StoreRebuild {
     const former = host.directory.current;
     await this.#copyVersions();
     for (const _ of database.mvcc.stored.touchSmallRecords()) await this.#afterFlush(() => undefined);
-    await this.#afterFlush((at) => this.#switchTo(target, at));
+    const { formerClosed } = await this.#afterFlush((at) => this.#switchTo(target, at));
     database.mvcc.retryWatches();
-    await this.verify();
+    await Promise.all([this.verify(), formerClosed]);
     // A read of history that had begun in the former store may have failed only after the switch.
     database.mvcc.retryWatches();
     await findings.repaired(signal);
@@ -99,22 +101,24 @@ export class StoreRebuild {
     }
   }
 
-  async #switchTo(target: string, at: SnapshotMeta): Promise<void> {
-    const { host, database } = this.context;
+  async #switchTo(target: string, at: SnapshotMeta): Promise<{ readonly formerClosed: Promise<void> }> {
+    const { host, database, spawn } = this.context;
     const { store, tablesSum } = database;
     await store.putInTurn(() => tablesSum.rows());
     await store.moveFilesTo(target);
     await host.directory.markCurrentDamaged();
     await host.directory.replaceCurrent(target);
     this.target = null;
-    await store.ordered.endReplacement();
+    const formerClosed = store.ordered.endReplacement();
+    spawn(formerClosed);
     await host.rebuilt(at);
     this.#endWork?.();
     this.#endWork = null;
+    return { formerClosed };
   }
 
   /** Waits while a half-applied entry keeps the state from being flushed. */
-  async #afterFlush(work: (at: SnapshotMeta) => void | Promise<void>): Promise<void> {
+  async #afterFlush<T>(work: (at: SnapshotMeta) => T | Promise<T>): Promise<T> {
     for (;;) {
       try {
         return await afterFlush(this.context, work);

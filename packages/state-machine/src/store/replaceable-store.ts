@@ -1,7 +1,7 @@
 /**
  * The ordered store of a state, which can be replaced while it is in use. LevelDB cannot drop a corrupt table, and
  * refuses all writes once it has tried to merge one. During a replacement, writes go to the new store, reads of single
- * keys fall back to the former one, and cursors fail.
+ * keys fall back to the former one, and new cursors fail. Open snapshots go on reading the former store.
  */
 import type {
   Done,
@@ -28,6 +28,10 @@ export class ReplaceableStore implements Store {
   #active: Store;
   /** Set during a replacement. It gets no more writes, so a crash falls back to it. */
   #former: Store | null = null;
+  /** The open snapshots, each with its store and a promise for its end. */
+  readonly #snapshots = new Map<StoreSnapshot, { readonly store: Store; readonly closed: Promise<void> }>();
+  /** Replaced stores that are not closed yet. */
+  readonly #retired = new Set<Store>();
 
   constructor(store: Store) {
     this.#active = store;
@@ -36,13 +40,17 @@ export class ReplaceableStore implements Store {
   /** No write may be running. */
   beginReplacement(empty: Store): void {
     this.#former = this.#active;
+    this.#retired.add(this.#active);
     this.#active = empty;
   }
 
+  /** Takes effect at once. Resolves when the former store is closed, which waits for its snapshots. */
   async endReplacement(): Promise<void> {
-    const former = this.#former;
+    const former = this.#former as Store;
     this.#former = null;
-    if (former !== null) await closeStore(former);
+    for (const { store, closed } of [...this.#snapshots.values()]) if (store === former) await closed;
+    await closeStore(former);
+    this.#retired.delete(former);
   }
 
   /** Throws during a replacement, when the store is neither complete nor the one that a start would open. */
@@ -67,14 +75,26 @@ export class ReplaceableStore implements Store {
   }
 
   cursor(range: StoreRange): StoreCursor {
-    return this.#cursor(this.#active, this.#active, range);
+    return this.#former === null ? this.#cursor(this.#active, this.#active, range) : FAILING_CURSOR;
   }
 
   snapshot(): StoreSnapshot {
     this.assertComplete();
     const store = this.#active;
     const snapshot = store.snapshot();
-    return { cursor: (range) => this.#cursor(store, snapshot, range), close: () => snapshot.close() };
+    let onClose = (): void => undefined;
+    const closed = new Promise<void>((resolve) => {
+      onClose = resolve;
+    });
+    this.#snapshots.set(snapshot, { store, closed });
+    return {
+      cursor: (range) => this.#cursor(store, snapshot, range),
+      close: () => {
+        snapshot.close();
+        this.#snapshots.delete(snapshot);
+        onClose();
+      },
+    };
   }
 
   clear(range: StoreRange, done: Done): void {
@@ -86,7 +106,7 @@ export class ReplaceableStore implements Store {
   }
 
   close(done: Done): void {
-    Promise.all([closeStore(this.#active), this.endReplacement()]).then(() => done(null), done);
+    Promise.all([this.#active, ...this.#retired].map(closeStore)).then(() => done(null), done);
   }
 
   #get(store: Store, key: Uint8Array): Uint8Array | undefined {
@@ -98,7 +118,6 @@ export class ReplaceableStore implements Store {
   }
 
   #cursor(store: Store, view: Pick<Store, 'cursor'>, range: StoreRange): StoreCursor {
-    if (this.#former !== null || store !== this.#active) return FAILING_CURSOR;
     const cursor = view.cursor(range);
     return {
       next: (maxRecords, done) =>

@@ -93,6 +93,13 @@ export class ValueStore implements Store {
     return this.#verify({ key, value }) === null ? value : undefined;
   }
 
+  /** Like `readIntact`, but blocking, which takes a fraction of the processor time. */
+  readIntactSync(key: Uint8Array): Uint8Array | undefined {
+    const stored = this.#storedIfReadable(key);
+    const record = stored && this.resolve({ key, value: stored });
+    return record && this.#verify(record) === null ? record.value : undefined;
+  }
+
   /** The records of a range, without the corrupt ones. */
   async *intactRecords(range: StoreRange): AsyncGenerator<readonly StoreRecord[]> {
     for await (const records of batchesOf(this.#cursor(range, asRead), RECORDS_A_STEP)) {
