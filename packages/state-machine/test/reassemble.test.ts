@@ -87,7 +87,7 @@ test('three states that are damaged in disjoint places give each other back, at 
       expect(states.map(text)).toContainEqual(await reassembled(sources[0] as RecordSource, sources.slice(1), index));
     },
   );
-  await fc.assert(property, { numRuns: 30 });
+  await fc.assert(property, { numRuns: 60 });
 });
 
 test('a truncated and overwritten value file is completed from a peer', async () => {

@@ -16,6 +16,8 @@ export enum Field {
   holders,
   /** The lowest revision whose compaction drops it, by the rule of `KeyEntry.countDroppedBy`; Infinity if none does. */
   droppedAt,
+  /** 1 for a put that no update or tombstone of the same generation follows; else 0. */
+  isOpenEnded,
   /** The row of the next version of its key; 0 if there is none. */
   next,
 }
@@ -40,6 +42,7 @@ export class PooledVersions {
     this.set(row, Field.hash, sumOfRecord(record).low);
     this.set(row, Field.holders, holders);
     this.set(row, Field.droppedAt, isTombstone(value) ? main + 1 : Number.POSITIVE_INFINITY);
+    this.set(row, Field.isOpenEnded, isTombstone(value) ? 0 : 1);
     const key = keyOf(keyBytesOf(value));
     const known = this.keys.get(key);
     if (known !== undefined) this.supersede(known.version, row, createRevisionOf(value));
@@ -63,8 +66,8 @@ export class PooledVersions {
 
   private supersede(row: number, next: number, nextCreateRevision: number): void {
     const main = this.get(row, Field.main);
-    // If the key was created again, this is a tombstone, or every copy has compacted the one that followed it.
-    const endedAt = nextCreateRevision > main ? main : this.get(next, Field.main);
+    const endedAt = this.get(next, Field.main);
+    if (nextCreateRevision <= main) this.set(row, Field.isOpenEnded, 0);
     this.set(row, Field.next, next);
     this.set(row, Field.droppedAt, Math.min(this.get(row, Field.droppedAt), Math.max(endedAt, main + 1)));
   }

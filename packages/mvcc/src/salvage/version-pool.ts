@@ -101,13 +101,14 @@ export class VersionPool {
     const { garbage, targets, ghosts } = survey;
     const holders = pooled.get(row, Field.holders);
     const droppedAt = pooled.get(row, Field.droppedAt);
+    const isOldAndOpen = pooled.get(row, Field.isOpenEnded) === 1 && pooled.get(row, Field.main) < compacted;
     survey.count++;
     survey.sum = (survey.sum + pooled.get(row, Field.hash)) >>> 0;
     if (droppedAt <= compacted) {
       garbage.push(row);
       // A round that has passed this version and left it has a lower target.
       if ((holders & base) !== 0 && droppedAt <= (targets.at(-1) as number)) targets.push(droppedAt - 1);
-    } else if (!Number.isFinite(droppedAt) && pooled.get(row, Field.main) < compacted && holders !== this.allHolders) {
+    } else if (isOldAndOpen && holders !== this.allHolders) {
       if (!ghosts.has(holders)) ghosts.set(holders, []);
       ghosts.get(holders)?.push(row);
     }
@@ -134,22 +135,33 @@ export class VersionPool {
 
   /** Lists of garbage of which the base may have removed a prefix, with the sum of each prefix. */
   private async *removalOrders(base: number, { garbage, targets }: Survey) {
-    const { pooled } = this;
-    for (const target of targets.slice(0, MAX_TARGETS)) {
-      // The base has not removed what it still has, unless it has lost the deletion.
-      for (const spared of [base, 0]) {
-        const rows: number[] = [];
-        const sums = [0];
-        for (const row of garbage) {
-          if (++this.visited % ROWS_A_TURN === 0) await this.pause();
-          if (pooled.get(row, Field.droppedAt) > target || (pooled.get(row, Field.holders) & spared) !== 0) continue;
-          sums.push(((sums[rows.length] as number) + pooled.get(row, Field.hash)) >>> 0);
-          rows.push(row);
-        }
-        yield { rows, sums };
-        await this.pause();
+    for (const bound of targets.slice(0, MAX_TARGETS)) {
+      // The base may have lost deletions, and so have what it had removed.
+      yield await this.removable(garbage, bound, 0);
+      // It may also have lost the versions that show how low the target was.
+      for (let target = bound, tries = 0; target >= 0 && tries < MAX_TARGETS; tries++) {
+        const order = await this.removable(garbage, target, base);
+        yield order;
+        target = order.lastDroppedAt - 1;
       }
     }
+  }
+
+  /** The garbage that a round at `target` removes, except what the holders in `spared` have. */
+  private async removable(garbage: readonly number[], target: number, spared: number) {
+    const { pooled } = this;
+    const rows: number[] = [];
+    const sums = [0];
+    let lastDroppedAt = 0;
+    for (const [position, row] of garbage.entries()) {
+      if (position % ROWS_A_TURN === 0) await this.pause();
+      const droppedAt = pooled.get(row, Field.droppedAt);
+      if (droppedAt > target || (pooled.get(row, Field.holders) & spared) !== 0) continue;
+      lastDroppedAt = Math.max(lastDroppedAt, droppedAt);
+      sums.push(((sums[rows.length] as number) + pooled.get(row, Field.hash)) >>> 0);
+      rows.push(row);
+    }
+    return { rows, sums, lastDroppedAt };
   }
 
   private *without(meta: Meta, excluded: Rows['lists']): ReturnType<VersionChoice['versions']> {
