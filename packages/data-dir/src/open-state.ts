@@ -15,6 +15,7 @@ import type { DataDirectory } from './data-directory.js';
 import type { KnownMembers } from './known-members.js';
 import { matchLogAndState } from './log-and-state.js';
 import type { Logger } from './logger.js';
+import { dropKeptLogs, keepFaultyLogs } from './store-logs.js';
 
 export interface StatePlace {
   readonly directory: DataDirectory;
@@ -53,7 +54,7 @@ export async function openState(
   const { log, known } = context;
   const { disk = systemDisk } = place;
   const states = place.states ?? (await StateDirectory.open(place.directory.state, disk));
-  const fault = await disk.findStoreFault(states.current);
+  const fault = await keepFaultyLogs(states);
   /** Adds the damaged file, if there is one. */
   const located = (damage: string): string =>
     fault === null ? damage : `${damage} (${relative(config.dataDir, states.current)}/${fault})`;
@@ -79,6 +80,7 @@ export async function openState(
   const state = await open();
   try {
     const agreement = matchLogAndState(log, state.durable);
+    if (agreement.kind !== 'state-behind') await dropKeptLogs(states);
     if (agreement.kind === 'agree') return state;
     if (agreement.kind === 'log-behind') {
       if (!canRecoverFromPeers(known)) throw damagedLogError(config.dataDir, agreement.damage);

@@ -16,6 +16,7 @@ import type { WalLevel } from '@understudy/wal-level';
 import { ConfigError } from './config-error.js';
 import type { DataDirectory } from './data-directory.js';
 import { copyDisk } from './replace-member.js';
+import { keepFaultyLogs } from './store-logs.js';
 
 /** The folder of a member in which a salvage keeps the damaged states. Nothing deletes it. */
 export const ORIGINALS = 'before-salvage';
@@ -35,6 +36,7 @@ export async function openSurvivorState(
   mode: RecoveryMode,
 ): Promise<SurvivorState> {
   const directory = await StateDirectory.open(copy.state, copyDisk);
+  await keepFaultyLogs(directory);
   const found: string[] = [];
   const state = await ReplicatedState.open({ directory, mvccOptions: {}, onDamage: (damage) => found.push(damage) });
   const { index } = state.durable;

@@ -1,7 +1,9 @@
 import { createHash } from 'node:crypto';
-import { mkdir, mkdtemp, readdir, readFile, rename, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { ReplicatedState, StateDirectory } from '@understudy/state-machine';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { openDataDirectory } from '../src/data-directory.js';
 import { restoreSnapshot } from '../src/restore-snapshot.js';
@@ -51,6 +53,23 @@ it('needs no salvage if its damaged state still has all records', async () => {
   await rm(join(dataDir, 'member', 'state', 'CURRENT'));
   await recoverSurvivor(dataDir);
   expect(await inspectSurvivor(dataDir)).toMatchObject({ removed: [], revision: 2 });
+});
+
+it('keeps the intact records beside a flipped bit in the log of its LevelDB', async () => {
+  const directory = await StateDirectory.open(join(dataDir, 'member', 'state'));
+  const state = await ReplicatedState.open({ directory, mvccOptions: {} });
+  // LevelDB skips the rest of a block of 32 KiB, so the later flushes must reach beyond it.
+  for (let n = 0; n < 600; n++) {
+    const [key, value] = [Buffer.from(`<key ${n}>`), Buffer.alloc(100)];
+    state.mvcc.put({ key, value, lease: 0n, prevKv: false, ignoreValue: false, ignoreLease: false });
+    if (n % 200 === 199) await promisify(state.flush).call(state);
+  }
+  await state.close();
+  const log = join(directory.current, (await readdir(directory.current)).find((name) => name.endsWith('.log')) ?? '');
+  const bytes = await readFile(log);
+  bytes.write('=', bytes.indexOf('<key 5>'));
+  await writeFile(log, bytes);
+  expect(await inspectSurvivor(dataDir)).toMatchObject({ revision: 602 });
 });
 
 it('is left unchanged, with the id of its cluster, if the recovery fails', async () => {

@@ -34,7 +34,9 @@ interface Run {
 
 export async function readDamagedLevel(directory: string): Promise<DamagedStore> {
   const level = new DamagedLevel();
-  await level.load((await filesInUse(directory)).map((name) => join(directory, name)));
+  // The owner of a store may have kept a broken log from LevelDB, which would have deleted it.
+  const keptLogs = (await readdir(directory)).filter((name) => name.endsWith('.kept.log'));
+  await level.load([...(await filesInUse(directory)), ...keptLogs].map((name) => join(directory, name)));
   return level;
 }
 
