@@ -6,6 +6,7 @@ export const SLOW_FILES: readonly string[] = [
   'apps/ctl/test/e2e/backup.test.ts',
   'apps/ctl/test/e2e/recover-damaged.test.ts',
   'apps/ctl/test/e2e/recover.test.ts',
+  'apps/ctl/test/e2e/scrub.test.ts',
   'apps/ctl/test/e2e/users.test.ts',
   'apps/ctl/test/e2e/wal-engines.test.ts',
   'apps/server/test/code-cache.test.ts',

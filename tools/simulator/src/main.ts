@@ -4,12 +4,14 @@
  * found, 2 for a wrong command line, 130 after an interruption.
  */
 import { Command, type CommanderError, InvalidArgumentError, Option } from 'commander';
+import { corruptionPlanOf } from './corruption/plan.js';
+import { runCorruption } from './corruption/run.js';
 import { lifeOf, live } from './lives/life.js';
 import { huntAll } from './mutants/hunt.js';
 import { inLives } from './mutants/mutant.js';
 import { MUTANTS } from './mutants/mutants.js';
 import { type Plan, plainPlanOf, planOf, run } from './run.js';
-import { CLUSTER_CASES, LIFE_CASES } from './runs/cases.js';
+import { CLUSTER_CASES, CORRUPTION_CASES, LIFE_CASES } from './runs/cases.js';
 import { Session, type SessionOptions } from './runs/session.js';
 import type { AnyPlan, Simulator } from './runs/simulator.js';
 
@@ -17,6 +19,7 @@ interface SimOptions extends SessionOptions {
   readonly seed?: number;
   readonly case?: string;
   readonly lives: boolean;
+  readonly corruption: boolean;
 }
 
 const USAGE_ERROR = 2;
@@ -48,6 +51,11 @@ const program = new Command('sim')
       .default(false)
       .conflicts('plain'),
   )
+  .addOption(
+    new Option('--corruption', 'whole servers whose states are corrupted while they run')
+      .default(false)
+      .conflicts(['plain', 'lives']),
+  )
   .option('--plain', 'always three voters, 20 operations a second and ordinary limits: for measuring speed', false)
   .addHelpText('after', '\nA seed that breaks an invariant is shrunk, kept under cases/ and runs first from then on.')
   .addHelpText('after', 'Exit codes: 0 all held, 1 an invariant broke, 2 wrong command line, 130 interrupted.')
@@ -57,9 +65,7 @@ const program = new Command('sim')
     const seed = options.seed ?? seedOfEnvironment(options);
     if (seed === undefined && options.case === undefined && options.trace)
       program.error('error: --trace needs --seed or --case: it is for one run');
-    process.exitCode = options.lives
-      ? await start(new Session('lives', { planOf: lifeOf, run: live }, LIFE_CASES, options), seed, options)
-      : await start(new Session('clusters', clusters(options), CLUSTER_CASES, options), seed, options);
+    process.exitCode = await startKind(seed, options);
   });
 
 program
@@ -118,6 +124,15 @@ function seedOfEnvironment({ case: name, minutes }: SimOptions): number | undefi
 
 function clusters({ plain }: SimOptions): Simulator<Plan> {
   return { planOf: plain ? plainPlanOf : planOf, run };
+}
+
+function startKind(seed: number | undefined, options: SimOptions): Promise<number> {
+  if (options.lives)
+    return start(new Session('lives', { planOf: lifeOf, run: live }, LIFE_CASES, options), seed, options);
+  if (!options.corruption)
+    return start(new Session('clusters', clusters(options), CLUSTER_CASES, options), seed, options);
+  const simulator = { planOf: corruptionPlanOf, run: runCorruption };
+  return start(new Session('corruption', simulator, CORRUPTION_CASES, options), seed, options);
 }
 
 function start<P extends AnyPlan>(

@@ -9,7 +9,7 @@ const MAX_SEEDS = 2_000;
 const THREADS = 2;
 const TIMEOUT = 1_800_000;
 
-const mutants = [...MUTANTS.filter(({ runs }) => runs !== 'lives'), ...MUTANTS.map(inLives)];
+const mutants = [...MUTANTS.filter(({ runs = 'clusters' }) => runs === 'clusters'), ...MUTANTS.map(inLives)];
 const rows = mutants.map(({ name, runs = 'clusters' }, at) => [name, runs, at] as const);
 let hunts: Promise<Kill>[];
 

@@ -5,11 +5,16 @@ import { DATA_DIR } from '../machines/first-flags.js';
 export const WAL = `${DATA_DIR}/member/wal`;
 export const SEGMENTS = `${WAL}/segments`;
 export const IDENTITY = `${WAL}/identity`;
-const STATES = `${DATA_DIR}/member/state`;
+export const STATES = `${DATA_DIR}/member/state`;
+
+export function currentPath(files: MemoryFiles): string {
+  return `${STATES}/${Buffer.from(fileAt(files, `${STATES}/CURRENT`).content)
+    .toString()
+    .trim()}`;
+}
 
 export function currentState(files: MemoryFiles): { readonly path: string; readonly medium: MemoryMedium } {
-  const name = Buffer.from(fileAt(files, `${STATES}/CURRENT`).content).toString();
-  const path = `${STATES}/${name.trim()}`;
+  const path = currentPath(files);
   const medium = files.get(path);
   if (!(medium instanceof MemoryMedium)) throw new Error(`a member has no state ${path}`);
   return { path, medium };

@@ -27,6 +27,8 @@ export class Drive {
   fullSinceMs: number | null = null;
   /** Since when a write to the log has been under way; null if there is none. */
   logWaitsSinceMs: number | null = null;
+  /** The media of stores that refuse all writes until they are opened again, as LevelDB does after a failed merge. */
+  readonly corruptStores = new Set<unknown>();
   private readonly busyUntilMs = { files: 0, stores: 0 };
 
   /** When a step that begins now ends. The steps of one queue end in their order. */
@@ -83,8 +85,11 @@ export class DriveDisk extends MemoryDisk {
     const dispatch = this.dispatchIn('stores');
     const store = await new MemoryDisk({ files: this.files, dispatch }).openStore(folder);
     const batch = store.batch.bind(store);
+    const medium = this.files.get(folder);
+    this.drive.corruptStores.delete(medium);
     store.batch = (writes, options, done) => {
-      const failure = this.drive.takeFailure('state');
+      const isCorrupt = this.drive.corruptStores.has(medium);
+      const failure = isCorrupt ? new StoreError('corrupted', 'a table is corrupt') : this.drive.takeFailure('state');
       if (failure === null) batch(writes, options, done);
       else dispatch(() => done(failure));
     };

@@ -20,6 +20,7 @@ const LIVES_ENTRY = fileURLToPath(new URL('../lives/life.ts', import.meta.url));
 const WORKERS = {
   clusters: fileURLToPath(new URL('../runs/cluster-worker.ts', import.meta.url)),
   lives: fileURLToPath(new URL('../runs/life-worker.ts', import.meta.url)),
+  corruption: fileURLToPath(new URL('../runs/corruption-worker.ts', import.meta.url)),
 };
 
 const LEVEL = createRequire(join(ROOT, 'packages/store/package.json')).resolve('level');

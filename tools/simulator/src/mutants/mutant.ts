@@ -10,8 +10,8 @@ export interface Edit {
   readonly replace: string;
 }
 
-/** Runs of clusters, or lives of fleets. */
-export type RunKind = 'clusters' | 'lives';
+/** Runs of clusters, lives of fleets, or runs of whole servers with corrupt disks. */
+export type RunKind = 'clusters' | 'lives' | 'corruption';
 
 export interface Mutant {
   readonly name: string;
@@ -26,5 +26,6 @@ export interface Mutant {
 
 /** The same mistake, to be found on whole servers. */
 export function inLives(mutant: Mutant): Mutant {
+  if (mutant.runs === 'corruption') return mutant;
   return { ...mutant, edits: mutant.serverEdits ?? mutant.edits, runs: 'lives' };
 }

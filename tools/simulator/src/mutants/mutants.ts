@@ -1,5 +1,6 @@
 /** The known mistakes that the simulator must find: in the core, the runtime, the log, the state and the fleet. */
 import { CORE_MUTANTS } from './core-mutants.js';
+import { CORRUPTION_MUTANTS } from './corruption-mutants.js';
 import { FLEET_MUTANTS } from './fleet-mutants.js';
 import type { Mutant } from './mutant.js';
 import { RECOVERY_MUTANTS } from './recovery-mutants.js';
@@ -14,4 +15,5 @@ export const MUTANTS: readonly Mutant[] = [
   ...STATE_MUTANTS,
   ...FLEET_MUTANTS,
   ...WEAR_MUTANTS,
+  ...CORRUPTION_MUTANTS,
 ];

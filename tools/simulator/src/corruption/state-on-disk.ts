@@ -1,0 +1,72 @@
+/** Reads a member's state from its files, without the server. */
+import { verifyRecord } from '@understudy/mvcc';
+import { crc32c, type StoreRecord } from '@understudy/store';
+import { MemoryFile, type MemoryFiles, MemoryMedium } from '@understudy/store/testing';
+import { currentPath, STATES } from '../lives/member-files.js';
+
+const APPLIED_KEY = Uint8Array.of(1);
+const MVCC_PREFIX = 0x10;
+const VERSION_KIND = 3;
+
+export interface ValuePlace {
+  readonly file: MemoryFile;
+  readonly at: number;
+  readonly end: number;
+}
+
+export function isVersion({ key }: StoreRecord): boolean {
+  return key[0] === MVCC_PREFIX && key[1] === VERSION_KIND;
+}
+
+export class StateOnDisk {
+  /** The state in use; null while it is being made. */
+  static current(files: MemoryFiles): StateOnDisk | null {
+    return StateOnDisk.all(files).find(({ path }) => path === currentPath(files)) ?? null;
+  }
+
+  /** Also those that are set aside or being built. */
+  static all(files: MemoryFiles): StateOnDisk[] {
+    return files.names(STATES).flatMap((name) => {
+      const medium = files.get(`${STATES}/${name}`);
+      return medium instanceof MemoryMedium ? new StateOnDisk(files, `${STATES}/${name}`, medium) : [];
+    });
+  }
+
+  private constructor(
+    private readonly files: MemoryFiles,
+    private readonly path: string,
+    readonly medium: MemoryMedium,
+  ) {}
+
+  /** Null if the record is missing or corrupt. */
+  get applied(): { readonly index: number } | null {
+    const bytes = Buffer.from(this.medium.get(APPLIED_KEY) ?? []);
+    const isIntact = bytes.length > 4 && crc32c(bytes.subarray(0, -4)) === bytes.readUInt32LE(bytes.length - 4);
+    return isIntact ? JSON.parse(bytes.subarray(1, -4).toString()) : null;
+  }
+
+  /** Null unless the record is a pointer into a file that exists. */
+  placeOf({ value }: StoreRecord): ValuePlace | null {
+    if (value.length !== 15 || value[0] !== 0xff) return null;
+    const pointer = Buffer.from(value);
+    const file = this.files.get(`${this.path}/${String(pointer.readUIntBE(1, 6)).padStart(6, '0')}.values`);
+    const at = pointer.readUInt32BE(7);
+    return file instanceof MemoryFile ? { file, at, end: at + pointer.readUInt32BE(11) } : null;
+  }
+
+  /** Undefined if the record is missing, or fails its checksum. */
+  intact(key: Uint8Array): Uint8Array | undefined {
+    const stored = this.medium.get(key);
+    if (stored === undefined || key[0] !== MVCC_PREFIX) return stored;
+    const place = this.placeOf({ key, value: stored });
+    const value = place === null ? stored : place.file.content.subarray(place.at, place.end);
+    return verifyRecord(key, value) === null ? value : undefined;
+  }
+
+  /** A checksum over all records, and how many of them are corrupt. Members at rest have the same. */
+  digest(): { readonly sum: number; readonly corrupt: number } {
+    const values = this.medium.view().map(({ key }) => this.intact(key));
+    const intact = values.filter((value) => value !== undefined);
+    return { sum: intact.reduce((sum, value) => crc32c(value, sum), 0), corrupt: values.length - intact.length };
+  }
+}

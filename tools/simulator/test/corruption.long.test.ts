@@ -1,0 +1,15 @@
+import { expect, test } from 'vitest';
+import { CORRUPTIONS } from '../src/corruption/plan.js';
+import { corruptionRuns } from './corruption-runs.js';
+
+const HOUR_MS = 3_600_000;
+
+test('five hours of every kind of corruption lose nothing', { timeout: HOUR_MS }, async () => {
+  const { violations, tally } = await corruptionRuns({
+    maxSeeds: Number.POSITIVE_INFINITY,
+    maxSimulatedMs: 5 * HOUR_MS,
+    threads: 2,
+  });
+  expect(violations).toEqual([]);
+  expect(CORRUPTIONS.filter((kind) => (tally.faults.get(kind) ?? 0) < 100)).toEqual([]);
+});
