@@ -108,22 +108,18 @@ class CorruptionRun {
 
   private unrest(): Violation | null {
     const { machines, leader } = this.fleet;
-    const sums = new Set<number>();
+    let first: StateOnDisk | undefined;
     for (const { name, peer, files } of machines) {
-      const [digest, ...more] = StateOnDisk.all(files).map((state) => state.digest());
-      if (peer === null || peer.member.isCorrupt || digest?.corrupt !== 0 || more.length > 0) {
-        const facts = JSON.stringify([
-          peer?.member.repair.obstacle,
-          peer?.state.integrity.status().corruption,
-          digest,
-          ...more,
-        ]);
-        return new Violation('repairs-itself', `${name} is not repaired: ${facts}`);
+      const [state, ...more] = StateOnDisk.all(files);
+      if (peer === null || peer.member.isCorrupt || state?.corruptRecords !== 0 || more.length > 0) {
+        const facts = `${state?.corruptRecords} corrupt records and ${more.length} more states`;
+        return new Violation('repairs-itself', `${name} has ${facts}; it waits for: ${peer?.member.repair.obstacle}`);
       }
       if (peer.state.mvcc.stats().compacting) return new Violation('compaction-ends', `${name} is still compacting`);
-      sums.add(digest.sum);
+      first ??= state;
+      const difference = state.differenceFrom(first);
+      if (difference !== null) return new Violation('repairs-itself', `${name} differs: ${difference}`);
     }
-    if (sums.size > 1) return new Violation('repairs-itself', 'the records of the members differ');
     return leader !== null && this.clients.areWatchesCurrent
       ? null
       : new Violation('liveness', 'nobody leads, or a watch lacks events');

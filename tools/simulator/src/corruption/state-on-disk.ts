@@ -39,7 +39,7 @@ export class StateOnDisk {
   ) {}
 
   /** Null if the record is missing or corrupt. */
-  get applied(): { readonly index: number } | null {
+  get applied(): { readonly index: number; readonly tablesSum: { readonly sum: number } } | null {
     const bytes = Buffer.from(this.medium.get(APPLIED_KEY) ?? []);
     const isIntact = bytes.length > 4 && crc32c(bytes.subarray(0, -4)) === bytes.readUInt32LE(bytes.length - 4);
     return isIntact ? JSON.parse(bytes.subarray(1, -4).toString()) : null;
@@ -63,10 +63,23 @@ export class StateOnDisk {
     return verifyRecord(key, value) === null ? value : undefined;
   }
 
-  /** A checksum over all records, and how many of them are corrupt. Members at rest have the same. */
-  digest(): { readonly sum: number; readonly corrupt: number } {
-    const values = this.medium.view().map(({ key }) => this.intact(key));
-    const intact = values.filter((value) => value !== undefined);
-    return { sum: intact.reduce((sum, value) => crc32c(value, sum), 0), corrupt: values.length - intact.length };
+  /** The server's own tables count as one record, since only their sum can verify them. */
+  get corruptRecords(): number {
+    const records = this.medium.view();
+    const rows = records.filter(({ key }) => key[0] !== MVCC_PREFIX && key[0] !== APPLIED_KEY[0]);
+    const sum = rows.reduce((total, { key, value }) => (total + crc32c(value, crc32c(key))) >>> 0, 0);
+    return (
+      records.filter(({ key }) => this.intact(key) === undefined).length + Number(sum !== this.applied?.tablesSum.sum)
+    );
+  }
+
+  /** Describes a difference of the key-value states; null if there is none. The tables may change for ever. */
+  differenceFrom(other: StateOnDisk): string | null {
+    for (const { key } of [...this.medium.view(), ...other.medium.view()]) {
+      if (key[0] !== MVCC_PREFIX) continue;
+      const [own, theirs] = [this, other].map((state) => Buffer.from(state.intact(key) ?? []).toString('latin1'));
+      if (own !== theirs) return `record ${Buffer.from(key).toString('hex')} is ${JSON.stringify([own, theirs])}`;
+    }
+    return null;
   }
 }
