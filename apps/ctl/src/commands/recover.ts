@@ -45,7 +45,9 @@ export function survivorLines(survivor: Survivor): string[] {
   const { memberId, formerClusterId, lastIndex, lastTerm, knownCommitted, revision, removed, damage } = survivor;
   const lines = [
     `member ${hexId(memberId)} of cluster ${hexId(formerClusterId)}`,
-    `kept: ${survivor.salvage ? 'the intact records' : 'everything'} up to index ${lastIndex} of term ${lastTerm}, revision ${revision}`,
+    survivor.salvage
+      ? `kept: only a part, see below; the new revision is ${revision}`
+      : `kept: everything up to index ${lastIndex} of term ${lastTerm}, revision ${revision}`,
   ];
   if (knownCommitted < lastIndex) {
     lines.push(

@@ -4,8 +4,11 @@ import { quoted } from './byte-text.js';
 
 export function salvageLines(salvage: NonNullable<Survivor['salvage']>): string[] {
   const { keys, records, unaccounted, replayedEntries, areTablesInDoubt, isAuthEnabled, originals } = salvage;
+  const count =
+    unaccounted > 0 || replayedEntries === null ? `UNKNOWN, of which ${keys.length} can be named` : keys.length;
   const lines = [
-    `the state is damaged, and only its intact records are kept; lost keys: ${keys.length}`,
+    `the state is damaged, and only its intact records are kept; lost keys: ${count}`,
+    'prefer a survivor that needs no salvage, even if its log ends a little earlier',
     ...keys.map(({ key, isGuessed }) => `lost key: ${quoted(key)}${isGuessed ? ' (?)' : ''}`),
     keys.some(({ isGuessed }) => isGuessed) &&
       '(?) the name is from the corrupt record; if it is garbled, the real key is missing or has an older value',
@@ -17,7 +20,7 @@ export function salvageLines(salvage: NonNullable<Survivor['salvage']>): string[
     unaccounted > 0 &&
       `lost records without a name: at least ${unaccounted}; their keys may be missing, have an older value, or be back after a deletion`,
     replayedEntries === null &&
-      'lost: the writes after the last intact flush, since the log does not continue from there',
+      `lost: all writes after revision ${salvage.intactRevision}, since the log does not continue from there`,
     (replayedEntries ?? 0) > 0 &&
       `entries applied again: ${replayedEntries}; one that compares a lost value may have another result`,
     areTablesInDoubt && 'the records of members, policy and standbys cannot be verified: check them afterwards',

@@ -24,6 +24,8 @@ export interface Losses {
   readonly records: KvSalvage['lostRecords'];
   /** At least so many more records are lost or surplus: their keys may be missing, older, or back after a deletion. */
   readonly unaccounted: number;
+  /** The revision of the damaged state. */
+  readonly intactRevision: number;
   /** The entries of the log that were applied again; null if it is unknown where the state ends, so that none were. */
   readonly replayedEntries: number | null;
   /** Members, policy, standbys and events do not match their sum. */
@@ -79,6 +81,7 @@ export async function salvageState({ directory, memberId, log }: SalvageSource):
       keys,
       records: kv.lostRecords,
       unaccounted: kv.unaccounted(applied?.recordsSum?.records),
+      intactRevision: kv.revision,
       replayedEntries: replayFrom && Math.max(0, log.lastIndex - replayFrom.index),
       areTablesInDoubt: tables.value().sum !== applied?.tablesSum.sum,
       isAuthEnabled: mvcc.auth.enabled,
