@@ -392,6 +392,7 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
         this.#index = this.#keepIndex(null);
         await this.#index?.start();
       },
+      saveIndex: () => this.#index?.saveSoon(),
       fail: (error) => this.#failed(error),
     };
   }

@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
 import { truncate } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { CompareResult, CompareTarget, verifyRecord } from '@understudy/mvcc';
@@ -77,6 +78,27 @@ describe('a corrupt version', () => {
     await compact(own);
     await own.healthy();
     await own.restart();
+  });
+
+  it('is repaired from the cache if no peer has it', async () => {
+    const own = await replica();
+    own.read(10);
+    await own.corrupt(10);
+    await own.state.integrity.verify();
+    await own.healthy();
+    await own.restart();
+    expect(own.read(10)).toEqual(contentOf(10));
+  });
+
+  it('without any copy is named by its key, and does not keep a small state from opening', async () => {
+    const own = await replica();
+    await own.restart({ indexedRecords: 10_000 });
+    await own.corrupt(10);
+    await own.state.integrity.verify();
+    await until(() => expect(existsSync(`${own.directory.current}.index`)).toBe(true));
+    expect(own.corruption?.lackingKeys).toEqual([keyOf(10)]);
+    await own.restart({ indexedRecords: 10_000 });
+    expect(own.read(12)).toEqual(contentOf(12));
   });
 
   it('keeps its value file through a defragmentation, until it is repaired', async () => {

@@ -21,6 +21,8 @@ describe('the ordered store is rebuilt, and loses nothing, after', () => {
     ['the deletion of a value file', async (own) => rm(await first(own, '.values'))],
     ['a flipped bit in its log', async (own) => overwrite(await first(own, '.log'), 30, Buffer.from('??'))],
     ['damage to its CURRENT', (own) => overwrite(join(own.directory.current, 'CURRENT'), 0, Buffer.from('?'))],
+    ['the deletion of its whole directory', (own) => rm(own.directory.current, { recursive: true })],
+    ['the deletion of the file that names it', (own) => rm(join(own.root, 'CURRENT'))],
     ['the loss of a lease', change({ type: 'del', key: Uint8Array.of(0x10, 2, 0, 0, 0, 0, 0, 0, 0, 7) })],
     [
       'a foreign row in a table of the host',

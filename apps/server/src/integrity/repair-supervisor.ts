@@ -129,8 +129,11 @@ export class RepairSupervisor {
   }
 
   #waitFor(obstacle: string): void {
-    const { repair, logger } = this.#deps.member;
-    if (obstacle !== '' && obstacle !== repair.obstacle) logger.warn(`the repair of the state waits: ${obstacle}`);
+    const { repair, logger, state } = this.#deps.member;
+    // Only the log names keys: the status is open to users who may not read them.
+    const keys = state.integrity.status().corruption?.lackingKeys.map((key) => Buffer.from(key).toString());
+    if (obstacle !== '' && obstacle !== repair.obstacle)
+      logger.warn({ keys }, `the repair of the state waits: ${obstacle}`);
     repair.obstacle = obstacle;
   }
 }

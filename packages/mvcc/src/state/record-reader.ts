@@ -55,7 +55,8 @@ export class RecordReader {
     }
   }
 
-  private inMemory(entry: KeyEntry, position: number): Uint8Array | null {
+  /** Like `peek`; null if the store would have to be read. */
+  inMemory(entry: KeyEntry, position: number): Uint8Array | null {
     if (!entry.isNewest(position)) return this.log.view(entry.mainAt(position), entry.subAt(position));
     return entry.main >= this.log.first ? this.log.view(entry.main, entry.mark >>> 1) : this.cache.view(entry);
   }

@@ -79,6 +79,13 @@ export class StoredRecords {
     return this.isFlushed(main, sub) && this.checksumOf(keyOf(keyBytesOf(value)), main, sub) === checksumOf(value);
   }
 
+  /** A copy of a version that `needs` says is needed, if the cache has it. */
+  cached({ key, main, sub }: StoredVersion): Uint8Array | undefined {
+    const entry = this.state.index.get(key);
+    const view = entry && this.state.reader.inMemory(entry, entry.countBeforeVersion(main, sub));
+    return view ? Buffer.from(view) : undefined;
+  }
+
   /** A copy of the version with this store key, if it is applied and not flushed yet. */
   unflushed(key: Uint8Array): Uint8Array | undefined {
     if (!this.isVersionKey(key)) return undefined;

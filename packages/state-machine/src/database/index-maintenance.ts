@@ -38,6 +38,7 @@ export class IndexMaintenance {
   /** A save suspends compaction, so the two take turns. */
   readonly #gate = new CompactionGate();
   #checking: Promise<void> = Promise.resolve();
+  #isRequested = false;
   #stepBeganMs = 0;
   #rest: NodeJS.Timeout | undefined;
 
@@ -82,6 +83,12 @@ export class IndexMaintenance {
     this.#saveAtRest();
   }
 
+  /** Saves the index, however small the state is: now, or after a later flush. */
+  saveSoon(): void {
+    this.#isRequested = true;
+    this.flushed(null);
+  }
+
   /** Resolves when nothing uses the state any more. */
   async end(): Promise<void> {
     this.#end.abort();
@@ -104,6 +111,7 @@ export class IndexMaintenance {
   #isDue(staleShare: number): boolean {
     const { records, bytes, putBytes, removed } = this.mvcc.stats();
     const { exists, isInvalid, isLost, dropLists } = this.folder;
+    if (this.#isRequested) return true;
     if (isInvalid || (!exists && records < this.minRecords && bytes < MIN_STALE_BYTES)) return false;
     if (isLost || dropLists >= MAX_DROP_LISTS) return true;
     if (putBytes - this.#coveredPutBytes >= Math.max(MIN_STALE_BYTES, records * STALE_BYTES_A_RECORD)) return true;
@@ -136,6 +144,7 @@ export class IndexMaintenance {
 
   async #save(): Promise<void> {
     if (!this.#gate.tryPass(this.mvcc)) return;
+    this.#isRequested = false;
     this.#covered = this.#written;
     const { putBytes, removed, bytes, keys } = this.mvcc.stats();
     this.#coveredPutBytes = putBytes;

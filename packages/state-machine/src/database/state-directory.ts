@@ -109,6 +109,11 @@ export class StateDirectory {
     return join(this.#root, this.#current);
   }
 
+  /** False if the next start would not find the database in use. */
+  async isCurrentNamed(): Promise<boolean> {
+    return (await readText(join(this.#root, CURRENT_FILE), this.disk))?.trim() === this.#current;
+  }
+
   /** A complete snapshot that is not installed yet; null if there is none. */
   get staged(): StagedSnapshot | null {
     return this.#staged === null || this.#staged.directory === this.#current ? null : this.#staged;

@@ -19,6 +19,8 @@ export interface IntegrityHost {
   /** Flushes are not durable from this call until `rebuilt`. */
   rebuilding(): Promise<void>;
   rebuilt(durable: SnapshotMeta): Promise<void>;
+  /** With a saved index that has the corrupt versions, the state opens at the next start. */
+  saveIndex(): void;
   /** The member must stop. */
   fail(error: Error): void;
 }

@@ -28,6 +28,8 @@ export interface Corruption {
   readonly records: number;
   /** The last attempt found no copy of some records on any peer that answered. */
   readonly lacksCopies: boolean;
+  /** The clients' keys of the first few of those records. */
+  readonly lackingKeys: readonly Uint8Array[];
   /** So much is corrupt that a snapshot from a healthy member would be faster. */
   readonly isWide: boolean;
   /** The free disk space that a rebuild of the store waits for; 0 if it waits for none. */

@@ -15,6 +15,7 @@ export class Findings {
   hasOverflowed = false;
   /** See `Corruption` and `IntegrityStatus`. */
   lacksCopies = false;
+  lackingKeys: readonly Uint8Array[] = [];
   blocksApply = false;
   missingBytes = 0;
   failedChecks = 0;
@@ -25,8 +26,17 @@ export class Findings {
   get corruption(): Corruption | null {
     if (this.#episode === null) return null;
     const { sinceMs, detail } = this.#episode;
-    const { records, lacksCopies, blocksApply, missingBytes } = this;
-    return { sinceMs, detail, records, lacksCopies, blocksApply, missingBytes, isWide: this.hasOverflowed };
+    const { records, lacksCopies, lackingKeys, blocksApply, missingBytes } = this;
+    return {
+      sinceMs,
+      detail,
+      records,
+      lacksCopies,
+      lackingKeys,
+      blocksApply,
+      missingBytes,
+      isWide: this.hasOverflowed,
+    };
   }
 
   get records(): number {
@@ -96,6 +106,7 @@ export class Findings {
   #settle(): void {
     if (this.records > 0) return;
     this.lacksCopies = false;
+    this.lackingKeys = [];
     if (this.#work.size > 0 || this.hasOverflowed || this.#episode === null) return;
     const { sinceMs, repairedBefore } = this.#episode;
     const outcome = { records: this.repairedRecords - repairedBefore, tookMs: Math.max(0, Date.now() - sinceMs) };

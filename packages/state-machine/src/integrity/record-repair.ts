@@ -2,7 +2,7 @@
  * Replaces corrupt versions by copies from peers. A copy is accepted only if it has the checksum that the own key index
  * has for that version, so the peer may be behind, ahead, or corrupt elsewhere.
  */
-import { isDamagedRecord } from '@understudy/mvcc';
+import { isDamagedRecord, type StoredVersion } from '@understudy/mvcc';
 import type { StoreRecord } from '@understudy/store';
 import { coalesced } from './coalesced.js';
 import { type Context, pause } from './context.js';
@@ -11,6 +11,7 @@ import { nameOf } from './findings.js';
 
 const KEYS_A_REQUEST = 256;
 const KEYS_A_TURN = 1000;
+const NAMED_KEYS = 20;
 const MIN_RETRY_MS = 100;
 const MAX_RETRY_MS = 2000;
 
@@ -46,7 +47,7 @@ export class RecordRepair {
       for (let at = 0; at < keys.length; at += KEYS_A_REQUEST) {
         await this.#repair(keys.slice(at, at + KEYS_A_REQUEST), sources);
       }
-      await this.#forgetCompacted(keys.filter((key) => findings.has(key)));
+      await this.#lookUp(keys.filter((key) => findings.has(key)));
       findings.lacksCopies = keys.some((key) => findings.has(key));
     } catch (error) {
       // The ordered store takes no writes until its rebuild has begun.
@@ -92,20 +93,33 @@ export class RecordRepair {
     return written.length > 0;
   }
 
-  /** A corrupt record does not tell which key it belongs to, so only a walk over the index shows that none needs it. */
-  async #forgetCompacted(keys: readonly Uint8Array[]): Promise<void> {
-    const { database, findings } = this.context;
+  /**
+   * For the versions that no peer has. A corrupt record does not tell which key it belongs to, so only a walk over the
+   * index shows whether it is still needed, and whether the cache has it.
+   */
+  async #lookUp(keys: readonly Uint8Array[]): Promise<void> {
+    const { host, database, findings } = this.context;
+    const { stored } = database.mvcc;
     const now = { failedChecks: findings.failedChecks, removed: database.mvcc.stats().removed };
     const isNew = now.failedChecks !== this.#walked.failedChecks || now.removed !== this.#walked.removed;
     if (keys.length === 0 || !isNew) return;
     // Findings since the start of this attempt are not among `keys`, and need a walk of their own.
     if (keys.length === findings.records) this.#walked = now;
     const unneeded = new Map(keys.map((key) => [nameOf(key), key]));
-    for (const versions of database.mvcc.stored.versions(KEYS_A_TURN)) {
-      for (const { storeKey } of versions) unneeded.delete(nameOf(storeKey));
-      if (unneeded.size === 0) return;
+    const lacking: StoredVersion[] = [];
+    for (const versions of stored.versions(KEYS_A_TURN)) {
+      const corrupt = versions.filter(({ storeKey }) => unneeded.delete(nameOf(storeKey)));
+      const copies = corrupt.flatMap((version) => {
+        const value = stored.cached(version);
+        if (value === undefined && lacking.length < NAMED_KEYS) lacking.push(version);
+        return value === undefined ? [] : { key: version.storeKey, value };
+      });
+      if (copies.length > 0) await this.#install(copies);
+      if (unneeded.size === 0) break;
       await pause(this.context);
     }
     for (const key of unneeded.values()) findings.remove(key);
+    findings.lackingKeys = lacking.map(({ key }) => Buffer.from(key, 'latin1'));
+    if (lacking.length > 0) host.saveIndex();
   }
 }

@@ -78,13 +78,13 @@ export class StateIntegrity extends EventEmitter<IntegrityEvents> implements Int
 
   /**
    * Waits a limited time for the repair of the version with this store key, or without one of all known corruption.
-   * Rejects with a `corruptionError` after that time.
+   * Rejects with a `corruptionError` after that time, or if no peer has a copy.
    */
   async repaired(key?: Uint8Array): Promise<void> {
     for (let waitedMs = 0; ; waitedMs += POLL_MS) {
       const { corruption } = this.findings;
       if (corruption === null || (key !== undefined && !this.findings.has(key))) return;
-      if (waitedMs >= REPAIR_WAIT_MS) throw corruptionError(corruption.detail);
+      if (corruption.lacksCopies || waitedMs >= REPAIR_WAIT_MS) throw corruptionError(corruption.detail);
       await delay(POLL_MS);
     }
   }

@@ -19,6 +19,7 @@ export async function findStoreFault(context: Context, rest: () => Promise<void>
 
 async function findFileFault({ host, database }: Context, rest: () => Promise<void>): Promise<string | null> {
   const { disk, current } = host.directory;
+  if (!(await host.directory.isCurrentNamed())) return 'CURRENT does not name the state';
   const lost = await database.store.files.findUnlinked();
   if (lost !== null) return `${lost} is missing`;
   try {

@@ -6,7 +6,7 @@
  * Until CURRENT names the new directory, no flush counts as durable, so the log keeps the entries since the start of the
  * rebuild. The former directory is kept until a pass has verified the new one.
  */
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { isDamagedRecord } from '@understudy/mvcc';
 import type { SnapshotMeta } from '@understudy/raft-core';
 import { openOrderedStore } from '../database/state-database.js';
@@ -68,7 +68,7 @@ export class StoreRebuild {
     for (const name of await disk.list(current)) {
       if (!isValueFile(name)) bytes += (await disk.sizeOf?.(join(current, name))) ?? 0;
     }
-    const missingBytes = Math.max(0, bytes - ((await disk.freeBytes?.(current)) ?? bytes));
+    const missingBytes = Math.max(0, bytes - ((await disk.freeBytes?.(dirname(current))) ?? bytes));
     this.context.findings.missingBytes = missingBytes;
     return missingBytes === 0;
   }
