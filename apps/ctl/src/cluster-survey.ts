@@ -75,6 +75,9 @@ function stateOf(clusterId: number, members: readonly SurveyedMember[]): Cluster
   const quorum = quorumSize(voters.length);
   const lastIndex = Math.max(...members.map(({ view }) => view?.lastIndex ?? 0));
   const leader = claimedLeader(members)?.id ?? 0;
+  const items = problemsOf(members);
+  // No election helps a leader that waits for a corrupt record; that problem has its own remedy.
+  const isLeaderBlocked = items.some(({ code, memberId }) => code === 'repair-blocked' && memberId === leader);
   return ClusterState.create({
     condition: answeringVoters < quorum && leader === 0 ? 'no-quorum' : 'no-leader',
     status: ClusterStatusResponse.create({
@@ -92,15 +95,17 @@ function stateOf(clusterId: number, members: readonly SurveyedMember[]): Cluster
         lag: lastIndex - (view?.lastIndex ?? lastIndex),
       })),
     }),
-    problems: { items: problemsOf(members) },
-    advice: recoveryAdvice(
-      members.map(({ member, view }) => ({
-        name: nameOf(member),
-        isVoter: member.role === 'voter',
-        answers: view !== undefined,
-        logEnd: view?.logEnd,
-      })),
-    ),
+    problems: { items },
+    advice: isLeaderBlocked
+      ? []
+      : recoveryAdvice(
+          members.map(({ member, view }) => ({
+            name: nameOf(member),
+            isVoter: member.role === 'voter',
+            answers: view !== undefined,
+            logEnd: view?.logEnd,
+          })),
+        ),
   });
 }
 

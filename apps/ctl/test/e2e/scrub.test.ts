@@ -1,5 +1,5 @@
 // Bits flip in the value files of members. The tests of one cluster build on each other.
-import { open, readdir, readFile } from 'node:fs/promises';
+import { open, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Client } from '@understudy/client';
 import { dataDirectoryOf } from '@understudy/data-dir';
@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { capture } from '../capture.js';
 
 const KEYS = 60;
-/** The first one is larger than a peer call. */
+/** The first one is larger than a peer call, and too large for the cache, from which a member would repair it. */
 const valueFor = (key: number): string => `<value ${key}>`.padEnd(key === 0 ? 1_300_000 : 1000, '.');
 
 let cluster: TestCluster;
@@ -99,7 +99,7 @@ describe('members with corrupt records', { timeout: 180_000 }, () => {
   });
 
   it('keep serving the other keys if a record has no good copy, and say so', async () => {
-    for (const member of cluster.members) await corrupt(member, 20);
+    for (const member of cluster.members) await corrupt(member, 0);
     const { code, stdout } = await ctl('scrub', '--cluster');
     expect([code, stdout.match(/CORRUPT/g)?.length]).toEqual([1, 3]);
     await waitUntil('the problem', async () => (await ctl('status')).stdout.includes('no reachable member has a copy'));
@@ -107,9 +107,22 @@ describe('members with corrupt records', { timeout: 180_000 }, () => {
     for (const endpoint of cluster.endpoints) expect((await fetch(`${endpoint}/readyz`)).status).toBe(200);
   });
 
+  it('say why a write waits, also if nobody can log in meanwhile', async () => {
+    await logs(cluster.member('n1'), 'key/100');
+    for (const command of ['user add root:r', 'user grant-role root root', 'auth enable']) {
+      expect(await ctl(...command.split(' '))).toMatchObject({ code: 0 });
+    }
+    expect(await ctl('--user=root:r', 'put', 'key/100', '--ignore-value')).toMatchObject({ code: 1 });
+    const { stdout } = await ctl('--user=root:r', 'status');
+    expect(stdout.replace(/\s+/g, ' ')).toContain('cannot repair it: a write waits for it');
+    expect(stdout).not.toContain('an election takes');
+  });
+
   it('leave a sole survivor from which all other keys can be salvaged', async () => {
     await Promise.all(cluster.members.map(({ process }) => process.end('SIGKILL')));
     const survivor = cluster.member('n2');
+    // With its saved index, the state would open.
+    for (const index of await stateFiles(survivor, '.index')) await rm(index, { recursive: true });
     survivor.process.start();
     await waitUntil('the state is set aside', async () =>
       (await fetch(`${survivor.clientUrl}/readyz`).then((answer) => answer.text())).includes('STATE CORRUPT'),
@@ -120,12 +133,12 @@ describe('members with corrupt records', { timeout: 180_000 }, () => {
       stderr: expect.stringContaining('--salvage'),
     });
     const { code, stdout, stderr } = await ctl('recover', survivor.dataDir, '--yes', '--salvage');
-    expect([code, stderr, stdout.match(/^lost key: \S+/gm)]).toEqual([0, '', ['lost key: "key/120"']]);
+    expect([code, stderr, stdout.match(/^lost key: \S+/gm)]).toEqual([0, '', ['lost key: "key/100"']]);
     survivor.process.start();
     await survivor.process.answers(`${survivor.clientUrl}/readyz`);
-    const at = `--endpoints=${survivor.clientUrl}`;
-    expect((await capture([at, 'get', '--prefix', 'key/'])).stdout.match(/<value \d+>/g)).toHaveLength(KEYS - 1);
-    expect(await capture([at, 'scrub'])).toMatchObject({ code: 0 });
+    const at = [`--endpoints=${survivor.clientUrl}`, '--user=root:r'];
+    expect((await capture([...at, 'get', '--prefix', 'key/'])).stdout.match(/<value \d+>/g)).toHaveLength(KEYS - 1);
+    expect(await capture([...at, 'scrub'])).toMatchObject({ code: 0 });
     expect(await readdir(join(survivor.dataDir, 'member', 'before-salvage'))).toHaveLength(1);
   });
 });
@@ -136,7 +149,7 @@ describe('a corrupt leader of two voters that cannot fetch records', { timeout: 
 
   it('hands over, and takes a snapshot from its successor', async () => {
     const leader = await cluster.leader();
-    await corrupt(leader, 5);
+    await corrupt(leader, 0);
     await capture([`--endpoints=${leader.clientUrl}`, 'scrub']);
     await logs(leader, 'replaced the damaged state');
     expect(leader.process.output).toContain('handed the leadership to a healthy member');

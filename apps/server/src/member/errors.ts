@@ -126,7 +126,7 @@ const CORRUPT_RECORD: RpcStatus = {
 
 export const STATE_LOST: RpcStatus = {
   code: StatusCode.UNAVAILABLE,
-  text: 'understudy: the state of this member is damaged and awaits repair; retry, or use another member',
+  text: 'understudy: the state of this member is damaged and awaits repair; retry, or use another member; its /readyz says what it waits for',
   retryable: true,
   outcome: 'not-applied',
 };

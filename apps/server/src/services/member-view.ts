@@ -3,6 +3,7 @@
  * client finds the voters from a learner, and an operator sees what is left of a cluster.
  */
 
+import { type Problem, problemOf } from '@understudy/membership';
 import { LadderMember, LadderService, type MemberViewResponse } from '@understudy/protocol';
 import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
 import { isLearner } from '@understudy/state-machine';
@@ -23,10 +24,20 @@ export function addMemberView(table: ServiceTableBuilder, member: Member, access
     }
   };
   table.add(LadderService.methods.memberView, async (_request, call) => {
-    // A login needs a voter that has a leader.
-    if (!member.isLearner && member.node.leader !== 0) await access.demand(ANY_USER, {}, call);
+    // A login needs a voter that has a leader, and applies entries.
+    if (!member.isLearner && member.node.leader !== 0 && !isBlocked(member)) await access.demand(ANY_USER, {}, call);
     return viewOf(member, isUser(call));
   });
+}
+
+function isBlocked({ state }: Member): boolean {
+  return state.integrity.status().corruption?.blocksApply === true;
+}
+
+/** What `/readyz` tells everybody too. */
+function publicProblems(member: Member): Problem[] {
+  const self = { id: member.id, name: member.config.name };
+  return isBlocked(member) ? [problemOf('repair-blocked', self, 'a write waits for it')] : [];
 }
 
 function viewOf(member: Member, withFaults: boolean): MemberViewResponse {
@@ -43,6 +54,6 @@ function viewOf(member: Member, withFaults: boolean): MemberViewResponse {
       return LadderMember.create({ id, name, role, clientUrls: [...clientUrls] });
     }),
     faults: withFaults ? member.unreachable() : [],
-    problems: { items: withFaults ? localProblems(member) : [] },
+    problems: { items: withFaults ? localProblems(member) : publicProblems(member) },
   };
 }

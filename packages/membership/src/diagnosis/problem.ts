@@ -46,7 +46,7 @@ const KINDS = {
   'repair-blocked': [
     'critical',
     'has corrupt data, and cannot repair it',
-    'Start all other members, and check its free disk space. If no good copy is left, restore a backup or run "ctl recover --salvage".',
+    'Start any member that is down, and check its free disk space. If no good copy is left, overwrite the keys that its log names and compact, or restore a backup, or run "ctl recover --salvage".',
   ],
   unreachable: ['warning', 'cannot be reached', 'Check that it runs, and the network to it.'],
   flapping: ['warning', 'keeps becoming unreachable', 'Check its network and its load, or drain it.'],
