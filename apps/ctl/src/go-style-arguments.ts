@@ -16,6 +16,7 @@ const SWITCHES: ReadonlySet<string> = new Set([
   '--dest-insecure-transport',
   '--detail',
   '--dry-run',
+  '--salvage',
   '--explain',
   '--from-insecure-skip-tls-verify',
   '--follow',
