@@ -144,7 +144,7 @@ describe('members with corrupt records', { timeout: 180_000 }, () => {
 });
 
 describe('a corrupt leader of two voters that cannot fetch records', { timeout: 180_000 }, () => {
-  beforeAll(() => start(2, '--max-cluster-version=4', '--cluster-version-delay=0'), 180_000);
+  beforeAll(() => start(2, '--scrub-interval=0', '--max-cluster-version=4', '--cluster-version-delay=0'), 180_000);
   afterAll(stop);
 
   it('hands over, and takes a snapshot from its successor', async () => {

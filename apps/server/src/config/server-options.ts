@@ -194,7 +194,7 @@ export interface ServerOptions {
   readonly walParanoid?: boolean;
   /**
    * How often this member verifies all records on its disk, and repairs corrupt ones from its peers; 0 for never.
-   * From 100 to 2073600000. Default: 86400000.
+   * From 0 to 2073600000. Default: 86400000.
    */
   readonly scrubIntervalMs?: number;
   /**

@@ -92,7 +92,7 @@ export const STORAGE_FLAGS: FlagGroup = {
       name: 'scrub-interval',
       kind: 'interval',
       value: 'duration',
-      range: INTERVAL_RANGE_MS,
+      range: [0, INTERVAL_RANGE_MS[1]],
       help: 'how often this member verifies all records on its disk, and repairs corrupt ones from its peers; 0 for never',
     },
     {
