@@ -57,7 +57,11 @@ const CORRUPTION: readonly Omit<Mutant, 'runs'>[] = [
     name: 'compaction-waits-for-all',
     mistake: 'compaction waits for a moment without any reader',
     edits: [
-      { file: 'packages/mvcc/src/state/pins.ts', find: 'this.indexPins === 0 &&', replace: 'this.size === 0 &&' },
+      {
+        file: 'packages/mvcc/src/state/pins.ts',
+        find: 'let oldest = Number.POSITIVE_INFINITY;',
+        replace: 'let oldest = this.size > 0 ? -1 : Number.POSITIVE_INFINITY;',
+      },
     ],
   },
 ];
