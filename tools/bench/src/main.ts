@@ -23,6 +23,7 @@ import { kubernetesNodes } from './nodes.js';
 import { inPairs, type Side, type Work } from './pairs.js';
 import { print } from './print.js';
 import { bytesWritten, restarts } from './restart.js';
+import { benchScrubber } from './scrubber.js';
 import { largePuts, putsOfMany, putsOfOne, reads, SMALL_BYTES, sharedWatches, smallGets, updates } from './shapes.js';
 import { benchStandbys } from './standbys.js';
 import { tableOf } from './table.js';
@@ -30,7 +31,7 @@ import { tableOf } from './table.js';
 const CHART = fileURLToPath(new URL('../../../docs/benchmarks.svg', import.meta.url));
 const NEED_GO = ['large-puts', 'gets', 'updates', 'reads', 'watches', 'restart', 'failover', 'nodes'] as const;
 const COMPARED = ['puts', ...NEED_GO, 'idle', 'memory', 'learner'] as const;
-const SCENARIOS = [...COMPARED, 'engines', 'standbys', 'growth', 'deletion', 'large-state'] as const;
+const SCENARIOS = [...COMPARED, 'engines', 'standbys', 'growth', 'deletion', 'scrubber', 'large-state'] as const;
 type Scenario = (typeof SCENARIOS)[number];
 
 const SCENARIOS_HELP = `
@@ -52,6 +53,7 @@ Scenarios under a Node client:
   standbys    what standbys cost the leader
   growth      costs by the number of keys, voters and watchers (the watchers need Go)
   deletion    how long puts wait while half of all keys are deleted, with one voter and with three
+  scrubber    the latency of puts during the daily pass of the scrubber, to that without one
   large-state 10 GB: fill, then restart, compact, defragment and feed a learner under 1,000 puts a second; needs 50 GB of disk
 
 CPU is the processor time of all members for one operation, unless a line names the leader.`;
@@ -160,6 +162,7 @@ const RUN: Readonly<Record<Scenario, (comparison: Comparison) => Promise<void>>>
       valueBytes,
     }),
   deletion: () => benchDeletion(options.deletionKeys),
+  scrubber: benchScrubber,
   'large-state': () => benchLargeState(options.largeKeys),
 };
 
