@@ -8,8 +8,8 @@ import type { Memory } from '@understudy/mvcc';
 import { type Listen, listenOnSystem } from '@understudy/rpc-server';
 import { type Disk, systemDisk } from '@understudy/store';
 import type { Connect } from '@understudy/transport-ws';
-import { memoryLimitOf, processMemory } from './memory-limit.js';
 import { systemNames } from './net/dns/names.js';
+import { memoryLimitOf, processMemory } from './process/memory-limit.js';
 
 export interface Environment {
   readonly disk: Disk;

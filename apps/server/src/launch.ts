@@ -1,11 +1,11 @@
 /** The executable: sets V8's flags, loads the bundled server with its compiled code, and runs it. */
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
-import { codeCacheFolder, loadWithCodeCache } from './code-cache.js';
-import { heapFlags } from './heap-settings.js';
 import type * as Program from './main.js';
-import { memoryLimitOf, processMemory } from './memory-limit.js';
-import { onStopSignal } from './stop-signals.js';
+import { codeCacheFolder, loadWithCodeCache } from './process/code-cache.js';
+import { heapFlags } from './process/heap-settings.js';
+import { memoryLimitOf, processMemory } from './process/memory-limit.js';
+import { onStopSignal } from './process/stop-signals.js';
 
 const memory = processMemory();
 for (const flag of heapFlags(memoryLimitOf(memory), memory.options)) setFlagsFromString(flag);

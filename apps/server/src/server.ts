@@ -34,8 +34,12 @@ import { withOptionNames } from './config/option-names.js';
 import { withServedUrls } from './config/served-urls.js';
 import { withConsole } from './console/console-route.js';
 import { type Environment, systemEnvironment } from './environment.js';
+import { ForwardingPort } from './forwarding/forwarding-port.js';
 import type { ReplicaSet } from './ladder/replica-set.js';
 import { deferred } from './member/deferred.js';
+import { unconnectedVoters } from './member/health/peer-faults.js';
+import { formerPeerUrls } from './member/open/former-peer-urls.js';
+import type { StartContext } from './member/open/open-member.js';
 import { type BootstrapMode, openBootstrapMode } from './modes/bootstrap-mode.js';
 import type { ModeEnd } from './modes/mode.js';
 import { type LeaveResult, OwnDeparture } from './modes/own-departure.js';
@@ -43,12 +47,8 @@ import { openPeerMode, type PeerMode, type PeerModeDeps } from './modes/peer-mod
 import { RolloutGate } from './modes/rollout-gate.js';
 import { openStandbyMode, type StandbyMode } from './modes/standby-mode.js';
 import { PeerPort } from './peers/peer-port.js';
-import { whyNotReady } from './services/readiness.js';
-import { ForwardingPort } from './standby/forwarding-port.js';
-import { formerPeerUrls } from './start/former-peer-urls.js';
-import type { StartContext } from './start/open-member.js';
-import { unconnectedVoters } from './start/peer-faults.js';
 import { resolveStart, type StartOptions } from './start-options.js';
+import { whyNotReady } from './status/readiness.js';
 import type { Logger } from './telemetry/logger.js';
 
 type Mode = PeerMode | StandbyMode | BootstrapMode;

@@ -1,7 +1,7 @@
 import type { CompactionRequest } from '@understudy/protocol';
 import { MemoryDisk } from '@understudy/store/testing';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { AutoCompaction } from '../src/background/auto-compaction.js';
+import { AutoCompaction } from '../src/maintenance/auto-compaction.js';
 import type { Member } from '../src/member/member.js';
 import { createLogger } from '../src/telemetry/logger.js';
 

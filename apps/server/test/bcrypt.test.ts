@@ -1,6 +1,6 @@
 import { hashSync } from 'bcryptjs';
 import { expect, test } from 'vitest';
-import { PasswordHash } from '../src/dispatch/auth/password-hash.js';
+import { PasswordHash } from '../src/auth/password-hash.js';
 
 test('a bcrypt hash accepts its password and no other, also from many callers at once', async () => {
   const passwords = new PasswordHash();

@@ -1,6 +1,6 @@
 import type { Watch } from '@understudy/mvcc';
 import { afterEach, expect, test, vi } from 'vitest';
-import { BlockedWatches } from '../src/services/blocked-watches.js';
+import { BlockedWatches } from '../src/watch/blocked-watches.js';
 
 afterEach(() => {
   vi.useRealTimers();

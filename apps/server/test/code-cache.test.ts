@@ -3,7 +3,7 @@ import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync,
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { codeCacheFolder } from '../src/code-cache.js';
+import { codeCacheFolder } from '../src/process/code-cache.js';
 
 let root: string;
 beforeEach(() => {
@@ -19,7 +19,7 @@ function writeProgram(word: string): void {
 /** In a new process, since V8 does not compile the same source twice. */
 function start(folder = 'cache'): unknown {
   const script = `
-    import { loadWithCodeCache } from '${new URL('../src/code-cache.ts', import.meta.url)}';
+    import { loadWithCodeCache } from '${new URL('../src/process/code-cache.ts', import.meta.url)}';
     const { exports, usedCache, saveCode } = loadWithCodeCache(process.argv[1], process.argv[2]);
     console.log(JSON.stringify({ word: exports.word(), usedCache }));
     saveCode();`;

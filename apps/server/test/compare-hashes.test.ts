@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { findMismatch, type MemberHash, unequalHash } from '../src/background/compare-hashes.js';
+import { findMismatch, type MemberHash, unequalHash } from '../src/maintenance/compare-hashes.js';
 
 const LEADER = 1;
 

@@ -3,7 +3,7 @@ import { EventEmitter } from 'node:events';
 import { ReplicatedState, StateDirectory } from '@understudy/state-machine';
 import { MemoryDisk } from '@understudy/store/testing';
 import { expect, it, vi } from 'vitest';
-import { DiskHeadroom } from '../src/background/disk-headroom.js';
+import { DiskHeadroom } from '../src/member/health/disk-headroom.js';
 import type { Member } from '../src/member/member.js';
 
 const MIB = 1024 * 1024;

@@ -1,8 +1,8 @@
 import { type Disk, systemDisk } from '@understudy/store';
 import { MemoryDisk } from '@understudy/store/testing';
 import { expect, it } from 'vitest';
-import { DiskProbe } from '../src/background/disk-probe.js';
-import { DiskWatch } from '../src/background/disk-watch.js';
+import { DiskProbe } from '../src/member/health/disk-probe.js';
+import { DiskWatch } from '../src/member/health/disk-watch.js';
 
 const LIMIT_MS = 5000;
 const STEP_MS = 200;

@@ -6,12 +6,12 @@ import { AuthService, ClusterService, LeaseService, type MethodDescriptor, Permi
 import { ServiceTableBuilder } from '@understudy/rpc-server';
 import { authChange, commands, encodeEntry, ReplicatedState, StateDirectory } from '@understudy/state-machine';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { Access } from '../src/dispatch/auth/access.js';
+import { Access } from '../src/auth/access.js';
 import { Dispatcher } from '../src/dispatch/dispatcher.js';
 import { LeaderCalls } from '../src/dispatch/leader-calls.js';
-import { LeaseCheckpoints } from '../src/member/lease-checkpoints.js';
+import { LeaseCheckpoints } from '../src/lease/lease-checkpoints.js';
+import { addLeaseService } from '../src/lease/lease-service.js';
 import type { Member } from '../src/member/member.js';
-import { addLeaseService } from '../src/services/lease.js';
 import { RpcCounts } from '../src/telemetry/rpc-counts.js';
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);

@@ -2,9 +2,9 @@ import { LeaseService, type MethodDescriptor } from '@understudy/protocol';
 import { type Call, ServiceTableBuilder } from '@understudy/rpc-server';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { LeaderCalls } from '../src/dispatch/leader-calls.js';
-import { LeaseCheckpoints } from '../src/member/lease-checkpoints.js';
+import { LeaseCheckpoints } from '../src/lease/lease-checkpoints.js';
+import { addLeaseService } from '../src/lease/lease-service.js';
 import type { Member } from '../src/member/member.js';
-import { addLeaseService } from '../src/services/lease.js';
 
 const { leaseKeepAlive, leaseTimeToLive } = LeaseService.methods;
 const NOT_LEADER = { text: 'etcdserver: not leader' };

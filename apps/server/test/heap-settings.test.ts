@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { heapFlags } from '../src/heap-settings.js';
+import { heapFlags } from '../src/process/heap-settings.js';
 
 const MIB = 1024 * 1024;
 const flagsOf = (heapMib: number, nodeOptions = '', v8 = '13.6'): string[] =>

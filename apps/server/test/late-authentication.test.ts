@@ -29,20 +29,20 @@ import {
 } from '@understudy/state-machine';
 import { waitUntil } from '@understudy/testbed';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { Access } from '../src/dispatch/auth/access.js';
-import { hashOfToken, newSecret, tokenOf } from '../src/dispatch/auth/simple-tokens.js';
+import { Access } from '../src/auth/access.js';
+import { hashOfToken, newSecret, tokenOf } from '../src/auth/simple-tokens.js';
 import { Dispatcher } from '../src/dispatch/dispatcher.js';
 import { LeaderCalls } from '../src/dispatch/leader-calls.js';
+import { addClusterService } from '../src/ladder/api/cluster-service.js';
 import type { MemberCommands } from '../src/ladder/member-commands.js';
+import { LeaseCheckpoints } from '../src/lease/lease-checkpoints.js';
+import { addLeaseService } from '../src/lease/lease-service.js';
 import { errorForReason } from '../src/member/errors.js';
-import { LeaseCheckpoints } from '../src/member/lease-checkpoints.js';
 import type { Member } from '../src/member/member.js';
-import { addClusterService } from '../src/services/cluster.js';
-import { addLeaseService } from '../src/services/lease.js';
-import { addWatchService } from '../src/services/watch-stream.js';
 import { MemberCounts } from '../src/telemetry/member-counts.js';
 import { OperationTimings } from '../src/telemetry/operation-timings.js';
 import { RpcCounts } from '../src/telemetry/rpc-counts.js';
+import { addWatchService } from '../src/watch/watch-stream.js';
 import { roomOf } from './memory-mvcc.js';
 
 const { methods } = AuthService;

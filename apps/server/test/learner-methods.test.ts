@@ -8,7 +8,7 @@ import {
 } from '@understudy/protocol';
 import { ServiceTableBuilder } from '@understudy/rpc-server';
 import { describe, expect, it } from 'vitest';
-import type { Access } from '../src/dispatch/auth/access.js';
+import type { Access } from '../src/auth/access.js';
 import { Dispatcher } from '../src/dispatch/dispatcher.js';
 import type { Member } from '../src/member/member.js';
 import { RpcCounts } from '../src/telemetry/rpc-counts.js';

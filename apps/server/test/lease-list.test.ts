@@ -1,7 +1,7 @@
 import { LeaseLeasesResponse, LeaseStatus } from '@understudy/protocol';
 import { StreamedList } from '@understudy/rpc-server';
 import { expect, it } from 'vitest';
-import { listLeases } from '../src/services/lease-list.js';
+import { listLeases } from '../src/lease/lease-list.js';
 
 const idsOf = (count: number): BigInt64Array => BigInt64Array.from({ length: count }, (_, at) => BigInt(at) ** 3n + 1n);
 

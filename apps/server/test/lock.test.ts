@@ -11,8 +11,8 @@ import {
 import { RaftNodeError } from '@understudy/raft-node';
 import { waitUntil } from '@understudy/testbed';
 import { afterEach, describe, expect, it } from 'vitest';
+import { LockQueue } from '../src/lock/lock-queue.js';
 import { fromRaft } from '../src/member/errors.js';
-import { LockQueue } from '../src/services/lock-queue.js';
 import { base64, jsonCall } from './json-call.js';
 import { type LoneServer, startLoneServer } from './lone-server.js';
 

@@ -1,6 +1,6 @@
 import { MemoryDisk } from '@understudy/store/testing';
 import { expect, it } from 'vitest';
-import { logBounds } from '../src/start/log-bounds.js';
+import { logBounds } from '../src/member/open/log-bounds.js';
 
 const MIB = 1024 * 1024;
 

@@ -2,7 +2,7 @@ import { EventEmitter } from 'node:events';
 import { EMPTY_CONF_STATE } from '@understudy/raft-core';
 import { MemberTable, newMemberRecord } from '@understudy/state-machine';
 import { expect, it, vi } from 'vitest';
-import { MembershipWatch, type MembershipWatchDeps } from '../src/start/membership-watch.js';
+import { MembershipWatch, type MembershipWatchDeps } from '../src/member/watchers/membership-watch.js';
 
 const plan = { kind: 'restart', memberId: 1, clusterId: 9, bootstrap: [], contacts: [] } as const;
 

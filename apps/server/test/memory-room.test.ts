@@ -10,9 +10,9 @@ import {
 } from '@understudy/protocol';
 import { authChange, commands } from '@understudy/state-machine';
 import { beforeEach, describe, expect, it } from 'vitest';
+import { readTxn } from '../src/kv/read-txn.js';
 import type { Member } from '../src/member/member.js';
-import { memoryLimitOf } from '../src/memory-limit.js';
-import { readTxn } from '../src/services/read-txn.js';
+import { memoryLimitOf } from '../src/process/memory-limit.js';
 import { openMemoryMvcc, roomOf } from './memory-mvcc.js';
 
 const MIB = 1024 * 1024;

@@ -1,7 +1,7 @@
 import { problemOf } from '@understudy/membership';
 import { BackupStatus, ClusterState, ClusterStatusResponse, MemberReport } from '@understudy/protocol';
 import { expect, it } from 'vitest';
-import { diagnosed } from '../src/observe/state/condition.js';
+import { diagnosed } from '../src/status/state/condition.js';
 
 const N2 = { id: 2, name: 'n2' };
 const status = ClusterStatusResponse.create({ voters: 3, answeringVoters: 3, quorum: 2, failureTolerance: 1 });

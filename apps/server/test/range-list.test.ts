@@ -3,7 +3,7 @@ import { type Mvcc, MvccError, type RangeRequest } from '@understudy/mvcc';
 import { KeyValue, PutRequest, RangeRequest as RangeMessage } from '@understudy/protocol';
 import { StreamedList } from '@understudy/rpc-server';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { readRange } from '../src/services/range-list.js';
+import { readRange } from '../src/kv/range-list.js';
 import { flushMvcc, type MemoryMvcc, openMemoryMvcc, roomOf } from './memory-mvcc.js';
 
 const KEYS = 12_000;

@@ -2,8 +2,8 @@ import type { RangeCursor } from '@understudy/mvcc';
 import { PutRequest, RangeRequest, TxnRequest } from '@understudy/protocol';
 import { shareTurn } from '@understudy/rpc-server';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { readTxn } from '../src/kv/read-txn.js';
 import type { Member } from '../src/member/member.js';
-import { readTxn } from '../src/services/read-txn.js';
 import { type MemoryMvcc, openMemoryMvcc, roomOf } from './memory-mvcc.js';
 
 const KEYS = 6000;

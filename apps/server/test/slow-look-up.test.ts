@@ -8,8 +8,8 @@ import { ClientPort, HostGuard } from '@understudy/rpc-server';
 import { freePorts } from '@understudy/testbed';
 import { expect, it, onTestFinished } from 'vitest';
 import { WebSocket } from 'ws';
+import { StandbyBackend } from '../src/forwarding/standby-backend.js';
 import { askCluster } from '../src/peers/discovery.js';
-import { StandbyBackend } from '../src/standby/standby-backend.js';
 import { VERSION_REPORT } from '../src/version.js';
 import { startLoneServer } from './lone-server.js';
 

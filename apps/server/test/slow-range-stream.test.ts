@@ -3,7 +3,7 @@ import type { Mvcc } from '@understudy/mvcc';
 import { PutRequest, RangeRequest, type RangeStreamResponse, SortTarget } from '@understudy/protocol';
 import type { TypedStreamHandler } from '@understudy/rpc-server';
 import { expect, it, vi } from 'vitest';
-import { addRangeStream } from '../src/services/range-stream.js';
+import { addRangeStream } from '../src/kv/range-stream.js';
 import { openMemoryMvcc, roomOf } from './memory-mvcc.js';
 
 const KEYS = 300;

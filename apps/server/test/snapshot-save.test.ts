@@ -3,9 +3,9 @@ import type { ServiceTableBuilder, TypedStreamHandler } from '@understudy/rpc-se
 import { ReplicatedState, StateDirectory } from '@understudy/state-machine';
 import { MemoryDisk } from '@understudy/store/testing';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import type { Access } from '../src/dispatch/auth/access.js';
+import type { Access } from '../src/auth/access.js';
+import { addSnapshotService } from '../src/maintenance/snapshot-save.js';
 import type { Member } from '../src/member/member.js';
-import { addSnapshotService } from '../src/services/snapshot-save.js';
 
 it('a snapshot is aborted and released when its client reads nothing for a minute', async () => {
   const directory = await StateDirectory.open('/state', new MemoryDisk());

@@ -12,7 +12,7 @@ import { ClientPort, HostGuard } from '@understudy/rpc-server';
 import { freePorts, waitUntil } from '@understudy/testbed';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { encodeFields, frame, PREFACE } from '../../../packages/rpc-server/test/http2-peer.js';
-import { StandbyBackend } from '../src/standby/standby-backend.js';
+import { StandbyBackend } from '../src/forwarding/standby-backend.js';
 import { VERSION_REPORT } from '../src/version.js';
 
 const PROBES = {

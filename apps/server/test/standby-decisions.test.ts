@@ -11,7 +11,7 @@ import {
 } from '@understudy/data-dir';
 import type { ClusterReport, MemberView } from '@understudy/state-machine';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { clientTargets } from '../src/standby/client-target.js';
+import { clientTargets } from '../src/forwarding/client-target.js';
 import { findOwnRecord } from '../src/standby/own-record.js';
 
 function member(number: number, more: Partial<MemberView> = {}): MemberView {

@@ -1,6 +1,6 @@
 import { StandbyReport } from '@understudy/protocol';
 import { expect, it } from 'vitest';
-import { StandbyStream } from '../src/ladder/standby-stream.js';
+import { StandbyStream } from '../src/ladder/standbys/standby-stream.js';
 import { proofOf } from '../src/peers/secret-proof.js';
 
 const SECRET = Buffer.from('a secret that is long enough');

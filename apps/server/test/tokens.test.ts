@@ -1,10 +1,10 @@
 import { createHmac, generateKeyPairSync, type KeyPairKeyObjectResult } from 'node:crypto';
 import type { AuthState } from '@understudy/mvcc';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { Jwt } from '../src/auth/jwt.js';
+import { type HashCost, hashCost, PasswordHash } from '../src/auth/password-hash.js';
+import { hashOfToken, newSecret, SimpleTokens, tokenOf } from '../src/auth/simple-tokens.js';
 import { JWT_METHODS, parseAuthToken } from '../src/config/auth-token.js';
-import { Jwt } from '../src/dispatch/auth/jwt.js';
-import { type HashCost, hashCost, PasswordHash } from '../src/dispatch/auth/password-hash.js';
-import { hashOfToken, newSecret, SimpleTokens, tokenOf } from '../src/dispatch/auth/simple-tokens.js';
 
 const CHEAP = { N: 2 ** 10, r: 8, p: 1 };
 /** Making one takes long. */

@@ -1,7 +1,7 @@
 import type { Event } from '@understudy/mvcc';
 import { EventType } from '@understudy/mvcc';
 import { describe, expect, it } from 'vitest';
-import { splitBatch } from '../src/services/watch-fragments.js';
+import { splitBatch } from '../src/watch/watch-fragments.js';
 
 /** A put of `bytes` at `revision`. */
 function event(revision: number, bytes: number): Event {

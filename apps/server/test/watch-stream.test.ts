@@ -6,10 +6,10 @@ import { ServiceTableBuilder, type StreamHandler, type StreamSink } from '@under
 import { type Command, commands, encodeEntry, ReplicatedState, StateDirectory } from '@understudy/state-machine';
 import { waitUntil } from '@understudy/testbed';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { Access } from '../src/dispatch/auth/access.js';
+import { Access } from '../src/auth/access.js';
 import type { Member } from '../src/member/member.js';
-import { addWatchService } from '../src/services/watch-stream.js';
 import { MemberCounts } from '../src/telemetry/member-counts.js';
+import { addWatchService } from '../src/watch/watch-stream.js';
 import { roomOf } from './memory-mvcc.js';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);

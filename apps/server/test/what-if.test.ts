@@ -10,12 +10,12 @@ import {
 import { WhatIfCommand } from '@understudy/protocol';
 import { formatId, LadderTable, MemberTable, newMemberRecord, StandbyTable } from '@understudy/state-machine';
 import { describe, expect, it } from 'vitest';
-import { carryOut } from '../src/observe/what-if/carry-out.js';
-import { tryCommand } from '../src/observe/what-if/commands.js';
-import { machineNamed, machinesIn } from '../src/observe/what-if/machines.js';
-import { type Model, modelOf } from '../src/observe/what-if/model.js';
-import { summaryOf } from '../src/observe/what-if/summary.js';
-import { Timeline } from '../src/observe/what-if/timeline.js';
+import { carryOut } from '../src/status/what-if/carry-out.js';
+import { tryCommand } from '../src/status/what-if/commands.js';
+import { machineNamed, machinesIn } from '../src/status/what-if/machines.js';
+import { type Model, modelOf } from '../src/status/what-if/model.js';
+import { summaryOf } from '../src/status/what-if/summary.js';
+import { Timeline } from '../src/status/what-if/timeline.js';
 
 const NOW_MS = 10_000_000;
 const PROTOCOL = { min: 1, max: 1 };

@@ -10,7 +10,7 @@ import { workspaceSources } from './workspace-sources.mjs';
 /** For CommonJS libraries that load Node's modules. */
 const REQUIRE = "import { createRequire as requireOf } from 'node:module'; const require = requireOf(import.meta.url);";
 
-/** One CommonJS file, since V8 can save the compiled code of a script at any time: apps/server/src/code-cache.ts. */
+/** One CommonJS file, since V8 can save the compiled code of a script at any time: apps/server/src/process/code-cache.ts. */
 const SCRIPT = {
   format: 'cjs',
   outExtension: { '.js': '.cjs' },

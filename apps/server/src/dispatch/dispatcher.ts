@@ -21,17 +21,17 @@ import {
   toRpcError,
   type UnaryHandler,
 } from '@understudy/rpc-server';
+import type { Access } from '../auth/access.js';
+import { awaitedRoot, awaitsRoot } from '../auth/initial-root.js';
 import { fromState, isRefusal, isRefusedAsRemoved, STATE_LOST } from '../member/errors.js';
 import type { Member } from '../member/member.js';
-import type { Access } from './auth/access.js';
-import { DeferredStream } from './auth/deferred-stream.js';
-import { awaitedRoot, awaitsRoot } from './auth/initial-root.js';
+import { MigrationGate } from '../migration/migration-gate.js';
 import { countStream } from './counted-stream.js';
+import { DeferredStream } from './deferred-stream.js';
 import type { LeaderCalls } from './leader-calls.js';
 import { LeaderRequired } from './leader-required.js';
 import { isOfItself, isServedByLearner, refusalByLearner } from './learner-methods.js';
 import { type CallForwarder, refusesClients } from './learner-role.js';
-import { MigrationGate } from './migration-gate.js';
 import { withinDeadline } from './within-deadline.js';
 
 const OPEN_TO_ALL: ReadonlySet<MethodPermission> = new Set(['none', 'watch']);

@@ -2,7 +2,7 @@
 import type { Corruption } from '@understudy/state-machine';
 import type { Member } from '../member/member.js';
 import { repeat } from '../member/repeat.js';
-import { EventRecorder } from '../observe/events/event-recorder.js';
+import { EventRecorder } from '../status/events/event-recorder.js';
 import type { RepairHost } from './repair-deps.js';
 
 const CHECK_INTERVAL_MS = 500;

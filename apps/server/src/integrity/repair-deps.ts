@@ -1,6 +1,6 @@
 /** The parts that the steps of a repair share. */
 import type { Member } from '../member/member.js';
-import type { OpenMember } from '../start/open-member.js';
+import type { OpenMember } from '../member/open/open-member.js';
 import type { RepairPeers } from './repair-peers.js';
 import type { SetAsideStates } from './set-aside-states.js';
 

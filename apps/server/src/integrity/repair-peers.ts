@@ -3,8 +3,8 @@ import { MemberReport, ObserverService, ReportRequest } from '@understudy/protoc
 import { formatId, type RepairPeer } from '@understudy/state-machine';
 import type { LeaderCalls } from '../dispatch/leader-calls.js';
 import type { Member } from '../member/member.js';
-import { isOfEarlierRelease } from '../observe/state/member-reports.js';
-import type { OpenMember } from '../start/open-member.js';
+import type { OpenMember } from '../member/open/open-member.js';
+import { isOfEarlierRelease } from '../status/state/member-reports.js';
 import { remoteRecords } from './record-transfer.js';
 
 /** The cluster version from which members ask each other for records. */

@@ -16,7 +16,7 @@ import {
 import type { PeerProgress, RaftNodeStatus } from '@understudy/raft-node';
 import { isLearner, type MemberRecord } from '@understudy/state-machine';
 import { protocolOf } from '../member/cluster-version.js';
-import { ownFault, peerFault } from '../member/faults.js';
+import { ownFault, peerFault } from '../member/health/faults.js';
 import type { Member } from '../member/member.js';
 import type { HealthHistory, Observation } from './health-history.js';
 import { leavingOf } from './leave-mark.js';

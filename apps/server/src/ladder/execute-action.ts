@@ -12,7 +12,7 @@ import type { Alarms } from './alarms.js';
 import type { Outcome } from './decision-log.js';
 import { MARKS, type Marks } from './marks.js';
 import { ActionDropped, plannedChange } from './planned-change.js';
-import type { StandbyRegistry } from './standby-registry.js';
+import type { StandbyRegistry } from './standbys/standby-registry.js';
 
 export interface ExecuteActionDeps {
   readonly member: Member;

@@ -25,7 +25,7 @@ import { DecisionLog } from './decision-log.js';
 import { executeAction } from './execute-action.js';
 import { HealthHistory } from './health-history.js';
 import { type ReplicaSet, replicasOf } from './replica-set.js';
-import type { StandbyRegistry } from './standby-registry.js';
+import type { StandbyRegistry } from './standbys/standby-registry.js';
 
 /** The number of observations in an election timeout: it limits how late a silence is noticed. */
 const LOOKS_AN_ELECTION_TIMEOUT = 5;

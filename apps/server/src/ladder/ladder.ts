@@ -8,7 +8,7 @@ import { MemberCommands } from './member-commands.js';
 import { PolicyChanges } from './policy-changes.js';
 import type { ReplicaSet } from './replica-set.js';
 import { RolloutAnswers } from './rollout-answers.js';
-import type { StandbyRegistry } from './standby-registry.js';
+import type { StandbyRegistry } from './standbys/standby-registry.js';
 import { VersionRaiser } from './version-raiser.js';
 
 export interface Ladder {

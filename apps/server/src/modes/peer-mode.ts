@@ -9,20 +9,26 @@ import { type ClusterReport, formatId } from '@understudy/state-machine';
 import { markWiped, wipedText } from '../bootstrap/wiped-mark.js';
 import type { Config } from '../config/config.js';
 import { LeaderCalls } from '../dispatch/leader-calls.js';
-import { openTraces, type Traces } from '../dispatch/traces.js';
 import type { Environment } from '../environment.js';
+import type { ForwardingPort } from '../forwarding/forwarding-port.js';
 import { deferred } from '../member/deferred.js';
+import {
+  type OpenMember,
+  openMember,
+  reportOf,
+  type StartContext,
+  type StartedMember,
+} from '../member/open/open-member.js';
+import { Rejections } from '../member/open/rejections.js';
+import { AddressWatch } from '../member/watchers/address-watch.js';
+import { IsolationWatch } from '../member/watchers/isolation-watch.js';
 import { bareReport } from '../peers/cluster-memory.js';
 import { surveyAddresses } from '../peers/discovery.js';
 import type { PeerPort } from '../peers/peer-port.js';
 import { type MemberRejection, rejectionByState } from '../peers/rejection.js';
 import { searchCluster } from '../standby/cluster-search.js';
-import type { ForwardingPort } from '../standby/forwarding-port.js';
-import { AddressWatch } from '../start/address-watch.js';
-import { IsolationWatch } from '../start/isolation-watch.js';
-import { type OpenMember, openMember, reportOf, type StartContext, type StartedMember } from '../start/open-member.js';
-import { Rejections } from '../start/rejections.js';
 import type { Logger } from '../telemetry/logger.js';
+import { openTraces, type Traces } from '../telemetry/traces.js';
 import type { Mode, ModeEnd } from './mode.js';
 import { type OpenServices, openServices, type ServicesDeps } from './open-services.js';
 

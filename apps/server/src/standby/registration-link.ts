@@ -4,10 +4,10 @@
  */
 import { StandbyService } from '@understudy/protocol';
 import { type Dial, SYSTEM_DIAL } from '../net/dial.js';
+import { RpcSocket } from '../net/rpc-socket.js';
 import { REGISTER_PATH } from '../peers/peer-routes.js';
 import { RegistrationSession } from './registration-session.js';
 import type { ReportStream } from './report-exchange.js';
-import { RpcSocket } from './rpc-socket.js';
 import type { Link, StandbyMachine } from './standby-loop.js';
 
 const MAX_FRAME_BYTES = 4 * 1024 * 1024;

@@ -17,7 +17,6 @@ export {
   type Tables,
 } from '@understudy/state-machine';
 export { WsTransport } from '@understudy/transport-ws';
-export { PublishLoop } from '../background/publish-loop.js';
 export type { MemberPlan } from '../bootstrap/decision.js';
 export { planJoin } from '../bootstrap/existing-cluster.js';
 export type { StoredIdentity } from '../bootstrap/restart.js';
@@ -26,9 +25,12 @@ export {
   /** @deprecated Use `isServedByLearner`. */
   isServedByLearner as answersAsLearner,
 } from '../dispatch/learner-methods.js';
+export { clientTargets } from '../forwarding/client-target.js';
 export { type Ladder, openLadder } from '../ladder/ladder.js';
-export { Registrar } from '../ladder/registrar.js';
+export { Registrar } from '../ladder/standbys/registrar.js';
 export { Member } from '../member/member.js';
+export type { OpenMember } from '../member/open/open-member.js';
+export { PublishLoop } from '../member/tasks/publish-loop.js';
 export type { OpenServices } from '../modes/open-services.js';
 export type { PeerMode } from '../modes/peer-mode.js';
 export type { StandbyMode } from '../modes/standby-mode.js';
@@ -37,7 +39,6 @@ export { newIncarnation } from '../peers/incarnation.js';
 export { acknowledgedTo, IncarnationHistory } from '../peers/incarnation-history.js';
 export { PeerAddresses } from '../peers/peer-addresses.js';
 export { type MemberRejection, rejectionByPeer, rejectionByState } from '../peers/rejection.js';
-export { clientTargets } from '../standby/client-target.js';
 export {
   RegistrationSession,
   /** @deprecated Use `RegistrationSession`. */
@@ -50,7 +51,6 @@ export {
   /** @deprecated Use `standbyFromConfig`. */
   standbyFromConfig as machineOf,
 } from '../standby/standby-machine.js';
-export type { OpenMember } from '../start/open-member.js';
 export {
   LadderMetrics,
   /** @deprecated Use `LadderMetrics`. */

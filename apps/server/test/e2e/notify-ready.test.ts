@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { lacks, TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
 import { afterEach, expect, it } from 'vitest';
-import { notifyReady } from '../../src/notify-ready.js';
+import { notifyReady } from '../../src/process/notify-ready.js';
 import { createLogger } from '../../src/telemetry/logger.js';
 
 /** Prints what arrives at a socket of datagrams, as systemd has one. */

@@ -2,7 +2,7 @@
 // registration or address is a member's becomes that member.
 import type { StandbyView } from '@understudy/membership';
 import { formatId } from '@understudy/state-machine';
-import type { NewReservation, StandbyRegistry } from '../../src/ladder/standby-registry.js';
+import type { NewReservation, StandbyRegistry } from '../../src/ladder/standbys/standby-registry.js';
 import type { Cluster } from './cluster.js';
 import type { Machine } from './machine.js';
 

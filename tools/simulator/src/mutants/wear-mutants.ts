@@ -41,12 +41,14 @@ const WEAR: readonly Omit<Mutant, 'runs'>[] = [
   {
     name: 'renewal-without-quorum',
     mistake: 'a leader that wakes from a pause confirms the renewal of a lease that it no longer controls',
-    edits: [{ file: `${SERVER}/services/lease.ts`, find: 'renew(id), leadership.confirm()]', replace: 'renew(id)]' }],
+    edits: [
+      { file: `${SERVER}/lease/lease-service.ts`, find: 'renew(id), leadership.confirm()]', replace: 'renew(id)]' },
+    ],
   },
   {
     name: 'lease-begins-with-each-leader',
     mistake: 'every new leader gives a lease its whole time again',
-    edits: [{ file: `${SERVER}/background/lease-expiry.ts`, find: ', this.#formerTenureMs)', replace: ')' }],
+    edits: [{ file: `${SERVER}/lease/lease-expiry.ts`, find: ', this.#formerTenureMs)', replace: ')' }],
   },
   {
     name: 'hung-disk-counts',

@@ -1,0 +1,173 @@
+/**
+ * etcdserverpb.Auth: users, roles, permissions and authentication. Passwords do not leave the member that received
+ * them.
+ */
+import { checkPermission, type UserRecord } from '@understudy/mvcc';
+import {
+  type AuthenticateRequest,
+  type AuthenticateResponse,
+  AuthService,
+  AuthUserAddRequest,
+  AuthUserChangePasswordRequest,
+  etcdErrors,
+  type MethodDescriptor,
+  PermissionType,
+  type ResponseHeader,
+  RpcError,
+  StatusCode,
+} from '@understudy/protocol';
+import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
+import { authChange, commands, MAX_CALLER_NAME_BYTES } from '@understudy/state-machine';
+import { errorForReason } from '../member/errors.js';
+import type { Member } from '../member/member.js';
+import type { Access } from './access.js';
+import type { PasswordHash } from './password-hash.js';
+import { hashOfToken, newSecret, tokenOf } from './simple-tokens.js';
+
+/** A password may change while it is checked; then it is checked again, at most so many times. */
+const MAX_ATTEMPTS = 10;
+const ROOT_ROLE = 'root';
+/** As etcd prints it for the role root. */
+export const EVERYTHING = { permType: PermissionType.READWRITE, key: new Uint8Array(0), rangeEnd: new Uint8Array([0]) };
+
+export interface AuthDeps {
+  readonly member: Member;
+  readonly access: Access;
+  readonly passwords: PasswordHash;
+}
+
+export function addAuthService(table: ServiceTableBuilder, deps: AuthDeps): void {
+  const { member, passwords } = deps;
+  const { methods } = AuthService;
+  const answer = (): { header: ResponseHeader } => ({ header: member.header() });
+  const add = <I extends object, O extends object>(
+    method: MethodDescriptor<I, O, 'unary'>,
+    sealed: (request: I, call: Call) => Promise<I> = async (request) => request,
+  ): void => {
+    table.add(method, async (request, call) => {
+      await change(member, method, await sealed(request, call), call);
+      return answer() as unknown as O;
+    });
+  };
+  add(methods.authEnable);
+  add(methods.authDisable);
+  add(methods.userAdd, async (request, { signal }) => {
+    if (Buffer.byteLength(request.name) > MAX_CALLER_NAME_BYTES) throw RpcError.from(etcdErrors.requestTooLarge);
+    const hashedPassword = request.options?.noPassword === true ? '' : await passwords.of(request.password, signal);
+    return AuthUserAddRequest.create({ ...request, password: '', hashedPassword });
+  });
+  add(methods.userDelete);
+  add(methods.userChangePassword, async ({ name, password }, { signal }) => {
+    if (password === '') throw errorForReason('auth-management');
+    const hashedPassword = await passwords.of(password, signal);
+    return AuthUserChangePasswordRequest.create({ name, password: '', hashedPassword });
+  });
+  add(methods.userGrantRole);
+  add(methods.userRevokeRole);
+  add(methods.roleAdd);
+  add(methods.roleDelete);
+  add(methods.roleGrantPermission, async (request) => {
+    const reason = request.perm === undefined ? null : checkPermission(request.perm);
+    if (reason !== null) throw errorForReason(reason);
+    return request;
+  });
+  add(methods.roleRevokePermission);
+  addReads(table, member);
+  table.add(methods.authenticate, (request, call) => authenticate(deps, request, call));
+}
+
+function addReads(table: ServiceTableBuilder, member: Member): void {
+  const { methods } = AuthService;
+  table.add(methods.authStatus, async (_request, call) => {
+    await member.readBarrier(call);
+    const { enabled, revision } = member.state.mvcc.auth;
+    return { header: member.header(), enabled, authRevision: revision };
+  });
+  table.add(methods.userGet, async ({ name }, call) => {
+    await member.readBarrier(call);
+    const user = member.state.mvcc.auth.user(name);
+    if (user === undefined) throw RpcError.from(etcdErrors.userNotFound);
+    return { header: member.header(), roles: [...user.roles] };
+  });
+  table.add(methods.userList, async (_request, call) => {
+    await member.readBarrier(call);
+    return { header: member.header(), users: member.state.mvcc.auth.userNames() };
+  });
+  table.add(methods.roleGet, async ({ role }, call) => {
+    await member.readBarrier(call);
+    const permissions = member.state.mvcc.auth.permissions(role);
+    if (permissions === undefined) throw RpcError.from(etcdErrors.roleNotFound);
+    // The role root may do everything, whatever was granted to it.
+    if (role === ROOT_ROLE) return { header: member.header(), perm: [EVERYTHING] };
+    const perm = permissions.map(({ permType, key, rangeEnd }) => ({
+      permType: permType as PermissionType,
+      key,
+      rangeEnd,
+    }));
+    return { header: member.header(), perm };
+  });
+  table.add(methods.roleList, async (_request, call) => {
+    await member.readBarrier(call);
+    return { header: member.header(), roles: member.state.mvcc.auth.roleNames() };
+  });
+}
+
+async function change<I extends object>(
+  member: Member,
+  method: MethodDescriptor<I>,
+  request: I,
+  call: Call,
+): Promise<void> {
+  const result = await member.propose(commands.changeAuth, authChange(method, request), call);
+  if (!result.ok) throw errorForReason(result.reason);
+}
+
+async function authenticate(deps: AuthDeps, request: AuthenticateRequest, call: Call): Promise<AuthenticateResponse> {
+  const { member, access } = deps;
+  for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
+    await member.readBarrier(call);
+    const { revision } = member.state.mvcc.auth;
+    await checkPassword(deps, request, call);
+    // By the state of now, which may be another one, out of a snapshot.
+    if (!member.state.mvcc.auth.stillProven(request.name, revision)) continue;
+    const token =
+      access.jwt === null
+        ? await grantToken(member, request.name, revision)
+        : signToken(access, { username: request.name, revision: member.state.mvcc.auth.revision });
+    if (token !== null) return { header: member.header(), token };
+  }
+  throw RpcError.from(etcdErrors.authOldRevision);
+}
+
+/** By the users that this member knows now. Throws an RpcError. */
+export async function checkPassword(
+  { member, passwords }: AuthDeps,
+  { name, password }: AuthenticateRequest,
+  { signal }: Call,
+): Promise<void> {
+  const { auth } = member.state.mvcc;
+  if (!auth.enabled) throw RpcError.from(etcdErrors.authNotEnabled);
+  const user: UserRecord | undefined = auth.user(name);
+  if (user?.noPassword === true) throw RpcError.from(etcdErrors.noPasswordUser);
+  if (!(await passwords.matches(password, user?.passwordHash, signal, name)))
+    throw RpcError.from(etcdErrors.authFailed);
+}
+
+/** Null if the password has changed before the token was applied. */
+async function grantToken(member: Member, user: string, revision: number): Promise<string | null> {
+  const secret = newSecret();
+  const outcome = await member.propose(commands.grantToken, { user, revision, hash: hashOfToken(secret) });
+  if (outcome.ok) return tokenOf(secret, outcome.index);
+  if (outcome.reason !== 'auth-old-revision') throw errorForReason(outcome.reason);
+  return null;
+}
+
+function signToken({ jwt }: Access, claims: { username: string; revision: number }): string {
+  if (jwt?.canSign !== true) {
+    throw new RpcError(StatusCode.FAILED_PRECONDITION, 'auth: token signing attempted with verify-only key', {
+      retryable: true,
+      outcome: 'not-applied',
+    });
+  }
+  return jwt.sign(claims);
+}

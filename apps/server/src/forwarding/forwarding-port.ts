@@ -1,0 +1,175 @@
+/**
+ * The client port of a process that changes its mode. Forwarding belongs to the port and not to a mode, so clients
+ * notice no change: between two modes it goes on, and a connection that was accepted for forwarding stays forwarded
+ * until it ends.
+ */
+import { answerProbe, type ClientBackend, ClientPort, type HttpRoutes, type ProbeSource } from '@understudy/rpc-server';
+import type { ClusterReport } from '@understudy/state-machine';
+import type { Config } from '../config/config.js';
+import { hostGuard } from '../config/host-names.js';
+import type { Network } from '../environment.js';
+import { type Dial, dialTlsOf } from '../net/dial.js';
+import type { StandbyLoop } from '../standby/standby-loop.js';
+import type { Logger } from '../telemetry/logger.js';
+import { VERSION_REPORT } from '../version.js';
+import { clientTargets } from './client-target.js';
+import { SilentMembers } from './silent-members.js';
+import { StandbyBackend } from './standby-backend.js';
+
+/** A standby or a member, as far as forwarding needs it. */
+export interface ClusterSource {
+  readonly cluster: ClusterReport | null;
+  /** Whether the port is to forward clients when this mode ends. */
+  readonly forwards: boolean;
+  /** Client URLs in `cluster` that get no calls. */
+  readonly shunnedUrls: readonly string[];
+  /** Client URLs of the standbys that the cluster trusts; only members know them. */
+  readonly standbyUrls?: readonly string[];
+  /** Called when nothing of this mode serves clients any more. */
+  close?(): void;
+}
+
+/** How long the open calls of a member that was removed may take. */
+const LINGER_MS = 1000;
+
+const BETWEEN_MODES: ProbeSource = {
+  version: VERSION_REPORT,
+  live: () => true,
+  notReady: async () => 'starting',
+  metrics: () => Promise.reject(new Error('starting')),
+};
+
+export class ForwardingPort extends ClientPort {
+  readonly #logger: Logger;
+  readonly #network: Network;
+  readonly #silent = new SilentMembers();
+  #forwarder: StandbyBackend | null = null;
+  #source: ClusterSource | null = null;
+  /** Of the last time that this machine stood by. */
+  #registration = '1';
+  /** The backend of the present member; null if there is none. */
+  #member: ClientBackend | null = null;
+  /** Functions that close the backends of former members. */
+  readonly #lingering = new Set<() => void>();
+
+  constructor(logger: Logger, network: Network, routes?: HttpRoutes) {
+    super(VERSION_REPORT, undefined, routes);
+    this.#logger = logger;
+    this.#network = network;
+  }
+
+  /** For the client ports of other machines. */
+  get dial(): Dial {
+    const { connectAsClient, connect, lookup } = this.#network;
+    return { tls: dialTlsOf(this.certificates), connect: connectAsClient ?? connect, lookup };
+  }
+
+  /** As the present mode knows it, or the last one. */
+  get cluster(): ClusterReport | null {
+    return this.#source?.cluster ?? null;
+  }
+
+  /** The client URLs of all machines that this one knows, members first. */
+  readonly machineUrls = (): string[] => [
+    ...(this.cluster?.members.flatMap(({ clientUrls }) => clientUrls) ?? []),
+    ...(this.#source?.standbyUrls ?? []),
+  ];
+
+  standBy(config: Config, standby: StandbyLoop, probes: ProbeSource): void {
+    this.#registration = standby.registration;
+    this.follow(config, {
+      forwards: true,
+      get cluster() {
+        return standby.cluster;
+      },
+      get shunnedUrls() {
+        return [...config.advertiseClientUrls, ...standby.foreignUrls];
+      },
+    });
+    this.#forward(probes);
+  }
+
+  /** From now on, `source` says where clients are forwarded to. */
+  follow(config: Config, source: ClusterSource): void {
+    this.#source = source;
+    this.#forwarder ??= new StandbyBackend(
+      {
+        guard: hostGuard(config, this.machineUrls),
+        ...{ tls: this.dial.tls, lookup: this.#network.lookup, routes: this.routes },
+        connect: this.#network.connectAsClient,
+        targets: () => this.targets(),
+        standby: () => this.#registration,
+        onConnection: (target, connection) => this.#silent.track(target, connection),
+        onDefect: (err) => this.#logger.error({ err }, 'a call could not be forwarded because of an internal error'),
+      },
+      config.standbyMode,
+    );
+  }
+
+  /** Client URLs, the leader's first. */
+  targets(): string[] {
+    const atPeerPorts = this.#network.connectAsClient !== undefined;
+    return clientTargets(this.cluster, this.#source?.shunnedUrls ?? [], atPeerPorts);
+  }
+
+  leaderChanged(): void {
+    this.#silent.cutExcept(this.cluster?.leaderId === '' ? undefined : this.targets()[0], this.dial);
+  }
+
+  /** The member was removed: new connections are forwarded, and it keeps the open ones until `release`. */
+  forwardNewConnections(): void {
+    this.#forward(BETWEEN_MODES);
+  }
+
+  override open(backend: ClientBackend, probes: ProbeSource): void {
+    this.#member = backend;
+    super.open(backend, probes);
+  }
+
+  override release(): void {
+    const member = this.#member;
+    const source = this.#source;
+    const forwards = source?.forwards === true;
+    this.#member = null;
+    if (forwards) this.#forward(BETWEEN_MODES);
+    else super.release();
+    if (member === null) return;
+    if (forwards) this.#linger(member, source);
+    else source?.close?.();
+  }
+
+  override close(): Promise<void> {
+    for (const close of this.#lingering) close();
+    this.#forwarder?.close();
+    return super.close();
+  }
+
+  #linger(member: ClientBackend, source: ClusterSource): void {
+    const close = (): void => {
+      clearTimeout(timer);
+      this.#lingering.delete(close);
+      member.close();
+      source.close?.();
+    };
+    const timer = setTimeout(close, LINGER_MS);
+    this.#lingering.add(close);
+    member.drain();
+  }
+
+  /** The forwarder outlives the backend that is made here. */
+  #forward(probes: ProbeSource): void {
+    const forwarder = this.#forwarder;
+    if (forwarder === null) return;
+    const backend: ClientBackend = {
+      onRequest: (request, response) => {
+        if (probes === BETWEEN_MODES && answerProbe(probes, request, response)) request.resume();
+        else forwarder.onRequest(request, response);
+      },
+      onUpgrade: (request, socket, head) => forwarder.onUpgrade(request, socket, head),
+      onHttp2: (socket) => forwarder.onHttp2(socket),
+      drain: () => undefined,
+      close: () => undefined,
+    };
+    super.open(backend, probes);
+  }
+}

@@ -1,0 +1,214 @@
+/**
+ * Forwards the calls of a member that does not vote, but has clients: a learner that the automation made, and a removed
+ * member that is about to stand by. Its own state may be far behind, so it would make a write wait for all of the log.
+ */
+import { setTimeout } from 'node:timers/promises';
+import { readKnownMembers } from '@understudy/data-dir';
+import {
+  type HealthCheckResponse,
+  HealthService,
+  KVService,
+  MaintenanceService,
+  type MethodDescriptor,
+  type RangeRequest,
+  ServingStatus,
+} from '@understudy/protocol';
+import type { Call, RpcTarget } from '@understudy/rpc-server';
+import { type ClusterReport, clusterReport, formatId, hasLeft } from '@understudy/state-machine';
+import { isOfItself } from '../dispatch/learner-methods.js';
+import { type CallForwarder, isMadeByAutomation } from '../dispatch/learner-role.js';
+import { withinDeadline } from '../dispatch/within-deadline.js';
+import type { Member } from '../member/member.js';
+import type { OpenMember } from '../member/open/open-member.js';
+import type { PeerPort } from '../peers/peer-port.js';
+import { searchCluster } from '../standby/cluster-search.js';
+import type { Find } from '../standby/standby-loop.js';
+import type { ClusterSource, ForwardingPort } from './forwarding-port.js';
+import { SIGN_OF_LIFE_MS } from './silent-members.js';
+import { VoterConnection } from './voter-connection.js';
+
+export interface LearnerForwardingDeps extends Pick<OpenMember, 'files'> {
+  readonly clientPort: ForwardingPort;
+  readonly peerPort: Pick<PeerPort, 'dial'>;
+}
+
+/** A voter that took no connection is left out for so long. */
+const RETRY_MS = 3000;
+/** A removal is applied within a few round trips. */
+const REMOVAL_POLL_MS = 10;
+
+const { hash, hashKV, moveLeader } = MaintenanceService.methods;
+/** An answer of another member would be taken for this one's. */
+const OF_THIS_MEMBER: ReadonlySet<string> = new Set([hash.path, hashKV.path, moveLeader.path]);
+
+export class LearnerForwarding implements CallForwarder, ClusterSource {
+  readonly #member: Member;
+  readonly #port: ForwardingPort;
+  readonly #search: Find;
+  readonly #connections = new Set<VoterConnection>();
+  /** By client URL, on the clock of `performance.now()`. */
+  readonly #failedAtMs = new Map<string, number>();
+  /** What others report. It counts until the member's own state is as new. */
+  #reported: ClusterReport | null;
+  /** Set while the others are asked, after a restart. */
+  #asking: Promise<void> | null = null;
+
+  constructor(member: Member, deps: LearnerForwardingDeps) {
+    const { node, state, config } = member;
+    this.#member = member;
+    this.#port = deps.clientPort;
+    this.#search = searchCluster(deps.peerPort.dial);
+    this.#reported = this.#port.cluster;
+    this.#port.follow(config, this);
+    node.on('leader-change', () => this.#leaderChanged());
+    node.on('tick', (lateMs) => {
+      if (lateMs > config.electionTimeoutMs) this.#askWhetherSwappedOut();
+    });
+    state.on('members', () => {
+      if (this.#isLeaving) this.#port.forwardNewConnections();
+    });
+    if (this.#record === undefined && this.#reportedSelf === undefined) void this.#askWhoAdded(deps);
+    else this.#askWhetherSwappedOut();
+  }
+
+  get cluster(): ClusterReport | null {
+    const { clusterId, state, node, id } = this.#member;
+    const reported = this.#reported;
+    const isKnown = this.#record !== undefined || hasLeft(id, state);
+    if (isKnown && !this.#isBehindReport) return clusterReport(clusterId, state, node.leader);
+    return reported === null || node.leader === 0 ? reported : { ...reported, leaderId: formatId(node.leader) };
+  }
+
+  get standbyUrls(): string[] {
+    return this.#member.state.standbys.list().flatMap(({ untrusted, clientUrls }) => (untrusted ? [] : clientUrls));
+  }
+
+  get forwards(): boolean {
+    const record = this.#record;
+    if (record !== undefined && this.#member.isLearner) return isMadeByAutomation(record);
+    if (record !== undefined) return this.#isBehindReport && this.#reportedSelf?.isLearner === true;
+    if (hasLeft(this.#member.id, this.#member.state)) return this.#isLeaving;
+    const self = this.#reportedSelf;
+    return self?.isLearner === true && self.registration !== '';
+  }
+
+  /** Once it votes, the connections that are still forwarded may lead back to it: it may be the only member. */
+  get shunnedUrls(): readonly string[] {
+    const votes = this.#record !== undefined && !this.#member.isLearner && !this.forwards;
+    return votes ? [] : this.#member.config.advertiseClientUrls;
+  }
+
+  takes(method: MethodDescriptor, request: object, call: Call): boolean {
+    if (!this.forwards && this.#asking === null) return false;
+    if (call.forwardedBy !== undefined || isOfItself(method) || OF_THIS_MEMBER.has(method.path)) return false;
+    if (!this.#hasOwnState) return true;
+    if (method.path === KVService.methods.range.path && (request as RangeRequest).serializable) return false;
+    // A certificate cannot be forwarded. Such a caller is served here, as by a follower.
+    const isKnownByCertificate = call.commonName !== undefined && (call.token ?? '') === '';
+    return !(isKnownByCertificate && this.#member.state.mvcc.auth.enabled);
+  }
+
+  async untilRemoved(): Promise<void> {
+    const { id, state, config } = this.#member;
+    const untilMs = performance.now() + config.electionTimeoutMs;
+    while (!hasLeft(id, state) && performance.now() < untilMs) await setTimeout(REMOVAL_POLL_MS);
+  }
+
+  async connect(): Promise<RpcTarget | null> {
+    await this.#asking;
+    const tried = new Set<string>();
+    // The leader may change during a dial.
+    for (let url = this.#next(tried); url !== undefined; url = this.#next(tried)) {
+      const connection = this.#connectionTo(url);
+      if (await connection.ready()) return connection;
+      tried.add(url);
+      this.#failedAtMs.set(url, performance.now());
+    }
+    return null;
+  }
+
+  /** Whether every call is forwarded now, as by a standby, and a voter would serve it. Never rejects. */
+  async isServed(): Promise<boolean> {
+    if (!this.forwards || this.#hasOwnState) return false;
+    const call = { raw: null, timeoutMs: this.#member.config.electionTimeoutMs };
+    const asked = this.connect().then(
+      (voter) => voter?.unary(HealthService.methods.check, { service: '' }, call) ?? {},
+    );
+    const answer: Partial<HealthCheckResponse> = await withinDeadline(asked, call).catch(() => ({}));
+    return answer.status === ServingStatus.SERVING;
+  }
+
+  close(): void {
+    for (const connection of this.#connections) connection.close();
+  }
+
+  get #record() {
+    return this.#member.state.members.get(this.#member.id);
+  }
+
+  /** Its own record has its directory once it has applied the log up to its first start. */
+  get #hasOwnState(): boolean {
+    return (this.#record?.directoryId ?? '') !== '';
+  }
+
+  get #reportedSelf() {
+    return this.#reported?.members.find(({ id }) => id === formatId(this.#member.id));
+  }
+
+  get #isBehindReport(): boolean {
+    return this.#reported !== null && this.#reported.appliedIndex > this.#member.state.applied.index;
+  }
+
+  get #isLeaving(): boolean {
+    const { id, state, config } = this.#member;
+    return hasLeft(id, state) && config.onRemoval === 'standby';
+  }
+
+  #next(tried: ReadonlySet<string>): string | undefined {
+    const sinceMs = performance.now() - RETRY_MS;
+    const isDue = (url: string): boolean => (this.#failedAtMs.get(url) ?? sinceMs) <= sinceMs;
+    return this.forwards ? this.#port.targets().find((url) => !tried.has(url) && isDue(url)) : undefined;
+  }
+
+  #connectionTo(url: string): VoterConnection {
+    for (const open of this.#connections) if (open.url === url && open.hasRoom) return open;
+    const connection = new VoterConnection(url, this.#port.dial, this.#member.clusterId);
+    this.#connections.add(connection);
+    void connection.closed.then(() => this.#connections.delete(connection));
+    return connection;
+  }
+
+  #leaderChanged(): void {
+    if (this.#member.node.leader === 0) return;
+    const [leaderUrl] = this.#port.targets();
+    this.#failedAtMs.clear();
+    this.#askWhetherSwappedOut();
+    this.#port.leaderChanged();
+    for (const open of this.#connections) if (open.url !== leaderUrl) open.closeIfSilent(SIGN_OF_LIFE_MS);
+  }
+
+  /** A learner that restarts before it has its own record does not know who has added it, nor where clients go. */
+  async #askWhoAdded({ files }: LearnerForwardingDeps): Promise<void> {
+    const known = await readKnownMembers(files.folder, files.disk).catch(() => null);
+    const others = known?.members.filter(({ id }) => id !== this.#member.id) ?? [];
+    if (others.length === 0 || this.#record !== undefined) return;
+    this.#asking = this.#ask(others).then(() => {
+      this.#asking = null;
+    });
+  }
+
+  /** A voter is swapped out while it is silent. Its log tells it so only after everything else that it has missed. */
+  #askWhetherSwappedOut(): void {
+    const { node, state, id, isLearner } = this.#member;
+    if (node.leader === 0 || node.isLeader || isLearner || this.#record === undefined) return;
+    const leader = state.members.get(node.leader);
+    void this.#ask(leader === undefined ? state.members.list().filter((other) => other.id !== id) : [leader]);
+  }
+
+  async #ask(members: readonly { readonly peerUrls: readonly string[] }[]): Promise<void> {
+    for (const report of await this.#search(members.flatMap(({ peerUrls }) => peerUrls))) {
+      const isNewer = report.appliedIndex >= (this.#reported?.appliedIndex ?? 0);
+      if (isNewer && report.clusterId === formatId(this.#member.clusterId)) this.#reported = report;
+    }
+  }
+}

@@ -1,0 +1,145 @@
+/**
+ * KV.RangeStream: a range in many small answers, for ranges that are too large for one. All of it is read at one revision,
+ * as fast as the client takes it, and little of it is in memory at a time.
+ */
+import { type RangeCursor, SortOrder, SortTarget } from '@understudy/mvcc';
+import {
+  etcdErrors,
+  KVService,
+  type RangeRequest,
+  RangeResponse,
+  type RangeStreamResponse,
+  RpcError,
+  StatusCode,
+} from '@understudy/protocol';
+import { type Call, type ServiceTableBuilder, shareTurn } from '@understudy/rpc-server';
+import type { Access } from '../auth/access.js';
+import { AnswerStream } from '../dispatch/answer-stream.js';
+import { isServedByLearner } from '../dispatch/learner-methods.js';
+import { refusesClients } from '../dispatch/learner-role.js';
+import { errorForReason } from '../member/errors.js';
+import type { Member } from '../member/member.js';
+import { prepare, readSome } from './range-list.js';
+
+/** The first answer is small, so that the client has it soon; each has twice as many keys as the one before. */
+const FIRST_KEYS = 10;
+const MAX_KEYS = 10_000;
+const MAX_BYTES = 1024 * 1024;
+/** Keys passed over in one step. */
+const KEYS_A_STEP = 2000;
+/**
+ * Compaction waits this long for a stream. Then it may continue between any two answers, and the stream fails if its revision
+ * is compacted.
+ */
+const HOLD_MS = 30_000;
+
+const { range, rangeStream } = KVService.methods;
+
+export function addRangeStream(table: ServiceTableBuilder, member: Member, access: Access): void {
+  table.addStream(
+    rangeStream,
+    (sink, call) =>
+      new AnswerStream(sink, async (request, stream) => {
+        await admit(member, access, request, call);
+        await send(member, request, stream, () => access.checkOngoing(range, request, call));
+      }),
+  );
+}
+
+/**
+ * The dispatcher's checks of a range, made here before it is read, since a stream is opened before its request is
+ * known.
+ */
+async function admit(member: Member, access: Access, request: RangeRequest, call: Call): Promise<void> {
+  refuseUnordered(request);
+  if (refusesClients(member) && !isServedByLearner(range, request, member.isReader)) {
+    throw RpcError.from(etcdErrors.notSupportedForLearner);
+  }
+  if (!request.serializable) await member.readBarrier(call);
+  else if (member.isLearner) await member.staleness.check();
+  await access.demand(range, request, call);
+  member.metrics.counts.ranges += 1;
+}
+
+/** `check` throws if the caller may no longer read the keys. */
+async function send(
+  member: Member,
+  request: RangeRequest,
+  stream: AnswerStream<RangeRequest, RangeStreamResponse>,
+  check: () => void,
+): Promise<void> {
+  const holdUntilMs = performance.now() + HOLD_MS;
+  const header = member.header();
+  const maxBytes = Math.min(MAX_BYTES, member.config.maxRequestBytes / 2);
+  let cursor = await openCursor(member, request);
+  try {
+    const { count, more, revision } = cursor;
+    const total = request.countOnly ? 0 : Math.min(count, request.limit > 0 ? request.limit : count);
+    let left = total;
+    for (let keys = FIRST_KEYS; !stream.closed; keys = Math.min(2 * keys, MAX_KEYS)) {
+      const kvs = readSome(cursor, keys, maxBytes);
+      const last = kvs.at(-1);
+      left -= kvs.length;
+      check();
+      if (left <= 0 || last === undefined) {
+        stream.send({ rangeResponse: RangeResponse.create({ header, kvs, more, count }) });
+        return;
+      }
+      const hasRoom = stream.send({ rangeResponse: RangeResponse.create({ kvs }) });
+      if (performance.now() >= holdUntilMs) cursor.release();
+      if (hasRoom) {
+        await shareTurn();
+      } else if (!(await stream.drained(HOLD_MS))) {
+        // The client may take nothing for hours: the state behind the cursor is not kept in memory for it.
+        cursor.close();
+        await stream.drained();
+        cursor = await reopenCursor(member, { ...request, revision }, last.key, total - left);
+      }
+      if (!cursor.hold()) throw errorForReason('compacted');
+    }
+  } finally {
+    cursor.close();
+  }
+}
+
+async function openCursor(member: Member, request: RangeRequest): Promise<RangeCursor> {
+  const opened = member.state.mvcc.openRange(request);
+  if (!opened.ok) throw errorForReason(opened.reason);
+  try {
+    await prepare(member, opened.cursor);
+    return opened.cursor;
+  } catch (error) {
+    opened.cursor.close();
+    throw error;
+  }
+}
+
+/** After `sent` keys, of which the last one was `last`. */
+async function reopenCursor(
+  member: Member,
+  request: RangeRequest,
+  last: Uint8Array,
+  sent: number,
+): Promise<RangeCursor> {
+  if (request.sortTarget === SortTarget.key) {
+    const limit = request.limit > 0 ? request.limit - sent : 0;
+    return openCursor(member, { ...request, key: Buffer.concat([last, Uint8Array.of(0)]), limit });
+  }
+  const cursor = await openCursor(member, request);
+  for (let left = sent; left > 0 && cursor.skip(Math.min(left, KEYS_A_STEP)); left -= KEYS_A_STEP) await shareTurn();
+  return cursor;
+}
+
+/** As etcd: what needs all keys before the first can be sent is not streamed. */
+function refuseUnordered({ sortOrder, sortTarget, ...bounds }: RangeRequest): void {
+  const byKey = sortTarget === SortTarget.key && sortOrder !== SortOrder.descend;
+  if (sortOrder !== SortOrder.none && !byKey) throw unimplemented('custom sort orders');
+  const { minModRevision, maxModRevision, minCreateRevision, maxCreateRevision } = bounds;
+  if (minModRevision || maxModRevision || minCreateRevision || maxCreateRevision) {
+    throw unimplemented('revision filters');
+  }
+}
+
+function unimplemented(what: string): RpcError {
+  return new RpcError(StatusCode.UNIMPLEMENTED, `RangeStream does not support ${what}`);
+}

@@ -1,0 +1,32 @@
+/** understudy.v1.Departure: a member hands over its vote and goes. */
+import { DepartureService, type LeaveRequest, type LeaveResponse } from '@understudy/protocol';
+import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
+import type { LeaderCalls } from '../../dispatch/leader-calls.js';
+import { Leadership } from '../../member/leadership.js';
+import type { Member } from '../../member/member.js';
+import type { Departures } from '../departures.js';
+import { inOurWords, invalid } from './ladder-service.js';
+
+export type LeaveCall = (request: LeaveRequest, call: Call) => Promise<LeaveResponse>;
+
+export const DEFAULT_LEAVE_MS = 60_000;
+export const MAX_LEAVE_TIMEOUT_MS = 86_400_000;
+
+/** Returns the call as this member makes it for itself, without a user. */
+export function addDepartureService(
+  table: ServiceTableBuilder,
+  member: Member,
+  leader: LeaderCalls,
+  departures: Departures,
+): LeaveCall {
+  const method = DepartureService.methods.leave;
+  const answer: LeaveCall = async (request, call) => {
+    const timeoutMs = request.timeoutMs || DEFAULT_LEAVE_MS;
+    if (timeoutMs > MAX_LEAVE_TIMEOUT_MS) throw invalid(`timeout_ms is ${timeoutMs}, and must be at most a day`);
+    const waitsFor = await inOurWords(() => departures.leave({ ...request, timeoutMs }, call));
+    return { header: member.header(), left: waitsFor === null, waitsFor: waitsFor ?? '' };
+  };
+  const leave = leader.add(method, new Leadership(member).before(answer), { repeatable: true });
+  table.add(method, leave);
+  return leave;
+}

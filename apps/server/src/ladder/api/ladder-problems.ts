@@ -1,0 +1,32 @@
+/** The problems that only a leader sees: those of other members, of standbys, and of the cluster version. */
+import { type ClusterView, type Problem, problemOf, rankProblems } from '@understudy/membership';
+import type { ReplicatedState } from '@understudy/state-machine';
+import { localProblems } from '../../member/health/problems.js';
+import type { Member } from '../../member/member.js';
+import { namedMember } from '../../member/member-name.js';
+import type { Ladder } from '../ladder.js';
+import type { Registrar } from '../standbys/registrar.js';
+import { approvalProblems } from './standbys.js';
+
+/** The local problems of this member and, if it leads, those of the cluster. */
+export function visibleProblems(member: Member, { executor, version }: Ladder, registrar: Registrar): Problem[] {
+  if (!member.node.isLeader) return localProblems(member);
+  return rankProblems([
+    ...localProblems(member),
+    ...memberProblems(executor.view(), member.state),
+    ...approvalProblems(registrar),
+    ...version.explain().map((text) => problemOf('version-pending', null, text)),
+  ]);
+}
+
+function memberProblems({ members, alarms }: ClusterView, state: ReplicatedState): Problem[] {
+  return [
+    ...members.flatMap(({ id, fault, answers, started, recovering }) => {
+      const machine = namedMember(state, id);
+      if (fault != null) return problemOf(fault, machine);
+      if (!answers) return started ? problemOf('unreachable', machine) : [];
+      return recovering ? problemOf('recovering', machine) : [];
+    }),
+    ...alarms.map(({ alarm, memberId }) => problemOf(alarm, namedMember(state, memberId))),
+  ];
+}

@@ -1,0 +1,230 @@
+/**
+ * understudy.v1.Ladder: the leader's view, its plan and its past decisions, and an operator's commands. Refusals have
+ * etcd's codes and our own texts, which name the reason.
+ */
+
+import { type ClusterView, type Plan, parseTriggers, quorumSize, slack } from '@understudy/membership';
+import {
+  AddedRole,
+  type AddMemberRequest,
+  type AddMemberResponse,
+  type ClusterStatusResponse,
+  type DrainRequest,
+  type LadderMember,
+  LadderService,
+  type MethodDescriptor,
+  type PlanRequest,
+  type PlanResponse,
+  type ReplaceMemberRequest,
+  type ReplaceMemberResponse,
+  RpcError,
+  StatusCode,
+} from '@understudy/protocol';
+import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
+import type { MemberPromotion, MemberTriggers } from '@understudy/state-machine';
+import type { LeaderCalls } from '../../dispatch/leader-calls.js';
+import { Leadership } from '../../member/leadership.js';
+import type { Member } from '../../member/member.js';
+import type { Ladder } from '../ladder.js';
+import { RefusedChange } from '../member-commands.js';
+import type { Registrar } from '../standbys/registrar.js';
+import { canonicalPeerUrls, STATUS_BY_REASON } from './cluster-service.js';
+import { actionMessage, decisionMessage, holdMessage, holdOf, memberMessage, waitOf } from './ladder-messages.js';
+import { addPolicyMethods } from './ladder-policy.js';
+import { visibleProblems } from './ladder-problems.js';
+import { addStandbyMethods, approvalProblems } from './standbys.js';
+
+export function addLadderService(
+  table: ServiceTableBuilder,
+  member: Member,
+  leader: LeaderCalls,
+  ladder: Ladder,
+  registrar: Registrar,
+): void {
+  const service = new LadderAnswers(member, ladder, registrar);
+  const { methods } = LadderService;
+  const leadership = new Leadership(member);
+  /** The leader answers, whichever member receives the call. */
+  const add = <I extends object, O extends object>(
+    method: MethodDescriptor<I, O, 'unary'>,
+    handler: (request: I, call: Call) => Promise<O>,
+    repeatable = false,
+  ): void => {
+    const confirmed = leadership.before((request: I, call) => inOurWords(() => handler(request, call)));
+    table.add(method, leader.add(method, confirmed, { repeatable }));
+  };
+  add(methods.clusterStatus, async () => service.status(), true);
+  add(methods.plan, async (request) => service.plan(request), true);
+  add(methods.memberAdd, (request, call) => service.add(request, call));
+  add(methods.memberPromote, ({ id }, call) => service.promote(id, call));
+  add(methods.memberDemote, ({ id }, call) => service.demote(id, call));
+  add(methods.memberReplace, (request, call) => service.replace(request, call));
+  add(methods.drain, (request, call) => service.drain(request, call), true);
+  addStandbyMethods(table, add, member, registrar);
+  addPolicyMethods(add, member, ladder);
+}
+
+export type AddLadderMethod = <I extends object, O extends object>(
+  method: MethodDescriptor<I, O, 'unary'>,
+  handler: (request: I, call: Call) => Promise<O>,
+  repeatable?: boolean,
+) => void;
+
+class LadderAnswers {
+  readonly #member: Member;
+  readonly #ladder: Ladder;
+  readonly #registrar: Registrar;
+
+  constructor(member: Member, ladder: Ladder, registrar: Registrar) {
+    this.#registrar = registrar;
+    this.#member = member;
+    this.#ladder = ladder;
+  }
+
+  status(): ClusterStatusResponse {
+    const { executor, policy } = this.#ladder;
+    const view = executor.view();
+    const plan = executor.plan();
+    const nowMs = performance.now();
+    const voters = view.members.filter(({ role }) => role === 'voter');
+    const prevented = policy.policy.paused ? executor.plan({ ...policy.policy, paused: false }).actions : undefined;
+    return {
+      header: this.#member.header(),
+      leader: view.leaderId,
+      term: view.term,
+      configIndex: view.configIndex,
+      configInFlight: view.configInFlight,
+      voters: voters.length,
+      answeringVoters: voters.filter(({ answers }) => answers).length,
+      quorum: quorumSize(voters.length),
+      slack: plan.slack,
+      failureTolerance: failureTolerance(view),
+      paused: policy.policy.paused,
+      policyVersion: policy.version,
+      lastIndex: view.lastIndex,
+      members: this.#members(view, plan),
+      actions: plan.actions.map((action) => actionMessage(action, view)),
+      holds: plan.holds.map((hold) => holdMessage(hold, nowMs)),
+      explain: [
+        ...plan.explain,
+        ...this.#member.unreachable(),
+        ...approvalProblems(this.#registrar).map(({ text }) => text),
+        ...this.#ladder.version.explain(),
+      ],
+      nextCheckMs: waitOf(plan, nowMs),
+      decisions: executor.decisions.list().map(decisionMessage),
+      standbys: view.standbys.length,
+      problems: { items: visibleProblems(this.#member, this.#ladder, this.#registrar) },
+      pausedActions: prevented && { items: prevented.map((action) => actionMessage(action, view)) },
+    };
+  }
+
+  plan({ policy: fields, ignorePaused }: PlanRequest): PlanResponse {
+    const { executor, policy } = this.#ladder;
+    const tried = policy.tried(fields.map(({ name, value }) => `${name}=${value}`));
+    if (!tried.ok) throw invalid(tried.text);
+    const wanted = ignorePaused ? { ...tried.policy, paused: false } : tried.policy;
+    const plan = executor.plan(wanted);
+    const view = executor.view(wanted);
+    const nowMs = performance.now();
+    return {
+      header: this.#member.header(),
+      actions: plan.actions.map((action) => actionMessage(action, view)),
+      holds: plan.holds.map((hold) => holdMessage(hold, nowMs)),
+      slack: plan.slack,
+      explain: [...plan.explain],
+      nextCheckMs: waitOf(plan, nowMs),
+    };
+  }
+
+  async add(request: AddMemberRequest, call: Call): Promise<AddMemberResponse> {
+    const role = ROLES.get(request.role);
+    if (role === undefined) throw invalid(`there is no role ${request.role}`);
+    const peerUrls = canonicalPeerUrls(request.peerUrls);
+    const promote = promotionOf(request.promote);
+    if (request.promote !== '' && role !== 'learner') throw invalid(`a ${role} is not asked how it is promoted`);
+    const id = await this.#ladder.commands.add({ role, peerUrls, zone: request.zone, ...promote }, call);
+    const members = this.members();
+    return { header: this.#member.header(), member: members.find((member) => member.id === id), members };
+  }
+
+  async promote(id: number, call: Call) {
+    const changed = this.#ladder.commands.roleOf(id) !== 'voter';
+    if (changed) await this.#ladder.commands.promote(id, call);
+    return { header: this.#member.header(), members: this.members(), changed };
+  }
+
+  async demote(id: number, call: Call) {
+    const role = this.#ladder.commands.roleOf(id);
+    const changed = role === 'voter' || role === undefined;
+    if (changed) await this.#ladder.commands.demote(id, call);
+    return { header: this.#member.header(), members: this.members(), changed };
+  }
+
+  async replace({ id, peerUrls, zone }: ReplaceMemberRequest, call: Call): Promise<ReplaceMemberResponse> {
+    const { commands } = this.#ladder;
+    const added =
+      peerUrls.length === 0
+        ? await commands.replaceByStandby(id, call).then(() => 0)
+        : await commands.replace(id, { peerUrls: canonicalPeerUrls(peerUrls), zone }, call);
+    const members = this.members();
+    return { header: this.#member.header(), member: members.find((member) => member.id === added), members };
+  }
+
+  async drain({ id, cancel }: DrainRequest, call: Call) {
+    await this.#ladder.commands.drain(id, !cancel, call);
+    return { header: this.#member.header(), members: this.members() };
+  }
+
+  members(): LadderMember[] {
+    const { executor } = this.#ladder;
+    return this.#members(executor.view(), executor.plan());
+  }
+
+  #members(view: ClusterView, plan: Plan): LadderMember[] {
+    const { members: records } = this.#member.state;
+    return view.members.flatMap((member) => {
+      const record = records.get(member.id);
+      return record === undefined ? [] : [memberMessage(view, member, record, holdOf(plan, member.id))];
+    });
+  }
+}
+
+/** Unlike the slack, without the voters that are being sent a snapshot: writes would wait for all of it. */
+export function failureTolerance(view: ClusterView): number {
+  const members = view.members.map((one) => (one.replication === 'snapshot' ? { ...one, answers: false } : one));
+  return Math.max(0, slack({ ...view, members }));
+}
+
+const ROLES: ReadonlyMap<number, 'join' | 'learner' | 'reader' | 'voter'> = new Map([
+  [AddedRole.JOIN, 'join'],
+  [AddedRole.LEARNER, 'learner'],
+  [AddedRole.READER, 'reader'],
+  [AddedRole.VOTER, 'voter'],
+]);
+
+/** `manual`, `auto`, or triggers that apply to this learner regardless of the policy. */
+export function promotionOf(text: string): {
+  readonly promotion?: MemberPromotion;
+  readonly triggers?: MemberTriggers;
+} {
+  if (text === '' || text === 'manual') return {};
+  if (text === 'auto') return { promotion: 'auto' };
+  const triggers = parseTriggers(text);
+  if (triggers !== undefined) return { promotion: 'auto', triggers };
+  throw invalid(`promote must be manual, auto, or some of join,size,failover, not '${text.slice(0, 256)}'`);
+}
+
+export function invalid(text: string): RpcError {
+  return new RpcError(StatusCode.INVALID_ARGUMENT, `understudy: ${text}`, { outcome: 'not-applied' });
+}
+
+export async function inOurWords<T>(command: () => Promise<T>): Promise<T> {
+  try {
+    return await command();
+  } catch (error) {
+    if (!(error instanceof RefusedChange)) throw error;
+    const { code, retryable } = STATUS_BY_REASON[error.reason];
+    throw new RpcError(code, `understudy: ${error.message}`, { retryable, outcome: 'not-applied', cause: error });
+  }
+}

@@ -1,0 +1,89 @@
+/** The methods about standbys on the client port: their list, their approval, and where a new machine registers. */
+import { type Problem, problemOf, type StandbyView } from '@understudy/membership';
+import { LadderService, RpcError, StandbyService, StatusCode, type StatusResponse } from '@understudy/protocol';
+import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
+import { formatId } from '@understudy/state-machine';
+import type { Member } from '../../member/member.js';
+import type { Registrar } from '../standbys/registrar.js';
+import { standbyMessage } from './ladder-messages.js';
+import type { AddLadderMethod } from './ladder-service.js';
+
+/** The most machines that a text names. */
+const MAX_NAMED = 5;
+
+export function addStandbyMethods(
+  table: ServiceTableBuilder,
+  add: AddLadderMethod,
+  member: Member,
+  registrar: Registrar,
+): void {
+  const { standbyList, standbyApprove } = LadderService.methods;
+  const list = async () => {
+    const nowMs = performance.now();
+    const standbys = machines(registrar).map((standby) => standbyMessage(standby, nowMs));
+    return { header: member.header(), standbys };
+  };
+  const approve = async ({ standby: given }: { standby: string }) => {
+    const standby = theOne(machines(registrar), given);
+    const changed = standby.untrusted !== undefined;
+    if (changed) {
+      await registrar.approve(standby);
+      member.logger.info({ standby: standby.name, peerUrls: standby.peerUrls }, 'a standby was approved');
+    }
+    const approved = standbyMessage({ ...standby, untrusted: undefined }, performance.now());
+    return { header: member.header(), standby: approved, changed };
+  };
+  add(standbyList, list, true);
+  add(standbyApprove, approve, true);
+  table.add(StandbyService.methods.locate, async () => ({
+    peerUrls: member.state.members.list().flatMap(({ peerUrls }) => peerUrls),
+  }));
+}
+
+/** For the status of the cluster: the machines that wait for an approval, a few by name. */
+export function approvalProblems(registrar: Registrar): Problem[] {
+  const waiting = machines(registrar).filter(({ untrusted, standbyOnly }) => untrusted !== undefined && !standbyOnly);
+  const named = waiting.slice(0, MAX_NAMED).map((one) => {
+    // Any machine may report any name, so the text has its URLs too.
+    const machine = { name: describe(one), registration: formatId(one.registrationId) };
+    return { ...problemOf('needs-approval', machine, one.untrusted), machine: one.name };
+  });
+  const more = waiting.length - named.length;
+  const text = `${more} more standbys wait for an approval: see "ctl standby list"`;
+  return more === 0 ? named : [...named, { ...problemOf('needs-approval', null), text }];
+}
+
+/** Tools take an endpoint for the member whose id is in its status. A standby has no id, so its registration is there. */
+export function asSeenAtStandby(status: StatusResponse, { forwardedBy = '' }: Call): StatusResponse {
+  const memberId = /^00[01][0-9a-f]{13}$/.test(forwardedBy) ? Number.parseInt(forwardedBy, 16) : 0;
+  return memberId === 0 || status.header === undefined ? status : { ...status, header: { ...status.header, memberId } };
+}
+
+function machines(registrar: Registrar): StandbyView[] {
+  const nowMs = performance.now();
+  return [...registrar.views(nowMs), ...registrar.applicants(nowMs)];
+}
+
+/** Any machine may report any name, so an approval never chooses between two. */
+function theOne(standbys: readonly StandbyView[], given: string): StandbyView {
+  const refuse = (code: StatusCode, text: string): RpcError =>
+    new RpcError(code, `understudy: ${text}`, { outcome: 'not-applied' });
+  if (given === '') throw refuse(StatusCode.INVALID_ARGUMENT, 'give the name, registration or peer URL of a standby');
+  const matching = standbys.filter(({ name, registrationId, peerUrls }) =>
+    [name, formatId(registrationId), ...peerUrls].includes(given),
+  );
+  const [first, second] = matching;
+  const quoted = JSON.stringify(given.slice(0, 256));
+  if (first === undefined)
+    throw refuse(StatusCode.NOT_FOUND, `no standby has the name, registration or peer URL ${quoted}`);
+  if (second === undefined) return first;
+  const named = matching.slice(0, MAX_NAMED).map((one) => `${formatId(one.registrationId)} at ${one.peerUrls}`);
+  throw refuse(
+    StatusCode.FAILED_PRECONDITION,
+    `${matching.length} machines are ${quoted}: ${named.join(', ')}; give a registration or peer URL that only one has`,
+  );
+}
+
+function describe({ name, peerUrls }: StandbyView): string {
+  return `${name} at ${peerUrls}`;
+}

@@ -1,0 +1,41 @@
+/** The stream of one machine to this member, and what the machine has proved on it. */
+import type { StandbyInstruction, StandbyReport } from '@understudy/protocol';
+import type { StandbyReportRecord } from '@understudy/state-machine';
+import { isProof, newChallenge } from '../../peers/secret-proof.js';
+import type { Evidence } from './standby-trust.js';
+
+export interface InstructionSink {
+  send(message: StandbyInstruction): boolean;
+  end(error?: unknown): void;
+}
+
+export class StandbyStream {
+  readonly sink: InstructionSink;
+  /** Null until a report was admitted. */
+  report: StandbyReportRecord | null = null;
+  /** As of the last report. */
+  evidence: Evidence = 'nothing';
+  /** The last instruction for a registered standby; null before the first. */
+  told: Pick<StandbyInstruction, 'reserved' | 'untrusted'> | null = null;
+  readonly #certified: boolean;
+  #challenge: Uint8Array | null = null;
+
+  /** `certified`: the connection has a checked peer certificate. */
+  constructor(sink: InstructionSink, certified: boolean) {
+    this.sink = sink;
+    this.#certified = certified;
+  }
+
+  /** Sets `evidence` and returns null, or returns the challenge that the machine must answer first. */
+  examine(report: StandbyReport, secret: Uint8Array | null): Uint8Array | null {
+    const { proof } = report;
+    if (this.#certified) this.evidence = 'certificate';
+    else if (proof === undefined) this.evidence = 'nothing';
+    else if (secret === null) this.evidence = 'unchecked-secret';
+    else if (this.#challenge === null) {
+      this.#challenge = newChallenge();
+      return this.#challenge;
+    } else this.evidence = isProof(proof, secret, this.#challenge, report) ? 'secret' : 'other-secret';
+    return null;
+  }
+}

@@ -1,0 +1,210 @@
+/** etcdserverpb.Lease. Leases and their keys are replicated; only the leader knows when a lease ends. */
+import { randomBytes } from 'node:crypto';
+import { AlarmType, type Mvcc } from '@understudy/mvcc';
+import {
+  etcdErrors,
+  KVService,
+  type LeaseGrantRequest,
+  type LeaseGrantResponse,
+  type LeaseKeepAliveRequest,
+  type LeaseKeepAliveResponse,
+  type LeaseRevokeRequest,
+  type LeaseRevokeResponse,
+  LeaseService,
+  type LeaseTimeToLiveRequest,
+  type LeaseTimeToLiveResponse,
+  RpcError,
+} from '@understudy/protocol';
+import type { Call, ServiceTableBuilder, TypedStreamHandler } from '@understudy/rpc-server';
+import { commands } from '@understudy/state-machine';
+import type { Access } from '../auth/access.js';
+import type { LeaderCalls } from '../dispatch/leader-calls.js';
+import { errorForReason } from '../member/errors.js';
+import { Leadership } from '../member/leadership.js';
+import type { Member } from '../member/member.js';
+import type { LeaseCheckpoints } from './lease-checkpoints.js';
+import { listLeases } from './lease-list.js';
+
+const RANGE = KVService.methods.range;
+const NO_END = new Uint8Array(0);
+const NO_SUCH_LEASE_TTL = -1;
+/** How often the state is checked for the revocation of an overdue lease. */
+const REVOCATION_POLL_MS = 50;
+/** How long a renewal waits for that revocation. */
+const REVOCATION_WAIT_MS = 5000;
+const NO_TIMEOUT: Call = { raw: null, timeoutMs: undefined };
+
+/** Methods that other services call as a client would. */
+export interface LeaseCalls {
+  readonly grant: (request: LeaseGrantRequest, call: Call) => Promise<LeaseGrantResponse>;
+  readonly timeToLive: (request: LeaseTimeToLiveRequest, call: Call) => Promise<LeaseTimeToLiveResponse>;
+}
+
+export function addLeaseService(
+  table: ServiceTableBuilder,
+  member: Member,
+  leader: LeaderCalls,
+  access: Pick<Access, 'check' | 'demand' | 'revision'>,
+  checkpoints: LeaseCheckpoints,
+): LeaseCalls {
+  const { methods } = LeaseService;
+  const repeatable = { repeatable: true };
+  const leadership = new Leadership(member);
+  const keepAlive = leader.add(
+    methods.leaseKeepAlive,
+    (request, call) => renew({ member, leadership, checkpoints }, request, call),
+    repeatable,
+  );
+  const timeToLive = leader.add(
+    methods.leaseTimeToLive,
+    // Its keys may be about to be deleted.
+    leadership.before((request) => member.state.whenWhole((mvcc) => remaining(member, mvcc, request))),
+    repeatable,
+  );
+  table.add(methods.leaseGrant, (request, call) => grant(member, request, call));
+  table.add(methods.leaseRevoke, (request, call) => revoke(member, request, call));
+  table.add(methods.leaseTimeToLive, async (request, call) => {
+    const answer = await timeToLive(request, call);
+    // The leader's lease may have keys that this member does not have yet: the permission is checked for each returned
+    // key.
+    for (const key of answer.keys) access.check(RANGE, { key, rangeEnd: NO_END }, call);
+    return answer;
+  });
+  table.add(methods.leaseLeases, async (_request, call) => {
+    await member.readBarrier(call);
+    return { header: member.header(), leases: listLeases(member.state.mvcc.sortedLeaseIds()) };
+  });
+  table.addStream(methods.leaseKeepAlive, (sink, call) => {
+    let { revision } = access;
+    return new KeepAliveStream(sink, async (request, signal) => {
+      // The stream may be older than authentication, or than what became of its user and of its password.
+      if (access.revision !== revision) {
+        call.identity = undefined;
+        revision = access.revision;
+      }
+      await access.demand(methods.leaseKeepAlive, request, call);
+      return keepAlive(request, { ...NO_TIMEOUT, signal });
+    });
+  });
+  return { grant: (request, call) => grant(member, request, call), timeToLive };
+}
+
+async function grant(member: Member, request: LeaseGrantRequest, call: Call): Promise<LeaseGrantResponse> {
+  const chosen = request.id === 0n ? { ...request, id: randomLeaseId() } : request;
+  const raw = chosen === request ? call.raw : null;
+  const result = await member.propose(commands.leaseGrant, chosen, call, raw);
+  if (!result.ok) throw errorForReason(result.reason);
+  return { header: member.header(), id: result.id, ttl: result.ttl, error: '' };
+}
+
+async function revoke(member: Member, request: LeaseRevokeRequest, call: Call): Promise<LeaseRevokeResponse> {
+  const result = await member.propose(commands.leaseRevoke, request, call, call.raw);
+  if (!result.ok) throw errorForReason(result.reason);
+  return { header: member.header(result.revision) };
+}
+
+interface RenewalDeps {
+  readonly member: Member;
+  readonly leadership: Leadership;
+  readonly checkpoints: LeaseCheckpoints;
+}
+
+/**
+ * The lease is renewed first and the leader confirmed then: a successor is elected later still, and gives the lease its
+ * whole time again. A lease is gone only if this member has applied the revocation. If that does not happen, the errors
+ * are ones that `LeaderCalls` does not repeat.
+ */
+async function renew(
+  { member, leadership, checkpoints }: RenewalDeps,
+  { id }: LeaseKeepAliveRequest,
+  { signal }: Call,
+): Promise<LeaseKeepAliveResponse> {
+  const until = performance.now() + REVOCATION_WAIT_MS;
+  for (;;) {
+    if (!member.state.mvcc.lessor.primary) throw RpcError.from(etcdErrors.notLeader);
+    const [renewed] = await Promise.all([checkpoints.renew(id), leadership.confirm()]);
+    const { mvcc } = member.state;
+    if (!mvcc.lessor.primary) continue;
+    // No error in etcd: the answer has no time left.
+    if (mvcc.lessor.remaining(id, performance.now()) === undefined) return { header: member.header(), id, ttl: 0 };
+    if (renewed.ok) {
+      member.metrics.counts.leasesRenewed += 1;
+      return { header: member.header(), id, ttl: renewed.ttl };
+    }
+    // The lease stays overdue until the alarm is disarmed.
+    if (mvcc.alarms.active(AlarmType.corrupt)) throw errorForReason('corrupt');
+    if (signal?.aborted) throw RpcError.from(etcdErrors.canceled);
+    if (performance.now() >= until) throw RpcError.from({ ...etcdErrors.timeout, retryable: false });
+    await new Promise((resolve) => setTimeout(resolve, REVOCATION_POLL_MS));
+  }
+}
+
+function remaining(member: Member, mvcc: Mvcc, { id, keys }: LeaseTimeToLiveRequest): LeaseTimeToLiveResponse {
+  if (!mvcc.lessor.primary) throw RpcError.from(etcdErrors.notLeader);
+  if (keys) member.memory.demandForKeysOf(id);
+  const lease = mvcc.lease(id, keys);
+  const left = mvcc.lessor.remaining(id, performance.now());
+  if (lease === undefined || left === undefined) {
+    return { header: member.header(), id, ttl: NO_SUCH_LEASE_TTL, grantedTtl: 0, keys: [] };
+  }
+  return { header: member.header(), id, ttl: left, grantedTtl: lease.grantedTtl, keys: keys ? [...lease.keys] : [] };
+}
+
+/** Positive and of 63 bits, as etcd's; never 0, which asks the server to choose. */
+function randomLeaseId(): bigint {
+  const id = randomBytes(8).readBigUInt64BE() >> 1n;
+  return id === 0n ? 1n : id;
+}
+
+type KeepAlive = (request: LeaseKeepAliveRequest, signal: AbortSignal) => Promise<LeaseKeepAliveResponse>;
+
+/** Answers are sent in the order of the requests. */
+class KeepAliveStream implements TypedStreamHandler<LeaseKeepAliveRequest> {
+  readonly #sink: { send(message: LeaseKeepAliveResponse): boolean; end(error?: unknown): void };
+  readonly #keepAlive: KeepAlive;
+  /** Aborted when the caller is gone. */
+  readonly #gone = new AbortController();
+  #answers: Promise<void> = Promise.resolve();
+  #closed = false;
+
+  constructor(
+    sink: { send(message: LeaseKeepAliveResponse): boolean; end(error?: unknown): void },
+    keepAlive: KeepAlive,
+  ) {
+    this.#sink = sink;
+    this.#keepAlive = keepAlive;
+  }
+
+  onMessage(request: LeaseKeepAliveRequest): void {
+    const asked = this.#keepAlive(request, this.#gone.signal);
+    // Awaited below, in order; until then a refusal must not count as unhandled.
+    asked.catch(() => undefined);
+    this.#answers = this.#answers.then(async () => {
+      try {
+        const answer = await asked;
+        if (!this.#closed) this.#sink.send(answer);
+      } catch (error) {
+        this.#finish(error);
+      }
+    });
+  }
+
+  onDrain(): void {
+    // Answers are small, and there is one per request, so no back-pressure is needed.
+  }
+
+  onHalfClose(): void {
+    this.#answers = this.#answers.then(() => this.#finish(undefined));
+  }
+
+  onClose(): void {
+    this.#closed = true;
+    this.#gone.abort();
+  }
+
+  #finish(error: unknown): void {
+    if (this.#closed) return;
+    this.#closed = true;
+    this.#sink.end(error);
+  }
+}

@@ -1,0 +1,173 @@
+/** etcdserverpb.Maintenance: status, alarms, hashes, disk space, moving the leader. Snapshots are in `snapshot-save.ts`. */
+import { describeFault } from '@understudy/membership';
+import {
+  AlarmAction,
+  type AlarmRequest,
+  type AlarmResponse,
+  type AlarmType,
+  type DefragmentResponse,
+  etcdErrors,
+  type HashResponse,
+  MaintenanceService,
+  type MoveLeaderRequest,
+  type MoveLeaderResponse,
+  RpcError,
+  StatusCode,
+  StatusResponse,
+} from '@understudy/protocol';
+import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
+import { type AlarmsChanged, commands } from '@understudy/state-machine';
+import type { Access } from '../auth/access.js';
+import type { LeaderCalls } from '../dispatch/leader-calls.js';
+import { asSeenAtStandby } from '../ladder/api/standbys.js';
+import { errorForReason, fromRaft } from '../member/errors.js';
+import { ownFault } from '../member/health/faults.js';
+import { Leadership } from '../member/leadership.js';
+import type { Member } from '../member/member.js';
+import { stateSizes } from '../member/state-sizes.js';
+import { timed } from '../telemetry/member-metrics.js';
+import { ETCD_API_VERSION, STORAGE_VERSION } from '../version.js';
+import { textOfAlarm } from './alarm-text.js';
+import { downgrade } from './downgrade.js';
+import { hashKv, lastingHashKv } from './hash-kv.js';
+
+export function addMaintenanceService(
+  table: ServiceTableBuilder,
+  member: Member,
+  peers: LeaderCalls,
+  access: Access,
+): void {
+  const { methods } = MaintenanceService;
+  const defragmentation = new Defragmentation(member);
+  table.add(methods.status, async (_request, call) => {
+    await demandLogin(access, call);
+    return asSeenAtStandby(await status(member), call);
+  });
+  table.add(methods.alarm, (request, call) => alarm(member, request, call));
+  table.add(methods.defragment, () => defragmentation.run());
+  table.add(methods.downgrade, (request) => downgrade(member, request));
+  table.add(methods.moveLeader, (request) => moveLeader(member, request));
+  table.add(methods.hash, () => timed(member.metrics.works.hash, () => hash(member)));
+  table.add(methods.hashKV, (request) => lastingHashKv(member, request));
+  peers.serve(methods.hashKV, (request) => hashKv(member, request));
+}
+
+/**
+ * As etcd since 3.6: while authentication is on, only users get the status. Without a leader, the state of this member
+ * decides: the missing leader may be the reason for the request.
+ */
+async function demandLogin(access: Access, call: Call): Promise<void> {
+  if (call.native === true) return;
+  try {
+    access.check(ANY_USER, {}, call);
+  } catch {
+    await access.catchUp(call).catch(() => undefined);
+    access.check(ANY_USER, {}, call);
+  }
+}
+
+const ANY_USER = { permission: 'user' } as const;
+
+/** Of an empty state. Tools divide by sizes, and take 0 for an answer that is missing. */
+const LEAST_BYTES = 1;
+
+async function status(member: Member): Promise<StatusResponse> {
+  const fault = ownFault(member.node);
+  if (fault !== 'disk-stalled') await member.state.diskUsage.look();
+  const sizes = stateSizes(member.state);
+  const raft = member.node.status();
+  const shortage = member.memory.shortage();
+  const { mvcc } = member.state;
+  return StatusResponse.create({
+    header: member.header(),
+    version: ETCD_API_VERSION,
+    dbSize: Math.max(sizes.total, LEAST_BYTES),
+    dbSizeInUse: Math.max(sizes.inUse, LEAST_BYTES),
+    leader: raft.leader,
+    raftIndex: raft.commit,
+    raftTerm: raft.term,
+    raftAppliedIndex: raft.applied,
+    errors: [
+      ...(raft.leader === 0 ? [etcdErrors.noLeader.text] : []),
+      ...mvcc.alarms.list().map(textOfAlarm),
+      ...(fault === null ? [] : [`this member ${describeFault(fault)}`]),
+      ...(shortage === null ? [] : [shortage]),
+      ...member.unreachable(),
+    ],
+    isLearner: member.isLearner,
+    dbSizeQuota: member.config.quotaBackendBytes,
+    storageVersion: STORAGE_VERSION,
+    // See `downgrade.ts`: none is ever begun.
+    downgradeInfo: { enabled: false, targetVersion: '' },
+  });
+}
+
+async function alarm(member: Member, request: AlarmRequest, call: Call): Promise<AlarmResponse> {
+  const answer = (alarms: AlarmsChanged['alarms']): AlarmResponse => ({
+    header: member.header(),
+    alarms: alarms.map(({ memberId, type }) => ({ memberId, alarm: type as AlarmType })),
+  });
+  if (request.action === AlarmAction.GET) {
+    await member.readBarrier(call);
+    return answer(member.state.mvcc.alarms.list(request.alarm));
+  }
+  if (request.action !== AlarmAction.ACTIVATE && request.action !== AlarmAction.DEACTIVATE) return answer([]);
+  const changed = await member.propose(commands.changeAlarms, request, call, call.raw);
+  if (!changed.ok) throw errorForReason(changed.reason);
+  member.logger.warn({ alarms: changed.alarms, action: request.action }, 'alarms were changed by a client');
+  return answer(changed.alarms);
+}
+
+/** One at a time: further calls wait for the running one. */
+class Defragmentation {
+  readonly #member: Member;
+  #running: Promise<void> | null = null;
+
+  constructor(member: Member) {
+    this.#member = member;
+  }
+
+  async run(): Promise<DefragmentResponse> {
+    const { state, logger } = this.#member;
+    const began = performance.now();
+    const { counts, works } = this.#member.metrics;
+    counts.defragmenting = 1;
+    this.#running ??= timed(works.defragment, () => state.defragment())
+      .then(() => logger.info({ ms: Math.round(performance.now() - began) }, 'gave disk space back'))
+      .catch((error: unknown) => {
+        if ((error as { code?: unknown }).code !== 'full') throw error;
+        logger.warn({ err: error }, 'the disk has too little room for a defragmentation');
+        throw new RpcError(StatusCode.RESOURCE_EXHAUSTED, (error as Error).message);
+      })
+      .finally(() => {
+        this.#running = null;
+        counts.defragmenting = 0;
+      });
+    await this.#running;
+    // As etcd: none.
+    return { header: undefined };
+  }
+}
+
+async function moveLeader(member: Member, { targetId }: MoveLeaderRequest): Promise<MoveLeaderResponse> {
+  if (!member.node.isLeader) throw RpcError.from(etcdErrors.notLeader);
+  // Nothing is sent for a transfer to the leader itself.
+  if (targetId === member.id) await new Leadership(member).confirm();
+  const { voters } = member.state.confState;
+  if (!voters.includes(targetId)) throw RpcError.from(etcdErrors.badLeaderTransferee);
+  try {
+    await member.node.transferLeadership(targetId);
+  } catch (error) {
+    const failed = fromRaft(error);
+    throw failed.text === etcdErrors.timeout.text ? RpcError.from(etcdErrors.timeoutLeaderTransfer) : failed;
+  }
+  return { header: member.header() };
+}
+
+/** Over every record that is on disk: not to be compared between members, whose compactions have come as far as they have. */
+async function hash(member: Member): Promise<HashResponse> {
+  const exported = await member.state.openExport();
+  exported.close();
+  const { high, low } = exported.sum;
+  return { header: member.header(exported.revision), hash: (high ^ low) >>> 0 };
+}

@@ -1,0 +1,87 @@
+/**
+ * A member looks for faults in itself. It logs when one begins and ends, and its node reports it to the leader. A leader
+ * that cannot write hands over to a voter that can.
+ */
+import { dataDirectoryOf } from '@understudy/data-dir';
+import { describeFault } from '@understudy/membership';
+import type { Disk } from '@understudy/store';
+import type { Member } from '../member.js';
+import type { OpenMember } from '../open/open-member.js';
+import { repeatWithTime } from '../repeat.js';
+import { DiskProbe } from './disk-probe.js';
+import { type DiskFinding, DiskWatch, type Writer } from './disk-watch.js';
+import { faultNumber, stallLimitMs } from './faults.js';
+
+const LOOK_INTERVAL_MS = 200;
+/** Between two attempts to hand over, in election timeouts. One that fails holds all writes back for one of them. */
+const HANDOVER_TIMEOUTS = 5;
+
+type Storage = Pick<OpenMember, 'log' | 'disk'>;
+
+export class OwnHealth {
+  readonly #member: Member;
+  readonly #storage: Storage;
+  readonly #watch: DiskWatch;
+  #finding: DiskFinding | null = null;
+  #foundAtMs = 0;
+  #handOverAtMs = 0;
+
+  constructor(member: Member, storage: Storage, disk: Disk) {
+    this.#member = member;
+    this.#storage = storage;
+    const { dataDir, electionTimeoutMs, heartbeatIntervalMs } = member.config;
+    const folders = dataDirectoryOf(dataDir);
+    const log: Writer = {
+      isWriting: () => storage.log.appendAgeMs() > 0,
+      progress: () => storage.disk.walBytes,
+      probe: new DiskProbe(disk, folders.wal),
+    };
+    const state: Writer = {
+      isWriting: () => member.node.isFlushing,
+      progress: () => storage.disk.stateFlushes,
+      probe: new DiskProbe(disk, folders.state),
+    };
+    this.#watch = new DiskWatch(log, state, stallLimitMs(electionTimeoutMs));
+    // Always on the node's ticks, so the checks last exactly as long as the member answers heartbeats.
+    repeatWithTime(member, Math.max(LOOK_INTERVAL_MS, heartbeatIntervalMs), (elapsedMs) => this.#look(elapsedMs));
+    if (this.#isVoteLost) member.logger.error(`this member ${describeFault('vote-lost')}; the leader replaces it`);
+    this.#look(0);
+  }
+
+  /** Ends the probes only: a member that stops waits for its last writes, and these may hang too. */
+  stop(): void {
+    this.#watch.stop();
+  }
+
+  get #isVoteLost(): boolean {
+    return this.#storage.log.recovering?.voteProven === false;
+  }
+
+  #look(elapsedMs: number): void {
+    const { node, config, diskFull } = this.#member;
+    this.#watch.elapse(elapsedMs);
+    const finding = this.#watch.finding ?? (diskFull() ? { fault: 'disk-full', folder: config.dataDir } : null);
+    if (finding?.fault !== this.#finding?.fault) this.#changed(finding);
+    node.reportFault(faultNumber(finding?.fault ?? (this.#isVoteLost ? 'vote-lost' : null)));
+    if (finding !== null && node.isLeader) this.#handOver();
+  }
+
+  #changed(finding: DiskFinding | null): void {
+    const { logger } = this.#member;
+    const nowMs = performance.now();
+    if (this.#finding === null) this.#foundAtMs = nowMs;
+    this.#finding = finding;
+    this.#storage.disk.writable = finding === null;
+    if (finding === null)
+      logger.info({ ms: Math.round(nowMs - this.#foundAtMs) }, 'the disk of this member works again');
+    else logger.error(finding, `this member ${describeFault(finding.fault)}; it is not ready, and counts as down`);
+  }
+
+  #handOver(): void {
+    const { node, config, logger } = this.#member;
+    const nowMs = performance.now();
+    if (nowMs < this.#handOverAtMs) return;
+    this.#handOverAtMs = nowMs + HANDOVER_TIMEOUTS * config.electionTimeoutMs;
+    node.transferLeadership('any').catch((error: unknown) => logger.debug({ err: error }, 'could not hand over yet'));
+  }
+}

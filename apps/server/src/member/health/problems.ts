@@ -1,0 +1,41 @@
+/** The problems that a member sees without asking another. Readiness, metrics and every status start from these. */
+import { type Problem, problemOf } from '@understudy/membership';
+import { AlarmType } from '@understudy/mvcc';
+import type { ReplicatedState } from '@understudy/state-machine';
+import type { Member } from '../member.js';
+import { namedMember } from '../member-name.js';
+import { ownFault } from './faults.js';
+
+/** What this member has found in itself. Its report carries them to every member that is observed. */
+export function ownProblems(member: Member): Problem[] {
+  const self = { id: member.id, name: member.config.name };
+  const fault = ownFault(member.node);
+  const problems: Problem[] = [];
+  // A reader needs no vote.
+  if (fault !== null && !(fault === 'vote-lost' && member.isReader)) problems.push(problemOf(fault, self));
+  if (fault !== 'disk-full' && member.diskFull()) problems.push(problemOf('disk-full', self));
+  if (member.isCorrupt) {
+    const { obstacle } = member.repair;
+    const detail = member.state.integrity.status().corruption?.detail ?? 'its whole state is being replaced';
+    problems.push(obstacle === '' ? problemOf('repairing', self, detail) : problemOf('repair-blocked', self, obstacle));
+  }
+  return problems;
+}
+
+/** The replicated alarms, which stop writes. */
+export function storeAlarms(state: ReplicatedState): Problem[] {
+  return state.mvcc.alarms
+    .list()
+    .map(({ type, memberId }) =>
+      problemOf(type === AlarmType.corrupt ? 'CORRUPT' : 'NOSPACE', namedMember(state, memberId)),
+    );
+}
+
+export function localProblems(member: Member): Problem[] {
+  const { state } = member;
+  return [
+    ...storeAlarms(state),
+    ...ownProblems(member),
+    ...member.peerFaults().map(({ memberId, cause }) => problemOf('unreachable', namedMember(state, memberId), cause)),
+  ];
+}

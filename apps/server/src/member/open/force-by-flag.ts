@@ -1,0 +1,52 @@
+/** `--force-new-cluster`, before the member opens. It works only once, so that it never removes later members. */
+import {
+  Ballast,
+  ConfigError,
+  dataDirectoryOf,
+  explainDiskFull,
+  readKnownMembers,
+  recoverSurvivor,
+} from '@understudy/data-dir';
+import { formatId } from '@understudy/state-machine';
+import { inspectLog } from '@understudy/wal-level';
+import type { Config } from '../../config/config.js';
+import type { Logger } from '../../telemetry/logger.js';
+
+export async function forceByFlag({ dataDir }: Config, logger: Logger): Promise<void> {
+  const { member, wal } = dataDirectoryOf(dataDir);
+  const report = await inspectLog(wal).catch((error: Error) => error);
+  if (report instanceof Error) {
+    throw ConfigError.forFlag('force-new-cluster', report.message);
+  }
+  if (report.verdict === 'new') {
+    throw ConfigError.forFlag(
+      'force-new-cluster',
+      `${dataDir} has no log of a member; leave the flag out to begin anew`,
+    );
+  }
+  if (report.identity !== null && report.identity.formerClusterId !== 0) {
+    const known = await readKnownMembers(member);
+    if (known !== null && known.members.length > 1) {
+      throw ConfigError.forFlag(
+        'force-new-cluster',
+        `${dataDir} was made a cluster of one already, and members have joined it since; remove the flag. To remove those members, use "understudyctl recover"`,
+      );
+    }
+    logger.warn('--force-new-cluster has no effect any more: this is a new cluster already; remove the flag');
+    return;
+  }
+  const forced = await recoverSurvivor(dataDir).catch(async (error: unknown) => {
+    throw await explainDiskFull(error, dataDir, new Ballast(dataDir, 0, logger));
+  });
+  logger.warn(
+    {
+      cluster: formatId(forced.clusterId),
+      formerCluster: formatId(forced.formerClusterId),
+      lastIndex: forced.lastIndex,
+      lastTerm: forced.lastTerm,
+      knownCommitted: forced.knownCommitted,
+      removed: forced.removed.map(formatId),
+    },
+    'made this member a cluster of one by force',
+  );
+}

@@ -1,0 +1,99 @@
+/** Opens a member's transport: the handshake that it sends, the streams that it admits, and how it handles refusals. */
+import type { RaftNode } from '@understudy/raft-node';
+import { formatId, hasLeft, type Incarnation, type ReplicatedState } from '@understudy/state-machine';
+import { WsTransport } from '@understudy/transport-ws';
+import type { WalLevel } from '@understudy/wal-level';
+import type { MemberPlan } from '../../bootstrap/decision.js';
+import type { Config } from '../../config/config.js';
+import { admit } from '../../peers/admission.js';
+import { foundersAmong, mergeFounders } from '../../peers/founders.js';
+import { Founding } from '../../peers/founding.js';
+import { newIncarnation } from '../../peers/incarnation.js';
+import { acknowledgedTo, IncarnationHistory } from '../../peers/incarnation-history.js';
+import type { PeerPort } from '../../peers/peer-port.js';
+import { type MemberRejection, rejectionByPeer } from '../../peers/rejection.js';
+import { type Logger, libraryLogger } from '../../telemetry/logger.js';
+import type { PeerTimings } from '../../telemetry/peer-timings.js';
+
+/** Most refusals end as soon as one of the two members has caught up. */
+const REFUSED_RETRY_MS = 1000;
+
+const OTHER_FOUNDING =
+  'a member with another store is refused: this cluster was bootstrapped or restored twice, with the same ids. Keep the machines of one of the two, and start the others with empty data directories';
+
+export interface MemberTransportDeps {
+  readonly logger: Logger;
+  readonly peerPort: Pick<PeerPort, 'dial'>;
+  /** Another member refused a stream for a permanent reason, which may not be in the log here yet. */
+  readonly onRejected: (why: MemberRejection) => void;
+}
+
+export interface TransportSource {
+  readonly log: WalLevel;
+  readonly plan: MemberPlan;
+  readonly state: ReplicatedState;
+  readonly peerTimings: PeerTimings;
+  /** Called for handshakes only, as is `configIndex`. There are none until the transport has been given peers. */
+  readonly node: () => Pick<RaftNode, 'isLeader' | 'leader' | 'status'>;
+  /** The index of the configuration in force. */
+  readonly configIndex: () => number;
+}
+
+/** To be called before raft-node writes to the log: handshakes contain its last index and term at its opening. */
+export function openMemberTransport(
+  { logger, peerPort, onRejected }: MemberTransportDeps,
+  { electionTimeoutMs }: Config,
+  { log, plan, state, peerTimings, node, configIndex }: TransportSource,
+): { readonly transport: WsTransport; readonly incarnation: Incarnation; readonly founding: Founding } {
+  const { memberId, clusterId, directoryId, bootCount } = log.identity;
+  const { connect, lookup, tls } = peerPort.dial;
+  const claim = newIncarnation(log);
+  const history = new IncarnationHistory({
+    logger,
+    published: (member) => state.members.get(member)?.life ?? null,
+    acknowledged: (member) => acknowledgedTo(node(), member),
+  });
+  const founding = new Founding(
+    {
+      own: log.identity,
+      hasLeft: (member) => hasLeft(member, state),
+      onWiped: () => onRejected('other-directory'),
+      onOtherFounding: (member) => logger.error({ member: formatId(member) }, OTHER_FOUNDING),
+    },
+    mergeFounders(plan.founders ?? {}, foundersAmong(state.members.list())),
+  );
+  const host = { plan, state, witness: history, founding };
+  const transport = new WsTransport(
+    {
+      identity: { clusterId, memberId, directoryId, bootCount, life: claim },
+      configIndex,
+      founding: () => founding.text,
+      admit: (hello) =>
+        admit({ ...host, configIndex: configIndex(), leader: node().leader, usersOn: state.mvcc.auth.enabled }, hello),
+      onGreeted: (hello) => {
+        history.greeted(hello);
+        founding.greeted(hello);
+      },
+      onParted: (hello) => history.parted(hello),
+      onRoundTrip: (peer, durationMs) => peerTimings.roundTrip(peer, durationMs),
+      onSnapshotEnded: (ended) => peerTimings.snapshotEnded(ended),
+      onRefused: (refusal) => {
+        const why = rejectionByPeer(refusal);
+        if (why !== null) onRejected(why);
+      },
+      logger: libraryLogger(logger),
+      ...(connect === undefined ? {} : { connect }),
+      ...(lookup === undefined ? {} : { lookup }),
+    },
+    {
+      pingTimeoutMs: Math.max(5 * electionTimeoutMs, 5000),
+      // Short enough to reconnect to a peer long before an election would be over.
+      backoffMaxMs: Math.min(Math.max(Math.floor(electionTimeoutMs / 4), 50), 2000),
+      // The peers of a member that restarts are in their backoff, so it does not wait for them to dial.
+      dialStaggerMs: 0,
+      refusedRetryMs: REFUSED_RETRY_MS,
+      ...(tls === undefined ? {} : { tls }),
+    },
+  );
+  return { transport, founding, incarnation: { bootCount, lifeId: claim.lifeId } };
+}

@@ -1,0 +1,35 @@
+/** Once the cluster has raised its version, each member marks its data directory, so that earlier releases stop at it. */
+import type { WalLevel } from '@understudy/wal-level';
+import type { Member } from '../member.js';
+import { repeat } from '../repeat.js';
+
+const RETRY_MS = 10_000;
+
+/** The returned function ends it. */
+export function followClusterVersion(member: Member, log: Pick<WalLevel, 'format' | 'raiseFormat'>): () => void {
+  const { state, logger } = member;
+  let raising = false;
+  const raise = async (): Promise<void> => {
+    if (raising || state.ladder.version <= log.format) return;
+    raising = true;
+    try {
+      await log.raiseFormat(state.ladder.version);
+      logger.info(
+        { version: state.version },
+        'the cluster has a new version: earlier releases no longer open this data directory',
+      );
+    } catch (error) {
+      logger.warn({ err: error }, 'could not mark the data directory with the version of the cluster');
+    } finally {
+      raising = false;
+    }
+  };
+  const check = (): void => void raise();
+  state.on('ladder', check);
+  const stop = repeat(member, RETRY_MS, check);
+  check();
+  return () => {
+    state.off('ladder', check);
+    stop();
+  };
+}

@@ -1,0 +1,95 @@
+/** One connection of native RPC from this machine to a member: a WebSocket, and the session on it. It is dialled once. */
+import type { Socket } from 'node:net';
+import { ClientSession, SUBPROTOCOL } from '@understudy/protocol';
+import { dialDeadline } from '@understudy/rpc-server';
+import { type ClientOptions, WebSocket } from 'ws';
+import type { Dial } from './dial.js';
+
+const DIAL_TIMEOUT_MS = 2000;
+const SEND_OPTIONS = { binary: true, compress: false } as const;
+
+export interface RpcSocketOptions {
+  /** Of the largest frame that is read. */
+  readonly maxFrameBytes: number;
+  readonly headers?: Readonly<Record<string, string>>;
+}
+
+export class RpcSocket {
+  readonly session: ClientSession;
+  readonly #socket: WebSocket;
+  #heldFlush: (() => void) | null = null;
+  #settleOpened: (opened: boolean) => void = () => undefined;
+  /** True when the member has sent its hello; false if the connection ended before. */
+  readonly opened = new Promise<boolean>((resolve) => {
+    this.#settleOpened = resolve;
+  });
+  #settleClosed: (reason: string) => void = () => undefined;
+  /** Resolves with the reason. */
+  readonly closed = new Promise<string>((resolve) => {
+    this.#settleClosed = resolve;
+  });
+  /** Null until the member has accepted the connection. */
+  #line: Socket | null = null;
+  #frames = 0;
+
+  /** `url` is http or https. */
+  constructor(url: string, { connect, tls, lookup }: Dial, { maxFrameBytes, headers = {} }: RpcSocketOptions) {
+    const deadline = dialDeadline(DIAL_TIMEOUT_MS, () => this.close(`${new URL(url).origin} does not answer`), lookup);
+    void this.opened.then(deadline.cancel);
+    const socket = new WebSocket(url.replace(/^http/, 'ws'), SUBPROTOCOL, {
+      // The types of `ws` have another `checkServerIdentity` than Node, which is the one that calls it.
+      ...(tls as ClientOptions | undefined),
+      // The cast is sound: `ws` takes any duplex stream.
+      ...(connect === undefined ? {} : { createConnection: connect as ClientOptions['createConnection'] }),
+      headers,
+      perMessageDeflate: false,
+      maxPayload: maxFrameBytes,
+      ...{ lookup: deadline.lookup },
+    });
+    this.#socket = socket;
+    this.session = new ClientSession(
+      {
+        transport: {
+          send: (frame) => socket.send(frame, SEND_OPTIONS, () => this.session.drained()),
+          schedule: (flush) => this.#schedule(flush),
+          fail: (error) => this.close(error.message),
+          bufferedBytes: () => socket.bufferedAmount,
+          pauseReading: () => socket.pause(),
+          resumeReading: () => socket.resume(),
+        },
+        events: { hello: () => this.#settleOpened(true) },
+      },
+      { maxFrameBytes },
+    );
+    socket.on('upgrade', (response) => {
+      this.#line = response.socket;
+    });
+    socket.on('open', () => this.#heldFlush?.());
+    socket.on('message', (frame, isBinary) => {
+      this.#frames += 1;
+      if (isBinary) this.session.receive(frame as Buffer);
+      else this.close('the member sent a text message');
+    });
+    socket.on('error', (error) => this.close(error.message));
+    socket.on('close', () => this.close('the connection closed'));
+  }
+
+  /** Grows with whatever is received, also with a part of a frame if the network counts bytes. */
+  get received(): number {
+    return this.#line?.bytesRead ?? this.#frames;
+  }
+
+  /** Open calls fail. The first reason counts. */
+  close(reason: string): void {
+    this.#settleOpened(false);
+    this.#settleClosed(reason);
+    this.session.close(new Error(reason));
+    this.#socket.terminate();
+  }
+
+  /** The session sends its first frame before the socket is open; it is held until then. */
+  #schedule(flush: () => void): void {
+    if (this.#socket.readyState === WebSocket.OPEN) setImmediate(flush);
+    else this.#heldFlush = flush;
+  }
+}

@@ -1,0 +1,103 @@
+/**
+ * The events that a leader records: its election, its decisions, members that fall silent or answer again, and the
+ * alarms of the store. Every member follows the last two in its tables, so a new leader repeats none.
+ */
+import { describeFault, type MemberView } from '@understudy/membership';
+import type { ReplicatedState } from '@understudy/state-machine';
+import type { Decision } from '../../ladder/decision-log.js';
+import type { Ladder } from '../../ladder/ladder.js';
+import { storeAlarms } from '../../member/health/problems.js';
+import type { Member } from '../../member/member.js';
+import { nameById } from '../../member/member-name.js';
+import { repeat } from '../../member/repeat.js';
+import type { EventRecorder, NewEvent } from './event-recorder.js';
+
+const ALARM_CHECK_MS = 250;
+
+export function recordLeaderEvents(member: Member, { executor }: Ladder, recorder: EventRecorder): void {
+  const { node, state } = member;
+  const record = (events: readonly NewEvent[]): void => {
+    // Until a leader has applied an entry of its term, it may be replaying what has been recorded.
+    if (node.isLeader && state.applied.term === node.term) for (const event of events) void recorder.record(event);
+  };
+  executor.decisions.onDecision = (decision) => void recorder.record(decisionEvent(decision));
+  followElections(member, recorder);
+  const silences = followSilences(state, () => (node.isLeader ? executor.view().members : []));
+  state.on('ladder', () => record(silences()));
+  const alarms = followAlarms(state);
+  repeat(member, Math.max(ALARM_CHECK_MS, member.config.heartbeatIntervalMs), () => record(alarms()));
+}
+
+function decisionEvent({ type, text, outcome, detail, term, alarm }: Decision): NewEvent {
+  if (alarm === undefined || outcome !== 'done') return { kind: 'decision', type, text, outcome, detail, term };
+  return { kind: 'alarm', type: alarm.alarm, text, outcome: alarm.raised ? 'raised' : 'cleared', term };
+}
+
+function followElections({ id, node, state, config }: Member, recorder: EventRecorder): void {
+  let lastLeader = 0;
+  let lastTerm = 0;
+  const look = (): void => {
+    if (node.isLeader && node.term !== lastTerm) {
+      lastTerm = node.term;
+      const after = lastLeader === 0 || lastLeader === id ? '' : `, after ${nameById(state, lastLeader)}`;
+      const text = `${config.name} leads in term ${node.term}${after}`;
+      void recorder.record({ kind: 'election', type: 'elected', text });
+    }
+    lastLeader = node.leader || lastLeader;
+  };
+  node.on('leader-change', look);
+  look();
+}
+
+/** The returned function gives the changes since its last call. `seen` are the members as this leader sees them now. */
+function followSilences(state: ReplicatedState, seen: () => readonly MemberView[]): () => NewEvent[] {
+  const hasStarted = (id: number): boolean => (state.members.get(id)?.directoryId ?? '') !== '';
+  const quiet = (): number[] =>
+    state.ladder.silences.flatMap(({ id, quietForMs }) => (quietForMs !== null && hasStarted(id) ? [id] : []));
+  const event = (id: number, type: string, text: string): NewEvent => {
+    return { kind: 'health', type, text: `${nameById(state, id)} ${text}` };
+  };
+  let silences = state.ladder.silences;
+  let down = quiet();
+  return () => {
+    if (state.ladder.silences === silences) return [];
+    silences = state.ladder.silences;
+    const members = new Map(seen().map((member) => [member.id, member]));
+    const before = down;
+    // A member that was only slow to start answers by the time that its silence is in the log.
+    down = quiet().filter((id) => before.includes(id) || members.get(id)?.answers !== true);
+    const fallen = down.filter((id) => !before.includes(id));
+    const risen = before.filter((id) => !down.includes(id) && hasStarted(id));
+    return [
+      ...fallen.map((id) => {
+        const fault = members.get(id)?.fault;
+        return event(id, 'silent', fault == null ? 'is down' : describeFault(fault));
+      }),
+      ...risen.map((id) => event(id, 'answers', 'answers again')),
+    ];
+  };
+}
+
+/** The returned function gives the changes since its last call. */
+function followAlarms(state: ReplicatedState): () => NewEvent[] {
+  let known = storeAlarms(state);
+  return () => {
+    const before = known;
+    known = storeAlarms(state);
+    const without = (all: typeof known, others: typeof known) =>
+      all.filter(({ code, memberId }) => !others.some((other) => other.code === code && other.memberId === memberId));
+    return [
+      ...without(known, before).map(({ code: kind, text }) => {
+        return { kind: 'alarm', type: kind, outcome: 'raised', text: `raise alarm ${kind}: ${text}` };
+      }),
+      ...without(before, known).map(({ code: kind, memberId }) => {
+        return {
+          kind: 'alarm',
+          type: kind,
+          outcome: 'cleared',
+          text: `lower alarm ${kind} of ${nameById(state, memberId)}`,
+        };
+      }),
+    ];
+  };
+}

@@ -1,0 +1,132 @@
+/**
+ * The state of the cluster as its leader sees it. It is put together from the answers of the leader's own methods, so it
+ * says what these say, and a quorum has confirmed it. Other members fetch it with one call.
+ */
+
+import { setTimeout } from 'node:timers/promises';
+import { parseEarlierStatus } from '@understudy/membership';
+import {
+  BackupService,
+  ClusterState,
+  type ClusterStatusResponse,
+  LadderService,
+  type MethodDescriptor,
+  ObserverService,
+  type PlanHold,
+  PlannedAction,
+  type StandbyEntry,
+} from '@understudy/protocol';
+import type { ServiceTable } from '@understudy/rpc-server';
+import type { Access } from '../../auth/access.js';
+import type { LeaderCalls } from '../../dispatch/leader-calls.js';
+import { storeAlarms } from '../../member/health/problems.js';
+import type { Member } from '../../member/member.js';
+import { memberName } from '../../member/member-name.js';
+import { memberAlarms, problemFields } from './alarms.js';
+import { isOfEarlierRelease } from './member-reports.js';
+
+export interface LeaderStateDeps {
+  readonly member: Member;
+  readonly access: Access;
+  readonly leaderCalls: LeaderCalls;
+  readonly table: ServiceTable;
+}
+
+const ANSWER_MS = 1500;
+export const MAX_STANDBYS = 200;
+
+export class LeaderState {
+  readonly #deps: LeaderStateDeps;
+
+  constructor(deps: LeaderStateDeps) {
+    this.#deps = deps;
+  }
+
+  /** Null if there is no leader, or it has not answered in time. */
+  async fetch(): Promise<ClusterState | null> {
+    const { node } = this.#deps.member;
+    if (node.leader === 0) return null;
+    const done = new AbortController();
+    const state = node.isLeader ? this.assemble() : this.#askLeader();
+    try {
+      return await Promise.race([state, setTimeout(ANSWER_MS, null, { signal: done.signal })]);
+    } catch {
+      return null;
+    } finally {
+      done.abort();
+    }
+  }
+
+  /** Rejects if no leader answers. */
+  async assemble(): Promise<ClusterState> {
+    const { member, access } = this.#deps;
+    const { isLeader } = member.node;
+    const { clusterStatus, standbyList, policyGet } = LadderService.methods;
+    // In one turn, so that they share one confirmation by the quorum, and see the same moment.
+    const [answer, { standbys }, { settings }, forecast, backups] = await Promise.all([
+      this.#call(clusterStatus),
+      this.#call(standbyList),
+      this.#call(policyGet),
+      // A leader of an earlier release has neither.
+      isLeader ? this.#call(ObserverService.methods.whatIf).catch(() => undefined) : undefined,
+      isLeader ? this.#call(BackupService.methods.status) : undefined,
+    ]);
+    const { problems, ...status } = this.#typed(answer);
+    const members = status.members.map((each) => ({ ...each, name: memberName(member.state, each) }));
+    const listed = standbys.sort(byUrgency).slice(0, MAX_STANDBYS);
+    const isListed = ({ registration }: PlanHold): boolean =>
+      registration === '' || listed.some((standby) => standby.registration === registration);
+    return ClusterState.create({
+      confirmed: true,
+      status: { ...status, members, holds: status.holds.filter(isListed), decisions: [] },
+      standbys: listed,
+      policy: settings,
+      next: forecast?.steps.slice(1).map((step) => ({ ...step, machines: [] })) ?? [],
+      ...problemFields(problems?.items ?? []),
+      backup: backups?.status?.enabled === true ? backups.status : undefined,
+      clusterVersion: member.state.version,
+      authRevision: access.revision,
+    });
+  }
+
+  async #askLeader(): Promise<ClusterState | null> {
+    const { member, leaderCalls } = this.#deps;
+    const request = { samplesAfterMs: undefined, withState: true };
+    try {
+      const { state } = await leaderCalls.ask(member.node.leader, ObserverService.methods.report, request, ANSWER_MS);
+      if (state?.status === undefined) return null;
+      if (state.problems !== undefined) return state;
+      const { problems, ...status } = this.#typed(state.status);
+      return { ...state, status, problems };
+    } catch (error) {
+      if (!isOfEarlierRelease(error)) return null;
+      // Its methods are forwarded one by one. It does not tell which users it has, so this member must have them all.
+      await member.readBarrier({ raw: null, timeoutMs: ANSWER_MS });
+      return this.assemble();
+    }
+  }
+
+  /** Adds the fields that a leader of an earlier release does not send. */
+  #typed(status: ClusterStatusResponse): ClusterStatusResponse {
+    if (status.problems !== undefined) return status;
+    const { problems, pausedActions } = parseEarlierStatus(status);
+    const alarms = [...storeAlarms(this.#deps.member.state), ...status.members.flatMap(memberAlarms)];
+    return {
+      ...status,
+      problems: { items: [...alarms, ...problems] },
+      pausedActions: { items: pausedActions.map((text) => PlannedAction.create({ text })) },
+    };
+  }
+
+  #call<I extends object, O extends object>(method: MethodDescriptor<I, O, 'unary'>): Promise<O> {
+    const handler = this.#deps.table.unary.get(method as unknown as MethodDescriptor);
+    return handler?.(method.input.create(), { raw: null, timeoutMs: ANSWER_MS }) as Promise<O>;
+  }
+}
+
+/** Those that are about to be used, or that need an operator, come first. */
+function byUrgency(a: StandbyEntry, b: StandbyEntry): number {
+  const rank = ({ reserved, untrusted, connected }: StandbyEntry): number =>
+    reserved ? 0 : untrusted !== undefined ? 1 : connected ? 2 : 3;
+  return rank(a) - rank(b) || (a.name < b.name ? -1 : Number(a.name > b.name));
+}

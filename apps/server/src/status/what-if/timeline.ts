@@ -1,0 +1,148 @@
+/** Plays the planner forward on a model, and notes each step with the failure tolerance after it. Pure. */
+
+import { type Hold, pickTransferTarget, plan, slack } from '@understudy/membership';
+import type { TimelineMachine, TimelineStep } from '@understudy/protocol';
+import { failureTolerance } from '../../ladder/api/ladder-service.js';
+import { carryOut } from './carry-out.js';
+import { isMember, labelOf, type Machine, some } from './machines.js';
+import { advanced, type Model, type ModelStandby, withLeader } from './model.js';
+
+/** The planner comes to rest in far fewer; these limit the time that a leader spends on it. */
+const MAX_PLANS = 200;
+const MAX_STEPS = 60;
+/** A follower stands for election after one to two election timeouts. */
+const ELECTION_TIMEOUTS = 1.5;
+/** No cluster has more voters, so no more standbys of a zone are ever chosen. */
+const STANDBYS_A_ZONE = 9;
+const MAX_STANDBYS = 64;
+
+export class Timeline {
+  readonly steps: TimelineStep[] = [];
+  /** What the last plan held back. */
+  holds: readonly Hold[] = [];
+  #model: Model;
+  readonly #beganMs: number;
+
+  /** `named` are the machines that must take part, however many standbys there are. */
+  constructor(model: Model, named: readonly Machine[], failing: readonly Machine[]) {
+    this.#beganMs = model.nowMs;
+    this.#model = { ...model, standbys: takingPart(model.standbys, named, failing) };
+    this.note('now', 'the cluster as it is', this.#model);
+  }
+
+  get model(): Model {
+    return this.#model;
+  }
+
+  get hasQuorum(): boolean {
+    // A full disk still votes.
+    const members = this.#model.members.map((one) =>
+      one.fault === 'disk-full' ? { ...one, answers: true, fault: null } : one,
+    );
+    return slack({ ...this.#model, members }) >= 0;
+  }
+
+  note(type: string, text: string, model: Model): void {
+    this.#model = model;
+    const voters = model.members.filter(({ role }) => role === 'voter');
+    this.steps.push({
+      afterMs: Math.round(model.nowMs - this.#beganMs),
+      type,
+      text: withoutIds(text),
+      failureTolerance: failureTolerance(model),
+      voters: voters.length,
+      answeringVoters: voters.filter(({ answers }) => answers).length,
+      machines: [...model.members, ...model.standbys].map((machine) => machineOf(model, machine)),
+    });
+  }
+
+  /** The machines stop for good. If the leader is among them, another is elected. */
+  fail(machines: readonly Machine[]): void {
+    const keys = new Set(machines.map(({ key }) => key));
+    const { members, standbys, nowMs, leaderId, electionTimeoutMs } = this.#model;
+    const silent = { answers: false, fault: null, lost: false };
+    const failed: Model = {
+      ...this.#model,
+      members: members.map((one) => (keys.has(one.key) ? { ...one, ...silent } : one)),
+      standbys: standbys.map((one) =>
+        keys.has(one.key) && one.connected ? { ...one, connected: false, lastSeenMs: nowMs } : one,
+      ),
+    };
+    const isLed = failed.members.some(({ id, answers }) => id === leaderId && answers);
+    const text = `${some([...new Set(machines)].map(labelOf))} ${keys.size === 1 ? 'fails' : 'fail'}`;
+    this.note('failure', text, advanced({ ...failed, leaderId: isLed ? leaderId : 0 }, nowMs));
+    if (isLed || !this.hasQuorum) return;
+    const elected = advanced(this.#model, nowMs + ELECTION_TIMEOUTS * electionTimeoutMs);
+    const target = pickTransferTarget(elected);
+    const leader = elected.members.find(({ id, role, answers }) =>
+      target.ok ? id === target.id : role === 'voter' && answers,
+    );
+    if (leader === undefined) return;
+    this.note('election', `the others elect a leader, such as ${labelOf(leader)}`, withLeader(elected, leader.id));
+  }
+
+  /** Until nothing more would happen. False if it was cut short. */
+  play(): boolean {
+    for (let plans = 0; plans < MAX_PLANS && this.steps.length < MAX_STEPS; plans++) {
+      if (!this.hasQuorum) {
+        const text = 'too few voters are left to elect a leader or to change the members: the cluster stops';
+        this.note('no-quorum', text, { ...this.#model, leaderId: 0 });
+        this.holds = [];
+        return true;
+      }
+      const { policy, nowMs, members } = this.#model;
+      const { actions, holds, nextCheckAtMs } = plan(this.#model, policy, nowMs);
+      this.holds = holds;
+      for (const action of actions) {
+        this.note(action.type, action.text, carryOut(this.#model, action));
+        // As in the executor: the other actions would be planned differently.
+        if (action.type === 'fix-active-size') break;
+      }
+      if (actions.length > 0) continue;
+      const copies = members.filter(({ answers, inSyncAtMs }) => answers && inSyncAtMs > nowMs);
+      const nextMs = Math.min(nextCheckAtMs ?? Number.POSITIVE_INFINITY, ...copies.map(({ inSyncAtMs }) => inSyncAtMs));
+      if (nextMs === Number.POSITIVE_INFINITY) return true;
+      this.#model = advanced(this.#model, nextMs);
+      const done = copies.filter(({ inSyncAtMs }) => inSyncAtMs === nextMs);
+      if (done.length > 0)
+        this.note('in-sync', `${some(done.map(labelOf))} ${done.length === 1 ? 'has' : 'have'} caught up`, this.#model);
+    }
+    return false;
+  }
+}
+
+/** The ids of members to come are made up, and a step has the key of each machine. */
+export function withoutIds(text: string): string {
+  return text.replace(/(?<=\S) \([0-9a-f]{16}\)/g, '');
+}
+
+function machineOf({ leaderId }: Model, machine: Machine): TimelineMachine {
+  const { key, name, zone } = machine;
+  if (!isMember(machine)) return { key, name, zone, role: 'standby', up: machine.connected };
+  return { key, name, zone, role: machine.id === leaderId ? 'leader' : machine.role, up: machine.answers };
+}
+
+/** Of many standbys, those that the planner could choose, and a few others. */
+function takingPart(
+  all: readonly ModelStandby[],
+  named: readonly Machine[],
+  failing: readonly Machine[],
+): readonly ModelStandby[] {
+  if (all.length <= MAX_STANDBYS) return all;
+  const down = new Set(failing.map(({ key }) => key));
+  const isUsable = (one: ModelStandby): boolean =>
+    one.connected && !one.standbyOnly && !one.drained && one.untrusted === undefined && !down.has(one.key);
+  const byZone = new Map<string, number>();
+  const best = all
+    .filter(isUsable)
+    .sort(
+      (a, b) =>
+        a.failedActivations - b.failedActivations ||
+        (a.ordinal ?? 0) - (b.ordinal ?? 0) ||
+        a.registrationId - b.registrationId,
+    )
+    .filter(({ zone }) => (byZone.set(zone, (byZone.get(zone) ?? 0) + 1).get(zone) as number) <= STANDBYS_A_ZONE);
+  const wanted = all.filter((one) => one.reservation !== null || named.includes(one));
+  const others = all.filter((one) => !isUsable(one)).slice(0, STANDBYS_A_ZONE);
+  return [...new Set([...wanted, ...best, ...others])].slice(0, MAX_STANDBYS);
+}

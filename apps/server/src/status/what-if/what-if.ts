@@ -1,0 +1,103 @@
+/** Answers a what-if on the leader: its present view becomes a model, on which the request is played. Changes nothing. */
+import { formatDuration } from '@understudy/membership';
+import { type WhatIfRequest, WhatIfResponse } from '@understudy/protocol';
+import { holdMessage } from '../../ladder/api/ladder-messages.js';
+import { invalid } from '../../ladder/api/ladder-service.js';
+import type { Ladder } from '../../ladder/ladder.js';
+import type { Member } from '../../member/member.js';
+import { memberName } from '../../member/member-name.js';
+import { tryCommand } from './commands.js';
+import { machineNamed, machinesIn } from './machines.js';
+import { type Model, modelOf } from './model.js';
+import { summaryOf } from './summary.js';
+import { withPolicy } from './table-changes.js';
+import { Timeline, withoutIds } from './timeline.js';
+
+export interface WhatIfDeps {
+  readonly member: Member;
+  readonly ladder: Ladder;
+}
+
+/** At which a new member is assumed to copy the state, unless the rate of learners is limited to less. */
+const COPY_BYTES_PER_SECOND = 32 * 1024 * 1024;
+const MAX_WORDS = 1000;
+
+/** Throws an RpcError if the request is malformed, or names a machine that there is not. */
+export function whatIf(deps: WhatIfDeps, request: WhatIfRequest): WhatIfResponse {
+  const { fail, failZones, policy: fields, command, ignorePaused } = request;
+  if (fail.length + failZones.length + fields.length + (command?.peerUrls.length ?? 0) > MAX_WORDS) {
+    throw invalid(`at most ${MAX_WORDS} machines, zones, settings and URLs can be given`);
+  }
+  const words = fields.map(({ name, value }) => `${name}=${value}`);
+  const tried = deps.ladder.policy.tried(words);
+  if (!tried.ok) throw invalid(tried.text);
+  const model = presentModel(deps);
+  const setsSize = fields.some(({ name }) => name === 'activeSize');
+  if (setsSize && model.replicas != null)
+    throw invalid('activeSize follows the number of replicas; scale them instead');
+  const named = fail.map((word) => machineNamed(model, word));
+  const failing = [...named, ...[...new Set(failZones)].flatMap((zone) => machinesIn(model, zone))];
+  const subject =
+    command === undefined || command.machine === '' || command.type === 'add'
+      ? []
+      : [machineNamed(model, command.machine)];
+
+  const timeline = new Timeline(model, [...subject, ...named], failing);
+  if (failing.length > 0) timeline.fail(failing);
+  if (ignorePaused && tried.policy.paused) words.push('paused=false');
+  if (words.length > 0 && timeline.hasQuorum) {
+    const { activeSizeBy: _fixed, ...byOperator } = tried.policy;
+    const policy = { ...(setsSize ? byOperator : tried.policy), paused: tried.policy.paused && !ignorePaused };
+    timeline.note('policy', `the policy becomes ${words.join(' ')}`, withPolicy(timeline.model, policy, setsSize));
+  }
+  let refusal = '';
+  if (command !== undefined) {
+    const given = tryCommand(timeline.model, command, { strict: deps.member.config.strictReconfigCheck });
+    if (!timeline.hasQuorum) refusal = 'there would be no leader to carry it out';
+    else if (given.ok) timeline.note('command', given.text, given.model);
+    else refusal = withoutIds(given.text);
+  }
+  const isComplete = timeline.play();
+  return answer(deps.member, timeline, refusal, isComplete);
+}
+
+function presentModel({ member: { state, config }, ladder }: WhatIfDeps): Model {
+  const view = ladder.executor.view();
+  const members = view.members.map((member) => ({ ...member, name: memberName(state, member) }));
+  const bytesPerSecond = Math.min(COPY_BYTES_PER_SECOND, config.learnerBytesPerSecond || COPY_BYTES_PER_SECOND);
+  return modelOf(
+    { ...view, members },
+    {
+      tables: state,
+      confState: state.confState,
+      policy: ladder.policy.policy,
+      nowMs: performance.now(),
+      copyMs: 1000 * Math.max(1, Math.ceil(state.mvcc.stats().bytes / bytesPerSecond)),
+      removedStandBy: config.onRemoval === 'standby',
+    },
+  );
+}
+
+function answer(member: Member, timeline: Timeline, refusal: string, isComplete: boolean): WhatIfResponse {
+  const { steps, model } = timeline;
+  const counted = steps.length > 1 ? steps.slice(1) : steps;
+  const copies = steps.some(({ type }) => type === 'in-sync');
+  return WhatIfResponse.create({
+    header: member.header(),
+    summary: refusal === '' ? summaryOf(steps) : `The command would be refused: ${refusal}.`,
+    refusal,
+    steps,
+    holds: timeline.holds.map((hold) => ({
+      ...holdMessage(hold, model.nowMs),
+      text: withoutIds(hold.text),
+      waitMs: 0,
+    })),
+    lowestTolerance: Math.min(...counted.map(({ failureTolerance }) => failureTolerance)),
+    losesQuorum: !timeline.hasQuorum,
+    assumptions: [
+      'Machines that are down stay down, and no other fails.',
+      ...(copies ? [`A new member starts at once, and copies the data in about ${formatDuration(model.copyMs)}.`] : []),
+      ...(isComplete ? [] : ['More would happen after the last step.']),
+    ],
+  });
+}

@@ -1,0 +1,321 @@
+/**
+ * etcdserverpb.Watch: one stream has many watches, distinguished by id. If a client cannot keep up with a watch, its
+ * events stay in the state machine's history, never in an unlimited buffer here.
+ */
+import type { Watch, WatchBatch } from '@understudy/mvcc';
+import {
+  etcdErrors,
+  FilterType,
+  RpcError,
+  type WatchCancelRequest,
+  type WatchCreateRequest,
+  type WatchRequest,
+  type WatchResponse,
+  WatchService,
+} from '@understudy/protocol';
+import { type Call, type ServiceTableBuilder, type TypedStreamHandler, toRpcError } from '@understudy/rpc-server';
+import type { Access } from '../auth/access.js';
+import { JUDGED_AS, OngoingRead } from '../auth/ongoing-read.js';
+import type { Member } from '../member/member.js';
+import { BlockedWatches } from './blocked-watches.js';
+import { WatchAnswers } from './watch-answers.js';
+
+/** How soon a request for progress is checked again while a watch of the stream is behind. */
+const PROGRESS_RETRY_MS = 100;
+/** Answers that may wait for the connection; only a client that sends requests without reading reaches this limit. */
+const MAX_BACKLOG = 100_000;
+/** On an answer that is about no single watch. */
+const NO_WATCH = -1;
+/** An empty key in a watch means the first key there can be. */
+const FIRST_KEY = new Uint8Array([0]);
+
+/** As the client chose it: a number if that is exact. */
+type WatchId = WatchCreateRequest['watchId'];
+
+interface Sink {
+  send(message: WatchResponse): boolean;
+  end(error?: unknown): void;
+}
+
+export function addWatchService(table: ServiceTableBuilder, member: Member, access: Access): void {
+  const answers = new WatchAnswers((revision) => member.header(revision), member.config.maxRequestBytes);
+  table.addStream(WatchService.methods.watch, (sink, call) => new WatchStream(member, sink, access, call, answers));
+}
+
+class WatchStream implements TypedStreamHandler<WatchRequest> {
+  readonly #member: Member;
+  readonly #sink: Sink;
+  readonly #access: Access;
+  readonly #call: Call;
+  readonly #answers: WatchAnswers;
+  readonly #watches = new Map<WatchId, Watch>();
+  #closed = false;
+  /** Watches to create when the caller is identified. */
+  #pending = 0;
+  #nextId = 0;
+  #progressTimer: NodeJS.Timeout | null = null;
+  #progressRetry: NodeJS.Timeout | null = null;
+  /** The revision at which all watches were last found up to date; null if one may not be any more. */
+  #upToDateAt: number | null = null;
+  readonly #wantsProgress = new Set<WatchId>();
+  /** The connection's buffer is full: nothing is sent until it drains. */
+  #full = false;
+  /** Events that were taken from the state before the buffer was full: the rest of a batch, and what followed it. */
+  #backlog: WatchResponse[] = [];
+  readonly #blocked = new BlockedWatches(() => !this.#full);
+  #halfClosed = false;
+
+  constructor(member: Member, sink: Sink, access: Access, call: Call, answers: WatchAnswers) {
+    this.#member = member;
+    this.#sink = sink;
+    this.#access = access;
+    this.#call = call;
+    this.#answers = answers;
+    member.metrics.counts.watchStreams += 1;
+  }
+
+  onMessage(request: WatchRequest): void {
+    if (request.createRequest !== undefined) this.#admit(request.createRequest);
+    else if (request.cancelRequest !== undefined) this.#cancel(request.cancelRequest);
+    else if (request.progressRequest !== undefined) this.#progressNow();
+  }
+
+  onDrain(): void {
+    if (!this.#full) return;
+    this.#full = false;
+    const waiting = this.#takeBacklog();
+    for (const response of waiting) this.#send(response);
+    if (this.#full) return;
+    this.#blocked.resume();
+    this.#endIfOver();
+  }
+
+  /** As in etcd, a client that sends no more still receives, until nothing more can follow. */
+  onHalfClose(): void {
+    this.#halfClosed = true;
+    this.#endIfOver();
+  }
+
+  onClose(): void {
+    if (!this.#closed) this.#member.metrics.counts.watchStreams -= 1;
+    this.#closed = true;
+    if (this.#progressTimer !== null) clearInterval(this.#progressTimer);
+    if (this.#progressRetry !== null) clearTimeout(this.#progressRetry);
+    for (const watch of this.#watches.values()) watch.cancel();
+    this.#watches.clear();
+    this.#blocked.clear();
+    this.#takeBacklog();
+  }
+
+  #takeBacklog(): readonly WatchResponse[] {
+    const waiting = this.#backlog;
+    this.#backlog = [];
+    for (const { events } of waiting) this.#member.metrics.counts.pendingEvents -= events.length;
+    return waiting;
+  }
+
+  /** If this member would refuse the caller, it first makes sure that its state is up to date. */
+  #admit(request: WatchCreateRequest): void {
+    if (request.startRevision < 0) {
+      this.#refuse(etcdErrors.compacted.text);
+      return;
+    }
+    const { state, memory } = this.#member;
+    if (state.mvcc.stats().watches + this.#pending >= memory.maxWatches) {
+      this.#refuse(`understudy: this member has ${memory.maxWatches} watches, which is all that its heap has room for`);
+      return;
+    }
+    try {
+      this.#access.check(JUDGED_AS, request, this.#call);
+    } catch {
+      this.#createLater(request);
+      return;
+    }
+    this.#create(request);
+  }
+
+  #createLater(request: WatchCreateRequest): void {
+    this.#pending += 1;
+    this.#access
+      .demand(JUDGED_AS, request, this.#call)
+      .then(() => this.#create(request))
+      .catch((error: unknown) => this.#refuse(reasonOf(error)))
+      .finally(() => {
+        this.#pending -= 1;
+        this.#endIfOver();
+      });
+  }
+
+  /** In the turn in which the caller was permitted to watch this. */
+  #create(request: WatchCreateRequest): void {
+    if (this.#closed) return;
+    let id: WatchId = NO_WATCH;
+    const reading = new OngoingRead({
+      access: this.#access,
+      call: this.#call,
+      range: request,
+      resume: () => this.#watches.get(id)?.resume(),
+      refuse: (error) => this.#end(id, error),
+    });
+    const opened = this.#member.state.mvcc.watch(
+      {
+        key: request.key.length === 0 ? FIRST_KEY : request.key,
+        rangeEnd: request.rangeEnd,
+        startRevision: request.startRevision,
+        prevKv: request.prevKv,
+        requiresPrevKv: true,
+        maxEvents: this.#member.memory.maxEvents,
+        noPut: request.filters.includes(FilterType.NOPUT),
+        noDelete: request.filters.includes(FilterType.NODELETE),
+      },
+      {
+        events: (batch) => reading.permitted() && this.#events(id, batch, request.fragment),
+        compacted: (compactRevision) => this.#compacted(id, compactRevision),
+      },
+    );
+    if (!opened.ok) {
+      this.#refuse('mvcc: watcher range is empty');
+      return;
+    }
+    const chosen = this.#chooseId(request.watchId);
+    if (chosen === null) {
+      opened.watch.cancel();
+      this.#refuse('mvcc: duplicate watch ID provided on the WatchStream');
+      return;
+    }
+    id = chosen;
+    this.#watches.set(id, opened.watch);
+    if (opened.watch.progress() !== this.#upToDateAt) this.#upToDateAt = null;
+    // The state sends a watch nothing before its next turn, so this comes before the first event.
+    this.#send({ ...this.#response(id), created: true });
+    if (request.progressNotify) this.#notifyProgress(id);
+  }
+
+  /** The caller may not read it any more. */
+  #end(id: WatchId, error: unknown): void {
+    const watch = this.#watches.get(id);
+    if (watch === undefined) return;
+    watch.cancel();
+    this.#forget(id);
+    this.#send({ ...this.#response(id), canceled: true, cancelReason: reasonOf(error) });
+    this.#endIfOver();
+  }
+
+  #chooseId(wanted: WatchId): WatchId | null {
+    if (wanted !== 0) return this.#watches.has(wanted) ? null : wanted;
+    while (this.#watches.has(this.#nextId)) this.#nextId += 1;
+    this.#nextId += 1;
+    return this.#nextId - 1;
+  }
+
+  #cancel({ watchId }: WatchCancelRequest): void {
+    const watch = this.#watches.get(watchId);
+    if (watch === undefined) return;
+    watch.cancel();
+    this.#forget(watchId);
+    this.#send({ ...this.#response(watchId), canceled: true });
+    this.#endIfOver();
+  }
+
+  #events(id: WatchId, batch: WatchBatch, fragments: boolean): boolean {
+    if (this.#full || this.#backlog.length > 0) {
+      this.#blocked.add(this.#watches.get(id) as Watch);
+      return false;
+    }
+    for (const answer of this.#answers.to(id, batch, fragments)) {
+      this.#member.metrics.counts.watchEvents += answer.events.length;
+      this.#send(answer);
+    }
+    return true;
+  }
+
+  #compacted(id: WatchId, compactRevision: number): void {
+    this.#forget(id);
+    // As etcd's: it is up to no revision.
+    this.#send({ ...this.#response(id, 0), canceled: true, compactRevision });
+    this.#endIfOver();
+  }
+
+  #refuse(reason: string): void {
+    this.#send({ ...this.#response(NO_WATCH), created: true, canceled: true, cancelReason: reason });
+  }
+
+  #forget(id: WatchId): void {
+    this.#blocked.remove(this.#watches.get(id) as Watch);
+    this.#watches.delete(id);
+    this.#wantsProgress.delete(id);
+  }
+
+  #endIfOver(): void {
+    const idle = this.#watches.size === 0 && this.#pending === 0 && this.#backlog.length === 0;
+    if (this.#halfClosed && idle && !this.#closed) this.#sink.end();
+  }
+
+  /** One answer for the whole stream, when all its watches are up to date. */
+  #progressNow(): void {
+    if (this.#progressRetry !== null) return;
+    if (this.#upToDateAt !== this.#member.state.mvcc.revision) this.#upToDateAt = this.#progressOfAll();
+    if (this.#upToDateAt !== null) {
+      this.#send(this.#response(NO_WATCH, this.#upToDateAt));
+      return;
+    }
+    this.#progressRetry = setTimeout(() => {
+      this.#progressRetry = null;
+      this.#progressNow();
+    }, PROGRESS_RETRY_MS);
+  }
+
+  #progressOfAll(): number | null {
+    let { revision } = this.#member.state.mvcc;
+    for (const watch of this.#watches.values()) {
+      const reached = watch.progress();
+      if (reached === null) return null;
+      revision = Math.min(revision, reached);
+    }
+    return revision;
+  }
+
+  #notifyProgress(id: WatchId): void {
+    this.#wantsProgress.add(id);
+    this.#progressTimer ??= setInterval(() => {
+      for (const wanting of this.#wantsProgress) {
+        const revision = this.#watches.get(wanting)?.progress() ?? null;
+        if (revision !== null) this.#send(this.#response(wanting, revision));
+      }
+    }, this.#member.config.watchProgressIntervalMs);
+  }
+
+  /** Keeps the order: if something waits already, this is queued behind it. */
+  #send(response: WatchResponse): void {
+    if (this.#full) {
+      this.#backlog.push(response);
+      this.#member.metrics.counts.pendingEvents += response.events.length;
+      if (this.#backlog.length > MAX_BACKLOG) {
+        this.#sink.end(RpcError.from(etcdErrors.tooManyRequests));
+        this.onClose();
+      }
+    } else if (!this.#sink.send(response)) {
+      this.#full = true;
+    }
+  }
+
+  #response(watchId: WatchId, revision?: number): WatchResponse {
+    return {
+      header: this.#member.header(revision),
+      watchId,
+      created: false,
+      canceled: false,
+      compactRevision: 0,
+      cancelReason: '',
+      fragment: false,
+      events: [],
+    };
+  }
+}
+
+/** As gRPC for Go prints an error, which is what etcd's clients look for. */
+function reasonOf(error: unknown): string {
+  const { codeName, text } = toRpcError(error);
+  const name = codeName.toLowerCase().replace(/(?:^|_)([a-z])/g, (_, letter: string) => letter.toUpperCase());
+  return `rpc error: code = ${name} desc = ${text}`;
+}
