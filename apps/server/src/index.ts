@@ -25,14 +25,8 @@ export type { ServerOptions } from './config/server-options.js';
 export { type Environment, systemEnvironment } from './environment.js';
 export type { ReplicaSet } from './ladder/replica-set.js';
 export type { LeaveResult } from './modes/own-departure.js';
-export {
-  type ListeningServer,
-  RemovedError,
-  type RunningServer,
-  type ServerDeps,
-  type ServerEnd,
-  startServer,
-} from './server.js';
+export { type ListeningServer, RemovedError, type RunningServer, type ServerEnd } from './running-server.js';
 export type { ServerLogger, StartOptions } from './start-options.js';
+export { type ServerDeps, startServer } from './start-server.js';
 export { createLogger, type Logger } from './telemetry/logger.js';
 export { type HostedStandbys, type HostedStandbysOptions, hostStandbys } from './testing/host-standbys.js';

@@ -8,7 +8,7 @@ import { expect, test } from 'vitest';
 import { parseCommandLine } from '../src/config/command-line.js';
 import { resolveConfig } from '../src/config/config.js';
 import type { Environment } from '../src/environment.js';
-import { startServer } from '../src/server.js';
+import { startServer } from '../src/start-server.js';
 import { createLogger } from '../src/telemetry/logger.js';
 import { base64, jsonCall } from './json-call.js';
 

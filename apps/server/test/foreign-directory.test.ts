@@ -7,7 +7,7 @@ import { freePorts } from '@understudy/testbed';
 import { expect, it } from 'vitest';
 import { parseCommandLine } from '../src/config/command-line.js';
 import { resolveConfig } from '../src/config/config.js';
-import { startServer } from '../src/server.js';
+import { startServer } from '../src/start-server.js';
 import { createLogger } from '../src/telemetry/logger.js';
 
 it("an etcd's directory is refused before a port is opened", async () => {

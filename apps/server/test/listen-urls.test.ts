@@ -10,7 +10,8 @@ import { lacks, waitUntil } from '@understudy/testbed';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { parseCommandLine } from '../src/config/command-line.js';
 import { type Config, resolveConfig } from '../src/config/config.js';
-import { type RunningServer, startServer } from '../src/server.js';
+import type { RunningServer } from '../src/running-server.js';
+import { startServer } from '../src/start-server.js';
 import { createLogger } from '../src/telemetry/logger.js';
 import { jsonCall } from './json-call.js';
 

@@ -7,7 +7,8 @@ import { parseCommandLine } from '../src/config/command-line.js';
 import { resolveConfig } from '../src/config/config.js';
 import type { OpenServices } from '../src/modes/open-services.js';
 import type { PeerMode } from '../src/modes/peer-mode.js';
-import { type RunningServer, startServer } from '../src/server.js';
+import type { RunningServer } from '../src/running-server.js';
+import { startServer } from '../src/start-server.js';
 import { createLogger } from '../src/telemetry/logger.js';
 
 export interface LoneServer {

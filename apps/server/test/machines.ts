@@ -7,7 +7,8 @@ import { freePorts, waitUntil } from '@understudy/testbed';
 import pino from 'pino';
 import { parseCommandLine } from '../src/config/command-line.js';
 import { resolveConfig } from '../src/config/config.js';
-import { type RunningServer, startServer } from '../src/server.js';
+import type { RunningServer } from '../src/running-server.js';
+import { startServer } from '../src/start-server.js';
 
 /** A ladder that moves within a second. */
 export const QUICK_POLICY = 'stabilizationTime=100ms standbySyncInterval=200ms';

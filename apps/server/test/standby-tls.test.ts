@@ -11,7 +11,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { unaryCall } from '../../../packages/rpc-server/test/raw-http2.js';
 import { parseCommandLine } from '../src/config/command-line.js';
 import { resolveConfig } from '../src/config/config.js';
-import { type RunningServer, startServer } from '../src/server.js';
+import type { RunningServer } from '../src/running-server.js';
+import { startServer } from '../src/start-server.js';
 import { createLogger } from '../src/telemetry/logger.js';
 
 /** A member and a standby, with TLS for clients and for peers, and certificates asked of both. */

@@ -4,6 +4,7 @@
  * forwarded twice. During a change of leader a call waits, as in etcd, if certainly nothing was applied, or if it may
  * be applied twice.
  */
+import assert from 'node:assert';
 import {
   etcdErrors,
   findMethodById,
@@ -52,7 +53,7 @@ export interface LeaderCallOptions {
 
 export class LeaderCalls {
   readonly #member: Member;
-  readonly #handlers = new Map<MethodDescriptor, LeaderHandler>();
+  readonly #handlers = new Map<MethodDescriptor, LeaderCallOptions & { readonly handler: LeaderHandler }>();
   /** The methods that a peer may call on any member. */
   readonly #served = new Map<MethodDescriptor, LeaderHandler>();
   /** All calls that wait for a new leader share this promise. */
@@ -71,11 +72,20 @@ export class LeaderCalls {
     handler: (request: I, call: Call) => Promise<O>,
     { repeatable }: LeaderCallOptions = { repeatable: false },
   ): (request: I, call: Call) => Promise<O> {
-    this.#handlers.set(method as unknown as MethodDescriptor, handler as unknown as LeaderHandler);
-    return (request, call) =>
-      this.#patiently(call, repeatable, () =>
-        this.#member.node.isLeader ? handler(request, call) : this.#forward(method, request, call),
-      );
+    this.#handlers.set(method as unknown as MethodDescriptor, {
+      handler: handler as unknown as LeaderHandler,
+      repeatable,
+    });
+    return (request, call) => this.call(method, request, call);
+  }
+
+  /** Runs a method that was registered with `add`: here if this member leads, else on the leader. */
+  call<I extends object, O extends object>(method: MethodDescriptor<I, O>, request: I, call: Call): Promise<O> {
+    const added = this.#handlers.get(method as unknown as MethodDescriptor);
+    assert(added !== undefined, `${method.path} has no handler for the leader`);
+    return this.#patiently(call, added.repeatable, () =>
+      this.#member.node.isLeader ? (added.handler(request, call) as Promise<O>) : this.#forward(method, request, call),
+    );
   }
 
   /** The leader answers this method, whichever member gets it. */
@@ -123,7 +133,7 @@ export class LeaderCalls {
     const method = known ? findMethodById(((body[1] as number) << 8) | (body[2] as number)) : undefined;
     if (method === undefined) throw RpcError.from(etcdErrors.notCapable);
     const served = this.#served.get(method);
-    const handler = served ?? this.#handlers.get(method);
+    const handler = served ?? this.#handlers.get(method)?.handler;
     if (handler === undefined) throw RpcError.from(etcdErrors.notCapable);
     if (served === undefined && !this.#member.node.isLeader) throw RpcError.from(etcdErrors.notLeader);
     const raw = body.subarray(REQUEST_HEADER_BYTES);

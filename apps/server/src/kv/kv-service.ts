@@ -44,7 +44,7 @@ export interface KvCalls {
   readonly deleteRange: (request: DeleteRangeRequest, call: Call) => Promise<DeleteRangeResponse>;
 }
 
-export function addKvService(table: ServiceTableBuilder, member: Member): KvCalls {
+export function addKvService(table: ServiceTableBuilder, member: Member): void {
   const { methods } = KVService;
   const acceptDeletion = (request: DeleteRangeRequest): void => accept(checkDeleteRange(request));
   const acceptTxn = (request: TxnRequest): void => accept(checkTxn(request, member.config.maxTxnOps));
@@ -61,13 +61,16 @@ export function addKvService(table: ServiceTableBuilder, member: Member): KvCall
   table.add(methods.deleteRange, (request, call) => deleteRange(member, request, call), acceptDeletion);
   table.add(methods.txn, (request, call) => answerTxn(member, request, call), acceptTxn);
   table.add(methods.compact, (request, call) => compact(member, request, call));
+}
+
+export function kvCalls(member: Member): KvCalls {
   return {
     txn: async (request, call) => {
-      acceptTxn(request);
+      accept(checkTxn(request, member.config.maxTxnOps));
       return txn(member, request, call);
     },
     deleteRange: async (request, call) => {
-      acceptDeletion(request);
+      accept(checkDeleteRange(request));
       return deleteRange(member, request, call);
     },
   };

@@ -46,7 +46,7 @@ export function addLeaseService(
   leader: LeaderCalls,
   access: Pick<Access, 'check' | 'demand' | 'revision'>,
   checkpoints: LeaseCheckpoints,
-): LeaseCalls {
+): void {
   const { methods } = LeaseService;
   const repeatable = { repeatable: true };
   const leadership = new Leadership(member);
@@ -86,7 +86,13 @@ export function addLeaseService(
       return keepAlive(request, { ...NO_TIMEOUT, signal });
     });
   });
-  return { grant: (request, call) => grant(member, request, call), timeToLive };
+}
+
+export function leaseCalls(member: Member, leader: LeaderCalls): LeaseCalls {
+  return {
+    grant: (request, call) => grant(member, request, call),
+    timeToLive: (request, call) => leader.call(LeaseService.methods.leaseTimeToLive, request, call),
+  };
 }
 
 async function grant(member: Member, request: LeaseGrantRequest, call: Call): Promise<LeaseGrantResponse> {

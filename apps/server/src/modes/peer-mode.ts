@@ -106,7 +106,7 @@ export class PeerMode implements Mode {
     this.member = member;
     this.#rejections = rejections;
     const reopen = (whileClosed: () => Promise<void>): void => void this.#stop({ kind: 'damaged' }, false, whileClosed);
-    this.services = openServices({ ...deps, ...member, onRejected: rejections.report, reopen }, config);
+    this.services = openServices({ ...deps, opened: member, onRejected: rejections.report, reopen }, config);
     this.joined = this.services.joined;
     this.#isolation = this.#watchIsolation();
     this.#addresses = config.bootstrap ? this.#watchAddresses() : null;

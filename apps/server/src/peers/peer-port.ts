@@ -20,6 +20,7 @@ export interface PeerBackend {
   readonly clusterReport: () => ClusterReport | null;
   readonly version: PeerPortDeps['version'];
   readonly onUpgrade: PeerPortDeps['onUpgrade'];
+  readonly rollout?: PeerPortDeps['rollout'];
 }
 
 export class PeerPort {
@@ -31,10 +32,8 @@ export class PeerPort {
   #backend: PeerBackend | null = null;
   #memory: (() => ClusterMemory) | null = null;
   readonly #network: Network;
-  readonly #rollout: PeerPortDeps['rollout'];
 
-  constructor(network: Network, rollout?: PeerPortDeps['rollout']) {
-    this.#rollout = rollout;
+  constructor(network: Network) {
     this.#network = network;
   }
 
@@ -53,7 +52,7 @@ export class PeerPort {
           memory: () => this.#memory?.() ?? null,
           clusterReport: () => this.#backend?.clusterReport() ?? null,
           version: () => this.#backend?.version() ?? VERSION_REPORT.body,
-          rollout: this.#rollout,
+          rollout: (...question) => (this.#backend?.rollout ?? (() => 'the leader is changing'))(...question),
           onUpgrade: (request, socket, head) => {
             if (this.#backend !== null) this.#backend.onUpgrade(request, socket, head);
             else if (this.#memory !== null) closeWith(socket, rawHttpResponse('404 Not Found', 'not found'));

@@ -5,10 +5,34 @@ import { nameOfAlarm } from '../maintenance/alarm-text.js';
 import { clusterVersion } from '../member/cluster-version.js';
 import type { OpenMember } from '../member/open/open-member.js';
 import { stateSizes } from '../member/state-sizes.js';
+import { EventLoopLag } from '../telemetry/event-loop-lag.js';
+import { type ProcessMetrics, ServerMetrics } from '../telemetry/metrics.js';
 import type { PeerMetrics } from '../telemetry/peer-metrics.js';
 import type { MetricsSource } from '../telemetry/state-metrics.js';
 
-export function metricsSource({ id, node, state }: OpenMember, config: Config): MetricsSource {
+export function openMetrics(opened: OpenMember, config: Config, grpcBytes: ProcessMetrics['grpcBytes']): ServerMetrics {
+  const { node, state, disk, peerTimings: peers } = opened;
+  const { lag, observe } = EventLoopLag.ofTimer();
+  const metrics = new ServerMetrics(
+    () => metricsSource(opened, config),
+    () => peerMetrics(opened),
+    { lag, disk, peers, grpcBytes },
+    { extensive: config.metrics === 'extensive' },
+  );
+  state.counts.onGranted = (ttl) => metrics.works.leaseTtl.observe(ttl);
+  state.counts.onApplied = (command, ok, durationMs) => metrics.operations.applied(command, ok, durationMs);
+  state.counts.onCompacted = (durationMs) => metrics.works.compacted(durationMs);
+  node.on('tick', (lateMs) => {
+    observe(lateMs);
+    if (node.isLeader) metrics.counts.lateHeartbeats += Math.floor(lateMs / config.heartbeatIntervalMs);
+  });
+  node.on('leader-change', () => {
+    if (node.leader !== 0) metrics.leaderChanges.inc();
+  });
+  return metrics;
+}
+
+function metricsSource({ id, node, state }: OpenMember, config: Config): MetricsSource {
   const status = node.status();
   const stats = state.mvcc.stats();
   const sizes = stateSizes(state);
@@ -45,7 +69,7 @@ export function metricsSource({ id, node, state }: OpenMember, config: Config): 
   };
 }
 
-export function peerMetrics({ id, node, state, transport }: OpenMember): PeerMetrics[] {
+function peerMetrics({ id, node, state, transport }: OpenMember): PeerMetrics[] {
   const snapshots = transport.snapshots();
   const lags = new Map(node.status().peers.map((peer) => [peer.id, peer.lag]));
   return state.members

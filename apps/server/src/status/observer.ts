@@ -13,9 +13,6 @@ import { AnswerStream } from '../dispatch/answer-stream.js';
 import type { LeaderCalls } from '../dispatch/leader-calls.js';
 import type { Ladder } from '../ladder/ladder.js';
 import { Leadership } from '../member/leadership.js';
-import { recordCommands } from './events/command-events.js';
-import { EventRecorder } from './events/event-recorder.js';
-import { recordLeaderEvents } from './events/leader-events.js';
 import { Feed } from './feed.js';
 import { serveObserver } from './observe-stream.js';
 import { LeaderState } from './state/leader-state.js';
@@ -32,12 +29,8 @@ export interface ObserverDeps extends AuthDeps, OwnReportDeps {
 
 /** Its periodic work is done on the ticks of the node, and ends with them. */
 export function addObserver(table: ServiceTableBuilder, deps: ObserverDeps): void {
-  const { member, leaderCalls, ladder } = deps;
+  const { member, leaderCalls } = deps;
   const { methods } = ObserverService;
-  const recorder = new EventRecorder(member);
-  recordLeaderEvents(member, ladder, recorder);
-  recordCommands(table, member, recorder);
-
   const own = new OwnReport(deps);
   const sampler = new Sampler(member);
   const leaderState = new LeaderState({ ...deps, table });

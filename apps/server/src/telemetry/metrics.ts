@@ -5,7 +5,6 @@
 import { Counter, Registry } from 'prom-client';
 import type { DiskTimings } from './disk-timings.js';
 import type { EventLoopLag } from './event-loop-lag.js';
-import type { LadderMetrics } from './ladder-metrics.js';
 import { MemberCounts } from './member-counts.js';
 import { MemberMetrics } from './member-metrics.js';
 import { OperationTimings } from './operation-timings.js';
@@ -22,7 +21,6 @@ export interface ProcessMetrics {
   readonly lag: EventLoopLag;
   readonly disk: DiskTimings;
   readonly peers: PeerTimings;
-  readonly ladder: LadderMetrics;
 }
 
 export interface MetricsOptions {
@@ -53,7 +51,7 @@ export class ServerMetrics {
   constructor(
     source: () => MetricsSource,
     peers: () => readonly PeerMetrics[],
-    { lag, disk, peers: peerTimings, ladder, grpcBytes }: ProcessMetrics,
+    { lag, disk, peers: peerTimings, grpcBytes }: ProcessMetrics,
     { extensive }: MetricsOptions = { extensive: false },
   ) {
     this.#look = () => {
@@ -86,7 +84,6 @@ export class ServerMetrics {
       processRegistry(lag),
       disk.registry,
       peerTimings.registry,
-      ladder.registry,
     ];
   }
 

@@ -26,7 +26,7 @@ export {
   isServedByLearner as answersAsLearner,
 } from '../dispatch/learner-methods.js';
 export { clientTargets } from '../forwarding/client-target.js';
-export { type Ladder, openLadder } from '../ladder/ladder.js';
+export type { Ladder } from '../ladder/ladder.js';
 export { Registrar } from '../ladder/standbys/registrar.js';
 export { Member } from '../member/member.js';
 export type { OpenMember } from '../member/open/open-member.js';
@@ -65,4 +65,4 @@ export {
   commandRequest,
 } from './released-commands.js';
 export { planRestart, planStart } from './released-plans.js';
-export { applyChange, knownPeers } from './released-signatures.js';
+export { applyChange, knownPeers, openLadder } from './released-signatures.js';

@@ -1,8 +1,14 @@
-/** Functions that were also released without a Raft configuration among their arguments. The server always passes one. */
+/** Released signatures of functions that the server itself calls with other arguments. */
 import { type ConfChange, type ConfState, EMPTY_CONF_STATE } from '@understudy/raft-core';
 import type { PeerAddress } from '@understudy/raft-node';
 import { applyChange as applyToTables, type KnownMembership, type Tables } from '@understudy/state-machine';
+import { CurrentPolicy } from '../ladder/current-policy.js';
+import { assembleLadder, type Ladder } from '../ladder/ladder.js';
+import type { ReplicaSet } from '../ladder/replica-set.js';
+import type { StandbyRegistry } from '../ladder/standbys/standby-registry.js';
+import type { Member } from '../member/member.js';
 import { knownPeers as peersOf } from '../peers/known-peers.js';
+import type { LadderMetrics } from '../telemetry/ladder-metrics.js';
 
 /** `confState` is the configuration that the change led to. Without it, a removal takes effect at once. */
 export function applyChange(change: ConfChange, tables: Tables, confState: ConfState = EMPTY_CONF_STATE): void {
@@ -15,4 +21,14 @@ export function knownPeers(
   state: KnownMembership | KnownMembership['members'],
 ): PeerAddress[] {
   return peersOf(known, 'confState' in state ? state : { members: state, confState: EMPTY_CONF_STATE });
+}
+
+/** Throws ConfigError if the flags have an invalid policy. */
+export function openLadder(
+  member: Member,
+  standbys: StandbyRegistry,
+  metrics: LadderMetrics,
+  replicaSet?: ReplicaSet,
+): Ladder {
+  return assembleLadder({ member, policy: new CurrentPolicy(member), standbys, metrics, replicaSet });
 }

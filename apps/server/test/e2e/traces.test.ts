@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { encodeGrpcMessage, PutRequest, WatchRequest } from '@understudy/protocol';
 import { freePorts, SERVER_BIN, ServerProcess, waitUntil } from '@understudy/testbed';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { startServer } from '../../src/server.js';
+import { startServer } from '../../src/start-server.js';
 import { OtlpReceiver, type ReceivedSpan } from './otlp-receiver.js';
 
 const PARENT = '00f067aa0ba902b7';

@@ -12,13 +12,12 @@ export type LeaveCall = (request: LeaveRequest, call: Call) => Promise<LeaveResp
 export const DEFAULT_LEAVE_MS = 60_000;
 export const MAX_LEAVE_TIMEOUT_MS = 86_400_000;
 
-/** Returns the call as this member makes it for itself, without a user. */
 export function addDepartureService(
   table: ServiceTableBuilder,
   member: Member,
   leader: LeaderCalls,
   departures: Departures,
-): LeaveCall {
+): void {
   const method = DepartureService.methods.leave;
   const answer: LeaveCall = async (request, call) => {
     const timeoutMs = request.timeoutMs || DEFAULT_LEAVE_MS;
@@ -26,7 +25,5 @@ export function addDepartureService(
     const waitsFor = await inOurWords(() => departures.leave({ ...request, timeoutMs }, call));
     return { header: member.header(), left: waitsFor === null, waitsFor: waitsFor ?? '' };
   };
-  const leave = leader.add(method, new Leadership(member).before(answer), { repeatable: true });
-  table.add(method, leave);
-  return leave;
+  table.add(method, leader.add(method, new Leadership(member).before(answer), { repeatable: true }));
 }

@@ -17,7 +17,7 @@ export class DiskHeadroom {
 
   /** `freeBytes` returns undefined if the disk does not report it. */
   constructor(
-    private readonly member: Member,
+    private readonly member: Pick<Member, 'node' | 'state' | 'config' | 'logger'>,
     private readonly freeBytes: () => Promise<number> | undefined,
   ) {
     this.stop = repeat(member, CHECK_INTERVAL_MS, () => void this.check());

@@ -88,7 +88,7 @@ export interface OpenMember {
   foundAt(urls: ReadonlyMap<number, string>): void;
   /** `handler` answers calls that other members send to the leader. They fail until it is set. */
   setPeerCallHandler(handler: PeerCallHandler): void;
-  /** Opens the peer port. `handler` accepts the connections on which standbys register. */
+  /** @deprecated The server opens the peer port itself. This opens it again, with another handler for standbys. */
   setStandbyHandler(handler: PeerBackend['onUpgrade']): void;
 }
 
@@ -231,16 +231,6 @@ async function startMember(deps: OpenMemberDeps, config: Config, parts: MemberPa
     { plan, node, state, knownFile, founding },
     config.electionTimeoutMs,
   );
-  const peerBackend = (onStandby: PeerBackend['onUpgrade']): PeerBackend => ({
-    memberId: formatId(id),
-    clusterReport: () => (hasLeft(id, state) ? null : reportOf({ log, state, node, founding })),
-    version: () => versionReport(clusterVersion(state.members.list())).body,
-    onUpgrade: (request, socket, head) => {
-      if (pathOf(request) === REGISTER_PATH) onStandby(request, socket, head);
-      else if (!transport.handleUpgrade(request, socket, head))
-        closeWith(socket, rawHttpResponse('404 Not Found', 'not found'));
-    },
-  });
   const member: OpenMember = {
     id,
     clusterId,
@@ -264,9 +254,24 @@ async function startMember(deps: OpenMemberDeps, config: Config, parts: MemberPa
     setPeerCallHandler: (handler) => {
       answerPeerCall = handler;
     },
-    setStandbyHandler: (handler) => peerPort.open(peerBackend(handler)),
+    setStandbyHandler: (handler) => peerPort.open(peerBackend(member, handler)),
   };
   return { kind: 'member', member };
+}
+
+/** What the peer port serves for a member. `onStandby` accepts the connections on which standbys register. */
+export function peerBackend(member: OpenMember, onStandby: PeerBackend['onUpgrade']): PeerBackend {
+  const { id, state, transport } = member;
+  return {
+    memberId: formatId(id),
+    clusterReport: () => (hasLeft(id, state) ? null : reportOf(member)),
+    version: () => versionReport(clusterVersion(state.members.list())).body,
+    onUpgrade: (request, socket, head) => {
+      if (pathOf(request) === REGISTER_PATH) onStandby(request, socket, head);
+      else if (!transport.handleUpgrade(request, socket, head))
+        closeWith(socket, rawHttpResponse('404 Not Found', 'not found'));
+    },
+  };
 }
 
 /** Null until a configuration is applied. */

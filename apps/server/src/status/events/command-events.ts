@@ -3,7 +3,7 @@
  * refused, or that changed nothing, leaves no event: programs repeat some until they are accepted.
  */
 import { setTimeout } from 'node:timers/promises';
-import { type ServiceTableBuilder, toRpcError } from '@understudy/rpc-server';
+import { type ServiceTable, toRpcError } from '@understudy/rpc-server';
 import type { Member } from '../../member/member.js';
 import { type CommandWords, wordsFor } from './command-words.js';
 import type { EventRecorder, NewEvent } from './event-recorder.js';
@@ -11,12 +11,13 @@ import type { EventRecorder, NewEvent } from './event-recorder.js';
 /** How long an answer waits for its event. The command may have cost the quorum. */
 const RECORD_WAIT_MS = 500;
 
-/** Wraps the handlers that the table has by now. */
-export function recordCommands(table: ServiceTableBuilder, member: Member, recorder: EventRecorder): void {
+/** A copy of the table whose commands are recorded. */
+export function withCommandEvents(table: ServiceTable, member: Member, recorder: EventRecorder): ServiceTable {
+  const unary = new Map(table.unary);
   for (const [method, handler] of table.unary) {
     const wordsOf = wordsFor(method);
     if (wordsOf === undefined) continue;
-    table.unary.set(method, (request, call) => {
+    unary.set(method, (request, call) => {
       // Before the command, after which its member may have no name any more.
       const words = wordsOf(request, member);
       if (words === undefined) return handler(request, call);
@@ -24,6 +25,7 @@ export function recordCommands(table: ServiceTableBuilder, member: Member, recor
       return recorded(recorder, event, words, () => handler(request, call));
     });
   }
+  return { unary, checks: table.checks, streams: table.streams };
 }
 
 async function recorded(

@@ -1,8 +1,6 @@
 /** Connects the verification and repair of a member's state to its peers, its operators and its metrics. */
 import { IntegrityService } from '@understudy/protocol';
-import type { ServiceTableBuilder } from '@understudy/rpc-server';
-import type { LeaderCalls } from '../dispatch/leader-calls.js';
-import type { Member } from '../member/member.js';
+import type { FeatureContext } from '../dispatch/feature.js';
 import { announceCorruption } from './announce.js';
 import { integrityRegistry } from './integrity-metrics.js';
 import { serveRecords } from './record-transfer.js';
@@ -12,12 +10,9 @@ import { RepairSupervisor } from './repair-supervisor.js';
 import { scrub } from './scrub.js';
 import { SetAsideStates } from './set-aside-states.js';
 
-export function openIntegrity(
-  table: ServiceTableBuilder,
-  member: Member,
-  calls: LeaderCalls,
-  host: RepairHost,
-): { stop(): void } {
+export function installIntegrity(context: FeatureContext & Pick<RepairHost, 'reopen'>): void {
+  const { table, member, leaderCalls: calls, tasks, opened, reopen } = context;
+  const host: RepairHost = { ...opened, reopen };
   const { integrity } = member.state;
   const setAside = new SetAsideStates(host.states);
   const peers = new RepairPeers(member, calls, host);
@@ -26,11 +21,6 @@ export function openIntegrity(
   member.metrics.include(integrityRegistry(member, host));
   announceCorruption(member, host);
   integrity.repairFrom(() => peers.sources());
-  const supervisor = new RepairSupervisor({ member, host, peers, setAside });
-  return {
-    stop: () => {
-      supervisor.stop();
-      setAside.close();
-    },
-  };
+  tasks.add(new RepairSupervisor({ member, host, peers, setAside }));
+  tasks.add({ stop: () => setAside.close() });
 }

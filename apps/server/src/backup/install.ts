@@ -9,9 +9,7 @@ import {
   RpcError,
   StatusCode,
 } from '@understudy/protocol';
-import type { ServiceTableBuilder } from '@understudy/rpc-server';
-import type { LeaderCalls } from '../dispatch/leader-calls.js';
-import type { Member } from '../member/member.js';
+import type { FeatureContext } from '../dispatch/feature.js';
 import { Scraped } from '../telemetry/scraped.js';
 import { BackupCoordinator } from './backup-coordinator.js';
 import { BackupProgress } from './backup-progress.js';
@@ -23,8 +21,7 @@ const NOW_TIMEOUT_MS = 3_600_000;
 const CHOICE_MS = 2000;
 const CHECK_MS = 100;
 
-/** Adds the service to the table. Returns what ends the work. */
-export function openBackups(table: ServiceTableBuilder, member: Member, calls: LeaderCalls): { stop(): void } {
+export function installBackups({ table, member, leaderCalls: calls, tasks }: FeatureContext): void {
   const { backup } = member.config;
   const { methods } = BackupService;
   const { methods: peer } = BackupPeerService;
@@ -33,6 +30,7 @@ export function openBackups(table: ServiceTableBuilder, member: Member, calls: L
   const report = calls.add(peer.report, async (request) => ({ status: coordinator.hear(request) }));
   const worker = backup ? new BackupWorker({ member, progress, report }, backup) : null;
   if (worker !== null) {
+    tasks.add(worker);
     calls.serve(peer.make, (request) => worker.now(request));
     member.metrics.include(metricsOf(worker).registry);
   }
@@ -58,7 +56,6 @@ export function openBackups(table: ServiceTableBuilder, member: Member, calls: L
   const askNow = calls.add(methods.now, now);
   table.add(methods.status, askStatus);
   table.add(methods.now, (request, call) => askNow(request, { ...call, timeoutMs: call.timeoutMs ?? NOW_TIMEOUT_MS }));
-  return { stop: () => worker?.stop() };
 }
 
 async function chosenMaker(coordinator: BackupCoordinator): Promise<number> {

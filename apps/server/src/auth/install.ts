@@ -1,0 +1,36 @@
+/** Authentication: the credentials that every call is checked against, and the service that manages them. */
+import { ConfigError } from '@understudy/data-dir';
+import type { ServiceTableBuilder } from '@understudy/rpc-server';
+import type { Config } from '../config/config.js';
+import { DEFAULTS } from '../config/defaults.js';
+import type { Member } from '../member/member.js';
+import type { Tasks } from '../member/tasks/tasks.js';
+import { Access } from './access.js';
+import { type AuthDeps, addAuthService } from './auth-service.js';
+import { InitialRoot } from './initial-root.js';
+import { Jwt } from './jwt.js';
+import { hashCost, PasswordHash } from './password-hash.js';
+
+/** Throws ConfigError if the keys of `--auth-token` are invalid. */
+export function openAuth(member: Member): AuthDeps {
+  const { config } = member;
+  return {
+    member,
+    access: new Access(member, openJwt(config), config.authTokenTtlMs),
+    passwords: new PasswordHash(hashCost(config.bcryptCost ?? DEFAULTS.bcryptCost)),
+  };
+}
+
+export function installAuth(context: AuthDeps & { readonly table: ServiceTableBuilder; readonly tasks: Tasks }): void {
+  addAuthService(context.table, context);
+  context.tasks.add(new InitialRoot(context.member));
+}
+
+function openJwt({ jwt }: Config): Jwt | null {
+  if (jwt === null) return null;
+  try {
+    return new Jwt(jwt, jwt.ttlMs);
+  } catch (error) {
+    throw ConfigError.forFlag('auth-token', (error as Error).message);
+  }
+}

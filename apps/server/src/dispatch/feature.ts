@@ -1,0 +1,19 @@
+/**
+ * What a feature gets to install its handlers and background tasks. Features are installed in any order, so one that
+ * uses another's handler looks it up at each call.
+ */
+import type { ServiceTableBuilder } from '@understudy/rpc-server';
+import type { AuthDeps } from '../auth/auth-service.js';
+import type { OpenMember } from '../member/open/open-member.js';
+import type { Tasks } from '../member/tasks/tasks.js';
+import type { LeaderCalls } from './leader-calls.js';
+
+export interface FeatureContext extends AuthDeps {
+  /** The member's log, transport and files. */
+  readonly opened: OpenMember;
+  /** Handlers for clients. */
+  readonly table: ServiceTableBuilder;
+  /** Handlers for other members, and calls to them. */
+  readonly leaderCalls: LeaderCalls;
+  readonly tasks: Tasks;
+}

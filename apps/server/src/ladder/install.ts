@@ -1,0 +1,42 @@
+/** The ladder: the automation, the registry of standbys, and the services for operators. */
+import type { FeatureContext } from '../dispatch/feature.js';
+import type { Member } from '../member/member.js';
+import type { Tasks } from '../member/tasks/tasks.js';
+import { LadderMetrics } from '../telemetry/ladder-metrics.js';
+import { problemRegistry } from '../telemetry/problem-metrics.js';
+import { reserveRegistry } from '../telemetry/reserve-metrics.js';
+import { addClusterService } from './api/cluster-service.js';
+import { addDepartureService } from './api/departure-service.js';
+import { visibleProblems } from './api/ladder-problems.js';
+import { addLadderService } from './api/ladder-service.js';
+import { CurrentPolicy } from './current-policy.js';
+import { assembleLadder, type Ladder } from './ladder.js';
+import type { ReplicaSet } from './replica-set.js';
+import { type OpenRegistrar, openRegistrar } from './standbys/standby-registration.js';
+
+export interface LadderContext {
+  readonly ladder: Ladder;
+  readonly standbys: OpenRegistrar;
+}
+
+/** Throws ConfigError if the flags have an invalid policy. */
+export function startLadder(member: Member, tasks: Tasks, replicaSet: ReplicaSet | undefined): LadderContext {
+  const policy = new CurrentPolicy(member);
+  const metrics = new LadderMetrics();
+  const standbys = openRegistrar(member, () => policy.policy);
+  const ladder = assembleLadder({ member, policy, standbys: standbys.registrar, metrics, replicaSet });
+  for (const task of [ladder.version, ladder.executor, ladder.departures, standbys]) tasks.add(task);
+  member.state.on('members', () => ladder.version.check());
+  member.metrics.include(
+    metrics.registry,
+    reserveRegistry(member, ladder.executor),
+    problemRegistry(() => visibleProblems(member, ladder, standbys.registrar)),
+  );
+  return { ladder, standbys };
+}
+
+export function installLadder({ table, member, leaderCalls, ladder, standbys }: FeatureContext & LadderContext): void {
+  addClusterService(table, member, leaderCalls, ladder.commands);
+  addLadderService(table, member, leaderCalls, ladder, standbys.registrar);
+  addDepartureService(table, member, leaderCalls, ladder.departures);
+}

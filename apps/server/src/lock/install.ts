@@ -1,0 +1,14 @@
+/** Locks and elections, which share one queue. */
+import type { FeatureContext } from '../dispatch/feature.js';
+import { kvCalls } from '../kv/kv-service.js';
+import { leaseCalls } from '../lease/lease-service.js';
+import { addElectionService } from './election-service.js';
+import { LockQueue } from './lock-queue.js';
+import { addLockService } from './lock-service.js';
+
+export function installLocks({ table, member, leaderCalls, access }: FeatureContext): void {
+  const deps = { member, ...kvCalls(member), ...leaseCalls(member, leaderCalls) };
+  const queue = new LockQueue(deps);
+  addLockService(table, queue, deps);
+  addElectionService(table, { ...deps, queue, access });
+}

@@ -1,0 +1,35 @@
+/** The features of a member, one line each. Their order does not matter. */
+import { installAuth } from '../auth/install.js';
+import { installBackups } from '../backup/install.js';
+import type { FeatureContext } from '../dispatch/feature.js';
+import { addReflectionService } from '../dispatch/reflection.js';
+import { installIntegrity } from '../integrity/install.js';
+import type { RepairHost } from '../integrity/repair-deps.js';
+import { installKv } from '../kv/install.js';
+import { installLadder, type LadderContext } from '../ladder/install.js';
+import { installLeases } from '../lease/install.js';
+import { installLocks } from '../lock/install.js';
+import { installMaintenance } from '../maintenance/install.js';
+import { addMigrationService } from '../migration/migration-service.js';
+import type { EventRecorder } from '../status/events/event-recorder.js';
+import { installStatus } from '../status/install.js';
+import { addWatchService } from '../watch/watch-stream.js';
+
+export interface MemberContext extends FeatureContext, LadderContext, Pick<RepairHost, 'reopen'> {
+  readonly events: EventRecorder;
+}
+
+export const FEATURES: Readonly<Record<string, (context: MemberContext) => void>> = {
+  auth: installAuth,
+  backup: installBackups,
+  integrity: installIntegrity,
+  kv: installKv,
+  ladder: installLadder,
+  lease: installLeases,
+  lock: installLocks,
+  maintenance: installMaintenance,
+  migration: ({ table, member }) => addMigrationService(table, member),
+  reflection: ({ table }) => addReflectionService(table),
+  status: installStatus,
+  watch: ({ table, member, access }) => addWatchService(table, member, access),
+};

@@ -1,0 +1,109 @@
+/** The peer port and the client port of a process. They stay bound while it changes its mode. */
+import {
+  descriptorReserves,
+  type HttpRoute,
+  HttpRoutes,
+  PortError,
+  TlsCertificates,
+  type TlsFiles,
+} from '@understudy/rpc-server';
+import type { Config } from '../config/config.js';
+import { hostGuard } from '../config/host-names.js';
+import { withServedUrls } from '../config/served-urls.js';
+import { withConsole } from '../console/console-route.js';
+import type { Environment } from '../environment.js';
+import { ForwardingPort } from '../forwarding/forwarding-port.js';
+import { formerPeerUrls } from '../member/open/former-peer-urls.js';
+import { PeerPort } from '../peers/peer-port.js';
+import type { Logger } from '../telemetry/logger.js';
+
+interface PortsDeps {
+  readonly logger: Logger;
+  readonly environment: Environment;
+  readonly routes: Readonly<Record<string, HttpRoute>> | undefined;
+}
+
+type Reserves = ReturnType<typeof descriptorReserves>;
+
+export class Ports {
+  readonly peer: PeerPort;
+  readonly client: ForwardingPort;
+  readonly #deps: PortsDeps;
+  /** Once the ports are bound, it has the URLs as they are served. */
+  #config: Config;
+  readonly #certificates: TlsCertificates[] = [];
+
+  constructor(deps: PortsDeps, config: Config) {
+    const { logger, environment, routes } = deps;
+    this.#deps = deps;
+    this.#config = config;
+    const machineUrls = (): string[] => [...this.#config.advertiseClientUrls, ...this.client.machineUrls()];
+    const paths = withConsole(routes, config, machineUrls);
+    const ownRoutes = paths && new HttpRoutes({ guard: hostGuard(config), logger }, paths, config.maxRequestBytes);
+    this.peer = new PeerPort(environment.network);
+    this.client = new ForwardingPort(logger, environment.network, ownRoutes);
+  }
+
+  /** Resolves with the configuration that has the ports which the system chose. */
+  async listen(): Promise<Config> {
+    const config = this.#config;
+    const reserves = descriptorReserves(this.#deps.logger);
+    const listenPeerUrls = await this.#listenForPeers(reserves);
+    const served = await this.client.listen(
+      config.listenClientUrls,
+      config.listenMetricsUrls,
+      hostGuard(config),
+      await this.#loadCertificates(config.clientTls, ''),
+      reserves,
+      this.#deps.environment.network.listen,
+    );
+    this.#config = withServedUrls(config, {
+      listenPeerUrls,
+      listenClientUrls: served.client,
+      listenClientHttpUrls: await this.#listenForHttp(reserves),
+      listenMetricsUrls: served.metrics,
+    });
+    return this.#config;
+  }
+
+  async close(): Promise<void> {
+    for (const certificates of this.#certificates) certificates.stop();
+    await this.client.close();
+    this.peer.close();
+  }
+
+  async #loadCertificates(files: TlsFiles | null, prefix: '' | 'peer-'): Promise<TlsCertificates | null> {
+    if (files === null) return null;
+    const certificates = await TlsCertificates.open(files, prefix, this.#deps.logger);
+    this.#certificates.push(certificates);
+    return certificates;
+  }
+
+  async #listenForPeers(reserves: Reserves): Promise<readonly string[]> {
+    const { logger, environment } = this.#deps;
+    const { peerTls, listenPeerUrls } = this.#config;
+    const tls = await this.#loadCertificates(peerTls, 'peer-');
+    const listen = (urls: readonly string[]) => this.peer.listen(urls, tls, reserves.members);
+    const former = await formerPeerUrls(this.#config, environment.disk);
+    if (former === null) return listen(listenPeerUrls);
+    return listen(former).catch(() => {
+      logger.warn(
+        { urls: former },
+        'the peer port that the cluster knows is taken; no machine reaches this one until "understudyctl member update" sets its new URL',
+      );
+      return listen(listenPeerUrls);
+    });
+  }
+
+  async #listenForHttp(reserves: Reserves): Promise<readonly string[]> {
+    const { logger, environment } = this.#deps;
+    const { listenClientHttpUrls: urls = [], clientHttpUrlsImplied } = this.#config;
+    try {
+      return await this.client.listenAlso(urls, reserves, environment.network.listen);
+    } catch (error) {
+      if (!(error instanceof PortError) || clientHttpUrlsImplied !== true) throw error;
+      logger.warn({ urls }, 'loopback is not served, since its port is taken; give ctl --endpoints');
+      return [];
+    }
+  }
+}

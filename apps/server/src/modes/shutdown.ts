@@ -1,0 +1,50 @@
+/** How a server shuts down: it waits for load balancers, leaves its cluster if the stop calls for that, and stops. */
+import { setTimeout } from 'node:timers/promises';
+import type { Config } from '../config/config.js';
+import type { ReplicaSet } from '../ladder/replica-set.js';
+import type { Logger } from '../telemetry/logger.js';
+import { type LeaveResult, OwnDeparture, type OwnDepartureDeps } from './own-departure.js';
+
+interface Stoppable {
+  readonly config: Config;
+  readonly replicaSet: ReplicaSet | undefined;
+  readonly membership: ReturnType<OwnDepartureDeps['mode']>;
+  readonly isOrchestrated: boolean;
+  readonly isStopping: boolean;
+  readonly ended: Promise<unknown>;
+  stop(): Promise<void>;
+}
+
+export class Shutdown {
+  readonly #server: Stoppable;
+  readonly #departure: OwnDeparture;
+
+  constructor(server: Stoppable, logger: Logger) {
+    this.#server = server;
+    this.#departure = new OwnDeparture({
+      logger,
+      config: () => server.config,
+      replicaSet: () => server.replicaSet,
+      mode: () => server.membership,
+    });
+  }
+
+  get isLeaving(): boolean {
+    return this.#departure.isRunning;
+  }
+
+  /** Stops the server only if it has left. */
+  async leave(timeoutMs: number | undefined): Promise<LeaveResult> {
+    const result = await this.#departure.leave(timeoutMs);
+    if (result.left) await this.#server.stop();
+    return result;
+  }
+
+  async stop(): Promise<void> {
+    const server = this.#server;
+    const { stopDelayMs = 0 } = server.config;
+    if (stopDelayMs > 0) await Promise.race([server.ended, setTimeout(stopDelayMs, undefined, { ref: false })]);
+    if (server.isOrchestrated && !server.isStopping) await this.#departure.beforeStop();
+    await server.stop();
+  }
+}

@@ -1,0 +1,83 @@
+/** Starts a server. Its ports are bound first, so that no data is touched if one is in use. */
+import { ConfigError, refuseEtcdDirectory } from '@understudy/data-dir';
+import { type HttpRoute, PortError } from '@understudy/rpc-server';
+import type { Config } from './config/config.js';
+import { withOptionNames } from './config/option-names.js';
+import { type Environment, systemEnvironment } from './environment.js';
+import type { ReplicaSet } from './ladder/replica-set.js';
+import { Ports } from './modes/ports.js';
+import { Shutdown } from './modes/shutdown.js';
+import type { ListeningServer, RunningServer } from './running-server.js';
+import { explainFailure, Server } from './server.js';
+import { resolveStart, type StartOptions } from './start-options.js';
+import type { Logger } from './telemetry/logger.js';
+
+export interface ServerDeps {
+  readonly logger: Logger;
+  /** Disk and network; by default those of the system. */
+  readonly environment?: Environment;
+  /** More paths for the client port, as in `StartOptions`. */
+  readonly routes?: Readonly<Record<string, HttpRoute>>;
+  /** As in `StartOptions`. */
+  readonly replicaSet?: ReplicaSet;
+  /** For tests: called with each `PeerMode` or `StandbyMode` of `@understudy/server/testing` when it begins. */
+  readonly onMode?: (mode: object) => void;
+}
+
+/**
+ * Resolves when the ports and the data directory are open; `joined` tells when the cluster has a leader. Rejects with
+ * ConfigError if an option, a port or the data directory cannot be used, and with RemovedError if the member was removed
+ * from its cluster and must not become a standby. Nothing is left open then.
+ */
+export function startServer(options: StartOptions): Promise<ListeningServer>;
+/** The same, with the result of `resolveConfig`. Errors name flags. */
+export function startServer(deps: ServerDeps, config: Config): Promise<RunningServer>;
+export async function startServer(first: StartOptions | ServerDeps, given?: Config): Promise<ListeningServer> {
+  if (given !== undefined) return openServer(first as ServerDeps, given);
+  try {
+    const { logger, config } = await resolveStart(first);
+    const server = await openServer({ ...first, logger }, config);
+    // This is the first to hear of the end, so the program gets the changed error.
+    void server.ended.then((end) => end.kind === 'failed' && withOptionNames(end.error));
+    return server;
+  } catch (error) {
+    throw withOptionNames(error);
+  }
+}
+
+/** If it fails, nothing is left open. */
+async function openServer(deps: ServerDeps, given: Config): Promise<ListeningServer> {
+  const { logger, environment = systemEnvironment, routes, replicaSet, onMode } = deps;
+  const ports = new Ports({ logger, environment, routes }, given);
+  try {
+    // Checked before a port answers, so that no other machine takes this process for a member.
+    await refuseEtcdDirectory(given.dataDir, environment.disk);
+    const server = new Server({ logger, environment, ports, replicaSet, onMode }, await ports.listen());
+    await server.start();
+    return publicFace(server, new Shutdown(server, logger));
+  } catch (error) {
+    await ports.close();
+    if (error instanceof PortError) throw new ConfigError(error.message, { ...error, cause: error });
+    throw await explainFailure(error, given.dataDir, { logger, environment });
+  }
+}
+
+function publicFace(server: Server, shutdown: Shutdown): ListeningServer {
+  return {
+    get memberId() {
+      return server.mode?.memberId ?? 0;
+    },
+    get mode() {
+      return server.mode === null || server.mode.kind === 'bootstrap' ? null : server.mode.kind;
+    },
+    clientUrls: server.config.listenClientUrls,
+    peerUrls: server.config.listenPeerUrls,
+    metricsUrls: server.config.listenMetricsUrls,
+    joined: server.joined,
+    ended: server.ended,
+    whyNotReady: async () => (shutdown.isLeaving ? 'leaving' : server.whyNotReady()),
+    leave: (options) => shutdown.leave(options?.timeoutMs),
+    stop: () => shutdown.stop(),
+    [Symbol.asyncDispose]: () => shutdown.stop(),
+  };
+}
