@@ -14,7 +14,12 @@ import type { Machine } from '../machines/machine.js';
 import { Violation } from '../violation.js';
 
 /** The kinds of commands that each released version brought, from 1 on. The server's own table may be wrong. */
-const RELEASED_KINDS = [[1, 2, 3, 4, 5, 6, 7, 8, 20, 21, 22, 30, 31, 32, 33, 41, 42, 43, 44, 45], [9], [40, 50, 61]];
+const RELEASED_KINDS = [
+  [1, 2, 3, 4, 5, 6, 7, 8, 20, 21, 22, 30, 31, 32, 33, 41, 42, 43, 44, 45],
+  [9],
+  [40, 50, 61],
+  [62, 70, 80, 90],
+];
 
 export class VersionGate {
   readonly name = 'version-gate';
