@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { ReplicatedState, StateDirectory } from '@understudy/state-machine';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { openDataDirectory } from '../src/data-directory.js';
 import { restoreSnapshot } from '../src/restore-snapshot.js';
 import { inspectSurvivor, recoverSurvivor } from '../src/survivor.js';
@@ -77,6 +77,22 @@ it('is left unchanged, with the id of its cluster, if the recovery fails', async
   const before = await content();
   await expect(recoverSurvivor(dataDir)).rejects.toThrow('the state ends at 0');
   expect(await content()).toEqual(before);
+});
+
+it.each(['intact', 'damaged'])('opens its %s state on a disk that cannot truncate hard-linked files', async (kind) => {
+  if (kind === 'damaged') await rm(join(dataDir, 'member', 'state', 'CURRENT'));
+  const open = vi.spyOn(ReplicatedState, 'open');
+  onTestFinished(() => open.mockRestore());
+  await recoverSurvivor(dataDir);
+  expect(open).toHaveBeenCalled();
+  const path = join(directory, '1.values');
+  await writeFile(path, 'original');
+  for (const [deps] of open.mock.calls) {
+    const file = await deps.directory.disk.openLog(path);
+    if (file.truncate !== undefined) await promisify(file.truncate)(0);
+    await promisify(file.close)();
+  }
+  expect(await readFile(path, 'utf8')).toBe('original');
 });
 
 it('is complete at the next start, wherever its replacement was interrupted', async () => {
