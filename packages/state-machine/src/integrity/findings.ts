@@ -1,5 +1,6 @@
 /** The corruption that is known and not repaired yet: corrupt versions, and local work that is still to be done. */
 import { type EventEmitter, once } from 'node:events';
+import { nameOf } from '../salvage/store-keys.js';
 import type { Corruption, IntegrityEvents } from './contracts.js';
 
 /** More are not remembered: another pass finds them after these are repaired. */
@@ -113,8 +114,4 @@ export class Findings {
     this.#episode = null;
     queueMicrotask(() => this.events.emit('repaired', outcome));
   }
-}
-
-export function nameOf(key: Uint8Array): string {
-  return Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1');
 }

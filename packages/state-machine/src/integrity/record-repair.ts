@@ -4,10 +4,10 @@
  */
 import { isDamagedRecord, type StoredVersion } from '@understudy/mvcc';
 import type { StoreRecord } from '@understudy/store';
+import { nameOf } from '../salvage/store-keys.js';
 import { coalesced } from './coalesced.js';
 import { type Context, pause } from './context.js';
 import type { RecordSource } from './contracts.js';
-import { nameOf } from './findings.js';
 
 const KEYS_A_REQUEST = 256;
 const KEYS_A_TURN = 1000;

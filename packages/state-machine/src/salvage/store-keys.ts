@@ -16,5 +16,5 @@ export function keyAfter(key: Uint8Array): Uint8Array {
 
 /** A string for maps, which sorts like the key. */
 export function nameOf(key: Uint8Array): string {
-  return Buffer.from(key).toString('latin1');
+  return Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1');
 }
