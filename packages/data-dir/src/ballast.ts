@@ -54,9 +54,10 @@ export class Ballast {
     await this.#checking;
   }
 
-  /** Deletes the file; true if that freed space. Precondition: a write has failed because the disk is full. */
+  /** Deletes the file; false if there was none. Precondition: a write has failed because the disk is full. */
   async release(): Promise<boolean> {
-    const bytes = await this.#disk.sizeOf(this.#path).catch(() => null);
+    // A file that cannot be measured is deleted too.
+    const bytes = await this.#disk.sizeOf(this.#path).catch(() => this.#bytes);
     await this.stop();
     await this.#disk.remove(this.#path);
     return bytes !== null && bytes > 0;
@@ -116,9 +117,12 @@ export class DiskFullError extends Error {
 /** The error to report for a failure. If the disk is full, the ballast is released first. */
 export async function explainDiskFull(error: unknown, dataDir: string, ballast: Ballast): Promise<unknown> {
   if (!isDiskFull(error)) return error;
-  const released = await ballast.release().catch(() => false);
-  const room = released
-    ? 'the ballast is released: start again, and compact, or make room; until there is room for the ballast, writes are refused'
-    : 'there is no ballast to release: make room before the next start';
-  return new DiskFullError(`the disk of ${dataDir} is full, and this member stops; ${room}`, { cause: error });
+  const advice = await ballast.release().then(
+    (released) =>
+      released
+        ? 'the ballast is released: start again, and compact, or make room; until there is room for the ballast, writes are refused'
+        : 'there is no ballast to release: make room before the next start',
+    (failure: Error) => `the ballast could not be released (${failure.message}): free some space before the next start`,
+  );
+  return new DiskFullError(`the disk of ${dataDir} is full, and this member stops; ${advice}`, { cause: error });
 }

@@ -37,6 +37,19 @@ test('a failure other than a full disk keeps the ballast', async () => {
   expect(await disk.sizeOf('/data/ballast')).toBe(100);
 });
 
+test.each([
+  ['sizeOf', 'the ballast is released', null],
+  ['remove', 'the ballast could not be released (EIO)', 100],
+] as const)('a ballast is not reported as absent if %s fails', async (method, advice, bytesLeft) => {
+  const disk = new MemoryDisk();
+  const ballast = new Ballast('/data', 100, logger, disk);
+  await ballast.keep();
+  vi.spyOn(disk, method).mockRejectedValueOnce(new Error('EIO'));
+  const full = Object.assign(new Error('no space'), { code: 'ENOSPC' });
+  expect(String(await explainDiskFull(full, '/data', ballast))).toContain(advice);
+  expect(await disk.sizeOf('/data/ballast')).toBe(bytesLeft);
+});
+
 test('a ballast that is released while it is made does not stay', async () => {
   const disk = new MemoryDisk();
   const ballast = new Ballast('/data', 100, logger, disk);

@@ -24,6 +24,7 @@ export class DiskUsage {
     this.#directory = directory;
   }
 
+  /** Never rejects: if a measurement fails, the last one stays. */
   look(): Promise<number> {
     if (this.#measuring === null && performance.now() - this.#measuredAtMs < FRESH_MS)
       return Promise.resolve(this.bytes);
@@ -33,13 +34,17 @@ export class DiskUsage {
         this.#measuredAtMs = performance.now();
         return bytes;
       })
+      .catch(() => this.bytes)
       .finally(() => {
         this.#measuring = null;
       });
     return this.#measuring;
   }
 
-  /** The free space that it takes to shrink a state of `keys` keys; null if `availableBytes` are enough. */
+  /**
+   * The free space that it takes to shrink a state of `keys` keys; null if `availableBytes` are enough. Rejects if the
+   * files cannot be measured.
+   */
   async headroomAbove(availableBytes: number, keys: number): Promise<number | null> {
     // With ample space, no file is measured.
     if (headroomBytes(Number.POSITIVE_INFINITY, keys) <= availableBytes) return null;
@@ -56,7 +61,7 @@ export class DiskUsage {
 /** LevelDB may delete files meanwhile: those count as 0 bytes. */
 async function sizeOf({ current, disk }: Place, isCounted: (name: string) => boolean = () => true): Promise<number> {
   const measuring = disk.sizeOf === undefined ? systemDisk : disk;
-  const names = (await measuring.list(current).catch(() => [])).filter(isCounted);
-  const sizes = await Promise.all(names.map((name) => measuring.sizeOf?.(join(current, name)).catch(() => null)));
+  const names = (await measuring.list(current)).filter(isCounted);
+  const sizes = await Promise.all(names.map((name) => measuring.sizeOf?.(join(current, name))));
   return sizes.reduce((sum: number, size) => sum + (size ?? 0), 0);
 }

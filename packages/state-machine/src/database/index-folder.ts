@@ -33,7 +33,7 @@ export class IndexFolder implements SavedIndex {
   readonly #ahead = new Map<number, Promise<Uint8Array | null>>();
   /** How many lists of deleted versions the index has. */
   dropLists = 0;
-  /** The index was deleted for lack of a list, and no save has begun since. */
+  /** The index was deleted because it could not be updated, and no save has begun since. */
   isLost = false;
   /** Lists are added, and the index is replaced, one at a time. */
   #changes: Promise<void> = Promise.resolve();
@@ -68,8 +68,11 @@ export class IndexFolder implements SavedIndex {
       await this.#openFirst(this.#path);
       const names = new Set(await this.disk.list(this.#path));
       while (names.has(`${DROP_LIST}${this.dropLists}`)) this.dropLists++;
-    } catch {
-      // There is no index.
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return;
+      // The next start must not use an index that this process could neither update nor invalidate.
+      this.isLost = true;
+      await this.remove();
     }
   }
 
@@ -131,6 +134,7 @@ export class IndexFolder implements SavedIndex {
     this.#close(this.#first.splice(0));
   }
 
+  /** An unreadable file is as safe as a missing one: the sums then differ, and the state is opened from its records. */
   #read(name: string): Promise<Uint8Array | null> {
     return this.disk.read(join(this.#path, name)).catch(() => null);
   }
