@@ -24,7 +24,7 @@ function screenOf(fields: Partial<ClusterStatusResponse>, more: Partial<ClusterS
 }
 
 it('says of each machine how it is, and each cause once', () => {
-  const silence = 'n2 (0000000000000002) has been silent for 9s';
+  const silence = 'n2 (0000000000000002) has been unreachable for 9s';
   const screen = screenOf(
     {
       members: [
@@ -43,11 +43,11 @@ it('says of each machine how it is, and each cause once', () => {
   );
   expect(screen).toContain('NO VOTER MAY FAIL');
   expect(screen).toMatch(
-    /n2 +voter +silent for 9s +- .*\n +n3 +voter +disk stalled.*\n +n4 +learner +snapshot 25% +900/,
+    /n2 +voter +unreachable for 9s +- .*\n +n3 +voter +disk stalled.*\n +n4 +learner +snapshot 25% +900/,
   );
   expect(screen).toMatch(/PROBLEMS\n +NOSPACE: n1 .*\n.*alarm disarm.*\n +n3 cannot write.*replace its disk\.\n\n/);
   expect(screen).toContain(
-    'NEXT\n  n2 has been silent for 9s; n4 is to take its place; after 30m, it is removed (in 29m)',
+    'NEXT\n  n2 has been unreachable for 9s; n4 is to take its place\n  n2 has been unreachable for 9s; after 30m, it is removed (in 29m)',
   );
 });
 

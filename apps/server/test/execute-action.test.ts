@@ -81,7 +81,7 @@ describe('carrying out an action', () => {
 
   it.each([
     ['no quorum answers', { barrier: failing('timeout', 'not-applied') }, /no quorum answers/],
-    ['the leader is another', { isLeader: false }, /does not lead/],
+    ['the leader is another', { isLeader: false }, /no longer the leader/],
     ['the term has moved', { term: 4 }, /planned in term 3, and it is term 4/],
     ['the configuration has moved', { confIndex: 11 }, /configuration of index 9, and it is that of 11/],
     ['an operator was faster', { answer: failing('conf-change-pending', 'not-applied') }, /no/],

@@ -181,16 +181,16 @@ describe('the registrar of a leader', { timeout: 30_000 }, () => {
   });
 
   const bad: readonly (readonly [string, Partial<StandbyReport>, RegExp])[] = [
-    ['no registration', { registration: '' }, /"" is no registration/],
-    ['the registration 0', { registration: '0000000000000000' }, /is no registration/],
-    ['a registration beyond 2^53', { registration: 'ffffffffffffffff' }, /is no registration/],
-    ['a registration that is text', { registration: '../../etc/passwd' }, /is no registration/],
+    ['no registration', { registration: '' }, /"" is not a valid registration/],
+    ['the registration 0', { registration: '0000000000000000' }, /is not a valid registration/],
+    ['a registration beyond 2^53', { registration: 'ffffffffffffffff' }, /is not a valid registration/],
+    ['a registration that is text', { registration: '../../etc/passwd' }, /is not a valid registration/],
     ['no peer URL', { peerUrls: [] }, /peer URLs cannot be used/],
     ['a peer URL that is none', { peerUrls: ['nonsense'] }, /peer URLs cannot be used/],
     ['a thousand URLs', { peerUrls: Array.from({ length: 1000 }, () => 'http://a:1') }, /peer URLs cannot be used/],
     ['a client URL of another scheme', { clientUrls: ['file:///etc'] }, /client URLs cannot be used/],
     ['a name without end', { name: 'x'.repeat(1000) }, /too long/],
-    ['another cluster', { clusterId: 77 }, /it stands by for cluster 000000000000004d, and this is/],
+    ['another cluster', { clusterId: 77 }, /it is a standby of cluster 000000000000004d, and this is/],
     ['no protocol', { minProtocol: 0, maxProtocol: 0 }, /it supports protocol 0 to 0/],
   ];
   it.each(bad)('refuses %s, and registers nothing', async (_what, report, text) => {

@@ -25,7 +25,7 @@ it('a leader that loses ticks in pauses still believes the machine of a silent m
   };
   for (let pause = 0; pause < 50; pause += 1) {
     vi.spyOn(performance, 'now').mockReturnValue(pause * 500);
-    expect(admission.judge(report, 'nothing')).toMatchObject({
+    expect(admission.validate(report, 'nothing')).toMatchObject({
       text: expect.stringContaining('leader does by itself'),
     });
     node.emit('tick');

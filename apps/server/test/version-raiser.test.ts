@@ -94,7 +94,7 @@ it('an upgraded cluster is raised an hour after its last member', async () => {
   expect(raiser.explain()).toEqual(['the cluster has version 2, not yet 5: n2 runs an earlier release']);
   publish(2, upgraded());
   await vi.advanceTimersByTimeAsync(HOUR_MS - 60_000);
-  expect(raiser.explain()).toEqual(['the cluster has version 2, not yet 5: members may go back for another 1m']);
+  expect(raiser.explain()).toEqual(['the cluster has version 2, not yet 5: members can be downgraded for another 1m']);
   await vi.advanceTimersByTimeAsync(61_000);
   expect(state.version).toBe(5);
 });

@@ -64,6 +64,7 @@ export {
   type ProtocolRange,
   type ReplicationState,
   type SnapshotProgress,
+  shortenLabels,
 } from './view/cluster-view.js';
 export { describeFault, type MemberFault } from './view/fault.js';
 export {

@@ -10,7 +10,7 @@ const FLAPPING = { track: { ...STEADY, falls: [NOW_MS - 50_000, NOW_MS - 40_000,
 
 describe('an alarm', () => {
   it.each<[string, string, MemberView]>([
-    ['flapping', 'falls silent again and again', voter(4, FLAPPING)],
+    ['flapping', 'keeps becoming unreachable', voter(4, FLAPPING)],
     ['no-replacement', 'is down, and nobody can take its place', voter(4, STALLED)],
     ['stalled', 'makes no progress', learner(4, STALLED)],
     ['never-started', 'was added and has not started', learner(4, { ...STALLED, started: false })],

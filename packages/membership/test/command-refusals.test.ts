@@ -109,7 +109,7 @@ describe('replacing', () => {
   it('names the role of a member that does not vote, and a replacement that is on its way', () => {
     const members = [...TRIO, learner(4, { replaces: 2 })];
     expect(replace(members, 4)).toBe(`not-voter: ${n(4)} is a learner; only voters are replaced`);
-    expect(replace(members, 2)).toBe(`replacing: ${n(4)} comes in the place of ${n(2)} already`);
+    expect(replace(members, 2)).toBe(`replacing: ${n(4)} is already replacing ${n(2)}`);
   });
 });
 

@@ -19,10 +19,10 @@ describe('a voter that is down', () => {
   const BROKEN = silentFor(20_000, { silentSinceMs: ago(90_000) });
 
   it.each<[string, Partial<MemberView>]>([
-    ['has been silent for 999ms', silentFor(999)],
-    ['has been silent for 2s', silentFor(2_700)],
-    ['has been silent for 20s', silentFor(20_000, { silentSinceMs: ago(20_999) })],
-    ['has been silent for 21s, but for short answers', silentFor(20_000, { silentSinceMs: ago(21_000) })],
+    ['has been unreachable for 999ms', silentFor(999)],
+    ['has been unreachable for 2s', silentFor(2_700)],
+    ['has been unreachable for 20s', silentFor(20_000, { silentSinceMs: ago(20_999) })],
+    ['has been unreachable for 21s, except for brief periods', silentFor(20_000, { silentSinceMs: ago(21_000) })],
     ['has been down for 20s (disk-full)', { ...BROKEN, fault: 'disk-full' }],
     ['has not started for 1m30s', { ...BROKEN, started: false }],
     ['has not started for 5s', { ...BROKEN, started: false, addedAtMs: ago(5_000) }],
@@ -44,7 +44,7 @@ describe('a member that is lost', () => {
     const { does, full } = planned([...PAIR, voter(3, { ...silentFor(14_999), lost: true })], { activeSize: 3 });
     expect(does).toEqual([]);
     expect(holdsOf(full, 3)).toContain(
-      `silent-delay: the machine of ${n(3)} is back without its data; after 15s of silence, it is removed`,
+      `silent-delay: the machine of ${n(3)} is back without its data; after 15s without contact, it is removed`,
     );
   });
 

@@ -13,7 +13,7 @@ test.each(['disk-stalled', 'disk-full', 'disk-failed', 'not-acknowledging'] as c
       planned([voter(1), voter(2), voter(3, down(fault, ms)), learner(4)], { activeSize: 3 });
     expect(after(1000)).toMatchObject({ does: [], alarms: ['raise cannot-write 3'], full: { slack: 0 } });
     expect(after(15_000).does).toEqual(['swap 3 for 4']);
-    expect(after(1000).full.explain.join('\n')).not.toMatch(/n3 \S+ has been silent/);
+    expect(after(1000).full.explain.join('\n')).not.toMatch(/n3 \S+ has been unreachable/);
   },
 );
 
@@ -35,7 +35,7 @@ test('a majority with full disks is replaced, one with hung disks cannot be', ()
     planned([voter(1), voter(2, down(fault, 20_000)), voter(3, down(fault, 15_000)), learner(4)], { activeSize: 3 });
   expect(two('disk-full')).toMatchObject({ does: ['swap 2 for 4'], full: { slack: -1 } });
   expect(two('disk-stalled').does).toEqual([]);
-  expect(two('disk-stalled').full.explain).toContain('hold: the voters that answer and can write are no quorum');
+  expect(two('disk-stalled').full.explain).toContain('hold: the voters that answer and can write are not a quorum');
 });
 
 test.each([3, 'auto'] as const)('a voter that never votes again is removed, with activeSize %s', (activeSize) => {

@@ -84,7 +84,7 @@ describe('with an activeSize of 1', () => {
     expect(planned(voters(3, { 2: leaves(0), 3: { pinned: true } }), ONE).does).toEqual(['remove 2 left']);
     expect(fateOf(2, voters(3, { 2: DRAINED, 3: { pinned: true } }), ONE)).toEqual([
       'two-voters | without n2 two voters would be left, and two stop when either fails; n3 stays too, since an ' +
-        'operator promoted it. Drain that one, or remove n2 all the same',
+        'operator promoted it. Drain that one, or remove n2 anyway',
     ]);
   });
 
@@ -149,7 +149,7 @@ describe('a voter without which the others are no quorum', () => {
 
   it('has a voter that is down removed first, if its own machine stops in any case', () => {
     expect(fate(3, { 2: DOWN, 3: leaves(0, true) })).toEqual([
-      'remove 2 left | remove n2: it is down, and with it the voters would be no quorum once n3 stops',
+      'remove 2 left | remove n2: it is down, and with it the voters would have no quorum once n3 stops',
       'next | n3 leaves after the voters that are down',
     ]);
   });

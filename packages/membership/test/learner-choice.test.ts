@@ -44,7 +44,9 @@ describe('the place of a silent voter', () => {
   it('keeps a ready learner back until failoverAfter', () => {
     const { does, full } = planned([...PAIR, voter(3, silentFor(2_000)), learner(4)]);
     expect(does).toEqual([]);
-    expect(holdsOf(full, 4)).toEqual([`suspect: ${n(4)} is ready to take a place: ${n(3)} has been silent for 2s`]);
+    expect(holdsOf(full, 4)).toEqual([
+      `suspect: ${n(4)} is ready to take a place: ${n(3)} has been unreachable for 2s`,
+    ]);
   });
 });
 
@@ -53,14 +55,11 @@ describe('a learner', () => {
 
   it.each<[Partial<MemberView>, string]>([
     [{ promotion: 'manual' }, `manual: ${n(4)} is promoted by command only`],
-    [{ triggers: NO_TRIGGERS }, `trigger-off: ${n(4)} is not promoted by itself: all of its triggers are off`],
-    [{ promotion: 'failover' }, `spare: ${n(4)} is ready, and kept for a voter that falls silent`],
+    [{ triggers: NO_TRIGGERS }, `trigger-off: ${n(4)} is not promoted automatically: all of its triggers are off`],
+    [{ promotion: 'failover' }, `spare: ${n(4)} is ready, and kept for a voter that becomes unreachable`],
     [{ triggers: { join: false } }, NOT_NEEDED],
     [{ triggers: { size: false } }, NOT_NEEDED],
-    [
-      FLAPPING,
-      `flapping: ${n(4)} fell silent again and again; it stays a learner until it has answered for long enough`,
-    ],
+    [FLAPPING, `flapping: ${n(4)} kept becoming unreachable; it stays a learner until it has answered for long enough`],
     [tracked({ closeSinceMs: null }), `not-stable: ${n(4)} has not caught up with the leader yet`],
     [UNSTABLE, `not-stable: ${n(4)} has kept up with the leader for 3s; it must for 10s`],
     [tracked({ lastRoundMs: null }), `slow: ${n(4)} has not caught up with the leader since it answers`],

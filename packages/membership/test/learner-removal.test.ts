@@ -71,7 +71,7 @@ describe('the automation’s own learner', () => {
 
   it('is told when it will be removed only while it is silent', () => {
     expect(fateOf(4, [...voters(3), learner(4, { ...OWN, ...silentFor(60_000) })])).toContain(
-      'silent-delay for 4m | n4 has been silent for 1m; after 5m without progress, it is removed',
+      'silent-delay for 4m | n4 has been unreachable for 1m; after 5m without progress, it is removed',
     );
     expect(planned([...voters(3), learner(4, { ...OWN, ...BEHIND })]).holds).toEqual(['4 lagging']);
   });
@@ -91,10 +91,12 @@ describe('an operator’s learner or reader', () => {
       const reader = voter(4, { role: 'reader', ...silentFor(silentMs) });
       return fateOf(4, [...voters(3), reader], THREE, { alarms: [{ alarm: 'stalled', memberId: alarmedId }] });
     };
-    expect(fate(600_000, 4)).toEqual(['silent-delay for 20m | n4 has been silent for 10m; after 30m, it is removed']);
-    expect(fate(1_800_000, 9)).toEqual([
-      'silent-delay | n4 has been silent for 30m; it is removed next, after an alarm',
+    expect(fate(600_000, 4)).toEqual([
+      'silent-delay for 20m | n4 has been unreachable for 10m; after 30m, it is removed',
     ]);
-    expect(fate(1_800_000, 4)).toEqual(['remove 4 silent, counted | remove n4: it has been silent for 30m']);
+    expect(fate(1_800_000, 9)).toEqual([
+      'silent-delay | n4 has been unreachable for 30m; it is removed next, after an alarm',
+    ]);
+    expect(fate(1_800_000, 4)).toEqual(['remove 4 silent, counted | remove n4: it has been unreachable for 30m']);
   });
 });

@@ -54,7 +54,7 @@ describe('promoting', () => {
     });
     const unknown = { ...sending, snapshot: null };
     expect(checkPromote(view([...TRIO, unknown]), 4, policy())).toMatchObject({
-      text: 'n4 (0000000000000004) is still being sent a snapshot: nothing is known of how far it is; it is not known yet when it will be ready',
+      text: 'n4 (0000000000000004) is still being sent a snapshot: its progress is unknown; it is not known yet when it will be ready',
     });
   });
 
@@ -95,7 +95,7 @@ describe('replacing and draining', () => {
     const check = (...given: Parameters<typeof view>) => checkReplaceByStandby(view(...given), 2, policy());
     expect(check(TRIO)).toMatchObject({
       reason: 'no-standby',
-      text: 'n2 (0000000000000002) has nobody to take its place: there is no standby; name the peer URLs of the machine that is to come',
+      text: 'n2 (0000000000000002) has nobody to take its place: there is no standby; name the peer URLs of the new machine',
     });
     expect(check(TRIO, { standbys: [standby(9, { standbyOnly: true })] })).toMatchObject({
       text: expect.stringContaining('no standby can be activated: 1 standby-only'),
@@ -120,7 +120,7 @@ describe('replacing and draining', () => {
       reason: 'two-voters',
       text:
         'without n1 (0000000000000001) two voters would be left, and two stop when either fails; no more can come: there is ' +
-        'no standby. First add or start a machine that can take its place, or remove n1 (0000000000000001) all the same',
+        'no standby. First add or start a machine that can take its place, or remove n1 (0000000000000001) anyway',
     });
     expect(checkReplace(view([voter(1), voter(2)]), { ...request, replaces: 2 }, policy())).toMatchObject({
       reason: 'two-voters',

@@ -30,7 +30,7 @@ describe('plan', () => {
     expect({ promoted, holds }).toEqual({ promoted: [4], holds: [] });
     expect(full.actions[0]).toMatchObject({ type: 'promote', term: 7, configIndex: 42 });
     expect(full.explain).toEqual([
-      '3 of 3 voters answer; quorum 2, slack 1',
+      '3 of 3 voters answer; quorum 2, spare voters 1',
       'promote n4 (0000000000000004), 10 entries behind',
     ]);
     expect(full.nextCheckAtMs).toBeNull();

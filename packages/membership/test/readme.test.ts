@@ -26,10 +26,10 @@ it('the example of the README is the one that runs here, and prints what it says
 
 it('the second example reserves a standby for a silent voter, and activates it', async () => {
   expect(await printed('replace-silent-voter')).toEqual([
-    '2 of 3 voters answer; quorum 2, slack 0',
-    'reserve standby s1 (000000000000004d): n3 (0000000000000003) has been silent for 100ms',
-    'hold: n3 (0000000000000003) has been silent for 100ms; after 30m, it is removed',
-    'hold: n3 (0000000000000003) has been silent for 100ms; after 2s, another may take its place',
-    'activate standby s1 (000000000000004d) as a learner: n3 (0000000000000003) has been silent for 2s',
+    '2 of 3 voters answer; quorum 2, spare voters 0',
+    'reserve standby s1 (000000000000004d): n3 (0000000000000003) has been unreachable for 100ms',
+    'hold: n3 (0000000000000003) has been unreachable for 100ms; after 30m, it is removed',
+    'hold: n3 (0000000000000003) has been unreachable for 100ms; after 2s, another may take its place',
+    'activate standby s1 (000000000000004d) as a learner: n3 (0000000000000003) has been unreachable for 2s',
   ]);
 });

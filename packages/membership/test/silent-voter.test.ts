@@ -13,25 +13,25 @@ describe('the swap of a voter', () => {
       'is made with a learner that is ready',
       DUE,
       {},
-      'swap 5 for 6 | swap: n6 becomes a voter in the place of another, since n5 has been silent for 20s',
+      'swap 5 for 6 | swap: n6 becomes a voter in the place of another, since n5 has been unreachable for 20s',
     ],
     [
       'waits for a learner that is behind',
       DUE,
       { match: 0 },
-      'replacing | n5 has been silent for 20s; n6 is to take its place',
+      'replacing | n5 has been unreachable for 20s; n6 is to take its place',
     ],
     [
       'waits for a standby that was just activated',
       DUE,
       { origin: 'automation', started: false, ...silentFor(1_000) },
-      'replacing | n5 has been silent for 20s; n6 was activated for its place, and has not begun yet',
+      'replacing | n5 has been unreachable for 20s; n6 was activated for its place, and has not begun yet',
     ],
     [
       'waits for the next silence of one that flaps',
       { track: { ...STEADY, ...FALLS } },
       {},
-      'flapping | n5 falls silent again and again; n6 takes its place when it does so next',
+      'flapping | n5 keeps becoming unreachable; n6 takes its place when it does so next',
     ],
   ])('%s', (_, old, comer, fate) => {
     expect(fateOf(5, [...voters(5, { 5: old }), learner(6, comer)], FIVE)).toContain(fate);
@@ -67,21 +67,23 @@ describe('a voter that nothing replaces', () => {
     fateOf(5, voters(5, { 5: how }), { activeSize }).filter((line) => !/^(no-standby|suspect)/.test(line));
 
   it('is removed after removeDelay, but only if activeSize is set', () => {
-    expect(fate(silentFor(1_800_000))).toEqual(['remove 5 silent, counted | remove n5: it has been silent for 30m']);
+    expect(fate(silentFor(1_800_000))).toEqual([
+      'remove 5 silent, counted | remove n5: it has been unreachable for 30m',
+    ]);
     expect(fate(silentFor(1_800_000), 'auto')).toEqual([
-      'size | n5 has been silent for 30m; while activeSize is auto, only a command removes it',
+      'size | n5 has been unreachable for 30m; while activeSize is auto, only a command removes it',
     ]);
   });
 
   it('is not removed while it flaps, however long its down-time', () => {
     expect(fate(silentFor(20_000, { ...FALLS, silentSinceMs: NOW_MS - 3_600_000 }))).toEqual([
-      'flapping for 50s | n5 falls silent again and again, and is not removed for it',
+      'flapping for 50s | n5 keeps becoming unreachable, and is not removed for it',
     ]);
   });
 
   it('is removed after failoverAfter if it can never vote again', () => {
     expect(fate({ lost: true, ...silentFor(5_000) })).toEqual([
-      'silent-delay for 10s | the machine of n5 is back without its data; after 15s of silence, it is removed',
+      'silent-delay for 10s | the machine of n5 is back without its data; after 15s without contact, it is removed',
     ]);
     expect(fate({ fault: 'vote-lost', ...silentFor(5_000) })).toEqual([
       expect.stringMatching(/^silent-delay for 10s \| n5 never votes again: .*; after 15s, it is removed$/),

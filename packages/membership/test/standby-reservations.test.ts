@@ -15,7 +15,7 @@ function reserved(id: number, purpose: StandbyPurpose, forMemberId: number, rest
 describe('a reservation', () => {
   const TWO_SUSPECTS = [...TRIO, voter(4, silentFor(3_000)), voter(5, SUSPECT)];
   const heldFor = (id: number, memberId: number): string =>
-    `suspect: ${s(id)} is reserved: ${n(memberId)} has been silent for ${memberId === 4 ? 3 : 2}s`;
+    `suspect: ${s(id)} is reserved: ${n(memberId)} has been unreachable for ${memberId === 4 ? 3 : 2}s`;
 
   it.each<[string, StandbyView[]]>([
     ['stays with the voter that it was made for', [reserved(8, 'failover', 5), reserved(9, 'failover', 4)]],
@@ -30,7 +30,7 @@ describe('a reservation', () => {
   it('serves one place only', () => {
     const standbys = [reserved(8, 'failover', 4)];
     expect(holdsOf(planned(TWO_SUSPECTS, { activeSize: 5 }, { standbys }).full, 5)).toContain(
-      `no-standby: ${n(5)} has been silent for 2s; no standby can be activated: 1 reserved for another place`,
+      `no-standby: ${n(5)} has been unreachable for 2s; no standby can be activated: 1 reserved for another place`,
     );
   });
 
@@ -54,7 +54,7 @@ describe('a standby', () => {
   it.each<[string, StandbyPurpose, Partial<MemberView>]>([
     ['is being drained', 'drain', { draining: true }],
     ['is leaving', 'drain', { leaving: { waitsUntilMs: NOW_MS + 30_000, stops: false } }],
-    ['falls silent again and again', 'failover', { track: { ...STEADY, falls } }],
+    ['keeps becoming unreachable', 'failover', { track: { ...STEADY, falls } }],
   ])('is activated at once for a voter that %s', (words, purpose, state) => {
     const { full } = planned([...PAIR, voter(3, state)], { activeSize: 3 }, { standbys: [reserved(9, purpose, 3)] });
     const text = `activate ${s(9)} as a learner: ${n(3)} ${words}`;
@@ -93,7 +93,7 @@ describe('a standby', () => {
     expect(withFailover(true).does).toEqual(['reserve 9 failover 3']);
     expect(withFailover(false).does).toEqual([]);
     expect(holdsOf(withFailover(false).full, 3)).toContain(
-      `trigger-off: ${n(3)} has been silent for 2s; no standby comes for that, since autoPromote is without failover`,
+      `trigger-off: ${n(3)} has been unreachable for 2s; no standby is activated for that, since autoPromote is without failover`,
     );
   });
 
@@ -106,7 +106,7 @@ describe('a standby', () => {
   });
 
   it.each<[string, Partial<StandbyView>]>([
-    ['silent for removeDelay', { lastSeenMs: NOW_MS - 1_800_000 }],
+    ['unreachable for removeDelay', { lastSeenMs: NOW_MS - 1_800_000 }],
     ['scaled away', { ordinal: 5 }],
   ])('is forgotten, with its reservation, if it is gone and %s', (words, state) => {
     const standbys = [reserved(9, 'size', 0), standby(8)].map((one) => ({ ...one, connected: false, ...state }));

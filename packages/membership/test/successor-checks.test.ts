@@ -46,7 +46,7 @@ describe('a drain', () => {
   it('is refused if one of three voters would be left, or none', () => {
     expect(verdict(checkDrain(view([...PAIR, voter(3, DRAINED)]), 2))).toBe(
       `two-voters: without ${n(2)} one voter would be left to carry the cluster alone; no more can come: there is no ` +
-        `standby. First add or start a machine that can take its place, or remove ${n(2)} all the same`,
+        `standby. First add or start a machine that can take its place, or remove ${n(2)} anyway`,
     );
     expect(verdict(checkDrain(view([voter(1)]), 1))).toBe(
       `last-voter: ${n(1)} is the last voter that is not drained, and nobody could replace it`,

@@ -18,7 +18,7 @@ describe('a plan that may do nothing', () => {
     [NO_QUORUM, [...PAIR, voter(3, FULL)], { leadershipConfirmed: false }],
     [NO_QUORUM, [voter(1), voter(2, DOWN), voter(3, DOWN), learner(6, FULL)], {}],
     [
-      'leadership-unconfirmed: the voters that answer and can write are no quorum',
+      'leadership-unconfirmed: the voters that answer and can write are not a quorum',
       [voter(1), voter(2, DOWN), voter(3, { ...DOWN, fault: 'disk-failed' })],
       {},
     ],
@@ -38,7 +38,7 @@ describe('a plan that may do nothing', () => {
 
   it('tells what it would do only during a pause', () => {
     const members = [...TRIO, learner(4)];
-    const state = '3 of 3 voters answer; quorum 2, slack 1';
+    const state = '3 of 3 voters answer; quorum 2, spare voters 1';
     expect(planned(members, { paused: true }).full.explain).toEqual([
       state,
       `but for the pause: promote ${n(4)}, 0 entries behind`,
@@ -80,7 +80,7 @@ describe('a plan', () => {
 
   it('explains why a voter that answers adds nothing to the slack', () => {
     expect(planned([...PAIR, voter(3, { recovering: true })]).full.explain).toEqual([
-      '3 of 3 voters answer; quorum 2, slack 0',
+      '3 of 3 voters answer; quorum 2, spare voters 0',
       `${n(3)} counts in no quorum until it has refetched its log`,
     ]);
   });

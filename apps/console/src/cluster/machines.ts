@@ -105,5 +105,5 @@ function standbyHealth(standby: StandbyEntry, confirmed: boolean): Health {
 }
 
 function silence(ms: number): string {
-  return ms < 1000 ? 'silent' : `silent for ${duration(Math.round(ms / 1000) * 1000)}`;
+  return ms < 1000 ? 'unreachable' : `unreachable for ${duration(Math.round(ms / 1000) * 1000)}`;
 }

@@ -112,7 +112,7 @@ describe.skipIf(lacks('chromium'))('the figures of the console', { timeout: 400_
     const lost = cluster.member(leader.name === 'n3' ? 'n2' : 'n3');
     await lost.process.end('SIGKILL');
     await onRung(page, 'lost', lost.name)
-      .getByText(/silent for [3-9]/)
+      .getByText(/unreachable for [3-9]/)
       .waitFor();
     await page.getByRole('list', { name: 'Next steps' }).waitFor();
     const path = process.env['CONSOLE_PICTURE'];

@@ -92,7 +92,7 @@ describe.skipIf(lacks('chromium'))('the way to the console', { timeout: 300_000 
     await onRung(page, 'standby', standby.name).getByText('standby only').waitFor();
     expect(page.url()).toBe(url);
     await standby.process.end('SIGKILL');
-    await page.locator(`[data-machine=${standby.name}]`).getByText('silent').waitFor();
+    await page.locator(`[data-machine=${standby.name}]`).getByText('unreachable').waitFor();
   });
 
   it('offers another address once its own machine has left the cluster', async () => {

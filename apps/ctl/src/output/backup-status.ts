@@ -13,7 +13,7 @@ export function backupLines(status: BackupStatus | undefined): string[] {
   const late = ageMs > LATE_INTERVALS * Math.max(intervalMs, 1000) ? 'LATE: ' : '';
   const last =
     lastGoodMs === 0 ? 'No good backup is known yet.' : `The last good backup is ${age} old, at revision ${revision}.`;
-  const maker = memberName === '' ? 'No member backs up' : `${memberName} backs up`;
+  const maker = memberName === '' ? 'No member writes backups' : `${memberName} writes backups`;
   const full = fullRunning ? ', and is making a full backup' : '';
   return [`${late}${last} ${maker} to ${url}${full}.`, ...(error === '' ? [] : [`FAILING: ${error}`])];
 }

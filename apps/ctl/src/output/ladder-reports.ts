@@ -22,7 +22,7 @@ export function statusReport(answer: ClusterStatusResponse): Report<ClusterStatu
   const next = answer.actions.map(({ text }) => text);
   const lines = [
     `cluster ${hexId(answer.header?.clusterId ?? 0)}, term ${answer.term}, leader ${memberName(leader, answer.leader)}`,
-    `${answeringVoters} of ${voters} voters answer; quorum ${quorum}, slack ${slack}: tolerates ${failures}`,
+    `${answeringVoters} of ${voters} voters answer; quorum ${quorum}: survives ${failures}`,
     `automation ${paused ? 'is paused' : 'runs'}; policy version ${policyVersion}; ${standbys}`,
     ...answer.members.map((member) => memberRow(member).join(', ')),
     ...next.map((text) => `next: ${text}`),
@@ -61,7 +61,7 @@ function stateOf(member: LadderMember): string {
   const marks = [
     ...(isLeader ? ['leader'] : []),
     ...(started ? [] : ['not started']),
-    ...(answers ? [] : [silentMs === 0 ? 'silent' : `silent for ${duration(silentMs)}`]),
+    ...(answers ? [] : [silentMs === 0 ? 'unreachable' : `unreachable for ${duration(silentMs)}`]),
     ...(recovering ? ['recovering'] : []),
     ...(replication === 'snapshot' ? [`snapshot ${snapshotSent} of ${snapshotSize || '?'} bytes`] : []),
     ...(draining ? ['draining'] : []),
@@ -89,7 +89,7 @@ export function planReport(answer: PlanResponse, explained: boolean): Report<Pla
     ...actions.map(({ text }) => text),
     ...(actions.length === 0 ? ['nothing to do'] : []),
     ...(explained ? holds.map(holdLine) : []),
-    ...(explained ? [`slack ${slack}; ${nextCheck(nextCheckMs)}`] : []),
+    ...(explained ? [`spare voters ${slack}; ${nextCheck(nextCheckMs)}`] : []),
   ];
   const rows = [
     ...actions.map(({ type, text }) => ['do', type, text]),
@@ -99,7 +99,7 @@ export function planReport(answer: PlanResponse, explained: boolean): Report<Pla
 }
 
 function nextCheck(waitMs: number): string {
-  return waitMs === 0 ? 'looked at again when something changes' : `looked at again in ${duration(waitMs)}`;
+  return waitMs === 0 ? 'next check when something changes' : `next check in ${duration(waitMs)}`;
 }
 
 /** `names`: only these; none for all. */
@@ -129,7 +129,7 @@ export function standbyReport(answer: StandbyListResponse): Report<StandbyListRe
 function standbyRow(standby: StandbyEntry): string[] {
   const { registration, name, zone, peerUrls, clientUrls, connected, silentMs, reserved, purpose } = standby;
   const state = [
-    connected ? 'connected' : `silent for ${duration(silentMs)}`,
+    connected ? 'connected' : `unreachable for ${duration(silentMs)}`,
     ...(reserved ? [`reserved for ${purpose}`] : []),
     ...(standby.standbyOnly ? ['standby only'] : []),
     ...(standby.untrusted === undefined ? [] : ['not approved']),

@@ -6,7 +6,7 @@ import type { Report } from './report.js';
 import { screen } from './status/screen.js';
 
 export function timelineReport(answer: WhatIfResponse, columns = PAGE_COLUMNS): Report<WhatIfResponse> {
-  const timeline = { titles: ['AFTER', 'VOTERS UP', 'MAY FAIL', 'WHAT HAPPENS'], rows: answer.steps.map(stepRow) };
+  const timeline = { titles: ['AFTER', 'VOTERS UP', 'SURVIVES', 'WHAT HAPPENS'], rows: answer.steps.map(stepRow) };
   const lines = screen(
     [
       ['EFFECT', [answer.summary]],

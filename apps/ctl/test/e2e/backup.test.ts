@@ -53,7 +53,9 @@ describe('a cluster with --backup-url', () => {
       'a backup by a follower',
       (now) => now.revision >= revision && ![leader, ''].includes(now.memberName),
     );
-    const line = new RegExp(`The last good backup is \\d+s old, at revision ${revision}\\. n\\d backs up to file:`);
+    const line = new RegExp(
+      `The last good backup is \\d+s old, at revision ${revision}\\. n\\d writes backups to file:`,
+    );
     expect((await ctl('backup', 'status')).stdout).toMatch(line);
     expect((await ctl('status')).stdout).toMatch(/^BACKUPS\n +The last good backup is/m);
     const metrics = await (await fetch(`${cluster.member(leader).clientUrl}/metrics`)).text();

@@ -32,7 +32,7 @@ describe('the ladder', { timeout: 180_000 }, () => {
       return /3 of 3 voters answer/.test(status) && /next: nothing/.test(status) && status;
     });
     expect(simple).toMatch(
-      /^cluster \w{16}, term \d+, leader n\d \(\w{16}\)\n3 of 3 voters answer; quorum 2, slack 1: /,
+      /^cluster \w{16}, term \d+, leader n\d \(\w{16}\)\n3 of 3 voters answer; quorum 2: survives /,
     );
     expect(simple).toContain(', n2, voter, , ');
     expect(simple).toContain('\nnext: nothing\n');
@@ -77,7 +77,7 @@ describe('the ladder', { timeout: 180_000 }, () => {
     expect(await ctl('pause')).toBe('automation paused\n');
     expect(await ctl('pause')).toBe('automation was paused already\n');
     expect(await ctl('cluster', 'status')).toContain('automation is paused');
-    expect(await ctl('plan', '--explain')).toMatch(/^nothing to do\nhold: .*paused.*\nslack 1; /);
+    expect(await ctl('plan', '--explain')).toMatch(/^nothing to do\nhold: .*paused.*\nspare voters 1; /);
     expect(await ctl('plan', '--explain', '--ignore-paused')).not.toContain('paused');
     expect(await ctl('resume')).toBe('automation resumed\n');
     expect(await run('plan', 'nonsense=1')).toMatchObject({

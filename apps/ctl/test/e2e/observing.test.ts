@@ -31,7 +31,7 @@ it('no preview changes anything, and one that would be refused says why', async 
     'move-leader n1': 'n1 leads already',
     'policy set activeSize=3': 'the policy becomes activeSize=3',
     pause: 'the automation is paused',
-    resume: 'the automation goes on',
+    resume: 'the automation resumes',
   };
   for (const [line, step] of Object.entries(previews)) {
     expect([line, await ctl(`${line} --dry-run`)]).toEqual([

@@ -3,7 +3,7 @@ import { ConfigError, type StandbyInfo } from '@understudy/data-dir';
 import type { ClusterReport, MemberRecord } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
 import type { Answer } from '../peers/discovery.js';
-import type { Founders } from '../peers/founders.js';
+import type { InitialDirectories } from '../peers/initial-directories.js';
 import type { KnownAtStart } from '../peers/known-peers.js';
 import type { Reading } from './sources/stateful-set-api.js';
 
@@ -47,7 +47,7 @@ export interface MemberPlan extends KnownAtStart {
   /** The initial members, in the same order on all of them, if they are to be written to an empty log. */
   readonly bootstrap: readonly MemberRecord[];
   /** The directory ids of the initial members, if the cluster exists already. */
-  readonly founders?: Founders;
+  readonly founders?: InitialDirectories;
   /** This machine has decided on the new cluster; the other initial members take their places in it. */
   readonly isFounding?: boolean;
 }

@@ -7,7 +7,7 @@ import { type ClusterReport, formatId, type MemberRecord, type MemberView } from
 import type { Config } from '../config/config.js';
 import { bareReport } from '../peers/cluster-memory.js';
 import type { Answer } from '../peers/discovery.js';
-import { foundersIn } from '../peers/founders.js';
+import { initialDirectoriesIn } from '../peers/initial-directories.js';
 import {
   type Answers,
   type Decision,
@@ -131,7 +131,7 @@ export function startAsInitialMember(reports: readonly ClusterReport[], config: 
     clusterId,
     bootstrap: members,
     contacts: members.map(({ id, peerUrls }) => ({ id, peerUrls })),
-    founders: report === undefined ? {} : foundersIn(report),
+    founders: report === undefined ? {} : initialDirectoriesIn(report),
   };
   return refuseIfWiped(clusterId, known, config) ?? plan;
 }
@@ -145,7 +145,7 @@ export function planJoin(memberId: number, report: ClusterReport): MemberPlan {
     clusterId: Number.parseInt(report.clusterId, 16),
     bootstrap,
     contacts: contactsIn(report),
-    founders: foundersIn(report),
+    founders: initialDirectoriesIn(report),
   };
 }
 

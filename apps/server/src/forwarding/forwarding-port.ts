@@ -13,8 +13,8 @@ import type { StandbyLoop } from '../standby/standby-loop.js';
 import type { Logger } from '../telemetry/logger.js';
 import { VERSION_REPORT } from '../version.js';
 import { clientTargets } from './client-target.js';
-import { SilentMembers } from './silent-members.js';
 import { StandbyBackend } from './standby-backend.js';
+import { UnreachableMembers } from './unreachable-members.js';
 
 /** A standby or a member, as far as forwarding needs it. */
 export interface ClusterSource {
@@ -42,10 +42,10 @@ const BETWEEN_MODES: ProbeSource = {
 export class ForwardingPort extends ClientPort {
   readonly #logger: Logger;
   readonly #network: Network;
-  readonly #silent = new SilentMembers();
+  readonly #unreachable = new UnreachableMembers();
   #forwarder: StandbyBackend | null = null;
   #source: ClusterSource | null = null;
-  /** Of the last time that this machine stood by. */
+  /** The registration that this machine last had as a standby. */
   #registration = '1';
   /** The backend of the present member; null if there is none. */
   #member: ClientBackend | null = null;
@@ -58,13 +58,13 @@ export class ForwardingPort extends ClientPort {
     this.#network = network;
   }
 
-  /** For the client ports of other machines. */
+  /** The options for dialling the client ports of other machines. */
   get dial(): Dial {
     const { connectAsClient, connect, lookup } = this.#network;
     return { tls: dialTlsOf(this.certificates), connect: connectAsClient ?? connect, lookup };
   }
 
-  /** As the present mode knows it, or the last one. */
+  /** The cluster as the current mode knows it, or as the previous one did. */
   get cluster(): ClusterReport | null {
     return this.#source?.cluster ?? null;
   }
@@ -99,7 +99,7 @@ export class ForwardingPort extends ClientPort {
         connect: this.#network.connectAsClient,
         targets: () => this.targets(),
         standby: () => this.#registration,
-        onConnection: (target, connection) => this.#silent.track(target, connection),
+        onConnection: (target, connection) => this.#unreachable.track(target, connection),
         onDefect: (err) => this.#logger.error({ err }, 'a call could not be forwarded because of an internal error'),
       },
       config.standbyMode,
@@ -113,7 +113,7 @@ export class ForwardingPort extends ClientPort {
   }
 
   leaderChanged(): void {
-    this.#silent.cutExcept(this.cluster?.leaderId === '' ? undefined : this.targets()[0], this.dial);
+    this.#unreachable.cutExcept(this.cluster?.leaderId === '' ? undefined : this.targets()[0], this.dial);
   }
 
   /** The member was removed: new connections are forwarded, and it keeps the open ones until `release`. */

@@ -24,7 +24,7 @@ import type { PeerPort } from '../peers/peer-port.js';
 import { searchCluster } from '../standby/cluster-search.js';
 import type { Find } from '../standby/standby-loop.js';
 import type { ClusterSource, ForwardingPort } from './forwarding-port.js';
-import { SIGN_OF_LIFE_MS } from './silent-members.js';
+import { LIVENESS_TIMEOUT_MS } from './unreachable-members.js';
 import { VoterConnection } from './voter-connection.js';
 
 export interface LearnerForwardingDeps extends Pick<OpenMember, 'files'> {
@@ -46,7 +46,7 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
   readonly #port: ForwardingPort;
   readonly #search: Find;
   readonly #connections = new Set<VoterConnection>();
-  /** By client URL, on the clock of `performance.now()`. */
+  /** When each client URL last failed, on the clock of `performance.now()`. */
   readonly #failedAtMs = new Map<string, number>();
   /** What others report. It counts until the member's own state is as new. */
   #reported: ClusterReport | null;
@@ -184,7 +184,7 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
     this.#failedAtMs.clear();
     this.#askWhetherSwappedOut();
     this.#port.leaderChanged();
-    for (const open of this.#connections) if (open.url !== leaderUrl) open.closeIfSilent(SIGN_OF_LIFE_MS);
+    for (const open of this.#connections) if (open.url !== leaderUrl) open.closeIfUnresponsive(LIVENESS_TIMEOUT_MS);
   }
 
   /** A learner that restarts before it has its own record does not know who has added it, nor where clients go. */
@@ -197,7 +197,9 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
     });
   }
 
-  /** A voter is swapped out while it is silent. Its log tells it so only after everything else that it has missed. */
+  /**
+   * A voter is swapped out while it is unreachable. Its log tells it so only after everything else that it has missed.
+   */
   #askWhetherSwappedOut(): void {
     const { node, state, id, isLearner } = this.#member;
     if (node.leader === 0 || node.isLeader || isLearner || this.#record === undefined) return;

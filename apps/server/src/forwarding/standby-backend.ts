@@ -23,20 +23,20 @@ import type { Config } from '../config/config.js';
 
 export interface StandbyBackendDeps extends ForwardOptions {
   readonly guard: HostGuard;
-  /** For members with https URLs. */
+  /** The TLS options for members with https URLs. */
   readonly tls: DialTls | undefined;
   /** Client URLs of members, in the order in which to try them. */
   readonly targets: () => readonly string[];
   /** An internal error, not caused by a client. */
   readonly onDefect: (error: unknown) => void;
-  /** Those of the port, for requests over HTTP/2. */
+  /** The routes of the port, for requests over HTTP/2. */
   readonly routes?: HttpRoutes | undefined;
 }
 
 const RETRY_AFTER_SECONDS = 1;
 const NO_MEMBER = 'this machine is a standby and knows no member of the cluster now';
 const ALREADY_FORWARDED = 'this machine is a standby, and the request was forwarded once already';
-const TOO_MANY = 'this machine is a standby and forwards as many connections as it can';
+const TOO_MANY = 'this machine is a standby and has reached its limit of forwarded connections';
 /** Connections that are forwarded at once; more are refused. */
 const MAX_FORWARDED = 4096;
 
@@ -54,7 +54,7 @@ export class StandbyBackend implements ClientBackend {
       targets: (isGrpc) => this.#http2Targets(isGrpc),
       refusal: () => {
         const [target] = deps.targets();
-        const text = target === undefined ? NO_MEMBER : `this machine stands by; the cluster is at ${target}`;
+        const text = target === undefined ? NO_MEMBER : `this machine is a standby; the cluster is at ${target}`;
         return { text, redirect: target ?? null };
       },
     });
@@ -82,7 +82,7 @@ export class StandbyBackend implements ClientBackend {
     } else {
       request.resume();
       response.setHeader('location', locationOf(request, target));
-      answerText(response, 307, `this machine stands by; the cluster is at ${target}`);
+      answerText(response, 307, `this machine is a standby; the cluster is at ${target}`);
     }
   }
 
@@ -102,7 +102,9 @@ export class StandbyBackend implements ClientBackend {
     } else if (this.#mode === 'redirect') {
       closeWith(
         socket,
-        rawHttpResponse('307 Temporary Redirect', 'this machine stands by', { Location: locationOf(request, target) }),
+        rawHttpResponse('307 Temporary Redirect', 'this machine is a standby', {
+          Location: locationOf(request, target),
+        }),
       );
     } else {
       const pipe = forwardUpgrade(request, socket, head, targets.map(toUrl), this.#deps.tls, this.#deps);

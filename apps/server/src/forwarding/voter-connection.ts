@@ -33,7 +33,7 @@ export class VoterConnection implements RpcTarget {
     this.#clusterId = clusterId;
     this.#socket = new RpcSocket(url, dial, { maxFrameBytes: MAX_FRAME_BYTES, headers: { [FORWARDED_HEADER]: '1' } });
     const timer = setInterval(() => {
-      if (this.#wasUsed || this.#socket.session.outstanding > 0) this.closeIfSilent(LIVENESS_CHECK_MS);
+      if (this.#wasUsed || this.#socket.session.outstanding > 0) this.closeIfUnresponsive(LIVENESS_CHECK_MS);
       else this.close();
       this.#wasUsed = false;
     }, LIVENESS_CHECK_MS);
@@ -98,7 +98,7 @@ export class VoterConnection implements RpcTarget {
   }
 
   /** Whatever is received in this time is a sign of life. */
-  closeIfSilent(withinMs: number): void {
+  closeIfUnresponsive(withinMs: number): void {
     const socket = this.#socket;
     const { received } = socket;
     const check = (): void => {

@@ -86,7 +86,7 @@ export class CurrentPolicy {
     if (result.ok) return result.policy;
     const { [result.field as keyof Policy]: refused, ...rest } = settings;
     if (refused === undefined) throw new Error(`membership policy: ${result.text}`);
-    this.#deps.logger.warn({ field: result.field, text: result.text }, 'a policy setting does not fit this member');
+    this.#deps.logger.warn({ field: result.field, text: result.text }, 'a policy setting is invalid for this member');
     return this.#resolveSet(rest);
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The requests that members leave. They are replicated, so that a new leader goes on with them. A request ends with
- * its time, and with the run of the process that it was made for: a member that has restarted stays.
+ * The requests that members leave. They are replicated, so that a new leader goes on with them. A request expires at
+ * its deadline, or when the process that it was made for exits: a member that has restarted stays.
  */
 import { checkLeave, type HoldReason, type Plan } from '@understudy/membership';
 import { etcdErrors, type LeaveRequest, RpcError } from '@understudy/protocol';
@@ -21,14 +21,14 @@ export class Departures {
   readonly #member: Member;
   readonly #policy: CurrentPolicy;
   readonly #executor: Pick<LadderExecutor, 'view' | 'plan'>;
-  /** On the clock of `performance.now()`. */
+  /** The time of the last removal, on the clock of `performance.now()`. */
   #removalAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(member: Member, policy: CurrentPolicy, executor: Pick<LadderExecutor, 'view' | 'plan'>) {
     this.#member = member;
     this.#policy = policy;
     this.#executor = executor;
-    this.stop = repeat(member, member.config.electionTimeoutMs, () => this.#clearEnded());
+    this.stop = repeat(member, member.config.electionTimeoutMs, () => this.#clearExpired());
     let members = member.state.members.list().length;
     member.state.on('members', () => {
       const before = members;
@@ -37,7 +37,7 @@ export class Departures {
     });
   }
 
-  /** On the leader. Resolves with what the member waits for; with null if it has left. Throws RefusedChange. */
+  /** Runs on the leader. Resolves with what the member waits for; with null if it has left. Throws RefusedChange. */
   async leave({ id, timeoutMs, stops }: LeaveRequest, call: Call): Promise<string | null> {
     const { state, config } = this.#member;
     if (hasLeft(id, state)) return null;
@@ -63,8 +63,8 @@ export class Departures {
     await this.#member.propose(commands.setLeave, { id, mark }, call);
   }
 
-  /** By the leader's clock, so that all members agree on whether a removal was asked for. */
-  #clearEnded(): void {
+  /** Clears expired requests by the leader's clock, so that all members agree on whether a removal was asked for. */
+  #clearExpired(): void {
     const { node, state, logger } = this.#member;
     if (!node.isLeader) return;
     for (const record of state.members.list()) {

@@ -10,7 +10,7 @@ import { commands, formatId } from '@understudy/state-machine';
 import type { Member } from '../member/member.js';
 import type { Alarms } from './alarms.js';
 import type { Outcome } from './decision-log.js';
-import { MARKS, type Marks } from './marks.js';
+import { type IdAndClock, SYSTEM_ID_AND_CLOCK } from './id-and-clock.js';
 import { ActionDropped, plannedChange } from './planned-change.js';
 import type { StandbyRegistry } from './standbys/standby-registry.js';
 
@@ -20,9 +20,9 @@ export interface ExecuteActionDeps {
   readonly standbys: StandbyRegistry;
   /** `LadderTable.commands` when the action was planned. */
   readonly commands: number;
-  /** Judges a learner as it is now: the log may have grown by any amount since the plan. */
+  /** Validates a learner as it is now: the log may have grown by any amount since the plan. */
   readonly checkPromote?: (id: number) => CheckResult;
-  readonly marks?: Marks;
+  readonly idAndClock?: IdAndClock;
 }
 
 export interface ActionResult {
@@ -81,15 +81,15 @@ async function untilFollowing({ node, config }: Member, ids: readonly number[]):
 }
 
 /**
- * A voter that leaves may take the last slack with it. The plan counts a voter that failed within the last election
- * timeout, so the voters that are left must be a quorum by answers that come after it.
+ * A voter that leaves may reduce the failure tolerance to zero. The plan counts a voter that failed within the last
+ * election timeout, so the voters that are left must be a quorum by answers that come after it.
  */
 async function othersAnswer({ node, config, id }: Member, leavingIds: readonly number[]): Promise<boolean> {
   const { electionTimeoutMs, heartbeatIntervalMs } = config;
   const { voters } = node.status().confState;
   const rest = voters.filter((voter) => !leavingIds.includes(voter));
   if (rest.length === voters.length) return true;
-  // Silences are counted in ticks.
+  // The time since a member's last answer is counted in ticks.
   for (let waitedMs = 0; waitedMs <= electionTimeoutMs; waitedMs += heartbeatIntervalMs) {
     const fresh = node
       .status()
@@ -105,14 +105,15 @@ function whatMoved({ member, commands, checkPromote }: ExecuteActionDeps, action
   const { term, configIndex } = action;
   const { node, state } = member;
   const status = node.status();
-  if (!node.isLeader) return 'this member does not lead any more';
+  if (!node.isLeader) return 'this member is no longer the leader';
   if (status.term !== term) return `planned in term ${term}, and it is term ${status.term}`;
   if (status.confIndex !== configIndex) {
     return `planned for the configuration of index ${configIndex}, and it is that of ${status.confIndex}`;
   }
   if (state.ladder.commands !== commands) return 'an operator has changed the policy or a drain since it was planned';
   const standby = action.type === 'activate' ? state.standbys.get(formatId(action.registrationId)) : undefined;
-  if (standby?.untrusted === true && state.mvcc.auth.enabled) return 'users are on, and the standby is not trusted';
+  if (standby?.untrusted === true && state.mvcc.auth.enabled)
+    return 'authentication is enabled, and the standby is not trusted';
   for (const id of promotedBy(action)) {
     const check = checkPromote?.(id);
     if (check?.ok === false) return check.text;
@@ -126,18 +127,18 @@ function promotedBy(action: Action): readonly number[] {
 }
 
 async function run(deps: ExecuteActionDeps, action: Action): Promise<number> {
-  const { member, alarms, marks = MARKS } = deps;
+  const { member, alarms, idAndClock = SYSTEM_ID_AND_CLOCK } = deps;
   const { node } = member;
   switch (action.type) {
     case 'promote':
     case 'swap':
     case 'remove':
     case 'activate':
-      await node.changeMembership(plannedChange(action, member.state, marks));
+      await node.changeMembership(plannedChange(action, member.state, idAndClock));
       return node.status().confIndex;
     case 'reserve': {
       const { registrationId, purpose, forMemberId, term } = action;
-      await deps.standbys.reserve({ registrationId, token: marks.newId(), term, purpose, forMemberId });
+      await deps.standbys.reserve({ registrationId, token: idAndClock.newId(), term, purpose, forMemberId });
       return 0;
     }
     case 'release':
@@ -162,5 +163,5 @@ async function setActiveSize(member: Member, size: number): Promise<void> {
   const { policyVersion } = member.state.ladder;
   const set = { activeSize: size, activeSizeBy: 'automation' };
   const outcome = await member.propose(commands.setPolicy, { version: policyVersion, set, reset: [] });
-  if (!outcome.ok) throw new ActionDropped(`the policy has moved since: ${outcome.reason}`);
+  if (!outcome.ok) throw new ActionDropped(`the policy has changed since: ${outcome.reason}`);
 }

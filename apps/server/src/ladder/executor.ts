@@ -27,12 +27,12 @@ import { HealthHistory } from './health-history.js';
 import { type ReplicaSet, replicasOf } from './replica-set.js';
 import type { StandbyRegistry } from './standbys/standby-registry.js';
 
-/** The number of observations in an election timeout: it limits how late a silence is noticed. */
-const LOOKS_AN_ELECTION_TIMEOUT = 5;
+/** The number of observations in an election timeout: it limits how late an unreachable member is noticed. */
+const CHECKS_PER_ELECTION_TIMEOUT = 5;
 /** The shortest time until an action that failed is tried again. */
 const RETRY_MS = 1000;
 /** How often a repeated error is logged. */
-const TELL_FAULT_MS = 60_000;
+const ERROR_LOG_INTERVAL_MS = 60_000;
 /** The shortest time between two rounds, so that the member has time for its clients. */
 const PAUSE_MS = 20;
 
@@ -75,11 +75,11 @@ export class LadderExecutor {
     member.state.on('standbys', () => this.poke());
     deps.standbys.whenConnected(() => this.poke());
     member.node.on('conf-change', () => this.poke());
-    member.node.on('leader-change', () => this.#lookSafely());
+    member.node.on('leader-change', () => this.#checkSafely());
     this.#tracks.restore(member.state.ladder.silences, performance.now());
-    const intervalMs = member.config.electionTimeoutMs / LOOKS_AN_ELECTION_TIMEOUT;
-    this.#endLooks = repeat(member, intervalMs, () => this.#lookSafely());
-    this.#lookSafely();
+    const intervalMs = member.config.electionTimeoutMs / CHECKS_PER_ELECTION_TIMEOUT;
+    this.#endLooks = repeat(member, intervalMs, () => this.#checkSafely());
+    this.#checkSafely();
   }
 
   /** Called after an event on which a plan may depend. */
@@ -112,9 +112,9 @@ export class LadderExecutor {
     return plan(this.view(policy), policy, performance.now());
   }
 
-  #lookSafely(): void {
+  #checkSafely(): void {
     try {
-      this.#look();
+      this.#check();
     } catch (error) {
       this.#fault(error);
     }
@@ -124,12 +124,12 @@ export class LadderExecutor {
     const nowMs = performance.now();
     this.#notBeforeMs = nowMs + RETRY_MS;
     this.#planAt(this.#notBeforeMs);
-    if (nowMs - this.#faultToldAtMs < TELL_FAULT_MS) return;
+    if (nowMs - this.#faultToldAtMs < ERROR_LOG_INTERVAL_MS) return;
     this.#faultToldAtMs = nowMs;
-    this.#deps.member.logger.error({ err: error }, 'the members could not be tended: please report this');
+    this.#deps.member.logger.error({ err: error }, 'the membership automation failed: please report this');
   }
 
-  #look(): void {
+  #check(): void {
     const { member, policy, metrics } = this.#deps;
     if (!member.node.isLeader) {
       if (this.#ledTerm !== 0) {
@@ -155,7 +155,7 @@ export class LadderExecutor {
     const silences = this.#tracks.news(nowMs);
     if (silences === null) return;
     const request = { term: status.term, silences };
-    this.#propose(commands.setSilences, request, 'how long members were silent was not written down');
+    this.#propose(commands.setSilences, request, 'could not record how long members were unreachable');
   }
 
   /** The first leader of a cluster writes the policy of its flags to the log. */
@@ -163,7 +163,7 @@ export class LadderExecutor {
     const { policy } = this.#deps;
     if (policy.version > 0 || Object.keys(policy.fromFlags).length === 0) return;
     const request = { version: 0, set: policy.fromFlags, reset: [] };
-    this.#propose(commands.setPolicy, request, 'the policy of the flags was not written down');
+    this.#propose(commands.setPolicy, request, 'could not store the policy from the flags');
   }
 
   #propose<Request extends object>(command: Command<Request>, request: Request, failed: string): void {

@@ -28,7 +28,7 @@ const MOMENTS = ['answersSinceMs', 'quietSinceMs', 'silentSinceMs', 'closeSinceM
 
 export interface Observation extends MemberObservation {
   readonly id: number;
-  /** Since it answered last; null when it never was by this leader. */
+  /** The time since the member last answered; null if it never answered this leader. */
   readonly silentMs: number | null;
   /** It lost entries, and counts in no quorum until it has them again. */
   readonly recovering: boolean;
@@ -64,7 +64,10 @@ export class HealthHistory {
     for (const [id, track] of this.#saved) this.#tracks.set(id, track);
   }
 
-  /** Reads the silences from the log. The same record again is ignored, since its ages belong to the earlier time. */
+  /**
+   * Reads the recorded outages from the log. The same record again is ignored, since its ages belong to the earlier
+   * time.
+   */
   restore(silences: readonly Silence[], appliedAtMs: number): void {
     if (silences === this.#restored) return;
     this.#restored = silences;
@@ -72,15 +75,18 @@ export class HealthHistory {
     for (const { id, ...record } of silences) this.#saved.set(id, restoreTrack(record, appliedAtMs));
   }
 
-  /** True after the first observation as the leader: until then, a member without an answer is not silent yet. */
+  /**
+   * True after the first observation as the leader: until then, a member without an answer does not count as
+   * unreachable.
+   */
   get looked(): boolean {
     return this.#looked;
   }
 
   /**
    * Adds one observation of all members. Returns true if one of them has changed in a way that a plan may depend on.
-   * Does nothing too soon after `restart`; a member that has not answered at the first observation was silent from the
-   * beginning.
+   * Does nothing too soon after `restart`; a member that has not answered at the first observation was unreachable from
+   * the beginning.
    */
   look(observations: readonly Observation[], context: TrackContext, nowMs: number): boolean {
     const leadsForMs = nowMs - this.#begunAtMs;
@@ -129,8 +135,9 @@ export class HealthHistory {
 }
 
 /**
- * A silence that this observation found began with the member's last message. The first observation of a leader may
- * find one too, of a member that sent a message just before and none since: that is a silence, but not a fall.
+ * An outage that this observation found began with the member's last message. The first observation of a leader may
+ * find one too, of a member that sent a message just before and none since: that is an outage, but does not count as
+ * flapping.
  */
 function sinceHeard(track: MemberHealth, silentMs: number | null, nowMs: number): MemberHealth {
   if (track.quietSinceMs !== nowMs || silentMs === null) return track;

@@ -29,7 +29,7 @@ import { fromRaft } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import type { CurrentPolicy } from './current-policy.js';
 import type { LadderExecutor } from './executor.js';
-import { MARKS, type Marks, unusedId } from './marks.js';
+import { type IdAndClock, SYSTEM_ID_AND_CLOCK, unusedId } from './id-and-clock.js';
 import { addition, demotion, type NewMember, promotionToVoter, removal, urlUpdate } from './operator-change.js';
 
 /** How long a command waits for a change that is under way, unless its caller has less time. */
@@ -50,7 +50,7 @@ export interface MemberCommandsDeps {
   readonly member: Member;
   readonly policy: CurrentPolicy;
   readonly executor: Pick<LadderExecutor, 'view'>;
-  readonly marks?: Marks;
+  readonly idAndClock?: IdAndClock;
 }
 
 export class MemberCommands {
@@ -64,12 +64,12 @@ export class MemberCommands {
 
   /** The id of the new member. */
   async add(given: NewMember, call: Call): Promise<number> {
-    const { member, policy, marks = MARKS } = this.#deps;
-    const id = unusedId(member.state.members, marks);
-    const change = addition({ ...given, id, addedAtMs: marks.epochMs() }, policy.version);
+    const { member, policy, idAndClock = SYSTEM_ID_AND_CLOCK } = this.#deps;
+    const id = unusedId(member.state.members, idAndClock);
+    const change = addition({ ...given, id, addedAtMs: idAndClock.epochMs() }, policy.version);
     await this.#attempt(call, async () => {
       const { role, peerUrls, replaces = 0 } = given;
-      this.#judge((view) =>
+      this.#validate((view) =>
         replaces === 0
           ? checkAddMember(view, { id, role, peerUrls }, policy.policy, this.#options)
           : checkReplace(view, { id, peerUrls, replaces }, policy.policy),
@@ -82,7 +82,7 @@ export class MemberCommands {
   remove(id: number, call: Call): Promise<void> {
     return this.#attempt(call, async () => {
       const record = this.#find(id);
-      this.#judge((view) => checkRemoveMember(view, id, this.#options));
+      this.#validate((view) => checkRemoveMember(view, id, this.#options));
       if (id === this.#deps.member.id) await this.#handOver();
       await this.#change(removal(record), call);
     });
@@ -91,7 +91,7 @@ export class MemberCommands {
   update(id: number, peerUrls: readonly string[], call: Call): Promise<void> {
     return this.#attempt(call, async () => {
       const record = this.#find(id);
-      this.#judge((view) => checkUpdate(view, id, peerUrls));
+      this.#validate((view) => checkUpdate(view, id, peerUrls));
       await this.#change(urlUpdate(record, peerUrls), call);
     });
   }
@@ -100,7 +100,7 @@ export class MemberCommands {
     return this.#attempt(call, async () => {
       const { policy } = this.#deps;
       const record = this.#find(id);
-      this.#judge((view) => checkPromote(view, id, policy.policy, this.#options));
+      this.#validate((view) => checkPromote(view, id, policy.policy, this.#options));
       await this.#change(promotionToVoter(record, policy.version), call);
     });
   }
@@ -110,7 +110,7 @@ export class MemberCommands {
     return this.#attempt(call, async () => {
       const record = this.#find(id);
       // Demoting a voter removes a vote, exactly as removing the voter does.
-      this.#judge((view) => checkRemoveMember(view, id, this.#options));
+      this.#validate((view) => checkRemoveMember(view, id, this.#options));
       if (id === this.#deps.member.id) await this.#handOver();
       await this.#change(demotion(record), call);
     });
@@ -125,15 +125,15 @@ export class MemberCommands {
   /** Replaces a voter by a standby or by an existing learner. */
   async replaceByStandby(id: number, call: Call): Promise<void> {
     this.#find(id);
-    this.#judge((view) => checkReplaceByStandby(view, id, this.#deps.policy.policy));
+    this.#validate((view) => checkReplaceByStandby(view, id, this.#deps.policy.policy));
     await this.drain(id, true, call);
   }
 
-  /** Marks a member to be replaced and removed automatically, or removes the mark. */
+  /** IdAndClock a member to be replaced and removed automatically, or removes the mark. */
   async drain(id: number, draining: boolean, call: Call): Promise<void> {
     const { member, policy } = this.#deps;
     this.#find(id);
-    this.#judge((view) => (draining ? checkDrain(view, id, policy.policy) : checkDrainCancel(view, id)));
+    this.#validate((view) => (draining ? checkDrain(view, id, policy.policy) : checkDrainCancel(view, id)));
     const outcome = await member.propose(commands.setDrain, { id, draining }, call);
     if (!outcome.ok) throw RpcError.from(etcdErrors.memberNotFound);
   }
@@ -156,7 +156,7 @@ export class MemberCommands {
   }
 
   /**
-   * Repeats the attempt while another change of members is under way, or while a new leader has not applied an entry of
+   * Retries the command while another change of members is under way, or while a new leader has not applied an entry of
    * its own term.
    */
   async #attempt(call: Call, command: () => Promise<void>): Promise<void> {
@@ -198,7 +198,7 @@ export class MemberCommands {
     await this.#deps.member.node.changeMembership(change, options);
   }
 
-  #judge(check: (view: ClusterView) => CheckResult): void {
+  #validate(check: (view: ClusterView) => CheckResult): void {
     const result = check(this.#deps.executor.view());
     if (result.ok) return;
     this.#deps.member.logger.info({ reason: result.reason }, `refused a change of members: ${result.text}`);

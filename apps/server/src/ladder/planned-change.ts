@@ -19,14 +19,14 @@ import {
   newMemberRecord,
   type Tables,
 } from '@understudy/state-machine';
-import { type Marks, unusedId } from './marks.js';
+import { type IdAndClock, unusedId } from './id-and-clock.js';
 
 type Changes = ConfChange['changes'];
 
 /** Members of earlier releases would ignore the mark `unwanted`. */
 const UNWANTED_SINCE = 4;
 
-export function plannedChange(action: ConfigAction, tables: Tables, marks: Marks): ConfChange {
+export function plannedChange(action: ConfigAction, tables: Tables, idAndClock: IdAndClock): ConfChange {
   switch (action.type) {
     case 'promote':
       return changeOf(
@@ -36,9 +36,9 @@ export function plannedChange(action: ConfigAction, tables: Tables, marks: Marks
     case 'swap':
       return swap(action, tables);
     case 'remove':
-      return remove(action, tables, marks);
+      return remove(action, tables, idAndClock);
     case 'activate':
-      return activate(action, tables, marks);
+      return activate(action, tables, idAndClock);
   }
 }
 
@@ -46,7 +46,7 @@ export function plannedChange(action: ConfigAction, tables: Tables, marks: Marks
  * The mark of a machine that an operator wants out counts for a whole entry. If that is one of two, it becomes a learner
  * in this step, and leaves with the next.
  */
-function remove({ memberIds, automatic, cause }: RemoveAction, tables: Tables, marks: Marks): ConfChange {
+function remove({ memberIds, automatic, cause }: RemoveAction, tables: Tables, idAndClock: IdAndClock): ConfChange {
   const withdrawn = memberIds.filter((id) => isWithdrawn(id, tables));
   const isMixed = withdrawn.length > 0 && withdrawn.length < memberIds.length;
   const demoted = isMixed ? withdrawn : [];
@@ -59,7 +59,7 @@ function remove({ memberIds, automatic, cause }: RemoveAction, tables: Tables, m
     })),
     {
       members: demoted.map((id) => spare(recordOf(tables, id))),
-      ...(automatic ? { automaticAtMs: marks.epochMs() } : {}),
+      ...(automatic ? { automaticAtMs: idAndClock.epochMs() } : {}),
       ...(withdrawn.length > 0 && !isMixed ? { withdrawn: true } : {}),
       ...(isUnwanted && tables.ladder.version >= UNWANTED_SINCE ? { unwanted: true } : {}),
     },
@@ -100,14 +100,14 @@ function swap({ promoteId, demoteId }: SwapAction, tables: Tables): ConfChange {
   );
 }
 
-function activate(action: ActivateAction, { members, standbys }: Tables, marks: Marks): ConfChange {
+function activate(action: ActivateAction, { members, standbys }: Tables, idAndClock: IdAndClock): ConfChange {
   const { token, purpose, forMemberId, promotion, triggers } = action;
   const registration = formatId(action.registrationId);
   const standby = standbys.get(registration);
   if (standby === undefined) throw new ActionDropped(`standby ${registration} is not registered any more`);
   const record = newMemberRecord({
-    ...{ id: unusedId(members, marks), peerUrls: standby.peerUrls, zone: standby.zone },
-    ...{ origin: 'automation', addedAtMs: marks.epochMs() },
+    ...{ id: unusedId(members, idAndClock), peerUrls: standby.peerUrls, zone: standby.zone },
+    ...{ origin: 'automation', addedAtMs: idAndClock.epochMs() },
     ...{ promotion, triggers, registration, replaces: purpose === 'drain' ? forMemberId : 0 },
   });
   return changeOf([{ type: ConfChangeType.AddLearnerNode, nodeId: record.id }], {

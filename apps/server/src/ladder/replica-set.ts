@@ -1,7 +1,10 @@
 /** The ladder's input from an orchestrator that numbers its machines, as a StatefulSet does. */
 import type { Replicas } from '@understudy/membership';
 
-/** With it, the number of voters follows the number of replicas, and votes move to low ordinals. */
+/**
+ * A set of numbered replicas, such as a StatefulSet. With one, the number of voters follows the number of replicas, and
+ * votes move to low ordinals.
+ */
 export interface ReplicaSet {
   /**
    * How many machines are wanted, as read within the last few seconds; null if that is unknown, and then nothing
@@ -10,7 +13,10 @@ export interface ReplicaSet {
   wanted(): number | null;
   /** Reads the number now. Called when the server is stopped; it must end within a few seconds. */
   refresh?(): Promise<void>;
-  /** From 0; null for a machine that is not of the set. `name` is empty until a member has started. */
+  /**
+   * The machine's ordinal, from 0; null for a machine that is not in the set. `name` is empty until a member has
+   * started.
+   */
   ordinalOf(machine: { readonly name: string; readonly peerUrls: readonly string[] }): number | null;
   /** The most voters, 1 to 9. Default: 3. */
   readonly maxVoters?: number;

@@ -1,6 +1,6 @@
 /**
- * The leader raises the version of the cluster once every member has run the new release for a while. That ends the way
- * back, so it never happens while a member is silent: that member may be on its way back.
+ * The leader raises the version of the cluster once every member has run the new release for a while. That rules out a
+ * downgrade, so it never happens while a member is unreachable: that member may be downgrading.
  */
 import { formatDuration } from '@understudy/membership';
 import { commands, commonVersion, NEWEST_CLUSTER_VERSION, versionsOf } from '@understudy/state-machine';
@@ -18,7 +18,7 @@ export class VersionRaiser {
   readonly stop: () => void;
   #steadyChecks = 0;
   #raising = false;
-  /** A member has kept the way back open, so another one may have taken it. */
+  /** A member capped the version, so another may be downgrading. */
   #wasHeld: boolean;
 
   constructor(member: Member) {
@@ -28,7 +28,7 @@ export class VersionRaiser {
       const isHeld = this.#isHeld;
       this.#wasHeld ||= isHeld;
       if (!this.#isPending) return;
-      this.#steadyChecks = !isHeld && this.#silent().length === 0 ? this.#steadyChecks + 1 : 0;
+      this.#steadyChecks = !isHeld && this.#unreachable().length === 0 ? this.#steadyChecks + 1 : 0;
       this.check();
     });
   }
@@ -46,7 +46,7 @@ export class VersionRaiser {
       });
   }
 
-  /** On the leader, for the status: a sentence while the cluster has an older version than this release. */
+  /** Explains, on the leader, why the cluster has an older version than this release. */
   explain(): string[] {
     const { version } = this.#member.state;
     if (version >= NEWEST_CLUSTER_VERSION) return [];
@@ -70,9 +70,9 @@ export class VersionRaiser {
     // No member has ever run another release.
     if (latestMs === 0 && !this.#wasHeld) return '';
     const leftMs = latestMs + (config.clusterVersionDelayMs ?? CLUSTER_VERSION_DELAY_MS) - Date.now();
-    if (leftMs > 0) return `members may go back for another ${formatDuration(Math.ceil(leftMs / 1000) * 1000)}`;
-    const [silent] = this.#silent();
-    if (silent !== undefined) return `${state.members.get(silent)?.name} does not answer or is behind`;
+    if (leftMs > 0) return `members can be downgraded for another ${formatDuration(Math.ceil(leftMs / 1000) * 1000)}`;
+    const [unreachable] = this.#unreachable();
+    if (unreachable !== undefined) return `${state.members.get(unreachable)?.name} does not answer or is behind`;
     return this.#steadyChecks < STEADY_CHECKS ? 'all members must answer for some seconds' : '';
   }
 
@@ -94,7 +94,7 @@ export class VersionRaiser {
   }
 
   /** A member that receives a snapshot cannot publish anything either. */
-  #silent(): number[] {
+  #unreachable(): number[] {
     const { node, config, id: own } = this.#member;
     const answers = (answeredMs: number | null): boolean => (answeredMs ?? Infinity) <= config.electionTimeoutMs;
     const { peers } = node.status();

@@ -1,15 +1,15 @@
 /**
  * Members whose machines lost their data. Such a machine asks to stand by with the peer URLs of a member, so that
- * member will never answer again. The claim counts only as long as the member is silent. If the member answers later,
- * the claim came from another machine with the same URLs, and is ignored from then on. Only the present leader has this
- * data.
+ * member will never answer again. The claim counts only as long as the member is unreachable. If the member answers
+ * later, the claim came from another machine with the same URLs, and is ignored from then on. Only the present leader
+ * has this data.
  *
- * All times here are in the node's ticks, as its silences are. A process that is paused loses ticks: on any other clock,
- * the last answer of a dead member would seem to move forward.
+ * All times here are in the node's ticks, like the ages of its peers' last answers. A process that is paused loses
+ * ticks: on any other clock, the last answer of a dead member would seem to move forward.
  */
 export interface TickClock {
   now(): number;
-  /** Since the member's last answer; null if it never answered. */
+  /** The time since the member's last answer; null if it never answered. */
   silence(memberId: number): number | null;
 }
 
@@ -25,7 +25,7 @@ const LATE_ANSWER_TICKS = 2;
 export class WipedMembers {
   readonly #clock: TickClock;
   readonly #claims = new Map<number, Claim>();
-  /** By member: the last registration that turned out to be another machine. */
+  /** The last registration that turned out to be another machine, by member id. */
   readonly #impostors = new Map<number, string>();
 
   constructor(clock: TickClock) {

@@ -2,14 +2,14 @@
  * Decides whether another member may open a stream to this one, from the handshake, the replicated state and earlier
  * handshakes. Pure; no promise, timer or socket.
  *
- * A caller that is of another founding, was removed, has another data directory or an older copy of its own is always
- * refused. An unknown caller is refused only if this member's state is as new as the caller's configuration. A member
- * that was offline while others were added accepts them: it learns the new configuration from them, and they may be all
- * that is left of the cluster.
+ * A caller that is from another bootstrap, was removed, has another data directory or an older copy of its own is
+ * always refused. An unknown caller is refused only if this member's state is as new as the caller's configuration. A
+ * member that was offline while others were added accepts them: it learns the new configuration from them, and they may
+ * be all that is left of the cluster.
  */
 import { hasLeft, type KnownMembership } from '@understudy/state-machine';
 import type { PeerHello, Verdict } from '@understudy/transport-ws';
-import type { Founding } from './founding.js';
+import type { BootstrapIdentity } from './bootstrap-identity.js';
 import type { IncarnationHistory } from './incarnation-history.js';
 import { type KnownAtStart, knownPeers } from './known-peers.js';
 
@@ -20,16 +20,17 @@ export interface Host {
   /** The index of the configuration in force. */
   readonly configIndex: number;
   readonly witness: Pick<IncarnationHistory, 'admits'>;
-  readonly founding?: Pick<Founding, 'objection'>;
+  readonly founding?: Pick<BootstrapIdentity, 'objection'>;
   /** 0 if it knows none. */
   readonly leader: number;
-  /** True while users are on. */
-  readonly usersOn?: boolean;
+  /** True while authentication is enabled. */
+  readonly authEnabled?: boolean;
 }
 
 export function admit(host: Host, hello: PeerHello): Verdict {
   const { plan, state, witness } = host;
-  // First: a member of another founding must not be told that it was removed, or it would set its data aside.
+  // This comes first: a member from another bootstrap must not be told that it was removed, or it would set its data
+  // aside.
   const objection = host.founding?.objection(hello) ?? null;
   if (objection !== null) return { ok: false, reason: objection };
   if (hasLeft(hello.memberId, state)) return { ok: false, reason: canConfirmRemoval(host) ? 'removed' : 'busy' };
@@ -43,11 +44,12 @@ export function admit(host: Host, hello: PeerHello): Verdict {
 }
 
 /**
- * Any machine can learn the id of a member that has not started yet, and call with it. So while users are on, the others
- * dial such a member, and reach the machine that has its URLs. A follower that lags behind may not know that it has started.
+ * Any machine can learn the id of a member that has not started yet, and call with it. So while authentication is
+ * enabled, the others dial such a member, and reach the machine that has its URLs. A follower that lags behind may not
+ * know that it has started.
  */
 function mustBeDialled(hello: PeerHello, host: Host): boolean {
-  if (host.usersOn !== true || hello.dialledBy === 'us' || hello.stream === 'snapshot') return false;
+  if (host.authEnabled !== true || hello.dialledBy === 'us' || hello.stream === 'snapshot') return false;
   // Restored members have users, and none has started: if all of them waited to be the caller, no stream would open.
   if (host.state.members.get(host.plan.memberId)?.directoryId === '') return false;
   const isCurrent = host.leader === host.plan.memberId || !isAhead(hello, host);

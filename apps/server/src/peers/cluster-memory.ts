@@ -15,13 +15,13 @@ export type ClusterMemory =
 export interface Machine {
   /** The first that it advertises. */
   readonly peerUrl: string;
-  /** Only of a member. */
+  /** The machine's member id; absent unless it is a member. */
   readonly memberId?: string | undefined;
 }
 
 const CLUSTER = 'understudy-cluster';
 const PEERS = 'understudy-peers';
-const FOUNDER = 'understudy-founder';
+const INITIAL_MEMBER = 'understudy-founder';
 const VIEW = 'understudy-view';
 const MACHINE = 'understudy-machine';
 const MEMBER = 'understudy-member';
@@ -35,14 +35,14 @@ export function standbyMemory(cluster: ClusterReport | null): ClusterMemory {
   return { kind: 'remembers', clusterId: cluster.clusterId, peerUrls };
 }
 
-/** For a machine that knows that the cluster exists, and nothing else about it. */
+/** The report of a machine that knows that the cluster exists, and nothing else about it. */
 export function bareReport(clusterId: string): ClusterReport {
   return { clusterId, members: [], leaderId: '', appliedIndex: 0 };
 }
 
 export function memoryHeaders(memory: ClusterMemory): Record<string, string> {
   if (memory.kind === 'none') {
-    return { [CLUSTER]: 'none', [FOUNDER]: memory.registration, ...(memory.view && { [VIEW]: memory.view }) };
+    return { [CLUSTER]: 'none', [INITIAL_MEMBER]: memory.registration, ...(memory.view && { [VIEW]: memory.view }) };
   }
   const peers = new URLSearchParams(memory.peerUrls.slice(0, MAX_PEERS).map((url): [string, string] => ['url', url]));
   return { [CLUSTER]: memory.clusterId, [PEERS]: peers.toString() };
@@ -50,7 +50,9 @@ export function memoryHeaders(memory: ClusterMemory): Record<string, string> {
 
 /** Null if the headers do not say it, as those of earlier releases. */
 export function memoryInHeaders(headers: IncomingHttpHeaders): ClusterMemory | null {
-  const [cluster = '', peers = '', founder = ''] = [CLUSTER, PEERS, FOUNDER].map((name) => headers[name]?.toString());
+  const [cluster = '', peers = '', founder = ''] = [CLUSTER, PEERS, INITIAL_MEMBER].map((name) =>
+    headers[name]?.toString(),
+  );
   if (cluster === 'none')
     return { kind: 'none', registration: ID.test(founder) ? founder : '', view: idIn(headers[VIEW]) };
   if (!ID.test(cluster)) return null;

@@ -8,10 +8,10 @@ import { type Destination, destinationsOf, dialTo } from '../net/addresses.js';
 import { type Dial, SYSTEM_DIAL } from '../net/dial.js';
 import { causeOf, type Fetched, fetchAnswer, fetchJson } from '../net/fetch-json.js';
 import { type ClusterMemory, type Machine, machineInHeaders, memoryInHeaders } from './cluster-memory.js';
-import { asFounders } from './founders.js';
+import { asInitialDirectories } from './initial-directories.js';
 
 export const MEMBERS_PATH = '/members';
-/** On the client port of every server with etcd's JSON gateway; a standby redirects it to a member. */
+/** This path is on the client port of every server with etcd's JSON gateway; a standby redirects it to a member. */
 const MEMBER_LIST_PATH = '/v3/cluster/member/list';
 const ASK_TIMEOUT_MS = 2000;
 /** The target of a redirect may have become a standby itself. */
@@ -106,7 +106,7 @@ export async function followAnswers(
 function answerIn(url: string, { status, headers, json }: Fetched): Answer {
   if (isReport(json)) {
     const { leaderId = '', appliedIndex = 0, founders } = json;
-    const checked = founders === undefined ? {} : { founders: asFounders(founders) };
+    const checked = founders === undefined ? {} : { founders: asInitialDirectories(founders) };
     return { url, kind: 'member', report: { ...json, leaderId, appliedIndex, ...checked } };
   }
   const memory = memoryInHeaders(headers);
@@ -162,7 +162,7 @@ function isText(value: unknown): value is string {
   return typeof value === 'string';
 }
 
-/** In the format of `formatId`. */
+/** Whether the value is an id in the format of `formatId`. */
 function isId(value: unknown): value is string {
   if (!isText(value) || !/^[0-9a-f]{16}$/.test(value)) return false;
   const id = Number.parseInt(value, 16);

@@ -46,7 +46,7 @@ export class IncarnationHistory {
     return false;
   }
 
-  /** In words, what the peer's data directory lacks; null if nothing. */
+  /** Describes what the peer's data directory lacks; null if nothing. */
   judge({ memberId, directoryId, bootCount, life }: PeerHello): string | null {
     const history = this.#historyOf(memberId, directoryId);
     // What an incarnation acknowledged itself is no evidence against it: that was after it had opened its log.

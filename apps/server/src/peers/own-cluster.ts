@@ -1,10 +1,15 @@
 /** Compares the cluster that a machine belongs to with one that answers, and says what to do if they differ. Pure. */
 import type { ClusterReport } from '@understudy/state-machine';
-import { areDifferentFoundings, type Founders, foundersIn, mergeFounders } from './founders.js';
+import {
+  areDifferentBootstraps,
+  type InitialDirectories,
+  initialDirectoriesIn,
+  mergeInitialDirectories,
+} from './initial-directories.js';
 
 export interface OwnCluster {
   readonly clusterId: string;
-  readonly founders?: Founders;
+  readonly founders?: InitialDirectories;
 }
 
 /** `recovered`: a survivor of the own cluster was made a new one by force. */
@@ -13,7 +18,7 @@ export type Relation = 'same' | 'recovered' | 'other-founding' | 'other-cluster'
 export function relationTo(own: OwnCluster, report: ClusterReport): Relation {
   if (report.clusterId !== own.clusterId)
     return report.formerClusterId === own.clusterId ? 'recovered' : 'other-cluster';
-  return areDifferentFoundings(own.founders ?? {}, foundersIn(report)) ? 'other-founding' : 'same';
+  return areDifferentBootstraps(own.founders ?? {}, initialDirectoriesIn(report)) ? 'other-founding' : 'same';
 }
 
 const JOIN_ADVICE = 'to let this machine join them, stop it and start it with an empty data directory and --join';
@@ -21,7 +26,7 @@ const JOIN_ADVICE = 'to let this machine join them, stop it and start it with an
 const CHOICE_ADVICE =
   'decide which of the two has the data to keep, and start the machines of the other with empty data directories and --join; if the one that you keep has no quorum, run "understudyctl recover" on its member first';
 
-/** In words, what the reported cluster is to a machine that does not belong to it, and what to do. */
+/** Explains what the reported cluster is to a machine that does not belong to it, and what to do. */
 export function explainOther(own: OwnCluster, report: ClusterReport, role: 'member' | 'standby'): string {
   const advice = role === 'member' ? CHOICE_ADVICE : JOIN_ADVICE;
   switch (relationTo(own, report)) {
@@ -41,13 +46,13 @@ export function reportsToFollow(own: OwnCluster, reports: readonly ClusterReport
   return recovered.length === 0 || same.some(({ leaderId }) => leaderId !== '') ? same : recovered;
 }
 
-/** It does not know the directory of a founder yet. So it may be of another founding that has only just begun. */
+/** Whether the report lacks an initial member's directory, and so may come from another, very recent bootstrap. */
 function isBehind({ founders = {} }: OwnCluster, { members }: ClusterReport): boolean {
   return members.some(({ id, directoryId }) => directoryId === '' && id in founders);
 }
 
-/** A standby keeps the founders that it has learned: the messages of the leader do not name them. */
-export function withFounders(known: ClusterReport | null, latest: ClusterReport): ClusterReport {
+/** A standby keeps the initial directories that it has learned: the messages of the leader do not name them. */
+export function withInitialDirectories(known: ClusterReport | null, latest: ClusterReport): ClusterReport {
   const kept = known?.clusterId === latest.clusterId ? (known.founders ?? {}) : {};
-  return { ...latest, founders: mergeFounders(kept, foundersIn(latest)) };
+  return { ...latest, founders: mergeInitialDirectories(kept, initialDirectoriesIn(latest)) };
 }

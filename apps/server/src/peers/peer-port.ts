@@ -71,7 +71,7 @@ export class PeerPort {
     return this.#tls;
   }
 
-  /** For connections to peers. */
+  /** The options for dialling peers. */
   get dial(): Dial {
     return { tls: dialTlsOf(this.#tls), connect: this.#network.connect, lookup: this.#network.lookup };
   }

@@ -17,14 +17,17 @@ export type MemberRejection =
   /** Its data directory is an older copy of itself. */
   | 'rolled-back';
 
-/** From another member's refusal of a stream, which may be ahead of the log here. Null if it may be temporary. */
+/**
+ * Derives the rejection from another member's refusal of a stream, which may be ahead of the log here. Null if it may
+ * be temporary.
+ */
 export function rejectionByPeer({ by, reason }: Refusal): MemberRejection | null {
   if (by !== 'peer') return null;
   if (reason === 'wiped') return 'other-directory';
   return reason === 'removed' || reason === 'directory-in-use' || reason === 'rolled-back' ? reason : null;
 }
 
-/** From the member's own state; null if that gives no reason. */
+/** Derives the rejection from the member's own state; null if that gives no reason. */
 export function rejectionByState(id: number, own: Incarnation, state: KnownMembership): MemberRejection | null {
   if (hasLeft(id, state)) return 'leaving';
   const published = state.members.get(id)?.life ?? null;

@@ -30,7 +30,7 @@ export interface PeerEvidence {
 
 type Claim = LifeClaim & Pick<Incarnation, 'bootCount'>;
 
-/** In words, what is missing; null if nothing is. */
+/** Describes what is missing; null if nothing is. */
 export function findRollback(claim: Claim, { incarnation, acknowledged }: PeerEvidence): string | null {
   // The member is known to be rolled back: it does not vote, and counts for nothing until it has refetched.
   if (claim.voteLost) return null;

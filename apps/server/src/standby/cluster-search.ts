@@ -1,4 +1,7 @@
-/** Asks machines for their cluster, by peer URLs or client URLs, and does not wait for silent ones if another has answered. */
+/**
+ * Asks machines for their cluster, by peer URLs or client URLs, and does not wait for unreachable ones if another has
+ * answered.
+ */
 import { StandbyService } from '@understudy/protocol';
 import type { ClusterReport } from '@understudy/state-machine';
 import { type Destination, dialTo } from '../net/addresses.js';
@@ -19,7 +22,7 @@ export function searchCluster(peerDial: Dial, clientDial: Dial = peerDial): Find
     const [answer] = (await survey([url], dialTo(destination, peerDial))) as [Answer];
     const reports = await followAnswers([answer], peerDial);
     if (reports.length > 0) return reports;
-    // A client port with other certificates looks silent.
+    // A client port with other certificates looks unreachable.
     const mayBeClientUrl = answer.kind === 'unsure' || (answer.kind === 'silent' && clientDial !== peerDial);
     const peerUrls = mayBeClientUrl ? await locate(destination, answer.kind === 'unsure' ? peerDial : clientDial) : [];
     const answers = await survey(peerUrls, peerDial);
@@ -40,10 +43,12 @@ export function searchCluster(peerDial: Dial, clientDial: Dial = peerDial): Find
 
 function causeIn(answer: Answer): string {
   if ('cause' in answer) return answer.cause;
-  return answer.kind === 'remembers' ? 'it is no member, and those that it knows do not answer' : 'it has no cluster';
+  return answer.kind === 'remembers'
+    ? 'it is not a member, and the members that it knows are unreachable'
+    : 'it has no cluster';
 }
 
-/** The peer URLs that a client port names, also while users are on; empty if it names none. */
+/** The peer URLs that a client port names, also while authentication is enabled; empty if it names none. */
 async function locate(destination: Destination, dial: Dial): Promise<string[]> {
   const answer = await fetchJson(`${destination.url}${LOCATE_PATH}`, { ...LOCATE, dial: dialTo(destination, dial) });
   const urls = (answer as { peerURLs?: unknown } | null)?.peerURLs;

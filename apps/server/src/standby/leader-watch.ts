@@ -41,14 +41,14 @@ export function watchVoter(dial: Dial = SYSTEM_DIAL): Watch {
 /** Keeps one watch for each voter that does not lead. */
 export class VoterWatches {
   readonly #begin: (peerUrls: readonly string[], signal: AbortSignal) => void;
-  /** By id and URLs. */
+  /** The running watches, by the voter's id and URLs. */
   readonly #running = new Map<string, AbortController>();
 
   constructor(begin: (peerUrls: readonly string[], signal: AbortSignal) => void) {
     this.#begin = begin;
   }
 
-  /** Null ends all. */
+  /** Watches the voters of the cluster. Null stops all watches. */
   follow(cluster: ClusterReport | null): void {
     const voters = cluster?.members.filter(({ id, isLearner }) => !isLearner && id !== cluster.leaderId) ?? [];
     const wanted = new Map(voters.map(({ id, peerUrls }) => [`${id} ${peerUrls}`, peerUrls]));

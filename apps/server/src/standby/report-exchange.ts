@@ -23,7 +23,7 @@ const ANSWER_TIMEOUT_MS = 5000;
 
 export class ReportExchange {
   readonly #reporter: Reporter;
-  /** For the next report, or for the answer to the last one. */
+  /** The timer for the next report, or for the answer to the last one. */
   #timer: NodeJS.Timeout | undefined;
 
   constructor(reporter: Reporter) {
@@ -45,7 +45,7 @@ export class ReportExchange {
         if (endReason !== null) return endReason;
         this.#timer = setTimeout(report, Math.max(1, instruction.nextCheckMs));
       }
-      return 'the leader ended the stream';
+      return 'the leader closed the stream';
     } catch (error) {
       return (error as Error).message;
     } finally {

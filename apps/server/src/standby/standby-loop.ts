@@ -8,7 +8,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type StandbyInfo, sameUrls } from '@understudy/data-dir';
 import type { ClusterReport, MemberView } from '@understudy/state-machine';
 import { deferred } from '../member/deferred.js';
-import { explainOther, relationTo, reportsToFollow, withFounders } from '../peers/own-cluster.js';
+import { explainOther, relationTo, reportsToFollow, withInitialDirectories } from '../peers/own-cluster.js';
 import type { Logger } from '../telemetry/logger.js';
 import { VoterWatches } from './leader-watch.js';
 import { findOwnRecord } from './own-record.js';
@@ -62,7 +62,10 @@ export interface StandbyLoopDeps {
   readonly logger: Logger;
   readonly link: Link;
   readonly find: Find;
-  /** Without it, a silent leader is noticed only when a report is not answered. */
+  /**
+   * Watches the voters for a new leader. Without it, an unreachable leader is noticed only when a report is not
+   * answered.
+   */
   readonly watch?: Watch;
   /** Called when `cluster` names another leader than before, or none. */
   readonly onLeaderChange?: () => void;
@@ -95,7 +98,7 @@ export class StandbyLoop {
   #leaving = false;
   /** The last connection to a leader ended without a registration. */
   #wasRefused = false;
-  /** As the leader said last. */
+  /** Why the cluster does not trust this machine, as the leader last reported. */
   #untrusted: string | undefined;
   #syncedAtMs: number | null = null;
   #syncIntervalMs = DEFAULT_SYNC_INTERVAL_MS;
@@ -211,7 +214,7 @@ export class StandbyLoop {
     if (this.#leaving && !signal.aborted) this.stop();
     if (signal.aborted) return registered;
     this.#wasRefused = !registered;
-    if (registered) this.#deps.logger.info({ reason }, 'the connection to the leader ended');
+    if (registered) this.#deps.logger.info({ reason }, 'the connection to the leader was closed');
     else this.#waits.say(`waiting to be registered: ${reason}`);
     return registered;
   }
@@ -269,12 +272,12 @@ export class StandbyLoop {
     return best;
   }
 
-  /** Only the reports of the standby's own cluster, once it has one. */
+  /** Keeps only the reports of the standby's own cluster, once it has one. */
   #ours(reports: readonly ClusterReport[]): readonly ClusterReport[] {
     return this.#info.cluster === null ? reports : reportsToFollow(this.#info.cluster, reports);
   }
 
-  /** The news of a voter does not tell which founding it belongs to. The report of the new leader does. */
+  /** The news of a voter does not tell which bootstrap it belongs to. The report of the new leader does. */
   async #checkNews(): Promise<ClusterReport | null> {
     const { members = [], leaderId } = this.cluster ?? {};
     const found = await this.#deps.find(members.find(({ id }) => id === leaderId)?.peerUrls ?? []);
@@ -295,7 +298,7 @@ export class StandbyLoop {
   #learn(latest: ClusterReport): void {
     this.#syncedAtMs = performance.now();
     const known = this.#info.cluster;
-    const cluster = withFounders(known, latest);
+    const cluster = withInitialDirectories(known, latest);
     this.#info = { ...this.#info, cluster };
     if (!this.#abort.signal.aborted) this.#watches.follow(cluster);
     if (cluster.clusterId !== known?.clusterId) this.#term = 0;

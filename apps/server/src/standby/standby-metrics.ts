@@ -9,8 +9,8 @@ import type { StandbyLoop } from './standby-loop.js';
 export function standbyProbes(loop: StandbyLoop, certificates: Registry): ProbeSource {
   const lag = EventLoopLag.sampled();
   const figures = usualFigures(lag);
-  figures.gauge('understudy_standby', 'Whether this process stands by.', () => 1);
-  figures.gauge('understudy_standby_registered', 'Whether the leader has this standby on a connection.', () =>
+  figures.gauge('understudy_standby', 'Whether this process is a standby.', () => 1);
+  figures.gauge('understudy_standby_registered', 'Whether this standby is connected to the leader.', () =>
     loop.registered ? 1 : 0,
   );
   figures.gauge(

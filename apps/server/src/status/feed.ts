@@ -20,7 +20,7 @@ export interface Issue {
   readonly version: number;
   /** What has changed since the issue before. */
   readonly update: Observation;
-  /** For a stream that does not have the issue before. */
+  /** The complete observation, for a stream that missed the previous one. */
   readonly whole: Observation;
 }
 

@@ -53,7 +53,7 @@ class Login {
   readonly #deps: AuthDeps;
   readonly #request: ObserveRequest;
   readonly #call: Call;
-  /** Of users and roles, when the password was found correct; null before that. */
+  /** The revision of users and roles, when the password was found correct; null before that. */
   #provenAt: number | null = null;
 
   constructor(deps: AuthDeps, request: ObserveRequest, call: Call) {
@@ -65,7 +65,7 @@ class Login {
   /** Throws an RpcError unless the caller is a user, or none is needed. */
   async demand(leadersRevision = 0): Promise<void> {
     if (leadersRevision > this.#deps.access.revision && !(await this.#catchUp())) {
-      const text = 'understudy: this member is still catching up, and cannot check users yet';
+      const text = 'understudy: this member is still catching up, and cannot authenticate users yet';
       throw new RpcError(StatusCode.UNAVAILABLE, text, { retryable: true, outcome: 'not-applied' });
     }
     try {

@@ -27,7 +27,7 @@ export interface ObserverDeps extends AuthDeps, OwnReportDeps {
   readonly ladder: Ladder;
 }
 
-/** Its periodic work is done on the ticks of the node, and ends with them. */
+/** Installs the observer. Its periodic work is done on the ticks of the node, and stops with them. */
 export function addObserver(table: ServiceTableBuilder, deps: ObserverDeps): void {
   const { member, leaderCalls } = deps;
   const { methods } = ObserverService;
@@ -55,6 +55,6 @@ export function addObserver(table: ServiceTableBuilder, deps: ObserverDeps): voi
 
 function explainEarlierRelease(error: unknown): never {
   if (!isOfEarlierRelease(error)) throw error;
-  const text = 'understudy: the leader runs an earlier release, which cannot play its plan forward';
+  const text = 'understudy: the leader runs an earlier release, which cannot simulate its plan';
   throw new RpcError(StatusCode.FAILED_PRECONDITION, text, { outcome: 'not-applied' });
 }

@@ -54,7 +54,7 @@ function whyNoWrite(member: Member): string | null {
 async function whyNoRead(member: Member): Promise<string | null> {
   try {
     await member.readBarrier({ raw: null, timeoutMs: READ_TIMEOUT_MS });
-    return awaitsRoot(member) ? 'AUTHENTICATION NOT ON YET' : null;
+    return awaitsRoot(member) ? 'AUTHENTICATION NOT ENABLED YET' : null;
   } catch (error) {
     return `QGET ERROR:${toRpcError(error).text}`;
   }

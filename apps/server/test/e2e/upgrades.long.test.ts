@@ -63,7 +63,7 @@ describe.skipIf(lacksReleases())('a cluster', { timeout: TIMEOUT_MS }, () => {
 
     await mixed.roll(members, SERVER_BIN, 'SIGTERM');
     await mixed.useFeatures(third);
-    await statusSays(/members may go back for another/);
+    await statusSays(/members can be downgraded for another/);
     await check(`${version} → ${NEWEST}, all in turn`);
     await mixed.roll([third, first, second], earlier, 'SIGTERM');
     await mixed.useFeatures(first);

@@ -44,7 +44,7 @@ export function checkLeaving(view: ClusterView, voter: MemberView, policy: Polic
   const instead = named === 0 ? 'add or start a machine that can take its place' : 'add the new machine as a voter';
   return refuse(
     'two-voters',
-    `without ${who} ${rest}; no more can come: ${whyNoSuccessor(view, policy)}. First ${instead}, or remove ${who} all the same`,
+    `without ${who} ${rest}; no more can come: ${whyNoSuccessor(view, policy)}. First ${instead}, or remove ${who} anyway`,
   );
 }
 

@@ -38,7 +38,7 @@ export function checkReplaceByStandby(view: ClusterView, id: number, policy: Pol
   const who = describeMember({ id, name: findMember(view, id)?.name ?? '' });
   return refuse(
     'no-standby',
-    `${who} has nobody to take its place: ${whyNoSuccessor(view, policy)}; name the peer URLs of the machine that is to come`,
+    `${who} has nobody to take its place: ${whyNoSuccessor(view, policy)}; name the peer URLs of the new machine`,
   );
 }
 
@@ -49,5 +49,5 @@ function checkReplaceable(view: ClusterView, id: number): CheckResult {
   if (old.role !== MemberRole.Voter) return refuse('not-voter', `${who} is a ${old.role}; only voters are replaced`);
   const other = view.members.find((member) => takesPlaceOf(member, old));
   if (other === undefined) return ALLOWED;
-  return refuse('replacing', `${describeMember(other)} comes in the place of ${who} already`);
+  return refuse('replacing', `${describeMember(other)} is already replacing ${who}`);
 }

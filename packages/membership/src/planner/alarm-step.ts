@@ -12,7 +12,7 @@ import type { Situation } from './situation.js';
 import { stamp } from './step.js';
 
 const MEANING: Readonly<Record<AlarmKind, string>> = {
-  flapping: 'falls silent again and again',
+  flapping: 'keeps becoming unreachable',
   'no-replacement': 'is down, and nobody can take its place',
   stalled: 'makes no progress',
   'never-started': 'was added and has not started',

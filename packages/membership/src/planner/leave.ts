@@ -41,7 +41,7 @@ export function planLeave(
   const text =
     obstacle === undefined
       ? `remove ${who}: ${describeLeave(situation, voter)}`
-      : `remove ${describeMember(obstacle)}: it is down, and with it the voters would be no quorum once ${who} stops`;
+      : `remove ${describeMember(obstacle)}: it is down, and with it the voters would have no quorum once ${who} stops`;
   const members = [obstacle ?? voter] as const;
   const step = removeVoters(situation, { members, cause: 'left', automatic: false, slackFloor: 0, text });
   if (obstacle === undefined) return step;

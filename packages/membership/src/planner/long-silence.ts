@@ -28,7 +28,7 @@ function planOne(situation: Situation, voter: MemberView): Step {
   if (voter.fault === 'vote-lost' || (voter.lost && sized)) return removeLost(situation, voter);
   const flapsUntilMs = flappingUntil(voter, policy, nowMs);
   if (flapsUntilMs !== null) {
-    const text = `${who} falls silent again and again, and is not removed for it`;
+    const text = `${who} keeps becoming unreachable, and is not removed for it`;
     return hold(holdMember(voter, 'flapping', text, flapsUntilMs));
   }
   if (!sized) {
@@ -51,7 +51,7 @@ function removeLost(situation: Situation, voter: MemberView): Step {
   const dueAtMs = lossDueAt(voter, policy, view.electionTimeoutMs);
   if (dueAtMs === null || nowMs < dueAtMs) {
     const delay = formatDuration(lossDelayMs(voter, policy, view.electionTimeoutMs));
-    const text = `${why}; after ${delay}${voter.lost ? ' of silence' : ''}, it is removed`;
+    const text = `${why}; after ${delay}${voter.lost ? ' without contact' : ''}, it is removed`;
     return hold(holdMember(voter, 'silent-delay', text, dueAtMs));
   }
   return removeVoters(situation, {

@@ -43,8 +43,7 @@ function silentNeeds(situation: Situation): Need[] {
   return failing.slice(excess).flatMap((voter): Need[] => {
     const who = describeMember(voter);
     const place = { purpose: 'failover', forMemberId: voter.id } as const;
-    if (flapping.has(voter))
-      return [{ ...place, due: true, dueAtMs: null, text: `${who} falls silent again and again` }];
+    if (flapping.has(voter)) return [{ ...place, due: true, dueAtMs: null, text: `${who} keeps becoming unreachable` }];
     const dueAtMs = failoverDueAt(voter, policy);
     if (dueAtMs === null) return [];
     const due = nowMs >= dueAtMs;

@@ -82,7 +82,7 @@ function holdEverything(view: ClusterView, policy: Policy): Hold | undefined {
   if (policy.paused) return held('paused', 'automation is paused');
   const hasQuorum = canCommit(view);
   if (!hasQuorum && view.members.some(({ fault, role }) => fault != null && role === MemberRole.Voter)) {
-    return held('leadership-unconfirmed', 'the voters that answer and can write are no quorum');
+    return held('leadership-unconfirmed', 'the voters that answer and can write are not a quorum');
   }
   if (!view.leadershipConfirmed || !hasQuorum) {
     const whose = view.outgoingVoters.length > 0 ? 'of the voters before the change or after it ' : '';
@@ -127,7 +127,7 @@ function describeState({ view, voters, slack: spare }: Situation): string {
     const before = countAnswering(view.outgoingVoters);
     return `the voters are being changed: ${before} before and ${now} after answer, and both need a quorum to finish it`;
   }
-  return `${now} voters answer; quorum ${quorumSize(voters.length)}, slack ${spare}`;
+  return `${now} voters answer; quorum ${quorumSize(voters.length)}, spare voters ${spare}`;
 }
 
 /** The members that answer but do not count. */

@@ -48,7 +48,7 @@ function holdManual(situation: Situation, learner: MemberView): Hold | undefined
   if (join || size || failover || replacedBy(situation, learner) !== undefined) return undefined;
   const who = describeMember(learner);
   if (learner.promotion === 'manual') return holdMember(learner, 'manual', `${who} is promoted by command only`);
-  return holdMember(learner, 'trigger-off', `${who} is not promoted by itself: all of its triggers are off`);
+  return holdMember(learner, 'trigger-off', `${who} is not promoted automatically: all of its triggers are off`);
 }
 
 /** Learners that may become voters now, in order. */
@@ -89,6 +89,6 @@ function holdUnwanted(situation: Situation, assignments: readonly Assignment[], 
   }
   const { join, size, failover } = triggersOf(learner, policy);
   if (failover && !join && !size)
-    return [holdMember(learner, 'spare', `${who} is ready, and kept for a voter that falls silent`)];
+    return [holdMember(learner, 'spare', `${who} is ready, and kept for a voter that becomes unreachable`)];
   return [holdMember(learner, 'size', `${who} is ready; no voter is missing: ${describeSize(situation)}`)];
 }

@@ -41,7 +41,7 @@ export function holdLearner(situation: Situation, learner: MemberView): Hold | u
   if (!check.ok) return holdMember(learner, check.reason, check.text);
   const flapsUntilMs = flappingUntil(learner, policy, nowMs);
   if (flapsUntilMs !== null) {
-    const text = `${who} fell silent again and again; it stays a learner until it has answered for long enough`;
+    const text = `${who} kept becoming unreachable; it stays a learner until it has answered for long enough`;
     return holdMember(learner, 'flapping', text, flapsUntilMs);
   }
   const unstable = isAwaited(situation, learner) ? undefined : holdUnstable(learner, who, policy, nowMs);

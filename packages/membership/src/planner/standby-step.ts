@@ -94,7 +94,7 @@ function openNeeds({ policy, view }: Situation, assignments: readonly Assignment
       holdMember(
         subject,
         'trigger-off',
-        `${need.text}; no standby comes for that, since autoPromote is without ${trigger}`,
+        `${need.text}; no standby is activated for that, since autoPromote is without ${trigger}`,
       ),
     );
   }
@@ -170,7 +170,7 @@ function release(situation: Situation, { standby, reservation }: Reserved): Acti
 function forget(situation: Situation, standbys: readonly StandbyView[]): Action {
   const registrationIds = standbys.map(({ registrationId }) => registrationId).sort((a, b) => a - b);
   const areGone = standbys.every((standby) => isScaledAway(situation.view, standby));
-  const why = areGone ? 'scaled away' : 'silent for removeDelay';
+  const why = areGone ? 'scaled away' : 'unreachable for removeDelay';
   const text = `forget ${counted(standbys.length, 'standby')} that ${standbys.length === 1 ? 'was' : 'were'} ${why}`;
   return { type: 'forget', registrationIds, ...stamp(situation, text) };
 }

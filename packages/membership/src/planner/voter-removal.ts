@@ -60,7 +60,7 @@ function holdSlack(situation: Situation, { members, slackFloor, cause }: VoterRe
     const pinned = rest.find((voter) => voter.pinned && !voter.draining);
     if (situation.target === 1 && pinned !== undefined && first.answers) {
       const why = `${describeMember(pinned)} stays too, since an operator promoted it`;
-      return holdMember(first, 'two-voters', `${two}; ${why}. Drain that one, or remove ${who} all the same`);
+      return holdMember(first, 'two-voters', `${two}; ${why}. Drain that one, or remove ${who} anyway`);
     }
   }
   const lowers = after < situation.slack;

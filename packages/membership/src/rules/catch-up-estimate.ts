@@ -37,7 +37,7 @@ const MIB = 1_048_576;
 
 /** The progress of the snapshot, for an operator. */
 export function describeSnapshot(member: MemberView): string {
-  if (member.snapshot === null) return 'nothing is known of how far it is';
+  if (member.snapshot === null) return 'its progress is unknown';
   const { sentBytes, totalBytes } = member.snapshot;
   const sent = (sentBytes / MIB).toFixed(1);
   if (totalBytes === null || totalBytes === 0) return `${sent} MiB are sent`;

@@ -56,7 +56,7 @@ export function describeSilence({ started, track, addedAtMs, fault }: MemberView
   // A founder has no time at which it was added.
   if (!started) return `has not started for ${formatAge(nowMs - Math.max(addedAtMs, track.silentSinceMs ?? nowMs))}`;
   const age = formatAge(nowMs - (track.quietSinceMs ?? nowMs));
-  return fault == null ? `has been silent for ${age}` : `has been down for ${age} (${fault})`;
+  return fault == null ? `has been unreachable for ${age}` : `has been down for ${age} (${fault})`;
 }
 
 /** How long its down-time has lasted, for an operator. Short answers are mentioned, since they do not end it. */
@@ -64,7 +64,7 @@ export function describeDownTime(member: MemberView, nowMs: number): string {
   const { quietSinceMs, silentSinceMs } = member.track;
   const isBroken = silentSinceMs !== null && (quietSinceMs ?? nowMs) - silentSinceMs >= 1_000;
   if (!member.started || member.fault != null || !isBroken) return describeSilence(member, nowMs);
-  return `has been silent for ${formatAge(nowMs - silentSinceMs)}, but for short answers`;
+  return `has been unreachable for ${formatAge(nowMs - silentSinceMs)}, except for brief periods`;
 }
 
 /** When a learner or reader will have made no progress for `learnerStallMs`; never while it is close to the leader. */

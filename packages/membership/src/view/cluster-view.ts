@@ -190,3 +190,16 @@ export function describeMember(member: { readonly id: number; readonly name: str
   const id = member.id.toString(16).padStart(16, '0');
   return member.name === '' ? `member ${id}` : `${member.name} (${id})`;
 }
+
+/** Shortens the labels of `machines` in a text to their names. The id of a standby is its registration. */
+export function shortenLabels(text: string, machines: readonly Pick<MemberView, 'id' | 'name'>[]): string {
+  let short = text;
+  for (const { id, name } of machines) {
+    if (name === '') continue;
+    // The text may date from before the machine published its name.
+    for (const label of [describeMember({ id, name }), describeMember({ id, name: '' })]) {
+      short = short.replaceAll(label, () => name);
+    }
+  }
+  return short;
+}

@@ -2,7 +2,9 @@
  * A standby as the leader knows it, from the replicated registry and from its connection. A standby is not part of any
  * quorum and decides nothing: the leader chooses which one is activated.
  */
+
 import type { ProtocolRange } from './cluster-view.js';
+import { describeMember } from './cluster-view.js';
 
 /** What a standby is kept, or activated, for. */
 export type StandbyPurpose =
@@ -55,6 +57,6 @@ export interface StandbyView {
 
 /** A standby as texts name it. */
 export function describeStandby(standby: StandbyView): string {
-  const id = standby.registrationId.toString(16).padStart(16, '0');
-  return standby.name === '' ? `standby ${id}` : `standby ${standby.name} (${id})`;
+  const { registrationId: id, name } = standby;
+  return `standby ${name === '' ? id.toString(16).padStart(16, '0') : describeMember({ id, name })}`;
 }

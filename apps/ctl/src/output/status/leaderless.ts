@@ -6,7 +6,7 @@ import { type ClusterState, ClusterStatusResponse, type LadderMember } from '@un
 import { hexId } from '../byte-text.js';
 import type { Report } from '../report.js';
 import { lastKnown, recentEvents, resourceTable } from './observed.js';
-import { answerCount, endpointOf, inLadderOrder, nameOf, problemLines, screen, withoutIds } from './screen.js';
+import { answerCount, endpointOf, inLadderOrder, nameOf, problemLines, screen, withNames } from './screen.js';
 
 /** `picture` is what one member remembers. */
 export function leaderlessReport(
@@ -28,7 +28,7 @@ export function leaderlessReport(
       ['PROBLEMS', problemLines(state)],
       ['WHAT TO DO', adviceLines(status, state.advice)],
       ['LAST KNOWN', lastKnown(picture)],
-      ['RECENT', recentEvents(picture).map(withoutIds)],
+      ['RECENT', recentEvents(picture).map((text) => withNames(text, state))],
       ['RESOURCES', resourceTable(picture)],
     ],
     columns,
@@ -47,7 +47,7 @@ function summary(status: ClusterStatusResponse): string[] {
     return [`NO ANSWER FROM THE LEADER of ${cluster}, which was last known to be ${nameOf(leader)}.`, counted];
   }
   return [
-    `${answeringVoters < quorum ? 'NO QUORUM' : 'NO LEADER'} in ${cluster}: nobody leads.`,
+    `${answeringVoters < quorum ? 'NO QUORUM' : 'NO LEADER'} in ${cluster}: no member is the leader.`,
     `${counted} Without one, only serializable reads work.`,
   ];
 }

@@ -13,7 +13,7 @@ import { backupLines } from '../backup-status.js';
 import { commandWord, hexId } from '../byte-text.js';
 import type { Report, Table } from '../report.js';
 import { migrationLines, recentEvents, resourceTable } from './observed.js';
-import { age, answerCount, endpointOf, inLadderOrder, nameOf, problemLines, screen, withoutIds } from './screen.js';
+import { age, answerCount, endpointOf, inLadderOrder, nameOf, problemLines, screen, withNames } from './screen.js';
 
 interface LeaderView {
   readonly state: ClusterState;
@@ -33,11 +33,7 @@ export function ledReport(view: LeaderView, columns: number, nowMs: number): Rep
   const { members } = status;
   const machines = machineTable(members, standbys);
   const unlisted = status.standbys - Math.min(standbys.length, MAX_STANDBYS);
-  const plain = (text: string): string =>
-    withoutIds(text).replace(
-      /member ([0-9a-f]{16})/g,
-      (words, hex) => members.find(({ id }) => hexId(id) === hex)?.name || words,
-    );
+  const plain = (text: string): string => withNames(text, state);
   const events = recentEvents(view.picture);
   // A cluster of an earlier version has no events.
   const recent =
@@ -111,33 +107,30 @@ function condition(member: LadderMember): string {
       ? 'snapshot'
       : `snapshot ${Math.min(99, Math.floor((100 * snapshotSent) / snapshotSize))}%`;
   }
-  if (!answers) return started ? `silent for ${age(silentMs)}` : 'not started';
+  if (!answers) return started ? `unreachable for ${age(silentMs)}` : 'not started';
   if (recovering) return 'recovering';
   return member.isLeader || closeMs > 0 || lag === 0 ? 'in sync' : 'catching up';
 }
 
 function standbyState({ connected, silentMs, reserved, standbyOnly, drained, untrusted }: StandbyEntry): string {
-  if (!connected) return `silent for ${age(silentMs)}`;
+  if (!connected) return `unreachable for ${age(silentMs)}`;
   if (untrusted !== undefined) return 'needs approval';
   if (reserved) return 'reserved';
   return drained ? 'drained' : standbyOnly ? 'standby only' : 'ready';
 }
 
 function nextSteps({ actions, holds, pausedActions, members }: ClusterStatusResponse): string[] {
-  // By what they begin with, so that "n1 has been silent for 2s" is said once.
-  const bySubject = new Map<string, string[]>();
-  // The table says who is silent.
-  for (const hold of holds.filter(({ reason }) => reason !== 'silent').sort((a, b) => a.waitMs - b.waitMs)) {
-    const [subject = '', ...rest] = holdText(hold, members).split('; ');
-    bySubject.set(subject, [...(bySubject.get(subject) ?? []), ...rest]);
-  }
-  const waits = [...bySubject].map(([subject, rest]) => [subject, ...rest].join('; '));
+  // The table says who is unreachable.
+  const waits = holds
+    .filter(({ reason }) => reason !== 'silent')
+    .sort((a, b) => a.waitMs - b.waitMs)
+    .map((hold) => holdText(hold, members));
   const steps = [
     ...actions.map(({ text }) => `now: ${text}`),
     ...waits,
     ...(pausedActions?.items ?? []).map(({ text }) => `but for the pause: ${text}`),
   ];
-  return steps.length > 0 ? steps : ['Nothing is to be done.'];
+  return steps.length > 0 ? steps : ['Nothing to do.'];
 }
 
 function holdText({ reason, text, waitMs, memberId }: PlanHold, members: readonly LadderMember[]): string {

@@ -61,7 +61,7 @@ function load(samples: readonly MemberSample[], of: (sample: MemberSample) => [c
 /** Until the cluster is open. */
 export function migrationLines(picture: ClusterPicture | undefined): string[] {
   const { phase = 'open', summary = '' } = picture?.state.migration ?? {};
-  return phase === 'open' ? [] : [`Clients are refused during the move from etcd: ${summary}.`];
+  return phase === 'open' ? [] : [`Clients are refused during the migration from etcd: ${summary}.`];
 }
 
 /** Oldest first. */

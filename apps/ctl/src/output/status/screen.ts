@@ -1,4 +1,5 @@
 // The layout of `status`: sections under headings, with sentences that wrap and a table without a frame.
+import { shortenLabels } from '@understudy/membership';
 import type { ClusterState, LadderMember } from '@understudy/protocol';
 import { hexId } from '../byte-text.js';
 import { gapAfter, linesOf, measure, share, wrapped } from '../columns.js';
@@ -83,7 +84,11 @@ export function age(ms: number): string {
   return `${Math.floor(seconds / size)}${unit}`;
 }
 
-/** `n2 (000489716ddd0aaf)` becomes `n2`: the table has the ids. */
-export function withoutIds(text: string): string {
-  return text.replace(/(?<=\S) \([0-9a-f]{16}\)/g, '');
+/** Refers to the cluster's current machines by name alone, since the table has their ids. */
+export function withNames(text: string, { status, standbys }: ClusterState): string {
+  const members = status?.members ?? [];
+  const registered = [...members, ...standbys]
+    .filter(({ registration }) => registration !== '')
+    .map(({ name, registration }) => ({ name, id: Number.parseInt(registration, 16) }));
+  return shortenLabels(text, [...members, ...registered]);
 }

@@ -133,7 +133,7 @@ class ClusterAnswers {
   }
 }
 
-/** As they are compared: scheme, host and port, sorted. Throws if one is no http URL with a port. */
+/** Normalizes URLs for comparison: scheme, host and port, sorted. Throws if one is no http URL with a port. */
 export function canonicalPeerUrls(urls: readonly string[]): string[] {
   return urls
     .map((text) => {

@@ -142,7 +142,7 @@ class LadderAnswers {
     if (role === undefined) throw invalid(`there is no role ${request.role}`);
     const peerUrls = canonicalPeerUrls(request.peerUrls);
     const promote = promotionOf(request.promote);
-    if (request.promote !== '' && role !== 'learner') throw invalid(`a ${role} is not asked how it is promoted`);
+    if (request.promote !== '' && role !== 'learner') throw invalid(`a ${role} takes no promotion setting`);
     const id = await this.#ladder.commands.add({ role, peerUrls, zone: request.zone, ...promote }, call);
     const members = this.members();
     return { header: this.#member.header(), member: members.find((member) => member.id === id), members };
@@ -190,7 +190,7 @@ class LadderAnswers {
   }
 }
 
-/** Unlike the slack, without the voters that are being sent a snapshot: writes would wait for all of it. */
+/** How many voters can fail. Voters that are receiving a snapshot do not count: writes would wait for all of it. */
 export function failureTolerance(view: ClusterView): number {
   const members = view.members.map((one) => (one.replication === 'snapshot' ? { ...one, answers: false } : one));
   return Math.max(0, slack({ ...view, members }));

@@ -40,7 +40,7 @@ export function addStandbyMethods(
   }));
 }
 
-/** For the status of the cluster: the machines that wait for an approval, a few by name. */
+/** Reports the machines that wait for an approval, a few by name. */
 export function approvalProblems(registrar: Registrar): Problem[] {
   const waiting = machines(registrar).filter(({ untrusted, standbyOnly }) => untrusted !== undefined && !standbyOnly);
   const named = waiting.slice(0, MAX_NAMED).map((one) => {

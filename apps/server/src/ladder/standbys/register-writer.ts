@@ -34,7 +34,7 @@ export class RegisterWriter {
   /** Rejects if the command was not applied, or if the register refused it. */
   async propose<Request extends object>(command: Command<Request, StandbyOutcome>, request: Request): Promise<void> {
     const outcome = await this.#member.propose(command, request);
-    if (!outcome.ok) throw new Error(`the register of standbys refused it: ${outcome.reason}`);
+    if (!outcome.ok) throw new Error(`the standby registry refused it: ${outcome.reason}`);
   }
 
   async #writeAll(): Promise<void> {
@@ -64,10 +64,10 @@ export class RegisterWriter {
     await Promise.all(entries);
   }
 
-  /** The reports are judged again in the turn that proposes them. */
+  /** The reports are validated again in the turn that proposes them. */
   async #writeEntry(streams: readonly StandbyStream[]): Promise<void> {
     const admitted = streams.flatMap(({ report, evidence }) => {
-      const admission = report === null ? null : this.#admission.judge(report, evidence);
+      const admission = report === null ? null : this.#admission.validate(report, evidence);
       return admission?.kind === 'standby' ? [{ record: admission.record, evidence }] : [];
     });
     if (admitted.length === 0) return;

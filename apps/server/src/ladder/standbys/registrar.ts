@@ -148,11 +148,11 @@ export class Registrar implements StandbyRegistry {
 
   #admit(stream: StandbyStream, report: StandbyReportRecord): Admission {
     const { trust } = this.#admission;
-    const admission = this.#admission.judge(report, stream.evidence);
+    const admission = this.#admission.validate(report, stream.evidence);
     const earlier = this.#byRegistration.get(report.registration) ?? stream;
     const isWeaker = trust.isProven(earlier.evidence) && !trust.isProven(stream.evidence);
     if (admission.kind !== 'standby' || !isWeaker) return admission;
-    return { kind: 'refused', text: 'a machine that has proved itself is connected with this registration' };
+    return { kind: 'refused', text: 'an authenticated machine is connected with this registration' };
   }
 
   #turnAway(stream: StandbyStream, admission: Exclude<Admission, { kind: 'standby' }>): void {
@@ -176,11 +176,15 @@ export class Registrar implements StandbyRegistry {
 
   async #leave(stream: StandbyStream, registration: string): Promise<void> {
     if (!this.#admission.trust.isProven(stream.evidence)) {
-      return this.#remove(stream, 'refused', 'users are on, and it has proved nothing: its registration stays');
+      return this.#remove(
+        stream,
+        'refused',
+        'authentication is enabled, and it is not authenticated: its registration stays',
+      );
     }
     try {
       await this.forget([Number.parseInt(registration, 16)]);
-      this.#remove(stream, 'left', 'it said that it goes');
+      this.#remove(stream, 'left', 'it announced its shutdown');
     } catch (error) {
       this.#member.logger.warn({ err: error, registration }, 'could not forget a standby that left');
       this.#end(stream);
@@ -245,8 +249,8 @@ export class Registrar implements StandbyRegistry {
     else if (known !== undefined && this.#admission.trust.displacedBy(report) === undefined)
       this.#instruct(stream, known);
     else {
-      const admission = this.#admission.judge(report, stream.evidence);
-      if (admission.kind === 'standby') this.#remove(stream, 'expired', 'the register does not have this machine');
+      const admission = this.#admission.validate(report, stream.evidence);
+      if (admission.kind === 'standby') this.#remove(stream, 'expired', 'this machine is not in the standby registry');
       else this.#turnAway(stream, admission);
     }
   }

@@ -60,7 +60,7 @@ export class StandbyAdmission {
     this.trust.clear();
   }
 
-  judge(report: StandbyReportRecord, evidence: Evidence): Admission {
+  validate(report: StandbyReportRecord, evidence: Evidence): Admission {
     const { members, standbys } = this.#member.state;
     const own = members.list().find((member) => isMachineOf(member, report));
     if (own !== undefined) return { kind: 'member', memberId: own.id };
@@ -108,7 +108,7 @@ export class StandbyAdmission {
       ? 'after "ctl resume"'
       : activeSize === 'auto'
         ? 'once the size is set, with "ctl policy set activeSize=NUMBER"'
-        : 'when the member has been silent for failoverAfter';
+        : 'when the member has been unreachable for failoverAfter';
     return `this machine has no data, and ${who} has its peer URLs; it is to be removed first, which the leader does by itself ${when}`;
   }
 }

@@ -18,7 +18,7 @@ export interface OpenRegistrar {
 const MAX_REPORT_BYTES = 64 * 1024;
 /** There is no authentication here. */
 const NO_TOKENS_MS = 0;
-/** In place of the name in a checked certificate, which does not matter here, and may be missing. */
+/** A placeholder for the name in a verified certificate, which does not matter here, and may be missing. */
 const CERTIFIED = 'certified';
 
 export function openRegistrar(member: Member, policy: () => Policy): OpenRegistrar {

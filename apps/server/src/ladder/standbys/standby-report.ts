@@ -49,9 +49,9 @@ export function sameReport(known: StandbyReportRecord, report: StandbyReportReco
 function refuse(raw: StandbyReport, clusterId: number): string | null {
   const { registration, peerUrls, clientUrls, minProtocol, maxProtocol } = raw;
   const id = /^[0-9a-f]{16}$/.test(registration) ? Number.parseInt(registration, 16) : 0;
-  if (id === 0 || !Number.isSafeInteger(id)) return `"${registration.slice(0, 40)}" is no registration`;
+  if (id === 0 || !Number.isSafeInteger(id)) return `"${registration.slice(0, 40)}" is not a valid registration`;
   if (raw.clusterId !== 0 && raw.clusterId !== clusterId) {
-    return `it stands by for cluster ${formatId(raw.clusterId)}, and this is ${formatId(clusterId)}`;
+    return `it is a standby of cluster ${formatId(raw.clusterId)}, and this is ${formatId(clusterId)}`;
   }
   if (peerUrls.length === 0 || !areUrls(peerUrls)) return 'its peer URLs cannot be used';
   if (!areUrls(clientUrls)) return 'its client URLs cannot be used';

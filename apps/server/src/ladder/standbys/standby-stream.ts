@@ -13,7 +13,7 @@ export class StandbyStream {
   readonly sink: InstructionSink;
   /** Null until a report was admitted. */
   report: StandbyReportRecord | null = null;
-  /** As of the last report. */
+  /** The credentials that came with the last report. */
   evidence: Evidence = 'nothing';
   /** The last instruction for a registered standby; null before the first. */
   told: Pick<StandbyInstruction, 'reserved' | 'untrusted'> | null = null;

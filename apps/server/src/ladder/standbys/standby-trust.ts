@@ -1,7 +1,7 @@
 /**
- * Which machines the cluster trusts with its data. Whatever a machine reports is public: its name, its registration, its
- * URLs. So while users are on, only a checked certificate, the cluster's secret or an approval makes it trusted, and
- * the trust stays with one registration at one set of peer URLs.
+ * Which machines the cluster trusts with its data. Whatever a machine reports is public: its name, its registration,
+ * its URLs. So while authentication is enabled, only a verified certificate, the cluster's secret or an approval makes
+ * it trusted, and the trust stays with one registration at one set of peer URLs.
  *
  * An untrusted machine is registered as such, unless it would take the place of a member or of another standby. Then it
  * is an applicant: only this leader knows of it, and an approval is all that it can get.
@@ -15,21 +15,21 @@ export type Evidence = 'certificate' | 'secret' | 'other-secret' | 'unchecked-se
 export interface Applicant {
   readonly report: StandbyReportRecord;
   readonly evidence: Evidence;
-  /** On the clock of `performance.now()`. */
+  /** When the machine last reported, on the clock of `performance.now()`. */
   readonly heardAtMs: number;
 }
 
 const MAX_APPLICANTS = 100;
 
 const WHAT_IS_MISSING = {
-  nothing: 'it has neither --cluster-secret-file nor a checked peer certificate',
+  nothing: 'it has neither --cluster-secret-file nor a verified peer certificate',
   'other-secret': "its --cluster-secret-file differs from the leader's",
   'unchecked-secret': 'the leader has no --cluster-secret-file to check its secret with',
 } as const;
 
 export class StandbyTrust {
   readonly #state: Pick<ReplicatedState, 'mvcc' | 'standbys'>;
-  /** By `identityOf`; the one that reported longest ago first. */
+  /** The applicants by `identityOf`; the one that reported longest ago first. */
   readonly #applicants = new Map<string, Applicant>();
   /** Applicants that were approved, until the register has them; by `identityOf`. */
   readonly #approved = new Set<string>();
@@ -92,7 +92,7 @@ export class StandbyTrust {
 /** Why a machine is not trusted, and what to do, for its own log and for an operator. */
 export function explainDistrust({ registration }: StandbyReportRecord, evidence: Evidence = 'nothing'): string {
   const missing = evidence === 'certificate' || evidence === 'secret' ? 'nothing' : evidence;
-  return `users are on, and ${WHAT_IS_MISSING[missing]}; give all machines one secret, or run "ctl standby approve ${registration}" as root`;
+  return `authentication is enabled, and ${WHAT_IS_MISSING[missing]}; give all machines one secret, or run "ctl standby approve ${registration}" as root`;
 }
 
 function identityOf({ registration, peerUrls }: StandbyReportRecord): string {

@@ -6,10 +6,10 @@ import type { WalLevel } from '@understudy/wal-level';
 import type { MemberPlan } from '../../bootstrap/decision.js';
 import type { Config } from '../../config/config.js';
 import { admit } from '../../peers/admission.js';
-import { foundersAmong, mergeFounders } from '../../peers/founders.js';
-import { Founding } from '../../peers/founding.js';
+import { BootstrapIdentity } from '../../peers/bootstrap-identity.js';
 import { newIncarnation } from '../../peers/incarnation.js';
 import { acknowledgedTo, IncarnationHistory } from '../../peers/incarnation-history.js';
+import { initialDirectoriesAmong, mergeInitialDirectories } from '../../peers/initial-directories.js';
 import type { PeerPort } from '../../peers/peer-port.js';
 import { type MemberRejection, rejectionByPeer } from '../../peers/rejection.js';
 import { type Logger, libraryLogger } from '../../telemetry/logger.js';
@@ -44,7 +44,7 @@ export function openMemberTransport(
   { logger, peerPort, onRejected }: MemberTransportDeps,
   { electionTimeoutMs }: Config,
   { log, plan, state, peerTimings, node, configIndex }: TransportSource,
-): { readonly transport: WsTransport; readonly incarnation: Incarnation; readonly founding: Founding } {
+): { readonly transport: WsTransport; readonly incarnation: Incarnation; readonly founding: BootstrapIdentity } {
   const { memberId, clusterId, directoryId, bootCount } = log.identity;
   const { connect, lookup, tls } = peerPort.dial;
   const claim = newIncarnation(log);
@@ -53,14 +53,14 @@ export function openMemberTransport(
     published: (member) => state.members.get(member)?.life ?? null,
     acknowledged: (member) => acknowledgedTo(node(), member),
   });
-  const founding = new Founding(
+  const founding = new BootstrapIdentity(
     {
       own: log.identity,
       hasLeft: (member) => hasLeft(member, state),
       onWiped: () => onRejected('other-directory'),
-      onOtherFounding: (member) => logger.error({ member: formatId(member) }, OTHER_FOUNDING),
+      onOtherBootstrap: (member) => logger.error({ member: formatId(member) }, OTHER_FOUNDING),
     },
-    mergeFounders(plan.founders ?? {}, foundersAmong(state.members.list())),
+    mergeInitialDirectories(plan.founders ?? {}, initialDirectoriesAmong(state.members.list())),
   );
   const host = { plan, state, witness: history, founding };
   const transport = new WsTransport(
@@ -69,7 +69,10 @@ export function openMemberTransport(
       configIndex,
       founding: () => founding.text,
       admit: (hello) =>
-        admit({ ...host, configIndex: configIndex(), leader: node().leader, usersOn: state.mvcc.auth.enabled }, hello),
+        admit(
+          { ...host, configIndex: configIndex(), leader: node().leader, authEnabled: state.mvcc.auth.enabled },
+          hello,
+        ),
       onGreeted: (hello) => {
         history.greeted(hello);
         founding.greeted(hello);

@@ -27,7 +27,7 @@ import type { MemberPlan } from '../../bootstrap/decision.js';
 import type { Config } from '../../config/config.js';
 import { DEFAULTS } from '../../config/defaults.js';
 import type { Environment } from '../../environment.js';
-import type { Founding } from '../../peers/founding.js';
+import type { BootstrapIdentity } from '../../peers/bootstrap-identity.js';
 import { knownPeers } from '../../peers/known-peers.js';
 import type { PeerBackend, PeerPort } from '../../peers/peer-port.js';
 import { REGISTER_PATH } from '../../peers/peer-routes.js';
@@ -66,7 +66,7 @@ export interface OpenMember {
   readonly directoryId: string;
   /** The incarnation of this run. */
   readonly life: Incarnation;
-  readonly founding: Founding;
+  readonly founding: BootstrapIdentity;
   readonly node: MemberNode;
   readonly state: ReplicatedState;
   readonly log: WalLevel;

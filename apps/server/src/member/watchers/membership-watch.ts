@@ -6,8 +6,8 @@ import { type KnownMembersFile, knownMembers } from '@understudy/data-dir';
 import type { RaftNode } from '@understudy/raft-node';
 import { type ApplyResult, hasLeft, type ReplicatedState } from '@understudy/state-machine';
 import type { MemberPlan } from '../../bootstrap/decision.js';
-import { foundersAmong } from '../../peers/founders.js';
-import type { Founding } from '../../peers/founding.js';
+import type { BootstrapIdentity } from '../../peers/bootstrap-identity.js';
+import { initialDirectoriesAmong } from '../../peers/initial-directories.js';
 import { knownPeers } from '../../peers/known-peers.js';
 import { PeerAddresses } from '../../peers/peer-addresses.js';
 
@@ -16,7 +16,7 @@ export interface MembershipWatchDeps {
   readonly node: Pick<RaftNode<ApplyResult, object>, 'on' | 'setPeerAddresses'>;
   readonly state: Pick<ReplicatedState, 'on' | 'emit' | 'flush' | 'members' | 'confState' | 'durable'>;
   readonly knownFile: Pick<KnownMembersFile, 'keep'>;
-  readonly founding: Pick<Founding, 'founders' | 'learn'>;
+  readonly founding: Pick<BootstrapIdentity, 'founders' | 'learn'>;
 }
 
 export class MembershipWatch {
@@ -59,7 +59,7 @@ export class MembershipWatch {
     const members = state.members.list();
     this.#met = [];
     this.#updatePeers();
-    founding.learn(foundersAmong(members));
+    founding.learn(initialDirectoriesAmong(members));
     knownFile.keep({ ...knownMembers(plan.memberId, members, state.confState), founders: founding.founders });
   }
 

@@ -1,6 +1,6 @@
 /**
  * Records who gave a command. The member that got the call does so, since only it knows the caller. A command that was
- * refused, or that changed nothing, leaves no event: programs repeat some until they are accepted.
+ * refused, or that changed nothing, leaves no event: programs retry some until they are accepted.
  */
 import { setTimeout } from 'node:timers/promises';
 import { type ServiceTable, toRpcError } from '@understudy/rpc-server';

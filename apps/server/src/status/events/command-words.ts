@@ -84,7 +84,7 @@ const WORDS: ReadonlyMap<string, Words<object>> = new Map([
     ),
   ),
   row(DepartureService.methods.leave, ({ id }, { id: own, state }) => {
-    // Its caller repeats it until the member has left.
+    // Its caller retries it until the member has left.
     if (state.ladder.leaveOf(id) !== undefined || state.members.get(id) === undefined) return undefined;
     return { ...say('leave', 'leave', nameById(state, id)), removesSelf: id === own };
   }),

@@ -11,7 +11,7 @@ export type NewEvent = Pick<EventRecord, 'kind' | 'type' | 'text'> &
 
 const MAX_WAITING = 50;
 const RETRY_MS = 500;
-/** In bytes. With these, the whole ring fits one message. */
+/** The size limits, in bytes. With these, the whole ring fits one message. */
 const MAX_TEXT = 600;
 const MAX_DETAIL = 300;
 const MAX_NAME = 128;
@@ -58,7 +58,7 @@ export class EventRecorder {
       try {
         await member.propose(commands.recordEvents, { events }, call);
       } catch (error) {
-        member.logger.debug({ err: error }, 'events were not written down yet');
+        member.logger.debug({ err: error }, 'could not store events yet');
         return;
       }
       this.#waiting = this.#waiting.filter((event) => !events.includes(event));

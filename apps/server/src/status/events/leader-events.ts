@@ -1,6 +1,6 @@
 /**
- * The events that a leader records: its election, its decisions, members that fall silent or answer again, and the
- * alarms of the store. Every member follows the last two in its tables, so a new leader repeats none.
+ * The events that a leader records: its election, its decisions, members that become unreachable or answer again, and
+ * the alarms of the store. Every member follows the last two in its tables, so a new leader repeats none.
  */
 import { describeFault, type MemberView } from '@understudy/membership';
 import type { ReplicatedState } from '@understudy/state-machine';
@@ -22,7 +22,7 @@ export function recordLeaderEvents(member: Member, { executor }: Ladder, recorde
   };
   executor.decisions.onDecision = (decision) => void recorder.record(decisionEvent(decision));
   followElections(member, recorder);
-  const silences = followSilences(state, () => (node.isLeader ? executor.view().members : []));
+  const silences = followOutages(state, () => (node.isLeader ? executor.view().members : []));
   state.on('ladder', () => record(silences()));
   const alarms = followAlarms(state);
   repeat(member, Math.max(ALARM_CHECK_MS, member.config.heartbeatIntervalMs), () => record(alarms()));
@@ -50,7 +50,7 @@ function followElections({ id, node, state, config }: Member, recorder: EventRec
 }
 
 /** The returned function gives the changes since its last call. `seen` are the members as this leader sees them now. */
-function followSilences(state: ReplicatedState, seen: () => readonly MemberView[]): () => NewEvent[] {
+function followOutages(state: ReplicatedState, seen: () => readonly MemberView[]): () => NewEvent[] {
   const hasStarted = (id: number): boolean => (state.members.get(id)?.directoryId ?? '') !== '';
   const quiet = (): number[] =>
     state.ladder.silences.flatMap(({ id, quietForMs }) => (quietForMs !== null && hasStarted(id) ? [id] : []));
@@ -64,7 +64,7 @@ function followSilences(state: ReplicatedState, seen: () => readonly MemberView[
     silences = state.ladder.silences;
     const members = new Map(seen().map((member) => [member.id, member]));
     const before = down;
-    // A member that was only slow to start answers by the time that its silence is in the log.
+    // A member that was only slow to start answers by the time that its outage is in the log.
     down = quiet().filter((id) => before.includes(id) || members.get(id)?.answers !== true);
     const fallen = down.filter((id) => !before.includes(id));
     const risen = before.filter((id) => !down.includes(id) && hasStarted(id));

@@ -124,7 +124,7 @@ export class LeaderState {
   }
 }
 
-/** Those that are about to be used, or that need an operator, come first. */
+/** Standbys that are about to be used, or that need an operator, come first. */
 function byUrgency(a: StandbyEntry, b: StandbyEntry): number {
   const rank = ({ reserved, untrusted, connected }: StandbyEntry): number =>
     reserved ? 0 : untrusted !== undefined ? 1 : connected ? 2 : 3;

@@ -20,11 +20,11 @@ import { SAMPLES_KEPT } from './sampler.js';
 const ANSWER_MS = 1000;
 /** Each member is asked at most so often: a little less than the interval of the feed. */
 const AGAIN_MS = 800;
-/** Of so many members, so that a message stays small. */
+/** The most members whose series are sent, so that a message stays small. */
 const MAX_SERIES = 12;
 
 class Contact {
-  /** Of the last question that has ended; undefined before the first. */
+  /** Whether the last completed request was answered; undefined before the first. */
   answers: boolean | undefined;
   answeredAtMs: number | null = null;
   askedAtMs = Number.NEGATIVE_INFINITY;
@@ -37,7 +37,7 @@ export class MemberReports {
   readonly #member: Member;
   readonly #peers: LeaderCalls;
   readonly #own: (request: ReportRequest) => Promise<ReportResponse>;
-  /** Of the present members: this one, the voters, then the rest. */
+  /** The contacts with the current members: this one, the voters, then the rest. */
   #contacts = new Map<number, Contact>();
 
   constructor(member: Member, peers: LeaderCalls, own: (request: ReportRequest) => Promise<ReportResponse>) {

@@ -15,7 +15,7 @@ export interface OwnReportDeps {
 }
 
 const MEASURE_EVERY_MS = 5000;
-/** A disk that hangs must not silence the report: it has the last figures then. */
+/** A disk that hangs must not block the report: it has the last figures then. */
 const DISK_WAIT_MS = 100;
 
 export class OwnReport {

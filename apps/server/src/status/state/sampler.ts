@@ -6,7 +6,7 @@ import { repeat } from '../../member/repeat.js';
 const STEP_MS = 2000;
 export const SAMPLES_KEPT = 300;
 /** How late a sample may be taken. */
-const LOOK_MS = 100;
+const CHECK_INTERVAL_MS = 100;
 
 export class Sampler {
   readonly #member: Member;
@@ -18,7 +18,7 @@ export class Sampler {
   constructor(member: Member) {
     this.#member = member;
     this.#totals = { ...member.metrics.operations.totals };
-    repeat(member, Math.max(LOOK_MS, member.config.heartbeatIntervalMs), () => {
+    repeat(member, Math.max(CHECK_INTERVAL_MS, member.config.heartbeatIntervalMs), () => {
       if (stepOfNow() !== this.#step) this.#take();
     });
   }

@@ -108,7 +108,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   }),
   resume: (model) => ({
     ok: true,
-    text: 'the automation goes on',
+    text: 'the automation resumes',
     model: { ...model, policy: { ...model.policy, paused: false } },
   }),
 };
@@ -123,7 +123,7 @@ export function tryCommand(model: Model, command: WhatIfCommand, options: CheckO
 function add(model: Model, command: WhatIfCommand, options: CheckOptions): Tried {
   const role = ROLES.find((known) => known === (command.role || 'join'));
   if (role === undefined) throw invalid(`there is no role ${quoted(command.role)}; there are ${ROLES.join(', ')}`);
-  if (command.promote !== '' && role !== 'learner') throw invalid(`a ${role} is not asked how it is promoted`);
+  if (command.promote !== '' && role !== 'learner') throw invalid(`a ${role} takes no promotion setting`);
   const machine = newcomer(model, command, command.machine);
   const check = checkAddMember(
     model,

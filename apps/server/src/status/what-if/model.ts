@@ -15,7 +15,7 @@ import type { ConfState } from '@understudy/raft-core';
 import { formatId, type Tables } from '@understudy/state-machine';
 
 export interface ModelMember extends MemberView {
-  /** Of its machine, through all roles. */
+  /** The key of the machine, which stays the same through all roles. */
   readonly key: string;
   /** When it has caught up, if it answers. */
   readonly inSyncAtMs: number;

@@ -1,6 +1,6 @@
 /** Plays the planner forward on a model, and notes each step with the failure tolerance after it. Pure. */
 
-import { type Hold, pickTransferTarget, plan, slack } from '@understudy/membership';
+import { type Hold, pickTransferTarget, plan, shortenLabels, slack } from '@understudy/membership';
 import type { TimelineMachine, TimelineStep } from '@understudy/protocol';
 import { failureTolerance } from '../../ladder/api/ladder-service.js';
 import { carryOut } from './carry-out.js';
@@ -22,6 +22,8 @@ export class Timeline {
   holds: readonly Hold[] = [];
   #model: Model;
   readonly #beganMs: number;
+  /** The names of all machines so far, by member id or registration. */
+  readonly #names = new Map<number, string>();
 
   /** `named` are the machines that must take part, however many standbys there are. */
   constructor(model: Model, named: readonly Machine[], failing: readonly Machine[]) {
@@ -42,13 +44,23 @@ export class Timeline {
     return slack({ ...this.#model, members }) >= 0;
   }
 
+  /** Refers to machines by name alone: the ids of future members are made up, and a step has each machine's key. */
+  withNames(text: string): string {
+    return shortenLabels(
+      text,
+      [...this.#names].map(([id, name]) => ({ id, name })),
+    );
+  }
+
   note(type: string, text: string, model: Model): void {
+    for (const { id, name } of model.members) this.#names.set(id, name);
+    for (const { registrationId, name } of model.standbys) this.#names.set(registrationId, name);
     this.#model = model;
     const voters = model.members.filter(({ role }) => role === 'voter');
     this.steps.push({
       afterMs: Math.round(model.nowMs - this.#beganMs),
       type,
-      text: withoutIds(text),
+      text: this.withNames(text),
       failureTolerance: failureTolerance(model),
       voters: voters.length,
       answeringVoters: voters.filter(({ answers }) => answers).length,
@@ -60,10 +72,10 @@ export class Timeline {
   fail(machines: readonly Machine[]): void {
     const keys = new Set(machines.map(({ key }) => key));
     const { members, standbys, nowMs, leaderId, electionTimeoutMs } = this.#model;
-    const silent = { answers: false, fault: null, lost: false };
+    const unreachable = { answers: false, fault: null, lost: false };
     const failed: Model = {
       ...this.#model,
-      members: members.map((one) => (keys.has(one.key) ? { ...one, ...silent } : one)),
+      members: members.map((one) => (keys.has(one.key) ? { ...one, ...unreachable } : one)),
       standbys: standbys.map((one) =>
         keys.has(one.key) && one.connected ? { ...one, connected: false, lastSeenMs: nowMs } : one,
       ),
@@ -81,7 +93,7 @@ export class Timeline {
     this.note('election', `the others elect a leader, such as ${labelOf(leader)}`, withLeader(elected, leader.id));
   }
 
-  /** Until nothing more would happen. False if it was cut short. */
+  /** Runs the planner until nothing more would happen. Returns false if it reached a limit first. */
   play(): boolean {
     for (let plans = 0; plans < MAX_PLANS && this.steps.length < MAX_STEPS; plans++) {
       if (!this.hasQuorum) {
@@ -111,18 +123,13 @@ export class Timeline {
   }
 }
 
-/** The ids of members to come are made up, and a step has the key of each machine. */
-export function withoutIds(text: string): string {
-  return text.replace(/(?<=\S) \([0-9a-f]{16}\)/g, '');
-}
-
 function machineOf({ leaderId }: Model, machine: Machine): TimelineMachine {
   const { key, name, zone } = machine;
   if (!isMember(machine)) return { key, name, zone, role: 'standby', up: machine.connected };
   return { key, name, zone, role: machine.id === leaderId ? 'leader' : machine.role, up: machine.answers };
 }
 
-/** Of many standbys, those that the planner could choose, and a few others. */
+/** Limits the standbys to those that the planner could choose, and a few others. */
 function takingPart(
   all: readonly ModelStandby[],
   named: readonly Machine[],

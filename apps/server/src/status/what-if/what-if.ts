@@ -11,14 +11,14 @@ import { machineNamed, machinesIn } from './machines.js';
 import { type Model, modelOf } from './model.js';
 import { summaryOf } from './summary.js';
 import { withPolicy } from './table-changes.js';
-import { Timeline, withoutIds } from './timeline.js';
+import { Timeline } from './timeline.js';
 
 export interface WhatIfDeps {
   readonly member: Member;
   readonly ladder: Ladder;
 }
 
-/** At which a new member is assumed to copy the state, unless the rate of learners is limited to less. */
+/** The rate at which a new member is assumed to copy the state, unless the rate of learners is limited to less. */
 const COPY_BYTES_PER_SECOND = 32 * 1024 * 1024;
 const MAX_WORDS = 1000;
 
@@ -55,7 +55,7 @@ export function whatIf(deps: WhatIfDeps, request: WhatIfRequest): WhatIfResponse
     const given = tryCommand(timeline.model, command, { strict: deps.member.config.strictReconfigCheck });
     if (!timeline.hasQuorum) refusal = 'there would be no leader to carry it out';
     else if (given.ok) timeline.note('command', given.text, given.model);
-    else refusal = withoutIds(given.text);
+    else refusal = timeline.withNames(given.text);
   }
   const isComplete = timeline.play();
   return answer(deps.member, timeline, refusal, isComplete);
@@ -89,7 +89,7 @@ function answer(member: Member, timeline: Timeline, refusal: string, isComplete:
     steps,
     holds: timeline.holds.map((hold) => ({
       ...holdMessage(hold, model.nowMs),
-      text: withoutIds(hold.text),
+      text: timeline.withNames(hold.text),
       waitMs: 0,
     })),
     lowestTolerance: Math.min(...counted.map(({ failureTolerance }) => failureTolerance)),

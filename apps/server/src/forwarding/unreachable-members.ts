@@ -8,12 +8,12 @@ import { dialDeadline, type ForwardOptions } from '@understudy/rpc-server';
 import type { Dial } from '../net/dial.js';
 
 /** How long a former leader has to show that it is still there. */
-export const SIGN_OF_LIFE_MS = 700;
+export const LIVENESS_TIMEOUT_MS = 700;
 
 type Connection = Parameters<NonNullable<ForwardOptions['onConnection']>>[1];
 
-export class SilentMembers {
-  /** By the origin of the member. */
+export class UnreachableMembers {
+  /** The open connections, by the origin of the member. */
   readonly #connections = new Map<string, Set<Connection>>();
 
   track({ origin }: URL, connection: Connection): void {
@@ -29,23 +29,23 @@ export class SilentMembers {
   cutExcept(leaderUrl: string | undefined, dial: Dial): void {
     for (const [origin, open] of this.#connections) {
       if (leaderUrl !== undefined && origin === new URL(leaderUrl).origin) continue;
-      void isSilent(origin, dial).then((silent) => {
-        if (silent) for (const connection of [...open]) connection.destroy();
+      void isUnreachable(origin, dial).then((unreachable) => {
+        if (unreachable) for (const connection of [...open]) connection.destroy();
       });
     }
   }
 }
 
 /** A refusal is a sign of life: a member that stops takes no connection, and still answers its open calls. */
-function isSilent(origin: string, { tls, connect, lookup }: Dial): Promise<boolean> {
+function isUnreachable(origin: string, { tls, connect, lookup }: Dial): Promise<boolean> {
   return new Promise((resolve) => {
-    const end = (silent: boolean): void => {
+    const end = (unreachable: boolean): void => {
       deadline.cancel();
-      resolve(silent);
+      resolve(unreachable);
       probe.destroy();
     };
     // If this process was blocked, the answer may have arrived already: the socket is read first.
-    const deadline = dialDeadline(SIGN_OF_LIFE_MS, () => setImmediate(end, true), lookup);
+    const deadline = dialDeadline(LIVENESS_TIMEOUT_MS, () => setImmediate(end, true), lookup);
     const through = connect === undefined ? { agent: false } : { createConnection: connect };
     const options = { ...tls, ...through, lookup: deadline.lookup };
     const probe = (origin.startsWith('https:') ? requestHttps : requestHttp)(`${origin}/version`, options);

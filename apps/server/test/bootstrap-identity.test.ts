@@ -1,21 +1,21 @@
 import { type ClusterReport, formatId } from '@understudy/state-machine';
 import { describe, expect, it, vi } from 'vitest';
+import { BootstrapIdentity } from '../src/peers/bootstrap-identity.js';
 import { bareReport, memoryHeaders, memoryInHeaders } from '../src/peers/cluster-memory.js';
-import type { Founders } from '../src/peers/founders.js';
-import { Founding } from '../src/peers/founding.js';
-import { reportsToFollow, withFounders } from '../src/peers/own-cluster.js';
+import type { InitialDirectories } from '../src/peers/initial-directories.js';
+import { reportsToFollow, withInitialDirectories } from '../src/peers/own-cluster.js';
 
 const directory = (letter: string): string => letter.repeat(32);
 /** The directories of members 1, 2, …; a dash for one that is not known. */
-const founders = (letters: string): Founders =>
+const founders = (letters: string): InitialDirectories =>
   Object.fromEntries(
     [...letters].flatMap((letter, at) => (letter === '-' ? [] : [[formatId(at + 1), directory(letter)]])),
   );
 
 function memberOf(memberId: number, letter: string, known: string, removed: readonly number[] = []) {
   const own = { memberId, directoryId: directory(letter) };
-  const deps = { own, hasLeft: (id: number) => removed.includes(id), onWiped: vi.fn(), onOtherFounding: vi.fn() };
-  const founding = new Founding(deps, founders(known));
+  const deps = { own, hasLeft: (id: number) => removed.includes(id), onWiped: vi.fn(), onOtherBootstrap: vi.fn() };
+  const founding = new BootstrapIdentity(deps, founders(known));
   return { ...deps, founding, hello: { ...own, founding: founding.text } };
 }
 
@@ -34,7 +34,7 @@ describe('two foundings with the same ids', () => {
     const old = survivor();
     const { hello } = memberOf(9, 'f', 'de-');
     expect([old.founding.objection(hello), old.founding.objection(hello)]).toEqual(['wrong-cluster', 'wrong-cluster']);
-    expect(old.onOtherFounding.mock.calls).toEqual([[9]]);
+    expect(old.onOtherBootstrap.mock.calls).toEqual([[9]]);
   });
 
   it('neither stops the other if all machines were in both, or if the second has removed the survivor', () => {
@@ -67,7 +67,7 @@ describe('a standby', () => {
   const own = report(7, { founders: founders('abc') });
 
   it('does not follow another founding, also after messages that name no founders', () => {
-    const later = withFounders(own, report(7, { appliedIndex: 9 }));
+    const later = withInitialDirectories(own, report(7, { appliedIndex: 9 }));
     expect(reportsToFollow(later, [report(7, { founders: founders('d') }), report(8, {}), own])).toEqual([own]);
   });
 

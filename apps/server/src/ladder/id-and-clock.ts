@@ -1,15 +1,15 @@
 /** Values that make a change unique: ids that were never used, and the time of the change. */
 import { type MemberTable, randomId } from '@understudy/state-machine';
-export interface Marks {
+export interface IdAndClock {
   readonly newId: () => number;
   /** Milliseconds since 1970. */
   readonly epochMs: () => number;
 }
 
-export const MARKS: Marks = { newId: randomId, epochMs: () => Date.now() };
+export const SYSTEM_ID_AND_CLOCK: IdAndClock = { newId: randomId, epochMs: () => Date.now() };
 
 /** An id that no member has or had. */
-export function unusedId(members: MemberTable, { newId }: Marks): number {
+export function unusedId(members: MemberTable, { newId }: IdAndClock): number {
   let id = newId();
   while (members.get(id) !== undefined || members.wasRemoved(id)) id = newId();
   return id;
