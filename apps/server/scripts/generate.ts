@@ -1,18 +1,20 @@
 /**
- * `npm run generate:flags`: writes the type `ServerOptions` and the tables of docs/flags.md from the flag definitions.
+ * `npm run generate:flags`: writes the option and setting types and the tables of docs/flags.md from the flag table.
  * With `--check` it writes nothing, and fails if a file is out of date.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { defaultOf, type Flag, type FlagGroup, formatValue, helpOf, optionNameOf } from '../src/config/flags/flag.js';
+import { type Flag, type FlagGroup, formatValue, helpOf, optionNameOf } from '../src/config/flags/flag.js';
 import { FLAG_GROUPS } from '../src/config/flags/flag-groups.js';
-import { FLAGS } from '../src/config/flags/flag-names.js';
+import { DIRECT_FLAGS, FLAGS } from '../src/config/flags/flag-names.js';
 import { OTHER_ETCD_FLAGS, type OtherEtcdFlag } from '../src/config/flags/other-etcd-flags.js';
 import { namingOptions } from '../src/config/option-names.js';
 
 const PAGE = join(import.meta.dirname, '../../../docs/flags.md');
 const OPTIONS = join(import.meta.dirname, '../src/config/server-options.ts');
+const SETTINGS = join(import.meta.dirname, '../src/config/flag-settings.ts');
+const HEADER = '// Generated from flags/ by `npm run generate:flags`. Do not edit.';
 const BEGIN = '<!-- flags -->\n';
 const END = '<!-- end of flags -->';
 const WRITTEN_DEFAULT = / \(default: (.*)\)$/;
@@ -28,6 +30,7 @@ Each may have the values that ask for what the server does anyway. Any other val
 const { check } = parseArgs({ options: { check: { type: 'boolean' } } }).values;
 update(PAGE, flagsPage());
 update(OPTIONS, optionsSource());
+update(SETTINGS, settingsSource());
 
 function update(path: string, content: string): void {
   if (readFileSync(path, 'utf8') === content) return;
@@ -48,7 +51,7 @@ function flagsPage(): string {
 }
 
 function optionsSource(): string {
-  return `// Generated from flags/ and defaults.ts by \`npm run generate:flags\`. Do not edit.
+  return `${HEADER}
 import type { PolicySettings } from '@understudy/membership';
 
 /** The flags of the command, in camel case. The name of a time ends with its unit. */
@@ -57,8 +60,24 @@ ${FLAGS.flatMap((flag) => (flag.flagOnly ? [] : field(flag))).join('')}}
 `;
 }
 
+function settingsSource(): string {
+  const setting = (flag: Flag): string =>
+    `  readonly ${optionNameOf(flag)}${flag.default === undefined ? '?' : ''}: ${typeOf(flag)};\n`;
+  const defaulted = FLAGS.filter((flag) => flag.default !== undefined);
+  return `${HEADER}
+
+/** The options that are copied to \`Config\` unchanged. \`ServerOptions\` documents them. */
+export interface FlagSettings {
+${DIRECT_FLAGS.map(setting).join('')}}
+
+/** The options that have a fixed default. */
+export type DefaultedOption =
+${defaulted.map((flag) => `  | '${optionNameOf(flag)}'`).join('\n')};
+`;
+}
+
 function field(flag: Flag): string {
-  const [meaning = '', written = JSON.stringify(defaultOf(flag))] = flag.help.split(WRITTEN_DEFAULT);
+  const [meaning = '', written = JSON.stringify(flag.default)] = flag.help.split(WRITTEN_DEFAULT);
   const sentences = [
     namingOptions(
       meaning.replace(/; (also --|the flag also).*/, '').replace(/^(?!etcd|stderr)./, (letter) => letter.toUpperCase()),
@@ -83,7 +102,7 @@ function section({ heading, flags }: FlagGroup): string {
 
 function row(flag: Flag): string {
   const [meaning, written] = helpOf(flag).split(WRITTEN_DEFAULT);
-  const fallback = defaultOf(flag);
+  const fallback = flag.default;
   const value = fallback === undefined ? (written ?? '') : `\`${formatValue(flag, fallback)}\``;
   return `| \`--${flag.name}\` | ${value} | ${meaning?.replaceAll('|', '\\|')} |\n`;
 }

@@ -12,7 +12,7 @@ export {
 } from '@understudy/data-dir';
 export type { HttpAnswer, HttpRequest, HttpRoute } from '@understudy/rpc-server';
 export { parseCommandLine } from './config/command-line.js';
-export { type Config, resolveConfig } from './config/config.js';
+export { resolveConfig } from './config/config.js';
 export {
   type DiscoveredHosts,
   /** @deprecated Use `DiscoveredHosts`. */
@@ -21,6 +21,7 @@ export {
   /** @deprecated Use `discoverHosts`. */
   discoverHosts as lookAround,
 } from './config/discovered-hosts.js';
+export type { PublicConfig as Config } from './config/public-config.js';
 export type { ServerOptions } from './config/server-options.js';
 export { type Environment, systemEnvironment } from './environment.js';
 export type { ReplicaSet } from './ladder/replica-set.js';

@@ -5,7 +5,7 @@
 import { ConfigError, DiskFullError } from '@understudy/data-dir';
 import { addressWarnings } from './config/address-warnings.js';
 import { type ParsedCommandLine, parseCommandLine } from './config/command-line.js';
-import { type Config, resolveConfig } from './config/config.js';
+import { type Config, resolveFlags } from './config/config.js';
 import { discoverOwnHost } from './config/discovered-hosts.js';
 import { namingVariables, TRACE_VARIABLE } from './config/environment.js';
 import { refuseForgottenData } from './config/forgotten-directory.js';
@@ -27,7 +27,7 @@ export interface Launcher {
 
 async function configOf({ flags, etcdVariables }: ParsedCommandLine & { kind: 'run' }): Promise<Config> {
   try {
-    return resolveConfig(flags, process.stderr.isTTY === true, await discoverOwnHost(flags));
+    return resolveFlags(flags, process.stderr.isTTY === true, await discoverOwnHost(flags));
   } catch (error) {
     throw error instanceof ConfigError ? namingVariables(error, etcdVariables) : error;
   }

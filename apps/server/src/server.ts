@@ -68,7 +68,7 @@ export class Server {
     this.#config = config;
     this.#statefulSet = config.statefulSet ? new StatefulSet(shared, config.statefulSet) : null;
     this.replicaSet = deps.replicaSet ?? this.#statefulSet ?? undefined;
-    this.isOrchestrated = config.leaveOnStop === true || this.replicaSet !== undefined;
+    this.isOrchestrated = config.leaveOnStop || this.replicaSet !== undefined;
     this.#gate = new RolloutGate({
       whyNotServing: () => this.#whyNotServing(),
       cluster: () => ports.client.cluster,

@@ -1,8 +1,9 @@
 /** Starts a server. Its ports are bound first, so that no data is touched if one is in use. */
 import { ConfigError, refuseEtcdDirectory } from '@understudy/data-dir';
 import { type HttpRoute, PortError } from '@understudy/rpc-server';
-import type { Config } from './config/config.js';
+import { type Config, completeConfig } from './config/config.js';
 import { withOptionNames } from './config/option-names.js';
+import type { PublicConfig } from './config/public-config.js';
 import { type Environment, systemEnvironment } from './environment.js';
 import type { ReplicaSet } from './ladder/replica-set.js';
 import { Ports } from './modes/ports.js';
@@ -31,9 +32,9 @@ export interface ServerDeps {
  */
 export function startServer(options: StartOptions): Promise<ListeningServer>;
 /** The same, with the result of `resolveConfig`. Errors name flags. */
-export function startServer(deps: ServerDeps, config: Config): Promise<RunningServer>;
-export async function startServer(first: StartOptions | ServerDeps, given?: Config): Promise<ListeningServer> {
-  if (given !== undefined) return openServer(first as ServerDeps, given);
+export function startServer(deps: ServerDeps, config: PublicConfig): Promise<RunningServer>;
+export async function startServer(first: StartOptions | ServerDeps, given?: PublicConfig): Promise<ListeningServer> {
+  if (given !== undefined) return openServer(first as ServerDeps, completeConfig(given));
   try {
     const { logger, config } = await resolveStart(first);
     const server = await openServer({ ...first, logger }, config);

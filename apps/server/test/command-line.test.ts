@@ -6,13 +6,13 @@ import { ConfigError } from '@understudy/data-dir';
 import { lacks } from '@understudy/testbed';
 import { afterAll, describe, expect, it } from 'vitest';
 import { parseCommandLine } from '../src/config/command-line.js';
-import { type Config, resolveConfig } from '../src/config/config.js';
+import { type Config, resolveFlags } from '../src/config/config.js';
 import { namingVariables } from '../src/config/environment.js';
 
 function configOf(argv: readonly string[], env: Readonly<Record<string, string>> = {}): Config {
   const parsed = parseCommandLine(argv, env, '0.0.0');
   if (parsed.kind !== 'run') throw new Error('not a run');
-  return resolveConfig(parsed.flags, false);
+  return resolveFlags(parsed.flags, false);
 }
 
 describe('command line', () => {

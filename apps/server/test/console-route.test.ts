@@ -69,7 +69,7 @@ describe('the route of the console', () => {
 
   it('gives way to the route of a program, and to --console=false', () => {
     const own: HttpRoute = () => ({});
-    expect(withConsole({ '/console': own }, {}, () => [])).toEqual({ '/console': own });
+    expect(withConsole({ '/console': own }, { console: true }, () => [])).toEqual({ '/console': own });
     expect(withConsole(undefined, { console: false }, () => [])).toBeUndefined();
   });
 });
@@ -77,7 +77,7 @@ describe('the route of the console', () => {
 describe('the origins of other machines', () => {
   const urls = { listenClientUrls: [], advertiseClientUrls: ['http://n1:2379'], listenMetricsUrls: [] };
   const accepts = (origin: string, console = true): boolean =>
-    hostGuard({ ...urls, hostWhitelist: [], corsOrigins: [], console }, () => [
+    hostGuard({ ...urls, listenClientHttpUrls: [], hostWhitelist: [], corsOrigins: [], console }, () => [
       'https://N2:2379',
       'http://127.0.0.1:2381',
     ]).check('n1:2379', origin).ok;

@@ -18,7 +18,7 @@ it.for([
 it('the free space is measured again when it is asked for', async () => {
   const disk = new MemoryDisk();
   disk.files.capacityBytes = 100;
-  const { freeBytes } = logBounds({ quotaBackendBytes: MIB }, disk, '/');
+  const { freeBytes } = logBounds({ maxLogBytes: 0, quotaBackendBytes: MIB }, disk, '/');
   await expect.poll(freeBytes).toBe(100);
   await disk.allocate('/other', 30);
   await expect.poll(freeBytes).toBe(70);

@@ -12,7 +12,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import type { MemberPlan } from '../src/bootstrap/decision.js';
 import type { StoredIdentity } from '../src/bootstrap/restart.js';
 import { parseCommandLine } from '../src/config/command-line.js';
-import { type Config, resolveConfig } from '../src/config/config.js';
+import { type Config, resolveFlags } from '../src/config/config.js';
 import { askCluster } from '../src/peers/discovery.js';
 import { planRestart, planStart } from '../src/testing/released-plans.js';
 
@@ -26,7 +26,7 @@ function configOf(...flags: string[]): Config {
   const usual = ['--name=n1', `--listen-peer-urls=${URLS.n1}`, `--initial-cluster=${INITIAL.join(',')}`];
   const parsed = parseCommandLine([...usual, ...flags], {}, '0.0.0');
   if (parsed.kind !== 'run') throw new Error('not a run');
-  return resolveConfig(parsed.flags, false);
+  return resolveFlags(parsed.flags, false);
 }
 
 const EXISTING = '--initial-cluster-state=existing';

@@ -2,7 +2,6 @@
 import { ConfigError } from '@understudy/data-dir';
 import type { ServiceTableBuilder } from '@understudy/rpc-server';
 import type { Config } from '../config/config.js';
-import { DEFAULTS } from '../config/defaults.js';
 import type { Member } from '../member/member.js';
 import type { Tasks } from '../member/tasks/tasks.js';
 import { Access } from './access.js';
@@ -17,7 +16,7 @@ export function openAuth(member: Member): AuthDeps {
   return {
     member,
     access: new Access(member, openJwt(config), config.authTokenTtlMs),
-    passwords: new PasswordHash(hashCost(config.bcryptCost ?? DEFAULTS.bcryptCost)),
+    passwords: new PasswordHash(hashCost(config.bcryptCost)),
   };
 }
 

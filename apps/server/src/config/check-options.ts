@@ -1,6 +1,6 @@
 /** Checks each option by itself, against the definition of its flag. Options may come from JavaScript or from JSON. */
 import { ConfigError } from '@understudy/data-dir';
-import { defaultOf, type Flag, optionNameOf } from './flags/flag.js';
+import { type Flag, optionNameOf } from './flags/flag.js';
 import { FLAGS } from './flags/flag-names.js';
 import type { ServerOptions } from './server-options.js';
 
@@ -46,7 +46,7 @@ function faultOf(flag: Flag, value: unknown): string | null {
       if (!(isWhole ? Number.isSafeInteger : Number.isFinite)(value))
         return unless(false, isWhole ? 'a whole number' : 'a number');
       const [min, max] = range;
-      if (((value as number) >= min && (value as number) <= max) || value === defaultOf(flag)) return null;
+      if (((value as number) >= min && (value as number) <= max) || value === flag.default) return null;
       return flag.range === undefined ? `${value} is negative` : `${value} is outside ${min}..${max}`;
     }
   }

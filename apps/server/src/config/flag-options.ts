@@ -5,9 +5,8 @@ import { checkOptions } from './check-options.js';
 import type { ParsedFlags } from './command-line.js';
 import { parseDurationMs } from './duration.js';
 import { parseFeatureGates } from './feature-gates.js';
-import { defaultOf, type Flag, formatValue, optionNameOf } from './flags/flag.js';
+import { type Flag, formatValue, optionNameOf } from './flags/flag.js';
 import { FLAGS } from './flags/flag-names.js';
-import { LENIENT_FLAGS } from './flags/lenient-flags.js';
 import type { ServerOptions } from './server-options.js';
 
 /** etcd's other names of levels. Above "error", its process ends. */
@@ -56,12 +55,12 @@ function optionValue(flag: Flag, flags: ParsedFlags): unknown {
 
 /** If etcd starts with a number that is outside the range, the nearest one is used, with a warning. */
 function lenient(flag: Flag, value: number | undefined, flags: ParsedFlags): unknown {
-  const rule = LENIENT_FLAGS[flag.name];
+  const rule = flag.lenient;
   if (value === undefined || rule === undefined || flag.range === undefined) return value;
   const [min, max] = flag.range;
-  if ((value >= min && value <= max) || value === defaultOf(flag)) return value;
-  if (value === 0 && rule.zero !== undefined) return rule.zero === 'default' ? defaultOf(flag) : max;
-  const used = rule.beyond === 'default' ? defaultOf(flag) : Math.min(Math.max(value, min), max);
+  if ((value >= min && value <= max) || value === flag.default) return value;
+  if (value === 0 && rule.zero !== undefined) return rule.zero === 'default' ? flag.default : max;
+  const used = rule.beyond === 'default' ? flag.default : Math.min(Math.max(value, min), max);
   const format = (shown: unknown): string => (flag.kind === 'interval' ? formatValue(flag, shown) : String(shown));
   flags.warn?.(`--${flag.name}: ${format(value)} is outside ${format(min)}..${format(max)}; ${format(used)} is used`);
   return used;

@@ -1,8 +1,8 @@
 /** The flags for automatic compaction. */
 import { ConfigError } from '@understudy/data-dir';
-import type { AutoCompaction } from './config.js';
 import type { FilledOptions } from './defaults.js';
 import { parseDurationMs } from './duration.js';
+import type { AutoCompaction } from './public-config.js';
 
 export function autoCompaction(options: FilledOptions): AutoCompaction {
   const { autoCompactionMode: mode, autoCompactionRetention: text } = options;

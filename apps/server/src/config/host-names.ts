@@ -5,7 +5,7 @@ import type { Config } from './config.js';
 /** The hosts of the URLs that this process listens on and advertises. */
 function ownHosts({
   listenClientUrls,
-  listenClientHttpUrls = [],
+  listenClientHttpUrls,
   advertiseClientUrls,
   listenMetricsUrls,
 }: Pick<Config, 'listenClientUrls' | 'listenClientHttpUrls' | 'advertiseClientUrls' | 'listenMetricsUrls'>): string[] {
@@ -37,6 +37,6 @@ export function hostGuard(
     extraHosts: config.hostWhitelist,
     origins: config.corsOrigins,
     isSibling: (origin) =>
-      config.console !== false && originsOf(machineUrls()).map(withOneLoopback).includes(withOneLoopback(origin)),
+      config.console && originsOf(machineUrls()).map(withOneLoopback).includes(withOneLoopback(origin)),
   });
 }

@@ -5,7 +5,7 @@
  */
 import { ConfigError, type InitialMember, namedMembers } from '@understudy/data-dir';
 import { checkedExpect, isDnsBootstrap } from './bootstrap-flags.js';
-import type { MachineRole } from './config.js';
+import type { MachineRole } from './public-config.js';
 import type { ServerOptions } from './server-options.js';
 
 export interface LocalMember {

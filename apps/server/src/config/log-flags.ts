@@ -1,4 +1,4 @@
-/** The level, format and outputs of the log. */
+/** The format and outputs of the log. */
 import { resolve } from 'node:path';
 import { ConfigError } from '@understudy/data-dir';
 import type { Config } from './config.js';
@@ -7,16 +7,12 @@ import type { FilledOptions } from './defaults.js';
 /** systemd takes standard error to its journal. */
 const STANDARD_ERROR: ReadonlySet<string> = new Set(['default', 'stderr', 'systemd/journal']);
 
-export function logFlags(
-  options: FilledOptions,
-  terminal: boolean,
-): Pick<Config, 'logLevel' | 'logFormat' | 'logOutputs'> {
-  const { logLevel, logFormat: format = terminal ? 'console' : 'json', logOutputs: outputs } = options;
+export function logFlags(options: FilledOptions, terminal: boolean): Pick<Config, 'logFormat' | 'logOutputs'> {
+  const { logFormat: format = terminal ? 'console' : 'json', logOutputs: outputs } = options;
   if (outputs.length > 1 && outputs.includes('default')) {
     throw ConfigError.forFlag('log-outputs', '"default" goes without others');
   }
   return {
-    logLevel,
     logFormat: format === 'json' ? 'json' : 'pretty',
     logOutputs: [...new Set(outputs.map(outputOf))],
   };

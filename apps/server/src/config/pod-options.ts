@@ -8,7 +8,8 @@ import { hostname } from 'node:os';
 import { ConfigError } from '@understudy/data-dir';
 import { withHost } from '../net/address-kinds.js';
 import { systemNames } from '../net/dns/names.js';
-import { CLIENT_PORT, DEFAULTS, PEER_PORT } from './defaults.js';
+import { withDefaults } from './defaults.js';
+import { CLIENT_PORT, PEER_PORT } from './flags/member-flags.js';
 import type { ServerOptions } from './server-options.js';
 import { urlsOf } from './url-flags.js';
 
@@ -64,13 +65,14 @@ export function podOptions(
     listenPeerUrls = [`${scheme(given.peerCertFile, given.peerAutoTls)}://${everywhere}:${PEER_PORT}`],
     listenClientUrls = [`${scheme(given.certFile, given.autoTls)}://${everywhere}:${CLIENT_PORT}`],
   } = given;
+  const { statefulsetVoters, statefulsetAccountDir } = withDefaults(given);
   const statefulSet: StatefulSetConfig = {
     name,
     ordinal: Number(ordinal),
     peerUrl: urlAt(host, listenPeerUrls, 'listen-peer-urls'),
-    maxVoters: checkedVoters(given.statefulsetVoters ?? DEFAULTS.statefulsetVoters),
+    maxVoters: checkedVoters(statefulsetVoters),
     apiUrl: apiUrlIn(facts.env),
-    accountDir: given.statefulsetAccountDir ?? DEFAULTS.statefulsetAccountDir,
+    accountDir: statefulsetAccountDir,
   };
   const options: ServerOptions = {
     ...given,

@@ -1,4 +1,4 @@
-// Generated from flags/ and defaults.ts by `npm run generate:flags`. Do not edit.
+// Generated from flags/ by `npm run generate:flags`. Do not edit.
 import type { PolicySettings } from '@understudy/membership';
 
 /** The flags of the command, in camel case. The name of a time ends with its unit. */
@@ -27,7 +27,7 @@ export interface ServerOptions {
   readonly listenMetricsUrls?: readonly string[];
   /**
    * How long the server goes on serving after SIGTERM or SIGINT, so that a load balancer that is told at the same
-   * time, such as a service of Kubernetes, has dropped it when it stops. From 0 to 600000. Default: 0s.
+   * time, such as a service of Kubernetes, has dropped it when it stops. From 0 to 600000. Default: 0.
    */
   readonly stopDelayMs?: number;
   /** "basic" or "extensive": also how long each gRPC call took, by method. Default: "basic". */

@@ -2,20 +2,18 @@
 import { ConfigError, type ExtraUrls, parseUrls } from '@understudy/data-dir';
 import { isLocalOnly, isLoopback, isOfThisMachine, isWildcard, withHost } from '../net/address-kinds.js';
 import type { Config } from './config.js';
-import { CLIENT_PORT, PEER_PORT } from './defaults.js';
+import { CLIENT_PORT, PEER_PORT } from './flags/member-flags.js';
 import type { ServerOptions } from './server-options.js';
 
-type Urls = Required<
-  Pick<
-    Config,
-    | 'listenClientUrls'
-    | 'listenClientHttpUrls'
-    | 'clientHttpUrlsImplied'
-    | 'listenMetricsUrls'
-    | 'listenPeerUrls'
-    | 'advertiseClientUrls'
-    | 'advertisePeerUrls'
-  >
+type Urls = Pick<
+  Config,
+  | 'listenClientUrls'
+  | 'listenClientHttpUrls'
+  | 'clientHttpUrlsImplied'
+  | 'listenMetricsUrls'
+  | 'listenPeerUrls'
+  | 'advertiseClientUrls'
+  | 'advertisePeerUrls'
 >;
 
 /** For clients of this machine. */

@@ -5,7 +5,6 @@
 import { formatDuration } from '@understudy/membership';
 import { commands, commonVersion, NEWEST_CLUSTER_VERSION, versionsOf } from '@understudy/state-machine';
 import { PROTOCOL_MAX } from '@understudy/transport-ws';
-import { CLUSTER_VERSION_DELAY_MS } from '../config/config.js';
 import type { Member } from '../member/member.js';
 import { repeat } from '../member/repeat.js';
 
@@ -69,7 +68,7 @@ export class VersionRaiser {
     }
     // No member has ever run another release.
     if (latestMs === 0 && !this.#wasHeld) return '';
-    const leftMs = latestMs + (config.clusterVersionDelayMs ?? CLUSTER_VERSION_DELAY_MS) - Date.now();
+    const leftMs = latestMs + config.clusterVersionDelayMs - Date.now();
     if (leftMs > 0) return `members can be downgraded for another ${formatDuration(Math.ceil(leftMs / 1000) * 1000)}`;
     const [unreachable] = this.#unreachable();
     if (unreachable !== undefined) return `${state.members.get(unreachable)?.name} does not answer or is behind`;

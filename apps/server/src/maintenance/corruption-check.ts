@@ -32,7 +32,7 @@ export class CorruptionCheck {
   constructor(
     member: Member,
     peers: Pick<LeaderCalls, 'ask'>,
-    { corruptCheckIntervalMs, compactHashCheckIntervalMs = 0 }: CheckIntervals,
+    { corruptCheckIntervalMs, compactHashCheckIntervalMs }: CheckIntervals,
   ) {
     this.#member = member;
     this.#peers = peers;

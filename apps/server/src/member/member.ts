@@ -16,7 +16,8 @@ import {
   type Refusal,
   type ReplicatedState,
 } from '@understudy/state-machine';
-import type { Config } from '../config/config.js';
+import { type Config, completeConfig } from '../config/config.js';
+import type { PublicConfig } from '../config/public-config.js';
 import type { Logger } from '../telemetry/logger.js';
 import { SLOW_READ_INDEX_MS } from '../telemetry/member-counts.js';
 import type { ServerMetrics } from '../telemetry/metrics.js';
@@ -28,7 +29,7 @@ import { Staleness } from './staleness.js';
 export interface MemberDeps extends MemoryRoomDeps {
   readonly id: number;
   readonly clusterId: number;
-  readonly config: Config;
+  readonly config: PublicConfig;
   readonly node: RaftNode<ApplyResult, object>;
   readonly state: ReplicatedState;
   readonly metrics: ServerMetrics;
@@ -82,7 +83,7 @@ export class Member {
   constructor(deps: MemberDeps) {
     this.id = deps.id;
     this.clusterId = deps.clusterId;
-    this.config = deps.config;
+    this.config = completeConfig(deps.config);
     this.node = deps.node;
     this.state = deps.state;
     this.metrics = deps.metrics;

@@ -7,7 +7,6 @@ import { formatDuration } from '@understudy/membership';
 import { etcdErrorName, RpcError, StatusCode } from '@understudy/protocol';
 import { hasLeft } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
-import { DEFAULTS } from '../config/defaults.js';
 import { MAX_LEAVE_TIMEOUT_MS } from '../ladder/api/departure-service.js';
 import { type ReplicaSet, replicasOf } from '../ladder/replica-set.js';
 import type { Logger } from '../telemetry/logger.js';
@@ -61,7 +60,7 @@ export class OwnDeparture {
   }
 
   get #timeoutMs(): number {
-    return this.#deps.config().leaveTimeoutMs ?? DEFAULTS.leaveTimeoutMs;
+    return this.#deps.config().leaveTimeoutMs;
   }
 
   get #isScaledAway(): boolean {
@@ -78,7 +77,7 @@ export class OwnDeparture {
 
   /** Null if the machine keeps its vote, since it is expected back. */
   async #timeToLeave(): Promise<number | null> {
-    if (this.#deps.config().leaveOnStop === true) return this.#timeoutMs;
+    if (this.#deps.config().leaveOnStop) return this.#timeoutMs;
     const set = this.#deps.replicaSet();
     await set?.refresh?.().catch(() => undefined);
     if (this.#isScaledAway) return this.#timeoutMs;

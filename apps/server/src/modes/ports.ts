@@ -97,11 +97,11 @@ export class Ports {
 
   async #listenForHttp(reserves: Reserves): Promise<readonly string[]> {
     const { logger, environment } = this.#deps;
-    const { listenClientHttpUrls: urls = [], clientHttpUrlsImplied } = this.#config;
+    const { listenClientHttpUrls: urls, clientHttpUrlsImplied } = this.#config;
     try {
       return await this.client.listenAlso(urls, reserves, environment.network.listen);
     } catch (error) {
-      if (!(error instanceof PortError) || clientHttpUrlsImplied !== true) throw error;
+      if (!(error instanceof PortError) || !clientHttpUrlsImplied) throw error;
       logger.warn({ urls }, 'loopback is not served, since its port is taken; give ctl --endpoints');
       return [];
     }

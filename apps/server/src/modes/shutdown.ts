@@ -42,7 +42,7 @@ export class Shutdown {
 
   async stop(): Promise<void> {
     const server = this.#server;
-    const { stopDelayMs = 0 } = server.config;
+    const { stopDelayMs } = server.config;
     if (stopDelayMs > 0) await Promise.race([server.ended, setTimeout(stopDelayMs, undefined, { ref: false })]);
     if (server.isOrchestrated && !server.isStopping) await this.#departure.beforeStop();
     await server.stop();

@@ -2,7 +2,7 @@
 import { ConfigError } from '@understudy/data-dir';
 import { formatId } from '@understudy/state-machine';
 import pino from 'pino';
-import type { LogLevel } from '../config/config.js';
+import type { LogLevel } from '../config/public-config.js';
 import { LogOutput, openLogDestination, type WriteBytes } from './log-output.js';
 import { jsonLine, type LineFormat, prettyLines } from './log-text.js';
 import { withSourceLines } from './source-lines.js';

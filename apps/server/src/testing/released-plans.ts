@@ -5,14 +5,20 @@ import { askUntilDecided, type RetryDeps } from '../bootstrap/decide-start.js';
 import type { MemberPlan, StartPlan } from '../bootstrap/decision.js';
 import { type AskMembers, type StoredIdentity, verifyRestart } from '../bootstrap/restart.js';
 import { otherUrls } from '../bootstrap/sources/flags.js';
-import type { Config } from '../config/config.js';
+import { completeConfig } from '../config/config.js';
+import type { PublicConfig } from '../config/public-config.js';
 
 export interface StartPlanDeps extends RetryDeps {
   readonly ask: AskMembers;
 }
 
 /** Plans a start without a log, by `--initial-cluster` or `--join`. `info` is the standby file. Throws ConfigError. */
-export async function planStart(deps: StartPlanDeps, config: Config, info: StandbyInfo | null): Promise<StartPlan> {
+export async function planStart(
+  deps: StartPlanDeps,
+  given: PublicConfig,
+  info: StandbyInfo | null,
+): Promise<StartPlan> {
+  const config = completeConfig(given);
   const probe = async () => ({ machines: [], reports: await deps.ask(otherUrls(config)) });
   const decision = await askUntilDecided(deps, probe, { hasLog: false, standby: info, isUnused: false }, config);
   if (decision.kind === 'refuse') throw decision.error;
@@ -26,9 +32,9 @@ export async function planStart(deps: StartPlanDeps, config: Config, info: Stand
 /** Plans a start with a log. `known` are the last known members. Throws ConfigError. */
 export function planRestart(
   deps: StartPlanDeps,
-  config: Config,
+  config: PublicConfig,
   stored: StoredIdentity,
   known: MemberPlan['contacts'] = [],
 ): Promise<MemberPlan> {
-  return verifyRestart((urls) => deps.ask(urls), config, stored, known);
+  return verifyRestart((urls) => deps.ask(urls), completeConfig(config), stored, known);
 }

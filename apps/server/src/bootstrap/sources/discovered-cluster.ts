@@ -18,7 +18,7 @@ export interface DiscoveryDeps extends WaitingDeps {
 
 /** To be called when the ports are bound, so that probes are answered while it waits. Throws ConfigError. */
 export async function withDiscovered({ disk, dial, ...waiting }: DiscoveryDeps, config: Config): Promise<Config> {
-  const { discovery = null, srv = null, dataDir } = config;
+  const { discovery, srv, dataDir } = config;
   if (discovery !== null && (await isUnused(dataDir, disk))) {
     return {
       ...config,

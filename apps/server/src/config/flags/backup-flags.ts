@@ -9,6 +9,7 @@ export const BACKUP_FLAGS: FlagGroup = {
       kind: 'text',
       value: 'url',
       own: true,
+      indirect: true,
       help: 'where backups go: file:///DIRECTORY, or s3://BUCKET/PREFIX with the parameters endpoint, region, path-style and timeout',
     },
     {
@@ -17,6 +18,8 @@ export const BACKUP_FLAGS: FlagGroup = {
       value: 'duration',
       own: true,
       range: INTERVAL_RANGE_MS,
+      default: 10_000,
+      indirect: true,
       help: 'how often the changes are uploaded',
     },
     {
@@ -25,6 +28,8 @@ export const BACKUP_FLAGS: FlagGroup = {
       value: 'duration',
       own: true,
       range: [1000, Number.MAX_SAFE_INTEGER],
+      default: 12 * 3_600_000,
+      indirect: true,
       help: 'how often a full backup is made',
     },
     {
@@ -33,6 +38,8 @@ export const BACKUP_FLAGS: FlagGroup = {
       value: 'duration',
       own: true,
       range: [1000, Number.MAX_SAFE_INTEGER],
+      default: 168 * 3_600_000,
+      indirect: true,
       help: 'how long each state can be restored; the last good chain is never deleted',
     },
     {
@@ -40,6 +47,7 @@ export const BACKUP_FLAGS: FlagGroup = {
       kind: 'text',
       value: 'file',
       own: true,
+      indirect: true,
       help: 'keys of 64 hexadecimal digits, one on each line: the first encrypts backups, and all decrypt',
     },
     {
@@ -48,6 +56,8 @@ export const BACKUP_FLAGS: FlagGroup = {
       value: 'when',
       own: true,
       choices: ['never', 'always', 'if-any'],
+      default: 'never',
+      indirect: true,
       help: 'whether a cluster that this machine bootstraps starts from the newest backup: never, always, or if-any exists',
     },
   ],

@@ -3,8 +3,11 @@ import type { Flag } from './flag.js';
 import { FLAG_GROUPS } from './flag-groups.js';
 import { OTHER_ETCD_FLAGS, type OtherEtcdFlag } from './other-etcd-flags.js';
 
-/** What the server carries out. */
+/** The flags that the server implements. */
 export const FLAGS: readonly Flag[] = FLAG_GROUPS.flatMap(({ flags }) => flags);
+
+/** The flags whose values are copied to `Config` unchanged. */
+export const DIRECT_FLAGS: readonly Flag[] = FLAGS.filter((flag) => !flag.indirect && !flag.flagOnly);
 
 const EXPERIMENTAL = 'experimental-';
 const FLAG_BY_NAME: ReadonlyMap<string, Flag> = new Map(FLAGS.map((flag) => [flag.name, flag]));

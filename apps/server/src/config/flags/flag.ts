@@ -1,7 +1,6 @@
-/** The definition of a flag: its name, the values that it takes, and its help text. Its default is in `defaults.ts`. */
+/** A row of the flag table. Parsing, validation, defaults, help, types and docs/flags.md are all derived from it. */
 import { formatDuration, parseDuration } from '@understudy/membership';
 import { InvalidArgumentError, Option } from 'commander';
-import { DEFAULTS } from '../defaults.js';
 
 /**
  * A `count` is not negative. A `duration` must have a unit, as in etcd; a number without one is taken by `milliseconds`,
@@ -16,15 +15,33 @@ export type FlagValue = string | number | boolean;
 export interface Flag {
   readonly name: string;
   readonly kind: FlagKind;
+  /** The placeholder in the help. `ms`, `duration`, `seconds` and `years` also add the unit to the option's name. */
   readonly value: string;
+  /** A default that depends on other flags is described at the end, as "(default: ...)". */
   readonly help: string;
-  /** The least and the most. The default is accepted even if it is outside. */
+  /** The default, in the option's type and unit. */
+  readonly default?: FlagValue | readonly string[];
+  /** The minimum and maximum. The default is accepted even if it is out of range. */
   readonly range?: readonly [number, number];
+  readonly lenient?: Leniency;
   readonly choices?: readonly string[];
-  /** It is no option of `startServer`, since it only sets other flags. */
+  /** The value is not copied to `Config`: it is an input from which `resolveOptions` computes a field. */
+  readonly indirect?: true;
+  /** The flag only sets other flags, so `startServer` has no option for it. */
   readonly flagOnly?: true;
   /** etcd has no such flag, so a variable `ETCD_<NAME>` belongs to another program. */
   readonly own?: true;
+}
+
+/**
+ * Marks a flag for which etcd accepts any number. A command line written for etcd must work here too, so a number that
+ * is out of range is clamped, with a warning.
+ */
+interface Leniency {
+  /** What 0 means in etcd. It causes no warning. */
+  readonly zero?: 'default' | 'max';
+  /** An out-of-range number is replaced by the default instead of being clamped. */
+  readonly beyond?: 'default';
 }
 
 /** Up to the longest delay of a timer, in whole days. */
@@ -63,11 +80,6 @@ export function optionNameOf({ name, value }: Flag): string {
   return name.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase()) + unit;
 }
 
-/** As the value of its option; undefined if it has none, or if that depends on other flags. */
-export function defaultOf(flag: Flag): unknown {
-  return (DEFAULTS as Readonly<Record<string, unknown>>)[optionNameOf(flag)];
-}
-
 /** The value of an option as it is written on a command line. */
 export function formatValue({ value: shown }: Flag, value: unknown): string {
   return shown === 'duration' ? formatDuration(value as number) : String(value);
@@ -82,7 +94,7 @@ export function helpOf({ kind, value, help }: Flag): string {
 
 export function commanderOptionOf(flag: Flag): Option {
   const value = flag.kind === 'boolean' ? `[${flag.value}]` : `<${flag.value}>`;
-  const fallback = defaultOf(flag);
+  const fallback = flag.default;
   const shown = fallback === undefined ? helpOf(flag) : `${helpOf(flag)} (default: ${formatValue(flag, fallback)})`;
   const option = new Option(`--${flag.name} ${value}`, shown).argParser((text: string) => parseValue(flag, text));
   return flag.kind === 'boolean' ? option.preset('true') : option;

@@ -13,6 +13,7 @@ export const LADDER_FLAGS: FlagGroup = {
       kind: 'text',
       value: 'role',
       choices: ['any', 'standby-only'],
+      default: 'any',
       help: '"any", or "standby-only": this machine is never made a member',
     },
     {
@@ -20,6 +21,7 @@ export const LADDER_FLAGS: FlagGroup = {
       own: true,
       kind: 'text',
       value: 'name',
+      indirect: true,
       help: 'where this machine is; voters are spread over zones',
     },
     {
@@ -27,6 +29,7 @@ export const LADDER_FLAGS: FlagGroup = {
       own: true,
       kind: 'text',
       value: 'file',
+      indirect: true,
       help: 'a secret of at least 16 bytes, the same on all machines; while users are on, a new standby becomes a member only with it, with a checked peer certificate, or after "ctl standby approve"',
     },
     {
@@ -35,6 +38,7 @@ export const LADDER_FLAGS: FlagGroup = {
       kind: 'text',
       value: 'what',
       choices: ['standby', 'exit'],
+      default: 'standby',
       help: 'what a removed member does: "standby": it becomes a standby; "exit": the process ends, as with etcd',
     },
     {
@@ -42,6 +46,7 @@ export const LADDER_FLAGS: FlagGroup = {
       own: true,
       kind: 'boolean',
       value: 'bool',
+      default: false,
       help: 'at SIGTERM or SIGINT, hand over leadership and vote before stopping: for machines that do not return with their data. /readyz then holds a rollout until a voter may stop',
     },
     {
@@ -50,6 +55,7 @@ export const LADDER_FLAGS: FlagGroup = {
       kind: 'duration',
       value: 'duration',
       range: [1000, 86_400_000],
+      default: 30_000,
       help: 'how long a stop waits for the member to leave; it waits for a successor for half of that. Choose less than the time after which the process is killed',
     },
     {
@@ -58,6 +64,7 @@ export const LADDER_FLAGS: FlagGroup = {
       kind: 'text',
       value: 'mode',
       choices: ['auto', 'redirect', 'forward'],
+      default: 'auto',
       help: 'how a standby serves clients: "redirect" (307), "forward", or "auto": it forwards gRPC and WebSocket and redirects the rest',
     },
     {
@@ -65,6 +72,7 @@ export const LADDER_FLAGS: FlagGroup = {
       own: true,
       kind: 'policy',
       value: 'name=value ...',
+      indirect: true,
       help: 'settings of the policy of a cluster that has none yet; later, "ctl policy set"',
     },
     {
@@ -73,6 +81,7 @@ export const LADDER_FLAGS: FlagGroup = {
       value: 'count',
       range: [1, 64],
       flagOnly: true,
+      lenient: {},
       help: `most learners in the cluster; the same as --policy maxLearners= (default: ${policy.ok && policy.policy.maxLearners})`,
     },
     {
@@ -81,6 +90,7 @@ export const LADDER_FLAGS: FlagGroup = {
       kind: 'text',
       value: 'role',
       choices: ['join', 'voter'],
+      default: 'join',
       help: 'what "member add" makes of a member that is to vote: "join": a learner that votes once it is in sync; "voter": a voter at once, as in etcd',
     },
     {
@@ -89,6 +99,7 @@ export const LADDER_FLAGS: FlagGroup = {
       kind: 'text',
       value: 'who',
       choices: ['leader', 'voter'],
+      default: 'voter',
       help: 'who sends snapshots to learners: "voter": a voter that is in sync, or the leader if that fails; "leader": always the leader. The flag of the member that leads counts',
     },
     {
@@ -97,6 +108,7 @@ export const LADDER_FLAGS: FlagGroup = {
       kind: 'count',
       value: 'bytes',
       range: [64 * 1024, 2 ** 40],
+      default: 256 * 1024 ** 2,
       help: 'most that all learners together are sent to catch up; less while writes would take longer for it, but not while a voter is silent. The flag of the member that leads counts',
     },
     {
@@ -105,12 +117,14 @@ export const LADDER_FLAGS: FlagGroup = {
       kind: 'duration',
       value: 'duration',
       range: [0, 3_600_000],
+      default: 0,
       help: 'on a learner or reader, refuse serializable reads whose data may be older; 0 for never',
     },
     {
       name: 'strict-reconfig-check',
       kind: 'boolean',
       value: 'bool',
+      default: true,
       help: 'refuse membership changes that could lose the quorum',
     },
   ],

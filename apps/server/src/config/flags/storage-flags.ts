@@ -9,6 +9,7 @@ export const STORAGE_FLAGS: FlagGroup = {
       kind: 'milliseconds',
       value: 'ms',
       range: [1, 10_000],
+      default: 100,
       help: 'time between heartbeats of a leader',
     },
     {
@@ -16,6 +17,8 @@ export const STORAGE_FLAGS: FlagGroup = {
       kind: 'milliseconds',
       value: 'ms',
       range: [50, 50_000],
+      default: 1000,
+      lenient: {},
       help: 'silence of the leader after which a member stands for election; at least 5 heartbeats',
     },
     {
@@ -23,6 +26,8 @@ export const STORAGE_FLAGS: FlagGroup = {
       kind: 'count',
       value: 'entries',
       range: [1, 10_000_000],
+      default: 10_000,
+      lenient: { zero: 'default' },
       help: 'entries applied between two compactions of the log',
     },
     {
@@ -30,6 +35,9 @@ export const STORAGE_FLAGS: FlagGroup = {
       kind: 'count',
       value: 'entries',
       range: [1, 10_000_000],
+      default: 5000,
+      lenient: { zero: 'default' },
+      indirect: true,
       help: 'entries kept in the log for slow members when it is compacted',
     },
     {
@@ -38,12 +46,15 @@ export const STORAGE_FLAGS: FlagGroup = {
       kind: 'count',
       value: 'bytes',
       range: [1024 ** 2, 2 ** 40],
+      default: 0,
       help: 'size at which the log is compacted, however few its entries; 0 for a quarter of the quota, within 16 and 256 MiB; it is less on a disk with little room',
     },
     {
       name: 'quota-backend-bytes',
       kind: 'integer',
       value: 'bytes',
+      default: 2048 * 1024 ** 2,
+      indirect: true,
       help: 'size of the state at which writes are refused; 0 for the default, -1 for none',
     },
     {
@@ -51,12 +62,16 @@ export const STORAGE_FLAGS: FlagGroup = {
       kind: 'text',
       value: 'mode',
       choices: ['periodic', 'revision'],
+      default: 'periodic',
+      indirect: true,
       help: '"periodic" or "revision": what --auto-compaction-retention counts',
     },
     {
       name: 'auto-compaction-retention',
       kind: 'text',
       value: 'length',
+      default: '0',
+      indirect: true,
       help: 'history kept by automatic compaction: hours or a duration, or revisions; 0 turns it off',
     },
     {
@@ -64,6 +79,7 @@ export const STORAGE_FLAGS: FlagGroup = {
       own: true,
       kind: 'count',
       value: 'bytes',
+      default: 16 * 1024 ** 2,
       help: 'room that is released when the disk is full, so that the member can start again; 0 for none',
     },
     {
@@ -72,6 +88,7 @@ export const STORAGE_FLAGS: FlagGroup = {
       kind: 'text',
       value: 'engine',
       choices: ['segments', 'level'],
+      default: 'segments',
       help: 'what stores the log of a new data directory: "segments", which is faster, or "level"; a directory keeps its engine',
     },
     {
@@ -79,6 +96,7 @@ export const STORAGE_FLAGS: FlagGroup = {
       own: true,
       kind: 'boolean',
       value: 'bool',
+      default: false,
       help: 'sync the high-water record at every write, not every 100 ms',
     },
     {
@@ -93,12 +111,14 @@ export const STORAGE_FLAGS: FlagGroup = {
       kind: 'interval',
       value: 'duration',
       range: [0, INTERVAL_RANGE_MS[1]],
+      default: 24 * 3_600_000,
       help: 'how often this member verifies all records on its disk, and repairs corrupt ones from its peers; 0 for never',
     },
     {
       name: 'initial-corrupt-check',
       kind: 'boolean',
       value: 'bool',
+      default: false,
       help: 'before serving, compare the hash of its keys with those of its peers, and refuse to start if they differ; also --feature-gates=InitialCorruptCheck=true or --experimental-initial-corrupt-check',
     },
     {
@@ -106,12 +126,17 @@ export const STORAGE_FLAGS: FlagGroup = {
       kind: 'interval',
       value: 'duration',
       range: INTERVAL_RANGE_MS,
+      default: 0,
+      lenient: {},
+      indirect: true,
       help: 'how often the leader compares the hashes of all members; a difference raises the alarm CORRUPT; 0 for never; also --experimental-corrupt-check-time',
     },
     {
       name: 'compact-hash-check-enabled',
       kind: 'boolean',
       value: 'bool',
+      default: false,
+      indirect: true,
       help: 'the leader compares the hashes of all members after each compaction; also --feature-gates=CompactHashCheck=true',
     },
     {
@@ -119,6 +144,9 @@ export const STORAGE_FLAGS: FlagGroup = {
       kind: 'interval',
       value: 'duration',
       range: INTERVAL_RANGE_MS,
+      default: 60_000,
+      lenient: {},
+      indirect: true,
       help: 'how often the leader looks for a new compaction, with --compact-hash-check-enabled',
     },
   ],

@@ -10,6 +10,7 @@ export const UPGRADE_FLAGS: FlagGroup = {
       kind: 'duration',
       value: 'duration',
       own: true,
+      default: 3_600_000,
       help: 'how long all members run a new release before the cluster raises its version, which ends the way back',
     },
     {
@@ -18,6 +19,7 @@ export const UPGRADE_FLAGS: FlagGroup = {
       value: 'version',
       own: true,
       range: [1, NEWEST_CLUSTER_VERSION],
+      default: NEWEST_CLUSTER_VERSION,
       help: 'holds the cluster at this version while one member has the flag',
     },
   ],

@@ -127,7 +127,7 @@ export class Registrar implements StandbyRegistry {
       return;
     }
     const checked = validateReport(raw, clusterId, stream.report);
-    const challenge = stream.examine(raw, this.#member.config.clusterSecret ?? null);
+    const challenge = stream.examine(raw, this.#member.config.clusterSecret);
     if (!checked.ok) this.#remove(stream, 'refused', checked.text);
     else if (challenge !== null) this.#send(stream, { challenge, nextCheckMs: 0 });
     else this.#register(stream, checked.report, raw.leaving);

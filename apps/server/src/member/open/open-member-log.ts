@@ -68,7 +68,7 @@ export async function openMemberLog(
   const onSync = (durationMs: number, bytes: number): void => timings.walSynced(durationMs, bytes);
   const place: LogPlace = {
     wal: { directory: directory.wal, disk: deps.environment.disk, onSync },
-    options: { engine: config.walEngine ?? 'segments', paranoid: config.walParanoid, tailBytes: LOG_TAIL_BYTES },
+    options: { engine: config.walEngine, paranoid: config.walParanoid, tailBytes: LOG_TAIL_BYTES },
     memberDirectory: directory.member,
   };
   const { environment, logger, peerPort } = deps;

@@ -25,7 +25,6 @@ import type { WsTransport } from '@understudy/transport-ws';
 import type { WalLevel } from '@understudy/wal-level';
 import type { MemberPlan } from '../../bootstrap/decision.js';
 import type { Config } from '../../config/config.js';
-import { DEFAULTS } from '../../config/defaults.js';
 import type { Environment } from '../../environment.js';
 import type { BootstrapIdentity } from '../../peers/bootstrap-identity.js';
 import { knownPeers } from '../../peers/known-peers.js';
@@ -145,7 +144,7 @@ async function openParts(
     const place = {
       directory,
       states,
-      selfRepair: { scrubIntervalMs: config.scrubIntervalMs ?? DEFAULTS.scrubIntervalMs },
+      selfRepair: { scrubIntervalMs: config.scrubIntervalMs },
       onDamage: (damage: string) => {
         damageAtStart = damage;
       },
@@ -208,7 +207,7 @@ async function startMember(deps: OpenMemberDeps, config: Config, parts: MemberPa
       ...(plan.bootstrap.length === 0 ? {} : { bootstrap: { members: bootstrapMembers(plan) } }),
       heartbeatIntervalMs: config.heartbeatIntervalMs,
       electionTimeoutMs: config.electionTimeoutMs,
-      earlyFailover: config.earlyFailover ?? false,
+      earlyFailover: config.earlyFailover,
       maxProposalBytes: Math.ceil(config.maxRequestBytes * PROPOSAL_HEADROOM),
       snapshotEntries: config.snapshotCount,
       applyKeepsData: false,

@@ -3,7 +3,7 @@
  * that it supports. It tries again at every change of leader and every second, until the record is applied.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { commands, type Incarnation, type MemberRecord, NEWEST_CLUSTER_VERSION } from '@understudy/state-machine';
+import { commands, type Incarnation, type MemberRecord } from '@understudy/state-machine';
 import { PROTOCOL_MAX, PROTOCOL_MIN } from '@understudy/transport-ws';
 import type { Logger } from '../../telemetry/logger.js';
 import { ETCD_API_VERSION } from '../../version.js';
@@ -78,7 +78,7 @@ export class PublishLoop {
   }
 
   #protocol({ protocol, addedAtMs }: MemberRecord): MemberRecord['protocol'] {
-    const { maxClusterVersion = NEWEST_CLUSTER_VERSION } = this.#member.config;
+    const { maxClusterVersion } = this.#member.config;
     const isAsFounded = protocol === null && (addedAtMs === 0 || this.#wasFoundedWithThisRelease);
     const sinceMs = protocol?.max === PROTOCOL_MAX ? protocol.versions?.sinceMs : undefined;
     const versions = {
