@@ -1,5 +1,5 @@
 // The public interface of each package as a text in the repository, so that reviews show every change of it. API
-// Extractor writes it from the published declarations. A package has one report for each entry that can be imported.
+// Extractor writes it from the published declarations. A package has one report for each public entry.
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Extractor, ExtractorConfig, ExtractorLogLevel } from '@microsoft/api-extractor';
@@ -14,14 +14,14 @@ export interface ApiEntry {
   readonly reportFile: string;
 }
 
-/** The entries of a package: one for each path of its `exports` that has types. */
+/** The public entries of a package: each path of its `exports` that has types, except `./internal`. */
 export function apiEntries(packageFolder: string): ApiEntry[] {
   const manifest = JSON.parse(readFileSync(join(packageFolder, 'package.json'), 'utf8')) as {
     name: string;
     exports?: Readonly<Record<string, { readonly types?: string }>>;
   };
   return Object.entries(manifest.exports ?? {}).flatMap(([path, { types }]) => {
-    if (types === undefined) return [];
+    if (types === undefined || path === './internal') return [];
     const entry = path === '.' ? 'index' : path.slice(2).replaceAll('/', '-');
     return [
       {

@@ -3,6 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { ClientError } from '@understudy/client';
 import { type ClusterState, type ClusterStatusResponse, etcdErrorName, LadderService } from '@understudy/protocol';
+import { withTimeout } from '@understudy/protocol/internal';
 import type { Command } from 'commander';
 import { surveyCluster } from '../cluster-survey.js';
 import { badArgs } from '../exit-code.js';
@@ -33,23 +34,14 @@ export function addStatusCommand(program: Command, context: RunContext): void {
       const observing = scope.client.ladder.picture().catch(() => undefined);
       const seen = await look(scope);
       if ('surveyed' in seen) {
-        scope.printer.report(leaderlessReport(seen.surveyed, columns, await within(LOCAL_PICTURE_MS, observing)));
+        scope.printer.report(leaderlessReport(seen.surveyed, columns, await withTimeout(observing, LOCAL_PICTURE_MS)));
         return;
       }
-      const picture = await within(EXTRA_MS, observing);
+      const picture = await withTimeout(observing, EXTRA_MS);
       const state = await leaderState(scope.client, seen, picture?.state);
       scope.printer.report(ledReport({ answer: seen, state, picture }, columns, Date.now()));
     });
   });
-}
-
-async function within<T>(ms: number, work: Promise<T>): Promise<T | undefined> {
-  const done = new AbortController();
-  try {
-    return await Promise.race([work, delay(ms, undefined, { signal: done.signal })]);
-  } finally {
-    done.abort();
-  }
 }
 
 async function look({ client, flags }: CommandScope): Promise<ClusterStatusResponse | { surveyed: ClusterState }> {

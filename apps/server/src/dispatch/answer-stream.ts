@@ -1,4 +1,6 @@
 /** A server stream: one request, and answers as fast as the client takes them. */
+
+import { withTimeout } from '@understudy/protocol/internal';
 import type { TypedStreamHandler } from '@understudy/rpc-server';
 
 export interface AnswerSink<Answer> {
@@ -36,13 +38,10 @@ export class AnswerStream<Request extends object, Answer> implements TypedStream
   /** Resolves when more may be sent, or the stream is closed; with false if that takes longer than `timeoutMs`. */
   async drained(timeoutMs?: number): Promise<boolean> {
     if (this.#closed) return true;
-    return new Promise((resolve) => {
-      const timer = timeoutMs === undefined ? undefined : setTimeout(() => resolve(false), timeoutMs);
-      this.#resume = () => {
-        clearTimeout(timer);
-        resolve(true);
-      };
+    const resumed = new Promise<boolean>((resolve) => {
+      this.#resume = () => resolve(true);
     });
+    return withTimeout(resumed, timeoutMs, () => false);
   }
 
   onMessage(request: Request): void {

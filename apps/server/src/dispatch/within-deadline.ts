@@ -1,12 +1,11 @@
-/** A forwarded call waits for a dial and for a voter, and neither keeps the caller's deadline if that voter is silent. */
+/** Enforces the caller's deadline on a forwarded call, which would otherwise wait for an unreachable voter. */
 import { etcdErrors, RpcError } from '@understudy/protocol';
-import { type Call, startDeadline } from '@understudy/rpc-server';
+import { withTimeout } from '@understudy/protocol/internal';
+import type { Call } from '@understudy/rpc-server';
 
-/** The work goes on after the deadline, so its outcome is unknown. */
+/** The work continues after the deadline, so its outcome is unknown. */
 export function withinDeadline<T>(work: Promise<T>, { timeoutMs }: Pick<Call, 'timeoutMs'>): Promise<T> {
-  if (timeoutMs === undefined) return work;
-  return new Promise((resolve, reject) => {
-    const deadline = startDeadline(timeoutMs, () => reject(RpcError.from(etcdErrors.deadlineExceeded)));
-    work.then(resolve, reject).finally(() => clearTimeout(deadline));
+  return withTimeout(work, timeoutMs, () => {
+    throw RpcError.from(etcdErrors.deadlineExceeded);
   });
 }

@@ -2,6 +2,8 @@
  * While this member is corrupt, gathers the facts for `nextStep`, carries out its decision, and says what the repair waits
  * for. It reports no fault to the leader: the log is intact, so the member votes as usual and is not replaced.
  */
+
+import { backoffMs } from '@understudy/protocol/internal';
 import { repeat } from '../member/repeat.js';
 import { discardSetAside } from './discard-set-aside.js';
 import { nextStep, type Situation, type Step } from './next-step.js';
@@ -109,10 +111,10 @@ export class RepairSupervisor {
   }
 
   #backOff(): void {
-    const { attempts } = this.#backoff;
-    const firstMs = SETTLE_TIMEOUTS * this.#deps.member.config.electionTimeoutMs;
-    const untilMs = performance.now() + Math.min(firstMs * 1.5 ** attempts, MAX_BACKOFF_MS);
-    this.#backoff = { attempts: attempts + 1, untilMs };
+    const attempts = this.#backoff.attempts + 1;
+    const baseMs = SETTLE_TIMEOUTS * this.#deps.member.config.electionTimeoutMs;
+    const untilMs = performance.now() + backoffMs(attempts, { baseMs, maxMs: MAX_BACKOFF_MS, factor: 1.5 });
+    this.#backoff = { attempts, untilMs };
   }
 
   #reset(): void {

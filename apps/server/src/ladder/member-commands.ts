@@ -21,6 +21,7 @@ import {
   type RefusalReason,
 } from '@understudy/membership';
 import { etcdErrors, RpcError } from '@understudy/protocol';
+import { withTimeout } from '@understudy/protocol/internal';
 import type { ConfChange } from '@understudy/raft-core';
 import { RaftNodeError } from '@understudy/raft-node';
 import type { Call } from '@understudy/rpc-server';
@@ -175,7 +176,7 @@ export class MemberCommands {
         const { code } = error as { code?: string };
         if (leftMs <= 0 || (code !== 'conf-change-pending' && code !== 'not-ready')) throw fromRaft(error);
         if (code === 'not-ready') await this.#ready(leftMs);
-        else await Promise.race([applied, expiry(leftMs, waiting.signal)]);
+        else await withTimeout(applied, leftMs);
       } finally {
         waiting.abort();
       }
@@ -210,11 +211,4 @@ export class MemberCommands {
     if (record === undefined) throw RpcError.from(etcdErrors.memberNotFound);
     return record;
   }
-}
-
-function expiry(ms: number, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const timer = setTimeout(resolve, ms);
-    signal.addEventListener('abort', () => clearTimeout(timer), { once: true });
-  });
 }

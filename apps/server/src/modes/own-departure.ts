@@ -5,6 +5,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { formatDuration } from '@understudy/membership';
 import { etcdErrorName, RpcError, StatusCode } from '@understudy/protocol';
+import { withTimeout } from '@understudy/protocol/internal';
 import { hasLeft } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
 import { MAX_LEAVE_TIMEOUT_MS } from '../ladder/api/departure-service.js';
@@ -131,18 +132,8 @@ export class OwnDeparture {
 async function unregister({ loop, ended }: StandbyMode, leftMs: number): Promise<boolean> {
   if (!loop.registered) return true;
   loop.leave();
-  const end = await within(Math.min(leftMs, ANSWER_TIMEOUT_MS), ended);
+  const end = await withTimeout(ended, Math.min(leftMs, ANSWER_TIMEOUT_MS));
   return end?.kind !== 'activated';
-}
-
-/** Null if it takes longer. */
-async function within<T>(timeoutMs: number, work: Promise<T>): Promise<T | null> {
-  const done = new AbortController();
-  try {
-    return await Promise.race([work, delay(Math.max(0, timeoutMs), null, { signal: done.signal })]);
-  } finally {
-    done.abort();
-  }
 }
 
 interface Answer {
@@ -158,8 +149,8 @@ async function ask({ services, memberId, member }: PeerMode, leftMs: number): Pr
   const timeoutMs = Math.min(leftMs, ANSWER_TIMEOUT_MS);
   try {
     const asked = services.leave({ id: memberId, timeoutMs: leftMs, stops: true }, { raw: null, timeoutMs });
-    const answer = await within(timeoutMs, asked);
-    return answer === null || answer.left ? null : { text: answer.waitsFor, isFinal: false };
+    const answer = await withTimeout(asked, timeoutMs);
+    return answer === undefined || answer.left ? null : { text: answer.waitsFor, isFinal: false };
   } catch (error) {
     if (!(error instanceof RpcError)) return { text: String(error), isFinal: false };
     return { text: error.text.replace(/^\w+: /, ''), isFinal: isRefusal(error) };

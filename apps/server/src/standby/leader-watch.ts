@@ -4,21 +4,21 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { StandbyReport } from '@understudy/protocol';
+import { backoffMs } from '@understudy/protocol/internal';
 import type { ClusterReport } from '@understudy/state-machine';
 import { type Dial, SYSTEM_DIAL } from '../net/dial.js';
 import { reportTo } from './registration-link.js';
 import { clusterOf, ReportExchange } from './report-exchange.js';
 import type { Watch } from './standby-loop.js';
 
-/** The pause before a voter is dialled again doubles up to the last. One of an earlier release ends every stream. */
-const FIRST_PAUSE_MS = 250;
-const LAST_PAUSE_MS = 8000;
+/** The backoff before a voter is dialled again. A voter of an earlier release closes every stream. */
+const BACKOFF = { baseMs: 250, maxMs: 8000 };
 
 export function watchVoter(dial: Dial = SYSTEM_DIAL): Watch {
   return async (peerUrls, registration, onLeader, signal) => {
     // Without URLs, a leader of an earlier release does not take this for a registration.
     const report = StandbyReport.create({ registration, watch: true });
-    let pauseMs = FIRST_PAUSE_MS;
+    let failures = 0;
     while (!signal.aborted) {
       const beganMs = performance.now();
       await reportTo(peerUrls, dial, signal, (stream, close) =>
@@ -31,9 +31,8 @@ export function watchVoter(dial: Dial = SYSTEM_DIAL): Watch {
           onSilence: () => close('the voter does not answer'),
         }).run(stream),
       );
-      if (performance.now() - beganMs > LAST_PAUSE_MS) pauseMs = FIRST_PAUSE_MS;
-      await delay(pauseMs, undefined, { signal }).catch(() => undefined);
-      pauseMs = Math.min(2 * pauseMs, LAST_PAUSE_MS);
+      failures = performance.now() - beganMs > BACKOFF.maxMs ? 1 : failures + 1;
+      await delay(backoffMs(failures, BACKOFF), undefined, { signal }).catch(() => undefined);
     }
   };
 }

@@ -6,6 +6,7 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { type StandbyInfo, sameUrls } from '@understudy/data-dir';
+import { backoffMs } from '@understudy/protocol/internal';
 import type { ClusterReport, MemberView } from '@understudy/state-machine';
 import { deferred } from '../member/deferred.js';
 import { explainOther, relationTo, reportsToFollow, withInitialDirectories } from '../peers/own-cluster.js';
@@ -171,7 +172,7 @@ export class StandbyLoop {
 
   async #standBy(): Promise<Activation | null> {
     const { signal } = this.#abort;
-    let pauseMs = FIRST_PAUSE_MS;
+    let failures = 0;
     while (!signal.aborted) {
       const hasNews = this.#round.signal.aborted;
       const round = new AbortController();
@@ -182,11 +183,11 @@ export class StandbyLoop {
         return { member, cluster };
       }
       const registered = cluster !== null && (await this.#follow(cluster, round.signal));
-      if (registered || round.signal.aborted) pauseMs = FIRST_PAUSE_MS;
+      failures = registered || round.signal.aborted ? 1 : failures + 1;
+      const pauseMs = backoffMs(failures, { baseMs: FIRST_PAUSE_MS, maxMs: this.#syncIntervalMs }, Math.random());
       // The pause after news is not cut short, so that the standbys do not all dial the new leader at once.
       const pause = { signal: round.signal.aborted ? signal : round.signal };
-      await delay(jittered(pauseMs), undefined, pause).catch(() => undefined);
-      pauseMs = Math.min(2 * pauseMs, this.#syncIntervalMs);
+      await delay(pauseMs, undefined, pause).catch(() => undefined);
     }
     return null;
   }
@@ -333,9 +334,4 @@ function storedFields(cluster: ClusterReport | null): string {
   return cluster === null
     ? ''
     : JSON.stringify([cluster.clusterId, cluster.leaderId, cluster.members, cluster.founders]);
-}
-
-/** Between half of the pause and all of it, so that thousands of standbys do not reconnect at once. */
-function jittered(pauseMs: number): number {
-  return pauseMs * (0.5 + Math.random() / 2);
 }

@@ -4,6 +4,7 @@
  */
 import { setTimeout } from 'node:timers/promises';
 import type { ClusterEvent, ClusterState, MemberSeries, Observation } from '@understudy/protocol';
+import { withTimeout } from '@understudy/protocol/internal';
 import { deferred } from '../member/deferred.js';
 import { migrationStatus } from '../member/migration-status.js';
 import { repeat } from '../member/repeat.js';
@@ -124,7 +125,7 @@ export class Feed {
     const confirmed = await leaderState.fetch();
     // Without a leader, the reports say who is there.
     if (confirmed === null) await round;
-    else if (this.#issue === null) await Promise.race([round, setTimeout(FIRST_REPORTS_MS)]);
+    else if (this.#issue === null) await withTimeout(round, FIRST_REPORTS_MS);
     return confirmed;
   }
 

@@ -6,6 +6,7 @@
 import type { Span } from '@opentelemetry/api';
 import type { SpanExporter } from '@opentelemetry/sdk-trace';
 import { type MethodDescriptor, RpcError, StatusCode } from '@understudy/protocol';
+import { withTimeout } from '@understudy/protocol/internal';
 import { type Call, type RpcTarget, type StreamHandler, type StreamSink, toRpcError } from '@understudy/rpc-server';
 import type { TracingConfig } from '../config/tracing.js';
 import type { Logger } from './logger.js';
@@ -69,12 +70,10 @@ export async function openTraces(config: TracingConfig, logger: Logger): Promise
   };
   return {
     around: (target) => new TracedCalls(target, begin),
-    close: () =>
-      new Promise<void>((resolve) => {
-        const timer = setTimeout(resolve, LAST_SPANS_MS);
-        const done = (): void => resolve(clearTimeout(timer));
-        provider.shutdown().then(done, done);
-      }).then(() => collector.close()),
+    close: async () => {
+      await withTimeout(provider.shutdown(), LAST_SPANS_MS).catch(() => undefined);
+      collector.close();
+    },
   };
 }
 

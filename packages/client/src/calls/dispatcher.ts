@@ -8,6 +8,7 @@ import {
   type ResponseHeader,
   type RpcError,
 } from '@understudy/protocol';
+import { backoffMs } from '@understudy/protocol/internal';
 import { parseEndpoint } from '../connections/endpoint.js';
 import type { EndpointPool } from '../connections/endpoint-pool.js';
 import type { EndpointState } from '../connections/endpoint-state.js';
@@ -25,7 +26,6 @@ import {
   shouldRetry,
 } from '../contracts/retry-policy.js';
 import { onAbort } from '../runtime/abort-signals.js';
-import { backoffMs } from '../runtime/backoff.js';
 import { DeadlineList } from '../runtime/deadline-list.js';
 import { afterTurn } from '../runtime/timers.js';
 import { Call, type CallOwner, type CallSpec } from './call.js';

@@ -1,10 +1,10 @@
 // The endpoints of one client: their connections, their roles, and which one leads. The pool dials and backs off,
 // leaves out endpoints that do not vote, and notifies its owner when waiting calls can be sent.
 import { AuthService, etcdErrorName, LadderService, MaintenanceService, RpcError } from '@understudy/protocol';
+import { backoffMs } from '@understudy/protocol/internal';
 import type { ResolvedClientOptions } from '../contracts/client-options.js';
 import type { FailureHint } from '../contracts/retry-policy.js';
 import type { TlsOptions } from '../contracts/tls-options.js';
-import { backoffMs } from '../runtime/backoff.js';
 import { emitEvent } from '../runtime/emit-event.js';
 import { pickEndpoint, takesTraffic } from './balancer.js';
 import { type CloseReason, Connection } from './connection.js';

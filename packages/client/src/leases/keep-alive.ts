@@ -11,6 +11,7 @@ import {
   StatusCode,
   type StreamSink,
 } from '@understudy/protocol';
+import { backoffMs } from '@understudy/protocol/internal';
 import type { Dispatcher } from '../calls/dispatcher.js';
 import type { EndpointPool } from '../connections/endpoint-pool.js';
 import type { EndpointState } from '../connections/endpoint-state.js';
@@ -20,7 +21,6 @@ import type { ResolvedClientOptions } from '../contracts/client-options.js';
 import { classifyWithToken } from '../contracts/retry-policy.js';
 import { headerOf } from '../kv/kv-results.js';
 import { type LinkedSignal, linkSignals, onAbort } from '../runtime/abort-signals.js';
-import { backoffMs } from '../runtime/backoff.js';
 import { limitTime, sleep } from '../runtime/time-limit.js';
 
 export interface KeepAliveDeps {

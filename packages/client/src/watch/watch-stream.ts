@@ -10,6 +10,7 @@ import {
   type WatchCreateRequest,
   type WatchResponse,
 } from '@understudy/protocol';
+import { backoffMs } from '@understudy/protocol/internal';
 import type { Dispatcher } from '../calls/dispatcher.js';
 import type { EndpointPool } from '../connections/endpoint-pool.js';
 import type { EndpointState } from '../connections/endpoint-state.js';
@@ -17,7 +18,6 @@ import { ClientError, codeOf } from '../contracts/client-error.js';
 import type { ResolvedClientOptions } from '../contracts/client-options.js';
 import { classifyWithToken } from '../contracts/retry-policy.js';
 import { headerOf } from '../kv/kv-results.js';
-import { backoffMs } from '../runtime/backoff.js';
 import { WatchChannel, type WatchSink } from './watch-channel.js';
 import { statusOfRefusal } from './watch-refusal.js';
 

@@ -3,6 +3,7 @@
  * has for that version, so the peer may be behind, ahead, or corrupt elsewhere.
  */
 import { isDamagedRecord, type StoredVersion } from '@understudy/mvcc';
+import { backoffMs } from '@understudy/protocol/internal';
 import type { StoreRecord } from '@understudy/store';
 import { nameOf } from '../salvage/store-keys.js';
 import { coalesced } from './coalesced.js';
@@ -12,13 +13,12 @@ import type { RecordSource } from './contracts.js';
 const KEYS_A_REQUEST = 256;
 const KEYS_A_TURN = 1000;
 const NAMED_KEYS = 20;
-const MIN_RETRY_MS = 100;
-const MAX_RETRY_MS = 2000;
+const BACKOFF = { baseMs: 100, maxMs: 2000 };
 
 export class RecordRepair {
   readonly #attempt = coalesced(() => this.#repairAll());
   #retry: NodeJS.Timeout | undefined;
-  #retryMs = MIN_RETRY_MS;
+  #failures = 0;
   /** What the last walk over the index has seen: until either number changes, another one finds nothing new. */
   #walked = { failedChecks: -1, removed: -1 };
 
@@ -31,9 +31,9 @@ export class RecordRepair {
     context.signal.addEventListener('abort', () => clearTimeout(this.#retry));
   }
 
-  /** Attempts are repeated, with backoff, until no corrupt version is left. */
+  /** Retries with backoff until no corrupt version is left. */
   start(): void {
-    this.#retryMs = MIN_RETRY_MS;
+    this.#failures = 0;
     this.context.spawn(this.#attempt());
   }
 
@@ -56,8 +56,8 @@ export class RecordRepair {
     signal.throwIfAborted();
     this.onAttempt();
     if (findings.records === 0) return;
-    this.#retry = setTimeout(() => spawn(this.#attempt()), this.#retryMs).unref();
-    this.#retryMs = Math.min(2 * this.#retryMs, MAX_RETRY_MS);
+    this.#failures += 1;
+    this.#retry = setTimeout(() => spawn(this.#attempt()), backoffMs(this.#failures, BACKOFF)).unref();
   }
 
   /** A source that fails is removed from `sources`, so that it delays an attempt only once. */

@@ -4,6 +4,7 @@
  * whose name does not resolve is never left out: machines would bootstrap clusters from different lists.
  */
 import { ConfigError, sameUrls } from '@understudy/data-dir';
+import { withTimeout } from '@understudy/protocol/internal';
 import type { ClusterReport } from '@understudy/state-machine';
 import type { Config } from '../../config/config.js';
 import { expectedMembers } from '../../config/initial-cluster.js';
@@ -53,7 +54,7 @@ export function refreshSrvPeers(deps: SrvDeps, config: Config, srv: SrvConfig): 
     const { own } = await findOwn(deps, config, urls);
     return urls.length === 0 ? {} : { join: urls, ...(own === undefined ? {} : { advertisePeerUrls: [own] }) };
   };
-  return Promise.race([refresh(), new Promise<Partial<Place>>((resolve) => setTimeout(resolve, REFRESH_MS, {}))]);
+  return withTimeout(refresh(), REFRESH_MS, () => ({}));
 }
 
 /** Resolves with the place, or with the reason to wait. */

@@ -5,6 +5,7 @@
  */
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
+import { withTimeout } from '@understudy/protocol/internal';
 import { readText } from '@understudy/state-machine';
 import { ordinalIn, type StatefulSetConfig } from '../../config/pod-options.js';
 import type { Environment } from '../../environment.js';
@@ -74,12 +75,12 @@ export class StatefulSet {
   async refresh(): Promise<void> {
     const done = new AbortController();
     const { signal } = done;
-    const insist = async (): Promise<void> => {
+    const poll = async (): Promise<void> => {
       while (typeof (await this.read()) === 'string' && !this.#isRefused) {
         await setTimeout(REFRESH.pauseMs, undefined, { signal });
       }
     };
-    await Promise.race([insist(), setTimeout(REFRESH.withinMs, undefined, { signal })]);
+    await withTimeout(poll(), REFRESH.withinMs);
     done.abort();
   }
 

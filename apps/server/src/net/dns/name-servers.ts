@@ -3,6 +3,7 @@
  * first. A server that has missed its last question is still asked first, but the next one is asked soon after it.
  */
 import { Resolver } from 'node:dns/promises';
+import { withTimeout } from '@understudy/protocol/internal';
 import { candidatesOf, type ResolverSettings } from './system-files.js';
 
 /** How long an answer is waited for if another one would do. */
@@ -52,7 +53,7 @@ export class NameServers {
         return answer;
       });
       asked.push(asking);
-      const answer = await (wasSilent ? within(SHORT_WAIT_MS, asking) : asking);
+      const answer = await (wasSilent ? withTimeout(asking, SHORT_WAIT_MS, () => 'silent' as const) : asking);
       if (typeof answer !== 'string') return answer;
     }
     const answers = await Promise.all(asked);
@@ -100,11 +101,4 @@ async function ask<Found>(
   clearTimeout(timer);
   const found = answers.flatMap((answer) => (typeof answer === 'string' ? [] : answer));
   return decided ? found : (answers.find((answer) => typeof answer === 'string') ?? []);
-}
-
-function within<Found>(ms: number, answer: Promise<Answer<Found>>): Promise<Answer<Found>> {
-  return new Promise((resolve) => {
-    const timer = setTimeout(resolve, ms, 'silent');
-    void answer.then(resolve).finally(() => clearTimeout(timer));
-  });
 }

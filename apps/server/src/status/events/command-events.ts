@@ -2,7 +2,8 @@
  * Records who gave a command. The member that got the call does so, since only it knows the caller. A command that was
  * refused, or that changed nothing, leaves no event: programs retry some until they are accepted.
  */
-import { setTimeout } from 'node:timers/promises';
+
+import { withTimeout } from '@understudy/protocol/internal';
 import { type ServiceTable, toRpcError } from '@understudy/rpc-server';
 import type { Member } from '../../member/member.js';
 import { type CommandWords, wordsFor } from './command-words.js';
@@ -35,10 +36,10 @@ async function recorded(
   command: () => Promise<{ changed?: boolean }>,
 ): Promise<object> {
   // A removed member can record nothing.
-  if (removesSelf) await briefly(recorder.record({ ...event, outcome: 'asked' }));
+  if (removesSelf) await withTimeout(recorder.record({ ...event, outcome: 'asked' }), RECORD_WAIT_MS);
   try {
     const answer = await command();
-    if (!removesSelf && answer.changed !== false) await briefly(recorder.record(event));
+    if (!removesSelf && answer.changed !== false) await withTimeout(recorder.record(event), RECORD_WAIT_MS);
     return answer;
   } catch (error) {
     const { outcome, text: detail } = toRpcError(error);
@@ -46,10 +47,4 @@ async function recorded(
     else if (removesSelf) void recorder.record({ ...event, outcome: 'refused', detail });
     throw error;
   }
-}
-
-async function briefly(recording: Promise<void>): Promise<void> {
-  const done = new AbortController();
-  await Promise.race([recording, setTimeout(RECORD_WAIT_MS, undefined, { signal: done.signal })]);
-  done.abort();
 }

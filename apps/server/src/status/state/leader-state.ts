@@ -3,7 +3,6 @@
  * says what these say, and a quorum has confirmed it. Other members fetch it with one call.
  */
 
-import { setTimeout } from 'node:timers/promises';
 import { parseEarlierStatus } from '@understudy/membership';
 import {
   BackupService,
@@ -16,6 +15,7 @@ import {
   PlannedAction,
   type StandbyEntry,
 } from '@understudy/protocol';
+import { withTimeout } from '@understudy/protocol/internal';
 import type { ServiceTable } from '@understudy/rpc-server';
 import type { Access } from '../../auth/access.js';
 import type { LeaderCalls } from '../../dispatch/leader-calls.js';
@@ -46,15 +46,8 @@ export class LeaderState {
   async fetch(): Promise<ClusterState | null> {
     const { node } = this.#deps.member;
     if (node.leader === 0) return null;
-    const done = new AbortController();
     const state = node.isLeader ? this.assemble() : this.#askLeader();
-    try {
-      return await Promise.race([state, setTimeout(ANSWER_MS, null, { signal: done.signal })]);
-    } catch {
-      return null;
-    } finally {
-      done.abort();
-    }
+    return withTimeout(state, ANSWER_MS, () => null).catch(() => null);
   }
 
   /** Rejects if no leader answers. */

@@ -1,7 +1,7 @@
 /** What this member says about itself: its release, since when it runs, and its disk. */
 
-import { setTimeout } from 'node:timers/promises';
 import type { IntegrityReport, MemberReport } from '@understudy/protocol';
+import { withTimeout } from '@understudy/protocol/internal';
 import { ownProblems } from '../../member/health/problems.js';
 import { logEndOf } from '../../member/log-end.js';
 import type { Member } from '../../member/member.js';
@@ -35,7 +35,7 @@ export class OwnReport {
   }
 
   async take(): Promise<MemberReport> {
-    if (performance.now() >= this.#measureAtMs) await Promise.race([this.#measure(), setTimeout(DISK_WAIT_MS)]);
+    if (performance.now() >= this.#measureAtMs) await withTimeout(this.#measure(), DISK_WAIT_MS);
     const { id, node, state, config } = this.#deps.member;
     const { onDisk, inUse } = stateSizes(state);
     const { lastIndex, applied } = node.status();

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { backoffMs } from '../src/runtime/backoff.js';
+import { backoffMs } from '../src/internal/backoff.js';
 
 const POLICY = { baseMs: 50, maxMs: 2000 };
 
@@ -12,6 +12,10 @@ describe('backoffMs', () => {
   it('doubles its ceiling with each failure until the maximum', () => {
     const ceilings = [1, 2, 3, 6, 7, 8, 1000].map((failures) => backoffMs(failures, POLICY, 1));
     expect(ceilings).toEqual([50, 100, 200, 1600, 2000, 2000, 2000]);
+  });
+
+  it('grows by a given factor, and has no jitter by default', () => {
+    expect([1, 2, 3].map((failures) => backoffMs(failures, { ...POLICY, factor: 3 }))).toEqual([50, 150, 450]);
   });
 
   it('lies between half and all of its ceiling, whatever the randomness', () => {

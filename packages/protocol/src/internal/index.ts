@@ -1,0 +1,4 @@
+// Code that Understudy's own packages share. It is not a public API, and may change in any release.
+// Browsers load it too, so it imports only types from `node:*`.
+export { backoffMs } from './backoff.js';
+export { withTimeout } from './with-timeout.js';
