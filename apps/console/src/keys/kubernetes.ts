@@ -2,6 +2,7 @@
  * Reads an object as Kubernetes stores it: `k8s\0`, then protobuf. The page has no schemas, so only the fields that all
  * objects share have names; the others have their numbers.
  */
+import { type RawField, readFields } from '@understudy/protocol/internal';
 import { plainTextOf, spell } from './spelling.js';
 
 export interface KubernetesObject {
@@ -10,8 +11,6 @@ export interface KubernetesObject {
   /** As indented lines. */
   fields(): string;
 }
-
-type Field = readonly [number: number, value: Uint8Array | bigint];
 
 interface Names {
   readonly [field: number]: string | readonly [name: string, fields: Names];
@@ -56,7 +55,7 @@ export function kubernetesObjectOf(value: Uint8Array): KubernetesObject | null {
   return { apiVersion, kind, fields };
 }
 
-function linesOf(fields: readonly Field[], names: Names, depth: number): string[] {
+function linesOf(fields: readonly RawField[], names: Names, depth: number): string[] {
   return fields.flatMap(([number, value]) => {
     const known = names[number] ?? String(number);
     const [name, inner] = typeof known === 'string' ? [known, undefined] : known;
@@ -70,33 +69,21 @@ function linesOf(fields: readonly Field[], names: Names, depth: number): string[
   });
 }
 
-function bytesAt(fields: readonly Field[] | null, wanted: number): Uint8Array {
+function bytesAt(fields: readonly RawField[] | null, wanted: number): Uint8Array {
   const value = fields?.find(([number]) => number === wanted)?.[1];
   return typeof value === 'object' ? value : new Uint8Array(0);
 }
 
 /** Null unless all the bytes are a message. */
-function fieldsOf(bytes: Uint8Array): Field[] | null {
-  const fields: Field[] = [];
-  let at = 0;
-  const varint = (): bigint => {
-    let value = 0n;
-    for (let shift = 0n; shift < 70n && at < bytes.length; shift += 7n) {
-      const byte = bytes[at++] as number;
-      value |= BigInt(byte & 0x7f) << shift;
-      if (byte < 0x80) return value;
+function fieldsOf(bytes: Uint8Array): RawField[] | null {
+  const fields: RawField[] = [];
+  try {
+    for (const field of readFields(bytes)) {
+      if (fields.length === MAX_FIELDS) return null;
+      fields.push(field);
     }
-    at = Number.POSITIVE_INFINITY;
-    return 0n;
-  };
-  while (at < bytes.length && fields.length < MAX_FIELDS) {
-    const tag = Number(varint());
-    const [number, type] = [Math.floor(tag / 8), tag % 8];
-    // Kubernetes uses no numbers of fixed size.
-    if (number === 0 || (type !== 0 && type !== 2)) return null;
-    const value = varint();
-    fields.push([number, type === 0 ? BigInt.asIntN(64, value) : bytes.subarray(at, at + Number(value))]);
-    if (type === 2) at += Number(value);
+  } catch {
+    return null;
   }
-  return at === bytes.length ? fields : null;
+  return fields;
 }

@@ -11,8 +11,8 @@ import {
   WatchResponse,
   WatchService,
 } from '@understudy/protocol';
+import { type GrpcStream, unavailable } from '@understudy/protocol/internal';
 import type { EtcdMember } from './etcd-member.js';
-import { type GrpcStream, unavailable } from './grpc-stream.js';
 
 /** What arrives during a copy waits in memory, since etcd may compact it meanwhile. Beyond this, etcd waits. */
 const MAX_WAITING_BYTES = 256 * 1024 * 1024;

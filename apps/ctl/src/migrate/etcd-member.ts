@@ -1,13 +1,11 @@
-// A connection to one member of etcd, by gRPC. It repeats nothing but a call whose token has expired.
-import { type ClientHttp2Session, connect } from 'node:http2';
+// A connection to one member of etcd, by gRPC. It retries only a call whose token has expired.
+import { connect } from 'node:http2';
 import type { Credentials, TlsOptions } from '@understudy/client';
 import {
   AlarmAction,
   type AlarmMember,
   AlarmRequest,
   AlarmType,
-  AuthService,
-  encodeGrpcMessage,
   etcdErrorName,
   LadderService,
   MaintenanceService,
@@ -16,12 +14,12 @@ import {
   StatusCode,
   StatusResponse,
 } from '@understudy/protocol';
-import { GrpcStream, unavailable } from './grpc-stream.js';
+import { GrpcChannel, type GrpcStream, logIn, readFields, unavailable } from '@understudy/protocol/internal';
 
 export interface EtcdAccess {
   readonly tls: TlsOptions;
   readonly auth?: Credentials | undefined;
-  /** Of a call that does no long work. */
+  /** The timeout of a call that does no long work. */
   readonly timeoutMs: number;
 }
 
@@ -32,35 +30,33 @@ export interface MemberStatus extends StatusResponse {
 }
 
 const WINDOW_BYTES = 8 * 1024 * 1024;
-const { authenticate } = AuthService.methods;
+/** The largest message that etcd sends. */
+const MAX_MESSAGE_BYTES = 2 ** 31 - 1;
 const { status, alarm } = MaintenanceService.methods;
 
 export class EtcdMember {
   readonly url: string;
   readonly #access: EtcdAccess;
-  readonly #session: ClientHttp2Session;
+  readonly #channel: GrpcChannel;
   #token: string | undefined;
-  #failure: Error | string = 'the connection was closed';
 
   constructor(url: string, access: EtcdAccess) {
     this.url = url;
     this.#access = access;
-    // As in Go, a trusted intermediate authority counts without its root.
+    // As in Go, a trusted intermediate CA counts without its root.
     const tls = { allowPartialTrustChain: true, ...access.tls };
-    this.#session = connect(url, { ...tls, maxSessionMemory: 1024, settings: { initialWindowSize: WINDOW_BYTES } });
-    this.#session.on('connect', () => this.isClosed || this.#session.setLocalWindowSize(4 * WINDOW_BYTES));
-    this.#session.on('error', (error) => {
-      this.#failure = error;
-    });
+    const session = connect(url, { ...tls, maxSessionMemory: 1024, settings: { initialWindowSize: WINDOW_BYTES } });
+    session.on('connect', () => this.isClosed || session.setLocalWindowSize(4 * WINDOW_BYTES));
+    this.#channel = new GrpcChannel(session, MAX_MESSAGE_BYTES);
   }
 
   get isClosed(): boolean {
-    return this.#session.destroyed || this.#session.closed;
+    return this.#channel.isClosed;
   }
 
   /** Calls in progress fail. */
   close(why?: Error): void {
-    this.#session.destroy(why);
+    this.#channel.close(why);
   }
 
   /** Needs no login. Understudy answers etcd's calls too. */
@@ -78,19 +74,14 @@ export class EtcdMember {
 
   /** Other calls go on with the former token meanwhile. */
   async login(): Promise<void> {
-    const { auth } = this.#access;
+    const { auth, timeoutMs } = this.#access;
     if (auth === undefined) return;
-    try {
-      this.#token = authenticate.output.decode(
-        await this.#ask(authenticate, { name: auth.user, password: auth.password }),
-      ).token;
-    } catch (error) {
-      if (etcdErrorName((error as RpcError).text) !== 'authNotEnabled') throw error;
-    }
+    const user = { name: auth.user, password: auth.password };
+    this.#token = await logIn(user, (path, request) => this.#channel.unary(path, request, { timeoutMs }));
   }
 
   async status(): Promise<MemberStatus> {
-    const bytes = await this.#askAsUser(status, {});
+    const bytes = await this.#callAsUser(status, {});
     const answer = StatusResponse.decode(bytes);
     return { ...answer, clusterId: clusterIdIn(bytes), revision: answer.header?.revision ?? 0 };
   }
@@ -113,62 +104,41 @@ export class EtcdMember {
     request: I,
     timeoutMs?: number,
   ): Promise<O> {
-    return method.output.decode(await this.#askAsUser(method, request, timeoutMs));
+    return method.output.decode(await this.#callAsUser(method, request, timeoutMs));
   }
 
-  /** Sends one request. A stream in both directions stays open, and ends if the member has no leader. */
-  open<I extends object>(method: MethodDescriptor<I>, request: I, maxWaitingBytes = WINDOW_BYTES): GrpcStream {
-    if (this.isClosed) throw unavailable(this.#failure);
-    const isBidi = method.kind === 'bidi';
-    const stream = this.#session.request({
-      ...{ ':method': 'POST', ':path': method.path, 'content-type': 'application/grpc', te: 'trailers' },
-      ...(this.#token !== undefined && method.path !== authenticate.path && { token: this.#token }),
-      ...(isBidi && { hasleader: 'true' }),
-    });
-    stream.write(encodeGrpcMessage(method.input, request));
-    if (!isBidi) stream.end();
-    return new GrpcStream(stream, maxWaitingBytes);
+  /** Sends one request. A bidirectional stream stays open, and ends if the member has no leader. */
+  open<I extends object>(method: MethodDescriptor<I>, request: I, maxBufferedBytes = WINDOW_BYTES): GrpcStream {
+    const options = { token: this.#token, isBidi: method.kind === 'bidi', maxBufferedBytes };
+    return this.#channel.open(method.path, method.input.encode(request), options);
   }
 
-  async #askAsUser<I extends object>(method: MethodDescriptor<I>, request: I, timeoutMs?: number): Promise<Uint8Array> {
+  async #callAsUser<I extends object>(
+    { path, input }: MethodDescriptor<I>,
+    request: I,
+    timeoutMs = this.#access.timeoutMs,
+  ): Promise<Uint8Array> {
+    const send = () => this.#channel.unary(path, input.encode(request), { token: this.#token, timeoutMs });
     try {
-      return await this.#ask(method, request, timeoutMs);
+      return await send();
     } catch (error) {
       const name = etcdErrorName((error as RpcError).text);
       if (name !== 'invalidAuthToken' && name !== 'authOldRevision') throw error;
       await this.login();
-      return this.#ask(method, request, timeoutMs);
+      return send();
     }
-  }
-
-  async #ask<I extends object>(
-    method: MethodDescriptor<I>,
-    request: I,
-    timeoutMs = this.#access.timeoutMs,
-  ): Promise<Uint8Array> {
-    const stream = this.open(method, request);
-    const [answer] = await stream.take(timeoutMs).then(
-      (messages) => messages ?? [],
-      (error: unknown) => {
-        stream.close();
-        throw error;
-      },
-    );
-    if (answer !== undefined) return answer;
-    stream.close();
-    throw unavailable(`no answer within ${timeoutMs} ms`);
   }
 }
 
-/** The first field of the header, with which every answer begins. A decoded header has only 53 bits of it. */
-function clusterIdIn(answer: Uint8Array): string {
-  const [headerTag, , idTag] = answer;
-  if (headerTag !== 0x0a || idTag !== 0x08) throw unavailable('its status has no id of a cluster');
-  let id = 0n;
-  for (let at = 3, more = true; more; at++) {
-    const byte = answer[at] ?? 0;
-    id |= BigInt(byte & 0x7f) << BigInt(7 * (at - 3));
-    more = byte >= 0x80;
-  }
-  return id.toString(16);
+/** Reads all 64 bits of `header.cluster_id`; a decoded header keeps only 53. */
+function clusterIdIn(response: Uint8Array): string {
+  const header = fieldOne(response);
+  const id = header instanceof Uint8Array ? fieldOne(header) : undefined;
+  if (typeof id !== 'bigint') throw unavailable('its status has no cluster ID');
+  return BigInt.asUintN(64, id).toString(16);
+}
+
+function fieldOne(message: Uint8Array): bigint | Uint8Array | undefined {
+  for (const [number, value] of readFields(message)) if (number === 1) return value;
+  return undefined;
 }

@@ -2,10 +2,10 @@
 // same cluster, for as long as that takes.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AuthService, ClusterService, etcdErrorName, type Member, RpcError, StatusCode } from '@understudy/protocol';
+import { unavailable } from '@understudy/protocol/internal';
 import { memberEndpoints } from '../client-endpoints.js';
 import { CtlError, ExitCode } from '../exit-code.js';
 import { type EtcdAccess, EtcdMember } from './etcd-member.js';
-import { unavailable } from './grpc-stream.js';
 import type { Reporter } from './reporter.js';
 
 const KNOWN_VERSIONS = /^3\.[4-7]\./;

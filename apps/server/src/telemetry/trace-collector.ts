@@ -3,7 +3,7 @@
  * traces must never cost the store memory or time.
  */
 
-import { rawGrpcCall } from '../net/grpc-call.js';
+import { grpcCall } from '../net/grpc-call.js';
 import type { Logger } from './logger.js';
 
 const EXPORT_PATH = '/opentelemetry.proto.collector.trace.v1.TraceService/Export';
@@ -24,7 +24,7 @@ export class TraceCollector {
   async send(request: Uint8Array): Promise<void> {
     const collector = this.#url;
     try {
-      await rawGrpcCall(collector, EXPORT_PATH, request, {
+      await grpcCall(collector, EXPORT_PATH, request, {
         timeoutMs: TIMEOUT_MS,
         tls: {},
         signal: this.#abort.signal,
@@ -32,14 +32,13 @@ export class TraceCollector {
       if (this.#isFailing) this.#logger.info({ collector }, 'the collector of traces takes spans again');
       this.#isFailing = false;
     } catch (error) {
-      const [cause] = error instanceof AggregateError ? error.errors : [error];
       const text = 'the collector of traces takes no spans; they are dropped until it does';
-      if (!this.#isFailing) this.#logger.warn({ collector, cause: (cause as Error).message }, text);
+      if (!this.#isFailing) this.#logger.warn({ collector, cause: (error as Error).message }, text);
       this.#isFailing = true;
     }
   }
 
-  /** Gives up the batches that are on their way. */
+  /** Aborts the batches in flight. */
   close(): void {
     this.#abort.abort(new Error('this member stops'));
   }

@@ -1,35 +1,21 @@
-/** Protobuf for the messages that etcd keeps to itself, and which its API does not describe: leases and the WAL. */
-import type { MessageType } from '@understudy/protocol';
+/** Protobuf for etcd's internal messages, which its API does not describe: leases and the WAL. */
+import { type MessageType, WireWriter } from '@understudy/protocol';
+import { readFields } from '@understudy/protocol/internal';
 import { damaged } from '../etcd-data-error.js';
 
-const WireType = { varint: 0, bytes: 2 } as const;
-const MAX_VARINT_BITS = 70n;
+/** The size of the longest tag and the longest varint. */
+const MAX_INTEGER_FIELD_BYTES = 15;
 
 /** The fields of a message by number. If a field is repeated, the last value counts. */
 export class Fields {
-  readonly #values = new Map<number, bigint | Buffer>();
+  readonly #values: ReadonlyMap<number, bigint | Uint8Array>;
 
   /** `name` is for errors. */
   constructor(message: Buffer, name: string) {
-    let at = 0;
-    const varint = (): bigint => {
-      let value = 0n;
-      for (let shift = 0n; shift < MAX_VARINT_BITS && at < message.length; shift += 7n) {
-        const byte = message.readUInt8(at++);
-        value |= BigInt(byte & 0x7f) << shift;
-        if (byte < 0x80) return BigInt.asIntN(64, value);
-      }
-      throw damaged(`${name} has a number without an end`);
-    };
-    while (at < message.length) {
-      const tag = Number(varint());
-      const [number, type] = [tag >>> 3, tag & 7];
-      if (type !== WireType.varint && type !== WireType.bytes) throw damaged(`${name} has a field of type ${type}`);
-      const value = varint();
-      const end = type === WireType.bytes ? at + Number(value) : at;
-      if (end < at || end > message.length) throw damaged(`${name} ends within its field ${number}`);
-      this.#values.set(number, type === WireType.bytes ? message.subarray(at, end) : value);
-      at = end;
+    try {
+      this.#values = new Map(readFields(message));
+    } catch (cause) {
+      throw damaged(`${name} cannot be read: ${(cause as Error).message}`, cause);
     }
   }
 
@@ -46,21 +32,20 @@ export class Fields {
   /** Empty if it is absent. */
   bytes(number: number): Buffer {
     const value = this.#values.get(number);
-    return typeof value === 'object' ? value : Buffer.alloc(0);
+    return typeof value === 'object' ? asBuffer(value) : Buffer.alloc(0);
   }
 }
 
 /** A message whose fields 1, 2, … are these integers. */
 export function encodeIntegers(values: readonly bigint[]): Buffer {
-  const bytes: number[] = [];
+  const writer = new WireWriter(values.length * MAX_INTEGER_FIELD_BYTES);
   for (const [at, value] of values.entries()) {
     if (value === 0n) continue;
-    bytes.push(((at + 1) << 3) | WireType.varint);
-    let rest = BigInt.asUintN(64, value);
-    for (; rest >= 0x80n; rest >>= 7n) bytes.push(Number(rest & 0x7fn) | 0x80);
-    bytes.push(Number(rest));
+    // The low three bits of the tag are the wire type, 0 for a varint.
+    writer.varint32((at + 1) << 3);
+    writer.bigint64(value);
   }
-  return Buffer.from(bytes);
+  return asBuffer(writer.take());
 }
 
 /** Decodes a message of etcd's API. `name` is for errors. */
@@ -73,6 +58,9 @@ export function decodeAs<T extends object>(type: MessageType<T>, bytes: Buffer, 
 }
 
 export function encodeAs<T extends object>(type: MessageType<T>, message: Partial<T>): Buffer {
-  const { buffer, byteOffset, length } = type.encode(type.create(message));
+  return asBuffer(type.encode(type.create(message)));
+}
+
+function asBuffer({ buffer, byteOffset, length }: Uint8Array): Buffer {
   return Buffer.from(buffer, byteOffset, length);
 }

@@ -4,15 +4,8 @@
  */
 import { posix } from 'node:path';
 import { ConfigError } from '@understudy/data-dir';
-import {
-  AuthService,
-  etcdErrors,
-  KVService,
-  type MethodDescriptor,
-  PutRequest,
-  RangeRequest,
-  RpcError,
-} from '@understudy/protocol';
+import { etcdErrors, KVService, type MethodDescriptor, PutRequest, RangeRequest, RpcError } from '@understudy/protocol';
+import { logIn } from '@understudy/protocol/internal';
 import type { DiscoveryConfig } from '../../config/discovery-flags.js';
 import { grpcCall } from '../../net/grpc-call.js';
 import type { Waiting } from './waiting.js';
@@ -62,7 +55,8 @@ export class DiscoveryRegistry {
       for (const endpoint of endpoints) {
         try {
           if (this.#token === null) this.#token = await this.#logIn(endpoint);
-          return await grpcCall(endpoint, method, request, { tls, timeoutMs, token: this.#token });
+          const options = { tls, timeoutMs, token: this.#token };
+          return method.output.decode(await grpcCall(endpoint, method.path, method.input.encode(request), options));
         } catch (error) {
           if (isError(error, etcdErrors.authFailed))
             throw ConfigError.forFlag('discovery-user', `${endpoint}: ${error.text}`);
@@ -77,12 +71,7 @@ export class DiscoveryRegistry {
   async #logIn(endpoint: string): Promise<string | undefined> {
     const { user, tls, requestTimeoutMs: timeoutMs } = this.#discovery;
     if (user === null) return undefined;
-    try {
-      return (await grpcCall(endpoint, AuthService.methods.authenticate, user, { tls, timeoutMs })).token;
-    } catch (error) {
-      if (isError(error, etcdErrors.authNotEnabled)) return undefined;
-      throw error;
-    }
+    return logIn(user, (path, request) => grpcCall(endpoint, path, request, { tls, timeoutMs }));
   }
 }
 
@@ -91,9 +80,9 @@ function isError(error: unknown, { text }: { readonly text: string }): error is 
 }
 
 /** The same text for the same fault, with the flag that may fix it. */
-function causeOf(error: Error & { reason?: string; code?: unknown }, endpoint: string): string {
+function causeOf(error: Error, endpoint: string): string {
   if (isError(error, etcdErrors.userEmpty)) return 'it has users; give --discovery-user or --discovery-cert';
-  const text = (error.reason ?? error.message) || String(error.code);
+  const text = error.message;
   const isCut = /closed|ECONNRESET|EPIPE|Protocol error/.test(text);
   if (!isCut) return text;
   const hint = endpoint.startsWith('http:') ? 'if it has TLS, give --discovery-cacert' : 'it may need --discovery-cert';

@@ -1,27 +1,30 @@
-// The answers of one gRPC call. They are received at once and wait here, up to a limit, until they are taken.
+// The response messages of one gRPC call. They are buffered, up to a limit, until the caller takes them.
 import type { ClientHttp2Stream, IncomingHttpHeaders } from 'node:http2';
-import { decodeGrpcStatusText, GrpcMessageReader, RpcError, StatusCode, toStatusCode } from '@understudy/protocol';
+import { RpcError } from '../errors/rpc-error.js';
+import { StatusCode, toStatusCode } from '../errors/status-code.js';
+import { decodeGrpcStatusText } from '../grpc/grpc-headers.js';
+import { GrpcMessageReader } from '../grpc/grpc-message-reader.js';
+import { withTimeout } from './with-timeout.js';
 
-/** etcd sends no more. */
-const MAX_MESSAGE_BYTES = 2 ** 31 - 1;
-const TAKEN_BYTES = 1024 * 1024;
+/** `take` stops adding messages to a batch at this size. */
+const BATCH_BYTES = 1024 * 1024;
 
 export class GrpcStream {
   readonly #stream: ClientHttp2Stream;
-  readonly #maxWaitingBytes: number;
-  readonly #waiting: Uint8Array[] = [];
-  #waitingBytes = 0;
-  /** Undefined while it is open; null if it has ended well. */
+  readonly #maxBufferedBytes: number;
+  readonly #buffered: Uint8Array[] = [];
+  #bufferedBytes = 0;
+  /** Undefined while the call is open; null if it succeeded. */
   #end: RpcError | null | undefined;
   #wake: () => void = () => undefined;
 
-  constructor(stream: ClientHttp2Stream, maxWaitingBytes: number) {
+  constructor(stream: ClientHttp2Stream, maxMessageBytes: number, maxBufferedBytes: number) {
     this.#stream = stream;
-    this.#maxWaitingBytes = maxWaitingBytes;
-    // The status is in the trailers, or in the headers of an answer that has nothing else.
+    this.#maxBufferedBytes = maxBufferedBytes;
+    // The status is in the trailers, or in the headers of a response without a body.
     const fields: IncomingHttpHeaders = {};
     for (const event of ['response', 'trailers']) stream.on(event, (more) => Object.assign(fields, more));
-    const reader = new GrpcMessageReader(MAX_MESSAGE_BYTES);
+    const reader = new GrpcMessageReader(maxMessageBytes);
     stream.on('data', (chunk: Buffer) => {
       try {
         if (fields['content-type']?.startsWith('application/grpc')) reader.push(chunk, (message) => this.#add(message));
@@ -39,37 +42,34 @@ export class GrpcStream {
    * @throws RpcError after the messages that came before the failure
    */
   async take(timeoutMs?: number): Promise<Uint8Array[] | null> {
-    if (this.#waiting.length === 0 && this.#end === undefined) await this.#news(timeoutMs);
-    if (this.#waiting.length === 0 && this.#end !== undefined) {
+    if (this.#buffered.length === 0 && this.#end === undefined) await withTimeout(this.#nextEvent(), timeoutMs);
+    if (this.#buffered.length === 0 && this.#end !== undefined) {
       if (this.#end === null) return null;
       throw this.#end;
     }
     let [count, bytes] = [0, 0];
-    while (count < this.#waiting.length && bytes < TAKEN_BYTES) bytes += (this.#waiting[count++] as Uint8Array).length;
-    this.#waitingBytes -= bytes;
-    if (this.#waitingBytes < this.#maxWaitingBytes) this.#stream.resume();
-    return this.#waiting.splice(0, count);
+    while (count < this.#buffered.length && bytes < BATCH_BYTES)
+      bytes += (this.#buffered[count++] as Uint8Array).length;
+    this.#bufferedBytes -= bytes;
+    if (this.#bufferedBytes < this.#maxBufferedBytes) this.#stream.resume();
+    return this.#buffered.splice(0, count);
   }
 
   close(): void {
     this.#stream.destroy();
   }
 
-  #news(timeoutMs: number | undefined): Promise<void> {
+  #nextEvent(): Promise<void> {
     return new Promise((resolve) => {
-      const timer = timeoutMs === undefined ? undefined : setTimeout(resolve, timeoutMs);
-      this.#wake = () => {
-        clearTimeout(timer);
-        resolve();
-      };
+      this.#wake = resolve;
     });
   }
 
   #add(message: Uint8Array): void {
     // A small view would keep the whole chunk in memory.
-    this.#waiting.push(message.length < Buffer.poolSize ? Buffer.from(message) : message);
-    this.#waitingBytes += message.length;
-    if (this.#waitingBytes >= this.#maxWaitingBytes) this.#stream.pause();
+    this.#buffered.push(message.length < Buffer.poolSize ? Buffer.from(message) : message);
+    this.#bufferedBytes += message.length;
+    if (this.#bufferedBytes >= this.#maxBufferedBytes) this.#stream.pause();
     this.#wake();
   }
 
@@ -79,6 +79,7 @@ export class GrpcStream {
   }
 }
 
+/** The error for a failure of the connection, as opposed to a status from the server. */
 export function unavailable(cause: Error | string): RpcError {
   if (typeof cause === 'string') return new RpcError(StatusCode.UNAVAILABLE, cause);
   const { message, code = '', reason } = cause as NodeJS.ErrnoException & { reason?: string };
