@@ -3,9 +3,9 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type ConnectionOptions, connect, createServer, type TLSSocket } from 'node:tls';
+import { type ConnectionOptions, connect, createSecureContext, createServer, type TLSSocket } from 'node:tls';
 import { Authority, type KeyPair, lacks, waitUntil, withChain } from '@understudy/testbed';
-import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { TlsFiles } from '../src/tls/load-tls-files.js';
 import { RefusalLog } from '../src/tls/refusal-log.js';
 import { readRevocationLists } from '../src/tls/revocation-list.js';
@@ -144,6 +144,20 @@ describe.skipIf(lacks('openssl'))('certificates of others', () => {
     await expectRefused(ask(port, withChain(alice, root)), /no trusted CA/);
     const old = new Authority(directory, 'old', { parent: root, days: -1 });
     await expectRefused(answer({ trustedCaFile: old.caFile }, old.sign('dan')), /has expired/);
+  });
+
+  it('need a trusted root, with a warning, if Node lacks the private field for partial chains', async () => {
+    const missing = () => warnings.filter((line) => line.includes('_sharedCreds'));
+    expect(await answer({ trustedCaFile: team.caFile }, ofTeam)).toBe('welcome, bob');
+    expect(missing()).toEqual([]);
+
+    const prototype = Object.getPrototypeOf(createSecureContext().context);
+    const { setAllowPartialTrustChain } = prototype;
+    onTestFinished(() => void Object.assign(prototype, { setAllowPartialTrustChain }));
+    prototype.setAllowPartialTrustChain = undefined;
+    await expectRefused(answer({ trustedCaFile: team.caFile }, ofTeam), /no trusted CA/);
+    expect(await answer({}, alice)).toBe('welcome, alice');
+    expect(missing()).toHaveLength(1);
   });
 
   it('are refused as soon as a long list has them, also in a session that is resumed', async () => {

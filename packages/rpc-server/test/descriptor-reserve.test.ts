@@ -1,4 +1,6 @@
 import { createServer } from 'node:http';
+import { Server, Socket } from 'node:net';
+import { PassThrough } from 'node:stream';
 import pino from 'pino';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { DescriptorReserve, reservesWithin } from '../src/http/descriptor-reserve.js';
@@ -43,6 +45,17 @@ describe('a reserve of file descriptors', () => {
   it('leaves half of a small limit to connections', () => {
     const reserve = new DescriptorReserve(logger, 'clients', 100, 100);
     expect([reserve.admits(49), reserve.admits(50)]).toEqual([true, false]);
+  });
+
+  it('admits connections, and warns once, if Node does not reveal their descriptors', () => {
+    const accept = vi.fn();
+    const server = new Server(accept);
+    new DescriptorReserve(logger, 'clients', 0, 1).protect(server);
+    for (const socket of [new PassThrough(), new Socket().destroy()]) server.emit('connection', socket);
+    expect(said).toEqual([]);
+    for (const socket of [new Socket(), new Socket()]) server.emit('connection', socket);
+    expect(said).toMatchObject([{ level: 40, field: '_handle.fd' }]);
+    expect(accept).toHaveBeenCalledTimes(4);
   });
 
   it('closes the connections that it does not admit, and leaves the others to the server', async () => {

@@ -93,7 +93,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
   'packages/rpc-server': {
     imports: ['protocol', 'text-files'],
     testImports: ['testbed'],
-    folders: ['calls', 'tls', 'http', 'http2', 'grpc', 'proxy', 'port'],
+    folders: ['calls', 'node', 'tls', 'http', 'http2', 'grpc', 'proxy', 'port'],
   },
   'packages/client': {
     imports: ['protocol'],

@@ -7,6 +7,7 @@
 import { readFileSync } from 'node:fs';
 import type { Server, Socket } from 'node:net';
 import type { Logger } from '../calls/logger.js';
+import { descriptorOf } from '../node/private-fields.js';
 
 /** No connection may use a sixteenth of the descriptors, within these bounds. A state of 10 GB has some 90 files open. */
 const MIN_FOR_FILES = 64;
@@ -57,7 +58,7 @@ export class DescriptorReserve {
     const accept = server.listeners('connection') as ((socket: Socket) => void)[];
     server.removeAllListeners('connection');
     server.on('connection', (socket: Socket) => {
-      if (this.admits(descriptorOf(socket))) for (const listener of accept) listener.call(server, socket);
+      if (this.admits(descriptorOf(socket, this.#logger))) for (const listener of accept) listener.call(server, socket);
       else socket.destroy();
     });
   }
@@ -105,9 +106,4 @@ function limitFromReport(): number {
   const { userLimits } = process.report.getReport() as { userLimits?: { open_files?: { soft: number | 'unlimited' } } };
   const soft = userLimits?.open_files?.soft;
   return typeof soft === 'number' ? soft : Number.POSITIVE_INFINITY;
-}
-
-/** -1 if the system has no descriptor numbers. */
-function descriptorOf(socket: Socket): number {
-  return (socket as { _handle?: { fd?: number } | null })._handle?.fd ?? -1;
 }

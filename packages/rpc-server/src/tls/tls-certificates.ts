@@ -1,5 +1,5 @@
 /**
- * The certificate of this process, the authorities that it trusts, and the certificates that are revoked. Their files
+ * The certificate of this process, the CAs that it trusts, and the certificates that are revoked. Their files
  * are read at the start, and again when they change, so that certificates are renewed without a restart. If the new
  * files cannot be used, the old ones stay in use.
  */
@@ -14,6 +14,7 @@ import {
   type TLSSocket,
 } from 'node:tls';
 import type { Logger } from '../calls/logger.js';
+import { allowPartialTrustChain } from '../node/private-fields.js';
 import { type CertificateRules, certificateFault } from './certificate-fault.js';
 import { commonNameOf, isForHost } from './certificate-names.js';
 import { ChangingFiles } from './changing-files.js';
@@ -160,7 +161,7 @@ export class TlsCertificates {
 
   /** The allowed names are those of clients: only between members, which are both, do they hold for a server too. */
   readonly #checkServer = (host: string, certificate: PeerCertificate): Error | undefined => {
-    // The other side is one of our servers, and those send all the authorities of their chain.
+    // The other side is one of our servers, and those send all the CAs of their chain.
     const presented = { certificate, wasSent: () => true };
     const fault = certificateFault(presented, this.#rules(this.#prefix === 'peer-' ? this.files : {}));
     if (fault !== null) return new Error(`refused the certificate of ${host}: ${fault}`);
@@ -219,9 +220,7 @@ export class TlsCertificates {
     }
   }
 
-  /** Node's servers do not pass the option `allowPartialTrustChain` on to their context. */
   #trustIntermediates(server: TlsServer): void {
-    const { _sharedCreds } = server as { _sharedCreds?: { context?: { setAllowPartialTrustChain?(): void } } };
-    if (this.#loaded.value.ca !== null) _sharedCreds?.context?.setAllowPartialTrustChain?.();
+    if (this.#loaded.value.ca !== null) allowPartialTrustChain(server, this.#logger);
   }
 }

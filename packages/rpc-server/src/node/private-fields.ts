@@ -1,0 +1,42 @@
+/**
+ * Every use of Node's private fields. Any release of Node may remove one, so each function logs a warning if its field is
+ * missing. A missing field must never make a server trust a client that it would otherwise refuse.
+ */
+import { Socket } from 'node:net';
+import type { Logger } from '../calls/logger.js';
+
+/** The missing fields that each logger has been told about. */
+const reported = new WeakMap<Logger, Set<string>>();
+
+/** The socket's file descriptor; -1 if it has none, or if Node does not reveal it. */
+export function descriptorOf(socket: Socket, logger: Logger): number {
+  const descriptor = (socket as { _handle?: { fd?: unknown } | null })._handle?.fd;
+  if (typeof descriptor === 'number') return descriptor;
+  // A server may also be handed an in-memory stream, or a socket that is already closed.
+  if (socket instanceof Socket && !socket.destroyed) {
+    warnOnce(logger, '_handle.fd', 'connections can use up the file descriptors that the store needs');
+  }
+  return -1;
+}
+
+/**
+ * Makes a TLS server trust an intermediate CA without its root. Node has the option `allowPartialTrustChain`, but its
+ * servers ignore it. This fails closed: without the field, Node refuses every chain that does not end in a trusted root.
+ */
+export function allowPartialTrustChain(server: object, logger: Logger): void {
+  const context = (server as { _sharedCreds?: { context?: { setAllowPartialTrustChain?: unknown } } })._sharedCreds
+    ?.context;
+  if (typeof context?.setAllowPartialTrustChain === 'function') {
+    context.setAllowPartialTrustChain();
+  } else {
+    const consequence = 'a client certificate is refused unless its root CA is in the trusted CA file';
+    warnOnce(logger, '_sharedCreds.context.setAllowPartialTrustChain', consequence);
+  }
+}
+
+function warnOnce(logger: Logger, field: string, consequence: string): void {
+  const fields = reported.get(logger) ?? new Set();
+  if (fields.has(field)) return;
+  reported.set(logger, fields.add(field));
+  logger.warn({ field, node: process.version }, `this version of Node lacks a private field: ${consequence}`);
+}
