@@ -3,15 +3,14 @@
  * multiple of its polynomial does not change it, and x^209 + x^144 + x^54 + x^39 + x^14 + 1 is one. So is its eighth
  * power, whose terms are whole bytes apart: a byte becomes 0 if it is added to five later ones instead.
  *
- * WebAssembly does that for 16 bytes at a time, which JavaScript cannot. Its one function is assembled below.
+ * WebAssembly does that for 16 bytes at a time, which JavaScript cannot. Its source is crc32c-shortener.wat.
  */
+import { WASM_BASE64 } from './gen/crc32c-wasm.js';
 
-/** The distances in bytes from the highest term to the others. */
-const DISTANCES = [65, 155, 170, 195, 209];
 const DEGREE = 209;
 const STEP = 16;
 
-/** The memory has zeros, then the input with room for zeros behind it, then the result. */
+/** The memory has zeros, then the input with space for zeros behind it, then the result. */
 const INPUT_AT = 256;
 export const MAX_INPUT_BYTES = 32 * 1024;
 const RESULT_AT = INPUT_AT + MAX_INPUT_BYTES + 256;
@@ -29,8 +28,8 @@ export class Shortener {
   static create(): Shortener | null {
     try {
       const { Instance, Module } = (globalThis as unknown as { WebAssembly: WebAssemblyApi }).WebAssembly;
-      const { m, f } = new Instance(new Module(assemble())).exports;
-      return new Shortener(m.buffer, f);
+      const { memory, addEarlier } = new Instance(new Module(Buffer.from(WASM_BASE64, 'base64'))).exports;
+      return new Shortener(memory.buffer, addEarlier);
     } catch {
       return null;
     }
@@ -61,56 +60,8 @@ export class Shortener {
   }
 }
 
-/** What is used of it; Node's types lack it. */
+/** The part of the WebAssembly API that is used here; Node's types lack it. */
 interface WebAssemblyApi {
   readonly Module: new (bytes: Uint8Array) => object;
-  readonly Instance: new (module: object) => { exports: { m: { buffer: ArrayBuffer }; f: AddEarlier } };
-}
-
-/**
- * A module that exports a page of memory as `m`, and this function as `f`, which works on 16 bytes:
- *
- *     do {
- *       for (const distance of DISTANCES) m[target] ^= m[from + DEGREE - distance];
- *       from += STEP;
- *       target += STEP;
- *     } while (target < end);
- */
-function assemble(): Uint8Array {
-  const [from, target, end] = [0, 1, 2];
-  const get = (local: number): number[] => [0x20, local];
-  const advance = (local: number): number[] => [...get(local), 0x41, STEP, 0x6a, 0x21, local];
-  const load = (local: number, offset = 0): number[] => [
-    ...get(local),
-    0xfd,
-    0x00,
-    0,
-    0x80 | (offset & 0x7f),
-    offset >> 7,
-  ];
-  const xor = [0xfd, 0x51];
-  const store = [0xfd, 0x0b, 0, 0];
-  const repeatIfBelow = [0x49, 0x0d, 0];
-  const loop = (...body: number[][]): number[] => [0x03, 0x40, ...body.flat(), 0x0b];
-  const code = loop(
-    get(target),
-    load(target),
-    DISTANCES.flatMap((distance) => [...load(from, DEGREE - distance), ...xor]),
-    store,
-    advance(from),
-    advance(target),
-    [...get(target), ...get(end), ...repeatIfBelow],
-  );
-  // Every length is below 128, and so is one byte.
-  const sized = (bytes: number[]): number[] => [bytes.length, ...bytes];
-  const section = (id: number, ...items: number[][]): number[] => [id, ...sized([items.length, ...items.flat()])];
-  const int32 = 0x7f;
-  return Uint8Array.from([
-    ...[0x00, 0x61, 0x73, 0x6d, 1, 0, 0, 0], // magic number, version
-    ...section(1, [0x60, ...sized([int32, int32, int32]), ...sized([])]), // types
-    ...section(3, [0]), // functions
-    ...section(5, [1, 1, 1]), // memories: at least and at most one page
-    ...section(7, [...sized([0x6d]), 2, 0], [...sized([0x66]), 0, 0]), // exports
-    ...section(10, sized([0, ...code, 0x0b])), // code, without locals
-  ]);
+  readonly Instance: new (module: object) => { exports: { memory: { buffer: ArrayBuffer }; addEarlier: AddEarlier } };
 }

@@ -1,4 +1,6 @@
+import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
+import { fileURLToPath } from 'node:url';
 import fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
 import { Shortener } from '../src/crc32c-shortener.js';
@@ -47,6 +49,12 @@ test('long inputs are shortened, and give what the definition gives', () => {
   for (const length of LENGTHS) {
     expect(crc32c(LONG, crc32c(LONG, 0, 0, 3), 3, 3 + length)).toBe(bitwise(LONG.subarray(0, 3 + length)));
   }
+});
+
+test('the embedded WebAssembly is what its source compiles to', () => {
+  const script = fileURLToPath(new URL('../scripts/generate.mjs', import.meta.url));
+  const { status, stderr } = spawnSync(process.execPath, [script, '--check'], { encoding: 'utf8' });
+  expect(status, stderr).toBe(0);
 });
 
 test('a process without WebAssembly gets the same checksums', async () => {
