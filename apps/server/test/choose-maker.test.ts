@@ -2,7 +2,16 @@ import { expect, it } from 'vitest';
 import { type Candidate, chooseMaker } from '../src/backup/choose-maker.js';
 
 const member = (id: number, role: Candidate['role'], rest: Partial<Candidate> = {}): Candidate => {
-  return { id, role, isReady: true, isCorrupt: false, isMakingFull: false, failedAtMs: null, ...rest };
+  return {
+    id,
+    role,
+    isReady: true,
+    isCorrupt: false,
+    isMakingFull: false,
+    isCatchingUp: false,
+    failedAtMs: null,
+    ...rest,
+  };
 };
 const [LEADER, FOLLOWER, LEARNER] = [member(1, 'leader'), member(2, 'follower'), member(4, 'learner')];
 
@@ -16,6 +25,7 @@ it.each<[string, Candidate[], current: number, chosen: number]>([
   ['the same member if all are corrupt', [2, 3].map((id) => member(id, 'follower', { isCorrupt: true })), 3, 3],
   ['the same follower again', [FOLLOWER, member(3, 'follower')], 3, 3],
   ['the member that is in a full backup', [{ ...LEADER, isMakingFull: true }, LEARNER], 1, 1],
+  ['the member that is catching up with late backups', [{ ...LEADER, isCatchingUp: true }, LEARNER], 1, 1],
   ['the leader before a learner that fails', [LEADER, { ...LEARNER, failedAtMs: 5 }], 4, 1],
   [
     'the one that failed first, if all fail',

@@ -20,6 +20,7 @@ const SILENCE_MS = 2500;
 const MAX_FAILURES = 3;
 /** For so long, others are preferred to a member that has failed. */
 const DISFAVOUR_MS = 600_000;
+const LATE_INTERVALS = 3;
 
 interface Heard extends Pick<Candidate, 'isReady' | 'failedAtMs'> {
   readonly report: BackupReportRequest;
@@ -122,6 +123,7 @@ export class BackupCoordinator {
         isReady,
         isCorrupt: report.corrupt === true,
         isMakingFull: status.fullRunning,
+        isCatchingUp: report.making && status.error === '' && status.ageMs > LATE_INTERVALS * status.intervalMs,
         failedAtMs: failedAtMs !== null && nowMs - failedAtMs < DISFAVOUR_MS ? failedAtMs : null,
       }));
   }

@@ -8,6 +8,8 @@ export interface Candidate {
   readonly isReady: boolean;
   readonly isCorrupt: boolean;
   readonly isMakingFull: boolean;
+  /** It has the duty and has not failed, but the backups are late: it uploads or verifies a large object. */
+  readonly isCatchingUp: boolean;
   /** When it last gave up after several failures; null if that was long ago, or never. */
   readonly failedAtMs: number | null;
 }
@@ -17,7 +19,8 @@ const RANKS = { learner: 0, follower: 1, leader: 2 } as const;
 /** 0 if there is no candidate. `current` keeps the duty unless another member is better. */
 export function chooseMaker(candidates: readonly Candidate[], current: number): number {
   const kept = candidates.find(({ id }) => id === current);
-  if (kept?.isMakingFull) return current;
+  // Another member would start the same long work again, and frequent handovers would never let it end.
+  if (kept?.isMakingFull || kept?.isCatchingUp) return current;
   const traits = ({ id, role, isReady, isCorrupt, failedAtMs }: Candidate): number[] => [
     Number(isCorrupt),
     Number(failedAtMs !== null),

@@ -55,7 +55,7 @@ export class Workload {
       this.counts.compactions += 1;
     };
     await Promise.all([
-      ...Array.from({ length: 8 }, () => this.#repeat(15, signal, () => this.#update(client))),
+      ...Array.from({ length: 24 }, () => this.#repeat(15, signal, () => this.#update(client))),
       ...each.map((own) => this.#repeat(500, signal, () => this.#list(own, this.#anyKey()))),
       ...each.map((own) => this.#repeat(100, signal, () => this.#watch(own, signal))),
       this.#repeat(10_000, signal, compact),

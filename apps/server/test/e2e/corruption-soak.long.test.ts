@@ -55,7 +55,7 @@ function clientOf(...members: readonly TestMember[]): Client {
 
 it.skipIf(process.platform !== 'linux')(
   'a cluster repairs corruption on all members while it serves',
-  { timeout: 1000 * SECONDS + 3 * PATIENCE_MS },
+  { timeout: 1000 * SECONDS + 5 * PATIENCE_MS },
   async () => {
     const backups = await mkdtemp(join(tmpdir(), 'soak-backups-'));
     const backupUrl = `--backup-url=${pathToFileURL(backups)}`;
@@ -125,11 +125,13 @@ it.skipIf(process.platform !== 'linux')(
     };
     const [median, p90, longest] = [0.5, 0.9, 1].map((part) => repairsMs[Math.ceil(part * repairsMs.length) - 1]);
     const snapshots = lines('took over a snapshot').length;
+    const fullBackups = lines('made a full backup').length;
     console.log({
       corrupted,
       repairs: repairsMs.length,
       repairMs: { median, p90, longest },
       snapshots,
+      fullBackups,
       exits,
       ...load.counts,
       failures: load.failures,
@@ -139,6 +141,8 @@ it.skipIf(process.platform !== 'linux')(
     for (const own of each) await load.checkAll(own);
     expectSafe('wrong answers and lost keys', load.wrong);
     expect(repairsMs.length).toBeGreaterThan(CORRUPTIONS / 10);
+    // The first is made before the load.
+    expect(fullBackups).toBeGreaterThan(1);
     await waitUntil('a pass that leaves no corruption', () => ctl('scrub'), PATIENCE_MS);
     // A snapshot needs the space of a second state for a while.
     expect(Math.max(...usage.diskMib)).toBeLessThan(3 * MIB + 600);

@@ -24,6 +24,8 @@ const LAST = 2 ** 31;
 /** Before compression. Encrypting that much takes a fraction of a millisecond; compression runs in another thread. */
 const FRAME_BYTES = 256 * 1024;
 const MAX_STORED_BYTES = 2 * FRAME_BYTES;
+/** zlib takes one turn of the event loop for each chunk of output, and the turns of a busy member are long. */
+const INFLATE_OPTIONS = { maxOutputLength: FRAME_BYTES, chunkSize: FRAME_BYTES + 1 };
 const CIPHER = 'aes-256-gcm';
 
 /** Protects the frames of one object. `nonce` differs for each. */
@@ -82,7 +84,7 @@ export async function* unseal(
         queue.take(CHECK_BYTES),
       );
       if (payload === null) throw damaged(name, `frame ${position} fails its check`);
-      yield await promisify(inflateRaw)(payload, { maxOutputLength: FRAME_BYTES }).catch(() => {
+      yield await promisify(inflateRaw)(payload, INFLATE_OPTIONS).catch(() => {
         throw damaged(name, `frame ${position} cannot be decompressed`);
       });
       position += 1;
