@@ -1,9 +1,9 @@
 /** How the bytes of keys and values are shown and edited. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { escapeBytes, fromHex, unescapeBytes } from '../src/keys/byte-escapes.js';
 import { bytesOf, draftOf } from '../src/keys/draft.js';
 import { formatsOf, kubernetesKindOf, shown } from '../src/keys/formats.js';
-import { fromHex, spell, unspell } from '../src/keys/spelling.js';
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
 const PIECES = ['\\', 'x', 'X', '5c', 'ff', '\r', '\n', '\t', '\0', 'é', '😀', '\ufeff', '\u202e'].map((text) => [
@@ -15,11 +15,11 @@ const awkward = fc
   .map((pieces) => Uint8Array.from(pieces.flat()));
 
 it('a spelt key is one visible line, and reads back as the same bytes', () => {
-  expect(spell(Uint8Array.of(...utf8('C:\\tmp/é\u202e\n'), 0xff))).toBe('C:\\tmp/é\\xe2\\x80\\xae\\x0a\\xff');
+  expect(escapeBytes(Uint8Array.of(...utf8('C:\\tmp/é\u202e\n'), 0xff))).toBe('C:\\tmp/é\\xe2\\x80\\xae\\x0a\\xff');
   fc.assert(
     fc.property(awkward, (bytes) => {
-      expect(spell(bytes)).not.toMatch(/\p{Cc}/u);
-      expect(unspell(spell(bytes))).toEqual(bytes);
+      expect(escapeBytes(bytes)).not.toMatch(/\p{Cc}/u);
+      expect(unescapeBytes(escapeBytes(bytes))).toEqual(bytes);
     }),
     { numRuns: 500 },
   );

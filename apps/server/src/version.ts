@@ -7,12 +7,12 @@ export const SERVER_VERSION: string = manifest.version;
 /** The etcd release whose API, codes and texts this server follows. */
 export const ETCD_API_VERSION = '3.7.4';
 
-/** Of a release of the API without its patch, as etcd writes the version of a cluster: `3.7.0` for 3.7.4. */
+/** Zeroes the patch number of an API release, as etcd writes the version of a cluster: `3.7.0` for 3.7.4. */
 export function minorVersion(release: string): string {
   return `${release.split('.').slice(0, 2).join('.')}.0`;
 }
 
-/** Of the data directory: the release whose servers read what this one writes. */
+/** The version of the data directory: the release whose servers read what this one writes. */
 export const STORAGE_VERSION = minorVersion(ETCD_API_VERSION);
 
 /** What --version prints: a script that looks for etcd's version finds it, on a line of its own. */
@@ -32,5 +32,5 @@ export function versionReport(clusterVersion: string): VersionReport {
   };
 }
 
-/** Of a process that knows no cluster. */
+/** The versions reported by a process that knows no cluster. */
 export const VERSION_REPORT = versionReport(STORAGE_VERSION);

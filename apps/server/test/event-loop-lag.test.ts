@@ -6,7 +6,7 @@ it("a scrape shows how late the process' timer was since the scrape before, unde
   const { lag, observe } = EventLoopLag.ofTimer();
   const registry = processRegistry(lag);
   const scrape = async (): Promise<Map<string, number>> => {
-    lag.look();
+    lag.measure();
     const lines = (await registry.metrics()).split('\n').filter((line) => line !== '' && !line.startsWith('#'));
     return new Map(lines.map((line) => [line.slice(0, line.lastIndexOf(' ')), Number(line.split(' ').at(-1))]));
   };
@@ -25,7 +25,7 @@ it('an event loop that is held up shows in what the runtime samples, without the
   const holdUpAndLook = (): number => {
     const until = performance.now() + 1400;
     while (performance.now() < until);
-    lag.look();
+    lag.measure();
     return lag.figures.max;
   };
   // Its first sample only begins the measurement.

@@ -83,7 +83,7 @@ describe('calls that only the leader can answer', () => {
       now -= 1;
       return callPeer.call(nodes[1], to, body);
     };
-    const ask = calls[1].add(leaseTimeToLive, () => answer('nobody else'), { repeatable: true });
+    const ask = calls[1].add(leaseTimeToLive, () => answer('nobody else'), { idempotent: true });
     const many = Array.from({ length: 30_000 }, () => ask(leaseTimeToLive.input.create({ id: 7n }), CALL));
     expect((await Promise.all(many)).every(({ id }) => id === 6n)).toBe(true);
     expect(most).toBeLessThan(1024);
@@ -176,8 +176,8 @@ describe('calls that only the leader can answer', () => {
     const once = calls[1].add(leaseRevoke, () => Promise.reject(new Error('not here')));
     await expect(once(leaseRevoke.input.create(), CALL)).rejects.toMatchObject({ outcome: 'unknown', retryable: true });
     expect(nodes[1].called).toEqual([9]);
-    const repeatable = calls[1].add(leaseTimeToLive, () => answer(''), { repeatable: true });
-    const asked = repeatable(leaseTimeToLive.input.create(), CALL);
+    const idempotent = calls[1].add(leaseTimeToLive, () => answer(''), { idempotent: true });
+    const asked = idempotent(leaseTimeToLive.input.create(), CALL);
     await turn();
     calls[0].add(leaseTimeToLive, () => answer('leader'));
     nodes[0].leader = 1;

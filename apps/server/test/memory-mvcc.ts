@@ -1,7 +1,7 @@
 /** An empty state of keys on a store in memory. */
 import { type Memory, Mvcc } from '@understudy/mvcc';
 import { MemoryMedium, MemoryStore } from '@understudy/store/testing';
-import { MemoryRoom } from '../src/member/memory-room.js';
+import { MemoryBudget } from '../src/member/memory-budget.js';
 import { createLogger } from '../src/telemetry/logger.js';
 
 export interface MemoryMvcc {
@@ -29,7 +29,12 @@ export async function flushMvcc({ mvcc, store }: MemoryMvcc): Promise<void> {
 }
 
 /** Of a member that is alone. Default: it has no limit. */
-export function roomOf(mvcc: Mvcc, memoryLimit?: Memory): MemoryRoom {
+export function roomOf(mvcc: Mvcc, memoryLimit?: Memory): MemoryBudget {
   const state = { mvcc, ladder: { memoryLimits: [] }, members: new Map([[1, { name: 'alone' }]]) };
-  return new MemoryRoom({ id: 1, state: state as never, logger: createLogger('alone', 'silent', 'json'), memoryLimit });
+  return new MemoryBudget({
+    id: 1,
+    state: state as never,
+    logger: createLogger('alone', 'silent', 'json'),
+    memoryLimit,
+  });
 }

@@ -8,24 +8,24 @@ import { Confirm } from '../ui/dialog.js';
 import { Card, Facts } from '../ui/layout.js';
 import { Empty, Loaded, Notice } from '../ui/states.js';
 import { useLoad } from '../ui/use-load.js';
+import { unescapeBytes } from './byte-escapes.js';
 import { Editor } from './editor.js';
 import { History } from './history.js';
 import { leaseName } from './lease-name.js';
 import { Paused } from './live.js';
 import type { Place } from './place.js';
-import { type Access, covers, spanOfKey } from './spans.js';
-import { unspell } from './spelling.js';
+import { covers, type KeyPermissions, spanOfKey } from './spans.js';
 import { useChanges, useReloadAfter } from './use-changes.js';
 import { Value } from './value.js';
 
 interface Props {
   readonly name: string;
   readonly place: Place;
-  readonly access: Access;
+  readonly access: KeyPermissions;
 }
 
 export function KeyDetail({ name, place, access }: Props) {
-  const span = useMemo(() => spanOfKey(unspell(name)), [name]);
+  const span = useMemo(() => spanOfKey(unescapeBytes(name)), [name]);
   const revision = /^[1-9]\d{0,15}$/.test(place.at ?? '') ? Number(place.at) : undefined;
   const changes = useChanges(useMemo(() => (revision === undefined ? [span] : []), [span, revision]));
   const load = useLoad((signal) => client().get(span.from, { revision, signal }), []);

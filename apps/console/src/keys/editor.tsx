@@ -6,9 +6,9 @@ import { Confirm } from '../ui/dialog.js';
 import { Choice, Field } from '../ui/fields.js';
 import { bytes } from '../ui/format.js';
 import { Failure } from '../ui/states.js';
+import { escapeBytes, unescapeBytes } from './byte-escapes.js';
 import { Difference } from './difference.js';
 import { bytesOf, type Draft, draftOf, type Notation } from './draft.js';
-import { spell, unspell } from './spelling.js';
 
 const EMPTY = new Uint8Array(0);
 /** More than any server accepts. */
@@ -28,13 +28,13 @@ interface Props {
 
 export function Editor({ subject, onSaved, onClose }: Props) {
   const [first] = useState(typeof subject === 'string' ? undefined : subject);
-  const [name, setName] = useState(typeof subject === 'string' ? subject : spell(subject.key));
+  const [name, setName] = useState(typeof subject === 'string' ? subject : escapeBytes(subject.key));
   const [draft, setDraft] = useState(() => draftOf(first?.value ?? EMPTY));
   // What a save found in place of what it expected. The next save expects that.
   const [conflict, setConflict] = useState<{ readonly kv: KeyValue | undefined } | null>(null);
 
   const save = async (): Promise<void> => {
-    const key = unspell(name);
+    const key = unescapeBytes(name);
     if (key.length === 0) throw new Error('The key is empty.');
     const expected = conflict === null ? first : conflict.kv;
     const { succeeded, responses } = await client().txn({
@@ -42,7 +42,7 @@ export function Editor({ subject, onSaved, onClose }: Props) {
       success: [op.put(key, bytesOf(draft), { lease: expected?.lease })],
       failure: [op.get(key)],
     });
-    if (succeeded) return onSaved?.(spell(key));
+    if (succeeded) return onSaved?.(escapeBytes(key));
     const [found] = responses;
     const kv = found?.type === 'range' ? found.result.kvs[0] : undefined;
     setConflict({ kv });

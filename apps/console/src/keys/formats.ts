@@ -1,6 +1,7 @@
 /** The ways to show a value. */
+
+import { escapeBytes, hexOf, plainTextOf, textOf } from './byte-escapes.js';
 import { kubernetesObjectOf } from './kubernetes.js';
-import { hexOf, plainTextOf, spell, textOf } from './spelling.js';
 
 export type Format = 'kubernetes' | 'json' | 'text' | 'hex';
 
@@ -36,7 +37,7 @@ export function shown(value: Uint8Array, format: Format, limit: number): string 
   if (format === 'kubernetes') return kubernetesObjectOf(value)?.fields() ?? shown(value, 'hex', limit);
   const text = textOf(value);
   if (format === 'json' && text !== null && jsonOf(text) !== null) return indented(text, limit);
-  return plainTextOf(value) ?? spell(value.subarray(0, 4 * (limit + 1)), { keepLines: true });
+  return plainTextOf(value) ?? escapeBytes(value.subarray(0, 4 * (limit + 1)), { keepLines: true });
 }
 
 function jsonOf(text: string): Record<string, unknown> | null {

@@ -7,13 +7,13 @@ import { Choice } from '../ui/fields.js';
 import { Page } from '../ui/layout.js';
 import { Loaded } from '../ui/states.js';
 import { useLoad } from '../ui/use-load.js';
+import { unescapeBytes } from './byte-escapes.js';
 import { KeyDetail } from './detail.js';
 import { Editor } from './editor.js';
 import { KeyList } from './list.js';
 import { LiveChanges } from './live.js';
 import { currentPlace, type Place } from './place.js';
-import { type Access, accessOf, spanOfPrefix, within } from './spans.js';
-import { unspell } from './spelling.js';
+import { accessOf, type KeyPermissions, spanOfPrefix, within } from './spans.js';
 import { useChanges } from './use-changes.js';
 import './keys.css';
 
@@ -49,9 +49,9 @@ export function KeysView() {
   );
 }
 
-function Browser({ place, access }: { readonly place: Place; readonly access: Access }) {
+function Browser({ place, access }: { readonly place: Place; readonly access: KeyPermissions }) {
   const changes = useChanges(
-    useMemo(() => within(access.read, spanOfPrefix(unspell(place.prefix ?? ''))), [access, place.prefix]),
+    useMemo(() => within(access.read, spanOfPrefix(unescapeBytes(place.prefix ?? ''))), [access, place.prefix]),
   );
   return (
     <div class="keys">

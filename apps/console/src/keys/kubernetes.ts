@@ -2,8 +2,9 @@
  * Reads an object as Kubernetes stores it: `k8s\0`, then protobuf. The page has no schemas, so only the fields that all
  * objects share have names; the others have their numbers.
  */
+
 import { type RawField, readFields } from '@understudy/protocol/internal';
-import { plainTextOf, spell } from './spelling.js';
+import { escapeBytes, plainTextOf } from './byte-escapes.js';
 
 export interface KubernetesObject {
   readonly apiVersion: string;
@@ -49,7 +50,7 @@ export function kubernetesObjectOf(value: Uint8Array): KubernetesObject | null {
   const type = fieldsOf(bytesAt(envelope, 1));
   const object = fieldsOf(bytesAt(envelope, 2));
   if (object === null || bytesAt(type, 2).length === 0) return null;
-  const [apiVersion, kind] = [spell(bytesAt(type, 1)), spell(bytesAt(type, 2))];
+  const [apiVersion, kind] = [escapeBytes(bytesAt(type, 1)), escapeBytes(bytesAt(type, 2))];
   const fields = (): string =>
     [`apiVersion: ${apiVersion}`, `kind: ${kind}`, ...linesOf(object, { 1: ['metadata', METADATA] }, 0)].join('\n');
   return { apiVersion, kind, fields };
@@ -65,7 +66,7 @@ function linesOf(fields: readonly RawField[], names: Names, depth: number): stri
     // A message begins with a tag, and that of its first field is a line break.
     const text = inner === undefined && value[0] !== 0x0a ? plainTextOf(value) : null;
     const message = text === null && depth < MAX_DEPTH ? fieldsOf(value) : null;
-    return message === null ? `${label} ${spell(value)}` : [label, ...linesOf(message, inner ?? {}, depth + 1)];
+    return message === null ? `${label} ${escapeBytes(value)}` : [label, ...linesOf(message, inner ?? {}, depth + 1)];
   });
 }
 

@@ -10,10 +10,10 @@ import { Badge, Card } from '../ui/layout.js';
 import { Empty, Loaded } from '../ui/states.js';
 import { Table } from '../ui/table.js';
 import { useLoad } from '../ui/use-load.js';
+import { escapeBytes, unescapeBytes } from './byte-escapes.js';
 import { listKeys, type Row } from './listing.js';
 import type { Place } from './place.js';
-import { type Access, covers, spanOfPrefix } from './spans.js';
-import { spell, unspell } from './spelling.js';
+import { covers, type KeyPermissions, spanOfPrefix } from './spans.js';
 import { type Changes, useReloadAfter } from './use-changes.js';
 
 /** A key may have a megabyte. */
@@ -21,13 +21,18 @@ const MAX_NAME_BYTES = 300;
 
 interface Props {
   readonly place: Place;
-  readonly access: Access;
+  readonly access: KeyPermissions;
   readonly changes: Changes;
 }
 
 export function KeyList({ place, access, changes }: Props) {
-  const prefix = unspell(place.prefix ?? '');
-  const request = { readable: access.read, prefix, start: unspell(place.start ?? ''), flat: place.flat !== undefined };
+  const prefix = unescapeBytes(place.prefix ?? '');
+  const request = {
+    readable: access.read,
+    prefix,
+    start: unescapeBytes(place.start ?? ''),
+    flat: place.flat !== undefined,
+  };
   const load = useLoad((signal) => listKeys(client(), request, signal), [place.start]);
   useReloadAfter(changes, load);
   const [deleting, setDeleting] = useState(false);
@@ -85,15 +90,16 @@ function Rows({
       </Empty>
     );
   }
-  const folder = unspell(place.prefix ?? '').lastIndexOf(0x2f) + 1;
+  const folder = unescapeBytes(place.prefix ?? '').lastIndexOf(0x2f) + 1;
   const name = ({ kind, path }: Row) => {
     const own = path.subarray(place.flat === undefined && folder < path.length ? folder : 0);
-    const target = kind === 'folder' ? { prefix: spell(path) } : { ...place, key: spell(path), at: undefined };
+    const target =
+      kind === 'folder' ? { prefix: escapeBytes(path) } : { ...place, key: escapeBytes(path), at: undefined };
     return (
-      <a class="key-row" href={href('keys', target)} aria-current={kind === 'key' && spell(path) === place.key}>
+      <a class="key-row" href={href('keys', target)} aria-current={kind === 'key' && escapeBytes(path) === place.key}>
         <Icon name={kind === 'folder' ? 'folder' : 'file'} />
         <span class="mono">
-          {spell(own.subarray(0, MAX_NAME_BYTES))}
+          {escapeBytes(own.subarray(0, MAX_NAME_BYTES))}
           {own.length > MAX_NAME_BYTES && '…'}
         </span>
       </a>
@@ -110,7 +116,7 @@ function Rows({
       <Table
         label="Keys and folders"
         rows={rows}
-        rowKey={({ kind, path }) => `${kind} ${spell(path)}`}
+        rowKey={({ kind, path }) => `${kind} ${escapeBytes(path)}`}
         columns={[
           { title: 'Name', cell: name },
           { title: 'Keys or last change', quiet: true, numeric: true, cell: about },
@@ -128,8 +134,8 @@ function Pages({ next, place }: { readonly next: Uint8Array | null; readonly pla
   const show = (start: string | undefined): void => go('keys', { ...place, start });
   const forward = (): void => {
     if (next === null) return;
-    earlier.set(spell(next), place.start);
-    show(spell(next));
+    earlier.set(escapeBytes(next), place.start);
+    show(escapeBytes(next));
   };
   return (
     <nav class="row key-foot" aria-label="Pages of keys">

@@ -9,7 +9,7 @@ export interface Span {
 }
 
 /** Both lists are in order, and their spans do not touch. */
-export interface Access {
+export interface KeyPermissions {
   readonly read: readonly Span[];
   readonly write: readonly Span[];
 }
@@ -45,7 +45,7 @@ export function rangeOf({ from, to }: Span): { from: Uint8Array; to: Uint8Array 
   return { from, to: to ?? FIRST_KEY };
 }
 
-export function accessOf(permissions: readonly Permission[]): Access {
+export function accessOf(permissions: readonly Permission[]): KeyPermissions {
   const without = (type: PermissionType): Span[] =>
     merged(permissions.filter(({ permType }) => permType !== type).map(spanOfRange));
   return { read: without(PermissionType.WRITE), write: without(PermissionType.READ) };

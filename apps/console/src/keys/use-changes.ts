@@ -2,8 +2,8 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { client } from '../session/session.js';
 import type { Load } from '../ui/use-load.js';
+import { escapeBytes } from './byte-escapes.js';
 import { rangeOf, type Span } from './spans.js';
-import { spell } from './spelling.js';
 
 const KEPT = 20;
 const PACE_MS = 500;
@@ -43,7 +43,7 @@ export function useChanges(spans: readonly Span[]): Changes {
       // What was read before the watch began may be outdated.
       events += 1;
       for await (const { type, kv } of watcher) {
-        latest = [{ type, key: spell(kv.key), revision: kv.modRevision }, ...latest.slice(0, KEPT - 1)];
+        latest = [{ type, key: escapeBytes(kv.key), revision: kv.modRevision }, ...latest.slice(0, KEPT - 1)];
         events += 1;
         bytes += kv.value.length;
         if (events > MAX_EVENTS_PER_PACE || bytes > MAX_BYTES_PER_PACE) return stop('there are too many to follow');

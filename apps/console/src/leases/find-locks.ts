@@ -3,9 +3,9 @@
  * of their creation. In a small store all keys are looked at; in a large one, those of the leases.
  */
 import type { Client, KeyValue } from '@understudy/client';
+import { escapeBytes, unescapeBytes } from '../keys/byte-escapes.js';
 import { countKeys } from '../keys/listing.js';
 import { accessOf, rangeOf, type Span, spanOfPrefix, within } from '../keys/spans.js';
-import { spell, unspell } from '../keys/spelling.js';
 
 const MAX_KEYS = 5000;
 const MAX_LEASES = 300;
@@ -27,12 +27,12 @@ type Held = Pick<KeyValue, 'key' | 'lease'>;
 
 export async function findLocks(client: Client, prefix: string, signal: AbortSignal): Promise<Locks> {
   const { read } = accessOf((await client.auth.whoAmI({ signal })).permissions);
-  const under = (name: string): Span[] => within(read, spanOfPrefix(unspell(name)));
+  const under = (name: string): Span[] => within(read, spanOfPrefix(unescapeBytes(name)));
   const keysIn = async (spans: Span[], keysOnly: boolean): Promise<KeyValue[]> => {
     const pages = spans.map((span) => client.range(rangeOf(span), { keysOnly, limit: MAX_KEYS, signal }));
     return (await Promise.all(pages)).flatMap(({ kvs }) => kvs);
   };
-  const isSmall = (await countKeys(client, read, unspell(prefix), signal)) <= MAX_KEYS;
+  const isSmall = (await countKeys(client, read, unescapeBytes(prefix), signal)) <= MAX_KEYS;
   const { held, isWhole } = isSmall
     ? { held: await keysIn(under(prefix), true), isWhole: true }
     : await leasedKeys(client, signal);
@@ -59,7 +59,7 @@ async function leasedKeys(client: Client, signal: AbortSignal): Promise<{ held: 
 
 function lockNameOf({ key, lease }: Held): string | null {
   if (lease === 0n) return null;
-  const spelt = spell(key);
+  const spelt = escapeBytes(key);
   const slash = spelt.lastIndexOf('/');
   // etcd's client writes a negative id with its sign.
   const ids = [lease.toString(16), BigInt.asUintN(64, lease).toString(16)];

@@ -1,8 +1,8 @@
 /** The leases, with the time that each has left and the keys that end with it. */
 import type { LeaseTimeToLiveResponse as Lease } from '@understudy/protocol';
 import { useState } from 'preact/hooks';
+import { escapeBytes } from '../keys/byte-escapes.js';
 import { leaseIdOf, leaseName } from '../keys/lease-name.js';
-import { spell } from '../keys/spelling.js';
 import { href, route } from '../session/route.js';
 import { client } from '../session/session.js';
 import { Button } from '../ui/button.js';
@@ -131,8 +131,8 @@ function Keys({ lease: { id, keys }, shown }: { readonly lease: Lease; readonly 
   return (
     <div class="lease">
       {keys.slice(0, shown).map((key) => (
-        <a key={spell(key)} class="mono" href={href('keys', { key: spell(key) })}>
-          {spell(key)}
+        <a key={escapeBytes(key)} class="mono" href={href('keys', { key: escapeBytes(key) })}>
+          {escapeBytes(key)}
         </a>
       ))}
       {keys.length > shown && <a href={href('leases', { id: leaseName(id) })}>and {count(keys.length - shown)} more</a>}

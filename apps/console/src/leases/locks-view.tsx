@@ -1,8 +1,8 @@
 /** Locks and elections: who holds each, and who waits, in order. */
 import type { KeyValue } from '@understudy/client';
 import { useState } from 'preact/hooks';
+import { escapeBytes } from '../keys/byte-escapes.js';
 import { leaseName } from '../keys/lease-name.js';
-import { spell } from '../keys/spelling.js';
 import { go, href, route } from '../session/route.js';
 import { client } from '../session/session.js';
 import { Button } from '../ui/button.js';
@@ -85,7 +85,7 @@ function Queue({
       <a class="mono" href={href('leases', { id: leaseName(lease) })}>
         {leaseName(lease)}
       </a>
-      {value.length > 0 && <span class="mono muted">{spell(value.subarray(0, MAX_VALUE_BYTES))}</span>}
+      {value.length > 0 && <span class="mono muted">{escapeBytes(value.subarray(0, MAX_VALUE_BYTES))}</span>}
     </div>
   );
   const actions = (

@@ -2,7 +2,7 @@
 import type { Access } from '@understudy/client';
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import { unspell } from '../keys/spelling.js';
+import { unescapeBytes } from '../keys/byte-escapes.js';
 import { client } from '../session/session.js';
 import { Confirm } from '../ui/dialog.js';
 import { Choice, Field } from '../ui/fields.js';
@@ -133,7 +133,7 @@ export function GrantPermission({ role, ...props }: DialogProps & { readonly rol
   const [access, setAccess] = useState<Access>('read');
   const [reach, setReach] = useState<(typeof REACH)[number][0]>('prefix');
   const [text, setText] = useState('');
-  const keys = reach === 'key' ? { key: unspell(text) } : { prefix: unspell(reach === 'all' ? '' : text) };
+  const keys = reach === 'key' ? { key: unescapeBytes(text) } : { prefix: unescapeBytes(reach === 'all' ? '' : text) };
   return (
     <Change
       {...props}

@@ -1,8 +1,8 @@
 /** A permission of a role, in words and in the form that the client takes. */
 import { type KeyRange, prefixEnd } from '@understudy/client';
 import { type Permission, PermissionType } from '@understudy/protocol';
+import { escapeBytes } from '../keys/byte-escapes.js';
 import { compareKeys } from '../keys/spans.js';
-import { spell } from '../keys/spelling.js';
 
 const ZERO = Uint8Array.of(0);
 
@@ -11,10 +11,11 @@ export function describeAccess({ permType }: Permission): string {
 }
 
 export function describeKeys({ key, rangeEnd }: Permission): string {
-  if (rangeEnd.length === 0) return `the key ${spell(key)}`;
-  if (compareKeys(rangeEnd, ZERO) === 0) return compareKeys(key, ZERO) <= 0 ? 'all keys' : `keys from ${spell(key)} on`;
-  if (compareKeys(rangeEnd, prefixEnd(key)) === 0) return `keys with the prefix ${spell(key)}`;
-  return `keys from ${spell(key)} up to ${spell(rangeEnd)}`;
+  if (rangeEnd.length === 0) return `the key ${escapeBytes(key)}`;
+  if (compareKeys(rangeEnd, ZERO) === 0)
+    return compareKeys(key, ZERO) <= 0 ? 'all keys' : `keys from ${escapeBytes(key)} on`;
+  if (compareKeys(rangeEnd, prefixEnd(key)) === 0) return `keys with the prefix ${escapeBytes(key)}`;
+  return `keys from ${escapeBytes(key)} up to ${escapeBytes(rangeEnd)}`;
 }
 
 /** Exactly as they were granted, which is what revokes them. */

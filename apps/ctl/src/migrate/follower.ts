@@ -21,7 +21,7 @@ export class Follower {
   readonly #move: Move;
   /** It goes on receiving between two calls. */
   #feed: ChangeFeed | null = null;
-  /** Of etcd, as last seen; and as last sent to the target. */
+  /** etcd's last known compaction revision, and the last one sent to the target. */
   #compacted = 1;
   #sentCompacted = 1;
   #checkedAtMs = 0;

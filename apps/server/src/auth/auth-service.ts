@@ -27,7 +27,7 @@ import { hashOfToken, newSecret, tokenOf } from './simple-tokens.js';
 /** A password may change while it is checked; then it is checked again, at most so many times. */
 const MAX_ATTEMPTS = 10;
 const ROOT_ROLE = 'root';
-/** As etcd prints it for the role root. */
+/** The permission that etcd prints for the role root. */
 export const EVERYTHING = { permType: PermissionType.READWRITE, key: new Uint8Array(0), rangeEnd: new Uint8Array([0]) };
 
 export interface AuthDeps {
@@ -139,7 +139,7 @@ async function authenticate(deps: AuthDeps, request: AuthenticateRequest, call: 
   throw RpcError.from(etcdErrors.authOldRevision);
 }
 
-/** By the users that this member knows now. Throws an RpcError. */
+/** Verifies a password against the users that this member knows now. Throws an RpcError. */
 export async function checkPassword(
   { member, passwords }: AuthDeps,
   { name, password }: AuthenticateRequest,

@@ -21,9 +21,9 @@ export function isBcryptHash(hash: string): boolean {
   return BCRYPT_HASH.test(hash);
 }
 
-/** Each check in progress has a thread of its own; the caller limits their number. An idle thread ends by itself. */
+/** Each check in progress has a thread of its own; the caller limits their number. An idle thread exits by itself. */
 export class Bcrypt {
-  /** With the timer that ends it. */
+  /** The idle threads, each with the timer that stops it. */
   readonly #idle = new Map<Worker, NodeJS.Timeout>();
 
   async matches(password: string, hash: string): Promise<boolean> {

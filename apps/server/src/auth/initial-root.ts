@@ -1,7 +1,7 @@
 /**
- * With `--initial-root-password-file`, a cluster that never had users gets the user root, and authentication is turned on.
- * The state says which step is next, so any voter goes on where another one has stopped. Once users have been changed in
- * any other way, nothing is done: a changed password and `auth disable` last.
+ * With `--initial-root-password-file`, a cluster that never had users gets the user root, and authentication is
+ * enabled. The state says which step is next, so any voter continues where another one has stopped. Once users have
+ * been changed in any other way, nothing is done: a changed password and `auth disable` persist.
  */
 import { AuthService, AuthUserAddRequest, AuthUserGrantRoleRequest, RpcError, StatusCode } from '@understudy/protocol';
 import { authChange, commands } from '@understudy/state-machine';

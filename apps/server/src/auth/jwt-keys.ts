@@ -9,7 +9,7 @@ export interface JwtKeys {
   readonly privateKey: Buffer | null;
 }
 
-/** By the first two letters of the method. */
+/** The key types, by the first two letters of the method. */
 const KEY_TYPES: Readonly<Record<string, string>> = { RS: 'rsa', PS: 'rsa', ES: 'ec', Ed: 'ed25519' };
 const CURVES: Readonly<Record<string, string>> = { ES256: 'prime256v1', ES384: 'secp384r1', ES512: 'secp521r1' };
 const MIN_RSA_BITS = 2048;

@@ -1,7 +1,7 @@
 /**
- * JSON Web Tokens (RFC 7519), judged as by etcd. A token needs the signature of the one configured algorithm and key,
- * and the claims `username` and `revision`. `exp` and `nbf` count if it has them. No other claim is checked, so whoever
- * has the private key can issue tokens.
+ * JSON Web Tokens (RFC 7519), validated as in etcd. A token needs the signature of the one configured algorithm and
+ * key, and the claims `username` and `revision`. `exp` and `nbf` count if it has them. No other claim is checked, so
+ * whoever has the private key can issue tokens.
  */
 import { createSigner, createVerifier } from 'fast-jwt';
 import type { JwtMethod } from '../config/auth-token.js';
@@ -9,7 +9,7 @@ import { checkedKeys, type JwtKeys } from './jwt-keys.js';
 
 export interface JwtClaims {
   readonly username: string;
-  /** Of users and roles. */
+  /** The revision of users and roles. */
   readonly revision: number;
 }
 

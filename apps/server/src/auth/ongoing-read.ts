@@ -7,7 +7,7 @@ import type { Call } from '@understudy/rpc-server';
 import type { Access } from './access.js';
 
 /** Sending keys to a caller needs permission to read them. */
-export const JUDGED_AS = KVService.methods.range;
+export const AUTHORIZED_AS = KVService.methods.range;
 
 export interface OngoingReadDeps {
   readonly access: Access;
@@ -47,7 +47,7 @@ export class OngoingRead {
 
   #check(): void {
     const { access, call, range } = this.#deps;
-    access.checkOngoing(JUDGED_AS, range, call);
+    access.checkOngoing(AUTHORIZED_AS, range, call);
     this.#authorizedAt = access.revision;
   }
 

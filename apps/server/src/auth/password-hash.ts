@@ -15,7 +15,7 @@ export interface HashCost {
   readonly p: number;
 }
 
-/** Of `--bcrypt-cost`. */
+/** The default of `--bcrypt-cost`. */
 export const DEFAULT_COST = 10;
 /**
  * 16 MiB of memory, and some 45 ms of a core, where bcrypt takes 70 at its default cost. A password is about as hard to guess

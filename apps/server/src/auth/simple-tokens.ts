@@ -20,7 +20,7 @@ interface KnownToken {
 
 export class SimpleTokens {
   readonly #ttlMs: number;
-  /** By hash; the longest unused first. */
+  /** The tokens by hash, least recently used first. */
   readonly #known = new Map<string, KnownToken>();
 
   constructor(ttlMs: number) {
@@ -57,7 +57,7 @@ export function newSecret(): string {
   return randomBytes(TOKEN_BYTES).toString('base64url');
 }
 
-/** With the index from which on members know it, by which a member that is behind can tell a new token from a wrong one. */
+/** Builds a token. It includes its log index, so that a lagging member can tell a new token from an invalid one. */
 export function tokenOf(secret: string, index: number): string {
   return `${secret}.${index}`;
 }

@@ -6,7 +6,7 @@ import { type BackupReportRequest, BackupStatus } from '@understudy/protocol';
 import { commands, formatId, isLearner, randomId } from '@understudy/state-machine';
 import type { Member } from '../member/member.js';
 import type { BackupProgress } from './backup-progress.js';
-import { type Candidate, chooseMaker } from './choose-maker.js';
+import { type Candidate, chooseWriter } from './choose-writer.js';
 import { whyNoBackups } from './member-source.js';
 
 /** How often a member reports. */
@@ -15,10 +15,10 @@ export function reportIntervalMs(backupIntervalMs: number): number {
 }
 
 /** A member that has not reported for so long loses the duty. */
-const SILENCE_MS = 2500;
+const REPORT_TIMEOUT_MS = 2500;
 /** After so many failures in a row, another member gets its turn: the cause may be on one machine. */
 const MAX_FAILURES = 3;
-/** For so long, others are preferred to a member that has failed. */
+/** How long other members are preferred to a member that has failed. */
 const DISFAVOUR_MS = 600_000;
 const LATE_INTERVALS = 3;
 
@@ -26,7 +26,7 @@ interface Heard extends Pick<Candidate, 'isReady' | 'failedAtMs'> {
   readonly report: BackupReportRequest;
   readonly status: BackupStatus;
   readonly atMs: number;
-  /** Of the leader, at that time. */
+  /** The leader's applied index at that time. */
   readonly appliedIndex: number;
 }
 
@@ -35,11 +35,11 @@ export class BackupCoordinator {
   readonly #progress: BackupProgress;
   /** The last report of each member. */
   readonly #heard = new Map<number, Heard>();
-  /** The term of the reports, and the time of its first. */
+  /** The current term, and when its first report arrived. */
   #since = { term: 0, atMs: 0 };
   /** 0 for none. */
-  #maker = 0;
-  /** The last failure of any maker, until a maker has had a success. */
+  #writer = 0;
+  /** The last failure of any backup writer, kept until one succeeds. */
   #failure = { text: '', lastGoodMs: 0 };
   #isNamingOwner = false;
 
@@ -52,22 +52,22 @@ export class BackupCoordinator {
     const { node, state } = this.#member;
     const { memberId: id, making, status = BackupStatus.create() } = report;
     const atMs = performance.now();
-    if (this.#since.term !== node.term) [this.#since, this.#maker] = [{ term: node.term, atMs }, 0];
+    if (this.#since.term !== node.term) [this.#since, this.#writer] = [{ term: node.term, atMs }, 0];
     const before = this.#heard.get(id);
-    const hasFailed = making && id === this.#maker && report.failures >= MAX_FAILURES;
+    const hasFailed = making && id === this.#writer && report.failures >= MAX_FAILURES;
     this.#heard.set(id, {
       ...{ report, status, atMs, appliedIndex: state.applied.index },
       isReady: making || (report.hasChanges && report.appliedIndex >= (before?.appliedIndex ?? 0)),
       failedAtMs: hasFailed ? atMs : (before?.failedAtMs ?? null),
     });
     this.#progress.learn(status);
-    if (making && this.#maker === 0) this.#maker = id;
-    if (making && id === this.#maker && (status.error !== '' || status.lastGoodMs !== this.#failure.lastGoodMs)) {
+    if (making && this.#writer === 0) this.#writer = id;
+    if (making && id === this.#writer && (status.error !== '' || status.lastGoodMs !== this.#failure.lastGoodMs)) {
       this.#failure = { text: status.error, lastGoodMs: status.lastGoodMs };
     }
-    if (whyNoBackups(this.#member) !== '') this.#maker = 0;
+    if (whyNoBackups(this.#member) !== '') this.#writer = 0;
     else if (state.ladder.backups.ownerId === null) this.#nameOwner();
-    else if (this.#hasHeardAll(atMs, status)) this.#maker = chooseMaker(this.#candidates(atMs), this.#maker);
+    else if (this.#hasHeardAll(atMs, status)) this.#writer = chooseWriter(this.#candidates(atMs), this.#writer);
     return this.status();
   }
 
@@ -78,17 +78,17 @@ export class BackupCoordinator {
     const nowMs = performance.now();
     const [any] = this.#heard.values();
     if (any === undefined) return BackupStatus.create();
-    const maker = this.#heard.get(this.#maker);
-    const { url, intervalMs, fullRunning } = (maker ?? any).status;
-    if (maker === undefined || nowMs - maker.atMs >= SILENCE_MS) {
-      return this.#progress.status({ url, intervalMs, error: this.#whyNoMaker(nowMs) });
+    const writer = this.#heard.get(this.#writer);
+    const { url, intervalMs, fullRunning } = (writer ?? any).status;
+    if (writer === undefined || nowMs - writer.atMs >= REPORT_TIMEOUT_MS) {
+      return this.#progress.status({ url, intervalMs, error: this.#whyNoWriter(nowMs) });
     }
-    const memberName = state.members.get(this.#maker)?.name ?? '';
+    const memberName = state.members.get(this.#writer)?.name ?? '';
     const error = this.#failure.text || this.#otherUrl(url, nowMs);
-    return this.#progress.status({ url, intervalMs, fullRunning, memberId: this.#maker, memberName, error });
+    return this.#progress.status({ url, intervalMs, fullRunning, memberId: this.#writer, memberName, error });
   }
 
-  #whyNoMaker(nowMs: number): string {
+  #whyNoWriter(nowMs: number): string {
     const { version } = this.#member.state;
     if (!this.#member.supports(commands.nameBackupOwner)) {
       return `backups need cluster version ${commands.nameBackupOwner.since}, and the cluster has ${version}`;
@@ -100,7 +100,7 @@ export class BackupCoordinator {
   /** Backups would otherwise move between two places whenever another member takes over. */
   #otherUrl(url: string, nowMs: number): string {
     for (const [id, { status, atMs }] of this.#heard) {
-      if (status.url === url || nowMs - atMs >= SILENCE_MS) continue;
+      if (status.url === url || nowMs - atMs >= REPORT_TIMEOUT_MS) continue;
       return `member ${this.#member.state.members.get(id)?.name} has another --backup-url, ${status.url}`;
     }
     return '';
@@ -116,7 +116,7 @@ export class BackupCoordinator {
   #candidates(nowMs: number): Candidate[] {
     const { id: own, state } = this.#member;
     return [...this.#heard]
-      .filter(([, { atMs }]) => nowMs - atMs < SILENCE_MS)
+      .filter(([, { atMs }]) => nowMs - atMs < REPORT_TIMEOUT_MS)
       .map(([id, { isReady, failedAtMs, status, report }]) => ({
         id,
         role: id === own ? 'leader' : isLearner(state.confState, id) ? 'learner' : 'follower',

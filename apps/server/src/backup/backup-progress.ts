@@ -5,7 +5,7 @@ type Good = Pick<BackupStatus, 'timeline' | 'index' | 'revision' | 'lastGoodMs' 
 
 export class BackupProgress {
   #good: Good = { timeline: 0, index: 0, revision: 0, lastGoodMs: 0, lastFullMs: 0 };
-  /** By this process's steady clock, so that the clocks of members need not agree. At first, the start. */
+  /** The time of the last good backup, or of the start. It is monotonic, so members' clocks need not agree. */
   #goodAtMs = performance.now();
 
   /** Keeps the newer of the two. */

@@ -25,9 +25,9 @@ export interface BackupWorkerDeps {
 
 const REPORT_CALL: Call = { raw: null, timeoutMs: 1000 };
 /** A new cluster has raised its version by then. */
-const FOUNDING_MS = 5000;
+const BOOTSTRAP_GRACE_MS = 5000;
 /** The same failure is logged again after this time. */
-const REPEAT_MS = 60_000;
+const LOG_INTERVAL_MS = 60_000;
 
 const FAILED: Readonly<Record<BackupTask, string>> = {
   changes: 'a backup has failed, and is tried again',
@@ -36,12 +36,12 @@ const FAILED: Readonly<Record<BackupTask, string>> = {
 };
 
 export class BackupWorker {
-  /** Since the start. */
+  /** The number of failures since the start. */
   failures = 0;
   readonly #deps: BackupWorkerDeps;
   readonly #config: BackupConfig;
   readonly #store: ObjectStore;
-  readonly #maker: BackupMaker;
+  readonly #writer: BackupMaker;
   readonly #stopReports: () => void;
   /** The error in the leader's last answer. */
   #clusterError = '';
@@ -55,31 +55,31 @@ export class BackupWorker {
     this.#store = openStore(config.url);
     const archive = { store: this.#store, keys: config.keys };
     const onEvent = (event: BackupEvent): void => this.#note(event);
-    this.#maker = new BackupMaker({ archive, source: memberSource(deps.member), onEvent }, config);
+    this.#writer = new BackupMaker({ archive, source: memberSource(deps.member), onEvent }, config);
     this.#stopReports = repeat(deps.member, reportIntervalMs(config.intervalMs), () => void this.report());
   }
 
   /** Whether backups fail, here or at the member that makes them. */
   get isFailing(): boolean {
-    return this.#maker.error !== null || this.#clusterError !== '';
+    return this.#writer.error !== null || this.#clusterError !== '';
   }
 
   status(): BackupStatus {
     const { member, progress } = this.#deps;
-    const { isMakingFull: fullRunning, error, duty } = this.#maker;
-    const maker = duty === 'make' ? { memberId: member.id, memberName: member.config.name } : {};
+    const { isMakingFull: fullRunning, error, duty } = this.#writer;
+    const writer = duty === 'make' ? { memberId: member.id, memberName: member.config.name } : {};
     const place = { url: this.#store.url, intervalMs: Math.ceil(this.#config.intervalMs) };
-    return progress.status({ ...place, ...maker, fullRunning, error: error?.message ?? '' });
+    return progress.status({ ...place, ...writer, fullRunning, error: error?.message ?? '' });
   }
 
   /** Tells the leader how it is going, and takes the duty from the answer. Without one, the duty stays. Never rejects. */
   async report(): Promise<void> {
     if (this.#isReporting) return;
     const { member, report } = this.#deps;
-    const { duty, failures } = this.#maker;
+    const { duty, failures } = this.#writer;
     const own = { memberId: member.id, appliedIndex: member.state.applied.index, making: duty === 'make', failures };
     const status = this.status();
-    const hasChanges = this.#maker.hasChangesAfter(status);
+    const hasChanges = this.#writer.hasChangesAfter(status);
     this.#isReporting = true;
     const answer = await report({ ...own, status, hasChanges, corrupt: member.isCorrupt }, REPORT_CALL).catch(
       () => undefined,
@@ -92,7 +92,7 @@ export class BackupWorker {
   async now({ changesOnly }: BackupNowRequest): Promise<BackupNowResponse> {
     if (!this.#isStopped) this.#takeDuty(true);
     try {
-      const full = await (changesOnly ? this.#maker.changesNow().then(() => null) : this.#maker.fullNow());
+      const full = await (changesOnly ? this.#writer.changesNow().then(() => null) : this.#writer.fullNow());
       const status = this.status();
       return { header: undefined, status, revision: full?.revision ?? status.revision, bytes: full?.bytes ?? 0 };
     } catch (error) {
@@ -104,34 +104,34 @@ export class BackupWorker {
   stop(): void {
     this.#isStopped = true;
     this.#stopReports();
-    void this.#maker.close().then(() => this.#store.close());
+    void this.#writer.close().then(() => this.#store.close());
   }
 
   #follow(status: BackupStatus): void {
     const { member, progress } = this.#deps;
-    const error = status.memberId === 0 && status.ageMs < FOUNDING_MS ? '' : status.error;
+    const error = status.memberId === 0 && status.ageMs < BOOTSTRAP_GRACE_MS ? '' : status.error;
     if (status.memberId === 0 && error !== '' && error !== this.#clusterError) {
       member.logger.warn(`no backups are made: ${error}`);
     }
     this.#clusterError = error;
     progress.learn(status);
     // A new leader names nobody until it has heard all members.
-    const makes = status.memberId === 0 ? this.#maker.duty === 'make' : status.memberId === member.id;
+    const makes = status.memberId === 0 ? this.#writer.duty === 'make' : status.memberId === member.id;
     if (whyNoBackups(member) === '') this.#takeDuty(makes);
-    else this.#maker.setDuty('none');
-    this.#maker.confirm(status);
+    else this.#writer.setDuty('none');
+    this.#writer.confirm(status);
   }
 
   #takeDuty(makes: boolean): void {
     const { node, logger } = this.#deps.member;
-    if (makes !== (this.#maker.duty === 'make')) {
+    if (makes !== (this.#writer.duty === 'make')) {
       logger.info(
         { url: this.#store.url },
         makes ? 'this member makes the backups' : 'another member makes the backups',
       );
     }
     // The leader is the last to be chosen, so its writes do not pay for being ready.
-    this.#maker.setDuty(makes ? 'make' : node.isLeader ? 'none' : 'stand-in');
+    this.#writer.setDuty(makes ? 'make' : node.isLeader ? 'none' : 'stand-in');
   }
 
   #note(event: BackupEvent): void {
@@ -141,7 +141,7 @@ export class BackupWorker {
       const { timeline, point, fullTimeMs: lastFullMs } = event;
       const ageMs = Math.max(0, Date.now() - point.timeMs);
       progress.learn({ timeline, ...point, lastGoodMs: point.timeMs, lastFullMs, ageMs });
-      if (this.#logged === null || this.#maker.error !== null) return;
+      if (this.#logged === null || this.#writer.error !== null) return;
       this.#logged = null;
       logger.info({ revision: point.revision }, 'backups succeed again');
     } else if (event.kind === 'full') {
@@ -162,7 +162,7 @@ export class BackupWorker {
     // The name of the object differs at each attempt.
     const text = message.replace(/\d+/g, '');
     const atMs = performance.now();
-    if (this.#logged?.text === text && atMs - this.#logged.atMs < REPEAT_MS) return;
+    if (this.#logged?.text === text && atMs - this.#logged.atMs < LOG_INTERVAL_MS) return;
     this.#logged = { text, atMs };
     this.#deps.member.logger.warn(`${FAILED[task]}: ${message}`);
   }

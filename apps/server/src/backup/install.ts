@@ -42,23 +42,23 @@ export function installBackups({ table, member, leaderCalls: calls, tasks }: Fea
   };
 
   const now = async (request: BackupNowRequest): Promise<BackupNowResponse> => {
-    const maker = await chosenMaker(coordinator);
-    const answer = await (maker === member.id && worker !== null
+    const writer = await chosenWriter(coordinator);
+    const answer = await (writer === member.id && worker !== null
       ? worker.now(request)
-      : calls.ask(maker, peer.make, request, NOW_TIMEOUT_MS));
+      : calls.ask(writer, peer.make, request, NOW_TIMEOUT_MS));
     if (answer.status !== undefined) progress.learn(answer.status);
     return { ...answer, header: member.header() };
   };
 
   const askStatus = calls.add(methods.status, async () => ({ header: member.header(), status: status() }), {
-    repeatable: true,
+    idempotent: true,
   });
   const askNow = calls.add(methods.now, now);
   table.add(methods.status, askStatus);
   table.add(methods.now, (request, call) => askNow(request, { ...call, timeoutMs: call.timeoutMs ?? NOW_TIMEOUT_MS }));
 }
 
-async function chosenMaker(coordinator: BackupCoordinator): Promise<number> {
+async function chosenWriter(coordinator: BackupCoordinator): Promise<number> {
   for (let waitedMs = 0; ; waitedMs += CHECK_MS) {
     const { enabled, memberId, error } = coordinator.status();
     if (memberId !== 0) return memberId;

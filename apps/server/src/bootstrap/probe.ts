@@ -13,7 +13,7 @@ import type { StatefulSet } from './sources/stateful-set-api.js';
 
 export interface ProbeDeps {
   readonly dial: Dial;
-  /** Without it, pod 0 does not learn the scale, and so cannot bootstrap. */
+  /** The pod's StatefulSet. Without it, pod 0 does not learn the scale, and so cannot bootstrap. */
   readonly statefulSet: StatefulSet | null;
 }
 

@@ -30,7 +30,7 @@ import { countStream } from './counted-stream.js';
 import { DeferredStream } from './deferred-stream.js';
 import type { LeaderCalls } from './leader-calls.js';
 import { LeaderRequired } from './leader-required.js';
-import { isOfItself, isServedByLearner, refusalByLearner } from './learner-methods.js';
+import { isNodeLocal, isServedByLearner, refusalByLearner } from './learner-methods.js';
 import { type CallForwarder, refusesClients } from './learner-role.js';
 import { withinDeadline } from './within-deadline.js';
 
@@ -97,7 +97,7 @@ export class Dispatcher implements RpcTarget {
         answer = await this.#run(method, request, call, handler);
       } catch (error) {
         // Users and roles may change while a call runs, or this member may learn of a change through the call itself. A
-        // call that is then refused has changed nothing, and is repeated once, with a new check of its permission.
+        // call that is then refused has changed nothing, and is retried once, with a new check of its permission.
         if (method.permission === 'none' || this.#access.revision === revision || !isRefusal(error)) throw error;
         call.identity = undefined;
         answer = await this.#authorized(method, request, call, handler);
@@ -193,17 +193,17 @@ export class Dispatcher implements RpcTarget {
 
   /** The answer could lack writes that this member acknowledged before its restart. */
   #awaitsLog(method: MethodDescriptor): boolean {
-    return method.permission !== 'none' && !isOfItself(method) && !this.#member.replay.over;
+    return method.permission !== 'none' && !isNodeLocal(method) && !this.#member.replay.over;
   }
 
   /** The empty state that stands in for a damaged one would answer that no key and no user exists. */
   #checkState(method: MethodDescriptor): void {
-    if (this.#member.isStateLost && method.permission !== 'none' && !isOfItself(method))
+    if (this.#member.isStateLost && method.permission !== 'none' && !isNodeLocal(method))
       throw RpcError.from(STATE_LOST);
   }
 
   #checkRole(method: MethodDescriptor, request: object): void {
-    if (awaitsRoot(this.#member) && !isOfItself(method)) throw awaitedRoot();
+    if (awaitsRoot(this.#member) && !isNodeLocal(method)) throw awaitedRoot();
     if (!refusesClients(this.#member) || isServedByLearner(method, request, this.#member.isReader)) return;
     throw RpcError.from(refusalByLearner(method));
   }

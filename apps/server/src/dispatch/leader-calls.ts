@@ -17,7 +17,7 @@ import { type Call, toRpcError } from '@understudy/rpc-server';
 import { fromRaft, fromState } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 
-/** Of requests and of answers. */
+/** The format version of requests and answers. */
 const FORMAT_VERSION = 1;
 const REQUEST_HEADER_BYTES = 3;
 const ANSWERED = 0;
@@ -47,8 +47,8 @@ const MAX_IN_LINE = 500_000;
 type LeaderHandler = (request: object, call: Call) => Promise<object>;
 
 export interface LeaderCallOptions {
-  /** The call may be applied twice, so it is also repeated if its outcome is unknown. */
-  readonly repeatable: boolean;
+  /** The call may be applied twice, so it is also retried if its outcome is unknown. */
+  readonly idempotent: boolean;
 }
 
 export class LeaderCalls {
@@ -59,7 +59,7 @@ export class LeaderCalls {
   /** All calls that wait for a new leader share this promise. */
   #news: Promise<void> | null = null;
   #passedOn = 0;
-  /** In the order in which they came. */
+  /** The calls that wait for a slot, in order of arrival. */
   readonly #line = new Set<() => void>();
 
   constructor(member: Member) {
@@ -70,11 +70,11 @@ export class LeaderCalls {
   add<I extends object, O extends object>(
     method: MethodDescriptor<I, O>,
     handler: (request: I, call: Call) => Promise<O>,
-    { repeatable }: LeaderCallOptions = { repeatable: false },
+    { idempotent }: LeaderCallOptions = { idempotent: false },
   ): (request: I, call: Call) => Promise<O> {
     this.#handlers.set(method as unknown as MethodDescriptor, {
       handler: handler as unknown as LeaderHandler,
-      repeatable,
+      idempotent,
     });
     return (request, call) => this.call(method, request, call);
   }
@@ -83,7 +83,7 @@ export class LeaderCalls {
   call<I extends object, O extends object>(method: MethodDescriptor<I, O>, request: I, call: Call): Promise<O> {
     const added = this.#handlers.get(method as unknown as MethodDescriptor);
     assert(added !== undefined, `${method.path} has no handler for the leader`);
-    return this.#patiently(call, added.repeatable, () =>
+    return this.#withRetry(call, added.idempotent, () =>
       this.#member.node.isLeader ? (added.handler(request, call) as Promise<O>) : this.#forward(method, request, call),
     );
   }
@@ -96,7 +96,7 @@ export class LeaderCalls {
   /** Resolves once this member knows everything that was acknowledged before the call; waits for a leader if need be. */
   async catchUp(call: Call): Promise<void> {
     const timeoutMs = waitOf(call);
-    await this.#patiently(call, true, () => this.#member.readBarrier({ ...call, timeoutMs }));
+    await this.#withRetry(call, true, () => this.#member.readBarrier({ ...call, timeoutMs }));
   }
 
   /** Registers a method that this member answers for its peers, in any role. */
@@ -140,15 +140,15 @@ export class LeaderCalls {
     return method.output.encode(await handler(method.input.decode(raw), { raw, timeoutMs: undefined }));
   }
 
-  async #patiently<T>(call: Call, repeatable: boolean, attempt: () => Promise<T>): Promise<T> {
+  async #withRetry<T>(call: Call, idempotent: boolean, attempt: () => Promise<T>): Promise<T> {
     const until = performance.now() + waitOf(call);
     for (;;) {
       try {
         return await attempt();
       } catch (error) {
-        if (performance.now() >= until || !mayTryAgain(error, repeatable)) throw error;
+        if (performance.now() >= until || !mayRetry(error, idempotent)) throw error;
       }
-      await this.#leaderNews();
+      await this.#nextLeaderChange();
     }
   }
 
@@ -158,7 +158,7 @@ export class LeaderCalls {
     call: Call,
   ): Promise<O> {
     if (this.#member.node.leader === 0) throw RpcError.from(etcdErrors.noLeader);
-    if (this.#passedOn >= MAX_PASSED_ON) await this.#turnInLine();
+    if (this.#passedOn >= MAX_PASSED_ON) await this.#acquireSlot();
     else this.#passedOn += 1;
     try {
       return await this.#passOn(method, request, call);
@@ -174,10 +174,10 @@ export class LeaderCalls {
   }
 
   /**
-   * If many calls repeated their attempts independently, they would all do so at the same time. So they share the
-   * places: when a call is done, the next one gets its place.
+   * If many calls retried independently, they would all do so at the same time. So they share a few slots: when a call
+   * is done, the next one gets its slot.
    */
-  #turnInLine(): Promise<void> {
+  #acquireSlot(): Promise<void> {
     if (this.#line.size >= MAX_IN_LINE) throw RpcError.from(etcdErrors.tooManyRequests);
     return new Promise((resolve) => {
       this.#line.add(resolve);
@@ -202,7 +202,7 @@ export class LeaderCalls {
     }
   }
 
-  #leaderNews(): Promise<void> {
+  #nextLeaderChange(): Promise<void> {
     const { node } = this.#member;
     this.#news ??= new Promise<void>((resolve) => {
       const tell = (): void => {
@@ -220,10 +220,10 @@ export class LeaderCalls {
 
 const WITHOUT_LEADER: ReadonlySet<string> = new Set([etcdErrors.noLeader.text, etcdErrors.notLeader.text]);
 
-function mayTryAgain(error: unknown, repeatable: boolean): boolean {
+function mayRetry(error: unknown, idempotent: boolean): boolean {
   if (!(error instanceof RpcError)) return false;
   const untouched = error.outcome === 'not-applied' && WITHOUT_LEADER.has(error.text);
-  return untouched || (repeatable && error.retryable && error.text !== etcdErrors.stopped.text);
+  return untouched || (idempotent && error.retryable && error.text !== etcdErrors.stopped.text);
 }
 
 function questionOf(method: { readonly id: number }, raw: Uint8Array): Uint8Array {

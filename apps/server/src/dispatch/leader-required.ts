@@ -1,6 +1,6 @@
 /**
  * Streams whose clients require a leader, as with etcd's WithRequireLeader. They are refused if there is none, and
- * ended after three election timeouts without one, so that a watch on an isolated member does not just stay silent.
+ * ended after three election timeouts without one, so that a watch on an isolated member does not hang unnoticed.
  */
 import { etcdErrors, RpcError } from '@understudy/protocol';
 import type { StreamHandler, StreamSink } from '@understudy/rpc-server';

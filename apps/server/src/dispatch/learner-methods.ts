@@ -25,13 +25,13 @@ const OF_ITSELF: ReadonlySet<string> = new Set(
 const { range, rangeStream } = KVService.methods;
 
 /** The method is about the process and its disk, not about the replicated state. */
-export function isOfItself({ path, service }: MethodDescriptor): boolean {
+export function isNodeLocal({ path, service }: MethodDescriptor): boolean {
   return service.startsWith('grpc.') || OF_ITSELF.has(path);
 }
 
 /**
- * etcd's Go client tries another member after etcd's code, but not for a watch or the renewal of a lease: those it ends
- * for good, unless the code says that the member is unavailable.
+ * etcd's Go client tries another member after etcd's code, but not for a watch or the renewal of a lease: those it
+ * fails permanently, unless the code says that the member is unavailable.
  */
 export function refusalByLearner({ kind }: MethodDescriptor): RpcStatus {
   const refusal = etcdErrors.notSupportedForLearner;
@@ -39,9 +39,9 @@ export function refusalByLearner({ kind }: MethodDescriptor): RpcStatus {
 }
 
 export function isServedByLearner(method: MethodDescriptor, request: object, isReader: boolean): boolean {
-  if (isOfItself(method) || method.service === StandbyService.typeName) return true;
+  if (isNodeLocal(method) || method.service === StandbyService.typeName) return true;
   const { path } = method;
-  // Opened before its request is known, which `range-stream.ts` judges as a range.
+  // This stream is opened before its request is known, which `range-stream.ts` validates as a range.
   if (path === rangeStream.path) return true;
   return path === range.path && ((request as RangeRequest).serializable || isReader);
 }

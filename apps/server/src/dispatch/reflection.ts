@@ -26,7 +26,10 @@ class Files {
     return this.#withDependencies(this.#byName.get(name));
   }
 
-  /** As far as a name is known: a field, or a value of an enum, is in the file of what holds it. */
+  /**
+   * Finds the file by the longest known prefix of a name: a field, or a value of an enum, is in the file of what holds
+   * it.
+   */
   containing(symbol: string): Uint8Array[] | null {
     const parent = symbol.slice(0, symbol.lastIndexOf('.'));
     return this.#withDependencies(this.#bySymbol.get(symbol) ?? this.#bySymbol.get(parent));

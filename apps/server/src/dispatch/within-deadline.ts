@@ -1,4 +1,5 @@
 /** Enforces the caller's deadline on a forwarded call, which would otherwise wait for an unreachable voter. */
+
 import { etcdErrors, RpcError } from '@understudy/protocol';
 import { withTimeout } from '@understudy/protocol/internal';
 import type { Call } from '@understudy/rpc-server';

@@ -15,7 +15,7 @@ import {
 } from '@understudy/protocol';
 import type { Call, RpcTarget } from '@understudy/rpc-server';
 import { type ClusterReport, clusterReport, formatId, hasLeft } from '@understudy/state-machine';
-import { isOfItself } from '../dispatch/learner-methods.js';
+import { isNodeLocal } from '../dispatch/learner-methods.js';
 import { type CallForwarder, isMadeByAutomation } from '../dispatch/learner-role.js';
 import { withinDeadline } from '../dispatch/within-deadline.js';
 import type { Member } from '../member/member.js';
@@ -100,7 +100,7 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
 
   takes(method: MethodDescriptor, request: object, call: Call): boolean {
     if (!this.forwards && this.#asking === null) return false;
-    if (call.forwardedBy !== undefined || isOfItself(method) || OF_THIS_MEMBER.has(method.path)) return false;
+    if (call.forwardedBy !== undefined || isNodeLocal(method) || OF_THIS_MEMBER.has(method.path)) return false;
     if (!this.#hasOwnState) return true;
     if (method.path === KVService.methods.range.path && (request as RangeRequest).serializable) return false;
     // A certificate cannot be forwarded. Such a caller is served here, as by a follower.
@@ -171,7 +171,7 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
   }
 
   #connectionTo(url: string): VoterConnection {
-    for (const open of this.#connections) if (open.url === url && open.hasRoom) return open;
+    for (const open of this.#connections) if (open.url === url && open.hasCapacity) return open;
     const connection = new VoterConnection(url, this.#port.dial, this.#member.clusterId);
     this.#connections.add(connection);
     void connection.closed.then(() => this.#connections.delete(connection));

@@ -44,7 +44,7 @@ export class VoterConnection implements RpcTarget {
     return this.#socket.closed;
   }
 
-  get hasRoom(): boolean {
+  get hasCapacity(): boolean {
     const { goingAway, outstanding } = this.#socket.session;
     return !goingAway && this.#waiting + outstanding < MAX_LOAD;
   }

@@ -7,7 +7,7 @@ import type { RepairHost } from './repair-deps.js';
 
 const CHECK_INTERVAL_MS = 500;
 
-/** Its periodic work is done on the ticks of the node, and ends with them. */
+/** Reports corruption and its repair. The periodic work is done on the ticks of the node, and stops with them. */
 export function announceCorruption(member: Member, { damageAtStart, states }: RepairHost): void {
   const { logger, config } = member;
   const { integrity } = member.state;

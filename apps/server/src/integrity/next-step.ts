@@ -7,11 +7,11 @@ import type { Corruption } from '@understudy/state-machine';
 export interface Situation {
   /** `lost` if the member has no usable state. */
   readonly corruption: Pick<Corruption, 'isWide' | 'lacksCopies' | 'missingBytes'> | 'lost';
-  /** For how long copies have been lacking although a healthy member answers. */
+  /** How long copies have been missing although a healthy member answers. */
   readonly lackingMs: number;
   /** `healthy`: another member leads, and has just said so. `none` includes one that is corrupt or did not answer. */
   readonly leader: 'self' | 'healthy' | 'none';
-  /** For how long another member has led without being healthy; null if none does. */
+  /** How long another member has led without being healthy; null if none does. */
   readonly leaderCorruptMs: number | null;
   /** A healthy voter that can take over the leadership; 0 for none. */
   readonly successor: number;

@@ -11,7 +11,7 @@ import { reassemble } from './reassembly.js';
 import type { RepairDeps } from './repair-deps.js';
 
 const CHECK_INTERVAL_MS = 500;
-/** In election timeouts: the time for an election after a start, and between two attempts to hand over. */
+/** The number of election timeouts for an election after a start, and between two attempts to hand over. */
 const SETTLE_TIMEOUTS = 3;
 const MAX_BACKOFF_MS = 30_000;
 

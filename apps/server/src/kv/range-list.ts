@@ -33,7 +33,7 @@ const HOLD_MS = 30_000;
 const REREAD_MS = 50;
 const MAX_REREADS = 40;
 
-/** Of the heap: a key that was put in order, and one that was read. */
+/** The heap used by a sorted key, and by one that was read. */
 const ORDERED_KEY_BYTES = 200;
 const READ_KEY_BYTES = 400;
 
@@ -99,8 +99,8 @@ function hold({ memory }: Pick<Member, 'memory'>, held: Held, heapBytes: number,
 }
 
 /**
- * For many ranges in a row: waits only if some milliseconds have passed since it last did. Otherwise each range, even of a
- * single key, would wait behind a step of every other long answer.
+ * Yields between consecutive ranges, but only if some milliseconds have passed since it last did. Otherwise each range,
+ * even of a single key, would wait behind a step of every other long answer.
  */
 export function shareForMany(): () => Promise<void> {
   let untilMs = Number.NEGATIVE_INFINITY;
@@ -149,7 +149,7 @@ function bytesOf(kvs: readonly KeyValue[]): number {
 
 class RangeList extends StreamedList<KeyValue> {
   readonly #member: Pick<Member, 'state'>;
-  /** At the revision of the answer. */
+  /** The request, pinned to the revision of the answer. */
   readonly #request: RangeRequest;
   /** Null while a client takes nothing, and after the end. */
   #cursor: RangeCursor | null;

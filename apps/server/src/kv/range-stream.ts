@@ -85,9 +85,9 @@ async function send(
         stream.send({ rangeResponse: RangeResponse.create({ header, kvs, more, count }) });
         return;
       }
-      const hasRoom = stream.send({ rangeResponse: RangeResponse.create({ kvs }) });
+      const hasCapacity = stream.send({ rangeResponse: RangeResponse.create({ kvs }) });
       if (performance.now() >= holdUntilMs) cursor.release();
-      if (hasRoom) {
+      if (hasCapacity) {
         await shareTurn();
       } else if (!(await stream.drained(HOLD_MS))) {
         // The client may take nothing for hours: the state behind the cursor is not kept in memory for it.
@@ -130,7 +130,7 @@ async function reopenCursor(
   return cursor;
 }
 
-/** As etcd: what needs all keys before the first can be sent is not streamed. */
+/** As in etcd, a range that needs all keys before the first can be sent is not streamed. */
 function refuseUnordered({ sortOrder, sortTarget, ...bounds }: RangeRequest): void {
   const byKey = sortTarget === SortTarget.key && sortOrder !== SortOrder.descend;
   if (sortOrder !== SortOrder.none && !byKey) throw unimplemented('custom sort orders');

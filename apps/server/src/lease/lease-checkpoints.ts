@@ -43,7 +43,7 @@ export class LeaseCheckpoints {
     return renewed;
   }
 
-  /** On the leader: writes the checkpoints that are due. */
+  /** Writes the checkpoints that are due. Runs on the leader. */
   storeDue(): void {
     if (!this.#writing && this.#member.supports(commands.checkpointLeases)) void this.#writeAll();
   }

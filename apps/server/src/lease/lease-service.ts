@@ -1,4 +1,4 @@
-/** etcdserverpb.Lease. Leases and their keys are replicated; only the leader knows when a lease ends. */
+/** etcdserverpb.Lease. Leases and their keys are replicated; only the leader knows when a lease expires. */
 import { randomBytes } from 'node:crypto';
 import { AlarmType, type Mvcc } from '@understudy/mvcc';
 import {
@@ -48,18 +48,18 @@ export function addLeaseService(
   checkpoints: LeaseCheckpoints,
 ): void {
   const { methods } = LeaseService;
-  const repeatable = { repeatable: true };
+  const idempotent = { idempotent: true };
   const leadership = new Leadership(member);
   const keepAlive = leader.add(
     methods.leaseKeepAlive,
     (request, call) => renew({ member, leadership, checkpoints }, request, call),
-    repeatable,
+    idempotent,
   );
   const timeToLive = leader.add(
     methods.leaseTimeToLive,
     // Its keys may be about to be deleted.
     leadership.before((request) => member.state.whenWhole((mvcc) => remaining(member, mvcc, request))),
-    repeatable,
+    idempotent,
   );
   table.add(methods.leaseGrant, (request, call) => grant(member, request, call));
   table.add(methods.leaseRevoke, (request, call) => revoke(member, request, call));
@@ -118,7 +118,7 @@ interface RenewalDeps {
 /**
  * The lease is renewed first and the leader confirmed then: a successor is elected later still, and gives the lease its
  * whole time again. A lease is gone only if this member has applied the revocation. If that does not happen, the errors
- * are ones that `LeaderCalls` does not repeat.
+ * are ones that `LeaderCalls` does not retry.
  */
 async function renew(
   { member, leadership, checkpoints }: RenewalDeps,

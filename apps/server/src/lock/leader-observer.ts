@@ -15,7 +15,7 @@ import { prefixOf } from './lock-queue.js';
 export interface LeaderObserverDeps {
   readonly member: Member;
   readonly sink: { send(message: LeaderResponse): boolean; end(error?: unknown): void };
-  /** Throws if the caller may not read the queue, which is judged at the beginning. */
+  /** Throws if the caller may not read the queue, which is checked when the stream opens. */
   readonly permitted: (request: LeaderRequest) => void;
   readonly access: Access;
   readonly call: Call;
@@ -23,7 +23,7 @@ export interface LeaderObserverDeps {
 
 export class LeaderObserver implements TypedStreamHandler<LeaderRequest> {
   readonly #deps: LeaderObserverDeps;
-  /** By key, in latin-1. */
+  /** The entries of the queue by key, in latin-1. */
   readonly #queue = new Map<string, KeyValue>();
   #begun = false;
   #watch: Watch | null = null;

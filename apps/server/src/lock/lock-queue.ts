@@ -27,7 +27,7 @@ import { type Call, startDeadline } from '@understudy/rpc-server';
 import { isOwnStop } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 
-/** Of a lease that the server grants because the caller brought none, as etcd's. */
+/** The TTL of the lease that the server grants if the caller has none, as in etcd. */
 const OWN_LEASE_SECONDS = 60;
 /** How long a call waits for a new leader, and how often it checks for one. */
 const ELECTION_WAIT_MS = 10_000;
@@ -203,7 +203,7 @@ export class LockQueue {
   }
 }
 
-/** A change of leader must not cost a place in the queue, nor keep one: what fails for a temporary reason is repeated. */
+/** A change of leader must not cost a place in the queue, nor keep one: temporary failures are retried. */
 async function throughElections<T>(attempt: () => Promise<T>, timeoutMs: number, signal?: AbortSignal): Promise<T> {
   const until = performance.now() + timeoutMs;
   for (;;) {

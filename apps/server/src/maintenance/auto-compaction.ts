@@ -13,7 +13,7 @@ const REVISION_INTERVAL_MS = 5 * 60 * 1000;
 const MAX_PERIODIC_INTERVAL_MS = 6 * 60 * 1000;
 const MIN_PERIODIC_INTERVAL_MS = 10;
 const PERIODIC_SAMPLES = 10;
-/** Of a long retention. */
+/** The most samples that are kept, however long the retention is. */
 const MAX_SAMPLES = 1000;
 const MIN_SAVE_INTERVAL_MS = 250;
 /** Time that was not saved does not count after a restart. So a young process checks more often, and loses at most this part. */

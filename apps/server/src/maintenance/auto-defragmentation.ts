@@ -7,7 +7,7 @@ import { repeat } from '../member/repeat.js';
 
 const CHECK_INTERVAL_MS = 250;
 const MIN_UNUSED_BYTES = 16 * 1024 * 1024;
-/** Of the free space; the rest leaves room for the rewrite. */
+/** The limit for unused bytes, as a fraction of the free space; the rewrite needs the rest. */
 const MAX_UNUSED_PART = 0.25;
 
 export class AutoDefragmentation {

@@ -14,7 +14,7 @@ import { hashKv } from './hash-kv.js';
 
 /** Long, since a member may have much to hash. */
 const ANSWER_TIMEOUT_MS = 30_000;
-/** In the check before serving, for how long a peer that does not answer is asked again. */
+/** How long the initial check retries an unreachable peer. */
 const RETRY_TIMEOUT_MS = 5000;
 const RETRY_INTERVAL_MS = 100;
 
@@ -92,7 +92,7 @@ export class CorruptionCheck {
     await node.readBarrier();
     const after = await this.#own();
     const answers = asked.filter((answer) => answer !== null);
-    // One that has not compacted yet is not judged: then the next check is to come soon.
+    // A peer that has not compacted yet cannot be verified, so the next check must come soon.
     const { compactRevision } = before;
     if (answers.every((answer) => answer.compactRevision === compactRevision)) this.#comparedAt = compactRevision;
     const found = findMismatch(before, after, answers);

@@ -14,7 +14,7 @@ import {
 import { clusterVersion } from '../member/cluster-version.js';
 import type { Member } from '../member/member.js';
 
-/** As etcd: the patch may be left out, and does not count. */
+/** As in etcd, the patch number may be left out, and does not count. */
 const VERSION = /^(\d+)\.(\d+)(?:\.\d+(?:[-+][\w.+-]+)?)?$/;
 
 export async function downgrade(member: Member, { action, version }: DowngradeRequest): Promise<DowngradeResponse> {

@@ -11,14 +11,14 @@ import { demandOpen } from '../member/migration-status.js';
 /** Keys hashed in one turn: about a millisecond. */
 const KEYS_A_TURN = 5000;
 
-/** For clients: the hash of a revision stays the same when that revision is compacted, as in etcd. */
+/** Computes the hash for clients. The hash of a revision stays the same when that revision is compacted, as in etcd. */
 export function lastingHashKv(member: Member, { revision }: HashKVRequest): Promise<HashKVResponse> {
   return finish(member, member.state.mvcc.openLastingHash(revision));
 }
 
 /**
- * For comparisons between members: computed with the present compaction, so that two members have the same hash as soon
- * as both have compacted.
+ * Computes the hash that members compare. It uses the current compaction, so that two members have the same hash as
+ * soon as both have compacted.
  */
 export async function hashKv(member: Member, { revision }: HashKVRequest): Promise<HashKVResponse> {
   // Until then, two members may have different parts of one revision.

@@ -53,8 +53,8 @@ export function addMaintenanceService(
 }
 
 /**
- * As etcd since 3.6: while authentication is on, only users get the status. Without a leader, the state of this member
- * decides: the missing leader may be the reason for the request.
+ * As in etcd since 3.6, while authentication is enabled, only users get the status. Without a leader, the state of this
+ * member decides: the missing leader may be the reason for the request.
  */
 async function demandLogin(access: Access, call: Call): Promise<void> {
   if (call.native === true) return;
@@ -68,7 +68,7 @@ async function demandLogin(access: Access, call: Call): Promise<void> {
 
 const ANY_USER = { permission: 'user' } as const;
 
-/** Of an empty state. Tools divide by sizes, and take 0 for an answer that is missing. */
+/** The size reported for an empty state. Tools divide by sizes, and take 0 for an answer that is missing. */
 const LEAST_BYTES = 1;
 
 async function status(member: Member): Promise<StatusResponse> {

@@ -19,7 +19,7 @@ interface Saved {
 
 export interface TimelinePlace {
   readonly disk: Disk;
-  /** Of the member. */
+  /** The member's directory. */
   readonly folder: string;
   /** In another cluster, the same revisions may be given to newer changes. */
   readonly clusterId: number;

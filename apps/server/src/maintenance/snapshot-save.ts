@@ -18,9 +18,9 @@ import type { Member } from '../member/member.js';
 import { timed } from '../telemetry/member-metrics.js';
 import { STORAGE_VERSION } from '../version.js';
 
-/** Of one answer. */
+/** The snapshot bytes in one answer. */
 const BLOB_BYTES = 64 * 1024;
-/** Of the hash at the end of a file, and of the rest of its last block. */
+/** The size of the hash at the end of a file, and of the rest of its last block. */
 const END_BYTES = 32;
 /** The export keeps deleted values on disk, so a client that stops reading loses it. */
 const MAX_STALL_MS = 60_000;

@@ -30,7 +30,7 @@ export function clusterVersion(members: readonly MemberRecord[]): string {
   return lowest ?? minorVersion(ETCD_API_VERSION);
 }
 
-/** Of etcd 3. */
+/** The minor number of an etcd 3 version. */
 function minorOf(version: string): number {
   return Number(version.split('.')[1]);
 }

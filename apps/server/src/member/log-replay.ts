@@ -7,7 +7,7 @@
 import { type EventEmitter, once } from 'node:events';
 import type { RaftNode, RaftNodeEvents } from '@understudy/raft-node';
 
-/** While there is no leader, the request is repeated after this time, or as soon as one is elected. */
+/** While there is no leader, the request is retried after this time, or as soon as one is elected. */
 const RECHECK_MS = 100;
 
 type Node = Pick<RaftNode, 'appliedIndex' | 'status' | 'readBarrier'> & EventEmitter<RaftNodeEvents>;

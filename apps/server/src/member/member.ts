@@ -23,10 +23,10 @@ import { SLOW_READ_INDEX_MS } from '../telemetry/member-counts.js';
 import type { ServerMetrics } from '../telemetry/metrics.js';
 import { fromRaft } from './errors.js';
 import { LogReplay } from './log-replay.js';
-import { MemoryRoom, type MemoryRoomDeps } from './memory-room.js';
+import { MemoryBudget, type MemoryBudgetDeps } from './memory-budget.js';
 import { Staleness } from './staleness.js';
 
-export interface MemberDeps extends MemoryRoomDeps {
+export interface MemberDeps extends MemoryBudgetDeps {
   readonly id: number;
   readonly clusterId: number;
   readonly config: PublicConfig;
@@ -57,7 +57,7 @@ const REPLAY_TIMEOUT_MS = 5000;
 /** For `leaderTerm`, see raft-node's `ProposeOptions`. */
 type ProposalCall = Pick<Call, 'timeoutMs' | 'identity'> & { readonly leaderTerm?: number };
 
-/** Of a member's own. */
+/** Options for proposals that no client made. */
 const NO_CALL = { timeoutMs: undefined } as const;
 
 export class Member {
@@ -70,9 +70,9 @@ export class Member {
   readonly logger: Logger;
   /** The age of data that it returns while it does not vote. */
   readonly staleness: Staleness;
-  /** Until it is over, the state is older than the log. */
+  /** The replay of the log after a start. Until it completes, the state is older than the log. */
   readonly replay: LogReplay;
-  readonly memory: MemoryRoom;
+  readonly memory: MemoryBudget;
   readonly diskFull: () => boolean;
   readonly unreachable: () => string[];
   readonly peerFaults: () => readonly { readonly memberId: number; readonly cause: string }[];
@@ -94,7 +94,7 @@ export class Member {
       { maxStalenessMs, timeoutMs: electionTimeoutMs },
     );
     this.replay = new LogReplay(deps.node, REPLAY_TIMEOUT_MS);
-    this.memory = new MemoryRoom(deps);
+    this.memory = new MemoryBudget(deps);
     this.diskFull = deps.diskFull;
     this.unreachable = deps.unreachable;
     this.peerFaults = deps.peerFaults ?? (() => []);
@@ -124,7 +124,7 @@ export class Member {
     return { clusterId: this.clusterId, memberId: this.id, revision, raftTerm: this.node.term };
   }
 
-  /** True if every member applies this command, also after going back to its former release. */
+  /** True if every member applies this command, also after a downgrade to its previous release. */
   supports(command: Pick<Command, 'since'>): boolean {
     const { since = 1 } = command;
     if (since === 1) return true;
@@ -132,17 +132,17 @@ export class Member {
     return since <= (command === commands.raiseVersion ? commonVersion(this.state.members.list()) : this.state.version);
   }
 
-  /** True if there is room for so many more bytes, and no alarm is active. */
+  /** True if there is capacity for this many more bytes, and no alarm is active. */
   hasSpace(bytes: number): boolean {
     const { mvcc } = this.state;
     if (this.diskFull() || mvcc.alarms.active(StateAlarm.noSpace)) return false;
     return mvcc.stats().bytes + bytes <= this.config.quotaBackendBytes && this.memory.hasRoom();
   }
 
-  /** Throws if there is no room for this many more bytes; the alarm is raised then. */
+  /** Throws if there is no capacity for this many more bytes; the alarm is raised then. */
   async demandSpace(bytes: number): Promise<void> {
     if (this.hasSpace(bytes)) return;
-    // Only for this member; it ends by itself once there is room, so it raises no alarm in the cluster.
+    // A full disk affects only this member and clears once space is freed, so it raises no alarm in the cluster.
     if (this.diskFull()) throw RpcError.from(etcdErrors.noSpace);
     if (!this.state.mvcc.alarms.active(StateAlarm.noSpace)) await this.#raiseNoSpace();
     throw RpcError.from(etcdErrors.noSpace);
@@ -165,8 +165,8 @@ export class Member {
 
   /**
    * Replicates a command. Resolves with its result once it is applied here; throws RpcError if it is newer than the
-   * cluster, if there is no room for it, or if Raft fails. `raw` are the request's bytes as the client sent them, null if
-   * they are not the same request.
+   * cluster, if there is no capacity for it, or if Raft fails. `raw` are the request's bytes as the client sent them,
+   * null if they are not the same request.
    */
   propose<Request extends object, Result extends object>(
     command: Command<Request, Result>,

@@ -3,9 +3,9 @@ import { type MigrationStatus, RpcError, StatusCode } from '@understudy/protocol
 import type { ReplicatedState } from '@understudy/state-machine';
 
 /** ctl takes a step every second. */
-const MAX_SILENCE_MS = 5000;
+const MAX_IDLE_MS = 5000;
 
-/** etcd's Go client repeats reads and resumes watches after this code, so Kubernetes does not list again. */
+/** etcd's Go client retries reads and resumes watches after this code, so Kubernetes does not list again. */
 export const CLOSED_FOR_MIGRATION = {
   code: StatusCode.UNAVAILABLE,
   text: 'understudy: this cluster is moving from etcd, and serves no clients before "ctl migrate cutover" has opened it',
@@ -13,7 +13,7 @@ export const CLOSED_FOR_MIGRATION = {
   outcome: 'not-applied',
 } as const;
 
-/** Throws an RpcError until the move has opened the cluster. */
+/** Throws an RpcError until the migration has opened the cluster. */
 export function demandOpen({ ladder }: Pick<ReplicatedState, 'ladder'>): void {
   if (ladder.migration.isClosed) throw RpcError.from(CLOSED_FOR_MIGRATION);
 }
@@ -38,7 +38,7 @@ function summaryOf(status: Omit<MigrationStatus, 'summary'>): string {
   const etcd = `etcd ${status.sourceClusterId}`;
   if (phase === 'open') return `moved from ${etcd} at revision ${revision}`;
   if (phase === 'aborted') return `the move from ${etcd} is aborted at revision ${revision}; "ctl migrate" goes on`;
-  const isRun = driver !== '' && silentMs <= MAX_SILENCE_MS;
+  const isRun = driver !== '' && silentMs <= MAX_IDLE_MS;
   if (phase === 'copying' || phase === 'following') {
     const position = `${phase} ${etcd}: revision ${revision} of ${sourceRevision}, ${sourceRevision - revision} behind`;
     return isRun ? position : `${position}; no "ctl migrate" has run for ${Math.round(silentMs / 1000)} s`;

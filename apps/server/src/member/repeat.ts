@@ -14,12 +14,12 @@ export interface TickSource {
   readonly config: { readonly heartbeatIntervalMs: number };
 }
 
-/** Timers are late by so much without being late: work that is due then is done now, and not a whole tick later. */
+/** Tolerance for timer jitter: work that is due within this time runs now, not a whole tick later. */
 const EARLY_MS = 5;
 
 /**
- * Calls `work` at the first tick after each `intervalMs`, or after exactly that if ticks are further apart. The returned
- * function ends that.
+ * Calls `work` at the first tick after each `intervalMs`, or after exactly that if ticks are further apart. The
+ * returned function cancels the work.
  */
 export function repeat({ node, config }: TickSource, intervalMs: number, work: () => void): () => void {
   if (intervalMs < config.heartbeatIntervalMs) {

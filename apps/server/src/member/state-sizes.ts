@@ -2,9 +2,9 @@
 import type { ReplicatedState } from '@understudy/state-machine';
 
 export interface StateSizes {
-  /** Of its files, when they were last measured. */
+  /** The size of the state's files, when they were last measured. */
   readonly onDisk: number;
-  /** Of its records, flushed or not, before compression. The quota limits this. */
+  /** The size of the state's records, flushed or not, before compression. The quota limits this. */
   readonly inUse: number;
   /**
    * The larger of the two. Tools for etcd subtract the size in use from it, and warn when it nears the quota: both go

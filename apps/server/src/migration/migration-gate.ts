@@ -22,12 +22,12 @@ const SERVICES = [KVService, WatchService, LeaseService, LockService, ElectionSe
 const GATED: ReadonlySet<string> = new Set(
   [...SERVICES.flatMap(({ methods }) => Object.values(methods)), snapshot, hash, hashKV].map(({ path }) => path),
 );
-/** Only a cluster at this revision can begin a move. */
+/** Only a cluster at this revision can begin a migration. */
 const EMPTY_REVISION = 1;
 
 export class MigrationGate {
   readonly #state: ReplicatedState;
-  /** Each ends a stream that was opened while a move could still begin. Null before the first. */
+  /** Each function closes a stream that was opened while a migration could still begin. Null before the first. */
   #ends: Set<() => void> | null = null;
 
   constructor(state: ReplicatedState) {

@@ -17,7 +17,7 @@ import { migrationStatus } from '../member/migration-status.js';
 
 /** A step is applied in one turn. */
 const MAX_ITEMS = 5000;
-/** Of the texts of a session, which every step stores again. */
+/** The limit for the texts of a session, which every step stores again. */
 const MAX_SESSION_CHARACTERS = 8192;
 const PAGE_KEYS = 5000;
 const PAGE_BYTES = 1024 * 1024;
@@ -89,7 +89,7 @@ function keysFrom(member: Member, from: Uint8Array): RangeResponse {
   return { header: member.header(), kvs, more: found.more || kvs.length < found.kvs.length, count: found.count };
 }
 
-/** From the records on disk, so that the proof covers what a restart would find. */
+/** Hashes the records on disk, so that the proof covers what a restart would find. */
 async function etcdHash(member: Member): Promise<HashKVResponse> {
   const { state } = member;
   const { mvcc } = state;

@@ -1,7 +1,7 @@
 /** What the host of a URL says about who can reach it. The URLs are canonical; a unix socket has no host. */
 import { networkInterfaces } from 'node:os';
 
-/** Without the brackets of an IPv6 address; empty for a unix socket. */
+/** The host of a URL, without the brackets of an IPv6 address; empty for a unix socket. */
 export function hostOf(url: string): string {
   return url.startsWith('http') ? new URL(url).hostname.replace(/^\[|\]$/g, '') : '';
 }
@@ -20,7 +20,7 @@ export function isWildcard(url: string): boolean {
   return ['0.0.0.0', '::'].includes(hostOf(url));
 }
 
-/** On another machine, this URL would not lead here. */
+/** Whether this URL leads here only from this machine. */
 export function isLocalOnly(url: string): boolean {
   return hostOf(url) === '' || isLoopback(url) || isWildcard(url);
 }

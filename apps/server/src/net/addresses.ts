@@ -14,7 +14,7 @@ export interface Destination {
   readonly address: LookupAddress | null;
 }
 
-/** Not empty. Rejects with the error of the look-up. */
+/** Resolves a URL to at least one destination. Rejects with the error of the look-up. */
 export async function destinationsOf(url: string, dial: Dial): Promise<Destination[]> {
   const host = hostOf(url);
   const lookup = lookupOf(dial);
@@ -40,7 +40,7 @@ export function dialTo({ url, address }: Destination, dial: Dial): Dial {
   return { ...dial, lookup };
 }
 
-/** For messages. */
+/** Formats a destination for messages. */
 export function describe({ url, address }: Destination): string {
   return address === null ? url : `${url} at ${address.address}`;
 }

@@ -5,7 +5,7 @@ import type { Connect } from '@understudy/transport-ws';
 import { systemNames } from './dns/names.js';
 
 export interface Dial {
-  /** For https; if undefined, Node's default CAs are trusted and no client certificate is sent. */
+  /** The TLS options for https; if undefined, Node's default CAs are trusted and no client certificate is sent. */
   readonly tls: DialTls | undefined;
   /** Undefined for the system's network. */
   readonly connect: Connect | undefined;
@@ -15,7 +15,7 @@ export interface Dial {
 
 export const SYSTEM_DIAL: Dial = { tls: undefined, connect: undefined, lookup: systemNames.lookup };
 
-/** With one context for all connections. */
+/** Builds TLS options with one context for all connections. */
 export function dialTlsOf(certificates: TlsCertificates | null): DialTls | undefined {
   if (certificates === null) return undefined;
   const get = (): unknown => certificates.dialContext;

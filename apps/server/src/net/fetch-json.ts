@@ -7,7 +7,7 @@ import type { Dial } from './dial.js';
 const MAX_ANSWER_BYTES = 4 * 1024 * 1024;
 
 export interface FetchOptions {
-  /** Without the look-up of the name. */
+  /** The timeout, which excludes the DNS lookup. */
   readonly timeoutMs: number;
   readonly dial: Pick<Dial, 'connect' | 'lookup'> & { readonly tls: Partial<DialTls> | undefined };
   /** If given, the request is a POST. */

@@ -9,7 +9,7 @@ const DIAL_TIMEOUT_MS = 2000;
 const SEND_OPTIONS = { binary: true, compress: false } as const;
 
 export interface RpcSocketOptions {
-  /** Of the largest frame that is read. */
+  /** The size of the largest frame that is read. */
   readonly maxFrameBytes: number;
   readonly headers?: Readonly<Record<string, string>>;
 }

@@ -13,12 +13,12 @@ export interface OwnCluster {
 }
 
 /** `recovered`: a survivor of the own cluster was made a new one by force. */
-export type Relation = 'same' | 'recovered' | 'other-founding' | 'other-cluster';
+export type Relation = 'same' | 'recovered' | 'other-bootstrap' | 'other-cluster';
 
 export function relationTo(own: OwnCluster, report: ClusterReport): Relation {
   if (report.clusterId !== own.clusterId)
     return report.formerClusterId === own.clusterId ? 'recovered' : 'other-cluster';
-  return areDifferentBootstraps(own.founders ?? {}, initialDirectoriesIn(report)) ? 'other-founding' : 'same';
+  return areDifferentBootstraps(own.founders ?? {}, initialDirectoriesIn(report)) ? 'other-bootstrap' : 'same';
 }
 
 const JOIN_ADVICE = 'to let this machine join them, stop it and start it with an empty data directory and --join';
@@ -32,7 +32,7 @@ export function explainOther(own: OwnCluster, report: ClusterReport, role: 'memb
   switch (relationTo(own, report)) {
     case 'recovered':
       return `the members that answer are cluster ${report.clusterId}, which was recovered from cluster ${own.clusterId} without this machine; ${JOIN_ADVICE}`;
-    case 'other-founding':
+    case 'other-bootstrap':
       return `cluster ${own.clusterId} was bootstrapped or restored twice, and the members that answer have another store than this machine knows; ${advice}`;
     default:
       return `this machine belongs to cluster ${own.clusterId}, but the members that answer are cluster ${report.clusterId}: they were bootstrapped or restored separately, or not from the same snapshot file; ${advice}`;

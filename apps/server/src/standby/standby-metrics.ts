@@ -24,7 +24,7 @@ export function standbyProbes(loop: StandbyLoop, certificates: Registry): ProbeS
     live: () => true,
     notReady: async () => notReady(loop),
     metrics: async () => {
-      lag.look();
+      lag.measure();
       return { contentType: registry.contentType, text: await registry.metrics() };
     },
   };

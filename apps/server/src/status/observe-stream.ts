@@ -40,9 +40,9 @@ export async function serveObserver(
       if (stream.closed) return;
       await login.demand(update.state?.authRevision);
       // A stream that has missed an update begins again.
-      const hasRoom = stream.send(sent > 0 && version === sent + 1 ? update : whole);
+      const hasCapacity = stream.send(sent > 0 && version === sent + 1 ? update : whole);
       sent = version;
-      if (!hasRoom) await stream.drained();
+      if (!hasCapacity) await stream.drained();
     }
   } finally {
     leave();

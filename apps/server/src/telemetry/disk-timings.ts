@@ -8,7 +8,7 @@ export class DiskTimings {
   readonly #stateFlush: Durations;
   /** Bytes written to the log since the start. */
   walBytes = 0;
-  /** Since the start. */
+  /** The number of state flushes since the start. */
   stateFlushes = 0;
   writable = true;
 

@@ -4,7 +4,7 @@ import { createHistogram, type Histogram, monitorEventLoopDelay } from 'node:per
 /** Rare, since each sample wakes a process that may have nothing else to do. */
 const SAMPLE_INTERVAL_MS = 1000;
 
-/** In seconds. */
+/** The lag of the event loop, in seconds. */
 export interface LagFigures {
   readonly min: number;
   readonly max: number;
@@ -43,13 +43,13 @@ export class EventLoopLag {
     return new EventLoopLag(histogram, SAMPLE_INTERVAL_MS * 1e6);
   }
 
-  /** As of the last `look`. If nothing was measured between two looks, they stay. */
+  /** The figures of the last `measure`. They stay the same if there was no sample between two calls. */
   get figures(): LagFigures {
     return this.#figures;
   }
 
   /** Takes the figures of the time since the call before. */
-  look(): void {
+  measure(): void {
     const histogram = this.#histogram;
     // A reset also forgets when the last sample was.
     if (histogram.count === 0) return;

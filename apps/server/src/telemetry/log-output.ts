@@ -1,14 +1,14 @@
 /**
  * One destination of the log. A line is written at once if the destination takes it. The process never waits for a
- * reader, and never ends for a failed write: the newest lines are kept for a while, the others are dropped and counted,
- * and a line in their place says how many.
+ * reader, and never exits because of a failed write: the newest lines are kept for a while, the others are dropped and
+ * counted, and a line in their place says how many.
  */
 import { closeSync, constants, fstatSync, openSync, statSync, writeSync } from 'node:fs';
 
 /** What is kept for a reader that pauses. */
 const MAX_WAITING_BYTES = 256 * 1024;
 const RETRY_MS = 100;
-/** How long a process that ends waits for its reader; the second half is for the last line alone. */
+/** How long an exiting process waits for its reader; the second half is for the last line alone. */
 const EXIT_WAIT_MS = 1000;
 const EXIT_RETRY_MS = 10;
 const NOTHING: Buffer = Buffer.alloc(0);
@@ -50,7 +50,7 @@ export class LogOutput {
     while (this.#waitingBytes > MAX_WAITING_BYTES && this.#waiting.length > 1) this.#dropOldest();
   }
 
-  /** The last line says why the process ends. */
+  /** The last line says why the process exits. */
   readonly #atExit = (): void => {
     const sleeper = new Int32Array(new SharedArrayBuffer(4));
     for (let waitedMs = 0; waitedMs < EXIT_WAIT_MS && this.#flush() === 'busy'; waitedMs += EXIT_RETRY_MS) {
@@ -119,7 +119,7 @@ const { O_APPEND, O_CREAT, O_NOCTTY = 0, O_NONBLOCK = 0, O_RDWR, O_WRONLY } = co
 
 /** Descriptors that all loggers of the process share. */
 const standard: { stdout?: number; stderr?: number } = {};
-/** By device and inode. They stay open, since a server may still log after its end. */
+/** The log files by device and inode. They stay open, since a server may still log after its shutdown. */
 const files = new Map<string, number>();
 
 /** `output` is one of `--log-outputs`. Throws if it cannot be opened. */

@@ -24,7 +24,7 @@ export interface ProcessMetrics {
 }
 
 export interface MetricsOptions {
-  /** Also how long each gRPC call took. */
+  /** Whether to also record how long each gRPC call took. */
   readonly extensive: boolean;
 }
 
@@ -38,8 +38,8 @@ export class ServerMetrics {
   readonly leaderChanges: Counter;
   readonly proposalsFailed: Counter;
   readonly #parts: Registry[];
-  readonly #look: () => Seen;
-  /** As of the last scrape: all of its values are of one moment. */
+  readonly #measure: () => Seen;
+  /** The values of the last scrape, all taken at the same moment. */
   #seen: Seen;
   readonly rpcs: RpcCounts;
 
@@ -54,11 +54,11 @@ export class ServerMetrics {
     { lag, disk, peers: peerTimings, grpcBytes }: ProcessMetrics,
     { extensive }: MetricsOptions = { extensive: false },
   ) {
-    this.#look = () => {
-      lag.look();
+    this.#measure = () => {
+      lag.measure();
       return { member: source(), peers: peers() };
     };
-    this.#seen = this.#look();
+    this.#seen = this.#measure();
     const member = (): MetricsSource => this.#seen.member;
     this.rpcs = new RpcCounts(grpcBytes, extensive);
     this.works = new MemberMetrics(
@@ -87,7 +87,7 @@ export class ServerMetrics {
     ];
   }
 
-  /** For the metrics of parts that are made after this one. */
+  /** Adds the metrics of parts that are made after this one. */
   include(...registries: readonly Registry[]): void {
     this.#parts.push(...registries);
   }
@@ -97,7 +97,7 @@ export class ServerMetrics {
   }
 
   text(): Promise<string> {
-    this.#seen = this.#look();
+    this.#seen = this.#measure();
     return Registry.merge(this.#parts).metrics();
   }
 }

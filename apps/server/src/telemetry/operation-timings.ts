@@ -29,7 +29,7 @@ const NAMES: ReadonlyMap<object, string> = new Map<object, string>([
 class ByOperation {
   readonly #histogram: DurationHistogram;
   readonly #labels: (name: string) => Readonly<Record<string, string>>;
-  /** By the command, so that an observation needs one look-up. */
+  /** The histograms by command, so that an observation needs one look-up. */
   readonly #succeeded = new Map<object, Durations>();
   readonly #failed = new Map<object, Durations>();
 

@@ -9,7 +9,7 @@ export interface PeerMetrics {
   readonly rttSeconds: number | null;
   /** Entries that the peer lacks; null if this member does not lead. */
   readonly lagEntries: number | null;
-  /** Since the peer was added, snapshots included. */
+  /** The bytes sent since the peer was added, snapshots included. */
   readonly sentBytes: number;
   readonly receivedBytes: number;
   readonly failedFrames: number;

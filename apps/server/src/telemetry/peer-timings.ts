@@ -4,7 +4,7 @@ import type { EndedSnapshot } from '@understudy/transport-ws';
 import { Counter, Histogram, Registry } from 'prom-client';
 import { doubling } from './doubling.js';
 
-/** By the direction of a snapshot: its part of the names, and the label that has the peer. */
+/** The part of the metric names, and the label for the peer, for each direction of a snapshot. */
 const DIRECTIONS = {
   out: { verb: 'send', label: 'To' },
   in: { verb: 'receive', label: 'From' },

@@ -102,7 +102,7 @@ export class RpcCounts {
   }
 }
 
-/** With the bounds of Prometheus' middleware for gRPC in Go. */
+/** Creates the histogram with the buckets of Prometheus' middleware for gRPC in Go. */
 function handlingSeconds(registry: Registry): DurationHistogram {
   return new DurationHistogram({
     name: 'grpc_server_handling_seconds',

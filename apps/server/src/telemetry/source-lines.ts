@@ -15,7 +15,7 @@ interface Span {
 const POSITION = /^([\w-]+\.cjs):(\d+):(\d+)/;
 const BASE64 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
 
-/** By the path of a bundle, the spans of each of its lines. */
+/** The spans of each line of a bundle, by its path. */
 const bundles = new Map<string, readonly Span[][]>();
 
 /** Changes only positions in the bundles of `folder`, and those only if their source map can be read. */

@@ -25,7 +25,7 @@ export interface MetricsSource {
   readonly recordBytes: number;
   /** The larger of these two. */
   readonly totalBytes: number;
-  /** Of keys and values in all puts since the start. */
+  /** The bytes of keys and values in all puts since the start. */
   readonly putBytes: number;
   /** Versions that compactions removed since the start. */
   readonly removedVersions: number;
@@ -37,7 +37,7 @@ export interface MetricsSource {
   readonly installing: boolean;
   readonly quotaBytes: number;
   readonly memberId: string;
-  /** Without its patch, such as `3.7`. */
+  /** The cluster version without its patch number, such as `3.7`. */
   readonly clusterVersion: string;
   readonly alarms: readonly { readonly memberId: string; readonly alarm: string }[];
   /** Counted since the start. */

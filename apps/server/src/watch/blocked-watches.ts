@@ -10,11 +10,11 @@ const PAUSE_MS = 2;
 
 export class BlockedWatches {
   readonly #watches = new Set<Watch>();
-  readonly #hasRoom: () => boolean;
+  readonly #hasCapacity: () => boolean;
   #next: NodeJS.Timeout | undefined;
 
-  constructor(hasRoom: () => boolean) {
-    this.#hasRoom = hasRoom;
+  constructor(hasCapacity: () => boolean) {
+    this.#hasCapacity = hasCapacity;
   }
 
   add(watch: Watch): void {
@@ -28,7 +28,7 @@ export class BlockedWatches {
   /** Goes on until all are resumed, or the connection is full again. */
   resume(): void {
     clearTimeout(this.#next);
-    if (!this.#hasRoom()) return;
+    if (!this.#hasCapacity()) return;
     let resumed = 0;
     for (const watch of this.#watches) {
       if (resumed++ === WATCHES_AT_A_TIME) {

@@ -4,9 +4,9 @@
  */
 import type { Event, WatchBatch } from '@understudy/mvcc';
 
-/** Of an event, beside its keys and values. */
+/** The size of an event without its keys and values. */
 const EVENT_OVERHEAD_BYTES = 64;
-/** As many are encoded in about a millisecond. */
+/** This many events are encoded in about a millisecond. */
 const MAX_EVENTS = 2000;
 
 export interface WatchFragment {

@@ -15,7 +15,7 @@ import {
 } from '@understudy/protocol';
 import { type Call, type ServiceTableBuilder, type TypedStreamHandler, toRpcError } from '@understudy/rpc-server';
 import type { Access } from '../auth/access.js';
-import { JUDGED_AS, OngoingRead } from '../auth/ongoing-read.js';
+import { AUTHORIZED_AS, OngoingRead } from '../auth/ongoing-read.js';
 import type { Member } from '../member/member.js';
 import { BlockedWatches } from './blocked-watches.js';
 import { WatchAnswers } from './watch-answers.js';
@@ -24,12 +24,12 @@ import { WatchAnswers } from './watch-answers.js';
 const PROGRESS_RETRY_MS = 100;
 /** Answers that may wait for the connection; only a client that sends requests without reading reaches this limit. */
 const MAX_BACKLOG = 100_000;
-/** On an answer that is about no single watch. */
+/** The watch id on an answer that is about no single watch. */
 const NO_WATCH = -1;
 /** An empty key in a watch means the first key there can be. */
 const FIRST_KEY = new Uint8Array([0]);
 
-/** As the client chose it: a number if that is exact. */
+/** A watch id as the client chose it: a number if that is exact. */
 type WatchId = WatchCreateRequest['watchId'];
 
 interface Sink {
@@ -126,7 +126,7 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
       return;
     }
     try {
-      this.#access.check(JUDGED_AS, request, this.#call);
+      this.#access.check(AUTHORIZED_AS, request, this.#call);
     } catch {
       this.#createLater(request);
       return;
@@ -137,7 +137,7 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
   #createLater(request: WatchCreateRequest): void {
     this.#pending += 1;
     this.#access
-      .demand(JUDGED_AS, request, this.#call)
+      .demand(AUTHORIZED_AS, request, this.#call)
       .then(() => this.#create(request))
       .catch((error: unknown) => this.#refuse(reasonOf(error)))
       .finally(() => {
@@ -146,7 +146,7 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
       });
   }
 
-  /** In the turn in which the caller was permitted to watch this. */
+  /** Must run in the turn in which the caller was permitted to watch this. */
   #create(request: WatchCreateRequest): void {
     if (this.#closed) return;
     let id: WatchId = NO_WATCH;
@@ -313,7 +313,7 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
   }
 }
 
-/** As gRPC for Go prints an error, which is what etcd's clients look for. */
+/** Formats an error as gRPC for Go does, which is what etcd's clients look for. */
 function reasonOf(error: unknown): string {
   const { codeName, text } = toRpcError(error);
   const name = codeName.toLowerCase().replace(/(?:^|_)([a-z])/g, (_, letter: string) => letter.toUpperCase());

@@ -6,7 +6,7 @@ import { ByteQueue } from './byte-queue.js';
 /** The settings of the membership policy. A backup keeps them as JSON, and does not interpret them. */
 export type Policy = Readonly<Record<string, unknown>>;
 
-export type Access = Pick<SnapshotContent, 'authEnabled' | 'authRevision' | 'users' | 'roles'>;
+export type AuthContent = Pick<SnapshotContent, 'authEnabled' | 'authRevision' | 'users' | 'roles'>;
 
 export type BackupRecord =
   /** The records that follow were applied at this time, or before. */
@@ -15,7 +15,7 @@ export type BackupRecord =
   | { readonly kind: 'change'; readonly change: Omit<SnapshotChange, 'sub'>; readonly leaseTtl: number }
   /** `ttl` is in seconds; 0 if the lease has ended. */
   | { readonly kind: 'lease'; readonly id: bigint; readonly ttl: number }
-  | { readonly kind: 'access'; readonly access: Access }
+  | { readonly kind: 'access'; readonly access: AuthContent }
   | { readonly kind: 'policy'; readonly policy: Policy | null }
   | { readonly kind: 'compacted'; readonly revision: number }
   /** A piece of a snapshot file. */
@@ -73,7 +73,7 @@ export class RecordWriter {
     this.#slab.writeDoubleLE(ttl, at + 8);
   }
 
-  access(access: Access): void {
+  access(access: AuthContent): void {
     const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64');
     const roles = access.roles.map(({ name, permissions }) => ({
       name,

@@ -3,7 +3,7 @@ import { type SnapshotChange, unpackSnapshot } from '@understudy/mvcc';
 import { damaged } from '../backup-error.js';
 import { awaitSnapshot, snapshotIn } from '../format/content.js';
 import type { Backup } from '../format/names.js';
-import { type Access, type BackupRecord, type Policy, readRecords } from '../format/records.js';
+import { type AuthContent, type BackupRecord, type Policy, readRecords } from '../format/records.js';
 import type { RestoreTarget } from './choose-chain.js';
 
 type Content = AsyncIterable<Uint8Array>;
@@ -14,7 +14,7 @@ export class Replay {
   timeMs = 0;
   /** compactRevision <= revision */
   compactRevision = -1;
-  access: Access = { authEnabled: false, authRevision: 1, users: [], roles: [] };
+  access: AuthContent = { authEnabled: false, authRevision: 1, users: [], roles: [] };
   policy: Policy | null = null;
   /** The TTLs of the leases that exist at the end of the last backup. */
   readonly leases = new Map<bigint, number>();

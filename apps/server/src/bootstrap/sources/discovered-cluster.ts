@@ -12,7 +12,7 @@ import type { WaitingDeps } from './waiting.js';
 
 export interface DiscoveryDeps extends WaitingDeps {
   readonly disk: Disk;
-  /** For connections to peers. */
+  /** The options for dialling peers. */
   readonly dial: Dial;
 }
 

@@ -11,7 +11,7 @@ import { grpcCall } from '../../net/grpc-call.js';
 import type { Waiting } from './waiting.js';
 
 export interface StoredKey {
-  /** Without the prefix. */
+  /** The key without the prefix. */
   readonly key: string;
   readonly value: string;
   readonly createRevision: number;
@@ -30,7 +30,7 @@ export class DiscoveryRegistry {
     this.#waiting = waiting;
   }
 
-  /** By their names below the prefix. Without `end`, one key. */
+  /** Reads keys by their names below the prefix. Without `end`, it reads one key. */
   async range(from: string, end?: string): Promise<readonly StoredKey[]> {
     const ending = end === undefined ? {} : { rangeEnd: Buffer.from(this.prefix + end) };
     const request = RangeRequest.create({ key: Buffer.from(this.prefix + from), ...ending });

@@ -37,7 +37,7 @@ export function srvDeps({ logger, onWait }: WaitingDeps, dial: Dial): SrvDeps {
   };
 }
 
-/** For a first start. Resolves when the records tell what this machine is. Throws ConfigError. */
+/** Runs on a first start. Resolves when the records tell what this machine is. Throws ConfigError. */
 export async function awaitSrvPeers(deps: SrvDeps, config: Config, srv: SrvConfig): Promise<Place> {
   const waiting = new Waiting(deps, 'the machines of --discovery-srv');
   for (;;) {
@@ -47,7 +47,10 @@ export async function awaitSrvPeers(deps: SrvDeps, config: Config, srv: SrvConfi
   }
 }
 
-/** For a standby that starts again: the members that it knows may all be gone. Nothing if DNS is slow or fails. */
+/**
+ * Looks up the peers of a restarting standby, since the members that it knows may all be gone. Finds nothing if DNS is
+ * slow or fails.
+ */
 export function refreshSrvPeers(deps: SrvDeps, config: Config, srv: SrvConfig): Promise<Partial<Place>> {
   const refresh = async (): Promise<Partial<Place>> => {
     const { urls } = await deps.lookUp(srv);

@@ -25,5 +25,5 @@ export function addDepartureService(
     const waitsFor = await inOurWords(() => departures.leave({ ...request, timeoutMs }, call));
     return { header: member.header(), left: waitsFor === null, waitsFor: waitsFor ?? '' };
   };
-  table.add(method, leader.add(method, new Leadership(member).before(answer), { repeatable: true }));
+  table.add(method, leader.add(method, new Leadership(member).before(answer), { idempotent: true }));
 }

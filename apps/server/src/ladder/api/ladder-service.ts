@@ -48,10 +48,10 @@ export function addLadderService(
   const add = <I extends object, O extends object>(
     method: MethodDescriptor<I, O, 'unary'>,
     handler: (request: I, call: Call) => Promise<O>,
-    repeatable = false,
+    idempotent = false,
   ): void => {
     const confirmed = leadership.before((request: I, call) => inOurWords(() => handler(request, call)));
-    table.add(method, leader.add(method, confirmed, { repeatable }));
+    table.add(method, leader.add(method, confirmed, { idempotent }));
   };
   add(methods.clusterStatus, async () => service.status(), true);
   add(methods.plan, async (request) => service.plan(request), true);
@@ -67,7 +67,7 @@ export function addLadderService(
 export type AddLadderMethod = <I extends object, O extends object>(
   method: MethodDescriptor<I, O, 'unary'>,
   handler: (request: I, call: Call) => Promise<O>,
-  repeatable?: boolean,
+  idempotent?: boolean,
 ) => void;
 
 class LadderAnswers {

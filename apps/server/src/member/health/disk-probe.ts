@@ -9,7 +9,7 @@ import type { DiskFault } from './faults.js';
 
 const FILE = 'probe';
 const SECTOR = new Uint8Array(512);
-/** With less, the next flush of the state or the next file of the log does not fit. */
+/** With less free space, the next flush of the state or the next file of the log does not fit. */
 const LEAST_FREE_BYTES = 1024 * 1024;
 /** Other errors, such as too many open files, say nothing about the disk. */
 const FAULT_BY_CODE: ReadonlyMap<unknown, DiskFault> = new Map([
@@ -35,7 +35,7 @@ export class DiskProbe {
   async run(write: boolean): Promise<void> {
     try {
       const free = (await this.#disk.freeBytes?.(this.folder)) ?? Number.POSITIVE_INFINITY;
-      // It takes more room to end the fault than to avoid it, so that it does not come and go with every file.
+      // Clearing the fault takes more free space than avoiding it, so that it does not flap with every file.
       const isFull = free < (this.fault === 'disk-full' ? 2 : 1) * LEAST_FREE_BYTES;
       if (write && !isFull) await this.#write();
       this.fault = isFull ? 'disk-full' : null;
@@ -45,7 +45,7 @@ export class DiskProbe {
     }
   }
 
-  /** Not while it runs. */
+  /** Must not be called while a probe runs. */
   close(): void {
     // Nothing that was written is needed.
     this.#file?.close(() => undefined);

@@ -1,7 +1,7 @@
 /**
- * Finds out whether this member can write. A disk hangs if something waits for it and nothing ends; one that is slow
- * still ends a write now and then, however long its queue is. If the member writes nothing, a probe does. Only the time
- * in which the process runs is counted, since a paused process has not seen its writes end.
+ * Finds out whether this member can write. A disk hangs if something waits for it and nothing completes; one that is
+ * slow still completes a write now and then, however long its queue is. If the member writes nothing, a probe does.
+ * Only the time in which the process runs is counted, since a paused process has not seen its writes complete.
  */
 
 import type { DiskProbe } from './disk-probe.js';
@@ -17,7 +17,7 @@ const FLUSH_LIMITS = 4;
 export interface Writer {
   /** A write has begun and not ended. */
   readonly isWriting: () => boolean;
-  /** Changes when a write ends. */
+  /** A counter that changes when a write completes. */
   readonly progress: () => number;
   readonly probe: Pick<DiskProbe, 'folder' | 'fault' | 'run' | 'close'>;
 }
@@ -30,7 +30,7 @@ export interface DiskFinding {
 /** How long a writer has waited since it last made progress. */
 class WriterWatch {
   waitedMs = 0;
-  /** Since its last probe. */
+  /** Whether the member has written since the last probe. */
   hasWritten = false;
   #progress: number;
 
@@ -62,7 +62,7 @@ export class DiskWatch {
   readonly #log: WriterWatch;
   readonly #all: readonly WriterWatch[];
   readonly #limitMs: number;
-  /** At most one: the system has few threads for files, and each write that hangs keeps one. */
+  /** Only one probe runs at a time: the system has few threads for files, and each write that hangs keeps one. */
   #probing: RunningProbe | null = null;
   #sinceProbeMs = 0;
   #stopped = false;

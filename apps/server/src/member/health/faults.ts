@@ -21,7 +21,7 @@ export function faultNumber(fault: OwnFault | null): number {
   return FAULTS.indexOf(fault);
 }
 
-/** A number of a later release is a fault too. */
+/** Unknown fault codes, as from a later release, count as `disk-failed`. */
 export function ownFault({ fault = 0 }: { readonly fault?: number }): OwnFault | null {
   return fault < FAULTS.length ? (FAULTS[fault] ?? null) : 'disk-failed';
 }

@@ -12,7 +12,7 @@ import { DiskProbe } from './disk-probe.js';
 import { type DiskFinding, DiskWatch, type Writer } from './disk-watch.js';
 import { faultNumber, stallLimitMs } from './faults.js';
 
-const LOOK_INTERVAL_MS = 200;
+const CHECK_INTERVAL_MS = 200;
 /** Between two attempts to hand over, in election timeouts. One that fails holds all writes back for one of them. */
 const HANDOVER_TIMEOUTS = 5;
 
@@ -43,12 +43,12 @@ export class OwnHealth {
     };
     this.#watch = new DiskWatch(log, state, stallLimitMs(electionTimeoutMs));
     // Always on the node's ticks, so the checks last exactly as long as the member answers heartbeats.
-    repeatWithTime(member, Math.max(LOOK_INTERVAL_MS, heartbeatIntervalMs), (elapsedMs) => this.#look(elapsedMs));
+    repeatWithTime(member, Math.max(CHECK_INTERVAL_MS, heartbeatIntervalMs), (elapsedMs) => this.#check(elapsedMs));
     if (this.#isVoteLost) member.logger.error(`this member ${describeFault('vote-lost')}; the leader replaces it`);
-    this.#look(0);
+    this.#check(0);
   }
 
-  /** Ends the probes only: a member that stops waits for its last writes, and these may hang too. */
+  /** Stops the probes only: a member that stops waits for its last writes, and these may hang too. */
   stop(): void {
     this.#watch.stop();
   }
@@ -57,7 +57,7 @@ export class OwnHealth {
     return this.#storage.log.recovering?.voteProven === false;
   }
 
-  #look(elapsedMs: number): void {
+  #check(elapsedMs: number): void {
     const { node, config, diskFull } = this.#member;
     this.#watch.elapse(elapsedMs);
     const finding = this.#watch.finding ?? (diskFull() ? { fault: 'disk-full', folder: config.dataDir } : null);

@@ -5,7 +5,7 @@ export interface MemberFault {
   readonly memberId: number;
   /** Empty if the member has not started yet. */
   readonly name: string;
-  /** In words. */
+  /** The cause, as text for an operator. */
   readonly cause: string;
 }
 

@@ -113,7 +113,7 @@ async function reopenLog(
     const askOwnCluster: AskMembers = async (urls) => {
       // A second bootstrap has the same ids: nothing that it says is about this member.
       const found = await findCluster(urls, peerPort.dial);
-      reports = found.filter((report) => relationTo(own, report) !== 'other-founding');
+      reports = found.filter((report) => relationTo(own, report) !== 'other-bootstrap');
       return reports;
     };
     const plan = await verifyRestart(askOwnCluster, config, log.identity, last?.members);

@@ -5,7 +5,7 @@ import { repeat } from '../repeat.js';
 
 const RETRY_MS = 10_000;
 
-/** The returned function ends it. */
+/** Marks the data directory with each new cluster version, until the returned function is called. */
 export function followClusterVersion(member: Member, log: Pick<WalLevel, 'format' | 'raiseFormat'>): () => void {
   const { state, logger } = member;
   let raising = false;

@@ -10,7 +10,7 @@ import { repeat } from '../repeat.js';
 
 const INTERVAL_MS = 100;
 
-/** The returned function ends it. */
+/** Publishes this member's memory limit, until the returned function is called. */
 export function giveMemoryNotice(member: Member): () => void {
   if (!Number.isFinite(member.memory.own.heapBytes)) return () => undefined;
   let isBusy = false;
@@ -45,7 +45,7 @@ function needsAlarm({ state: { mvcc }, memory }: Member): boolean {
 }
 
 async function raiseAlarm(member: Member): Promise<void> {
-  // A member that is behind may not know yet that room was made.
+  // A member that is behind may not know yet that memory was freed.
   await member.readBarrier({ raw: null, timeoutMs: undefined });
   if (needsAlarm(member) && !member.memory.hasRoom()) await member.raiseAlarm(AlarmType.noSpace);
 }

@@ -79,18 +79,18 @@ export class PublishLoop {
 
   #protocol({ protocol, addedAtMs }: MemberRecord): MemberRecord['protocol'] {
     const { maxClusterVersion } = this.#member.config;
-    const isAsFounded = protocol === null && (addedAtMs === 0 || this.#wasFoundedWithThisRelease);
+    const isAsBootstrapped = protocol === null && (addedAtMs === 0 || this.#wasBootstrappedWithThisRelease);
     const sinceMs = protocol?.max === PROTOCOL_MAX ? protocol.versions?.sinceMs : undefined;
     const versions = {
       min: Math.min(this.#directory.version ?? 2, maxClusterVersion),
       max: maxClusterVersion,
-      sinceMs: sinceMs ?? (isAsFounded ? 0 : Date.now()),
+      sinceMs: sinceMs ?? (isAsBootstrapped ? 0 : Date.now()),
     };
     return { min: PROTOCOL_MIN, max: PROTOCOL_MAX, api: ETCD_API_VERSION, versions };
   }
 
-  /** Then a member that joins before the version is raised has no earlier release to go back to. */
-  get #wasFoundedWithThisRelease(): boolean {
+  /** If true, a member that joins before the version is raised has no earlier release to downgrade to. */
+  get #wasBootstrappedWithThisRelease(): boolean {
     const founders = this.#member.state.members.list().filter(({ addedAtMs }) => addedAtMs === 0);
     const published = founders.flatMap(({ protocol }) => protocol ?? []);
     return (

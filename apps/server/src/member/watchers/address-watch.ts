@@ -1,7 +1,7 @@
 /**
- * For members with `--bootstrap`, which may come back with their data at other addresses, even all at once. While one
- * is missing, this looks for it behind the names of `--join`, and lets the transport dial it there; the handshake
- * decides whether it is that member. Once there is a leader, each member that has moved updates its own record.
+ * Members with `--bootstrap` may come back with their data at other addresses, even all at once. While one is missing,
+ * this looks for it behind the names of `--join`, and lets the transport dial it there; the handshake decides whether
+ * it is that member. Once there is a leader, each member that has moved updates its own record.
  */
 import { sameUrls } from '@understudy/data-dir';
 import { formatId } from '@understudy/state-machine';
@@ -12,7 +12,7 @@ import type { Logger } from '../../telemetry/logger.js';
 import type { OpenMember } from '../open/open-member.js';
 import { repeat } from '../repeat.js';
 
-/** For a leader that misses a member. One that has only moved connects by itself. */
+/** How often a leader searches for a missing member. One that has only moved connects by itself. */
 const SEARCH_MS = 5000;
 /** While all members are connected, a search can only find a second cluster. */
 const QUIET_SEARCH_MS = 30_000;

@@ -24,7 +24,7 @@ export interface IsolationWatchDeps {
   readonly find: (urls: readonly string[]) => Promise<ClusterReport[]>;
   /** Its own state says that it was removed. */
   readonly isLeaving: () => boolean;
-  /** Its founding never had a leader, and the machines of `--join` are a working cluster. */
+  /** Called if this member's cluster never had a leader, and the machines of `--join` are a working cluster. */
   readonly onUnused: (cluster: ClusterReport) => void;
 }
 

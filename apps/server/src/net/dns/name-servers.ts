@@ -19,7 +19,7 @@ export type Question<Found> = (resolver: Resolver, name: string) => Promise<read
 export type Answer<Found> = readonly Found[] | 'failed' | 'silent';
 
 export class NameServers {
-  readonly #silent = new Set<string>();
+  readonly #unreachable = new Set<string>();
 
   /** The records of the first name of the search list that has some. Empty if it is certain that none has. */
   async search<Found>(
@@ -46,14 +46,14 @@ export class NameServers {
   ): Promise<Answer<Found>> {
     const asked: Promise<Answer<Found>>[] = [];
     for (const server of servers) {
-      const wasSilent = this.#silent.has(server);
+      const wasUnreachable = this.#unreachable.has(server);
       const asking = ask(server, name, questions, timeoutMs).then((answer) => {
-        if (answer === 'silent') this.#silent.add(server);
-        else this.#silent.delete(server);
+        if (answer === 'silent') this.#unreachable.add(server);
+        else this.#unreachable.delete(server);
         return answer;
       });
       asked.push(asking);
-      const answer = await (wasSilent ? withTimeout(asking, SHORT_WAIT_MS, () => 'silent' as const) : asking);
+      const answer = await (wasUnreachable ? withTimeout(asking, SHORT_WAIT_MS, () => 'silent' as const) : asking);
       if (typeof answer !== 'string') return answer;
     }
     const answers = await Promise.all(asked);
@@ -62,8 +62,8 @@ export class NameServers {
 }
 
 /**
- * All questions at once. Some servers drop those for IPv6, so the long wait ends with the first records, or if the first
- * question finds that the name does not exist.
+ * Sends all questions at once. Some servers drop those for IPv6, so the long wait ends with the first records, or if
+ * the first question finds that the name does not exist.
  */
 async function ask<Found>(
   server: string,

@@ -1,7 +1,7 @@
 /**
- * Looks up names for connections to other machines. Node's own look-up runs on the threads that write to disk: a silent
- * name server blocks them, and a slow disk delays it. So on Linux, /etc/hosts is read and the name servers are asked
- * here. The system is asked only for what it alone can know, one name at a time. No answer is kept.
+ * Looks up names for connections to other machines. Node's own look-up runs on the threads that write to disk: an
+ * unreachable name server blocks them, and a slow disk delays it. So on Linux, /etc/hosts is read and the name servers
+ * are asked here. The system is asked only for what it alone can know, one name at a time. No answer is kept.
  */
 import type { LookupAddress, SrvRecord } from 'node:dns';
 import { lookup as lookupBySystem, resolveSrv } from 'node:dns/promises';
@@ -42,7 +42,10 @@ export class Names {
     this.#files = etc === null ? null : filesIn(etc);
   }
 
-  /** Not empty. Rejects with code ENOTFOUND if there is no such host, and EAI_AGAIN if no name server tells. */
+  /**
+   * Resolves with at least one address. Rejects with code ENOTFOUND if there is no such host, and EAI_AGAIN if no name
+   * server answers.
+   */
   addresses(host: string): Promise<Addresses> {
     if (isIP(host) !== 0) return Promise.resolve([{ address: host, family: isIP(host) }]);
     const name = host.toLowerCase();

@@ -3,13 +3,13 @@ import type { LookupAddress } from 'node:dns';
 import { isIP } from 'node:net';
 
 export interface ResolverSettings {
-  /** In the order in which they are asked; not empty. */
+  /** The name servers, in the order in which they are asked; not empty. */
   readonly servers: readonly string[];
   /** Domains that are appended to a name. */
   readonly search: readonly string[];
   /** A name with fewer dots is tried with the domains first. */
   readonly ndots: number;
-  /** For one question to one server. */
+  /** The timeout of one query to one server. */
   readonly timeoutMs: number;
   /** Rounds over all servers. */
   readonly attempts: number;
@@ -26,7 +26,7 @@ export function parseHosts(text: string): ReadonlyMap<string, readonly LookupAdd
   return hosts;
 }
 
-/** With the defaults and limits of resolv.conf(5). */
+/** Parses the file with the defaults and limits of resolv.conf(5). */
 export function parseResolvConf(text: string, env: NodeJS.ProcessEnv, hostname: string): ResolverSettings {
   const servers: string[] = [];
   const options: string[] = [];

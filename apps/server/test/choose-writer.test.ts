@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type Candidate, chooseMaker } from '../src/backup/choose-maker.js';
+import { type Candidate, chooseWriter } from '../src/backup/choose-writer.js';
 
 const member = (id: number, role: Candidate['role'], rest: Partial<Candidate> = {}): Candidate => {
   return {
@@ -34,5 +34,5 @@ it.each<[string, Candidate[], current: number, chosen: number]>([
     1,
   ],
 ])('backups are made by %s', (_, candidates, current, chosen) => {
-  expect(chooseMaker(candidates, current)).toBe(chosen);
+  expect(chooseWriter(candidates, current)).toBe(chosen);
 });

@@ -21,10 +21,10 @@ const NO_LIMIT: Memory = { heapBytes: Number.POSITIVE_INFINITY, totalBytes: Numb
 const SHARE = 0.5;
 /**
  * A compaction keeps the deletions of its own revision, and only a write makes a later one. So deleted keys count less:
- * deleting all keys and compacting must make room for that write.
+ * deleting all keys and compacting must free enough memory for that write.
  */
 const DELETED_DISCOUNT = 0.25;
-/** Of the heap. */
+/** The heap that one watch uses. */
 const WATCH_BYTES = 1200;
 const EVENT_BYTES = 400;
 const LISTED_KEY_BYTES = 160;
@@ -40,8 +40,8 @@ const ADDING: ReadonlySet<object> = new Set([userAdd, userGrantRole, roleAdd, ro
 
 type Limit = ReplicatedState['ladder']['memoryLimits'][number];
 
-export interface MemoryRoomDeps {
-  /** Of this member. */
+export interface MemoryBudgetDeps {
+  /** This member's id. */
   readonly id: number;
   readonly state: ReplicatedState;
   readonly logger: Logger;
@@ -49,13 +49,13 @@ export interface MemoryRoomDeps {
   readonly memoryLimit?: Memory | undefined;
 }
 
-export class MemoryRoom {
-  readonly #deps: MemoryRoomDeps;
-  /** Of this process. It counts in place of what the member published before a restart. */
+export class MemoryBudget {
+  readonly #deps: MemoryBudgetDeps;
+  /** The limit of this process. It overrides what the member published before a restart. */
   readonly own: Limit;
   #loggedAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(deps: MemoryRoomDeps) {
+  constructor(deps: MemoryBudgetDeps) {
     this.#deps = deps;
     this.own = { memberId: deps.id, ...(deps.memoryLimit ?? NO_LIMIT) };
   }
@@ -86,7 +86,7 @@ export class MemoryRoom {
     return !this.#isRefused(this.shortage());
   }
 
-  /** For what `hasRoom` does not cover; null if the command may be proposed. */
+  /** Checks what `hasRoom` does not cover; null if the command may be proposed. */
   refusal(command: object, request: object): RpcError | null {
     if (command === commands.txn) return this.#refuseWrite(request as TxnRequest);
     if (command === commands.deleteRange && (request as DeleteRangeRequest).prevKv) {
@@ -96,7 +96,7 @@ export class MemoryRoom {
     return this.#isRefused(this.#fullTable(command, request)) ? RpcError.from(etcdErrors.noSpace) : null;
   }
 
-  /** For a read, which only this member makes. Throws an RpcError if its answer must not take so much. */
+  /** Throws an RpcError if the answer to a read would take too much of this member's memory. */
   demandForAnswer(memory: Memory): void {
     const excess = this.#excess(memory, SHARE, this.own);
     if (excess !== null) throw answerTooLarge(excess);

@@ -24,7 +24,7 @@ export function plainTextOf(bytes: Uint8Array): string | null {
   return text === null || /[^\P{Cc}\n\t]/u.test(text) ? null : text;
 }
 
-export function spell(bytes: Uint8Array, { keepLines = false } = {}): string {
+export function escapeBytes(bytes: Uint8Array, { keepLines = false } = {}): string {
   const visible = (text: string): string =>
     text.replace(INVISIBLE, (found) => (keepLines && found === '\n' ? found : escaped(encoder.encode(found))));
   const whole = textOf(bytes);
@@ -40,7 +40,7 @@ export function spell(bytes: Uint8Array, { keepLines = false } = {}): string {
   return spelt + visible(strict.decode(bytes.subarray(start)));
 }
 
-export function unspell(text: string): Uint8Array {
+export function unescapeBytes(text: string): Uint8Array {
   const parts = text
     .split(ESCAPE)
     .map((part, at) => (at % 2 === 0 ? encoder.encode(part) : [Number.parseInt(part, 16)]));

@@ -17,7 +17,7 @@ export interface Candidate {
 const RANKS = { learner: 0, follower: 1, leader: 2 } as const;
 
 /** 0 if there is no candidate. `current` keeps the duty unless another member is better. */
-export function chooseMaker(candidates: readonly Candidate[], current: number): number {
+export function chooseWriter(candidates: readonly Candidate[], current: number): number {
   const kept = candidates.find(({ id }) => id === current);
   // Another member would start the same long work again, and frequent handovers would never let it end.
   if (kept?.isMakingFull || kept?.isCatchingUp) return current;
