@@ -3,7 +3,12 @@ import type { LeaveResult } from './modes/own-departure.js';
 
 /** Why a server has ended. */
 export type ServerEnd =
-  | { readonly kind: 'stopped'; readonly reason: string }
+  | {
+      readonly kind: 'stopped';
+      readonly reason: string;
+      /** True if the server stopped because its member was asked to leave the cluster, and has left. */
+      readonly hasLeft?: boolean;
+    }
   /** The outcome of a write or an apply is unknown: the next start continues from what is on disk. */
   | { readonly kind: 'failed'; readonly error: unknown };
 

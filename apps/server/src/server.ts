@@ -147,7 +147,7 @@ export class Server {
         if (modeEnd.kind === 'failed') throw modeEnd.error;
         if (hasLeft) {
           await this.#setAside(memberId, modeEnd.cluster);
-          end = { kind: 'stopped', reason: 'this member has left the cluster; its data is set aside' };
+          end = { kind: 'stopped', reason: 'this member has left the cluster; its data is set aside', hasLeft };
           break;
         }
         if (modeEnd.kind === 'removed') end = { kind: 'stopped', reason: 'this member was removed from the cluster' };

@@ -46,7 +46,7 @@ export function Failure({ error, title = headline(error), retry }: FailureProps)
   return (
     <div class="failure" role="alert">
       <Notice tone="bad" title={title}>
-        <p>{error instanceof Error ? error.message.replace(/^(etcdserver|understudy): /, '') : String(error)}</p>
+        <p>{error instanceof Error ? error.message.replace(/^etcdserver: /, '') : String(error)}</p>
         {retry && (
           <Button small icon="refresh" onClick={retry}>
             Try again

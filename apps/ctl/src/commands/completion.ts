@@ -3,6 +3,7 @@
 import { LadderService } from '@understudy/protocol';
 import { Command } from 'commander';
 import { commandWords } from '../called-command.js';
+import { argumentKindOf } from '../completed-arguments.js';
 import { addGlobalFlags, clientFor, resolveGlobalFlags } from '../global-flags.js';
 import { commandAt } from '../help.js';
 import { lineWriter } from '../io.js';
@@ -90,9 +91,8 @@ async function candidates(program: Command, context: RunContext, words: readonly
 
 /** Members or settings of the policy, if the command takes them. No password is asked for. */
 async function namesOfCluster(command: Command, { io }: RunContext, before: readonly string[]): Promise<string[]> {
-  const takesMember = command.usage().includes('<name or id>');
-  const takesSettings = /name=value|\[name\.\.\.\]/.test(command.usage());
-  if (!takesMember && !takesSettings) return [];
+  const kind = argumentKindOf(command);
+  if (kind === undefined) return [];
   const typed = new Command().exitOverride().configureOutput({ writeErr: () => {} });
   addGlobalFlags(typed);
   typed.parseOptions([...before]);
@@ -100,12 +100,12 @@ async function namesOfCluster(command: Command, { io }: RunContext, before: read
   if (flags.user !== '' && flags.password === undefined) return [];
   const client = clientFor({ ...flags, commandTimeoutMs: ASK_MS });
   try {
-    if (takesMember) {
+    if (kind === 'member') {
       const { members } = await client.cluster.memberList();
       return members.map(commandWord);
     }
     const { settings } = await client.call(LadderService.methods.policyGet, {});
-    return settings.map(({ name }) => (command.usage().includes('=') ? `${name}=` : name));
+    return settings.map(({ name }) => (kind === 'assignment' ? `${name}=` : name));
   } finally {
     await client.close();
   }

@@ -1,6 +1,7 @@
 // Commands for the automatic membership: cluster status, plan, drain, pause, resume, policy and standby list.
 import { DrainResponse, LadderService, PauseResponse, PolicyGetResponse, ResumeResponse } from '@understudy/protocol';
 import type { Command } from 'commander';
+import { completeWith } from '../completed-arguments.js';
 import { badArgs } from '../exit-code.js';
 import { memberIdOf, memberWord } from '../member-argument.js';
 import { integerFlag } from '../number-argument.js';
@@ -54,6 +55,7 @@ function addDrain(program: Command, context: RunContext): void {
     .command('drain')
     .description('have a member replaced and removed as soon as that costs no failure tolerance');
   command.argument('[words...]').usage('[options] <name or id>').option('--cancel', 'let it stay after all');
+  completeWith(command, 'member');
   command.action(async (words: string[], { cancel = false }: { cancel?: boolean }) => {
     const word = memberWord(words);
     await reporting(context, command, async ({ client }) => {
@@ -91,6 +93,7 @@ function addPolicy(program: Command, context: RunContext): void {
   const group = commandGroup(program, 'policy', 'the policy of the automation');
   const get = group.command('get').description('print all settings, or those that are named');
   get.argument('[words...]').usage('[options] [name...]');
+  completeWith(get, 'setting');
   get.action(async (names: string[]) => {
     await reporting(context, get, async ({ client }) => {
       const answer = await client.call(methods.policyGet, {});
@@ -108,6 +111,7 @@ function addPolicy(program: Command, context: RunContext): void {
     .usage('[options] <name=value>...')
     .option('--if-version <number>', 'only if the policy has this version', integerFlag('if-version'), 0)
     .addHelpText('after', '\nThe value "default" takes a setting back. Durations are written 500ms, 15s, 1m30s.');
+  completeWith(set, 'assignment');
   set.action(async (words: string[], { ifVersion }: { ifVersion: number }) => {
     if (words.length === 0) throw badArgs('policy set command needs at least 1 argument');
     const settings = words.map(settingArgument);

@@ -3,6 +3,7 @@ import { type Client, ClientError } from '@understudy/client';
 import { parseDuration } from '@understudy/membership';
 import { LeaveResponse } from '@understudy/protocol';
 import type { Command } from 'commander';
+import { completeWith } from '../completed-arguments.js';
 import { badArgs, CtlError, ExitCode } from '../exit-code.js';
 import { lineWriter } from '../io.js';
 import { memberIdOf } from '../member-argument.js';
@@ -21,6 +22,7 @@ export function addLeaveCommand(program: Command, context: RunContext): void {
       'after',
       '\nIt waits for a successor for half of that time. Unlike "drain", it also leaves without one, and its address is not barred.',
     );
+  completeWith(command, 'member');
   command.action(async ([word, ...more]: string[], { wait }: { wait: string }) => {
     if (!word || more.length > 0) throw badArgs('leave command needs 1 argument: the name or id of a member');
     const timeoutMs = leaveWaitMs(wait);

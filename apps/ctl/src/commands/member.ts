@@ -12,6 +12,7 @@ import {
   type ResponseHeader,
 } from '@understudy/protocol';
 import type { Command } from 'commander';
+import { completeWith } from '../completed-arguments.js';
 import { badArgs } from '../exit-code.js';
 import { lineWriter } from '../io.js';
 import { memberIdOf, memberWord } from '../member-argument.js';
@@ -165,6 +166,7 @@ function asEtcds({ id, name, peerUrls, clientUrls, role }: LadderMember): Member
 function addPromote(group: Command, context: RunContext): void {
   const command = group.command('promote').description('make a learner that has caught up a voter');
   command.argument('[words...]').usage('[options] <name or id>');
+  completeWith(command, 'member');
   command.action(async (words: string[]) => {
     const word = memberWord(words);
     await withClient(context, command, async (scope) => {
@@ -188,6 +190,7 @@ async function promote({ client }: CommandScope, id: number): Promise<MemberProm
 function addDemote(group: Command, context: RunContext): void {
   const command = group.command('demote').description('make a voter a learner, which only a command promotes again');
   command.argument('[words...]').usage('[options] <name or id>');
+  completeWith(command, 'member');
   command.action(async (words: string[]) => {
     const word = memberWord(words);
     await withClient(context, command, async ({ client, printer }) => {
@@ -211,6 +214,7 @@ function addReplace(group: Command, context: RunContext): void {
     .option(...PEER_URLS)
     .option(...CLIENT_URLS)
     .option('--zone <name>', 'of the machine that comes');
+  completeWith(command, 'member');
   command.action(async (words: string[], flags: PeerUrlFlags & { zone?: string }) => {
     const word = memberWord(words.slice(0, 1));
     const [, name] = words;
@@ -239,6 +243,7 @@ function done(id: number, what: string, header: ResponseHeader | undefined): str
 function addRemove(group: Command, context: RunContext): void {
   const command = group.command('remove').description('remove a member');
   command.argument('[words...]').usage('[options] <name or id>');
+  completeWith(command, 'member');
   command.action(async (words: string[]) => {
     const word = memberWord(words);
     await withClient(context, command, async ({ client, printer }) => {
@@ -254,6 +259,7 @@ function addUpdate(group: Command, context: RunContext): void {
     .argument('[words...]')
     .usage('[options] <name or id>')
     .option(...PEER_URLS);
+  completeWith(command, 'member');
   command.action(async (words: string[], flags: PeerUrlFlags) => {
     const word = memberWord(words);
     const peerUrls = peerUrlList(flags);

@@ -3,6 +3,7 @@ import type { Client } from '@understudy/client';
 import { MaintenanceService } from '@understudy/protocol';
 import type { Command } from 'commander';
 import { memberEndpoints } from '../client-endpoints.js';
+import { completeWith } from '../completed-arguments.js';
 import { badArgs } from '../exit-code.js';
 import { memberIdOf } from '../member-argument.js';
 import { type CommandScope, type RunContext, withClient } from '../run-context.js';
@@ -17,6 +18,7 @@ interface Asked {
 export function addMoveLeaderCommand(program: Command, context: RunContext): void {
   const command = program.command('move-leader').description('hand leadership to another voter');
   command.argument('[words...]').usage('[options] <name or id>');
+  completeWith(command, 'member');
   command.action(async (words: string[]) => {
     const [word] = words;
     if (word === undefined || words.length > 1) throw badArgs('move-leader command needs 1 argument');

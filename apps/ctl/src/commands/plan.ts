@@ -1,6 +1,7 @@
 // plan: what the leader would do now; or, played forward, what would happen if machines failed or the policy changed.
 import { LadderService } from '@understudy/protocol';
 import type { Command } from 'commander';
+import { completeWith } from '../completed-arguments.js';
 import { badArgs } from '../exit-code.js';
 import { planReport } from '../output/ladder-reports.js';
 import { type RunContext, withClient } from '../run-context.js';
@@ -36,6 +37,7 @@ export function addPlanCommand(program: Command, context: RunContext): void {
     .option('--fail <machines>', 'the timeline if these fail now: names or ids, comma separated', listFlag('fail'))
     .option('--fail-zone <zones>', 'the same for all machines of these zones', listFlag('fail-zone'))
     .addHelpText('after', HELP);
+  completeWith(command, 'assignment');
   command.action(async (words: string[], flags: PlanFlags) => {
     const { explain = false, ignorePaused = false, timeline = false, fail, failZone: failZones } = flags;
     if (timeline || fail !== undefined || failZones !== undefined) {

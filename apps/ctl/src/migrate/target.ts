@@ -184,7 +184,7 @@ export async function migrationStatusOf(client: Client): Promise<MigrationStatus
 }
 
 function refusalOf(cause: ClientError): CtlError {
-  const remedy = REMEDIES[etcdErrorName(cause.message) ?? ''];
-  const text = cause.message.replace(/^understudy: /, '');
-  return new CtlError(ExitCode.error, remedy === undefined ? text : `${text}; ${remedy}`, { cause });
+  const { message } = cause;
+  const remedy = REMEDIES[etcdErrorName(message) ?? ''];
+  return new CtlError(ExitCode.error, remedy === undefined ? message : `${message}; ${remedy}`, { cause });
 }

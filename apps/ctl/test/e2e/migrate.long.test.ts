@@ -133,7 +133,7 @@ describe.skipIf(lacks('etcd', 'etcdctl', 'openssl'))('a move from a running etcd
   test('is refused by a cluster that was written to', async () => {
     const [etcd, ours] = await Promise.all([single('etcd'), single('understudy')]);
     await write(ours, 'own');
-    await says(startMigrate(etcd, ours), /Error: this cluster is not empty \(revision 2, keys: 1/);
+    await says(startMigrate(etcd, ours), /Error: understudy: this cluster is not empty \(revision 2, keys: 1/);
     await write(ours, 'still served');
   });
 

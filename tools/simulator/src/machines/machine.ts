@@ -259,7 +259,7 @@ export class Machine {
   }
 
   private ended(end: ServerEnd): void {
-    const hasLeft = end.kind === 'stopped' && end.reason.includes('has left the cluster');
+    const hasLeft = end.kind === 'stopped' && end.hasLeft === true;
     if (hasLeft) this.fleet.emit('left', this);
     // Its service manager starts it again.
     if (hasLeft && !this.stopping) this.startsAgain = true;
