@@ -73,7 +73,7 @@ export function addGlobalFlags(program: Command): void {
     .option('--command-timeout <duration>', 'how long a command may take, except watch and keep-alive (default: 5s)')
     .option(
       '--keepalive-time <duration>',
-      'a silent connection is pinged after this time, and closed after twice as much (default: 2s)',
+      'an idle connection is pinged after this time, and closed after twice as long (default: 2s)',
     )
     .option('--keepalive-timeout <duration>', 'accepted as in etcdctl, without effect')
     .option('--max-request-bytes <bytes>', 'the most that put and txn read from stdin (default: 64 MiB)')

@@ -43,7 +43,7 @@ const NAME = 'understudyctl';
 
 export function buildProgram(context: RunContext): Command {
   const { io } = context;
-  const program = new Command(NAME).description('the command line of Understudy, in the shape of etcdctl');
+  const program = new Command(NAME).description('the command line of Understudy, modelled on etcdctl');
   configureHelp(program, io.columns);
   program.version(versionText(), '--version', 'print the version of this tool and of its API');
   program.exitOverride().showHelpAfterError(false);

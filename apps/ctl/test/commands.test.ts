@@ -399,7 +399,7 @@ describe('the state file of a mirror', () => {
   it('may fail to be written while the mirror runs', async () => {
     expect(await mirror(() => mkdirSync(directory))).toMatchObject({
       code: 0,
-      stderr: expect.stringContaining('the mirror is true: 1 keys'),
+      stderr: expect.stringContaining('the mirror is verified: 1 keys'),
     });
     expect(readFileSync(state, 'utf8')).toMatch(/^{.*}\n\d+\n$/);
   });
@@ -411,7 +411,7 @@ describe('the state file of a mirror', () => {
   it('is not overwritten if it belongs to another mirror', async () => {
     writeFileSync(state, 'another mirror\n1\n');
     const words = ['make-mirror', '--prefix=from/', '--dest-prefix=to/', `--state-file=${state}`];
-    expect((await ctl([...words, cluster.member(0).endpoint])).stderr).toContain('is of another mirror');
+    expect((await ctl([...words, cluster.member(0).endpoint])).stderr).toContain('belongs to another mirror');
     expect(readFileSync(state, 'utf8')).toBe('another mirror\n1\n');
   });
 

@@ -199,7 +199,7 @@ describe('bad JSON changes nothing', () => {
     ['an array of arrays without end', '/v3/kv/put', '['.repeat(200_000), /nested deeper than/],
     ['a key of another prototype', '/v3/kv/put', `{"__proto__":{"key":"${key}"}}`, /key is not provided/],
     ['a negative limit of a kind that has none', '/v3/lease/grant', '{"TTL":"-9223372036854775809"}', /TTL/],
-    ['a fraction', '/v3/kv/range', `{"key":"${key}","limit":1.5}`, /no whole number/],
+    ['a fraction', '/v3/kv/range', `{"key":"${key}","limit":1.5}`, /not a whole number/],
     ['a list in place of an object', '/v3/kv/put', '[]', /an object is needed/],
     ['base64 of another alphabet', '/v3/kv/put', '{"key":"_-8="}', /base64/],
   ];

@@ -25,14 +25,14 @@ const CALLS: readonly [string, (client: Untyped) => unknown, string][] = [
   [
     'an option of another call',
     (c) => c['put']?.('k', 'v', { ttl: 10 }),
-    'ttl is no option here; there are timeoutMs,',
+    'ttl is not an option here; there are timeoutMs,',
   ],
   ['text for a flag', (c) => c['put']?.('k', 'v', { prevKv: 'yes' }), 'prevKv is "yes"; it is true or false'],
   ['a lease of text', (c) => c['put']?.('k', 'v', { lease: '77' }), 'lease is "77"; it is a bigint, or a whole number'],
   ['no key', (c) => c['get']?.(), 'key is undefined; it is text or bytes'],
   ['a limit of text', (c) => c['getAll']?.('k', { limit: '5' }), 'limit is "5"; it is a whole number'],
   ['another order', (c) => c['getAll']?.('k', { order: 'desc' }), 'order is "desc"; it is one of ascend, descend'],
-  ['a misspelt end', (c) => c['delete']?.({ from: 'a', too: 'b' }), 'too is no option here; there are key, prefix'],
+  ['a misspelt end', (c) => c['delete']?.({ from: 'a', too: 'b' }), 'too is not an option here; there are key, prefix'],
   [
     'an end without a value',
     (c) => c['delete']?.({ from: 'a', to: undefined }),
@@ -73,9 +73,9 @@ describe('requests that are built without a call', () => {
       () => new Client({ endpoints: 'localhost' as never }),
       'endpoints is "localhost"; it is a list of',
     ],
-    ['a client', () => new Client({ endpoints: ['a'], timeoutMs: 5 } as never), 'timeoutMs is no option here'],
-    ['options', () => new Client({ endpoints: ['a'] }, { timeout: 5 } as never), 'timeout is no option here'],
-    ['a gateway', () => new EtcdGateway({ endpoint: 'http://a', ca: '' } as never), 'ca is no option here'],
+    ['a client', () => new Client({ endpoints: ['a'], timeoutMs: 5 } as never), 'timeoutMs is not an option here'],
+    ['options', () => new Client({ endpoints: ['a'] }, { timeout: 5 } as never), 'timeout is not an option here'],
+    ['a gateway', () => new EtcdGateway({ endpoint: 'http://a', ca: '' } as never), 'ca is not an option here'],
   ])('throws where %s cannot be', (_what, make, message) => {
     expect(make).toThrow(message);
   });

@@ -96,8 +96,12 @@ export class Ballast {
   #logChange(present: boolean): void {
     const bytes = this.#bytes;
     if (present)
-      this.#logger.info({ bytes }, 'the disk has room again: the ballast is restored, and writes are accepted');
-    else this.#logger.error({ bytes }, 'the disk has no room for the ballast: writes that need space are refused');
+      this.#logger.info({ bytes }, 'the disk has free space again: the ballast is restored, and writes are accepted');
+    else
+      this.#logger.error(
+        { bytes },
+        'the disk has too little free space for the ballast: writes that need space are refused',
+      );
   }
 }
 
@@ -120,8 +124,8 @@ export async function explainDiskFull(error: unknown, dataDir: string, ballast: 
   const advice = await ballast.release().then(
     (released) =>
       released
-        ? 'the ballast is released: start again, and compact, or make room; until there is room for the ballast, writes are refused'
-        : 'there is no ballast to release: make room before the next start',
+        ? 'the ballast is released: start again, and compact, or free disk space; until the ballast fits, writes are refused'
+        : 'there is no ballast to release: free disk space before the next start',
     (failure: Error) => `the ballast could not be released (${failure.message}): free some space before the next start`,
   );
   return new DiskFullError(`the disk of ${dataDir} is full, and this member stops; ${advice}`, { cause: error });

@@ -23,7 +23,7 @@ async function open(disk: Disk, dataDir: string, again: boolean): Promise<Store>
   } catch (error) {
     const { code } = error as { code?: string };
     if (code === 'locked') {
-      throw ConfigError.forFlag('data-dir', `${dataDir} is in use: another process stands by in it`, {
+      throw ConfigError.forFlag('data-dir', `${dataDir} is in use: another process uses it as a standby`, {
         code: 'in-use',
       });
     }

@@ -93,7 +93,7 @@ test('what follows the end of a file is not read', async () => {
     yield* [bytes, Buffer.alloc(4096)];
     throw new Error('it was read');
   }
-  await expect(readSnapshot(withMore(), prefix)).rejects.toThrow('it goes on after its end');
+  await expect(readSnapshot(withMore(), prefix)).rejects.toThrow('it has data after its end');
 });
 
 test('a file with a flipped bit is refused as damaged, wherever the bit is', async () => {

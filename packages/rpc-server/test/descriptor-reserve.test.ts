@@ -37,7 +37,7 @@ describe('a reserve of file descriptors', () => {
     expect([reserve.admits(500), reserve.admits(501)]).toEqual([true, true]);
     expect(said.map(({ msg }) => msg)).toEqual([
       'file descriptors run out: new connections of clients are refused; raise the limit (ulimit -n)',
-      'connections of clients are taken again',
+      'connections of clients are accepted again',
     ]);
     expect(said[1]?.refused).toBe(3);
   });

@@ -31,7 +31,7 @@ describe.skipIf(lacks('openssl'))('the files of TLS', () => {
 
   it('may trust single certificates, with a warning', () => {
     const { warnings } = load({ trustedCaFile: two.certFile });
-    expect(warnings).toEqual([expect.stringContaining(`${two.certFile}: no certificate of an authority`)]);
+    expect(warnings).toEqual([expect.stringContaining(`${two.certFile}: no CA certificate`)]);
   });
 
   it('may be one file for all', () => {

@@ -108,7 +108,7 @@ it('the cluster opens only after a proof of its revision, which outlasts a resta
   const proof = (revision: number) => ({ proof: MigrationProof.create({ revision, authEnabled: true, users }) });
   expect(step('b', { phase: 'open' })).toMatch(/is fenced/);
   expect(step('b', proof(3))).toMatch(/proof is of revision 3/);
-  expect([step('b', proof(2)), step('b', history([[3, 0]], 3))]).toEqual(['ok', 'the move is proven']);
+  expect([step('b', proof(2)), step('b', history([[3, 0]], 3))]).toEqual(['ok', 'the migration is proven']);
 
   await promisify(state.flush).call(state);
   await state.close();

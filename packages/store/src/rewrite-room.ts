@@ -39,7 +39,7 @@ export async function demandRoom(directory: string, { rangeBytes, keptBytes }: R
   if (needed > room) needed = Math.min(needed, Math.max(logBytes, await keptBytes(needed)));
   if (needed <= room) return;
   const sizes = `up to ${Math.ceil((needed + SPARE_BYTES) / MIB)} MiB are needed, and ${Math.floor(free / MIB)} MiB are free`;
-  throw new StoreError('full', `the disk of ${directory} has too little room to rewrite its files: ${sizes}`);
+  throw new StoreError('full', `the disk of ${directory} has too little free space to rewrite its files: ${sizes}`);
 }
 
 /** LevelDB may delete files meanwhile. */

@@ -57,7 +57,8 @@ export class IncomingSnapshot {
     this.#keepAlive = new KeepAlive(env, channel.ws, channel.socket, {
       heard: ignore,
       isFull: () => false,
-      dead: () => this.fail(new TransportError('disconnected', `${this.peer} is silent on its snapshot stream`)),
+      dead: () =>
+        this.fail(new TransportError('disconnected', `${this.peer} has stopped responding on its snapshot stream`)),
     });
     this.#idleTimer = setInterval(() => this.#checkIdle(), env.options.snapshotIdleTimeoutMs);
     channel.ws.on('message', this.#onMessage);
@@ -155,7 +156,7 @@ export class IncomingSnapshot {
   readonly #onClosed = (code: number): void => {
     const gaveUp = code === CloseCode.snapshotAborted;
     const error = gaveUp
-      ? new TransportError('aborted', `${this.peer} gave the snapshot up`)
+      ? new TransportError('aborted', `${this.peer} aborted the snapshot`)
       : new TransportError('disconnected', `the snapshot stream from ${this.peer} broke`);
     this.fail(error);
   };

@@ -124,7 +124,8 @@ export class OutgoingSnapshot {
     const keepAlive = new KeepAlive(this.#env, ws, socket, {
       heard: ignore,
       isFull: () => false,
-      dead: () => this.fail(new TransportError('disconnected', `${this.peer} is silent on its snapshot stream`)),
+      dead: () =>
+        this.fail(new TransportError('disconnected', `${this.peer} has stopped responding on its snapshot stream`)),
     });
     ws.on('close', onClosed);
     ws.on('message', (data: RawData, isBinary: boolean) => {

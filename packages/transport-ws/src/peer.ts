@@ -108,7 +108,7 @@ export class Peer implements LinkOwner {
   /** Called for refusals by either side, whichever dialled. */
   refused({ by, reason }: Refusal): void {
     const mayPass = reason === 'unknown-member' || reason === 'busy';
-    const why = reason === 'wrong-cluster' ? `${reason} (the two were founded or restored separately)` : reason;
+    const why = reason === 'wrong-cluster' ? `${reason} (the two were bootstrapped or restored separately)` : reason;
     this.#failed(by === 'peer' ? `it refuses this member: ${why}` : `it is refused: ${why}`, !mayPass, {
       refusal: reason,
     });

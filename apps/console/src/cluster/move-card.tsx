@@ -16,8 +16,8 @@ export function isUnderWay(status: MigrationStatus | undefined): boolean {
 export function MoveCard({ status }: { readonly status: MigrationStatus | undefined }) {
   if (status === undefined) {
     return (
-      <Card title="Move from etcd">
-        <Empty icon="leave" title="There was no move">
+      <Card title="Migration from etcd">
+        <Empty icon="leave" title="No migration">
           <code>ctl migrate</code> copies a running etcd into a new cluster, while etcd serves its clients.
         </Empty>
       </Card>
@@ -26,7 +26,7 @@ export function MoveCard({ status }: { readonly status: MigrationStatus | undefi
   const { phase, summary, sourceEndpoints, revision, sourceRevision, driver } = status;
   const closed = isUnderWay(status) && <Badge tone="warn">Clients are refused until it is open</Badge>;
   return (
-    <Card title="Move from etcd" actions={closed}>
+    <Card title="Migration from etcd" actions={closed}>
       <ol class="phases" aria-label="Phases">
         {PHASES.map((each, at) => (
           <li key={each} data-reached={at <= PHASES.indexOf(phase)} aria-current={each === phase ? 'step' : undefined}>

@@ -12,7 +12,7 @@ import { Prose } from './prose.js';
 /** These stop writes until an operator clears them. The alarms of the automation end by themselves. */
 const BLOCKING = new Map([
   ['NOSPACE', { alarm: AlarmType.NOSPACE, effect: 'If the data still exceeds the quota, the alarm comes back.' }],
-  ['CORRUPT', { alarm: AlarmType.CORRUPT, effect: 'If that member still has other data, clients may read it.' }],
+  ['CORRUPT', { alarm: AlarmType.CORRUPT, effect: 'If the data of that member still differs, clients may read it.' }],
 ]);
 
 const TONES: Readonly<Record<string, Tone>> = { critical: 'bad', warning: 'warn', info: 'plain' };
@@ -62,7 +62,7 @@ function Problem({ code, severity, memberId, text, remedy }: ClusterProblem) {
           run={() => client().maintenance.disarm({ memberId, alarm: blocking.alarm })}
           onClose={() => setAsks(false)}
         >
-          <p>The cluster takes writes again once no alarm is left. {blocking.effect}</p>
+          <p>The cluster accepts writes again once no alarm is left. {blocking.effect}</p>
         </Confirm>
       )}
     </Notice>

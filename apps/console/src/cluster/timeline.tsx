@@ -47,7 +47,7 @@ function Step({ step }: { readonly step: TimelineStep }) {
     <>
       <span class="step-head">
         <strong>{timeOf(step)}</strong>{' '}
-        <Badge tone={toneOf(step)}>{hasQuorum(step) ? `${step.failureTolerance} may fail` : 'no quorum'}</Badge>
+        <Badge tone={toneOf(step)}>{hasQuorum(step) ? `survives ${step.failureTolerance}` : 'no quorum'}</Badge>
       </span>{' '}
       <span>
         <Prose text={step.text} />

@@ -60,7 +60,7 @@ function judge({ state, lost }: ClusterPicture): Judgement {
   if (condition === 'no-quorum') return { tone: 'bad', headline: 'The quorum is lost', reason };
   if (!state.confirmed || status === undefined) return { tone: 'warn', headline: 'The cluster has no leader', reason };
   const { failureTolerance: tolerance, answeringVoters, voters, quorum, paused } = status;
-  const headline = `${tolerance === 0 ? 'No machine' : plural(tolerance, 'machine')} may fail now`;
+  const headline = `Survives ${tolerance === 0 ? 'no failure' : plural(tolerance, 'failure')}`;
   const tone = condition === 'healthy' && tolerance > 0 ? 'good' : 'warn';
   const votes = `${answeringVoters} of ${plural(voters, 'voter')} ${answeringVoters === 1 ? 'answers' : 'answer'}`;
   return {

@@ -29,7 +29,7 @@ export function LeasesView() {
   return (
     <Page
       title="Leases"
-      lead="A lease ends unless its client renews it. Its keys are deleted then."
+      lead="A lease expires unless its client renews it. Its keys are deleted then."
       actions={only !== null && <a href={href('leases')}>Show all leases</a>}
     >
       <Loaded load={load}>{(ids) => <LeasePage ids={ids} keysShown={only === null ? 3 : 200} />}</Loaded>
@@ -70,7 +70,7 @@ function LeasePage({ ids, keysShown }: { readonly ids: readonly bigint[]; readon
           if (rows.length === 0) {
             return (
               <Empty icon="clock" title="No leases here">
-                Clients take leases for locks, elections, and keys that end with them.
+                Clients take leases for locks, elections, and keys that expire with them.
               </Empty>
             );
           }

@@ -48,7 +48,7 @@ function Shell() {
           ))}
         </nav>
         <div class="own-user">
-          <bdi class="muted">{user.value?.name ?? 'Users are off'}</bdi>
+          <bdi class="muted">{user.value?.name ?? 'No authentication'}</bdi>
           <ThemeButton />
           {user.value !== null && <Button kind="quiet" small icon="leave" label="Log out" onClick={logOut} />}
         </div>

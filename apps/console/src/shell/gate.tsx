@@ -58,7 +58,7 @@ function Login({ error }: { readonly error: unknown }) {
           Log in
         </Button>
       </form>
-      <p class="muted">This cluster has users. The page stores nothing, so a reload logs you out.</p>
+      <p class="muted">Authentication is enabled. The page stores nothing, so a reload logs you out.</p>
     </Step>
   );
 }
@@ -70,7 +70,7 @@ function Unreachable({ error }: { readonly error: unknown }) {
       <Failure title="The page keeps trying." error={refusal.value ?? error} />
       <Notice tone="plain" title="Are the members down?">
         <p>
-          Start them again with the same data directories, or mend the network. That loses nothing. A standby has no
+          Start them again with the same data directories, or fix the network. That loses nothing. A standby has no
           data, so it cannot take their place or show their state.
         </p>
       </Notice>

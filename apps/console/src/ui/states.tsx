@@ -59,7 +59,7 @@ export function Failure({ error, title = headline(error), retry }: FailureProps)
 
 function headline(error: unknown): string {
   if (!(error instanceof ClientError)) return 'That did not work.';
-  if (error.outcome === 'unknown') return 'No answer came. The change may have been made: look before you repeat it.';
+  if (error.outcome === 'unknown') return 'No answer came. The change may have been made: check before you retry.';
   if (error.code === 'PERMISSION_DENIED') return `No role of ${user.value?.name ?? 'this user'} allows this.`;
   const isSilent = error.code === 'UNAVAILABLE' || error.code === 'DEADLINE_EXCEEDED';
   return isSilent ? 'The cluster cannot answer this now.' : 'The cluster refused this.';

@@ -54,7 +54,7 @@ function asking(action: string, effect: string, run: () => Promise<unknown>): Di
 function TurnOn({ accounts: { users }, open }: Props) {
   const hasRoot = users.some(({ name, roles }) => name === 'root' && roles.includes('root'));
   const effect = 'Every client without a log-in or a certificate is refused from then on, and so is this page.';
-  const dialog = asking('Turn authentication on', effect, () => client().auth.enable().then(refreshSession));
+  const dialog = asking('Enable authentication', effect, () => client().auth.enable().then(refreshSession));
   return (
     <Notice tone="warn" title="Authentication is off">
       <p>Whoever reaches the cluster may do everything.</p>
@@ -71,10 +71,10 @@ function TurnOn({ accounts: { users }, open }: Props) {
 
 function TurnOff({ open }: Pick<Props, 'open'>) {
   const effect = 'Whoever reaches the cluster may then read and change everything. Users and roles are kept.';
-  const dialog = asking('Turn authentication off', effect, () => client().auth.disable().then(refreshSession));
+  const dialog = asking('Disable authentication', effect, () => client().auth.disable().then(refreshSession));
   return (
     <Button forbidden={needsRoot.value} onClick={() => open(dialog)}>
-      Turn authentication off
+      Disable authentication
     </Button>
   );
 }
@@ -115,8 +115,8 @@ function Users({ accounts, open }: Props) {
           <Action
             open={open}
             icon="close"
-            label={`Take the role ${role} from ${name}`}
-            dialog={asking('Take the role', `${name} loses the permissions of ${role}.`, () =>
+            label={`Revoke the role ${role} from ${name}`}
+            dialog={asking('Revoke the role', `${name} loses the permissions of ${role}.`, () =>
               auth.userRevokeRole(name, role).then(after(name)),
             )}
           />
@@ -182,13 +182,13 @@ function Roles({ accounts, open }: Props) {
       <div class="grants">
         {permissions.map((permission) => {
           const text = `${describeAccess(permission)} ${describeKeys(permission)}`;
-          const revoke = asking('Take the permission', `The role ${name} may no longer ${text}.`, () =>
+          const revoke = asking('Revoke the permission', `The role ${name} may no longer ${text}.`, () =>
             auth.roleRevokePermission(name, keysOf(permission)),
           );
           return (
             <span key={text} class="grant">
               <span>{text}</span>
-              <Action open={open} icon="close" label={`Take from ${name}: ${text}`} dialog={revoke} />
+              <Action open={open} icon="close" label={`Revoke from ${name}: ${text}`} dialog={revoke} />
             </span>
           );
         })}

@@ -66,7 +66,7 @@ describe.skipIf(lacks('chromium'))('the views of the cluster', { timeout: 300_00
   it('plays forward what happens if a machine fails, and changes nothing', async () => {
     const [name] = await followers();
     await onRung(page, 'voter', name).getByRole('button', { pressed: false }).first().click();
-    await page.getByRole('list', { name: 'Steps of the what-if' }).getByText('0 may fail').first().waitFor();
+    await page.getByRole('list', { name: 'Steps of the what-if' }).getByText('survives 0').first().waitFor();
     await button('Play').click();
     await onRung(page, 'voter', 'n4').waitFor();
     await page.getByText('Simulation').waitFor();
@@ -177,7 +177,7 @@ describe.skipIf(lacks('chromium'))('the views of the cluster', { timeout: 300_00
     try {
       await client.ladder.setPolicy({ failoverAfter: '10m' });
       await onRung(page, 'lost', silent).waitFor();
-      await headline(page, 'No machine may fail now').waitFor();
+      await headline(page, 'Survives no failure').waitFor();
       await page.getByRole('list', { name: 'Next steps' }).getByText('n4').first().waitFor();
       await inspect(page, 'degraded');
       await openCommand(other, 'Remove');
@@ -187,7 +187,7 @@ describe.skipIf(lacks('chromium'))('the views of the cluster', { timeout: 300_00
     } finally {
       cluster.member(silent).process.signal('SIGCONT');
     }
-    await headline(page, '1 machine may fail now').waitFor();
+    await headline(page, 'Survives 1 failure').waitFor();
   });
 
   it('asks for a login once users are on, and tells a user what it may not do', async () => {

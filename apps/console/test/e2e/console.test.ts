@@ -23,7 +23,7 @@ describe.skipIf(lacks('chromium'))('the console in Chromium', () => {
   afterAll(() => Promise.all([browser.stop(), cluster.stop()]));
 
   it('shows how many machines may fail, and each machine on its rung', async () => {
-    await headline(page, '1 machine may fail now').waitFor();
+    await headline(page, 'Survives 1 failure').waitFor();
     await onRung(page, 'standby', 'n4').getByText('ready').waitFor();
     await onRung(page, 'leader').waitFor();
     await onRung(page, 'voter').nth(1).waitFor();
@@ -48,7 +48,7 @@ describe.skipIf(lacks('chromium'))('the console in Chromium', () => {
     await onRung(page, 'lost', first.name).waitFor();
     await onRung(page, 'voter', 'n4').waitFor();
     await onRung(page, 'leader', (await cluster.leader()).name).waitFor();
-    await headline(page, '1 machine may fail now').waitFor();
+    await headline(page, 'Survives 1 failure').waitFor();
     const times = await rungs();
     expect(times['n4 learner']).toBeLessThan(times['n4 voter'] as number);
     await page.getByRole('region', { name: 'Recent events' }).getByText('n4').first().waitFor();

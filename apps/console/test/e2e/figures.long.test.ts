@@ -31,7 +31,7 @@ describe.skipIf(lacks('chromium'))('the figures of the console', { timeout: 400_
 
   async function openAtLeader(): Promise<Page> {
     const page = await browser.open(`${(await cluster.leader()).clientUrl}/console`);
-    await headline(page, '1 machine may fail now').waitFor();
+    await headline(page, 'Survives 1 failure').waitFor();
     return page;
   }
 

@@ -175,10 +175,10 @@ describe.skipIf(lacks('chromium'))('the stored data in the console', { timeout: 
     await confirm('Grant the permission');
     await button(`Grant ${MARKUP} a role`).click();
     await confirm('Grant the role');
-    await button(`Take the role reader from ${MARKUP}`).waitFor();
+    await button(`Revoke the role reader from ${MARKUP}`).waitFor();
     await inspect(page, 'users');
     await button('Turn it on').click();
-    await confirm('Turn authentication on');
+    await confirm('Enable authentication');
 
     await logIn(page, MARKUP, 'secret');
     await page.getByText('read keys with the prefix config/').waitFor();

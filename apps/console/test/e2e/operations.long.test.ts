@@ -50,8 +50,8 @@ describe.skipIf(lacks('chromium'))('operations in the console', { timeout: 300_0
     const etcd = await TestCluster.start({ kind: 'etcd', voters: 1 });
     onTestFinished(() => etcd.stop());
     const { cluster, page } = await openAt(TestCluster.start({ voters: 1 }));
-    const card = page.getByRole('region', { name: 'Move from etcd' });
-    await card.getByText('There was no move').waitFor();
+    const card = page.getByRole('region', { name: 'Migration from etcd' });
+    await card.getByText('No migration').waitFor();
     const ctl = new ServerProcess(process.execPath, [
       CTL_BIN,
       'migrate',

@@ -6,10 +6,10 @@ import { type RunContext, withClient } from '../run-context.js';
 import { commandGroup } from './command-group.js';
 
 export function addAlarmCommands(program: Command, context: RunContext): void {
-  const group = commandGroup(program, 'alarm', 'list and end alarms: a full store, or members that differ');
+  const group = commandGroup(program, 'alarm', 'list and disarm alarms: a full store, or members that differ');
   for (const name of ['list', 'disarm'] as const) {
     const command = group.command(name);
-    command.description(name === 'list' ? 'list all alarms' : 'end all alarms');
+    command.description(name === 'list' ? 'list all alarms' : 'disarm all alarms');
     command.argument('[words...]').usage('[options]');
     command.action(async (words: string[]) => {
       if (words.length > 0) throw badArgs(`alarm ${name} command accepts no arguments`);

@@ -10,9 +10,9 @@ import { commandGroup } from './command-group.js';
 const ROOT = 'root';
 
 export function addAuthCommands(program: Command, context: RunContext): void {
-  const group = commandGroup(program, 'auth', 'turn authentication on or off');
+  const group = commandGroup(program, 'auth', 'enable or disable authentication');
   const line = lineWriter(context.io.stdout);
-  const enable = group.command('enable').description('turn authentication on; there must be a user root');
+  const enable = group.command('enable').description('enable authentication; the user root must exist');
   enable.argument('[words...]').usage('[options]');
   enable.action(async (words: string[]) => {
     noArguments(words, 'enable');
@@ -30,7 +30,7 @@ export function addAuthCommands(program: Command, context: RunContext): void {
       line('Authentication Enabled');
     });
   });
-  const disable = group.command('disable').description('turn authentication off');
+  const disable = group.command('disable').description('disable authentication');
   disable.argument('[words...]').usage('[options]');
   disable.action(async (words: string[]) => {
     noArguments(words, 'disable');
@@ -39,7 +39,7 @@ export function addAuthCommands(program: Command, context: RunContext): void {
       line('Authentication Disabled');
     });
   });
-  const status = group.command('status').description('print whether authentication is on');
+  const status = group.command('status').description('print whether authentication is enabled');
   status.argument('[words...]').usage('[options]');
   status.action(async (words: string[]) => {
     noArguments(words, 'status');

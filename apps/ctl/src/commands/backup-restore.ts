@@ -27,11 +27,15 @@ interface RestoreFlags extends MemberFlags {
 }
 
 export function addBackupRestore(group: Command, { io }: RunContext): void {
-  const command = group.command('restore').description('make the data directory of a member of a new cluster');
+  const command = group.command('restore').description('create the data directory of a member of a new cluster');
   addArchiveFlags(command.argument('[words...]').usage('[options]'))
     .option('--to-revision <revision>', 'the state right after this revision was made', atLeast(1, 'to-revision'))
     .option('--to-time <time>', 'the last state at or before this time, as 2031-05-17T14:30:00Z', parseTime)
-    .option('--timeline <number>', 'of "backup list" (default: the newest that has the state)', atLeast(1, 'timeline'))
+    .option(
+      '--timeline <number>',
+      'a timeline from "backup list" (default: the newest that has the state)',
+      atLeast(1, 'timeline'),
+    )
     .option(
       '--bump-revision <count>',
       'raise the revision by this, and mark it compacted; 0 keeps revision and history (default: to a billion or more above every backup)',

@@ -30,7 +30,7 @@ export function addBackupCommands(program: Command, context: RunContext): void {
       await run(command, context);
     });
   };
-  add('status', 'the age of the last good backup, and the member that makes them', status);
+  add('status', 'the age of the last good backup, and the member that writes backups', status);
   add('now', 'make a full backup, and wait until it is uploaded and read back', now).option(
     '--changes-only',
     'upload only the changes since the last backup',

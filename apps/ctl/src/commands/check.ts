@@ -49,13 +49,17 @@ const SCALE_LOADS: Readonly<Record<string, ScaleLoad>> = {
 const ALIASES: Readonly<Record<string, string>> = { small: 's', medium: 'm', large: 'l', xLarge: 'xl' };
 
 export function addCheckCommands(program: Command, context: RunContext): void {
-  const group = commandGroup(program, 'check', 'put the cluster under load, and judge it');
-  const perf = checkCommand(group, 'perf', `write at a pace for ${PERF_SECONDS} s, and judge rate and latency`);
+  const group = commandGroup(program, 'check', 'run a load test against the cluster');
+  const perf = checkCommand(
+    group,
+    'perf',
+    `write at a fixed rate for ${PERF_SECONDS} s, and check throughput and latency`,
+  );
   perf.action(async (words: string[], flags: CheckFlags) => {
     const load = loadOf(words, flags, PERF_LOADS, 'perf');
     await withClient(context, perf, (scope) => checkPerf(context, scope, load, flags));
   });
-  const scale = checkCommand(group, 'datascale', 'write many keys, and print what memory they take in the server');
+  const scale = checkCommand(group, 'datascale', 'write many keys, and print how much server memory they use');
   scale.action(async (words: string[], flags: CheckFlags) => {
     const load = loadOf(words, flags, SCALE_LOADS, 'datascale');
     await withClient(context, scale, (scope) => checkScale(context, scope, load, flags));
@@ -69,7 +73,7 @@ function checkCommand(group: Command, name: string, description: string): Comman
     .argument('[words...]')
     .usage('[options]')
     .option('--load <size>', 's, m, l or xl', 's')
-    .option('--prefix <prefix>', 'of the keys it writes', `/etcdctl-check-${name}/`)
+    .option('--prefix <prefix>', 'prefix of the keys that it writes', `/etcdctl-check-${name}/`)
     .option('--auto-compact', 'compact afterwards')
     .option('--auto-defrag', 'defragment afterwards');
 }

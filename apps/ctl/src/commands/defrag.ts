@@ -6,7 +6,7 @@ import { type RunContext, withClient } from '../run-context.js';
 import { clusterEndpoints } from './endpoint.js';
 
 export function addDefragCommand(program: Command, context: RunContext): void {
-  const command = program.command('defrag').description('give disk space of members back to the system');
+  const command = program.command('defrag').description('reclaim unused disk space on members');
   command.argument('[words...]').usage('[options]');
   command.option('--cluster', 'the client urls of every member instead of --endpoints');
   command.option(
@@ -16,9 +16,7 @@ export function addDefragCommand(program: Command, context: RunContext): void {
   command.action(async (words: string[], flags: { cluster?: boolean; dataDir?: string }) => {
     if (words.length > 0) throw badArgs('defrag command accepts no arguments');
     if (flags.dataDir !== undefined) {
-      throw badArgs(
-        '--data-dir: a directory needs no defragmentation; its store gives space back by itself as it runs',
-      );
+      throw badArgs('--data-dir: a directory needs no defragmentation; its store reclaims space by itself as it runs');
     }
     await withClient(context, command, async (scope) => {
       const endpoints = flags.cluster === true ? await clusterEndpoints(scope.client) : scope.flags.endpoints;

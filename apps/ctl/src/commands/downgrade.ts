@@ -12,7 +12,7 @@ const ACTIONS = [
 ] as const;
 
 export function addDowngradeCommands(program: Command, context: RunContext): void {
-  const group = commandGroup(program, 'downgrade', "etcd's commands; a cluster of Understudy needs none to go back");
+  const group = commandGroup(program, 'downgrade', "etcd's commands; a cluster of Understudy needs none to downgrade");
   for (const { name, action, description } of ACTIONS) {
     const command = group.command(name).description(description);
     const hasTarget = action !== DowngradeAction.CANCEL;

@@ -22,7 +22,7 @@ function endpointCommand(group: Command, name: string, description: string): Com
 }
 
 function addStatus(group: Command, context: RunContext): void {
-  const command = endpointCommand(group, 'status', 'print what each endpoint is and how far it has come');
+  const command = endpointCommand(group, 'status', 'print the status of each endpoint');
   command.action(async (flags: { cluster?: boolean }) => {
     await withClient(context, command, async (scope) => {
       const list = await eachEndpoint(scope, flags, async (endpoint): Promise<EndpointStatus | undefined> => {

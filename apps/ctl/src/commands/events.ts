@@ -27,10 +27,10 @@ export function addEventsCommand(program: Command, context: RunContext): void {
     .description('the last 500 decisions, elections, alarms and commands; works without a quorum')
     .argument('[words...]')
     .usage('[options]')
-    .option('-f, --follow', 'go on with each new event, also at another member')
+    .option('-f, --follow', 'keep printing new events, reconnecting if needed')
     .option('--kind <list>', `only these, comma separated: ${KINDS.join(', ')}`)
     .option('--since <duration>', 'only those of the last 90s, 15m or 2h')
-    .option('--limit <number>', 'of past events, only the last so many', integerFlag('limit'))
+    .option('--limit <number>', 'maximum number of past events', integerFlag('limit'))
     .addHelpText('after', '\nWith -w json, each event is one object on a line.');
   command.action(async (words: string[], flags: EventFlags) => {
     if (words.length > 0) throw badArgs('events command accepts no arguments');

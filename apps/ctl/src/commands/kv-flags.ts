@@ -33,7 +33,7 @@ export function addGetFlags(command: Command): Command {
     .option(...CONSISTENCY)
     .option('--order <order>', 'order of results: ASCEND or DESCEND')
     .option('--sort-by <target>', 'sort by CREATE, KEY, MODIFY, VALUE or VERSION')
-    .option('--limit <count>', 'at most so many results; 0 is all', integerFlag('limit'), 0)
+    .option('--limit <count>', 'maximum number of results; 0 is all', integerFlag('limit'), 0)
     .option('--prefix', 'all keys with the prefix <key>')
     .option('--from-key', 'all keys from <key> on, in byte order')
     .option('--rev <revision>', 'the store as it was at this revision; 0 is the newest', integerFlag('rev'), 0)
@@ -99,7 +99,7 @@ export interface PutFlags {
 export function addPutFlags(command: Command): Command {
   return command
     .option('--lease <id>', 'attach the key to this lease (hexadecimal)')
-    .option('--prev-kv', 'print the version before')
+    .option('--prev-kv', 'print the previous key and value')
     .option('--ignore-value', 'keep the value the key has')
     .option('--ignore-lease', 'keep the lease the key has');
 }

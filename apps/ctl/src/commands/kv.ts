@@ -77,9 +77,9 @@ function addCompaction(program: Command, context: RunContext): void {
   const command = program
     .command('compaction')
     .alias('compact')
-    .description('forget the history of keys before a revision');
+    .description('discard the history of keys before a revision');
   command.argument('[words...]').usage('[options] <revision>');
-  command.option('--physical', 'wait until the space is given back');
+  command.option('--physical', 'wait until the space is reclaimed');
   command.action(async (words: string[], flags: { physical?: boolean }) => {
     const [word] = words;
     if (word === undefined || words.length > 1) throw badArgs('compaction command needs 1 argument');

@@ -54,7 +54,7 @@ function addDrain(program: Command, context: RunContext): void {
   const command = program
     .command('drain')
     .description('have a member replaced and removed as soon as that costs no failure tolerance');
-  command.argument('[words...]').usage('[options] <name or id>').option('--cancel', 'let it stay after all');
+  command.argument('[words...]').usage('[options] <name or id>').option('--cancel', 'cancel the drain');
   completeWith(command, 'member');
   command.action(async (words: string[], { cancel = false }: { cancel?: boolean }) => {
     const word = memberWord(words);
@@ -68,8 +68,8 @@ function addDrain(program: Command, context: RunContext): void {
 }
 
 function addPause(program: Command, context: RunContext): void {
-  const pause = program.command('pause').description('have the automation do nothing until it is resumed');
-  const resume = program.command('resume').description('have the automation go on');
+  const pause = program.command('pause').description('pause automatic membership changes');
+  const resume = program.command('resume').description('resume automatic membership changes');
   for (const command of [pause, resume]) command.argument('[words...]').usage('[options]');
   pause.action(async (words: string[]) => {
     noArguments(words, 'pause');
@@ -110,7 +110,7 @@ function addPolicy(program: Command, context: RunContext): void {
     .argument('[words...]')
     .usage('[options] <name=value>...')
     .option('--if-version <number>', 'only if the policy has this version', integerFlag('if-version'), 0)
-    .addHelpText('after', '\nThe value "default" takes a setting back. Durations are written 500ms, 15s, 1m30s.');
+    .addHelpText('after', '\nThe value "default" resets a setting. Durations are written 500ms, 15s, 1m30s.');
   completeWith(set, 'assignment');
   set.action(async (words: string[], { ifVersion }: { ifVersion: number }) => {
     if (words.length === 0) throw badArgs('policy set command needs at least 1 argument');
@@ -134,7 +134,7 @@ function addPolicy(program: Command, context: RunContext): void {
 }
 
 function addStandbyList(program: Command, context: RunContext): void {
-  const group = commandGroup(program, 'standby', 'the machines that stand by');
+  const group = commandGroup(program, 'standby', 'list and approve standbys');
   const command = group.command('list').description('list all registered standbys');
   command.argument('[words...]').usage('[options]');
   command.action(async (words: string[]) => {

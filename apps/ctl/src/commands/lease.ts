@@ -29,7 +29,7 @@ function leaseId(words: readonly string[], command: string): bigint {
 }
 
 function addGrant(group: Command, context: RunContext): void {
-  const command = group.command('grant').description('make a lease of so many seconds');
+  const command = group.command('grant').description('grant a lease with a TTL in seconds');
   command.argument('[words...]').usage('[options] <ttl>');
   command.action(async (words: string[]) => {
     const [word] = words;
@@ -44,7 +44,7 @@ function addGrant(group: Command, context: RunContext): void {
 }
 
 function addRevoke(group: Command, context: RunContext): void {
-  const command = group.command('revoke').description('end a lease; its keys are deleted');
+  const command = group.command('revoke').description('revoke a lease; its keys are deleted');
   command.argument('[words...]').usage('[options] <leaseID>');
   command.action(async (words: string[]) => {
     const id = leaseId(words, 'revoke');
@@ -62,7 +62,7 @@ function wrap(what: string): (cause: unknown) => never {
 }
 
 function addTimeToLive(group: Command, context: RunContext): void {
-  const command = group.command('timetolive').description('print how long a lease still lives');
+  const command = group.command('timetolive').description('print the remaining TTL of a lease');
   command.argument('[words...]').usage('[options] <leaseID>').option('--keys', 'also print its keys');
   command.action(async (words: string[], flags: { keys?: boolean }) => {
     const id = leaseId(words, 'timetolive');

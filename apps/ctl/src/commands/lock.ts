@@ -16,7 +16,7 @@ export function addLockCommands(program: Command, context: RunContext): void {
   lock
     .argument('[words...]')
     .usage('[options] <name> [program arguments...]')
-    .option('--ttl <seconds>', 'until others go on when this tool dies', integerFlag('ttl'), DEFAULT_TTL)
+    .option('--ttl <seconds>', 'how long the lock outlives a crash of this tool', integerFlag('ttl'), DEFAULT_TTL)
     .addHelpText(
       'after',
       `
@@ -55,7 +55,7 @@ killed.`,
       { keepOpen: true },
     );
   });
-  const elect = program.command('elect').description('campaign in an election, or look on');
+  const elect = program.command('elect').description('campaign in an election, or observe it');
   elect.argument('[words...]').usage('[options] <election> [proposal]').option('-l, --listen', 'only print who leads');
   elect.action(async (words: string[], { listen = false }: { listen?: boolean }) => {
     const [name, proposal] = words;

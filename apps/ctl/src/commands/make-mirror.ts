@@ -32,13 +32,13 @@ interface MirrorFlags {
 const PROGRESS_MS = 30_000;
 
 export function addMirrorCommand(program: Command, context: RunContext): void {
-  const command = program.command('make-mirror').description('keep a prefix in step in another cluster');
+  const command = program.command('make-mirror').description('mirror a prefix to another cluster');
   command
     .argument('[words...]')
     .usage('[options] <destination>')
     .option('--prefix <prefix>', 'what is mirrored (default: every key)', '')
-    .option('--dest-prefix <prefix>', 'in its place in the destination')
-    .option('--no-dest-prefix', 'nothing in its place')
+    .option('--dest-prefix <prefix>', 'replacement for the prefix in the destination')
+    .option('--no-dest-prefix', 'strip the prefix in the destination')
     .option('--dest-cacert <file>', 'trust servers whose certificate this CA bundle signed', '')
     .option('--dest-cert <file>', 'client certificate', '')
     .option('--dest-key <file>', 'key of the client certificate', '')
@@ -47,9 +47,9 @@ export function addMirrorCommand(program: Command, context: RunContext): void {
     .option('--dest-insecure-transport', 'an endpoint without a scheme does not use TLS (default)', true)
     .option('--no-dest-insecure-transport', 'it uses TLS')
     .option('--dest-insecure-skip-tls-verify', 'do not verify the server certificate (for tests only)')
-    .option('--rev <revision>', 'everything before it is there: begin with this revision', integerFlag('rev'), 0)
-    .option('--max-txn-ops <count>', 'operations of one transaction', integerFlag('max-txn-ops'), 128)
-    .option('--state-file <file>', 'keeps how far the mirror is, and goes on there')
+    .option('--rev <revision>', 'start at this revision, without the initial copy', integerFlag('rev'), 0)
+    .option('--max-txn-ops <count>', 'maximum operations per transaction', integerFlag('max-txn-ops'), 128)
+    .option('--state-file <file>', 'file that stores the progress, for resuming')
     .option('--no-check', 'do not compare both sides at the end');
   command.action(async (words: string[], flags: MirrorFlags) => {
     const [destination] = words;
@@ -168,7 +168,7 @@ async function compare(made: Mirror, errorLine: (text: string) => void): Promise
   const { keys, differences, examples, revision, destinationRevision } = await made.check();
   const where = `revision ${revision} here and ${destinationRevision} there`;
   if (differences === 0) {
-    errorLine(`the mirror is true: ${keys} keys, at ${where}`);
+    errorLine(`the mirror is verified: ${keys} keys, at ${where}`);
     return;
   }
   const list = examples.map(({ key, kind }) => `${quoted(key)} (${kind})`).join(', ');
@@ -195,7 +195,7 @@ async function readState(file: string, name: string): Promise<number | undefined
   const [kept, revision] = text.trim().split('\n');
   const number = Number(revision);
   if (kept === name && Number.isSafeInteger(number) && number > 0) return number;
-  throw badArgs(`${file} is of another mirror: ${JSON.stringify(kept?.slice(0, 200))}`);
+  throw badArgs(`${file} belongs to another mirror: ${JSON.stringify(kept?.slice(0, 200))}`);
 }
 
 /** Precondition: `readState` has accepted the file, so it is absent or belongs to this mirror. */

@@ -89,7 +89,10 @@ function addAdd(group: Command, context: RunContext): void {
     .option('--learner', 'add it as a learner: it gets the log and does not vote until it is promoted')
     .option('--reader', 'add it as a reader: it gets the log, serves reads and never votes')
     .option('--voter', 'add it as a voter that counts in the quorum at once')
-    .option('--promote <when>', 'of a learner: manual, auto, or some of join,size,failover (default: manual)')
+    .option(
+      '--promote <when>',
+      'when to promote a learner: manual, auto, or some of join,size,failover (default: manual)',
+    )
     .option('--zone <name>', 'machines of one zone may fail together')
     .addHelpText('after', ADD_HELP);
   command.action(async (words: string[], flags: AddFlags) => {
@@ -213,7 +216,7 @@ function addReplace(group: Command, context: RunContext): void {
     .usage('[options] <name or id> [new name]')
     .option(...PEER_URLS)
     .option(...CLIENT_URLS)
-    .option('--zone <name>', 'of the machine that comes');
+    .option('--zone <name>', 'peer URLs of the new machine');
   completeWith(command, 'member');
   command.action(async (words: string[], flags: PeerUrlFlags & { zone?: string }) => {
     const word = memberWord(words.slice(0, 1));

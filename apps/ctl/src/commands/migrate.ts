@@ -24,15 +24,15 @@ interface SourceFlags {
 
 const HELP = `
 "migrate" copies etcd into this cluster, which must be empty, and follows it. Leave it running, and finish with
-"migrate cutover". After an interruption, each command goes on where it was. Until the cutover ends, this cluster refuses
+"migrate cutover". After an interruption, each command resumes where it stopped. Until the cutover ends, this cluster refuses
 clients. --endpoints, --cacert and --user are for this cluster; the --from flags are for etcd.`;
 
 export function addMigrateCommands(program: Command, context: RunContext): void {
-  const group = program.command('migrate').description('move a running etcd into this cluster, with its revisions');
+  const group = program.command('migrate').description('migrate a running etcd into this cluster, with its revisions');
   group
     .argument('[words...]')
     .usage('[command] [options]')
-    .option('--from <list>', 'endpoints of etcd, comma separated (default: those of the move that has begun)')
+    .option('--from <list>', 'endpoints of etcd, comma separated (default: those of the migration in progress)')
     .option('--from-cacert <file>', 'trust an etcd whose certificate this CA bundle signed')
     .option('--from-cert <file>', 'client certificate for etcd')
     .option('--from-key <file>', 'key of that certificate')
@@ -45,7 +45,7 @@ export function addMigrateCommands(program: Command, context: RunContext): void 
       await moving(context, group, async (move) => (await import('../migrate/follow.js')).follow(move));
     });
 
-  const status = group.command('status').description('the phase of the move, and how far this cluster is behind');
+  const status = group.command('status').description('the phase of the migration, and how far this cluster is behind');
   status.action(() =>
     withClient(context, status, async ({ client, printer }) => {
       const { migrationStatusOf } = await import('../migrate/target.js');
@@ -55,10 +55,10 @@ export function addMigrateCommands(program: Command, context: RunContext): void 
 
   const cutover = group
     .command('cutover')
-    .description('fence etcd, prove both sides equal, and open this cluster once you have stopped etcd')
+    .description('fence etcd, verify that both sides match, and open this cluster once you have stopped etcd')
     .option(
       '--assume-stopped <names>',
-      'members of etcd that you know to be stopped, although their machines are silent',
+      'members of etcd that you know to be stopped, although their machines are unreachable',
     );
   cutover.action(({ assumeStopped = '' }: { assumeStopped?: string }) =>
     moving(context, cutover, async (move) => {
@@ -67,7 +67,9 @@ export function addMigrateCommands(program: Command, context: RunContext): void 
     }),
   );
 
-  const abort = group.command('abort').description('give etcd back unchanged; possible until this cluster is open');
+  const abort = group
+    .command('abort')
+    .description('cancel, and leave etcd unchanged; possible until this cluster is open');
   abort.action(() => moving(context, abort, async (move) => (await import('../migrate/abort.js')).abort(move)));
 }
 
@@ -134,7 +136,7 @@ async function openedFor(flags: GlobalFlags, { user, password }: GlobalFlags): P
 function statusReport(answer: MigrationStatusResponse): Report<MigrationStatusResponse> {
   const report = { type: MigrationStatusResponse, answer };
   const { status } = answer;
-  if (status === undefined) return { ...report, lines: ['this cluster is not moving from etcd'], tables: [] };
+  if (status === undefined) return { ...report, lines: ['this cluster is not migrating from etcd'], tables: [] };
   const { phase, revision, sourceRevision, driver, summary } = status;
   const fields = {
     phase,

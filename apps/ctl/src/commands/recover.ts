@@ -15,7 +15,7 @@ const WORD = 'recover';
 export function addRecoverCommand(program: Command, context: RunContext): void {
   program
     .command('recover')
-    .description('a quorum is lost for ever: make the directory of a survivor a cluster of one')
+    .description('after a permanent loss of quorum, make the directory of a survivor a cluster of one')
     .argument('<data-dir>', 'the --data-dir of a member that does not run')
     .option('--yes', 'do not ask')
     .option('--dry-run', 'only list what would be kept and lost')
@@ -64,12 +64,12 @@ export function survivorLines(survivor: Survivor): string[] {
     lines.push(`lost for certain: index ${lastIndex + 1} to ${survivor.acknowledgedIndex}, which this member had`);
   }
   lines.push(`removed: ${removed.length === 0 ? 'nobody' : removed.map(hexId).join(', ')}`);
-  lines.push('the other members must never run again: they would go on as the old cluster');
+  lines.push('the other members must never run again: they would continue as the old cluster');
   return survivor.salvage ? lines.concat(salvageLines(survivor.salvage)) : lines;
 }
 
 async function confirmed(io: Io): Promise<boolean> {
-  io.stdout(Buffer.from(`type "${WORD}" to go on: `));
+  io.stdout(Buffer.from(`type "${WORD}" to continue: `));
   const input = createInterface({ input: Readable.from(io.stdin) });
   for await (const answer of input) return answer.trim() === WORD;
   return false;

@@ -13,14 +13,14 @@ export interface MemberFlags {
 
 export function addMemberFlags(command: Command): Command {
   return command
-    .option('--name <name>', 'of the member', 'default')
-    .option('--data-dir <directory>', 'to be made; it may be an empty volume (default: <name>.understudy)')
+    .option('--name <name>', 'name of the member', 'default')
+    .option('--data-dir <directory>', 'directory to create; it may be an empty volume (default: <name>.understudy)')
     .option(
       '--initial-cluster <list>',
       'name=peer-url of every member, comma separated',
       'default=http://localhost:2380',
     )
-    .option('--initial-advertise-peer-urls <list>', 'of this member', 'http://localhost:2380')
+    .option('--initial-advertise-peer-urls <list>', 'peer URLs of this member', 'http://localhost:2380')
     .option('--initial-cluster-token <token>', 'distinguishes clusters with the same members');
 }
 

@@ -110,7 +110,9 @@ function addGrant(group: Command, context: RunContext): void {
 }
 
 function addRevoke(group: Command, context: RunContext): void {
-  const command = group.command('revoke-permission').description('take back what was permitted, as it was permitted');
+  const command = group
+    .command('revoke-permission')
+    .description('revoke a permission; give the key range as it was granted');
   command
     .argument('[words...]')
     .usage('[options] <role> <key> [range_end]')

@@ -21,11 +21,11 @@ interface RestoreFlags extends MemberFlags {
 }
 
 export function addSnapshotRestore(group: Command, { io }: RunContext): void {
-  const command = group.command('restore').description('make the data directory of a member of a new cluster');
+  const command = group.command('restore').description('create the data directory of a member of a new cluster');
   addMemberFlags(command.argument('[words...]').usage('[options] <file>'))
     .option(
       '--skip-hash-check',
-      'of the file as a whole; its records are checked all the same. Takes a bare database of etcd',
+      'do not verify the hash of the whole file, only its records; accepts a bare etcd database',
     )
     .option(
       '--bump-revision <count>',

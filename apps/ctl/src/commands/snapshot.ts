@@ -18,7 +18,11 @@ const ANY_PREFIX = 0;
 const PROGRESS_BYTES = 64 * 1024 * 1024;
 
 export function addSnapshotCommands(program: Command, context: RunContext): void {
-  const group = commandGroup(program, 'snapshot', 'save the state of a member to a file, and look at such files');
+  const group = commandGroup(
+    program,
+    'snapshot',
+    'save the state of a member to a file, and inspect or restore such files',
+  );
   const save = group.command('save').description('save the state of a member; of --endpoints, there must be one');
   save.argument('[words...]').usage('[options] <file>');
   save.action(async (words: string[]) => {

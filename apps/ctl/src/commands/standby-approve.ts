@@ -5,7 +5,7 @@ import { badArgs } from '../exit-code.js';
 import { type RunContext, withClient } from '../run-context.js';
 
 export function addStandbyApprove(group: Command, context: RunContext): void {
-  const command = group.command('approve').description('let a standby become a member while users are on');
+  const command = group.command('approve').description('let a standby become a member while authentication is enabled');
   command
     .argument('[words...]')
     .usage('[options] <name|registration|peer URL>')

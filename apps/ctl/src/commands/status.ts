@@ -25,7 +25,7 @@ const LOCAL_PICTURE_MS = 2000;
 export function addStatusCommand(program: Command, context: RunContext): void {
   const command = program
     .command('status')
-    .description('who leads, how many may fail, each machine, and what happens next; works without a quorum');
+    .description('the leader, failure tolerance, machines and next steps; works without a quorum');
   command.argument('[words...]').usage('[options]');
   command.action(async (words: string[]) => {
     if (words.length > 0) throw badArgs('status command accepts no arguments');

@@ -20,7 +20,7 @@ import {
 } from './kv-flags.js';
 
 export function addTxnCommand(program: Command, context: RunContext): void {
-  const command = program.command('txn').description('read a transaction from stdin and carry it out');
+  const command = program.command('txn').description('read a transaction from stdin and run it');
   command.argument('[words...]').usage('[options]').option('-i, --interactive', 'ask for each part');
   command.addHelpText('after', HELP);
   command.action(async (words: string[], flags: { interactive?: boolean }) => {

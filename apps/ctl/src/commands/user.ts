@@ -42,7 +42,7 @@ function addAdd(group: Command, context: RunContext): void {
     .option('--interactive', 'type the password (default)', true)
     .option('--no-interactive', 'read the password from stdin')
     .option('--new-user-password <password>', 'the password')
-    .option('--no-password', 'without one: comes in by a client certificate only');
+    .option('--no-password', 'no password: the user authenticates by client certificate only');
   command.action(async (words: string[], flags: AddFlags) => {
     const word = one(words, 'user add command requires user name as its argument');
     const { name, password } = await newUser(context, word, flags);
@@ -145,7 +145,7 @@ function addDelete(group: Command, context: RunContext): void {
 function addRoles(group: Command, context: RunContext): void {
   addPlainCommand<[string, string], AuthUserGrantRoleResponse>(group, context, {
     name: 'grant-role',
-    description: 'give a role to a user',
+    description: 'grant a role to a user',
     words: ['<name>', '<role>'],
     otherwise: 'user grant command requires user name and role name as its argument',
     ask: async (client, user, role) => {
@@ -156,7 +156,7 @@ function addRoles(group: Command, context: RunContext): void {
   });
   addPlainCommand<[string, string], AuthUserRevokeRoleResponse>(group, context, {
     name: 'revoke-role',
-    description: 'take a role from a user',
+    description: 'revoke a role from a user',
     words: ['<name>', '<role>'],
     otherwise: 'user revoke-role requires user name and role name as its argument',
     ask: async (client, user, role) => {

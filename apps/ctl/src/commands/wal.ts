@@ -81,7 +81,7 @@ function addConvert(group: Command, context: RunContext): void {
     if (log.engine !== to) {
       throw new CtlError(
         ExitCode.io,
-        `the disk has no room for a copy of ${wal}; the log stays in ${ENGINE_NAMES[log.engine]}`,
+        `the disk has too little free space for a copy of ${wal}; the log stays in ${ENGINE_NAMES[log.engine]}`,
       );
     }
     lineWriter(context.io.stdout)(`${wal}: the log is in ${ENGINE_NAMES[to]}, up to entry ${report.lastIndex}`);

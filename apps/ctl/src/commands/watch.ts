@@ -49,9 +49,9 @@ function addWatchFlags(command: Command): Command {
     .argument('[words...]')
     .usage('[options] <key> [range_end] [-- program arguments...]')
     .option('--prefix', 'all keys with the prefix <key>')
-    .option('--prev-kv', 'print the version before, too')
+    .option('--prev-kv', 'also print the previous key and value')
     .option('--rev <revision>', 'begin with this revision', integerFlag('rev'), 0)
-    .option('--progress-notify', 'also print answers without events, now and then');
+    .option('--progress-notify', 'also print periodic progress notifications');
 }
 
 /** As etcdctl, which reads key and range end from the environment if there are no arguments. */

@@ -7,7 +7,7 @@ export async function abort({ source, target, reporter }: Move): Promise<void> {
   const { status } = target;
   if (status === undefined) throw noMove();
   if (status.phase === 'open') {
-    const text = 'this cluster is open, and may have writes that etcd lacks; the way back is "ctl snapshot export"';
+    const text = 'this cluster is open, and may have writes that etcd lacks; to roll back, use "ctl snapshot export"';
     throw new CtlError(ExitCode.error, text);
   }
   // If etcd cannot be started again, the proof must still open this cluster.
@@ -17,10 +17,10 @@ export async function abort({ source, target, reporter }: Move): Promise<void> {
     reporter.say('Nothing was copied: etcd is unchanged, and this cluster is empty and serves clients');
     return;
   }
-  await source.check('. The move is aborted; if etcd is fenced, run this command again when it answers');
+  await source.check('. The migration is aborted; if etcd is fenced, run this command again when it answers');
   await source.use((member) => setFence(member, target, 'lifted'));
   reporter.say('etcd is unchanged, and takes writes');
   reporter.say(
-    `This cluster keeps its copy of revision ${target.position.revision}, and refuses clients; "ctl migrate" goes on from there`,
+    `This cluster keeps its copy of revision ${target.position.revision}, and refuses clients; "ctl migrate" resumes from there`,
   );
 }

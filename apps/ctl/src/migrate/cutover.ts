@@ -35,10 +35,12 @@ export class Cutover {
     if (status === undefined) throw noMove();
     if (status.phase === 'open') return reporter.say(`This cluster is open: it has ${status.summary}`);
     if (status.phase === 'copying' || status.phase === 'aborted') {
-      throw new CtlError(ExitCode.error, `"ctl migrate" must be in step first; ${status.summary}`);
+      throw new CtlError(ExitCode.error, `"ctl migrate" must be in sync first; ${status.summary}`);
     }
     if (status.proof === undefined) {
-      await source.check(isFenced(status.phase) ? '; the proof needs etcd: start it, and run this command again' : '');
+      await source.check(
+        isFenced(status.phase) ? '; verification needs etcd: start it, and run this command again' : '',
+      );
       await source.use((member) => hasFence(member, target));
     }
     this.#checkNames(status.proof?.members ?? (await source.use(listMembers)));
@@ -64,7 +66,7 @@ export class Cutover {
       }
       const change = await new OldMembers(this.#move, proof).awaitStop(this.#assumedStopped, isOfEarlierRun);
       if (change === null) return;
-      reporter.say(`Leave etcd running: ${change}, so the proof begins again`);
+      reporter.say(`Leave etcd running: ${change}, so verification restarts`);
     }
   }
 

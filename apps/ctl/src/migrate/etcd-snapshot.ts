@@ -21,7 +21,7 @@ export async function takeSnapshot(member: EtcdMember, reporter: Reporter): Prom
     return await openEtcdData(path);
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).syscall === undefined) throw cause;
-    const text = `etcd's snapshot cannot be stored: ${(cause as Error).message}; set TMPDIR to a folder with room for it`;
+    const text = `etcd's snapshot cannot be stored: ${(cause as Error).message}; set TMPDIR to a directory with enough free space`;
     throw new CtlError(ExitCode.io, text, { cause });
   } finally {
     if (folder !== undefined) await rm(folder, { recursive: true, force: true });

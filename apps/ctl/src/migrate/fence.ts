@@ -16,6 +16,6 @@ export async function hasFence(member: EtcdMember, target: Target): Promise<bool
   if (alarms.every(({ memberId }) => memberId === target.clusterId)) return alarms.length > 0;
   throw new CtlError(
     ExitCode.error,
-    'etcd has raised the alarm CORRUPT: its members have different data, or a move to another cluster has fenced it; see "etcdctl alarm list"',
+    'etcd has raised the alarm CORRUPT: its members have different data, or a migration to another cluster has fenced it; see "etcdctl alarm list"',
   );
 }

@@ -10,7 +10,7 @@ const PROGRESS_MS = 5000;
 export async function follow(move: Move): Promise<void> {
   const { source, target, reporter, endpoints } = move;
   const { phase, summary } = target.status ?? {};
-  if (endpoints.length === 0) throw badArgs('migrate needs --from, with the endpoints of the etcd to move');
+  if (endpoints.length === 0) throw badArgs('migrate needs --from, with the endpoints of the etcd to migrate');
   if (phase === 'open') throw new CtlError(ExitCode.error, `this cluster is open: it has ${summary}`);
   if (isFenced(phase)) throw new CtlError(ExitCode.error, `a cutover has begun: ${summary}`);
   await source.check();
@@ -18,8 +18,8 @@ export async function follow(move: Move): Promise<void> {
     throw new CtlError(ExitCode.error, 'etcd is still fenced; run "ctl migrate abort" first');
   }
   await target.claim('follow', source, endpoints);
-  const resumed = target.position.revision > 1 ? `, going on after revision ${target.position.revision}` : '';
-  reporter.say(`Moving from etcd ${source.version}, cluster ${source.clusterId}${resumed}`);
+  const resumed = target.position.revision > 1 ? `, resuming after revision ${target.position.revision}` : '';
+  reporter.say(`Migrating from etcd ${source.version}, cluster ${source.clusterId}${resumed}`);
   const progress = showProgress(move);
   try {
     await stayInStep(move);
@@ -27,7 +27,7 @@ export async function follow(move: Move): Promise<void> {
     if (move.io.interrupted.aborted) throw error;
     await target.refresh().catch(() => undefined);
     if (!target.isSuperseded || target.status?.intent === 'follow') throw error;
-    reporter.say(target.status?.intent === 'cutover' ? 'The cutover has taken over' : 'The move was aborted');
+    reporter.say(target.status?.intent === 'cutover' ? 'The cutover has taken over' : 'The migration was aborted');
   } finally {
     clearInterval(progress);
   }

@@ -73,7 +73,7 @@ export class Follower {
     const { target, reporter } = this.#move;
     const [{ revision }, head] = [target.position, await member.revision()];
     if (head < revision) {
-      const text = `etcd is at revision ${head}, and this cluster has ${revision} of it: etcd was restored or made anew. Begin again with empty data directories here`;
+      const text = `etcd is at revision ${head}, and this cluster has ${revision} of it: etcd was restored or recreated. Begin again with empty data directories here`;
       throw new CtlError(ExitCode.error, text);
     }
     const isNear = revision > 1 && head - revision <= MAX_WATCHED_REVISIONS;

@@ -35,7 +35,7 @@ export async function withMove(request: MoveRequest, run: (move: Move) => Promis
     if (!io.interrupted.aborted) throw target.signal.aborted ? target.signal.reason : error;
     const next = isFenced(target.status?.phase)
       ? 'etcd takes no writes until you run "ctl migrate cutover" again, or "ctl migrate abort"'
-      : 'the same command goes on';
+      : 'the same command resumes';
     throw new CtlError(ExitCode.interrupted, `interrupted at revision ${target.position.revision}; ${next}`);
   } finally {
     await target.release();
@@ -47,5 +47,5 @@ export function isFenced(phase: string | undefined): boolean {
 }
 
 export function noMove(): CtlError {
-  return badArgs('this cluster is not moving from etcd; begin with "ctl migrate --from=URL"');
+  return badArgs('this cluster is not migrating from etcd; begin with "ctl migrate --from=URL"');
 }

@@ -117,12 +117,12 @@ export class Source {
   /** Returns the endpoints of all members. */
   async #admit(member: EtcdMember): Promise<string[]> {
     const refuse = (why: string): CtlError => new CtlError(ExitCode.error, `${member.url} ${why}`);
-    if (await member.isUnderstudy()) throw refuse('is a server of Understudy; --from names the etcd to move');
+    if (await member.isUnderstudy()) throw refuse('is a server of Understudy; --from names the etcd to migrate');
     await member.login();
     const { clusterId, version, revision, isLearner, leader } = await member.status();
     if (!KNOWN_VERSIONS.test(version)) throw refuse(`is etcd ${version}; 3.4 to 3.7 are supported`);
     if (clusterId !== (this.#clusterId ?? clusterId)) {
-      throw refuse(`is a member of etcd cluster ${clusterId}, but the move is from cluster ${this.#clusterId}`);
+      throw refuse(`is a member of etcd cluster ${clusterId}, but the migration is from cluster ${this.#clusterId}`);
     }
     this.#clusterId = clusterId;
     if (leader === 0) throw unavailable('it has no leader');
@@ -161,5 +161,5 @@ export function refusalOf(error: RpcError, url: string): CtlError | null {
   if (name === 'userEmpty' || name === 'permissionDenied' || error.text.startsWith('auth: ')) {
     return refuse('give a user with the role root in --from-user');
   }
-  return error.code === StatusCode.UNIMPLEMENTED ? refuse('this is no etcd 3.4 to 3.7') : null;
+  return error.code === StatusCode.UNIMPLEMENTED ? refuse('this is not etcd 3.4 to 3.7') : null;
 }

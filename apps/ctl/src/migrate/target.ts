@@ -168,7 +168,7 @@ export class Target {
       const { driver = '', session, sequence } = this.status ?? {};
       if (driver === '') return;
       if (session !== rival.session || sequence !== rival.sequence) {
-        throw new CtlError(ExitCode.error, `another ctl runs this move, on ${driver}; see "ctl migrate status"`);
+        throw new CtlError(ExitCode.error, `another ctl runs this migration, on ${driver}; see "ctl migrate status"`);
       }
     }
   }
@@ -179,7 +179,7 @@ export async function migrationStatusOf(client: Client): Promise<MigrationStatus
     return await client.call(methods.status, {});
   } catch (error) {
     if (!(error instanceof ClientError) || error.code !== 'UNIMPLEMENTED') throw error;
-    throw new CtlError(ExitCode.badFeature, `${error.endpoint} runs a release that cannot move from a running etcd`);
+    throw new CtlError(ExitCode.badFeature, `${error.endpoint} runs a release that cannot migrate from a running etcd`);
   }
 }
 

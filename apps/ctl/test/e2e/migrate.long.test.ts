@@ -114,7 +114,7 @@ describe.skipIf(lacks('etcd', 'etcdctl', 'openssl'))('a move from a running etcd
     const { kvs, header } = await etcd.call(range, ALL);
     await Promise.all(etcd.members.slice(0, 2).map(({ process }) => process.stop()));
     await says(cutover, new RegExp(`stop: ${etcd.members[2]?.clientUrl} answers$`, 'm'));
-    await expect(ours.call(range, ALL)).rejects.toThrow(/moving from etcd/);
+    await expect(ours.call(range, ALL)).rejects.toThrow(/migrating from etcd/);
     await etcd.kill();
     await says(cutover, new RegExp(`is open at revision ${header?.revision}\\b`));
     expect([await following.exited(), await cutover.exited()]).toMatchObject([{ code: 0 }, { code: 0 }]);

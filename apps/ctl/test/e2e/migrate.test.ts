@@ -17,7 +17,7 @@ import { type Captured, capture } from '../capture.js';
 import { ALL, bytes, compact, deleteRange, put, range, Side, txn } from './live-move.js';
 
 const { leaseGrant, leaseTimeToLive } = LeaseService.methods;
-const CLOSED = { code: StatusCode.UNAVAILABLE, text: expect.stringContaining('is moving from etcd') };
+const CLOSED = { code: StatusCode.UNAVAILABLE, text: expect.stringContaining('is migrating from etcd') };
 
 interface Run {
   readonly ended: Promise<Captured>;
@@ -55,7 +55,7 @@ describe.skipIf(lacks('etcd'))('a move from a running etcd', { sequential: true 
 
   async function refusal(...words: string[]): Promise<string> {
     const run = migrate(...words);
-    await run.says(/Error: |Moving from/);
+    await run.says(/Error: |Migrating from/);
     return (await run.interrupt()).stderr;
   }
 
@@ -91,8 +91,8 @@ describe.skipIf(lacks('etcd'))('a move from a running etcd', { sequential: true 
     expect(await refusal('--from=ftp://127.0.0.1')).toMatch(/--from takes endpoints such as/);
     expect(await refusal('--from-user=root:wrong')).toMatch(/authentication failed.*check --from-user/);
     expect(await refusal('--from-user=')).toMatch(/give a user with the role root/);
-    expect(await refusal('cutover')).toMatch(/not moving from etcd/);
-    expect(await status()).toBe('this cluster is not moving from etcd\n');
+    expect(await refusal('cutover')).toMatch(/not migrating from etcd/);
+    expect(await status()).toBe('this cluster is not migrating from etcd\n');
   });
 
   test('while it follows, clients are refused with the reason, and so is a second ctl', async () => {
@@ -105,7 +105,7 @@ describe.skipIf(lacks('etcd'))('a move from a running etcd', { sequential: true 
     await expect(ours.call(range, ALL)).rejects.toMatchObject(CLOSED);
     await expect(ours.call(put, { key: bytes('k') })).rejects.toMatchObject(CLOSED);
     await expect(ours.call(txn)).rejects.toThrow('rpc not supported for learner');
-    expect(await refusal()).toMatch(/another ctl runs this move, on .*, pid \d+/);
+    expect(await refusal()).toMatch(/another ctl runs this migration, on .*, pid \d+/);
 
     const success = Array.from({ length: 100 }, (_, at) => ({
       requestPut: PutRequest.create({ key: bytes(`many/${at}`), value: bytes('x'.repeat(200)) }),
@@ -125,7 +125,7 @@ describe.skipIf(lacks('etcd'))('a move from a running etcd', { sequential: true 
     await etcd.call(compact, { revision: compacted, physical: true });
     await write('reborn', 'again');
     expect(await refusal(`--from=${other.first.clientUrl}`)).toMatch(
-      /is a member of etcd cluster \w+, but the move is from/,
+      /is a member of etcd cluster \w+, but the migration is from/,
     );
     following = migrate();
     await following.says(/from revision 9 on\n.*In step at revision 13/s);

@@ -158,12 +158,12 @@ describe('with a real server', { timeout: START_MS }, () => {
       const running = ctl(words, { interrupted: abort.signal });
       await expectEventually('it is there', async () => (await there()).includes(value), START_MS);
       abort.abort();
-      expect(await running).toMatchObject({ code: 0, stderr: expect.stringContaining('the mirror is true') });
+      expect(await running).toMatchObject({ code: 0, stderr: expect.stringContaining('the mirror is verified') });
     }
     expect(await there()).toBe('1\n2\n');
     expect(await ctl(['make-mirror', '--prefix=x/', `--state-file=${state}`, target])).toMatchObject({
       code: 128,
-      stderr: expect.stringContaining('is of another mirror'),
+      stderr: expect.stringContaining('belongs to another mirror'),
     });
   });
 
@@ -180,7 +180,10 @@ describe('with a real server', { timeout: START_MS }, () => {
       await expectEventually('it is there', async () => (await there.range('there/1')).count === 1, START_MS);
       await there.close();
       abort.abort();
-      expect(await running).toMatchObject({ code: 0, stderr: expect.stringContaining('the mirror is true: 1 keys') });
+      expect(await running).toMatchObject({
+        code: 0,
+        stderr: expect.stringContaining('the mirror is verified: 1 keys'),
+      });
     } finally {
       await etcd.stop();
     }

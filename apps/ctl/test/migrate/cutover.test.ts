@@ -59,7 +59,7 @@ describe('a cutover', () => {
 
   test('does not begin during the first copy', async () => {
     cluster.status.phase = 'copying';
-    await expect(cutOver()).rejects.toThrow('must be in step first');
+    await expect(cutOver()).rejects.toThrow('must be in sync first');
     expect(cluster.steps).toEqual([]);
   });
 

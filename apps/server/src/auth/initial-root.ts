@@ -30,7 +30,8 @@ export function awaitsRoot(member: Member): boolean {
 }
 
 export function awaitedRoot(): RpcError {
-  const text = 'understudy: authentication is not on yet; a leader turns it on, as --initial-root-password-file asks';
+  const text =
+    'understudy: authentication is not enabled yet; a leader enables it, as --initial-root-password-file asks';
   return new RpcError(StatusCode.UNAVAILABLE, text, { retryable: true, outcome: 'not-applied' });
 }
 
@@ -65,7 +66,7 @@ export class InitialRoot {
       const { ok } = await member.propose(commands.changeAuth, await this.#change(step));
       // Another voter was first.
       if (!ok) return;
-      if (step === 'enable') member.logger.info('created the user root, and turned authentication on');
+      if (step === 'enable') member.logger.info('created the user root, and enabled authentication');
     }
   }
 

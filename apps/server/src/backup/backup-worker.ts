@@ -30,9 +30,9 @@ const BOOTSTRAP_GRACE_MS = 5000;
 const LOG_INTERVAL_MS = 60_000;
 
 const FAILED: Readonly<Record<BackupTask, string>> = {
-  changes: 'a backup has failed, and is tried again',
-  full: 'a full backup has failed, and is tried again',
-  retention: 'old backups could not be deleted; this is tried again after the next full backup',
+  changes: 'a backup has failed, and will be retried',
+  full: 'a full backup has failed, and will be retried',
+  retention: 'old backups could not be deleted; retrying after the next full backup',
 };
 
 export class BackupWorker {
@@ -127,7 +127,7 @@ export class BackupWorker {
     if (makes !== (this.#writer.duty === 'make')) {
       logger.info(
         { url: this.#store.url },
-        makes ? 'this member makes the backups' : 'another member makes the backups',
+        makes ? 'this member is the backup writer' : 'another member is the backup writer',
       );
     }
     // The leader is the last to be chosen, so its writes do not pay for being ready.

@@ -63,7 +63,7 @@ async function chosenWriter(coordinator: BackupCoordinator): Promise<number> {
     const { enabled, memberId, error } = coordinator.status();
     if (memberId !== 0) return memberId;
     if (waitedMs >= CHOICE_MS) {
-      const why = enabled ? error || 'no member is chosen for them yet' : 'no member has --backup-url';
+      const why = enabled ? error || 'no backup writer is chosen yet' : 'no member has --backup-url';
       const text = `understudy: no backups are made: ${why}`;
       throw new RpcError(StatusCode.FAILED_PRECONDITION, text, { outcome: 'not-applied' });
     }

@@ -9,7 +9,7 @@ const CATCH_UP_MS = 3000;
 /** Empty if the state can be backed up. */
 export function whyNoBackups({ state }: Member): string {
   // Until then, the history has gaps, and the leases are placeholders.
-  return state.ladder.migration.isClosed ? 'backups wait until the move from etcd has ended' : '';
+  return state.ladder.migration.isClosed ? 'backups wait until the migration from etcd has finished' : '';
 }
 
 export function memberSource(member: Member): BackupSource {

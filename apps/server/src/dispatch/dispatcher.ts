@@ -112,7 +112,7 @@ export class Dispatcher implements RpcTarget {
       }
       const failed = toRpcError(fromState(error));
       if (failed.code === StatusCode.INTERNAL) {
-        this.#member.logger.error({ err: error, method: method.path }, 'a call failed in a way that it should not');
+        this.#member.logger.error({ err: error, method: method.path }, 'a call failed with an unexpected error');
       }
       rpcs.unary(method, failed.code, beganMs);
       throw failed;

@@ -115,7 +115,7 @@ export class LockQueue {
     try {
       await throughElections(() => txn(request, this.#provenNow(call)), ELECTION_WAIT_MS);
     } catch (error) {
-      member.logger.warn({ err: error }, 'a place in the queue of a lock stays until its lease ends');
+      member.logger.warn({ err: error }, 'a place in the queue of a lock stays until its lease expires');
     }
   }
 

@@ -38,7 +38,7 @@ export class AutoDefragmentation {
       .catch((error: unknown) => {
         // The member stops, or a snapshot has replaced its state.
         if ((error as { code?: unknown }).code === 'closed') return;
-        logger.warn({ err: error }, 'could not give the disk space of compacted history back');
+        logger.warn({ err: error }, 'could not reclaim the disk space of compacted history');
       })
       .finally(() => {
         this.#running = false;
@@ -54,7 +54,7 @@ export class AutoDefragmentation {
     this.#remainingBytes = unusedBytes;
     await state.defragment();
     this.#remainingBytes = await this.#unusedBytes();
-    logger.info({ unusedBytes, freeBytes }, 'gave disk space back, since little is free');
+    logger.info({ unusedBytes, freeBytes }, 'reclaimed disk space, since little is free');
   }
 
   async #unusedBytes(): Promise<number> {

@@ -133,10 +133,10 @@ class Defragmentation {
     const { counts, works } = this.#member.metrics;
     counts.defragmenting = 1;
     this.#running ??= timed(works.defragment, () => state.defragment())
-      .then(() => logger.info({ ms: Math.round(performance.now() - began) }, 'gave disk space back'))
+      .then(() => logger.info({ ms: Math.round(performance.now() - began) }, 'reclaimed disk space'))
       .catch((error: unknown) => {
         if ((error as { code?: unknown }).code !== 'full') throw error;
-        logger.warn({ err: error }, 'the disk has too little room for a defragmentation');
+        logger.warn({ err: error }, 'the disk has too little free space for a defragmentation');
         throw new RpcError(StatusCode.RESOURCE_EXHAUSTED, (error as Error).message);
       })
       .finally(() => {

@@ -95,7 +95,7 @@ const BY_RAFT_CODE: Readonly<Record<string, RpcStatus>> = {
   'not-member': NOT_MEMBER,
   'conf-change-pending': unlike(StatusCode.UNAVAILABLE, 'another change of members is under way', true),
   'change-refused': unlike(StatusCode.FAILED_PRECONDITION, 'the members have changed meanwhile', false),
-  'invalid-change': unlike(StatusCode.FAILED_PRECONDITION, 'the change of members makes no sense', false),
+  'invalid-change': unlike(StatusCode.FAILED_PRECONDITION, 'the membership change is invalid', false),
   'peer-call-failed': etcdErrors.leaderChanged,
   aborted: etcdErrors.canceled,
   unreachable: etcdErrors.noLeader,

@@ -8,7 +8,7 @@ const MAX_IDLE_MS = 5000;
 /** etcd's Go client retries reads and resumes watches after this code, so Kubernetes does not list again. */
 export const CLOSED_FOR_MIGRATION = {
   code: StatusCode.UNAVAILABLE,
-  text: 'understudy: this cluster is moving from etcd, and serves no clients before "ctl migrate cutover" has opened it',
+  text: 'understudy: this cluster is migrating from etcd, and serves no clients before "ctl migrate cutover" has opened it',
   retryable: true,
   outcome: 'not-applied',
 } as const;
@@ -36,8 +36,9 @@ export function migrationStatus({ ladder }: Pick<ReplicatedState, 'ladder'>): Mi
 function summaryOf(status: Omit<MigrationStatus, 'summary'>): string {
   const { phase, revision, sourceRevision, driver, silentMs } = status;
   const etcd = `etcd ${status.sourceClusterId}`;
-  if (phase === 'open') return `moved from ${etcd} at revision ${revision}`;
-  if (phase === 'aborted') return `the move from ${etcd} is aborted at revision ${revision}; "ctl migrate" goes on`;
+  if (phase === 'open') return `migrated from ${etcd} at revision ${revision}`;
+  if (phase === 'aborted')
+    return `the migration from ${etcd} is aborted at revision ${revision}; "ctl migrate" resumes`;
   const isRun = driver !== '' && silentMs <= MAX_IDLE_MS;
   if (phase === 'copying' || phase === 'following') {
     const position = `${phase} ${etcd}: revision ${revision} of ${sourceRevision}, ${sourceRevision - revision} behind`;

@@ -66,14 +66,14 @@ async function step(member: Member, request: MigrationStepRequest, call: Call): 
   }
   const answer = statusOf(member);
   const { phase, revision, sourceClusterId: source } = answer.status ?? {};
-  if (phase !== before) member.logger.info({ phase, revision, source }, 'the move from etcd is in another phase');
+  if (phase !== before) member.logger.info({ phase, revision, source }, 'the migration from etcd is in another phase');
   return answer;
 }
 
 async function demandMove(member: Member, call: Call): Promise<void> {
   await member.readBarrier(call);
   if (member.state.ladder.migration.isClosed) return;
-  throw refusal(StatusCode.FAILED_PRECONDITION, 'this cluster is not moving from etcd');
+  throw refusal(StatusCode.FAILED_PRECONDITION, 'this cluster is not migrating from etcd');
 }
 
 function keysFrom(member: Member, from: Uint8Array): RangeResponse {

@@ -44,7 +44,7 @@ export function searchCluster(peerDial: Dial, clientDial: Dial = peerDial): Find
 function causeIn(answer: Answer): string {
   if ('cause' in answer) return answer.cause;
   return answer.kind === 'remembers'
-    ? 'it is not a member, and the members that it knows are unreachable'
+    ? 'it is not a member, and the members that it knows do not answer'
     : 'it has no cluster';
 }
 

@@ -10,10 +10,10 @@ export type AppliedCounts = Pick<ApplyCounts, 'slow' | 'leasesGranted' | 'leases
 export class MemberMetrics {
   readonly #scraped = new Scraped();
   readonly registry = this.#scraped.registry;
-  readonly leaseTtl = this.#histogram('etcd_debugging_lease_ttl_total', 'Times to live of granted leases.', 1, 24);
+  readonly leaseTtl = this.#histogram('etcd_debugging_lease_ttl_total', 'TTLs of granted leases.', 1, 24);
   readonly defragment = this.#histogram(
     'etcd_disk_backend_defrag_duration_seconds',
-    'Giving disk space back.',
+    'Duration of defragmentations.',
     0.1,
     13,
   );
@@ -52,16 +52,8 @@ export class MemberMetrics {
     );
     this.#scraped.counter('etcd_mvcc_range_total', 'Ranges answered, outside transactions.', () => counts.ranges);
     this.#scraped.counter('etcd_debugging_mvcc_range_total', 'As etcd_mvcc_range_total.', () => counts.ranges);
-    this.#scraped.counter(
-      'etcd_server_health_success',
-      'Answers to /health that were good.',
-      () => counts.healthSuccesses,
-    );
-    this.#scraped.counter(
-      'etcd_server_health_failures',
-      'Answers to /health that were not.',
-      () => counts.healthFailures,
-    );
+    this.#scraped.counter('etcd_server_health_success', 'Successful /health checks.', () => counts.healthSuccesses);
+    this.#scraped.counter('etcd_server_health_failures', 'Failed /health checks.', () => counts.healthFailures);
     this.#scraped.counter('etcd_debugging_lease_granted_total', 'Leases granted.', () => applied().leasesGranted);
     this.#scraped.counter(
       'etcd_debugging_lease_revoked_total',
@@ -75,10 +67,10 @@ export class MemberMetrics {
     );
     this.#scraped.counter(
       'etcd_debugging_server_lease_expired_total',
-      'Leases whose time was over.',
+      'Leases that expired.',
       () => applied().leasesExpired,
     );
-    this.#scraped.counter('etcd_debugging_mvcc_events_total', 'Events told to watches.', () => counts.watchEvents);
+    this.#scraped.counter('etcd_debugging_mvcc_events_total', 'Events sent to watchers.', () => counts.watchEvents);
     this.#scraped.gauge(
       'etcd_debugging_mvcc_watch_stream_total',
       'Open streams of watches.',
@@ -89,7 +81,7 @@ export class MemberMetrics {
       'Events that wait for a slow client.',
       () => counts.pendingEvents,
     );
-    this.#scraped.gauge('etcd_disk_defrag_inflight', '1 while disk space is given back.', () => counts.defragmenting);
+    this.#scraped.gauge('etcd_disk_defrag_inflight', '1 during a defragmentation.', () => counts.defragmenting);
     this.#scraped.gauge('etcd_disk_wal_write_bytes_total', 'Bytes written to the log.', walBytes);
     this.#lastCompaction = new Gauge({
       name: 'etcd_debugging_mvcc_db_compaction_last',

@@ -52,14 +52,14 @@ export function peerRegistry(local: () => string, peers: () => readonly PeerMetr
   );
   const to: readonly (readonly [string, string, (peer: PeerMetrics) => number])[] = [
     ['etcd_network_peer_sent_bytes_total', 'Bytes sent to peers.', ({ sentBytes }) => sentBytes],
-    ['etcd_network_peer_sent_failures_total', 'Frames turned away or lost.', ({ failedFrames }) => failedFrames],
+    ['etcd_network_peer_sent_failures_total', 'Frames rejected or lost.', ({ failedFrames }) => failedFrames],
   ];
   for (const [name, help, read] of to) scraped.counters(name, help, ['To'], rows('To', read));
   const from: typeof to = [
     ['etcd_network_peer_received_bytes_total', 'Bytes received from peers.', ({ receivedBytes }) => receivedBytes],
     [
       'etcd_network_peer_received_failures_total',
-      'Streams that a peer broke by what it sent.',
+      'Streams closed for a protocol error of the peer.',
       ({ brokenStreams }) => brokenStreams,
     ],
   ];

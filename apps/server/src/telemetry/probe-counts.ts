@@ -16,7 +16,7 @@ export class ProbeCounts {
   readonly #checks = new Map<string, Check>();
 
   constructor() {
-    this.#scraped.gauges('etcd_server_healthcheck', 'Whether a check was good when it was last asked.', LABELS, () =>
+    this.#scraped.gauges('etcd_server_healthcheck', 'Whether a check passed when it last ran.', LABELS, () =>
       [...this.#checks.values()].map(({ labels, good }) => [labels, Number(good)] as const),
     );
     this.#scraped.counters('etcd_server_healthchecks_total', 'Checks made, by outcome.', [...LABELS, 'status'], () =>

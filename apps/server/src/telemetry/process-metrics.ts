@@ -12,7 +12,7 @@ const NEVER_MS = 2 ** 31 - 1;
 export function processRegistry(lag: EventLoopLag): Registry {
   const scraped = usualFigures(lag);
   const { registry } = scraped;
-  scraped.quantiles('understudy_event_loop_lag_seconds', 'Lateness of the event loop since the last scrape.', () => {
+  scraped.quantiles('understudy_event_loop_lag_seconds', 'Event loop lag since the last scrape.', () => {
     const { p50, p99, max } = lag.figures;
     return [
       [{ quantile: '0.5' }, p50],
@@ -53,11 +53,11 @@ export function usualFigures(lag: EventLoopLag): Scraped {
   for (const figure of ['min', 'max', 'mean', 'stddev', 'p50', 'p90', 'p99'] as const) {
     const name = `nodejs_eventloop_lag_${figure}_seconds`;
     registry.removeSingleMetric(name);
-    scraped.gauge(name, `Lateness of the event loop since the last scrape: ${figure}.`, () => lag.figures[figure]);
+    scraped.gauge(name, `Event loop lag since the last scrape: ${figure}.`, () => lag.figures[figure]);
   }
   scraped.gauge(
     'understudy_heap_limit_bytes',
-    'Size of the heap at which the process ends.',
+    'Heap size at which the process crashes.',
     () => getHeapStatistics().heap_size_limit,
   );
   scraped.counter('understudy_log_lines_dropped_total', 'Lines of the log that could not be written.', droppedLogLines);

@@ -29,10 +29,10 @@ export class TraceCollector {
         tls: {},
         signal: this.#abort.signal,
       });
-      if (this.#isFailing) this.#logger.info({ collector }, 'the collector of traces takes spans again');
+      if (this.#isFailing) this.#logger.info({ collector }, 'the trace collector accepts spans again');
       this.#isFailing = false;
     } catch (error) {
-      const text = 'the collector of traces takes no spans; they are dropped until it does';
+      const text = 'the trace collector accepts no spans; they are dropped until it does';
       if (!this.#isFailing) this.#logger.warn({ collector, cause: (error as Error).message }, text);
       this.#isFailing = true;
     }

@@ -122,7 +122,7 @@ class WatchStream implements TypedStreamHandler<WatchRequest> {
     }
     const { state, memory } = this.#member;
     if (state.mvcc.stats().watches + this.#pending >= memory.maxWatches) {
-      this.#refuse(`understudy: this member has ${memory.maxWatches} watches, which is all that its heap has room for`);
+      this.#refuse(`understudy: this member has ${memory.maxWatches} watches, which is the limit for its heap size`);
       return;
     }
     try {

@@ -52,7 +52,7 @@ describe('a new cluster with a password for root', () => {
   it('refuses a client without a user from the first moment on, and is not ready before root can log in', async () => {
     first.process.start();
     const early = await waitUntil('an answer', () => post('kv/range', { key: PUT.key, serializable: true }));
-    expect(early.message).toContain('authentication is not on yet');
+    expect(early.message).toContain('authentication is not enabled yet');
     for (const member of cluster.members.slice(1)) member.process.start();
     await first.process.answers(`${first.clientUrl}/readyz`);
     expect((await post('kv/put', PUT)).message).toBe('etcdserver: user name is empty');

@@ -47,7 +47,7 @@ it('writes end with NOSPACE before the smallest heap is full, also while that me
   const keys = { key: base64('k/'), range_end: base64('k0') };
   const { header } = (await call('kv/deleterange', keys)).body as { header: { revision: string } };
   await call('kv/compaction', { revision: header.revision, physical: true });
-  await waitUntil('puts are taken again', takesPuts);
+  await waitUntil('puts are accepted again', takesPuts);
   expect((await jsonCall(small.clientUrl, '/v3/kv/range', { key: base64('next') })).body['count']).toBe('1');
 }, 180_000);
 
@@ -57,5 +57,5 @@ it('a cluster of the earlier version gets NOSPACE from the small member itself, 
   expect(small.process.running).toBe(true);
   await small.process.stop();
   await startSmall({});
-  await waitUntil('puts are taken again', takesPuts);
+  await waitUntil('puts are accepted again', takesPuts);
 }, 180_000);

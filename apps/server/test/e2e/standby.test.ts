@@ -97,7 +97,7 @@ describe('a standby', { timeout: 180_000 }, () => {
     const twin = await cluster.prepareMachine('twin', own);
     twin.process.start();
     expect((await twin.process.exited()).code).toBe(1);
-    expect(twin.process.output).toMatch(/is in use: another process stands by in it/);
+    expect(twin.process.output).toMatch(/is in use: another process uses it as a standby/);
     expect((await fetch(`${standby.clientUrl}/health`, manually)).status).toBe(307);
   });
 

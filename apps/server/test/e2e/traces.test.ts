@@ -115,12 +115,12 @@ it('a collector that refuses or hangs fails no call, and does not hold up the st
   collector.mood = 'refusing';
   await waitUntil(
     'the log says so',
-    async () => (await put()) === 200 && /no room.*takes no spans/.test(member.server.output),
+    async () => (await put()) === 200 && /no room.*accepts no spans/.test(member.server.output),
   );
   collector.mood = 'working';
   await waitUntil(
     'it is over',
-    async () => (await put()) === 200 && member.server.output.includes('takes spans again'),
+    async () => (await put()) === 200 && member.server.output.includes('accepts spans again'),
   );
   collector.mood = 'silent';
   expect(await put()).toBe(200);

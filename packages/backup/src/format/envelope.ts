@@ -90,7 +90,7 @@ export async function* unseal(
       position += 1;
       isWhole = word >= LAST;
     }
-    if (isWhole && queue.length > 0) throw damaged(name, 'it goes on after its last frame');
+    if (isWhole && queue.length > 0) throw damaged(name, 'it has data after its last frame');
   }
   if (!isWhole) throw damaged(name, 'it ends before its last frame');
 }

@@ -116,7 +116,7 @@ export class BackupMaker {
   }
 
   get #schedule(): BackupSchedule {
-    if (this.#making === null) throw new BackupError('unavailable', 'this member does not make the backups');
+    if (this.#making === null) throw new BackupError('unavailable', 'this member is not the backup writer');
     return this.#making.schedule;
   }
 

@@ -36,7 +36,7 @@ export function openSocket({ endpoint, protocol, events }: SocketDeps, { dialTim
   };
   socket.onmessage = ({ data }) => events.message(data instanceof ArrayBuffer ? new Uint8Array(data) : undefined);
   // A browser does not report why a handshake failed.
-  socket.onclose = ({ reason }) => end(reason === '' ? 'closed the connection, or took none' : `closed: ${reason}`);
+  socket.onclose = ({ reason }) => end(reason === '' ? 'closed or refused the connection' : `closed: ${reason}`);
   // A browser does not report when bytes were sent.
   const whenSent = (sent: () => void): void => {
     if (socket.bufferedAmount === 0 || socket.readyState !== OPEN) sent();

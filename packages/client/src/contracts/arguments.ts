@@ -10,7 +10,7 @@ export type Names<T> = Readonly<Record<keyof T, true>>;
 export function known<T extends object>(options: T, names: Names<T>): T {
   for (const name in options) {
     if (!Object.hasOwn(names, name) && options[name] !== undefined) {
-      throw invalidArgument(`${name} is no option here; there are ${Object.keys(names).join(', ')}`);
+      throw invalidArgument(`${name} is not an option here; there are ${Object.keys(names).join(', ')}`);
     }
   }
   return options;

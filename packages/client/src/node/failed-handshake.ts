@@ -24,7 +24,7 @@ export async function explainRefusal(endpoint: Endpoint, response: IncomingMessa
   if (!endpoint.secure && statusCode === 400 && /HTTPS|TLS|SSL/.test(body)) return new Error(servesTls(endpoint));
   const [reason = ''] = /html/.test(headers['content-type'] ?? '') ? [] : body.trim().split('\n');
   const said = reason === '' ? '' : ` (${reason.slice(0, MAX_REASON_CHARACTERS)})`;
-  const hint = OURS.has(statusCode) && reason !== '' ? '' : `; it is no client port of Understudy, or ${PROXY}`;
+  const hint = OURS.has(statusCode) && reason !== '' ? '' : `; it is not a client port of Understudy, or ${PROXY}`;
   return new Error(`${endpoint.name} answered the handshake with HTTP ${statusCode}${said}${hint}`);
 }
 

@@ -86,7 +86,7 @@ export class MemberLink extends EventEmitter<{ status: [] }> {
       await attachment?.closed;
       this.#setStatus({ ...this.status, ready: false, reason: 'the member does not run', role: null, pid: null });
       if (signal.aborted) return;
-      if (attachment) this.#logger.warn({}, 'the process of the member has ended; it is started again');
+      if (attachment) this.#logger.warn({}, 'the process of the member has exited; restarting it');
       const diedYoung = performance.now() - sinceMs < RESTART_MS.young;
       pauseMs = diedYoung ? Math.min(RESTART_MS.max, 2 * pauseMs || RESTART_MS.first) : 0;
       // A copy that leaves now starts its member once more, which has the data to hand over.
@@ -114,7 +114,7 @@ export class MemberLink extends EventEmitter<{ status: [] }> {
         fault = null;
         child = this.#spawn()
           .on('error', (error) => (fault = error.message))
-          .on('exit', (code, signal) => (fault = `it has ended with ${signal ?? `exit code ${code}`}`));
+          .on('exit', (code, signal) => (fault = `it exited with ${signal ?? `exit code ${code}`}`));
       }
     } finally {
       // Until now, this pipe has kept it from ending without an app.

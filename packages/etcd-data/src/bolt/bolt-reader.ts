@@ -101,7 +101,7 @@ export class BoltReader {
 /** Both meta pages must be valid: the one that is left may be the older, which lacks the last writes. */
 function readMeta(fd: number, fileBytes: number): Meta {
   if (!isBoltFile(fd))
-    throw new EtcdDataError('foreign', 'the file is no database of etcd: it does not begin with a meta page');
+    throw new EtcdDataError('foreign', 'the file is not an etcd database: it does not begin with a meta page');
   const first = decodeMeta(readAt(fd, 0, META_BYTES));
   if (first === null) throw damaged('its first meta page does not match its checksum');
   const { pageBytes } = first;

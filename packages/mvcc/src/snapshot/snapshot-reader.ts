@@ -136,7 +136,7 @@ class SnapshotParser {
       at += size;
     }
     this.take(at);
-    if (this.ended && this.rest.length > MAX_TAIL_BYTES) throw damaged(`it goes on after its end at ${this.bytes}`);
+    if (this.ended && this.rest.length > MAX_TAIL_BYTES) throw damaged(`it has data after its end at ${this.bytes}`);
     return records;
   }
 

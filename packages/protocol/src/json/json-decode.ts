@@ -137,17 +137,17 @@ function decodeEnum(field: FieldDescriptor, value: unknown, path: readonly Step[
     return number ?? refuse(path, `${enumType?.typeName ?? ''} has no value ${JSON.stringify(value.slice(0, 64))}`);
   }
   if (typeof value !== 'number') refuse(path, `a name or a number is needed, not ${kindOf(value)}`);
-  return Number.isInteger(value) && (value | 0) === value ? value : refuse(path, `${value} is no 32-bit integer`);
+  return Number.isInteger(value) && (value | 0) === value ? value : refuse(path, `${value} is not a 32-bit integer`);
 }
 
 function decodeInteger(value: unknown, least: bigint, most: bigint, path: readonly Step[]): bigint {
   let whole: bigint;
   if (typeof value === 'number') {
-    if (!Number.isInteger(value)) refuse(path, `${value} is no whole number`);
+    if (!Number.isInteger(value)) refuse(path, `${value} is not a whole number`);
     whole = BigInt(value);
   } else if (typeof value === 'string') {
     const digits = value.trim();
-    if (!WHOLE.test(digits)) refuse(path, `${JSON.stringify(value.slice(0, 64))} is no 64-bit integer`);
+    if (!WHOLE.test(digits)) refuse(path, `${JSON.stringify(value.slice(0, 64))} is not a 64-bit integer`);
     whole = BigInt(digits);
   } else {
     refuse(path, `an integer, as a number or a string, is needed, not ${kindOf(value)}`);

@@ -105,7 +105,7 @@ export class GrpcConnection implements Http2Host {
   }
 
   onDefect(error: unknown, method?: string): void {
-    this.server.logger.error({ err: error, method }, 'a call failed in a way that it should not');
+    this.server.logger.error({ err: error, method }, 'a call failed with an unexpected error');
   }
 
   // ---- events of the client ----

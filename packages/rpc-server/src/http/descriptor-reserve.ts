@@ -76,7 +76,7 @@ export class DescriptorReserve {
       return false;
     }
     if (this.#refused > 0 && now - this.#refusedMs > SHORTAGE_END_MS) {
-      this.#logger.info({ refused: this.#refused }, `connections of ${this.#who} are taken again`);
+      this.#logger.info({ refused: this.#refused }, `connections of ${this.#who} are accepted again`);
       this.#refused = 0;
     }
     return true;

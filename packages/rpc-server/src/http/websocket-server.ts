@@ -304,6 +304,6 @@ class SessionHandler implements ServerHandler {
   }
 
   onDefect(error: unknown, method: MethodDescriptor): void {
-    this.#member.logger.error({ err: error, method: method.path }, 'a call failed in a way that it should not');
+    this.#member.logger.error({ err: error, method: method.path }, 'a call failed with an unexpected error');
   }
 }

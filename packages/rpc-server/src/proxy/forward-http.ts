@@ -56,7 +56,7 @@ export function forwardRequest(
     passOn(request, response, target, { ...options, tls }, end);
   const dialling = dialStaggered(targets, dial, () => {
     request.resume();
-    answerText(response, 503, 'no member of the cluster takes a connection');
+    answerText(response, 503, 'no member of the cluster accepts a connection');
   });
   response.on('close', dialling.destroy);
 }

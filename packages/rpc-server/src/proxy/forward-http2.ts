@@ -118,7 +118,7 @@ class ForwardedClient implements Http2Host {
     const known = this.#upstream;
     const { member, dialled } = known !== null && this.#isCurrent(known, first) ? known : this.#dial(first, targets);
     const begin = (to: MemberSession | null): void => {
-      if (to === null) forwarded.fail('no member of the cluster takes a connection');
+      if (to === null) forwarded.fail('no member of the cluster accepts a connection');
       else forwarded.begin(to);
     };
     if (member === undefined) void dialled.then(begin);

@@ -38,7 +38,7 @@ export function forwardUpgrade(
   };
   socket.on('error', () => socket.destroy());
   const dialling = dialStaggered(targets, dial, () =>
-    closeWith(socket, rawHttpResponse('503 Service Unavailable', 'no member of the cluster takes a connection')),
+    closeWith(socket, rawHttpResponse('503 Service Unavailable', 'no member of the cluster accepts a connection')),
   );
   socket.once('close', dialling.destroy);
   return pipe;

@@ -67,7 +67,7 @@ export function loadTlsFiles(files: TlsFiles, prefix: '' | 'peer-'): LoadedTls {
     const { certificate, cert, key } = own;
     const dialling = clientCertFile === '' ? own : readKeyPair(clientCertFile, clientKeyFile);
     const authorities = trustedCaFile === '' ? [] : readCertificates(trustedCaFile);
-    const noAuthority = `${flag('trusted-ca-file')}: ${trustedCaFile}: no certificate of an authority in it`;
+    const noAuthority = `${flag('trusted-ca-file')}: ${trustedCaFile}: no CA certificate in it`;
     const expiresAtMs = new Map([[`${prefix}cert-file`, endOf(certificate)]]);
     if (dialling !== own) expiresAtMs.set(`${prefix}client-cert-file`, endOf(dialling.certificate));
     // An authority stays in the file beside its successor, so the last one counts.

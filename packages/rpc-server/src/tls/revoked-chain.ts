@@ -31,12 +31,12 @@ export function revocationOf(presented: Presented, { revoked, trusted }: Revocat
     return !one.checkIssued(one) && lists.some((list) => list.issuer.equals(issuer)) && presented.wasSent(one);
   });
   if (found !== undefined) {
-    const which = found === chain[0] ? 'it' : `its authority ${found.subject.replaceAll('\n', ', ')}`;
+    const which = found === chain[0] ? 'it' : `its CA ${found.subject.replaceAll('\n', ', ')}`;
     return `${which} is revoked, by the serial number ${found.serialNumber}`;
   }
   // Without authorities of our own, those of the system have signed it.
   if (trusted.length === 0 || isSigned(chain, trusted)) return null;
-  return 'it came with an authority that has the name of another, so its revocation cannot be checked';
+  return 'it came with a CA that has the name of another, so its revocation cannot be checked';
 }
 
 function chainOf(certificate: PeerCertificate): X509Certificate[] {

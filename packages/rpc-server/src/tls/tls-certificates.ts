@@ -71,7 +71,7 @@ export class TlsCertificates {
       const made = await ensureSelfSigned(certFile, keyFile, selfSigned).catch((error: Error) => {
         throw new PortError(`--${prefix}auto-tls: ${error.message}`);
       });
-      if (made) logger.info({ file: certFile }, 'made a certificate, signed by itself');
+      if (made) logger.info({ file: certFile }, 'generated a self-signed certificate');
     }
     return new TlsCertificates(files, prefix, logger);
   }

@@ -11,7 +11,7 @@ const MAX_REVISION = Number.MAX_SAFE_INTEGER - 1;
 
 /** Each change must be the next one, unless etcd has compacted what lies between. */
 export function addHistory(history: MigratedHistory, record: MigrationRecord, { mvcc }: AppliedState): Progress {
-  if (record.phase === 'proven' || record.phase === 'aborted') return { fault: `the move is ${record.phase}` };
+  if (record.phase === 'proven' || record.phase === 'aborted') return { fault: `the migration is ${record.phase}` };
   const { wholeRevision, compactRevision } = history;
   let { revision, nextSub } = record;
   const refuse = (fault: string): Progress => ({ revision, nextSub, fault });
@@ -38,18 +38,19 @@ export function addHistory(history: MigratedHistory, record: MigrationRecord, { 
 }
 
 export function addLeases({ leases }: MigratedLeases, { phase }: MigrationRecord, { mvcc }: AppliedState): Progress {
-  if (phase !== 'fenced') return { fault: `the move is ${phase}, and takes no leases` };
+  if (phase !== 'fenced') return { fault: `the migration is ${phase}, and takes no leases` };
   const wrong = leases.find(({ id, ttl }) => !mvcc.copy.setLease(id, ttl));
   return wrong === undefined ? {} : { fault: `lease ${wrong.id} cannot have a TTL of ${wrong.ttl} seconds` };
 }
 
 export function prove(proof: MigrationProof, record: MigrationRecord, { ladder }: AppliedState): Progress {
-  if (record.phase !== 'fenced') return { fault: `the move is ${record.phase}, and takes no proof` };
+  if (record.phase !== 'fenced') return { fault: `the migration is ${record.phase}, and takes no proof` };
   if (proof.revision !== record.revision || record.nextSub > 0) {
     return { fault: `the proof is of revision ${proof.revision}, and this cluster has ${record.revision}` };
   }
   const hasRoot = proof.users.some(({ name, roles }) => textOf(name) === ROOT && roles.includes(ROOT));
-  if (proof.authEnabled && !hasRoot) return { fault: 'authentication is on, and there is no user root with that role' };
+  if (proof.authEnabled && !hasRoot)
+    return { fault: 'authentication is enabled, and there is no user root with that role' };
   ladder.migration.setProof(proof);
   return { phase: 'proven' };
 }
@@ -62,7 +63,7 @@ export function enterPhase(phase: string, record: MigrationRecord, state: Applie
     return { phase };
   }
   const { proof } = state.ladder.migration;
-  if (phase !== 'open' || !isCutover || proof === null) return { fault: `the move is ${record.phase}` };
+  if (phase !== 'open' || !isCutover || proof === null) return { fault: `the migration is ${record.phase}` };
   open(proof, state);
   return { phase, driver: '' };
 }

@@ -42,7 +42,7 @@ function takeStep(request: MigrationStepRequest, state: AppliedState): string | 
   const { session, sequence, atMs, claim } = request;
   const { record } = migration;
   if (record?.session === session && sequence <= record.sequence) return null;
-  if (record?.phase === 'open') return 'the move from etcd is over, and this cluster is open';
+  if (record?.phase === 'open') return 'the migration from etcd is over, and this cluster is open';
   const claimed = claim === undefined ? owned(record, session) : claimMove(claim, record, state);
   if (typeof claimed === 'string') return claimed;
   if (claimed.phase === 'aborted' && record?.phase === 'copying' && state.mvcc.revision === EMPTY_REVISION) {
@@ -68,8 +68,8 @@ function progressOf(request: MigrationStepRequest, record: MigrationRecord, stat
 }
 
 function owned(record: MigrationRecord | null, session: string): MigrationRecord | string {
-  if (record === null) return 'this cluster is not moving from etcd';
-  return record.session === session ? record : 'another ctl has taken the move over';
+  if (record === null) return 'this cluster is not migrating from etcd';
+  return record.session === session ? record : 'another ctl has taken over the migration';
 }
 
 function claimMove(
@@ -78,15 +78,15 @@ function claimMove(
   state: AppliedState,
 ): MigrationRecord | string {
   const { intent, driver, sourceClusterId, sourceEndpoints } = claim;
-  if (record === null) return intent === 'follow' ? begin(claim, state) : 'this cluster is not moving from etcd';
-  if (claim.previousSession !== record.session) return 'another ctl has taken the move over';
+  if (record === null) return intent === 'follow' ? begin(claim, state) : 'this cluster is not migrating from etcd';
+  if (claim.previousSession !== record.session) return 'another ctl has taken over the migration';
   if (sourceClusterId !== record.sourceClusterId) {
     return `this cluster has the data of etcd cluster ${record.sourceClusterId}, and the source is cluster ${sourceClusterId}`;
   }
   const claimed = { ...record, intent, driver, sourceEndpoints };
   const { phase } = record;
   if (intent === 'abort') return { ...claimed, phase: 'aborted' };
-  if (intent === 'cutover') return phase === 'copying' || phase === 'aborted' ? `the move is ${phase}` : claimed;
+  if (intent === 'cutover') return phase === 'copying' || phase === 'aborted' ? `the migration is ${phase}` : claimed;
   if (intent !== 'follow') return 'the intent is unknown';
   if (phase === 'fenced' || phase === 'proven') return 'a cutover has begun';
   return phase === 'aborted' ? { ...claimed, phase: 'copying' } : claimed;
@@ -95,7 +95,7 @@ function claimMove(
 function begin(claim: MigrationClaim, { mvcc }: AppliedState): MigrationRecord | string {
   const { keys, leases } = mvcc.stats();
   if (mvcc.revision > EMPTY_REVISION || leases > 0) {
-    return `this cluster is not empty (revision ${mvcc.revision}, keys: ${keys}, leases: ${leases}); a move keeps etcd's revisions, so it needs a cluster that was never written to`;
+    return `this cluster is not empty (revision ${mvcc.revision}, keys: ${keys}, leases: ${leases}); a migration keeps etcd's revisions, so it needs a cluster that was never written to`;
   }
   const { intent, driver, sourceClusterId, sourceEndpoints } = claim;
   const position = { revision: EMPTY_REVISION, nextSub: 0, bumpRevision: 0, sourceRevision: 0 };

@@ -216,7 +216,7 @@ export class ValueCollector {
     const sizes = `${needed} MiB are needed, and ${free} MiB are free${advice}`;
     throw new StoreError(
       'full',
-      `the disk of ${this.deps.files.folder} has too little room to rewrite its files: ${sizes}`,
+      `the disk of ${this.deps.files.folder} has too little free space to rewrite its files: ${sizes}`,
     );
   }
 

@@ -50,7 +50,7 @@ export class MigrationRows {
   /** Loads a row from the database. False if it is none of these. */
   load({ key: [, row], value }: StoreRecord): boolean {
     if (row !== RECORD_ROW && row !== PROOF_ROW) return false;
-    const content = readVersioned(value, ROW_VERSION, 'row of the move from etcd');
+    const content = readVersioned(value, ROW_VERSION, 'row of the migration from etcd');
     if (row === RECORD_ROW) this.#place(content as MigrationRecord | null);
     else this.#proof = content === null ? null : MigrationProof.decode(Buffer.from(content as string, 'base64'));
     return true;

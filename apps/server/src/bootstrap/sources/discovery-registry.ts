@@ -81,7 +81,8 @@ function isError(error: unknown, { text }: { readonly text: string }): error is 
 
 /** The same text for the same fault, with the flag that may fix it. */
 function causeOf(error: Error, endpoint: string): string {
-  if (isError(error, etcdErrors.userEmpty)) return 'it has users; give --discovery-user or --discovery-cert';
+  if (isError(error, etcdErrors.userEmpty))
+    return 'it has authentication enabled; give --discovery-user or --discovery-cert';
   const text = error.message;
   const isCut = /closed|ECONNRESET|EPIPE|Protocol error/.test(text);
   if (!isCut) return text;

@@ -19,7 +19,7 @@ export function giveMemoryNotice(member: Member): () => void {
     if (work === null) return;
     isBusy = true;
     work(member)
-      .catch((error: unknown) => member.logger.debug({ err: error }, 'could not tell the cluster of the memory yet'))
+      .catch((error: unknown) => member.logger.debug({ err: error }, 'could not publish the memory limit yet'))
       .finally(() => {
         isBusy = false;
       });
