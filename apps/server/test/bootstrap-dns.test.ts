@@ -123,7 +123,7 @@ describe('the flags', () => {
   it('are refused if nothing says where the machines are, or the cluster is said to exist', () => {
     const bare = () => resolveOptions({ bootstrap: true }, { terminal: false, hosts: NO_HOSTS, warn: () => undefined });
     expect(bare).toThrow('--bootstrap: needs --join');
-    expect(() => configOf({ bootstrap: true, initialClusterState: 'existing' })).toThrow('goes without');
+    expect(() => configOf({ bootstrap: true, initialClusterState: 'existing' })).toThrow('cannot be combined with');
     expect(() => configOf({ bootstrapExpect: 10 })).toThrow('outside 1..9');
   });
 });

@@ -2,12 +2,12 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ConfigError } from '@understudy/data-dir';
 import { lacks } from '@understudy/testbed';
 import { afterAll, describe, expect, it } from 'vitest';
 import { parseCommandLine } from '../src/config/command-line.js';
 import { type Config, resolveFlags } from '../src/config/config.js';
 import { namingVariables } from '../src/config/environment.js';
+import { CombinationError } from '../src/config/flag-errors.js';
 
 function configOf(argv: readonly string[], env: Readonly<Record<string, string>> = {}): Config {
   const parsed = parseCommandLine(argv, env, '0.0.0');
@@ -92,7 +92,11 @@ describe('command line', () => {
     ],
     ['one URL for two members', ['--initial-cluster=default=http://a:1,x=http://a:1'], /is given to "default" and "x"/],
     ["etcd's v2 discovery", ['--discovery=http://d/t'], /--discovery: .*--bootstrap-expect, or use --discovery-srv/],
-    ['--join beside --initial-cluster', ['--join=http://a:1', '--initial-cluster=default=http://b:1'], /--join: goes/],
+    [
+      '--join beside --initial-cluster',
+      ['--join=http://a:1', '--initial-cluster=default=http://b:1'],
+      /--join: cannot be combined/,
+    ],
     [
       'more expected than named',
       ['--bootstrap-expect=2', '--join=http://10.0.0.1:1'],
@@ -152,9 +156,9 @@ describe('command line', () => {
   });
 
   it('names the variables of etcd that an error is about', () => {
-    const error = new ConfigError('--join: goes without --initial-cluster');
+    const error = new CombinationError('join', ['initial-cluster'], 'any wording, even --name');
     const { message } = namingVariables(error, ['ETCD_NAME', 'ETCD_INITIAL_CLUSTER']);
-    expect(message).toBe('--join: goes without --initial-cluster (set in the environment: ETCD_INITIAL_CLUSTER)');
+    expect(message).toBe('--join: any wording, even --name (set in the environment: ETCD_INITIAL_CLUSTER)');
     expect(namingVariables(error, ['ETCD_NAME'])).toBe(error);
   });
 
@@ -191,7 +195,7 @@ describe('text', () => {
   });
 
   it('that is not UTF-8 is refused, since the name would be wrong', () => {
-    expect(() => configOf(['--name=Gr\ufffdn'])).toThrow('the command line: "--name=Gr\ufffdn" is not UTF-8');
+    expect(() => configOf(['--name=Gr\ufffdn'])).toThrow('--name: "Gr\ufffdn" is not UTF-8');
     expect(() => configOf([], { UNDERSTUDY_NAME: 'Gr\ufffdn' })).toThrow('UNDERSTUDY_NAME: "Gr\ufffdn" is not UTF-8');
   });
 

@@ -43,3 +43,31 @@ describe('a configuration built by a program', () => {
     expect(completeConfig(given)).toEqual(given);
   });
 });
+
+describe('an error about a flag', () => {
+  const about = (option: string) =>
+    expect.objectContaining({ name: 'ConfigError', code: 'invalid', option, detail: expect.any(String) });
+  const discovery = '--discovery-token=t --discovery-endpoints=127.0.0.1:1';
+
+  it.each([
+    ['--snapshot-count=many', 'snapshot-count'],
+    ['--name=a -data-dir', 'data-dir'],
+    ['--name=\ufffd', 'name'],
+    ['--wal-dir=a --proxy=on', 'wal-dir'],
+    ['--key-file=a', 'key-file'],
+    ['--peer-client-cert-file=a', 'peer-client-cert-file'],
+    ['--cert-file=a --key-file=b --client-cert-auth', 'client-cert-auth'],
+    ['--discovery-token=t', 'discovery-token'],
+    [`${discovery} --discovery-key=a`, 'discovery-key'],
+    [`${discovery} --discovery-cacert=missing.pem`, 'discovery-cacert'],
+    ['--statefulset --on-removal=exit', 'statefulset'],
+    ['--statefulset-voters=3', 'statefulset-voters'],
+  ])('has the flag as a field: %s', (line, option) => {
+    expect(() => configOf(line.split(' '))).toThrow(about(option));
+  });
+
+  it('has the flag as a field if an environment variable set it', () => {
+    expect(() => configOf([], { ETCD_WAL_DIR: 'a' })).toThrow(about('wal-dir'));
+    expect(() => configOf([], { UNDERSTUDY_NAME: '\ufffd' })).toThrow(about('name'));
+  });
+});

@@ -173,7 +173,7 @@ it('makes all peers initial members, unless --bootstrap-expect limits them; the 
   expect(config(d).initialCluster.map(({ peerUrls }) => peerUrls)).toEqual(urls.map((url) => [url]));
   expect(config(d, '--bootstrap-expect=3').initialCluster).toEqual([]);
   expect(config(d, '--bootstrap-expect=3').join).toEqual(urls);
-  expect(() => config(d, '--join=http://a:1')).toThrow(/--discovery-srv: goes without/);
+  expect(() => config(d, '--join=http://a:1')).toThrow(/--discovery-srv: cannot be combined with/);
 });
 
 it('finds the address from which this machine reaches another, without sending anything', async () => {

@@ -78,7 +78,7 @@ describe('options', () => {
     [{ ballastBytes: -1 }, 'ballastBytes: -1 is negative'],
     [{ bcryptCost: 31 }, 'bcryptCost: 31 is outside 4..20'],
     [{ electionTimeoutMs: 200 }, 'electionTimeoutMs: 200ms must be at least 5 times heartbeatIntervalMs, 100ms'],
-    [{ certFile: 'a.pem' }, 'certFile and keyFile go together'],
+    [{ certFile: 'a.pem' }, 'certFile: requires keyFile'],
     [{ policy: { failoverAfter: 3000 } }, 'policy: "failoverAfter" is not one of'],
     [{ logger: { info() {} } }, 'logger: has no method debug'],
     [{ logger: console, logFormat: 'json' }, 'logger: goes without logFormat'],
@@ -110,6 +110,12 @@ describe('options', () => {
     });
     await expect(start({ dataDir })).rejects.toMatchObject({ code: 'in-use', option: 'dataDir' });
     await expect(start({ zone: 'is in use' })).rejects.toMatchObject({ code: 'invalid', option: 'zone' });
+    const missing = join(dataDir, 'missing.pem');
+    await expect(start({ peerCertFile: missing, peerKeyFile: missing })).rejects.toMatchObject({
+      code: 'invalid',
+      option: 'peerCertFile',
+    });
+    await expect(start({ routes: { '/v3/kv': () => ({ body: '' }) } })).rejects.toMatchObject({ option: 'routes' });
   });
 
   it('leave paths and commands in a message as they are', () => {

@@ -68,8 +68,8 @@ describe('the options of a pod', () => {
     [{ statefulsetDomain: 'a/b' }, {}, /"a\/b" is not a domain/],
     [{ statefulsetVoters: 4 }, {}, /odd number/],
     [{ listenPeerUrls: ['http://0.0.0.0:0'] }, {}, /needs a fixed port/],
-    [{ join: ['http://a:1'] }, {}, /goes without --join/],
-    [{ onRemoval: 'exit' }, {}, /goes without --on-removal=exit/],
+    [{ join: ['http://a:1'] }, {}, /cannot be combined with --join/],
+    [{ onRemoval: 'exit' }, {}, /cannot be combined with --on-removal=exit/],
     [{ statefulset: false, statefulsetVoters: 5 }, {}, /--statefulset-voters: needs --statefulset/],
   ])('are refused for %j and %j', (options, facts, error) => {
     expect(() => pod(options, facts)).toThrow(error);

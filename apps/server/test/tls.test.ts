@@ -188,7 +188,7 @@ describe.skipIf(lacks('openssl'))('over TLS', { timeout: 60_000 }, () => {
   it.each([
     [['--listen-client-urls=https://127.0.0.1:1'], /asks for TLS; give --cert-file and --key-file/],
     [['--listen-peer-urls=https://127.0.0.1:1'], /give --peer-cert-file and --peer-key-file/],
-    [['--cert-file=x'], /--cert-file and --key-file go together/],
+    [['--cert-file=x'], /--cert-file: requires --key-file/],
     [['--cert-file=/none', '--key-file=/none'], /--cert-file: \/none: no such file/],
     [['--cert-file=c', '--key-file=k', '--client-cert-auth'], /needs --trusted-ca-file; .* unsafe/],
 

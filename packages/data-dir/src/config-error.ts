@@ -9,7 +9,7 @@ export class ConfigError extends Error {
   override readonly name = 'ConfigError';
   /** `in-use`: another process has the port or the directory, so a retry may succeed. Otherwise `invalid`. */
   readonly code?: string;
-  /** The setting at fault, if it is a single one: `data-dir`, or `dataDir` for a program that gave options. */
+  /** The setting at fault, or the first of several: `data-dir`, or `dataDir` for a program that gave options. */
   readonly option?: string | undefined;
   /** What is wrong with `option`: the message without that name. */
   readonly detail?: string | undefined;

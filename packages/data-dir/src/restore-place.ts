@@ -57,11 +57,16 @@ export async function openRestorePlace(dataDir: string): Promise<RestorePlace> {
 export async function isEmptyDirectory(dataDir: string): Promise<boolean> {
   const names = await readdir(dataDir).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return null;
-    throw new ConfigError(`data-dir "${dataDir}" cannot be used: ${error.message}`);
+    throw dataDirError(`"${dataDir}" cannot be used: ${error.message}`);
   });
   if (names === null) return false;
   if (names.every((name) => name === LOST_AND_FOUND || isRestoreFolder(name, MARK))) return true;
-  throw new ConfigError(`data-dir "${dataDir}" exists`);
+  throw dataDirError(`"${dataDir}" exists`);
+}
+
+/** The message names the flag without dashes, as etcd's restore does. */
+function dataDirError(detail: string): ConfigError {
+  return new ConfigError(`data-dir ${detail}`, { option: 'data-dir', detail });
 }
 
 function isRestoreFolder(name: string, beginning: string): boolean {

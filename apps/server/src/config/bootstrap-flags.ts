@@ -3,6 +3,7 @@ import { isIP } from 'node:net';
 import { ConfigError, canonicalUrl } from '@understudy/data-dir';
 import type { PolicySettings } from '@understudy/membership';
 import { hostOf } from '../net/address-kinds.js';
+import { conflictError } from './flag-errors.js';
 import type { ServerOptions } from './server-options.js';
 import { urlsOf } from './url-flags.js';
 
@@ -43,7 +44,7 @@ export function bootstrapFlags(options: ServerOptions, advertisePeerUrls: readon
     throw ConfigError.forFlag('bootstrap', 'needs --join, with a name or a list that leads to all machines');
   }
   if (options.initialClusterState === 'existing') {
-    throw ConfigError.forFlag('bootstrap', 'goes without --initial-cluster-state=existing');
+    throw conflictError('bootstrap', 'initial-cluster-state', { value: 'existing' });
   }
   const expect = options.bootstrapExpect === undefined ? undefined : checkedExpect(options.bootstrapExpect);
   if (options.role === 'standby-only') return null;

@@ -10,8 +10,7 @@ import { addFromEnvironment, type Environment } from './environment.js';
 import { commanderOptionOf, type FlagValue } from './flags/flag.js';
 import { FLAG_GROUPS } from './flags/flag-groups.js';
 import { FLAGS, ownNameOf } from './flags/flag-names.js';
-import { OTHER_ETCD_FLAGS, refusalOf } from './flags/other-etcd-flags.js';
-import { refuseDamagedText } from './text.js';
+import { OTHER_ETCD_FLAGS, type OtherEtcdFlag, refusalOf, throwIfRefused } from './flags/other-etcd-flags.js';
 
 /** The values by flag name, with `experimental-` in front or without it; undefined if a flag was not set. */
 export interface ParsedFlags {
@@ -64,7 +63,6 @@ export function parseCommandLine(argv: readonly string[], env: Environment, vers
 
 /** The values by flag name, also empty ones; null if help or version was asked for. */
 function parseArguments(argv: readonly string[], version: string): Map<string, FlagValue> | null {
-  for (const word of argv) refuseDamagedText(word, 'the command line');
   const command = new Command('understudy')
     .description('A replicated key-value store that speaks the etcd v3 API.')
     .usage('[start] [flags] | help | version')
@@ -77,25 +75,30 @@ function parseArguments(argv: readonly string[], version: string): Map<string, F
     for (const flag of flags) command.addOption(commanderOptionOf(flag).helpGroup(`${heading}:`));
   }
   for (const { name } of OTHER_ETCD_FLAGS) command.addOption(new Option(`--${name} [value]`).preset('true').hideHelp());
+  const words = asFlags(argv).map(asNamedHere);
   try {
-    command.parse(asFlags(argv).map(asNamedHere), { from: 'user' });
+    command.parse(words, { from: 'user' });
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode === 0) return null;
+    if (error.code === 'commander.optionMissingArgument') {
+      // A flag takes any following word as its value, so only the last word can lack one.
+      throw ConfigError.forFlag((words.at(-1) as string).slice('--'.length), 'requires a value');
+    }
     throw new ConfigError(explainMistake(error, command.args));
   }
   const options = command.opts<Record<string, FlagValue>>();
   const parsed = (name: string): FlagValue | undefined => options[new Option(`--${name}`).attributeName()];
   const given = new Map<string, FlagValue>();
-  const refused: string[] = [];
+  const refused = new Map<OtherEtcdFlag, string>();
   for (const flag of OTHER_ETCD_FLAGS) {
     const value = parsed(flag.name);
     if (value === undefined) continue;
     const refusal = refusalOf(flag, String(value));
-    if (refusal !== null) refused.push(refusal);
+    if (refusal !== null) refused.set(flag, refusal);
     given.set(flag.name, value);
   }
-  if (refused.length > 0) throw new ConfigError(refused.join('; '));
+  throwIfRefused(refused);
   for (const { name } of FLAGS) {
     const value = parsed(name);
     if (value !== undefined) given.set(name, value);

@@ -48,7 +48,7 @@ export function addFromFile(file: string, given: Map<string, FlagValue>): readon
       try {
         given.set(flag.name, parseValue(flag, asOnCommandLine(flag, text)));
       } catch (error) {
-        throw ConfigError.forFlag('config-file', `${file}: ${written}: ${(error as Error).message}`);
+        throw ConfigError.forFlag('config-file', `${file}: ${written}: ${(error as ConfigError).detail}`);
       }
     }
   }

@@ -9,6 +9,7 @@ import type { ParsedFlags } from './command-line.js';
 import { DEFAULTS, flagSettings, type Warn, withDefaults } from './defaults.js';
 import { type DiscoveredHosts, NO_HOSTS } from './discovered-hosts.js';
 import { discoveryFlags } from './discovery-flags.js';
+import { CombinationError } from './flag-errors.js';
 import { optionsOfFlags } from './flag-options.js';
 import type { FlagSettings } from './flag-settings.js';
 import { autoCompaction } from './history-flags.js';
@@ -83,8 +84,9 @@ export function resolveOptions(given: ServerOptions, { terminal, hosts, warn }: 
     );
   }
   if (electionTimeoutMs < 5 * heartbeatIntervalMs) {
-    throw ConfigError.forFlag(
+    throw new CombinationError(
       'election-timeout',
+      ['heartbeat-interval'],
       `${electionTimeoutMs}ms must be at least 5 times --heartbeat-interval, ${heartbeatIntervalMs}ms`,
     );
   }

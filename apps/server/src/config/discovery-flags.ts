@@ -2,6 +2,7 @@
 import { ConfigError } from '@understudy/data-dir';
 import { readCertificates, readKeyPair, type TextFileError } from '@understudy/text-files';
 import type { FilledOptions, Warn } from './defaults.js';
+import { conflictError, requireTogether } from './flag-errors.js';
 
 export interface DiscoveryConfig {
   readonly token: string;
@@ -22,10 +23,8 @@ export interface DiscoveryConfig {
 /** Null without `--discovery-token`. Throws ConfigError. */
 export function discoveryFlags(options: FilledOptions, warn: Warn): DiscoveryConfig | null {
   const { discoveryToken: token = '', discoveryEndpoints: given = [] } = options;
-  if (token === '' && given.length === 0) return null;
-  if (token === '' || given.length === 0) {
-    throw new ConfigError('--discovery-token and --discovery-endpoints go together');
-  }
+  requireTogether({ 'discovery-token': token, 'discovery-endpoints': given });
+  if (token === '') return null;
   const others = {
     join: options.join,
     'initial-cluster': options.initialCluster,
@@ -33,7 +32,7 @@ export function discoveryFlags(options: FilledOptions, warn: Warn): DiscoveryCon
     'bootstrap-expect': options.bootstrapExpect,
   };
   for (const [flag, value] of Object.entries(others)) {
-    if (value !== undefined) throw ConfigError.forFlag('discovery-token', `goes without --${flag}`);
+    if (value !== undefined) throw conflictError('discovery-token', flag);
   }
   const tls = discoveryTls(options);
   const user = discoveryUser(options);
@@ -62,7 +61,7 @@ function endpoint(text: string, scheme: string): string {
 
 function discoveryTls(options: FilledOptions): DiscoveryConfig['tls'] {
   const { discoveryCacert: caFile = '', discoveryCert: certFile = '', discoveryKey: keyFile = '' } = options;
-  if ((certFile === '') !== (keyFile === '')) throw new ConfigError('--discovery-cert and --discovery-key go together');
+  requireTogether({ 'discovery-cert': certFile, 'discovery-key': keyFile });
   try {
     const pair = certFile === '' ? null : readKeyPair(certFile, keyFile);
     return {
@@ -73,7 +72,7 @@ function discoveryTls(options: FilledOptions): DiscoveryConfig['tls'] {
   } catch (error) {
     const { file, message } = error as TextFileError;
     const flag = file === caFile ? 'cacert' : file === certFile ? 'cert' : 'key';
-    throw new ConfigError(`--discovery-${flag}: ${message}`, { cause: error });
+    throw ConfigError.forFlag(`discovery-${flag}`, message, { cause: error });
   }
 }
 

@@ -3,10 +3,10 @@
  * capitals with underscores.
  */
 import { ConfigError } from '@understudy/data-dir';
-import { type Flag, type FlagValue, parseValue } from './flags/flag.js';
+import { CombinationError } from './flag-errors.js';
+import { type Flag, type FlagValue, parseArgument } from './flags/flag.js';
 import { FLAGS, otherNameOf } from './flags/flag-names.js';
-import { OTHER_ETCD_FLAGS, refusalOf } from './flags/other-etcd-flags.js';
-import { refuseDamagedText } from './text.js';
+import { OTHER_ETCD_FLAGS, type OtherEtcdFlag, refusalOf, throwIfRefused } from './flags/other-etcd-flags.js';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -32,7 +32,7 @@ export interface EnvironmentReport {
 /** Adds the values of flags that have none yet. Throws ConfigError. */
 export function addFromEnvironment(env: Environment, given: Map<string, FlagValue>): EnvironmentReport {
   const ignored: string[] = [];
-  const refused: string[] = [];
+  const refused = new Map<OtherEtcdFlag, string>();
   const fromEtcd = new Map<string, string>();
   for (const flag of OTHER_ETCD_FLAGS) {
     const found = variableFor(flag, env);
@@ -40,18 +40,19 @@ export function addFromEnvironment(env: Environment, given: Map<string, FlagValu
     if (found === null || refusal === null) continue;
     // An environment file of etcd may be used as it is.
     const isHarmless = found.isEtcds && flag.harmless === true;
-    (isHarmless ? ignored : refused).push(`${found.variable}: ${refusal}`);
+    const message = `${found.variable}: ${refusal}`;
+    if (isHarmless) ignored.push(message);
+    else refused.set(flag, message);
   }
-  if (refused.length > 0) throw new ConfigError(refused.join('; '));
+  throwIfRefused(refused);
   for (const flag of FLAGS) {
     const found = given.has(flag.name) ? null : variableFor(flag, env);
     // As in etcd, an empty value means the default.
     if (found === null || found.text === '') continue;
-    refuseDamagedText(found.text, found.variable);
     try {
-      given.set(flag.name, parseValue(flag, found.text));
+      given.set(flag.name, parseArgument(flag, found.text));
     } catch (error) {
-      const detail = (error as Error).message;
+      const { detail } = error as ConfigError;
       throw new ConfigError(`${found.variable}: ${detail}`, { option: flag.name, detail });
     }
     if (found.isEtcds) fromEtcd.set(flag.name, found.variable);
@@ -81,11 +82,11 @@ function withoutQuotes(text: string): string {
   return inner ?? text.trim();
 }
 
-/** Adds to an error text which of the flags in it were set by etcd's variables, since that may be unexpected. */
+/** Appends the `ETCD_*` variables that set the flags at fault, since the user may not know that they apply. */
 export function namingVariables(error: ConfigError, etcdVariables: readonly string[]): ConfigError {
-  const named = new Set(
-    [...error.message.matchAll(/--([a-z][a-z-]+)/g)].flatMap(([, name = '']) => namesOf(ETCD_PREFIX, name)),
-  );
+  if (error.option === undefined) return error;
+  const flags = [error.option, ...(error instanceof CombinationError ? error.others : [])];
+  const named = new Set(flags.flatMap((name) => namesOf(ETCD_PREFIX, name)));
   const found = etcdVariables.filter((variable) => named.has(variable));
   if (found.length === 0) return error;
   return new ConfigError(`${error.message} (set in the environment: ${found.join(', ')})`, { ...error, cause: error });

@@ -5,6 +5,7 @@
  */
 import { ConfigError, type InitialMember, namedMembers } from '@understudy/data-dir';
 import { checkedExpect, isDnsBootstrap } from './bootstrap-flags.js';
+import { conflictError } from './flag-errors.js';
 import type { MachineRole } from './public-config.js';
 import type { ServerOptions } from './server-options.js';
 
@@ -22,17 +23,15 @@ export function initialCluster(options: ServerOptions, own: LocalMember): readon
   const text = options.initialCluster?.join(',');
   const expect = options.bootstrapExpect ?? (own.discovered.length > 0 ? own.discovered.length : undefined);
   if (options.discoverySrv !== undefined) {
-    if (options.join !== undefined || text !== undefined) {
-      throw ConfigError.forFlag('discovery-srv', 'goes without --join and --initial-cluster');
-    }
+    if (options.join !== undefined) throw conflictError('discovery-srv', 'join');
+    if (text !== undefined) throw conflictError('discovery-srv', 'initial-cluster');
     // The start looks the records up.
     if (own.discovered.length === 0) return [];
   }
   if (text !== undefined && own.join.length > 0) {
-    throw ConfigError.forFlag(
-      'join',
-      'goes without --initial-cluster; a machine that joins gets the members from the cluster',
-    );
+    throw conflictError('join', 'initial-cluster', {
+      reason: 'a joining machine gets the member list from the cluster',
+    });
   }
   if (expect !== undefined && !isDnsBootstrap(options)) return expectedMembers(expect, own);
   if (own.join.length > 0) return [];

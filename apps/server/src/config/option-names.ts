@@ -1,4 +1,7 @@
-/** Messages are written with the names of flags. A program that gave options gets them with the names of those. */
+/**
+ * Renders messages for a program that passed options: `--data-dir` becomes `dataDir`. This only affects the display.
+ * `code` and `option` are never derived from the text.
+ */
 import { ConfigError } from '@understudy/data-dir';
 import { optionNameOf } from './flags/flag.js';
 import { flagOf } from './flags/flag-names.js';

@@ -9,6 +9,7 @@ import { ConfigError } from '@understudy/data-dir';
 import { withHost } from '../net/address-kinds.js';
 import { systemNames } from '../net/dns/names.js';
 import { withDefaults } from './defaults.js';
+import { CombinationError, conflictError } from './flag-errors.js';
 import { CLIENT_PORT, PEER_PORT } from './flags/member-flags.js';
 import type { ServerOptions } from './server-options.js';
 import { urlsOf } from './url-flags.js';
@@ -45,15 +46,19 @@ export function podOptions(
   given: ServerOptions,
   readFacts: () => PodFacts = systemFacts,
 ): { readonly options: ServerOptions; readonly statefulSet: StatefulSetConfig | null } {
+  if (given.statefulset !== true) {
+    refusePodFlags(given);
+    return { options: given, statefulSet: null };
+  }
   refuseConflicts(given);
-  if (given.statefulset !== true) return { options: given, statefulSet: null };
   const facts = readFacts();
   const pod = given.name ?? facts.hostname.replace(/\..*/, '');
   const [, name, ordinal] = POD_NAME.exec(pod) ?? [];
   if (name === undefined) {
     const source = given.name === undefined ? 'the host name' : '--name';
-    throw ConfigError.forFlag(
+    throw new CombinationError(
       'statefulset',
+      ['name'],
       `${source} is ${JSON.stringify(pod)}, but a pod of a StatefulSet is called SET-ORDINAL`,
     );
   }
@@ -99,30 +104,33 @@ export function ordinalIn({ name, peerUrl }: StatefulSetConfig, url: string): nu
 }
 
 function refuseConflicts(given: ServerOptions): void {
-  const isPod = given.statefulset === true;
-  const conflicts = isPod
-    ? {
-        '--join': given.join,
-        '--bootstrap': given.bootstrap,
-        '--bootstrap-expect': given.bootstrapExpect,
-        '--initial-cluster': given.initialCluster,
-        '--initial-advertise-peer-urls': given.initialAdvertisePeerUrls,
-        '--discovery-srv': given.discoverySrv,
-        '--discovery-token': given.discoveryToken,
-        '--initial-cluster-state=existing': given.initialClusterState === 'existing',
-        '--role=standby-only': given.role === 'standby-only',
-        '--on-removal=exit': given.onRemoval === 'exit',
-      }
-    : {
-        '--statefulset-domain': given.statefulsetDomain,
-        '--statefulset-voters': given.statefulsetVoters,
-        '--statefulset-account-dir': given.statefulsetAccountDir,
-      };
-  const [flag] = Object.entries(conflicts).find(([, value]) => value !== undefined && value !== false) ?? [];
-  if (flag === undefined) return;
-  throw new ConfigError(
-    isPod ? `--statefulset: goes without ${flag}; the StatefulSet decides that` : `${flag}: needs --statefulset`,
-  );
+  const conflicts: readonly (readonly [flag: string, actual: unknown, onlyValue?: string])[] = [
+    ['join', given.join],
+    ['bootstrap', given.bootstrap],
+    ['bootstrap-expect', given.bootstrapExpect],
+    ['initial-cluster', given.initialCluster],
+    ['initial-advertise-peer-urls', given.initialAdvertisePeerUrls],
+    ['discovery-srv', given.discoverySrv],
+    ['discovery-token', given.discoveryToken],
+    ['initial-cluster-state', given.initialClusterState, 'existing'],
+    ['role', given.role, 'standby-only'],
+    ['on-removal', given.onRemoval, 'exit'],
+  ];
+  for (const [flag, actual, value] of conflicts) {
+    const isConflict = value === undefined ? actual !== undefined && actual !== false : actual === value;
+    if (isConflict) throw conflictError('statefulset', flag, { value, reason: 'the StatefulSet decides that' });
+  }
+}
+
+function refusePodFlags(given: ServerOptions): void {
+  const values = {
+    'statefulset-domain': given.statefulsetDomain,
+    'statefulset-voters': given.statefulsetVoters,
+    'statefulset-account-dir': given.statefulsetAccountDir,
+  };
+  for (const [flag, value] of Object.entries(values)) {
+    if (value !== undefined) throw ConfigError.forFlag(flag, 'needs --statefulset');
+  }
 }
 
 /** POD.SERVICE.NAMESPACE.svc.CLUSTER-DOMAIN */

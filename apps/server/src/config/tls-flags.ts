@@ -4,6 +4,7 @@ import { ConfigError } from '@understudy/data-dir';
 import type { TlsFiles } from '@understudy/rpc-server';
 import { cipherSuites } from './cipher-suites.js';
 import type { FilledOptions, Warn } from './defaults.js';
+import { CombinationError, conflictError, requireTogether } from './flag-errors.js';
 
 /** The folder of the data directory for certificates that the server makes itself. */
 export const CERTIFICATES = 'fixtures';
@@ -59,10 +60,8 @@ export function tlsFiles(
   const { cert: certFile, key: keyFile } = given;
   // As in etcd, a certificate that is given counts.
   const isAuto = certFile === '' && keyFile === '' && given.auto;
-  if ((certFile === '') !== (keyFile === '')) throw new ConfigError(`--${names.cert} and --${names.key} go together`);
-  if ((given.dialCert === '') !== (given.dialKey === '')) {
-    throw new ConfigError(`--${names.dialCert} and --${names.dialKey} go together`);
-  }
+  requireTogether({ [names.cert]: certFile, [names.key]: keyFile });
+  requireTogether({ [names.dialCert]: given.dialCert, [names.dialKey]: given.dialKey });
   for (const [flag, list] of Object.entries(urls)) {
     const secure = list.find((url) => url.startsWith('https:') || url.startsWith('unixs:'));
     if (secure !== undefined && certFile === '' && !isAuto) {
@@ -106,19 +105,18 @@ function whyUnchecked(given: Given, side: Side, isAuto: boolean): string | null 
 /** As in etcd, the flags have no effect if `unchecked` gives a reason. Unlike there, the log says so. */
 function checksOf(given: Given, side: Side, unchecked: string | null, warn: Warn): Checks {
   const names = NAMES[side];
-  const flagsAmong = (...keys: (keyof Given)[]): string[] =>
-    keys.filter((key) => given[key]).map((key) => `--${names[key]}`);
+  const flagsAmong = (...keys: (keyof Given)[]): string[] => keys.filter((key) => given[key]).map((key) => names[key]);
   const asking = flagsAmong('auth', 'commonNames', 'hosts');
   if (unchecked !== null) {
-    const idle = [...asking, ...flagsAmong('ca', 'crl')];
+    const idle = [...asking, ...flagsAmong('ca', 'crl')].map((flag) => `--${flag}`);
     if (idle.length > 0) warn(`${idle.join(', ')}: ${unchecked}, so anybody may connect`);
     return { trustedCaFile: '', clientCertAuth: false, crlFile: '', allowedCommonNames: [], allowedHosts: [] };
   }
-  if (asking.length > 0 && given.ca === '') {
-    throw new ConfigError(`${asking[0]}: needs --${names.ca}; to trust every public authority would be unsafe`);
+  if (asking[0] !== undefined && given.ca === '') {
+    throw ConfigError.forFlag(asking[0], `needs --${names.ca}; to trust every public authority would be unsafe`);
   }
   if (given.commonNames !== undefined && given.hosts !== undefined) {
-    throw ConfigError.forFlag(names.commonNames, `goes without --${names.hosts}`);
+    throw conflictError(names.commonNames, names.hosts);
   }
   if (given.crl !== '' && given.ca === '') {
     warn(`--${names.crl}: without --${names.ca} nobody has to show a certificate, so anybody may connect`);
@@ -135,7 +133,8 @@ function versions({
   tlsMinVersion: min,
   tlsMaxVersion: max,
 }: FilledOptions): Pick<TlsFiles, 'minVersion' | 'maxVersion'> {
-  if (min > max) throw ConfigError.forFlag('tls-min-version', `${min} is above --tls-max-version, ${max}`);
+  if (min > max)
+    throw new CombinationError('tls-min-version', ['tls-max-version'], `${min} is above --tls-max-version, ${max}`);
   return { minVersion: VERSIONS[min], maxVersion: VERSIONS[max] };
 }
 

@@ -4,7 +4,7 @@
  */
 import { lstat, unlink } from 'node:fs/promises';
 import { connect, type Server } from 'node:net';
-import { PortError } from '../tls/port-error.js';
+import { flagError } from '../tls/port-error.js';
 import type { DescriptorReserve } from './descriptor-reserve.js';
 import { covers, type ListenAddress, listenAddresses, widestFirst } from './listen-addresses.js';
 
@@ -55,7 +55,7 @@ export async function bindUrls(
       const failure = error as NodeJS.ErrnoException;
       const detail = `cannot listen on ${url}: ${explain(failure)}`;
       const code = failure.code === 'EADDRINUSE' ? 'in-use' : 'invalid';
-      throw new PortError(`--${flag}: ${detail}`, { code, option: flag, detail });
+      throw flagError(flag, detail, code);
     }
   }
   const servers = open.map(({ server }) => server);

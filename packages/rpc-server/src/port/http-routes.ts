@@ -50,7 +50,10 @@ export class HttpRoutes {
     this.#routes = Object.entries(routes).sort(([a], [b]) => b.length - a.length);
     this.#maxBodyBytes = maxBodyBytes;
     for (const [path, route] of this.#routes) {
-      const refused = (why: string): PortError => new PortError(`routes: ${JSON.stringify(path)} ${why}`);
+      const refused = (why: string): PortError => {
+        const detail = `${JSON.stringify(path)} ${why}`;
+        return new PortError(`routes: ${detail}`, { option: 'routes', detail });
+      };
       if (!ROUTE_PATH.test(path)) throw refused('is not a path such as "/console", without a slash at its end');
       if (OWN_PATH.test(path)) throw refused('is a path that the server answers itself');
       if (typeof route !== 'function') throw refused('needs a function');

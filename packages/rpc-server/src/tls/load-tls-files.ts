@@ -5,7 +5,7 @@
 import type { X509Certificate } from 'node:crypto';
 import type { SecureVersion } from 'node:tls';
 import { readCertificates, readKeyPair, type TextFileError } from '@understudy/text-files';
-import { PortError } from './port-error.js';
+import { flagError } from './port-error.js';
 import type { SelfSigned } from './self-signed.js';
 
 export interface TlsFiles {
@@ -96,7 +96,7 @@ export function loadTlsFiles(files: TlsFiles, prefix: '' | 'peer-'): LoadedTls {
       'peer-trusted-ca-file': files.dialCaFile,
     };
     const [name = 'cert-file'] = Object.entries({ ...flags, ...others }).find(([, one]) => one === file) ?? [];
-    throw new PortError(`${flag(name)}: ${message}`);
+    throw flagError(`${prefix}${name}`, message);
   }
 }
 

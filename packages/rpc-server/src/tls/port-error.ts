@@ -15,3 +15,8 @@ export class PortError extends Error {
     this.detail = options?.detail;
   }
 }
+
+/** `flag` is a name without the leading dashes. */
+export function flagError(flag: string, detail: string, code = 'invalid'): PortError {
+  return new PortError(`--${flag}: ${detail}`, { code, option: flag, detail });
+}

@@ -20,7 +20,7 @@ import { commonNameOf, isForHost } from './certificate-names.js';
 import { ChangingFiles } from './changing-files.js';
 import { logFailedHandshakes } from './handshake-log.js';
 import { type LoadedTls, loadTlsFiles, type TlsFiles } from './load-tls-files.js';
-import { PortError } from './port-error.js';
+import { flagError } from './port-error.js';
 import { RefusalLog } from './refusal-log.js';
 import { type RevocationList, readRevocationLists } from './revocation-list.js';
 import { ensureSelfSigned } from './self-signed.js';
@@ -69,7 +69,7 @@ export class TlsCertificates {
     const { certFile, keyFile, selfSigned } = files;
     if (selfSigned !== undefined) {
       const made = await ensureSelfSigned(certFile, keyFile, selfSigned).catch((error: Error) => {
-        throw new PortError(`--${prefix}auto-tls: ${error.message}`);
+        throw flagError(`${prefix}auto-tls`, error.message);
       });
       if (made) logger.info({ file: certFile }, 'generated a self-signed certificate');
     }
@@ -197,7 +197,7 @@ export class TlsCertificates {
     try {
       return file === '' ? [] : readRevocationLists(file);
     } catch (error) {
-      throw new PortError(`--${this.#prefix || 'client-'}crl-file: ${(error as Error).message}`);
+      throw flagError(`${this.#prefix || 'client-'}crl-file`, (error as Error).message);
     }
   }
 

@@ -1,6 +1,8 @@
 /** A row of the flag table. Parsing, validation, defaults, help, types and docs/flags.md are all derived from it. */
+
+import { ConfigError } from '@understudy/data-dir';
 import { formatDuration, parseDuration } from '@understudy/membership';
-import { InvalidArgumentError, Option } from 'commander';
+import { Option } from 'commander';
 
 /**
  * A `count` is not negative. A `duration` must have a unit, as in etcd; a number without one is taken by `milliseconds`,
@@ -96,30 +98,36 @@ export function commanderOptionOf(flag: Flag): Option {
   const value = flag.kind === 'boolean' ? `[${flag.value}]` : `<${flag.value}>`;
   const fallback = flag.default;
   const shown = fallback === undefined ? helpOf(flag) : `${helpOf(flag)} (default: ${formatValue(flag, fallback)})`;
-  const option = new Option(`--${flag.name} ${value}`, shown).argParser((text: string) => parseValue(flag, text));
+  const option = new Option(`--${flag.name} ${value}`, shown).argParser((text: string) => parseArgument(flag, text));
   return flag.kind === 'boolean' ? option.preset('true') : option;
 }
 
-/** @throws InvalidArgumentError; its text does not have the name of the flag */
+/** Parses a value from the command line or the environment, in which Node replaces invalid UTF-8. Throws ConfigError. */
+export function parseArgument(flag: Flag, text: string): FlagValue {
+  if (text.includes('\ufffd')) throw ConfigError.forFlag(flag.name, `"${text}" is not UTF-8`);
+  return parseValue(flag, text);
+}
+
+/** Throws ConfigError. */
 export function parseValue(flag: Flag, text: string): FlagValue {
   switch (flag.kind) {
     case 'boolean': {
       const value = parseBoolean(text);
-      if (value === null) throw new InvalidArgumentError(`"${text}" is neither true nor false`);
+      if (value === null) throw ConfigError.forFlag(flag.name, `"${text}" is neither true nor false`);
       return value;
     }
     case 'count':
     case 'integer': {
       const value = parseInteger(text);
       if (value !== null && (value >= 0 || flag.kind === 'integer')) return value;
-      throw new InvalidArgumentError(`"${text}" is ${value === null ? 'not a whole number' : 'negative'}`);
+      throw ConfigError.forFlag(flag.name, `"${text}" is ${value === null ? 'not a whole number' : 'negative'}`);
     }
     case 'milliseconds':
     case 'duration': {
       const bare = parseInteger(text);
       const ms = bare === 0 || (bare !== null && flag.kind === 'milliseconds') ? bare : parseDuration(text);
       if (ms === undefined || ms < 0)
-        throw new InvalidArgumentError(`"${text}" is not a duration; write 500ms, 5s or 30m`);
+        throw ConfigError.forFlag(flag.name, `"${text}" is not a duration; write 500ms, 5s or 30m`);
       return ms;
     }
     default:

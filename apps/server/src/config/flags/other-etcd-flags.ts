@@ -3,6 +3,7 @@
  * anyway, its default in etcd among them, and the reason why any other is refused. Both tables together name every flag
  * of etcd.
  */
+import { ConfigError } from '@understudy/data-dir';
 import { parseDurationMs } from '../duration.js';
 import { parseBoolean } from './flag.js';
 
@@ -154,6 +155,13 @@ export const OTHER_ETCD_FLAGS: readonly OtherEtcdFlag[] = [
 export function refusalOf(flag: OtherEtcdFlag, value: string): string | null {
   if (flag.accepted === 'any' || value === '' || flag.accepted.some((one) => isSame(one, value))) return null;
   return `--${flag.name}: ${flag.refusal}`;
+}
+
+/** Throws one ConfigError with the messages of all refused flags, if there are any. Its `option` is the first flag. */
+export function throwIfRefused(messages: ReadonlyMap<OtherEtcdFlag, string>): void {
+  const [first] = messages.keys();
+  if (first === undefined) return;
+  throw new ConfigError([...messages.values()].join('; '), { option: first.name, detail: first.refusal });
 }
 
 /** Whether etcd takes both for one value: `1` for `true`, `1000ms` for `1s`. */
