@@ -40,7 +40,7 @@ async function serve({ onStopSignal, onStarted }: Launcher): Promise<number> {
   await refuseForgottenData(parsed.etcdVariables, config);
   const logger = createLogger(config.name, config.logLevel, config.logFormat, config.logOutputs);
   if (parsed.unknownVariables.length > 0) {
-    logger.warn({ variables: parsed.unknownVariables }, 'environment variables that belong to no flag');
+    logger.warn({ variables: parsed.unknownVariables }, 'unrecognized environment variables');
   }
   if (parsed.etcdVariables.length > 0) {
     logger.info({ variables: parsed.etcdVariables }, "flags were set by etcd's environment variables");
@@ -49,14 +49,14 @@ async function serve({ onStopSignal, onStarted }: Launcher): Promise<number> {
   void addressWarnings(config).then((warnings) => {
     for (const { code, text } of warnings) logger.warn({ code }, text);
   });
-  // The process still ends; this puts the reason in the log.
+  // The process still exits; this puts the reason in the log.
   process.on('uncaughtExceptionMonitor', (error) => {
     // Node prints it too.
     if (error instanceof Error) Reflect.set(error, 'stack', withSourceLines(error.stack ?? ''));
-    logger.fatal({ err: error }, 'an error that was not handled');
+    logger.fatal({ err: error }, 'uncaught exception');
   });
   onStopSignal((signal) => {
-    logger.info({ signal }, 'stopping within the start');
+    logger.info({ signal }, 'stopping during startup');
     process.exit(0);
   });
   const server = await startServer({ logger }, config);

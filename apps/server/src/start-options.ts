@@ -22,7 +22,7 @@ export interface StartOptions extends ServerOptions {
   /** Gets the lines of `logLevel` and above. Default: a logger with `logFormat` and `logOutputs`. */
   readonly logger?: ServerLogger;
   /**
-   * More paths for the client port, each with the paths beneath it. They are served in every mode, and need no user.
+   * More paths for the client port, each with the paths beneath it. They are served in every mode, without authentication.
    * A body may have up to `maxRequestBytes`.
    */
   readonly routes?: Readonly<Record<string, HttpRoute>>;
@@ -68,7 +68,8 @@ function isRecord(value: unknown): boolean {
 function checkLogger(logger: ServerLogger | null, { logFormat, logOutputs }: ServerOptions): void {
   const missing = LEVELS.find((level) => typeof logger?.[level] !== 'function');
   if (missing !== undefined) throw invalidOption('logger', `has no method ${missing}`);
-  if ((logFormat ?? logOutputs) !== undefined) throw invalidOption('logger', 'goes without logFormat and logOutputs');
+  if ((logFormat ?? logOutputs) !== undefined)
+    throw invalidOption('logger', 'cannot be combined with logFormat or logOutputs');
 }
 
 /** Hands the lines to `target` as they are, before pino would turn them into text. */

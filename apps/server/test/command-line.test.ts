@@ -66,7 +66,7 @@ describe('command line', () => {
     [
       'one port for http and https',
       ['--listen-client-urls=https://a:1,http://a:1'],
-      /--listen-client-urls: http:\/\/a:1 and https need ports of their own/,
+      /--listen-client-urls: http:\/\/a:1 and https need separate ports/,
     ],
     ['a URL with a path', ['--listen-client-urls=http://a:1/x'], /must not have a path/],
     [
@@ -113,7 +113,7 @@ describe('command line', () => {
       ['--role=standby-only', '--bootstrap-expect=1', '--join=http://a:1', '--listen-peer-urls=http://a:1'],
       /--role: .*become voters/,
     ],
-    ['a standby for no cluster', ['--role=standby-only'], /--role: .*give it --join/],
+    ['a standby for no cluster', ['--role=standby-only'], /--role: .*requires --join/],
     [
       'a setting that the policy does not have',
       ['--policy=actveSize=3'],
@@ -230,7 +230,7 @@ describe("etcd's flags", () => {
     for (const [text, error] of [
       ['Telepathy=true', /"Telepathy" is not one of AllAlpha, /],
       ['InitialCorruptCheck', /"InitialCorruptCheck" is neither InitialCorruptCheck=true nor /],
-      ['PriorityRequest=true', /PriorityRequest=true: no request is served before others/],
+      ['PriorityRequest=true', /PriorityRequest=true: request priorities are not supported/],
     ] as const) {
       expect(() => configOf([`--feature-gates=${text}`])).toThrow(error);
     }
@@ -331,10 +331,10 @@ describe('a configuration file', () => {
   });
 
   it.each([
-    ['no-such-flag: 1', /no flag is called "no-such-flag"/],
+    ['no-such-flag: 1', /unknown flag "no-such-flag"/],
     ['heartbeat-interval: soon', /heartbeat-interval: "soon" is not a duration/],
     ['wal-dir: /x', /--wal-dir/],
-    ['- a', /must have names of flags as keys/],
+    ['- a', /must have flag names as keys/],
     ['name: {a: b}', /name must be a value/],
     ['a: [', /is not YAML: line 1/],
     ['name: &a [*a]', /name must be a value or a list of values/],
@@ -394,7 +394,7 @@ describe('a configuration file', () => {
     expect(() => configOf([written('#'.repeat(256 * 1024 + 1))])).toThrow('has more than 262144 bytes');
     const keys = Array.from({ length: 25_000 }, (_, at) => `k${at}: 1\n`).join('');
     const before = process.cpuUsage();
-    expect(() => configOf([written(keys)])).toThrow('no flag is called "k0"');
+    expect(() => configOf([written(keys)])).toThrow('unknown flag "k0"');
     // Comparing every key with every other takes a minute.
     expect(process.cpuUsage(before).user).toBeLessThan(10_000_000);
   });

@@ -141,7 +141,7 @@ it.skipIf(lacks('openssl'))('flags of TLS switch it on, and a certificate is a u
     '--discovery-user=root:x',
     ...tls,
   );
-  await expect(inPlainText).rejects.toThrow('the password would go out in plain text');
+  await expect(inPlainText).rejects.toThrow('the password would be sent in plain text');
   const server = await start('d7', 't-5', peerPort, `--discovery-endpoints=127.0.0.1:${port}`, ...tls);
   await waitUntil('it is the member', async () => (await memberNames(server)).join() === 'd7');
 });

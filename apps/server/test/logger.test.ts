@@ -75,6 +75,6 @@ describe('the log', () => {
       logLevel: 'fatal',
     });
     expect(configOf('--log-outputs=systemd/journal,stdout,/a/b').logOutputs).toEqual(['stderr', 'stdout', '/a/b']);
-    expect(() => configOf('--log-outputs=default,stdout')).toThrow(/"default" goes without others/);
+    expect(() => configOf('--log-outputs=default,stdout')).toThrow(/"default" cannot be combined with other outputs/);
   });
 });

@@ -83,7 +83,7 @@ describe('a published URL', () => {
     ['--advertise-client-urls=http://unknown:2379', /but listens at http:\/\/localhost:2379/],
     ['--advertise-client-urls=http://localhost:4001', /but listens at http:\/\/localhost:2379/],
     [`${peer('http://192.0.2.1:2380')} --initial-advertise-peer-urls=http://other:2380`, /but listens at/],
-    [`${peer('http://0.0.0.0:2380')} --initial-advertise-peer-urls=http://192.0.2.9:2380`, /no address of its own/],
+    [`${peer('http://0.0.0.0:2380')} --initial-advertise-peer-urls=http://192.0.2.9:2380`, /not one of its addresses/],
     [peer('http://debian:2380'), /that name means 127\.0\.1\.1.*--listen-peer-urls to http:\/\/0\.0\.0\.0:2380/],
   ])('is warned of with %j', async (line, warning) => {
     expect(await warningsOf(line)).toEqual([expect.stringMatching(warning)]);

@@ -64,8 +64,8 @@ describe('options', () => {
   });
 
   it.each<[object, string]>([
-    [{ datadir: 'x' }, 'no option is called "datadir"; did you mean dataDir?'],
-    [{ 'election-timeout': 900 }, 'no option is called "election-timeout"; did you mean electionTimeoutMs?'],
+    [{ datadir: 'x' }, 'unknown option "datadir"; did you mean dataDir?'],
+    [{ 'election-timeout': 900 }, 'unknown option "election-timeout"; did you mean electionTimeoutMs?'],
     [{ name: 7 }, 'name: 7 is not a string'],
     [{ name: 'a, --data-dir' }, 'name: "a, --data-dir" must have no comma'],
     [{ join: 'http://127.0.0.1:1' }, 'join: "http://127.0.0.1:1" is not an array'],
@@ -81,7 +81,7 @@ describe('options', () => {
     [{ certFile: 'a.pem' }, 'certFile: requires keyFile'],
     [{ policy: { failoverAfter: 3000 } }, 'policy: "failoverAfter" is not one of'],
     [{ logger: { info() {} } }, 'logger: has no method debug'],
-    [{ logger: console, logFormat: 'json' }, 'logger: goes without logFormat'],
+    [{ logger: console, logFormat: 'json' }, 'logger: cannot be combined with logFormat'],
     [{ routes: new Map() }, 'routes: must be an object'],
     [{ routes: { '/console/': () => ({}) } }, 'routes: "/console/" is not a path'],
     [{ routes: { '/understudy': () => ({}) } }, 'routes: "/understudy" is a path that the server answers itself'],

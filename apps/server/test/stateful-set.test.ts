@@ -63,7 +63,7 @@ describe('the options of a pod', () => {
   it.each<[ServerOptions, Partial<PodFacts>, RegExp]>([
     [{}, { hostname: 'laptop' }, /the host name is "laptop", but a pod/],
     [{ name: 'db-01' }, {}, /--name is "db-01"/],
-    [{}, { hosts: new Map() }, /no full name for db-0/],
+    [{}, { hosts: new Map() }, /no fully qualified name for db-0/],
     [{}, { env: {} }, /KUBERNETES_SERVICE_HOST/],
     [{ statefulsetDomain: 'a/b' }, {}, /"a\/b" is not a domain/],
     [{ statefulsetVoters: 4 }, {}, /odd number/],

@@ -186,14 +186,14 @@ describe.skipIf(lacks('openssl'))('over TLS', { timeout: 60_000 }, () => {
   });
 
   it.each([
-    [['--listen-client-urls=https://127.0.0.1:1'], /asks for TLS; give --cert-file and --key-file/],
-    [['--listen-peer-urls=https://127.0.0.1:1'], /give --peer-cert-file and --peer-key-file/],
+    [['--listen-client-urls=https://127.0.0.1:1'], /requires TLS; set --cert-file and --key-file/],
+    [['--listen-peer-urls=https://127.0.0.1:1'], /set --peer-cert-file and --peer-key-file/],
     [['--cert-file=x'], /--cert-file: requires --key-file/],
     [['--cert-file=/none', '--key-file=/none'], /--cert-file: \/none: no such file/],
     [['--cert-file=c', '--key-file=k', '--client-cert-auth'], /needs --trusted-ca-file; .* unsafe/],
 
     [['--tls-min-version=TLS1.1', '--cert-file=x', '--key-file=y'], /"TLS1.1" is not one of TLS1.2, TLS1.3/],
-    [['--cert-file=x', '--key-file=y', '--cipher-suites=ROT13'], /--cipher-suites: "ROT13" is not known/],
+    [['--cert-file=x', '--key-file=y', '--cipher-suites=ROT13'], /--cipher-suites: "ROT13" is not a known/],
   ])('a start with %j says what is wrong', async (flags, text) => {
     const [port] = (await freePorts(1)) as [number];
     const listen = [`--listen-peer-urls=http://127.0.0.1:${port}`, '--listen-client-urls=http://127.0.0.1:1'];

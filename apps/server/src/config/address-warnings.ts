@@ -2,7 +2,6 @@
  * Finds published URLs that other machines cannot use. They are not refused, since a proxy or a translated address can
  * make almost any of them right.
  */
-
 import { isIP, isIPv6 } from 'node:net';
 import { hostOf, isLocalOnly, isLoopback, isOfThisMachine, isWildcard, withHost } from '../net/address-kinds.js';
 import { systemNames } from '../net/dns/names.js';
@@ -25,7 +24,7 @@ interface Port {
   readonly advertised: readonly string[];
 }
 
-/** One line for each such URL, with the flag that mends it. Never rejects. */
+/** One line for each such URL, with the flag that fixes it. Never rejects. */
 export async function addressWarnings(config: Config, resolve: Resolver = systemResolver): Promise<AddressWarning[]> {
   const ports: Port[] = [
     {
@@ -69,13 +68,13 @@ async function warningOf(
   const local = `which other machines, such as ${hostOf(remote ?? '')}, cannot reach`;
   if (isLocalOnly(url) && remote !== undefined) return `${publishes}, ${local}; give ${listenFlag} a network address`;
   if (hostOf(url) === '') return null;
-  const elsewhere = `${publishes}, but listens at ${listened.join(',')}; unless something passes connections on, correct ${listenFlag} or ${advertiseFlag}`;
+  const elsewhere = `${publishes}, but listens at ${listened.join(',')}; unless a proxy forwards connections, correct ${listenFlag} or ${advertiseFlag}`;
   const atPort = listened.filter((each) => withHost(each, '') === withHost(url, ''));
   if (atPort.length === 0) return elsewhere;
   if (atPort.some(isWildcard)) {
     // A name may be that of a balancer, or exist only once this machine is ready.
     if (isIP(hostOf(url)) === 0 || isOfThisMachine(url)) return null;
-    return `${publishes}, which is no address of its own; unless the address is translated, ${giveAddress}`;
+    return `${publishes}, which is not one of its addresses; unless the address is translated, ${giveAddress}`;
   }
   const bound = (await Promise.all(atPort.map((each) => byAddress(each, resolve)))).flat();
   const dialled = await byAddress(url, resolve);

@@ -47,7 +47,7 @@ export function parseAuthToken(text: string, warn?: (text: string) => void): Jwt
   const ttl = given.get('ttl') || '5m';
   const ttlMs = parseDurationMs(ttl, 1000);
   if (ttlMs === null || ttlMs < 1000)
-    throw ConfigError.forFlag('auth-token', `ttl "${ttl}" is no duration of at least 1s`);
+    throw ConfigError.forFlag('auth-token', `ttl "${ttl}" is not a duration of at least 1s`);
   return { method, publicKey: key(given, 'pub-key'), privateKey: key(given, 'priv-key'), ttlMs };
 }
 

@@ -8,11 +8,11 @@ import type { ServerOptions } from './server-options.js';
 import { urlsOf } from './url-flags.js';
 
 export interface BootstrapConfig {
-  /** `--bootstrap-expect`: so many machines must be there, and become voters. Undefined: one is enough. */
+  /** `--bootstrap-expect`: the number of initial voters to wait for. Undefined: one is enough. */
   readonly expect: number | undefined;
 }
 
-/** The initial voters of a cluster that has at least so many machines. */
+/** The number of initial voters, if there are enough machines. */
 export const INITIAL_VOTERS = 3;
 
 const MAX_EXPECTED = 9;
@@ -41,13 +41,13 @@ export function bootstrapPolicy({ bootstrap, bootstrapExpect = 0 }: ServerOption
 export function bootstrapFlags(options: ServerOptions, advertisePeerUrls: readonly string[]): BootstrapConfig | null {
   if (!isDnsBootstrap(options)) return null;
   if (options.join === undefined) {
-    throw ConfigError.forFlag('bootstrap', 'needs --join, with a name or a list that leads to all machines');
+    throw ConfigError.forFlag('bootstrap', 'needs --join, with a name or a list that resolves to all machines');
   }
   if (options.initialClusterState === 'existing') {
     throw conflictError('bootstrap', 'initial-cluster-state', { value: 'existing' });
   }
   const expect = options.bootstrapExpect === undefined ? undefined : checkedExpect(options.bootstrapExpect);
   if (options.role === 'standby-only') return null;
-  if (advertisePeerUrls.length > 1) throw ConfigError.forFlag('bootstrap', 'needs one peer URL a machine');
+  if (advertisePeerUrls.length > 1) throw ConfigError.forFlag('bootstrap', 'needs exactly one peer URL per machine');
   return { expect };
 }

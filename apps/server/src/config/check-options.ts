@@ -15,7 +15,7 @@ export function checkOptions(options: object): ServerOptions {
     const flag = FLAG_BY_OPTION.get(name);
     if (flag === undefined) throw new ConfigError(unknownOption(name));
     if (value === undefined || (value === '' && flag.kind === 'text')) continue;
-    const fault = faultOf(flag, value);
+    const fault = whyInvalid(flag, value);
     if (fault !== null) throw ConfigError.forFlag(flag.name, fault);
     if (!Array.isArray(value)) given[name] = value;
     else if (value.length > 0) given[name] = [...value];
@@ -24,9 +24,9 @@ export function checkOptions(options: object): ServerOptions {
 }
 
 /** Null if the flag takes the value. */
-function faultOf(flag: Flag, value: unknown): string | null {
+function whyInvalid(flag: Flag, value: unknown): string | null {
   const { kind, choices, range = [kind === 'integer' ? -Infinity : 0, Infinity] } = flag;
-  const unless = (isRight: boolean, what: string): string | null => (isRight ? null : `${shown(value)} is not ${what}`);
+  const unless = (isValid: boolean, what: string): string | null => (isValid ? null : `${shown(value)} is not ${what}`);
   switch (kind) {
     case 'text':
       if (choices === undefined) return unless(typeof value === 'string', 'a string');
@@ -62,5 +62,5 @@ function shown(value: unknown): string {
 function unknownOption(name: string): string {
   const plain = name.toLowerCase().replace(/[-_]/g, '');
   const near = [...FLAG_BY_OPTION.keys()].find((known) => plain !== '' && known.toLowerCase().startsWith(plain));
-  return `no option is called ${shown(name)}${near === undefined ? '' : `; did you mean ${near}?`}`;
+  return `unknown option ${shown(name)}${near === undefined ? '' : `; did you mean ${near}?`}`;
 }

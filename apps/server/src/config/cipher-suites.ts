@@ -12,7 +12,9 @@ export function cipherSuites(names: readonly string[] = []): string {
   const suites = names.map((given) => {
     const suite = openSslName(given);
     if (known.has(suite.toUpperCase())) return suite;
-    const why = BROKEN.test(given) ? 'is unsafe, since its cipher is broken; leave it out' : 'is not known here';
+    const why = BROKEN.test(given)
+      ? 'is unsafe, since its cipher is broken; leave it out'
+      : 'is not a known cipher suite';
     throw ConfigError.forFlag('cipher-suites', `"${given}" ${why}`);
   });
   return suites.join(':');

@@ -2,7 +2,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { ConfigError } from '@understudy/data-dir';
 
-/** Whoever sees one proof can try secrets against it at leisure. */
+/** A captured proof allows an offline brute-force attack, so the secret must be long. */
 const MIN_BYTES = 16;
 const MAX_BYTES = 4096;
 

@@ -4,7 +4,7 @@
  */
 import { ConfigError } from '@understudy/data-dir';
 import { Command, CommanderError, Option } from 'commander';
-import { asFlags, explainMistake } from './command-words.js';
+import { asFlags, usageMessage } from './command-words.js';
 import { addFromFile } from './config-file.js';
 import { addFromEnvironment, type Environment } from './environment.js';
 import { commanderOptionOf, type FlagValue } from './flags/flag.js';
@@ -75,7 +75,7 @@ function parseArguments(argv: readonly string[], version: string): Map<string, F
     for (const flag of flags) command.addOption(commanderOptionOf(flag).helpGroup(`${heading}:`));
   }
   for (const { name } of OTHER_ETCD_FLAGS) command.addOption(new Option(`--${name} [value]`).preset('true').hideHelp());
-  const words = asFlags(argv).map(asNamedHere);
+  const words = asFlags(argv).map(canonicalFlag);
   try {
     command.parse(words, { from: 'user' });
   } catch (error) {
@@ -85,7 +85,7 @@ function parseArguments(argv: readonly string[], version: string): Map<string, F
       // A flag takes any following word as its value, so only the last word can lack one.
       throw ConfigError.forFlag((words.at(-1) as string).slice('--'.length), 'requires a value');
     }
-    throw new ConfigError(explainMistake(error, command.args));
+    throw new ConfigError(usageMessage(error, command.args));
   }
   const options = command.opts<Record<string, FlagValue>>();
   const parsed = (name: string): FlagValue | undefined => options[new Option(`--${name}`).attributeName()];
@@ -107,7 +107,7 @@ function parseArguments(argv: readonly string[], version: string): Map<string, F
 }
 
 /** Accepts flags with one dash, as Go programs do, and the names that other versions of etcd use. */
-function asNamedHere(word: string): string {
+function canonicalFlag(word: string): string {
   const [, name = '', value = ''] = /^--?([a-z][\w-]+)(=.*)?$/s.exec(word) ?? [];
   const own = ownNameOf(name);
   return own === null ? word : `--${own}${value}`;

@@ -1,8 +1,8 @@
-/** What people type at the server before they have read its help: commands, and the flags of other programs. */
+/** Subcommands, and suggestions for common command-line mistakes. */
 import { ConfigError } from '@understudy/data-dir';
 import type { CommanderError } from 'commander';
 
-/** The commands that there are, with the flag that each stands for. */
+/** The subcommands, each with its equivalent flag. */
 const COMMANDS: ReadonlyMap<string, string> = new Map([
   ['help', '--help'],
   ['version', '--version'],
@@ -28,16 +28,16 @@ const GUESSES: readonly (readonly [names: RegExp, ours: string])[] = [
 /** The arguments without a command at their beginning. Throws ConfigError for a command of etcd. */
 export function asFlags(argv: readonly string[]): readonly string[] {
   const [first = '', ...rest] = argv;
-  if (ETCD_COMMANDS.has(first)) throw new ConfigError(`${first}: is etcd's; here ${ETCD_COMMANDS.get(first)}`);
+  if (ETCD_COMMANDS.has(first)) throw new ConfigError(`${first}: is an etcd command; here ${ETCD_COMMANDS.get(first)}`);
   const flag = COMMANDS.get(first);
   if (flag !== undefined) return [flag];
   return first === 'start' ? rest : argv;
 }
 
-/** In one line. `words` are the arguments that belong to no flag. */
-export function explainMistake({ code, message }: CommanderError, [word = '']: readonly string[]): string {
+/** Returns a one-line message. `words` are the arguments that belong to no flag. */
+export function usageMessage({ code, message }: CommanderError, [word = '']: readonly string[]): string {
   if (code === 'commander.excessArguments') {
-    const others = 'commands for a running cluster are those of understudyctl';
+    const others = 'to manage a running cluster, use understudyctl';
     return `${JSON.stringify(word)} is neither a flag nor one of start, help, version; ${others}`;
   }
   const [line = '', suggestion] = message.replace(/^error: /, '').split('\n');

@@ -29,7 +29,7 @@ const PEER_TLS: Readonly<Record<string, string>> = {
 /** More words for booleans, which etcd's YAML parser accepts. */
 const YAML_BOOLEANS: Readonly<Record<string, string>> = { yes: 'true', on: 'true', no: 'false', off: 'false' };
 /** In etcd's files durations are whole nanoseconds. No duration of ours is as short as this number would be then. */
-const LEAST_NANOSECONDS = 1_000_000;
+const MIN_NANOSECONDS = 1_000_000;
 
 /** Adds the values of flags that have none yet. Returns why flags of etcd were ignored. Throws ConfigError. */
 export function addFromFile(file: string, given: Map<string, FlagValue>): readonly string[] {
@@ -43,7 +43,7 @@ export function addFromFile(file: string, given: Map<string, FlagValue>): readon
       const refusal = refusalOf(other, isDuration(other) ? withUnit(text) : text);
       if (refusal !== null) (other.harmless === true ? ignored : refused).push(refusal);
     } else if (flag === undefined) {
-      throw ConfigError.forFlag('config-file', `${file}: no flag is called ${JSON.stringify(written.slice(0, 80))}`);
+      throw ConfigError.forFlag('config-file', `${file}: unknown flag ${JSON.stringify(written.slice(0, 80))}`);
     } else if (!given.has(flag.name)) {
       try {
         given.set(flag.name, parseValue(flag, asOnCommandLine(flag, text)));
@@ -63,7 +63,7 @@ function asOnCommandLine({ kind, value }: Flag, text: string): string {
 
 function withUnit(text: string): string {
   const nanoseconds = parseInteger(text) ?? 0;
-  return nanoseconds >= LEAST_NANOSECONDS ? `${nanoseconds}ns` : text;
+  return nanoseconds >= MIN_NANOSECONDS ? `${nanoseconds}ns` : text;
 }
 
 function isDuration({ accepted }: OtherEtcdFlag): boolean {
@@ -79,7 +79,7 @@ function readConfigFile(file: string): ReadonlyMap<string, string> {
   const { content, anchored } = readYaml(file);
   if (content === null || content === undefined) return values;
   if (typeof content !== 'object' || Array.isArray(content)) {
-    throw ConfigError.forFlag('config-file', `${file} must have names of flags as keys`);
+    throw ConfigError.forFlag('config-file', `${file} must have flag names as keys`);
   }
   // A key that only holds values for `<<` or an alias may have any name.
   const isSetting = (key: string): boolean => Object.hasOwn(SECTIONS, key) || ownNameOf(key) !== null;

@@ -80,7 +80,7 @@ export function resolveOptions(given: ServerOptions, { terminal, hosts, warn }: 
   if (/[,=]|[^\S ]|^ | $/.test(name)) {
     throw ConfigError.forFlag(
       'name',
-      `${JSON.stringify(name)} must have no comma, "=", tab or line end, and no space at its ends`,
+      `${JSON.stringify(name)} must have no comma, "=", tab or newline, and no leading or trailing space`,
     );
   }
   if (electionTimeoutMs < 5 * heartbeatIntervalMs) {

@@ -17,7 +17,7 @@ import { lookUpPeers, srvFlags, whyNoPeers } from './srv-discovery.js';
 export interface DiscoveredHosts {
   /** Peer URLs found by `--discovery-srv`, in their order; they are used in place of `--join`. */
   readonly peers: readonly string[];
-  /** In the form used in URLs; null if it is not needed or cannot be found. */
+  /** This machine's address, as written in URLs; null if it is not needed or cannot be found. */
   readonly ownHost: string | null;
 }
 
@@ -35,7 +35,7 @@ export async function discoverHosts(flags: ParsedFlags): Promise<DiscoveredHosts
 }
 
 /**
- * The same for a start that must not depend on DNS. It has no peers: the server waits for those at its first start. The
+ * Like `discoverHosts`, but tolerates DNS failures. It returns no peers: the server waits for them at bootstrap. The
  * records are looked up here only if the flags leave this machine's address open.
  */
 export async function findOwnHost(options: ServerOptions): Promise<DiscoveredHosts> {

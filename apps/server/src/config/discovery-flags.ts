@@ -36,17 +36,17 @@ export function discoveryFlags(options: FilledOptions, warn: Warn): DiscoveryCon
   }
   const tls = discoveryTls(options);
   const user = discoveryUser(options);
-  // As in etcd, any flag of TLS switches it on.
+  // As in etcd, any TLS flag enables TLS.
   const wantsTls = Object.keys(tls).length > 0 || !options.discoveryInsecureTransport;
   const endpoints = given.map((text) => endpoint(text, wantsTls ? 'https' : 'http'));
   const plain = wantsTls ? endpoints.find((url) => url.startsWith('http:')) : undefined;
   if (plain !== undefined && user !== null) {
     throw ConfigError.forFlag(
       'discovery-endpoints',
-      `${plain} is unsafe: other flags ask for TLS, and the password would go out in plain text; write https://`,
+      `${plain} is unsafe: other flags ask for TLS, and the password would be sent in plain text; use https://`,
     );
   }
-  if (plain !== undefined) warn(`the flags of TLS for the discovery service, since ${plain} has no TLS`);
+  if (plain !== undefined) warn(`the TLS flags for the discovery service, since ${plain} has no TLS`);
   return { token, endpoints, requestTimeoutMs: options.discoveryRequestTimeoutMs, tls, user };
 }
 

@@ -1,5 +1,5 @@
 /**
- * Flags from environment variables: UNDERSTUDY_<NAME>, and etcd's ETCD_<NAME>, which counts if ours is not set. Both in
+ * Flags from environment variables: UNDERSTUDY_<NAME>, and etcd's ETCD_<NAME>, which applies if ours is not set. Both in
  * capitals with underscores.
  */
 import { ConfigError } from '@understudy/data-dir';
@@ -23,7 +23,7 @@ const OWN_VARIABLES: ReadonlySet<string> = new Set([
 export interface EnvironmentReport {
   /** Variables with our prefix that match no flag: misspelt, or of another version. */
   readonly unknown: readonly string[];
-  /** Those of etcd's that were used, by the name of the flag. */
+  /** The `ETCD_*` variables that were used, by flag name. */
   readonly fromEtcd: ReadonlyMap<string, string>;
   /** Why etcd's variables that have no effect here are ignored. */
   readonly ignored: readonly string[];

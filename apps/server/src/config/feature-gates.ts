@@ -1,6 +1,6 @@
 /**
- * `--feature-gates`, with the gates of etcd 3.6 and 3.7: `Name=true,Other=false`. A gate is carried out, or says what is
- * done anyway, whatever its value; or it is refused with the reason.
+ * `--feature-gates`, with the gates of etcd 3.6 and 3.7: `Name=true,Other=false`. A gate is implemented, accepted without
+ * effect, or refused with a reason.
  */
 import { ConfigError } from '@understudy/data-dir';
 import { parseBoolean } from './flags/flag.js';
@@ -10,7 +10,7 @@ import type { ServerOptions } from './server-options.js';
 type Refusal = { readonly value: boolean; readonly reason: string } | null;
 
 const GATES: Readonly<Record<string, Refusal>> = {
-  // Carried out.
+  // These gates are implemented.
   InitialCorruptCheck: null,
   CompactHashCheck: null,
   // The remaining time of leases is always stored for the next leader.
@@ -18,10 +18,10 @@ const GATES: Readonly<Record<string, Refusal>> = {
   LeaseCheckpointPersist: null,
   // A defragmentation never stops the service.
   StopGRPCServiceOnDefrag: null,
-  // How etcd does what clients cannot see.
+  // These gates control etcd internals that clients cannot observe.
   TxnModeWriteWithSharedBuffer: null,
   FastLeaseKeepAlive: null,
-  PriorityRequest: { value: true, reason: 'no request is served before others' },
+  PriorityRequest: { value: true, reason: 'request priorities are not supported' },
   SetMemberLocalAddr: { value: true, reason: 'the system chooses the address from which a member dials the others' },
   AllAlpha: { value: true, reason: 'name the features that you need' },
   AllBeta: null,

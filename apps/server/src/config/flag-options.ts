@@ -9,7 +9,7 @@ import { type Flag, formatValue, optionNameOf } from './flags/flag.js';
 import { FLAGS } from './flags/flag-names.js';
 import type { ServerOptions } from './server-options.js';
 
-/** etcd's other names of levels. Above "error", its process ends. */
+/** etcd's other names of levels. Above "error", its process exits. */
 const LEVELS: ReadonlyMap<string, string> = new Map([
   ['warning', 'warn'],
   ['dpanic', 'fatal'],

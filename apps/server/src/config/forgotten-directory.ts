@@ -18,6 +18,6 @@ export async function refuseForgottenData(
   if (!isChosen || withoutThem === dataDir || !(await isUnused(dataDir)) || (await isUnused(withoutThem))) return;
   throw ConfigError.forFlag(
     'data-dir',
-    `${choosing.join(' and ')} would start a new member in ${dataDir}, but ${withoutThem} has the data of one; say with --data-dir which of them to use`,
+    `${choosing.join(' and ')} would start a new member in ${dataDir}, but ${withoutThem} has the data of one; choose one with --data-dir`,
   );
 }

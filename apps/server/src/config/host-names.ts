@@ -15,7 +15,7 @@ function ownHosts({
 }
 
 /** A person who is told `127.0.0.1` often types `localhost`, and the reverse. */
-const withOneLoopback = (origin: string): string => origin.replace(/\/\/localhost(?=:|$)/, '//127.0.0.1');
+const normalizeLoopback = (origin: string): string => origin.replace(/\/\/localhost(?=:|$)/, '//127.0.0.1');
 
 const originOf = (url: string): string[] => (/^https?:/.test(url) && URL.canParse(url) ? [new URL(url).origin] : []);
 
@@ -26,7 +26,7 @@ export function originsOf(urls: readonly string[]): string[] {
 
 /**
  * The guard for every port that clients use. `machineUrls` are the client URLs of the cluster's machines: a console that
- * one of them has served goes on here if that machine dies.
+ * one of them has served fails over to this machine if that one crashes.
  */
 export function hostGuard(
   config: Parameters<typeof ownHosts>[0] & Pick<Config, 'hostWhitelist' | 'corsOrigins' | 'console'>,
@@ -37,6 +37,6 @@ export function hostGuard(
     extraHosts: config.hostWhitelist,
     origins: config.corsOrigins,
     isSibling: (origin) =>
-      config.console && originsOf(machineUrls()).map(withOneLoopback).includes(withOneLoopback(origin)),
+      config.console && originsOf(machineUrls()).map(normalizeLoopback).includes(normalizeLoopback(origin)),
   });
 }

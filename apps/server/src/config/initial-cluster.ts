@@ -25,7 +25,7 @@ export function initialCluster(options: ServerOptions, own: LocalMember): readon
   if (options.discoverySrv !== undefined) {
     if (options.join !== undefined) throw conflictError('discovery-srv', 'join');
     if (text !== undefined) throw conflictError('discovery-srv', 'initial-cluster');
-    // The start looks the records up.
+    // The records are looked up at startup.
     if (own.discovered.length === 0) return [];
   }
   if (text !== undefined && own.join.length > 0) {
@@ -36,13 +36,13 @@ export function initialCluster(options: ServerOptions, own: LocalMember): readon
   if (expect !== undefined && !isDnsBootstrap(options)) return expectedMembers(expect, own);
   if (own.join.length > 0) return [];
   if (own.role === 'standby-only') {
-    throw ConfigError.forFlag('role', 'a machine that only stands by needs a cluster to stand by for: give it --join');
+    throw ConfigError.forFlag('role', 'standby-only requires --join');
   }
   if (text === undefined) return [{ name: own.name, peerUrls: own.advertisePeerUrls }];
   return namedMembers(text, options.initialClusterState === 'existing');
 }
 
-/** The same on every machine. The names are not known yet: the members publish them later. */
+/** The result is the same on every machine. The names are not known yet: the members publish them later. */
 export function expectedMembers(expect: number, own: Omit<LocalMember, 'discovered'>): InitialMember[] {
   const { join, advertisePeerUrls, advertiseClientUrls } = own;
   checkedExpect(expect);
@@ -64,7 +64,10 @@ export function expectedMembers(expect: number, own: Omit<LocalMember, 'discover
     throw ConfigError.forFlag('role', `this machine is one of the first ${expect} of --join, which become voters`);
   }
   if (mine.length > 1 || advertisePeerUrls.length > 1) {
-    throw ConfigError.forFlag('bootstrap-expect', 'needs one peer URL a machine; use --initial-cluster for more');
+    throw ConfigError.forFlag(
+      'bootstrap-expect',
+      'needs exactly one peer URL per machine; use --initial-cluster for more',
+    );
   }
   return expected.map((url) => ({ name: '', peerUrls: [url] }));
 }

@@ -10,7 +10,7 @@ const STANDARD_ERROR: ReadonlySet<string> = new Set(['default', 'stderr', 'syste
 export function logFlags(options: FilledOptions, terminal: boolean): Pick<Config, 'logFormat' | 'logOutputs'> {
   const { logFormat: format = terminal ? 'console' : 'json', logOutputs: outputs } = options;
   if (outputs.length > 1 && outputs.includes('default')) {
-    throw ConfigError.forFlag('log-outputs', '"default" goes without others');
+    throw ConfigError.forFlag('log-outputs', '"default" cannot be combined with other outputs');
   }
   return {
     logFormat: format === 'json' ? 'json' : 'pretty',

@@ -1,6 +1,6 @@
 /**
  * What `--statefulset` stands for: name, URLs and peers of a pod. They follow from what the kubelet gives the pod, and
- * never from the API, so that a pod starts while the API is away.
+ * never from the API, so that a pod starts while the API is unavailable.
  */
 import type { LookupAddress } from 'node:dns';
 import { isIPv6 } from 'node:net';
@@ -15,9 +15,9 @@ import type { ServerOptions } from './server-options.js';
 import { urlsOf } from './url-flags.js';
 
 export interface StatefulSetConfig {
-  /** Of the StatefulSet. Its pods are called NAME-ORDINAL. */
+  /** The StatefulSet's name. Its pods are called NAME-ORDINAL. */
   readonly name: string;
-  /** Of this pod. */
+  /** This pod's ordinal. */
   readonly ordinal: number;
   /** The peer URL of this pod. The others differ in the ordinal. */
   readonly peerUrl: string;
@@ -81,7 +81,9 @@ export function podOptions(
   };
   const options: ServerOptions = {
     ...given,
-    ...{ name: pod, listenPeerUrls, listenClientUrls },
+    name: pod,
+    listenPeerUrls,
+    listenClientUrls,
     initialAdvertisePeerUrls: [statefulSet.peerUrl],
     advertiseClientUrls: given.advertiseClientUrls ?? [urlAt(host, listenClientUrls, 'listen-client-urls')],
     // A client of a Service may not reach the pod that a redirect names. A certificate cannot be forwarded.
@@ -143,11 +145,11 @@ function hostOfPod(pod: string, domain: string | undefined, knownHosts: readonly
   if (host !== undefined) return host.replace(/\.$/, '');
   throw ConfigError.forFlag(
     'statefulset',
-    `/etc/hosts has no full name for ${pod}; set serviceName in the StatefulSet, or give --statefulset-domain`,
+    `/etc/hosts has no fully qualified name for ${pod}; set serviceName in the StatefulSet, or give --statefulset-domain`,
   );
 }
 
-/** With the scheme and the port of the first URL that is listened on. */
+/** The URL of `host`, with the scheme and port of the first listen URL. */
 function urlAt(host: string, listened: readonly string[], flag: string): string {
   const url = urlsOf(listened, flag, { anyPort: true, sockets: true })?.find((each) => each.startsWith('http'));
   if (url === undefined || url.endsWith(':0')) {

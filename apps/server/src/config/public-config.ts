@@ -22,7 +22,7 @@ export type MachineRole = 'any' | 'standby-only';
 /** A server's configuration, from `resolveConfig` or built by hand. An omitted field has its flag's default. */
 export interface PublicConfig {
   readonly name: string;
-  /** Absolute. */
+  /** The absolute path of the data directory. */
   readonly dataDir: string;
   readonly listenClientUrls: readonly string[];
   readonly advertiseClientUrls: readonly string[];
@@ -31,7 +31,7 @@ export interface PublicConfig {
   readonly listenMetricsUrls: readonly string[];
   /** More URLs for clients, which are not published to the cluster. */
   readonly listenClientHttpUrls?: readonly string[];
-  /** No flag has asked for those, so the start goes on if their port is taken. */
+  /** True if `listenClientHttpUrls` is a default; startup then continues if the port is in use. */
   readonly clientHttpUrlsImplied?: boolean;
   /** The members of a new cluster, with this one; empty if this machine can only join. */
   readonly initialCluster: readonly InitialMember[];
@@ -48,24 +48,24 @@ export interface PublicConfig {
   readonly join: readonly string[];
   /** What a machine with `--join` may become. */
   readonly role: MachineRole;
-  /** Empty if not set. */
+  /** The failure zone; empty if not set. */
   readonly zone: string;
   readonly onRemoval: 'standby' | 'exit';
   /** A stop begins by handing over the vote, for at most `leaveTimeoutMs`. */
   readonly leaveOnStop?: boolean;
   readonly leaveTimeoutMs?: number;
   readonly standbyMode: 'auto' | 'redirect' | 'forward';
-  /** With it, a machine proves that it may become a member while users are on; null if there is none. */
+  /** The secret with which a machine proves that it may become a member when authentication is enabled; null if there is none. */
   readonly clusterSecret?: Uint8Array | null;
   readonly clusterToken: string;
   /** True if the token was set: then a data directory with another token is refused. */
   readonly clusterTokenGiven: boolean;
   readonly heartbeatIntervalMs: number;
-  /** >= 5 heartbeat intervals. */
+  /** The timeout is at least 5 heartbeat intervals. */
   readonly electionTimeoutMs: number;
   /**
-   * A leader that has been punctual is replaced before the election timeout. Not if a user has chosen the timeout, and
-   * not in a program that embeds the server, whose own code may block it at any time.
+   * Replaces a leader whose regular heartbeats stop before the election timeout. Disabled if the user set the timeout, and
+   * in a program that embeds the server, whose own code may block it at any time.
    */
   readonly earlyFailover?: boolean;
   readonly snapshotCount: number;
@@ -73,10 +73,10 @@ export interface PublicConfig {
   readonly quotaBackendBytes: number;
   readonly maxRequestBytes: number;
   readonly maxTxnOps: number;
-  /** Per connection. */
+  /** The limit applies per connection. */
   readonly maxConcurrentStreams: number;
   readonly grpcKeepAliveMinTimeMs: number;
-  /** 0: silent clients are not pinged. */
+  /** The idle time before a client is pinged; 0 disables pings. */
   readonly grpcKeepAliveIntervalMs: number;
   readonly grpcKeepAliveTimeoutMs: number;
   /** The settings of the membership policy for a cluster that has none yet. */
@@ -96,15 +96,15 @@ export interface PublicConfig {
   readonly maxClusterVersion?: number;
   /** How long all members must have run a release before this member, as the leader, raises the version to it. */
   readonly clusterVersionDelayMs?: number;
-  /** 0: it follows the quota. */
+  /** The log size that triggers a compaction; 0 derives it from the quota. */
   readonly maxLogBytes?: number;
-  /** 0 for no ballast. */
+  /** The disk space reserved for a restart on a full disk; 0 for none. */
   readonly ballastBytes: number;
   readonly forceNewCluster: boolean;
   readonly walParanoid: boolean;
   /** The engine of a new log. A data directory keeps the one that it has. */
   readonly walEngine?: 'segments' | 'level';
-  /** Of the user root, for a cluster that never had users; null if clients are to create it. */
+  /** The root user's password, for a cluster that never had users; null if clients are to create it. */
   readonly initialRootPassword?: string | null;
   /** Null for simple tokens. */
   readonly jwt: JwtConfig | null;
@@ -114,9 +114,9 @@ export interface PublicConfig {
   readonly bcryptCost?: number;
   readonly watchProgressIntervalMs: number;
   readonly initialCorruptCheck: boolean;
-  /** 0 for never. */
+  /** How often the leader compares the members' hashes; 0 for never. */
   readonly corruptCheckIntervalMs: number;
-  /** How often the leader looks whether there was a compaction, to compare the members then; 0 for never. */
+  /** How often the leader checks for a new compaction, after which it compares hashes; 0 for never. */
   readonly compactHashCheckIntervalMs?: number;
   /** How often all records on disk are verified; 0 for never. */
   readonly scrubIntervalMs?: number;

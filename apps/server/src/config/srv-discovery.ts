@@ -26,7 +26,7 @@ export interface SrvAnswer {
 /** The second one also tries the search list of resolv.conf, which the first does not know. */
 const RESOLVERS: readonly SrvResolver[] = [(name) => resolveSrv(name), (name) => systemNames.services(name)];
 const NO_RECORDS: ReadonlySet<unknown> = new Set(['ENOTFOUND', 'ENODATA']);
-/** Long enough to pass over a name server that is down. */
+/** The timeout allows failover from a name server that is down. */
 const TIMEOUT_MS = 7000;
 
 /** Null without `--discovery-srv`. */
@@ -60,7 +60,7 @@ export async function lookUpPeers({ names }: SrvConfig, resolvers = RESOLVERS): 
   return { urls: [], failures };
 }
 
-/** For an answer without URLs. */
+/** Explains an answer that has no URLs. */
 export function whyNoPeers({ names }: SrvConfig, { failures }: SrvAnswer): string {
   const schemes = ['http', 'https'] as const;
   const empty = schemes.filter((scheme) => failures[scheme] === undefined).map((scheme) => names[scheme]);

@@ -6,26 +6,39 @@ import { cipherSuites } from './cipher-suites.js';
 import type { FilledOptions, Warn } from './defaults.js';
 import { CombinationError, conflictError, requireTogether } from './flag-errors.js';
 
-/** The folder of the data directory for certificates that the server makes itself. */
+/** The subdirectory of the data directory for self-signed certificates. */
 export const CERTIFICATES = 'fixtures';
 
 /** The names of the flags for clients, and of those for members. */
 const NAMES = {
   client: {
-    ...{ cert: 'cert-file', key: 'key-file', ca: 'trusted-ca-file', auth: 'client-cert-auth', auto: 'auto-tls' },
-    ...{ dialCert: 'client-cert-file', dialKey: 'client-key-file', crl: 'client-crl-file' },
-    ...{ commonNames: 'client-cert-allowed-cn', hosts: 'client-cert-allowed-hostname' },
+    cert: 'cert-file',
+    key: 'key-file',
+    ca: 'trusted-ca-file',
+    auth: 'client-cert-auth',
+    auto: 'auto-tls',
+    dialCert: 'client-cert-file',
+    dialKey: 'client-key-file',
+    crl: 'client-crl-file',
+    commonNames: 'client-cert-allowed-cn',
+    hosts: 'client-cert-allowed-hostname',
   },
   peer: {
-    ...{ cert: 'peer-cert-file', key: 'peer-key-file', ca: 'peer-trusted-ca-file' },
-    ...{ auth: 'peer-client-cert-auth', auto: 'peer-auto-tls' },
-    ...{ dialCert: 'peer-client-cert-file', dialKey: 'peer-client-key-file', crl: 'peer-crl-file' },
-    ...{ commonNames: 'peer-cert-allowed-cn', hosts: 'peer-cert-allowed-hostname' },
+    cert: 'peer-cert-file',
+    key: 'peer-key-file',
+    ca: 'peer-trusted-ca-file',
+    auth: 'peer-client-cert-auth',
+    auto: 'peer-auto-tls',
+    dialCert: 'peer-client-cert-file',
+    dialKey: 'peer-client-key-file',
+    crl: 'peer-crl-file',
+    commonNames: 'peer-cert-allowed-cn',
+    hosts: 'peer-cert-allowed-hostname',
   },
 } as const;
 
 type Side = keyof typeof NAMES;
-/** How the certificates of others are judged. */
+/** How remote certificates are verified. */
 type Checks = Pick<TlsFiles, 'trustedCaFile' | 'clientCertAuth' | 'crlFile' | 'allowedCommonNames' | 'allowedHosts'>;
 type Given = ReturnType<typeof givenFor>;
 
@@ -58,14 +71,14 @@ export function tlsFiles(
   const names = NAMES[side];
   const given = givenFor(options, side);
   const { cert: certFile, key: keyFile } = given;
-  // As in etcd, a certificate that is given counts.
+  // As in etcd, an explicit certificate takes precedence.
   const isAuto = certFile === '' && keyFile === '' && given.auto;
   requireTogether({ [names.cert]: certFile, [names.key]: keyFile });
   requireTogether({ [names.dialCert]: given.dialCert, [names.dialKey]: given.dialKey });
   for (const [flag, list] of Object.entries(urls)) {
     const secure = list.find((url) => url.startsWith('https:') || url.startsWith('unixs:'));
     if (secure !== undefined && certFile === '' && !isAuto) {
-      throw ConfigError.forFlag(flag, `${secure} asks for TLS; give --${names.cert} and --${names.key}`);
+      throw ConfigError.forFlag(flag, `${secure} requires TLS; set --${names.cert} and --${names.key}`);
     }
   }
   const checks = checksOf(given, side, whyUnchecked(given, side, isAuto), warn);
@@ -74,7 +87,8 @@ export function tlsFiles(
   return {
     ...(isAuto
       ? {
-          ...{ certFile: join(made, 'cert.pem'), keyFile: join(made, 'key.pem') },
+          certFile: join(made, 'cert.pem'),
+          keyFile: join(made, 'key.pem'),
           selfSigned: {
             hosts: [...new Set(Object.values(urls).flatMap((list) => list.flatMap(hostsOf)))],
             validityYears: options.selfSignedCertValidityYears,
@@ -82,15 +96,16 @@ export function tlsFiles(
         }
       : { certFile, keyFile }),
     ciphers: cipherSuites(options.cipherSuites),
-    ...{ clientCertFile: given.dialCert, clientKeyFile: given.dialKey },
+    clientCertFile: given.dialCert,
+    clientKeyFile: given.dialKey,
     ...checks,
-    ...(side === 'client' && !isAuto ? dialAuthorities(options) : {}),
+    ...(side === 'client' && !isAuto ? dialCa(options) : {}),
     ...versions(options),
   };
 }
 
 /** --trusted-ca-file would ask every client for a certificate. Without it, a standby must still trust the members. */
-function dialAuthorities({ peerCertFile = '', peerTrustedCaFile = '' }: FilledOptions): Pick<TlsFiles, 'dialCaFile'> {
+function dialCa({ peerCertFile = '', peerTrustedCaFile = '' }: FilledOptions): Pick<TlsFiles, 'dialCaFile'> {
   return peerCertFile === '' || peerTrustedCaFile === '' ? {} : { dialCaFile: peerTrustedCaFile };
 }
 
@@ -98,7 +113,7 @@ function dialAuthorities({ peerCertFile = '', peerTrustedCaFile = '' }: FilledOp
 function whyUnchecked(given: Given, side: Side, isAuto: boolean): string | null {
   const names = NAMES[side];
   if (!isAuto) return given.cert === '' ? `without --${names.cert} there is no TLS` : null;
-  if (side === 'peer') return `with --${names.auto} no authority signs the certificates of members`;
+  if (side === 'peer') return `with --${names.auto} no CA signs peer certificates`;
   return given.ca === '' ? `--${names.auto} is given without --${names.ca}` : null;
 }
 
@@ -113,17 +128,20 @@ function checksOf(given: Given, side: Side, unchecked: string | null, warn: Warn
     return { trustedCaFile: '', clientCertAuth: false, crlFile: '', allowedCommonNames: [], allowedHosts: [] };
   }
   if (asking[0] !== undefined && given.ca === '') {
-    throw ConfigError.forFlag(asking[0], `needs --${names.ca}; to trust every public authority would be unsafe`);
+    throw ConfigError.forFlag(asking[0], `needs --${names.ca}; trusting every public CA would be unsafe`);
   }
   if (given.commonNames !== undefined && given.hosts !== undefined) {
     throw conflictError(names.commonNames, names.hosts);
   }
   if (given.crl !== '' && given.ca === '') {
-    warn(`--${names.crl}: without --${names.ca} nobody has to show a certificate, so anybody may connect`);
+    warn(`--${names.crl}: without --${names.ca} no certificate is required, so anybody may connect`);
   }
   return {
-    ...{ trustedCaFile: given.ca, clientCertAuth: given.auth, crlFile: given.crl },
-    ...{ allowedCommonNames: given.commonNames ?? [], allowedHosts: given.hosts ?? [] },
+    trustedCaFile: given.ca,
+    clientCertAuth: given.auth,
+    crlFile: given.crl,
+    allowedCommonNames: given.commonNames ?? [],
+    allowedHosts: given.hosts ?? [],
   };
 }
 

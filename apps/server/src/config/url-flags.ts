@@ -16,10 +16,10 @@ type Urls = Pick<
   | 'advertisePeerUrls'
 >;
 
-/** For clients of this machine. */
+/** The URL forms that only local clients can use. */
 const LOCAL: ExtraUrls = { anyPort: true, sockets: true };
 
-/** `host` is the one of the defaults. */
+/** `host` is used in the default URLs. */
 export function urlFlags(options: ServerOptions, host: string): Urls {
   const listenClientUrls = urlsOf(options.listenClientUrls, 'listen-client-urls', LOCAL) ?? [
     `http://${host}:${CLIENT_PORT}`,
@@ -36,7 +36,7 @@ export function urlFlags(options: ServerOptions, host: string): Urls {
   return {
     listenClientUrls,
     listenClientHttpUrls:
-      urlsOf(options.listenClientHttpUrls, 'listen-client-http-urls', LOCAL) ?? loopbackBeside(options, host),
+      urlsOf(options.listenClientHttpUrls, 'listen-client-http-urls', LOCAL) ?? impliedLoopbackUrls(options, host),
     clientHttpUrlsImplied: options.listenClientHttpUrls === undefined,
     listenMetricsUrls: urlsOf(options.listenMetricsUrls, 'listen-metrics-urls', LOCAL) ?? [],
     listenPeerUrls,
@@ -47,7 +47,7 @@ export function urlFlags(options: ServerOptions, host: string): Urls {
 }
 
 /** A machine that has found its own address serves loopback too: `ctl` and etcdctl look there. */
-function loopbackBeside(options: ServerOptions, host: string): string[] {
+function impliedLoopbackUrls(options: ServerOptions, host: string): string[] {
   const isFound = options.listenClientUrls === undefined && !isLoopback(`http://${host}`);
   return isFound ? [`http://127.0.0.1:${CLIENT_PORT}`] : [];
 }
@@ -81,7 +81,7 @@ function forOtherMachines(urls: readonly string[]): readonly string[] {
   return [remote, tcp].find(({ length }) => length > 0) ?? urls;
 }
 
-/** In canonical form; undefined if the flag is not given. */
+/** Returns the URLs in canonical form; undefined if the flag is not given. */
 export function urlsOf(urls: readonly string[] | undefined, flag: string, extra?: ExtraUrls): string[] | undefined {
   return urls === undefined ? undefined : parseUrls(urls.join(','), flag, extra);
 }
@@ -91,7 +91,7 @@ function refuseSharedPort(flag: string, urls: readonly string[]): void {
   const plain = urls.filter((url) => url.startsWith('http:') && !url.endsWith(':0'));
   const shared = plain.find((url) => urls.includes(url.replace('http', 'https')));
   if (shared === undefined) return;
-  throw ConfigError.forFlag(flag, `${shared} and https need ports of their own`);
+  throw ConfigError.forFlag(flag, `${shared} and https need separate ports`);
 }
 
 /** Undefined if the flag is not given. */

@@ -1,4 +1,4 @@
-/** Reads the YAML of `--config-file`, within limits: the path may be that of a log, or of something without an end. */
+/** Reads the YAML of `--config-file`, within limits: the path may point to a huge file or an endless stream. */
 import { ConfigError } from '@understudy/data-dir';
 import { readTextFile } from '@understudy/text-files';
 import { type Document, isMap, isNode, isScalar, LineCounter, parseAllDocuments, visit } from 'yaml';
@@ -27,7 +27,7 @@ export function readYaml(file: string): YamlFile {
   try {
     return parse(text);
   } catch (error) {
-    const why = error instanceof RangeError ? 'it is nested without an end' : (error as Error).message.split('\n')[0];
+    const why = error instanceof RangeError ? 'it is nested too deeply' : (error as Error).message.split('\n')[0];
     throw ConfigError.forFlag(
       'config-file',
       `${file} is not YAML: ${invisibleCharacterIn(text) ?? why?.slice(0, 200)}`,
@@ -37,16 +37,16 @@ export function readYaml(file: string): YamlFile {
 
 function parse(text: string): YamlFile {
   const lineCounter = new LineCounter();
-  const faultAt = (offset: number, why: string): Error => new Error(`line ${lineCounter.linePos(offset).line}: ${why}`);
+  const errorAt = (offset: number, why: string): Error => new Error(`line ${lineCounter.linePos(offset).line}: ${why}`);
   // The library's check of keys, and its excerpts for errors, take time that grows with the square of the file.
   const quick = { uniqueKeys: false, prettyErrors: false, lineCounter };
   const all = parseAllDocuments(text, { schema: 'failsafe', customTags: ['null'], merge: true, ...quick });
   const [error] = all.flatMap(({ errors }) => errors);
-  if (error !== undefined) throw faultAt(error.pos[0], error.message);
+  if (error !== undefined) throw errorAt(error.pos[0], error.message);
   const [document, second] = all.filter(({ contents }) => !(isScalar(contents) && contents.value === null));
-  if (second !== undefined) throw faultAt(second.range[0], 'a second document begins; the file must have one');
+  if (second !== undefined) throw errorAt(second.range[0], 'a second document begins; the file must have one');
   if (document === undefined) return { content: null, anchored: new Set() };
-  refuseEqualKeys(document, faultAt);
+  refuseDuplicateKeys(document, errorAt);
   const pairs = isMap(document.contents) ? document.contents.items : [];
   return {
     content: document.toJS({ maxAliasCount: MAX_ALIASES }),
@@ -54,12 +54,12 @@ function parse(text: string): YamlFile {
   };
 }
 
-function refuseEqualKeys(document: Document, faultAt: (offset: number, why: string) => Error): void {
+function refuseDuplicateKeys(document: Document, errorAt: (offset: number, why: string) => Error): void {
   visit(document, {
     Map(_, { items }) {
       const seen = new Set<unknown>();
       for (const key of items.map((pair) => pair.key).filter(isScalar)) {
-        if (seen.has(key.value)) throw faultAt(key.range?.[0] ?? 0, `"${String(key.value)}" is given twice`);
+        if (seen.has(key.value)) throw errorAt(key.range?.[0] ?? 0, `"${String(key.value)}" is given twice`);
         seen.add(key.value);
       }
     },
@@ -71,5 +71,5 @@ function invisibleCharacterIn(text: string): string | null {
   const at = text.search(INVISIBLE);
   if (at < 0) return null;
   const code = text.charCodeAt(at).toString(16).toUpperCase().padStart(4, '0');
-  return `line ${text.slice(0, at).split('\n').length} has the character U+${code}, which looks like a space or like nothing`;
+  return `line ${text.slice(0, at).split('\n').length} has the character U+${code}, which is invisible or looks like a space`;
 }

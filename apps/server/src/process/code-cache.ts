@@ -91,7 +91,7 @@ function loadCode(cache: string, source: Source): Script | null {
   }
 }
 
-/** In place: if two processes write at once, or one is killed, the checksum is wrong, and a later start writes it again. */
+/** Writes in place: if two processes write at once, or one is killed, the checksum is wrong, and a later start writes it again. */
 function writeCode(cache: string, source: Source, code: Buffer): void {
   try {
     fs.writeFileSync(cache, Buffer.concat([headerOf(source, code), code]));

@@ -4,14 +4,14 @@
  */
 import type { Memory } from '@understudy/mvcc';
 
-/** Below this limit for the state, the old generation has no room for a young one of the usual size. */
+/** Below this limit for the state, the old generation has no capacity for a young one of the usual size. */
 const SMALL_HEAP_BYTES = 16 * 1024 * 1024;
 
 /** The flags to set. Those that `nodeOptions` has already are left as they are. */
 export function heapFlags({ heapBytes }: Memory, nodeOptions: string, v8 = process.versions.v8): string[] {
   const flags = [
     // By itself, V8 collects the old generation every few seconds under few writes, with threads that compete with the
-    // commits. Buffers count as growth, and young ones are collected only at 32 MiB. With less room than that, a load of
+    // commits. Buffers count as growth, and young ones are collected only at 32 MiB. With less headroom than that, a load of
     // large values has the whole heap marked several times a second, which takes a third of the processor time.
     '--heap-growing-percent=300',
     // By default V8 places objects straight into the old generation if many of their kind survived, as those of a long

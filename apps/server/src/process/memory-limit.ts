@@ -4,19 +4,19 @@ import { getHeapStatistics } from 'node:v8';
 import type { Memory } from '@understudy/mvcc';
 
 const MIB = 1024 * 1024;
-/** Of a server without data under load, with its caches. */
+/** The memory use of an empty server under load, including caches. */
 const SERVER = { heapBytes: 24 * MIB, totalBytes: 160 * MIB };
 /** Even the smallest member can store something. */
-const LEAST = { heapBytes: 2 * MIB, totalBytes: 16 * MIB };
+const MINIMUM = { heapBytes: 2 * MIB, totalBytes: 16 * MIB };
 /** The young generation has three times the size of a semi-space, which V8 makes no larger than this by itself. */
 const MAX_SEMI_SPACE_BYTES = 64 * MIB;
 
 export interface ProcessMemory {
-  /** Both generations of V8. */
+  /** V8's heap limit, for both generations. */
   readonly heapBytes: number;
-  /** Of the machine, or of the container if that is less. */
+  /** The machine's memory, or the container's limit if that is lower. */
   readonly totalBytes: number;
-  /** Those of Node. The last one counts. */
+  /** Node's command-line options. The last occurrence wins. */
   readonly options: string;
 }
 
@@ -33,8 +33,8 @@ export function memoryLimitOf({ heapBytes, totalBytes, options }: ProcessMemory)
   const semiSpace = sizeOption(options, 'max-semi-space-size') ?? Math.min(MAX_SEMI_SPACE_BYTES, heapBytes / 12);
   const oldGeneration = Math.min(heapBytes, sizeOption(options, 'max-old-space-size') ?? heapBytes - 3 * semiSpace);
   return {
-    heapBytes: Math.max(LEAST.heapBytes, Math.floor((oldGeneration - SERVER.heapBytes) / 2)),
-    totalBytes: Math.max(LEAST.totalBytes, Math.floor((totalBytes - SERVER.totalBytes) / 2)),
+    heapBytes: Math.max(MINIMUM.heapBytes, Math.floor((oldGeneration - SERVER.heapBytes) / 2)),
+    totalBytes: Math.max(MINIMUM.totalBytes, Math.floor((totalBytes - SERVER.totalBytes) / 2)),
   };
 }
 

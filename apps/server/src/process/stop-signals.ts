@@ -11,7 +11,7 @@ let listener: StopListener = () => process.exit(0);
 
 for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => listener(signal));
 
-// Ignored, as by etcd. Otherwise Node opens its debugger to every local user at the first, and ends at the second.
+// Ignored, as by etcd. Otherwise Node opens its debugger to every local user at the first, and exits at the second.
 for (const signal of ['SIGUSR1', 'SIGUSR2'] as const) process.on(signal, () => undefined);
 
 /** Replaces the listener. */

@@ -1,5 +1,5 @@
 /**
- * Tells systemd again and again that the event loop turns (`WatchdogSec=`). The messages must not depend on a leader or on
+ * Periodically tells systemd that the event loop is alive (`WatchdogSec=`). The messages must not depend on a leader or on
  * the disk: a restart repairs neither, and would take a voter from a cluster that is already short of them.
  */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
@@ -9,15 +9,15 @@ import type { Logger } from '../telemetry/logger.js';
 
 type Variables = Readonly<Record<string, string | undefined>>;
 
-/** So that two in a row may be late or lost. */
-const MESSAGES_A_PERIOD = 4;
+/** This rate tolerates two consecutive late or lost messages. */
+const MESSAGES_PER_PERIOD = 4;
 /**
- * One message for each line, until this process ends. A shell starts the program, since starting one from here holds up
+ * One message for each line, until this process exits. A shell starts the program, since starting one from here holds up
  * the event loop: the longer, the more memory the state takes.
  */
 const SENDER = 'while read -r line; do systemd-notify WATCHDOG=1; done';
 
-/** Does nothing if systemd does not watch this process. Goes on until the process ends. */
+/** Does nothing if systemd does not watch this process. Runs until the process exits. */
 export function feedWatchdog(logger: Logger, env: Variables): void {
   const periodMs = Number(env['WATCHDOG_USEC']) / 1000;
   const watched = env['WATCHDOG_PID'] ?? String(process.pid);
@@ -34,7 +34,7 @@ export function feedWatchdog(logger: Logger, env: Variables): void {
     }
   };
   logger.info({ periodMs }, "systemd's watchdog is on: its messages need NotifyAccess=all");
-  setInterval(feed, Math.min(MAX_TIMER_MS, periodMs / MESSAGES_A_PERIOD)).unref();
+  setInterval(feed, Math.min(MAX_TIMER_MS, periodMs / MESSAGES_PER_PERIOD)).unref();
   feed();
 }
 

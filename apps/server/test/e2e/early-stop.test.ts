@@ -36,7 +36,7 @@ describe.skipIf(obstacle !== null)(obstacle === null ? title : `${title} (NOT TE
     const first = Number(await readFile(`/proc/${server.pid}/task/${server.pid}/children`, 'utf8'));
     process.kill(first, 'SIGTERM');
     expect(await server.exited()).toEqual({ code: 0, signal: null });
-    expect(server.output).toContain('stopping within the start');
+    expect(server.output).toContain('stopping during startup');
     mute.close();
   }, 60_000);
 });

@@ -48,7 +48,7 @@ export const BACKUP_FLAGS: FlagGroup = {
       value: 'file',
       own: true,
       indirect: true,
-      help: 'keys of 64 hexadecimal digits, one on each line: the first encrypts backups, and all decrypt',
+      help: 'encryption keys, 64 hexadecimal digits per line: the first encrypts backups, and all can decrypt',
     },
     {
       name: 'backup-restore',

@@ -15,9 +15,15 @@ export const CLIENT_FLAGS: FlagGroup = {
       range: [1024, MAX_REQUEST_BYTES],
       default: 1.5 * 1024 ** 2,
       lenient: {},
-      help: 'largest request accepted, up to 10 MiB',
+      help: 'maximum request size, up to 10 MiB',
     },
-    { name: 'max-txn-ops', kind: 'count', value: 'count', default: 128, help: 'most operations in a transaction' },
+    {
+      name: 'max-txn-ops',
+      kind: 'count',
+      value: 'count',
+      default: 128,
+      help: 'maximum number of operations in a transaction',
+    },
     {
       name: 'max-concurrent-streams',
       kind: 'count',
@@ -25,7 +31,7 @@ export const CLIENT_FLAGS: FlagGroup = {
       range: [1, 2 ** 32 - 1],
       default: 10_000,
       lenient: { zero: 'max' },
-      help: 'most calls and streams of one gRPC connection at once',
+      help: 'maximum number of concurrent calls and streams per gRPC connection',
     },
     {
       name: 'grpc-keepalive-min-time',
@@ -35,7 +41,7 @@ export const CLIENT_FLAGS: FlagGroup = {
       default: 5000,
       lenient: {},
       indirect: true,
-      help: 'how often a gRPC client may ping while it has calls; more often ends its connection',
+      help: 'minimum interval between pings from a gRPC client with active calls; a client that pings more often is disconnected',
     },
     {
       name: 'grpc-keepalive-interval',
@@ -45,7 +51,7 @@ export const CLIENT_FLAGS: FlagGroup = {
       default: 7_200_000,
       lenient: {},
       indirect: true,
-      help: 'silence after which a gRPC client is pinged; 0 turns it off',
+      help: 'idle time after which a gRPC client is pinged; 0 disables pings',
     },
     {
       name: 'grpc-keepalive-timeout',
@@ -55,7 +61,7 @@ export const CLIENT_FLAGS: FlagGroup = {
       default: 20_000,
       lenient: {},
       indirect: true,
-      help: 'how long a pinged gRPC client has to answer before its connection is closed; 0: it is not pinged',
+      help: 'how long a gRPC client has to answer a ping before it is disconnected; 0 disables pings',
     },
     {
       name: 'watch-progress-notify-interval',
@@ -72,14 +78,14 @@ export const CLIENT_FLAGS: FlagGroup = {
       kind: 'list',
       value: 'hosts',
       indirect: true,
-      help: 'more Host names to accept from HTTP clients; * for any',
+      help: 'additional Host header values to accept from HTTP clients; * for any',
     },
     {
       name: 'cors',
       kind: 'list',
       value: 'origins',
       indirect: true,
-      help: 'web origins to accept besides our own; * for any',
+      help: 'additional origins allowed by CORS; * for any',
     },
     {
       name: 'console',

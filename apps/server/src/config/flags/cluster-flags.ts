@@ -10,7 +10,7 @@ export const CLUSTER_FLAGS: FlagGroup = {
       kind: 'list',
       value: 'name=url,...',
       indirect: true,
-      help: 'the members of the first start, each as NAME=PEER_URL (default: this one alone)',
+      help: 'initial members for bootstrapping, each as NAME=PEER_URL (default: only this member)',
     },
     {
       name: 'initial-cluster-state',
@@ -26,7 +26,7 @@ export const CLUSTER_FLAGS: FlagGroup = {
       value: 'token',
       default: DEFAULT_CLUSTER_TOKEN,
       indirect: true,
-      help: 'keeps clusters with equal URLs apart',
+      help: 'distinguishes clusters that are bootstrapped with the same URLs',
     },
     {
       name: 'join',
@@ -34,7 +34,7 @@ export const CLUSTER_FLAGS: FlagGroup = {
       kind: 'urls',
       value: 'urls',
       indirect: true,
-      help: 'client or peer URLs of a cluster to take part in, as whatever it needs: standby, learner or voter; a name stands for all its addresses',
+      help: 'client or peer URLs of a cluster to join, in the role that it needs: standby, learner or voter; a DNS name expands to all its addresses',
     },
     {
       name: 'bootstrap',
@@ -42,7 +42,7 @@ export const CLUSTER_FLAGS: FlagGroup = {
       kind: 'boolean',
       value: 'bool',
       indirect: true,
-      help: 'the machines of --join, which then has peer URLs, bootstrap a cluster if all of them answer that they never had one',
+      help: 'bootstrap a cluster from the machines in --join, which must list peer URLs, if all of them report that they never belonged to one',
     },
     {
       name: 'bootstrap-expect',
@@ -50,7 +50,7 @@ export const CLUSTER_FLAGS: FlagGroup = {
       kind: 'count',
       value: 'count',
       indirect: true,
-      help: 'how many machines of --join, which then has peer URLs, are the voters of a new cluster; the others are standbys',
+      help: 'number of machines in --join, which must list peer URLs, that become the initial voters; the others become standbys',
     },
     {
       name: 'statefulset',
@@ -59,7 +59,7 @@ export const CLUSTER_FLAGS: FlagGroup = {
       value: 'bool',
       default: false,
       indirect: true,
-      help: 'this is a pod of a StatefulSet: name, URLs and peers follow from that, and the number of voters from its replicas',
+      help: 'run as a StatefulSet pod: derive the name, URLs and peers from the pod, and the number of voters from the replica count',
     },
     {
       name: 'statefulset-voters',
@@ -69,7 +69,7 @@ export const CLUSTER_FLAGS: FlagGroup = {
       range: [1, 9],
       default: 3,
       indirect: true,
-      help: 'the most voters of a StatefulSet, an odd number; further pods stand by',
+      help: 'maximum number of voters in a StatefulSet, an odd number; additional pods become standbys',
     },
     {
       name: 'statefulset-domain',
@@ -77,7 +77,7 @@ export const CLUSTER_FLAGS: FlagGroup = {
       kind: 'text',
       value: 'domain',
       indirect: true,
-      help: 'the full name of the headless Service, as SERVICE.NAMESPACE.svc.cluster.local (default: from /etc/hosts)',
+      help: 'fully qualified name of the headless Service, as SERVICE.NAMESPACE.svc.cluster.local (default: from /etc/hosts)',
     },
     {
       name: 'statefulset-account-dir',
@@ -86,7 +86,7 @@ export const CLUSTER_FLAGS: FlagGroup = {
       value: 'path',
       default: '/var/run/secrets/kubernetes.io/serviceaccount',
       indirect: true,
-      help: "the folder with the files token, ca.crt and namespace of the pod's service account",
+      help: 'service account directory, with the files token, ca.crt and namespace',
     },
     {
       name: 'discovery-srv',
@@ -107,14 +107,14 @@ export const CLUSTER_FLAGS: FlagGroup = {
       kind: 'text',
       value: 'token',
       indirect: true,
-      help: "etcd's v3 discovery: the token under which the first members of a new cluster find each other; etcd's older --discovery is refused",
+      help: "etcd v3 discovery token, under which the initial members find each other; etcd's older --discovery is not supported",
     },
     {
       name: 'discovery-endpoints',
       kind: 'list',
       value: 'urls',
       indirect: true,
-      help: 'the discovery service: an etcd, or a cluster of ours',
+      help: 'endpoints of the discovery service: an etcd or Understudy cluster',
     },
     {
       name: 'discovery-request-timeout',
@@ -124,7 +124,7 @@ export const CLUSTER_FLAGS: FlagGroup = {
       default: 5000,
       lenient: {},
       indirect: true,
-      help: 'how long one request to the discovery service may take',
+      help: 'timeout of each request to the discovery service',
     },
     {
       name: 'discovery-insecure-transport',
@@ -132,7 +132,7 @@ export const CLUSTER_FLAGS: FlagGroup = {
       value: 'bool',
       default: true,
       indirect: true,
-      help: 'endpoints without a scheme have no TLS, unless a certificate is given or its check is turned off',
+      help: 'use plaintext for endpoints without a scheme, unless a certificate is set or verification is disabled',
     },
     {
       name: 'discovery-insecure-skip-tls-verify',
@@ -140,21 +140,21 @@ export const CLUSTER_FLAGS: FlagGroup = {
       value: 'bool',
       default: false,
       indirect: true,
-      help: 'do not check the certificate of the discovery service',
+      help: 'do not verify the certificate of the discovery service',
     },
     {
       name: 'discovery-cacert',
       kind: 'text',
       value: 'file',
       indirect: true,
-      help: 'authorities that sign the certificate of the discovery service, PEM',
+      help: 'CA certificates for verifying the discovery service, PEM',
     },
     {
       name: 'discovery-cert',
       kind: 'text',
       value: 'file',
       indirect: true,
-      help: 'certificate shown to the discovery service, PEM',
+      help: 'client certificate for the discovery service, PEM',
     },
     {
       name: 'discovery-key',
@@ -182,7 +182,7 @@ export const CLUSTER_FLAGS: FlagGroup = {
       kind: 'boolean',
       value: 'bool',
       default: false,
-      help: 'if a quorum is lost for ever: make this survivor a cluster of one, with the data that it has. Remove the flag after that start',
+      help: 'after a permanent loss of quorum, turn this member into a single-member cluster with its current data. Remove the flag after that start',
     },
   ],
 };

@@ -13,12 +13,12 @@ const EXPERIMENTAL = 'experimental-';
 const FLAG_BY_NAME: ReadonlyMap<string, Flag> = new Map(FLAGS.map((flag) => [flag.name, flag]));
 const OTHER_BY_NAME: ReadonlyMap<string, OtherEtcdFlag> = new Map(OTHER_ETCD_FLAGS.map((flag) => [flag.name, flag]));
 
-/** The other of the two names. */
+/** Adds or removes the prefix `experimental-`. */
 export function otherNameOf(name: string): string {
   return name.startsWith(EXPERIMENTAL) ? name.slice(EXPERIMENTAL.length) : `${EXPERIMENTAL}${name}`;
 }
 
-/** The name of the flag here; null if there is no such flag. */
+/** The canonical name of the flag; null if there is no such flag. */
 export function ownNameOf(name: string): string | null {
   const isKnown = (one: string): boolean => FLAG_BY_NAME.has(one) || OTHER_BY_NAME.has(one);
   return [name, otherNameOf(name)].find(isKnown) ?? null;

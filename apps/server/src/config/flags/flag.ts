@@ -1,5 +1,4 @@
 /** A row of the flag table. Parsing, validation, defaults, help, types and docs/flags.md are all derived from it. */
-
 import { ConfigError } from '@understudy/data-dir';
 import { formatDuration, parseDuration } from '@understudy/membership';
 import { Option } from 'commander';
@@ -46,7 +45,7 @@ interface Leniency {
   readonly beyond?: 'default';
 }
 
-/** Up to the longest delay of a timer, in whole days. */
+/** The upper bound is the maximum timer delay, rounded down to whole days. */
 export const INTERVAL_RANGE_MS = [100, 24 * 24 * 3_600_000] as const;
 
 /** Flags under one heading of the help. */
@@ -68,7 +67,7 @@ export function parseBoolean(text: string): boolean | null {
 /** Decimal, also with an exponent as Helm prints large numbers, or after `0x`, `0o` or `0b`. */
 const INTEGER = /^([+-]?)(\d+(?:(?:\.\d+)?e\+?\d+)?|0x[\da-f]+|0o[0-7]+|0b[01]+)$/i;
 
-/** Null if it is none. As in Go, underscores may group the digits. Beyond 2^53 it saturates. */
+/** Null if the text is not an integer. As in Go, underscores may group the digits. Beyond 2^53 it saturates. */
 export function parseInteger(text: string): number | null {
   const [, sign, digits] = INTEGER.exec(text.replace(/(?<=[\da-fxo])_(?=[\da-f])/gi, '')) ?? [];
   const value = Math.min(Number(digits), Number.MAX_SAFE_INTEGER);
@@ -87,7 +86,7 @@ export function formatValue({ value: shown }: Flag, value: unknown): string {
   return shown === 'duration' ? formatDuration(value as number) : String(value);
 }
 
-/** Without the default. */
+/** The help text, without the default. */
 export function helpOf({ kind, value, help }: Flag): string {
   const separator = kind === 'policy' ? 'spaces' : 'commas';
   const isList = kind === 'policy' || (kind === 'list' && !value.includes(','));

@@ -22,7 +22,7 @@ export const LADDER_FLAGS: FlagGroup = {
       kind: 'text',
       value: 'name',
       indirect: true,
-      help: 'where this machine is; voters are spread over zones',
+      help: 'failure zone of this machine; voters are spread across zones',
     },
     {
       name: 'cluster-secret-file',
@@ -30,7 +30,7 @@ export const LADDER_FLAGS: FlagGroup = {
       kind: 'text',
       value: 'file',
       indirect: true,
-      help: 'a secret of at least 16 bytes, the same on all machines; while users are on, a new standby becomes a member only with it, with a checked peer certificate, or after "ctl standby approve"',
+      help: 'shared secret of at least 16 bytes, the same on all machines; when authentication is enabled, a new standby needs it, a verified peer certificate or "ctl standby approve" to become a member',
     },
     {
       name: 'on-removal',
@@ -39,7 +39,7 @@ export const LADDER_FLAGS: FlagGroup = {
       value: 'what',
       choices: ['standby', 'exit'],
       default: 'standby',
-      help: 'what a removed member does: "standby": it becomes a standby; "exit": the process ends, as with etcd',
+      help: 'what a removed member does: "standby" to become a standby, or "exit" to shut down as etcd does',
     },
     {
       name: 'leave-on-stop',
@@ -47,7 +47,7 @@ export const LADDER_FLAGS: FlagGroup = {
       kind: 'boolean',
       value: 'bool',
       default: false,
-      help: 'at SIGTERM or SIGINT, hand over leadership and vote before stopping: for machines that do not return with their data. /readyz then holds a rollout until a voter may stop',
+      help: 'on SIGTERM or SIGINT, hand over leadership and vote before shutting down; for machines with ephemeral storage. /readyz then blocks a rollout until a voter can safely stop',
     },
     {
       name: 'leave-timeout',
@@ -56,7 +56,7 @@ export const LADDER_FLAGS: FlagGroup = {
       value: 'duration',
       range: [1000, 86_400_000],
       default: 30_000,
-      help: 'how long a stop waits for the member to leave; it waits for a successor for half of that. Choose less than the time after which the process is killed',
+      help: 'how long a shutdown waits for the member to leave, up to half of it for a replacement. Set it below the grace period after which the process is killed',
     },
     {
       name: 'standby-mode',
@@ -73,7 +73,7 @@ export const LADDER_FLAGS: FlagGroup = {
       kind: 'policy',
       value: 'name=value ...',
       indirect: true,
-      help: 'settings of the policy of a cluster that has none yet; later, "ctl policy set"',
+      help: 'initial membership policy, for a cluster that has none yet; change it later with "ctl policy set"',
     },
     {
       name: 'max-learners',
@@ -82,7 +82,7 @@ export const LADDER_FLAGS: FlagGroup = {
       range: [1, 64],
       flagOnly: true,
       lenient: {},
-      help: `most learners in the cluster; the same as --policy maxLearners= (default: ${policy.ok && policy.policy.maxLearners})`,
+      help: `maximum number of learners in the cluster; the same as --policy maxLearners= (default: ${policy.ok && policy.policy.maxLearners})`,
     },
     {
       name: 'new-member',
@@ -91,7 +91,7 @@ export const LADDER_FLAGS: FlagGroup = {
       value: 'role',
       choices: ['join', 'voter'],
       default: 'join',
-      help: 'what "member add" makes of a member that is to vote: "join": a learner that votes once it is in sync; "voter": a voter at once, as in etcd',
+      help: 'how "member add" adds a voter: "join" as a learner that is promoted once in sync, or "voter" immediately, as in etcd',
     },
     {
       name: 'learner-source',
@@ -100,7 +100,7 @@ export const LADDER_FLAGS: FlagGroup = {
       value: 'who',
       choices: ['leader', 'voter'],
       default: 'voter',
-      help: 'who sends snapshots to learners: "voter": a voter that is in sync, or the leader if that fails; "leader": always the leader. The flag of the member that leads counts',
+      help: 'which member sends snapshots to learners: "voter" for an in-sync voter, with the leader as fallback, or "leader". The current leader\'s value applies',
     },
     {
       name: 'learner-bytes-per-second',
@@ -109,7 +109,7 @@ export const LADDER_FLAGS: FlagGroup = {
       value: 'bytes',
       range: [64 * 1024, 2 ** 40],
       default: 256 * 1024 ** 2,
-      help: 'most that all learners together are sent to catch up; less while writes would take longer for it, but not while a voter is silent. The flag of the member that leads counts',
+      help: "total catch-up bandwidth for all learners; throttled further if it would slow writes, unless a voter is unreachable. The current leader's value applies",
     },
     {
       name: 'max-staleness',
@@ -118,7 +118,7 @@ export const LADDER_FLAGS: FlagGroup = {
       value: 'duration',
       range: [0, 3_600_000],
       default: 0,
-      help: 'on a learner or reader, refuse serializable reads whose data may be older; 0 for never',
+      help: 'on a learner or reader, refuse serializable reads if the data may be older than this; 0 for no limit',
     },
     {
       name: 'strict-reconfig-check',

@@ -13,14 +13,14 @@ export const MEMBER_FLAGS: FlagGroup = {
       kind: 'text',
       value: 'file',
       flagOnly: true,
-      help: 'YAML with names of flags as keys, and client-transport-security and peer-transport-security as in etcd; the command line and the environment win',
+      help: 'YAML file with flag names as keys, plus the sections client-transport-security and peer-transport-security as in etcd; the command line and the environment take precedence',
     },
     {
       name: 'data-dir',
       kind: 'text',
       value: 'directory',
       indirect: true,
-      help: 'where the data is kept (default: NAME.understudy)',
+      help: 'path of the data directory (default: NAME.understudy)',
     },
     {
       name: 'listen-client-urls',
@@ -34,7 +34,7 @@ export const MEMBER_FLAGS: FlagGroup = {
       kind: 'urls',
       value: 'urls',
       indirect: true,
-      help: 'more URLs for clients, which are not published to the cluster; HTTP stays at the others too',
+      help: 'additional client URLs, which are not advertised; the other client URLs still serve HTTP',
     },
     {
       name: 'advertise-client-urls',
@@ -62,7 +62,7 @@ export const MEMBER_FLAGS: FlagGroup = {
       kind: 'urls',
       value: 'urls',
       indirect: true,
-      help: 'more URLs for /metrics, /livez and /readyz of this process',
+      help: 'additional URLs that serve /metrics, /livez and /readyz of this process',
     },
     {
       name: 'stop-delay',
@@ -71,7 +71,7 @@ export const MEMBER_FLAGS: FlagGroup = {
       value: 'duration',
       range: [0, 600_000],
       default: 0,
-      help: 'how long the server goes on serving after SIGTERM or SIGINT, so that a load balancer that is told at the same time, such as a service of Kubernetes, has dropped it when it stops',
+      help: 'how long to keep serving after SIGTERM or SIGINT, so that a load balancer or Kubernetes Service can remove this server before it shuts down',
     },
     {
       name: 'metrics',
@@ -79,7 +79,7 @@ export const MEMBER_FLAGS: FlagGroup = {
       value: 'extent',
       choices: ['basic', 'extensive'],
       default: 'basic',
-      help: '"basic" or "extensive": also how long each gRPC call took, by method',
+      help: '"basic", or "extensive" to add gRPC latency by method',
     },
     {
       name: 'log-level',
@@ -87,7 +87,7 @@ export const MEMBER_FLAGS: FlagGroup = {
       value: 'level',
       choices: ['debug', 'info', 'warn', 'error', 'fatal', 'silent'],
       default: 'info',
-      help: 'the least level that is logged: debug, info, warn, error, fatal or silent; the flag also takes "panic" for fatal',
+      help: 'minimum log level: debug, info, warn, error, fatal or silent; the flag also takes "panic" for fatal',
     },
     {
       name: 'log-format',
@@ -95,7 +95,7 @@ export const MEMBER_FLAGS: FlagGroup = {
       value: 'format',
       choices: ['json', 'console', 'pretty'],
       indirect: true,
-      help: '"json", with etcd\'s names of fields, or "console" (default: console on a terminal)',
+      help: '"json", with etcd\'s field names, or "console" (default: console on a terminal)',
     },
     {
       name: 'log-outputs',

@@ -20,13 +20,13 @@ export interface OtherEtcdFlag {
   readonly harmless?: true;
 }
 
-const PROXY = "etcd's v2 proxy is not built; a machine that stands by forwards to the cluster, see --join";
+const PROXY = "etcd's v2 proxy is not supported; a standby forwards to the cluster, see --join";
 const BOLT = 'the state is not kept in bbolt';
 const SLOW = 'see understudy_event_loop_lag_seconds in /metrics';
-const PINGS = 'a connection between members ends when its pings stay unanswered, see --election-timeout';
+const PINGS = 'a peer connection is closed when its pings time out, see --election-timeout';
 const V2_STAGES = ['not-yet', 'write-only', 'write-only-skip-check', 'write-only-drop-data', 'gone'];
 const COMPACTION = 'a compaction always runs in small steps';
-const ONE_QUESTION = 'has no effect: each question to the discovery service has a connection of its own';
+const PER_REQUEST = 'has no effect: each discovery request uses a new connection';
 
 export const OTHER_ETCD_FLAGS: readonly OtherEtcdFlag[] = [
   {
@@ -36,8 +36,8 @@ export const OTHER_ETCD_FLAGS: readonly OtherEtcdFlag[] = [
     harmless: true,
   },
   { name: 'initial-election-tick-advance', accepted: ['true', 'false'], refusal: 'takes true or false' },
-  { name: 'enable-v2', accepted: ['false'], refusal: "etcd's v2 API is not built; v3 is", harmless: true },
-  { name: 'experimental-enable-v2v3', accepted: [], refusal: "etcd's v2 API is not built; v3 is" },
+  { name: 'enable-v2', accepted: ['false'], refusal: "etcd's v2 API is not supported; use v3", harmless: true },
+  { name: 'experimental-enable-v2v3', accepted: [], refusal: "etcd's v2 API is not supported; use v3" },
   {
     name: 'logger',
     accepted: ['zap', 'capnslog'],
@@ -82,18 +82,18 @@ export const OTHER_ETCD_FLAGS: readonly OtherEtcdFlag[] = [
     name: 'discovery',
     accepted: [],
     refusal:
-      "etcd's v2 discovery service is not spoken; use --discovery-token, give every machine the same --join with --bootstrap-expect, or use --discovery-srv",
+      "etcd's v2 discovery service is not supported; use --discovery-token, give every machine the same --join with --bootstrap-expect, or use --discovery-srv",
   },
-  { name: 'discovery-dial-timeout', accepted: 'any', refusal: ONE_QUESTION },
-  { name: 'discovery-keepalive-time', accepted: 'any', refusal: ONE_QUESTION },
-  { name: 'discovery-keepalive-timeout', accepted: 'any', refusal: ONE_QUESTION },
+  { name: 'discovery-dial-timeout', accepted: 'any', refusal: PER_REQUEST },
+  { name: 'discovery-keepalive-time', accepted: 'any', refusal: PER_REQUEST },
+  { name: 'discovery-keepalive-timeout', accepted: 'any', refusal: PER_REQUEST },
   {
     name: 'discovery-fallback',
     accepted: ['exit', 'proxy'],
     refusal: 'a discovery that fails is an error',
     harmless: true,
   },
-  { name: 'discovery-proxy', accepted: [], refusal: 'nothing is asked for through a proxy', harmless: true },
+  { name: 'discovery-proxy', accepted: [], refusal: 'discovery does not use a proxy', harmless: true },
   { name: 'proxy', accepted: ['off'], refusal: PROXY },
   { name: 'proxy-failure-wait', accepted: ['5000'], refusal: PROXY, harmless: true },
   { name: 'proxy-refresh-interval', accepted: ['30000'], refusal: PROXY, harmless: true },
@@ -103,7 +103,7 @@ export const OTHER_ETCD_FLAGS: readonly OtherEtcdFlag[] = [
   {
     name: 'peer-skip-client-san-verification',
     accepted: ['true', 'false'],
-    refusal: "takes true or false; the names in a member's certificate are checked by who dials it",
+    refusal: "takes true or false; the names in a member's certificate are verified by the dialing side",
   },
   {
     name: 'enable-lease-checkpoint',
@@ -124,20 +124,20 @@ export const OTHER_ETCD_FLAGS: readonly OtherEtcdFlag[] = [
     harmless: true,
   },
   { name: 'warning-unary-request-duration', accepted: ['300ms'], refusal: SLOW, harmless: true },
-  { name: 'enable-grpc-gateway', accepted: ['true'], refusal: 'the JSON gateway is always there', harmless: true },
+  { name: 'enable-grpc-gateway', accepted: ['true'], refusal: 'the JSON gateway is always enabled', harmless: true },
   { name: 'memory-mlock', accepted: ['false'], refusal: 'memory is not locked; turn swapping off', harmless: true },
-  { name: 'socket-reuse-port', accepted: ['false'], refusal: 'a port has one server', harmless: true },
+  { name: 'socket-reuse-port', accepted: ['false'], refusal: 'SO_REUSEPORT is not supported', harmless: true },
   { name: 'socket-reuse-address', accepted: ['true', 'false'], refusal: 'takes true or false', harmless: true },
   { name: 'raft-read-timeout', accepted: ['5s'], refusal: PINGS, harmless: true },
   { name: 'raft-write-timeout', accepted: ['5s'], refusal: PINGS, harmless: true },
-  { name: 'v2-deprecation', accepted: V2_STAGES, refusal: "etcd's v2 API is not built; v3 is", harmless: true },
+  { name: 'v2-deprecation', accepted: V2_STAGES, refusal: "etcd's v2 API is not supported; use v3", harmless: true },
   {
     name: 'enable-log-rotation',
     accepted: ['false'],
-    refusal: 'files are rotated from outside, for example by logrotate with copytruncate',
+    refusal: 'rotate log files externally, for example by logrotate with copytruncate',
     harmless: true,
   },
-  { name: 'log-rotation-config-json', accepted: 'any', refusal: 'counts with --enable-log-rotation only' },
+  { name: 'log-rotation-config-json', accepted: 'any', refusal: 'only applies with --enable-log-rotation' },
   { name: 'compaction-sleep-interval', accepted: ['10ms'], refusal: COMPACTION, harmless: true },
   { name: 'bootstrap-defrag-threshold-megabytes', accepted: ['0'], refusal: BOLT, harmless: true },
   { name: 'txn-mode-write-with-shared-buffer', accepted: ['true', 'false'], refusal: BOLT, harmless: true },
@@ -147,8 +147,13 @@ export const OTHER_ETCD_FLAGS: readonly OtherEtcdFlag[] = [
     refusal: 'takes true or false; a defragmentation never stops the service',
   },
   { name: 'enable-lease-checkpoint-persist', accepted: ['true', 'false'], refusal: 'takes true or false' },
-  { name: 'downgrade-check-time', accepted: ['5s'], refusal: 'there is no downgrade to look for', harmless: true },
-  { name: 'unsafe-no-fsync', accepted: ['false'], refusal: 'what is acknowledged is on disk', harmless: true },
+  { name: 'downgrade-check-time', accepted: ['5s'], refusal: 'there is no periodic downgrade check', harmless: true },
+  {
+    name: 'unsafe-no-fsync',
+    accepted: ['false'],
+    refusal: 'acknowledged writes are always synced to disk',
+    harmless: true,
+  },
 ];
 
 /** Null if the value is accepted. A flag without a value is `true`. */

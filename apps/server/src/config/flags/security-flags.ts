@@ -9,7 +9,7 @@ export const SECURITY_FLAGS: FlagGroup = {
       kind: 'text',
       value: 'file',
       indirect: true,
-      help: 'certificate shown to clients, PEM; for https URLs',
+      help: 'server certificate for https client URLs, PEM',
     },
     { name: 'key-file', kind: 'text', value: 'file', indirect: true, help: 'private key of --cert-file, PEM' },
     {
@@ -17,7 +17,7 @@ export const SECURITY_FLAGS: FlagGroup = {
       kind: 'text',
       value: 'file',
       indirect: true,
-      help: 'authorities, PEM: clients must show a certificate that one of them has signed',
+      help: 'CA certificates, PEM; clients must present a certificate signed by one of them',
     },
     {
       name: 'client-cert-auth',
@@ -25,14 +25,14 @@ export const SECURITY_FLAGS: FlagGroup = {
       value: 'bool',
       default: false,
       indirect: true,
-      help: 'the common name of a client certificate says who calls',
+      help: 'authenticate clients by the common name (CN) of their certificate',
     },
     {
       name: 'client-cert-file',
       kind: 'text',
       value: 'file',
       indirect: true,
-      help: 'certificate that a standby shows to the members to which it forwards clients (default: --cert-file)',
+      help: 'client certificate that a standby presents to members when it forwards requests (default: --cert-file)',
     },
     {
       name: 'client-key-file',
@@ -46,7 +46,7 @@ export const SECURITY_FLAGS: FlagGroup = {
       kind: 'text',
       value: 'file',
       indirect: true,
-      help: 'revoked certificates, DER or PEM: who shows one of them is refused',
+      help: 'certificate revocation list (CRL) for clients, DER or PEM',
     },
     {
       name: 'client-cert-allowed-cn',
@@ -54,14 +54,14 @@ export const SECURITY_FLAGS: FlagGroup = {
       value: 'names',
       own: true,
       indirect: true,
-      help: 'common names that clients may have in their certificates',
+      help: 'common names allowed in client certificates',
     },
     {
       name: 'client-cert-allowed-hostname',
       kind: 'list',
       value: 'hosts',
       indirect: true,
-      help: 'host names or addresses: the certificate of a client must be for one of them',
+      help: 'host names or addresses; a client certificate must be valid for one of them',
     },
     {
       name: 'auto-tls',
@@ -69,14 +69,14 @@ export const SECURITY_FLAGS: FlagGroup = {
       value: 'bool',
       default: false,
       indirect: true,
-      help: 'without --cert-file: make a certificate, signed by itself, and keep it in the data directory',
+      help: 'without --cert-file, generate a self-signed certificate and store it in the data directory',
     },
     {
       name: 'peer-cert-file',
       kind: 'text',
       value: 'file',
       indirect: true,
-      help: 'certificate shown to other members, PEM; for https URLs',
+      help: 'certificate for https peer URLs, PEM',
     },
     {
       name: 'peer-key-file',
@@ -90,7 +90,7 @@ export const SECURITY_FLAGS: FlagGroup = {
       kind: 'text',
       value: 'file',
       indirect: true,
-      help: 'authorities, PEM: other members must show a certificate that one of them has signed',
+      help: 'CA certificates, PEM; peers must present a certificate signed by one of them',
     },
     {
       name: 'peer-client-cert-auth',
@@ -98,14 +98,14 @@ export const SECURITY_FLAGS: FlagGroup = {
       value: 'bool',
       default: false,
       indirect: true,
-      help: 'as --peer-trusted-ca-file, which it needs',
+      help: 'require certificates from peers; needs --peer-trusted-ca-file, which already implies it',
     },
     {
       name: 'peer-client-cert-file',
       kind: 'text',
       value: 'file',
       indirect: true,
-      help: 'certificate that this member shows when it dials others (default: --peer-cert-file)',
+      help: 'client certificate for outgoing peer connections (default: --peer-cert-file)',
     },
     {
       name: 'peer-client-key-file',
@@ -119,21 +119,21 @@ export const SECURITY_FLAGS: FlagGroup = {
       kind: 'text',
       value: 'file',
       indirect: true,
-      help: 'revoked certificates, DER or PEM: a member that shows one of them is refused',
+      help: 'certificate revocation list (CRL) for peers, DER or PEM',
     },
     {
       name: 'peer-cert-allowed-cn',
       kind: 'list',
       value: 'names',
       indirect: true,
-      help: 'common names that members may have in their certificates',
+      help: 'common names allowed in peer certificates',
     },
     {
       name: 'peer-cert-allowed-hostname',
       kind: 'list',
       value: 'hosts',
       indirect: true,
-      help: 'host names or addresses: the certificate of a member must be for one of them',
+      help: 'host names or addresses; a peer certificate must be valid for one of them',
     },
     {
       name: 'peer-auto-tls',
@@ -141,7 +141,7 @@ export const SECURITY_FLAGS: FlagGroup = {
       value: 'bool',
       default: false,
       indirect: true,
-      help: 'as --auto-tls, for other members, whose certificates are then not checked: it encrypts, and proves nothing',
+      help: 'like --auto-tls, for peers: traffic is encrypted, but peers are not authenticated',
     },
     {
       name: 'self-signed-cert-validity',
@@ -151,7 +151,7 @@ export const SECURITY_FLAGS: FlagGroup = {
       default: 1,
       lenient: {},
       indirect: true,
-      help: 'how long a certificate that is signed by itself is valid; after that, the next start makes another',
+      help: 'validity period of self-signed certificates; an expired one is regenerated at the next start',
     },
     {
       name: 'tls-min-version',
@@ -160,7 +160,7 @@ export const SECURITY_FLAGS: FlagGroup = {
       choices: ['TLS1.2', 'TLS1.3'],
       default: 'TLS1.2',
       indirect: true,
-      help: 'oldest version of TLS: TLS1.2 or TLS1.3',
+      help: 'minimum TLS version: TLS1.2 or TLS1.3',
     },
     {
       name: 'tls-max-version',
@@ -169,14 +169,14 @@ export const SECURITY_FLAGS: FlagGroup = {
       choices: ['TLS1.2', 'TLS1.3'],
       default: 'TLS1.3',
       indirect: true,
-      help: 'newest version of TLS: TLS1.2 or TLS1.3',
+      help: 'maximum TLS version: TLS1.2 or TLS1.3',
     },
     {
       name: 'cipher-suites',
       kind: 'list',
       value: 'names',
       indirect: true,
-      help: "cipher suites of TLS, in Go's or OpenSSL's names",
+      help: 'TLS cipher suites, by their Go or OpenSSL names',
     },
     {
       name: 'initial-root-password-file',
@@ -184,7 +184,7 @@ export const SECURITY_FLAGS: FlagGroup = {
       value: 'file',
       own: true,
       indirect: true,
-      help: 'a cluster that never had users gets the user root with this password, and serves no client until authentication is on',
+      help: 'in a cluster that never had users, create the user root with this password, and serve no client until authentication is enabled',
     },
     {
       name: 'auth-token',
@@ -192,7 +192,7 @@ export const SECURITY_FLAGS: FlagGroup = {
       value: 'kind',
       default: 'simple',
       indirect: true,
-      help: 'tokens of clients: "simple", or "jwt,sign-method=RS256,pub-key=file,priv-key=file,ttl=5m"',
+      help: 'authentication token type: "simple", or "jwt,sign-method=RS256,pub-key=file,priv-key=file,ttl=5m"',
     },
     {
       name: 'auth-token-ttl',
@@ -212,7 +212,7 @@ export const SECURITY_FLAGS: FlagGroup = {
       default: 10,
       // The nearest cost would make passwords easy to guess, or let one login take a minute.
       lenient: { beyond: 'default' },
-      help: 'how long the hash of a new password takes, 4 to 20: each step doubles it; hashes are made with scrypt, in less time than bcrypt takes at that cost',
+      help: 'cost of hashing new passwords, 4 to 20; each step doubles the time. Hashes use scrypt, and take less time than bcrypt at the same cost',
     },
   ],
 };

@@ -10,7 +10,7 @@ export const STORAGE_FLAGS: FlagGroup = {
       value: 'ms',
       range: [1, 10_000],
       default: 100,
-      help: 'time between heartbeats of a leader',
+      help: 'time between leader heartbeats',
     },
     {
       name: 'election-timeout',
@@ -19,7 +19,7 @@ export const STORAGE_FLAGS: FlagGroup = {
       range: [50, 50_000],
       default: 1000,
       lenient: {},
-      help: 'silence of the leader after which a member stands for election; at least 5 heartbeats',
+      help: 'time without leader contact before a member starts an election; at least 5 heartbeats',
     },
     {
       name: 'snapshot-count',
@@ -28,7 +28,7 @@ export const STORAGE_FLAGS: FlagGroup = {
       range: [1, 10_000_000],
       default: 10_000,
       lenient: { zero: 'default' },
-      help: 'entries applied between two compactions of the log',
+      help: 'number of applied entries between log compactions',
     },
     {
       name: 'snapshot-catchup-entries',
@@ -38,7 +38,7 @@ export const STORAGE_FLAGS: FlagGroup = {
       default: 5000,
       lenient: { zero: 'default' },
       indirect: true,
-      help: 'entries kept in the log for slow members when it is compacted',
+      help: 'number of entries kept after a log compaction so that slow members can catch up',
     },
     {
       name: 'max-log-bytes',
@@ -47,7 +47,7 @@ export const STORAGE_FLAGS: FlagGroup = {
       value: 'bytes',
       range: [1024 ** 2, 2 ** 40],
       default: 0,
-      help: 'size at which the log is compacted, however few its entries; 0 for a quarter of the quota, within 16 and 256 MiB; it is less on a disk with little room',
+      help: 'log size that triggers a compaction regardless of the entry count; 0 for a quarter of the quota, clamped to between 16 and 256 MiB; reduced when free disk space is low',
     },
     {
       name: 'quota-backend-bytes',
@@ -80,7 +80,7 @@ export const STORAGE_FLAGS: FlagGroup = {
       kind: 'count',
       value: 'bytes',
       default: 16 * 1024 ** 2,
-      help: 'room that is released when the disk is full, so that the member can start again; 0 for none',
+      help: 'reserved disk space that is released when the disk is full, so that the member can restart; 0 for none',
     },
     {
       name: 'wal-engine',
@@ -89,7 +89,7 @@ export const STORAGE_FLAGS: FlagGroup = {
       value: 'engine',
       choices: ['segments', 'level'],
       default: 'segments',
-      help: 'what stores the log of a new data directory: "segments", which is faster, or "level"; a directory keeps its engine',
+      help: 'log storage engine for a new data directory: "segments", which is faster, or "level"; an existing directory keeps its engine',
     },
     {
       name: 'wal-paranoid',
@@ -104,7 +104,7 @@ export const STORAGE_FLAGS: FlagGroup = {
       kind: 'text',
       value: 'name=bool,...',
       flagOnly: true,
-      help: "etcd's switches, such as InitialCorruptCheck=true and CompactHashCheck=true; those that clients cannot notice are accepted",
+      help: 'etcd feature gates, such as InitialCorruptCheck=true and CompactHashCheck=true; gates with no client-visible effect are accepted',
     },
     {
       name: 'scrub-interval',
@@ -147,7 +147,7 @@ export const STORAGE_FLAGS: FlagGroup = {
       default: 60_000,
       lenient: {},
       indirect: true,
-      help: 'how often the leader looks for a new compaction, with --compact-hash-check-enabled',
+      help: 'how often the leader checks for a new compaction, with --compact-hash-check-enabled',
     },
   ],
 };

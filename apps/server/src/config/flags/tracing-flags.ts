@@ -42,7 +42,7 @@ export const TRACING_FLAGS: FlagGroup = {
       range: [0, 1_000_000],
       default: 0,
       indirect: true,
-      help: 'how many of a million calls without a traceparent are sampled; for the others, the caller decides',
+      help: "samples per million calls without a traceparent; other calls follow the caller's sampling decision",
     },
   ],
 };

@@ -1,4 +1,4 @@
-/** Flags for the time between two releases. */
+/** Flags for upgrades and downgrades. */
 import { NEWEST_CLUSTER_VERSION } from '@understudy/state-machine';
 import type { FlagGroup } from './flag.js';
 
@@ -11,7 +11,7 @@ export const UPGRADE_FLAGS: FlagGroup = {
       value: 'duration',
       own: true,
       default: 3_600_000,
-      help: 'how long all members run a new release before the cluster raises its version, which ends the way back',
+      help: 'how long all members must run a new release before the cluster version is raised; after that, a downgrade is not possible',
     },
     {
       name: 'max-cluster-version',
@@ -20,7 +20,7 @@ export const UPGRADE_FLAGS: FlagGroup = {
       own: true,
       range: [1, NEWEST_CLUSTER_VERSION],
       default: NEWEST_CLUSTER_VERSION,
-      help: 'holds the cluster at this version while one member has the flag',
+      help: 'cap the cluster version at this value while any member has the flag',
     },
   ],
 };
