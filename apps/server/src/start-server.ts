@@ -49,15 +49,16 @@ export async function startServer(first: StartOptions | ServerDeps, given?: Publ
 /** If it fails, nothing is left open. */
 async function openServer(deps: ServerDeps, given: Config): Promise<ListeningServer> {
   const { logger, environment = systemEnvironment, routes, replicaSet, onMode } = deps;
-  const ports = new Ports({ logger, environment, routes }, given);
+  let ports: Ports | undefined;
   try {
+    ports = new Ports({ logger, environment, routes }, given);
     // Checked before a port answers, so that no other machine takes this process for a member.
     await refuseEtcdDirectory(given.dataDir, environment.disk);
     const server = new Server({ logger, environment, ports, replicaSet, onMode }, await ports.listen());
     await server.start();
     return publicFace(server, new Shutdown(server, logger));
   } catch (error) {
-    await ports.close();
+    await ports?.close();
     if (error instanceof PortError) throw new ConfigError(error.message, { ...error, cause: error });
     throw await explainFailure(error, given.dataDir, { logger, environment });
   }
