@@ -67,6 +67,23 @@ tests:
     promql_expr_test:
       - { eval_time: 10m, expr: 'ALERTS{alertstate="firing"}', exp_samples: [] }
 
+  - name: one voter of three wanted has no failure tolerance, nor have three that cannot all connect
+    interval: 1m
+    input_series:
+      - { series: 'understudy_ladder_failure_tolerance{job="understudy", instance="a"}', values: 0x10 }
+      - { series: 'understudy_ladder_members{job="understudy", instance="a", role="voter"}', values: 1x10 }
+      - { series: 'understudy_problems{job="understudy", instance="a", code="under-size"}', values: 1x10 }
+      - { series: 'understudy_ladder_failure_tolerance{job="understudy-2", instance="b"}', values: 0x10 }
+      - { series: 'understudy_ladder_slack{job="understudy-2", instance="b"}', values: 1x10 }
+      - { series: 'understudy_ladder_members{job="understudy-2", instance="b", role="voter"}', values: 3x10 }
+    promql_expr_test:
+      - eval_time: 10m
+        expr: ALERTS{alertstate="firing"}
+        exp_samples:
+          - { labels: 'ALERTS{alertname="UnderstudyNoFailureTolerance", alertstate="firing", severity="critical", job="understudy"}', value: 1 }
+          - { labels: 'ALERTS{alertname="UnderstudyNoFailureTolerance", alertstate="firing", severity="critical", job="understudy-2"}', value: 1 }
+          - { labels: 'ALERTS{alertname="UnderstudyFailoverAtRisk", alertstate="firing", severity="warning", job="understudy", code="under-size"}', value: 1 }
+
   - name: six elections in 15 minutes are too many, and a new member's first term is none
     interval: 1m
     input_series:

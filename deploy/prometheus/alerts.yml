@@ -14,10 +14,13 @@ groups:
             If most voters are lost for ever, recover from a survivor with "ctl recover".
 
       - alert: UnderstudyNoFailureTolerance
-        # A cluster of one voter never has any.
+        # A cluster that is meant to have one voter never has any. Earlier releases report only the slack.
         expr: |
-          min by (job) (understudy_ladder_slack{job=~"understudy.*"}) < 1
-          and on (job) understudy_ladder_members{job=~"understudy.*", role="voter"} > 1
+          min by (job) (understudy_ladder_failure_tolerance{job=~"understudy.*"} or understudy_ladder_slack{job=~"understudy.*"}) < 1
+          and on (job) (
+            understudy_ladder_members{job=~"understudy.*", role="voter"} > 1
+            or understudy_problems{job=~"understudy.*", code="under-size"}
+          )
         for: 5m
         labels: { severity: critical }
         annotations:
@@ -76,6 +79,14 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has no standby left that can take the place of a voter."
           action: Repair the machine that was replaced, or start another one with --join.
+
+      - alert: UnderstudyFailoverAtRisk
+        expr: max by (job, code) (understudy_problems{job=~"understudy.*", code=~"unfit|needs-approval|link-down|under-size|zone-majority"}) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }} may not cope with its next failure: {{ $labels.code }}."
+          action: Run "ctl status", which names the machine, the cause and the remedy.
 
       - alert: UnderstudyStandbyNotRegistered
         expr: understudy_standby_registered{job=~"understudy.*"} == 0 and on (job) etcd_server_is_leader{job=~"understudy.*"} == 1

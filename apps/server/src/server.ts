@@ -73,6 +73,7 @@ export class Server {
       whyNotServing: () => this.#whyNotServing(),
       cluster: () => ports.client.cluster,
       memberId: () => this.#mode?.memberId ?? 0,
+      registration: () => (this.#mode?.kind === 'standby' ? this.#mode.loop.registration : null),
       unconnectedIds: () => (this.#mode?.kind === 'peer' ? unconnectedVoters(this.#mode.member) : []),
       dial: () => ports.peer.dial,
     });

@@ -8,6 +8,7 @@ import {
   SortOrder,
   TxnRequest,
 } from '@understudy/protocol';
+import { EMPTY_CONF_STATE } from '@understudy/raft-core';
 import { authChange, commands } from '@understudy/state-machine';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { readTxn } from '../src/kv/read-txn.js';
@@ -58,6 +59,13 @@ describe('a state that is too large', () => {
     mvcc.compact(mvcc.revision);
     while (mvcc.step());
     expect(room.hasRoom()).toBe(true);
+  });
+
+  it('for another member stops writes only if that member votes', () => {
+    const ladder = { memoryLimits: [{ memberId: 2, heapBytes: 1000, totalBytes: MIB }] };
+    const hasSpace = (learners: number[]): boolean =>
+      roomOf(mvcc, undefined, { ladder, confState: { ...EMPTY_CONF_STATE, learners } }).hasRoom();
+    expect([hasSpace([]), hasSpace([2])]).toEqual([false, true]);
   });
 
   it('takes no more roles, but lets them be deleted', () => {

@@ -1,5 +1,6 @@
 /** An empty state of keys on a store in memory. */
 import { type Memory, Mvcc } from '@understudy/mvcc';
+import { EMPTY_CONF_STATE } from '@understudy/raft-core';
 import { MemoryMedium, MemoryStore } from '@understudy/store/testing';
 import { MemoryBudget } from '../src/member/memory-budget.js';
 import { createLogger } from '../src/telemetry/logger.js';
@@ -29,11 +30,16 @@ export async function flushMvcc({ mvcc, store }: MemoryMvcc): Promise<void> {
 }
 
 /** Of a member that is alone. Default: it has no limit. */
-export function roomOf(mvcc: Mvcc, memoryLimit?: Memory): MemoryBudget {
-  const state = { mvcc, ladder: { memoryLimits: [] }, members: new Map([[1, { name: 'alone' }]]) };
+export function roomOf(mvcc: Mvcc, memoryLimit?: Memory, cluster: object = {}): MemoryBudget {
+  const state = {
+    mvcc,
+    confState: EMPTY_CONF_STATE,
+    ladder: { memoryLimits: [] },
+    members: new Map([[1, { name: 'alone' }]]),
+  };
   return new MemoryBudget({
     id: 1,
-    state: state as never,
+    state: { ...state, ...cluster } as never,
     logger: createLogger('alone', 'silent', 'json'),
     memoryLimit,
   });

@@ -8,6 +8,9 @@ export { checkUpdate } from './commands/update-check.js';
 export { parseEarlierStatus } from './diagnosis/earlier-release.js';
 export { type Problem, problemOf, rankProblems } from './diagnosis/problem.js';
 export { type RecoveryCandidate, recoveryAdvice } from './diagnosis/recovery-advice.js';
+export { redundancyProblems } from './diagnosis/redundancy.js';
+export type { VerdictReason } from './fitness/reason.js';
+export { type Verdict, verdictOf } from './fitness/verdict.js';
 export {
   type Action,
   type ActivateAction,
@@ -27,6 +30,7 @@ export {
 export type { Hold, HoldReason } from './planner/hold.js';
 export { type Plan, plan } from './planner/plan.js';
 export { takesPlaceOf } from './planner/situation.js';
+export { nextCandidates } from './planner/standby-choice.js';
 export { formatDuration, parseDuration } from './policy/duration.js';
 export {
   DEFAULT_POLICY_BASIS,
@@ -47,8 +51,9 @@ export {
 export { estimateCatchUpMs } from './rules/catch-up-estimate.js';
 export type { CheckOptions, CheckResult, RefusalReason } from './rules/member-check.js';
 export { checkPromote } from './rules/promote-check.js';
-export { quorumSize, slack } from './rules/quorum.js';
+export { connectedGroup, quorumSize, slack } from './rules/quorum.js';
 export { standbyCheckIntervalMs } from './rules/standby-check.js';
+export { failureTolerance, zoneTolerance } from './rules/tolerance.js';
 export { pickTransferTarget, type TransferTarget } from './rules/transfer-target.js';
 export type { AlarmKind, RaisedAlarm } from './view/alarm.js';
 export {
@@ -67,6 +72,7 @@ export {
   shortenLabels,
 } from './view/cluster-view.js';
 export { describeFault, type MemberFault } from './view/fault.js';
+export type { Inspection, MachineProfile } from './view/inspection.js';
 export {
   type CatchUpStart,
   type MemberHealth,

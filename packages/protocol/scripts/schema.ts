@@ -20,6 +20,7 @@ const protoFiles = [
   'migration',
   'understudy_backup',
   'integrity',
+  'inspection',
   'health',
   'reflection',
 ];

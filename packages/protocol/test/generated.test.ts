@@ -109,6 +109,7 @@ it('the table has the kinds and paths of etcd', () => {
     'understudy.v1.BackupPeer',
     'understudy.v1.Integrity',
     'understudy.v1.IntegrityPeer',
+    'understudy.v1.InspectionPeer',
     'grpc.health.v1.Health',
     'grpc.reflection.v1.ServerReflection',
   ]);

@@ -36,7 +36,10 @@ interface LayerRow {
 
 const ROWS: Readonly<Record<string, LayerRow>> = {
   'packages/raft-core': { pure: true },
-  'packages/membership': { pure: true, folders: ['view', 'policy', 'rules', 'planner', 'commands', 'diagnosis'] },
+  'packages/membership': {
+    pure: true,
+    folders: ['view', 'policy', 'fitness', 'rules', 'planner', 'commands', 'diagnosis'],
+  },
   'packages/store': {},
   'packages/protocol': {},
   'packages/text-files': { testImports: ['testbed'] },

@@ -31,6 +31,12 @@ export function MachineDialog({ machine, state, onClose }: MachineDialogProps) {
         <Badge tone={health.tone}>{health.text}</Badge>
       </div>
       <Facts items={factsOf(machine, state)} />
+      <Remarks
+        title="Fitness to vote"
+        texts={((member ?? standby)?.verdict?.reasons ?? [])
+          .filter(({ code }) => code !== 'not-approved')
+          .map(({ text, remedy }) => `${text}. ${remedy}`)}
+      />
       <Remarks title="Held back" texts={[member?.hold, standby?.untrusted].flatMap((text) => text || [])} />
       {commands.length > 0 && (
         <div class="row">

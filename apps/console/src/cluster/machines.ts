@@ -101,7 +101,9 @@ function standbyHealth(standby: StandbyEntry, confirmed: boolean): Health {
   if (standby.untrusted) return { tone: 'warn', text: 'needs approval' };
   if (standby.reserved) return { tone: 'accent', text: 'is called up' };
   if (standby.drained) return { tone: 'plain', text: 'drained' };
-  return standby.standbyOnly ? { tone: 'plain', text: 'standby only' } : { tone: 'good', text: 'ready' };
+  if (standby.standbyOnly) return { tone: 'plain', text: 'standby only' };
+  if (standby.verdict?.state === 'unfit') return { tone: 'warn', text: 'unfit' };
+  return standby.verdict?.state === 'fit' ? { tone: 'good', text: 'ready' } : { tone: 'plain', text: 'unverified' };
 }
 
 function silence(ms: number): string {

@@ -135,8 +135,16 @@ function standbyRow(standby: StandbyEntry): string[] {
     ...(standby.untrusted === undefined ? [] : ['not approved']),
     ...(standby.drained ? ['drained'] : []),
     ...(standby.failedActivations === 0 ? [] : [`${standby.failedActivations} activations failed`]),
+    ...verdictWords(standby),
   ];
   return [registration, name, zone, peerUrls.join(','), clientUrls.join(','), state.join(' + ')];
+}
+
+/** Empty if it is fit, or if the rest of its state says why it is not activated. */
+function verdictWords({ verdict, connected, standbyOnly, drained, untrusted }: StandbyEntry): string[] {
+  if (verdict === undefined || verdict.state === 'fit') return [];
+  if (!connected || standbyOnly || drained || untrusted !== undefined) return [];
+  return [`${verdict.state}: ${verdict.reasons.map(({ code }) => code).join(' ')}`];
 }
 
 function duration(ms: number): string {

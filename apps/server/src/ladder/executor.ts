@@ -24,6 +24,7 @@ import type { CurrentPolicy } from './current-policy.js';
 import { DecisionLog } from './decision-log.js';
 import { executeAction } from './execute-action.js';
 import { HealthHistory } from './health-history.js';
+import { Inspector, type InspectorDeps } from './inspection/inspector.js';
 import { type ReplicaSet, replicasOf } from './replica-set.js';
 import type { StandbyRegistry } from './standbys/standby-registry.js';
 
@@ -42,10 +43,13 @@ export interface ExecutorDeps {
   readonly standbys: StandbyRegistry;
   readonly metrics: LadderMetrics;
   readonly replicaSet?: ReplicaSet | undefined;
+  /** Without it, no machine is inspected, and all are unverified. */
+  readonly inspection?: Omit<InspectorDeps, 'member'>;
 }
 
 export class LadderExecutor {
   readonly decisions: DecisionLog;
+  readonly inspector: Inspector | null;
   readonly #deps: ExecutorDeps;
   readonly #tracks: HealthHistory;
   readonly #alarms = new Alarms();
@@ -66,6 +70,7 @@ export class LadderExecutor {
     const { member } = deps;
     this.#deps = deps;
     this.#tracks = new HealthHistory(member.config.electionTimeoutMs);
+    this.inspector = deps.inspection ? new Inspector({ ...deps.inspection, member }, () => this.poke()) : null;
     this.decisions = new DecisionLog(member.logger, deps.metrics);
     member.state.on('ladder', () => {
       this.#tracks.restore(member.state.ladder.silences, performance.now());
@@ -104,7 +109,8 @@ export class LadderExecutor {
       alarms: this.#alarms.list,
       replicaSet,
     };
-    return clusterView(member, member.node.status(), policy, parts, { nowMs, epochMs: Date.now() });
+    const view = clusterView(member, member.node.status(), policy, parts, { nowMs, epochMs: Date.now() });
+    return this.inspector?.annotate(view) ?? view;
   }
 
   /** The plan under this policy. */
@@ -152,6 +158,7 @@ export class LadderExecutor {
     const replicas = replicasOf(this.#deps.replicaSet)?.count;
     if (replicas !== this.#replicas) this.poke();
     this.#replicas = replicas;
+    if (this.inspector !== null && nowMs >= this.inspector.dueAtMs) this.poke();
     const silences = this.#tracks.news(nowMs);
     if (silences === null) return;
     const request = { term: status.term, silences };
@@ -188,7 +195,9 @@ export class LadderExecutor {
     // The next round begins with the end of the actions that run, or with the first look at the members.
     if (this.#acting || this.#stopped || !member.node.isLeader || !this.#tracks.looked) return;
     const { commands } = member.state.ladder;
-    const now = this.plan();
+    const view = this.view();
+    this.inspector?.advance(view);
+    const now = plan(view, this.#deps.policy.policy, performance.now());
     const alarms = countBy(this.#alarms.list, ({ alarm }) => alarm);
     metrics.planned({ slack: now.slack, holds: countBy(now.holds, ({ reason }) => reason), alarms });
     if (now.nextCheckAtMs !== null) this.#planAt(Math.max(now.nextCheckAtMs, performance.now() + PAUSE_MS));

@@ -1,7 +1,7 @@
 /** The ladder: the automation, the registry of standbys, and the services for operators. */
+import { InspectionPeerService } from '@understudy/protocol';
 import type { FeatureContext } from '../dispatch/feature.js';
-import type { Member } from '../member/member.js';
-import type { Tasks } from '../member/tasks/tasks.js';
+import type { PeerPort } from '../peers/peer-port.js';
 import { LadderMetrics } from '../telemetry/ladder-metrics.js';
 import { problemRegistry } from '../telemetry/problem-metrics.js';
 import { reserveRegistry } from '../telemetry/reserve-metrics.js';
@@ -10,6 +10,8 @@ import { addDepartureService } from './api/departure-service.js';
 import { visibleProblems } from './api/ladder-problems.js';
 import { addLadderService } from './api/ladder-service.js';
 import { CurrentPolicy } from './current-policy.js';
+import { memberAnswer } from './inspection/answers.js';
+import { asker } from './inspection/questions.js';
 import { assembleLadder, type Ladder } from './ladder.js';
 import type { ReplicaSet } from './replica-set.js';
 import { type OpenRegistrar, openRegistrar } from './standbys/standby-registration.js';
@@ -20,11 +22,20 @@ export interface LadderContext {
 }
 
 /** Throws ConfigError if the flags have an invalid policy. */
-export function startLadder(member: Member, tasks: Tasks, replicaSet: ReplicaSet | undefined): LadderContext {
+export function startLadder(
+  { member, opened, tasks, leaderCalls }: FeatureContext,
+  { peerPort, replicaSet }: { readonly peerPort: PeerPort; readonly replicaSet?: ReplicaSet | undefined },
+): LadderContext {
   const policy = new CurrentPolicy(member);
   const metrics = new LadderMetrics();
   const standbys = openRegistrar(member, () => policy.policy);
-  const ladder = assembleLadder({ member, policy, standbys: standbys.registrar, metrics, replicaSet });
+  const answer = memberAnswer(member, opened, peerPort);
+  leaderCalls.serve(InspectionPeerService.methods.inspect, answer);
+  const inspection = {
+    ask: asker(member, leaderCalls, peerPort, answer),
+    connectionOf: (registrationId: number) => standbys.registrar.connectionOf(registrationId),
+  };
+  const ladder = assembleLadder({ member, policy, standbys: standbys.registrar, metrics, replicaSet, inspection });
   for (const task of [ladder.version, ladder.executor, ladder.departures, standbys]) tasks.add(task);
   member.state.on('members', () => ladder.version.check());
   member.metrics.include(

@@ -12,11 +12,11 @@ const MISSED_HEARTBEATS = 2;
 export class RolloutAnswers {
   readonly #member: Member;
   readonly #policy: CurrentPolicy;
-  readonly #executor: Pick<LadderExecutor, 'view'>;
+  readonly #executor: Pick<LadderExecutor, 'view' | 'inspector'>;
   /** When each member was last told to wait, on the clock of `performance.now()`. */
   readonly #heldAtMs = new Map<number, number>();
 
-  constructor(member: Member, policy: CurrentPolicy, executor: Pick<LadderExecutor, 'view'>) {
+  constructor(member: Member, policy: CurrentPolicy, executor: Pick<LadderExecutor, 'view' | 'inspector'>) {
     this.#member = member;
     this.#policy = policy;
     this.#executor = executor;
@@ -33,6 +33,22 @@ export class RolloutAnswers {
     const check = checkRollout(this.#strictView(), question, this.#policy.policy, nowMs);
     if (check.ok) return null;
     if (state.members.get(memberId) !== undefined) this.#heldAtMs.set(memberId, nowMs);
+    return check.text;
+  }
+
+  /** The same for a standby that names its registration. */
+  answerStandby(registrationId: number): string | null {
+    if (!this.#member.node.isLeader) return 'the leader is changing';
+    const view = this.#strictView();
+    const check = checkRollout(
+      view,
+      { memberId: 0, registrationId, waitingIds: [] },
+      this.#policy.policy,
+      performance.now(),
+    );
+    if (check.ok) return null;
+    const standby = view.standbys.find((one) => one.registrationId === registrationId);
+    if (standby !== undefined) this.#executor.inspector?.hurry(view, standby);
     return check.text;
   }
 

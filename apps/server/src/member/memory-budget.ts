@@ -1,6 +1,7 @@
 /**
- * Refuses what would not fit into memory, before it is proposed. The limit is that of the member with the least memory,
- * since every member applies every write. Nothing is refused for memory when it is applied: all members must apply alike.
+ * Refuses what would not fit into memory, before it is proposed. The limit is that of the voter with the least memory:
+ * a small learner or reader must not stop the cluster. Nothing is refused for memory when it is applied, since all members
+ * must apply alike.
  */
 import type { Memory } from '@understudy/mvcc';
 import {
@@ -12,7 +13,7 @@ import {
   StatusCode,
   type TxnRequest,
 } from '@understudy/protocol';
-import { commands, formatId, type ReplicatedState } from '@understudy/state-machine';
+import { commands, formatId, isLearner, type ReplicatedState } from '@understudy/state-machine';
 import type { Logger } from '../telemetry/logger.js';
 
 const MIB = 1024 * 1024;
@@ -126,9 +127,11 @@ export class MemoryBudget {
   }
 
   #excessOfAny(memory: Memory, share: number): string | null {
-    let excess = this.#excess(memory, share, this.own);
-    for (const limit of this.#deps.state.ladder.memoryLimits) {
-      if (limit.memberId !== this.own.memberId) excess ??= this.#excess(memory, share, limit);
+    const { ladder, confState } = this.#deps.state;
+    let excess = isLearner(confState, this.own.memberId) ? null : this.#excess(memory, share, this.own);
+    for (const limit of ladder.memoryLimits) {
+      if (limit.memberId !== this.own.memberId && !isLearner(confState, limit.memberId))
+        excess ??= this.#excess(memory, share, limit);
     }
     return excess;
   }

@@ -93,7 +93,10 @@ function assemble(deps: ServicesDeps, config: Config, tasks: Tasks): OpenService
   opened.setPeerCallHandler((body) => leaderCalls.answer(body));
   peerPort.open({
     ...peerBackend(opened, standbys.onUpgrade),
-    rollout: (memberId, unconnectedIds) => ladder.rollout.answer(memberId, unconnectedIds),
+    rollout: ({ memberId, registrationId, unconnectedIds }) =>
+      registrationId === undefined
+        ? ladder.rollout.answer(memberId, unconnectedIds)
+        : ladder.rollout.answerStandby(registrationId),
   });
 
   // An orchestrator sends clients to ready machines only, and the last voter may leave as soon as this one has its vote.
@@ -139,17 +142,16 @@ function newMember(
   });
 }
 
-function installFeatures({ opened, reopen, replicaSet }: ServicesDeps, member: Member, tasks: Tasks): MemberContext {
-  const context: MemberContext = {
+function installFeatures(deps: ServicesDeps, member: Member, tasks: Tasks): MemberContext {
+  const { opened, reopen } = deps;
+  const basis = {
     ...openAuth(member),
-    ...startLadder(member, tasks, replicaSet),
     opened,
-    reopen,
     tasks,
     table: new ServiceTableBuilder(),
     leaderCalls: new LeaderCalls(member),
-    events: new EventRecorder(member),
   };
+  const context: MemberContext = { ...basis, ...startLadder(basis, deps), reopen, events: new EventRecorder(member) };
   for (const install of Object.values(FEATURES)) install(context);
   return context;
 }

@@ -16,6 +16,8 @@ export interface RolloutGateDeps {
   readonly cluster: () => ClusterReport | null;
   /** 0 on a standby. */
   readonly memberId: () => number;
+  /** Null unless it is a standby. */
+  readonly registration: () => string | null;
   /** The other voters that this member has no connection to. */
   readonly unconnectedIds: () => readonly number[];
   readonly dial: () => Dial;
@@ -43,6 +45,8 @@ export class RolloutGate {
   async #askLeader(): Promise<string | null> {
     const { cluster, memberId, unconnectedIds, dial } = this.#deps;
     const query = [`member=${formatId(memberId())}`, ...unconnectedIds().map((id) => `unconnected=${formatId(id)}`)];
+    const registration = this.#deps.registration();
+    if (registration !== null) query.push(`standby=${registration}`);
     const { members = [], leaderId } = cluster() ?? {};
     for (const url of members.find(({ id }) => id === leaderId)?.peerUrls ?? []) {
       const question = `${url}${ROLLOUT_PATH}?${query.join('&')}`;

@@ -9,6 +9,7 @@ import { planJoin } from '../bootstrap/existing-cluster.js';
 import type { Config } from '../config/config.js';
 import type { Environment } from '../environment.js';
 import type { ForwardingPort } from '../forwarding/forwarding-port.js';
+import { standbyAnswer } from '../ladder/inspection/answers.js';
 import { standbyMemory } from '../peers/cluster-memory.js';
 import type { PeerPort } from '../peers/peer-port.js';
 import { searchCluster } from '../standby/cluster-search.js';
@@ -82,7 +83,10 @@ export class StandbyMode implements Mode {
     this.loop = loop;
     this.joined = loop.joined;
     this.#unlock = unlock;
-    deps.peerPort.standBy(() => standbyMemory(loop.cluster));
+    deps.peerPort.standBy(
+      () => standbyMemory(loop.cluster),
+      standbyAnswer(deps, config, () => loop.cluster),
+    );
     this.probes = standbyProbes(loop, certificateRegistry(deps.clientPort, deps.peerPort));
     deps.clientPort.standBy(config, loop, withRollout(this.probes, deps.rollout));
     deps.logger.info(

@@ -31,6 +31,7 @@ export class PeerPort {
   /** At most one of the two is set. */
   #backend: PeerBackend | null = null;
   #memory: (() => ClusterMemory) | null = null;
+  #inspect: PeerPortDeps['inspect'] | undefined;
   readonly #network: Network;
 
   constructor(network: Network) {
@@ -53,6 +54,7 @@ export class PeerPort {
           clusterReport: () => this.#backend?.clusterReport() ?? null,
           version: () => this.#backend?.version() ?? VERSION_REPORT.body,
           rollout: (...question) => (this.#backend?.rollout ?? (() => 'the leader is changing'))(...question),
+          inspect: (request) => (this.#memory === null ? undefined : this.#inspect?.(request)),
           onUpgrade: (request, socket, head) => {
             if (this.#backend !== null) this.#backend.onUpgrade(request, socket, head);
             else if (this.#memory !== null) closeWith(socket, rawHttpResponse('404 Not Found', 'not found'));
@@ -81,8 +83,9 @@ export class PeerPort {
     this.#memory = null;
   }
 
-  /** From now on all requests are answered with 404. */
-  standBy(memory: () => ClusterMemory): void {
+  /** From now on all requests but those for `inspect` are answered with 404. */
+  standBy(memory: () => ClusterMemory, inspect?: PeerPortDeps['inspect']): void {
+    this.#inspect = inspect;
     this.#backend = null;
     this.#memory = memory;
   }

@@ -1,9 +1,10 @@
 /**
  * The routes of the peer port: WebSocket streams for Raft, snapshots and standbys; GET /members, /rollout and /version
- * over HTTP. Everything else is answered with 404; in standby mode, everything, with headers that say what the machine
+ * over HTTP. Everything else is answered with 404; in standby mode, all but GET /inspect, with headers that say what the machine
  * remembers.
  */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import { type InspectRequest, InspectResponse, toJson } from '@understudy/protocol';
 import {
   answerJson,
   answerText,
@@ -23,6 +24,16 @@ export const REGISTER_PATH = '/standby';
 /** A machine that has just started asks the leader here whether a rollout may go on. */
 export const ROLLOUT_PATH = '/rollout';
 
+/** The leader asks a standby here whether it could vote. */
+export const INSPECT_PATH = '/inspect';
+
+interface RolloutCaller {
+  /** 0 for a standby. */
+  readonly memberId: number;
+  readonly registrationId: number | undefined;
+  readonly unconnectedIds: readonly number[];
+}
+
 export interface PeerPortDeps {
   /** Null until the ports are bound. */
   readonly machine: () => Machine | null;
@@ -32,8 +43,10 @@ export interface PeerPortDeps {
   readonly clusterReport: () => ClusterReport | null;
   /** The body of GET /version. */
   readonly version: () => object;
-  /** Why a rollout must wait, for this member or for a standby (0); null if it need not. */
-  readonly rollout?: ((memberId: number, unconnectedIds: readonly number[]) => string | null) | undefined;
+  /** Why a rollout must wait, for this machine; null if it need not. */
+  readonly rollout?: ((caller: RolloutCaller) => string | null) | undefined;
+  /** Undefined unless this process is a standby now. */
+  readonly inspect: (request: InspectRequest) => Promise<InspectResponse> | undefined;
   readonly onUpgrade: UpgradeListener;
 }
 
@@ -55,16 +68,26 @@ function route(deps: PeerPortDeps, request: IncomingMessage, response: ServerRes
   const machine = deps.machine();
   const headers = { ...(machine && machineHeaders(machine)), ...(memory && memoryHeaders(memory)) };
   for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
-  if (memory !== null) {
+  const query = new URLSearchParams(request.url?.split('?', 2)[1]);
+  const ids = (name: string): number[] => query.getAll(name).map((id) => Number.parseInt(id, 16) || 0);
+  const inspected = request.method === 'GET' && path === INSPECT_PATH ? deps.inspect({ dial: ids('dial') }) : undefined;
+  if (inspected !== undefined) {
+    inspected
+      .then((answer) => answerJson(response, 200, toJson(InspectResponse, answer)))
+      .catch((error: Error) => answerText(response, 500, error.message));
+  } else if (memory !== null) {
     answerText(response, 404, 'not found');
   } else if (request.method === 'GET' && path === MEMBERS_PATH) {
     const report = deps.clusterReport();
     if (report === null) answerText(response, 503, 'this member does not know its cluster yet');
     else answerJson(response, 200, report);
   } else if (request.method === 'GET' && path === ROLLOUT_PATH && deps.rollout !== undefined) {
-    const query = new URLSearchParams(request.url?.split('?', 2)[1]);
-    const ids = (name: string): number[] => query.getAll(name).map((id) => Number.parseInt(id, 16) || 0);
-    answerJson(response, 200, { waitsFor: deps.rollout(ids('member')[0] ?? 0, ids('unconnected')) });
+    const caller = {
+      memberId: ids('member')[0] ?? 0,
+      registrationId: ids('standby')[0],
+      unconnectedIds: ids('unconnected'),
+    };
+    answerJson(response, 200, { waitsFor: deps.rollout(caller) });
   } else if (request.method === 'GET' && path === '/version') {
     answerJson(response, 200, deps.version());
   } else {

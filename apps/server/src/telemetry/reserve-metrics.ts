@@ -1,5 +1,5 @@
 /** What the cluster has in reserve: machines, as the leader sees them, and memory for the state. */
-import { type ClusterView, MemberRole, type StandbyView } from '@understudy/membership';
+import { type ClusterView, failureTolerance, MemberRole, type StandbyView, verdictOf } from '@understudy/membership';
 import type { Memory } from '@understudy/mvcc';
 import type { Registry } from 'prom-client';
 import { countBy } from './ladder-metrics.js';
@@ -13,13 +13,19 @@ interface Source {
 }
 
 const ROLES = { voter: MemberRole.Voter, learner: MemberRole.Learner, reader: MemberRole.Reader };
-const STANDBY_STATES = ['ready', 'barred', 'lost'] as const;
+const STANDBY_STATES = ['ready', 'unverified', 'barred', 'lost'] as const;
 
 export function reserveRegistry({ node, state, memory }: Source, leader: { view(): ClusterView }): Registry {
   const scraped = new Scraped();
   const onLeader = (rows: (cluster: ClusterView) => Row[]) => (): Row[] => (node.isLeader ? rows(leader.view()) : []);
   scraped.gauges('understudy_ladder_members', 'Members by role, on the leader.', ['role'], onLeader(memberRows));
   scraped.gauges('understudy_ladder_standbys', 'Standbys by state, on the leader.', ['state'], onLeader(standbyRows));
+  scraped.gauges(
+    'understudy_ladder_failure_tolerance',
+    'Voters that may fail now, on the leader.',
+    [],
+    onLeader((view) => [[{}, failureTolerance(view)]]),
+  );
   scraped.gauges('understudy_state_memory_bytes', 'Memory that the state is counted with.', ['area'], () =>
     memoryRows(state.mvcc.memory()),
   );
@@ -33,16 +39,16 @@ function memberRows({ members }: ClusterView): Row[] {
   return Object.entries(ROLES).map(([name, role]) => [{ role: name }, members.filter((m) => m.role === role).length]);
 }
 
-function standbyRows({ standbys, protocol }: ClusterView): Row[] {
-  const counts = countBy(standbys, (standby) => stateOf(standby, protocol));
+function standbyRows(view: ClusterView): Row[] {
+  const counts = countBy(view.standbys, (standby) => stateOf(view, standby));
   return STANDBY_STATES.map((state) => [{ state }, counts.get(state) ?? 0]);
 }
 
-function stateOf(standby: StandbyView, version: number): (typeof STANDBY_STATES)[number] {
-  const { connected, standbyOnly, drained, untrusted, protocol } = standby;
-  if (!connected) return 'lost';
-  const fits = protocol !== null && protocol.min <= version && version <= protocol.max;
-  return fits && !standbyOnly && !drained && untrusted === undefined ? 'ready' : 'barred';
+function stateOf(view: ClusterView, standby: StandbyView): (typeof STANDBY_STATES)[number] {
+  if (!standby.connected) return 'lost';
+  const { state } = verdictOf(view, standby);
+  if (standby.standbyOnly || standby.drained || state === 'unfit') return 'barred';
+  return state === 'fit' ? 'ready' : 'unverified';
 }
 
 function memoryRows({ heapBytes, totalBytes }: Memory): Row[] {

@@ -1,24 +1,29 @@
 /**
  * Checks whether a rollout may stop the next machine, for one that has just started and would let it go on by being
  * ready. It must wait while the loss of a voter would cost the quorum or the only copy of the data, unless waiting
- * cannot change that, as with one or two machines.
+ * cannot change that, as with one or two machines. It must also wait if the machine is meant to vote, and cannot.
  *
  * Clients go to ready machines only. So one voter is always let through, also if all machines have restarted.
  */
+import { describeReasons, verdictOf } from '../fitness/verdict.js';
 import { isComing } from '../planner/leave.js';
-import { triggersOf } from '../planner/promotion.js';
+import { triggersOf, whyUnfit } from '../planner/promotion.js';
 import { assess, type Situation } from '../planner/situation.js';
 import { describeSize } from '../planner/size-text.js';
 import { whyIneligible } from '../planner/standby-choice.js';
 import type { Policy } from '../policy/policy.js';
 import { ALLOWED, type CheckResult, refuse } from '../rules/member-check.js';
-import { isSound, quorumSize } from '../rules/quorum.js';
+import { isSound, quorumSize, toleranceWith } from '../rules/quorum.js';
+import { brokenLinks, failureTolerance } from '../rules/tolerance.js';
 import { type ClusterView, describeMember } from '../view/cluster-view.js';
 import { isLeaver, ordinalRank } from '../view/replicas.js';
+import type { StandbyView } from '../view/standby-view.js';
 
 export interface RolloutQuestion {
   /** The member that asks; 0 for a standby. */
   readonly memberId: number;
+  /** The registration of the standby that asks; missing for a member, and for a standby of an earlier release. */
+  readonly registrationId?: number | undefined;
   /** The members that have been told to wait, and still ask. */
   readonly waitingIds: readonly number[];
   /** The voters that the asking member has no connection to. Default: none. */
@@ -29,8 +34,32 @@ export function checkRollout(view: ClusterView, question: RolloutQuestion, polic
   const situation = assess(view, policy, nowMs);
   const unsafe = whyUnsafe(situation);
   if (unsafe !== undefined && keepsServing(situation, question)) return ALLOWED;
-  const why = unsafe ?? whyCutOff(situation, question);
+  const why = whyNoSuccessor(situation, question) ?? unsafe ?? whyCutOff(situation, question);
   return why === undefined ? ALLOWED : refuse('unhealthy', `no voter may stop yet: ${why}`);
+}
+
+/** A rollout takes each machine that turns ready for the successor of one that it then stops. */
+function whyNoSuccessor(situation: Situation, { memberId, registrationId }: RolloutQuestion): string | undefined {
+  const { view, policy, learners, voters, target } = situation;
+  const standby = view.standbys.find((one) => one.registrationId === registrationId);
+  if (registrationId !== undefined && standby === undefined) return 'this machine is not registered';
+  const machine = standby ?? learners.find((one) => one.id === memberId && one.promotion !== 'manual');
+  // Replicas with low ordinals come back, so votes never depend on those above them.
+  const isSpare = view.replicas != null && (machine?.ordinal ?? 0) >= target;
+  if (machine === undefined || standby?.standbyOnly === true || isSpare) return undefined;
+  const unfit = 'role' in machine ? whyUnfit(view, machine) : whyNotActivated(view, machine);
+  if (unfit !== undefined) return `this machine is unfit to vote: ${unfit}`;
+  if (machine.inspection === null) return 'this machine is being checked';
+  if (toleranceWith(voters) > 0) return undefined;
+  if (policy.paused) return 'this machine gets no vote while the automation is paused';
+  const { size, join } = 'role' in machine ? triggersOf(machine, policy) : { ...policy.autoPromote, join: false };
+  return size || join ? undefined : 'this machine gets no vote, since autoPromote is without size';
+}
+
+function whyNotActivated(view: ClusterView, standby: StandbyView): string | undefined {
+  if (standby.drained) return 'an operator has drained or removed it';
+  const { state, reasons } = verdictOf(view, standby);
+  return state === 'unfit' ? describeReasons(reasons) : undefined;
 }
 
 function whyUnsafe(situation: Situation): string | undefined {
@@ -48,13 +77,16 @@ function whyUnsafe(situation: Situation): string | undefined {
 }
 
 /** The next to stop may be the leader. Two voters that it reaches need not reach each other, as with outdated names. */
-function whyCutOff({ voters }: Situation, { memberId, unconnectedIds = [] }: RolloutQuestion): string | undefined {
-  const sound = voters.filter(isSound);
-  const own = sound.find(({ id }) => id === memberId);
-  const apart = sound.filter(({ id }) => unconnectedIds.includes(id));
-  if (own === undefined || apart.length === 0 || sound.length - apart.length > quorumSize(voters.length))
-    return undefined;
-  return `${describeMember(own)} has no connection to ${apart.map(describeMember).join(', ')}`;
+function whyCutOff(situation: Situation, question: RolloutQuestion): string | undefined {
+  const { view } = situation;
+  const { memberId, unconnectedIds = [] } = question;
+  const now = { ...view, members: view.members.map((one) => (one.id === memberId ? { ...one, unconnectedIds } : one)) };
+  const broken = brokenLinks(now);
+  const own = broken.flat().find(({ id }) => id === memberId);
+  const cutOff = own ?? (keepsServing(situation, question) ? undefined : broken[0]?.[0]);
+  if (cutOff === undefined || failureTolerance(now) > 0) return undefined;
+  const others = broken.flatMap(([a, b]) => (a === cutOff ? b : b === cutOff ? a : []));
+  return `${describeMember(cutOff)} has no connection to ${others.map(describeMember).join(', ')}`;
 }
 
 /** A voter is missing, and a machine is on its way to a vote or to the second copy of the data. */

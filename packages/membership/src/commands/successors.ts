@@ -1,5 +1,5 @@
 /** Counts the machines that could replace a voter without a command: the present learners, and standbys. */
-import { triggersOf } from '../planner/promotion.js';
+import { triggersOf, whyUnfit } from '../planner/promotion.js';
 import { describeIneligible, whyIneligible } from '../planner/standby-choice.js';
 import type { Policy } from '../policy/policy.js';
 import { type ClusterView, MemberRole, type MemberView, type PromoteTriggers } from '../view/cluster-view.js';
@@ -8,7 +8,7 @@ import { isLost } from '../view/fault.js';
 export function countSuccessors(view: ClusterView, policy: Policy): number {
   const learners = view.members.filter((member) => {
     const { join, size } = activeTriggers(member, policy);
-    return join || size;
+    return (join || size) && whyUnfit(view, member) === undefined;
   });
   const standbys = policy.autoPromote.size ? view.standbys : [];
   return learners.length + standbys.filter((standby) => whyIneligible({ view }, standby) === undefined).length;

@@ -69,6 +69,22 @@ const KINDS = {
   ],
   recovering: ['warning', 'counts in no quorum until it has refetched its log', ''],
   'needs-approval': ['warning', 'is not activated', ''],
+  unfit: ['warning', 'is unfit to vote', ''],
+  'link-down': [
+    'warning',
+    'Two voters have no connection',
+    'Check the routes, firewalls and peer certificates between them.',
+  ],
+  'under-size': [
+    'warning',
+    'There are fewer voters than activeSize',
+    'Start another machine with --join, or lower activeSize.',
+  ],
+  'zone-majority': [
+    'warning',
+    'The loss of one zone would stop the cluster',
+    'Run machines that can vote in three zones.',
+  ],
   'backup-failing': [
     'warning',
     'Backups are failing',

@@ -10,7 +10,7 @@ import { ordinalRank } from '../view/replicas.js';
 import type { Hold } from './hold.js';
 import type { Need } from './need.js';
 import { compareRanks } from './over-size.js';
-import { holdLearner, triggersOf } from './promotion.js';
+import { holdLearner, triggersOf, whyUnfit } from './promotion.js';
 import { replacedBy, type Situation } from './situation.js';
 import { ZoneSpread } from './zone-spread.js';
 
@@ -44,7 +44,7 @@ export function assignLearners(situation: Situation, needs: readonly Need[], rea
 }
 
 function suits(situation: Situation, learner: MemberView, need: Need): boolean {
-  if (learner.draining) return false;
+  if (learner.draining || whyUnfit(situation.view, learner) !== undefined) return false;
   // A learner that an operator added for one place is used for no other. The automation's own go to the most urgent
   // need.
   const old = learner.origin === 'operator' ? replacedBy(situation, learner) : undefined;

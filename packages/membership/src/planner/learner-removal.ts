@@ -3,6 +3,7 @@
  * needed; and, after an alarm, an operator's that never started or was silent for `removeDelayMs`. The quorum is not
  * affected.
  */
+import { verdictOf } from '../fitness/verdict.js';
 import { formatAge, formatDuration } from '../policy/duration.js';
 import { describeDownTime, removalDueAt, stallDueAt } from '../rules/down-time.js';
 import { flappingUntil } from '../rules/flapping.js';
@@ -10,8 +11,9 @@ import { describeMember, isAutomations, MemberRole, type MemberView } from '../v
 import { describeLoss, isLost } from '../view/fault.js';
 import { isLeaver } from '../view/replicas.js';
 import type { RemovalCause } from './action.js';
-import type { Assignment } from './assignment.js';
+import { type Assignment, countLearners } from './assignment.js';
 import { describeLeave } from './leave.js';
+import { whyUnfit } from './promotion.js';
 import { areVotersSteady, holdMember, replacedBy, type Situation, takesPlaceOf } from './situation.js';
 import { act, firstOf, hold, NOTHING, type Step, stamp } from './step.js';
 import { holdWindow, isLossLimited } from './voter-removal.js';
@@ -64,10 +66,23 @@ function planOwn(situation: Situation, assignments: readonly Assignment[], membe
       `remove ${who}: no voter is missing any more`,
     );
   }
+  const unfit = whyUnfit(situation.view, member);
+  if (unfit !== undefined && blocksStandby(situation, assignments))
+    return remove(situation, member, 'stalled', true, `remove ${who}: it is unfit to vote: ${unfit}`);
   if (member.answers) return NOTHING;
   const limit = formatDuration(policy.learnerStallMs);
   const text = `${who} ${describeDownTime(member, nowMs)}; after ${limit} without progress, it is removed`;
   return hold(holdMember(member, 'silent-delay', text, stallMs));
+}
+
+/** A standby that was found fit is needed, and only `maxLearners` keeps it from being activated. */
+function blocksStandby(situation: Situation, assignments: readonly Assignment[]): boolean {
+  const { view, policy } = situation;
+  return (
+    countLearners(situation) >= policy.maxLearners &&
+    assignments.some(({ need, learner }) => need.due && learner === undefined) &&
+    view.standbys.some((standby) => standby.reservation !== null && verdictOf(view, standby).state === 'fit')
+  );
 }
 
 /**

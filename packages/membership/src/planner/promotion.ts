@@ -3,10 +3,12 @@
  * command, has it been close for long enough, does it keep up, does it support the cluster's protocol. The first check
  * that fails gives the reason to hold it.
  */
+import { describeReasons, promotionObstacles } from '../fitness/verdict.js';
 import { formatAge, formatDuration } from '../policy/duration.js';
 import type { Policy } from '../policy/policy.js';
 import { flappingUntil } from '../rules/flapping.js';
 import { checkPromote } from '../rules/promote-check.js';
+import type { ClusterView } from '../view/cluster-view.js';
 import { describeMember, isAutomations, type MemberView, type PromoteTriggers } from '../view/cluster-view.js';
 import { isLeaver } from '../view/replicas.js';
 import type { Hold } from './hold.js';
@@ -61,7 +63,15 @@ export function holdLearner(situation: Situation, learner: MemberView): Hold | u
     const text = `${who} supports protocol ${min} to ${max}, and the cluster uses ${view.protocol}`;
     return holdMember(learner, 'protocol', text);
   }
-  return undefined;
+  if (learner.inspection === null) return holdMember(learner, 'probing', `${who} is being checked`);
+  const unfit = whyUnfit(view, learner);
+  return unfit === undefined ? undefined : holdMember(learner, 'unhealthy', `${who} is unfit to vote: ${unfit}`);
+}
+
+/** Why its inspection keeps the automation from promoting it; undefined if nothing does. */
+export function whyUnfit(view: ClusterView, learner: MemberView): string | undefined {
+  const isChosen = learner.origin === 'operator' && (learner.promotion === 'join' || learner.replaces !== 0);
+  return describeReasons(promotionObstacles(view, learner, isChosen)) || undefined;
 }
 
 function holdUnstable(learner: MemberView, who: string, policy: Policy, nowMs: number): Hold | undefined {

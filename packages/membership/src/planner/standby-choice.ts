@@ -1,32 +1,56 @@
 /**
- * Chooses the standby to activate: it must be connected and allowed. Fewer failed activations come first, then the
- * zone, then the ordinal.
+ * Chooses the standby to activate: it must be wanted, and not unfit. Fewer failed activations come first, then the zone,
+ * then the ordinal, then the later release.
  */
+import { verdictOf } from '../fitness/verdict.js';
+import type { ClusterView } from '../view/cluster-view.js';
 import { isScaledAway, ordinalRank } from '../view/replicas.js';
 import type { StandbyView } from '../view/standby-view.js';
 import { compareRanks } from './over-size.js';
 import type { Situation } from './situation.js';
 import type { ZoneSpread } from './zone-spread.js';
 
-/** Why a standby cannot be activated. */
-export type Ineligible =
-  | 'standby-only'
-  | 'drained'
-  | 'scaled away'
-  | 'not approved'
-  | 'not connected'
-  | 'of another protocol';
+const LABELS: Readonly<Record<string, string>> = {
+  'not-approved': 'not approved',
+  'not-connected': 'not connected',
+  version: 'of another protocol',
+};
 
-export function whyIneligible({ view }: Pick<Situation, 'view'>, standby: StandbyView): Ineligible | undefined {
+/** Enough for two voters that fail together, in each of three zones. */
+const CANDIDATES_PER_ZONE = 2;
+const MAX_CANDIDATES = 6;
+
+/** Why a standby cannot be activated, in a few words; undefined if it can. */
+export function whyIneligible({ view }: Pick<Situation, 'view'>, standby: StandbyView): string | undefined {
   if (standby.standbyOnly) return 'standby-only';
   if (standby.drained) return 'drained';
   if (isScaledAway(view, standby)) return 'scaled away';
-  if (standby.untrusted !== undefined) return 'not approved';
-  if (!standby.connected) return 'not connected';
-  const { protocol } = standby;
-  return protocol !== null && protocol.min <= view.protocol && view.protocol <= protocol.max
-    ? undefined
-    : 'of another protocol';
+  const { state, reasons } = verdictOf(view, standby);
+  return state === 'unfit' ? (LABELS[reasons[0]?.code ?? ''] ?? 'unfit') : undefined;
+}
+
+/** The few standbys that would be activated first, and are worth frequent inspections. */
+export function nextCandidates(view: ClusterView): StandbyView[] {
+  const perZone = new Map<string, number>();
+  const ranked = view.standbys
+    .filter((standby) => whyIneligible({ view }, standby) === undefined)
+    .map((standby) => ({ standby, rank: [standby.failedActivations, ...rankInZone(standby)] }))
+    .sort((a, b) => compareRanks(a.rank, b.rank))
+    .map(({ standby }) => {
+      const place = perZone.get(standby.zone) ?? 0;
+      perZone.set(standby.zone, place + 1);
+      return { standby, place };
+    });
+  return ranked
+    .filter(({ place }) => place < CANDIDATES_PER_ZONE)
+    .sort((a, b) => a.place - b.place)
+    .slice(0, MAX_CANDIDATES)
+    .map(({ standby }) => standby);
+}
+
+/** It uses only replicated facts, so that a new leader chooses the standby that its predecessor had announced. */
+function rankInZone(standby: StandbyView): number[] {
+  return [ordinalRank(standby), -(standby.protocol?.max ?? 0), standby.registrationId];
 }
 
 /**
@@ -37,8 +61,7 @@ export function bestStandby(free: Iterable<StandbyView>, zones: ZoneSpread): Sta
   const rank = (standby: StandbyView): number[] => [
     standby.failedActivations + (zones.isFull(standby.zone) ? 1 : 0),
     zones.votersIn(standby.zone),
-    ordinalRank(standby),
-    standby.registrationId,
+    ...rankInZone(standby),
   ];
   let best: { readonly standby: StandbyView; readonly rank: number[] } | undefined;
   for (const standby of free) {

@@ -134,6 +134,8 @@ function activation(situation: Situation, kept: ReadonlyMap<Need, Reserved>, hol
     };
     if (!need.due && !policy.warmReserve) {
       held('suspect', `${who} is reserved: ${need.text}`, need.dueAtMs);
+    } else if (standby.inspection === null) {
+      held('probing', `${who} is being checked before it is activated`, null);
     } else if (learners >= policy.maxLearners) {
       const limit = `maxLearners is ${policy.maxLearners}`;
       held('too-many-learners', `${who} is to be activated; ${thereAre(learners, 'learner')}, and ${limit}`, null);

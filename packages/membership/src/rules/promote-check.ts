@@ -3,6 +3,7 @@
  * promotion.ts has those that only the automation makes. A voter that lags would count in the quorum without helping
  * it.
  */
+import { describeReasons, promotionObstacles } from '../fitness/verdict.js';
 import type { Policy } from '../policy/policy.js';
 import {
   type ClusterView,
@@ -44,7 +45,10 @@ export function checkPromote(
     const when = describeEstimate(view, member, policy);
     return refuse('lagging', `${who} is ${lag} entries behind (${where}); ${limit}; ${when}`);
   }
-  return options.strict ? checkStarted(view) : ALLOWED;
+  if (!options.strict) return ALLOWED;
+  const obstacles = promotionObstacles(view, member, true);
+  if (obstacles.length > 0) return refuse('unhealthy', `${who} is unfit to vote: ${describeReasons(obstacles)}`);
+  return checkStarted(view);
 }
 
 /** etcd's strict check. The learner itself counts as started, since it replicates. */

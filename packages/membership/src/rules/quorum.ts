@@ -24,9 +24,24 @@ export function isSound(member: MemberView): boolean {
   return countsNow(member) && member.replication !== 'snapshot';
 }
 
-/** How many more could fail if these were the voters; negative if writes would stop or wait. */
-export function toleranceWith(voters: readonly MemberView[]): number {
-  return voters.filter(isSound).length - quorumSize(voters.length);
+/** Neither has reported that it lacks a connection to the other. */
+export function areConnected(a: MemberView, b: MemberView): boolean {
+  return a.unconnectedIds?.includes(b.id) !== true && b.unconnectedIds?.includes(a.id) !== true;
+}
+
+/** The largest group of these voters in which each has a connection to every other. */
+export function connectedGroup(voters: readonly MemberView[]): MemberView[] {
+  const [first, ...rest] = voters;
+  if (first === undefined) return [];
+  const neighbours = rest.filter((other) => areConnected(first, other));
+  const withFirst = [first, ...connectedGroup(neighbours)];
+  const withoutFirst = neighbours.length === rest.length ? [] : connectedGroup(rest);
+  return withoutFirst.length > withFirst.length ? withoutFirst : withFirst;
+}
+
+/** How many more could fail if these were left of `size` voters; negative if writes could stop or wait. */
+export function toleranceWith(voters: readonly MemberView[], size: number = voters.length): number {
+  return connectedGroup(voters.filter(isSound)).length - quorumSize(size);
 }
 
 /**

@@ -4,6 +4,7 @@
  */
 import type { RaisedAlarm } from './alarm.js';
 import type { MemberFault } from './fault.js';
+import type { Inspection, StateSize } from './inspection.js';
 import type { MemberHealth } from './member-health.js';
 import type { Replicas } from './replicas.js';
 import type { StandbyView } from './standby-view.js';
@@ -105,6 +106,10 @@ export interface MemberView {
    * again.
    */
   readonly lost: boolean;
+  /** Null while it is awaited: the automation gives no vote until then. Missing if the caller inspects no machines. */
+  readonly inspection?: Inspection | null | undefined;
+  /** The voters that it has reported no connection to; missing if it has not reported. */
+  readonly unconnectedIds?: readonly number[] | undefined;
   /** What was observed of it over time; see `trackMember`. */
   readonly track: MemberHealth;
 }
@@ -161,6 +166,8 @@ export interface ClusterView {
   readonly alarms: readonly RaisedAlarm[];
   /** `activeSize` follows them. Null or missing if there are none, or if their number is unknown now. */
   readonly replicas?: Replicas | null;
+  /** Missing if the caller inspects no machines. */
+  readonly stateSize?: StateSize | undefined;
 }
 
 /** Entries that the leader has and that are not durable at the member; never negative. */

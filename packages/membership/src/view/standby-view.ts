@@ -2,9 +2,9 @@
  * A standby as the leader knows it, from the replicated registry and from its connection. A standby is not part of any
  * quorum and decides nothing: the leader chooses which one is activated.
  */
-
 import type { ProtocolRange } from './cluster-view.js';
 import { describeMember } from './cluster-view.js';
+import type { Inspection } from './inspection.js';
 
 /** What a standby is kept, or activated, for. */
 export type StandbyPurpose =
@@ -53,6 +53,8 @@ export interface StandbyView {
   /** How many of its activations ended before it became a voter. Standbys with fewer go first. */
   readonly failedActivations: number;
   readonly reservation: Reservation | null;
+  /** Null while it is awaited: the automation gives no vote until then. Missing if the caller inspects no machines. */
+  readonly inspection?: Inspection | null | undefined;
 }
 
 /** A standby as texts name it. */

@@ -133,6 +133,10 @@ export {
   AddedRoleEnum,
   ClusterStatusRequest,
   ClusterStatusResponse,
+  ZoneStatusList,
+  ZoneStatus,
+  MachineVerdict,
+  VerdictReason,
   ClusterProblem,
   ProblemList,
   PlannedActionList,
@@ -222,6 +226,10 @@ export {
   StateRecordsPart,
   StateRecords,
   StateRecord,
+  InspectRequest,
+  InspectResponse,
+  InspectedDial,
+  InspectedProfile,
 } from './understudy-v1.js';
 export { ServingStatus, ServingStatusEnum, HealthCheckRequest, HealthCheckResponse } from './grpc-health-v1.js';
 export {
@@ -252,6 +260,7 @@ export {
   BackupPeerService,
   IntegrityService,
   IntegrityPeerService,
+  InspectionPeerService,
   HealthService,
   ServerReflectionService,
   services,

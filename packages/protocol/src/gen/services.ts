@@ -155,6 +155,8 @@ import {
   StateReadRequest,
   StatePartRequest,
   StateRecordsPart,
+  InspectRequest,
+  InspectResponse,
 } from './understudy-v1.js';
 import { HealthCheckRequest, HealthCheckResponse } from './grpc-health-v1.js';
 import { ServerReflectionRequest, ServerReflectionResponse } from './grpc-reflection-v1.js';
@@ -1316,6 +1318,26 @@ export const IntegrityPeerService: {
   },
 };
 
+export const InspectionPeerService: {
+  readonly typeName: 'understudy.v1.InspectionPeer';
+  readonly methods: { readonly inspect: MethodDescriptor<InspectRequest, InspectResponse, 'unary'> };
+} = {
+  typeName: 'understudy.v1.InspectionPeer',
+  methods: {
+    inspect: {
+      service: 'understudy.v1.InspectionPeer',
+      name: 'Inspect',
+      path: '/understudy.v1.InspectionPeer/Inspect',
+      kind: 'unary',
+      input: InspectRequest,
+      output: InspectResponse,
+      http: [],
+      id: 115,
+      permission: 'admin',
+    },
+  },
+};
+
 export const HealthService: {
   readonly typeName: 'grpc.health.v1.Health';
   readonly methods: {
@@ -1389,6 +1411,7 @@ export const services: readonly ServiceDescriptor[] = [
   BackupPeerService,
   IntegrityService,
   IntegrityPeerService,
+  InspectionPeerService,
   HealthService,
   ServerReflectionService,
 ];

@@ -128,6 +128,11 @@ export interface ClusterStatusResponse {
   problems?: ProblemList | undefined;
   /** what the leader would do if it were not paused */
   pausedActions?: PlannedActionList | undefined;
+  /** activeSize; absent while that is auto */
+  wantedVoters?: number | undefined;
+  zones?: ZoneStatusList | undefined;
+  /** of the voters' oldest report of their links; absent: some are unchecked */
+  linksAgeMs?: number | undefined;
 }
 
 export function sizeClusterStatusResponse(m: ClusterStatusResponse): number {
@@ -154,6 +159,9 @@ export function sizeClusterStatusResponse(m: ClusterStatusResponse): number {
   if (m.standbys !== 0) n += 2 + sizeOfUint64(m.standbys);
   if (m.problems !== undefined) n += 2 + sizeOfLength(sizeProblemList(m.problems));
   if (m.pausedActions !== undefined) n += 2 + sizeOfLength(sizePlannedActionList(m.pausedActions));
+  if (m.wantedVoters !== undefined) n += 2 + sizeOfUint64(m.wantedVoters);
+  if (m.zones !== undefined) n += 2 + sizeOfLength(sizeZoneStatusList(m.zones));
+  if (m.linksAgeMs !== undefined) n += 2 + sizeOfUint64(m.linksAgeMs);
   return n;
 }
 
@@ -253,6 +261,19 @@ export function writeClusterStatusResponse(m: ClusterStatusResponse, w: WireWrit
     w.varint32(sizePlannedActionList(m.pausedActions));
     writePlannedActionList(m.pausedActions, w);
   }
+  if (m.wantedVoters !== undefined) {
+    w.varint32(184);
+    w.uint64(m.wantedVoters);
+  }
+  if (m.zones !== undefined) {
+    w.varint32(194);
+    w.varint32(sizeZoneStatusList(m.zones));
+    writeZoneStatusList(m.zones, w);
+  }
+  if (m.linksAgeMs !== undefined) {
+    w.varint32(200);
+    w.uint64(m.linksAgeMs);
+  }
 }
 
 export function readClusterStatusResponse(r: WireReader, end: number): ClusterStatusResponse {
@@ -278,6 +299,9 @@ export function readClusterStatusResponse(r: WireReader, end: number): ClusterSt
   let standbys: number = 0;
   let problems: ProblemList | undefined = undefined;
   let pausedActions: PlannedActionList | undefined = undefined;
+  let wantedVoters: number | undefined = undefined;
+  let zones: ZoneStatusList | undefined = undefined;
+  let linksAgeMs: number | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -348,6 +372,15 @@ export function readClusterStatusResponse(r: WireReader, end: number): ClusterSt
       case 178:
         pausedActions = readPlannedActionList(r, r.nested(end));
         break;
+      case 184:
+        wantedVoters = r.uint64(end);
+        break;
+      case 194:
+        zones = readZoneStatusList(r, r.nested(end));
+        break;
+      case 200:
+        linksAgeMs = r.uint64(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.ClusterStatusResponse', ClusterStatusResponse.fields);
     }
@@ -376,6 +409,9 @@ export function readClusterStatusResponse(r: WireReader, end: number): ClusterSt
     standbys,
     problems,
     pausedActions,
+    wantedVoters,
+    zones,
+    linksAgeMs,
   };
 }
 
@@ -413,6 +449,9 @@ export const ClusterStatusResponse: MessageType<ClusterStatusResponse> = {
       oneof: '_paused_actions',
       messageType: () => PlannedActionList,
     }),
+    describeField(23, 'wanted_voters', 'wantedVoters', 'wantedVoters', 'uint64', { oneof: '_wanted_voters' }),
+    describeField(24, 'zones', 'zones', 'zones', 'message', { oneof: '_zones', messageType: () => ZoneStatusList }),
+    describeField(25, 'links_age_ms', 'linksAgeMs', 'linksAgeMs', 'uint64', { oneof: '_links_age_ms' }),
   ],
   create(init?: Partial<ClusterStatusResponse>): ClusterStatusResponse {
     return {
@@ -438,6 +477,9 @@ export const ClusterStatusResponse: MessageType<ClusterStatusResponse> = {
       standbys: init?.standbys ?? 0,
       problems: init?.problems,
       pausedActions: init?.pausedActions,
+      wantedVoters: init?.wantedVoters,
+      zones: init?.zones,
+      linksAgeMs: init?.linksAgeMs,
     };
   },
   sizeOf: sizeClusterStatusResponse,
@@ -454,6 +496,325 @@ export const ClusterStatusResponse: MessageType<ClusterStatusResponse> = {
   decode(bytes: Uint8Array): ClusterStatusResponse {
     const r = new WireReader(bytes);
     return readClusterStatusResponse(r, r.end);
+  },
+};
+
+export interface ZoneStatusList {
+  /** the zones that have voters */
+  items: ZoneStatus[];
+}
+
+export function sizeZoneStatusList(m: ZoneStatusList): number {
+  let n = 0;
+  for (const item of m.items) n += 1 + sizeOfLength(sizeZoneStatus(item));
+  return n;
+}
+
+export function writeZoneStatusList(m: ZoneStatusList, w: WireWriter): void {
+  for (const item of m.items) {
+    w.byte(10);
+    w.varint32(sizeZoneStatus(item));
+    writeZoneStatus(item, w);
+  }
+}
+
+export function readZoneStatusList(r: WireReader, end: number): ZoneStatusList {
+  const items: ZoneStatus[] = [];
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        items.push(readZoneStatus(r, r.nested(end)));
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.ZoneStatusList', ZoneStatusList.fields);
+    }
+  }
+
+  return { items };
+}
+
+export const ZoneStatusList: MessageType<ZoneStatusList> = {
+  typeName: 'understudy.v1.ZoneStatusList',
+  fields: [describeField(1, 'items', 'items', 'items', 'message', { repeated: true, messageType: () => ZoneStatus })],
+  create(init?: Partial<ZoneStatusList>): ZoneStatusList {
+    return { items: init?.items ?? [] };
+  },
+  sizeOf: sizeZoneStatusList,
+  encode(m: ZoneStatusList): Uint8Array {
+    const w = beginMessage(sizeZoneStatusList(m));
+    writeZoneStatusList(m, w);
+    return w.take();
+  },
+  write: writeZoneStatusList,
+  encodeInto(m: ZoneStatusList, w: WireWriter): void {
+    w.reserve(sizeZoneStatusList(m));
+    writeZoneStatusList(m, w);
+  },
+  decode(bytes: Uint8Array): ZoneStatusList {
+    const r = new WireReader(bytes);
+    return readZoneStatusList(r, r.end);
+  },
+};
+
+export interface ZoneStatus {
+  zone: string;
+  voters: number;
+  /** writes go on if the whole zone fails now */
+  survivesLoss: boolean;
+}
+
+export function sizeZoneStatus(m: ZoneStatus): number {
+  let n = 0;
+  if (m.zone !== '') n += 1 + sizeOfString(m.zone);
+  if (m.voters !== 0) n += 1 + sizeOfUint64(m.voters);
+  if (m.survivesLoss) n += 2;
+  return n;
+}
+
+export function writeZoneStatus(m: ZoneStatus, w: WireWriter): void {
+  if (m.zone !== '') {
+    w.byte(10);
+    w.string(m.zone);
+  }
+  if (m.voters !== 0) {
+    w.byte(16);
+    w.uint64(m.voters);
+  }
+  if (m.survivesLoss) {
+    w.byte(24);
+    w.bool(m.survivesLoss);
+  }
+}
+
+export function readZoneStatus(r: WireReader, end: number): ZoneStatus {
+  let zone: string = '';
+  let voters: number = 0;
+  let survivesLoss: boolean = false;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        zone = r.string(end);
+        break;
+      case 16:
+        voters = r.uint64(end);
+        break;
+      case 24:
+        survivesLoss = r.bool(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.ZoneStatus', ZoneStatus.fields);
+    }
+  }
+
+  return { zone, voters, survivesLoss };
+}
+
+export const ZoneStatus: MessageType<ZoneStatus> = {
+  typeName: 'understudy.v1.ZoneStatus',
+  fields: [
+    describeField(1, 'zone', 'zone', 'zone', 'string'),
+    describeField(2, 'voters', 'voters', 'voters', 'uint64'),
+    describeField(3, 'survives_loss', 'survivesLoss', 'survivesLoss', 'bool'),
+  ],
+  create(init?: Partial<ZoneStatus>): ZoneStatus {
+    return { zone: init?.zone ?? '', voters: init?.voters ?? 0, survivesLoss: init?.survivesLoss ?? false };
+  },
+  sizeOf: sizeZoneStatus,
+  encode(m: ZoneStatus): Uint8Array {
+    const w = beginMessage(sizeZoneStatus(m));
+    writeZoneStatus(m, w);
+    return w.take();
+  },
+  write: writeZoneStatus,
+  encodeInto(m: ZoneStatus, w: WireWriter): void {
+    w.reserve(sizeZoneStatus(m));
+    writeZoneStatus(m, w);
+  },
+  decode(bytes: Uint8Array): ZoneStatus {
+    const r = new WireReader(bytes);
+    return readZoneStatus(r, r.end);
+  },
+};
+
+/** Whether a machine could vote. */
+export interface MachineVerdict {
+  /** fit, unfit or unverified */
+  state: string;
+  reasons: VerdictReason[];
+  /** absent: it has not been inspected */
+  ageMs?: number | undefined;
+}
+
+export function sizeMachineVerdict(m: MachineVerdict): number {
+  let n = 0;
+  if (m.state !== '') n += 1 + sizeOfString(m.state);
+  for (const item of m.reasons) n += 1 + sizeOfLength(sizeVerdictReason(item));
+  if (m.ageMs !== undefined) n += 1 + sizeOfUint64(m.ageMs);
+  return n;
+}
+
+export function writeMachineVerdict(m: MachineVerdict, w: WireWriter): void {
+  if (m.state !== '') {
+    w.byte(10);
+    w.string(m.state);
+  }
+  for (const item of m.reasons) {
+    w.byte(18);
+    w.varint32(sizeVerdictReason(item));
+    writeVerdictReason(item, w);
+  }
+  if (m.ageMs !== undefined) {
+    w.byte(24);
+    w.uint64(m.ageMs);
+  }
+}
+
+export function readMachineVerdict(r: WireReader, end: number): MachineVerdict {
+  let state: string = '';
+  const reasons: VerdictReason[] = [];
+  let ageMs: number | undefined = undefined;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        state = r.string(end);
+        break;
+      case 18:
+        reasons.push(readVerdictReason(r, r.nested(end)));
+        break;
+      case 24:
+        ageMs = r.uint64(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.MachineVerdict', MachineVerdict.fields);
+    }
+  }
+
+  return { state, reasons, ageMs };
+}
+
+export const MachineVerdict: MessageType<MachineVerdict> = {
+  typeName: 'understudy.v1.MachineVerdict',
+  fields: [
+    describeField(1, 'state', 'state', 'state', 'string'),
+    describeField(2, 'reasons', 'reasons', 'reasons', 'message', { repeated: true, messageType: () => VerdictReason }),
+    describeField(3, 'age_ms', 'ageMs', 'ageMs', 'uint64', { oneof: '_age_ms' }),
+  ],
+  create(init?: Partial<MachineVerdict>): MachineVerdict {
+    return { state: init?.state ?? '', reasons: init?.reasons ?? [], ageMs: init?.ageMs };
+  },
+  sizeOf: sizeMachineVerdict,
+  encode(m: MachineVerdict): Uint8Array {
+    const w = beginMessage(sizeMachineVerdict(m));
+    writeMachineVerdict(m, w);
+    return w.take();
+  },
+  write: writeMachineVerdict,
+  encodeInto(m: MachineVerdict, w: WireWriter): void {
+    w.reserve(sizeMachineVerdict(m));
+    writeMachineVerdict(m, w);
+  },
+  decode(bytes: Uint8Array): MachineVerdict {
+    const r = new WireReader(bytes);
+    return readMachineVerdict(r, r.end);
+  },
+};
+
+export interface VerdictReason {
+  code: string;
+  /** blocks; limits: only an operator may give it a vote; unknown: not checked */
+  effect: string;
+  text: string;
+  remedy: string;
+}
+
+export function sizeVerdictReason(m: VerdictReason): number {
+  let n = 0;
+  if (m.code !== '') n += 1 + sizeOfString(m.code);
+  if (m.effect !== '') n += 1 + sizeOfString(m.effect);
+  if (m.text !== '') n += 1 + sizeOfString(m.text);
+  if (m.remedy !== '') n += 1 + sizeOfString(m.remedy);
+  return n;
+}
+
+export function writeVerdictReason(m: VerdictReason, w: WireWriter): void {
+  if (m.code !== '') {
+    w.byte(10);
+    w.string(m.code);
+  }
+  if (m.effect !== '') {
+    w.byte(18);
+    w.string(m.effect);
+  }
+  if (m.text !== '') {
+    w.byte(26);
+    w.string(m.text);
+  }
+  if (m.remedy !== '') {
+    w.byte(34);
+    w.string(m.remedy);
+  }
+}
+
+export function readVerdictReason(r: WireReader, end: number): VerdictReason {
+  let code: string = '';
+  let effect: string = '';
+  let text: string = '';
+  let remedy: string = '';
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        code = r.string(end);
+        break;
+      case 18:
+        effect = r.string(end);
+        break;
+      case 26:
+        text = r.string(end);
+        break;
+      case 34:
+        remedy = r.string(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.VerdictReason', VerdictReason.fields);
+    }
+  }
+
+  return { code, effect, text, remedy };
+}
+
+export const VerdictReason: MessageType<VerdictReason> = {
+  typeName: 'understudy.v1.VerdictReason',
+  fields: [
+    describeField(1, 'code', 'code', 'code', 'string'),
+    describeField(2, 'effect', 'effect', 'effect', 'string'),
+    describeField(3, 'text', 'text', 'text', 'string'),
+    describeField(4, 'remedy', 'remedy', 'remedy', 'string'),
+  ],
+  create(init?: Partial<VerdictReason>): VerdictReason {
+    return { code: init?.code ?? '', effect: init?.effect ?? '', text: init?.text ?? '', remedy: init?.remedy ?? '' };
+  },
+  sizeOf: sizeVerdictReason,
+  encode(m: VerdictReason): Uint8Array {
+    const w = beginMessage(sizeVerdictReason(m));
+    writeVerdictReason(m, w);
+    return w.take();
+  },
+  write: writeVerdictReason,
+  encodeInto(m: VerdictReason, w: WireWriter): void {
+    w.reserve(sizeVerdictReason(m));
+    writeVerdictReason(m, w);
+  },
+  decode(bytes: Uint8Array): VerdictReason {
+    const r = new WireReader(bytes);
+    return readVerdictReason(r, r.end);
   },
 };
 
@@ -768,6 +1129,8 @@ export interface LadderMember {
   fault?: string | undefined;
   /** of the automation, raised for this member; separated by commas */
   alarms?: string | undefined;
+  /** absent for readers, and from earlier releases */
+  verdict?: MachineVerdict | undefined;
 }
 
 export function sizeLadderMember(m: LadderMember): number {
@@ -802,6 +1165,7 @@ export function sizeLadderMember(m: LadderMember): number {
   if (m.pinned) n += 3;
   if (m.fault !== undefined) n += 2 + sizeOfString(m.fault);
   if (m.alarms !== undefined) n += 2 + sizeOfString(m.alarms);
+  if (m.verdict !== undefined) n += 2 + sizeOfLength(sizeMachineVerdict(m.verdict));
   return n;
 }
 
@@ -926,6 +1290,11 @@ export function writeLadderMember(m: LadderMember, w: WireWriter): void {
     w.varint32(242);
     w.string(m.alarms);
   }
+  if (m.verdict !== undefined) {
+    w.varint32(282);
+    w.varint32(sizeMachineVerdict(m.verdict));
+    writeMachineVerdict(m.verdict, w);
+  }
 }
 
 export function readLadderMember(r: WireReader, end: number): LadderMember {
@@ -959,6 +1328,7 @@ export function readLadderMember(r: WireReader, end: number): LadderMember {
   let pinned: boolean = false;
   let fault: string | undefined = undefined;
   let alarms: string | undefined = undefined;
+  let verdict: MachineVerdict | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -1053,6 +1423,9 @@ export function readLadderMember(r: WireReader, end: number): LadderMember {
       case 242:
         alarms = r.string(end);
         break;
+      case 282:
+        verdict = readMachineVerdict(r, r.nested(end));
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.LadderMember', LadderMember.fields);
     }
@@ -1089,6 +1462,7 @@ export function readLadderMember(r: WireReader, end: number): LadderMember {
     pinned,
     fault,
     alarms,
+    verdict,
   };
 }
 
@@ -1125,6 +1499,10 @@ export const LadderMember: MessageType<LadderMember> = {
     describeField(28, 'pinned', 'pinned', 'pinned', 'bool'),
     describeField(29, 'fault', 'fault', 'fault', 'string', { oneof: '_fault' }),
     describeField(30, 'alarms', 'alarms', 'alarms', 'string', { oneof: '_alarms' }),
+    describeField(35, 'verdict', 'verdict', 'verdict', 'message', {
+      oneof: '_verdict',
+      messageType: () => MachineVerdict,
+    }),
   ],
   create(init?: Partial<LadderMember>): LadderMember {
     return {
@@ -1158,6 +1536,7 @@ export const LadderMember: MessageType<LadderMember> = {
       pinned: init?.pinned ?? false,
       fault: init?.fault,
       alarms: init?.alarms,
+      verdict: init?.verdict,
     };
   },
   sizeOf: sizeLadderMember,
@@ -3663,6 +4042,8 @@ export interface StandbyEntry {
   purpose: string;
   /** why it is not activated until it is approved; absent if it is trusted */
   untrusted?: string | undefined;
+  /** absent from earlier releases */
+  verdict?: MachineVerdict | undefined;
 }
 
 export function sizeStandbyEntry(m: StandbyEntry): number {
@@ -3683,6 +4064,7 @@ export function sizeStandbyEntry(m: StandbyEntry): number {
   if (m.failedActivations !== 0) n += 1 + sizeOfUint64(m.failedActivations);
   if (m.purpose !== '') n += 1 + sizeOfString(m.purpose);
   if (m.untrusted !== undefined) n += 2 + sizeOfString(m.untrusted);
+  if (m.verdict !== undefined) n += 2 + sizeOfLength(sizeMachineVerdict(m.verdict));
   return n;
 }
 
@@ -3751,6 +4133,11 @@ export function writeStandbyEntry(m: StandbyEntry, w: WireWriter): void {
     w.varint32(130);
     w.string(m.untrusted);
   }
+  if (m.verdict !== undefined) {
+    w.varint32(162);
+    w.varint32(sizeMachineVerdict(m.verdict));
+    writeMachineVerdict(m.verdict, w);
+  }
 }
 
 export function readStandbyEntry(r: WireReader, end: number): StandbyEntry {
@@ -3770,6 +4157,7 @@ export function readStandbyEntry(r: WireReader, end: number): StandbyEntry {
   let failedActivations: number = 0;
   let purpose: string = '';
   let untrusted: string | undefined = undefined;
+  let verdict: MachineVerdict | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -3822,6 +4210,9 @@ export function readStandbyEntry(r: WireReader, end: number): StandbyEntry {
       case 130:
         untrusted = r.string(end);
         break;
+      case 162:
+        verdict = readMachineVerdict(r, r.nested(end));
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.StandbyEntry', StandbyEntry.fields);
     }
@@ -3844,6 +4235,7 @@ export function readStandbyEntry(r: WireReader, end: number): StandbyEntry {
     failedActivations,
     purpose,
     untrusted,
+    verdict,
   };
 }
 
@@ -3866,6 +4258,10 @@ export const StandbyEntry: MessageType<StandbyEntry> = {
     describeField(14, 'failed_activations', 'failedActivations', 'failedActivations', 'uint64'),
     describeField(15, 'purpose', 'purpose', 'purpose', 'string'),
     describeField(16, 'untrusted', 'untrusted', 'untrusted', 'string', { oneof: '_untrusted' }),
+    describeField(20, 'verdict', 'verdict', 'verdict', 'message', {
+      oneof: '_verdict',
+      messageType: () => MachineVerdict,
+    }),
   ],
   create(init?: Partial<StandbyEntry>): StandbyEntry {
     return {
@@ -3885,6 +4281,7 @@ export const StandbyEntry: MessageType<StandbyEntry> = {
       failedActivations: init?.failedActivations ?? 0,
       purpose: init?.purpose ?? '',
       untrusted: init?.untrusted,
+      verdict: init?.verdict,
     };
   },
   sizeOf: sizeStandbyEntry,
@@ -9683,5 +10080,415 @@ export const StateRecord: MessageType<StateRecord> = {
   decode(bytes: Uint8Array): StateRecord {
     const r = new WireReader(bytes);
     return readStateRecord(r, r.end);
+  },
+};
+
+export interface InspectRequest {
+  /** ids of members, or registrations of standbys; those that the machine does not know are skipped */
+  dial: number[];
+}
+
+export function sizeInspectRequest(m: InspectRequest): number {
+  let n = 0;
+  for (const item of m.dial) n += 1 + sizeOfUint64(item);
+  return n;
+}
+
+export function writeInspectRequest(m: InspectRequest, w: WireWriter): void {
+  for (const item of m.dial) {
+    w.byte(8);
+    w.uint64(item);
+  }
+}
+
+export function readInspectRequest(r: WireReader, end: number): InspectRequest {
+  const dial: number[] = [];
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 8:
+        dial.push(r.uint64(end));
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.InspectRequest', InspectRequest.fields);
+    }
+  }
+
+  return { dial };
+}
+
+export const InspectRequest: MessageType<InspectRequest> = {
+  typeName: 'understudy.v1.InspectRequest',
+  fields: [describeField(1, 'dial', 'dial', 'dial', 'uint64', { repeated: true })],
+  create(init?: Partial<InspectRequest>): InspectRequest {
+    return { dial: init?.dial ?? [] };
+  },
+  sizeOf: sizeInspectRequest,
+  encode(m: InspectRequest): Uint8Array {
+    const w = beginMessage(sizeInspectRequest(m));
+    writeInspectRequest(m, w);
+    return w.take();
+  },
+  write: writeInspectRequest,
+  encodeInto(m: InspectRequest, w: WireWriter): void {
+    w.reserve(sizeInspectRequest(m));
+    writeInspectRequest(m, w);
+  },
+  decode(bytes: Uint8Array): InspectRequest {
+    const r = new WireReader(bytes);
+    return readInspectRequest(r, r.end);
+  },
+};
+
+export interface InspectResponse {
+  profile: InspectedProfile | undefined;
+  dials: InspectedDial[];
+  /** the voters to which this member has no stream */
+  unconnected: number[];
+}
+
+export function sizeInspectResponse(m: InspectResponse): number {
+  let n = 0;
+  if (m.profile !== undefined) n += 1 + sizeOfLength(sizeInspectedProfile(m.profile));
+  for (const item of m.dials) n += 1 + sizeOfLength(sizeInspectedDial(item));
+  for (const item of m.unconnected) n += 1 + sizeOfUint64(item);
+  return n;
+}
+
+export function writeInspectResponse(m: InspectResponse, w: WireWriter): void {
+  if (m.profile !== undefined) {
+    w.byte(10);
+    w.varint32(sizeInspectedProfile(m.profile));
+    writeInspectedProfile(m.profile, w);
+  }
+  for (const item of m.dials) {
+    w.byte(18);
+    w.varint32(sizeInspectedDial(item));
+    writeInspectedDial(item, w);
+  }
+  for (const item of m.unconnected) {
+    w.byte(24);
+    w.uint64(item);
+  }
+}
+
+export function readInspectResponse(r: WireReader, end: number): InspectResponse {
+  let profile: InspectedProfile | undefined = undefined;
+  const dials: InspectedDial[] = [];
+  const unconnected: number[] = [];
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        profile = readInspectedProfile(r, r.nested(end));
+        break;
+      case 18:
+        dials.push(readInspectedDial(r, r.nested(end)));
+        break;
+      case 24:
+        unconnected.push(r.uint64(end));
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.InspectResponse', InspectResponse.fields);
+    }
+  }
+
+  return { profile, dials, unconnected };
+}
+
+export const InspectResponse: MessageType<InspectResponse> = {
+  typeName: 'understudy.v1.InspectResponse',
+  fields: [
+    describeField(1, 'profile', 'profile', 'profile', 'message', { messageType: () => InspectedProfile }),
+    describeField(2, 'dials', 'dials', 'dials', 'message', { repeated: true, messageType: () => InspectedDial }),
+    describeField(3, 'unconnected', 'unconnected', 'unconnected', 'uint64', { repeated: true }),
+  ],
+  create(init?: Partial<InspectResponse>): InspectResponse {
+    return { profile: init?.profile, dials: init?.dials ?? [], unconnected: init?.unconnected ?? [] };
+  },
+  sizeOf: sizeInspectResponse,
+  encode(m: InspectResponse): Uint8Array {
+    const w = beginMessage(sizeInspectResponse(m));
+    writeInspectResponse(m, w);
+    return w.take();
+  },
+  write: writeInspectResponse,
+  encodeInto(m: InspectResponse, w: WireWriter): void {
+    w.reserve(sizeInspectResponse(m));
+    writeInspectResponse(m, w);
+  },
+  decode(bytes: Uint8Array): InspectResponse {
+    const r = new WireReader(bytes);
+    return readInspectResponse(r, r.end);
+  },
+};
+
+export interface InspectedDial {
+  id: number;
+  /** empty: the expected machine answered */
+  failure: string;
+}
+
+export function sizeInspectedDial(m: InspectedDial): number {
+  let n = 0;
+  if (m.id !== 0) n += 1 + sizeOfUint64(m.id);
+  if (m.failure !== '') n += 1 + sizeOfString(m.failure);
+  return n;
+}
+
+export function writeInspectedDial(m: InspectedDial, w: WireWriter): void {
+  if (m.id !== 0) {
+    w.byte(8);
+    w.uint64(m.id);
+  }
+  if (m.failure !== '') {
+    w.byte(18);
+    w.string(m.failure);
+  }
+}
+
+export function readInspectedDial(r: WireReader, end: number): InspectedDial {
+  let id: number = 0;
+  let failure: string = '';
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 8:
+        id = r.uint64(end);
+        break;
+      case 18:
+        failure = r.string(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.InspectedDial', InspectedDial.fields);
+    }
+  }
+
+  return { id, failure };
+}
+
+export const InspectedDial: MessageType<InspectedDial> = {
+  typeName: 'understudy.v1.InspectedDial',
+  fields: [describeField(1, 'ID', 'ID', 'id', 'uint64'), describeField(2, 'failure', 'failure', 'failure', 'string')],
+  create(init?: Partial<InspectedDial>): InspectedDial {
+    return { id: init?.id ?? 0, failure: init?.failure ?? '' };
+  },
+  sizeOf: sizeInspectedDial,
+  encode(m: InspectedDial): Uint8Array {
+    const w = beginMessage(sizeInspectedDial(m));
+    writeInspectedDial(m, w);
+    return w.take();
+  },
+  write: writeInspectedDial,
+  encodeInto(m: InspectedDial, w: WireWriter): void {
+    w.reserve(sizeInspectedDial(m));
+    writeInspectedDial(m, w);
+  },
+  decode(bytes: Uint8Array): InspectedDial {
+    const r = new WireReader(bytes);
+    return readInspectedDial(r, r.end);
+  },
+};
+
+/** See MachineProfile in @understudy/membership. */
+export interface InspectedProfile {
+  diskBytes?: number | undefined;
+  heapBytes?: number | undefined;
+  totalBytes?: number | undefined;
+  canWrite: boolean;
+  quotaBytes: number;
+  maxRequestBytes: number;
+  maxTxnOps: number;
+  heartbeatIntervalMs: number;
+  electionTimeoutMs: number;
+  tokenScheme: string;
+  requiresClientCertificates: boolean;
+}
+
+export function sizeInspectedProfile(m: InspectedProfile): number {
+  let n = 0;
+  if (m.diskBytes !== undefined) n += 1 + sizeOfUint64(m.diskBytes);
+  if (m.heapBytes !== undefined) n += 1 + sizeOfUint64(m.heapBytes);
+  if (m.totalBytes !== undefined) n += 1 + sizeOfUint64(m.totalBytes);
+  if (m.canWrite) n += 2;
+  if (m.quotaBytes !== 0) n += 1 + sizeOfUint64(m.quotaBytes);
+  if (m.maxRequestBytes !== 0) n += 1 + sizeOfUint64(m.maxRequestBytes);
+  if (m.maxTxnOps !== 0) n += 1 + sizeOfUint64(m.maxTxnOps);
+  if (m.heartbeatIntervalMs !== 0) n += 1 + sizeOfUint64(m.heartbeatIntervalMs);
+  if (m.electionTimeoutMs !== 0) n += 1 + sizeOfUint64(m.electionTimeoutMs);
+  if (m.tokenScheme !== '') n += 1 + sizeOfString(m.tokenScheme);
+  if (m.requiresClientCertificates) n += 2;
+  return n;
+}
+
+export function writeInspectedProfile(m: InspectedProfile, w: WireWriter): void {
+  if (m.diskBytes !== undefined) {
+    w.byte(8);
+    w.uint64(m.diskBytes);
+  }
+  if (m.heapBytes !== undefined) {
+    w.byte(16);
+    w.uint64(m.heapBytes);
+  }
+  if (m.totalBytes !== undefined) {
+    w.byte(24);
+    w.uint64(m.totalBytes);
+  }
+  if (m.canWrite) {
+    w.byte(32);
+    w.bool(m.canWrite);
+  }
+  if (m.quotaBytes !== 0) {
+    w.byte(40);
+    w.uint64(m.quotaBytes);
+  }
+  if (m.maxRequestBytes !== 0) {
+    w.byte(48);
+    w.uint64(m.maxRequestBytes);
+  }
+  if (m.maxTxnOps !== 0) {
+    w.byte(56);
+    w.uint64(m.maxTxnOps);
+  }
+  if (m.heartbeatIntervalMs !== 0) {
+    w.byte(64);
+    w.uint64(m.heartbeatIntervalMs);
+  }
+  if (m.electionTimeoutMs !== 0) {
+    w.byte(72);
+    w.uint64(m.electionTimeoutMs);
+  }
+  if (m.tokenScheme !== '') {
+    w.byte(82);
+    w.string(m.tokenScheme);
+  }
+  if (m.requiresClientCertificates) {
+    w.byte(88);
+    w.bool(m.requiresClientCertificates);
+  }
+}
+
+export function readInspectedProfile(r: WireReader, end: number): InspectedProfile {
+  let diskBytes: number | undefined = undefined;
+  let heapBytes: number | undefined = undefined;
+  let totalBytes: number | undefined = undefined;
+  let canWrite: boolean = false;
+  let quotaBytes: number = 0;
+  let maxRequestBytes: number = 0;
+  let maxTxnOps: number = 0;
+  let heartbeatIntervalMs: number = 0;
+  let electionTimeoutMs: number = 0;
+  let tokenScheme: string = '';
+  let requiresClientCertificates: boolean = false;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 8:
+        diskBytes = r.uint64(end);
+        break;
+      case 16:
+        heapBytes = r.uint64(end);
+        break;
+      case 24:
+        totalBytes = r.uint64(end);
+        break;
+      case 32:
+        canWrite = r.bool(end);
+        break;
+      case 40:
+        quotaBytes = r.uint64(end);
+        break;
+      case 48:
+        maxRequestBytes = r.uint64(end);
+        break;
+      case 56:
+        maxTxnOps = r.uint64(end);
+        break;
+      case 64:
+        heartbeatIntervalMs = r.uint64(end);
+        break;
+      case 72:
+        electionTimeoutMs = r.uint64(end);
+        break;
+      case 82:
+        tokenScheme = r.string(end);
+        break;
+      case 88:
+        requiresClientCertificates = r.bool(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.InspectedProfile', InspectedProfile.fields);
+    }
+  }
+
+  return {
+    diskBytes,
+    heapBytes,
+    totalBytes,
+    canWrite,
+    quotaBytes,
+    maxRequestBytes,
+    maxTxnOps,
+    heartbeatIntervalMs,
+    electionTimeoutMs,
+    tokenScheme,
+    requiresClientCertificates,
+  };
+}
+
+export const InspectedProfile: MessageType<InspectedProfile> = {
+  typeName: 'understudy.v1.InspectedProfile',
+  fields: [
+    describeField(1, 'disk_bytes', 'diskBytes', 'diskBytes', 'uint64', { oneof: '_disk_bytes' }),
+    describeField(2, 'heap_bytes', 'heapBytes', 'heapBytes', 'uint64', { oneof: '_heap_bytes' }),
+    describeField(3, 'total_bytes', 'totalBytes', 'totalBytes', 'uint64', { oneof: '_total_bytes' }),
+    describeField(4, 'can_write', 'canWrite', 'canWrite', 'bool'),
+    describeField(5, 'quota_bytes', 'quotaBytes', 'quotaBytes', 'uint64'),
+    describeField(6, 'max_request_bytes', 'maxRequestBytes', 'maxRequestBytes', 'uint64'),
+    describeField(7, 'max_txn_ops', 'maxTxnOps', 'maxTxnOps', 'uint64'),
+    describeField(8, 'heartbeat_interval_ms', 'heartbeatIntervalMs', 'heartbeatIntervalMs', 'uint64'),
+    describeField(9, 'election_timeout_ms', 'electionTimeoutMs', 'electionTimeoutMs', 'uint64'),
+    describeField(10, 'token_scheme', 'tokenScheme', 'tokenScheme', 'string'),
+    describeField(
+      11,
+      'requires_client_certificates',
+      'requiresClientCertificates',
+      'requiresClientCertificates',
+      'bool',
+    ),
+  ],
+  create(init?: Partial<InspectedProfile>): InspectedProfile {
+    return {
+      diskBytes: init?.diskBytes,
+      heapBytes: init?.heapBytes,
+      totalBytes: init?.totalBytes,
+      canWrite: init?.canWrite ?? false,
+      quotaBytes: init?.quotaBytes ?? 0,
+      maxRequestBytes: init?.maxRequestBytes ?? 0,
+      maxTxnOps: init?.maxTxnOps ?? 0,
+      heartbeatIntervalMs: init?.heartbeatIntervalMs ?? 0,
+      electionTimeoutMs: init?.electionTimeoutMs ?? 0,
+      tokenScheme: init?.tokenScheme ?? '',
+      requiresClientCertificates: init?.requiresClientCertificates ?? false,
+    };
+  },
+  sizeOf: sizeInspectedProfile,
+  encode(m: InspectedProfile): Uint8Array {
+    const w = beginMessage(sizeInspectedProfile(m));
+    writeInspectedProfile(m, w);
+    return w.take();
+  },
+  write: writeInspectedProfile,
+  encodeInto(m: InspectedProfile, w: WireWriter): void {
+    w.reserve(sizeInspectedProfile(m));
+    writeInspectedProfile(m, w);
+  },
+  decode(bytes: Uint8Array): InspectedProfile {
+    const r = new WireReader(bytes);
+    return readInspectedProfile(r, r.end);
   },
 };

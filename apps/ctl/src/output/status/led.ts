@@ -64,7 +64,16 @@ function summary(status: ClusterStatusResponse): string[] {
   return [
     `${nameOf(leader)} leads cluster ${hexId(header?.clusterId ?? 0)} in term ${term}, at revision ${header?.revision ?? 0}.`,
     `${answerCount(answeringVoters, voters)}, and a write needs ${quorum}: ${tolerance}.`,
+    ...(failureTolerance > 0 && status.linksAgeMs === undefined
+      ? ['The links between the voters are unverified.']
+      : []),
+    ...zoneLines(status),
   ];
+}
+
+function zoneLines({ zones }: ClusterStatusResponse): string[] {
+  const rows = (zones?.items ?? []).map(({ zone, survivesLoss }) => `${zone} ${survivesLoss ? 'yes' : 'NO'}`);
+  return rows.length === 0 ? [] : [`Survives the loss of zone: ${rows.join(', ')}.`];
 }
 
 function machineTable(all: readonly LadderMember[], standbys: readonly StandbyEntry[]): Table {
@@ -81,8 +90,8 @@ function machineTable(all: readonly LadderMember[], standbys: readonly StandbyEn
     ];
   });
   // Those that are about to be used, or that need an operator, come first.
-  const urgency = ({ reserved, untrusted, connected }: StandbyEntry): number =>
-    reserved || untrusted !== undefined ? 0 : connected ? 2 : 1;
+  const urgency = ({ reserved, untrusted, connected, verdict }: StandbyEntry): number =>
+    reserved || untrusted !== undefined ? 0 : connected && verdict?.state !== 'unfit' ? 2 : 1;
   const waiting = [...standbys]
     .sort((a, b) => urgency(a) - urgency(b) || a.name.localeCompare(b.name, 'en', { numeric: true }))
     .slice(0, MAX_STANDBYS)
@@ -93,6 +102,7 @@ function machineTable(all: readonly LadderMember[], standbys: readonly StandbyEn
 function memberState(member: LadderMember): string {
   return [
     condition(member),
+    ...(member.answers && member.verdict?.state === 'unfit' ? ['unfit'] : []),
     ...(member.draining ? ['draining'] : []),
     ...(member.alarms?.includes('flapping') ? ['flapping'] : []),
   ].join(', ');
@@ -112,11 +122,13 @@ function condition(member: LadderMember): string {
   return member.isLeader || closeMs > 0 || lag === 0 ? 'in sync' : 'catching up';
 }
 
-function standbyState({ connected, silentMs, reserved, standbyOnly, drained, untrusted }: StandbyEntry): string {
+function standbyState(standby: StandbyEntry): string {
+  const { connected, silentMs, reserved, standbyOnly, drained, untrusted, verdict } = standby;
   if (!connected) return `unreachable for ${age(silentMs)}`;
   if (untrusted !== undefined) return 'needs approval';
   if (reserved) return 'reserved';
-  return drained ? 'drained' : standbyOnly ? 'standby only' : 'ready';
+  if (drained || standbyOnly) return drained ? 'drained' : 'standby only';
+  return verdict?.state === 'fit' ? 'ready' : (verdict?.state ?? 'unverified');
 }
 
 function nextSteps({ actions, holds, pausedActions, members }: ClusterStatusResponse): string[] {

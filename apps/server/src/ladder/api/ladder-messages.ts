@@ -1,5 +1,7 @@
 /** Converts the planner's data to the messages of `understudy.v1`. */
 import type { Action, ClusterView, Hold, MemberView, Plan, PromoteTriggers, StandbyView } from '@understudy/membership';
+import { verdictOf } from '@understudy/membership';
+import type { MachineVerdict } from '@understudy/protocol';
 import {
   Decision as DecisionMessage,
   LadderMember,
@@ -43,6 +45,7 @@ export function memberMessage(view: ClusterView, member: MemberView, record: Mem
     minProtocol: protocol?.min ?? 0,
     maxProtocol: protocol?.max ?? 0,
     pinned: member.pinned,
+    verdict: member.role === 'reader' ? undefined : verdictMessage(view, member),
     fault: member.fault ?? '',
     alarms: view.alarms
       .filter(({ memberId }) => memberId === member.id)
@@ -98,7 +101,7 @@ export function decisionMessage(decision: Decision): DecisionMessage {
   return DecisionMessage.create(decision);
 }
 
-export function standbyMessage(standby: StandbyView, nowMs: number): StandbyEntry {
+export function standbyMessage(view: ClusterView, standby: StandbyView, nowMs: number): StandbyEntry {
   const { reservation, protocol } = standby;
   return StandbyEntry.create({
     registration: formatId(standby.registrationId),
@@ -117,7 +120,17 @@ export function standbyMessage(standby: StandbyView, nowMs: number): StandbyEntr
     drained: standby.drained,
     failedActivations: standby.failedActivations,
     untrusted: standby.untrusted,
+    verdict: verdictMessage(view, standby),
   });
+}
+
+function verdictMessage(view: ClusterView, machine: MemberView | StandbyView): MachineVerdict {
+  const { state, reasons, checkedAtMs } = verdictOf(view, machine);
+  return { state, reasons: [...reasons], ageMs: ageOf(checkedAtMs) };
+}
+
+export function ageOf(atMs: number | null): number | undefined {
+  return atMs === null ? undefined : Math.max(0, Math.round(performance.now() - atMs));
 }
 
 /** The time until the next check; 0 if only an event causes one. */

@@ -1,5 +1,5 @@
 /** The problems that only a leader sees: those of other members, of standbys, and of the cluster version. */
-import { type ClusterView, type Problem, problemOf, rankProblems } from '@understudy/membership';
+import { type ClusterView, type Problem, problemOf, rankProblems, redundancyProblems } from '@understudy/membership';
 import type { ReplicatedState } from '@understudy/state-machine';
 import { localProblems } from '../../member/health/problems.js';
 import type { Member } from '../../member/member.js';
@@ -9,11 +9,17 @@ import type { Registrar } from '../standbys/registrar.js';
 import { approvalProblems } from './standbys.js';
 
 /** The local problems of this member and, if it leads, those of the cluster. */
-export function visibleProblems(member: Member, { executor, version }: Ladder, registrar: Registrar): Problem[] {
+export function visibleProblems(
+  member: Member,
+  { executor, version, policy }: Ladder,
+  registrar: Registrar,
+): Problem[] {
   if (!member.node.isLeader) return localProblems(member);
+  const view = executor.view();
   return rankProblems([
     ...localProblems(member),
-    ...memberProblems(executor.view(), member.state),
+    ...memberProblems(view, member.state),
+    ...redundancyProblems(view, policy.policy),
     ...approvalProblems(registrar),
     ...version.explain().map((text) => problemOf('version-pending', null, text)),
   ]);

@@ -2,8 +2,14 @@
  * understudy.v1.Ladder: the leader's view, its plan and its past decisions, and an operator's commands. Refusals have
  * etcd's codes and our own texts, which name the reason.
  */
-
-import { type ClusterView, type Plan, parseTriggers, quorumSize, slack } from '@understudy/membership';
+import {
+  type ClusterView,
+  failureTolerance,
+  type Plan,
+  parseTriggers,
+  quorumSize,
+  zoneTolerance,
+} from '@understudy/membership';
 import {
   AddedRole,
   type AddMemberRequest,
@@ -29,7 +35,15 @@ import type { Ladder } from '../ladder.js';
 import { RefusedChange } from '../member-commands.js';
 import type { Registrar } from '../standbys/registrar.js';
 import { canonicalPeerUrls, STATUS_BY_REASON } from './cluster-service.js';
-import { actionMessage, decisionMessage, holdMessage, holdOf, memberMessage, waitOf } from './ladder-messages.js';
+import {
+  actionMessage,
+  ageOf,
+  decisionMessage,
+  holdMessage,
+  holdOf,
+  memberMessage,
+  waitOf,
+} from './ladder-messages.js';
 import { addPolicyMethods } from './ladder-policy.js';
 import { visibleProblems } from './ladder-problems.js';
 import { addStandbyMethods, approvalProblems } from './standbys.js';
@@ -60,7 +74,7 @@ export function addLadderService(
   add(methods.memberDemote, ({ id }, call) => service.demote(id, call));
   add(methods.memberReplace, (request, call) => service.replace(request, call));
   add(methods.drain, (request, call) => service.drain(request, call), true);
-  addStandbyMethods(table, add, member, registrar);
+  addStandbyMethods(table, add, member, registrar, () => ladder.executor.view());
   addPolicyMethods(add, member, ladder);
 }
 
@@ -88,6 +102,7 @@ class LadderAnswers {
     const nowMs = performance.now();
     const voters = view.members.filter(({ role }) => role === 'voter');
     const prevented = policy.policy.paused ? executor.plan({ ...policy.policy, paused: false }).actions : undefined;
+    const { activeSize } = policy.policy;
     return {
       header: this.#member.header(),
       leader: view.leaderId,
@@ -99,6 +114,9 @@ class LadderAnswers {
       quorum: quorumSize(voters.length),
       slack: plan.slack,
       failureTolerance: failureTolerance(view),
+      wantedVoters: activeSize === 'auto' ? undefined : activeSize,
+      zones: { items: zoneTolerance(view) },
+      linksAgeMs: ageOf(executor.inspector?.linksCheckedAtMs(view) ?? null),
       paused: policy.policy.paused,
       policyVersion: policy.version,
       lastIndex: view.lastIndex,
@@ -188,12 +206,6 @@ class LadderAnswers {
       return record === undefined ? [] : [memberMessage(view, member, record, holdOf(plan, member.id))];
     });
   }
-}
-
-/** How many voters can fail. Voters that are receiving a snapshot do not count: writes would wait for all of it. */
-export function failureTolerance(view: ClusterView): number {
-  const members = view.members.map((one) => (one.replication === 'snapshot' ? { ...one, answers: false } : one));
-  return Math.max(0, slack({ ...view, members }));
 }
 
 const ROLES: ReadonlyMap<number, 'join' | 'learner' | 'reader' | 'voter'> = new Map([

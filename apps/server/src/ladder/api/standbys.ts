@@ -1,5 +1,5 @@
 /** The methods about standbys on the client port: their list, their approval, and where a new machine registers. */
-import { type Problem, problemOf, type StandbyView } from '@understudy/membership';
+import { type ClusterView, type Problem, problemOf, type StandbyView } from '@understudy/membership';
 import { LadderService, RpcError, StandbyService, StatusCode, type StatusResponse } from '@understudy/protocol';
 import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
 import { formatId } from '@understudy/state-machine';
@@ -16,11 +16,15 @@ export function addStandbyMethods(
   add: AddLadderMethod,
   member: Member,
   registrar: Registrar,
+  clusterView: () => ClusterView,
 ): void {
   const { standbyList, standbyApprove } = LadderService.methods;
   const list = async () => {
     const nowMs = performance.now();
-    const standbys = machines(registrar).map((standby) => standbyMessage(standby, nowMs));
+    const view = clusterView();
+    const standbys = [...view.standbys, ...registrar.applicants(nowMs)].map((standby) =>
+      standbyMessage(view, standby, nowMs),
+    );
     return { header: member.header(), standbys };
   };
   const approve = async ({ standby: given }: { standby: string }) => {
@@ -30,7 +34,7 @@ export function addStandbyMethods(
       await registrar.approve(standby);
       member.logger.info({ standby: standby.name, peerUrls: standby.peerUrls }, 'a standby was approved');
     }
-    const approved = standbyMessage({ ...standby, untrusted: undefined }, performance.now());
+    const approved = standbyMessage(clusterView(), { ...standby, untrusted: undefined }, performance.now());
     return { header: member.header(), standby: approved, changed };
   };
   add(standbyList, list, true);

@@ -85,6 +85,11 @@ export class Registrar implements StandbyRegistry {
     }));
   }
 
+  /** The same object for as long as the standby stays connected; undefined if it is not. */
+  connectionOf(registrationId: number): object | undefined {
+    return this.#byRegistration.get(formatId(registrationId));
+  }
+
   lostMembers(_nowMs?: number): ReadonlySet<number> {
     return this.#admission.lostMembers();
   }

@@ -22,19 +22,21 @@ export function ownProblems(member: Member): Problem[] {
   return problems;
 }
 
-/** The replicated alarms, which stop writes. */
-export function storeAlarms(state: ReplicatedState): Problem[] {
+/** The replicated alarms, which stop writes. `shortage` says whose memory is full, if that is the cause. */
+export function storeAlarms(state: ReplicatedState, shortage: string | null = null): Problem[] {
   return state.mvcc.alarms
     .list()
     .map(({ type, memberId }) =>
-      problemOf(type === AlarmType.corrupt ? 'CORRUPT' : 'NOSPACE', namedMember(state, memberId)),
+      type === AlarmType.corrupt
+        ? problemOf('CORRUPT', namedMember(state, memberId))
+        : problemOf('NOSPACE', namedMember(state, memberId), shortage ?? ''),
     );
 }
 
 export function localProblems(member: Member): Problem[] {
   const { state } = member;
   return [
-    ...storeAlarms(state),
+    ...storeAlarms(state, member.memory.shortage()),
     ...ownProblems(member),
     ...member.peerFaults().map(({ memberId, cause }) => problemOf('unreachable', namedMember(state, memberId), cause)),
   ];

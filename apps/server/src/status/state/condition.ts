@@ -1,5 +1,4 @@
 /** Completes a state: all its problems, its condition in a word and in a sentence, and advice without a leader. Pure. */
-
 import { type Problem, problemOf, rankProblems, recoveryAdvice } from '@understudy/membership';
 import { type ClusterState, ClusterStatusResponse } from '@understudy/protocol';
 import { nameOf } from '../../member/member-name.js';
@@ -25,9 +24,10 @@ function allProblems({ problems, reports, backup }: ClusterState): Problem[] {
 }
 
 function withLeader({ alarms, problems }: ClusterState, status: ClusterStatusResponse): Diagnosis {
-  const { voters, answeringVoters, quorum, failureTolerance } = status;
+  const { voters, answeringVoters, quorum, failureTolerance, wantedVoters = 0 } = status;
   const isAlarming = alarms.length > 0 || problems?.items.some(({ severity }) => severity === 'critical');
-  const isWhole = failureTolerance === voters - quorum && answeringVoters === voters && !isAlarming;
+  const isWhole =
+    failureTolerance === voters - quorum && answeringVoters === voters && voters >= wantedVoters && !isAlarming;
   return {
     condition: isWhole ? 'healthy' : 'degraded',
     summary: `${answeringVoters} of ${count(voters)} ${answeringVoters === 1 ? 'answers' : 'answer'}; ${tolerance(failureTolerance)}.`,

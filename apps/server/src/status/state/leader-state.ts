@@ -2,7 +2,6 @@
  * The state of the cluster as its leader sees it. It is put together from the answers of the leader's own methods, so it
  * says what these say, and a quorum has confirmed it. Other members fetch it with one call.
  */
-
 import { parseEarlierStatus } from '@understudy/membership';
 import {
   BackupService,
@@ -119,7 +118,7 @@ export class LeaderState {
 
 /** Standbys that are about to be used, or that need an operator, come first. */
 function byUrgency(a: StandbyEntry, b: StandbyEntry): number {
-  const rank = ({ reserved, untrusted, connected }: StandbyEntry): number =>
-    reserved ? 0 : untrusted !== undefined ? 1 : connected ? 2 : 3;
+  const rank = ({ reserved, verdict, untrusted, connected }: StandbyEntry): number =>
+    reserved ? 0 : untrusted !== undefined || (connected && verdict?.state === 'unfit') ? 1 : connected ? 2 : 3;
   return rank(a) - rank(b) || (a.name < b.name ? -1 : Number(a.name > b.name));
 }

@@ -2,7 +2,6 @@
  * A cluster as a value, on which failures, commands and the planner's actions can be tried. Members that answer stay in
  * sync, those that are behind catch up at a known moment, and those that are down stay down. Pure.
  */
-
 import {
   type ClusterView,
   estimateCatchUpMs,
@@ -45,16 +44,25 @@ export interface Model extends ClusterView {
 
 export type Basis = Pick<Model, 'tables' | 'confState' | 'policy' | 'nowMs' | 'copyMs' | 'removedStandBy'>;
 
-/** A change of members that is under way is taken as done. */
+/** A change of members that is under way is taken as done, and an inspection that is awaited as passed. */
 export function modelOf(view: ClusterView, basis: Basis): Model {
   const members = view.members
     .filter(({ role }) => role !== 'standby')
     .map((member): ModelMember => {
       const isClose = member.replication === 'replicate' && view.lastIndex - member.match <= basis.policy.promoteMaxLag;
       const leftMs = isClose && !member.recovering ? 0 : estimateCatchUpMs(view, member, basis.policy) || basis.copyMs;
-      return { ...member, key: formatId(member.id), inSyncAtMs: basis.nowMs + leftMs };
+      return {
+        ...member,
+        inspection: member.inspection ?? undefined,
+        key: formatId(member.id),
+        inSyncAtMs: basis.nowMs + leftMs,
+      };
     });
-  const standbys = view.standbys.map((standby) => ({ ...standby, key: formatId(standby.registrationId) }));
+  const standbys = view.standbys.map((standby) => ({
+    ...standby,
+    inspection: standby.inspection ?? undefined,
+    key: formatId(standby.registrationId),
+  }));
   const settled = { leadershipConfirmed: true, committedInTerm: true, configInFlight: false, outgoingVoters: [] };
   return { ...view, ...basis, ...settled, members, standbys, lastId: 0 };
 }
@@ -87,6 +95,8 @@ export function withStandby(model: Model, id: number, change: Partial<ModelStand
   return { ...model, standbys: model.standbys.map((one) => (one.registrationId === id ? { ...one, ...change } : one)) };
 }
 
+/** A voter that has no connection to the new leader stops answering. */
 export function withLeader(model: Model, leaderId: number): Model {
-  return { ...model, leaderId, term: model.term + 1 };
+  const cutOff = model.members.find(({ id }) => id === leaderId)?.unconnectedIds ?? [];
+  return { ...withMembers(model, cutOff, { answers: false }), leaderId, term: model.term + 1 };
 }

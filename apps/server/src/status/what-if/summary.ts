@@ -9,6 +9,8 @@ export function summaryOf(steps: readonly TimelineStep[]): string {
   const last = later.at(-1);
   if (last === undefined) return `Nothing happens; ${tolerance(now.failureTolerance)}.`;
   if (last.type === 'no-quorum') {
+    if (2 * last.answeringVoters > last.voters)
+      return 'The quorum is lost: the remaining voters cannot elect a leader together. Writes stop until voters return.';
     return `The quorum is lost: ${last.answeringVoters} of ${last.voters} voters would answer. Writes stop until voters return.`;
   }
   const voters = votersOf(last);

@@ -1,8 +1,16 @@
 /** Plays the planner forward on a model, and notes each step with the failure tolerance after it. Pure. */
-
-import { type Hold, pickTransferTarget, plan, shortenLabels, slack } from '@understudy/membership';
+import {
+  connectedGroup,
+  failureTolerance,
+  type Hold,
+  pickTransferTarget,
+  plan,
+  quorumSize,
+  shortenLabels,
+  slack,
+  verdictOf,
+} from '@understudy/membership';
 import type { TimelineMachine, TimelineStep } from '@understudy/protocol';
-import { failureTolerance } from '../../ladder/api/ladder-service.js';
 import { carryOut } from './carry-out.js';
 import { isMember, labelOf, type Machine, some } from './machines.js';
 import { advanced, type Model, type ModelStandby, withLeader } from './model.js';
@@ -28,7 +36,7 @@ export class Timeline {
   /** `named` are the machines that must take part, however many standbys there are. */
   constructor(model: Model, named: readonly Machine[], failing: readonly Machine[]) {
     this.#beganMs = model.nowMs;
-    this.#model = { ...model, standbys: takingPart(model.standbys, named, failing) };
+    this.#model = { ...model, standbys: takingPart(model, named, failing) };
     this.note('now', 'the cluster as it is', this.#model);
   }
 
@@ -41,7 +49,8 @@ export class Timeline {
     const members = this.#model.members.map((one) =>
       one.fault === 'disk-full' ? { ...one, answers: true, fault: null } : one,
     );
-    return slack({ ...this.#model, members }) >= 0;
+    if (this.#model.leaderId !== 0) return slack({ ...this.#model, members }) >= 0;
+    return electors(members).length >= quorumSize(members.filter(({ role }) => role === 'voter').length);
   }
 
   /** Refers to machines by name alone: the ids of future members are made up, and a step has each machine's key. */
@@ -85,10 +94,9 @@ export class Timeline {
     this.note('failure', text, advanced({ ...failed, leaderId: isLed ? leaderId : 0 }, nowMs));
     if (isLed || !this.hasQuorum) return;
     const elected = advanced(this.#model, nowMs + ELECTION_TIMEOUTS * electionTimeoutMs);
-    const target = pickTransferTarget(elected);
-    const leader = elected.members.find(({ id, role, answers }) =>
-      target.ok ? id === target.id : role === 'voter' && answers,
-    );
+    const group = electors(elected.members);
+    const target = pickTransferTarget({ ...elected, members: group });
+    const leader = elected.members.find(({ id }) => id === (target.ok ? target.id : group[0]?.id));
     if (leader === undefined) return;
     this.note('election', `the others elect a leader, such as ${labelOf(leader)}`, withLeader(elected, leader.id));
   }
@@ -97,7 +105,8 @@ export class Timeline {
   play(): boolean {
     for (let plans = 0; plans < MAX_PLANS && this.steps.length < MAX_STEPS; plans++) {
       if (!this.hasQuorum) {
-        const text = 'too few voters are left to elect a leader or to change the members: the cluster stops';
+        const text =
+          'too few voters that reach each other are left to elect a leader or to change the members: the cluster stops';
         this.note('no-quorum', text, { ...this.#model, leaderId: 0 });
         this.holds = [];
         return true;
@@ -123,6 +132,15 @@ export class Timeline {
   }
 }
 
+/** The voters that can hold an election together. */
+function electors(members: Model['members']) {
+  return connectedGroup(
+    members.filter(
+      ({ role, answers, recovering, fault }) => role === 'voter' && answers && !recovering && fault == null,
+    ),
+  );
+}
+
 function machineOf({ leaderId }: Model, machine: Machine): TimelineMachine {
   const { key, name, zone } = machine;
   if (!isMember(machine)) return { key, name, zone, role: 'standby', up: machine.connected };
@@ -130,15 +148,12 @@ function machineOf({ leaderId }: Model, machine: Machine): TimelineMachine {
 }
 
 /** Limits the standbys to those that the planner could choose, and a few others. */
-function takingPart(
-  all: readonly ModelStandby[],
-  named: readonly Machine[],
-  failing: readonly Machine[],
-): readonly ModelStandby[] {
+function takingPart(model: Model, named: readonly Machine[], failing: readonly Machine[]): readonly ModelStandby[] {
+  const all = model.standbys;
   if (all.length <= MAX_STANDBYS) return all;
   const down = new Set(failing.map(({ key }) => key));
   const isUsable = (one: ModelStandby): boolean =>
-    one.connected && !one.standbyOnly && !one.drained && one.untrusted === undefined && !down.has(one.key);
+    !one.standbyOnly && !one.drained && verdictOf(model, one).state !== 'unfit' && !down.has(one.key);
   const byZone = new Map<string, number>();
   const best = all
     .filter(isUsable)
@@ -146,6 +161,7 @@ function takingPart(
       (a, b) =>
         a.failedActivations - b.failedActivations ||
         (a.ordinal ?? 0) - (b.ordinal ?? 0) ||
+        (b.protocol?.max ?? 0) - (a.protocol?.max ?? 0) ||
         a.registrationId - b.registrationId,
     )
     .filter(({ zone }) => (byZone.set(zone, (byZone.get(zone) ?? 0) + 1).get(zone) as number) <= STANDBYS_A_ZONE);

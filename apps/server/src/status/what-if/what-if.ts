@@ -1,5 +1,5 @@
 /** Answers a what-if on the leader: its present view becomes a model, on which the request is played. Changes nothing. */
-import { formatDuration } from '@understudy/membership';
+import { formatDuration, verdictOf } from '@understudy/membership';
 import { type WhatIfRequest, WhatIfResponse } from '@understudy/protocol';
 import { holdMessage } from '../../ladder/api/ladder-messages.js';
 import { invalid } from '../../ladder/api/ladder-service.js';
@@ -7,7 +7,7 @@ import type { Ladder } from '../../ladder/ladder.js';
 import type { Member } from '../../member/member.js';
 import { memberName } from '../../member/member-name.js';
 import { tryCommand } from './commands.js';
-import { machineNamed, machinesIn } from './machines.js';
+import { labelOf, machineNamed, machinesIn } from './machines.js';
 import { type Model, modelOf } from './model.js';
 import { summaryOf } from './summary.js';
 import { withPolicy } from './table-changes.js';
@@ -58,7 +58,16 @@ export function whatIf(deps: WhatIfDeps, request: WhatIfRequest): WhatIfResponse
     else refusal = timeline.withNames(given.text);
   }
   const isComplete = timeline.play();
-  return answer(deps.member, timeline, refusal, isComplete);
+  const response = answer(deps.member, timeline, refusal, isComplete);
+  return { ...response, assumptions: [...response.assumptions, ...unverifiedVoters(model, timeline.model)] };
+}
+
+/** One assumption for each machine that gets a vote without having been found fit. */
+function unverifiedVoters(before: Model, after: Model): string[] {
+  const voters = new Set(after.members.filter(({ role }) => role === 'voter').map(({ key }) => key));
+  return [...before.members.filter(({ role }) => role !== 'voter'), ...before.standbys]
+    .filter((machine) => voters.has(machine.key) && verdictOf(before, machine).state === 'unverified')
+    .map((machine) => `${labelOf(machine)} is fit to vote, which is unverified.`);
 }
 
 function presentModel({ member: { state, config }, ladder }: WhatIfDeps): Model {

@@ -1,0 +1,116 @@
+/**
+ * How a member and a standby answer an inspection. They dial only machines that they know as part of their cluster, so
+ * a caller cannot aim them at an address.
+ */
+import { createHash } from 'node:crypto';
+import type { Memory } from '@understudy/mvcc';
+import type { InspectedProfile, InspectRequest, InspectResponse } from '@understudy/protocol';
+import { withTimeout } from '@understudy/protocol/internal';
+import { type ClusterReport, formatId } from '@understudy/state-machine';
+import { checkedKeys } from '../../auth/jwt-keys.js';
+import type { Config } from '../../config/config.js';
+import type { Environment } from '../../environment.js';
+import { DiskProbe } from '../../member/health/disk-probe.js';
+import { unconnectedVoters } from '../../member/health/peer-faults.js';
+import type { Member } from '../../member/member.js';
+import type { OpenMember } from '../../member/open/open-member.js';
+import type { PeerPort } from '../../peers/peer-port.js';
+import { probe, type Target } from './dial-probe.js';
+import { timingOf } from './timing.js';
+
+export type Answer = (request: InspectRequest) => Promise<InspectResponse>;
+
+/** Enough to tell two keys apart, and too little to help in guessing one. */
+const FINGERPRINT_DIGITS = 4;
+/** A member whose disk hangs still reports its links. */
+const FREE_BYTES_WAIT_MS = 200;
+
+export function memberAnswer(member: Member, opened: OpenMember, port: Pick<PeerPort, 'dial'>): Answer {
+  const { state, config } = member;
+  const { disk, folder } = opened.files;
+  const fixed = fixedProfile(config, member.memory.own);
+  const clusterId = formatId(member.clusterId);
+  const measure = oneAtATime(async () => disk.freeBytes?.(folder).catch(() => undefined));
+  const targetOf = (id: number): Target[] => {
+    const kind = state.members.get(id) === undefined ? 'standby' : 'member';
+    const record = state.members.get(id) ?? state.standbys.get(formatId(id));
+    return record === undefined ? [] : [{ kind, id, clusterId, peerUrls: record.peerUrls }];
+  };
+  return async ({ dial }) => {
+    const dials = await Promise.all(
+      dial.flatMap(targetOf).map((target) => probe(target, port.dial, timingOf(config).dialMs)),
+    );
+    const free = await withTimeout(measure(), FREE_BYTES_WAIT_MS);
+    const diskBytes = sizeOrNone(free === undefined ? free : free + state.mvcc.stats().bytes);
+    // A member that cannot write reports that as its fault.
+    return { profile: { ...fixed, diskBytes, canWrite: true }, dials, unconnected: unconnectedVoters(opened) };
+  };
+}
+
+export function standbyAnswer(
+  { environment, peerPort }: { readonly environment: Environment; readonly peerPort: Pick<PeerPort, 'dial'> },
+  config: Config,
+  cluster: () => ClusterReport | null,
+): Answer {
+  const { disk, memoryLimit } = environment;
+  const { dialMs } = timingOf(config);
+  const fixed = fixedProfile(config, memoryLimit);
+  const checkDisk = oneAtATime(async () => {
+    const write = new DiskProbe(disk, config.dataDir);
+    await write.run(true);
+    write.close();
+    const free = await disk.freeBytes?.(config.dataDir).catch(() => undefined);
+    return { canWrite: write.fault === null, diskBytes: sizeOrNone(free && Math.max(0, free - config.ballastBytes)) };
+  });
+  return oneAtATime(async ({ dial }: InspectRequest) => {
+    const { members = [], clusterId = '' } = cluster() ?? {};
+    const targets = members
+      .map(({ id, peerUrls }): Target => ({ kind: 'member', id: Number.parseInt(id, 16), clusterId, peerUrls }))
+      .filter(({ id }) => dial.includes(id));
+    const [storage = { canWrite: false }, dials] = await Promise.all([
+      withTimeout(checkDisk(), dialMs),
+      Promise.all(targets.map((target) => probe(target, peerPort.dial, dialMs))),
+    ]);
+    return { profile: { ...fixed, ...storage }, dials, unconnected: [] };
+  });
+}
+
+function fixedProfile(config: Config, memory: Memory | undefined): Omit<InspectedProfile, 'diskBytes' | 'canWrite'> {
+  return {
+    heapBytes: sizeOrNone(memory?.heapBytes),
+    totalBytes: sizeOrNone(memory?.totalBytes),
+    quotaBytes: sizeOrNone(config.quotaBackendBytes) ?? Number.MAX_SAFE_INTEGER,
+    maxRequestBytes: config.maxRequestBytes,
+    maxTxnOps: config.maxTxnOps,
+    heartbeatIntervalMs: Math.ceil(config.heartbeatIntervalMs),
+    electionTimeoutMs: Math.ceil(config.electionTimeoutMs),
+    tokenScheme: tokenSchemeOf(config),
+    requiresClientCertificates: Boolean(config.clientTls?.trustedCaFile),
+  };
+}
+
+function tokenSchemeOf({ jwt }: Config): string {
+  if (jwt === null) return 'simple';
+  try {
+    const fingerprint = createHash('sha256').update(checkedKeys(jwt).verifying).digest('hex');
+    return `${jwt.method} ${fingerprint.slice(0, FINGERPRINT_DIGITS)}`;
+  } catch {
+    // Only a standby runs with such keys: a member refuses to start.
+    return 'invalid keys';
+  }
+}
+
+function sizeOrNone(bytes: number | undefined): number | undefined {
+  return bytes !== undefined && bytes <= Number.MAX_SAFE_INTEGER ? Math.floor(bytes) : undefined;
+}
+
+/** Calls that overlap share the result of the first, so that work does not pile up behind a hanging disk or network. */
+function oneAtATime<Args extends unknown[], T>(work: (...args: Args) => Promise<T>): (...args: Args) => Promise<T> {
+  let running: Promise<T> | null = null;
+  return (...args) => {
+    running ??= work(...args).finally(() => {
+      running = null;
+    });
+    return running;
+  };
+}

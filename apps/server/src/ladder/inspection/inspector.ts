@@ -1,0 +1,219 @@
+/**
+ * Keeps the leader's findings fresh while all is well. Members and the next candidates are checked when they are due.
+ * All other standbys share a fixed budget, so their number does not change the cost. Nothing is replicated: a new leader
+ * checks for itself, and a machine that restarts is checked anew.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import {
+  type ClusterView,
+  type Inspection,
+  type MemberView,
+  nextCandidates,
+  type StandbyView,
+  verdictOf,
+} from '@understudy/membership';
+import type { Member } from '../../member/member.js';
+import { Findings } from './findings.js';
+import { probeLinks } from './probe-links.js';
+import { type Ask, idOf, isEarlierRelease, type Machine } from './questions.js';
+import { type Timing, timingOf } from './timing.js';
+
+export interface InspectorDeps {
+  readonly member: Pick<Member, 'state' | 'config'>;
+  readonly ask: Ask;
+  /** An object that stands for the present connection of a standby; undefined if it has none. */
+  readonly connectionOf: (registrationId: number) => object | undefined;
+}
+
+/** The rounds between two probes. */
+const ROUNDS = { urgent: 1, candidate: 3, other: 12 } as const;
+/** The budget of probes for other standbys: what each round adds, and the most that is saved up. */
+const PROBES_PER_ROUND = 1;
+const MAX_SAVED_PROBES = 8;
+
+export class Inspector {
+  /** When `advance` has work even if the view stays the same. */
+  dueAtMs = 0;
+  readonly #deps: InspectorDeps;
+  readonly #onNews: () => void;
+  readonly #timing: Timing;
+  /** By term, id and boot count. */
+  #members = new Map<string, Findings>();
+  readonly #standbys = new WeakMap<object, Findings>();
+  /** Standbys for whose verdict a rollout waits. */
+  readonly #awaited = new WeakSet<Findings>();
+  #budget = { probes: MAX_SAVED_PROBES, atMs: 0 };
+
+  /** `onNews` is called when a plan may have changed. */
+  constructor(deps: InspectorDeps, onNews: () => void) {
+    this.#deps = deps;
+    this.#onNews = onNews;
+    this.#timing = timingOf(deps.member.config);
+  }
+
+  /** The view with the findings. */
+  annotate(view: ClusterView): ClusterView {
+    const { mvcc } = this.#deps.member.state;
+    const { heapBytes, totalBytes } = mvcc.memory();
+    const members = view.members.map((member) => {
+      if (!mayVote(member)) return member;
+      const findings = this.#findingsOf(view, member);
+      return {
+        ...member,
+        inspection: this.#inspectionOf(member, findings),
+        unconnectedIds: findings.report?.unconnected,
+      };
+    });
+    const standbys = view.standbys.map((standby) =>
+      isInspected(standby)
+        ? { ...standby, inspection: this.#inspectionOf(standby, this.#findingsOf(view, standby)) }
+        : standby,
+    );
+    return { ...view, members, standbys, stateSize: { bytes: mvcc.stats().bytes, heapBytes, totalBytes } };
+  }
+
+  /** When the oldest report of a working voter's links was made; null if one has made none. */
+  linksCheckedAtMs(view: ClusterView): number | null {
+    const times = workingVoters(view).map((voter) => this.#findingsOf(view, voter).report?.atMs);
+    return times.every((atMs) => atMs !== undefined) ? Math.min(...times) : null;
+  }
+
+  /** Has the standby checked outside the budget. */
+  hurry(view: ClusterView, standby: StandbyView): void {
+    this.#awaited.add(this.#findingsOf(view, standby));
+    this.dueAtMs = 0;
+  }
+
+  /** Starts the checks that are due. `view` is annotated. */
+  advance(view: ClusterView): void {
+    const members = view.members.filter(mayVote);
+    const working = members.filter(
+      ({ answers, started, replication }) => answers && started && replication !== 'snapshot',
+    );
+    this.#members = new Map(members.map((one) => [this.#runOf(view, one), this.#findingsOf(view, one)]));
+    this.dueAtMs = performance.now() + this.#timing.roundMs;
+    const voters = workingVoters(view);
+    const epoch = voters.map((voter) => `${this.#runOf(view, voter)} ${voter.peerUrls}`).join();
+    const candidates = new Set<Machine>(nextCandidates(view));
+    const due = [...working, ...view.standbys.filter(isInspected)].flatMap((machine) => {
+      const findings = this.#findingsOf(view, machine);
+      const pace = this.#paceOf(view, machine, findings, candidates);
+      const circumstances = 'id' in machine ? `${epoch} ${machine.peerUrls}` : epoch;
+      const atMs = findings.probeDueAtMs(circumstances, ROUNDS[pace] * this.#timing.roundMs, this.#timing);
+      const isFree =
+        'id' in machine || candidates.has(machine) || this.#isUrgent(machine, findings) || findings.isInDoubt;
+      return this.#isDue(atMs) ? [{ machine, findings, circumstances, atMs, isFree }] : [];
+    });
+    for (const { machine, findings, circumstances, isFree } of due.sort((a, b) => a.atMs - b.atMs || 0)) {
+      if (isFree || this.#spendBudget()) void this.#probe(view, machine, findings, circumstances);
+    }
+    for (const member of working) this.#poll(view, member, voters);
+  }
+
+  #paceOf(
+    view: ClusterView,
+    machine: Machine,
+    findings: Findings,
+    candidates: ReadonlySet<Machine>,
+  ): keyof typeof ROUNDS {
+    if ('id' in machine) return machine.role === 'voter' ? 'other' : 'candidate';
+    if (this.#isUrgent(machine, findings)) return 'urgent';
+    return candidates.has(machine) || verdictOf(view, machine).state === 'unfit' ? 'candidate' : 'other';
+  }
+
+  #isUrgent(standby: StandbyView, findings: Findings): boolean {
+    return standby.reservation !== null || this.#awaited.has(findings);
+  }
+
+  /** A missing link is asked about often, so that its return is noticed soon. */
+  #poll(view: ClusterView, member: MemberView, voters: readonly MemberView[]): void {
+    const findings = this.#findingsOf(view, member);
+    const lacksLink = voters.some(({ id }) => member.unconnectedIds?.includes(id));
+    const intervalMs = lacksLink ? this.#timing.retryMs : this.#timing.roundMs;
+    if (this.#isDue(findings.askedAtMs + intervalMs)) void this.#ask(view, member, []);
+  }
+
+  async #probe(view: ClusterView, machine: Machine, findings: Findings, circumstances: string): Promise<void> {
+    const voters = workingVoters(view).filter(({ id }) => id !== idOf(machine));
+    findings.isProbing = true;
+    this.#awaited.delete(findings);
+    const links = await probeLinks(machine, voters, (asked, dial) => this.#ask(view, asked, dial));
+    findings.isProbing = false;
+    findings.attempted(links, circumstances, performance.now());
+    this.#onNews();
+  }
+
+  async #ask(view: ClusterView, machine: Machine, dial: readonly number[]): ReturnType<Ask> {
+    const findings = this.#findingsOf(view, machine);
+    const before = findings.report?.unconnected;
+    const askedAtMs = performance.now();
+    findings.askedAtMs = Number.POSITIVE_INFINITY;
+    const answer = await this.#deps.ask(machine, dial);
+    findings.askedAtMs = askedAtMs;
+    if (answer === null) return null;
+    findings.answered(answer, performance.now());
+    if (workingVoters(view).some(({ id }) => answer.unconnected.includes(id))) this.dueAtMs = 0;
+    if (!isDeepStrictEqual(before, answer.unconnected)) this.#onNews();
+    return answer;
+  }
+
+  /** If it is not, `dueAtMs` notes when it will be. */
+  #isDue(atMs: number): boolean {
+    // What is nearly due is done now, so that the leader wakes once a round.
+    if (atMs <= performance.now() + this.#timing.retryMs / 2) return true;
+    this.dueAtMs = Math.min(this.dueAtMs, atMs);
+    return false;
+  }
+
+  #spendBudget(): boolean {
+    const atMs = performance.now();
+    const earned = (PROBES_PER_ROUND * (atMs - this.#budget.atMs)) / this.#timing.roundMs;
+    const probes = Math.min(MAX_SAVED_PROBES, this.#budget.probes + earned);
+    if (probes >= 1) this.#budget = { probes: probes - 1, atMs };
+    return probes >= 1;
+  }
+
+  #inspectionOf(machine: Machine, { report, probed, isInDoubt }: Findings): Inspection | null {
+    const known = { profile: report?.profile ?? null, isEarlierRelease: isEarlierRelease(machine) };
+    // Other machines are compared with the profiles of the voters, so those count before their links are probed.
+    if (probed === null)
+      return report !== null && 'role' in machine && machine.role === 'voter'
+        ? { ...known, atMs: report.atMs, links: [] }
+        : null;
+    // A standby is activated only on a fresh result.
+    const isStale = isInDoubt || performance.now() - probed.atMs > 2 * this.#timing.roundMs;
+    return isStale && 'reservation' in machine && machine.reservation !== null ? null : { ...known, ...probed };
+  }
+
+  #findingsOf(view: ClusterView, machine: Machine): Findings {
+    return 'id' in machine
+      ? findingsIn(this.#members, this.#runOf(view, machine))
+      : findingsIn(this.#standbys, this.#deps.connectionOf(machine.registrationId) ?? machine);
+  }
+
+  #runOf({ term }: ClusterView, { id }: MemberView): string {
+    return `${term} ${id} ${this.#deps.member.state.members.get(id)?.life?.bootCount}`;
+  }
+}
+
+function findingsIn<Key>(
+  all: Pick<Map<Key, Findings>, 'get'> & { set(key: Key, value: Findings): void },
+  key: Key,
+): Findings {
+  const findings = all.get(key) ?? new Findings();
+  all.set(key, findings);
+  return findings;
+}
+
+function mayVote({ role }: MemberView): boolean {
+  return role === 'voter' || role === 'learner';
+}
+
+/** The cluster does not dial the URLs of a machine that it does not trust. */
+function isInspected({ connected, standbyOnly, drained, untrusted }: StandbyView): boolean {
+  return connected && !standbyOnly && !drained && untrusted === undefined;
+}
+
+function workingVoters({ members }: ClusterView): MemberView[] {
+  return members.filter(({ role, answers }) => role === 'voter' && answers);
+}

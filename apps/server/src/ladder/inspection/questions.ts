@@ -1,0 +1,51 @@
+/** How the leader asks a machine for its profile, and has it dial others. */
+import type { MemberView, StandbyView } from '@understudy/membership';
+import { fromJson, InspectionPeerService, InspectResponse } from '@understudy/protocol';
+import { formatId } from '@understudy/state-machine';
+import type { LeaderCalls } from '../../dispatch/leader-calls.js';
+import { protocolOf } from '../../member/cluster-version.js';
+import type { Member } from '../../member/member.js';
+import type { PeerPort } from '../../peers/peer-port.js';
+import { INSPECT_PATH } from '../../peers/peer-routes.js';
+import type { Answer } from './answers.js';
+import { fetchFrom } from './dial-probe.js';
+import { timingOf } from './timing.js';
+
+export type Machine = MemberView | StandbyView;
+
+/** Resolves with null if the machine gives no answer. Never rejects. */
+export type Ask = (machine: Machine, dial: readonly number[]) => Promise<InspectResponse | null>;
+
+const SINCE_VERSION = 5;
+
+export function idOf(machine: Machine): number {
+  return 'id' in machine ? machine.id : machine.registrationId;
+}
+
+export function isEarlierRelease({ protocol }: Machine): boolean {
+  return protocol !== null && protocol.max < protocolOf(SINCE_VERSION);
+}
+
+export function asker(member: Member, peers: Pick<LeaderCalls, 'ask'>, port: Pick<PeerPort, 'dial'>, own: Answer): Ask {
+  const { answerMs } = timingOf(member.config);
+  const clusterId = formatId(member.clusterId);
+  const ask = async (machine: Machine, dial: number[]): Promise<InspectResponse | null> => {
+    const id = idOf(machine);
+    if (id === member.id) return own({ dial });
+    if (machine.protocol === null || isEarlierRelease(machine)) return null;
+    if ('id' in machine) return peers.ask(id, InspectionPeerService.methods.inspect, { dial }, answerMs);
+    const path = `${INSPECT_PATH}?${dial.map((voter) => `dial=${formatId(voter)}`).join('&')}`;
+    const { json } = await fetchFrom(
+      { kind: 'standby', id, clusterId, peerUrls: machine.peerUrls },
+      path,
+      port.dial,
+      answerMs,
+    );
+    return json === null ? null : fromJson(InspectResponse, json, { unknownFields: 'ignore' });
+  };
+  return (machine, dial) =>
+    ask(machine, [...dial]).catch((err: unknown) => {
+      member.logger.debug({ err, machine: machine.name }, 'a machine did not answer its inspection');
+      return null;
+    });
+}

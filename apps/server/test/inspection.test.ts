@@ -1,0 +1,62 @@
+import { Client } from '@understudy/client';
+import { LadderService, ObserverService, WhatIfRequest } from '@understudy/protocol';
+import { freePorts, waitUntil } from '@understudy/testbed';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import type { ListeningServer } from '../src/running-server.js';
+import { setPolicy } from './e2e/ladder-status.js';
+import { type Machine, Machines, QUICK_POLICY } from './machines.js';
+
+let machines: Machines;
+let leader: Machine;
+let client: Client;
+
+beforeEach(async () => {
+  machines = await Machines.open();
+  leader = await machines.start('n1', `--policy=activeSize=1 ${QUICK_POLICY}`);
+  client = new Client({ endpoints: [leader.clientUrl] });
+});
+
+afterEach(async () => {
+  await client.close();
+  await machines.end();
+});
+
+/** Resolves with the codes of its reasons. */
+function verdictBecomes(state: string): Promise<string[]> {
+  return waitUntil(`the standby is ${state}`, async () => {
+    const [standby] = (await client.call(LadderService.methods.standbyList, {})).standbys;
+    return (
+      standby?.connected === true && standby.verdict?.state === state && standby.verdict.reasons.map(({ code }) => code)
+    );
+  });
+}
+
+it('an unfit standby holds a rollout and gets no vote, until it is restarted with the right flags', async () => {
+  const join = `--join=${leader.peerUrl}`;
+  const standby = await machines.start('s', join, '--quota-backend-bytes=1000000');
+  expect(await verdictBecomes('unfit')).toEqual(['setting']);
+  expect(await (standby.server as ListeningServer).whyNotReady()).toContain('--quota-backend-bytes');
+  await setPolicy(client, { activeSize: '2' });
+  const { steps } = await client.call(ObserverService.methods.whatIf, WhatIfRequest.create());
+  expect(steps.map(({ type }) => type)).toEqual(['now']);
+  const { problems } = await client.call(LadderService.methods.clusterStatus, {});
+  expect(problems?.items.map(({ code }) => code)).toEqual(['under-size', 'unfit']);
+
+  await standby.stop();
+  await standby.start(join);
+  await waitUntil('it votes', async () => (await client.call(LadderService.methods.clusterStatus, {})).voters === 2);
+});
+
+it('a standby is fit, and lets a rollout go on, once it has been inspected', async () => {
+  const { server } = await machines.start('s', `--join=${leader.peerUrl}`);
+  expect(await verdictBecomes('fit')).toEqual([]);
+  expect(await (server as ListeningServer).whyNotReady()).toBeNull();
+});
+
+it.each([
+  ['nothing', async () => `http://127.0.0.1:${(await freePorts(1))[0]}`],
+  ['another cluster', async () => (await machines.start('other')).peerUrl],
+])('a standby is unfit if %s answers at its peer URL', async (_, url) => {
+  await machines.start('s', `--join=${leader.peerUrl}`, `--initial-advertise-peer-urls=${await url()}`);
+  expect(await verdictBecomes('unfit')).toEqual(['inbound-link']);
+});

@@ -1,0 +1,62 @@
+/** The problems that cost nothing now, and would show only when something else fails. */
+import { describeReasons, verdictOf } from '../fitness/verdict.js';
+import type { Policy } from '../policy/policy.js';
+import { quorumSize } from '../rules/quorum.js';
+import { brokenLinks, zoneTolerance } from '../rules/tolerance.js';
+import { type ClusterView, describeMember, MemberRole, type MemberView, membersInRole } from '../view/cluster-view.js';
+import type { StandbyView } from '../view/standby-view.js';
+import { type Problem, problemOf } from './problem.js';
+
+const MAX_NAMED_STANDBYS = 5;
+/** With fewer zones, one always has half of the voters. */
+const ZONES_TO_SURVIVE = 3;
+
+export function redundancyProblems(view: ClusterView, policy: Policy): Problem[] {
+  const voters = membersInRole(view, MemberRole.Voter).length;
+  const { activeSize } = policy;
+  const isUnderSize = activeSize !== 'auto' && voters < activeSize;
+  const links = brokenLinks(view).map((pair) => pair.map((voter) => voter.name || describeMember(voter)).sort());
+  return [
+    ...(isUnderSize ? [problemOf('under-size', null, `${voters} of ${activeSize}`)] : []),
+    ...links.map((names) => problemOf('link-down', null, names.join(' and '))),
+    ...(policy.spreadBy === 'none' ? [] : zoneProblems(view, voters)),
+    ...view.members
+      .filter(({ answers, role }) => answers && role !== MemberRole.Reader)
+      .flatMap((member) => unfit(view, member)),
+    ...standbyProblems(view),
+  ];
+}
+
+function zoneProblems(view: ClusterView, voters: number): Problem[] {
+  const zones = new Set([...view.members, ...view.standbys].flatMap(({ zone }) => zone || []));
+  if (Math.min(zones.size, voters) < ZONES_TO_SURVIVE) return [];
+  return zoneTolerance(view)
+    .filter((row) => voters - row.voters < quorumSize(voters))
+    .map((row) => problemOf('zone-majority', null, `${row.zone} has ${row.voters} of ${voters} voters`));
+}
+
+/** A standby that is down, or waits for an approval, is reported as such. */
+function standbyProblems(view: ClusterView): Problem[] {
+  const problems = view.standbys
+    .filter(
+      ({ connected, untrusted, standbyOnly, drained }) =>
+        connected && untrusted === undefined && !standbyOnly && !drained,
+    )
+    .flatMap((standby) => unfit(view, standby));
+  const more = problems.length - MAX_NAMED_STANDBYS;
+  if (more <= 1) return problems;
+  const text = `${more} more standbys are unfit to vote: see "ctl standby list"`;
+  return [...problems.slice(0, MAX_NAMED_STANDBYS), { ...problemOf('unfit', null), text }];
+}
+
+function unfit(view: ClusterView, machine: MemberView | StandbyView): Problem[] {
+  const { state, reasons } = verdictOf(view, machine);
+  if (state !== 'unfit') return [];
+  const subject =
+    'id' in machine
+      ? machine
+      : { name: machine.name, registration: machine.registrationId.toString(16).padStart(16, '0') };
+  return [
+    { ...problemOf('unfit', subject, describeReasons(reasons)), remedy: reasons.map(({ remedy }) => remedy).join(' ') },
+  ];
+}

@@ -1,0 +1,33 @@
+/** Why a machine could not vote, or why that is unknown. */
+
+export interface VerdictReason {
+  /**
+   * `not-connected`, `not-approved`, `version`, `disk`, `memory`, `setting`, `inbound-link`, `outbound-link`,
+   * `not-checked` or `earlier-release`. Later releases add more.
+   */
+  readonly code: string;
+  /**
+   * `blocks`: it would fail as a voter now. `limits`: it would work now, but the cluster would be weaker than with its
+   * present voters, so only an operator may give it a vote. `unknown`: something could not be checked.
+   */
+  readonly effect: 'blocks' | 'limits' | 'unknown';
+  readonly text: string;
+  /** What to do; empty if the text says it, or if there is nothing to do. */
+  readonly remedy: string;
+}
+
+type Code =
+  | 'not-connected'
+  | 'not-approved'
+  | 'version'
+  | 'disk'
+  | 'memory'
+  | 'setting'
+  | 'inbound-link'
+  | 'outbound-link'
+  | 'not-checked'
+  | 'earlier-release';
+
+export function reason(code: Code, effect: VerdictReason['effect'], text: string, remedy = ''): VerdictReason {
+  return { code, effect, text, remedy };
+}

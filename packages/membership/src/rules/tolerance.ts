@@ -1,0 +1,53 @@
+/**
+ * The failures that the cluster survives. The leader may be among them, so it is not enough that voters reach the leader.
+ * Those that are left must all reach each other: a voter in the middle cannot be elected if its log is behind.
+ */
+import { type ClusterView, MemberRole, type MemberView, membersInRole } from '../view/cluster-view.js';
+import { areConnected, isSound, toleranceWith } from './quorum.js';
+
+export interface ZoneTolerance {
+  readonly zone: string;
+  readonly voters: number;
+  readonly survivesLoss: boolean;
+}
+
+/** How many voters may fail now, whichever they are. Never negative. */
+export function failureTolerance(view: ClusterView): number {
+  return Math.max(
+    0,
+    toleranceWithout(view, () => false),
+  );
+}
+
+/** One row for each zone that has a voter, by name. A voter without a zone may be in any, so it is lost with each. */
+export function zoneTolerance(view: ClusterView): ZoneTolerance[] {
+  const zones = membersInRole(view, MemberRole.Voter).map(({ zone }) => zone);
+  return [...new Set(zones)]
+    .filter((zone) => zone !== '')
+    .sort()
+    .map((zone) => ({
+      zone,
+      voters: zones.filter((other) => other === zone).length,
+      survivesLoss: toleranceWithout(view, (voter) => voter.zone === zone || voter.zone === '') >= 0,
+    }));
+}
+
+/** The pairs of working voters that have no connection. */
+export function brokenLinks(view: ClusterView): [MemberView, MemberView][] {
+  const voters = membersInRole(view, MemberRole.Voter).filter(isSound);
+  return voters.flatMap((a) =>
+    voters.filter((b) => a.id < b.id && !areConnected(a, b)).map((b): [MemberView, MemberView] => [a, b]),
+  );
+}
+
+/** In a joint configuration, the smaller value of the two halves. */
+function toleranceWithout(view: ClusterView, fails: (voter: MemberView) => boolean): number {
+  const halves = [membersInRole(view, MemberRole.Voter).map(({ id }) => id), view.outgoingVoters];
+  const left = view.members.filter((member) => !fails(member));
+  const toleranceOf = (ids: readonly number[]): number =>
+    toleranceWith(
+      left.filter(({ id }) => ids.includes(id)),
+      ids.length,
+    );
+  return Math.min(...halves.filter((ids, half) => half === 0 || ids.length > 0).map(toleranceOf));
+}

@@ -1,0 +1,177 @@
+import { describe, expect, it } from 'vitest';
+import {
+  type ClusterView,
+  checkPromote,
+  checkRollout,
+  type Inspection,
+  type MachineProfile,
+  type MemberView,
+  nextCandidates,
+  type Policy,
+  redundancyProblems,
+  type StandbyView,
+  verdictOf,
+} from '../src/index.js';
+import { learner, NOW_MS, planned, policy, silentFor, standby, view, voter } from './views.js';
+
+const MIB = 2 ** 20;
+const stateSize = { bytes: 100 * MIB, heapBytes: 10 * MIB, totalBytes: 20 * MIB };
+const PROFILE: MachineProfile = {
+  diskBytes: 50_000 * MIB,
+  heapBytes: 2000 * MIB,
+  totalBytes: 8000 * MIB,
+  canWrite: true,
+  quotaBytes: 2048 * MIB,
+  maxRequestBytes: MIB,
+  maxTxnOps: 128,
+  heartbeatIntervalMs: 100,
+  electionTimeoutMs: 1000,
+  tokenScheme: 'simple',
+  requiresClientCertificates: true,
+};
+
+/** `broken` has links such as `inbound 2`. */
+function inspected(profile: Partial<MachineProfile> = {}, ...broken: string[]): { inspection: Inspection } {
+  const links = [1, 2, 3].flatMap((voterId) =>
+    (['inbound', 'outbound'] as const).map((direction) => ({
+      voterId,
+      direction,
+      failure: broken.includes(`${direction} ${voterId}`) ? 'refused' : '',
+    })),
+  );
+  return { inspection: { atMs: NOW_MS, profile: { ...PROFILE, ...profile }, isEarlierRelease: false, links } };
+}
+
+const votersWith = (profile: Partial<MachineProfile>, third: Partial<MemberView> = {}): MemberView[] =>
+  [1, 2, 3].map((id) => voter(id, { ...inspected(profile), ...(id === 3 && third) }));
+const VOTERS = votersWith({});
+const ONE_DOWN = votersWith({}, silentFor(60_000));
+const TOO_SMALL = inspected({ heapBytes: 8 * MIB });
+const CANNOT_GROW = inspected({ heapBytes: 100 * MIB });
+const reservation = { token: 1, term: 7, purpose: 'failover', forMemberId: 3 } as const;
+
+describe('the verdict on a standby', () => {
+  const earlier = { inspection: { ...inspected({}, 'inbound 2').inspection, profile: null, isEarlierRelease: true } };
+
+  it.each<[string, Partial<StandbyView>, string, MemberView[]?]>([
+    ['that equals the voters', inspected(), 'fit'],
+    ['that is smaller, but holds the quota', inspected({ diskBytes: 3000 * MIB, totalBytes: 300 * MIB }), 'fit'],
+    ['that is about as small as the voters', CANNOT_GROW, 'fit', votersWith({ heapBytes: 110 * MIB })],
+    ['that equals voters whose memory is full', TOO_SMALL, 'fit', votersWith({ heapBytes: 8 * MIB })],
+    ['whose heap is too small', TOO_SMALL, 'unfit memory blocks'],
+    ['whose heap is too small for the quota', CANNOT_GROW, 'unfit memory limits'],
+    ['whose container is too small', inspected({ totalBytes: 16 * MIB }), 'unfit memory blocks'],
+    ['whose disk is too small', inspected({ diskBytes: 105 * MIB }), 'unfit disk blocks'],
+    ['whose disk is too small for the quota', inspected({ diskBytes: 1000 * MIB }), 'unfit disk limits'],
+    ['that cannot write', inspected({ canWrite: false }), 'unfit disk blocks'],
+    ['with a quota below the state', inspected({ quotaBytes: 50 * MIB }), 'unfit setting blocks'],
+    ['with a lower quota', inspected({ quotaBytes: 500 * MIB }), 'unfit setting limits'],
+    ['with higher limits', inspected({ quotaBytes: 4096 * MIB, maxTxnOps: 500 }), 'fit'],
+    ['with smaller requests', inspected({ maxRequestBytes: 1000 }), 'unfit setting limits'],
+    ['with rare heartbeats', inspected({ heartbeatIntervalMs: 900, electionTimeoutMs: 9000 }), 'unfit setting limits'],
+    ['with other tokens', inspected({ tokenScheme: 'RS256' }), 'unfit setting limits'],
+    [
+      'that shares a setting with one voter',
+      inspected({ maxTxnOps: 9 }),
+      'fit',
+      votersWith({}, inspected({ maxTxnOps: 9 })),
+    ],
+    ['that lets any client in', inspected({ requiresClientCertificates: false }), 'unfit setting limits'],
+    ['that one voter cannot dial', inspected({}, 'inbound 2'), 'unfit inbound-link blocks'],
+    ['that cannot dial one voter', inspected({}, 'outbound 3'), 'unfit outbound-link blocks'],
+    ['that cannot dial a voter that is down', inspected({}, 'outbound 3'), 'fit', ONE_DOWN],
+    [
+      'that cannot dial a voter that nobody can',
+      inspected({}, 'outbound 3'),
+      'fit',
+      votersWith({}, inspected({}, 'inbound 1', 'inbound 2', 'inbound 3')),
+    ],
+    ['beside a new voter', inspected(), 'unverified not-checked unknown', [...VOTERS, voter(4)]],
+    ['before its inspection', { inspection: null }, 'unverified not-checked unknown'],
+    ['of an earlier release', earlier, 'unverified inbound-link unknown earlier-release unknown'],
+    ['of another protocol', { protocol: { min: 2, max: 2 } }, 'unfit version blocks'],
+    ['that is not trusted', { untrusted: 'no secret' }, 'unfit not-approved blocks'],
+  ])('%s', (_, given, expected, voters = VOTERS) => {
+    const { state, reasons } = verdictOf(view(voters, { stateSize }), standby(9, given));
+    expect([state, ...reasons.flatMap(({ code, effect }) => [code, effect])].join(' ')).toBe(expected);
+  });
+
+  it('is a problem with cause and remedy before any failure, for a few by name', () => {
+    const standbys = Array.from({ length: 20 }, (_, at) => standby(10 + at, TOO_SMALL));
+    const problems = redundancyProblems(view(VOTERS, { stateSize, standbys }), policy());
+    expect(problems).toHaveLength(6);
+    expect(problems[0]).toMatchObject({
+      code: 'unfit',
+      text: 'standby s10 is unfit to vote: it has 8.0 MiB of heap for the state, which takes 10.0 MiB',
+      remedy: 'Raise its --max-old-space-size.',
+    });
+  });
+});
+
+describe('after the loss of a voter', () => {
+  const does = (learners: MemberView[], standbys: StandbyView[], given: Partial<Policy> = {}): string[] =>
+    planned([...ONE_DOWN, ...learners], { activeSize: 3, ...given }, { stateSize, standbys }).does;
+
+  it('an unfit standby is passed over', () => {
+    expect(does([], [standby(8, CANNOT_GROW), standby(9, inspected())])).toEqual(['reserve 9 failover 3']);
+  });
+
+  it('a reserved standby is activated only after its inspection', () => {
+    expect(does([], [standby(9, { reservation, inspection: null })])).toEqual([]);
+    expect(does([], [standby(9, { reservation, ...TOO_SMALL })])).toEqual(['release 9']);
+    expect(does([], [standby(9, { reservation, ...inspected() })])).toEqual(['activate 9 failover 3']);
+  });
+
+  it('a learner gets the vote only if it is fit, and else a standby comes', () => {
+    const spare = [standby(9, inspected())];
+    expect(does([learner(4, inspected())], spare)).toEqual(['swap 3 for 4']);
+    expect(does([learner(4, { inspection: null })], spare)).toEqual([]);
+    expect(does([learner(4, CANNOT_GROW)], spare)).toEqual(['reserve 9 failover 3']);
+  });
+
+  it('an unfit learner keeps its copy, unless it is in the way of a fit standby', () => {
+    const unfit = [learner(4, { ...TOO_SMALL, origin: 'automation' })];
+    expect(does(unfit, [], { maxLearners: 1 })).toEqual([]);
+    expect(does(unfit, [standby(9, { reservation, ...inspected() })], { maxLearners: 1 })).toEqual([
+      'remove 4 stalled',
+    ]);
+  });
+});
+
+it('an operator may promote a learner that limits the cluster, but not one that would stop it', () => {
+  const mayPromote = (given: Partial<MemberView>): boolean =>
+    checkPromote(view([...VOTERS, learner(4, given)], { stateSize }), 4, policy()).ok;
+  expect([CANNOT_GROW, { inspection: null }, TOO_SMALL].map(mayPromote)).toEqual([true, true, false]);
+  expect(planned([...VOTERS, learner(4, { ...CANNOT_GROW, promotion: 'join' })], {}, { stateSize }).does).toEqual([
+    'promote 4',
+  ]);
+});
+
+it('the next candidates are the best two of each zone', () => {
+  const standbys = [10, 11, 12, 13, 14].map((id) =>
+    standby(id, { zone: id === 14 ? 'b' : 'a', ...(id === 10 && TOO_SMALL) }),
+  );
+  expect(nextCandidates(view(VOTERS, { stateSize, standbys })).map(({ name }) => name)).toEqual(['s11', 's14', 's12']);
+});
+
+describe('a rollout', () => {
+  const replicas = { count: 5, maxVoters: 3 };
+  const alone = { members: VOTERS.slice(0, 1) };
+
+  it.each<[string, Partial<StandbyView>, boolean, Partial<ClusterView>?, Partial<Policy>?]>([
+    ['goes on after a fit standby', inspected(), true],
+    ['goes on after one that is not meant to vote', { ...TOO_SMALL, standbyOnly: true }, true],
+    ['goes on after a replica that no vote depends on', { ...TOO_SMALL, ordinal: 4 }, true, { replicas }],
+    ['waits for an inspection', { inspection: null }, false],
+    ['waits at an unfit standby', CANNOT_GROW, false],
+    ['waits at one with another secret', { untrusted: 'another secret' }, false],
+    ['waits at one that was drained', { drained: true }, false],
+    ['waits at one that the leader does not know', { registrationId: 8 }, false],
+    ['goes on beside the only voter', inspected(), true, alone, { activeSize: 1 }],
+    ['waits there if no standby is activated', inspected(), false, alone, { activeSize: 1, paused: true }],
+  ])('%s', (_, given, goesOn, rest = {}, settings = {}) => {
+    const cluster = view(VOTERS, { stateSize, standbys: [standby(9, given)], ...rest });
+    const question = { memberId: 0, registrationId: 9, waitingIds: [] };
+    expect(checkRollout(cluster, question, policy({ activeSize: 3, ...settings }), NOW_MS).ok).toBe(goesOn);
+  });
+});
