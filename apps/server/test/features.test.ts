@@ -1,22 +1,26 @@
 import { Client } from '@understudy/client';
 import { waitUntil } from '@understudy/testbed';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import type { MemberContext } from '../src/modes/features.js';
+import { FEATURES, type MemberContext } from '../src/modes/features.js';
 import { startLoneServer } from './lone-server.js';
 
-const extra = vi.hoisted(() => ({ install: (_context: MemberContext): void => undefined }));
-
-vi.mock(import('../src/modes/features.js'), async (original) => {
-  const reversed = Object.entries((await original()).FEATURES).reverse();
-  return { FEATURES: { ...Object.fromEntries(reversed), extra: (context) => extra.install(context) } };
-});
+/** For this test, members install their features in the opposite order, and then `extra`. */
+function reverseFeatures(extra: (context: MemberContext) => void): void {
+  const replace = (features: typeof FEATURES): void => {
+    for (const name of Object.keys(FEATURES)) Reflect.deleteProperty(FEATURES, name);
+    Object.assign(FEATURES, features);
+  };
+  const usual = { ...FEATURES };
+  replace({ ...Object.fromEntries(Object.entries(usual).reverse()), extra });
+  onTestFinished(() => replace(usual));
+}
 
 it('features that use each other work in the opposite order, and their tasks stop with the member', async () => {
   const [work, stop] = [vi.fn(), vi.fn()];
-  extra.install = ({ tasks }) => {
+  reverseFeatures(({ tasks }) => {
     tasks.every(10, work);
     tasks.add({ stop });
-  };
+  });
   const lone = await startLoneServer();
   const client = new Client({ endpoints: [lone.clientUrl] });
   onTestFinished(() => client.close().then(lone.end));
@@ -33,10 +37,10 @@ it('features that use each other work in the opposite order, and their tasks sto
 
 it('a feature that fails to install leaves no task running', async () => {
   const stop = vi.fn();
-  extra.install = ({ tasks }) => {
+  reverseFeatures(({ tasks }) => {
     tasks.add({ stop });
     throw new Error('cannot install');
-  };
+  });
   await expect(startLoneServer()).rejects.toThrow('cannot install');
   expect(stop).toHaveBeenCalledOnce();
 });

@@ -69,9 +69,10 @@ export interface ServicesDeps extends Pick<RepairHost, 'reopen'> {
 
 /** If it throws, no task is left running. */
 export function openServices(deps: ServicesDeps, config: Config): OpenServices {
-  const { node } = deps.opened;
-  // Each periodic task of a member listens to its ticks.
+  const { node, state } = deps.opened;
+  // Any number of tasks listen to these two.
   node.setMaxListeners(0);
+  state.setMaxListeners(0);
   const tasks = new Tasks({ node, config });
   try {
     return assemble(deps, config, tasks);
