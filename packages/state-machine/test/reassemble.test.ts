@@ -6,8 +6,8 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { openStateDatabase, type StateDatabase } from '../src/database/state-database.js';
 import { flushDatabase } from '../src/database/state-flush.js';
+import { isVersionKey, nameOf } from '../src/database/store-keys.js';
 import { newMemberRecord, openDamagedState, type RecordSource, reassembleState, StateDirectory } from '../src/index.js';
-import { isVersionKey, nameOf } from '../src/salvage/store-keys.js';
 import { closeStore } from '../src/store/store-calls.js';
 
 type Records = readonly StoreRecord[];

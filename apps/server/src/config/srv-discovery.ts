@@ -5,6 +5,7 @@
 import type { SrvRecord } from 'node:dns';
 import { resolveSrv } from 'node:dns/promises';
 import { ConfigError, canonicalUrl } from '@understudy/data-dir';
+import { withTimeout } from '@understudy/protocol/internal';
 import { systemNames } from '../net/dns/names.js';
 import type { ServerOptions } from './server-options.js';
 
@@ -69,9 +70,8 @@ export function whyNoPeers({ names }: SrvConfig, { failures }: SrvAnswer): strin
 }
 
 function inTime<T>(answer: Promise<T>): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => reject(new Error('the name servers do not answer')), TIMEOUT_MS);
-    answer.then(resolve, reject).finally(() => clearTimeout(timer));
+  return withTimeout(answer, TIMEOUT_MS, () => {
+    throw new Error('the name servers do not answer');
   });
 }
 

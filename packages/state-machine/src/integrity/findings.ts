@@ -1,6 +1,6 @@
 /** The corruption that is known and not repaired yet: corrupt versions, and local work that is still to be done. */
 import { type EventEmitter, once } from 'node:events';
-import { nameOf } from '../salvage/store-keys.js';
+import { nameOf } from '../database/store-keys.js';
 import type { Corruption, IntegrityEvents } from './contracts.js';
 
 /** More are not remembered: another pass finds them after these are repaired. */

@@ -5,7 +5,7 @@
 import { isDamagedRecord, type StoredVersion } from '@understudy/mvcc';
 import { backoffMs } from '@understudy/protocol/internal';
 import type { StoreRecord } from '@understudy/store';
-import { nameOf } from '../salvage/store-keys.js';
+import { nameOf } from '../database/store-keys.js';
 import { coalesced } from './coalesced.js';
 import { type Context, pause } from './context.js';
 import type { RecordSource } from './contracts.js';

@@ -10,12 +10,12 @@ import {
 } from '@understudy/store';
 import { APPLIED_KEY, decodeAppliedRecord } from '../database/applied-record.js';
 import { MVCC_PREFIX } from '../database/state-database.js';
+import { isVersionKey, keyAfter } from '../database/store-keys.js';
 import type { RecordSource } from '../integrity/contracts.js';
 import { decodePointer } from '../store/pointer.js';
 import { closeStore, nextRecords } from '../store/store-calls.js';
 import { MEMBER_PREFIX } from '../tables/member-table.js';
 import { STANDBY_TABLE_END } from '../tables/standby-table.js';
-import { isVersionKey, keyAfter } from './store-keys.js';
 import { ValueReader } from './value-reader.js';
 
 const PAGE_BYTES = 1024 * 1024;

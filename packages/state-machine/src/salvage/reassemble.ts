@@ -9,11 +9,11 @@ import { compareBytes, type StoreRecord } from '@understudy/store';
 import { APPLIED_KEY, type AppliedRecord, encodeAppliedRecord } from '../database/applied-record.js';
 import { MVCC_PREFIX, StateDamageError } from '../database/state-database.js';
 import type { StateDirectory } from '../database/state-directory.js';
+import { nameOf } from '../database/store-keys.js';
 import type { RecordSource } from '../integrity/contracts.js';
 import { nextTurn } from '../store/store-calls.js';
 import { checksumOfRow } from '../tables/table-sum.js';
 import { StateCopy } from './state-copy.js';
-import { nameOf } from './store-keys.js';
 import { type Variant, variantsOf } from './variants.js';
 import { writeDatabase } from './write-database.js';
 

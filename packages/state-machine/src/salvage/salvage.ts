@@ -12,8 +12,8 @@ import type { StoreRecord } from '@understudy/store';
 import { APPLIED_KEY, encodeAppliedRecord } from '../database/applied-record.js';
 import { MVCC_PREFIX, StateDamageError, type StateDatabase } from '../database/state-database.js';
 import type { StateDirectory } from '../database/state-directory.js';
+import { FIRST_KEY } from '../database/store-keys.js';
 import { DamagedState } from './damaged-state.js';
-import { FIRST_KEY } from './store-keys.js';
 import { type Survey, surveyState } from './survey.js';
 import { writeDatabase } from './write-database.js';
 

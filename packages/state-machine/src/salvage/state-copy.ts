@@ -2,9 +2,9 @@
 import { compareBytes, type StoreRecord } from '@understudy/store';
 import { APPLIED_KEY, type AppliedRecord, decodeAppliedRecord } from '../database/applied-record.js';
 import { MVCC_PREFIX } from '../database/state-database.js';
+import { FIRST_KEY, keyAfter, META_KEY, nameOf, VERSIONS_END, VERSIONS_START } from '../database/store-keys.js';
 import type { RecordSource } from '../integrity/contracts.js';
 import { verifies } from './damaged-state.js';
-import { FIRST_KEY, keyAfter, META_KEY, nameOf, VERSIONS_END, VERSIONS_START } from './store-keys.js';
 
 export class StateCopy {
   applied: AppliedRecord | null = null;

@@ -1,5 +1,5 @@
 /** Where the immutable version records lie among the keys of a state database. All other records are small and mutable. */
-import { MVCC_PREFIX } from '../database/state-database.js';
+import { MVCC_PREFIX } from './state-database.js';
 
 export const FIRST_KEY = Uint8Array.of(0);
 export const META_KEY = Uint8Array.of(MVCC_PREFIX, 0x01);
