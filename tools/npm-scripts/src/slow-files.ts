@@ -63,6 +63,8 @@ export const SLOW_FILES: readonly string[] = [
   'tools/npm-scripts/test/retry-policy.test.ts',
   'tools/simulator/test/disk.test.ts',
   'tools/simulator/test/figures.test.ts',
+  'tools/simulator/test/ladder-cases.test.ts',
+  'tools/simulator/test/ladder.test.ts',
   'tools/simulator/test/lives.test.ts',
   'tools/simulator/test/machines.test.ts',
   'tools/simulator/test/mutants.test.ts',

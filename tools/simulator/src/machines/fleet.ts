@@ -81,6 +81,8 @@ function reportDeaths(fleet: Fleet): () => void {
 /** Events for tests and checks. */
 export interface FleetEvents {
   leader: [LeaderChange];
+  /** A process begins to serve as a member. */
+  peer: [Peer];
   /** A member has applied a configuration. */
   configuration: [Machine, ConfState];
   /** A member stops for good, because it was removed. */

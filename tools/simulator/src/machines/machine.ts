@@ -308,6 +308,7 @@ export class Machine {
     this.peer = { ...member, dispatcher, ladder, member: served };
     this.peerSinceMs = this.fleet.clock.now;
     this.awaySinceMs = null;
+    this.fleet.emit('peer', this.peer);
     member.node.on('leader-change', (change) => this.fleet.emit('leader', change));
     member.node.on('conf-change', ({ confState }) => this.fleet.emit('configuration', this, confState));
     void mode.ended.then(({ kind }) => {

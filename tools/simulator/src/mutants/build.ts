@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join, relative, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { build, type Plugin } from 'esbuild';
+import type * as Ladder from '../ladder/run.js';
 import type * as Lives from '../lives/life.js';
 import type { LifePlan } from '../lives/life.js';
 import type * as Clusters from '../run.js';
@@ -17,6 +18,7 @@ import type { Edit, Mutant, RunKind } from './mutant.js';
 const ROOT = fileURLToPath(new URL('../../../../', import.meta.url));
 const ENTRY = fileURLToPath(new URL('../run.ts', import.meta.url));
 const LIVES_ENTRY = fileURLToPath(new URL('../lives/life.ts', import.meta.url));
+const LADDER_ENTRY = fileURLToPath(new URL('../ladder/run.ts', import.meta.url));
 const WORKERS = {
   clusters: fileURLToPath(new URL('../runs/cluster-worker.ts', import.meta.url)),
   lives: fileURLToPath(new URL('../runs/life-worker.ts', import.meta.url)),
@@ -52,6 +54,11 @@ export function buildMutant(mutant: Mutant): Promise<SimulatorModule> {
 export async function buildLives(mutant: Mutant = SOUND): Promise<Simulator<LifePlan>> {
   const { lifeOf, live } = await load<typeof Lives>(mutant, LIVES_ENTRY);
   return { planOf: lifeOf, run: live };
+}
+
+/** The same for ladder runs. */
+export function buildLadder(mutant: Mutant = SOUND): Promise<typeof Ladder> {
+  return load(mutant, LADDER_ENTRY);
 }
 
 /** Loads it into this thread; it cannot be unloaded. */

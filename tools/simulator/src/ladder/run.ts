@@ -1,0 +1,188 @@
+/**
+ * A random run for the ladder: machines fail, return, flap, lag, lose their disks and change zones, an operator sends
+ * commands, and leaders crash in the middle of changes. Then nothing happens any more, and the open work must finish.
+ */
+import type { Plan } from '@understudy/membership';
+import { Injector } from '../lives/injector.js';
+import { type Fleet, withFleet } from '../machines/fleet.js';
+import type { Machine } from '../machines/machine.js';
+import { Random } from '../random.js';
+import { type Broken, violationOf } from '../violation.js';
+import { CheckedFleet } from './checked-fleet.js';
+
+const STEPS = 16;
+const ZONES = ['a', 'b', 'c', 'd', 'e'];
+/** The delays are short, so that they end within a run. */
+const FLAGS = [
+  '--heartbeat-interval=200',
+  '--election-timeout=1000',
+  '--policy=failoverAfter=5s stabilizationTime=2s removeDelay=40s learnerStall=20s removalWindow=20s',
+];
+const SETTINGS = [
+  ...[1, 3, 3, 5, 7, 9, 'auto'].map((size) => `activeSize=${size}`),
+  ...['paused=true', 'paused=false', 'paused=false', 'warmReserve=true', 'maxLearners=2', 'failoverAfter=3s'],
+  ...['learnerStall=2m', 'removeDelay=20s', 'maxAutoRemovals=9', 'spreadBy=none'],
+  ...['autoPromote=all', 'autoPromote=failover'],
+];
+
+interface LadderResult {
+  readonly violation: Broken | null;
+  /** The kinds of actions that were planned. */
+  readonly actions: readonly string[];
+}
+
+export async function runLadder(seed: number): Promise<LadderResult> {
+  const random = Random.of(seed, 'ladder');
+  const voters = random.pick([3, 5, random.integer(1, 9), random.integer(1, 4)]);
+  const actions: string[] = [];
+  try {
+    await withFleet({ seed, voters, flags: FLAGS, founding: 'initial-cluster' }, async (fleet) => {
+      actions.push(...(await new LadderRun(fleet, random).play(voters)));
+    });
+    return { violation: null, actions };
+  } catch (error) {
+    return { violation: violationOf(error as Error), actions };
+  }
+}
+
+class LadderRun {
+  private readonly checked: CheckedFleet;
+  private readonly injector: Injector;
+  private crashesLeaders = false;
+
+  constructor(
+    private readonly fleet: Fleet,
+    private readonly random: Random,
+  ) {
+    this.checked = new CheckedFleet(fleet, (planned) => this.onPlan(planned));
+    this.injector = new Injector(fleet, { disturbed() {} });
+  }
+
+  async play(voters: number): Promise<ReadonlySet<string>> {
+    const { checked, fleet, random } = this;
+    const zones = ZONES.slice(0, random.integer(1, ZONES.length));
+    const machines = voters + random.pick([0, 1, 2, 3, 5, 8]);
+    while (fleet.machines.length < machines) fleet.add(1, { zone: random.pick(zones) });
+    for (const machine of fleet.machines) machine.start();
+    await checked.run(5_000);
+    this.crashesLeaders = true;
+    for (let step = 0; step < STEPS; step++) {
+      for (let events = random.integer(1, 3); events > 0; events--) await this.event();
+      await checked.run(random.pick([100, 500, 2_000, 2_000, 8_000, 8_000, 25_000]));
+    }
+    this.crashesLeaders = false;
+    await checked.settle();
+    this.injector.heal();
+    await checked.settle();
+    // Wiped disks may have cost the quorum.
+    if (fleet.leader !== null) {
+      await checked.operator.setPolicy('paused=false', 'autoPromote=all', 'maxAutoRemovals=default', 'maxLearners=64');
+      await checked.settle();
+      await checked.finishCommands();
+    }
+    return checked.checker.actions;
+  }
+
+  private async event(): Promise<void> {
+    const { fleet, injector, random } = this;
+    const { machines } = fleet;
+    const members = machines.filter(({ memberId }) => memberId !== 0);
+    const machine = random.pick(random.chance(0.7) && members.length > 0 ? members : machines);
+    const target = machines.indexOf(machine);
+    const roll = random.unit();
+    if (roll < 0.15) machine.kill();
+    else if (roll < 0.35) for (const one of machines.filter(() => random.chance(0.5))) one.start();
+    else if (roll < 0.39) await this.flap(machine);
+    else if (roll < 0.42)
+      injector.inject({ at: 0, kind: 'lag', target, ways: 'in', byMs: 1_500, share: 1, ms: 20_000 });
+    else if (roll < 0.44) this.wipe(machine);
+    else if (roll < 0.46) this.changeZone(machine);
+    else if (roll < 0.48)
+      for (const one of machines.filter(({ config }) => config.zone === machine.config.zone)) one.kill();
+    else if (roll < 0.52) this.newMachine().start();
+    else if (roll < 0.56) this.crashLeader();
+    else if (fleet.leader !== null) await this.command().catch(rethrowBug);
+  }
+
+  private command(): Promise<void> {
+    const { random } = this;
+    const { operator } = this.checked;
+    const { members } = this.fleet.view;
+    const { id } = random.pick(members);
+    const drained = members.filter(({ draining }) => draining).map((member) => member.id);
+    const setPolicy = () => operator.setPolicy(random.pick(SETTINGS));
+    return random.pick([
+      ...[setPolicy, setPolicy, setPolicy],
+      () => operator.remove(id),
+      () => operator.drain(id),
+      () => operator.cancelDrain(random.pick([...drained, id])),
+      () => operator.demote(id),
+      () => operator.promote(id),
+      () => operator.replaceByStandby(id),
+      () => operator.replace(id, this.newcomer()),
+      () => operator.add(this.newcomer(), { role: 'join' }),
+      () => operator.add(this.newcomer(), { role: random.pick(['voter', 'learner', 'reader']) }),
+    ])();
+  }
+
+  /** A machine that was dismissed, or a new one that starts soon, late or only with others. */
+  private newcomer(): Machine {
+    const { checked, fleet, random } = this;
+    const returning = [...checked.intent.dismissed.keys()]
+      .map((url) => fleet.at(url))
+      .find((one) => one?.memberId === 0);
+    if (returning !== undefined && random.chance(0.3)) return returning;
+    const machine = this.newMachine();
+    if (random.chance(0.9)) fleet.clock.after(random.pick([1_000, 8_000, 45_000]), () => machine.start());
+    return machine;
+  }
+
+  private newMachine(): Machine {
+    const machine = this.fleet.add(1, { zone: this.random.pick(ZONES) })[0] as Machine;
+    this.configureJoin(machine);
+    return machine;
+  }
+
+  /** The machine asks all others for the cluster, and never bootstraps a second one. */
+  private configureJoin(machine: Machine): void {
+    const join = this.fleet.machines.flatMap(({ config }) => config.advertisePeerUrls);
+    machine.config = { ...machine.config, initialCluster: [], join };
+  }
+
+  private wipe(machine: Machine): void {
+    machine.wipe();
+    machine.mayRefuse = true;
+    this.configureJoin(machine);
+    machine.start();
+  }
+
+  private changeZone(machine: Machine): void {
+    machine.kill();
+    machine.config = { ...machine.config, zone: this.random.pick(ZONES) };
+    machine.start();
+  }
+
+  private async flap(machine: Machine): Promise<void> {
+    for (let time = 0; time < 4; time++) {
+      machine.kill();
+      await this.checked.run(2_000);
+      machine.start();
+      await this.checked.run(2_000);
+    }
+  }
+
+  /** The crash comes shortly before or after the commit of the plan's first action. */
+  private onPlan({ actions }: Plan): void {
+    if (!this.crashesLeaders || actions.length === 0 || !this.random.chance(0.1)) return;
+    this.fleet.clock.after(this.random.below(15), () => this.crashLeader());
+  }
+
+  private crashLeader(): void {
+    this.injector.inject({ at: 0, kind: 'kill', target: 'leader', power: true, ms: 500 });
+  }
+}
+
+/** A random command may be refused, or lose its leader. */
+function rethrowBug(error: unknown): void {
+  if (error instanceof TypeError || error instanceof RangeError) throw error;
+}
