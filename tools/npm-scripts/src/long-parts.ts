@@ -17,7 +17,7 @@ const PARTS = {
     about: 'unused code, the packages as published, their long tests, programs of earlier releases',
     paths: /^packages\/|^tools\/npm-scripts\/|\/released-programs\./,
   },
-  server: { about: 'models of the ladder, damaged directories, the soak', paths: /^apps\/server\/test\/(?!e2e\/)/ },
+  server: { about: 'scaled replicas, damaged directories, the soak', paths: /^apps\/server\/test\/(?!e2e\/)/ },
   lives: { about: 'simulated lives of whole fleets', paths: /^tools\/simulator\/test\/lives\./ },
   mutants: { about: "the simulator's planted bugs", paths: /^tools\/simulator\/test\/mutants\./ },
   simulator: {

@@ -37,7 +37,6 @@ export const SLOW_FILES: readonly string[] = [
   'apps/server/test/e2e/short-log.test.ts',
   'apps/server/test/e2e/silent-leader.test.ts',
   'apps/server/test/e2e/traces.test.ts',
-  'apps/server/test/ladder-life/ladder-life.test.ts',
   'apps/server/test/learner-forwarding.test.ts',
   'apps/server/test/many-keys.test.ts',
   'apps/server/test/old-age.test.ts',

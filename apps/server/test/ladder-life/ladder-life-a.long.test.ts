@@ -1,7 +1,0 @@
-import { expect, it } from 'vitest';
-import { live } from './life.js';
-
-it('keeps every property in 25,000 lives from seed 1 on', async () => {
-  const { broken } = await live(1, 25_000, 16);
-  expect(broken).toBe('');
-}, 7_200_000);
