@@ -108,6 +108,14 @@ describe('the verdict on a standby', () => {
   });
 });
 
+it.each<[string, Partial<MemberView>]>([
+  ['not-connected', silentFor(60_000)],
+  ['fault', { answers: false, fault: 'disk-full' }],
+])('a member that went down after its inspection is unfit: %s', (code, given) => {
+  const verdict = verdictOf(view(VOTERS, { stateSize }), learner(4, { ...inspected(), ...given }));
+  expect(verdict).toMatchObject({ state: 'unfit', reasons: [{ code }] });
+});
+
 describe('after the loss of a voter', () => {
   const does = (learners: MemberView[], standbys: StandbyView[], given: Partial<Policy> = {}): string[] =>
     planned([...ONE_DOWN, ...learners], { activeSize: 3, ...given }, { stateSize, standbys }).does;

@@ -2,7 +2,7 @@
 
 export interface VerdictReason {
   /**
-   * `not-connected`, `not-approved`, `version`, `disk`, `memory`, `setting`, `inbound-link`, `outbound-link`,
+   * `not-connected`, `not-approved`, `fault`, `version`, `disk`, `memory`, `setting`, `inbound-link`, `outbound-link`,
    * `not-checked` or `earlier-release`. Later releases add more.
    */
   readonly code: string;
@@ -19,6 +19,7 @@ export interface VerdictReason {
 type Code =
   | 'not-connected'
   | 'not-approved'
+  | 'fault'
   | 'version'
   | 'disk'
   | 'memory'

@@ -3,6 +3,7 @@
  * it. It does not say whether the machine is wanted, or has caught up. What was not checked is never called fit.
  */
 import { type ClusterView, MemberRole, type MemberView, membersInRole } from '../view/cluster-view.js';
+import { describeFault } from '../view/fault.js';
 import type { StandbyView } from '../view/standby-view.js';
 import { capacityReasons } from './capacity.js';
 import { linkReasons } from './links.js';
@@ -54,7 +55,8 @@ function admissionReasons(view: ClusterView, machine: Machine): VerdictReason[] 
     if (machine.untrusted !== undefined) reasons.push(reason('not-approved', 'blocks', machine.untrusted));
     if (!machine.connected) reasons.push(NOT_CONNECTED);
     if (protocol === null) reasons.push(reason('version', 'blocks', 'it has not reported its protocol versions'));
-  }
+  } else if (machine.fault != null) reasons.push(reason('fault', 'blocks', `it ${describeFault(machine.fault)}`));
+  else if (!machine.answers) reasons.push(NOT_CONNECTED);
   if (protocol !== null && (view.protocol < protocol.min || view.protocol > protocol.max)) {
     const text = `it supports protocol ${protocol.min} to ${protocol.max}, and the cluster uses ${view.protocol}`;
     reasons.push(reason('version', 'blocks', text, "Install the voters' release on it."));

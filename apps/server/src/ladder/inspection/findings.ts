@@ -32,6 +32,8 @@ export class Findings {
     this.#attempt = { atMs, circumstances };
     this.#failures = isClean ? 0 : this.#failures + 1;
     if (!this.isInDoubt) this.probed = { atMs, links };
+    // A doubtful link is not reported as broken yet, but no longer as verified.
+    else if (this.probed !== null) this.probed = { atMs, links: links.filter(({ failure }) => failure === '') };
   }
 
   probeDueAtMs(circumstances: string, intervalMs: number, { retryMs, roundMs }: Timing): number {
