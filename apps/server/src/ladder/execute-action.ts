@@ -10,7 +10,7 @@ import { commands, formatId } from '@understudy/state-machine';
 import type { Member } from '../member/member.js';
 import type { Alarms } from './alarms.js';
 import type { Outcome } from './decision-log.js';
-import { type IdAndClock, SYSTEM_ID_AND_CLOCK } from './id-and-clock.js';
+import { SYSTEM_ID_AND_CLOCK } from './id-and-clock.js';
 import { ActionDropped, plannedChange } from './planned-change.js';
 import type { StandbyRegistry } from './standbys/standby-registry.js';
 
@@ -22,7 +22,6 @@ export interface ExecuteActionDeps {
   readonly commands: number;
   /** Validates a learner as it is now: the log may have grown by any amount since the plan. */
   readonly checkPromote?: (id: number) => CheckResult;
-  readonly idAndClock?: IdAndClock;
 }
 
 export interface ActionResult {
@@ -127,18 +126,18 @@ function promotedBy(action: Action): readonly number[] {
 }
 
 async function run(deps: ExecuteActionDeps, action: Action): Promise<number> {
-  const { member, alarms, idAndClock = SYSTEM_ID_AND_CLOCK } = deps;
+  const { member, alarms } = deps;
   const { node } = member;
   switch (action.type) {
     case 'promote':
     case 'swap':
     case 'remove':
     case 'activate':
-      await node.changeMembership(plannedChange(action, member.state, idAndClock));
+      await node.changeMembership(plannedChange(action, member.state, SYSTEM_ID_AND_CLOCK));
       return node.status().confIndex;
     case 'reserve': {
       const { registrationId, purpose, forMemberId, term } = action;
-      await deps.standbys.reserve({ registrationId, token: idAndClock.newId(), term, purpose, forMemberId });
+      await deps.standbys.reserve({ registrationId, token: SYSTEM_ID_AND_CLOCK.newId(), term, purpose, forMemberId });
       return 0;
     }
     case 'release':

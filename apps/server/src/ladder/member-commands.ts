@@ -3,7 +3,6 @@
  * present view, and then the change is proposed. The services translate refusals. If another change is under way, or a
  * leader has just been elected, the command waits and is checked again.
  */
-
 import { once } from 'node:events';
 import {
   type CheckOptions,
@@ -30,7 +29,7 @@ import { fromRaft } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import type { CurrentPolicy } from './current-policy.js';
 import type { LadderExecutor } from './executor.js';
-import { type IdAndClock, SYSTEM_ID_AND_CLOCK, unusedId } from './id-and-clock.js';
+import { SYSTEM_ID_AND_CLOCK, unusedId } from './id-and-clock.js';
 import { addition, demotion, type NewMember, promotionToVoter, removal, urlUpdate } from './operator-change.js';
 
 /** How long a command waits for a change that is under way, unless its caller has less time. */
@@ -51,7 +50,6 @@ export interface MemberCommandsDeps {
   readonly member: Member;
   readonly policy: CurrentPolicy;
   readonly executor: Pick<LadderExecutor, 'view'>;
-  readonly idAndClock?: IdAndClock;
 }
 
 export class MemberCommands {
@@ -65,9 +63,9 @@ export class MemberCommands {
 
   /** The id of the new member. */
   async add(given: NewMember, call: Call): Promise<number> {
-    const { member, policy, idAndClock = SYSTEM_ID_AND_CLOCK } = this.#deps;
-    const id = unusedId(member.state.members, idAndClock);
-    const change = addition({ ...given, id, addedAtMs: idAndClock.epochMs() }, policy.version);
+    const { member, policy } = this.#deps;
+    const id = unusedId(member.state.members, SYSTEM_ID_AND_CLOCK);
+    const change = addition({ ...given, id, addedAtMs: Date.now() }, policy.version);
     await this.#attempt(call, async () => {
       const { role, peerUrls, replaces = 0 } = given;
       this.#validate((view) =>
@@ -130,7 +128,7 @@ export class MemberCommands {
     await this.drain(id, true, call);
   }
 
-  /** IdAndClock a member to be replaced and removed automatically, or removes the mark. */
+  /** Marks a member to be replaced and removed automatically, or removes the mark. */
   async drain(id: number, draining: boolean, call: Call): Promise<void> {
     const { member, policy } = this.#deps;
     this.#find(id);
