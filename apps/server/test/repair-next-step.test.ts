@@ -6,6 +6,7 @@ const FOLLOWER: Situation = {
   lackingMs: 0,
   leader: 'healthy',
   leaderCorruptMs: null,
+  stateBytes: 0,
   successor: 0,
   isInstalling: false,
   canFetch: true,
@@ -32,6 +33,11 @@ it.each<[string, Partial<Situation>, Step]>([
   ['keeps the leadership and its state if all are corrupt', { ...WIDE, leader: 'self' }, CONTINUE],
   ['without a state waits for a healthy leader to send one', LOST, CONTINUE],
   ['without a state reassembles one otherwise', { ...LOST, leader: 'none' }, { kind: 'reassemble' }],
+  [
+    'without a large state gives it more time',
+    { ...LOST, leader: 'none', leaderCorruptMs: 120_000, stateBytes: 2 ** 30 },
+    CONTINUE,
+  ],
   ['without a state gives a corrupt leader time', { ...LOST, leader: 'none', leaderCorruptMs: 29_999 }, CONTINUE],
   [
     'without a state does not wait for it for ever',

@@ -11,7 +11,7 @@ export interface Situation {
   readonly lackingMs: number;
   /** `healthy`: another member leads, and has just said so. `none` includes one that is corrupt or did not answer. */
   readonly leader: 'self' | 'healthy' | 'none';
-  /** How long another member has led without being healthy; null if none does. */
+  /** How long a healthy leader has been awaited; null if there is one, or if none is in sight. */
   readonly leaderCorruptMs: number | null;
   /** A healthy voter that can take over the leadership; 0 for none. */
   readonly successor: number;
@@ -19,6 +19,8 @@ export interface Situation {
   readonly isInstalling: boolean;
   /** The cluster version allows asking peers for records. */
   readonly canFetch: boolean;
+  /** The size of the state, here or on a peer. */
+  readonly stateBytes: number;
   /** The disk space that is missing for a second state; 0 if there is enough. */
   readonly missingBytes: number;
 }
@@ -32,8 +34,12 @@ export type Step =
 
 /** A peer that lags or has just started gets this long to provide a copy. */
 const LACKING_LIMIT_MS = 5000;
-/** A corrupt leader gets this long to repair itself. Its snapshot costs much less than a reassembly. */
+/**
+ * A corrupt leader gets this long to repair itself, and longer for a large state. Its snapshot costs much less than a
+ * reassembly, which reads every copy and would slow down that very repair.
+ */
 const LEADER_REPAIR_MS = 30_000;
+const REPAIRED_BYTES_PER_MS = 8 * 1024;
 
 const wait = (obstacle = ''): Step => ({ kind: 'wait', obstacle });
 const waitForSpace = (bytes: number): Step =>
@@ -44,7 +50,8 @@ export function nextStep(situation: Situation): Step {
   if (situation.isInstalling) return wait();
   if (corruption === 'lost') {
     if (missingBytes > 0) return waitForSpace(missingBytes);
-    const isSnapshotNear = leader === 'healthy' || (situation.leaderCorruptMs ?? LEADER_REPAIR_MS) < LEADER_REPAIR_MS;
+    const repairMs = LEADER_REPAIR_MS + situation.stateBytes / REPAIRED_BYTES_PER_MS;
+    const isSnapshotNear = leader === 'healthy' || (situation.leaderCorruptMs ?? repairMs) < repairMs;
     return isSnapshotNear ? wait() : { kind: 'reassemble' };
   }
   if (leader === 'self' && successor !== 0) return { kind: 'hand-over', to: successor };

@@ -2,7 +2,6 @@
  * While this member is corrupt, gathers the facts for `nextStep`, carries out its decision, and says what the repair waits
  * for. It reports no fault to the leader: the log is intact, so the member votes as usual and is not replaced.
  */
-
 import { backoffMs } from '@understudy/protocol/internal';
 import { repeat } from '../member/repeat.js';
 import { discardSetAside } from './discard-set-aside.js';
@@ -69,23 +68,29 @@ export class RepairSupervisor {
     const nowMs = performance.now();
     const isLacking = corruption !== 'lost' && corruption.lacksCopies && healthy.length > 0;
     this.#lackingSinceMs = isLacking ? (this.#lackingSinceMs ?? nowMs) : null;
-    const isLeaderCorrupt = node.leader !== 0 && !node.isLeader && !healthy.includes(node.leader);
-    this.#leaderCorruptSinceMs = isLeaderCorrupt ? (this.#leaderCorruptSinceMs ?? nowMs) : null;
+    // An election or a handover is no reason to give up on a snapshot, so the time without a leader counts too.
+    const awaitsLeader =
+      node.leader === 0
+        ? this.#leaderCorruptSinceMs !== null || healthy.length > 0
+        : !node.isLeader && !healthy.includes(node.leader);
+    this.#leaderCorruptSinceMs = awaitsLeader ? (this.#leaderCorruptSinceMs ?? nowMs) : null;
     const status = node.status();
     const [successor] = status.peers
       .filter(({ id, isLearner, recovering, fault }) => healthy.includes(id) && !isLearner && !recovering && !fault)
       // A voter that needs a snapshot cannot get one from this member.
       .filter(({ match }) => match + 1 >= status.firstIndex)
       .sort((a, b) => b.match - a.match);
+    const stateBytes = Math.max(state.mvcc.stats().bytes, peers.stateBytes);
     return {
       corruption,
+      stateBytes,
       lackingMs: nowMs - (this.#lackingSinceMs ?? nowMs),
       leader: node.isLeader ? 'self' : healthy.includes(node.leader) ? 'healthy' : 'none',
       leaderCorruptMs: this.#leaderCorruptSinceMs === null ? null : nowMs - this.#leaderCorruptSinceMs,
       successor: successor?.id ?? 0,
       isInstalling: status.installing,
       canFetch: peers.canFetch,
-      missingBytes: Math.max(0, Math.max(state.mvcc.stats().bytes, peers.stateBytes) - freeBytes),
+      missingBytes: Math.max(0, stateBytes - freeBytes),
     };
   }
 
