@@ -136,6 +136,29 @@ function table(usual: Situation, rows: Row[]): void {
 const RANDOM_IDS = { '--bootstrap-expect': list('abc', 1), '--bootstrap': DNS, '--statefulset': pod(0) };
 const FIXED_IDS = { '--initial-cluster': STATIC, '--initial-cluster-state=existing': EXISTING, '--join': JOIN };
 
+describe('a machine that shares no cluster secret with another one', () => {
+  const stranger = (answer: Answer): Answer => ({ ...answer, secretDiffers: true });
+  const decided = (config: Config, ...machines: Answer[]) =>
+    decide(EMPTY, { machines, reports: reportsIn(machines) }, { ...config, nonce: formatId(9) });
+
+  it.each([list('abc', 3), DNS, pod(0), pod(1)])('waits, and names it (%#)', (config) => {
+    const reason = expect.stringContaining(`no cluster secret with ${urlOf('c')};`);
+    expect(decided(config, empty('b'), stranger(empty('c')))).toMatchObject({ kind: 'wait', reason });
+  });
+
+  it('bootstraps if that one only stands by', () => {
+    const standby = stranger(empty('d', { registration: '' }));
+    expect(decided(list('abcd', 3), empty('b'), empty('c'), standby)).toMatchObject(bootstraps('a', 'b', 'c'));
+  });
+
+  it('becomes the member that an operator added at its URLs, but not the one made for an activated standby', () => {
+    const activated = member('b', changed('a', ADDED, { isLearner: true, registration: registrationOf('e') }));
+    expect(decided(JOIN, stranger(member('b', ADDED))).kind).toBe('join');
+    expect(decided(JOIN, activated).kind).toBe('join');
+    expect(decided(JOIN, stranger(activated)).kind).toBe('standby');
+  });
+});
+
 describe.each(Object.entries({ ...FIXED_IDS, ...RANDOM_IDS }))('the disk overrides %s:', (_, config) => {
   table({ config }, [
     ['a log is reopened without asking', null, { kind: 'reopen' }, { disk: { hasLog: true } }],

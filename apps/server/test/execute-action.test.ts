@@ -27,6 +27,7 @@ interface Cluster {
   readonly barrier?: () => Promise<void>;
   readonly answer?: () => Promise<void>;
   readonly peers?: () => readonly object[];
+  readonly untrusted?: string;
 }
 
 /** A fake node: the test sets its answers, and it records the requested changes. */
@@ -48,7 +49,11 @@ function begin(cluster: Cluster = {}): { deps: ExecuteActionDeps; changes: ConfC
   standbys.register({ standbys: [STANDBY] }, members);
   const state = { members, standbys, ladder: new LadderTable() };
   const member = { node, config: { electionTimeoutMs: 1000, heartbeatIntervalMs: 1 }, state };
-  return { deps: { member, alarms: new Alarms(), commands: 0 } as unknown as ExecuteActionDeps, changes };
+  const registry = { views: () => [{ registrationId: 7, untrusted: cluster.untrusted }] };
+  return {
+    deps: { member, standbys: registry, alarms: new Alarms(), commands: 0 } as unknown as ExecuteActionDeps,
+    changes,
+  };
 }
 
 const failing = (code: string, outcome: string) => async (): Promise<void> => {
@@ -186,12 +191,13 @@ describe('carrying out an action', () => {
     ]);
   });
 
-  it('activates a standby under a fresh id, with the token that must still hold', async () => {
+  it('activates only a trusted standby, under a fresh id, with the token that must still hold', async () => {
     const { deps, changes } = begin();
     const activate: Action = {
       ...{ type: 'activate', registrationId: 7, token: 5, purpose: 'failover', forMemberId: 3, ...AT },
       ...{ promotion: 'failover', triggers: {} },
     };
+    expect(await executeAction(begin({ untrusted: 'no secret' }).deps, activate)).toMatchObject({ outcome: 'dropped' });
     await executeAction(deps, activate);
     const { members, activation } = decodeConfChangeContext((changes[0] as ConfChange).context);
     expect(activation).toEqual({ registration: '0000000000000007', token: 5 });

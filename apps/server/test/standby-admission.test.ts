@@ -13,7 +13,7 @@ it('a leader that loses ticks in pauses still believes the machine of a silent m
   let answeredMs = 300;
   const node = Object.assign(new EventEmitter(), { status: () => ({ peers: [{ id: 2, answeredMs }] }) });
   const state = { members, standbys: new StandbyTable(), mvcc: { auth: { enabled: false } } };
-  const member = { node, state, config: { heartbeatIntervalMs: 100 } } as unknown as Member;
+  const member = { node, state, config: { heartbeatIntervalMs: 100, clusterSecret: null } } as unknown as Member;
   const admission = new StandbyAdmission(
     member,
     () => ({ activeSize: 3, paused: false, standbySyncIntervalMs: 5000 }) as Policy,

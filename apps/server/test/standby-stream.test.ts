@@ -8,14 +8,14 @@ const REPORT = StandbyReport.create({ registration: '00000000000000aa', peerUrls
 
 function challenged(): { stream: StandbyStream; proof: Uint8Array } {
   const stream = new StandbyStream({ send: () => true, end: () => undefined }, false);
-  const challenge = stream.examine({ ...REPORT, proof: new Uint8Array(0) }, SECRET);
+  const challenge = stream.examine({ ...REPORT, proof: new Uint8Array(0) }, [SECRET]);
   return { stream, proof: proofOf(SECRET, challenge as Uint8Array, REPORT) };
 }
 
 it('a proof of the secret counts only on its connection, and for its registration, URLs and cluster', () => {
   const { stream, proof } = challenged();
   const evidence = (on: StandbyStream, change: Partial<StandbyReport>) => {
-    on.examine({ ...REPORT, proof, ...change }, SECRET);
+    on.examine({ ...REPORT, proof, ...change }, [SECRET]);
     return on.evidence;
   };
   expect(evidence(stream, {})).toBe('secret');

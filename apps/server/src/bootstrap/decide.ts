@@ -21,12 +21,19 @@ import {
 } from './decision.js';
 import { followMemory, followReports, joinAsAdded, joinOrStandBy, startAsInitialMember } from './existing-cluster.js';
 import { bootstrapByDns, bootstrapByList, bootstrapByStatefulSet, waitForList } from './new-cluster.js';
+import { refuseOtherSecret } from './other-secret.js';
 import { methodOf } from './sources/flags.js';
 
 const ASK: Ask = { kind: 'ask', reason: null };
 
 /** `answers` is null until the other machines have been probed. */
 export function decide(disk: DiskState, answers: Answers | null, options: DecisionOptions): Decision {
+  const decision = decideByCluster(disk, answers, options);
+  if (disk.hasLog || answers === null) return decision;
+  return refuseOtherSecret(decision, disk.standby?.registration ?? '', answers, options) ?? decision;
+}
+
+function decideByCluster(disk: DiskState, answers: Answers | null, options: DecisionOptions): Decision {
   if (disk.hasLog) return { kind: 'reopen' };
   const { standby } = disk;
   if (standby?.cluster) return { kind: 'standby', cluster: standby.cluster };

@@ -22,7 +22,9 @@ interface DiskWithoutLog {
 export interface Answers {
   /** One answer for each machine that was asked, including those that were unreachable. */
   readonly machines: readonly Answer[];
-  /** The reports of the members among them, and of further members to which the probe was referred. */
+  /** The answers of further machines to which the probe was referred. */
+  readonly referred?: readonly Answer[];
+  /** The reports of the members among both. */
   readonly reports: readonly ClusterReport[];
   /** What Kubernetes' API says about the StatefulSet. Only pod 0 asks, and only if no pod knows a cluster. */
   readonly scale?: Reading;

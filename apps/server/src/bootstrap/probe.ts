@@ -2,9 +2,10 @@
 import { dataDirectoryOf, isUnused, readStandbyInfo } from '@understudy/data-dir';
 import type { Disk } from '@understudy/store';
 import { logExists } from '@understudy/wal-level';
+import { secretsIn } from '../config/cluster-secret.js';
 import type { Config } from '../config/config.js';
 import type { Dial } from '../net/dial.js';
-import { type Answer, followAnswers, reportsIn, survey } from '../peers/discovery.js';
+import { type Answer, askReferred, reportsIn, survey } from '../peers/discovery.js';
 import type { Answers, DiskState } from './decision.js';
 import { DnsSource, dnsSourceDeps } from './sources/dns.js';
 import { methodOf, otherUrls } from './sources/flags.js';
@@ -30,13 +31,15 @@ export function hasLog(dataDir: string, disk: Disk): Promise<boolean> {
   return logExists({ directory: dataDirectoryOf(dataDir).wal, disk });
 }
 
-export function createProbe({ dial, statefulSet }: ProbeDeps, disk: DiskState, config: Config): Probe {
+export function createProbe(deps: ProbeDeps, disk: DiskState, config: Config): Probe {
+  const dial = { ...deps.dial, secrets: secretsIn(config.clusterSecret) };
   const method = methodOf(disk, config);
   switch (method.kind) {
     case 'flags':
       return async () => {
         const machines = await survey(otherUrls(config), dial);
-        return { machines, reports: await followAnswers(machines, dial) };
+        const referred = await askReferred(machines, dial);
+        return { machines, referred, reports: reportsIn([...machines, ...referred]) };
       };
     case 'list':
       return async () => answersOf(await survey(otherUrls(config), dial));
@@ -45,7 +48,7 @@ export function createProbe({ dial, statefulSet }: ProbeDeps, disk: DiskState, c
       return async () => answersOf(await source.askAll());
     }
     case 'stateful-set':
-      return () => askPods(method.pod, config.join, statefulSet, dial);
+      return () => askPods(method.pod, config.join, deps.statefulSet, dial);
   }
 }
 

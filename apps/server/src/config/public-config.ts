@@ -55,7 +55,7 @@ export interface PublicConfig {
   readonly leaveOnStop?: boolean;
   readonly leaveTimeoutMs?: number;
   readonly standbyMode: 'auto' | 'redirect' | 'forward';
-  /** The secret with which a machine proves that it may become a member when authentication is enabled; null if there is none. */
+  /** The content of `--cluster-secret-file`, with which a machine proves that it may become a member; null if there is none. */
   readonly clusterSecret?: Uint8Array | null;
   readonly clusterToken: string;
   /** True if the token was set: then a data directory with another token is refused. */

@@ -119,8 +119,8 @@ export interface ServerOptions {
   /** Failure zone of this machine; voters are spread across zones. */
   readonly zone?: string;
   /**
-   * Shared secret of at least 16 bytes, the same on all machines; when authentication is enabled, a new standby
-   * needs it, a verified peer certificate or "ctl standby approve" to become a member.
+   * Shared secret of at least 16 bytes, or a list of them during a rotation; a standby needs one of the leader's, a
+   * verified peer certificate or "ctl standby approve" to become a member.
    */
   readonly clusterSecretFile?: string;
   /**

@@ -6,7 +6,7 @@
 import { setTimeout } from 'node:timers/promises';
 import { type Action, type CheckResult, quorumSize } from '@understudy/membership';
 import type { PeerProgress } from '@understudy/raft-node';
-import { commands, formatId } from '@understudy/state-machine';
+import { commands } from '@understudy/state-machine';
 import type { Member } from '../member/member.js';
 import type { Alarms } from './alarms.js';
 import type { Outcome } from './decision-log.js';
@@ -100,7 +100,7 @@ async function othersAnswer({ node, config, id }: Member, leavingIds: readonly n
   return false;
 }
 
-function whatMoved({ member, commands, checkPromote }: ExecuteActionDeps, action: Action): string | null {
+function whatMoved({ member, standbys, commands, checkPromote }: ExecuteActionDeps, action: Action): string | null {
   const { term, configIndex } = action;
   const { node, state } = member;
   const status = node.status();
@@ -110,9 +110,10 @@ function whatMoved({ member, commands, checkPromote }: ExecuteActionDeps, action
     return `planned for the configuration of index ${configIndex}, and it is that of ${status.confIndex}`;
   }
   if (state.ladder.commands !== commands) return 'an operator has changed the policy or a drain since it was planned';
-  const standby = action.type === 'activate' ? state.standbys.get(formatId(action.registrationId)) : undefined;
-  if (standby?.untrusted === true && state.mvcc.auth.enabled)
-    return 'authentication is enabled, and the standby is not trusted';
+  if (action.type === 'activate') {
+    const standby = standbys.views(performance.now()).find((one) => one.registrationId === action.registrationId);
+    if (standby?.untrusted !== undefined) return 'the standby is not trusted';
+  }
   for (const id of promotedBy(action)) {
     const check = checkPromote?.(id);
     if (check?.ok === false) return check.text;

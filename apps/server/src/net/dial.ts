@@ -11,6 +11,8 @@ export interface Dial {
   readonly connect: Connect | undefined;
   /** Undefined for `dns.lookup`. Its time is no part of that for the dial: see `dialDeadline`. */
   readonly lookup?: LookupFunction | undefined;
+  /** This machine's cluster secrets, if `survey` is to compare them with those of the machines that it asks. */
+  readonly secrets?: readonly Uint8Array[];
 }
 
 export const SYSTEM_DIAL: Dial = { tls: undefined, connect: undefined, lookup: systemNames.lookup };

@@ -23,8 +23,8 @@ export interface Host {
   readonly founding?: Pick<BootstrapIdentity, 'objection'>;
   /** 0 if it knows none. */
   readonly leader: number;
-  /** True while authentication is enabled. */
-  readonly authEnabled?: boolean;
+  /** True while authentication is enabled, or if this member has a cluster secret. */
+  readonly authenticatesMachines?: boolean;
 }
 
 export function admit(host: Host, hello: PeerHello): Verdict {
@@ -44,12 +44,12 @@ export function admit(host: Host, hello: PeerHello): Verdict {
 }
 
 /**
- * Any machine can learn the id of a member that has not started yet, and call with it. So while authentication is
- * enabled, the others dial such a member, and reach the machine that has its URLs. A follower that lags behind may not
+ * Any machine can learn the id of a member that has not started yet, and call with it. So if machines must
+ * authenticate, the others dial such a member, and reach the machine that has its URLs. A follower that lags behind may not
  * know that it has started.
  */
 function mustBeDialled(hello: PeerHello, host: Host): boolean {
-  if (host.authEnabled !== true || hello.dialledBy === 'us' || hello.stream === 'snapshot') return false;
+  if (host.authenticatesMachines !== true || hello.dialledBy === 'us' || hello.stream === 'snapshot') return false;
   // Restored members have users, and none has started: if all of them waited to be the caller, no stream would open.
   if (host.state.members.get(host.plan.memberId)?.directoryId === '') return false;
   const isCurrent = host.leader === host.plan.memberId || !isAhead(hello, host);

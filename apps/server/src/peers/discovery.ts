@@ -9,6 +9,7 @@ import { type Dial, SYSTEM_DIAL } from '../net/dial.js';
 import { causeOf, type Fetched, fetchAnswer, fetchJson } from '../net/fetch-json.js';
 import { type ClusterMemory, type Machine, machineInHeaders, memoryInHeaders } from './cluster-memory.js';
 import { asInitialDirectories } from './initial-directories.js';
+import { askForSecret, SECRET_HEADER } from './secret-comparison.js';
 
 export const MEMBERS_PATH = '/members';
 /** This path is on the client port of every server with etcd's JSON gateway; a standby redirects it to a member. */
@@ -20,7 +21,12 @@ const MAX_REDIRECTS = 3;
 const MAX_ADDRESSES = 16;
 
 /** What the machine at `url` says about its cluster. */
-export type Answer = { readonly url: string; readonly machine?: Machine | undefined } & (
+export type Answer = {
+  readonly url: string;
+  readonly machine?: Machine | undefined;
+  /** One of the two machines has a cluster secret, and they share none: see `Dial.secrets`. */
+  readonly secretDiffers?: boolean | undefined;
+} & (
   | { readonly kind: 'member'; readonly report: ClusterReport }
   | ClusterMemory
   /** `unsure`: something runs there, and does not say whether it had a cluster. */
@@ -33,9 +39,15 @@ export function survey(
   dial: Dial = SYSTEM_DIAL,
   timeoutMs = ASK_TIMEOUT_MS,
 ): Promise<Answer[]> {
+  const question = dial.secrets && askForSecret(dial.secrets);
+  const headers = question === undefined ? {} : { [SECRET_HEADER]: question.header };
   const ask = (url: string): Promise<Answer> =>
-    fetchAnswer(`${url}${MEMBERS_PATH}`, { dial, timeoutMs }).then(
-      (fetched) => ({ ...answerIn(url, fetched), machine: machineInHeaders(fetched.headers) }),
+    fetchAnswer(`${url}${MEMBERS_PATH}`, { dial, timeoutMs, headers }).then(
+      (fetched) => ({
+        ...answerIn(url, fetched),
+        machine: machineInHeaders(fetched.headers),
+        secretDiffers: question?.isMismatch(fetched.headers[SECRET_HEADER]?.toString()),
+      }),
       (error: Error) => ({ url, kind: 'silent', cause: causeOf(error, timeoutMs) }),
     );
   return Promise.all([...new Set(urls)].map(ask));
@@ -91,8 +103,16 @@ export async function followAnswers(
   dial: Dial,
   timeoutMs = ASK_TIMEOUT_MS,
 ): Promise<ClusterReport[]> {
-  const reports = reportsIn(answers);
-  if (reports.some(({ leaderId }) => leaderId !== '')) return reports;
+  return reportsIn([...answers, ...(await askReferred(answers, dial, timeoutMs))]);
+}
+
+/** Asks the members that the answers point to, unless one of the answers names a leader. */
+export async function askReferred(
+  answers: readonly Answer[],
+  dial: Dial,
+  timeoutMs = ASK_TIMEOUT_MS,
+): Promise<Answer[]> {
+  if (reportsIn(answers).some(({ leaderId }) => leaderId !== '')) return [];
   const lists = await Promise.all(
     answers.map((answer) => {
       if (answer.kind === 'remembers') return answer.peerUrls;
@@ -100,7 +120,7 @@ export async function followAnswers(
     }),
   );
   const unasked = lists.flat().filter((url) => !answers.some((answer) => answer.url === url));
-  return [...reports, ...(await askCluster(unasked, dial, timeoutMs))];
+  return survey(unasked, dial, timeoutMs);
 }
 
 function answerIn(url: string, { status, headers, json }: Fetched): Answer {

@@ -4,6 +4,7 @@
  * remembers.
  */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import { TLSSocket } from 'node:tls';
 import { type InspectRequest, InspectResponse, toJson } from '@understudy/protocol';
 import {
   answerJson,
@@ -17,6 +18,7 @@ import {
 import type { ClusterReport } from '@understudy/state-machine';
 import { type ClusterMemory, type Machine, machineHeaders, memoryHeaders } from './cluster-memory.js';
 import { MEMBERS_PATH } from './discovery.js';
+import { answerForSecret, SECRET_HEADER } from './secret-comparison.js';
 
 /** A standby opens its WebSocket to the leader here. */
 export const REGISTER_PATH = '/standby';
@@ -37,6 +39,7 @@ interface RolloutCaller {
 export interface PeerPortDeps {
   /** Null until the ports are bound. */
   readonly machine: () => Machine | null;
+  readonly secrets: () => readonly Uint8Array[];
   /** Null unless this process is a standby now, or waits to bootstrap a cluster. */
   readonly memory: () => ClusterMemory | null;
   /** Null until this member knows a cluster. */
@@ -68,6 +71,10 @@ function route(deps: PeerPortDeps, request: IncomingMessage, response: ServerRes
   const machine = deps.machine();
   const headers = { ...(machine && machineHeaders(machine)), ...(memory && memoryHeaders(memory)) };
   for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
+  const question = request.headers[SECRET_HEADER]?.toString();
+  const isCertified = request.socket instanceof TLSSocket && request.socket.authorized;
+  if (question !== undefined && !isCertified)
+    response.setHeader(SECRET_HEADER, answerForSecret(deps.secrets(), question));
   const query = new URLSearchParams(request.url?.split('?', 2)[1]);
   const ids = (name: string): number[] => query.getAll(name).map((id) => Number.parseInt(id, 16) || 0);
   const inspected = request.method === 'GET' && path === INSPECT_PATH ? deps.inspect({ dial: ids('dial') }) : undefined;

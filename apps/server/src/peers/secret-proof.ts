@@ -4,8 +4,10 @@
  */
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { StandbyReport } from '@understudy/protocol';
+import { MAX_LISTED_SECRETS } from '../config/cluster-secret.js';
 
 const CHALLENGE_BYTES = 32;
+const PROOF_BYTES = 32;
 
 type Subject = Pick<StandbyReport, 'clusterId' | 'registration' | 'peerUrls'>;
 
@@ -19,7 +21,22 @@ export function proofOf(secret: Uint8Array, challenge: Uint8Array, subject: Subj
   return createHmac('sha256', secret).update(JSON.stringify(signed)).digest();
 }
 
-export function isProof(proof: Uint8Array, secret: Uint8Array, challenge: Uint8Array, subject: Subject): boolean {
-  const expected = proofOf(secret, challenge, subject);
-  return proof.length === expected.length && timingSafeEqual(proof, expected);
+/** Whether any of the proofs was made with any of the secrets. */
+export function provesAny(
+  proofs: readonly Uint8Array[],
+  secrets: readonly Uint8Array[],
+  challenge: Uint8Array,
+  subject: Subject,
+): boolean {
+  return secrets.some((secret) => includesProof(proofs, proofOf(secret, challenge, subject)));
+}
+
+export function includesProof(proofs: readonly Uint8Array[], expected: Uint8Array): boolean {
+  return proofs.some((proof) => proof.length === expected.length && timingSafeEqual(proof, expected));
+}
+
+/** Splits concatenated proofs, and ignores more than a file can have secrets. */
+export function splitProofs(bytes: Uint8Array = new Uint8Array(0)): Uint8Array[] {
+  const length = Math.min(Math.floor(bytes.length / PROOF_BYTES), MAX_LISTED_SECRETS + 1);
+  return Array.from({ length }, (_, at) => bytes.subarray(at * PROOF_BYTES, (at + 1) * PROOF_BYTES));
 }

@@ -6,6 +6,7 @@
 import type { StandbyInstruction, StandbyReport } from '@understudy/protocol';
 import type { ClusterReport } from '@understudy/state-machine';
 import { PROTOCOL_MAX, PROTOCOL_MIN } from '@understudy/transport-ws';
+import { secretsIn } from '../config/cluster-secret.js';
 import { proofOf } from '../peers/secret-proof.js';
 import { clusterOf, ReportExchange, type ReportStream } from './report-exchange.js';
 import type { LinkOwner, StandbyMachine } from './standby-loop.js';
@@ -22,6 +23,8 @@ export class RegistrationSession {
   #registered = false;
   /** Null until the leader has sent one. */
   #challenge: Uint8Array | null = null;
+  /** Selects the secret for `proof`. A leader of an earlier release checks only that one, so each gets its turn. */
+  #refusals = 0;
 
   /** `onSilence` is called when an answer is overdue; it must close the connection. */
   constructor(machine: StandbyMachine, owner: LinkOwner, cluster: ClusterReport, onSilence: () => void) {
@@ -60,6 +63,7 @@ export class RegistrationSession {
       return null;
     }
     this.#registered = true;
+    if (instruction.untrusted !== undefined) this.#refusals += 1;
     this.#cluster = clusterOf(instruction);
     this.#owner.onCluster(this.#cluster, instruction.policy?.syncIntervalMs ?? 0, instruction.untrusted);
     return null;
@@ -77,9 +81,10 @@ export class RegistrationSession {
       configIndex: this.#cluster.appliedIndex,
     };
     if (secret === null) return report;
-    return {
-      ...report,
-      proof: this.#challenge === null ? ASKS_FOR_CHALLENGE : proofOf(secret, this.#challenge, report),
-    };
+    const challenge = this.#challenge;
+    if (challenge === null) return { ...report, proof: ASKS_FOR_CHALLENGE };
+    const proofs = secretsIn(secret).map((one) => proofOf(one, challenge, report));
+    const [proof] = proofs.splice(this.#refusals % proofs.length, 1);
+    return { ...report, proof, moreProofs: Buffer.concat(proofs) };
   }
 }

@@ -4561,6 +4561,8 @@ export interface StandbyReport {
   proof?: Uint8Array | undefined;
   /** it does not register: any member keeps the stream, and names each new leader */
   watch?: boolean | undefined;
+  /** like `proof`, for each further secret that it has, concatenated */
+  moreProofs?: Uint8Array | undefined;
 }
 
 export function sizeStandbyReport(m: StandbyReport): number {
@@ -4578,6 +4580,7 @@ export function sizeStandbyReport(m: StandbyReport): number {
   if (m.configIndex !== 0) n += 1 + sizeOfUint64(m.configIndex);
   if (m.proof !== undefined) n += 1 + sizeOfLength(m.proof.length);
   if (m.watch !== undefined) n += 2;
+  if (m.moreProofs !== undefined) n += 1 + sizeOfLength(m.moreProofs.length);
   return n;
 }
 
@@ -4634,6 +4637,10 @@ export function writeStandbyReport(m: StandbyReport, w: WireWriter): void {
     w.byte(104);
     w.bool(m.watch);
   }
+  if (m.moreProofs !== undefined) {
+    w.byte(122);
+    w.bytes(m.moreProofs);
+  }
 }
 
 export function readStandbyReport(r: WireReader, end: number): StandbyReport {
@@ -4650,6 +4657,7 @@ export function readStandbyReport(r: WireReader, end: number): StandbyReport {
   let configIndex: number = 0;
   let proof: Uint8Array | undefined = undefined;
   let watch: boolean | undefined = undefined;
+  let moreProofs: Uint8Array | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -4693,6 +4701,9 @@ export function readStandbyReport(r: WireReader, end: number): StandbyReport {
       case 104:
         watch = r.bool(end);
         break;
+      case 122:
+        moreProofs = r.bytes(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.StandbyReport', StandbyReport.fields);
     }
@@ -4712,6 +4723,7 @@ export function readStandbyReport(r: WireReader, end: number): StandbyReport {
     configIndex,
     proof,
     watch,
+    moreProofs,
   };
 }
 
@@ -4731,6 +4743,7 @@ export const StandbyReport: MessageType<StandbyReport> = {
     describeField(11, 'config_index', 'configIndex', 'configIndex', 'uint64'),
     describeField(12, 'proof', 'proof', 'proof', 'bytes', { oneof: '_proof' }),
     describeField(13, 'watch', 'watch', 'watch', 'bool', { oneof: '_watch' }),
+    describeField(15, 'more_proofs', 'moreProofs', 'moreProofs', 'bytes', { oneof: '_more_proofs' }),
   ],
   create(init?: Partial<StandbyReport>): StandbyReport {
     return {
@@ -4747,6 +4760,7 @@ export const StandbyReport: MessageType<StandbyReport> = {
       configIndex: init?.configIndex ?? 0,
       proof: init?.proof,
       watch: init?.watch,
+      moreProofs: init?.moreProofs,
     };
   },
   sizeOf: sizeStandbyReport,

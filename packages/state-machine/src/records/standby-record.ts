@@ -15,10 +15,12 @@ export interface StandbyReportRecord {
   readonly standbyOnly: boolean;
   readonly protocol: ProtocolRange;
   /**
-   * Set by the leader: it registered while users were on, and proved nothing. Every release stores the field as it
+   * Set by the leader: it had to authenticate when it registered, and did not. Every release stores the field as it
    * comes, so it needs no version of the cluster.
    */
   readonly untrusted?: true;
+  /** Set by the leader: an operator has approved it. Like `untrusted`, it needs no version of the cluster. */
+  readonly approved?: true;
 }
 
 /** Reserves a standby for one planned change of members. */

@@ -30,7 +30,7 @@ export const LADDER_FLAGS: FlagGroup = {
       kind: 'text',
       value: 'file',
       indirect: true,
-      help: 'shared secret of at least 16 bytes, the same on all machines; when authentication is enabled, a new standby needs it, a verified peer certificate or "ctl standby approve" to become a member',
+      help: 'shared secret of at least 16 bytes, or a list of them during a rotation; a standby needs one of the leader\'s, a verified peer certificate or "ctl standby approve" to become a member',
     },
     {
       name: 'on-removal',

@@ -100,7 +100,7 @@ export class Registrar implements StandbyRegistry {
     const { trust } = this.#admission;
     const isRegistered = this.#member.state.standbys.get(report.registration) !== undefined;
     if (isRegistered && trust.displacedBy(report) === undefined) {
-      await this.#writer.propose(commands.registerStandbys, { standbys: [report] });
+      await this.#writer.propose(commands.registerStandbys, { standbys: [{ ...report, approved: true }] });
     } else trust.approve(report);
   }
 
@@ -132,7 +132,7 @@ export class Registrar implements StandbyRegistry {
       return;
     }
     const checked = validateReport(raw, clusterId, stream.report);
-    const challenge = stream.examine(raw, this.#member.config.clusterSecret);
+    const challenge = stream.examine(raw, this.#admission.trust.secrets);
     if (!checked.ok) this.#remove(stream, 'refused', checked.text);
     else if (challenge !== null) this.#send(stream, { challenge, nextCheckMs: 0 });
     else this.#register(stream, checked.report, raw.leaving);
@@ -181,11 +181,7 @@ export class Registrar implements StandbyRegistry {
 
   async #leave(stream: StandbyStream, registration: string): Promise<void> {
     if (!this.#admission.trust.isProven(stream.evidence)) {
-      return this.#remove(
-        stream,
-        'refused',
-        'authentication is enabled, and it is not authenticated: its registration stays',
-      );
+      return this.#remove(stream, 'refused', 'it is not authenticated: its registration stays');
     }
     try {
       await this.forget([Number.parseInt(registration, 16)]);
@@ -201,13 +197,12 @@ export class Registrar implements StandbyRegistry {
     const { name, peerUrls, clientUrls, zone, standbyOnly, protocol } = record;
     const stream = this.#byRegistration.get(registration);
     const connected = stream !== undefined;
-    const isUntrusted = record.untrusted === true && this.#member.state.mvcc.auth.enabled;
     return {
       ...{ name, peerUrls, clientUrls, zone, standbyOnly, protocol, connected, drained, failedActivations },
       registrationId: Number.parseInt(registration, 16),
       lastSeenMs: connected ? nowMs : Math.max(this.#heardAtMs.get(registration) ?? 0, this.#leadingSinceMs),
       reservation: reservation === null ? null : { ...reservation, purpose: reservation.purpose as StandbyPurpose },
-      untrusted: isUntrusted ? explainDistrust(record, stream?.evidence) : undefined,
+      untrusted: this.#admission.trust.objection(record, stream?.evidence),
     };
   }
 

@@ -2,6 +2,7 @@
 import { sameUrls } from '@understudy/data-dir';
 import type { Policy } from '@understudy/membership';
 import { formatId, type MemberRecord, type StandbyReportRecord } from '@understudy/state-machine';
+import { secretsIn } from '../../config/cluster-secret.js';
 import type { Member } from '../../member/member.js';
 import { WipedMembers } from '../wiped-members.js';
 import { type Evidence, explainDistrust, StandbyTrust } from './standby-trust.js';
@@ -31,7 +32,7 @@ export class StandbyAdmission {
     this.#member = member;
     this.#policy = policy;
     this.#onClaim = onClaim;
-    this.trust = new StandbyTrust(member.state);
+    this.trust = new StandbyTrust(member.state, secretsIn(config.clusterSecret));
     let ticks = 0;
     node.on('tick', () => {
       ticks += 1;
@@ -72,7 +73,8 @@ export class StandbyAdmission {
     }
     const owner = members.list().find(({ peerUrls }) => peerUrls.some((url) => report.peerUrls.includes(url)));
     if (this.trust.trusts(report, evidence)) {
-      return owner === undefined ? { kind: 'standby', record: report } : refused(this.#claim(owner, report));
+      const record: StandbyReportRecord = this.trust.isApproved(report) ? { ...report, approved: true } : report;
+      return owner === undefined ? { kind: 'standby', record } : refused(this.#claim(owner, report));
     }
     const rival = this.trust.displacedBy(report);
     if (owner !== undefined) return this.#apply(report, evidence, `${describe(owner)} has its peer URLs`);

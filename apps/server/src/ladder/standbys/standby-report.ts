@@ -36,6 +36,7 @@ export function sameReport(known: StandbyReportRecord, report: StandbyReportReco
   const { name, peerUrls, clientUrls, zone, standbyOnly, protocol } = report;
   return (
     known.untrusted === report.untrusted &&
+    known.approved === report.approved &&
     known.name === name &&
     known.zone === zone &&
     known.standbyOnly === standbyOnly &&

@@ -1,7 +1,7 @@
 /** The stream of one machine to this member, and what the machine has proved on it. */
 import type { StandbyInstruction, StandbyReport } from '@understudy/protocol';
 import type { StandbyReportRecord } from '@understudy/state-machine';
-import { isProof, newChallenge } from '../../peers/secret-proof.js';
+import { newChallenge, provesAny, splitProofs } from '../../peers/secret-proof.js';
 import type { Evidence } from './standby-trust.js';
 
 export interface InstructionSink {
@@ -27,15 +27,18 @@ export class StandbyStream {
   }
 
   /** Sets `evidence` and returns null, or returns the challenge that the machine must answer first. */
-  examine(report: StandbyReport, secret: Uint8Array | null): Uint8Array | null {
+  examine(report: StandbyReport, secrets: readonly Uint8Array[]): Uint8Array | null {
     const { proof } = report;
     if (this.#certified) this.evidence = 'certificate';
     else if (proof === undefined) this.evidence = 'nothing';
-    else if (secret === null) this.evidence = 'unchecked-secret';
+    else if (secrets.length === 0) this.evidence = 'unchecked-secret';
     else if (this.#challenge === null) {
       this.#challenge = newChallenge();
       return this.#challenge;
-    } else this.evidence = isProof(proof, secret, this.#challenge, report) ? 'secret' : 'other-secret';
+    } else {
+      const proofs = [proof, ...splitProofs(report.moreProofs)];
+      this.evidence = provesAny(proofs, secrets, this.#challenge, report) ? 'secret' : 'other-secret';
+    }
     return null;
   }
 }

@@ -1,7 +1,8 @@
 /**
  * Which machines the cluster trusts with its data. Whatever a machine reports is public: its name, its registration,
- * its URLs. So while authentication is enabled, only a verified certificate, the cluster's secret or an approval makes
- * it trusted, and the trust stays with one registration at one set of peer URLs.
+ * its URLs. So if the leader has a secret or authentication is enabled, only a verified certificate, a shared secret or an
+ * approval makes it trusted. An approval stays with one registration at one set of peer URLs. Earlier trust does so only
+ * if the leader has no secret: a secret is checked on each connection.
  *
  * An untrusted machine is registered as such, unless it would take the place of a member or of another standby. Then it
  * is an applicant: only this leader knows of it, and an approval is all that it can get.
@@ -24,29 +25,54 @@ const MAX_APPLICANTS = 100;
 const WHAT_IS_MISSING = {
   nothing: 'it has neither --cluster-secret-file nor a verified peer certificate',
   'other-secret': "its --cluster-secret-file differs from the leader's",
-  'unchecked-secret': 'the leader has no --cluster-secret-file to check its secret with',
+  'unchecked-secret': 'authentication is enabled, and the leader has no --cluster-secret-file to check its secret with',
 } as const;
 
 export class StandbyTrust {
+  /** This member's cluster secrets; empty if it has none. */
+  readonly secrets: readonly Uint8Array[];
   readonly #state: Pick<ReplicatedState, 'mvcc' | 'standbys'>;
   /** The applicants by `identityOf`; the one that reported longest ago first. */
   readonly #applicants = new Map<string, Applicant>();
   /** Applicants that were approved, until the register has them; by `identityOf`. */
   readonly #approved = new Set<string>();
 
-  constructor(state: Pick<ReplicatedState, 'mvcc' | 'standbys'>) {
+  constructor(state: Pick<ReplicatedState, 'mvcc' | 'standbys'>, secrets: readonly Uint8Array[]) {
     this.#state = state;
+    this.secrets = secrets;
+  }
+
+  get #isRequired(): boolean {
+    return this.secrets.length > 0 || this.#state.mvcc.auth.enabled;
   }
 
   /** Whether it needs neither the register nor an approval. */
   isProven(evidence: Evidence): boolean {
-    return !this.#state.mvcc.auth.enabled || evidence === 'certificate' || evidence === 'secret';
+    return !this.#isRequired || evidence === 'certificate' || evidence === 'secret';
   }
 
   trusts(report: StandbyReportRecord, evidence: Evidence): boolean {
-    if (this.isProven(evidence) || this.#approved.has(identityOf(report))) return true;
-    const known = this.#state.standbys.get(report.registration);
-    return known !== undefined && known.untrusted !== true && sameUrls(known.peerUrls, report.peerUrls);
+    if (this.isProven(evidence) || this.isApproved(report)) return true;
+    const known = this.#recordOf(report);
+    return this.secrets.length === 0 && known !== undefined && known.untrusted !== true;
+  }
+
+  isApproved(report: StandbyReportRecord): boolean {
+    return this.#recordOf(report)?.approved === true || this.#approved.has(identityOf(report));
+  }
+
+  /**
+   * Why a registered standby must not be activated; undefined if it may be. `evidence` is that of its connection, if it
+   * has one, and counts before the register has recorded it.
+   */
+  objection(record: StandbyReportRecord, evidence: Evidence | undefined): string | undefined {
+    const isUntrusted = record.untrusted === true || (evidence !== undefined && !this.trusts(record, evidence));
+    return this.#isRequired && isUntrusted ? explainDistrust(record, evidence) : undefined;
+  }
+
+  #recordOf({ registration, peerUrls }: StandbyReportRecord): StandbyReportRecord | undefined {
+    const known = this.#state.standbys.get(registration);
+    return known !== undefined && sameUrls(known.peerUrls, peerUrls) ? known : undefined;
   }
 
   /** The registered standby whose registration or peer URLs this other machine has; undefined if there is none. */
@@ -90,9 +116,10 @@ export class StandbyTrust {
 }
 
 /** Why a machine is not trusted, and what to do, for its own log and for an operator. */
-export function explainDistrust({ registration }: StandbyReportRecord, evidence: Evidence = 'nothing'): string {
-  const missing = evidence === 'certificate' || evidence === 'secret' ? 'nothing' : evidence;
-  return `authentication is enabled, and ${WHAT_IS_MISSING[missing]}; give all machines one secret, or run "ctl standby approve ${registration}" as root`;
+export function explainDistrust({ registration }: StandbyReportRecord, evidence: Evidence | undefined): string {
+  const isOutdated = evidence === undefined || evidence === 'certificate' || evidence === 'secret';
+  const cause = isOutdated ? 'it was not authenticated when it last registered' : WHAT_IS_MISSING[evidence];
+  return `${cause}; give all machines one secret, or run "ctl standby approve ${registration}" as root`;
 }
 
 function identityOf({ registration, peerUrls }: StandbyReportRecord): string {

@@ -42,7 +42,7 @@ export interface TransportSource {
 /** To be called before raft-node writes to the log: handshakes contain its last index and term at its opening. */
 export function openMemberTransport(
   { logger, peerPort, onRejected }: MemberTransportDeps,
-  { electionTimeoutMs }: Config,
+  { electionTimeoutMs, clusterSecret }: Config,
   { log, plan, state, peerTimings, node, configIndex }: TransportSource,
 ): { readonly transport: WsTransport; readonly incarnation: Incarnation; readonly founding: BootstrapIdentity } {
   const { memberId, clusterId, directoryId, bootCount } = log.identity;
@@ -70,7 +70,12 @@ export function openMemberTransport(
       founding: () => founding.text,
       admit: (hello) =>
         admit(
-          { ...host, configIndex: configIndex(), leader: node().leader, authEnabled: state.mvcc.auth.enabled },
+          {
+            ...host,
+            configIndex: configIndex(),
+            leader: node().leader,
+            authenticatesMachines: state.mvcc.auth.enabled || clusterSecret !== null,
+          },
           hello,
         ),
       onGreeted: (hello) => {

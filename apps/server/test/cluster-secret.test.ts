@@ -1,0 +1,78 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { clusterSecret, secretsIn } from '../src/config/cluster-secret.js';
+import { answerForSecret, askForSecret } from '../src/peers/secret-comparison.js';
+
+const HEADER = '# understudy cluster secrets';
+const A = 'a'.repeat(64);
+const B = 'b'.repeat(24);
+const BINARY = Buffer.from(`\xff\xfe\0${A}\n${B}\xa0`, 'latin1');
+
+function read(content: string | Buffer, warn = (_text: string): void => undefined): Uint8Array[] {
+  const directory = mkdtempSync(join(tmpdir(), 'cluster-secret-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  writeFileSync(join(directory, 'file'), content);
+  return secretsIn(clusterSecret(join(directory, 'file'), warn));
+}
+
+describe('a file without the header', () => {
+  it.each([A, `${A}\n${B}`, `# a comment\r\n${A}`, `base64:${A}`, BINARY])('is one secret (%#)', (content) => {
+    expect(read(Buffer.concat([Buffer.from(content), Buffer.from('\r\n')]))).toEqual([Buffer.from(content)]);
+  });
+
+  it('gets a warning if it looks like a list', () => {
+    const warn = vi.fn();
+    for (const content of [`${A}\n`, BINARY, `${HEADER}\n${A}`, `${A}\n${B}`]) read(content, warn);
+    expect(warn.mock.calls).toEqual([[expect.stringContaining(HEADER)]]);
+  });
+});
+
+describe('a list', () => {
+  const list = `${HEADER}\n${A}\n\n# the next one\n  ${B}`;
+  const windows = `\ufeff${list.replaceAll('\n', ' \r\n')}\r\n`;
+
+  it.each([list, windows, Buffer.from(windows, 'utf16le')])('has a secret on each line (%#)', (content) => {
+    expect(read(content).slice(0, -1).map(String)).toEqual([A, B]);
+  });
+
+  it('also has the secret that an earlier release reads from it', () => {
+    expect(read(`${list}\n`).map(String)).toContain(list);
+  });
+
+  it('can hold the secret of any file', () => {
+    const file = Buffer.concat([BINARY, Buffer.from('\n')]);
+    expect(read(`${HEADER}\nbase64:${file.toString('base64')}`)[0]).toEqual(read(file)[0]);
+  });
+
+  it.each([
+    ['', /lists 0 secrets/],
+    [`${A}\n`.repeat(9), /lists 9 secrets/],
+    [`${A}\nshort`, /line 3 of .* has 5 bytes/],
+    [`base64:${A}!`, /line 2 of .* is not valid base64/],
+  ])('is refused with the cause (%#)', (lines, cause) => {
+    expect(() => read(`${HEADER}\n${lines}`)).toThrow(cause);
+  });
+});
+
+describe('comparing secrets', () => {
+  const secrets = (letters: string) => [...letters].map((letter) => Buffer.from(letter));
+
+  it.each([
+    ['', '', false],
+    ['ab', 'cb', false],
+    ['a', 'b', true],
+    ['a', '', true],
+    ['', 'a', true],
+  ])('"%s" with "%s" finds a mismatch: %s', (own, other, expected) => {
+    const question = askForSecret(secrets(own));
+    expect(question.isMismatch(answerForSecret(secrets(other), question.header))).toBe(expected);
+  });
+
+  it('accepts neither an earlier answer nor its own proof', () => {
+    const question = askForSecret(secrets('a'));
+    expect(question.isMismatch(answerForSecret(secrets('a'), askForSecret(secrets('a')).header))).toBe(true);
+    expect(question.isMismatch(question.header.split('.')[1])).toBe(true);
+  });
+});
