@@ -9,6 +9,7 @@ import { authorize } from '@understudy/state-machine';
 import { errorForReason } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import type { Jwt } from './jwt.js';
+import { Revocation } from './revocation.js';
 import { SimpleTokens } from './simple-tokens.js';
 
 /** How long a refusal waits for the latest users, roles and tokens. */
@@ -21,6 +22,7 @@ export class Access {
   /** Null: tokens are simple. */
   readonly jwt: Jwt | null;
   readonly tokens: SimpleTokens;
+  readonly revocation = new Revocation(() => this.#auth);
 
   constructor(member: Pick<Member, 'state' | 'readBarrier'>, jwt: Jwt | null, tokenTtlMs: number) {
     this.#member = member;
@@ -49,6 +51,7 @@ export class Access {
     call.identity ??= this.#identify(call);
     const { identity } = call;
     this.#checkKnown(method, request, identity?.lasting === true ? this.#provenNow(identity.user) : identity);
+    this.revocation.admitted(call);
   }
 
   /**
@@ -66,12 +69,13 @@ export class Access {
 
   /**
    * Like `check`, for a stream that continues: a caller that was identified once stays identified, even if its token
-   * has expired.
+   * has expired. `Revocation` ends the stream if its login is revoked.
    */
   checkOngoing(method: Pick<MethodDescriptor, 'permission'>, request: object, call: Call): void {
     if (!this.#auth.enabled) return;
     call.identity ??= this.#identify(call);
     this.#checkKnown(method, request, call.identity === null ? null : this.#provenNow(call.identity.user));
+    this.revocation.admitted(call);
   }
 
   /** Resolves once this member knows the users and roles that were acknowledged before the call. */

@@ -136,7 +136,7 @@ export class Dispatcher implements RpcTarget {
     if (opener === undefined) throw unimplemented(method);
     return countStream(this.#member.metrics.rpcs, method, sink, (counted) => {
       const open = (guarded: StreamSink): StreamHandler =>
-        this.#migration.open(method, guarded, (gated) => opener(gated, call));
+        this.#migration.open(method, guarded, (gated) => this.#access.revocation.stream(gated, call, opener));
       const start = (): StreamHandler =>
         call.requireLeader === true ? this.#leaderRequired.open(counted, open) : open(counted);
       const serve = (): StreamHandler => {
@@ -165,7 +165,7 @@ export class Dispatcher implements RpcTarget {
     if (this.#leaderCalls?.has(method) === true) await this.#leaderCalls.catchUp(call);
     if (this.#member.state.mvcc.auth.enabled) await this.#access.demand(method, request, call);
     const { revision } = this.#access;
-    const answer = await handler(request, call);
+    const answer = await this.#access.revocation.unary(method, request, call, handler);
     if (isReadOnlyCall(method, request)) {
       // The returned data may be newer than the permission check, and than the caller's credentials.
       if (this.#access.revision !== revision) call.identity = undefined;

@@ -75,13 +75,7 @@ export function addLeaseService(
     return { header: member.header(), leases: listLeases(member.state.mvcc.sortedLeaseIds()) };
   });
   table.addStream(methods.leaseKeepAlive, (sink, call) => {
-    let { revision } = access;
     return new KeepAliveStream(sink, async (request, signal) => {
-      // The stream may be older than authentication, or than what became of its user and of its password.
-      if (access.revision !== revision) {
-        call.identity = undefined;
-        revision = access.revision;
-      }
       await access.demand(methods.leaseKeepAlive, request, call);
       return keepAlive(request, { ...NO_TIMEOUT, signal });
     });
