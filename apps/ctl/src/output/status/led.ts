@@ -142,7 +142,7 @@ function nextSteps({ actions, holds, pausedActions, members }: ClusterStatusResp
     ...waits,
     ...(pausedActions?.items ?? []).map(({ text }) => `but for the pause: ${text}`),
   ];
-  return steps.length > 0 ? steps : ['Nothing to do.'];
+  return steps.length > 0 ? steps : ['No change of members is planned.'];
 }
 
 function holdText({ reason, text, waitMs, memberId }: PlanHold, members: readonly LadderMember[]): string {
