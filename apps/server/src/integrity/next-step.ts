@@ -17,6 +17,8 @@ export interface Situation {
   readonly successor: number;
   /** A snapshot is being received or installed. */
   readonly isInstalling: boolean;
+  /** This leader is sending a snapshot, and still applies entries. A handover would start the transfer again. */
+  readonly isFeedingPeer: boolean;
   /** The cluster version allows asking peers for records. */
   readonly canFetch: boolean;
   /** The size of the state, here or on a peer. */
@@ -54,7 +56,7 @@ export function nextStep(situation: Situation): Step {
     const isSnapshotNear = leader === 'healthy' || (situation.leaderCorruptMs ?? repairMs) < repairMs;
     return isSnapshotNear ? wait() : { kind: 'reassemble' };
   }
-  if (leader === 'self' && successor !== 0) return { kind: 'hand-over', to: successor };
+  if (leader === 'self' && successor !== 0 && !situation.isFeedingPeer) return { kind: 'hand-over', to: successor };
   if (corruption.missingBytes > 0) return waitForSpace(corruption.missingBytes);
   const wantsSnapshot = corruption.isWide || (corruption.lacksCopies && situation.lackingMs >= LACKING_LIMIT_MS);
   if (wantsSnapshot && leader === 'healthy')

@@ -89,6 +89,8 @@ export class RepairSupervisor {
       leaderCorruptMs: this.#leaderCorruptSinceMs === null ? null : nowMs - this.#leaderCorruptSinceMs,
       successor: successor?.id ?? 0,
       isInstalling: status.installing,
+      isFeedingPeer:
+        corruption !== 'lost' && !corruption.blocksApply && status.peers.some(({ snapshot }) => snapshot != null),
       canFetch: peers.canFetch,
       missingBytes: Math.max(0, stateBytes - freeBytes),
     };
