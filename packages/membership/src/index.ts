@@ -54,7 +54,7 @@ export { checkPromote } from './rules/promote-check.js';
 export { connectedGroup, quorumSize, slack } from './rules/quorum.js';
 export { standbyCheckIntervalMs } from './rules/standby-check.js';
 export { failureTolerance, zoneTolerance } from './rules/tolerance.js';
-export { pickTransferTarget, type TransferTarget } from './rules/transfer-target.js';
+export { checkTransfer, pickTransferTarget, type TransferTarget } from './rules/transfer-target.js';
 export type { AlarmKind, RaisedAlarm } from './view/alarm.js';
 export {
   type ClusterView,

@@ -41,7 +41,7 @@ describe('a vote among replicas', () => {
     const members = pods([0, 3, 4]);
     const standbys = [standby(8, { ordinal: 1 }), standby(9, { ordinal: 2 })];
     expect(fateOf(3, members, THREE, { standbys, ...REPLICAS })).toEqual([
-      expect.stringMatching(/^reserve 8 size 3 \| .*: the vote of n3 moves to an emptier zone or a lower ordinal$/),
+      expect.stringMatching(/^reserve 8 size 3 \| .*: the vote of n3 moves to a lower ordinal$/),
     ]);
     const reservation = { token: 1, term: 7, purpose: 'size', forMemberId: 3 } as const;
     expect(planWith(members, { ordinal: 1, reservation }).does).toEqual(['activate 9 size 3']);
@@ -50,7 +50,7 @@ describe('a vote among replicas', () => {
   const UNSTARTED = { started: false, ...silentFor(1_000) };
 
   it.each<[string, Partial<MemberView>, string[]]>([
-    ['goes to a learner with a lower ordinal', { ordinal: 1 }, ['promote 4']],
+    ['goes to a learner with a lower ordinal', { ordinal: 1 }, ['swap 3 for 4']],
     ['does not go to one with a higher ordinal', { ordinal: 5 }, ['remove 4 surplus']],
     ['does not go to one that is no replica', {}, ['remove 4 surplus']],
     ['waits for one that has yet to start and tell its ordinal', UNSTARTED, []],

@@ -4,6 +4,7 @@
  * leader has just been elected, the command waits and is checked again.
  */
 import { once } from 'node:events';
+import { setTimeout } from 'node:timers/promises';
 import {
   type CheckOptions,
   type CheckResult,
@@ -15,8 +16,10 @@ import {
   checkRemoveMember,
   checkReplace,
   checkReplaceByStandby,
+  checkTransfer,
   checkUpdate,
   type MemberRole,
+  pickTransferTarget,
   type RefusalReason,
 } from '@understudy/membership';
 import { etcdErrors, RpcError } from '@understudy/protocol';
@@ -137,6 +140,15 @@ export class MemberCommands {
     if (!outcome.ok) throw RpcError.from(etcdErrors.memberNotFound);
   }
 
+  /** Rejects if leadership must not go to this voter. A link of a voter that has just started gets time to come up. */
+  async validateTransfer(id: number): Promise<void> {
+    const { member, executor } = this.#deps;
+    if (!this.#options.strict || checkTransfer(executor.view(), id).ok) return;
+    await setTimeout(member.config.electionTimeoutMs);
+    if (!member.node.isLeader) throw RpcError.from(etcdErrors.notLeader);
+    this.#validate((view) => checkTransfer(view, id));
+  }
+
   roleOf(id: number): MemberRole | undefined {
     return this.#deps.executor.view().members.find((member) => member.id === id)?.role;
   }
@@ -147,11 +159,18 @@ export class MemberCommands {
    */
   async #handOver(): Promise<never> {
     try {
-      await this.#deps.member.node.transferLeadership('any');
+      await this.#deps.member.node.transferLeadership(this.#successor());
     } catch (error) {
       throw fromRaft(error);
     }
     throw RpcError.from(etcdErrors.notLeader);
+  }
+
+  /** The node knows best which voter is up, but does not know the links between them. */
+  #successor(): number | 'any' {
+    const view = this.#deps.executor.view();
+    const target = pickTransferTarget(view);
+    return target.ok && view.members.some(({ id }) => !checkTransfer(view, id).ok) ? target.id : 'any';
   }
 
   /**

@@ -1,15 +1,24 @@
 /** Maintenance of the state, on request and in the background. */
 import type { FeatureContext } from '../dispatch/feature.js';
+import type { LadderContext } from '../ladder/install.js';
 import { AutoCompaction } from './auto-compaction.js';
 import { AutoDefragmentation } from './auto-defragmentation.js';
 import { CorruptionCheck } from './corruption-check.js';
 import { addMaintenanceService } from './maintenance-service.js';
 import { addSnapshotService } from './snapshot-save.js';
 
-export function installMaintenance({ table, member, leaderCalls, access, tasks, opened }: FeatureContext): void {
+export function installMaintenance({
+  table,
+  member,
+  leaderCalls,
+  access,
+  tasks,
+  opened,
+  ladder,
+}: FeatureContext & LadderContext): void {
   const { config, logger, clusterId } = member;
   const { disk, folder } = opened.files;
-  addMaintenanceService(table, member, leaderCalls, access);
+  addMaintenanceService(table, member, leaderCalls, access, ladder.commands);
   addSnapshotService(table, member, access);
   if (config.autoCompaction.mode !== 'off')
     tasks.add(new AutoCompaction(member, config.autoCompaction, logger, { disk, folder, clusterId }));

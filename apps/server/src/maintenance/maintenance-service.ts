@@ -19,7 +19,9 @@ import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
 import { type AlarmsChanged, commands } from '@understudy/state-machine';
 import type { Access } from '../auth/access.js';
 import type { LeaderCalls } from '../dispatch/leader-calls.js';
+import { inOurWords } from '../ladder/api/ladder-service.js';
 import { asSeenAtStandby } from '../ladder/api/standbys.js';
+import type { MemberCommands } from '../ladder/member-commands.js';
 import { errorForReason, fromRaft } from '../member/errors.js';
 import { ownFault } from '../member/health/faults.js';
 import { Leadership } from '../member/leadership.js';
@@ -36,6 +38,7 @@ export function addMaintenanceService(
   member: Member,
   peers: LeaderCalls,
   access: Access,
+  memberCommands: MemberCommands,
 ): void {
   const { methods } = MaintenanceService;
   const defragmentation = new Defragmentation(member);
@@ -46,7 +49,7 @@ export function addMaintenanceService(
   table.add(methods.alarm, (request, call) => alarm(member, request, call));
   table.add(methods.defragment, () => defragmentation.run());
   table.add(methods.downgrade, (request) => downgrade(member, request));
-  table.add(methods.moveLeader, (request) => moveLeader(member, request));
+  table.add(methods.moveLeader, (request) => moveLeader(member, memberCommands, request));
   table.add(methods.hash, () => timed(member.metrics.works.hash, () => hash(member)));
   table.add(methods.hashKV, (request) => lastingHashKv(member, request));
   peers.serve(methods.hashKV, (request) => hashKv(member, request));
@@ -149,12 +152,17 @@ class Defragmentation {
   }
 }
 
-async function moveLeader(member: Member, { targetId }: MoveLeaderRequest): Promise<MoveLeaderResponse> {
+async function moveLeader(
+  member: Member,
+  memberCommands: MemberCommands,
+  { targetId }: MoveLeaderRequest,
+): Promise<MoveLeaderResponse> {
   if (!member.node.isLeader) throw RpcError.from(etcdErrors.notLeader);
   // Nothing is sent for a transfer to the leader itself.
   if (targetId === member.id) await new Leadership(member).confirm();
   const { voters } = member.state.confState;
   if (!voters.includes(targetId)) throw RpcError.from(etcdErrors.badLeaderTransferee);
+  await inOurWords(() => memberCommands.validateTransfer(targetId));
   try {
     await member.node.transferLeadership(targetId);
   } catch (error) {

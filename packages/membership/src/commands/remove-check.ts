@@ -1,13 +1,14 @@
 /**
  * Checks whether an operator may remove this member. A member that does not vote may always be removed; the last voter
  * never. Any other voter must pass etcd's strict check: the voters that are left and have started must be a quorum,
- * and, if the removed one answers, so must those that are left and answer.
+ * and, if the removed one answers, so must those that are left, answer and reach each other.
  *
  * A learner that was added to vote counts as a voter that does not answer yet, as its operator expects. Otherwise an
  * operator could add a member, remove the last healthy one beside it, and be left with neither.
  */
 import { ALLOWED, type CheckOptions, type CheckResult, refuse, STRICT } from '../rules/member-check.js';
 import { countsNow, quorumSize } from '../rules/quorum.js';
+import { whyDisconnected } from '../rules/tolerance.js';
 import {
   type ClusterView,
   describeMember,
@@ -34,6 +35,9 @@ export function checkRemoveMember(view: ClusterView, id: number, options: CheckO
   }
   // A voter that is down does not reduce the number of those that answer.
   if (!member.answers) return ALLOWED;
+  const disconnected = whyDisconnected(rest, 0);
+  if (disconnected !== undefined)
+    return refuse('unhealthy', `without ${describeMember(member)}, no quorum would be connected: ${disconnected}`);
   return checkAnswering(view, member, rest);
 }
 

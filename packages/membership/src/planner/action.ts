@@ -22,7 +22,7 @@ export interface PromoteAction extends Planned {
   readonly memberIds: readonly number[];
 }
 
-/** Makes the learner a voter and the silent voter a learner, in one joint change. Changes the configuration. */
+/** Makes the learner a voter and the voter a learner, in one joint change. Changes the configuration. */
 export interface SwapAction extends Planned {
   readonly type: 'swap';
   readonly promoteId: number;

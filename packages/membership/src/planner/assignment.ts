@@ -43,7 +43,7 @@ export function assignLearners(situation: Situation, needs: readonly Need[], rea
   });
 }
 
-function suits(situation: Situation, learner: MemberView, need: Need): boolean {
+export function suits(situation: Situation, learner: MemberView, need: Need): boolean {
   if (learner.draining || whyUnfit(situation.view, learner) !== undefined) return false;
   // A learner that an operator added for one place is used for no other. The automation's own go to the most urgent
   // need.

@@ -11,19 +11,38 @@ import { describeMember, isAutomations, MemberRole, type MemberView } from '../v
 import { describeLoss, isLost } from '../view/fault.js';
 import { isLeaver } from '../view/replicas.js';
 import type { RemovalCause } from './action.js';
-import { type Assignment, countLearners } from './assignment.js';
+import { type Assignment, countLearners, isHopeful } from './assignment.js';
+import type { Hold } from './hold.js';
 import { describeLeave } from './leave.js';
 import { whyUnfit } from './promotion.js';
-import { areVotersSteady, holdMember, replacedBy, type Situation, takesPlaceOf } from './situation.js';
+import {
+  areVotersInspected,
+  areVotersSteady,
+  holdMember,
+  replacedBy,
+  type Situation,
+  takesPlaceOf,
+} from './situation.js';
 import { act, firstOf, hold, NOTHING, type Step, stamp } from './step.js';
 import { holdWindow, isLossLimited } from './voter-removal.js';
 
-export function planLearnerRemoval(situation: Situation, assignments: readonly Assignment[]): Step {
+/** `postponed` holds the learners that a vote moves to later. As standbys they would lose their history of outages. */
+export function planLearnerRemoval(
+  situation: Situation,
+  assignments: readonly Assignment[],
+  postponed: readonly Hold[],
+): Step {
   const all = [...situation.learners, ...situation.readers].sort((a, b) => a.id - b.id);
-  return firstOf(all.map((member) => planOne(situation, assignments, member)));
+  const isPostponed = ({ id }: MemberView): boolean => postponed.some(({ memberId }) => memberId === id);
+  return firstOf(all.map((member) => planOne(situation, assignments, member, isPostponed(member))));
 }
 
-function planOne(situation: Situation, assignments: readonly Assignment[], member: MemberView): Step {
+function planOne(
+  situation: Situation,
+  assignments: readonly Assignment[],
+  member: MemberView,
+  isPostponed: boolean,
+): Step {
   const who = describeMember(member);
   if (isLeaver(situation.view, member)) {
     return remove(situation, member, 'left', false, `remove ${who}: ${describeLeave(situation, member)}`);
@@ -38,7 +57,29 @@ function planOne(situation: Situation, assignments: readonly Assignment[], membe
     return remove(situation, member, 'lost', isLossLimited(situation), `remove ${who}: ${describeLoss(member, 'it')}`);
   }
   const isOwn = isAutomations(member) || isReturnedReplica(member);
-  return isOwn ? planOwn(situation, assignments, member) : planOperators(situation, member);
+  const isKept = (isPostponed || isSpare(situation, member)) && !isInTheWay(situation, assignments, member);
+  return isOwn && !isKept ? planOwn(situation, assignments, member) : planOperators(situation, member);
+}
+
+/** It was swapped out, or activated for a move. No other learner of the automation has a trigger of its own. */
+function isFromSwapOrMove({ triggers }: MemberView): boolean {
+  return triggers.join === false;
+}
+
+/**
+ * Where votes move, such a learner stays, as an initial member would. Its removal would count against the limit that
+ * repairs need, and may shut its process down.
+ */
+function isSpare({ view, policy }: Situation, member: MemberView): boolean {
+  if (!isFromSwapOrMove(member) || !member.started || member.ordinal != null) return false;
+  const hasZones = policy.spreadBy !== 'none' && view.members.some(({ zone }) => zone !== '');
+  return hasZones || (member.answers && (member.inspection === null || whyUnfit(view, member) !== undefined));
+}
+
+/** It cannot vote, and a standby waits for its place among the learners. */
+function isInTheWay(situation: Situation, assignments: readonly Assignment[], member: MemberView): boolean {
+  const isUsable = isHopeful(situation, member) && whyUnfit(situation.view, member) === undefined;
+  return member.answers && !isUsable && blocksStandby(situation, assignments);
 }
 
 /** A replica that does not vote stands by, also if it founded the cluster and was swapped out. */
@@ -53,11 +94,13 @@ function planOwn(situation: Situation, assignments: readonly Assignment[], membe
   if (nowMs >= stallMs) {
     const since = formatAge(nowMs - stallMs + policy.learnerStallMs);
     if (!member.started) {
-      return remove(situation, member, 'never-started', true, `remove ${who}: it has not started for ${since}`);
+      const counts = !isFromSwapOrMove(member) || policy.maxAutoRemovals === 0;
+      return remove(situation, member, 'never-started', counts, `remove ${who}: it has not started for ${since}`);
     }
     return remove(situation, member, 'stalled', true, `remove ${who}: it has made no progress for ${since}`);
   }
-  if (isSurplus(situation, assignments, member)) {
+  const isAwaitedForMove = isFromSwapOrMove(member) && !member.started;
+  if (!isAwaitedForMove && isSurplus(situation, assignments, member)) {
     return remove(
       situation,
       member,
@@ -75,12 +118,12 @@ function planOwn(situation: Situation, assignments: readonly Assignment[], membe
   return hold(holdMember(member, 'silent-delay', text, stallMs));
 }
 
-/** A standby that was found fit is needed, and only `maxLearners` keeps it from being activated. */
+/** A standby that was found fit is needed for a repair, and only `maxLearners` keeps it from being activated. */
 function blocksStandby(situation: Situation, assignments: readonly Assignment[]): boolean {
   const { view, policy } = situation;
   return (
     countLearners(situation) >= policy.maxLearners &&
-    assignments.some(({ need, learner }) => need.due && learner === undefined) &&
+    assignments.some(({ need, learner }) => need.due && need.movesTo === undefined && learner === undefined) &&
     view.standbys.some((standby) => standby.reservation !== null && verdictOf(view, standby).state === 'fit')
   );
 }
@@ -91,9 +134,10 @@ function blocksStandby(situation: Situation, assignments: readonly Assignment[])
  */
 function isSurplus(situation: Situation, assignments: readonly Assignment[], member: MemberView): boolean {
   const { sized, staying, leaving, policy, nowMs } = situation;
-  const placesFilled = staying.length > 0 && leaving.length === 0 && assignments.length === 0;
+  const isUnassigned = assignments.every(({ need }) => need.movesTo !== undefined && need.movesTo !== member);
+  const placesFilled = staying.length > 0 && leaving.length === 0 && isUnassigned;
   const needed = replacedBy(situation, member) !== undefined || flappingUntil(member, policy, nowMs) !== null;
-  return sized && areVotersSteady(situation) && placesFilled && !needed;
+  return sized && areVotersSteady(situation) && areVotersInspected(situation) && placesFilled && !needed;
 }
 
 function planOperators(situation: Situation, member: MemberView): Step {

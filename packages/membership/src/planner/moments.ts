@@ -3,7 +3,7 @@
  * a missing one delays a repair until the next event.
  */
 import { failoverDueAt, lossDueAt, removalDueAt, stallDueAt, waitedForUntil } from '../rules/down-time.js';
-import { flappingUntil } from '../rules/flapping.js';
+import { flappingUntil, moveBackoffUntil } from '../rules/flapping.js';
 import type { MemberView } from '../view/cluster-view.js';
 import { leaveMoments } from './leave.js';
 import type { Situation } from './situation.js';
@@ -16,6 +16,7 @@ export function nextMoment(situation: Situation): number | null {
     if (atMs !== null && atMs > nowMs && atMs < nextMs) nextMs = atMs;
   };
   for (const member of view.members) for (const atMs of momentsOf(situation, member)) consider(atMs);
+  for (const learner of situation.learners) consider(moveBackoffUntil(learner, nowMs));
   for (const { atMs } of view.removals) consider(atMs + policy.removalWindowMs);
   for (const { connected, lastSeenMs } of view.standbys) if (!connected) consider(lastSeenMs + policy.removeDelayMs);
   for (const atMs of leaveMoments(situation)) consider(atMs);

@@ -6,7 +6,7 @@ import { describeSilence, failoverDueAt } from '../rules/down-time.js';
 import { flappingUntil } from '../rules/flapping.js';
 import { describeMember, type MemberView } from '../view/cluster-view.js';
 import { isLeaver } from '../view/replicas.js';
-import type { StandbyPurpose } from '../view/standby-view.js';
+import type { StandbyPurpose, StandbyView } from '../view/standby-view.js';
 import { worstFirst } from './over-size.js';
 import type { Situation } from './situation.js';
 import { describeSize } from './size-text.js';
@@ -21,6 +21,8 @@ export interface Need {
   readonly dueAtMs: number | null;
   /** What is missing, for an operator. */
   readonly text: string;
+  /** Set if the voter works, and its vote moves to this machine and no other. */
+  readonly movesTo?: MemberView | StandbyView;
 }
 
 /**

@@ -3,8 +3,9 @@
  * healthy one is removed only if the slack stays at what the wanted size gives. From three to one is one joint step, as
  * from one to three.
  */
+import { isUndersized } from '../fitness/undersized.js';
 import { flappingUntil } from '../rules/flapping.js';
-import { countsNow, toleranceOf } from '../rules/quorum.js';
+import { countsNow, cutOffFrom, toleranceOf } from '../rules/quorum.js';
 import { describeMember, lagOf, type MemberView } from '../view/cluster-view.js';
 import { ordinalRank } from '../view/replicas.js';
 import type { Situation } from './situation.js';
@@ -32,9 +33,9 @@ export function planOverSize(situation: Situation): Step {
 }
 
 /**
- * Sorts by usefulness, the least useful first: silent, recovering, flapping, added for a voter that stays after all, in
- * the zone with most voters, furthest behind, newest. The leader is last among equals; among replicas, zone and ordinal
- * come before that.
+ * Sorts by usefulness, the least useful first: silent, recovering, flapping, cut off from most voters, added for a voter
+ * that stays after all, undersized, in the zone with most voters, furthest behind, newest. The leader is last among
+ * equals; among replicas, zone and ordinal come before that.
  */
 export function worstFirst(situation: Situation, voters: readonly MemberView[]): MemberView[] {
   if (voters.length < 2) return [...voters];
@@ -47,7 +48,10 @@ export function worstFirst(situation: Situation, voters: readonly MemberView[]):
     countsNow(voter) ? 1 : 0,
     voter.answers ? 0 : (voter.track.silentSinceMs ?? 0),
     flappingUntil(voter, policy, nowMs) === null ? 1 : 0,
+    -cutOffFrom(voter, situation.staying).length,
     standsIn(voter) ? 0 : 1,
+    // Of two voters, the second was promoted to take the only vote, and removing it would repeat the move.
+    situation.voters.length > 2 && isUndersized(view, voter, situation.voters) ? 0 : 1,
     ...(areReplicas ? [-zones.votersIn(voter.zone), -ordinalRank(voter)] : []),
     voter.id === view.leaderId ? 1 : 0,
     -zones.votersIn(voter.zone),

@@ -16,6 +16,7 @@ import type { Hold, HoldReason } from './hold.js';
 import { planLearnerRemoval } from './learner-removal.js';
 import { planLongSilence } from './long-silence.js';
 import { nextMoment } from './moments.js';
+import { planMove } from './move-step.js';
 import { needsOf } from './need.js';
 import { planOverSize } from './over-size.js';
 import { planPromotion } from './promote-step.js';
@@ -23,7 +24,7 @@ import { assess, holdMember, type Situation } from './situation.js';
 import { planStandbys } from './standby-step.js';
 import { firstOf } from './step.js';
 import { planSwap } from './swap.js';
-import { moveNeeds } from './vote-move.js';
+import { chooseMove, NO_MOVE } from './vote-move.js';
 
 export interface Plan {
   /**
@@ -58,8 +59,8 @@ function decide(situation: Situation): { readonly actions: Action[]; readonly ho
   if (resize !== undefined) return { actions: [resize], holds: [] };
   const readiness = readinessOf(situation);
   const repairs = needsOf(situation);
-  const needs = repairs.length > 0 ? repairs : moveNeeds(situation, readiness);
-  const assignments = assignLearners(situation, needs, readiness);
+  const move = repairs.length > 0 ? NO_MOVE : chooseMove(situation, readiness);
+  const assignments = [...assignLearners(situation, repairs, readiness), ...move.assignments];
   const standbys = planStandbys(situation, assignments);
   const size = planFixSize(situation);
   const { candidate, holds } = firstOf([
@@ -67,13 +68,14 @@ function decide(situation: Situation): { readonly actions: Action[]; readonly ho
     planPromotion(situation, assignments, readiness),
     planDeparture(situation, assignments, standbys.awaited),
     standbys.step,
-    planLearnerRemoval(situation, assignments),
+    planLearnerRemoval(situation, assignments, move.holds),
     planOverSize(situation),
     planLongSilence(situation),
+    planMove(situation, move.assignments, readiness),
   ]);
   const main = candidate === null ? [] : [candidate.action];
   const actions = [...planAlarms(situation, standbys.unmet), ...standbys.registry, ...size.actions, ...main];
-  return { actions, holds: [...size.holds, ...holds] };
+  return { actions, holds: [...size.holds, ...move.holds, ...holds] };
 }
 
 /** A reason that forbids every action, whatever the state of the members. */

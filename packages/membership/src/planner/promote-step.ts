@@ -7,6 +7,7 @@
 import { describeMember, lagOf, type MemberView } from '../view/cluster-view.js';
 import type { Assignment, Readiness } from './assignment.js';
 import type { Hold } from './hold.js';
+import { isMoveBySwap } from './move-step.js';
 import { triggersOf } from './promotion.js';
 import { holdMember, replacedBy, type Situation } from './situation.js';
 import { describeSize } from './size-text.js';
@@ -55,7 +56,7 @@ function holdManual(situation: Situation, learner: MemberView): Hold | undefined
 function inOrder(situation: Situation, assignments: readonly Assignment[], ready: readonly MemberView[]): MemberView[] {
   const { view, policy, sized } = situation;
   const posted = assignments
-    .filter(({ need }) => need.purpose !== 'failover')
+    .filter(({ need }) => need.purpose !== 'failover' && !isMoveBySwap(situation, need))
     .flatMap(({ learner }) => (learner !== undefined && ready.includes(learner) ? [learner] : []));
   const busy = new Set(assignments.map(({ learner }) => learner?.id));
   const byLag = (a: MemberView, b: MemberView): number => lagOf(view, a) - lagOf(view, b) || a.id - b.id;
@@ -84,8 +85,8 @@ function holdUnwanted(situation: Situation, assignments: readonly Assignment[], 
   const who = describeMember(learner);
   const assignment = assignments.find((candidate) => candidate.learner?.id === learner.id);
   if (assignment !== undefined) {
-    const { dueAtMs, text } = assignment.need;
-    return [holdMember(learner, 'suspect', `${who} is ready to take a place: ${text}`, dueAtMs)];
+    const { dueAtMs, text, movesTo } = assignment.need;
+    return [holdMember(learner, movesTo ? 'next' : 'suspect', `${who} is ready to take a place: ${text}`, dueAtMs)];
   }
   const { join, size, failover } = triggersOf(learner, policy);
   if (failover && !join && !size)

@@ -57,6 +57,11 @@ export function areVotersSteady({ voters }: Situation): boolean {
   return voters.every(({ answers, track }) => answers && track.silentSinceMs === null);
 }
 
+/** False while a new leader does not know yet which voters are too small. */
+export function areVotersInspected({ voters }: Situation): boolean {
+  return voters.every(({ inspection }) => inspection !== null);
+}
+
 /** True if `successor` replaces `old`: an operator said so, or `old` is drained, which the operator may cancel. */
 export function takesPlaceOf(
   successor: Pick<MemberView, 'replaces' | 'origin'>,

@@ -58,7 +58,12 @@ export function planStandbys(situation: Situation, assignments: readonly Assignm
   for (const { learner } of assignments) if (learner !== undefined) zones.fill(learner.zone);
   for (const { standby } of kept.values()) zones.fill(standby.zone);
   for (const need of open) {
-    const chosen = kept.has(need) ? undefined : bestStandby(free, zones);
+    const chosen = kept.has(need)
+      ? undefined
+      : bestStandby(
+          [...free].filter((one) => accepts(need, one)),
+          zones,
+        );
     if (chosen !== undefined) {
       free.delete(chosen);
       zones.fill(chosen.zone);
@@ -72,6 +77,10 @@ export function planStandbys(situation: Situation, assignments: readonly Assignm
     awaited.add(need.forMemberId);
   }
   return { registry, step: activation(situation, kept, holds), unmet, awaited };
+}
+
+function accepts({ movesTo }: Need, standby: StandbyView): boolean {
+  return movesTo === undefined || movesTo === standby;
 }
 
 function isOverdue({ view, policy, nowMs }: Situation, standby: StandbyView): boolean {
@@ -116,7 +125,9 @@ function keep(situation: Situation, open: readonly Need[], reserved: readonly Re
   for (const matches of [isFor, () => true]) {
     for (const one of holds) {
       if ([...kept.values()].includes(one)) continue;
-      const need = open.find((candidate) => !kept.has(candidate) && matches(candidate, one));
+      const need = open.find(
+        (candidate) => !kept.has(candidate) && accepts(candidate, one.standby) && matches(candidate, one),
+      );
       if (need !== undefined) kept.set(need, one);
     }
   }
@@ -146,7 +157,9 @@ function activation(situation: Situation, kept: ReadonlyMap<Need, Reserved>, hol
       const { purpose, forMemberId } = need;
       const text = `activate ${who} as a learner: ${need.text}`;
       const { registrationId } = standby;
-      const what = { promotion: 'auto', triggers: {}, ...stamp(situation, text) } as const;
+      // These are the triggers of a former voter too: see `isSpare`.
+      const triggers = need.movesTo === undefined ? {} : { join: false };
+      const what = { promotion: 'auto', triggers, ...stamp(situation, text) } as const;
       const action = { type: 'activate', registrationId, token, purpose, forMemberId, ...what } as const;
       ({ candidate } = act(action, [], [], registrationId));
     }

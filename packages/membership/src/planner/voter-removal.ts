@@ -4,6 +4,7 @@
  */
 import { formatDuration } from '../policy/duration.js';
 import { countsNow, slackWith, toleranceWith } from '../rules/quorum.js';
+import { whyDisconnected } from '../rules/tolerance.js';
 import { pickTransferTarget } from '../rules/transfer-target.js';
 import { describeMember, type MemberView } from '../view/cluster-view.js';
 import { counted } from '../view/counted.js';
@@ -43,6 +44,8 @@ function holdSlack(situation: Situation, { members, slackFloor, cause }: VoterRe
   );
   const refused = (text: string): Hold => holdMember(first, 'slack', text);
   if (rest.length === 0) return refused(`${who} stays until another member votes: it is the only voter`);
+  const disconnected = members.some(countsNow) ? whyDisconnected(rest, slackFloor) : undefined;
+  if (disconnected !== undefined) return refused(`${who} stays: ${disconnected}`);
   // The voter that would be left must be able to carry the cluster alone.
   if (after < 0 || (cause === 'left' && first.answers && toleranceWith(rest) < 0)) {
     return refused(`${who} stays: of the other voters, too few answer to be a quorum without it`);

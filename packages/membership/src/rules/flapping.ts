@@ -26,3 +26,18 @@ export function flappingUntil({ track }: MemberView, policy: Policy, nowMs: numb
   }
   return inARow < FLAPPING_FALLS ? null : (track.falls.at(-1) as number) + windowMs;
 }
+
+const DAY_MS = 86_400_000;
+const FIRST_BACKOFF_MS = 300_000;
+const BACKOFF_FACTOR = 4;
+
+/**
+ * Until when no healthy voter gives its vote to this member; null if one may now. From the third outage within a day,
+ * the wait grows with each, until it outlasts the time between two. Repairs do not wait for it.
+ */
+export function moveBackoffUntil({ track: { falls } }: MemberView, nowMs: number): number | null {
+  const lastMs = falls.at(-1) ?? 0;
+  const repeats = falls.filter((fallMs) => lastMs - fallMs < DAY_MS).length - FLAPPING_FALLS;
+  const untilMs = lastMs + Math.min(DAY_MS, FIRST_BACKOFF_MS * BACKOFF_FACTOR ** repeats);
+  return repeats >= 0 && nowMs < untilMs ? untilMs : null;
+}

@@ -29,6 +29,11 @@ export function areConnected(a: MemberView, b: MemberView): boolean {
   return a.unconnectedIds?.includes(b.id) !== true && b.unconnectedIds?.includes(a.id) !== true;
 }
 
+/** The working voters among these that it has no connection to. Empty if it does not work itself. */
+export function cutOffFrom(member: MemberView, voters: readonly MemberView[]): MemberView[] {
+  return countsNow(member) ? voters.filter((voter) => countsNow(voter) && !areConnected(member, voter)) : [];
+}
+
 /** The largest group of these voters in which each has a connection to every other. */
 export function connectedGroup(voters: readonly MemberView[]): MemberView[] {
   const [first, ...rest] = voters;

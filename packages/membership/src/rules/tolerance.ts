@@ -2,8 +2,8 @@
  * The failures that the cluster survives. The leader may be among them, so it is not enough that voters reach the leader.
  * Those that are left must all reach each other: a voter in the middle cannot be elected if its log is behind.
  */
-import { type ClusterView, MemberRole, type MemberView, membersInRole } from '../view/cluster-view.js';
-import { areConnected, isSound, toleranceWith } from './quorum.js';
+import { type ClusterView, describeMember, MemberRole, type MemberView, membersInRole } from '../view/cluster-view.js';
+import { areConnected, connectedGroup, countsNow, cutOffFrom, isSound, quorumSize, toleranceWith } from './quorum.js';
 
 export interface ZoneTolerance {
   readonly zone: string;
@@ -38,6 +38,18 @@ export function brokenLinks(view: ClusterView): [MemberView, MemberView][] {
   return voters.flatMap((a) =>
     voters.filter((b) => a.id < b.id && !areConnected(a, b)).map((b): [MemberView, MemberView] => [a, b]),
   );
+}
+
+/** Names a missing link, if it keeps these voters from surviving `wanted` failures; else undefined. */
+export function whyDisconnected(voters: readonly MemberView[], wanted: number): string | undefined {
+  if (connectedGroup(voters.filter(countsNow)).length - quorumSize(voters.length) >= wanted) return undefined;
+  return voters.map((voter) => describeCutOff(voter, voters)).find((text) => text !== undefined);
+}
+
+/** Undefined if it reaches all of these voters that work. */
+export function describeCutOff(member: MemberView, voters: readonly MemberView[]): string | undefined {
+  const others = cutOffFrom(member, voters).map(describeMember);
+  return others.length === 0 ? undefined : `${describeMember(member)} has no connection to ${others.join(', ')}`;
 }
 
 /** In a joint configuration, the smaller value of the two halves. */

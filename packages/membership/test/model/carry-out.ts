@@ -83,7 +83,7 @@ function promoted(member: MemberView): MemberView {
 
 function demoted(member: MemberView): MemberView {
   must(member.role === MemberRole.Voter, `demoted a ${member.role}`);
-  return { ...member, role: MemberRole.Learner, promotion: 'auto' };
+  return { ...member, role: MemberRole.Learner, promotion: 'auto', triggers: { join: false } };
 }
 
 function withStandby(cluster: Cluster, id: number, change: Partial<ClusterView['standbys'][number]>): Cluster {

@@ -60,6 +60,20 @@ const quietFor = (member: MemberView, nowMs: number): number =>
 const downFor = (member: MemberView, nowMs: number): number =>
   member.answers ? -1 : nowMs - (member.track.silentSinceMs ?? nowMs);
 
+/** All voters work, and fewer pairs of them may share a zone if this machine takes the vote of `fromId`. */
+function spreads(
+  { view, policy }: Pick<Case, 'view' | 'policy'>,
+  fromId: number,
+  to: { zone: string } | undefined,
+): boolean {
+  const voters = votersOf(view);
+  if (to === undefined || !voters.every(helps) || byId(view, fromId)?.pinned !== false) return false;
+  const pairs = (all: readonly { zone: string }[]): number =>
+    all.flatMap((a, at) => all.slice(at + 1).filter((b) => a.zone === b.zone || !a.zone || !b.zone)).length;
+  const after = voters.map((voter) => (voter.id === fromId ? to : voter));
+  return policy.spreadBy === 'zone' && policy.autoPromote.size && pairs(after) < pairs(voters);
+}
+
 /** By rule; the key names it in the list of planted mistakes. */
 export const RULES: Readonly<Record<string, Rule>> = {
   'acts only as a confirmed leader': ({ view, policy }) =>
@@ -119,11 +133,13 @@ export const RULES: Readonly<Record<string, Rule>> = {
       const member = byId(view, id);
       if (member === undefined || succeeds(member, byId(view, member.replaces))) continue;
       if (member.promotion === 'manual') return `${id} waits for a command`;
-      if (member.promotion === 'failover' && action.type !== 'swap') return `${id} is for failover only`;
+      const isFailover = action.type === 'swap' && byId(view, action.demoteId)?.answers === false;
+      if (member.promotion === 'failover' && !isFailover) return `${id} is for failover only`;
       if (member.promotion !== 'auto') continue;
       const { join, size, failover } = { ...policy.autoPromote, ...member.triggers };
-      if (action.type === 'swap' ? !failover : !join && !size) return `${id}: trigger off`;
-      if (action.type === 'promote' && policy.activeSize === 'auto' && !join) return `${id} is not asked for`;
+      if (isFailover ? !failover : !join && !size) return `${id}: trigger off`;
+      const isWanted = policy.activeSize !== 'auto' || votersOf(view).some(({ draining }) => draining);
+      if (action.type === 'promote' && !isWanted && !join) return `${id} is not asked for`;
     }
     return false;
   },
@@ -147,7 +163,8 @@ export const RULES: Readonly<Record<string, Rule>> = {
     return after.filter((voter) => !isLeaving(after, voter)).length !== 1 && 'promoted to two';
   },
   'swaps a voter that is silent for long enough': ({ view, policy, nowMs }, action) => {
-    if (action.type !== 'swap') return false;
+    if (action.type !== 'swap' || spreads({ view, policy }, action.demoteId, byId(view, action.promoteId)))
+      return false;
     const voter = byId(view, action.demoteId);
     if (voter?.role !== 'voter' || voter.answers) return 'it answers, or is no voter';
     if (isFlapping(voter, policy, nowMs)) return false;
@@ -187,7 +204,7 @@ export const RULES: Readonly<Record<string, Rule>> = {
       const asked = (leaves || goesAlong) && (action.cause === 'drained' || action.cause === 'replaced');
       if (asked || (member.role === 'voter' && action.cause === 'silent')) continue;
       if (action.cause === 'drained' || action.cause === 'replaced') return `${member.id} was not asked away`;
-      if (member.origin === 'automation') {
+      if (member.origin === 'automation' && action.cause !== 'silent') {
         if (action.cause === 'surplus') continue;
         const still = nowMs - Math.max(member.track.progressAtMs, member.addedAtMs);
         if (still < policy.learnerStallMs) return `${member.id} is not stalled`;
@@ -203,7 +220,11 @@ export const RULES: Readonly<Record<string, Rule>> = {
   'removes so many in a window': ({ view, policy, nowMs }, action) => {
     if (action.type !== 'remove') return false;
     const asked = action.cause === 'drained' || action.cause === 'replaced';
-    const isFree = asked || (action.cause === 'lost' && view.exemptsLost === true && policy.maxAutoRemovals > 0);
+    const isFailedMove =
+      action.cause === 'never-started' &&
+      removed(view, action).every(({ origin, triggers }) => origin === 'automation' && triggers.join === false);
+    const isExempt = isFailedMove || (action.cause === 'lost' && view.exemptsLost === true);
+    const isFree = asked || (isExempt && policy.maxAutoRemovals > 0);
     if (isFree === action.automatic) return 'counts what it should not, or does not count what it should';
     const recent = view.removals.filter(({ atMs }) => atMs > nowMs - policy.removalWindowMs).length;
     return action.automatic && recent >= policy.maxAutoRemovals && `${recent} were removed`;
@@ -232,8 +253,10 @@ export const RULES: Readonly<Record<string, Rule>> = {
   },
   'takes as many as are missing': (given, action) => {
     if (action.type !== 'reserve' && action.type !== 'activate') return false;
-    const missing = missingVoters(given);
-    const coming = given.view.members.filter((member) => isComing(given, member)).length;
+    const standby = given.view.standbys.find(({ registrationId }) => registrationId === action.registrationId);
+    const isMove = missingVoters(given) === 0 && spreads(given, action.forMemberId, standby);
+    const missing = isMove ? 1 : missingVoters(given);
+    const coming = isMove ? 0 : given.view.members.filter((member) => isComing(given, member)).length;
     if (action.type === 'activate') {
       const learners = given.view.members.filter(({ role, answers }) => role === 'learner' && answers).length;
       if (learners >= given.policy.maxLearners) return 'too many learners';

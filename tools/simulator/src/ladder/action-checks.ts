@@ -1,5 +1,12 @@
 /** The safety properties of a planned action. They look at its effect, not at how the planner chose it. */
-import { type Action, type ClusterView, type MemberView, type Policy, quorumSize } from '@understudy/membership';
+import {
+  type Action,
+  type ClusterView,
+  type MemberView,
+  type Policy,
+  quorumSize,
+  verdictOf,
+} from '@understudy/membership';
 import type { Intent } from './intent.js';
 
 interface PlannedAction {
@@ -22,13 +29,15 @@ export const ACTION_CHECKS: Readonly<Record<string, (planned: PlannedAction) => 
   'removal-keeps-quorum': (planned) =>
     tolerance(votersOf(planned.view), planned) >= 0 && tolerance(votersAfter(planned), planned) < 0,
   'healthy-voter-stays': (planned) =>
+    !isJustifiedMove(planned) &&
     outgoing(planned).some(({ role, answers }) => role === 'voter' && answers) &&
     (planned.action.type !== 'remove' || !['over-size', 'drained', 'replaced'].includes(planned.action.cause)),
   'size-kept': (planned) =>
     planned.action.type === 'remove' &&
     planned.action.cause === 'over-size' &&
     votersAfter(planned).length < Number(planned.policy.activeSize),
-  'kept-member-stays': (planned) => outgoing(planned).some(({ id, answers }) => answers && planned.intent.kept.has(id)),
+  'kept-member-stays': (planned) =>
+    !isJustifiedMove(planned) && outgoing(planned).some(({ id, answers }) => answers && planned.intent.kept.has(id)),
   'dismissed-stays-out': ({ action, view, intent }) => {
     if (action.type !== 'activate') return false;
     const standby = view.standbys.find(({ registrationId }) => registrationId === action.registrationId);
@@ -55,6 +64,18 @@ export function votersOf({ members }: ClusterView): MemberView[] {
 function outgoing({ action, view }: PlannedAction): MemberView[] {
   const ids = action.type === 'remove' ? action.memberIds : action.type === 'swap' ? [action.demoteId] : [];
   return view.members.filter(({ id }) => ids.includes(id));
+}
+
+/** A swap that takes the vote from an unfit voter, spreads the voters over zones, or lowers an ordinal. */
+function isJustifiedMove(planned: PlannedAction): boolean {
+  const { action, view } = planned;
+  if (action.type !== 'swap') return false;
+  const shared = (all: readonly MemberView[]): number =>
+    all.flatMap((a) => all.filter((b) => a.zone === b.zone || a.zone === '' || b.zone === '')).length;
+  const ordinals = (all: readonly MemberView[]): number => all.reduce((sum, { ordinal }) => sum + (ordinal ?? 0), 0);
+  const [before, after] = [votersOf(view), votersAfter(planned)];
+  const gain = shared(before) - shared(after) || ordinals(before) - ordinals(after);
+  return gain > 0 || outgoing(planned).some((voter) => verdictOf(view, voter).state === 'unfit');
 }
 
 function votersAfter(planned: PlannedAction): MemberView[] {
