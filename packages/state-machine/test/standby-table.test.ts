@@ -122,9 +122,9 @@ describe('an activation', () => {
 
   it('removes the machine from the register, also if an operator added it by its peer URLs', () => {
     const table = tableOf(report(1), report(2));
-    recordStandbyChanges(activating(7), new MemberTable(), table);
+    recordStandbyChanges(activating(7), new MemberTable(), table, 4);
     const byHand = newMemberRecord({ id: 10, peerUrls: report(2).peerUrls });
-    recordStandbyChanges(change(ConfChangeType.AddLearnerNode, 10, { members: [byHand] }), new MemberTable(), table);
+    recordStandbyChanges(change(ConfChangeType.AddLearnerNode, 10, { members: [byHand] }), new MemberTable(), table, 4);
     expect(table.size).toBe(0);
   });
 
@@ -133,12 +133,12 @@ describe('an activation', () => {
     const before = new MemberTable();
     before.put(record);
     const removal = change(ConfChangeType.RemoveNode, 9, { members: [] });
-    recordStandbyChanges(removal, before, table);
-    recordStandbyChanges(removal, before, table);
+    recordStandbyChanges(removal, before, table, 4);
+    recordStandbyChanges(removal, before, table, 4);
     table.register({ standbys: [report(1)] }, members);
     expect(table.get(ID)).toMatchObject({ failedActivations: 2, drained: false });
-    recordStandbyChanges(change(ConfChangeType.AddNode, 9, { members: [] }), before, table);
-    recordStandbyChanges(removal, before, table);
+    recordStandbyChanges(change(ConfChangeType.AddNode, 9, { members: [] }), before, table, 4);
+    recordStandbyChanges(removal, before, table, 4);
     table.register({ standbys: [report(1)] }, members);
     expect(table.get(ID)).toMatchObject({ failedActivations: 0 });
   });
@@ -147,14 +147,14 @@ describe('an activation', () => {
     const table = new StandbyTable();
     const before = new MemberTable();
     before.put(record);
-    recordStandbyChanges(change(ConfChangeType.RemoveNode, 9, { members: [], withdrawn: true }), before, table);
+    recordStandbyChanges(change(ConfChangeType.RemoveNode, 9, { members: [], withdrawn: true }), before, table, 4);
     const again = new StandbyTable();
     for (const write of table.takeWrites())
       if (write.type === 'put') again.load({ key: write.key, value: write.value });
     again.register({ standbys: [report(1)] }, members);
     expect(again.get(ID)).toMatchObject({ drained: true });
     const byHand = newMemberRecord({ id: 10, peerUrls: report(1).peerUrls });
-    recordStandbyChanges(change(ConfChangeType.AddLearnerNode, 10, { members: [byHand] }), new MemberTable(), again);
+    recordStandbyChanges(change(ConfChangeType.AddLearnerNode, 10, { members: [byHand] }), new MemberTable(), again, 4);
     again.register({ standbys: [report(1)] }, members);
     expect(again.get(ID)).toMatchObject({ drained: false });
   });

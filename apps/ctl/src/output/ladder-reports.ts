@@ -134,7 +134,9 @@ function standbyRow(standby: StandbyEntry): string[] {
     ...(standby.standbyOnly ? ['standby only'] : []),
     ...(standby.untrusted === undefined ? [] : ['not approved']),
     ...(standby.drained ? ['drained'] : []),
-    ...(standby.failedActivations === 0 ? [] : [`${standby.failedActivations} activations failed`]),
+    ...(standby.failedActivations === 0
+      ? []
+      : [`${standby.failedActivations} ${standby.failedActivations === 1 ? 'activation' : 'activations'} failed`]),
     ...verdictWords(standby),
   ];
   return [registration, name, zone, peerUrls.join(','), clientUrls.join(','), state.join(' + ')];

@@ -6,6 +6,7 @@ import {
   type ReserveStandby,
   standbyCodec,
 } from '../records/standby-record.js';
+import { NAMED_HISTORY_SINCE } from '../tables/standby-changes.js';
 import { tableCommand } from './command.js';
 
 const registerCommand = tableCommand('standbys');
@@ -14,7 +15,11 @@ export const registerStandbys = registerCommand({
   kind: 30,
   since: 1,
   codec: standbyCodec<RegisterStandbys>(),
-  apply: (request, { standbys, members }) => standbys.register(request, members),
+  apply: (request, { standbys, members, ladder }) => {
+    if (ladder.version >= NAMED_HISTORY_SINCE)
+      for (const report of request.standbys) standbys.clearForeignHistory(report);
+    return standbys.register(request, members);
+  },
 });
 
 export const forgetStandbys = registerCommand({

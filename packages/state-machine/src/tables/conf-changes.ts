@@ -24,7 +24,7 @@ export function refuseChange(change: ConfChange, { members, standbys }: Tables):
 
 /** `confState` is the configuration that the change led to. */
 export function applyChange(change: ConfChange, { members, ladder, standbys }: Tables, confState: ConfState): void {
-  recordStandbyChanges(change, members, standbys);
+  recordStandbyChanges(change, members, standbys, ladder.version);
   applyMemberChanges(change, members, confState);
   recordAutomaticRemoval(change, ladder);
   ladder.membersChanged(members);

@@ -7,6 +7,9 @@ import { decodeConfChangeContext } from '../records/conf-change-context.js';
 import type { MemberTable } from './member-table.js';
 import type { StandbyTable } from './standby-table.js';
 
+/** From this cluster version on, a history belongs to a name, and only the automation's activations can fail. */
+export const NAMED_HISTORY_SINCE = 5;
+
 /** The reason to refuse the change; null to apply it. */
 export function refuseActivation(change: ConfChange, standbys: StandbyTable): string | null {
   const { activation } = decodeConfChangeContext(change.context);
@@ -14,13 +17,21 @@ export function refuseActivation(change: ConfChange, standbys: StandbyTable): st
 }
 
 /** `members` is the table before the change. */
-export function recordStandbyChanges(change: ConfChange, members: MemberTable, standbys: StandbyTable): void {
+export function recordStandbyChanges(
+  change: ConfChange,
+  members: MemberTable,
+  standbys: StandbyTable,
+  version: number,
+): void {
   const { members: records, withdrawn = false, unwanted = false } = decodeConfChangeContext(change.context);
   standbys.becameMembers(records.filter(({ id }) => members.get(id) === undefined));
   for (const { type, nodeId } of change.changes) {
     const member = members.get(nodeId);
     if (member === undefined) continue;
-    if (type === ConfChangeType.RemoveNode) standbys.memberRemoved(member, withdrawn, unwanted);
-    else if (type === ConfChangeType.AddNode) standbys.memberPromoted(member);
+    if (type === ConfChangeType.AddNode) standbys.memberPromoted(member);
+    if (type !== ConfChangeType.RemoveNode) continue;
+    const isNamed = version >= NAMED_HISTORY_SINCE;
+    standbys.memberRemoved(member, withdrawn, unwanted || (isNamed && member.origin === 'operator'));
+    if (isNamed) standbys.nameHistory(member);
   }
 }

@@ -38,6 +38,8 @@ interface MachineHistory {
   readonly failedActivations: number;
   /** It became a voter after its last activation. */
   readonly voted: boolean;
+  /** The name that it had when it was removed. Missing if it had none, and before cluster version 5. */
+  readonly name?: string;
 }
 
 const NO_HISTORY: MachineHistory = { drained: false, failedActivations: 0, voted: false };
@@ -154,6 +156,19 @@ export class StandbyTable {
       failedActivations: past.failedActivations + failed,
       voted: false,
     });
+  }
+
+  /** Ties the history at this member's peer URLs to its name. */
+  nameHistory({ name, peerUrls }: MemberRecord): void {
+    const key = machineKey(peerUrls);
+    const past = this.#machines.get(key);
+    if (past !== undefined && name !== '') this.#setHistory(key, { ...past, name });
+  }
+
+  /** Deletes the history at this standby's peer URLs if it belongs to a machine with another name. */
+  clearForeignHistory({ name, peerUrls }: StandbyReportRecord): void {
+    const key = machineKey(peerUrls);
+    if ((this.#machines.get(key)?.name ?? name) !== name) this.#setHistory(key, NO_HISTORY);
   }
 
   /** See `copyTables`. */

@@ -43,6 +43,7 @@ export function ledReport(view: LeaderView, columns: number, nowMs: number): Rep
       ['CLUSTER', [...summary(status), ...migrationLines(view.picture)]],
       ['MACHINES', machines],
       ['MORE STANDBYS', unlisted > 0 ? [`${unlisted} more; "ctl standby list" has all.`] : []],
+      ['DRAINED', drainedLines(standbys)],
       ['BACKUPS', backupLines(backup)],
       ['PROBLEMS', [...problemLines(state), ...addressProblems(members)].map(plain)],
       ['NEXT', nextSteps(status).map(plain)],
@@ -120,6 +121,16 @@ function condition(member: LadderMember): string {
   if (!answers) return started ? `unreachable for ${age(silentMs)}` : 'not started';
   if (recovering) return 'recovering';
   return member.isLeader || closeMs > 0 || lag === 0 ? 'in sync' : 'catching up';
+}
+
+function drainedLines(standbys: readonly StandbyEntry[]): string[] {
+  return standbys
+    .filter(({ drained, connected, standbyOnly }) => drained && connected && !standbyOnly)
+    .slice(0, MAX_STANDBYS)
+    .map(
+      ({ name, peerUrls }) =>
+        `${name} is not activated, since an operator removed the member at its address. To use it: ctl member add ${name} --peer-urls=${peerUrls.join(',')}`,
+    );
 }
 
 function standbyState(standby: StandbyEntry): string {
