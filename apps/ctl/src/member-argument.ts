@@ -18,7 +18,7 @@ export function memberWord(words: readonly string[]): string {
  * @throws CtlError if no member has this name, or several have
  */
 export async function memberIdOf(client: Client, word: string): Promise<number> {
-  const id = /^[0-9a-f]{1,16}$/i.test(word) ? saturate(BigInt(`0x${word}`)) : undefined;
+  const id = parseMemberId(word);
   // As this tool prints it: scripts need no further call.
   if (id !== undefined && word.length === 16) return id;
   const { members } = await client.cluster.memberList();
@@ -32,6 +32,11 @@ export async function memberIdOf(client: Client, word: string): Promise<number> 
   const found = named[0] ?? id;
   if (found === undefined) throw badArgs(unknownName(word, members));
   return found;
+}
+
+/** Undefined if the word cannot be an id. */
+export function parseMemberId(word: string): number | undefined {
+  return /^[0-9a-f]{1,16}$/i.test(word) ? saturate(BigInt(`0x${word}`)) : undefined;
 }
 
 function unknownName(word: string, members: readonly Member[]): string {

@@ -532,6 +532,8 @@ it('move-leader finds the leader among the endpoints', async () => {
     code: 128,
     stderr: `Error: no leader endpoint given at [${cluster.endpoints[0]}]\n`,
   });
+  await capture(['--endpoints', cluster.endpoints[0] as string, 'move-leader', cluster.member(1).name]);
+  expect(cluster.leader).toBe(cluster.member(1));
 });
 
 describe('global flags', () => {

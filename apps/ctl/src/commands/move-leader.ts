@@ -5,7 +5,7 @@ import type { Command } from 'commander';
 import { memberEndpoints } from '../client-endpoints.js';
 import { completeWith } from '../completed-arguments.js';
 import { badArgs } from '../exit-code.js';
-import { memberIdOf } from '../member-argument.js';
+import { memberIdOf, parseMemberId } from '../member-argument.js';
 import { type CommandScope, type RunContext, withClient } from '../run-context.js';
 
 interface Asked {
@@ -24,7 +24,7 @@ export function addMoveLeaderCommand(program: Command, context: RunContext): voi
     if (word === undefined || words.length > 1) throw badArgs('move-leader command needs 1 argument');
     await withClient(context, command, async (scope) => {
       const targetId = await memberIdOf(scope.client, word);
-      const { endpoint, id } = await findLeader(scope);
+      const { endpoint, id } = await findLeader(scope, parseMemberId(word) !== targetId);
       const answer = await scope.client.call(MaintenanceService.methods.moveLeader, { targetId }, { endpoint });
       scope.printer.moveLeader(id, targetId, answer);
     });
@@ -33,9 +33,9 @@ export function addMoveLeaderCommand(program: Command, context: RunContext): voi
 
 /**
  * As in etcdctl, an endpoint that votes must be the leader: scripts use that to hand over only what a machine has.
- * From learners and standbys, the leader is looked for.
+ * The leader is looked for from learners and standbys, and if the target is given by name, which etcdctl does not accept.
  */
-async function findLeader({ client, flags }: CommandScope): Promise<Asked> {
+async function findLeader({ client, flags }: CommandScope, isByName: boolean): Promise<Asked> {
   const given = await statusesOf(client, flags.endpoints);
   const leaderIn = (all: readonly Asked[]): Asked | undefined =>
     all.find(({ id, leader }) => id === leader && id !== 0);
@@ -44,7 +44,8 @@ async function findLeader({ client, flags }: CommandScope): Promise<Asked> {
     const voters = (await client.cluster.memberList()).members.filter(({ isLearner }) => !isLearner);
     const leading = voters.filter(({ id }) => id === given[0]?.leader);
     const isVoterGiven = given.some(({ id }) => voters.some((voter) => voter.id === id));
-    if (!isVoterGiven) leader = leaderIn(await statusesOf(client, memberEndpoints(leading, flags.endpoints)));
+    if (isByName || !isVoterGiven)
+      leader = leaderIn(await statusesOf(client, memberEndpoints(leading, flags.endpoints)));
   }
   if (leader === undefined) throw badArgs(`no leader endpoint given at [${flags.endpoints.join(' ')}]`);
   return leader;
