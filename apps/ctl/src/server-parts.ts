@@ -4,6 +4,7 @@ export {
   findStoppedMember,
   inspectSalvage,
   inspectSurvivor,
+  ownerOfArchive,
   recoverSurvivor,
   restoreSnapshot,
   salvageSurvivor,

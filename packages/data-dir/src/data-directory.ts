@@ -2,7 +2,7 @@
  * The layout of a data directory: the files of the member, archived data of removed members, and the copy that replaces
  * a member atomically.
  */
-import { join } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { formatId } from '@understudy/state-machine';
 import { type Disk, systemDisk } from '@understudy/store';
 import { ConfigError } from './config-error.js';
@@ -176,6 +176,17 @@ export async function archiveMember(path: string, id: number, disk: Disk = syste
 /** The member ids of the archives, each with 16 hexadecimal digits. This machine had them earlier. */
 export async function formerMemberIds(path: string, disk: Disk = systemDisk): Promise<string[]> {
   return (await listArchives(path, disk)).map(({ id }) => id);
+}
+
+/** The paths of the archives, the newest first. */
+export async function archivePaths(path: string): Promise<string[]> {
+  return (await listArchives(path, systemDisk)).map(({ name }) => join(path, name)).reverse();
+}
+
+/** The data directory that contains this archive; null if the path is not that of an archive. */
+export function ownerOfArchive(path: string): string | null {
+  const absolute = resolve(path);
+  return ARCHIVE_NAME.test(basename(absolute)) ? dirname(absolute) : null;
 }
 
 /** Oldest first. */

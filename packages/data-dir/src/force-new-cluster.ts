@@ -3,7 +3,6 @@
  * of the old one cannot connect to it. All entries of the log are kept and committed, including those that were never
  * acknowledged. The removals of the other members are appended as ordinary entries, which the next start applies.
  */
-
 import { randomInt } from 'node:crypto';
 import { promisify } from 'node:util';
 import {
@@ -21,10 +20,10 @@ import {
   memberIds,
   nextConfState,
 } from '@understudy/raft-core';
-import { encodeConfChangeContext, type ReplicatedState } from '@understudy/state-machine';
+import { encodeConfChangeContext, newMemberRecord, type ReplicatedState } from '@understudy/state-machine';
 import type { WalLevel } from '@understudy/wal-level';
+import { batchesAfter } from './log-batches.js';
 
-const READ_BYTES = 4 * 1024 * 1024;
 /** `randomInt` takes ranges below 2^48. */
 const ID_LIMIT = 2 ** 48 - 1;
 
@@ -81,15 +80,23 @@ export async function forceNewCluster(log: WalLevel, state: ReplicatedState): Pr
   return { memberId, clusterId, formerClusterId, lastIndex, lastTerm, knownCommitted, removed };
 }
 
+/** Whether the owner of the log is no member once all entries are applied and a joint configuration is left. */
+export async function isRemovedAtEnd(log: WalLevel, { durable }: ReplicatedState): Promise<boolean> {
+  const { voters, learners, learnersNext } = await confStateAtEnd(log, durable.confState, durable.index);
+  return voters.length > 0 && ![...voters, ...learners, ...learnersNext].includes(log.identity.memberId);
+}
+
 /** Leaves a joint configuration, makes this member a voter, and then removes all others, one by one. */
 function changesToSingleVoter(confState: ConfState, self: number): ConfChange[] {
+  // The record of a removed member is gone. The server publishes its peer URLs when it starts.
+  const added = memberIds(confState).includes(self) ? [] : [newMemberRecord({ id: self, peerUrls: [] })];
   const single = (type: ConfChangeType, nodeId: number): ConfChange => ({
     transition: ConfChangeTransition.Auto,
     changes: [{ type, nodeId }],
-    context: encodeConfChangeContext({ members: [] }),
+    context: encodeConfChangeContext({ members: nodeId === self ? added : [] }),
   });
   const changes = isJoint(confState) ? [LEAVE_JOINT] : [];
-  // A learner, or a voter that the joint configuration was removing or demoting.
+  // A learner, a voter that the joint configuration was demoting, or a new id.
   if (!confState.voters.includes(self)) changes.push(single(ConfChangeType.AddNode, self));
   const others = memberIds(confState).filter((id) => id !== self);
   return [...changes, ...others.map((id) => single(ConfChangeType.RemoveNode, id))];
@@ -98,20 +105,13 @@ function changesToSingleVoter(confState: ConfState, self: number): ConfChange[] 
 /** The configuration after all entries of the log are applied. */
 async function confStateAtEnd(log: WalLevel, from: ConfState, appliedIndex: number): Promise<ConfState> {
   let confState = from;
-  for (let next = appliedIndex + 1; next <= log.lastIndex(); ) {
-    const entries = log.entries(next, log.lastIndex() + 1, READ_BYTES);
-    if (entries === 'pending') {
-      await promisify(log.fetch).call(log, next, log.lastIndex() + 1, READ_BYTES);
-      continue;
-    }
-    if (typeof entries === 'string') throw new Error(`entry ${next} is ${entries}`);
+  for await (const entries of batchesAfter(log, appliedIndex)) {
     for (const entry of entries) {
       if (!isConfChange(entry)) continue;
       // An invalid change is ignored here, since it is also refused when it is applied.
       const outcome = nextConfState(confState, decodeConfChange(entry));
       if (outcome.ok) confState = outcome.confState;
     }
-    next += entries.length;
   }
   return confState;
 }

@@ -9,6 +9,7 @@ export {
   isUnused,
   makeDirectory,
   openDataDirectory,
+  ownerOfArchive,
   refuseEtcdDirectory,
 } from './data-directory.js';
 export type { ForcedCluster } from './force-new-cluster.js';

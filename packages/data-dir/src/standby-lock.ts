@@ -8,7 +8,7 @@ import { closeStore } from '@understudy/state-machine';
 import { type Disk, type Store, systemDisk } from '@understudy/store';
 import { ConfigError } from './config-error.js';
 
-const DIRECTORY = 'standby-lock';
+export const STANDBY_LOCK = 'standby-lock';
 
 /** Resolves with a function to unlock it. Throws ConfigError if another process has the lock. */
 export async function lockStandby(dataDir: string, disk: Disk = systemDisk): Promise<() => Promise<void>> {
@@ -17,7 +17,7 @@ export async function lockStandby(dataDir: string, disk: Disk = systemDisk): Pro
 }
 
 async function open(disk: Disk, dataDir: string, again: boolean): Promise<Store> {
-  const directory = join(dataDir, DIRECTORY);
+  const directory = join(dataDir, STANDBY_LOCK);
   try {
     return await disk.openStore(directory);
   } catch (error) {

@@ -1,20 +1,19 @@
 /**
  * Makes the directory of a surviving member a new cluster of one, while no process runs on it. Or reports what that
- * would keep and lose, by trying it on a copy.
+ * would keep and lose, by trying it on a copy. In place of a data directory, each function takes one of its archives.
  */
-
-import { constants } from 'node:fs';
-import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { RaftNode, type Transport } from '@understudy/raft-node';
 import type { Losses } from '@understudy/state-machine';
 import { makeScratchDirectory } from '@understudy/store';
 import { inspectLog, WalLevel } from '@understudy/wal-level';
+import { copyMember, offerArchives, restoreArchive } from './archived-member.js';
 import { ConfigError } from './config-error.js';
-import { type DataDirectory, dataDirectoryOf, findStoppedMember } from './data-directory.js';
-import { type ForcedCluster, forceNewCluster, newClusterId } from './force-new-cluster.js';
+import { type DataDirectory, dataDirectoryOf, findStoppedMember, ownerOfArchive, partsOf } from './data-directory.js';
+import { type ForcedCluster, forceNewCluster, isRemovedAtEnd, newClusterId } from './force-new-cluster.js';
 import { writeKnownMembers } from './known-members.js';
+import { withNewMemberId } from './new-member-id.js';
 import { replaceMember } from './replace-member.js';
 import { ORIGINALS, openSurvivorState, type RecoveryMode, type SurvivorState } from './survivor-state.js';
 
@@ -30,8 +29,8 @@ export interface Survivor extends ForcedCluster {
 }
 
 /**
- * Reports the result that `recoverSurvivor` would have, except the id of the new cluster. The directory is only read.
- * Needs room for a copy in the system's temporary directory. Rejects with ConfigError, or WalError `locked`, `io`.
+ * Reports the result that `recoverSurvivor` would have, except the new ids. The directory is only read.
+ * Needs space for a copy in the system's temporary directory. Rejects with ConfigError, or WalError `locked`, `io`.
  */
 export function inspectSurvivor(dataDir: string): Promise<Survivor> {
   return inspect(dataDir, 'exact');
@@ -43,7 +42,9 @@ export function inspectSalvage(dataDir: string): Promise<Survivor> {
 }
 
 async function inspect(dataDir: string, mode: RecoveryMode): Promise<Survivor> {
-  const { member, wal } = await findStoppedMember(dataDir);
+  const owner = ownerOfArchive(dataDir);
+  const { member, wal } = owner === null ? await findStoppedMember(dataDir) : partsOf(dataDir);
+  if (owner === null) await offerArchives(dataDir);
   const report = await inspectLog(wal);
   if (report.verdict === 'new') throw new ConfigError(`${dataDir} has no log of a member`);
   if (report.identityFault !== null) {
@@ -52,8 +53,7 @@ async function inspect(dataDir: string, mode: RecoveryMode): Promise<Survivor> {
   const scratch = await makeScratchDirectory('understudy-recover');
   try {
     const copy = dataDirectoryOf(scratch.path);
-    const filter = (path: string): boolean => !/[\\/]LOCK$/.test(path);
-    await cp(member, copy.member, { recursive: true, mode: constants.COPYFILE_FICLONE, filter });
+    await copyMember(member, copy.member);
     const { forced, revision, losses } = await withSurvivor(copy, mode, async (log, opened) => {
       const outcome = await forceNewCluster(log, opened.state);
       return { forced: outcome, ...(await replay(log, opened)) };
@@ -61,8 +61,9 @@ async function inspect(dataDir: string, mode: RecoveryMode): Promise<Survivor> {
     const { damage, acknowledged, recovery } = report;
     return {
       ...forced,
+      memberId: report.identity?.memberId ?? forced.memberId,
       revision,
-      ...(losses && { salvage: { ...losses, originals: join(member, ORIGINALS) } }),
+      ...(losses && { salvage: { ...losses, originals: join(dataDirectoryOf(owner ?? dataDir).member, ORIGINALS) } }),
       damage: damage === null ? null : `${damage.what} ${damage.where}: ${damage.detail}`,
       acknowledgedIndex: Math.max(forced.lastIndex, acknowledged?.lastIndex ?? 0, recovery?.highWaterIndex ?? 0),
     };
@@ -85,18 +86,19 @@ export function salvageSurvivor(dataDir: string): Promise<ForcedCluster> {
 }
 
 function recover(dataDir: string, mode: RecoveryMode): Promise<ForcedCluster> {
-  return replaceMember(dataDir, (copy) =>
+  const change = (copy: DataDirectory): Promise<ForcedCluster> =>
     withSurvivor(copy, mode, async (log, opened) => {
       const { state } = opened;
       const forced = await forceNewCluster(log, state);
       const own = state.members.get(forced.memberId);
       const alone = { id: forced.memberId, peerUrls: own?.peerUrls ?? [], voter: true };
       await writeKnownMembers(copy.member, { self: forced.memberId, members: [alone] });
-      if (opened.salvaged !== null) await replay(log, opened);
+      if (opened.salvaged !== null || own === undefined) await replay(log, opened);
       else await state.close().then(() => promisify(log.close).call(log));
       return forced;
-    }),
-  );
+    });
+  const owner = ownerOfArchive(dataDir);
+  return owner === null ? replaceMember(dataDir, change) : restoreArchive(dataDir, owner, change);
 }
 
 /** `work` must close log and state. If it rejects, they are closed here. */
@@ -105,10 +107,12 @@ async function withSurvivor<T>(
   mode: RecoveryMode,
   work: (log: WalLevel, opened: SurvivorState) => Promise<T>,
 ): Promise<T> {
-  const log = await WalLevel.open({ directory: directory.wal }, { recover: true, newClusterId: newClusterId() });
+  let log = await WalLevel.open({ directory: directory.wal }, { recover: true, newClusterId: newClusterId() });
   try {
     const opened = await openSurvivorState(directory, log, mode);
     try {
+      if (await isRemovedAtEnd(log, opened.state))
+        log = await withNewMemberId(log, directory.wal, opened.state.durable);
       return await work(log, opened);
     } catch (error) {
       await opened.state.close();

@@ -3,7 +3,9 @@ import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { ConfChangeTransition, ConfChangeType, EntryType, encodeConfChange } from '@understudy/raft-core';
 import { ReplicatedState, StateDirectory } from '@understudy/state-machine';
+import { WalLevel } from '@understudy/wal-level';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { openDataDirectory } from '../src/data-directory.js';
 import { restoreSnapshot } from '../src/restore-snapshot.js';
@@ -47,6 +49,20 @@ it('becomes a cluster of one', async () => {
   await recoverSurvivor(dataDir);
   expect(await inspectSurvivor(dataDir)).toMatchObject({ removed: [], revision: 2 });
   expect(await readdir(dataDir)).toEqual(['member']);
+});
+
+it('gets a new id if its own removal is in its log, and not yet in its state', async () => {
+  const log = await WalLevel.open({ directory: join(dataDir, 'member', 'wal') }, {});
+  const { memberId, clusterId } = log.identity;
+  const changes = [{ type: ConfChangeType.RemoveNode, nodeId: memberId }];
+  const data = encodeConfChange({ transition: ConfChangeTransition.Auto, changes, context: new Uint8Array() }, 'v1');
+  const entries = [{ index: 2, term: 1, type: EntryType.ConfChange, data }];
+  await promisify(log.append).call(log, { hardState: log.hardState, entries, snapshot: null, mustSync: true });
+  await promisify(log.close).call(log);
+  const forced = await recoverSurvivor(dataDir);
+  expect(forced).toMatchObject({ formerClusterId: clusterId, lastIndex: 2, lastTerm: 1, knownCommitted: 1 });
+  expect(forced.memberId).not.toBe(memberId);
+  expect(await inspectSurvivor(dataDir)).toMatchObject({ memberId: forced.memberId, removed: [], revision: 2 });
 });
 
 it('needs no salvage if its damaged state still has all records', async () => {

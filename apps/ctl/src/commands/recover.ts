@@ -16,7 +16,7 @@ export function addRecoverCommand(program: Command, context: RunContext): void {
   program
     .command('recover')
     .description('after a permanent loss of quorum, make the directory of a survivor a cluster of one')
-    .argument('<data-dir>', 'the --data-dir of a member that does not run')
+    .argument('<data-dir>', 'the --data-dir of a member that does not run, or a folder removed-… in it')
     .option('--yes', 'do not ask')
     .option('--dry-run', 'only list what would be kept and lost')
     .option('--salvage', 'if the state is damaged, keep its intact records and list the lost keys')
@@ -34,8 +34,10 @@ export function addRecoverCommand(program: Command, context: RunContext): void {
       if (flags.yes !== true && !(await confirmed(context.io))) {
         throw new CtlError(ExitCode.error, 'nothing was changed');
       }
-      const { clusterId } = await reached(() => recover(dataDir));
-      line(`done: ${dataDir} is cluster ${hexId(clusterId)} now, of member ${hexId(survivor.memberId)} alone`);
+      const { clusterId, memberId } = await reached(() => recover(dataDir));
+      line(
+        `done: ${parts.ownerOfArchive(dataDir) ?? dataDir} is cluster ${hexId(clusterId)} now, of member ${hexId(memberId)} alone`,
+      );
       line('start it with its flags as they were, then add new members with empty directories');
       line('standbys follow it if they know its address; any other machine needs an empty directory and --join');
     });

@@ -109,7 +109,9 @@ export class PeerMode implements Mode {
     this.services = openServices({ ...deps, opened: member, onRejected: rejections.report, reopen }, config);
     this.joined = this.services.joined;
     this.#isolation = this.#watchIsolation();
-    this.#addresses = config.bootstrap ? this.#watchAddresses() : null;
+    // A member that was recovered after its removal has no peer URLs yet.
+    const lacksUrls = member.state.members.get(member.id)?.peerUrls.length === 0;
+    this.#addresses = config.bootstrap || lacksUrls ? this.#watchAddresses() : null;
     member.node.on('fatal', (error) => void this.#fail(error));
     member.state.on('failure', (error) => void this.#fail(error));
     rejections.on('rejection', (why) => this.rejected(why));
@@ -195,7 +197,7 @@ export class PeerMode implements Mode {
       else this.#setAside(this.#bareReport, 'the cluster knows this member with another data directory');
     } else if (!this.#isPublished) {
       const { dataDir } = this.#config;
-      const text = `another process that lives runs on a copy of the data directory ${dataDir}, under the same member id; this one stops. Give it an empty directory and add it as a new member`;
+      const text = `another process runs on a copy of the data directory ${dataDir}, under the same member id; this one stops. Give it an empty directory and add it as a new member`;
       void this.#fail(new MemberRejectedError(text));
     }
   }
@@ -213,7 +215,7 @@ export class PeerMode implements Mode {
     this.services.drain();
     this.services.stop();
     if (this.services.isAskedToLeave()) {
-      // Whoever asked may know no other endpoint, and asks again. After that, no client must connect: the process ends.
+      // Whoever asked may know no other endpoint, and asks again. After that, no client must connect: the process exits.
       await setTimeout(this.#config.electionTimeoutMs / 2);
       if (this.#phase !== 'leaving') return;
       this.#deps.clientPort.drain();
@@ -228,7 +230,7 @@ export class PeerMode implements Mode {
     return bareReport(formatId(this.member.clusterId));
   }
 
-  /** The process goes on as a standby. */
+  /** The process continues as a standby. */
   #setAside(cluster: ClusterReport, reason: string): void {
     void this.#stop({ kind: 'removed', cluster, reason }, false);
   }
