@@ -6,7 +6,7 @@ import { type ClusterState, type ClusterStatusResponse, etcdErrorName, LadderSer
 import { withTimeout } from '@understudy/protocol/internal';
 import type { Command } from 'commander';
 import { surveyCluster } from '../cluster-survey.js';
-import { badArgs } from '../exit-code.js';
+import { badArgs, CtlError, ExitCode } from '../exit-code.js';
 import { leaderState } from '../leader-state.js';
 import { PAGE_COLUMNS } from '../output/columns.js';
 import { leaderlessReport } from '../output/status/leaderless.js';
@@ -53,7 +53,7 @@ async function look({ client, flags }: CommandScope): Promise<ClusterStatusRespo
     .catch(() => undefined);
   const led = client.call(methods.clusterStatus, {}, { signal }).catch(async (error: unknown) => {
     const isAbsent = error instanceof ClientError && ['UNAVAILABLE', 'DEADLINE_EXCEEDED'].includes(error.code);
-    return (isAbsent || isOfLearner(error) ? await survey : undefined) ?? Promise.reject(error);
+    return (isAbsent || isOfLearner(error) ? await survey : undefined) ?? Promise.reject(withoutTimeout(error));
   });
   try {
     // If too few voters answer, there is no leader to wait for.
@@ -61,6 +61,12 @@ async function look({ client, flags }: CommandScope): Promise<ClusterStatusRespo
   } finally {
     done.abort();
   }
+}
+
+/** If no connection was accepted, the reason is the status: a standby names the voters that it waits for. */
+function withoutTimeout(error: unknown): unknown {
+  if (!(error instanceof ClientError && error.waitedFor === 'connection' && error.cause instanceof Error)) return error;
+  return new CtlError(ExitCode.error, `no member answers: ${error.cause.message}`, { cause: error });
 }
 
 function isOfLearner(error: unknown): boolean {

@@ -25,6 +25,8 @@ export interface ClusterSource {
   readonly shunnedUrls: readonly string[];
   /** Client URLs of the standbys that the cluster trusts; only members know them. */
   readonly standbyUrls?: readonly string[];
+  /** Whom a standby waits for, if no member answers it. */
+  readonly outage?: string | null;
   /** Called when nothing of this mode serves clients any more. */
   close?(): void;
 }
@@ -82,6 +84,9 @@ export class ForwardingPort extends ClientPort {
       get cluster() {
         return standby.cluster;
       },
+      get outage() {
+        return standby.outage;
+      },
       get shunnedUrls() {
         return [...config.advertiseClientUrls, ...standby.foreignUrls];
       },
@@ -100,6 +105,7 @@ export class ForwardingPort extends ClientPort {
         targets: () => this.targets(),
         standby: () => this.#registration,
         onConnection: (target, connection) => this.#unreachable.track(target, connection),
+        outage: () => this.#source?.outage ?? null,
         onDefect: (err) => this.#logger.error({ err }, 'a call could not be forwarded because of an internal error'),
       },
       config.standbyMode,

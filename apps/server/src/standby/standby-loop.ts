@@ -12,6 +12,7 @@ import { deferred } from '../member/deferred.js';
 import { explainOther, relationTo, reportsToFollow, withInitialDirectories } from '../peers/own-cluster.js';
 import type { Logger } from '../telemetry/logger.js';
 import { VoterWatches } from './leader-watch.js';
+import { describeFailedSearch, describeOutage } from './outage.js';
 import { findOwnRecord } from './own-record.js';
 import { WaitLog } from './wait-log.js';
 
@@ -95,6 +96,7 @@ export class StandbyLoop {
   #term = 0;
   #info: StandbyInfo;
   #foreignUrls: readonly string[] = [];
+  #outage: string | null = null;
   #registered = false;
   #leaving = false;
   /** The last connection to a leader ended without a registration. */
@@ -140,6 +142,11 @@ export class StandbyLoop {
   /** What it waits for, in words; null if it is registered, or does not know yet. */
   get waitsFor(): string | null {
     return this.#waits.reason;
+  }
+
+  /** Whom it waits for, if no member of its cluster answered the last search; else null. */
+  get outage(): string | null {
+    return this.#outage;
   }
 
   /** Milliseconds since the last report of the cluster; null if there was none. */
@@ -267,9 +274,10 @@ export class StandbyLoop {
     // News that came meanwhile is newer than these reports.
     if (this.#round.signal.aborted) return null;
     this.#noteOthers(found);
+    this.#outage = best === null ? describeOutage(known) : null;
     if (best !== null) this.#learn(best);
     else if (found.length === 0 && failures.size > 0)
-      this.#waits.say(`waiting for a cluster: ${[...failures].sort().join('; ')}`);
+      this.#waits.say(describeFailedSearch(this.#outage, [...failures]));
     return best;
   }
 
@@ -298,6 +306,7 @@ export class StandbyLoop {
 
   #learn(latest: ClusterReport): void {
     this.#syncedAtMs = performance.now();
+    this.#outage = null;
     const known = this.#info.cluster;
     const cluster = withInitialDirectories(known, latest);
     this.#info = { ...this.#info, cluster };

@@ -8,7 +8,7 @@ import { FORWARDED_HEADER } from '../http/forwarded.js';
 import { answerText } from '../http/http-answer.js';
 import type { DialTls } from '../tls/tls-certificates.js';
 import { dialDeadline } from './dial-deadline.js';
-import { DIAL_TIMEOUT_MS, type ForwardOptions, markOf } from './member-socket.js';
+import { DIAL_TIMEOUT_MS, type ForwardOptions, markOf, whyNotForwarded } from './member-socket.js';
 import { type DialEnd, dialStaggered } from './staggered-dial.js';
 
 /** Headers of the connection, which are not forwarded (RFC 9110, section 7.6.1). */
@@ -56,7 +56,7 @@ export function forwardRequest(
     passOn(request, response, target, { ...options, tls }, end);
   const dialling = dialStaggered(targets, dial, () => {
     request.resume();
-    answerText(response, 503, 'no member of the cluster accepts a connection');
+    answerText(response, 503, whyNotForwarded(options));
   });
   response.on('close', dialling.destroy);
 }

@@ -22,7 +22,7 @@ import type { HeaderMap } from '../http2/request-headers.js';
 import type { DialTls } from '../tls/tls-certificates.js';
 import { closeWhenIdle, dialFirst, type MemberSession } from './dial-member.js';
 import { ForwardedStream } from './forwarded-stream.js';
-import { type ForwardOptions, markOf } from './member-socket.js';
+import { type ForwardOptions, markOf, whyNotForwarded } from './member-socket.js';
 
 export interface Http2ForwardingDeps extends ForwardOptions {
   readonly guard: HostGuard;
@@ -118,7 +118,7 @@ class ForwardedClient implements Http2Host {
     const known = this.#upstream;
     const { member, dialled } = known !== null && this.#isCurrent(known, first) ? known : this.#dial(first, targets);
     const begin = (to: MemberSession | null): void => {
-      if (to === null) forwarded.fail('no member of the cluster accepts a connection');
+      if (to === null) forwarded.fail(whyNotForwarded(this.#deps));
       else forwarded.begin(to);
     };
     if (member === undefined) void dialled.then(begin);

@@ -8,7 +8,7 @@ import type { Duplex } from 'node:stream';
 import { closeWith, rawHttpResponse } from '../http/closing-response.js';
 import type { DialTls } from '../tls/tls-certificates.js';
 import { forwardedHeaders } from './forward-http.js';
-import { dialSocket, type ForwardOptions } from './member-socket.js';
+import { dialSocket, type ForwardOptions, whyNotForwarded } from './member-socket.js';
 import { type DialEnd, dialStaggered } from './staggered-dial.js';
 
 /** Takes the first of the targets that answers the handshake; no call has been sent before. */
@@ -38,7 +38,7 @@ export function forwardUpgrade(
   };
   socket.on('error', () => socket.destroy());
   const dialling = dialStaggered(targets, dial, () =>
-    closeWith(socket, rawHttpResponse('503 Service Unavailable', 'no member of the cluster accepts a connection')),
+    closeWith(socket, rawHttpResponse('503 Service Unavailable', whyNotForwarded(options))),
   );
   socket.once('close', dialling.destroy);
   return pipe;

@@ -6,10 +6,14 @@ import { dialDeadline } from './dial-deadline.js';
 
 /** A member that has not answered a dial by then counts as gone. */
 export const DIAL_TIMEOUT_MS = 2000;
+/** The timeout during an outage, so that a client gets the reason before its own dial times out. */
+const OUTAGE_DIAL_TIMEOUT_MS = 750;
 
 export interface ForwardOptions {
   /** The registration of the standby, which the member gets with each call: see `Call.forwardedBy`. */
   readonly standby?: () => string;
+  /** The reason, if no member is expected to answer. Clients get it when the attempt to forward fails. */
+  readonly outage?: () => string | null;
   /** Node's by default. */
   readonly lookup?: LookupFunction | undefined;
   /** Opens the connections to members with http URLs, in place of `net.connect`. */
@@ -19,6 +23,11 @@ export interface ForwardOptions {
     target: URL,
     connection: { destroy(): unknown; once(event: 'close', listener: () => void): unknown },
   ) => void;
+}
+
+/** What a client is told if no member answers. */
+export function whyNotForwarded({ outage }: ForwardOptions): string {
+  return outage?.() ?? 'no member of the cluster accepts a connection';
 }
 
 /** The value of `FORWARDED_HEADER`. */
@@ -33,11 +42,12 @@ export function markOf({ standby }: ForwardOptions): string {
 export function dialSocket(
   target: URL,
   tls: (Partial<DialTls> & { readonly ALPNProtocols?: string[] }) | undefined,
-  { lookup, connect, onConnection }: ForwardOptions,
+  { lookup, connect, onConnection, outage }: ForwardOptions,
 ): { readonly socket: Socket; answered(): void } {
   const secure = target.protocol === 'https:';
   const host = target.hostname.replace(/^\[|\]$/g, '');
-  const deadline = dialDeadline(DIAL_TIMEOUT_MS, () => socket.destroy(), lookup);
+  const timeoutMs = outage?.() ? OUTAGE_DIAL_TIMEOUT_MS : DIAL_TIMEOUT_MS;
+  const deadline = dialDeadline(timeoutMs, () => socket.destroy(), lookup);
   const address = { host, port: Number(target.port || (secure ? 443 : 80)), lookup: deadline.lookup };
   const socket = secure
     ? connectTls({ ...tls, ...address, ...(isIP(host) === 0 ? { servername: host } : {}) })
