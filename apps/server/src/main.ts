@@ -1,17 +1,18 @@
 /**
  * The program: parses the flags and runs a server until it is stopped. Exit codes: 0 after a clean stop, and for a
- * member that was removed; 1 after any error. An unusable configuration is reported in one line on stderr.
+ * member that was removed; 1 after any error, and for a voter that could not hand over.
+ * An unusable configuration is reported in one line on stderr.
  */
-import { ConfigError, DiskFullError } from '@understudy/data-dir';
+import { ConfigError } from '@understudy/data-dir';
 import { addressWarnings } from './config/address-warnings.js';
 import { type ParsedCommandLine, parseCommandLine } from './config/command-line.js';
 import { type Config, resolveFlags } from './config/config.js';
 import { discoverOwnHost } from './config/discovered-hosts.js';
 import { namingVariables, TRACE_VARIABLE } from './config/environment.js';
 import { refuseForgottenData } from './config/forgotten-directory.js';
-import { MemberRejectedError } from './modes/peer-mode.js';
 import { notifyReady } from './process/notify-ready.js';
 import type { StopListener } from './process/stop-signals.js';
+import { reportEnd } from './report-end.js';
 import { RemovedError } from './running-server.js';
 import { startServer } from './start-server.js';
 import { createLogger } from './telemetry/logger.js';
@@ -76,15 +77,7 @@ async function serve({ onStopSignal, onStarted }: Launcher): Promise<number> {
     logger.info('ready to serve client requests');
     notifyReady(logger, process.env);
   });
-  const end = await server.ended;
-  const explained =
-    end.kind === 'failed' &&
-    [ConfigError, DiskFullError, MemberRejectedError].some((kind) => end.error instanceof kind);
-  if (explained) logger.fatal((end.error as Error).message);
-  else if (end.kind === 'failed') {
-    logger.fatal({ err: end.error }, 'the server stops: the outcome of its work is unknown');
-  } else logger.info(end.reason);
-  return end.kind === 'failed' ? 1 : 0;
+  return reportEnd(await server.ended, config.dataDir, logger);
 }
 
 /** Resolves with the exit code. */

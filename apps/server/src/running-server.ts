@@ -8,6 +8,11 @@ export type ServerEnd =
       readonly reason: string;
       /** True if the server stopped because its member was asked to leave the cluster, and has left. */
       readonly hasLeft?: boolean;
+      /**
+       * Set if the member had to leave at its stop and could not, and the other voters are no quorum without it. Its data
+       * directory must be kept. The text says why it could not leave.
+       */
+      readonly handOverFailure?: string;
     }
   /** The outcome of a write or an apply is unknown: the next start continues from what is on disk. */
   | { readonly kind: 'failed'; readonly error: unknown };

@@ -76,7 +76,10 @@ function publicFace(server: Server, shutdown: Shutdown): ListeningServer {
     peerUrls: server.config.listenPeerUrls,
     metricsUrls: server.config.listenMetricsUrls,
     joined: server.joined,
-    ended: server.ended,
+    ended: server.ended.then((end) => {
+      const { handOverFailure } = shutdown;
+      return end.kind === 'stopped' && handOverFailure !== undefined ? { ...end, handOverFailure } : end;
+    }),
     whyNotReady: async () => (shutdown.isLeaving ? 'leaving' : server.whyNotReady()),
     leave: (options) => shutdown.leave(options?.timeoutMs),
     stop: () => shutdown.stop(),

@@ -2,7 +2,6 @@
  * The process while `decide` says to wait: it probes the other machines until there is another decision. It has no log
  * and is not ready. Its peer port answers 404, and says that it never had a cluster.
  */
-
 import assert from 'node:assert';
 import { setTimeout } from 'node:timers/promises';
 import { lockStandby, newStandbyInfo, readStandbyInfo, writeStandbyInfo } from '@understudy/data-dir';
@@ -39,7 +38,7 @@ export async function openBootstrapMode(deps: BootstrapModeDeps, config: Config)
   const { disk } = deps.environment;
   const unlock = await lockStandby(config.dataDir, disk);
   try {
-    // Durable before anybody hears of it: after a crash, this machine must find the member that was made for it.
+    // The registration is durable before it is announced: after a crash, this machine must find the member that was made for it.
     const info = (await readStandbyInfo(config.dataDir, disk)) ?? newStandbyInfo(null);
     await writeStandbyInfo(config.dataDir, info, disk);
     return new BootstrapMode(deps, config, info.registration, unlock);
@@ -70,7 +69,7 @@ export class BootstrapMode {
     deps.logger.info({ machines: otherUrls(config) }, 'asking the other machines whether there is a cluster');
     this.ended = this.#run()
       .catch((error: unknown): ModeEnd => ({ kind: 'failed', error }))
-      // A lock that cannot be released ends with the process.
+      // If this fails, the lock is released when the process exits.
       .finally(() => unlock().catch(() => undefined));
   }
 

@@ -1,5 +1,5 @@
 /**
- * The mode of a process: a peer, which keeps the log, or a standby, which sends clients on to the cluster. The process
+ * The mode of a process: a peer, which keeps the log, or a standby, which forwards clients to the cluster. The process
  * changes between them without a restart; its ports stay bound.
  */
 import type { ClusterReport } from '@understudy/state-machine';
@@ -10,14 +10,14 @@ export type ModeEnd =
   | { readonly kind: 'stopped' }
   /** The outcome of a write or an apply is unknown: the next start continues from what is on disk. */
   | { readonly kind: 'failed'; readonly error: unknown }
-  /** Of a peer: it was removed from the cluster. `cluster` is what it knew last; null if it knew nothing. */
+  /** The peer was removed from the cluster. `cluster` is what it knew last; null if it knew nothing. */
   | {
       readonly kind: 'removed';
       readonly cluster: ClusterReport | null;
       /** Set if it was not removed, but its data directory has no place in the cluster. */
       readonly reason?: string;
     }
-  /** Of a peer: its data directory is an older copy of itself. It must be opened again as such. */
+  /** The peer's data directory is an older copy of itself. It must be opened again as such. */
   | { readonly kind: 'rolled-back'; readonly forgotten: string }
   /** The peer's state on disk was marked as damaged, or replaced. The member must be opened again. */
   | { readonly kind: 'damaged' }

@@ -42,7 +42,7 @@ export interface OpenServices extends MemberProbes {
   readonly backend: ClientBackend;
   /** Asks the leader to let a member leave. */
   readonly leave: LeaveCall;
-  /** This member is asked to leave, or was when it was removed: its process ends then. */
+  /** This member is asked to leave, or was when it was removed: its process exits then. */
   readonly isAskedToLeave: () => boolean;
   /** See `PublishLoop`. */
   readonly joined: Promise<void>;

@@ -1,15 +1,17 @@
 /**
- * How this process leaves its cluster: it asks the leader again and again until its member is removed, or the time is
- * up. It votes and serves meanwhile. Also decides whether a stop begins with that.
+ * How this process leaves its cluster: it polls the leader until its member is removed, or the timeout expires. It votes
+ * and serves meanwhile. This also decides whether a shutdown begins with leaving.
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { formatDuration } from '@understudy/membership';
+import { formatDuration, quorumSize } from '@understudy/membership';
 import { etcdErrorName, RpcError, StatusCode } from '@understudy/protocol';
 import { withTimeout } from '@understudy/protocol/internal';
 import { hasLeft } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
 import { MAX_LEAVE_TIMEOUT_MS } from '../ladder/api/departure-service.js';
+import { RefusedChange } from '../ladder/member-commands.js';
 import { type ReplicaSet, replicasOf } from '../ladder/replica-set.js';
+import { unconnectedVoters } from '../member/health/peer-faults.js';
 import type { Logger } from '../telemetry/logger.js';
 import type { PeerMode } from './peer-mode.js';
 import type { StandbyMode } from './standby-mode.js';
@@ -28,7 +30,7 @@ export interface OwnDepartureDeps {
 const ASK_EVERY_MS = 200;
 const ANSWER_TIMEOUT_MS = 2000;
 const LOG_EVERY_MS = 2000;
-/** For the only voter of several replicas, which merely restarts. DNS may give a former address of the other for 30 s. */
+/** The timeout when the only voter of several replicas restarts. DNS may return a stale address for 30 s. */
 const RESTART_TIMEOUT_MS = 45_000;
 
 export class OwnDeparture {
@@ -43,7 +45,7 @@ export class OwnDeparture {
     return this.#running !== null;
   }
 
-  /** Calls that overlap share one attempt. Rejects only if `timeoutMs` is no such time. */
+  /** Calls that overlap share one attempt. Rejects only if `timeoutMs` is out of range. */
   async leave(timeoutMs: number = this.#timeoutMs): Promise<LeaveResult> {
     if (!(typeof timeoutMs === 'number' && timeoutMs >= 1 && timeoutMs <= MAX_LEAVE_TIMEOUT_MS)) {
       throw new RangeError(`timeoutMs must be from 1 to ${MAX_LEAVE_TIMEOUT_MS}, not ${String(timeoutMs)}`);
@@ -54,10 +56,22 @@ export class OwnDeparture {
     return this.#running;
   }
 
-  /** Leaves if the stop calls for that. Never rejects. */
-  async beforeStop(): Promise<void> {
+  /** Leaves if the stop calls for that. Resolves with the reason if it had to, could not, and is needed. Never rejects. */
+  async beforeStop(): Promise<string | undefined> {
     const timeoutMs = await this.#timeToLeave();
-    if (timeoutMs !== null) await this.leave(timeoutMs);
+    if (timeoutMs === null) return undefined;
+    const result = await this.leave(timeoutMs);
+    const isExpectedBack = !this.#deps.config().leaveOnStop && !this.#isScaledAway;
+    return result.left || isExpectedBack || !this.#isNeededForQuorum ? undefined : result.reason;
+  }
+
+  /** Voters that have stopped without leaving are still in the configuration, so only connected ones count. */
+  get #isNeededForQuorum(): boolean {
+    const mode = this.#deps.mode();
+    if (typeof mode === 'string' || mode.kind !== 'peer') return false;
+    const { voters } = mode.member.state.confState;
+    const others = voters.length - 1 - unconnectedVoters(mode.member).length;
+    return voters.includes(mode.memberId) && others < quorumSize(voters.length);
   }
 
   get #timeoutMs(): number {
@@ -70,7 +84,7 @@ export class OwnDeparture {
     return (set?.ordinalOf({ name, peerUrls }) ?? -1) >= (replicasOf(set)?.count ?? Number.POSITIVE_INFINITY);
   }
 
-  /** The leader moves the vote of a replica that is scaled away unasked, and a silent learner may be a replica whose name is outdated. */
+  /** The leader moves the vote of a replica that is scaled away by itself, and an unreachable learner may be a replica whose name is outdated. */
   #mayLeaveLater(mode: PeerMode | 'changing'): boolean {
     const hasLearner = mode !== 'changing' && mode.member.state.confState.learners.length > 0;
     return this.#isScaledAway || (hasLearner && this.#deps.replicaSet() !== undefined);
@@ -128,7 +142,7 @@ export class OwnDeparture {
   }
 }
 
-/** So that the cluster does not miss it. False if it was activated meanwhile, and has to leave as a member. */
+/** Unregisters a standby. Returns false if it was activated meanwhile, and has to leave as a member. */
 async function unregister({ loop, ended }: StandbyMode, leftMs: number): Promise<boolean> {
   if (!loop.registered) return true;
   loop.leave();
@@ -138,11 +152,11 @@ async function unregister({ loop, ended }: StandbyMode, leftMs: number): Promise
 
 interface Answer {
   readonly text: string;
-  /** Asking again would not help. */
+  /** A retry would not help. */
   readonly isFinal: boolean;
 }
 
-/** Null if there is no news. Never rejects. */
+/** Resolves with null if there is nothing to report. Never rejects. */
 async function ask({ services, memberId, member }: PeerMode, leftMs: number): Promise<Answer | null> {
   // Its mode ends when another member confirms the removal.
   if (hasLeft(memberId, member.state)) return null;
@@ -153,11 +167,11 @@ async function ask({ services, memberId, member }: PeerMode, leftMs: number): Pr
     return answer === undefined || answer.left ? null : { text: answer.waitsFor, isFinal: false };
   } catch (error) {
     if (!(error instanceof RpcError)) return { text: String(error), isFinal: false };
-    return { text: error.text.replace(/^\w+: /, ''), isFinal: isRefusal(error) };
+    return { text: error.cause instanceof RefusedChange ? error.cause.message : error.text, isFinal: isRefusal(error) };
   }
 }
 
-/** It is the last machine, or the cluster is too old. */
+/** The member is the last machine, or the cluster version is too low. */
 function isRefusal({ text, code }: RpcError): boolean {
   const name = etcdErrorName(text);
   return code === StatusCode.FAILED_PRECONDITION && (name === undefined || name === 'notCapable');

@@ -33,7 +33,7 @@ export class RolloutGate {
     this.#deps = deps;
   }
 
-  /** Why a rollout must wait; null if it may go on. Never rejects. */
+  /** Why a rollout must wait; null if it may continue. Never rejects. */
   async whyClosed(): Promise<string | null> {
     if (this.#isOpen) return null;
     // Until this process serves, the leader may still count the one before it.

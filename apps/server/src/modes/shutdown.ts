@@ -18,6 +18,7 @@ interface Stoppable {
 export class Shutdown {
   readonly #server: Stoppable;
   readonly #departure: OwnDeparture;
+  #handOverFailure: string | undefined;
 
   constructor(server: Stoppable, logger: Logger) {
     this.#server = server;
@@ -27,6 +28,11 @@ export class Shutdown {
       replicaSet: () => server.replicaSet,
       mode: () => server.membership,
     });
+  }
+
+  /** See `ServerEnd`. It is set before the server stops. */
+  get handOverFailure(): string | undefined {
+    return this.#handOverFailure;
   }
 
   get isLeaving(): boolean {
@@ -44,7 +50,7 @@ export class Shutdown {
     const server = this.#server;
     const { stopDelayMs } = server.config;
     if (stopDelayMs > 0) await Promise.race([server.ended, setTimeout(stopDelayMs, undefined, { ref: false })]);
-    if (server.isOrchestrated && !server.isStopping) await this.#departure.beforeStop();
+    if (server.isOrchestrated && !server.isStopping) this.#handOverFailure = await this.#departure.beforeStop();
     await server.stop();
   }
 }

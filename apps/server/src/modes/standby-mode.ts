@@ -1,5 +1,5 @@
 /**
- * The process as a standby: it sends clients on to the cluster, has no log, and answers 404 on its peer port. The mode
+ * The process as a standby: it forwards clients to the cluster, has no log, and answers 404 on its peer port. The mode
  * ends when a committed configuration contains this machine as a member.
  */
 import { formerMemberIds, lockStandby, newStandbyInfo, readStandbyInfo, writeStandbyInfo } from '@understudy/data-dir';
@@ -109,7 +109,7 @@ export class StandbyMode implements Mode {
     } finally {
       this.#deps.clientPort.release();
       this.#deps.peerPort.release();
-      // A lock that cannot be released ends with the process.
+      // If this fails, the lock is released when the process exits.
       await this.#unlock().catch(() => undefined);
     }
   }

@@ -107,7 +107,8 @@ describe('a member that leaves', { timeout: 240_000 }, () => {
   it('does not wait for its time if all machines stop', async () => {
     const all = running();
     const beganMs = performance.now();
-    await Promise.all(all.map(({ process }) => process.end('SIGTERM')));
+    const exits = await Promise.all(all.map(({ process }) => process.end('SIGTERM')));
+    expect(exits.filter(({ code }) => code !== 0)).toMatchObject([{ code: 1 }]);
     expect(performance.now() - beganMs).toBeLessThan(100_000);
     const outputs = all.map(({ process }) => process.output);
     expect(outputs.filter((output) => /has not left the cluster: .* is the only voter/.test(output))).toHaveLength(1);

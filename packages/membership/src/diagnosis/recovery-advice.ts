@@ -35,8 +35,8 @@ export function recoveryAdvice(members: readonly RecoveryCandidate[]): string[] 
   const which =
     missing === down.length ? namesOf(down) : missing === 1 ? namesOf(down, 'or') : `${missing} of ${namesOf(down)}`;
   return [
-    `Start ${which} again with the same data directory, or fix the network. That loses nothing.`,
-    `Only if they are gone for good, and not just unreachable: stop all members, and ${survivorAdvice(members)} Or restore a backup.`,
+    `Start ${which} again with the same data directory, or fix the network. That loses nothing, but does not help after a restore from an old disk snapshot.`,
+    `Only if they are gone for good or have lost data, and are not just unreachable: stop all members, and ${survivorAdvice(members)} Or restore a backup.`,
   ];
 }
 

@@ -21,7 +21,7 @@ export async function forceByFlag({ dataDir }: Config, logger: Logger): Promise<
   if (report.verdict === 'new') {
     throw ConfigError.forFlag(
       'force-new-cluster',
-      `${dataDir} has no log of a member; leave the flag out to begin anew`,
+      `${dataDir} has no log of a member; remove the flag to start without data`,
     );
   }
   if (report.identity !== null && report.identity.formerClusterId !== 0) {

@@ -25,7 +25,7 @@ import { findRollbackInReports } from '../../peers/rollback-check.js';
 import type { DiskTimings } from '../../telemetry/disk-timings.js';
 import type { Logger } from '../../telemetry/logger.js';
 
-/** The end of the log that is kept in memory for followers that lag: some 5,000 small entries. */
+/** The end of the log that is kept in memory for followers that lag: about 5,000 small entries. */
 const LOG_TAIL_BYTES = 2 * 1024 * 1024;
 
 /** The reason for a start within a running process; both are null at the start of the process. */
@@ -57,7 +57,7 @@ interface LogPlace {
   readonly memberDirectory: string;
 }
 
-/** Carries out the bootstrap decision. No log is opened for a machine that stands by or waits. */
+/** Executes the bootstrap decision. No log is opened for a machine that stands by or waits. */
 export async function openMemberLog(
   directory: DataDirectory,
   timings: DiskTimings,
@@ -118,7 +118,7 @@ async function reopenLog(
     };
     const plan = await verifyRestart(askOwnCluster, config, log.identity, last?.members);
     const unlisted = isUnlisted(log.identity, reports);
-    // One that was removed meanwhile may start, to have that confirmed and to stand by.
+    // A member that was removed meanwhile may start, to have that confirmed and to stand by.
     if (!unlisted) await refuseMarked(config.dataDir, log.identity, disk);
     const forgotten = rolledBack ?? findRollbackInReports(log.identity, reports);
     if (forgotten !== null) await markVoteLost(log, logger, forgotten);

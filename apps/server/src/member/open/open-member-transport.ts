@@ -35,7 +35,7 @@ export interface TransportSource {
   readonly peerTimings: PeerTimings;
   /** Called for handshakes only, as is `configIndex`. There are none until the transport has been given peers. */
   readonly node: () => Pick<RaftNode, 'isLeader' | 'leader' | 'status'>;
-  /** The index of the configuration in force. */
+  /** The index of the current configuration. */
   readonly configIndex: () => number;
 }
 

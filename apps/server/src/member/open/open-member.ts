@@ -74,7 +74,7 @@ export interface OpenMember {
   readonly peerTimings: PeerTimings;
   readonly ballast: Ballast;
   readonly knownFile: KnownMembersFile;
-  /** For further files of the member. */
+  /** The location of other files of the member. */
   readonly files: { readonly disk: Disk; readonly folder: string };
   readonly states: StateDirectory;
   /** Why this start could not use the state on disk; null if it could. */
@@ -93,7 +93,7 @@ export interface OpenMember {
 
 type PeerCallHandler = (body: Uint8Array) => Promise<Uint8Array>;
 
-/** A smaller state is read in some 50 ms. */
+/** A smaller state is read in about 50 ms. */
 const INDEXED_RECORDS = 10_000;
 
 /** The most that reads make the cache of values grow to, and the same as a share of the limit for the state. */

@@ -1,4 +1,4 @@
-/** The rejections that a member has heard of. Its parts report them from their start, which is before its mode listens. */
+/** The rejections that a member has received. Its parts report them from their start, which is before its mode listens. */
 import { EventEmitter } from 'node:events';
 import type { MemberRejection } from '../../peers/rejection.js';
 
