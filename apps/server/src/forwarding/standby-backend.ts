@@ -76,7 +76,7 @@ export class StandbyBackend implements ClientBackend {
     if (target === undefined || isForwarded) {
       request.resume();
       response.setHeader('retry-after', RETRY_AFTER_SECONDS);
-      answerText(response, 503, isForwarded ? ALREADY_FORWARDED : NO_MEMBER);
+      answerText(response, 503, isForwarded ? this.#whyNotAgain : NO_MEMBER);
     } else if (this.#mode === 'forward') {
       forwardRequest(request, response, targets.map(toUrl), this.#deps.tls, this.#deps);
     } else {
@@ -94,7 +94,7 @@ export class StandbyBackend implements ClientBackend {
     if (!verdict.ok) {
       closeWith(socket, rawHttpResponse('403 Forbidden', verdict.text));
     } else if (target === undefined || isForwarded || this.#isFull) {
-      const text = isForwarded ? ALREADY_FORWARDED : target === undefined ? NO_MEMBER : TOO_MANY;
+      const text = isForwarded ? this.#whyNotAgain : target === undefined ? NO_MEMBER : TOO_MANY;
       closeWith(
         socket,
         rawHttpResponse('503 Service Unavailable', text, { 'Retry-After': String(RETRY_AFTER_SECONDS) }),
@@ -124,6 +124,11 @@ export class StandbyBackend implements ClientBackend {
   close(): void {
     for (const pipe of this.#forwarded) pipe.close();
     this.#http2.close();
+  }
+
+  /** The standby that forwarded the request may still take this machine for a voter. */
+  get #whyNotAgain(): string {
+    return this.#deps.outage?.() ?? ALREADY_FORWARDED;
   }
 
   get #isFull(): boolean {
