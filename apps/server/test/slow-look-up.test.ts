@@ -34,7 +34,7 @@ it('a member is asked for its cluster, and is forwarded HTTP/1.1, HTTP/2 and Web
     lookup,
     onDefect: () => expect.unreachable(),
   };
-  standby.open(new StandbyBackend(deps, 'forward'), lone.services.probes);
+  standby.open(new StandbyBackend({ ...deps, redirectTarget: async () => null }, 'forward'), lone.services.probes);
   const session = connectHttp2(url);
   const socket = new WebSocket(url, SUBPROTOCOL);
   onTestFinished(async () => {

@@ -40,7 +40,11 @@ async function standby(mode: 'auto' | 'redirect' | 'forward', targets: readonly 
   const onDefect = (error: unknown): void => {
     throw error;
   };
-  doors.open(new StandbyBackend({ guard, targets: () => targets, tls: undefined, onDefect }, mode), PROBES);
+  const redirectTarget = async () => targets[0] ?? null;
+  doors.open(
+    new StandbyBackend({ guard, redirectTarget, targets: () => targets, tls: undefined, onDefect }, mode),
+    PROBES,
+  );
   ends.push(() => doors.close());
   return url;
 }

@@ -34,6 +34,8 @@ export { forwardRequest } from './proxy/forward-http.js';
 export { Http2Forwarding } from './proxy/forward-http2.js';
 export { forwardUpgrade } from './proxy/forward-socket.js';
 export type { ForwardOptions } from './proxy/member-socket.js';
+export { RedirectTargets } from './proxy/redirect-targets.js';
+export { connectVerified } from './proxy/verified-dial.js';
 export type { TlsFiles } from './tls/load-tls-files.js';
 export { PortError } from './tls/port-error.js';
 export { type DialTls, TlsCertificates } from './tls/tls-certificates.js';

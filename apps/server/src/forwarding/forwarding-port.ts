@@ -3,17 +3,25 @@
  * notice no change: between two modes it goes on, and a connection that was accepted for forwarding stays forwarded
  * until it ends.
  */
-import { answerProbe, type ClientBackend, ClientPort, type HttpRoutes, type ProbeSource } from '@understudy/rpc-server';
+import {
+  answerProbe,
+  type ClientBackend,
+  ClientPort,
+  type HttpRoutes,
+  type ProbeSource,
+  RedirectTargets,
+} from '@understudy/rpc-server';
 import type { ClusterReport } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
 import { hostGuard } from '../config/host-names.js';
 import type { Network } from '../environment.js';
-import { type Dial, dialTlsOf } from '../net/dial.js';
+import { type Dial, dialTlsOf, verifiedBy } from '../net/dial.js';
 import type { StandbyLoop } from '../standby/standby-loop.js';
 import type { Logger } from '../telemetry/logger.js';
 import { VERSION_REPORT } from '../version.js';
 import { clientTargets } from './client-target.js';
 import { StandbyBackend } from './standby-backend.js';
+import { TargetVerifier } from './target-verifier.js';
 import { UnreachableMembers } from './unreachable-members.js';
 
 /** A standby or a member, as far as forwarding needs it. */
@@ -42,22 +50,25 @@ const BETWEEN_MODES: ProbeSource = {
 };
 
 export class ForwardingPort extends ClientPort {
+  /** Decides whether the machine at an address may get calls. */
+  readonly verify: TargetVerifier['verify'];
   readonly #logger: Logger;
   readonly #network: Network;
   readonly #unreachable = new UnreachableMembers();
   #forwarder: StandbyBackend | null = null;
   #source: ClusterSource | null = null;
-  /** The registration that this machine last had as a standby. */
-  #registration = '1';
+  /** The standby that this machine is, or was last. */
+  #standby: Pick<StandbyLoop, 'registration'> | null = null;
   /** The backend of the present member; null if there is none. */
   #member: ClientBackend | null = null;
   /** Functions that close the backends of former members. */
   readonly #lingering = new Set<() => void>();
 
-  constructor(logger: Logger, network: Network, routes?: HttpRoutes) {
+  constructor(logger: Logger, network: Network, peerDial: () => Dial, routes?: HttpRoutes) {
     super(VERSION_REPORT, undefined, routes);
     this.#logger = logger;
     this.#network = network;
+    this.verify = new TargetVerifier({ logger, peerDial, cluster: () => this.cluster }).verify;
   }
 
   /** The options for dialling the client ports of other machines. */
@@ -78,7 +89,7 @@ export class ForwardingPort extends ClientPort {
   ];
 
   standBy(config: Config, standby: StandbyLoop, probes: ProbeSource): void {
-    this.#registration = standby.registration;
+    this.#standby = standby;
     this.follow(config, {
       forwards: true,
       get cluster() {
@@ -97,13 +108,17 @@ export class ForwardingPort extends ClientPort {
   /** From now on, `source` says where clients are forwarded to. */
   follow(config: Config, source: ClusterSource): void {
     this.#source = source;
-    this.#forwarder ??= new StandbyBackend(
+    if (this.#forwarder !== null) return;
+    const redirects = new RedirectTargets(this.dial.tls, verifiedBy(this.verify, this.dial));
+    this.#forwarder = new StandbyBackend(
       {
         guard: hostGuard(config, this.machineUrls),
         ...{ tls: this.dial.tls, lookup: this.#network.lookup, routes: this.routes },
         connect: this.#network.connectAsClient,
         targets: () => this.targets(),
-        standby: () => this.#registration,
+        standby: () => this.#standby?.registration ?? '1',
+        verify: this.verify,
+        redirectTarget: () => redirects.choose(this.targets()),
         onConnection: (target, connection) => this.#unreachable.track(target, connection),
         outage: () => this.#source?.outage ?? null,
         onDefect: (err) => this.#logger.error({ err }, 'a call could not be forwarded because of an internal error'),

@@ -20,6 +20,7 @@ import { type CallForwarder, isMadeByAutomation } from '../dispatch/learner-role
 import { withinDeadline } from '../dispatch/within-deadline.js';
 import type { Member } from '../member/member.js';
 import type { OpenMember } from '../member/open/open-member.js';
+import { relationTo } from '../peers/own-cluster.js';
 import type { PeerPort } from '../peers/peer-port.js';
 import { searchCluster } from '../standby/cluster-search.js';
 import type { Find } from '../standby/standby-loop.js';
@@ -27,7 +28,7 @@ import type { ClusterSource, ForwardingPort } from './forwarding-port.js';
 import { LIVENESS_TIMEOUT_MS } from './unreachable-members.js';
 import { VoterConnection } from './voter-connection.js';
 
-export interface LearnerForwardingDeps extends Pick<OpenMember, 'files'> {
+export interface LearnerForwardingDeps extends Pick<OpenMember, 'files' | 'founding'> {
   readonly clientPort: ForwardingPort;
   readonly peerPort: Pick<PeerPort, 'dial'>;
 }
@@ -44,6 +45,7 @@ const OF_THIS_MEMBER: ReadonlySet<string> = new Set([hash.path, hashKV.path, mov
 export class LearnerForwarding implements CallForwarder, ClusterSource {
   readonly #member: Member;
   readonly #port: ForwardingPort;
+  readonly #bootstrap: OpenMember['founding'];
   readonly #search: Find;
   readonly #connections = new Set<VoterConnection>();
   /** When each client URL last failed, on the clock of `performance.now()`. */
@@ -57,6 +59,7 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
     const { node, state, config } = member;
     this.#member = member;
     this.#port = deps.clientPort;
+    this.#bootstrap = deps.founding;
     this.#search = searchCluster(deps.peerPort.dial);
     this.#reported = this.#port.cluster;
     this.#port.follow(config, this);
@@ -72,6 +75,11 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
   }
 
   get cluster(): ClusterReport | null {
+    const report = this.#newestReport;
+    return report && { ...report, founders: this.#bootstrap.founders };
+  }
+
+  get #newestReport(): ClusterReport | null {
     const { clusterId, state, node, id } = this.#member;
     const reported = this.#reported;
     const isKnown = this.#record !== undefined || hasLeft(id, state);
@@ -172,7 +180,7 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
 
   #connectionTo(url: string): VoterConnection {
     for (const open of this.#connections) if (open.url === url && open.hasCapacity) return open;
-    const connection = new VoterConnection(url, this.#port.dial, this.#member.clusterId);
+    const connection = new VoterConnection(url, this.#port.dial, this.#port.verify);
     this.#connections.add(connection);
     void connection.closed.then(() => this.#connections.delete(connection));
     return connection;
@@ -208,9 +216,10 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
   }
 
   async #ask(members: readonly { readonly peerUrls: readonly string[] }[]): Promise<void> {
+    const own = { clusterId: formatId(this.#member.clusterId), founders: this.#bootstrap.founders };
     for (const report of await this.#search(members.flatMap(({ peerUrls }) => peerUrls))) {
       const isNewer = report.appliedIndex >= (this.#reported?.appliedIndex ?? 0);
-      if (isNewer && report.clusterId === formatId(this.#member.clusterId)) this.#reported = report;
+      if (isNewer && relationTo(own, report) === 'same') this.#reported = report;
     }
   }
 }

@@ -1,7 +1,7 @@
 /**
  * The client port of a standby. HTTP requests are redirected to the leader with 307, with path and query. That includes
  * /health: the standby's own health is on --listen-metrics-urls. gRPC and WebSocket are forwarded. --standby-mode can
- * change that to forward everything, or nothing. If no member is known, the answer is 503 with Retry-After.
+ * change that to forward everything, or nothing. If no member is verified, the answer is 503 with Retry-After.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
@@ -27,6 +27,8 @@ export interface StandbyBackendDeps extends ForwardOptions {
   readonly tls: DialTls | undefined;
   /** Client URLs of members, in the order in which to try them. */
   readonly targets: () => readonly string[];
+  /** The member to which a client may be redirected now; null if there is none. Never rejects. */
+  readonly redirectTarget: () => Promise<string | null>;
   /** An internal error, not caused by a client. */
   readonly onDefect: (error: unknown) => void;
   /** The routes of the port, for requests over HTTP/2. */
@@ -75,14 +77,12 @@ export class StandbyBackend implements ClientBackend {
     const isForwarded = wasForwarded(request.headers);
     if (target === undefined || isForwarded) {
       request.resume();
-      response.setHeader('retry-after', RETRY_AFTER_SECONDS);
-      answerText(response, 503, isForwarded ? this.#whyNotAgain : NO_MEMBER);
+      answerUnavailable(response, isForwarded ? this.#whyNotAgain : NO_MEMBER);
     } else if (this.#mode === 'forward') {
       forwardRequest(request, response, targets.map(toUrl), this.#deps.tls, this.#deps);
     } else {
       request.resume();
-      response.setHeader('location', locationOf(request, target));
-      answerText(response, 307, `this machine is a standby; the cluster is at ${target}`);
+      this.#redirect(request, response).catch(this.#deps.onDefect);
     }
   }
 
@@ -95,17 +95,9 @@ export class StandbyBackend implements ClientBackend {
       closeWith(socket, rawHttpResponse('403 Forbidden', verdict.text));
     } else if (target === undefined || isForwarded || this.#isFull) {
       const text = isForwarded ? this.#whyNotAgain : target === undefined ? NO_MEMBER : TOO_MANY;
-      closeWith(
-        socket,
-        rawHttpResponse('503 Service Unavailable', text, { 'Retry-After': String(RETRY_AFTER_SECONDS) }),
-      );
+      closeWith(socket, unavailable(text));
     } else if (this.#mode === 'redirect') {
-      closeWith(
-        socket,
-        rawHttpResponse('307 Temporary Redirect', 'this machine is a standby', {
-          Location: locationOf(request, target),
-        }),
-      );
+      this.#redirectUpgrade(request, socket).catch(this.#deps.onDefect);
     } else {
       const pipe = forwardUpgrade(request, socket, head, targets.map(toUrl), this.#deps.tls, this.#deps);
       this.#forwarded.add(pipe);
@@ -131,6 +123,21 @@ export class StandbyBackend implements ClientBackend {
     return this.#deps.outage?.() ?? ALREADY_FORWARDED;
   }
 
+  async #redirect(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const target = await this.#deps.redirectTarget();
+    if (target === null) return answerUnavailable(response, this.#deps.outage?.() ?? NO_MEMBER);
+    response.setHeader('location', locationOf(request, target));
+    answerText(response, 307, `this machine is a standby; the cluster is at ${target}`);
+  }
+
+  async #redirectUpgrade(request: IncomingMessage, socket: Duplex): Promise<void> {
+    socket.on('error', () => socket.destroy());
+    const target = await this.#deps.redirectTarget();
+    if (target === null) return closeWith(socket, unavailable(this.#deps.outage?.() ?? NO_MEMBER));
+    const headers = { Location: locationOf(request, target) };
+    closeWith(socket, rawHttpResponse('307 Temporary Redirect', 'this machine is a standby', headers));
+  }
+
   get #isFull(): boolean {
     return this.#forwarded.size + this.#http2.connections >= MAX_FORWARDED;
   }
@@ -139,6 +146,15 @@ export class StandbyBackend implements ClientBackend {
     const forwards = this.#mode === 'forward' || (this.#mode === 'auto' && isGrpc);
     return forwards ? this.#deps.targets().map(toUrl) : [];
   }
+}
+
+function answerUnavailable(response: ServerResponse, text: string): void {
+  response.setHeader('retry-after', RETRY_AFTER_SECONDS);
+  answerText(response, 503, text);
+}
+
+function unavailable(text: string): string {
+  return rawHttpResponse('503 Service Unavailable', text, { 'Retry-After': String(RETRY_AFTER_SECONDS) });
 }
 
 function toUrl(url: string): URL {

@@ -6,6 +6,7 @@ import type { ClientStream, MethodDescriptor } from '@understudy/protocol';
 import {
   type Call,
   FORWARDED_HEADER,
+  type ForwardOptions,
   type RpcTarget,
   type StreamHandler,
   type StreamSink,
@@ -23,15 +24,17 @@ const LIVENESS_CHECK_MS = 5000;
 export class VoterConnection implements RpcTarget {
   readonly url: string;
   readonly #socket: RpcSocket;
-  readonly #clusterId: number;
   /** Calls that wait for the dial. */
   #waiting = 0;
   #wasUsed = true;
 
-  constructor(url: string, dial: Dial, clusterId: number) {
+  constructor(url: string, dial: Dial, verify: NonNullable<ForwardOptions['verify']>) {
     this.url = url;
-    this.#clusterId = clusterId;
-    this.#socket = new RpcSocket(url, dial, { maxFrameBytes: MAX_FRAME_BYTES, headers: { [FORWARDED_HEADER]: '1' } });
+    this.#socket = new RpcSocket(url, dial, {
+      maxFrameBytes: MAX_FRAME_BYTES,
+      headers: { [FORWARDED_HEADER]: '1' },
+      verify,
+    });
     const timer = setInterval(() => {
       if (this.#wasUsed || this.#socket.session.outstanding > 0) this.closeIfUnresponsive(LIVENESS_CHECK_MS);
       else this.close();
@@ -56,7 +59,7 @@ export class VoterConnection implements RpcTarget {
     this.#waiting += 1;
     const isOpen = await opened;
     this.#waiting -= 1;
-    return isOpen && !session.goingAway && session.serverHello?.clusterId === this.#clusterId;
+    return isOpen && !session.goingAway;
   }
 
   unary(method: MethodDescriptor, request: object, call: Call): Promise<object> {

@@ -10,6 +10,7 @@ import { LeaderCalls } from '../dispatch/leader-calls.js';
 import type { Environment } from '../environment.js';
 import type { ForwardingPort } from '../forwarding/forwarding-port.js';
 import { LearnerForwarding } from '../forwarding/learner-forwarding.js';
+import { encodeIdentity } from '../forwarding/member-identity.js';
 import type { RepairHost } from '../integrity/repair-deps.js';
 import type { LeaveCall } from '../ladder/api/departure-service.js';
 import { startLadder } from '../ladder/install.js';
@@ -106,7 +107,11 @@ function assemble(deps: ServicesDeps, config: Config, tasks: Tasks): OpenService
   const dispatcher = new Dispatcher(member, withCommandEvents(table, member, events), access, leaderCalls, forwarder);
   const target = deps.traces?.around(dispatcher) ?? dispatcher;
   const guard = hostGuard(config, clientPort.machineUrls);
-  const backend = rpcBackend({ target, guard, probes, member, logger, routes: clientPort.routes }, grpcOptions(config));
+  const identity = (): string => encodeIdentity(opened);
+  const backend = rpcBackend(
+    { target, guard, probes, member, identity, logger, routes: clientPort.routes },
+    grpcOptions(config),
+  );
   return {
     ...own,
     member,

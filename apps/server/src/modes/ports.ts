@@ -41,7 +41,7 @@ export class Ports {
     const paths = withConsole(routes, config, machineUrls);
     const ownRoutes = paths && new HttpRoutes({ guard: hostGuard(config), logger }, paths, config.maxRequestBytes);
     this.peer = new PeerPort(environment.network);
-    this.client = new ForwardingPort(logger, environment.network, ownRoutes);
+    this.client = new ForwardingPort(logger, environment.network, () => this.peer.dial, ownRoutes);
   }
 
   /** Resolves with the configuration that has the ports which the system chose. */

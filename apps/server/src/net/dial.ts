@@ -1,6 +1,6 @@
 /** How this machine connects to others. */
 import type { LookupFunction } from 'node:net';
-import type { DialTls, TlsCertificates } from '@understudy/rpc-server';
+import type { DialTls, ForwardOptions, TlsCertificates } from '@understudy/rpc-server';
 import type { Connect } from '@understudy/transport-ws';
 import { systemNames } from './dns/names.js';
 
@@ -22,4 +22,10 @@ export function dialTlsOf(certificates: TlsCertificates | null): DialTls | undef
   if (certificates === null) return undefined;
   const get = (): unknown => certificates.dialContext;
   return Object.defineProperty(certificates.dial, 'secureContext', { enumerable: true, get });
+}
+
+/** The options for verified connections over the network of `dial`. */
+export function verifiedBy(verify: ForwardOptions['verify'], { connect, lookup }: Dial): ForwardOptions {
+  // The cast is sound: a network's streams have what Node's HTTP needs of a socket.
+  return { verify, lookup, connect: connect as ForwardOptions['connect'] };
 }

@@ -1,9 +1,9 @@
 /** One connection of native RPC from this machine to a member: a WebSocket, and the session on it. It is dialled once. */
 import type { Socket } from 'node:net';
 import { ClientSession, SUBPROTOCOL } from '@understudy/protocol';
-import { dialDeadline } from '@understudy/rpc-server';
+import { connectVerified, dialDeadline, type ForwardOptions } from '@understudy/rpc-server';
 import { type ClientOptions, WebSocket } from 'ws';
-import type { Dial } from './dial.js';
+import { type Dial, verifiedBy } from './dial.js';
 
 const DIAL_TIMEOUT_MS = 2000;
 const SEND_OPTIONS = { binary: true, compress: false } as const;
@@ -12,6 +12,8 @@ export interface RpcSocketOptions {
   /** The size of the largest frame that is read. */
   readonly maxFrameBytes: number;
   readonly headers?: Readonly<Record<string, string>>;
+  /** Checks the other side before the WebSocket is opened; only for client ports. */
+  readonly verify?: ForwardOptions['verify'];
 }
 
 export class RpcSocket {
@@ -33,14 +35,17 @@ export class RpcSocket {
   #frames = 0;
 
   /** `url` is http or https. */
-  constructor(url: string, { connect, tls, lookup }: Dial, { maxFrameBytes, headers = {} }: RpcSocketOptions) {
+  constructor(url: string, { connect, tls, lookup }: Dial, { maxFrameBytes, headers = {}, verify }: RpcSocketOptions) {
     const deadline = dialDeadline(DIAL_TIMEOUT_MS, () => this.close(`${new URL(url).origin} does not answer`), lookup);
     void this.opened.then(deadline.cancel);
+    const verified = (_: unknown, done: Parameters<typeof connectVerified>[3]): void =>
+      connectVerified(new URL(url), tls, verifiedBy(verify, { tls, connect, lookup: deadline.lookup }), done);
+    const open = verify === undefined ? connect : verified;
     const socket = new WebSocket(url.replace(/^http/, 'ws'), SUBPROTOCOL, {
       // The types of `ws` have another `checkServerIdentity` than Node, which is the one that calls it.
       ...(tls as ClientOptions | undefined),
-      // The cast is sound: `ws` takes any duplex stream.
-      ...(connect === undefined ? {} : { createConnection: connect as ClientOptions['createConnection'] }),
+      // The cast is sound: `ws` takes any duplex stream, also by Node's callback.
+      ...(open === undefined ? {} : { createConnection: open as ClientOptions['createConnection'] }),
       headers,
       perMessageDeflate: false,
       maxPayload: maxFrameBytes,

@@ -21,6 +21,16 @@ export function relationTo(own: OwnCluster, report: ClusterReport): Relation {
   return areDifferentBootstraps(own.founders ?? {}, initialDirectoriesIn(report)) ? 'other-bootstrap' : 'same';
 }
 
+/** The applied index of a report that lists one voter; null if it lists more. */
+export function soleVoterIndex({ members, appliedIndex }: ClusterReport): number | null {
+  return members.filter(({ isLearner }) => !isLearner).length === 1 ? appliedIndex : null;
+}
+
+/** Whether the cluster is known to have had several voters after it had one at `index`. That one may run on an image. */
+export function hasGrownSince(known: ClusterReport, index: number | null): boolean {
+  return index !== null && index < known.appliedIndex && soleVoterIndex(known) === null;
+}
+
 const JOIN_ADVICE = 'to let this machine join them, stop it and start it with an empty data directory and --join';
 /** This machine may have the only copy of the data. */
 const CHOICE_ADVICE =

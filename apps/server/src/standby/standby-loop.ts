@@ -9,7 +9,15 @@ import { type StandbyInfo, sameUrls } from '@understudy/data-dir';
 import { backoffMs } from '@understudy/protocol/internal';
 import type { ClusterReport, MemberView } from '@understudy/state-machine';
 import { deferred } from '../member/deferred.js';
-import { explainOther, relationTo, reportsToFollow, withInitialDirectories } from '../peers/own-cluster.js';
+import { initialDirectoriesIn } from '../peers/initial-directories.js';
+import {
+  explainOther,
+  hasGrownSince,
+  relationTo,
+  reportsToFollow,
+  soleVoterIndex,
+  withInitialDirectories,
+} from '../peers/own-cluster.js';
 import type { Logger } from '../telemetry/logger.js';
 import { VoterWatches } from './leader-watch.js';
 import { describeFailedSearch, describeOutage } from './outage.js';
@@ -95,6 +103,10 @@ export class StandbyLoop {
   /** The highest that a voter of the present cluster has named. */
   #term = 0;
   #info: StandbyInfo;
+  /** The cluster as it was known before news that has not been verified yet. */
+  #beforeNews: ClusterReport | null = null;
+  /** The members that had not published their directories at the last search. */
+  #unpublished: readonly string[] = [];
   #foreignUrls: readonly string[] = [];
   #outage: string | null = null;
   #registered = false;
@@ -213,6 +225,7 @@ export class StandbyLoop {
         onCluster: (latest, syncIntervalMs, untrusted) => {
           if (syncIntervalMs > 0) this.#syncIntervalMs = syncIntervalMs;
           this.#learn(latest);
+          void this.#learnDirectories(latest);
           this.#accepted(latest, untrusted);
         },
       },
@@ -246,8 +259,10 @@ export class StandbyLoop {
   #heard(cluster: ClusterReport, term: number): void {
     const known = this.#info.cluster;
     if (cluster.clusterId !== known?.clusterId || term <= this.#term) return;
+    if (hasGrownSince(known, soleVoterIndex(cluster))) return;
     this.#term = term;
     if (cluster.leaderId === known.leaderId) return;
+    this.#beforeNews ??= known;
     this.#learn(cluster);
     this.#round.abort();
   }
@@ -275,6 +290,7 @@ export class StandbyLoop {
     if (this.#round.signal.aborted) return null;
     this.#noteOthers(found);
     this.#outage = best === null ? describeOutage(known) : null;
+    if (best !== null) this.#unpublished = unpublishedIn(best);
     if (best !== null) this.#learn(best);
     else if (found.length === 0 && failures.size > 0)
       this.#waits.say(describeFailedSearch(this.#outage, [...failures]));
@@ -283,7 +299,24 @@ export class StandbyLoop {
 
   /** Keeps only the reports of the standby's own cluster, once it has one. */
   #ours(reports: readonly ClusterReport[]): readonly ClusterReport[] {
-    return this.#info.cluster === null ? reports : reportsToFollow(this.#info.cluster, reports);
+    const own = this.#info.cluster;
+    if (own === null) return reports;
+    const isImage = (report: ClusterReport): boolean =>
+      report.clusterId === own.clusterId && hasGrownSince(own, soleVoterIndex(report));
+    return reportsToFollow(
+      own,
+      reports.filter((report) => !isImage(report)),
+    );
+  }
+
+  /** A standby that met its cluster during the bootstrap lacks the directories that tell it from a later one. */
+  async #learnDirectories({ members, leaderId }: ClusterReport): Promise<void> {
+    if (!members.some(({ id, clientUrls }) => clientUrls.length > 0 && this.#unpublished.includes(id))) return;
+    const [report] = this.#ours(await this.#deps.find(members.find(({ id }) => id === leaderId)?.peerUrls ?? []));
+    const { cluster } = this;
+    if (report === undefined || report.clusterId !== cluster?.clusterId || this.#abort.signal.aborted) return;
+    this.#unpublished = unpublishedIn(report);
+    this.#learn({ ...cluster, founders: initialDirectoriesIn(report) });
   }
 
   /** The news of a voter does not tell which bootstrap it belongs to. The report of the new leader does. */
@@ -291,7 +324,11 @@ export class StandbyLoop {
     const { members = [], leaderId } = this.cluster ?? {};
     const found = await this.#deps.find(members.find(({ id }) => id === leaderId)?.peerUrls ?? []);
     this.#noteOthers(found);
-    return this.#ours(found).length < found.length ? null : this.cluster;
+    const before = this.#beforeNews;
+    this.#beforeNews = null;
+    if (this.#ours(found).length === found.length) return this.cluster;
+    if (before !== null) this.#learn(before);
+    return null;
   }
 
   #noteOthers(found: readonly ClusterReport[]): void {
@@ -326,6 +363,10 @@ export class StandbyLoop {
     const member = findOwnRecord(cluster, { registration: this.#info.registration, peerUrls, formerIds });
     return member !== null && this.#wasRefused && !sameUrls(member.peerUrls, peerUrls) ? null : member;
   }
+}
+
+function unpublishedIn({ members }: ClusterReport): string[] {
+  return members.filter(({ directoryId, isLearner }) => directoryId === '' && !isLearner).map(({ id }) => id);
 }
 
 /** Prefers reports that name a leader, then the highest applied index. */

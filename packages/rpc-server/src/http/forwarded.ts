@@ -15,3 +15,7 @@ export function wasForwarded(headers: Readonly<Record<string, unknown>>): boolea
 export function forwardedBy(headers: Readonly<Record<string, unknown>>): string | undefined {
   return wasForwarded(headers) ? String(headers[FORWARDED_HEADER]) : undefined;
 }
+
+/** A forwarded request for this path is answered with `IDENTITY_HEADER`. Every release serves the path without a user. */
+export const IDENTITY_PATH = '/version';
+export const IDENTITY_HEADER = 'understudy-identity';

@@ -1,5 +1,6 @@
 /** Plain HTTP on the client port: the host guard first, then probes, then the JSON gateway. `/` lists those paths. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { IDENTITY_HEADER, IDENTITY_PATH, wasForwarded } from '../http/forwarded.js';
 import type { HostGuard } from '../http/host-guard.js';
 import { answerText } from '../http/http-answer.js';
 import { pathOf } from '../http/http-request.js';
@@ -16,11 +17,13 @@ export class ClientHttp {
   readonly #guard: HostGuard;
   readonly #probes: ProbeSource;
   readonly #gateway: JsonGateway;
+  readonly #identity: (() => string) | undefined;
 
-  constructor(guard: HostGuard, probes: ProbeSource, gateway: JsonGateway) {
+  constructor(guard: HostGuard, probes: ProbeSource, gateway: JsonGateway, identity?: () => string) {
     this.#guard = guard;
     this.#probes = probes;
     this.#gateway = gateway;
+    this.#identity = identity;
   }
 
   /** Ends the open streams, with the reason. */
@@ -29,6 +32,10 @@ export class ClientHttp {
   }
 
   handle(request: IncomingMessage, response: ServerResponse): void {
+    // This precedes the host guard, which does not apply to the gRPC calls that may follow.
+    if (request.url === IDENTITY_PATH && this.#identity !== undefined && wasForwarded(request.headers)) {
+      response.setHeader(IDENTITY_HEADER, this.#identity());
+    }
     if (!admitRequest(this.#guard, request, response)) return;
     if (answerProbe(this.#probes, request, response)) {
       request.resume();

@@ -16,6 +16,8 @@ export interface RpcBackendDeps {
   readonly probes: ProbeSource;
   /** The ids of this member and its cluster, which native clients get when they connect. */
   readonly member: { readonly id: number; readonly clusterId: number };
+  /** What this member shows to a machine that is about to forward calls to it: see `ForwardOptions.verify`. ASCII. */
+  readonly identity?: (() => string) | undefined;
   readonly logger: Logger;
   /** Those of the port, for requests over HTTP/2. */
   readonly routes?: HttpRoutes | undefined;
@@ -30,7 +32,7 @@ export interface RpcBackend extends ClientBackend {
 export function rpcBackend(deps: RpcBackendDeps, options: GrpcServerOptions): RpcBackend {
   const { maxRequestBytes } = options;
   const { target, guard, probes, logger, routes } = deps;
-  const http = new ClientHttp(guard, probes, new JsonGateway(target, maxRequestBytes));
+  const http = new ClientHttp(guard, probes, new JsonGateway(target, maxRequestBytes), deps.identity);
   const sockets = new WebSocketRpcServer(
     { dispatcher: target, guard, member: { ...deps.member, logger } },
     { maxRequestBytes },

@@ -7,6 +7,7 @@ import type { Socket } from 'node:net';
 import type { DialTls } from '../tls/tls-certificates.js';
 import { dialSocket, type ForwardOptions } from './member-socket.js';
 import { type DialEnd, dialStaggered } from './staggered-dial.js';
+import { verifyHttp2 } from './verified-dial.js';
 
 /** How often a member is asked for a sign of life; it has until the next time to answer. */
 const LIFE_CHECK_MS = 5000;
@@ -31,7 +32,7 @@ export function dialFirst(
         const session = connect(target.origin, { createConnection: () => socket, settings: { enablePush: false } });
         // An error is followed by 'close', on the session and its streams, which is handled.
         session.on('error', () => undefined);
-        session.once('remoteSettings', () => {
+        verifyHttp2(session, target, options, () => {
           if (socket.destroyed) return;
           answered();
           end.answered();

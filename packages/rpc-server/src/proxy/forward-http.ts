@@ -3,12 +3,11 @@
  * credentials. A request that was forwarded once is not forwarded again.
  */
 import { type ClientRequest, type IncomingMessage, request as requestHttp, type ServerResponse } from 'node:http';
-import { request as requestHttps } from 'node:https';
 import { FORWARDED_HEADER } from '../http/forwarded.js';
 import { answerText } from '../http/http-answer.js';
 import type { DialTls } from '../tls/tls-certificates.js';
-import { dialDeadline } from './dial-deadline.js';
-import { DIAL_TIMEOUT_MS, type ForwardOptions, markOf, whyNotForwarded } from './member-socket.js';
+import { agentFor } from './member-agent.js';
+import { type ForwardOptions, markOf, whyNotForwarded } from './member-socket.js';
 import { type DialEnd, dialStaggered } from './staggered-dial.js';
 
 /** Headers of the connection, which are not forwarded (RFC 9110, section 7.6.1). */
@@ -23,6 +22,9 @@ const HOP_HEADERS: ReadonlySet<string> = new Set([
   'transfer-encoding',
   'upgrade',
 ]);
+
+/** One object, so that callers without options share their connections. */
+const NO_OPTIONS: ForwardOptions = {};
 
 /** The headers for the member, without Origin: the standby has checked it against its own host names. */
 export function forwardedHeaders(
@@ -49,11 +51,10 @@ export function forwardRequest(
   response: ServerResponse,
   targets: readonly URL[],
   tls: DialTls | undefined,
-  options: ForwardOptions = {},
+  options: ForwardOptions = NO_OPTIONS,
 ): void {
   if (response.destroyed) return;
-  const dial = (target: URL, end: DialEnd): ClientRequest =>
-    passOn(request, response, target, { ...options, tls }, end);
+  const dial = (target: URL, end: DialEnd): ClientRequest => passOn(request, response, target, tls, options, end);
   const dialling = dialStaggered(targets, dial, () => {
     request.resume();
     answerText(response, 503, whyNotForwarded(options));
@@ -61,43 +62,27 @@ export function forwardRequest(
   response.on('close', dialling.destroy);
 }
 
-/** Nothing is sent before the target has accepted the connection. */
+/** Nothing is sent before the connection is open and verified. */
 function passOn(
   request: IncomingMessage,
   response: ServerResponse,
   target: URL,
-  options: ForwardOptions & { readonly tls: DialTls | undefined },
+  tls: DialTls | undefined,
+  options: ForwardOptions,
   end: DialEnd,
 ): ClientRequest {
-  const secure = target.protocol === 'https:';
-  const { hostname, port } = target;
-  const deadline = dialDeadline(
-    DIAL_TIMEOUT_MS,
-    () => onward.destroy(new Error('no connection in time')),
-    options.lookup,
-  );
-  const onward = (secure ? requestHttps : requestHttp)({
-    ...options.tls,
-    ...(secure || options.connect === undefined ? {} : { createConnection: options.connect }),
-    lookup: deadline.lookup,
-    hostname: hostname.replace(/^\[|\]$/g, ''),
-    port,
+  const onward = requestHttp({
+    agent: agentFor(target, tls, options),
     method: request.method,
     path: request.url,
     headers: forwardedHeaders(request, target, options),
   });
-  options.onConnection?.(target, onward);
   let connected = false;
-  const begin = (): void => {
+  onward.once('socket', () => {
     if (onward.destroyed) return;
     connected = true;
-    deadline.cancel();
     end.answered();
     request.pipe(onward);
-  };
-  onward.once('socket', (socket) => {
-    if (socket.connecting) socket.once(secure ? 'secureConnect' : 'connect', begin);
-    else begin();
   });
   onward.on('response', (answer) => {
     const headers = Object.fromEntries(Object.entries(answer.headers).filter(([name]) => !HOP_HEADERS.has(name)));
@@ -106,7 +91,6 @@ function passOn(
     answer.on('error', () => response.destroy());
   });
   onward.on('error', (error) => {
-    deadline.cancel();
     if (!connected) {
       end.failed();
       return;

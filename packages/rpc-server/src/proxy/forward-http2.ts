@@ -31,6 +31,8 @@ export interface Http2ForwardingDeps extends ForwardOptions {
   readonly tls: DialTls | undefined;
   /** For a request that is not forwarded: the reason, and the URL of a member to redirect to. */
   readonly refusal: () => { readonly text: string; readonly redirect: string | null };
+  /** Chooses the member for a redirect, in place of that of `refusal`; null if there is none. Must not reject. */
+  readonly redirectTarget?: (() => Promise<string | null>) | undefined;
   readonly onDefect: (error: unknown) => void;
   /** Paths that this process answers itself. */
   readonly routes?:
@@ -109,7 +111,7 @@ class ForwardedClient implements Http2Host {
     const targets = this.#targetsFor(headers);
     const [first] = targets;
     if (first === undefined) {
-      this.#refuse(stream, headers);
+      this.#refuse(stream, headers).catch(this.#deps.onDefect);
       return;
     }
     const marked = { ...headers, [FORWARDED_HEADER]: markOf(this.#deps) };
@@ -162,10 +164,14 @@ class ForwardedClient implements Http2Host {
     return this.#deps.targets(isGrpcContentType(headers['content-type']));
   }
 
-  #refuse(stream: Http2Stream, headers: HeaderMap): void {
-    const { text, redirect } = this.#deps.refusal();
-    if (isGrpcContentType(headers['content-type']) || redirect === null) unavailable(stream, headers, text);
-    else
+  async #refuse(stream: Http2Stream, headers: HeaderMap): Promise<void> {
+    const { text, redirect: offered } = this.#deps.refusal();
+    let redirect = isGrpcContentType(headers['content-type']) ? null : offered;
+    if (redirect !== null && this.#deps.redirectTarget !== undefined) {
+      redirect = wasForwarded(headers) ? null : await this.#deps.redirectTarget();
+    }
+    if (redirect === null) unavailable(stream, headers, text);
+    else if (!stream.closed)
       stream.sendHeaders(
         encodeFields({ ':status': '307', location: `${redirect}${headers[':path']}`, ...NO_BODY }),
         true,

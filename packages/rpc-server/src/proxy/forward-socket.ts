@@ -10,6 +10,7 @@ import type { DialTls } from '../tls/tls-certificates.js';
 import { forwardedHeaders } from './forward-http.js';
 import { dialSocket, type ForwardOptions, whyNotForwarded } from './member-socket.js';
 import { type DialEnd, dialStaggered } from './staggered-dial.js';
+import { verifyHttp1 } from './verified-dial.js';
 
 /** Takes the first of the targets that answers the handshake; no call has been sent before. */
 export function forwardUpgrade(
@@ -25,15 +26,17 @@ export function forwardUpgrade(
   const dial = (target: URL, end: DialEnd): Socket => {
     const { socket: onward, answered } = dialSocket(target, tls, options);
     onward.once('close', end.failed);
-    onward.write(handshake(request, target, options));
-    onward.once('data', (first: Buffer) => {
+    const onAnswer = (first: Buffer): void => {
       answered();
       end.answered();
       onward.once('close', () => socket.destroy());
       socket.write(first);
       onward.write(head);
       socket.pipe(onward).pipe(socket);
-    });
+    };
+    verifyHttp1(onward, target, options, () =>
+      onward.once('data', onAnswer).write(handshake(request, target, options)),
+    );
     return onward;
   };
   socket.on('error', () => socket.destroy());

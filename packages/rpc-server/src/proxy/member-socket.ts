@@ -14,6 +14,11 @@ export interface ForwardOptions {
   readonly standby?: () => string;
   /** The reason, if no member is expected to answer. Clients get it when the attempt to forward fails. */
   readonly outage?: () => string | null;
+  /**
+   * Decides whether a new connection may carry calls. `identity` is what the other side has shown on that connection;
+   * undefined if it shows none. Nothing of a client is sent before this resolves with true. Default: no verification.
+   */
+  readonly verify?: ((target: URL, identity: string | undefined) => Promise<boolean>) | undefined;
   /** Node's by default. */
   readonly lookup?: LookupFunction | undefined;
   /** Opens the connections to members with http URLs, in place of `net.connect`. */

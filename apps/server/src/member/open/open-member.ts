@@ -187,7 +187,8 @@ async function startMember(deps: OpenMemberDeps, config: Config, parts: MemberPa
   const { memberId: id, clusterId, directoryId } = log.identity;
   // Unless another member confirms the removal, those that stay may still need this vote: see `MemberRejection`.
   if (hasLeft(id, state) && parts.isUnlisted) {
-    const cluster = clusterReport(clusterId, state, 0);
+    const report = clusterReport(clusterId, state, 0);
+    const cluster = report && { ...report, founders: plan.founders ?? {} };
     await state.close();
     await closeLog(log);
     return { kind: 'removed', cluster, memberId: id };
