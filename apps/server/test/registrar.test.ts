@@ -169,12 +169,13 @@ describe('the registrar of a leader', { timeout: 30_000 }, () => {
     await machine.close();
   });
 
-  it('has one connection a machine: the last', async () => {
+  it('lets a standby move to another address while its old connection is open but dead', async () => {
     const first = new Machine();
     first.report();
     await first.hear();
     const second = new Machine();
     second.report({ registration: first.registration });
+    expect((await first.hear())?.nextCheckMs).toBe(0);
     expect(await first.hear()).toBeNull();
     expect((await second.hear())?.removal).toBeUndefined();
     await Promise.all([first.close(), second.close()]);

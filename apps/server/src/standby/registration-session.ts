@@ -57,6 +57,7 @@ export class RegistrationSession {
     const { leader, header, removal, activation, challenge } = instruction;
     if (leader !== header?.memberId) return 'the member is not the leader any more';
     if (activation !== undefined) return 'this machine is a member';
+    if (removal?.reason === 'duplicate') this.#owner.onDuplicate?.();
     if (removal !== undefined) return removal.text;
     if (challenge !== undefined) {
       this.#challenge = challenge;

@@ -5,7 +5,7 @@
  * process can run many.
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { type StandbyInfo, sameUrls } from '@understudy/data-dir';
+import { newStandbyInfo, type StandbyInfo, sameUrls } from '@understudy/data-dir';
 import { backoffMs } from '@understudy/protocol/internal';
 import type { ClusterReport, MemberView } from '@understudy/state-machine';
 import { deferred } from '../member/deferred.js';
@@ -52,6 +52,8 @@ export interface LinkOwner {
   readonly leaving?: boolean;
   /** Called with each cluster that the leader sends; `syncIntervalMs` is the policy's; `untrusted` is why it is not activated. */
   onCluster(cluster: ClusterReport, syncIntervalMs: number, untrusted?: string): void;
+  /** Called if the leader says that another machine has this registration. The connection then ends. */
+  onDuplicate?(): void;
 }
 
 /** Opens a connection to the leader and resolves when it has ended. Never rejects. */
@@ -91,6 +93,9 @@ export interface Activation {
 /** The first pause after a connection ended or no member answered; it doubles up to the interval of the policy. */
 const FIRST_PAUSE_MS = 100;
 const DEFAULT_SYNC_INTERVAL_MS = 5000;
+
+const ONLY_AN_IMAGE =
+  'waiting for the cluster: the members that answer have data from an earlier time, when it had one voter; if they were restored on purpose, start this machine with an empty data directory and --join';
 
 export class StandbyLoop {
   readonly #deps: StandbyLoopDeps;
@@ -217,11 +222,15 @@ export class StandbyLoop {
       this.#waits.say(`waiting for cluster ${cluster.clusterId} to elect a leader: the members that answer know none`);
       return false;
     }
+    let isDuplicate = false;
     const { registered, reason } = await this.#deps.link(
       cluster,
       {
         registration: this.#info.registration,
         leaving: this.#leaving,
+        onDuplicate: () => {
+          isDuplicate = true;
+        },
         onCluster: (latest, syncIntervalMs, untrusted) => {
           if (syncIntervalMs > 0) this.#syncIntervalMs = syncIntervalMs;
           this.#learn(latest);
@@ -235,9 +244,24 @@ export class StandbyLoop {
     if (this.#leaving && !signal.aborted) this.stop();
     if (signal.aborted) return registered;
     this.#wasRefused = !registered;
-    if (registered) this.#deps.logger.info({ reason }, 'the connection to the leader was closed');
+    if (isDuplicate) await this.#renewRegistration(reason);
+    else if (registered) this.#deps.logger.info({ reason }, 'the connection to the leader was closed');
     else this.#waits.say(`waiting to be registered: ${reason}`);
     return registered;
+  }
+
+  /** The new registration is durable before the leader hears of it, since an activation refers to it. */
+  async #renewRegistration(reason: string): Promise<void> {
+    const former = this.registration;
+    const info = newStandbyInfo(this.cluster);
+    this.#info = info;
+    this.#saves = this.#saves.then(() => this.#deps.save(info));
+    await this.#saves;
+    this.#watches.follow(null);
+    this.#deps.logger.warn(
+      { former, registration: info.registration },
+      `${reason}; this machine takes a new registration`,
+    );
   }
 
   #accepted({ clusterId, leaderId }: ClusterReport, untrusted: string | undefined): void {
@@ -301,11 +325,9 @@ export class StandbyLoop {
   #ours(reports: readonly ClusterReport[]): readonly ClusterReport[] {
     const own = this.#info.cluster;
     if (own === null) return reports;
-    const isImage = (report: ClusterReport): boolean =>
-      report.clusterId === own.clusterId && hasGrownSince(own, soleVoterIndex(report));
     return reportsToFollow(
       own,
-      reports.filter((report) => !isImage(report)),
+      reports.filter((report) => !isImageOf(own, report)),
     );
   }
 
@@ -339,6 +361,7 @@ export class StandbyLoop {
     const others = isLed ? [] : found.filter((report) => !ours.includes(report) && relationTo(own, report) !== 'same');
     this.#foreignUrls = others.flatMap(({ members }) => members.flatMap(({ clientUrls }) => clientUrls));
     if (others[0] !== undefined) this.#waits.say(explainOther(own, others[0], 'standby'));
+    else if (ours.length === 0 && found.some((report) => isImageOf(own, report))) this.#waits.say(ONLY_AN_IMAGE);
   }
 
   #learn(latest: ClusterReport): void {
@@ -363,6 +386,10 @@ export class StandbyLoop {
     const member = findOwnRecord(cluster, { registration: this.#info.registration, peerUrls, formerIds });
     return member !== null && this.#wasRefused && !sameUrls(member.peerUrls, peerUrls) ? null : member;
   }
+}
+
+function isImageOf(own: ClusterReport, report: ClusterReport): boolean {
+  return report.clusterId === own.clusterId && hasGrownSince(own, soleVoterIndex(report));
 }
 
 function unpublishedIn({ members }: ClusterReport): string[] {

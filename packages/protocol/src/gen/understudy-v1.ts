@@ -5169,7 +5169,7 @@ export const StandbyActivation: MessageType<StandbyActivation> = {
 
 /** The machine is no longer registered. */
 export interface StandbyRemoval {
-  /** expired, refused or left */
+  /** expired, refused, left, or duplicate: the machine needs a new registration */
   reason: string;
   text: string;
 }

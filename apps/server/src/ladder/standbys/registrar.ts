@@ -11,6 +11,7 @@ import type { Member } from '../../member/member.js';
 import { RegisterWriter } from './register-writer.js';
 import { type Admission, StandbyAdmission } from './standby-admission.js';
 import { gathered, gatherMs, TurnQueue } from './standby-batches.js';
+import { CLONE_TEXT, StandbyClones } from './standby-clones.js';
 import { instructionFor } from './standby-instruction.js';
 import type { NewReservation, StandbyRegistry } from './standby-registry.js';
 import { reportOf, sameReport, validateReport } from './standby-report.js';
@@ -23,6 +24,7 @@ export class Registrar implements StandbyRegistry {
   readonly #member: Member;
   readonly #policy: () => Policy;
   readonly #admission: StandbyAdmission;
+  readonly #clones: StandbyClones;
   readonly #streams = new Set<StandbyStream>();
   /** A machine has one stream: the last one on which it was admitted. */
   readonly #byRegistration = new Map<string, StandbyStream>();
@@ -47,6 +49,12 @@ export class Registrar implements StandbyRegistry {
     this.#connectionsChanged = gathered(gatheringMs, () => this.#onConnections());
     this.#admission = new StandbyAdmission(member, policy, this.#connectionsChanged);
     this.#writer = new RegisterWriter(member, this.#admission, (streams) => this.#pushes.add(streams));
+    this.#clones = new StandbyClones({
+      members: () => state.members.list(),
+      admission: this.#admission,
+      holderOf: (registration) => this.#byRegistration.get(registration),
+      prompt: (stream) => this.#send(stream, { ...stream.told, nextCheckMs: 0 }),
+    });
     node.on('leader-change', () => this.#leadershipChanged());
     state.on('members', () => this.#pushes.add(this.#byRegistration.values()));
     state.on(
@@ -135,7 +143,16 @@ export class Registrar implements StandbyRegistry {
     const challenge = stream.examine(raw, this.#admission.trust.secrets);
     if (!checked.ok) this.#remove(stream, 'refused', checked.text);
     else if (challenge !== null) this.#send(stream, { challenge, nextCheckMs: 0 });
-    else this.#register(stream, checked.report, raw.leaving);
+    else this.#registerUnlessClone(stream, checked.report, raw.leaving);
+  }
+
+  #registerUnlessClone(stream: StandbyStream, report: StandbyReportRecord, isLeaving: boolean): void {
+    this.#clones.check(stream, report, (isClone) => {
+      if (!this.#streams.has(stream)) return;
+      if (!this.#member.node.isLeader) this.#push(stream);
+      else if (isClone) this.#remove(stream, 'duplicate', CLONE_TEXT);
+      else this.#register(stream, report, isLeaving);
+    });
   }
 
   #register(stream: StandbyStream, report: StandbyReportRecord, isLeaving: boolean): void {
@@ -266,7 +283,7 @@ export class Registrar implements StandbyRegistry {
     stream.sink.send({ ...instructionFor(this.#member, this.#policy()), ...more });
   }
 
-  #remove(stream: StandbyStream, reason: 'refused' | 'expired' | 'left', text: string): void {
+  #remove(stream: StandbyStream, reason: 'refused' | 'expired' | 'left' | 'duplicate', text: string): void {
     this.#send(stream, { removal: { reason, text } });
     this.#end(stream);
   }
