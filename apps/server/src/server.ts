@@ -196,12 +196,12 @@ export class Server {
       case 'wait':
         return openBootstrapMode({ ...this.#modeDeps, statefulSet: this.#statefulSet }, this.#config);
       case 'removed':
-        if (this.#config.onRemoval === 'exit') {
+        if (this.#config.onRemoval === 'exit' && opened.reason === undefined) {
           throw new RemovedError(
             `member ${formatId(opened.memberId)} was removed from the cluster; add it again as a new member, with an empty --data-dir`,
           );
         }
-        return this.#standByAfter(opened.memberId, opened.cluster);
+        return this.#standByAfter(opened.memberId, opened.cluster, opened.reason);
     }
   }
 
@@ -213,13 +213,11 @@ export class Server {
     return archiveMember(dataDir, memberId, disk);
   }
 
-  async #standByAfter(
-    memberId: number,
-    cluster: ClusterReport | null,
-    reason = `member ${formatId(memberId)} was removed from the cluster`,
-  ): Promise<Mode> {
+  async #standByAfter(memberId: number, cluster: ClusterReport | null, reason: string | undefined): Promise<Mode> {
     const directory = await this.#setAside(memberId, cluster);
-    this.#deps.logger.info({ directory }, `${reason}; its data is set aside, and this machine stands by`);
+    const cause = reason ?? `member ${formatId(memberId)} was removed from the cluster`;
+    const level = reason === undefined ? 'info' : 'warn';
+    this.#deps.logger[level]({ directory }, `${cause}; its data is set aside, and this machine stands by`);
     // A member did not look into DNS at its start; a standby may know no other address.
     await this.#discover();
     return openStandbyMode(this.#modeDeps, this.#config, cluster);

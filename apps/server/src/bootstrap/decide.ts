@@ -4,6 +4,7 @@
  *
  * The order of evidence is: this machine's disk, the reports of members, the memory of standbys, and only then the
  * flags. `existing-cluster.ts` has the rules for a cluster that some machine knows, `new-cluster.ts` those for the rest.
+ * An only voter decides again once its log is open, by the rules of `sole-voter.ts`.
  */
 import { ConfigError, clusterFromFlags, refuseOtherPlace } from '@understudy/data-dir';
 import { formatId } from '@understudy/state-machine';
@@ -22,6 +23,7 @@ import {
 import { followMemory, followReports, joinAsAdded, joinOrStandBy, startAsInitialMember } from './existing-cluster.js';
 import { bootstrapByDns, bootstrapByList, bootstrapByStatefulSet, waitForList } from './new-cluster.js';
 import { refuseOtherSecret } from './other-secret.js';
+import { checkSoleVoter } from './sole-voter.js';
 import { methodOf } from './sources/flags.js';
 
 const ASK: Ask = { kind: 'ask', reason: null };
@@ -34,7 +36,10 @@ export function decide(disk: DiskState, answers: Answers | null, options: Decisi
 }
 
 function decideByCluster(disk: DiskState, answers: Answers | null, options: DecisionOptions): Decision {
-  if (disk.hasLog) return { kind: 'reopen' };
+  if (disk.hasLog) {
+    if (disk.soleVoter === undefined) return { kind: 'reopen' };
+    return answers === null ? ASK : (checkSoleVoter(disk.soleVoter, answers, options) ?? { kind: 'reopen' });
+  }
   const { standby } = disk;
   if (standby?.cluster) return { kind: 'standby', cluster: standby.cluster };
 

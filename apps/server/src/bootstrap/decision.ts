@@ -8,7 +8,36 @@ import type { KnownAtStart } from '../peers/known-peers.js';
 import type { Reading } from './sources/stateful-set-api.js';
 
 /** What the data directory holds. */
-export type DiskState = { readonly hasLog: true } | DiskWithoutLog;
+export type DiskState = DiskWithLog | DiskWithoutLog;
+
+interface DiskWithLog {
+  readonly hasLog: true;
+  /** Set once the log and the state are open, if this member is the only voter. */
+  readonly soleVoter?: SoleVoter;
+}
+
+/** What an only voter knows about itself. Ids are hexadecimal. */
+export interface SoleVoter {
+  readonly clusterId: string;
+  readonly memberId: string;
+  readonly directoryId: string;
+  readonly founders: InitialDirectories;
+  /** The configuration has not changed since this index. */
+  readonly configIndex: number;
+  isMember(id: string): boolean;
+  wasRemoved(id: string): boolean;
+  /** What the directory held before this process wrote to it. */
+  readonly atStart: {
+    readonly peerUrls: readonly string[];
+    readonly lifeId: number | null;
+    readonly lastIndex: number;
+    readonly learnerIds: readonly string[];
+  };
+  /** The member's URLs before the directory last appeared at another address; empty if it never did. */
+  readonly formerPeerUrls: readonly string[];
+  /** Keys have changed since the start. */
+  readonly hasNewWrites: boolean;
+}
 
 interface DiskWithoutLog {
   readonly hasLog: false;
@@ -59,6 +88,8 @@ export interface StandbyPlan {
   readonly kind: 'standby';
   /** Null if no member answers yet. */
   readonly cluster: ClusterReport | null;
+  /** Why the log is to be set aside first, if there is one. */
+  readonly reason?: string;
 }
 
 /** Open the existing log, and restart as the member that it names. */

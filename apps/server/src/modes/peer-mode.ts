@@ -6,6 +6,7 @@ import { setTimeout } from 'node:timers/promises';
 import { explainDiskFull } from '@understudy/data-dir';
 import { ClusterService } from '@understudy/protocol';
 import { type ClusterReport, formatId } from '@understudy/state-machine';
+import type { CopyCheck } from '../bootstrap/copy-check.js';
 import { markWiped, wipedText } from '../bootstrap/wiped-mark.js';
 import type { Config } from '../config/config.js';
 import { LeaderCalls } from '../dispatch/leader-calls.js';
@@ -21,6 +22,7 @@ import {
 } from '../member/open/open-member.js';
 import { Rejections } from '../member/open/rejections.js';
 import { AddressWatch } from '../member/watchers/address-watch.js';
+import { watchForCopy } from '../member/watchers/copy-watch.js';
 import { IsolationWatch } from '../member/watchers/isolation-watch.js';
 import { bareReport } from '../peers/cluster-memory.js';
 import { surveyAddresses } from '../peers/discovery.js';
@@ -52,11 +54,11 @@ export async function openPeerMode(
   const rejections = new Rejections();
   const started = await openMember({ ...deps, onRejected: rejections.report }, config, context);
   if (started.kind !== 'member') return started;
-  const { member } = started;
+  const { member, copyCheck } = started;
   try {
     // The node may have failed before there was a listener.
     if (member.node.failure !== null) throw member.node.failure;
-    const mode = new PeerMode({ ...deps, traces }, config, member, rejections);
+    const mode = new PeerMode({ ...deps, traces, copyCheck }, config, member, rejections);
     await mode.open();
     return mode;
   } catch (error) {
@@ -74,6 +76,7 @@ export class MemberRejectedError extends Error {
 
 interface RunningDeps extends PeerModeDeps {
   readonly traces: Traces | null;
+  readonly copyCheck: CopyCheck;
 }
 
 /** Phases only follow in this order, and any may be skipped. */
@@ -93,6 +96,7 @@ export class PeerMode implements Mode {
   readonly #rejections: Rejections;
   readonly #isolation: IsolationWatch;
   readonly #addresses: AddressWatch | null;
+  readonly #stopCopyWatch: () => void;
   #phase: Phase = 'running';
   /** The cluster as this member knew it when it learned of its removal. */
   #lastCluster: ClusterReport | null = null;
@@ -112,6 +116,10 @@ export class PeerMode implements Mode {
     // A member that was recovered after its removal has no peer URLs yet.
     const lacksUrls = member.state.members.get(member.id)?.peerUrls.length === 0;
     this.#addresses = config.bootstrap || lacksUrls ? this.#watchAddresses() : null;
+    this.#stopCopyWatch = watchForCopy(
+      { ...deps, node: member.node, onCopy: (cluster, reason) => this.#setAside(cluster, reason) },
+      config,
+    );
     member.node.on('fatal', (error) => void this.#fail(error));
     member.state.on('failure', (error) => void this.#fail(error));
     rejections.on('rejection', (why) => this.rejected(why));
@@ -245,6 +253,7 @@ export class PeerMode implements Mode {
   #stopTasks(): void {
     this.#isolation.stop();
     this.#addresses?.stop();
+    this.#stopCopyWatch();
     this.services.stop();
   }
 

@@ -23,6 +23,7 @@ import {
 import type { Disk } from '@understudy/store';
 import type { WsTransport } from '@understudy/transport-ws';
 import type { WalLevel } from '@understudy/wal-level';
+import { CopyCheck } from '../../bootstrap/copy-check.js';
 import type { MemberPlan } from '../../bootstrap/decision.js';
 import type { Config } from '../../config/config.js';
 import type { Environment } from '../../environment.js';
@@ -51,13 +52,18 @@ export interface OpenMemberDeps extends MemberTransportDeps {
 
 /** The outcome of opening. */
 export type StartedMember =
-  | { readonly kind: 'member'; readonly member: OpenMember }
+  | { readonly kind: 'member'; readonly member: OpenMember; readonly copyCheck: CopyCheck }
   /** There is no log, and this machine is not a member. `cluster` is null if no cluster answers yet. */
   | { readonly kind: 'standby'; readonly cluster: ClusterReport | null }
   /** There is no log, and this machine has to wait for others before a cluster is bootstrapped. */
   | { readonly kind: 'wait' }
-  /** Both its own state and another member say that it was removed. */
-  | { readonly kind: 'removed'; readonly cluster: ClusterReport | null; readonly memberId: number };
+  /** Both its own state and another member say that it was removed; or, with `reason`, it runs on a copy. */
+  | {
+      readonly kind: 'removed';
+      readonly cluster: ClusterReport | null;
+      readonly memberId: number;
+      readonly reason?: string | undefined;
+    };
 
 export interface OpenMember {
   readonly id: number;
@@ -193,6 +199,14 @@ async function startMember(deps: OpenMemberDeps, config: Config, parts: MemberPa
     await closeLog(log);
     return { kind: 'removed', cluster, memberId: id };
   }
+  const copyCheck = new CopyCheck({ log, state, founders: plan.founders, dial: peerPort.dial }, config);
+  const decision = await copyCheck.decideAtStart(parts.directory.member, deps.environment.disk);
+  if (decision.kind === 'refuse') throw decision.error;
+  if (decision.kind === 'standby') {
+    await state.close();
+    await closeLog(log);
+    return { kind: 'removed', cluster: decision.cluster, memberId: id, reason: decision.reason };
+  }
   const peerTimings = new PeerTimings();
   const { transport, incarnation, founding } = openMemberTransport(deps, config, {
     ...parts,
@@ -256,7 +270,7 @@ async function startMember(deps: OpenMemberDeps, config: Config, parts: MemberPa
     },
     setStandbyHandler: (handler) => peerPort.open(peerBackend(member, handler)),
   };
-  return { kind: 'member', member };
+  return { kind: 'member', member, copyCheck };
 }
 
 /** What the peer port serves for a member. `onStandby` accepts the connections on which standbys register. */
