@@ -99,7 +99,7 @@ test('a removed member learns of it from a successor, if those that it knew have
   }
 });
 
-test('a standby that reaches no member does not bootstrap, and sends clients to the last known leader', async () => {
+test('a standby that reaches no member does not bootstrap, and remembers the last known leader', async () => {
   await withFleet({ voters: 3 }, async (fleet) => {
     fleet.add(4);
     await begin(fleet, 3);

@@ -131,15 +131,15 @@ describe('a standby', { timeout: 180_000 }, () => {
     expect(standby.process.running).toBe(true);
   });
 
-  it('sends clients to the last known member after a restart without any reachable one, and answers 503 if it never knew one', async () => {
+  it('answers 503 after a restart without any reachable member, and if it never knew one', async () => {
     await standby.process.end('SIGKILL');
     for (const member of cluster.members) if (member !== standby) member.process.signal('SIGSTOP');
     standby.process.start();
-    const { headers } = await waitUntil('it redirects by its stored list of members', async () => {
+    const { status } = await waitUntil('it stands by', async () => {
       const response = await fetch(`${standby.clientUrl}/health`, manually);
-      return response.status === 307 && response;
+      return !(await response.text()).includes('starting') && response;
     });
-    expect(cluster.endpoints).toContain(new URL(headers.get('location') ?? '').origin);
+    expect(status).toBe(503);
     const stranger = await cluster.prepareMachine('s2', ['--join=http://127.0.0.1:9']);
     stranger.process.start();
     await waitUntil('it asks to come again later', async () => {
