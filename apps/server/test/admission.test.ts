@@ -41,7 +41,7 @@ describe('a stream', () => {
   });
 
   it('from a member that has never started is refused while users are on, unless this one is as new', () => {
-    const guarded = host({ authenticatesMachines: true });
+    const guarded = host({ usersOn: true });
     const forget = (id: number): void =>
       (guarded.state.members as MemberTable).put(newMemberRecord({ id, peerUrls: [`http://m${id}:1`] }));
     forget(2);

@@ -23,8 +23,8 @@ export interface Host {
   readonly founding?: Pick<BootstrapIdentity, 'objection'>;
   /** 0 if it knows none. */
   readonly leader: number;
-  /** True while authentication is enabled, or if this member has a cluster secret. */
-  readonly authenticatesMachines?: boolean;
+  /** True while authentication is enabled, or if this member has a cluster secret. The name is released. */
+  readonly usersOn?: boolean;
 }
 
 export function admit(host: Host, hello: PeerHello): Verdict {
@@ -49,7 +49,7 @@ export function admit(host: Host, hello: PeerHello): Verdict {
  * know that it has started.
  */
 function mustBeDialled(hello: PeerHello, host: Host): boolean {
-  if (host.authenticatesMachines !== true || hello.dialledBy === 'us' || hello.stream === 'snapshot') return false;
+  if (host.usersOn !== true || hello.dialledBy === 'us' || hello.stream === 'snapshot') return false;
   // Restored members have users, and none has started: if all of them waited to be the caller, no stream would open.
   if (host.state.members.get(host.plan.memberId)?.directoryId === '') return false;
   const isCurrent = host.leader === host.plan.memberId || !isAhead(hello, host);

@@ -74,7 +74,7 @@ export function openMemberTransport(
             ...host,
             configIndex: configIndex(),
             leader: node().leader,
-            authenticatesMachines: state.mvcc.auth.enabled || clusterSecret !== null,
+            usersOn: state.mvcc.auth.enabled || clusterSecret !== null,
           },
           hello,
         ),
