@@ -20,6 +20,8 @@ export class Scraped {
       registers: this.#registers,
       collect() {
         this.reset();
+        // A reset leaves a gauge without labels at 0, which must not pass for a measurement.
+        if (labelNames.length === 0) this.remove();
         for (const [labels, value] of read()) this.set(labels, value);
       },
     });
