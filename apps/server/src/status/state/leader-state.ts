@@ -2,7 +2,7 @@
  * The state of the cluster as its leader sees it. It is put together from the answers of the leader's own methods, so it
  * says what these say, and a quorum has confirmed it. Other members fetch it with one call.
  */
-import { parseEarlierStatus } from '@understudy/membership';
+import { parseEarlierStatus, problemOf, rankProblems } from '@understudy/membership';
 import {
   BackupService,
   ClusterState,
@@ -103,9 +103,10 @@ export class LeaderState {
     if (status.problems !== undefined) return status;
     const { problems, pausedActions } = parseEarlierStatus(status);
     const alarms = [...storeAlarms(this.#deps.member.state), ...status.members.flatMap(memberAlarms)];
+    const down = status.members.filter(({ started, answers, fault }) => started && !answers && !fault);
     return {
       ...status,
-      problems: { items: [...alarms, ...problems] },
+      problems: { items: rankProblems([...alarms, ...problems, ...down.map((one) => problemOf('unreachable', one))]) },
       pausedActions: { items: pausedActions.map((text) => PlannedAction.create({ text })) },
     };
   }
