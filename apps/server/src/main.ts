@@ -6,7 +6,7 @@
 import { ConfigError } from '@understudy/data-dir';
 import { addressWarnings } from './config/address-warnings.js';
 import { type ParsedCommandLine, parseCommandLine } from './config/command-line.js';
-import { type Config, resolveFlags } from './config/config.js';
+import { resolveFlags } from './config/config.js';
 import { discoverOwnHost } from './config/discovered-hosts.js';
 import { namingVariables, TRACE_VARIABLE } from './config/environment.js';
 import { refuseForgottenData } from './config/forgotten-directory.js';
@@ -26,18 +26,19 @@ export interface Launcher {
   readonly onStarted: () => void;
 }
 
-async function configOf({ flags, etcdVariables }: ParsedCommandLine & { kind: 'run' }): Promise<Config> {
-  try {
-    return resolveFlags(flags, process.stderr.isTTY === true, await discoverOwnHost(flags));
-  } catch (error) {
-    throw error instanceof ConfigError ? namingVariables(error, etcdVariables) : error;
-  }
-}
-
-async function serve({ onStopSignal, onStarted }: Launcher): Promise<number> {
+async function serve(launcher: Launcher): Promise<number> {
   const parsed = parseCommandLine(process.argv.slice(2), process.env, VERSION_TEXT);
   if (parsed.kind === 'done') return parsed.exitCode;
-  const config = await configOf(parsed);
+  return run(parsed, launcher).catch((error: unknown) => {
+    throw error instanceof ConfigError ? namingVariables(error, parsed.etcdVariables) : error;
+  });
+}
+
+async function run(
+  parsed: ParsedCommandLine & { kind: 'run' },
+  { onStopSignal, onStarted }: Launcher,
+): Promise<number> {
+  const config = resolveFlags(parsed.flags, process.stderr.isTTY === true, await discoverOwnHost(parsed.flags));
   await refuseForgottenData(parsed.etcdVariables, config);
   const logger = createLogger(config.name, config.logLevel, config.logFormat, config.logOutputs);
   if (parsed.unknownVariables.length > 0) {

@@ -13,7 +13,7 @@ export function checkOptions(options: object): ServerOptions {
   const given: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(options)) {
     const flag = FLAG_BY_OPTION.get(name);
-    if (flag === undefined) throw new ConfigError(unknownOption(name));
+    if (flag === undefined) throw new ConfigError(unknownOption(name), { option: name, detail: 'unknown option' });
     if (value === undefined || (value === '' && flag.kind === 'text')) continue;
     const fault = whyInvalid(flag, value);
     if (fault !== null) throw ConfigError.forFlag(flag.name, fault);

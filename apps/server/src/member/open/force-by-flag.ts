@@ -4,6 +4,7 @@ import {
   ConfigError,
   dataDirectoryOf,
   explainDiskFull,
+  isUnused,
   readKnownMembers,
   recoverSurvivor,
 } from '@understudy/data-dir';
@@ -14,11 +15,11 @@ import type { Logger } from '../../telemetry/logger.js';
 
 export async function forceByFlag({ dataDir }: Config, logger: Logger): Promise<void> {
   const { member, wal } = dataDirectoryOf(dataDir);
-  const report = await inspectLog(wal).catch((error: Error) => error);
+  const report = (await isUnused(dataDir)) ? null : await inspectLog(wal).catch((error: Error) => error);
   if (report instanceof Error) {
     throw ConfigError.forFlag('force-new-cluster', report.message);
   }
-  if (report.verdict === 'new') {
+  if (report === null || report.verdict === 'new') {
     throw ConfigError.forFlag(
       'force-new-cluster',
       `${dataDir} has no log of a member; remove the flag to start without data`,
