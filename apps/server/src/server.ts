@@ -15,7 +15,6 @@ import {
 import { type ClusterReport, formatId } from '@understudy/state-machine';
 import { withDiscovered } from './bootstrap/sources/discovered-cluster.js';
 import { StatefulSet } from './bootstrap/sources/stateful-set-api.js';
-import { secretsIn } from './config/cluster-secret.js';
 import type { Config } from './config/config.js';
 import type { Environment } from './environment.js';
 import type { ReplicaSet } from './ladder/replica-set.js';
@@ -106,7 +105,6 @@ export class Server {
     const { dataDir } = this.#config;
     try {
       await this.#discover();
-      ports.peer.secrets = secretsIn(this.#config.clusterSecret);
       ports.peer.advertisedUrl = this.#config.advertisePeerUrls[0];
       ports.client.explainWait('starting');
       await makeDirectory(dataDir, dataDir, environment.disk);

@@ -7,6 +7,7 @@ import {
   TlsCertificates,
   type TlsFiles,
 } from '@understudy/rpc-server';
+import { secretsIn } from '../config/cluster-secret.js';
 import type { Config } from '../config/config.js';
 import { hostGuard } from '../config/host-names.js';
 import { withServedUrls } from '../config/served-urls.js';
@@ -40,7 +41,7 @@ export class Ports {
     const machineUrls = (): string[] => [...this.#config.advertiseClientUrls, ...this.client.machineUrls()];
     const paths = withConsole(routes, config, machineUrls);
     const ownRoutes = paths && new HttpRoutes({ guard: hostGuard(config), logger }, paths, config.maxRequestBytes);
-    this.peer = new PeerPort(environment.network);
+    this.peer = new PeerPort(environment.network, secretsIn(config.clusterSecret));
     this.client = new ForwardingPort(logger, environment.network, () => this.peer.dial, ownRoutes);
   }
 

@@ -27,7 +27,7 @@ export class PeerPort {
   /** The URL under which the cluster knows this port; each answer names it. */
   advertisedUrl: string | undefined;
   /** This machine's cluster secrets, with which callers compare theirs. */
-  secrets: readonly Uint8Array[] = [];
+  readonly #secrets: readonly Uint8Array[];
   #servers: readonly Server[] = [];
   #tls: TlsCertificates | null = null;
   /** At most one of the two is set. */
@@ -36,7 +36,8 @@ export class PeerPort {
   #inspect: PeerPortDeps['inspect'] | undefined;
   readonly #network: Network;
 
-  constructor(network: Network) {
+  constructor(network: Network, secrets: readonly Uint8Array[]) {
+    this.#secrets = secrets;
     this.#network = network;
   }
 
@@ -52,7 +53,7 @@ export class PeerPort {
         {
           machine: () =>
             this.advertisedUrl ? { peerUrl: this.advertisedUrl, memberId: this.#backend?.memberId } : null,
-          secrets: () => this.secrets,
+          secrets: () => this.#secrets,
           memory: () => this.#memory?.() ?? null,
           clusterReport: () => this.#backend?.clusterReport() ?? null,
           version: () => this.#backend?.version() ?? VERSION_REPORT.body,

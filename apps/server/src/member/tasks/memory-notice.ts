@@ -6,15 +6,14 @@ import { isDeepStrictEqual } from 'node:util';
 import { AlarmType } from '@understudy/mvcc';
 import { commands } from '@understudy/state-machine';
 import type { Member } from '../member.js';
-import { repeat } from '../repeat.js';
+import type { Tasks } from './tasks.js';
 
 const INTERVAL_MS = 100;
 
-/** Publishes this member's memory limit, until the returned function is called. */
-export function giveMemoryNotice(member: Member): () => void {
-  if (!Number.isFinite(member.memory.own.heapBytes)) return () => undefined;
+export function publishMemoryLimit(member: Member, tasks: Tasks): void {
+  if (!Number.isFinite(member.memory.own.heapBytes)) return;
   let isBusy = false;
-  return repeat(member, INTERVAL_MS, () => {
+  tasks.every(INTERVAL_MS, () => {
     const work = isBusy || member.node.leader === 0 ? null : workOf(member);
     if (work === null) return;
     isBusy = true;

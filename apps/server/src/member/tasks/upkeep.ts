@@ -4,7 +4,7 @@ import { OwnHealth } from '../health/own-health.js';
 import type { Member } from '../member.js';
 import type { OpenMember } from '../open/open-member.js';
 import { followClusterVersion } from './directory-format.js';
-import { giveMemoryNotice } from './memory-notice.js';
+import { publishMemoryLimit } from './memory-notice.js';
 import { PublishLoop } from './publish-loop.js';
 import type { Tasks } from './tasks.js';
 
@@ -23,7 +23,7 @@ export function startUpkeep(
   const directory = { id: directoryId, life, version: log.format };
   tasks.add(new OwnHealth(member, opened, files.disk));
   const publish = tasks.add(new PublishLoop(member, directory, logger, () => onRejected('other-directory')));
-  tasks.add({ stop: giveMemoryNotice(member) });
+  publishMemoryLimit(member, tasks);
   tasks.add({ stop: followClusterVersion(member, log) });
   node.on('leader-change', () => publish.poke());
   state.on('installed', () => logger.info({ index: state.durable.index }, 'took over a snapshot from a peer'));
