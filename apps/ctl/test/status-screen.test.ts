@@ -41,7 +41,7 @@ it('says of each machine how it is, and each cause once', () => {
     },
     { problems: { items: [problemOf('NOSPACE', member(1)), problemOf('disk-stalled', member(3))] } },
   );
-  expect(screen).toContain('NO VOTER MAY FAIL');
+  expect(screen).toContain('ONE MORE FAILURE STOPS WRITES');
   expect(screen).toMatch(
     /n2 +voter +unreachable for 9s +- .*\n +n3 +voter +disk stalled.*\n +n4 +learner +snapshot 25% +900/,
   );

@@ -6,7 +6,7 @@ import { learner, NOW_MS, planned, standby } from './views.js';
 describe('an activeSize of auto', () => {
   const STANDBY = { standbys: [standby(20)] };
   const fixed = (size: number, why: string, places: number): string =>
-    `size ${size} | set activeSize to ${size}: ${why} while it was auto, and the voters, with those that join, are ${places}`;
+    `size ${size} | set activeSize to ${size}: ${why} while it was auto; the number of voters, joining ones included, is ${places}`;
 
   it.each<[string, Partial<MemberView>, number, number]>([
     ['a learner that was added to vote', { promotion: 'join' }, 4, 5],
@@ -14,7 +14,7 @@ describe('an activeSize of auto', () => {
     ['no learner that is drained', { promotion: 'join', draining: true }, 3, 3],
     ['no learner that replaces a voter', { promotion: 'join', replaces: 3 }, 3, 3],
   ])('is fixed by the first standby, with a place for %s', (_, how, places, size) => {
-    expect(fateOf(0, [...voters(3), learner(4, how)], {}, STANDBY)[0]).toBe(fixed(size, 'standbys came', places));
+    expect(fateOf(0, [...voters(3), learner(4, how)], {}, STANDBY)[0]).toBe(fixed(size, 'standbys registered', places));
   });
 
   it('is fixed by a voter that leaves', () => {
@@ -25,7 +25,7 @@ describe('an activeSize of auto', () => {
   it('is fixed at nine at most; beyond that the operator is asked', () => {
     expect(planned(voters(9), {}, STANDBY)).toMatchObject({ does: ['size 9'], holds: [] });
     expect(fateOf(0, voters(10), {}, STANDBY)).toEqual([
-      'size | standbys came, and activeSize is auto; it cannot be fixed at 11, set it to 1 to 9',
+      'size | standbys registered, and activeSize is auto; it cannot be fixed at 11, set it to 1 to 9',
     ]);
   });
 });

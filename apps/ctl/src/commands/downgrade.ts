@@ -12,7 +12,11 @@ const ACTIONS = [
 ] as const;
 
 export function addDowngradeCommands(program: Command, context: RunContext): void {
-  const group = commandGroup(program, 'downgrade', "etcd's commands; a cluster of Understudy needs none to downgrade");
+  const group = commandGroup(
+    program,
+    'downgrade',
+    'for compatibility with etcdctl; Understudy needs no command to downgrade',
+  );
   for (const { name, action, description } of ACTIONS) {
     const command = group.command(name).description(description);
     const hasTarget = action !== DowngradeAction.CANCEL;

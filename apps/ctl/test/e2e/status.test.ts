@@ -35,7 +35,7 @@ describe('a learner as the only endpoint', { timeout: 180_000 }, () => {
     expect(await must(learner, 'put', 'a', '1')).toBe('OK\n');
     const screen = await waitUntil('all answer', async () => {
       const text = await must(learner, 'status');
-      return text.includes('3 of 3 voters answer, and a write needs 2: 1 voter may fail.') && text;
+      return text.includes('3 of 3 voters answer, and a write needs 2: survives 1 failure.') && text;
     });
     expect(screen).toMatch(/^CLUSTER\n {2}n\d leads .*\nMACHINES\n.*\nNEXT\n.*"ctl member promote n4"/s);
     const follower = /(n\d) +voter/.exec(screen)?.[1] as string;
@@ -56,7 +56,7 @@ describe('a learner as the only endpoint', { timeout: 180_000 }, () => {
       await must(learner, ...line.split(' '));
     }
     expect(await must(learner, ROOT, 'get', 'a')).toBe('a\n1\n');
-    expect(await must(learner, ROOT, 'status')).toContain('may fail');
+    expect(await must(learner, ROOT, 'status')).toContain('survives 1 failure');
     expect(await at(learner, 'status')).toMatchObject({ code: 1, stderr: 'Error: etcdserver: user name is empty\n' });
   });
 

@@ -22,7 +22,7 @@ export function reserveRegistry({ node, state, memory }: Source, leader: { view(
   scraped.gauges('understudy_ladder_standbys', 'Standbys by state, on the leader.', ['state'], onLeader(standbyRows));
   scraped.gauges(
     'understudy_ladder_failure_tolerance',
-    'Voters that may fail now, on the leader.',
+    'Failures of voters that the cluster survives, on the leader.',
     [],
     onLeader((view) => [[{}, failureTolerance(view)]]),
   );

@@ -69,7 +69,7 @@ describe('the stream', () => {
       );
       expect(state).toMatchObject({
         confirmed: true,
-        summary: '3 of 3 voters answer; 1 voter may fail.',
+        summary: '3 of 3 voters answer; the cluster survives 1 failure.',
         status: { failureTolerance: 1 },
         standbys: [{ name: 's1', zone: 'west' }],
         policy: expect.arrayContaining([expect.objectContaining({ name: 'failoverAfter', value: '1m' })]),

@@ -191,7 +191,7 @@ export class Ladder {
   }
 
   /**
-   * Lets the leader activate a standby while users are on. `standby` is its name, its registration or a peer URL.
+   * Lets the leader activate a standby that it does not trust yet. `standby` is its name, its registration or a peer URL.
    * @throws ClientError NOT_FOUND; FAILED_PRECONDITION if several machines match; PERMISSION_DENIED without the role root
    */
   standbyApprove(standby: string, options: CallOptions = NO_OPTIONS): Promise<StandbyApproveResponse> {

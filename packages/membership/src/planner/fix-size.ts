@@ -36,12 +36,12 @@ export function planFixSize(situation: Situation): {
     return { actions: [], holds: [] };
   const voters = countPlaces(situation);
   const size = voters % 2 === 0 ? voters + 1 : voters;
-  const why = hasStandbys ? 'standbys came' : 'a voter leaves';
+  const why = hasStandbys ? 'standbys registered' : 'a voter leaves';
   if (size > MAX_ACTIVE_SIZE) {
     const text = `${why}, and activeSize is auto; it cannot be fixed at ${size}, set it to 1 to ${MAX_ACTIVE_SIZE}`;
     return { actions: [], holds: [holdMember({ id: 0 }, 'size', text)] };
   }
-  const text = `set activeSize to ${size}: ${why} while it was auto, and the voters, with those that join, are ${voters}`;
+  const text = `set activeSize to ${size}: ${why} while it was auto; the number of voters, joining ones included, is ${voters}`;
   return { actions: [{ type: 'fix-active-size', size, ...stamp(situation, text) }], holds: [] };
 }
 

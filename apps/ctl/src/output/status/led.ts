@@ -60,8 +60,8 @@ function summary(status: ClusterStatusResponse): string[] {
   const leader = members.find(({ isLeader }) => isLeader) ?? { id: status.leader, name: '' };
   const tolerance =
     failureTolerance === 0
-      ? 'NO VOTER MAY FAIL'
-      : `${failureTolerance} ${failureTolerance === 1 ? 'voter' : 'voters'} may fail`;
+      ? 'ONE MORE FAILURE STOPS WRITES'
+      : `survives ${failureTolerance} ${failureTolerance === 1 ? 'failure' : 'failures'}`;
   return [
     `${nameOf(leader)} leads cluster ${hexId(header?.clusterId ?? 0)} in term ${term}, at revision ${header?.revision ?? 0}.`,
     `${answerCount(answeringVoters, voters)}, and a write needs ${quorum}: ${tolerance}.`,

@@ -65,7 +65,8 @@ function count(voters: number): string {
   return `${voters} ${voters === 1 ? 'voter' : 'voters'}`;
 }
 
-/** `1 voter may fail` */
-export function tolerance(voters: number): string {
-  return `${voters === 0 ? 'no voter' : count(voters)} may fail`;
+/** The failure tolerance, as the end of a sentence. */
+export function tolerance(failures: number): string {
+  if (failures === 0) return 'one more failure stops writes';
+  return `the cluster survives ${failures} ${failures === 1 ? 'failure' : 'failures'}`;
 }
