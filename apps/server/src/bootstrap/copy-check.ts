@@ -1,6 +1,7 @@
 /** Gathers the inputs of `decide` for a member that is the only voter, and so may run on a copy: see `sole-voter.ts`. */
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { withTimeout } from '@understudy/protocol/internal';
 import { EntryType } from '@understudy/raft-core';
 import { formatId, type ReplicatedState, readText, writeDurably } from '@understudy/state-machine';
 import type { Disk } from '@understudy/store';
@@ -64,17 +65,12 @@ export class CopyCheck {
     if (this.#urls().length === 0) return { kind: 'reopen' };
     // A state that is behind its log would take the voters that this member has added for those of another history.
     if (log.recovering !== null || (await mayChangeMembers(log, state.applied.index))) return { kind: 'reopen' };
-    let timer: NodeJS.Timeout | undefined;
-    const late = new Promise<void>((resolve) => {
-      timer = setTimeout(resolve, START_TIMEOUT_MS);
-    });
-    const answers = await this.probe(late);
-    clearTimeout(timer);
+    const answers = await this.probe(START_TIMEOUT_MS);
     return this.decide(answers, state.applied.index);
   }
 
-  /** Asks the other machines that the flags and the state name. Returns what it has when `late` resolves. Never rejects. */
-  async probe(late?: Promise<void>): Promise<Answers> {
+  /** Asks the other machines that the flags and the state name. Returns what it has after `timeoutMs`. Never rejects. */
+  async probe(timeoutMs?: number): Promise<Answers> {
     const { dial } = this.#deps;
     const found: Answers[] = [];
     const ask = async (url: string): Promise<void> => {
@@ -83,8 +79,7 @@ export class CopyCheck {
       );
       found.push({ machines, reports: await followAnswers(machines, dial) });
     };
-    const asked = Promise.all(this.#urls().map(ask));
-    await Promise.race([asked, late ?? asked]);
+    await withTimeout(Promise.all(this.#urls().map(ask)), timeoutMs);
     return { machines: found.flatMap(({ machines }) => machines), reports: found.flatMap(({ reports }) => reports) };
   }
 
