@@ -36,8 +36,8 @@ describe.each([
   const open = (method: MethodDescriptor) => () =>
     dispatcher.stream(method, { send: () => true, end: () => undefined }, call);
 
-  it('refuses watches and renewals of leases so that the Go client of etcd tries another member', () => {
-    for (const method of [watch, leaseKeepAlive] as unknown as MethodDescriptor[]) {
+  it('refuses the streams that it does not serve so that the Go client of etcd tries another member', () => {
+    for (const method of (isReader ? [leaseKeepAlive] : [watch, leaseKeepAlive]) as unknown as MethodDescriptor[]) {
       expect(open(method)).toThrow(expect.objectContaining({ code: StatusCode.UNAVAILABLE, text }));
     }
   });

@@ -63,6 +63,17 @@ describe('the age of returned data', () => {
     });
   });
 
+  it('is requested again as soon as a short limit needs it', async () => {
+    const { age, asked, at } = begin(20);
+    for (const nowMs of [0, 50]) {
+      at(nowMs);
+      const read = age.check();
+      asked.pop()?.answer();
+      await read;
+      expect(age.boundMs).toBe(0);
+    }
+  });
+
   it('of a member without any contact to a leader is refused if there is a limit', async () => {
     const { age, asked } = begin(200);
     const read = age.check();

@@ -9,6 +9,11 @@ import type { Member } from '../member/member.js';
 /** The number of checks without a leader, one election timeout apart, after which the streams end. */
 const MAX_CHECKS = 3;
 
+/** A reader never campaigns, so it keeps the id of a lost leader. It has no leader if none confirms its data for this long. */
+export function leaderlessAfterMs({ config }: Pick<Member, 'config'>): number {
+  return MAX_CHECKS * config.electionTimeoutMs;
+}
+
 interface Tracked {
   readonly sink: StreamSink;
   /** Null while it is being opened. */

@@ -1,10 +1,12 @@
 /**
  * The methods that a member answers while it does not vote: serializable ranges, its status, and methods about its own
- * disk. A reader also answers linearizable ranges.
+ * disk. A reader also answers linearizable ranges, read-only transactions, watches and logins.
  */
 import {
+  AuthService,
   etcdErrors,
   IntegrityService,
+  isReadOnlyTxn,
   KVService,
   LadderService,
   MaintenanceService,
@@ -14,6 +16,8 @@ import {
   type RpcStatus,
   StandbyService,
   StatusCode,
+  type TxnRequest,
+  WatchService,
 } from '@understudy/protocol';
 
 const { defragment, status } = MaintenanceService.methods;
@@ -22,7 +26,10 @@ const { scrub } = IntegrityService.methods;
 const OF_ITSELF: ReadonlySet<string> = new Set(
   [status, defragment, scrub, LadderService.methods.memberView, observe, report].map(({ path }) => path),
 );
-const { range, rangeStream } = KVService.methods;
+const { range, rangeStream, txn } = KVService.methods;
+const SERVED_BY_READERS: ReadonlySet<string> = new Set(
+  [range, WatchService.methods.watch, AuthService.methods.authenticate].map(({ path }) => path),
+);
 
 /** The method is about the process and its disk, not about the replicated state. */
 export function isNodeLocal({ path, service }: MethodDescriptor): boolean {
@@ -43,5 +50,6 @@ export function isServedByLearner(method: MethodDescriptor, request: object, isR
   const { path } = method;
   // This stream is opened before its request is known, which `range-stream.ts` validates as a range.
   if (path === rangeStream.path) return true;
-  return path === range.path && ((request as RangeRequest).serializable || isReader);
+  if (isReader) return path === txn.path ? isReadOnlyTxn(request as TxnRequest) : SERVED_BY_READERS.has(path);
+  return path === range.path && (request as RangeRequest).serializable;
 }

@@ -20,7 +20,6 @@ import {
   type PutResponse,
   type RangeRequest,
   type RangeResponse,
-  type RequestOp,
   type ResponseOp,
   RpcError,
   TxnRequest,
@@ -31,6 +30,7 @@ import { commands, type Refusal } from '@understudy/state-machine';
 import { errorForReason, fromRaft } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import { readRange } from './range-list.js';
+import { type ReadBound, readBound, txnBound } from './read-bound.js';
 import { isShortTxn, readTxn } from './read-txn.js';
 
 /** How often a call that waits for a physical compaction checks it. */
@@ -82,14 +82,12 @@ async function put(member: Member, request: PutRequest, call: Call): Promise<Put
   return { header: member.header(result.revision), prevKv: result.prevKv };
 }
 
-type ReadBound = Pick<RangeResponse, 'stalenessMs'>;
-
 async function range(member: Member, request: RangeRequest, call: Call): Promise<Streamable<RangeResponse>> {
   const { counts, operations } = member.metrics;
   const beganMs = performance.now();
   let readMs: number | null = null;
   try {
-    const bound = await readBound(member, request, call);
+    const bound = await readBound(member, request.serializable, call);
     readMs = performance.now();
     counts.ranges += 1;
     // Ranges that may be long are read in pieces, at one revision.
@@ -115,17 +113,6 @@ async function readKeys(member: Member, request: RangeRequest, bound: ReadBound)
   return { header, kvs, more: cursor.more, count: cursor.count, ...bound };
 }
 
-/** Waits until the read may be answered. A member that does not vote returns the age of its state. */
-async function readBound(member: Member, { serializable }: RangeRequest, call: Call): Promise<ReadBound> {
-  if (!serializable) {
-    await member.readBarrier(call);
-    return {};
-  }
-  if (!member.isLearner) return {};
-  await member.staleness.check();
-  return { stalenessMs: member.staleness.boundMs ?? undefined };
-}
-
 async function deleteRange(member: Member, request: DeleteRangeRequest, call: Call): Promise<DeleteRangeResponse> {
   const result = succeeded(await member.propose(commands.deleteRange, request, call, call.raw));
   return { header: member.header(result.revision), deleted: result.deleted, prevKvs: [...result.prevKvs] };
@@ -133,15 +120,14 @@ async function deleteRange(member: Member, request: DeleteRangeRequest, call: Ca
 
 async function answerTxn(member: Member, request: TxnRequest, call: Call): Promise<Streamable<TxnResponse>> {
   if (!isReadOnlyTxn(request) || isShortTxn(request)) return txn(member, request, call);
-  if (!isSerializable(request)) await member.readBarrier(call);
-  return readTxn(member, request);
+  return readTxn(member, request, await txnBound(member, request, call));
 }
 
 async function txn(member: Member, request: TxnRequest, call: Call): Promise<TxnResponse> {
   if (isReadOnlyTxn(request)) {
-    if (!isSerializable(request)) await member.readBarrier(call);
+    const bound = await txnBound(member, request, call);
     // Comparisons use the present state.
-    return member.state.whenWhole((mvcc) => txnResponse(member, succeeded(mvcc.txn(request))));
+    return member.state.whenWhole((mvcc) => txnResponse(member, succeeded(mvcc.txn(request)), bound));
   }
   return proposeTxn(member, request, call);
 }
@@ -170,20 +156,20 @@ function throwFromRaft(error: unknown): never {
   throw fromRaft(error);
 }
 
-function txnResponse(member: Member, result: StateTxnResponse): TxnResponse {
+function txnResponse(member: Member, result: StateTxnResponse, bound?: ReadBound): TxnResponse {
   return {
     header: member.header(result.revision),
     succeeded: result.succeeded,
-    responses: result.responses.map((op) => responseOp(op)),
+    responses: result.responses.map((op) => responseOp(op, bound)),
   };
 }
 
 /** Headers inside a transaction carry the revision alone, as etcd's. */
-function responseOp(op: StateTxnResponse['responses'][number]): ResponseOp {
+function responseOp(op: StateTxnResponse['responses'][number], bound: ReadBound | undefined): ResponseOp {
   const header = (revision: number): PutResponse['header'] => ({ clusterId: 0, memberId: 0, revision, raftTerm: 0 });
   if (op.responseRange !== undefined) {
     const { revision, kvs, more, count } = op.responseRange;
-    return { responseRange: { header: header(revision), kvs: [...kvs], more, count } };
+    return { responseRange: { header: header(revision), kvs: [...kvs], more, count, ...bound } };
   }
   if (op.responsePut !== undefined) {
     return { responsePut: { header: header(op.responsePut.revision), prevKv: op.responsePut.prevKv } };
@@ -197,15 +183,9 @@ function responseOp(op: StateTxnResponse['responses'][number]): ResponseOp {
     responseTxn: {
       header: header(nested.revision),
       succeeded: nested.succeeded,
-      responses: nested.responses.map((inner) => responseOp(inner)),
+      responses: nested.responses.map((inner) => responseOp(inner, bound)),
     },
   };
-}
-
-function isSerializable(request: TxnRequest): boolean {
-  const serializable = (op: RequestOp): boolean =>
-    op.requestRange?.serializable === true || (op.requestTxn !== undefined && isSerializable(op.requestTxn));
-  return request.success.every(serializable) && request.failure.every(serializable);
 }
 
 function accept(reason: Reason | null): void {

@@ -20,6 +20,7 @@ import { refusesClients } from '../dispatch/learner-role.js';
 import { errorForReason } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import { prepare, readSome } from './range-list.js';
+import { type ReadBound, readBound } from './read-bound.js';
 
 /** The first answer is small, so that the client has it soon; each has twice as many keys as the one before. */
 const FIRST_KEYS = 10;
@@ -40,8 +41,8 @@ export function addRangeStream(table: ServiceTableBuilder, member: Member, acces
     rangeStream,
     (sink, call) =>
       new AnswerStream(sink, async (request, stream) => {
-        await admit(member, access, request, call);
-        await send(member, request, stream, () => access.checkOngoing(range, request, call));
+        const bound = await admit(member, access, request, call);
+        await send(member, request, bound, stream, () => access.checkOngoing(range, request, call));
       }),
   );
 }
@@ -50,21 +51,22 @@ export function addRangeStream(table: ServiceTableBuilder, member: Member, acces
  * The dispatcher's checks of a range, made here before it is read, since a stream is opened before its request is
  * known.
  */
-async function admit(member: Member, access: Access, request: RangeRequest, call: Call): Promise<void> {
+async function admit(member: Member, access: Access, request: RangeRequest, call: Call): Promise<ReadBound> {
   refuseUnordered(request);
   if (refusesClients(member) && !isServedByLearner(range, request, member.isReader)) {
     throw RpcError.from(etcdErrors.notSupportedForLearner);
   }
-  if (!request.serializable) await member.readBarrier(call);
-  else if (member.isLearner) await member.staleness.check();
+  const bound = await readBound(member, request.serializable, call);
   await access.demand(range, request, call);
   member.metrics.counts.ranges += 1;
+  return bound;
 }
 
 /** `check` throws if the caller may no longer read the keys. */
 async function send(
   member: Member,
   request: RangeRequest,
+  bound: ReadBound,
   stream: AnswerStream<RangeRequest, RangeStreamResponse>,
   check: () => void,
 ): Promise<void> {
@@ -82,7 +84,7 @@ async function send(
       left -= kvs.length;
       check();
       if (left <= 0 || last === undefined) {
-        stream.send({ rangeResponse: RangeResponse.create({ header, kvs, more, count }) });
+        stream.send({ rangeResponse: RangeResponse.create({ header, kvs, more, count, ...bound }) });
         return;
       }
       const hasCapacity = stream.send({ rangeResponse: RangeResponse.create({ kvs }) });

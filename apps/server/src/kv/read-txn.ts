@@ -6,6 +6,7 @@ import { errorForReason } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import { openTxn } from './open-txn.js';
 import { readRange, shareForMany } from './range-list.js';
+import type { ReadBound } from './read-bound.js';
 
 type Kvs = Awaited<ReturnType<typeof readRange>>;
 
@@ -20,7 +21,11 @@ export function isShortTxn({ compare, success, failure }: TxnRequest): boolean {
 }
 
 /** The caller has already waited for the state that the transaction must see. */
-export async function readTxn(member: Member, request: TxnRequest): Promise<Streamable<TxnResponse>> {
+export async function readTxn(
+  member: Member,
+  request: TxnRequest,
+  bound: ReadBound = {},
+): Promise<Streamable<TxnResponse>> {
   const opened = await openTxn(member, request);
   if (!opened.ok) throw errorForReason(opened.reason);
   const header = member.header(opened.revision);
@@ -33,7 +38,7 @@ export async function readTxn(member: Member, request: TxnRequest): Promise<Stre
     return kvs;
   };
   try {
-    return await readRanges(opened, header, read);
+    return await readRanges(opened, header, bound, read);
   } catch (error) {
     closeRanges(opened);
     for (const list of lists) list.close();
@@ -44,16 +49,17 @@ export async function readTxn(member: Member, request: TxnRequest): Promise<Stre
 async function readRanges(
   txn: OpenTxn,
   header: ResponseHeader,
+  bound: ReadBound,
   read: (range: RangeCursor) => Promise<Kvs>,
 ): Promise<Streamable<TxnResponse>> {
   const responses: Streamable<ResponseOp>[] = [];
   for (const { range, txn: inner } of txn.responses) {
     if (inner !== undefined) {
-      responses.push({ responseTxn: await readRanges(inner, innerHeader(0), read) });
+      responses.push({ responseTxn: await readRanges(inner, innerHeader(0), bound, read) });
     } else if (range !== undefined) {
       const kvs = await read(range);
       const { more, count } = range;
-      responses.push({ responseRange: { header: innerHeader(txn.revision), kvs, more, count } });
+      responses.push({ responseRange: { header: innerHeader(txn.revision), kvs, more, count, ...bound } });
     }
   }
   return { header, succeeded: txn.succeeded, responses };

@@ -104,7 +104,7 @@ export class Member {
     return isLearner(this.state.confState, this.id);
   }
 
-  /** A learner that serves linearizable reads as well. */
+  /** A learner that serves all reads and watches. */
   get isReader(): boolean {
     return this.isLearner && this.state.members.get(this.id)?.reader === true;
   }

@@ -1,7 +1,7 @@
 /**
  * The greatest possible age of the data that a learner or reader returns. It follows from what the member has applied,
  * not from heartbeats: if a read index was requested at some time and is applied, everything acknowledged before that
- * time is here. An index is requested only while there are reads, and one request serves all of them.
+ * time is here. An index is requested only for reads and watches, and one request serves all of them.
  */
 import { RpcError, StatusCode } from '@understudy/protocol';
 
@@ -26,6 +26,7 @@ export class Staleness {
   readonly #options: StalenessOptions;
   /** Everything acknowledged before this time is applied here; null while nothing is known. */
   #currentAtMs: number | null = null;
+  #hasAsked = false;
   #asking: Promise<void> | null = null;
 
   constructor(deps: StalenessDeps, options: StalenessOptions) {
@@ -41,12 +42,28 @@ export class Staleness {
   /** To be called before a read from the local state. Throws if the data may be older than allowed. */
   async check(): Promise<void> {
     const { maxStalenessMs } = this.#options;
-    const boundMs = this.boundMs;
-    if (boundMs === null || boundMs > FRESH_MS) this.#asking ??= this.#ask();
-    if (maxStalenessMs === 0 || (boundMs !== null && boundMs <= maxStalenessMs)) return;
-    await this.#asking;
-    const nowMs = this.boundMs;
-    if (nowMs === null || nowMs > maxStalenessMs) throw tooOld(nowMs, maxStalenessMs);
+    if (maxStalenessMs === 0) this.#refresh(FRESH_MS);
+    else if (!(await this.isWithin(maxStalenessMs))) throw tooOld(this.boundMs, maxStalenessMs);
+  }
+
+  /** Whether the data is at most this old. In doubt, it waits for the leader's confirmation. */
+  async isWithin(limitMs: number): Promise<boolean> {
+    this.#refresh(Math.min(FRESH_MS, limitMs));
+    if (this.#mayExceed(limitMs)) await this.#asking;
+    return !this.#mayExceed(limitMs);
+  }
+
+  /** Waits for the outcome of the first request, after which the age is known unless the member is cut off. */
+  async firstAttempt(): Promise<void> {
+    if (!this.#hasAsked) await this.#asking;
+  }
+
+  #mayExceed(limitMs: number): boolean {
+    return (this.boundMs ?? Number.POSITIVE_INFINITY) > limitMs;
+  }
+
+  #refresh(afterMs: number): void {
+    if (this.#mayExceed(afterMs)) this.#asking ??= this.#ask();
   }
 
   async #ask(): Promise<void> {
@@ -57,6 +74,7 @@ export class Staleness {
     } catch {
       // The bound grows until a leader answers.
     } finally {
+      this.#hasAsked = true;
       this.#asking = null;
     }
   }

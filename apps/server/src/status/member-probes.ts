@@ -4,7 +4,7 @@ import { clusterVersion } from '../member/cluster-version.js';
 import { diskFault } from '../member/health/faults.js';
 import type { Member } from '../member/member.js';
 import { versionReport } from '../version.js';
-import { notReady, readyChecks } from './readiness.js';
+import { notReady, readyChecks, whyNoReader } from './readiness.js';
 
 export interface MemberProbes {
   readonly probes: ProbeSource;
@@ -31,6 +31,7 @@ export function openProbes(member: Member, isServedByVoter?: () => Promise<boole
     get readyChecks() {
       return stopping ? STOPPING : ready;
     },
+    separateChecks: { reader: async () => (stopping ? 'stopping' : whyNoReader(member)) },
     healthAsked: (good) => {
       if (good) metrics.counts.healthSuccesses += 1;
       else metrics.counts.healthFailures += 1;

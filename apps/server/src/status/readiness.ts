@@ -2,12 +2,13 @@
  * Checks whether this member would now serve a write or a linearizable read. It makes such a read, as etcd's /health
  * does.
  */
-
+import { KVService } from '@understudy/protocol';
 import { type HealthQuestion, type NamedChecks, toRpcError } from '@understudy/rpc-server';
 import { awaitsRoot } from '../auth/initial-root.js';
 import { refusesClients } from '../dispatch/learner-role.js';
 import { ownProblems, storeAlarms } from '../member/health/problems.js';
 import type { Member } from '../member/member.js';
+import { MigrationGate } from '../migration/migration-gate.js';
 
 const READ_TIMEOUT_MS = 1000;
 
@@ -78,6 +79,18 @@ export function readyChecks(member: Member, isServedByVoter?: () => Promise<bool
     },
     non_learner: async () => (refusesClients(member) ? 'LEARNER' : null),
   };
+}
+
+/** The check /readyz/reader: null if this member is a reader that serves every kind of read now. Never rejects. */
+export async function whyNoReader(member: Member): Promise<string | null> {
+  if (!member.isReader) return 'NOT A READER';
+  try {
+    new MigrationGate(member.state).check(KVService.methods.range, { raw: null, timeoutMs: READ_TIMEOUT_MS });
+    await member.staleness.check();
+  } catch (error) {
+    return toRpcError(error).text;
+  }
+  return whyCorrupt(member) ?? whyNoRead(member);
 }
 
 /** The first check of /readyz that fails; null if none does. Never rejects. */

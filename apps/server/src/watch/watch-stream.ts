@@ -18,6 +18,7 @@ import type { Access } from '../auth/access.js';
 import { AUTHORIZED_AS, OngoingRead } from '../auth/ongoing-read.js';
 import type { Member } from '../member/member.js';
 import { BlockedWatches } from './blocked-watches.js';
+import { readerWatches } from './reader-watches.js';
 import { WatchAnswers } from './watch-answers.js';
 
 /** How soon a request for progress is checked again while a watch of the stream is behind. */
@@ -39,7 +40,11 @@ interface Sink {
 
 export function addWatchService(table: ServiceTableBuilder, member: Member, access: Access): void {
   const answers = new WatchAnswers((revision) => member.header(revision), member.config.maxRequestBytes);
-  table.addStream(WatchService.methods.watch, (sink, call) => new WatchStream(member, sink, access, call, answers));
+  const openOnReader = readerWatches(member);
+  table.addStream(WatchService.methods.watch, (sink, call) => {
+    const open = (to: Sink): WatchStream => new WatchStream(member, to, access, call, answers);
+    return member.isReader ? openOnReader(sink, call, open) : open(sink);
+  });
 }
 
 class WatchStream implements TypedStreamHandler<WatchRequest> {

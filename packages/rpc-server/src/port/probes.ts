@@ -34,6 +34,8 @@ export interface ProbeSource {
   checked?(probe: 'livez' | 'readyz', name: string, good: boolean): void;
   /** What /readyz asks. Without it, that is `notReady`. */
   readonly readyChecks?: NamedChecks;
+  /** Checks that answer at /readyz/NAME, and are no part of /readyz. */
+  readonly separateChecks?: NamedChecks;
   metrics(): Promise<{ readonly contentType: string; readonly text: string }>;
 }
 
@@ -68,7 +70,9 @@ export function answerProbe(source: ProbeSource, request: IncomingMessage, respo
     default:
       return path.startsWith('/livez')
         ? answerChecks('/livez', liveChecks(source), request, response, (...of) => source.checked?.('livez', ...of))
-        : answerChecks('/readyz', readyChecks(source), request, response, (...of) => source.checked?.('readyz', ...of));
+        : answerChecks('/readyz', readyChecks(source, path), request, response, (...of) =>
+            source.checked?.('readyz', ...of),
+          );
   }
 }
 
@@ -76,8 +80,9 @@ function liveChecks(source: ProbeSource): NamedChecks {
   return { serializable_read: async () => (source.live() ? null : 'failed') };
 }
 
-function readyChecks(source: ProbeSource): NamedChecks {
-  return source.live() && source.readyChecks !== undefined ? source.readyChecks : { ready: () => readiness(source) };
+function readyChecks(source: ProbeSource, path: string): NamedChecks {
+  if (!source.live() || source.readyChecks === undefined) return { ready: () => readiness(source) };
+  return path === '/readyz' ? source.readyChecks : { ...source.separateChecks, ...source.readyChecks };
 }
 
 async function readiness(source: ProbeSource, question?: HealthQuestion): Promise<string | null> {

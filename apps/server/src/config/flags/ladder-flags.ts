@@ -118,7 +118,7 @@ export const LADDER_FLAGS: FlagGroup = {
       value: 'duration',
       range: [0, 3_600_000],
       default: 0,
-      help: 'on a learner or reader, refuse serializable reads if the data may be older than this; 0 for no limit',
+      help: 'on a learner or reader, refuse serializable reads and watches if the data may be older than this; 0 for no limit',
     },
     {
       name: 'strict-reconfig-check',
