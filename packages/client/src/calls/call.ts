@@ -2,7 +2,7 @@
 // attempted several times; it settles once.
 import type { CallMetadata, MethodDescriptor, Outcome, ResponseSink, RpcError } from '@understudy/protocol';
 import type { Connection } from '../connections/connection.js';
-import type { EndpointState } from '../connections/endpoint-state.js';
+import type { EndpointState, ReadKind } from '../connections/endpoint-state.js';
 import type { CallKind, RetryMode } from '../contracts/retry-policy.js';
 import type { Expiring } from '../runtime/deadline-list.js';
 
@@ -21,8 +21,8 @@ export interface CallSpec {
   /** The encoded request; it belongs to this call. */
   readonly payload: Uint8Array;
   readonly preferLeader: boolean;
-  /** True for a read that an endpoint without a vote may answer. */
-  readonly toReader: boolean;
+  /** Set for a read that an endpoint without a vote may answer. */
+  readonly toReader: ReadKind | undefined;
   /** Only this endpoint; undefined for any. */
   readonly pinned: string | undefined;
   readonly timeoutMs: number;

@@ -3,10 +3,10 @@
 // limited.
 import {
   type CallMetadata,
-  KVService,
   type MethodDescriptor,
   type ResponseHeader,
   type RpcError,
+  StatusCode,
 } from '@understudy/protocol';
 import { backoffMs } from '@understudy/protocol/internal';
 import { parseEndpoint } from '../connections/endpoint.js';
@@ -21,6 +21,7 @@ import {
   classifyServerError,
   classifyWithToken,
   type Failure,
+  type FailureHint,
   outcomeFor,
   RETRY_MODES,
   shouldRetry,
@@ -32,6 +33,7 @@ import { Call, type CallOwner, type CallSpec } from './call.js';
 import { callKind } from './call-kind.js';
 import { checkMessage } from './check-message.js';
 import { rawMethod } from './raw-method.js';
+import { readKind } from './read-kind.js';
 import { StreamLine, type StreamRoute } from './stream-line.js';
 
 export interface DispatcherDeps {
@@ -105,7 +107,7 @@ export class Dispatcher implements CallOwner {
           mode,
           payload: method.input.encode(request),
           preferLeader,
-          toReader: pinned === undefined && this.mayRead(method, preferLeader),
+          toReader: pinned === undefined ? readKind(this.options.readers, method, request) : undefined,
           pinned,
           timeoutMs,
           finish: finish as (answer: object) => unknown,
@@ -128,13 +130,6 @@ export class Dispatcher implements CallOwner {
     this.deadlines.add(call, nowMs);
     if (signal !== undefined) this.listen(call, signal);
     this.place(call);
-  }
-
-  /** True if the call goes to readers first. Ranges that prefer the leader are linearizable. */
-  private mayRead({ path }: MethodDescriptor, linearizable: boolean): boolean {
-    const { readers } = this.options;
-    if (readers === 'none' || path !== KVService.methods.range.path) return false;
-    return readers === 'all' || !linearizable;
   }
 
   /** @throws ClientError if the options are wrong or the call cannot be accepted */
@@ -175,16 +170,28 @@ export class Dispatcher implements CallOwner {
   }
 
   private find({ spec: { pinned, preferLeader, toReader }, avoid, failures }: Call): EndpointState | undefined {
-    const reader = toReader && failures === 0 ? this.pool.routeToReader(preferLeader) : undefined;
+    const triesReader = toReader !== undefined && (failures === 0 || !this.pool.readers.hasFallback);
+    const reader = triesReader ? this.pool.routeToReader(toReader) : undefined;
     if (reader !== undefined) return reader;
     return pinned === undefined ? this.pool.route(preferLeader, avoid) : this.pool.routeTo(pinned);
+  }
+
+  /** The present attempt is at a reader, and a voter could take the call over. */
+  private canFallBack({ spec, state }: Call): boolean {
+    return spec.toReader !== undefined && state?.role === 'learner' && this.pool.readers.hasFallback;
+  }
+
+  private blameReader({ spec, state }: Call, hint: FailureHint): void {
+    if (spec.toReader !== undefined && state?.role === 'learner') this.pool.readers.failed(state, spec.toReader, hint);
   }
 
   private send(call: Call, state: EndpointState): void {
     call.state = state;
     call.connection = state.connection;
     const { method, payload } = call.spec;
-    const id = state.connection?.session.call(rawMethod(method), payload, call, call.metadata);
+    // A reader that is cut off holds a linearizable read, so half of the time is kept for a voter.
+    const metadata = this.canFallBack(call) ? { timeoutMs: Math.ceil(call.spec.timeoutMs / 2) } : call.metadata;
+    const id = state.connection?.session.call(rawMethod(method), payload, call, metadata);
     // A refused call has failed already, and may be on another endpoint by now.
     if (id !== undefined && id !== 0) call.id = id;
   }
@@ -252,6 +259,9 @@ export class Dispatcher implements CallOwner {
     connection?.ended();
     if (call.settled) return;
     const failure = this.judge(call, error);
+    // Whatever a reader's error is, a voter has the last word: the reader may be behind, or corrupt.
+    const fallsBack = this.canFallBack(call);
+    if (failure.transient || error.code === StatusCode.DEADLINE_EXCEEDED) this.blameReader(call, failure.hint);
     call.avoid = state;
     call.state = undefined;
     call.connection = undefined;
@@ -259,18 +269,17 @@ export class Dispatcher implements CallOwner {
     call.failures += 1;
     if (failure.outcome === 'unknown') call.outcome = 'unknown';
     if (state !== undefined && !(failure.hint === 'not-a-voter' && spec.pinned !== undefined)) {
-      if (failure.hint === 'not-a-voter' && spec.toReader && spec.preferLeader) state.refusesLinearizable = true;
       this.pool.applyHint(failure.hint, state);
     }
     const remainingMs = call.deadlineMs - performance.now();
-    if (this.closed || remainingMs <= 0 || !shouldRetry(spec.kind, spec.mode, failure)) {
+    if (this.closed || remainingMs <= 0 || !(fallsBack || shouldRetry(spec.kind, spec.mode, failure))) {
       this.settle(call).reject(failureOf(call, error));
       return;
     }
     call.metadata = { timeoutMs: Math.max(1, remainingMs) };
-    // After a lost connection, or on one that the server leaves, another can be tried at once. After a server's refusal,
+    // After a lost connection, or on one that the server leaves, another can be tried at once. After a voter's refusal,
     // the call waits.
-    if (connection?.isOpen !== true || connection !== state?.connection) {
+    if (fallsBack || connection?.isOpen !== true || connection !== state?.connection) {
       this.waiting.add(call);
       this.drainSoon();
       return;
@@ -295,6 +304,7 @@ export class Dispatcher implements CallOwner {
   expired(call: Call): void {
     if (call.settled) return;
     const { spec, state, lastError } = call;
+    this.blameReader(call, 'none');
     this.giveUp(call);
     // The server's error explains more than the timeout. A server without a leader holds each attempt for a while.
     const awaitsLeader =

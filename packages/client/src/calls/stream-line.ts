@@ -10,6 +10,8 @@ export interface StreamRoute {
   /** Only this endpoint; undefined for any voter, in turn. */
   readonly pinned: string | undefined;
   readonly avoid: EndpointState | undefined;
+  /** Set for a watch that prefers a reader: it selects which one. */
+  readonly readerTurn?: number | undefined;
 }
 
 interface Waiter {
@@ -70,7 +72,9 @@ export class StreamLine {
     for (const waiter of this.waiters) waiter.reject(error);
   }
 
-  private find({ pinned, avoid }: StreamRoute): EndpointState | undefined {
+  private find({ pinned, avoid, readerTurn }: StreamRoute): EndpointState | undefined {
+    const reader = readerTurn === undefined ? undefined : this.pool.routeToReader('watch', readerTurn);
+    if (reader !== undefined) return reader;
     return pinned === undefined ? this.pool.route(false, avoid) : this.pool.routeTo(pinned);
   }
 }

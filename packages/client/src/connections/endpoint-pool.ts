@@ -3,16 +3,17 @@
 import { AuthService, etcdErrorName, LadderService, MaintenanceService, RpcError } from '@understudy/protocol';
 import { backoffMs } from '@understudy/protocol/internal';
 import type { ResolvedClientOptions } from '../contracts/client-options.js';
-import type { FailureHint } from '../contracts/retry-policy.js';
+import { classifyWithToken, type FailureHint } from '../contracts/retry-policy.js';
 import type { TlsOptions } from '../contracts/tls-options.js';
 import { emitEvent } from '../runtime/emit-event.js';
 import { pickEndpoint, takesTraffic } from './balancer.js';
 import { type CloseReason, Connection } from './connection.js';
 import type { ConnectionWatch } from './connection-watch.js';
 import { type Endpoint, offeredEndpoint, parseEndpoint } from './endpoint.js';
-import { EndpointState } from './endpoint-state.js';
+import { EndpointState, type MemberIdentity, type ReadKind } from './endpoint-state.js';
 import { LeaderTracker } from './leader-tracker.js';
 import type { Platform } from './platform.js';
+import { type ListedReader, Readers } from './readers.js';
 
 /** A user and its password. */
 export interface Credentials {
@@ -47,6 +48,7 @@ const IDLE_BACKOFF_FACTOR = 8;
 
 export class EndpointPool {
   readonly tracker: LeaderTracker;
+  readonly readers: Readers;
   private readonly deps: EndpointPoolDeps;
   private readonly options: ResolvedClientOptions;
   private states: EndpointState[];
@@ -64,25 +66,38 @@ export class EndpointPool {
     this.options = options;
     this.states = deps.endpoints.map((endpoint, index) => new EndpointState(endpoint, index));
     this.tracker = new LeaderTracker({ states: () => this.states, onChange: deps.onChange }, options);
+    this.readers = new Readers(
+      {
+        states: () => this.states,
+        random: deps.random,
+        onListed: (listed) => this.setReaders(listed),
+        onRefused: (voter, error) => this.applyHint(classifyWithToken(error, this.hasCredentials).hint, voter),
+      },
+      options,
+    );
     // Clients that start at the same time begin with different endpoints.
     this.turn = Math.floor(deps.random() * this.states.length);
   }
 
   get endpointNames(): string[] {
-    return this.states.map(({ endpoint }) => endpoint.name);
+    return this.configured.map(({ endpoint }) => endpoint.name);
+  }
+
+  private get configured(): EndpointState[] {
+    return this.states.filter(({ discovered }) => discovered === undefined);
   }
 
   /** True if an endpoint is reached over TLS. */
   get isSecure(): boolean {
-    return this.states.some(({ endpoint }) => endpoint.secure);
+    return this.configured.some(({ endpoint }) => endpoint.secure);
   }
 
   /** Why no endpoint accepts calls, or why this one does not, as far as it is known. */
   whyNot(name: string | undefined): Error | undefined {
     if (name !== undefined) return this.named(name).lastError;
-    const failed = this.states.find(({ lastError }) => lastError !== undefined);
+    const failed = this.configured.find(({ lastError }) => lastError !== undefined);
     if (failed !== undefined) return failed.lastError;
-    const idle = this.states.find(({ role }) => !takesTraffic(role));
+    const idle = this.configured.find(({ role }) => !takesTraffic(role));
     return idle === undefined ? undefined : new Error(`${idle.endpoint.name} is a ${idle.role}`);
   }
 
@@ -109,15 +124,9 @@ export class EndpointPool {
   }
 
   /** A connected endpoint that does not vote, in turn, with room for a read of this kind. */
-  routeToReader(linearizable: boolean): EndpointState | undefined {
-    const count = this.states.length;
-    for (let i = 0; i < count; i++) {
-      const state = this.states[(this.turn + i) % count] as EndpointState;
-      if (!state.open || state.role !== 'learner' || (linearizable && state.refusesLinearizable)) continue;
-      this.turn += i + 1;
-      return withRoom(state);
-    }
-    return undefined;
+  routeToReader(kind: ReadKind, turn = this.readers.nextTurn(kind)): EndpointState | undefined {
+    const state = this.readers.pick(kind, turn);
+    return state && withRoom(state);
   }
 
   /** Like `route`, for a call that names its endpoint, whatever its role. */
@@ -155,15 +164,40 @@ export class EndpointPool {
 
   /** Uses these endpoints from now on; connections to the others are closed. */
   setEndpoints(endpoints: readonly Endpoint[]): void {
-    const kept = new Map(this.states.map((state) => [state.endpoint.url, state]));
-    this.states = endpoints.map((endpoint, index) => {
-      const state = kept.get(endpoint.url) ?? new EndpointState(endpoint, index);
-      kept.delete(endpoint.url);
-      state.index = index;
+    const isSameCluster = endpoints.some((endpoint) => this.stateAt(endpoint) !== undefined);
+    const configured = endpoints.map((endpoint) => {
+      const state = this.stateAt(endpoint) ?? new EndpointState(endpoint, -1);
       state.endpoint = endpoint;
+      state.discovered = undefined;
       return state;
     });
-    for (const state of kept.values()) this.drop(state);
+    const readers = isSameCluster ? this.states.filter(({ discovered }) => discovered !== undefined) : [];
+    this.setStates([...configured, ...readers]);
+  }
+
+  private setReaders(listed: readonly ListedReader[]): void {
+    const states = this.configured;
+    for (const reader of listed.slice(0, MAX_ENDPOINTS)) {
+      const endpoint = offeredEndpoint(reader.url, this.isSecure);
+      if (endpoint === undefined || states.some((state) => state.endpoint.url === endpoint.url)) continue;
+      const state = this.stateAt(endpoint) ?? new EndpointState(endpoint, -1);
+      state.role = 'learner';
+      state.discovered = reader;
+      states.push(state);
+    }
+    this.setStates(states);
+    this.dialIdle();
+  }
+
+  private stateAt({ url }: Endpoint): EndpointState | undefined {
+    return this.states.find(({ endpoint }) => endpoint.url === url);
+  }
+
+  private setStates(states: EndpointState[]): void {
+    const dropped = this.states.filter((state) => !states.includes(state));
+    this.states = states;
+    for (const [index, state] of states.entries()) state.index = index;
+    for (const state of dropped) this.drop(state);
     this.tracker.appoint();
     this.deps.onChange();
   }
@@ -233,6 +267,7 @@ export class EndpointPool {
     this.closed = true;
     clearTimeout(this.wakeTimer);
     this.tracker.close();
+    this.readers.close();
     for (const state of [...this.states, ...this.extras.values()]) {
       state.cancelTimer();
       state.connection?.close('the client was closed');
@@ -245,6 +280,8 @@ export class EndpointPool {
   private dial(state: EndpointState): void {
     state.cancelTimer();
     state.dialling = true;
+    state.refuses.clear();
+    state.isSuspended = false;
     const { tls, openSocket } = this.deps;
     const events = {
       opened: () => void this.admit(state, connection),
@@ -261,6 +298,7 @@ export class EndpointPool {
     const { auth } = this.deps;
     const { dialTimeoutMs, followLeader, excludeLearners } = this.options;
     try {
+      if (state.discovered !== undefined) await this.verify(connection, state.discovered);
       const token = auth === undefined ? this.deps.token : await this.logIn(state, connection, auth);
       if (token !== undefined) connection.session.setToken(token);
       if (followLeader || excludeLearners) {
@@ -279,13 +317,22 @@ export class EndpointPool {
     state.failures = 0;
     state.lastError = undefined;
     this.tracker.opened(state);
+    this.readers.opened();
     emitEvent(this.deps.connections, 'open', state.endpoint.name);
     this.deps.onChange();
     if (followLeader) this.dialIdle();
     if (state.role === 'learner') void this.findVoters(state);
   }
 
-  // Undefined if authentication is off, and at a learner, which logs nobody in but still tells its status.
+  // Addresses are reused: a discovered one gets no credentials and no calls unless the listed reader answers there.
+  private async verify(connection: Connection, { clusterId, memberId }: MemberIdentity): Promise<void> {
+    const { header } = await connection.ask(MaintenanceService.methods.status, {}, this.options.dialTimeoutMs);
+    if (header?.clusterId !== clusterId || header.memberId !== memberId) {
+      throw new Error('another machine answers at the address of this reader');
+    }
+  }
+
+  // Undefined if authentication is off, and at a plain learner, which logs nobody in but still tells its status.
   private async logIn(state: EndpointState, connection: Connection, auth: Credentials): Promise<string | undefined> {
     const request = { name: auth.user, password: auth.password };
     try {
@@ -312,7 +359,7 @@ export class EndpointPool {
     if (state.connection !== connection) return;
     state.lastError = error;
     this.leave(state, error);
-    if (redirect !== undefined) this.redirected(state, redirect);
+    if (redirect !== undefined && state.discovered === undefined) this.redirected(state, redirect);
     this.deps.onChange();
   }
 

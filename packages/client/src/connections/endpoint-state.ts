@@ -1,8 +1,14 @@
 // What is known of one endpoint.
+import type { ResponseHeader } from '@understudy/protocol';
 import { inBackground } from '../runtime/timers.js';
 import type { Candidate, EndpointRole } from './balancer.js';
 import type { Connection } from './connection.js';
 import type { Endpoint } from './endpoint.js';
+
+/** What an endpoint that does not vote may serve. The first two are ranges. */
+export type ReadKind = 'serializable' | 'linearizable' | 'txn' | 'watch';
+
+export type MemberIdentity = Pick<ResponseHeader, 'clusterId' | 'memberId'>;
 
 export class EndpointState implements Candidate {
   /** With the name that was given last; its URL never changes. */
@@ -21,8 +27,12 @@ export class EndpointState implements Candidate {
   /** Connections lost or failed since the last one that worked. */
   failures = 0;
   lastError: Error | undefined = undefined;
-  /** It does not vote and refused a linearizable read, so it is no reader. */
-  refusesLinearizable = false;
+  /** What it has refused on this connection because it does not vote. */
+  readonly refuses = new Set<ReadKind>();
+  /** It failed as a reader, and others are preferred until it answers a probe. */
+  isSuspended = false;
+  /** The reader that a voter listed at this address; undefined for an endpoint that was not discovered that way. */
+  discovered: MemberIdentity | undefined = undefined;
   private timer: NodeJS.Timeout | undefined = undefined;
 
   constructor(endpoint: Endpoint, index: number) {

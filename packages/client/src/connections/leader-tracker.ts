@@ -72,7 +72,8 @@ export class LeaderTracker {
   learn(state: EndpointState, status: StatusResponse): void {
     state.memberId = state.connection?.memberId || (status.header?.memberId ?? 0);
     state.role = status.isLearner && this.options.excludeLearners ? 'learner' : 'voter';
-    if (status.raftTerm >= this.term) {
+    // A learner that is cut off knows no leader, although the voters have one.
+    if (status.raftTerm >= this.term && !(status.isLearner && status.leader === 0)) {
       this.term = status.raftTerm;
       this.leaderId = status.leader;
     }

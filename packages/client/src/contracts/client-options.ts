@@ -36,13 +36,13 @@ export interface ClientOptions {
    */
   readonly findVoters?: boolean;
   /**
-   * Which reads go to endpoints that do not vote, as long as one of them is connected, to take load off the voters.
-   * `none`; `serializable`: those reads, which any learner serves; `all`: linearizable ones too, which readers serve
-   * (`member add --reader`); a learner that refuses one is not asked for another. Needs `excludeLearners` and
+   * Which reads go to members that do not vote, to take load off the voters. `none`; `serializable`: those ranges, which
+   * any learner serves; `all`: all ranges, read-only transactions and watches, which readers serve (`member add
+   * --reader`). Readers are discovered, and voters serve whatever a reader cannot. Needs `excludeLearners` and
    * `followLeader`, which find out who votes. Default `none`.
    */
   readonly readers?: ReadersMode;
-  /** How long until a learner or standby is asked for its role again. Default 10 000 ms. */
+  /** How long until a learner or standby is asked for its role again, and readers are listed and retried. Default 10 000 ms. */
   readonly roleRecheckMs?: number;
   /** How often the member list is fetched, to use its voters as the endpoints. Default 0: only by `sync()`. */
   readonly syncIntervalMs?: number;

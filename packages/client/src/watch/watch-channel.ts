@@ -35,6 +35,7 @@ export class WatchChannel implements StreamSink {
   // requested and not answered yet, in order
   private readonly asked = new Set<number>();
   private lastId = 0;
+  private awaitsProgress = false;
   private stream: ClientStream<WatchRequest> | undefined = undefined;
   // runs while there is a stream
   private progressTimer: NodeJS.Timeout | undefined = undefined;
@@ -68,6 +69,13 @@ export class WatchChannel implements StreamSink {
     return () => this.remove(watchId);
   }
 
+  /** Has `reached` called on every watch soon. Requests that overlap share one answer. */
+  requestProgress(): void {
+    if (this.awaitsProgress || this.stream === undefined) return;
+    this.awaitsProgress = true;
+    this.stream.send({ progressRequest: {} });
+  }
+
   /** Later watches use another stream: a server checks the user only when a stream is opened. */
   retire(): void {
     if (channels.get(this.connection) === this) channels.delete(this.connection);
@@ -86,6 +94,7 @@ export class WatchChannel implements StreamSink {
   message(payload: Uint8Array): void {
     const answer = WatchResponse.decode(payload);
     if (!answer.created && Number(answer.watchId) === ALL_WATCHES) {
+      this.awaitsProgress = false;
       const { revision } = headerOf(answer);
       for (const [id, sink] of this.watches) if (!this.asked.has(id)) sink.reached(revision);
       return;
@@ -111,6 +120,7 @@ export class WatchChannel implements StreamSink {
 
   private forgetStream(): void {
     this.asked.clear();
+    this.awaitsProgress = false;
     this.stream = undefined;
     clearInterval(this.progressTimer);
     this.progressTimer = undefined;

@@ -57,6 +57,9 @@ export class WatchStream implements WatchSink {
   private readonly events: WatchStreamEvents;
   private readonly stopped = new AbortController();
   private state: EndpointState | undefined = undefined;
+  private channel: WatchChannel | undefined = undefined;
+  // selects the reader that this watch belongs on; undefined if it stays on voters
+  private readerTurn: number | undefined = undefined;
   // ends the server's watch; undefined if there is none
   private leave: (() => void) | undefined = undefined;
   // parts of a revision that comes in several answers
@@ -83,6 +86,10 @@ export class WatchStream implements WatchSink {
     this.pinned = pinned;
     this.events = events;
     this.nextRevision = request.startRevision;
+    if (pinned === undefined && deps.pool.readers.takeWatches) {
+      this.readerTurn = deps.pool.readers.nextTurn('watch');
+      deps.pool.readers.listeners.add(this.prepareMove);
+    }
     void this.open(undefined);
   }
 
@@ -90,25 +97,39 @@ export class WatchStream implements WatchSink {
     if (this.over) return;
     this.over = true;
     clearTimeout(this.retryTimer);
+    this.deps.pool.readers.listeners.delete(this.prepareMove);
     this.stopped.abort();
     this.leave?.();
   }
 
   private async open(avoid: EndpointState | undefined): Promise<void> {
     try {
-      const state = await this.deps.dispatcher.connection({ pinned: this.pinned, avoid }, this.stopped.signal);
+      const route = { pinned: this.pinned, avoid, readerTurn: this.readerTurn };
+      const state = await this.deps.dispatcher.connection(route, this.stopped.signal);
       if (this.over) return;
       const { connection } = state;
       this.state = state;
       this.fragments = [];
       this.fragmentBytes = 0;
-      if (connection === undefined) this.reopen();
-      else this.leave = WatchChannel.on(connection).add({ ...this.request, startRevision: this.nextRevision }, this);
+      this.channel = connection && WatchChannel.on(connection);
+      if (this.channel === undefined) this.reopen();
+      else this.leave = this.channel.add({ ...this.request, startRevision: this.nextRevision }, this);
     } catch (error) {
       if (error instanceof ClientError) this.fail(error);
       else this.end(error as RpcError);
     }
   }
+
+  private get belongsElsewhere(): boolean {
+    if (this.readerTurn === undefined || this.leave === undefined) return false;
+    const reader = this.deps.pool.readers.pick('watch', this.readerTurn);
+    return reader !== undefined && reader !== this.state;
+  }
+
+  // A working watch moves only right after a progress report: the revision of its last event may be compacted.
+  private readonly prepareMove = (): void => {
+    if (this.belongsElsewhere) this.channel?.requestProgress();
+  };
 
   // ---- answers of the server ----
 
@@ -123,6 +144,7 @@ export class WatchStream implements WatchSink {
       this.renewals = 0;
       if (this.nextRevision === 0) this.nextRevision = header.revision + 1;
       this.events.created(header);
+      this.prepareMove();
     } else {
       this.take(answer, header, bytes);
     }
@@ -130,6 +152,10 @@ export class WatchStream implements WatchSink {
 
   reached(revision: number): void {
     this.nextRevision = Math.max(this.nextRevision, revision + 1);
+    if (!this.belongsElsewhere) return;
+    this.leave?.();
+    this.leave = undefined;
+    void this.open(undefined);
   }
 
   private take(answer: WatchResponse, header: ResponseHeader, bytes: number): void {
@@ -188,7 +214,13 @@ export class WatchStream implements WatchSink {
     const { pool } = this.deps;
     const { state } = this;
     const { transient, hint } = classifyWithToken(status, pool.hasCredentials && this.renewals < MAX_RENEWALS);
-    if (!transient) {
+    const isAtReader = this.readerTurn !== undefined && state?.role === 'learner';
+    if (isAtReader && transient) {
+      pool.readers.failed(state, 'watch', hint);
+    } else if (isAtReader && pool.readers.hasFallback) {
+      // A voter has the last word: the reader may have reached its limit of watches.
+      this.readerTurn = undefined;
+    } else if (!transient) {
       const details = { outcome: 'not-applied', endpoint: state?.endpoint.name, cause: status } as const;
       this.fail(new ClientError(codeOf(status), status.text, details));
       return;

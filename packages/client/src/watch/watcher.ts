@@ -23,7 +23,7 @@ export interface WatchOptions {
   readonly progress?: boolean | undefined;
   /** Leave out puts, or deletes. */
   readonly ignore?: 'puts' | 'deletes' | undefined;
-  /** Only this endpoint. Default: any voter, another after a failure. */
+  /** Only this endpoint. Default: any voter, or a reader with `readers: 'all'`; another after a failure. */
   readonly endpoint?: string | undefined;
   /** Closes the watcher. */
   readonly signal?: AbortSignal | undefined;
