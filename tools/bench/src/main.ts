@@ -22,6 +22,7 @@ import { benchMemory } from './memory.js';
 import { kubernetesNodes } from './nodes.js';
 import { inPairs, type Side, type Work } from './pairs.js';
 import { print } from './print.js';
+import { benchReaders } from './readers.js';
 import { bytesWritten, restarts } from './restart.js';
 import { benchScrubber } from './scrubber.js';
 import { largePuts, putsOfMany, putsOfOne, reads, SMALL_BYTES, sharedWatches, smallGets, updates } from './shapes.js';
@@ -31,7 +32,16 @@ import { tableOf } from './table.js';
 const CHART = fileURLToPath(new URL('../../../docs/benchmarks.svg', import.meta.url));
 const NEED_GO = ['large-puts', 'gets', 'updates', 'reads', 'watches', 'restart', 'failover', 'nodes'] as const;
 const COMPARED = ['puts', ...NEED_GO, 'idle', 'memory', 'learner'] as const;
-const SCENARIOS = [...COMPARED, 'engines', 'standbys', 'growth', 'deletion', 'scrubber', 'large-state'] as const;
+const SCENARIOS = [
+  ...COMPARED,
+  'engines',
+  'standbys',
+  'readers',
+  'growth',
+  'deletion',
+  'scrubber',
+  'large-state',
+] as const;
 type Scenario = (typeof SCENARIOS)[number];
 
 const SCENARIOS_HELP = `
@@ -50,7 +60,8 @@ Scenarios under a Node client:
   idle        processor time and memory at rest
   memory      memory after puts
   learner     a learner's copy under load
-  standbys    what standbys cost the leader
+  standbys    what standbys cost the leader; TESTED_SERVER=CHECKOUT/dist/understudy.js runs the voters of another build
+  readers     what watchers cost the voters, when they are on the voters and when they are on two readers
   growth      costs by the number of keys, voters and watchers (the watchers need Go)
   deletion    how long puts wait while half of all keys are deleted, with one voter and with three
   scrubber    the latency of puts during the daily pass of the scrubber, to that without one
@@ -75,6 +86,8 @@ const command = new Command('bench')
   .option('--learner-load <count>', 'learner: puts a second meanwhile', count, 1000)
   .option('--standbys <count>', 'standbys: how many', count, 100)
   .option('--standby-seconds <seconds>', 'standbys: how long the leader is watched', count, 60)
+  .option('--watchers <count>', 'readers: watchers of one key, each with its own connection', count, 1000)
+  .option('--watcher-seconds <seconds>', 'readers: how long each placement is measured', count, 30)
   .option('--growth-keys <counts>', 'growth: keys that are stored', counts, [1e3, 1e4, 1e5, 1e6, 1e7])
   .option('--growth-voters <counts>', 'growth: voters', counts, [1, 3, 5, 7])
   .option('--growth-watchers <counts>', 'growth: watchers of one key', counts, [1, 100, 10_000])
@@ -97,6 +110,8 @@ const options = command.parse().opts<{
   learnerLoad: number;
   standbys: number;
   standbySeconds: number;
+  watchers: number;
+  watcherSeconds: number;
   growthKeys: readonly number[];
   growthVoters: readonly number[];
   growthWatchers: readonly number[];
@@ -154,6 +169,7 @@ const RUN: Readonly<Record<Scenario, (comparison: Comparison) => Promise<void>>>
       etcd,
     }),
   standbys: () => benchStandbys({ count: options.standbys, seconds: options.standbySeconds }),
+  readers: () => benchReaders({ watchers: options.watchers, seconds: options.watcherSeconds }),
   growth: () =>
     benchGrowth({
       keys: options.growthKeys,

@@ -1,14 +1,27 @@
 /**
- * A process that hosts many standbys with the server's own code. Arguments: COUNT URLS. Prints a line when all are
- * registered.
+ * A process that hosts many standbys. They are whole servers with ports and data directories, so the leader inspects them
+ * as candidates for a vote. Arguments: COUNT URLS DIRECTORY. Prints a line when all are registered.
  */
-import { createLogger, hostStandbys } from '@understudy/server';
-import { waitUntil } from '@understudy/testbed';
+import { join } from 'node:path';
+import { startServer } from '@understudy/server';
 
-const REGISTER_TIMEOUT_MS = 60_000;
+const ANY_PORT = ['http://127.0.0.1:0'];
+const STARTS_AT_ONCE = 20;
 
-const [count = '', urls = ''] = process.argv.slice(2);
-const logger = createLogger('hosted', 'error', 'json');
-const hosted = hostStandbys({ logger }, { count: Number(count), join: urls.split(',') });
-await waitUntil(`${count} standbys are registered`, () => hosted.registered === Number(count), REGISTER_TIMEOUT_MS);
-process.stdout.write(`registered ${hosted.registered}\n`);
+const [count = '', urls = '', directory = ''] = process.argv.slice(2);
+const names = Array.from({ length: Number(count) }, (_, index) => `hosted-${index + 1}`);
+
+async function startStandby(name: string): Promise<void> {
+  const server = await startServer({
+    name,
+    dataDir: join(directory, name),
+    join: urls.split(','),
+    listenClientUrls: ANY_PORT,
+    listenPeerUrls: ANY_PORT,
+    logLevel: 'error',
+  });
+  await server.joined;
+}
+
+while (names.length > 0) await Promise.all(names.splice(0, STARTS_AT_ONCE).map(startStandby));
+process.stdout.write(`registered ${count}\n`);

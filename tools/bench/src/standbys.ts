@@ -1,7 +1,11 @@
 /** Measures what idle standbys cost the leader, compared with two more voters and with neither. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { TestCluster } from '@understudy/testbed';
 import { cpuPercent } from './idle.js';
@@ -9,6 +13,7 @@ import { print } from './print.js';
 import { QUIET } from './server-flags.js';
 
 const HOST = fileURLToPath(new URL('./standby-host.ts', import.meta.url));
+const REGISTER_TIMEOUT_MS = 300_000;
 
 export interface StandbysOptions {
   readonly count: number;
@@ -29,16 +34,25 @@ async function threeVoters(count: number, seconds: number): Promise<[none: numbe
   try {
     const { process: leader } = await cluster.leader();
     const [none = 0] = await cpuPercent([leader.pid], seconds);
-    const args = [...process.execArgv, HOST, String(count), cluster.endpoints.join(',')];
-    const host = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'inherit'] });
+    const directory = await mkdtemp(join(tmpdir(), 'understudy-standbys-'));
+    const args = [...process.execArgv, HOST, String(count), cluster.endpoints.join(','), directory];
+    const host = spawn(process.execPath, args, {
+      stdio: ['pipe', 'pipe', 'inherit'],
+      timeout: REGISTER_TIMEOUT_MS + 2000 * seconds,
+    });
+    const exited = once(host, 'exit');
     try {
       // The process prints a line when all standbys are registered.
-      const [line] = (await once(createInterface({ input: host.stdout }), 'line')) as [string];
-      if (line !== `registered ${count}`) throw new Error(`the host of the standbys says: ${line}`);
+      const [line] = await Promise.race([once(createInterface({ input: host.stdout }), 'line'), exited]);
+      if (line !== `registered ${count}`) throw new Error(`the standbys did not register: ${line}`);
+      // The work that follows the registrations is no idle cost.
+      await delay((seconds * 1000) / 4);
       const [many = 0] = await cpuPercent([leader.pid], seconds);
       return [none, many];
     } finally {
       host.kill();
+      await exited;
+      await rm(directory, { recursive: true, force: true });
     }
   } finally {
     await cluster.stop();
