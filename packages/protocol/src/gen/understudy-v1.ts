@@ -10098,7 +10098,7 @@ export const StateRecord: MessageType<StateRecord> = {
 };
 
 export interface InspectRequest {
-  /** ids of members, or registrations of standbys; those that the machine does not know are skipped */
+  /** ids of members, or registrations of standbys; unknown ones are skipped */
   dial: number[];
 }
 
