@@ -59,6 +59,11 @@ test('a learner that restarts before its first entries have arrived finds out th
     await begin(fleet, 3);
     const learners = fleet.machines.slice(3);
     const { name } = fleet.leader as Machine;
+    await fleet.until(
+      'both are inspected',
+      MINUTE_MS,
+      () => fleet.leading.ladder.executor.view().standbys.filter(({ inspection }) => inspection).length === 2,
+    );
     // The others answer where the cluster is, and the log cannot come from the leader.
     fleet.net.exhaust(name);
     await fleet.set('activeSize=5');

@@ -195,9 +195,8 @@ export class LadderExecutor {
     // The next round begins with the end of the actions that run, or with the first look at the members.
     if (this.#acting || this.#stopped || !member.node.isLeader || !this.#tracks.looked) return;
     const { commands } = member.state.ladder;
-    const view = this.view();
-    this.inspector?.advance(view);
-    const now = plan(view, this.#deps.policy.policy, performance.now());
+    this.inspector?.advance(this.view());
+    const now = this.plan();
     const alarms = countBy(this.#alarms.list, ({ alarm }) => alarm);
     metrics.planned({ slack: now.slack, holds: countBy(now.holds, ({ reason }) => reason), alarms });
     if (now.nextCheckAtMs !== null) this.#planAt(Math.max(now.nextCheckAtMs, performance.now() + PAUSE_MS));

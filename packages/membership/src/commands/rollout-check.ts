@@ -78,14 +78,17 @@ function whyUnsafe(situation: Situation): string | undefined {
 
 /** The next to stop may be the leader. Two voters that it reaches need not reach each other, as with outdated names. */
 function whyCutOff(situation: Situation, question: RolloutQuestion): string | undefined {
-  const { view } = situation;
+  const { view, voters } = situation;
   const { memberId, unconnectedIds = [] } = question;
   const now = { ...view, members: view.members.map((one) => (one.id === memberId ? { ...one, unconnectedIds } : one)) };
   const broken = brokenLinks(now);
   const own = broken.flat().find(({ id }) => id === memberId);
   const cutOff = own ?? (keepsServing(situation, question) ? undefined : broken[0]?.[0]);
-  if (cutOff === undefined || failureTolerance(now) > 0) return undefined;
+  if (cutOff === undefined) return undefined;
   const others = broken.flatMap(([a, b]) => (a === cutOff ? b : b === cutOff ? a : []));
+  // The voter that asks is also of no use to its clients unless it keeps a quorum of connections itself.
+  const keepsQuorum = own === undefined || voters.filter(isSound).length - others.length > quorumSize(voters.length);
+  if (keepsQuorum && failureTolerance(now) > 0) return undefined;
   return `${describeMember(cutOff)} has no connection to ${others.map(describeMember).join(', ')}`;
 }
 
