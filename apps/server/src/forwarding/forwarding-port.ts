@@ -109,15 +109,16 @@ export class ForwardingPort extends ClientPort {
   follow(config: Config, source: ClusterSource): void {
     this.#source = source;
     if (this.#forwarder !== null) return;
-    const redirects = new RedirectTargets(this.dial.tls, verifiedBy(this.verify, this.dial));
+    const verified = verifiedBy(this.verify, this.dial);
+    const redirects = new RedirectTargets(this.dial.tls, verified);
     this.#forwarder = new StandbyBackend(
       {
         guard: hostGuard(config, this.machineUrls),
-        ...{ tls: this.dial.tls, lookup: this.#network.lookup, routes: this.routes },
-        connect: this.#network.connectAsClient,
+        ...verified,
+        tls: this.dial.tls,
+        routes: this.routes,
         targets: () => this.targets(),
         standby: () => this.#standby?.registration ?? '1',
-        verify: this.verify,
         redirectTarget: () => redirects.choose(this.targets()),
         onConnection: (target, connection) => this.#unreachable.track(target, connection),
         outage: () => this.#source?.outage ?? null,
