@@ -83,6 +83,11 @@ describe('a standby', () => {
     expect(reportsToFollow(own, [led, recovered])).toEqual([led]);
   });
 
+  it('follows a survivor that is recovered a second time', () => {
+    const again = report(8, { formerClusterId: formatId(6), recoveredClusterIds: [own.clusterId, formatId(8)] });
+    expect(reportsToFollow(own, [again])).toEqual([again]);
+  });
+
   it('says in headers what it remembers; without them, nothing is known', () => {
     const memory = { kind: 'remembers', clusterId: own.clusterId, peerUrls: ['http://a:1', 'unix:///ä,&b'] } as const;
     expect(memoryInHeaders(memoryHeaders(memory))).toEqual(memory);

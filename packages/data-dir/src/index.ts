@@ -31,6 +31,7 @@ export {
 export { openExistingLog } from './open-log.js';
 export { openState } from './open-state.js';
 export { canonicalUrl, type ExtraUrls, parseUrls } from './peer-urls.js';
+export { readRecoveredClusters } from './recovered-clusters.js';
 export { restoreFounder } from './restore-founder.js';
 export { checkRestore, type RestoredMember, type RestoreOptions, restoreSnapshot } from './restore-snapshot.js';
 export {

@@ -14,6 +14,7 @@ import { type DataDirectory, dataDirectoryOf, findStoppedMember, ownerOfArchive,
 import { type ForcedCluster, forceNewCluster, isRemovedAtEnd, newClusterId } from './force-new-cluster.js';
 import { writeKnownMembers } from './known-members.js';
 import { withNewMemberId } from './new-member-id.js';
+import { addRecoveredCluster } from './recovered-clusters.js';
 import { replaceMember } from './replace-member.js';
 import { ORIGINALS, openSurvivorState, type RecoveryMode, type SurvivorState } from './survivor-state.js';
 
@@ -93,6 +94,7 @@ function recover(dataDir: string, mode: RecoveryMode): Promise<ForcedCluster> {
       const own = state.members.get(forced.memberId);
       const alone = { id: forced.memberId, peerUrls: own?.peerUrls ?? [], voter: true };
       await writeKnownMembers(copy.member, { self: forced.memberId, members: [alone] });
+      await addRecoveredCluster(copy.member, forced.clusterId);
       if (opened.salvaged !== null || own === undefined) await replay(log, opened);
       else await state.close().then(() => promisify(log.close).call(log));
       return forced;

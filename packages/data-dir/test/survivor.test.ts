@@ -4,10 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { ConfChangeTransition, ConfChangeType, EntryType, encodeConfChange } from '@understudy/raft-core';
-import { ReplicatedState, StateDirectory } from '@understudy/state-machine';
+import { formatId, ReplicatedState, StateDirectory } from '@understudy/state-machine';
+import { systemDisk } from '@understudy/store';
 import { WalLevel } from '@understudy/wal-level';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { openDataDirectory } from '../src/data-directory.js';
+import { readRecoveredClusters } from '../src/recovered-clusters.js';
 import { restoreSnapshot } from '../src/restore-snapshot.js';
 import { inspectSurvivor, recoverSurvivor } from '../src/survivor.js';
 import { smallSnapshot } from './small-snapshot.js';
@@ -49,6 +51,12 @@ it('becomes a cluster of one', async () => {
   await recoverSurvivor(dataDir);
   expect(await inspectSurvivor(dataDir)).toMatchObject({ removed: [], revision: 2 });
   expect(await readdir(dataDir)).toEqual(['member']);
+});
+
+it('remembers the cluster id of each recovery', async () => {
+  const recoveries = [await recoverSurvivor(dataDir), await recoverSurvivor(dataDir)];
+  const ids = recoveries.map(({ clusterId }) => formatId(clusterId));
+  expect(await readRecoveredClusters(join(dataDir, 'member'), systemDisk)).toEqual(ids);
 });
 
 it('gets a new id if its own removal is in its log, and not yet in its state', async () => {

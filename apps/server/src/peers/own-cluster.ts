@@ -16,8 +16,9 @@ export interface OwnCluster {
 export type Relation = 'same' | 'recovered' | 'other-bootstrap' | 'other-cluster';
 
 export function relationTo(own: OwnCluster, report: ClusterReport): Relation {
-  if (report.clusterId !== own.clusterId)
-    return report.formerClusterId === own.clusterId ? 'recovered' : 'other-cluster';
+  const { clusterId, formerClusterId, recoveredClusterIds } = report;
+  if (clusterId !== own.clusterId)
+    return [formerClusterId, recoveredClusterIds].flat().includes(own.clusterId) ? 'recovered' : 'other-cluster';
   return areDifferentBootstraps(own.founders ?? {}, initialDirectoriesIn(report)) ? 'other-bootstrap' : 'same';
 }
 

@@ -29,6 +29,8 @@ export interface ClusterReport {
   readonly founders?: Readonly<Record<string, string>>;
   /** Set if the answering member was the survivor of that cluster, and was made a new cluster by force. */
   readonly formerClusterId?: string;
+  /** The ids that the same member's cluster has had since then, one for each recovery. */
+  readonly recoveredClusterIds?: readonly string[];
 }
 
 export function isLearner(confState: ConfState, id: number): boolean {

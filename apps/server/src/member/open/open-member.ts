@@ -6,6 +6,7 @@ import {
   KnownMembersFile,
   openDataDirectory,
   openState,
+  readRecoveredClusters,
 } from '@understudy/data-dir';
 import { RaftNode } from '@understudy/raft-node';
 import { closeWith, pathOf, rawHttpResponse } from '@understudy/rpc-server';
@@ -68,6 +69,8 @@ export type StartedMember =
 export interface OpenMember {
   readonly id: number;
   readonly clusterId: number;
+  /** See `ClusterReport`. */
+  readonly recoveredClusterIds?: readonly string[];
   readonly directoryId: string;
   /** The incarnation of this run. */
   readonly life: Incarnation;
@@ -190,7 +193,7 @@ interface MemberParts extends Pick<OpenMember, 'states' | 'damageAtStart'> {
 async function startMember(deps: OpenMemberDeps, config: Config, parts: MemberParts): Promise<StartedMember> {
   const { logger, peerPort } = deps;
   const { log, plan, state, disk, ballast } = parts;
-  const { memberId: id, clusterId, directoryId } = log.identity;
+  const { memberId: id, clusterId, formerClusterId, directoryId } = log.identity;
   // Unless another member confirms the removal, those that stay may still need this vote: see `MemberRejection`.
   if (hasLeft(id, state) && parts.isUnlisted) {
     const report = clusterReport(clusterId, state, 0);
@@ -207,6 +210,8 @@ async function startMember(deps: OpenMemberDeps, config: Config, parts: MemberPa
     await closeLog(log);
     return { kind: 'removed', cluster: decision.cluster, memberId: id, reason: decision.reason };
   }
+  const recoveredClusterIds =
+    formerClusterId === 0 ? [] : await readRecoveredClusters(parts.directory.member, deps.environment.disk);
   const peerTimings = new PeerTimings();
   const { transport, incarnation, founding } = openMemberTransport(deps, config, {
     ...parts,
@@ -248,6 +253,7 @@ async function startMember(deps: OpenMemberDeps, config: Config, parts: MemberPa
   const member: OpenMember = {
     id,
     clusterId,
+    recoveredClusterIds,
     directoryId,
     life: incarnation,
     founding,
@@ -289,15 +295,10 @@ export function peerBackend(member: OpenMember, onStandby: PeerBackend['onUpgrad
 }
 
 /** Null until a configuration is applied. */
-export function reportOf({
-  log,
-  state,
-  node,
-  founding,
-}: Pick<OpenMember, 'log' | 'state' | 'node' | 'founding'>): ClusterReport | null {
+export function reportOf({ log, state, node, founding, recoveredClusterIds = [] }: OpenMember): ClusterReport | null {
   const { clusterId, formerClusterId } = log.identity;
   const report = clusterReport(clusterId, state, node.leader);
-  const former = formerClusterId === 0 ? {} : { formerClusterId: formatId(formerClusterId) };
+  const former = formerClusterId === 0 ? {} : { formerClusterId: formatId(formerClusterId), recoveredClusterIds };
   return report === null ? null : { ...report, founders: founding.founders, ...former };
 }
 
