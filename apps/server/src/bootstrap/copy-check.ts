@@ -1,8 +1,6 @@
 /** Gathers the inputs of `decide` for a member that is the only voter, and so may run on a copy: see `sole-voter.ts`. */
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { withTimeout } from '@understudy/protocol/internal';
-import { EntryType } from '@understudy/raft-core';
 import { formatId, type ReplicatedState, readText, writeDurably } from '@understudy/state-machine';
 import type { Disk } from '@understudy/store';
 import type { WalLevel } from '@understudy/wal-level';
@@ -14,13 +12,13 @@ import { decide } from './decide.js';
 import { withNonce } from './decide-start.js';
 import type { Answers, Decision, SoleVoter } from './decision.js';
 import { otherUrls } from './sources/flags.js';
+import { votesAlone } from './votes-alone.js';
 
 const FORMER_URLS_FILE = 'former-peer-urls';
 /** Any standby points to the members, so a few are enough. */
 const MAX_STANDBYS = 3;
 /** A start waits no longer for name servers and unreachable machines. */
 const START_TIMEOUT_MS = 5000;
-const READ_BYTES = 1024 * 1024;
 
 export interface CopyCheckDeps {
   readonly log: WalLevel;
@@ -60,11 +58,10 @@ export class CopyCheck {
   /** Decides before the member can elect itself. `folder` is the member's. Throws the errors of the disk. */
   async decideAtStart(folder: string, disk: Disk): Promise<Decision> {
     const { log, state } = this.#deps;
-    if (!this.isSoleVoter) return { kind: 'reopen' };
-    await this.#rememberMove(folder, disk);
-    if (this.#urls().length === 0) return { kind: 'reopen' };
+    if (this.isSoleVoter) await this.#rememberMove(folder, disk);
     // A state that is behind its log would take the voters that this member has added for those of another history.
-    if (log.recovering !== null || (await mayChangeMembers(log, state.applied.index))) return { kind: 'reopen' };
+    if (log.recovering !== null || !(await votesAlone(log, state))) return { kind: 'reopen' };
+    if (this.#urls().length === 0) return { kind: 'reopen' };
     const answers = await this.probe(START_TIMEOUT_MS);
     return this.decide(answers, state.applied.index);
   }
@@ -123,16 +120,4 @@ export class CopyCheck {
     if (text !== stored) await writeDurably(folder, FORMER_URLS_FILE, text, disk);
     this.#formerPeerUrls = text.split('\n').filter((url) => URL.canParse(url) && !this.#isOwn(url));
   }
-}
-
-/** False if the log is known to have no change of the configuration after `index`. */
-async function mayChangeMembers(log: WalLevel, index: number): Promise<boolean> {
-  const end = log.lastIndex() + 1;
-  for (let next = index + 1; next < end; ) {
-    const entries = log.entries(next, end, READ_BYTES);
-    if (entries === 'pending') await promisify(log.fetch).call(log, next, end, READ_BYTES);
-    else if (typeof entries === 'string' || entries.some(({ type }) => type !== EntryType.Normal)) return true;
-    else next += entries.length;
-  }
-  return false;
 }
