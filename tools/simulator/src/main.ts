@@ -4,6 +4,8 @@
  * found, 2 for a wrong command line, 130 after an interruption.
  */
 import { Command, type CommanderError, InvalidArgumentError, Option } from 'commander';
+import { claimsPlanOf } from './claims/plan.js';
+import { runClaims } from './claims/run.js';
 import { corruptionPlanOf } from './corruption/plan.js';
 import { runCorruption } from './corruption/run.js';
 import { lifeOf, live } from './lives/life.js';
@@ -11,7 +13,7 @@ import { huntAll } from './mutants/hunt.js';
 import { inLives } from './mutants/mutant.js';
 import { MUTANTS } from './mutants/mutants.js';
 import { type Plan, plainPlanOf, planOf, run } from './run.js';
-import { CLUSTER_CASES, CORRUPTION_CASES, LIFE_CASES } from './runs/cases.js';
+import { CLAIMS_CASES, CLUSTER_CASES, CORRUPTION_CASES, LIFE_CASES } from './runs/cases.js';
 import { Session, type SessionOptions } from './runs/session.js';
 import type { AnyPlan, Simulator } from './runs/simulator.js';
 
@@ -20,6 +22,7 @@ interface SimOptions extends SessionOptions {
   readonly case?: string;
   readonly lives: boolean;
   readonly corruption: boolean;
+  readonly claims: boolean;
 }
 
 const USAGE_ERROR = 2;
@@ -55,6 +58,11 @@ const program = new Command('sim')
     new Option('--corruption', 'whole servers whose states are corrupted while they run')
       .default(false)
       .conflicts(['plain', 'lives']),
+  )
+  .addOption(
+    new Option('--claims', 'whole servers, and an operator who does whatever their status calls safe')
+      .default(false)
+      .conflicts(['plain', 'lives', 'corruption']),
   )
   .option('--plain', 'always three voters, 20 operations a second and ordinary limits: for measuring speed', false)
   .addHelpText('after', '\nA seed that breaks an invariant is shrunk, kept under cases/ and runs first from then on.')
@@ -129,6 +137,8 @@ function clusters({ plain }: SimOptions): Simulator<Plan> {
 function startKind(seed: number | undefined, options: SimOptions): Promise<number> {
   if (options.lives)
     return start(new Session('lives', { planOf: lifeOf, run: live }, LIFE_CASES, options), seed, options);
+  if (options.claims)
+    return start(new Session('claims', { planOf: claimsPlanOf, run: runClaims }, CLAIMS_CASES, options), seed, options);
   if (!options.corruption)
     return start(new Session('clusters', clusters(options), CLUSTER_CASES, options), seed, options);
   const simulator = { planOf: corruptionPlanOf, run: runCorruption };

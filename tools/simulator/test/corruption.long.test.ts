@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { CORRUPTIONS } from '../src/corruption/plan.js';
-import { corruptionRuns } from './corruption-runs.js';
+import { campaignRuns } from './campaign-runs.js';
 
 const HOUR_MS = 3_600_000;
 
 test('five hours of every kind of corruption lose nothing', { timeout: HOUR_MS }, async () => {
-  const { violations, tally } = await corruptionRuns({
+  const { violations, tally } = await campaignRuns('corruption', {
     maxSeeds: Number.POSITIVE_INFINITY,
     maxSimulatedMs: 5 * HOUR_MS,
     threads: 2,

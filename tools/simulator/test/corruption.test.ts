@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { corruptionRuns } from './corruption-runs.js';
+import { campaignRuns } from './campaign-runs.js';
 
 test('members repair corruption by themselves', { timeout: 600_000, tags: ['slow'] }, async () => {
-  const { violations, tally } = await corruptionRuns({
+  const { violations, tally } = await campaignRuns('corruption', {
     maxSeeds: 2,
     maxSimulatedMs: Number.POSITIVE_INFINITY,
     threads: 1,

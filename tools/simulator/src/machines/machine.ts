@@ -39,6 +39,8 @@ export class HungUp extends Error {
 export class Machine {
   files = new MemoryFiles();
   readonly drive = new Drive();
+  /** What its next process has for the state; by default far more than a run needs. */
+  memoryLimit = { heapBytes: 2 ** 31, totalBytes: 2 ** 32 };
   peer: Peer | null = null;
   /** When `peer` began. */
   peerSinceMs = 0;
@@ -132,13 +134,19 @@ export class Machine {
     this.process = process;
     this.startedAtMs = now;
     this.fleet.net.place(this.name, this.hostName);
-    const { drive, files } = this;
+    const { drive, files, memoryLimit } = this;
     drive.failedWrite = false;
     drive.logWaitsSinceMs = null;
     // The file is never synced, so a power cut takes it.
     if (files.get(BOOT_ID) === undefined)
       files.set(BOOT_ID, new MemoryFile(Buffer.from(`${++this.boots}`.padStart(32, '0'))));
-    const environment = environmentOf(process, { clock: this.fleet.clock, net: this.fleet.net, drive, files });
+    const environment = environmentOf(process, {
+      clock: this.fleet.clock,
+      net: this.fleet.net,
+      drive,
+      files,
+      memoryLimit,
+    });
     this.happens(() => {
       const onMode = (mode: object): void => this.begins(mode as PeerMode | StandbyMode);
       const { replicaSet } = this.fleet;

@@ -1,4 +1,5 @@
 /** The environment of a simulated server: a disk in memory and the simulated network, both on virtual time. */
+import type { Memory } from '@understudy/mvcc';
 import type { Environment } from '@understudy/server';
 import type { MemoryFiles } from '@understudy/store/testing';
 import type { VirtualClock } from '../virtual-clock.js';
@@ -6,17 +7,18 @@ import { type Drive, DriveDisk } from './drive.js';
 import type { ConnectOptions, Net } from './net/net.js';
 import type { VirtualProcess } from './virtual-process.js';
 
-/** Far more than a run needs, and the same on every host. */
-const MEMORY = { heapBytes: 2 ** 31, totalBytes: 2 ** 32 };
-
 interface Hardware {
   readonly clock: VirtualClock;
   readonly drive: Drive;
   readonly files: MemoryFiles;
+  readonly memoryLimit: Memory;
   readonly net: Net;
 }
 
-export function environmentOf(process: VirtualProcess, { clock, drive, files, net }: Hardware): Environment {
+export function environmentOf(
+  process: VirtualProcess,
+  { clock, drive, files, memoryLimit, net }: Hardware,
+): Environment {
   return {
     disk: new DriveDisk(
       drive,
@@ -24,7 +26,7 @@ export function environmentOf(process: VirtualProcess, { clock, drive, files, ne
       () => clock.now,
       (queue) => (step) => clock.at(drive.doneAt(clock.now, queue), () => process.run(step)),
     ),
-    memoryLimit: MEMORY,
+    memoryLimit,
     network: {
       listen: async (server, { port }) => net.listen(process, port, server),
       connect: (options) => net.connect(process, options as ConnectOptions),

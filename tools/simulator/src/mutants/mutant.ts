@@ -10,8 +10,8 @@ export interface Edit {
   readonly replace: string;
 }
 
-/** Runs of clusters, lives of fleets, or runs of whole servers with corrupt disks. */
-export type RunKind = 'clusters' | 'lives' | 'corruption';
+/** Runs of clusters, lives of fleets, or runs of whole servers that have corrupt disks or whose claims are tested. */
+export type RunKind = 'clusters' | 'lives' | 'corruption' | 'claims';
 
 export interface Mutant {
   readonly name: string;
@@ -26,6 +26,6 @@ export interface Mutant {
 
 /** The same mistake, to be found on whole servers. */
 export function inLives(mutant: Mutant): Mutant {
-  if (mutant.runs === 'corruption') return mutant;
+  if (mutant.runs === 'corruption' || mutant.runs === 'claims') return mutant;
   return { ...mutant, edits: mutant.serverEdits ?? mutant.edits, runs: 'lives' };
 }

@@ -1,4 +1,5 @@
 /** The known mistakes that the simulator must find: in the core, the runtime, the log, the state and the fleet. */
+import { CLAIMS_MUTANTS } from './claims-mutants.js';
 import { CORE_MUTANTS } from './core-mutants.js';
 import { CORRUPTION_MUTANTS } from './corruption-mutants.js';
 import { FLEET_MUTANTS } from './fleet-mutants.js';
@@ -16,4 +17,5 @@ export const MUTANTS: readonly Mutant[] = [
   ...FLEET_MUTANTS,
   ...WEAR_MUTANTS,
   ...CORRUPTION_MUTANTS,
+  ...CLAIMS_MUTANTS,
 ];

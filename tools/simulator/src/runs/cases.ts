@@ -17,6 +17,7 @@ export interface Case<P extends AnyPlan = Plan> {
 export const CLUSTER_CASES = fileURLToPath(new URL('../../cases/', import.meta.url));
 export const LIFE_CASES = join(CLUSTER_CASES, 'lives');
 export const CORRUPTION_CASES = join(CLUSTER_CASES, 'corruption');
+export const CLAIMS_CASES = join(CLUSTER_CASES, 'claims');
 
 export function loadCases<P extends AnyPlan = Plan>(folder = CLUSTER_CASES): Case<P>[] {
   mkdirSync(folder, { recursive: true });

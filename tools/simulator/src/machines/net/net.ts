@@ -55,6 +55,8 @@ export class Net {
   private readonly sockets = new Set<VirtualSocket>();
   /** By `from>to`: since when data in this direction has not arrived. */
   private readonly silent = new Map<string, number>();
+  /** By `from>to`. */
+  private readonly blocked = new Set<string>();
   private readonly exhausted = new Set<string>();
 
   constructor(
@@ -116,6 +118,11 @@ export class Net {
     if (this.hears(to, from)) this.silent.set(`${from}>${to}`, this.clock.now);
   }
 
+  /** A firewall drops the dials of `from` to `to`. Open connections, and dials in the other direction, still work. */
+  blockDials(from: string, to: string): void {
+    this.blocked.add(`${from}>${to}`);
+  }
+
   /** Null if data from `from` reaches `to`. */
   silentSinceMs(from: string, to: string): number | null {
     return this.silent.get(`${from}>${to}`) ?? null;
@@ -129,9 +136,10 @@ export class Net {
     return this.hears(a, b) && this.hears(b, a);
   }
 
-  /** Ends all silences. */
+  /** Ends all silences, and opens all firewalls. */
   heal(): void {
     this.silent.clear();
+    this.blocked.clear();
     for (const end of this.endsOf(() => true)) end.resend(this.random.between(LATENCY_MS, RESEND_MS));
   }
 
@@ -170,7 +178,7 @@ export class Net {
   /** `silence` if no packet comes back, `nobody` if the host reports that there is no listener. */
   private find(from: string, { host: name, port }: Call): Listener | 'silence' | 'nobody' | 'exhausted' {
     const host = this.hosts.get(name);
-    if (host === undefined || !this.talks(host, from)) return 'silence';
+    if (host === undefined || !this.talks(host, from) || this.blocked.has(`${from}>${host}`)) return 'silence';
     const listener = this.listeners.get(`${host}:${port}`);
     if (listener?.process.alive !== true) return 'nobody';
     return this.exhausted.has(host) || this.exhausted.has(from) ? 'exhausted' : listener;

@@ -50,8 +50,8 @@ export class VirtualSocket extends Duplex {
     this.idleMs = ms;
     this.usedAtMs = performance.now();
     if (ms > 0) this.waitIdle(ms);
-    if (onTimeout !== undefined) this.once('timeout', onTimeout);
-    return this;
+    if (onTimeout === undefined) return this;
+    return ms > 0 ? this.once('timeout', onTimeout) : this.off('timeout', onTimeout);
   }
 
   setNoDelay(): this {
