@@ -8,9 +8,9 @@ import type { Duplex } from 'node:stream';
 import { closeWith, rawHttpResponse } from '../http/closing-response.js';
 import type { DialTls } from '../tls/tls-certificates.js';
 import { forwardedHeaders } from './forward-http.js';
-import { dialSocket, type ForwardOptions, whyNotForwarded } from './member-socket.js';
-import { type DialEnd, dialStaggered } from './staggered-dial.js';
-import { verifyHttp1 } from './verified-dial.js';
+import { type ForwardOptions, whyNotForwarded } from './member-socket.js';
+import { type DialEnd, type Dialling, dialStaggered } from './staggered-dial.js';
+import { dialVerified } from './verified-dial.js';
 
 /** Takes the first of the targets that answers the handshake; no call has been sent before. */
 export function forwardUpgrade(
@@ -23,21 +23,20 @@ export function forwardUpgrade(
 ): { close(): void } {
   const pipe = { close: () => socket.destroy() };
   if (socket.destroyed) return pipe;
-  const dial = (target: URL, end: DialEnd): Socket => {
-    const { socket: onward, answered } = dialSocket(target, tls, options);
-    onward.once('close', end.failed);
-    const onAnswer = (first: Buffer): void => {
-      answered();
-      end.answered();
-      onward.once('close', () => socket.destroy());
-      socket.write(first);
-      onward.write(head);
-      socket.pipe(onward).pipe(socket);
+  const dial = (target: URL, end: DialEnd): Dialling => {
+    const verified = (onward: Socket, answered: () => void): void => {
+      onward.once('close', end.failed);
+      onward.once('data', (first: Buffer) => {
+        answered();
+        end.answered();
+        onward.once('close', () => socket.destroy());
+        socket.write(first);
+        onward.write(head);
+        socket.pipe(onward).pipe(socket);
+      });
+      onward.write(handshake(request, target, options));
     };
-    verifyHttp1(onward, target, options, () =>
-      onward.once('data', onAnswer).write(handshake(request, target, options)),
-    );
-    return onward;
+    return dialVerified(target, tls, options, { verified, failed: end.failed });
   };
   socket.on('error', () => socket.destroy());
   const dialling = dialStaggered(targets, dial, () =>

@@ -4,8 +4,10 @@ import type { Socket } from 'node:net';
 import { FORWARDED_HEADER, IDENTITY_HEADER, IDENTITY_PATH } from '../http/forwarded.js';
 import type { DialTls } from '../tls/tls-certificates.js';
 import { dialSocket, type ForwardOptions } from './member-socket.js';
+import type { Dialling } from './staggered-dial.js';
 
 const MAX_HEAD_BYTES = 16 * 1024;
+const ENDS_CONNECTION = /^(HTTP\/1\.0 |connection:.*\bclose\b)/im;
 const IDENTITY_LINE = new RegExp(`^${IDENTITY_HEADER}: *(.*)$`, 'im');
 
 /** Opens an HTTP/1.1 connection that `options.verify` has accepted. Calls `done` once, as `createConnection` of Node does. */
@@ -15,28 +17,60 @@ export function connectVerified(
   options: ForwardOptions,
   done: (error: Error | null, socket: Socket) => void,
 ): void {
-  const { socket, answered } = dialSocket(target, tls, options);
-  const failed = (): void => done(new Error(`no member of the cluster answers at ${target.host}`), socket);
-  socket.once('close', failed);
-  verifyHttp1(socket, target, options, () => {
-    answered();
-    done(null, socket.off('close', failed));
+  dialVerified(target, tls, options, {
+    verified: (socket, answered) => {
+      answered();
+      done(null, socket);
+    },
+    failed: (socket) => done(new Error(`no member of the cluster answers at ${target.host}`), socket),
   });
 }
 
-/** Takes a socket that is still connecting. Calls `onVerified`, or destroys the socket. */
-export function verifyHttp1(socket: Socket, target: URL, { verify }: ForwardOptions, onVerified: () => void): void {
-  if (verify === undefined) {
-    socket.once(target.protocol === 'https:' ? 'secureConnect' : 'connect', onVerified);
-    return;
-  }
+interface DialOutcome {
+  /** For `answered`, see `dialSocket`. */
+  verified(socket: Socket, answered: () => void): void;
+  failed(socket: Socket): void;
+}
+
+/** Opens an HTTP/1.1 connection, and calls one function of `outcome`. */
+export function dialVerified(
+  target: URL,
+  tls: DialTls | undefined,
+  options: ForwardOptions,
+  outcome: DialOutcome,
+): Dialling {
+  const { verify } = options;
+  const { socket, answered } = dialSocket(target, tls, options);
+  const failed = (): void => outcome.failed(socket);
+  const verified = (): void => outcome.verified(socket.off('close', failed), answered);
+  socket.once('close', failed);
+  if (verify === undefined) return socket.once(target.protocol === 'https:' ? 'secureConnect' : 'connect', verified);
+  let current: Dialling | null = socket;
+  askIdentity(socket, target, async (head) => {
+    const verdict = verify(target, IDENTITY_LINE.exec(head)?.[1]);
+    if (!ENDS_CONNECTION.test(head)) return settle(socket, verdict, verified);
+    // A proxy without keep-alive takes one request on each connection, so the proof can only be of a moment before.
+    socket.off('close', failed).destroy();
+    if ((await verdict.catch(() => false)) && current !== null)
+      current = dialVerified(target, tls, { ...options, verify: undefined }, outcome);
+    else failed();
+  });
+  return {
+    destroy: () => {
+      current?.destroy();
+      current = null;
+    },
+  };
+}
+
+function askIdentity(socket: Socket, target: URL, onHead: (head: string) => unknown): void {
   let head = '';
   const onData = (chunk: Buffer): void => {
     head += chunk.toString('latin1');
     if (head.length > MAX_HEAD_BYTES) socket.destroy();
     else if (head.endsWith('\r\n\r\n')) {
       socket.off('data', onData);
-      void settle(socket, verify(target, IDENTITY_LINE.exec(head)?.[1]), onVerified);
+      onHead(head);
     }
   };
   socket.on('data', onData);
