@@ -392,6 +392,7 @@ describe('an only voter:', () => {
         configIndex: 10,
         formerPeerUrls: [],
         hasNewWrites: false,
+        revision: 5,
         isMember: (id) => id === 'learner',
         wasRemoved: (id) => id === 'removed',
         atStart: { peerUrls: [urlOf(host)], lifeId: 1, lastIndex: 10, learnerIds: ['learner'] },
@@ -403,9 +404,9 @@ describe('an only voter:', () => {
   const grown = (host: string, second = 'new', more: Partial<ClusterReport> = {}) => [
     member('c', { ...cluster(voter('self', host), voter(second, 'c')), ...more }),
   ];
-  const twin = (lifeId: number, appliedIndex = 20): Answer[] => [
+  const twin = (lifeId: number, appliedIndex = 20, revision = 4): Answer[] => [
     {
-      ...member('b', { ...cluster(voter('self', 'b', lifeId)), appliedIndex }),
+      ...member('b', { ...cluster(voter('self', 'b', lifeId)), appliedIndex, revision }),
       machine: { memberId: 'self', peerUrl: urlOf('b') },
     },
   ];
@@ -443,6 +444,7 @@ describe('an only voter:', () => {
       YIELDS,
       from('b', { hasNewWrites: true }),
     ],
+    ['an image with writes yields to an original with more', twin(2, 20, 9), YIELDS, from('b', { hasNewWrites: true })],
     ['the original does not yield to a copy', twin(2), CONFLICT],
     ['the original does not yield to a copy that has grown', grown('b'), CONFLICT],
     [

@@ -22,6 +22,10 @@ async function imageOf(machine: Machine): Promise<Machine> {
   return copy;
 }
 
+async function put({ clientUrl }: Machine, count: number): Promise<void> {
+  for (let n = 0; n < count; n++) expect((await jsonCall(clientUrl, '/v3/kv/put', { key: 'aw==' })).status).toBe(200);
+}
+
 async function join(machine: Machine): Promise<Machine> {
   await machine.start(`--join=${first.peerUrl}`);
   await machine.server.joined;
@@ -44,6 +48,29 @@ describe('an image of an only voter', { timeout: 60_000 }, () => {
     await first.start();
     await copy.logs(/registered as a standby/);
     expect(await askCluster([first.peerUrl, copy.peerUrl])).toHaveLength(1);
+  });
+
+  it('with more writes than the original reports the conflict', async () => {
+    const copy = await imageOf(first);
+    await (await copy.start('--heartbeat-interval=30', '--election-timeout=300')).server.joined;
+    await put(copy, 1);
+    await first.start();
+    await copy.logs(/This one is at revision 2, the other at 1/);
+    expect(await (await fetch(`${copy.clientUrl}/metrics`)).text()).toContain(
+      'code="second-leader",severity="critical"',
+    );
+  });
+
+  it('gets no client from a standby that has seen later entries', async () => {
+    const copy = await imageOf(first);
+    await (await first.start()).server.joined;
+    await put(first, 20);
+    const standby = await machines.start('standby', '--role=standby-only', `--join=${first.peerUrl},${copy.peerUrl}`);
+    await standby.server.joined;
+    await first.stop();
+    await copy.start();
+    await standby.logs(/runs on an older copy/);
+    expect((await fetch(`${standby.clientUrl}/health`)).status).toBe(503);
   });
 });
 

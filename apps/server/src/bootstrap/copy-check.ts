@@ -94,6 +94,7 @@ export class CopyCheck {
       wasRemoved: (id) => state.members.wasRemoved(Number.parseInt(id, 16)),
       atStart: this.#atStart,
       formerPeerUrls: this.#formerPeerUrls,
+      revision: state.mvcc.revision,
       hasNewWrites: state.mvcc.revision !== this.#revisionAtStart,
     };
     return decide({ hasLog: true, soleVoter }, answers, withNonce(this.#config));

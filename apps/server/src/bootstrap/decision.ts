@@ -35,6 +35,7 @@ export interface SoleVoter {
   };
   /** The member's URLs before the directory last appeared at another address; empty if it never did. */
   readonly formerPeerUrls: readonly string[];
+  readonly revision: number;
   /** Keys have changed since the start. */
   readonly hasNewWrites: boolean;
 }

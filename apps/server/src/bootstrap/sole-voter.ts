@@ -30,7 +30,7 @@ export function checkSoleVoter(own: SoleVoter, answers: Answers, config: Config)
   if (rival === undefined) return null;
   return refuseFlag(
     'data-dir',
-    `${config.dataDir} has the only voter of cluster ${own.clusterId}, but that cluster also has a leader at ${addressesOf(rival)}. One of the two runs on a copy: stop it, and start it with an empty data directory and --join`,
+    `${config.dataDir} has the only voter of cluster ${own.clusterId}, but that cluster also has a leader at ${addressesOf(rival)}. One of the two runs on a copy. This one is at revision ${own.revision}, the other at ${rival.report.revision ?? 'an unknown one'}. Stop the copy, keep its data, and start it with an empty data directory and --join`,
   );
 }
 
@@ -69,8 +69,8 @@ function isCopyOf(own: SoleVoter, { report, record, peerUrls }: Rival, config: C
   const hasMoved = !atStart.peerUrls.some((url) => config.advertisePeerUrls.includes(url));
   if (!hasGrown(own, report)) {
     if (!hasMoved || !isAt(atStart.peerUrls) || report.appliedIndex < atStart.lastIndex) return false;
-    // Unless the process that wrote the directory still runs, it may have been moved here on purpose.
-    return !own.hasNewWrites || record?.life?.lifeId === atStart.lifeId;
+    // It may have been moved here on purpose, unless the process that wrote it still runs, or has had more writes since.
+    return !own.hasNewWrites || record?.life?.lifeId === atStart.lifeId || (report.revision ?? 0) >= own.revision;
   }
   // A copy that was cut off may have removed the learners of its image, which vote by now.
   if (hasRemovedVoter(own, report))

@@ -77,6 +77,8 @@ export class Member {
   readonly unreachable: () => string[];
   readonly peerFaults: () => readonly { readonly memberId: number; readonly cause: string }[];
   readonly repair: RepairView = { setAside: [], obstacle: '', hasHealthyPeer: false };
+  /** Set while this only voter sees another leader of its cluster. `isAhead`: that one has a higher revision. */
+  secondLeader: { readonly detail: string; readonly isAhead: boolean } | null = null;
   /** An alarm about the quota is being raised. */
   #raising: Promise<unknown> | null = null;
 

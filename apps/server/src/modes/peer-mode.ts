@@ -116,10 +116,11 @@ export class PeerMode implements Mode {
     // A member that was recovered after its removal has no peer URLs yet.
     const lacksUrls = member.state.members.get(member.id)?.peerUrls.length === 0;
     this.#addresses = config.bootstrap || lacksUrls ? this.#watchAddresses() : null;
-    this.#stopCopyWatch = watchForCopy(
-      { ...deps, node: member.node, onCopy: (cluster, reason) => this.#setAside(cluster, reason) },
-      config,
-    );
+    this.#stopCopyWatch = watchForCopy({
+      ...deps,
+      member: this.services.member,
+      onCopy: (cluster, reason) => this.#setAside(cluster, reason),
+    });
     member.node.on('fatal', (error) => void this.#fail(error));
     member.state.on('failure', (error) => void this.#fail(error));
     rejections.on('rejection', (why) => this.rejected(why));

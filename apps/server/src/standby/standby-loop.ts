@@ -19,6 +19,7 @@ import {
   withInitialDirectories,
 } from '../peers/own-cluster.js';
 import type { Logger } from '../telemetry/logger.js';
+import { IMAGE_FOUND, ImageFilter } from './image-filter.js';
 import { VoterWatches } from './leader-watch.js';
 import { describeFailedSearch, describeOutage } from './outage.js';
 import { findOwnRecord } from './own-record.js';
@@ -94,13 +95,11 @@ export interface Activation {
 const FIRST_PAUSE_MS = 100;
 const DEFAULT_SYNC_INTERVAL_MS = 5000;
 
-const ONLY_AN_IMAGE =
-  'waiting for the cluster: the members that answer have data from an earlier time, when it had one voter; if they were restored on purpose, start this machine with an empty data directory and --join';
-
 export class StandbyLoop {
   readonly #deps: StandbyLoopDeps;
   readonly #machine: StandbyMachine;
   readonly #abort = new AbortController();
+  readonly #images = new ImageFilter();
   readonly #waits: WaitLog;
   readonly #watches: VoterWatches;
   /** Aborted when a voter names another leader. */
@@ -327,7 +326,7 @@ export class StandbyLoop {
     if (own === null) return reports;
     return reportsToFollow(
       own,
-      reports.filter((report) => !isImageOf(own, report)),
+      reports.filter((report) => !this.#images.isImage(own, report)),
     );
   }
 
@@ -361,7 +360,7 @@ export class StandbyLoop {
     const others = isLed ? [] : found.filter((report) => !ours.includes(report) && relationTo(own, report) !== 'same');
     this.#foreignUrls = others.flatMap(({ members }) => members.flatMap(({ clientUrls }) => clientUrls));
     if (others[0] !== undefined) this.#waits.say(explainOther(own, others[0], 'standby'));
-    else if (ours.length === 0 && found.some((report) => isImageOf(own, report))) this.#waits.say(ONLY_AN_IMAGE);
+    else if (!isLed && found.some((report) => this.#images.isImage(own, report))) this.#waits.say(IMAGE_FOUND);
   }
 
   #learn(latest: ClusterReport): void {
@@ -386,10 +385,6 @@ export class StandbyLoop {
     const member = findOwnRecord(cluster, { registration: this.#info.registration, peerUrls, formerIds });
     return member !== null && this.#wasRefused && !sameUrls(member.peerUrls, peerUrls) ? null : member;
   }
-}
-
-function isImageOf(own: ClusterReport, report: ClusterReport): boolean {
-  return report.clusterId === own.clusterId && hasGrownSince(own, soleVoterIndex(report));
 }
 
 function unpublishedIn({ members }: ClusterReport): string[] {

@@ -53,6 +53,7 @@ function whyNoWrite(member: Member): string | null {
 
 /** The reason why a linearizable read fails now; null if it does not. Never rejects. */
 async function whyNoRead(member: Member): Promise<string | null> {
+  if (member.secondLeader?.isAhead) return `SECOND LEADER: ${member.secondLeader.detail}`;
   try {
     await member.readBarrier({ raw: null, timeoutMs: READ_TIMEOUT_MS });
     return awaitsRoot(member) ? 'AUTHENTICATION NOT ENABLED YET' : null;

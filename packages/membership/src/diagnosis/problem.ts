@@ -69,6 +69,7 @@ const KINDS = {
   ],
   recovering: ['warning', 'counts in no quorum until it has refetched its log', ''],
   'needs-approval': ['warning', 'is not activated', ''],
+  'second-leader': ['critical', 'is one of two leaders', ''],
   unfit: ['warning', 'is unfit to vote', ''],
   'link-down': [
     'warning',

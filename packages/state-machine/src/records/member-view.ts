@@ -31,6 +31,8 @@ export interface ClusterReport {
   readonly formerClusterId?: string;
   /** The ids that the same member's cluster has had since then, one for each recovery. */
   readonly recoveredClusterIds?: readonly string[];
+  /** The revision of the answering member's keys; missing from earlier releases. */
+  readonly revision?: number;
 }
 
 export function isLearner(confState: ConfState, id: number): boolean {

@@ -14,6 +14,7 @@ export function ownProblems(member: Member): Problem[] {
   // A reader needs no vote.
   if (fault !== null && !(fault === 'vote-lost' && member.isReader)) problems.push(problemOf(fault, self));
   if (fault !== 'disk-full' && member.diskFull()) problems.push(problemOf('disk-full', self));
+  if (member.secondLeader) problems.push(problemOf('second-leader', self, member.secondLeader.detail));
   if (member.isCorrupt) {
     const { obstacle } = member.repair;
     const detail = member.state.integrity.status().corruption?.detail ?? 'its whole state is being replaced';

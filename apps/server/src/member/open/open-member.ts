@@ -299,7 +299,7 @@ export function reportOf({ log, state, node, founding, recoveredClusterIds = [] 
   const { clusterId, formerClusterId } = log.identity;
   const report = clusterReport(clusterId, state, node.leader);
   const former = formerClusterId === 0 ? {} : { formerClusterId: formatId(formerClusterId), recoveredClusterIds };
-  return report === null ? null : { ...report, founders: founding.founders, ...former };
+  return report === null ? null : { ...report, founders: founding.founders, revision: state.mvcc.revision, ...former };
 }
 
 function bootstrapMembers(plan: MemberPlan): { id: number; context: Uint8Array }[] {
