@@ -164,6 +164,16 @@ it('the next candidates are the best two of each zone', () => {
 
 describe('a rollout', () => {
   const replicas = { count: 5, maxVoters: 3 };
+
+  it.each([
+    [1, false],
+    [2, true],
+  ])('back to a release with protocol %i, whose standbys ask without a name, goes on: %s', (max, goesOn) => {
+    const voters = VOTERS.map((one) => ({ ...one, protocol: { min: 1, max: 3 } }));
+    const cluster = view(voters, { protocol: 2, standbys: [standby(9, { protocol: { min: 1, max } })] });
+    expect(checkRollout(cluster, { memberId: 0, waitingIds: [] }, policy({ activeSize: 3 }), NOW_MS).ok).toBe(goesOn);
+  });
+
   const alone = { members: VOTERS.slice(0, 1) };
 
   it.each<[string, Partial<StandbyView>, boolean, Partial<ClusterView>?, Partial<Policy>?]>([
@@ -175,6 +185,7 @@ describe('a rollout', () => {
     ['waits at one with another secret', { untrusted: 'another secret' }, false],
     ['waits at one that was drained', { drained: true }, false],
     ['waits at one that the leader does not know', { registrationId: 8 }, false],
+    ['waits while the automation is paused', inspected(), false, {}, { paused: true }],
     ['goes on beside the only voter', inspected(), true, alone, { activeSize: 1 }],
     ['waits there if no standby is activated', inspected(), false, alone, { activeSize: 1, paused: true }],
   ])('%s', (_, given, goesOn, rest = {}, settings = {}) => {

@@ -15,9 +15,9 @@ import type { Policy } from '../policy/policy.js';
 import { ALLOWED, type CheckResult, refuse } from '../rules/member-check.js';
 import { isSound, quorumSize, toleranceWith } from '../rules/quorum.js';
 import { brokenLinks, failureTolerance } from '../rules/tolerance.js';
-import { type ClusterView, describeMember } from '../view/cluster-view.js';
+import { type ClusterView, describeMember, findMember, type MemberView } from '../view/cluster-view.js';
 import { isLeaver, ordinalRank } from '../view/replicas.js';
-import type { StandbyView } from '../view/standby-view.js';
+import { describeStandby, type StandbyView } from '../view/standby-view.js';
 
 export interface RolloutQuestion {
   /** The member that asks; 0 for a standby. */
@@ -40,20 +40,37 @@ export function checkRollout(view: ClusterView, question: RolloutQuestion, polic
 
 /** A rollout takes each machine that turns ready for the successor of one that it then stops. */
 function whyNoSuccessor(situation: Situation, { memberId, registrationId }: RolloutQuestion): string | undefined {
-  const { view, policy, learners, voters, target } = situation;
-  const standby = view.standbys.find((one) => one.registrationId === registrationId);
-  if (registrationId !== undefined && standby === undefined) return 'this machine is not registered';
-  const machine = standby ?? learners.find((one) => one.id === memberId && one.promotion !== 'manual');
+  const { view, learners } = situation;
+  if (memberId !== 0) {
+    const learner = learners.find(({ id, promotion }) => id === memberId && promotion !== 'manual');
+    return learner && whyNoVote(situation, learner);
+  }
+  if (registrationId !== undefined) {
+    const standby = view.standbys.find((one) => one.registrationId === registrationId);
+    return standby === undefined ? 'this machine is not registered' : whyNoVote(situation, standby);
+  }
+  // A standby of an earlier release does not say who asks, so it may be any of them.
+  const newest = findMember(view, view.leaderId)?.protocol?.max ?? 0;
+  return view.standbys
+    .filter(({ connected, protocol }) => connected && (protocol?.max ?? 0) < newest)
+    .map((standby) => whyNoVote(situation, standby))
+    .find((why) => why !== undefined);
+}
+
+function whyNoVote({ view, policy, voters, target }: Situation, machine: MemberView | StandbyView): string | undefined {
+  const isLearner = 'role' in machine;
+  const areReplicas = view.replicas != null;
   // Replicas with low ordinals come back, so votes never depend on those above them.
-  const isSpare = view.replicas != null && (machine?.ordinal ?? 0) >= target;
-  if (machine === undefined || standby?.standbyOnly === true || isSpare) return undefined;
-  const unfit = 'role' in machine ? whyUnfit(view, machine) : whyNotActivated(view, machine);
-  if (unfit !== undefined) return `this machine is unfit to vote: ${unfit}`;
-  if (machine.inspection === null) return 'this machine is being checked';
-  if (toleranceWith(voters) > 0) return undefined;
-  if (policy.paused) return 'this machine gets no vote while the automation is paused';
-  const { size, join } = 'role' in machine ? triggersOf(machine, policy) : { ...policy.autoPromote, join: false };
-  return size || join ? undefined : 'this machine gets no vote, since autoPromote is without size';
+  if ((areReplicas && (machine.ordinal ?? 0) >= target) || (!isLearner && machine.standbyOnly)) return undefined;
+  const who = isLearner ? describeMember(machine) : describeStandby(machine);
+  const unfit = isLearner ? whyUnfit(view, machine) : whyNotActivated(view, machine);
+  if (unfit !== undefined) return `${who} is unfit to vote: ${unfit}`;
+  if (machine.inspection === null) return `${who} is being checked`;
+  // Standbys without an ordinal may all turn ready before the first voter stops, and then nothing could hold the rollout.
+  if ((isLearner || areReplicas) && toleranceWith(voters) > 0) return undefined;
+  if (policy.paused) return `${who} gets no vote while the automation is paused`;
+  const { size, join } = isLearner ? triggersOf(machine, policy) : { ...policy.autoPromote, join: false };
+  return size || join ? undefined : `${who} gets no vote, since autoPromote is without size`;
 }
 
 function whyNotActivated(view: ClusterView, standby: StandbyView): string | undefined {
