@@ -3,7 +3,7 @@
  * and serves meanwhile. This also decides whether a shutdown begins with leaving.
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { formatDuration, quorumSize } from '@understudy/membership';
+import { connectedGroup, formatDuration, quorumSize } from '@understudy/membership';
 import { etcdErrorName, RpcError, StatusCode } from '@understudy/protocol';
 import { withTimeout } from '@understudy/protocol/internal';
 import { hasLeft } from '@understudy/state-machine';
@@ -70,7 +70,13 @@ export class OwnDeparture {
     const mode = this.#deps.mode();
     if (typeof mode === 'string' || mode.kind !== 'peer') return false;
     const { voters } = mode.member.state.confState;
-    const others = voters.length - 1 - unconnectedVoters(mode.member).length;
+    const connected = voters.filter((id) => id !== mode.memberId && !unconnectedVoters(mode.member).includes(id));
+    // Only the leader knows whether the others reach each other, and only its stop makes that matter.
+    const others = mode.member.node.isLeader
+      ? connectedGroup(
+          mode.services.ladder.executor.view().members.filter(({ id, answers }) => answers && connected.includes(id)),
+        ).length
+      : connected.length;
     return voters.includes(mode.memberId) && others < quorumSize(voters.length);
   }
 

@@ -36,6 +36,11 @@ export class Findings {
     else if (this.probed !== null) this.probed = { atMs, links: links.filter(({ failure }) => failure === '') };
   }
 
+  /** The last result is confirmed, and was found under these circumstances. */
+  isCurrent(circumstances: string): boolean {
+    return !this.isInDoubt && this.#attempt.circumstances === circumstances;
+  }
+
   probeDueAtMs(circumstances: string, intervalMs: number, { retryMs, roundMs }: Timing): number {
     const { atMs } = this.#attempt;
     if (this.isProbing) return Number.POSITIVE_INFINITY;

@@ -40,7 +40,7 @@ export class Inspector {
   /** By term, id and boot count. */
   #members = new Map<string, Findings>();
   readonly #standbys = new WeakMap<object, Findings>();
-  /** Standbys for whose verdict a rollout waits. */
+  /** The machines that `hurry` was called for. */
   readonly #awaited = new WeakSet<Findings>();
   #budget = { probes: MAX_SAVED_PROBES, atMs: 0 };
 
@@ -60,14 +60,12 @@ export class Inspector {
       const findings = this.#findingsOf(view, member);
       return {
         ...member,
-        inspection: this.#inspectionOf(member, findings),
+        inspection: this.#inspectionOf(view, member),
         unconnectedIds: findings.report?.unconnected,
       };
     });
     const standbys = view.standbys.map((standby) =>
-      isInspected(standby)
-        ? { ...standby, inspection: this.#inspectionOf(standby, this.#findingsOf(view, standby)) }
-        : standby,
+      isInspected(standby) ? { ...standby, inspection: this.#inspectionOf(view, standby) } : standby,
     );
     return { ...view, members, standbys, stateSize: { bytes: mvcc.stats().bytes, heapBytes, totalBytes } };
   }
@@ -78,9 +76,9 @@ export class Inspector {
     return times.every((atMs) => atMs !== undefined) ? Math.min(...times) : null;
   }
 
-  /** Has the standby checked outside the budget. */
-  hurry(view: ClusterView, standby: StandbyView): void {
-    this.#awaited.add(this.#findingsOf(view, standby));
+  /** Has the machine checked within a round, outside the budget. */
+  hurry(view: ClusterView, machine: Machine): void {
+    this.#awaited.add(this.#findingsOf(view, machine));
     this.dueAtMs = 0;
   }
 
@@ -93,12 +91,12 @@ export class Inspector {
     this.#members = new Map(members.map((one) => [this.#runOf(view, one), this.#findingsOf(view, one)]));
     this.dueAtMs = performance.now() + this.#timing.roundMs;
     const voters = workingVoters(view);
-    const epoch = voters.map((voter) => `${this.#runOf(view, voter)} ${voter.peerUrls}`).join();
+    const epoch = this.#epochOf(view);
     const candidates = new Set<Machine>(nextCandidates(view));
     const due = [...working, ...view.standbys.filter(isInspected)].flatMap((machine) => {
       const findings = this.#findingsOf(view, machine);
       const pace = this.#paceOf(view, machine, findings, candidates);
-      const circumstances = 'id' in machine ? `${epoch} ${machine.peerUrls}` : epoch;
+      const circumstances = circumstancesOf(machine, epoch);
       const atMs = findings.probeDueAtMs(circumstances, ROUNDS[pace] * this.#timing.roundMs, this.#timing);
       const isFree =
         'id' in machine || candidates.has(machine) || this.#isUrgent(machine, findings) || findings.isInDoubt;
@@ -116,13 +114,13 @@ export class Inspector {
     findings: Findings,
     candidates: ReadonlySet<Machine>,
   ): keyof typeof ROUNDS {
-    if ('id' in machine) return machine.role === 'voter' ? 'other' : 'candidate';
     if (this.#isUrgent(machine, findings)) return 'urgent';
+    if ('id' in machine) return machine.role === 'voter' ? 'other' : 'candidate';
     return candidates.has(machine) || verdictOf(view, machine).state === 'unfit' ? 'candidate' : 'other';
   }
 
-  #isUrgent(standby: StandbyView, findings: Findings): boolean {
-    return standby.reservation !== null || this.#awaited.has(findings);
+  #isUrgent(machine: Machine, findings: Findings): boolean {
+    return ('reservation' in machine && machine.reservation !== null) || this.#awaited.has(findings);
   }
 
   /** A missing link is asked about often, so that its return is noticed soon. */
@@ -140,6 +138,10 @@ export class Inspector {
     const links = await probeLinks(machine, voters, (asked, dial) => this.#ask(view, asked, dial));
     findings.isProbing = false;
     findings.attempted(links, circumstances, performance.now());
+    // The fault may be at the other end.
+    if (findings.isInDoubt)
+      for (const voter of voters)
+        if (links.links.some(({ voterId, failure }) => voterId === voter.id && failure !== '')) this.hurry(view, voter);
     this.#onNews();
   }
 
@@ -173,16 +175,27 @@ export class Inspector {
     return probes >= 1;
   }
 
-  #inspectionOf(machine: Machine, { report, probed, isInDoubt }: Findings): Inspection | null {
+  #inspectionOf(view: ClusterView, machine: Machine): Inspection | null {
+    const findings = this.#findingsOf(view, machine);
+    const { report, probed } = findings;
     const known = { profile: report?.profile ?? null, isEarlierRelease: isEarlierRelease(machine) };
     // Other machines are compared with the profiles of the voters, so those count before their links are probed.
     if (probed === null)
       return report !== null && 'role' in machine && machine.role === 'voter'
         ? { ...known, atMs: report.atMs, links: [] }
         : null;
-    // A standby is activated only on a fresh result.
-    const isStale = isInDoubt || performance.now() - probed.atMs > 2 * this.#timing.roundMs;
-    return isStale && 'reservation' in machine && machine.reservation !== null ? null : { ...known, ...probed };
+    // Nothing is activated or promoted on a result from before the last change of voters, nor activated on an old one.
+    const isReserved = 'reservation' in machine && machine.reservation !== null;
+    const isNext = isReserved || ('role' in machine && machine.role === 'learner');
+    if (isNext && !findings.isCurrent(circumstancesOf(machine, this.#epochOf(view)))) return null;
+    return isReserved && performance.now() - probed.atMs > 2 * this.#timing.roundMs ? null : { ...known, ...probed };
+  }
+
+  /** Changes whenever a working voter comes, goes, restarts or moves. */
+  #epochOf(view: ClusterView): string {
+    return workingVoters(view)
+      .map((voter) => `${this.#runOf(view, voter)} ${voter.peerUrls}`)
+      .join();
   }
 
   #findingsOf(view: ClusterView, machine: Machine): Findings {
@@ -203,6 +216,10 @@ function findingsIn<Key>(
   const findings = all.get(key) ?? new Findings();
   all.set(key, findings);
   return findings;
+}
+
+function circumstancesOf(machine: Machine, epoch: string): string {
+  return 'id' in machine ? `${epoch} ${machine.peerUrls}` : epoch;
 }
 
 function mayVote({ role }: MemberView): boolean {
