@@ -27,7 +27,9 @@ const PROFILE: MachineProfile = {
   heartbeatIntervalMs: 100,
   electionTimeoutMs: 1000,
   tokenScheme: 'simple',
+  issuesTokens: true,
   requiresClientCertificates: true,
+  certificateFault: '',
 };
 
 /** `broken` has links such as `inbound 2`. */
@@ -76,6 +78,8 @@ describe('the verdict on a standby', () => {
       'fit',
       votersWith({}, inspected({ maxTxnOps: 9 })),
     ],
+    ['that can only verify tokens', inspected({ issuesTokens: false }), 'unfit setting limits'],
+    ['whose certificate has expired', inspected({ certificateFault: 'has expired' }), 'unfit setting limits'],
     ['that lets any client in', inspected({ requiresClientCertificates: false }), 'unfit setting limits'],
     ['that one voter cannot dial', inspected({}, 'inbound 2'), 'unfit inbound-link blocks'],
     ['that cannot dial one voter', inspected({}, 'outbound 3'), 'unfit outbound-link blocks'],
@@ -153,6 +157,16 @@ it('an operator may promote a learner that limits the cluster, but not one that 
   expect(planned([...VOTERS, learner(4, { ...CANNOT_GROW, promotion: 'join' })], {}, { stateSize }).does).toEqual([
     'promote 4',
   ]);
+});
+
+it('a voter whose own quota is nearly full gives its vote to a fit standby', () => {
+  const does = (quotaBytes: number): string[] =>
+    planned(
+      votersWith({}, inspected({ quotaBytes })),
+      { activeSize: 3 },
+      { stateSize, standbys: [standby(9, inspected())] },
+    ).does;
+  expect([does(150 * MIB), does(1000 * MIB)]).toEqual([['reserve 9 size 3'], []]);
 });
 
 it('the next candidates are the best two of each zone', () => {

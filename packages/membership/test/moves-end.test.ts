@@ -104,7 +104,14 @@ describe.each(['heapBytes', 'diskBytes'])('a voter with too few %s', (field) => 
   const sized = (mib: number): { inspection: Inspection } => {
     const limits = { quotaBytes: 8192 * MIB, maxRequestBytes: MIB, maxTxnOps: 128, [field]: mib * MIB };
     const settings = { heartbeatIntervalMs: 100, electionTimeoutMs: 1000, tokenScheme: '' };
-    const profile = { ...limits, ...settings, canWrite: true, requiresClientCertificates: false };
+    const profile = {
+      ...limits,
+      ...settings,
+      canWrite: true,
+      issuesTokens: true,
+      requiresClientCertificates: false,
+      certificateFault: '',
+    };
     return { inspection: { atMs: NOW_MS, isEarlierRelease: false, links: [], profile } };
   };
   const way = (machines: Partial<MemberView>[]) => comeToRest(with_(clusterOf(machines, 3, 'learners'), { stateSize }));

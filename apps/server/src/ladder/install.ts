@@ -1,7 +1,6 @@
 /** The ladder: the automation, the registry of standbys, and the services for operators. */
 import { InspectionPeerService } from '@understudy/protocol';
 import type { FeatureContext } from '../dispatch/feature.js';
-import type { PeerPort } from '../peers/peer-port.js';
 import { LadderMetrics } from '../telemetry/ladder-metrics.js';
 import { problemRegistry } from '../telemetry/problem-metrics.js';
 import { reserveRegistry } from '../telemetry/reserve-metrics.js';
@@ -10,7 +9,7 @@ import { addDepartureService } from './api/departure-service.js';
 import { visibleProblems } from './api/ladder-problems.js';
 import { addLadderService } from './api/ladder-service.js';
 import { CurrentPolicy } from './current-policy.js';
-import { memberAnswer } from './inspection/answers.js';
+import { memberAnswer, type Ports } from './inspection/answers.js';
 import { asker } from './inspection/questions.js';
 import { assembleLadder, type Ladder } from './ladder.js';
 import type { ReplicaSet } from './replica-set.js';
@@ -24,12 +23,12 @@ export interface LadderContext {
 /** Throws ConfigError if the flags have an invalid policy. */
 export function startLadder(
   { member, opened, tasks, leaderCalls }: FeatureContext,
-  { peerPort, replicaSet }: { readonly peerPort: PeerPort; readonly replicaSet?: ReplicaSet | undefined },
+  { peerPort, clientPort, replicaSet }: Ports & { readonly replicaSet?: ReplicaSet | undefined },
 ): LadderContext {
   const policy = new CurrentPolicy(member);
   const metrics = new LadderMetrics();
   const standbys = openRegistrar(member, () => policy.policy);
-  const answer = memberAnswer(member, opened, peerPort);
+  const answer = memberAnswer(member, opened, { peerPort, clientPort });
   leaderCalls.serve(InspectionPeerService.methods.inspect, answer);
   const inspection = {
     ask: asker(member, leaderCalls, peerPort, answer),

@@ -37,6 +37,10 @@ export function settingReasons(
   }
   if (!voters.some(({ tokenScheme }) => tokenScheme === own.tokenScheme))
     differs('--auth-token', 'limits', "it would reject the voters' tokens");
+  else if (!own.issuesTokens && voters.every((voter) => voter.issuesTokens))
+    differs('--auth-token', 'limits', 'it has no private key, so logins would fail');
+  if (own.certificateFault !== '' && voters.every((voter) => voter.certificateFault === ''))
+    reasons.push(reason('setting', 'limits', `its certificate ${own.certificateFault}`, 'Replace its --cert-file.'));
   if (!own.requiresClientCertificates && voters.every((voter) => voter.requiresClientCertificates))
     differs('--client-cert-auth and --trusted-ca-file', 'limits', 'it would serve clients that have no certificate');
   return reasons;

@@ -26,7 +26,10 @@ export interface MachineProfile {
   readonly electionTimeoutMs: number;
   /** Equal on machines that accept each other's tokens. */
   readonly tokenScheme: string;
+  readonly issuesTokens: boolean;
   readonly requiresClientCertificates: boolean;
+  /** Why clients would reject its certificate; empty if it knows no reason. */
+  readonly certificateFault: string;
 }
 
 /** One attempt to open a connection between the machine and a voter. */

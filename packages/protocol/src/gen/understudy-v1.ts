@@ -10320,6 +10320,8 @@ export interface InspectedProfile {
   electionTimeoutMs: number;
   tokenScheme: string;
   requiresClientCertificates: boolean;
+  issuesTokens: boolean;
+  certificateFault: string;
 }
 
 export function sizeInspectedProfile(m: InspectedProfile): number {
@@ -10335,6 +10337,8 @@ export function sizeInspectedProfile(m: InspectedProfile): number {
   if (m.electionTimeoutMs !== 0) n += 1 + sizeOfUint64(m.electionTimeoutMs);
   if (m.tokenScheme !== '') n += 1 + sizeOfString(m.tokenScheme);
   if (m.requiresClientCertificates) n += 2;
+  if (m.issuesTokens) n += 2;
+  if (m.certificateFault !== '') n += 1 + sizeOfString(m.certificateFault);
   return n;
 }
 
@@ -10383,6 +10387,14 @@ export function writeInspectedProfile(m: InspectedProfile, w: WireWriter): void 
     w.byte(88);
     w.bool(m.requiresClientCertificates);
   }
+  if (m.issuesTokens) {
+    w.byte(96);
+    w.bool(m.issuesTokens);
+  }
+  if (m.certificateFault !== '') {
+    w.byte(106);
+    w.string(m.certificateFault);
+  }
 }
 
 export function readInspectedProfile(r: WireReader, end: number): InspectedProfile {
@@ -10397,6 +10409,8 @@ export function readInspectedProfile(r: WireReader, end: number): InspectedProfi
   let electionTimeoutMs: number = 0;
   let tokenScheme: string = '';
   let requiresClientCertificates: boolean = false;
+  let issuesTokens: boolean = false;
+  let certificateFault: string = '';
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -10434,6 +10448,12 @@ export function readInspectedProfile(r: WireReader, end: number): InspectedProfi
       case 88:
         requiresClientCertificates = r.bool(end);
         break;
+      case 96:
+        issuesTokens = r.bool(end);
+        break;
+      case 106:
+        certificateFault = r.string(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.InspectedProfile', InspectedProfile.fields);
     }
@@ -10451,6 +10471,8 @@ export function readInspectedProfile(r: WireReader, end: number): InspectedProfi
     electionTimeoutMs,
     tokenScheme,
     requiresClientCertificates,
+    issuesTokens,
+    certificateFault,
   };
 }
 
@@ -10474,6 +10496,8 @@ export const InspectedProfile: MessageType<InspectedProfile> = {
       'requiresClientCertificates',
       'bool',
     ),
+    describeField(12, 'issues_tokens', 'issuesTokens', 'issuesTokens', 'bool'),
+    describeField(13, 'certificate_fault', 'certificateFault', 'certificateFault', 'string'),
   ],
   create(init?: Partial<InspectedProfile>): InspectedProfile {
     return {
@@ -10488,6 +10512,8 @@ export const InspectedProfile: MessageType<InspectedProfile> = {
       electionTimeoutMs: init?.electionTimeoutMs ?? 0,
       tokenScheme: init?.tokenScheme ?? '',
       requiresClientCertificates: init?.requiresClientCertificates ?? false,
+      issuesTokens: init?.issuesTokens ?? false,
+      certificateFault: init?.certificateFault ?? '',
     };
   },
   sizeOf: sizeInspectedProfile,

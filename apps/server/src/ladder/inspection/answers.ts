@@ -6,6 +6,7 @@ import { createHash } from 'node:crypto';
 import type { Memory } from '@understudy/mvcc';
 import type { InspectedProfile, InspectRequest, InspectResponse } from '@understudy/protocol';
 import { withTimeout } from '@understudy/protocol/internal';
+import type { ClientPort } from '@understudy/rpc-server';
 import { type ClusterReport, formatId } from '@understudy/state-machine';
 import { checkedKeys } from '../../auth/jwt-keys.js';
 import type { Config } from '../../config/config.js';
@@ -15,17 +16,23 @@ import { unconnectedVoters } from '../../member/health/peer-faults.js';
 import type { Member } from '../../member/member.js';
 import type { OpenMember } from '../../member/open/open-member.js';
 import type { PeerPort } from '../../peers/peer-port.js';
+import { certificateFault } from './certificate-fault.js';
 import { probe, type Target } from './dial-probe.js';
 import { timingOf } from './timing.js';
 
 export type Answer = (request: InspectRequest) => Promise<InspectResponse>;
+
+export interface Ports {
+  readonly peerPort: Pick<PeerPort, 'dial'>;
+  readonly clientPort: Pick<ClientPort, 'certificates'>;
+}
 
 /** Enough to tell two keys apart, and too little to help in guessing one. */
 const FINGERPRINT_DIGITS = 4;
 /** A member whose disk hangs still reports its links. */
 const FREE_BYTES_WAIT_MS = 200;
 
-export function memberAnswer(member: Member, opened: OpenMember, port: Pick<PeerPort, 'dial'>): Answer {
+export function memberAnswer(member: Member, opened: OpenMember, { peerPort, clientPort }: Ports): Answer {
   const { state, config } = member;
   const { disk, folder } = opened.files;
   const fixed = fixedProfile(config, member.memory.own);
@@ -38,17 +45,26 @@ export function memberAnswer(member: Member, opened: OpenMember, port: Pick<Peer
   };
   return async ({ dial }) => {
     const dials = await Promise.all(
-      dial.flatMap(targetOf).map((target) => probe(target, port.dial, timingOf(config).dialMs)),
+      dial.flatMap(targetOf).map((target) => probe(target, peerPort.dial, timingOf(config).dialMs)),
     );
     const free = await withTimeout(measure(), FREE_BYTES_WAIT_MS);
     const diskBytes = sizeOrNone(free === undefined ? free : free + state.mvcc.stats().bytes);
     // A member that cannot write reports that as its fault.
-    return { profile: { ...fixed, diskBytes, canWrite: true }, dials, unconnected: unconnectedVoters(opened) };
+    return {
+      profile: {
+        ...fixed,
+        diskBytes,
+        canWrite: true,
+        certificateFault: certificateFault(clientPort.certificates, config.advertiseClientUrls),
+      },
+      dials,
+      unconnected: unconnectedVoters(opened),
+    };
   };
 }
 
 export function standbyAnswer(
-  { environment, peerPort }: { readonly environment: Environment; readonly peerPort: Pick<PeerPort, 'dial'> },
+  { environment, peerPort, clientPort }: Ports & { readonly environment: Environment },
   config: Config,
   cluster: () => ClusterReport | null,
 ): Answer {
@@ -71,11 +87,22 @@ export function standbyAnswer(
       withTimeout(checkDisk(), dialMs),
       Promise.all(targets.map((target) => probe(target, peerPort.dial, dialMs))),
     ]);
-    return { profile: { ...fixed, ...storage }, dials, unconnected: [] };
+    return {
+      profile: {
+        ...fixed,
+        ...storage,
+        certificateFault: certificateFault(clientPort.certificates, config.advertiseClientUrls),
+      },
+      dials,
+      unconnected: [],
+    };
   });
 }
 
-function fixedProfile(config: Config, memory: Memory | undefined): Omit<InspectedProfile, 'diskBytes' | 'canWrite'> {
+function fixedProfile(
+  config: Config,
+  memory: Memory | undefined,
+): Omit<InspectedProfile, 'diskBytes' | 'canWrite' | 'certificateFault'> {
   return {
     heapBytes: sizeOrNone(memory?.heapBytes),
     totalBytes: sizeOrNone(memory?.totalBytes),
@@ -85,6 +112,7 @@ function fixedProfile(config: Config, memory: Memory | undefined): Omit<Inspecte
     heartbeatIntervalMs: Math.ceil(config.heartbeatIntervalMs),
     electionTimeoutMs: Math.ceil(config.electionTimeoutMs),
     tokenScheme: tokenSchemeOf(config),
+    issuesTokens: config.jwt === null || config.jwt.privateKey !== null || config.jwt.method.startsWith('HS'),
     requiresClientCertificates: Boolean(config.clientTls?.trustedCaFile),
   };
 }
