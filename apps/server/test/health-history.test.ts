@@ -92,3 +92,11 @@ describe("the leader's history of its members' health", () => {
     expect(tracks.news(70_000)).toMatchObject([{ id: 1, silentForMs: 60_000 }]);
   });
 });
+
+it('does not date an outage from an answer of an earlier term', () => {
+  const history = new HealthHistory(1000);
+  history.restart(100_000);
+  const down = { id: 2, answers: false, replication: 'probe', match: 0, silentMs: 60_000, recovering: false } as const;
+  history.look([down], { lastIndex: 1, promoteMaxLag: 1, stabilizationTimeMs: 1 }, 100_500);
+  expect(history.get(2)?.quietSinceMs).toBe(98_000);
+});

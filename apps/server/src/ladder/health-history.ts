@@ -100,7 +100,9 @@ export class HealthHistory {
       const { id, silentMs, recovering, fault } = observation;
       const trouble = fault ?? (recovering ? 'recovering' : undefined);
       const before = this.#tracks.get(id);
-      const after = sinceHeard(trackMember(before, observation, context, nowMs), silentMs ?? unheardMs, nowMs);
+      // Only a leader gets answers, so an older one is from an earlier term, and does not date the outage.
+      const heardMs = silentMs === null ? unheardMs : Math.min(silentMs, leadsForMs + 2 * this.#electionTimeoutMs);
+      const after = sinceHeard(trackMember(before, observation, context, nowMs), heardMs, nowMs);
       changed ||= before === undefined || this.#differ(before, after) || this.#troubles.get(id) !== trouble;
       if (trouble === undefined) this.#troubles.delete(id);
       else this.#troubles.set(id, trouble);
