@@ -150,6 +150,8 @@ it('a disk that is reverted while its member runs is detected by the leader from
   const client = new Client({ endpoints: [leader.clientUrl] }, { timeoutMs: 20_000 });
   await client.put('old', 'x');
   await expectEventually('the member has what was written', () => holds(victim, 'old', 'x'));
+  // Marking the directory with the cluster version renames files.
+  await waitUntil('the directory is marked', () => victim.process.output.includes('the cluster has a new version'));
   const older = join(cluster.directory, 'older');
   await cp(victim.dataDir, older, { recursive: true });
   const load = new WriteLoad(client, 4);
