@@ -60,11 +60,20 @@ export function modelOf(view: ClusterView, basis: Basis): Model {
     });
   const standbys = view.standbys.map((standby) => ({
     ...standby,
+    connected: standby.connected && !isOutOfReach(view, standby),
     inspection: standby.inspection ?? undefined,
     key: formatId(standby.registrationId),
   }));
   const settled = { leadershipConfirmed: true, committedInTerm: true, configInFlight: false, outgoingVoters: [] };
   return { ...view, ...basis, ...settled, members, standbys, lastId: 0 };
+}
+
+/** The leader cannot ask it, so it may be unfit for more reasons than that link, and nothing may count on it. */
+function isOutOfReach({ leaderId }: ClusterView, { inspection }: StandbyView): boolean {
+  if (inspection == null || inspection.isEarlierRelease) return false;
+  return inspection.links.some(
+    ({ voterId, direction, failure }) => voterId === leaderId && direction === 'inbound' && failure !== '',
+  );
 }
 
 /** The model at this time, as its leader would have observed it. */
