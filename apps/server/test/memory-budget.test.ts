@@ -68,6 +68,13 @@ describe('a state that is too large', () => {
     expect([hasSpace([]), hasSpace([2])]).toEqual([false, true]);
   });
 
+  it('for this learner stops no write, but is reported', () => {
+    const confState = { ...EMPTY_CONF_STATE, learners: [1] };
+    const budget = roomOf(mvcc, { heapBytes: 1000, totalBytes: MIB }, { confState });
+    expect(budget.hasRoom()).toBe(true);
+    expect(budget.ownShortage()).toContain('--max-old-space-size');
+  });
+
   it('takes no more roles, but lets them be deleted', () => {
     const room = roomOf(mvcc, { heapBytes: 50_000, totalBytes: MIB });
     const { roleAdd, roleDelete } = AuthService.methods;

@@ -82,6 +82,12 @@ export class MemoryBudget {
     return excess === null ? null : `keys, versions, leases and users take ${excess}, or compact and delete`;
   }
 
+  /** Why this member's own memory is too small for the state; null if it is not. Only a voter's stops writes. */
+  ownShortage(): string | null {
+    const excess = this.#excess(this.#deps.state.mvcc.memory(), 1, this.own);
+    return excess === null ? null : `the state takes ${excess}`;
+  }
+
   /** Logs the reason if there is none: clients get etcd's error, which does not have it. */
   hasRoom(): boolean {
     return !this.#isRefused(this.shortage());

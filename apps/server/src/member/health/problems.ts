@@ -14,6 +14,8 @@ export function ownProblems(member: Member): Problem[] {
   // A reader needs no vote.
   if (fault !== null && !(fault === 'vote-lost' && member.isReader)) problems.push(problemOf(fault, self));
   if (fault !== 'disk-full' && member.diskFull()) problems.push(problemOf('disk-full', self));
+  const shortage = member.isLearner ? member.memory.ownShortage() : null;
+  if (shortage !== null) problems.push(problemOf('low-memory', self, shortage));
   if (member.secondLeader) problems.push(problemOf('second-leader', self, member.secondLeader.detail));
   if (member.isCorrupt) {
     const { obstacle } = member.repair;
