@@ -12,6 +12,7 @@ import {
   type StandbyView,
   verdictOf,
 } from '@understudy/membership';
+import { formatId } from '@understudy/state-machine';
 import type { Member } from '../../member/member.js';
 import { Findings } from './findings.js';
 import { probeLinks } from './probe-links.js';
@@ -119,6 +120,13 @@ export class Inspector {
     return candidates.has(machine) || verdictOf(view, machine).state === 'unfit' ? 'candidate' : 'other';
   }
 
+  /** A standby that is not reserved now; it may have become so since the view was made. */
+  #isSpare(machine: Machine): boolean {
+    return (
+      !('id' in machine) && this.#deps.member.state.standbys.get(formatId(machine.registrationId))?.reservation === null
+    );
+  }
+
   #isUrgent(machine: Machine, findings: Findings): boolean {
     return ('reservation' in machine && machine.reservation !== null) || this.#awaited.has(findings);
   }
@@ -142,7 +150,9 @@ export class Inspector {
     if (findings.isInDoubt)
       for (const voter of voters)
         if (links.links.some(({ voterId, failure }) => voterId === voter.id && failure !== '')) this.hurry(view, voter);
-    this.#onNews();
+    // A plan takes long with many standbys, and a routine check of one can wait for the next round.
+    const isRoutine = links.isClean && this.#isSpare(machine) && verdictOf(view, machine).state !== 'unfit';
+    if (!isRoutine) this.#onNews();
   }
 
   async #ask(view: ClusterView, machine: Machine, dial: readonly number[]): ReturnType<Ask> {
@@ -155,7 +165,7 @@ export class Inspector {
     if (answer === null) return null;
     findings.answered(answer, performance.now());
     if (workingVoters(view).some(({ id }) => answer.unconnected.includes(id))) this.dueAtMs = 0;
-    if (!isDeepStrictEqual(before, answer.unconnected)) this.#onNews();
+    if ('id' in machine && !isDeepStrictEqual(before, answer.unconnected)) this.#onNews();
     return answer;
   }
 
