@@ -11,8 +11,16 @@ export const IMAGE_FOUND =
 
 export class ImageFilter {
   readonly #incarnations = new Set<number | undefined>();
+  /** Until an image has published its address, its report passes, and replaces the known one with a lower index. */
+  #highestIndex = 0;
+
+  /** A leader has accepted this standby, so its index is the one that counts. */
+  registered(): void {
+    this.#highestIndex = 0;
+  }
 
   isImage(known: ClusterReport, report: ClusterReport): boolean {
+    this.#highestIndex = Math.max(this.#highestIndex, known.appliedIndex);
     const index = soleVoterIndex(report);
     const voter = report.members.find(({ isLearner }) => !isLearner);
     if (report.clusterId !== known.clusterId || index === null || voter === undefined) return false;
@@ -20,7 +28,7 @@ export class ImageFilter {
     // At its known address, a voter that is behind replays its log, or was restored there on purpose.
     if (known.members.some(({ id, clientUrls }) => id === voter.id && sameUrls(clientUrls, voter.clientUrls)))
       return false;
-    if (index < known.appliedIndex && voter.life) this.#incarnations.add(voter.life.lifeId);
+    if (index < this.#highestIndex && voter.life) this.#incarnations.add(voter.life.lifeId);
     return this.#incarnations.has(voter.life?.lifeId);
   }
 }

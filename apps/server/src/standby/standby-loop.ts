@@ -274,6 +274,7 @@ export class StandbyLoop {
     }
     this.#untrusted = untrusted;
     this.#registered = true;
+    this.#images.registered();
     this.#waits.over();
     this.#joined.resolve();
   }
