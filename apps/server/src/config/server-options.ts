@@ -161,8 +161,8 @@ export interface ServerOptions {
    */
   readonly learnerBytesPerSecond?: number;
   /**
-   * On a learner or reader, refuse serializable reads if the data may be older than this; 0 for no limit. From 0 to
-   * 3600000. Default: 0.
+   * On a learner or reader, refuse serializable reads and watches if the data may be older than this; 0 for no
+   * limit. From 0 to 3600000. Default: 0.
    */
   readonly maxStalenessMs?: number;
   /** Refuse membership changes that could lose the quorum. Default: true. */
