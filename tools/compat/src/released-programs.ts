@@ -11,6 +11,11 @@ import { type Release, unpackRelease } from '@understudy/testbed';
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 const IMPORT = /(?:from|import)\s*\(?'([^']+)'/g;
+/** Phrases for people that the planner's released tests expect, each with today's wording. */
+const REWORDED = [
+  ['has been silent for', 'has been unreachable for'],
+  [", slack 0'", ", spare voters 0'"],
+] as const;
 
 export interface ReleasedPrograms {
   /** It has a `tsconfig.json` for all programs, and a `vitest.config.mjs` for the tests. */
@@ -36,6 +41,7 @@ export async function setUpPrograms(release: Release): Promise<ReleasedPrograms>
       .map((file) => relative(folder, file));
   const examples = programsIn('examples', /\.ts$/);
   const tests = programsIn('test', /(?<!\.long)\.test\.ts$/);
+  for (const path of tests) if (path.startsWith('packages/membership/')) await reword(join(folder, path));
   const compiler = { extends: './tsconfig.base.json', files: [...examples, ...tests] };
   await writeFile(join(folder, 'tsconfig.json'), JSON.stringify(compiler));
   const resolve = { conditions: ['@understudy/source'] };
@@ -59,6 +65,14 @@ async function replaceSources(folder: string, path: string): Promise<void> {
   await writeFile(manifest, JSON.stringify({ type: 'module' }));
   await symlink(join(ROOT, path), join(folder, 'node_modules', name));
   await symlink(join(ROOT, path, 'node_modules'), join(folder, path, 'node_modules'));
+}
+
+async function reword(file: string): Promise<void> {
+  const source = readFileSync(file, 'utf8');
+  await writeFile(
+    file,
+    REWORDED.reduce((text, [before, now]) => text.replaceAll(before, now), source),
+  );
 }
 
 function filesBelow(folder: string): string[] {
