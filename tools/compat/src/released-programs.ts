@@ -14,7 +14,7 @@ const IMPORT = /(?:from|import)\s*\(?'([^']+)'/g;
 /** Phrases for people that the planner's released tests expect, each with today's wording. */
 const REWORDED = [
   ['has been silent for', 'has been unreachable for'],
-  [", slack 0'", ", spare voters 0'"],
+  ['quorum 2, slack 0', 'quorum 2, spare voters 0'],
 ] as const;
 
 export interface ReleasedPrograms {
@@ -41,7 +41,8 @@ export async function setUpPrograms(release: Release): Promise<ReleasedPrograms>
       .map((file) => relative(folder, file));
   const examples = programsIn('examples', /\.ts$/);
   const tests = programsIn('test', /(?<!\.long)\.test\.ts$/);
-  for (const path of tests) if (path.startsWith('packages/membership/')) await reword(join(folder, path));
+  const expectations = ['packages/membership/README.md', ...tests.filter((path) => path.includes('/membership/'))];
+  for (const path of expectations) await reword(join(folder, path));
   const compiler = { extends: './tsconfig.base.json', files: [...examples, ...tests] };
   await writeFile(join(folder, 'tsconfig.json'), JSON.stringify(compiler));
   const resolve = { conditions: ['@understudy/source'] };
