@@ -59,6 +59,7 @@ export async function restoreArchive<T>(
       const outcome = await change(partsOf(building));
       await finishTree(building, archive);
       await commitCopy(dataDir);
+      // Precondition: the member's folder that this replaces has neither a log nor a state.
       await installCopy(dataDir);
       return outcome;
     } finally {

@@ -21,6 +21,7 @@ export async function withNewMemberId(old: WalLevel, directory: string, durable:
     await promisify(log.close).call(log);
   }
   await promisify(old.close).call(old);
+  // Precondition: this is a copy, and the new log has synced every entry after `durable`.
   await rm(directory, { recursive: true });
   await rename(next, directory);
   return WalLevel.open({ directory }, { newClusterId: clusterId });

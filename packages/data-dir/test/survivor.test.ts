@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -71,6 +71,20 @@ it('gets a new id if its own removal is in its log, and not yet in its state', a
   expect(forced).toMatchObject({ formerClusterId: clusterId, lastIndex: 2, lastTerm: 1, knownCommitted: 1 });
   expect(forced.memberId).not.toBe(memberId);
   expect(await inspectSurvivor(dataDir)).toMatchObject({ memberId: forced.memberId, removed: [], revision: 2 });
+});
+
+it('is recovered from an archive only if no later member is there, and leaves the archive unchanged', async () => {
+  const [member, archive] = [join(dataDir, 'member'), join(dataDir, `removed-000001-${formatId(1)}`)];
+  await cp(member, archive, { recursive: true });
+  const both = await content();
+  await expect(recoverSurvivor(archive)).rejects.toThrow('has the data of a later member');
+  expect(await content()).toMatchObject(both);
+
+  await rm(member, { recursive: true });
+  await recoverSurvivor(archive);
+  const archived = Object.entries(both).filter(([path]) => path.startsWith(archive));
+  expect(await content()).toMatchObject(Object.fromEntries(archived));
+  expect(await inspectSurvivor(dataDir)).toMatchObject({ removed: [], revision: 2 });
 });
 
 it('needs no salvage if its damaged state still has all records', async () => {
