@@ -30,7 +30,7 @@ export class OtlpReceiver {
       const isTaken = this.mood === 'working' && request.url === PATH && body.readUInt32BE(1) === body.length - 5;
       if (isTaken) this.spans.push(...spansIn(new Message(body.subarray(5))));
       response.setHeader('content-type', 'application/grpc');
-      response.addTrailers({ 'grpc-status': isTaken ? '0' : '14', 'grpc-message': isTaken ? '' : 'no room' });
+      response.addTrailers({ 'grpc-status': isTaken ? '0' : '14', 'grpc-message': isTaken ? '' : 'queue full' });
       response.end(Buffer.alloc(5));
     });
   }).on('session', (session) => this.#sessions.add(session));

@@ -115,7 +115,7 @@ it('a collector that refuses or hangs fails no call, and does not hold up the st
   collector.mood = 'refusing';
   await waitUntil(
     'the log says so',
-    async () => (await put()) === 200 && /no room.*accepts no spans/.test(member.server.output),
+    async () => (await put()) === 200 && /queue full.*accepts no spans/.test(member.server.output),
   );
   collector.mood = 'working';
   await waitUntil(

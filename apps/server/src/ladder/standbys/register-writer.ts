@@ -55,7 +55,7 @@ export class RegisterWriter {
   async #write(streams: readonly StandbyStream[]): Promise<void> {
     const { node, config } = this.#member;
     if (streams.length === 0) return;
-    // A new leader may not have applied the entry that turned users on.
+    // A new leader may not have applied the entry that enabled authentication.
     await node.readBarrier({ timeoutMs: config.electionTimeoutMs });
     const entries: Promise<void>[] = [];
     for (let at = 0; at < streams.length && node.isLeader; at += REPORTS_AN_ENTRY) {
