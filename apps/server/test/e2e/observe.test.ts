@@ -108,6 +108,8 @@ describe('the stream', () => {
     const { id, appliedIndex } = await cluster.status(busy);
     const { state } = await observation.until('seven writes', ({ series, state: { status } }) => {
       if ((status?.lastIndex ?? 0) < appliedIndex) return false;
+      // The leader records that a new member is up only after it is stable, and at most every two seconds.
+      if (!status?.members.every(({ closeMs }) => closeMs > 3500)) return false;
       const samples = series.find((each) => each.id === Number(id))?.samples ?? [];
       return samples.reduce((sum, { writes, writeUs }) => sum + (writeUs > 0 ? writes : 0), 0) >= 7;
     });
