@@ -4,6 +4,7 @@
  * for the whole process anyway. A clock that every package passes on would add a parameter to each, and replace nothing.
  */
 import type { LookupFunction, Socket } from 'node:net';
+import type { ObjectStore } from '@understudy/backup';
 import type { Memory } from '@understudy/mvcc';
 import { type Listen, listenOnSystem } from '@understudy/rpc-server';
 import { type Disk, systemDisk } from '@understudy/store';
@@ -16,6 +17,8 @@ export interface Environment {
   readonly network: Network;
   /** What a member has for its state; without it, there is no limit. */
   readonly memoryLimit?: Memory;
+  /** Opens the store to which a member writes backups. Default: `openStore` of `@understudy/backup`. */
+  readonly openBackupStore?: (url: string) => ObjectStore;
 }
 
 export interface Network {

@@ -1,5 +1,5 @@
 /** A member that has `--backup-url`: it reports to the leader, and makes the backups while the leader says so. */
-import { type BackupEvent, BackupMaker, type BackupTask, type ObjectStore, openStore } from '@understudy/backup';
+import { type BackupEvent, BackupMaker, type BackupTask, type ObjectStore } from '@understudy/backup';
 import {
   type BackupNowRequest,
   type BackupNowResponse,
@@ -20,6 +20,8 @@ import { memberSource, whyNoBackups } from './member-source.js';
 export interface BackupWorkerDeps {
   readonly member: Member;
   readonly progress: BackupProgress;
+  /** The worker closes it. */
+  readonly store: ObjectStore;
   readonly report: (request: BackupReportRequest, call: Call) => Promise<BackupReportResponse>;
 }
 
@@ -52,7 +54,7 @@ export class BackupWorker {
   constructor(deps: BackupWorkerDeps, config: BackupConfig) {
     this.#deps = deps;
     this.#config = config;
-    this.#store = openStore(config.url);
+    this.#store = deps.store;
     const archive = { store: this.#store, keys: config.keys };
     const onEvent = (event: BackupEvent): void => this.#note(event);
     this.#writer = new BackupMaker({ archive, source: memberSource(deps.member), onEvent }, config);

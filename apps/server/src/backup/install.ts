@@ -1,5 +1,6 @@
 /** The backups of a member: the calls about them, their metrics, and the work if it has `--backup-url`. */
 import { setTimeout } from 'node:timers/promises';
+import { openStore } from '@understudy/backup';
 import {
   type BackupNowRequest,
   type BackupNowResponse,
@@ -21,14 +22,17 @@ const NOW_TIMEOUT_MS = 3_600_000;
 const CHOICE_MS = 2000;
 const CHECK_MS = 100;
 
-export function installBackups({ table, member, leaderCalls: calls, tasks }: FeatureContext): void {
+export function installBackups({ table, member, leaderCalls: calls, tasks, environment }: FeatureContext): void {
   const { backup } = member.config;
   const { methods } = BackupService;
   const { methods: peer } = BackupPeerService;
   const progress = new BackupProgress();
   const coordinator = new BackupCoordinator(member, progress);
   const report = calls.add(peer.report, async (request) => ({ status: coordinator.hear(request) }));
-  const worker = backup ? new BackupWorker({ member, progress, report }, backup) : null;
+  const { openBackupStore = openStore } = environment;
+  const worker = backup
+    ? new BackupWorker({ member, progress, report, store: openBackupStore(backup.url) }, backup)
+    : null;
   if (worker !== null) {
     tasks.add(worker);
     calls.serve(peer.make, (request) => worker.now(request));

@@ -4,6 +4,7 @@
  */
 import type { ServiceTableBuilder } from '@understudy/rpc-server';
 import type { AuthDeps } from '../auth/auth-service.js';
+import type { Environment } from '../environment.js';
 import type { OpenMember } from '../member/open/open-member.js';
 import type { Tasks } from '../member/tasks/tasks.js';
 import type { LeaderCalls } from './leader-calls.js';
@@ -11,6 +12,7 @@ import type { LeaderCalls } from './leader-calls.js';
 export interface FeatureContext extends AuthDeps {
   /** The member's log, transport and files. */
   readonly opened: OpenMember;
+  readonly environment: Environment;
   /** Handlers for clients. */
   readonly table: ServiceTableBuilder;
   /** Handlers for other members, and calls to them. */

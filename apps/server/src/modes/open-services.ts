@@ -149,10 +149,11 @@ function newMember(
 }
 
 function installFeatures(deps: ServicesDeps, member: Member, tasks: Tasks): MemberContext {
-  const { opened, reopen } = deps;
+  const { opened, environment, reopen } = deps;
   const basis = {
     ...openAuth(member),
     opened,
+    environment,
     tasks,
     table: new ServiceTableBuilder(),
     leaderCalls: new LeaderCalls(member),
