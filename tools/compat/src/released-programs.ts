@@ -8,14 +8,10 @@ import { mkdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type Release, unpackRelease } from '@understudy/testbed';
+import { withTodaysWording } from './reworded-messages.js';
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 const IMPORT = /(?:from|import)\s*\(?'([^']+)'/g;
-/** Phrases for people that the planner's released tests expect, each with today's wording. */
-const REWORDED = [
-  ['has been silent for', 'has been unreachable for'],
-  ['quorum 2, slack 0', 'quorum 2, spare voters 0'],
-] as const;
 
 export interface ReleasedPrograms {
   /** It has a `tsconfig.json` for all programs, and a `vitest.config.mjs` for the tests. */
@@ -41,12 +37,14 @@ export async function setUpPrograms(release: Release): Promise<ReleasedPrograms>
       .map((file) => relative(folder, file));
   const examples = programsIn('examples', /\.ts$/);
   const tests = programsIn('test', /(?<!\.long)\.test\.ts$/);
-  const expectations = ['packages/membership/README.md', ...tests.filter((path) => path.includes('/membership/'))];
-  for (const path of expectations) await reword(join(folder, path));
+  for (const path of ['packages/membership/README.md', ...tests]) {
+    await writeFile(join(folder, path), withTodaysWording(path, readFileSync(join(folder, path), 'utf8')));
+  }
   const compiler = { extends: './tsconfig.base.json', files: [...examples, ...tests] };
   await writeFile(join(folder, 'tsconfig.json'), JSON.stringify(compiler));
   const resolve = { conditions: ['@understudy/source'] };
-  const runner = { resolve, ssr: { resolve }, test: { include: tests, testTimeout: 120_000, isolate: false } };
+  const test = { include: tests, tags: [{ name: 'campaign' }], testTimeout: 120_000, isolate: false };
+  const runner = { resolve, ssr: { resolve }, test };
   await writeFile(join(folder, 'vitest.config.mjs'), `export default ${JSON.stringify(runner)};`);
   return { folder, examples, tests };
 }
@@ -66,14 +64,6 @@ async function replaceSources(folder: string, path: string): Promise<void> {
   await writeFile(manifest, JSON.stringify({ type: 'module' }));
   await symlink(join(ROOT, path), join(folder, 'node_modules', name));
   await symlink(join(ROOT, path, 'node_modules'), join(folder, path, 'node_modules'));
-}
-
-async function reword(file: string): Promise<void> {
-  const source = readFileSync(file, 'utf8');
-  await writeFile(
-    file,
-    REWORDED.reduce((text, [before, now]) => text.replaceAll(before, now), source),
-  );
 }
 
 function filesBelow(folder: string): string[] {

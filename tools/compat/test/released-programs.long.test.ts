@@ -9,6 +9,10 @@ const DIFFERENCES: readonly RegExp[] = [
   /^(packages\/client\/test\/types|apps\/server\/test\/young-generation)\.test/,
   // It makes its damaged files with `writeSnapshot`, which refuses to finish them.
   /mvcc\/test\/snapshot\.test\.ts: .*header does not match its records/,
+  // The vote moves to the same learner, by one joint change instead of a promotion and a removal.
+  /membership\/test\/vote-move\.test\.ts: goes to a learner with a lower ordinal$/,
+  // Its rules predate the balancing of zones outside Kubernetes, for which a standby is reserved.
+  /membership\/test\/random-life\.test\.ts: breaks no rule in 20,000 random steps/,
   // It lists all services, of which there are more.
   /^packages\/protocol\/test\/generated\.test.*(table|method|service)/,
 ];

@@ -1,0 +1,40 @@
+/**
+ * Messages for people may be reworded, but released tests compare them. This table translates their expectations, so
+ * that those tests go on checking behaviour. Codes, fields and etcd's texts never belong here.
+ */
+
+/** By package: a released phrase, and today's. */
+const REWORDED: Readonly<Record<string, readonly (readonly [string | RegExp, string])[]>> = {
+  'apps/ctl': [['the mirror is true', 'the mirror is verified']],
+  'packages/client': [['is no option here', 'is not an option here']],
+  'packages/membership': [
+    ['has been silent for', 'has been unreachable for'],
+    ['silent for removeDelay', 'unreachable for removeDelay'],
+    ['falls silent again and again', 'keeps becoming unreachable'],
+    ['fell silent again and again', 'kept becoming unreachable'],
+    ['a voter that falls silent', 'a voter that becomes unreachable'],
+    ['but for short answers', 'except for brief periods'],
+    ['s of silence, ', 's without contact, '],
+    [/(quorum \d), slack/g, '$1, spare voters'],
+    ['can write are no quorum', 'can write are not a quorum'],
+    ['would be no quorum once', 'would have no quorum once'],
+    [/comes in the place of (\S+) already/g, 'is already replacing $1'],
+    ['standbys came', 'standbys registered'],
+    [', and the voters, with those that join, are', '; the number of voters, joining ones included, is'],
+    ['no standby comes for that', 'no standby is activated for that'],
+    ['is not promoted by itself', 'is not promoted automatically'],
+    ['nothing is known of how far it is', 'its progress is unknown'],
+    ['the machine that is to come', 'the new machine'],
+    ['an emptier zone or a lower ordinal', 'a lower ordinal'],
+    [' all the same', ' anyway'],
+  ],
+  'packages/mvcc': [['it goes on after its end', 'it has data after its end']],
+  'packages/protocol': [[/is no (\d+-bit integer|whole number)/g, 'is not a $1']],
+  'packages/state-machine': [['the move is proven', 'the migration is proven']],
+};
+
+/** `path` is that of the released file, from the root of its repository. */
+export function withTodaysWording(path: string, source: string): string {
+  const phrases = REWORDED[path.split('/', 2).join('/')] ?? [];
+  return phrases.reduce((text, [released, today]) => text.replaceAll(released, today), source);
+}
