@@ -336,6 +336,9 @@ importers:
       '@understudy/store':
         specifier: workspace:*
         version: link:../store
+      '@understudy/text-files':
+        specifier: workspace:*
+        version: link:../text-files
 
   packages/client:
     dependencies:

@@ -4,9 +4,9 @@
  * An unusable configuration is reported in one line on stderr.
  */
 import { ConfigError } from '@understudy/data-dir';
-import { addressWarnings } from './config/address-warnings.js';
 import { type ParsedCommandLine, parseCommandLine } from './config/command-line.js';
 import { resolveFlags } from './config/config.js';
+import { configWarnings } from './config/config-warnings.js';
 import { discoverOwnHost } from './config/discovered-hosts.js';
 import { namingVariables, TRACE_VARIABLE } from './config/environment.js';
 import { refuseForgottenData } from './config/forgotten-directory.js';
@@ -48,7 +48,7 @@ async function run(
     logger.info({ variables: parsed.etcdVariables }, "flags were set by etcd's environment variables");
   }
   for (const reason of parsed.ignored) logger.warn(`ignored: ${reason}`);
-  void addressWarnings(config).then((warnings) => {
+  void configWarnings(config).then((warnings) => {
     for (const { code, text } of warnings) logger.warn({ code }, text);
   });
   // The process still exits; this puts the reason in the log.

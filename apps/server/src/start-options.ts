@@ -2,9 +2,9 @@
 import { ConfigError } from '@understudy/data-dir';
 import type { HttpRoute } from '@understudy/rpc-server';
 import pino from 'pino';
-import { addressWarnings } from './config/address-warnings.js';
 import { checkOptions } from './config/check-options.js';
 import { type Config, resolveOptions } from './config/config.js';
+import { configWarnings } from './config/config-warnings.js';
 import { findOwnHost } from './config/discovered-hosts.js';
 import { namingOptions } from './config/option-names.js';
 import type { ServerOptions } from './config/server-options.js';
@@ -49,7 +49,7 @@ export async function resolveStart(all: StartOptions): Promise<{ readonly logger
   if (given !== undefined) checkLogger(given, options);
   const { name, logLevel, logFormat, logOutputs } = config;
   const logger = given === undefined ? createLogger(name, logLevel, logFormat, logOutputs) : loggerTo(given, logLevel);
-  void addressWarnings(config).then((more) => {
+  void configWarnings(config).then((more) => {
     for (const warning of warnings) logger.warn(namingOptions(warning));
     for (const { code, text } of more) logger.warn({ code }, namingOptions(text));
   });

@@ -1,8 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { clusterSecret, secretsIn } from '../src/config/cluster-secret.js';
+import { secretWarnings } from '../src/config/config-warnings.js';
 import { answerForSecret, askForSecret } from '../src/peers/secret-comparison.js';
 
 const HEADER = '# understudy cluster secrets';
@@ -10,22 +11,31 @@ const A = 'a'.repeat(64);
 const B = 'b'.repeat(24);
 const BINARY = Buffer.from(`\xff\xfe\0${A}\n${B}\xa0`, 'latin1');
 
-function read(content: string | Buffer, warn = (_text: string): void => undefined): Uint8Array[] {
+function read(content: string | Buffer): Uint8Array[] {
   const directory = mkdtempSync(join(tmpdir(), 'cluster-secret-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   writeFileSync(join(directory, 'file'), content);
-  return secretsIn(clusterSecret(join(directory, 'file'), warn));
+  return secretsIn(clusterSecret(join(directory, 'file')));
 }
 
 describe('a file without the header', () => {
-  it.each([A, `${A}\n${B}`, `# a comment\r\n${A}`, `base64:${A}`, BINARY])('is one secret (%#)', (content) => {
+  it.each([A, `${A}\n${B}`, `# a comment\n${A}`, `base64:${A}`, BINARY])('is one secret (%#)', (content) => {
     expect(read(Buffer.concat([Buffer.from(content), Buffer.from('\r\n')]))).toEqual([Buffer.from(content)]);
   });
 
   it('gets a warning if it looks like a list', () => {
-    const warn = vi.fn();
-    for (const content of [`${A}\n`, BINARY, `${HEADER}\n${A}`, `${A}\n${B}`]) read(content, warn);
-    expect(warn.mock.calls).toEqual([[expect.stringContaining(HEADER)]]);
+    const warns = (content: string | Buffer) =>
+      [...secretWarnings({ clusterSecret: Buffer.from(content), initialRootPassword: null })].length > 0;
+    expect([`${A}\n`, BINARY, `${HEADER}\n${A}`, `${A}\n${B}`].map(warns)).toEqual([false, false, false, true]);
+  });
+
+  const windows = `\ufeff${A}\r\n${B}\r\n`;
+  const saved = [Buffer.from(windows), Buffer.from(windows, 'utf16le'), Buffer.from(windows, 'utf16le').swap16()];
+
+  it.each(saved)('matches the same text in another encoding, and keeps its exact value too (%#)', (content) => {
+    const [exact, decoded] = read(content);
+    expect(String(decoded)).toBe(`${A}\n${B}`);
+    expect(content.includes(exact as Buffer)).toBe(true);
   });
 });
 

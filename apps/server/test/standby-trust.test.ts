@@ -160,8 +160,8 @@ describe('while users are on', { timeout: 60_000 }, () => {
 describe('--cluster-secret-file', () => {
   it('is refused if it is missing, a folder, too short or too long', async () => {
     const start = (file: string) => machines.start('n', `--cluster-secret-file=${file}`);
-    await expect(start(`${machines.directory}/none`)).rejects.toThrow(/--cluster-secret-file: .* cannot be read/);
-    await expect(start(machines.directory)).rejects.toThrow(/is not a file of at most 4096 bytes/);
+    await expect(start(`${machines.directory}/none`)).rejects.toThrow(/--cluster-secret-file: .* no such file/);
+    await expect(start(machines.directory)).rejects.toThrow(/is a directory/);
     await expect(start(await machines.file('long', 'x'.repeat(5000)))).rejects.toThrow(/at most 4096 bytes/);
     await expect(start(await machines.file('short', `abc${'\n'.repeat(20)}`))).rejects.toThrow(/has 3 bytes/);
   });

@@ -48,11 +48,18 @@ test('a key file has keys in hexadecimal or base64, and its faults do not show t
   const path = join(await scratch(), 'key');
   await writeFile(path, `# new\r\n${KEY.toString('hex')}\r\n\n${KEY.toString('base64')}`);
   expect(readKeyFile(path)).toEqual([KEY, KEY]);
+  for (const saved of [
+    Buffer.from(`\ufeff${KEY.toString('hex')}\r\n`, 'utf16le'),
+    Buffer.from(`# für prod\n${KEY.toString('hex')}`, 'latin1'),
+  ]) {
+    await writeFile(path, saved);
+    expect(readKeyFile(path)).toEqual([KEY]);
+  }
   await writeFile(path, 'a password');
   expect(() => readKeyFile(path)).toThrow(/^line 1 of \S+ is not a key of 32 bytes; make one/);
   await writeFile(path, '\n');
   expect(() => readKeyFile(path)).toThrow('has no key');
-  expect(() => readKeyFile(join(path, '..'))).toThrow('is not a file');
+  expect(() => readKeyFile(join(path, '..'))).toThrow('is a directory');
 });
 
 test.each([

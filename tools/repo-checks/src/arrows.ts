@@ -88,7 +88,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
     shared: ['etcd-data-error', 'etcd-state'],
   },
   'packages/backup': {
-    imports: ['mvcc', 'store'],
+    imports: ['mvcc', 'store', 'text-files'],
     testImports: ['testbed'],
     folders: ['stores', 'format', 'archive', 'restore', 'making'],
     shared: ['backup-error'],

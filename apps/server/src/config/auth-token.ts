@@ -1,6 +1,7 @@
 /** `--auth-token`, with etcd's syntax: the kind of token that a client gets for its password. */
-import { readFileSync } from 'node:fs';
+
 import { ConfigError } from '@understudy/data-dir';
+import { readSecretFile } from '@understudy/text-files';
 import { parseDurationMs } from './duration.js';
 
 export const JWT_METHODS = [
@@ -27,6 +28,7 @@ export interface JwtConfig {
   readonly ttlMs: number;
 }
 
+const MAX_KEY_FILE_BYTES = 16 * 1024 * 1024;
 const JWT_OPTIONS = ['sign-method', 'pub-key', 'priv-key', 'ttl'];
 
 /** Null for simple tokens. As in etcd, an unknown option only gets a warning. */
@@ -60,7 +62,9 @@ function key(given: ReadonlyMap<string, string>, name: string): Buffer | null {
   const path = given.get(name);
   if (path === undefined || path === '') return null;
   try {
-    return readFileSync(path);
+    const { bytes, text } = readSecretFile(path, MAX_KEY_FILE_BYTES);
+    // An HMAC secret is the exact bytes, as in etcd and in whatever else signs or verifies the tokens.
+    return text === null || given.get('sign-method')?.startsWith('HS') ? bytes : Buffer.from(text);
   } catch (error) {
     throw ConfigError.forFlag('auth-token', `${name} cannot be read: ${(error as Error).message}`);
   }

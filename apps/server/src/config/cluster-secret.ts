@@ -2,33 +2,41 @@
  * `--cluster-secret-file`: the secrets with which a new machine proves that it belongs to the cluster. Any content is one
  * secret, line breaks included, so a list of secrets needs a header: a line of a PEM file must never count as a secret.
  */
-import { readFileSync, statSync } from 'node:fs';
 import { ConfigError } from '@understudy/data-dir';
+import { decodeText, readSecretFile } from '@understudy/text-files';
 
 /** A captured proof allows an offline brute-force attack, so the secret must be long. */
 const MIN_BYTES = 16;
 const MAX_BYTES = 4096;
 export const MAX_LISTED_SECRETS = 8;
 
-const LIST_HEADER = '# understudy cluster secrets';
+export const LIST_HEADER = '# understudy cluster secrets';
 /** Marks a line that encodes a whole file, for a secret that is binary or has several lines. */
 const ENCODED = 'base64:';
 
 /** The validated content of the file, for `secretsIn`; null without the flag. */
-export function clusterSecret(file: string | undefined, warn: (text: string) => void): Uint8Array | null {
+export function clusterSecret(file: string | undefined): Uint8Array | null {
   if (file === undefined) return null;
   const content = checked(read(file), file);
-  if (secretsIn(content, file).length === 1 && /^[ -~]{16,}([\r\n]+[ -~]{16,})+$/.test(content.toString('latin1'))) {
-    warn(`--cluster-secret-file: all lines of ${file} are one secret; a list of secrets begins with "${LIST_HEADER}"`);
-  }
+  secretsIn(content, file);
   return content;
 }
 
-/** The listed secrets, and then the whole content, which is what earlier releases make of a list. Throws ConfigError. */
+/** Whether the content looks like a list of secrets, but counts as one. */
+export function lacksListHeader(content: Uint8Array): boolean {
+  const lines = linesOf(asUtf8(content)).filter((line) => line !== '');
+  return !isList(lines) && lines.length > 1 && lines.every((line) => /^[ -~]{16,}$/.test(line));
+}
+
+/**
+ * The secrets that a file stands for. Its exact content is always one of them, since that is all that earlier releases
+ * read. Throws ConfigError.
+ */
 export function secretsIn(content: Uint8Array | null, file = 'the file'): Uint8Array[] {
   if (content === null) return [];
-  const lines = linesOf(Buffer.from(content));
-  if (lines[0]?.toLowerCase() !== LIST_HEADER) return [content];
+  const text = asUtf8(content);
+  const lines = linesOf(text);
+  if (!isList(lines)) return text.equals(content) || text.length < MIN_BYTES ? [content] : [content, text];
   const listed = lines.flatMap((line, at) =>
     line === '' || line.startsWith('#') ? [] : [listedSecret(line, `line ${at + 1} of ${file}`)],
   );
@@ -36,14 +44,27 @@ export function secretsIn(content: Uint8Array | null, file = 'the file'): Uint8A
   throw refused(`${file} lists ${listed.length} secrets, and must list 1 to ${MAX_LISTED_SECRETS}`);
 }
 
-/** Each character is one byte. Windows PowerShell writes UTF-16. */
+/** Text in UTF-8 with Unix line ends, so that an editor does not change the secret. Binary content stays as it is. */
+function asUtf8(content: Uint8Array): Buffer {
+  // Trimming the bytes of big-endian UTF-16 leaves half of the last line end.
+  const whole = content[0] === 0xfe && content.length % 2 === 1 ? content.subarray(0, -1) : content;
+  try {
+    return Buffer.from(trim(Buffer.from(decodeText(whole)).toString('latin1')), 'latin1');
+  } catch {
+    return Buffer.from(content);
+  }
+}
+
+/** Each character is one byte. */
 function linesOf(content: Buffer): string[] {
-  const isUtf16 = content[0] === 0xff && content[1] === 0xfe;
-  const bytes = isUtf16 ? Buffer.from(content.toString('utf16le')) : content;
-  return bytes
+  return content
     .toString('latin1')
     .split(/\r\n?|\n/)
     .map(trim);
+}
+
+function isList(lines: readonly string[]): boolean {
+  return lines[0]?.toLowerCase() === LIST_HEADER;
 }
 
 function listedSecret(line: string, where: string): Buffer {
@@ -69,12 +90,10 @@ function trim(latin1: string): string {
 
 function read(file: string): Buffer {
   try {
-    const stat = statSync(file);
-    if (stat.isFile() && stat.size <= MAX_BYTES) return readFileSync(file);
+    return readSecretFile(file, MAX_BYTES).bytes;
   } catch (error) {
-    throw refused(`${file} cannot be read: ${(error as Error).message}`);
+    throw refused((error as Error).message);
   }
-  throw refused(`${file} is not a file of at most ${MAX_BYTES} bytes`);
 }
 
 function refused(text: string): ConfigError {

@@ -31,11 +31,14 @@ const YAML_BOOLEANS: Readonly<Record<string, string>> = { yes: 'true', on: 'true
 /** In etcd's files durations are whole nanoseconds. No duration of ours is as short as this number would be then. */
 const MIN_NANOSECONDS = 1_000_000;
 
-/** Adds the values of flags that have none yet. Returns why flags of etcd were ignored. Throws ConfigError. */
+/** Adds the values of flags that have none yet. Returns what was ignored, and why. Throws ConfigError. */
 export function addFromFile(file: string, given: Map<string, FlagValue>): readonly string[] {
+  const values = readConfigFile(file);
+  if (values.size === 0)
+    return [`--config-file: ${file} is empty, so flags that are not set elsewhere have their defaults`];
   const ignored: string[] = [];
   const refused: string[] = [];
-  for (const [written, text] of readConfigFile(file)) {
+  for (const [written, text] of values) {
     if (text === '') continue;
     const other = otherEtcdFlagOf(written);
     const flag = flagOf(written);

@@ -108,7 +108,7 @@ export function resolveOptions(given: ServerOptions, { terminal, hosts, warn }: 
     bootstrap: bootstrapFlags(options, advertisePeerUrls),
     statefulSet,
     zone: checkedZone(options.zone ?? ''),
-    clusterSecret: clusterSecret(options.clusterSecretFile, warn),
+    clusterSecret: clusterSecret(options.clusterSecretFile),
     clusterToken: options.initialClusterToken,
     clusterTokenGiven: given.initialClusterToken !== undefined,
     quotaBackendBytes: quotaOf(options.quotaBackendBytes),

@@ -22,8 +22,8 @@ describe('the file of the password', () => {
   it.each([
     ['is empty', '\n'],
     ['has more than one line', 'a\nb\n'],
-    ['cannot be read', Uint8Array.of(0xff, 0xfe)],
-    ['is not a file of at most 4096 bytes', 'a'.repeat(4097)],
+    ['is not UTF-8', Uint8Array.of(0xfc)],
+    ['has more than 4096 bytes', 'a'.repeat(4097)],
   ])('is refused if it %s', (cause, content) => {
     const file = fileWith('bad', content);
     expect(() => initialRootPassword(file)).toThrow(`--initial-root-password-file: ${file} ${cause}`);

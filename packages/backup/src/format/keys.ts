@@ -1,6 +1,6 @@
 /** The keys that encrypt backups. An object names its key by an id, so that keys can be changed. */
 import { createHmac } from 'node:crypto';
-import { readFileSync, statSync } from 'node:fs';
+import { readSecretFile } from '@understudy/text-files';
 import { BackupError } from '../backup-error.js';
 
 export const KEY_BYTES = 32;
@@ -29,12 +29,12 @@ export function readKeyFile(path: string): Uint8Array[] {
 
 function textOf(path: string): string {
   try {
-    const stats = statSync(path);
-    if (stats.isFIFO() || (stats.isFile() && stats.size <= MAX_FILE_BYTES)) return readFileSync(path, 'utf8');
+    const { bytes, text } = readSecretFile(path, MAX_FILE_BYTES);
+    // The keys are ASCII, so comments may be in any code page.
+    return text ?? bytes.toString();
   } catch (cause) {
-    throw new BackupError('invalid', `${path} cannot be read: ${(cause as Error).message}`, { cause });
+    throw new BackupError('invalid', (cause as Error).message, { cause });
   }
-  throw new BackupError('invalid', `${path} is not a file of at most ${MAX_FILE_BYTES} bytes`);
 }
 
 /** Hexadecimal. It tells nothing about the key. */
