@@ -31,6 +31,8 @@ const COMMANDS = {
   },
   'test:mutation': { module: 'tools/npm-scripts/mutation.ts', env: { UNDERSTUDY_TIER: 'mutation' } },
   build: { build: 'build' },
+  'install:commands': { module: 'tools/npm-scripts/install-commands.ts' },
+  pack: { module: 'tools/npm-scripts/pack.ts' },
   bench: { build: 'bundle', bin: 'pnpm', args: ['--silent', '--filter', '@understudy/bench', 'run', 'bench'] },
   sim: { bin: 'pnpm', args: ['--silent', '--filter', '@understudy/simulator', 'run', 'sim'] },
   'sim:mutants': { bin: 'pnpm', args: ['--silent', '--filter', '@understudy/simulator', 'run', 'sim:mutants'] },

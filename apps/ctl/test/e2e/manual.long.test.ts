@@ -110,7 +110,7 @@ describe.skipIf(reason !== undefined)(title, { timeout: 600_000 }, () => {
     const [upgrade, check, goBack] = [next(), next(), next()];
     async function install(n: number, block: string): Promise<void> {
       const asked = await operator.run(n, `npm() { echo "$@"; }\n${block}`);
-      if (asked.includes('server@latest')) operator.installed.delete(n);
+      if (asked.includes('NEW')) operator.installed.delete(n);
       else operator.installed.set(n, former);
       await operator.server(n).stop();
       await operator.follow(START_VOTERS, [n]);

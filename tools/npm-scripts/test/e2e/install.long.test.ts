@@ -2,8 +2,8 @@
 // clone without any build.
 import { type ExecFileOptions, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { freePorts, ServerProcess } from '@understudy/testbed';
@@ -26,7 +26,12 @@ async function run(file: string, args: readonly string[], options: ExecFileOptio
   const env = Object.entries(process.env).filter(
     ([name]) => !/^(npm_|pnpm_|VITEST|NODE_(?!EXTRA_CA_CERTS))/i.test(name),
   );
-  const all = { ...options, env: Object.fromEntries(env), maxBuffer: 64 * 1024 * 1024, encoding: 'utf8' } as const;
+  const all = {
+    ...options,
+    env: { ...Object.fromEntries(env), ...options.env },
+    maxBuffer: 64 * 1024 * 1024,
+    encoding: 'utf8',
+  } as const;
   try {
     return (await execute(file, [...args], all)).stdout;
   } catch (error) {
@@ -100,32 +105,88 @@ describe('the repository as a dependency from a git URL', { timeout: 2 * INSTALL
       'package.json',
     ]);
     const command = (name: string): string => join(project, 'node_modules', '.bin', name);
-    const [client, peer] = await freePorts(2);
-    const clientUrl = `http://127.0.0.1:${client}`;
-    const server = new ServerProcess(command('understudy'), [
-      `--data-dir=${join(project, 'data')}`,
-      `--listen-client-urls=${clientUrl}`,
-      `--listen-peer-urls=http://127.0.0.1:${peer}`,
-    ]);
-    server.start();
-    try {
-      await server.answers(`${clientUrl}/health`);
-      expect(await run(command('understudyctl'), [`--endpoints=${clientUrl}`, 'put', 'a', 'b'])).toBe('OK\n');
-    } finally {
-      await server.stop();
-    }
+    await addLearner(command('understudy'), command('understudyctl'));
   });
 });
+
+describe('docs/install.md, in an empty home directory', { timeout: 2 * INSTALL_MS }, async () => {
+  const page = await readFile(join(ROOT, 'docs/install.md'), 'utf8');
+  const blocks = [...page.matchAll(/```sh\n([^`]*)```/g)].map(([, block]) => block as string);
+  const home = (...path: string[]): string => join(folder, 'home', ...path);
+
+  /** In the clone, with npm's global prefix in the home directory. The user's settings name the registry. */
+  function shell(script: string): Promise<string> {
+    const env = {
+      HOME: home(),
+      URL: `file://${repository}`,
+      npm_config_prefix: home('global'),
+      npm_config_userconfig: join(homedir(), '.npmrc'),
+    };
+    return run('bash', ['-ec', script], { cwd: home('clone'), env, timeout: INSTALL_MS });
+  }
+
+  beforeAll(async () => {
+    await mkdir(home('global', 'lib'), { recursive: true });
+    await run('git', ['clone', '--quiet', repository, home('clone')]);
+  });
+
+  it.for(blocks.filter((block) => !block.includes('my-app')))(
+    'installs commands that add a learner: %s',
+    async (block, { onTestFinished }) => {
+      await shell(`npm uninstall --global @understudy/commands understudy\n${block}`);
+      await rename(home('clone'), home('moved'));
+      onTestFinished(() => rename(home('moved'), home('clone')));
+      const bin = home(block.includes('~/.local') ? '.local' : 'global', 'bin');
+      await addLearner(join(bin, 'understudy'), join(bin, block.includes('git+') ? 'understudyctl' : 'ctl'));
+    },
+  );
+
+  it('names the flag that a global installation from a git URL needs', async () => {
+    await expect(shell('npm install --global --prefix ~/other "git+$URL"')).rejects.toThrow('add --install-links');
+  });
+
+  it.for(['npm install', 'npx --yes pnpm@10 add', 'npx --yes yarn@1 add'])(
+    'packs a library for %s',
+    async (install) => {
+      await shell('rm -rf ~/my-app; mkdir ~/my-app; echo {} >~/my-app/package.json');
+      await shell(String(blocks.find((block) => block.includes('my-app'))).replace('npm install', install));
+      const program = "import('@understudy/client').then(({ Client }) => console.log(typeof Client))";
+      expect(await run('node', ['-e', program], { cwd: home('my-app') })).toBe('function\n');
+      expect(await readdir(home('my-app/node_modules/@understudy/client/dist'))).toContain('index.d.ts');
+    },
+  );
+});
+
+/** Starts a voter, adds a learner, and reads a key from the learner. */
+async function addLearner(understudy: string, ctl: string): Promise<void> {
+  const data = await mkdtemp(join(folder, 'data-'));
+  const [client1, peer1, client2, peer2] = (await freePorts(4)).map((port) => `http://127.0.0.1:${port}`);
+  const flags = (name: string, client?: string, peer?: string): string[] => [
+    `--name=${name}`,
+    `--data-dir=${join(data, name)}`,
+    `--listen-client-urls=${client}`,
+    `--listen-peer-urls=${peer}`,
+  ];
+  const voter = new ServerProcess(understudy, flags('n1', client1, peer1));
+  const learner = new ServerProcess(understudy, [...flags('n2', client2, peer2), `--join=${peer1}`]);
+  try {
+    voter.start();
+    await voter.answers(`${client1}/health`);
+    expect(await run(ctl, [`--endpoints=${client1}`, 'put', 'a', 'b'])).toBe('OK\n');
+    await run(ctl, [`--endpoints=${client1}`, 'member', 'add', 'n2', '--learner', `--peer-urls=${peer2}`]);
+    learner.start();
+    const read = () => run(ctl, [`--endpoints=${client2}`, 'get', 'a', '--consistency=s']);
+    await expect.poll(read, { timeout: 60_000 }).toBe('a\nb\n');
+  } finally {
+    await Promise.all([voter.stop(), learner.stop()]);
+  }
+}
 
 describe('a clone', { timeout: 3 * INSTALL_MS }, () => {
   let clone: string;
   beforeAll(async () => {
     clone = join(folder, 'clone');
     await run('git', ['clone', '--quiet', repository, clone]);
-  });
-
-  it('in which nothing is installed refuses to be packed', async () => {
-    await expect(run('npm', ['pack'], { cwd: clone })).rejects.toThrow(/esbuild/);
   });
 
   it('is installed by npm, and npm start says nothing of errors at Ctrl-C', async () => {
