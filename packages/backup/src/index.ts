@@ -11,5 +11,5 @@ export type { BackupMakerOptions } from './making/maker-options.js';
 export type { RestoreTarget } from './restore/choose-chain.js';
 export { openRestore, type Restore, type RestoreOptions } from './restore/open-restore.js';
 export { type Verified, type VerifyOptions, verifyBackups } from './restore/verify-backups.js';
-export type { ObjectStore, StoredObject } from './stores/object-store.js';
+export { ObjectLockedError, type ObjectStore, type StoredObject } from './stores/object-store.js';
 export { openStore } from './stores/open-store.js';

@@ -31,6 +31,7 @@ export class S3Server {
     await once(server.listen(0, '127.0.0.1'), 'listening');
     vi.stubEnv('AWS_ACCESS_KEY_ID', 'tester').stubEnv('AWS_SECRET_ACCESS_KEY', 'secret');
     vi.stubEnv('AWS_EC2_METADATA_DISABLED', 'true').stubEnv('AWS_PROFILE', undefined).stubEnv('AWS_MAX_ATTEMPTS', '1');
+    vi.stubEnv('no_proxy', '*');
     const { port } = server.address() as AddressInfo;
     const store = openStore(`s3://bucket/a prefix?endpoint=http://127.0.0.1:${port}${parameters}`);
     onTestFinished(() => {

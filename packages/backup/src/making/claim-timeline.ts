@@ -20,6 +20,7 @@ export async function claimTimeline(
   signal: AbortSignal,
 ): Promise<Timeline> {
   const { url } = archive.store;
+  await archive.store.create?.();
   const timelines = await listTimelines(archive, signal);
   const newest = timelines.at(-1);
   if (newest === undefined) return beginTimeline(archive, owner, 1, signal);

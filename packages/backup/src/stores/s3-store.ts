@@ -1,26 +1,24 @@
-/** Objects in a bucket of S3, or of a server with its API. The library is loaded by the first request. */
+/** Objects in a bucket of S3, or of a server with its API. */
 import { createHash } from 'node:crypto';
 import { addAbortSignal, type Readable } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
-import type { CompletedPart, S3 } from '@aws-sdk/client-s3';
-import { BackupError } from '../backup-error.js';
+import type { CompletedPart } from '@aws-sdk/client-s3';
+import { hasCode } from '../backup-error.js';
 import { Deadline } from './deadline.js';
 import type { ObjectStore, StoredObject } from './object-store.js';
 import { rechunk } from './rechunk.js';
-import { explainS3 } from './s3-errors.js';
+import { type Download, resumingDownload } from './resuming-download.js';
+import { S3Connection, type S3Endpoint, type Send } from './s3-connection.js';
+import { BadResponse } from './s3-errors.js';
+import { type ListingPage, parsePage } from './s3-listing.js';
 
-export interface S3Place {
+export interface S3Place extends S3Endpoint {
   readonly bucket: string;
   /** Empty, or it ends with a slash. */
   readonly prefix: string;
-  readonly endpoint: string | undefined;
-  readonly region: string | undefined;
-  readonly pathStyle: boolean;
   /** For a request, apart from the time that its bytes take. */
   readonly timeoutMs: number;
 }
-
-type Send<T> = (s3: S3, options: { abortSignal: AbortSignal }) => Promise<T>;
 
 /** S3 takes 10,000 parts, so an object can have 78 GiB. */
 const PART_BYTES = 8 * 1024 * 1024;
@@ -31,10 +29,11 @@ const HASH_STEP_BYTES = 256 * 1024;
 export class S3Store implements ObjectStore {
   readonly url: string;
   readonly #place: S3Place;
-  #client: Promise<S3> | null = null;
+  readonly #connection: S3Connection;
 
   constructor(place: S3Place) {
     this.#place = place;
+    this.#connection = new S3Connection(place);
     this.url = `s3://${place.bucket}/${place.prefix}`.slice(0, -1);
   }
 
@@ -65,51 +64,28 @@ export class S3Store implements ObjectStore {
     }
   }
 
-  async *get(name: string, signal?: AbortSignal): AsyncGenerator<Uint8Array> {
-    const doing = `read ${name}`;
-    const { Body } = await this.#request(doing, signal, (s3, options) => s3.getObject(this.#target(name), options));
-    const body = Body as Readable;
-    const deadline = new Deadline(this.#place.timeoutMs, signal);
-    let sinceRenewal = 0;
-    try {
-      for await (const chunk of addAbortSignal(deadline.signal, body)) {
-        yield chunk;
-        sinceRenewal += chunk.length;
-        if (sinceRenewal < BYTES_PER_TIMEOUT) continue;
-        sinceRenewal = 0;
-        deadline.renew();
-      }
-    } catch (error) {
-      throw this.#explain(error, doing, deadline);
-    } finally {
-      deadline.end();
-    }
+  get(name: string, signal?: AbortSignal): AsyncIterable<Uint8Array> {
+    return resumingDownload(name, (offset) => this.#download(name, offset, signal), signal);
   }
 
   async list(folder: string, after: string, signal?: AbortSignal): Promise<StoredObject[]> {
-    const { bucket: Bucket, prefix } = this.#place;
-    const query = { Bucket, Prefix: `${prefix}${folder}/`, Delimiter: '/' };
-    const objects: StoredObject[] = [];
-    let from: { StartAfter?: string; ContinuationToken?: string } = after === '' ? {} : { StartAfter: prefix + after };
-    for (;;) {
-      const page = await this.#request(`list ${folder}`, signal, (s3, options) =>
-        s3.listObjectsV2({ ...query, ...from }, options),
-      );
-      for (const { Key = '', Size = 0 } of page.Contents ?? []) {
-        const name = Key.slice(prefix.length);
-        if (name > after) objects.push({ name, bytes: Size });
-      }
-      if (page.IsTruncated !== true) return objects;
-      const token = page.NextContinuationToken;
-      if (!token || token === from.ContinuationToken) {
-        throw new BackupError('unavailable', `cannot list ${folder} at ${this.url}: the server gives no next page`);
-      }
-      from = { ContinuationToken: token };
-    }
+    return (await this.#pages(`${folder}/`, after, signal))
+      .flatMap(({ objects }) => objects)
+      .map((object) => ({ ...object, name: object.name.slice(this.#place.prefix.length) }))
+      .filter(({ name }) => name > after);
+  }
+
+  async folders(signal?: AbortSignal): Promise<string[]> {
+    const keys = (await this.#pages('', '', signal)).flatMap(({ prefixes }) => prefixes);
+    return [...new Set(keys)].map((key) => key.slice(this.#place.prefix.length, -1));
   }
 
   async delete(name: string, signal?: AbortSignal): Promise<void> {
-    await this.#request(`delete ${name}`, signal, (s3, options) => s3.deleteObject(this.#target(name), options));
+    try {
+      await this.#request(`delete ${name}`, signal, (s3, options) => s3.deleteObject(this.#target(name), options));
+    } catch (error) {
+      if (!hasCode(error, 'not-found')) throw error;
+    }
   }
 
   /** Aborts only uploads that are known to have begun before `beforeMs`. */
@@ -124,10 +100,7 @@ export class S3Store implements ObjectStore {
   }
 
   close(): void {
-    this.#client?.then(
-      (client) => client.destroy(),
-      () => undefined,
-    );
+    this.#connection.close();
   }
 
   #target(name: string): { Bucket: string; Key: string } {
@@ -140,43 +113,67 @@ export class S3Store implements ObjectStore {
     );
   }
 
-  async #request<T>(doing: string, signal: AbortSignal | undefined, send: Send<T>, bytes = 0): Promise<T> {
-    this.#client ??= openClient(this.#place);
-    const client = await this.#client;
-    const deadline = new Deadline(this.#place.timeoutMs * (1 + Math.floor(bytes / BYTES_PER_TIMEOUT)), signal);
+  #download(name: string, offset: number, signal?: AbortSignal): Promise<Download> {
+    const query = { ...this.#target(name), ...(offset > 0 && { Range: `bytes=${offset}-` }) };
+    return this.#request(`read ${name}`, signal, async (s3, options) => {
+      const { Body, ETag, ContentRange = '', ContentType = '' } = await s3.getObject(query, options);
+      const body = Body as Readable;
+      if (ContentType.startsWith('text/html')) {
+        body.destroy();
+        throw new BadResponse('the response is a web page');
+      }
+      return {
+        offset: Number(/^bytes (\d+)-/.exec(ContentRange)?.[1] ?? 0),
+        etag: ETag,
+        chunks: this.#read(name, body, signal),
+        close: () => body.destroy(),
+      };
+    });
+  }
+
+  async *#read(name: string, body: Readable, signal?: AbortSignal): AsyncGenerator<Uint8Array> {
+    const deadline = new Deadline(this.#place.timeoutMs, signal);
+    let sinceRenewal = 0;
     try {
-      // The search for credentials does not heed the signal.
-      return await Promise.race([send(client, { abortSignal: deadline.signal }), deadline.passed()]);
+      for await (const chunk of addAbortSignal(deadline.signal, body)) {
+        yield chunk;
+        sinceRenewal += chunk.length;
+        if (sinceRenewal < BYTES_PER_TIMEOUT) continue;
+        sinceRenewal = 0;
+        deadline.renew();
+      }
     } catch (error) {
-      throw this.#explain(error, doing, deadline);
+      throw this.#connection.explain(error, `read ${name} at ${this.url}`, deadline);
     } finally {
       deadline.end();
     }
   }
 
-  #explain(error: unknown, doing: string, { signal, isOver, timeoutMs }: Deadline): unknown {
-    const what = `${doing} at ${this.url}`;
-    if (isOver) return new BackupError('unavailable', `cannot ${what}: the server is too slow; waited ${timeoutMs} ms`);
-    return signal.aborted ? signal.reason : explainS3(error, what);
+  /** `path` is empty, or ends with a slash. */
+  async #pages(path: string, after: string, signal?: AbortSignal): Promise<ListingPage[]> {
+    const { bucket: Bucket, prefix } = this.#place;
+    const query = { Bucket, Prefix: prefix + path, Delimiter: '/' };
+    const pages: ListingPage[] = [];
+    const usedTokens = new Set<string>();
+    let from: { StartAfter?: string; ContinuationToken?: string } = after === '' ? {} : { StartAfter: prefix + after };
+    for (;;) {
+      const page = await this.#request(`list ${path.slice(0, -1) || 'the folders'}`, signal, async (s3, options) => {
+        const output = await s3.listObjectsV2({ ...query, ...from }, options).catch((error: Error) => {
+          throw error.name === 'NoSuchKey' ? new BadResponse('the server answers a listing with NoSuchKey') : error;
+        });
+        return parsePage(output, query.Prefix, usedTokens);
+      });
+      pages.push(page);
+      if (page.nextToken === null) return pages;
+      usedTokens.add(page.nextToken);
+      from = { ContinuationToken: page.nextToken };
+    }
   }
-}
 
-async function openClient({ endpoint, region, pathStyle }: S3Place): Promise<S3> {
-  const library = await import('@aws-sdk/client-s3');
-  // It is CommonJS. In a bundle of ES modules, it has only a default export.
-  const { S3: Client } = library.default ?? library;
-  // On Node 20 it would print ten lines about its own future releases, into a log of JSON.
-  process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
-  return new Client({
-    ...(endpoint === undefined ? {} : { endpoint }),
-    ...(region === undefined ? {} : { region }),
-    forcePathStyle: pathStyle,
-    followRegionRedirects: true,
-    expectContinueHeader: false,
-    // Many servers do not know the newer checksums. All know MD5, and each object has checks of its own.
-    requestChecksumCalculation: 'WHEN_REQUIRED',
-    responseChecksumValidation: 'WHEN_REQUIRED',
-  });
+  #request<T>(doing: string, signal: AbortSignal | undefined, send: Send<T>, bytes = 0): Promise<T> {
+    const timeoutMs = this.#place.timeoutMs * (1 + Math.floor(bytes / BYTES_PER_TIMEOUT));
+    return this.#connection.request(`${doing} at ${this.url}`, send, timeoutMs, signal);
+  }
 }
 
 /** In steps, since a part takes too long for one turn. */
