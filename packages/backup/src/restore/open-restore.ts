@@ -126,7 +126,11 @@ function chooseAround(
   } catch (cause) {
     const [first] = faults.values();
     if (first === undefined) throw cause;
-    throw new BackupError('damaged', `${first.message}. Without it, ${(cause as Error).message}`, { cause });
+    throw new BackupError(
+      first.code === 'not-found' ? 'damaged' : first.code,
+      `${first.message}. Without it, ${(cause as Error).message}`,
+      { cause },
+    );
   }
 }
 

@@ -5,8 +5,8 @@
 import { randomBytes } from 'node:crypto';
 import { type FileHandle, open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Archive } from '../archive/archive.js';
-import { BackupError, damaged, hasCode } from '../backup-error.js';
+import { type Archive, isFaultOfObject } from '../archive/archive.js';
+import { BackupError, damaged } from '../backup-error.js';
 import { verifyContent } from '../format/content.js';
 import { unseal } from '../format/envelope.js';
 import type { Backup } from '../format/names.js';
@@ -39,7 +39,10 @@ export class Spool {
     return new Spool(archive, file);
   }
 
-  /** Copies and checks those that it lacks. Resolves with the faults of those that are damaged or gone, by name. */
+  /**
+   * Copies and checks those that it lacks. Resolves with the faults of the unusable ones, by name. An unknown key or format
+   * is such a fault too: it cannot be told from a damaged header.
+   */
   async fetch(
     backups: readonly Backup[],
     onProgress: (bytes: number, totalBytes: number) => void,
@@ -58,7 +61,7 @@ export class Spool {
         const [own, place] = [backup, this.#end];
         this.#end += own.bytes;
         await withRetries(() => this.#copy(own, place, onBytes, signal), signal).catch((error: unknown) => {
-          if (hasCode(error, 'damaged') || hasCode(error, 'not-found')) return void faults.set(own.name, error);
+          if (isFaultOfObject(error)) return void faults.set(own.name, error);
           wanted.length = 0;
           throw error;
         });

@@ -1,9 +1,9 @@
 import { setTimeout } from 'node:timers/promises';
 import { hasCode } from '../backup-error.js';
 
-const PAUSES_MS = [100, 1000];
+const PAUSES_MS = [100, 500, 1000, 2000, 4000, 8000, 15_000];
 
-/** Reads again if the store was unavailable: the S3 library does not repeat a download that breaks off. */
+/** Retries for half a minute while the store is unavailable, which outlasts a restart of its server. */
 export async function withRetries<T>(read: () => Promise<T>, signal?: AbortSignal): Promise<T> {
   for (const pauseMs of PAUSES_MS) {
     try {
