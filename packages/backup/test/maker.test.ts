@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { listTimeline } from '../src/archive/archive.js';
 import { BackupError, listBackups, verifyBackups } from '../src/index.js';
+import { advanceTo, archiveOnFakeTime } from './clocks.js';
 import { newArchive, restored, TestMember } from './member.js';
 
 afterEach(() => void vi.useRealTimers());
@@ -82,6 +83,7 @@ test('an emptied prefix gets a full backup at once', async () => {
   const maker = await member.backUp(archive);
   const revision = member.put('a', 'b');
   await rm(archive.folder, { recursive: true });
+  await archive.store.create?.();
   await maker.changesNow();
   expect((await restored(archive)).lines).toEqual(member.states.get(revision));
 });
@@ -100,14 +102,13 @@ test('a new key begins a new chain, and a member without the former key writes n
 
 describe('retention', () => {
   test('keeps each state of its time, and deletes what is older and what an upload has left', async () => {
-    vi.useFakeTimers({ toFake: ['Date'], now: 100 * HOUR_MS });
-    const archive = await newArchive();
+    const archive = await archiveOnFakeTime(100 * HOUR_MS);
     const member = await TestMember.open();
     const maker = await member.backUp(archive, { retentionMs: 2.5 * HOUR_MS });
     const left = join(archive.folder, '000001/full/left.part');
     await writeFile(left, '').then(() => utimes(left, 0, 0));
     for (let hour = 101; hour <= 105; hour++) {
-      vi.setSystemTime(hour * HOUR_MS);
+      advanceTo(hour * HOUR_MS);
       member.put('hour', String(hour));
       await maker.fullNow();
     }
@@ -119,15 +120,18 @@ describe('retention', () => {
   });
 
   test('makes room in a store that is too full for a new backup', async () => {
-    vi.useFakeTimers({ toFake: ['Date'], now: HOUR_MS });
-    const archive = await newArchive();
+    const archive = await archiveOnFakeTime(HOUR_MS);
     const member = await TestMember.open();
-    const maker = await member.backUp(archive, { retentionMs: HOUR_MS });
-    vi.setSystemTime(1.5 * HOUR_MS);
+    const maker = await member.backUp(archive);
+    advanceTo(1.5 * HOUR_MS);
     const revision = member.put('a', 'b');
     await maker.fullNow();
+    advanceTo(4 * HOUR_MS);
+    member.put('c', 'd');
+    await maker.changesNow();
+    member.put('e', 'f');
     await maker.close();
-    vi.setSystemTime(5 * HOUR_MS);
+    advanceTo(5 * HOUR_MS);
     archive.store.put = () => Promise.reject(new BackupError('full', 'no room'));
     await expect(member.backUp(archive, { retentionMs: HOUR_MS })).rejects.toThrow('no room');
     const chains = async () => (await listBackups(archive)).chains;
@@ -135,8 +139,7 @@ describe('retention', () => {
   });
 
   test('never deletes the last good chain, however old it is', async () => {
-    vi.useFakeTimers({ toFake: ['Date'], now: HOUR_MS });
-    const archive = await newArchive();
+    const archive = await archiveOnFakeTime(HOUR_MS);
     const member = await TestMember.open();
     const { store } = archive;
     const put = store.put.bind(store);
@@ -145,13 +148,14 @@ describe('retention', () => {
       await put(name, chunks);
       if (name.includes('/full/')) await truncate(join(archive.folder, name), 50);
     };
-    vi.setSystemTime(5 * HOUR_MS);
+    advanceTo(5 * HOUR_MS);
     const revision = member.put('a', 'b');
     await expect(maker.fullNow()).rejects.toThrow('came back different');
     expect((await listBackups(archive)).chains).toMatchObject([{ full: { timeMs: HOUR_MS }, lastRevision: revision }]);
 
-    // Even the new one is older than the retention when it is finished.
-    store.put = (name, chunks) => put(name, chunks).then(() => void vi.setSystemTime(Date.now() + HOUR_MS));
+    store.put = put;
+    await maker.fullNow();
+    advanceTo(6 * HOUR_MS);
     await maker.fullNow();
     await vi.waitFor(() => expect(kindsOf(maker)).toContain('pruned'), 60_000);
     await maker.close();

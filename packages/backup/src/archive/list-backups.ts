@@ -9,6 +9,8 @@ export interface Chain {
   readonly full: Backup;
   readonly firstRevision: number;
   readonly lastRevision: number;
+  /** The log index of its last state. `listBackups` always sets it. */
+  readonly lastIndex?: number;
   /** The last time at which the chain is known to have had everything. */
   readonly untilMs: number;
   /** The number of objects with changes. */
@@ -50,6 +52,7 @@ function chainsOf(timeline: Timeline, links: readonly Link[]): Chain[] {
       full,
       firstRevision: full.fromRevision,
       lastRevision: backup.revision,
+      lastIndex: backup.index,
       untilMs: backup.timeMs,
       changes: before === undefined ? 0 : before.changes + 1,
       bytes: (before?.bytes ?? 0) + backup.bytes,

@@ -1,10 +1,16 @@
-/** Deletes backups that no point within the retention needs. It never deletes the last good chain. */
-import { type Backup, folderOf, idleName } from '../format/names.js';
+/** Deletes backups that no point within the retention needs. It never deletes the last good chain of any timeline. */
+import { BackupError, hasCode } from '../backup-error.js';
+import { type Backup, folderOf } from '../format/names.js';
+import { ObjectLockedError } from '../stores/object-store.js';
 import { type Archive, findFault, listTimeline, listTimelines } from './archive.js';
-import { byAge, linksOf } from './chains.js';
+import { byAge, chainTo, linksOf } from './chains.js';
+import { olderThan, type Present, RetentionClock } from './retention-clock.js';
 
-/** After this time, an upload that is not finished is taken for one whose member has died. */
-const UPLOAD_MS = 24 * 3_600_000;
+const DAY_MS = 24 * 3_600_000;
+/** After this time, an unfinished upload counts as abandoned. */
+const UPLOAD_MS = DAY_MS;
+/** Another timeline may belong to a live cluster with its own retention, unless it has had no backup for this long. */
+const ABANDONED_MS = 30 * DAY_MS;
 
 /** A full backup whose records have just been verified. */
 interface Proven {
@@ -12,68 +18,107 @@ interface Proven {
   readonly backup: Backup;
 }
 
-/**
- * Keeps every point from `keepFromMs` on. It deletes nothing unless the proven backup is still in the store, and nothing
- * in a later timeline, which belongs to a successor. Resolves with the number of deleted backups.
- */
-export async function prune(
-  archive: Archive,
-  proven: Proven,
-  keepFromMs: number,
-  signal: AbortSignal,
-): Promise<number> {
-  const { store } = archive;
-  let deleted = 0;
-  for (const { number } of await listTimelines(archive, signal)) {
-    if (number > proven.timeline) break;
-    const backups = await listTimeline(archive, number, 'all', signal);
-    const old = await expired(archive, backups, keepFromMs, number === proven.timeline ? proven.backup : null, signal);
-    if (old.length > 0 && !(await isStored(archive, proven, signal))) break;
-    for (const { name } of old) await store.delete(name, signal);
-    deleted += old.length;
-    // The idle marker tells other clusters that the owner is alive, so it goes only with the last backup.
-    if (old.length > 0 && old.length === backups.length) await store.delete(idleName(number), signal);
-    for (const kind of ['full', 'changes'] as const) {
-      // Not every server has this call, and not every role may make it.
-      await store.sweep(folderOf(number, kind), Date.now() - UPLOAD_MS, signal).catch(() => undefined);
+interface Outcome {
+  deleted: number;
+  /** Without those by a lock, which ends by itself. */
+  readonly refusals: BackupError[];
+}
+
+export class Retention {
+  readonly #archive: Archive;
+  readonly #retentionMs: number;
+  readonly #clock = new RetentionClock();
+
+  constructor(archive: Archive, retentionMs: number) {
+    this.#archive = archive;
+    this.#retentionMs = retentionMs;
+  }
+
+  /**
+   * Resolves with the number of deleted backups: none unless the proven backup is still in the store. If the store denies
+   * some deletions, it makes the others and then throws BackupError `denied`.
+   */
+  async prune(proven: Proven, signal: AbortSignal): Promise<number> {
+    const outcome: Outcome = { deleted: 0, refusals: [] };
+    const [own, timelines] = await Promise.all([
+      listTimeline(this.#archive, proven.timeline, 'all', signal),
+      listTimelines(this.#archive, signal),
+    ]);
+    if (!own.some(({ name }) => name === proven.backup.name)) return 0;
+    const present = this.#clock.read(own);
+    const pruneTimeline = async (timeline: number, backups: readonly Backup[]): Promise<void> => {
+      const old = olderThan(backups, this.#retentionMs, present);
+      const unneeded = await this.#unneeded(backups, old, proven.backup, signal);
+      if (unneeded.length > 0 && (await this.#isStored(proven, signal))) await this.#delete(unneeded, outcome, signal);
+      await this.#sweep(timeline, present, signal);
+    };
+    await pruneTimeline(proven.timeline, own);
+    for (const { number } of timelines) {
+      if (number >= proven.timeline) break;
+      const backups = await listTimeline(this.#archive, number, 'all', signal);
+      if (olderThan(backups, ABANDONED_MS, present).size === backups.length) await pruneTimeline(number, backups);
+    }
+    const [cause] = outcome.refusals;
+    if (cause === undefined) return outcome.deleted;
+    const counts = `deletions refused: ${outcome.refusals.length}, made: ${outcome.deleted}`;
+    throw new BackupError('denied', `${cause.message}; ${counts}`, { cause });
+  }
+
+  /** The backups before a verified full backup from which all retained points follow, oldest first. */
+  async #unneeded(
+    backups: readonly Backup[],
+    old: ReadonlySet<Backup>,
+    proven: Backup,
+    signal: AbortSignal,
+  ): Promise<Backup[]> {
+    const sorted = backups.toSorted(byAge);
+    const needed = neededBackups(backups, old).add(proven.name);
+    for (let at = sorted.findIndex(({ name }) => needed.has(name)); at > 0; at--) {
+      const base = sorted[at] as Backup;
+      if (base.kind !== 'full') continue;
+      const isGood = base.name === proven.name || (await findFault(this.#archive, base, signal)) === null;
+      if (isGood) return sorted.slice(0, at);
+    }
+    return [];
+  }
+
+  /** Newest first, and a backup that stays keeps those that it needs. So what is left can always be restored. */
+  async #delete(oldestFirst: readonly Backup[], outcome: Outcome, signal: AbortSignal): Promise<void> {
+    const links = new Map(linksOf(oldestFirst).map((link) => [link.backup, link]));
+    const kept = new Set<Backup>();
+    for (const backup of oldestFirst.toReversed()) {
+      if (kept.has(backup)) continue;
+      try {
+        await this.#archive.store.delete(backup.name, signal);
+        outcome.deleted += 1;
+      } catch (error) {
+        if (!hasCode(error, 'denied')) throw error;
+        if (!(error instanceof ObjectLockedError)) outcome.refusals.push(error);
+        const link = links.get(backup);
+        for (const needed of link === undefined ? [] : chainTo(link)) kept.add(needed);
+      }
     }
   }
-  return deleted;
-}
 
-async function isStored({ store }: Archive, { timeline, backup }: Proven, signal: AbortSignal): Promise<boolean> {
-  return (await store.list(folderOf(timeline, 'full'), '', signal)).some(({ name }) => name === backup.name);
-}
-
-/**
- * The backups before a verified full backup from which all retained points follow. Newest first, so that what is left
- * after an interruption is still a chain. `proven` is null for a timeline that has ended: only that may go as a whole.
- */
-async function expired(
-  archive: Archive,
-  backups: readonly Backup[],
-  keepFromMs: number,
-  proven: Backup | null,
-  signal: AbortSignal,
-): Promise<Backup[]> {
-  const newestFirst = backups.toSorted((a, b) => byAge(b, a));
-  if (proven === null && backups.every(({ timeMs }) => timeMs < keepFromMs)) return newestFirst;
-  const needed = Math.min(oldestNeededIndex(backups, keepFromMs), proven?.index ?? Infinity);
-  for (const base of newestFirst.filter(({ kind, index }) => kind === 'full' && index <= needed)) {
-    const old = newestFirst.filter(
-      ({ kind, index }) => index < base.index || (index === base.index && kind !== 'full'),
-    );
-    if (old.length === 0 || base.name === proven?.name) return old;
-    if ((await findFault(archive, base, signal)) === null) return old;
+  async #isStored({ timeline, backup }: Proven, signal: AbortSignal): Promise<boolean> {
+    const fulls = await this.#archive.store.list(folderOf(timeline, 'full'), '', signal);
+    return fulls.some(({ name }) => name === backup.name);
   }
-  return [];
+
+  async #sweep(timeline: number, { memberMs, storeMs }: Present, signal: AbortSignal): Promise<void> {
+    const beforeMs = Math.min(memberMs, storeMs) - UPLOAD_MS;
+    for (const kind of ['full', 'changes'] as const) {
+      // Not every server has this call, and not every role may make it.
+      await this.#archive.store.sweep(folderOf(timeline, kind), beforeMs, signal).catch(() => undefined);
+    }
+  }
 }
 
-/** The index of the oldest full backup that a retained point needs if all backups are good. */
-function oldestNeededIndex(backups: readonly Backup[], keepFromMs: number): number {
+/** The names of the full backups that the retained points need if all backups are good. */
+function neededBackups(backups: readonly Backup[], old: ReadonlySet<Backup>): Set<string> {
   const links = linksOf(backups);
   // The state at the beginning of the retention is that of the last backup before it.
-  const firstKept = links.findIndex(({ backup }) => backup.timeMs > keepFromMs);
-  const needed = firstKept === -1 ? links.slice(-1) : links.slice(Math.max(0, firstKept - 1));
-  return needed.reduce((least, { full }) => Math.min(least, full.index), Infinity);
+  const firstKept = links.findIndex(({ backup }) => !old.has(backup));
+  const retained = firstKept === -1 ? links.slice(-1) : links.slice(Math.max(0, firstKept - 1));
+  return new Set(retained.map(({ full }) => full.name));
 }

@@ -3,7 +3,7 @@
  * Every failure is reported and tried again. Nothing here is awaited by a write.
  */
 import { check } from '../archive/archive.js';
-import { prune } from '../archive/retention.js';
+import { Retention } from '../archive/retention.js';
 import { hasCode } from '../backup-error.js';
 import type { Backup, Point, Timeline } from '../format/names.js';
 import type { Head } from './find-head.js';
@@ -45,6 +45,7 @@ export class BackupSchedule {
   readonly #deps: ScheduleDeps;
   readonly #options: Required<BackupMakerOptions>;
   readonly #writer: TimelineWriter;
+  readonly #retention: Retention;
   /** Rounds run one after the other. This is the end of the last; it never rejects. */
   #rounds: Promise<unknown> = Promise.resolve();
   #waitingRounds = 0;
@@ -59,6 +60,7 @@ export class BackupSchedule {
     this.#deps = deps;
     this.#options = options;
     this.#writer = new TimelineWriter(deps);
+    this.#retention = new Retention(deps.archive, options.retentionMs);
   }
 
   get isMakingFull(): boolean {
@@ -190,10 +192,10 @@ export class BackupSchedule {
 
   /** `proven` gives a full backup whose records have just been verified. */
   #prune(timeline: number, proven: () => Promise<Backup>): void {
-    const { archive, signal, onEvent } = this.#deps;
+    const { signal, onEvent } = this.#deps;
     this.#pruning = this.#pruning
       .then(proven)
-      .then((backup) => prune(archive, { timeline, backup }, Date.now() - this.#options.retentionMs, signal))
+      .then((backup) => this.#retention.prune({ timeline, backup }, signal))
       .then(
         (deleted) => {
           this.errors.delete('retention');
