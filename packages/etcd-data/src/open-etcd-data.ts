@@ -23,6 +23,8 @@ export interface EtcdData {
   readonly members: number;
   /** The raised alarms: `NOSPACE`, or `CORRUPT` if the members had different data. */
   readonly alarms: readonly string[];
+  /** `CORRUPT` is raised only for ids that never were members: it is the fence of a migration, and the data is intact. */
+  readonly isFenced?: boolean;
   /**
    * All changes in order, in batches; each call begins again. It may find damage as late as at its end, and then throws
    * an EtcdDataError: use no change for good before that. `onBump` gets the revision of each entry without a key, which
@@ -63,7 +65,8 @@ export async function openEtcdData(path: string, options: OpenOptions = {}): Pro
       bytes: size,
       state: database.state,
       members: database.members,
-      alarms: database.alarms,
+      alarms: database.alarms.names,
+      isFenced: database.alarms.isFenced,
       history: (onBump) => database.history(onBump),
       close: () => file.close(),
     };

@@ -28,6 +28,8 @@ function entry(index: number, request: Buffer = Buffer.alloc(0)): Buffer {
 
 const PUT = field(4, field(1, Buffer.from('k')));
 const LOGIN = field(1012, field(1, Buffer.from('root')));
+const FENCE = field(10, encodeIntegers([1n, 7n, 2n]));
+const DISARM = field(10, encodeIntegers([2n, 7n, 2n]));
 const grant = (id: bigint): Buffer => field(8, encodeIntegers([60n, id]));
 const revoke = (id: bigint): Buffer => field(9, encodeIntegers([id]));
 const compact = (revision: bigint): Buffer => field(7, encodeIntegers([revision]));
@@ -44,6 +46,7 @@ async function member(entries: readonly Buffer[]): Promise<string> {
 
 test.each([
   ['none', []],
+  ['writes that a fence refused', [entry(1, FENCE), entry(2, PUT), entry(3, revoke(-5n))]],
   ['an empty entry and a login', [entry(1), entry(2, LOGIN)]],
   ['leases as in the database', [entry(1, grant(-5n)), entry(2, grant(8n)), entry(3, revoke(8n))]],
   ['authentication is switched on, as in the database', [entry(1, field(1000, Buffer.alloc(0)))]],
@@ -61,6 +64,9 @@ test.each([
   ['the end of a lease that it has', [entry(1, revoke(-5n))]],
   ['authentication is switched off', [entry(1, field(1011, Buffer.alloc(0)))]],
   ['a later compaction', [entry(1, compact(4n))]],
+  ['a put before a fence', [entry(1, PUT), entry(2, FENCE)]],
+  ['a put after a fence was lifted', [entry(1, FENCE), entry(2, DISARM), entry(3, PUT)]],
+  ['a put that replaced a fence', [entry(1, FENCE), entry(1, PUT)]],
   ['a gap', [entry(3)]],
 ])('entries after the database are refused: %s', async (_, entries) => {
   await expect(read(await member(entries))).rejects.toMatchObject({

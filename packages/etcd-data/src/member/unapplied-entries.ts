@@ -1,20 +1,32 @@
 /**
  * Counts the entries of the WAL whose effect the database may lack. Comparing indexes is not enough: etcd 3.4 stores its
  * index only with changes of keys and users, so even after a clean stop other entries follow it. Those are accepted if
- * they change nothing that is read here, or if the database shows their effect. In doubt, an entry counts.
+ * they change nothing that is read here, if the database shows their effect, or if the alarm CORRUPT made etcd refuse
+ * them, as during a cutover. In doubt, an entry counts.
  */
+import { AlarmAction, AlarmType } from '@understudy/protocol';
 import type { EtcdState } from '../etcd-state.js';
 import { Fields } from '../schema/protobuf-fields.js';
 import type { WalEntry } from './wal-entries.js';
 
 /** The fields of etcd's `InternalRaftRequest`. A request of the v2 API has its method in field 2. */
-const Request = { v2: 2, compaction: 7, leaseGrant: 8, leaseRevoke: 9, authEnable: 1000, authDisable: 1011 } as const;
+const Request = {
+  v2: 2,
+  compaction: 7,
+  leaseGrant: 8,
+  leaseRevoke: 9,
+  alarm: 10,
+  authEnable: 1000,
+  authDisable: 1011,
+} as const;
 const WITHOUT_EFFECT: ReadonlySet<number> = new Set([
   ...[1, 100], // id and header
   ...[3, 10, 11], // range, alarm, checkpoint of leases
   ...[1012, 1013, 1102, 1106, 1107, 1202], // logins, and reads of users and roles
   ...[1300, 1301, 1302], // versions and attributes of members
 ]);
+/** Put, delete, transaction, compaction, and the grant and revocation of leases. */
+const REFUSED_IF_CORRUPT: ReadonlySet<number> = new Set([4, 5, 6, 7, 8, 9]);
 
 /** What an entry sets, and whether the database has it so. Of the entries with one subject, the last counts. */
 interface Effect {
@@ -31,21 +43,32 @@ export async function countUnapplied(
 ): Promise<number> {
   const leases = new Set(state.leases.map(({ id }) => id));
   /** Of the entries after `consistentIndex`, by position. */
-  const effects: Effect[] = [];
+  const effects: (Effect & { readonly isFenced: boolean })[] = [];
   for await (const entry of entries) {
     const position = entry.index - consistentIndex - 1;
     // The WAL no longer has the entries in between.
     if (position > effects.length) return position + 1;
     effects.length = Math.max(0, position);
-    if (position >= 0) effects.push(effectOf(entry, state, leases));
+    if (position < 0) continue;
+    const name = `entry ${entry.index} of the WAL`;
+    const request = new Fields(entry.request, name);
+    const isFenced = isFencedAfter(request, name, effects.at(-1)?.isFenced ?? false);
+    const isRefused = isFenced && request.numbers().some((number) => REFUSED_IF_CORRUPT.has(number));
+    effects.push({ ...(isRefused ? NO_EFFECT : effectOf(request, name, state, leases)), isFenced });
   }
   const last = new Map(effects.map(({ subject, isStored }) => [subject, isStored]));
   return [...last.values()].filter((isStored) => !isStored).length;
 }
 
-function effectOf({ index, request: bytes }: WalEntry, state: EtcdState, leases: ReadonlySet<bigint>): Effect {
-  const name = `entry ${index} of the WAL`;
-  const request = new Fields(bytes, name);
+/** Any other change of alarms may end the refusals, even if CORRUPT stays raised. */
+function isFencedAfter(request: Fields, name: string, wasFenced: boolean): boolean {
+  if (!request.numbers().includes(Request.alarm)) return wasFenced;
+  const alarm = new Fields(request.bytes(Request.alarm), name);
+  const [action, type] = [Number(alarm.integer(1)), Number(alarm.integer(3))];
+  return action === AlarmAction.GET ? wasFenced : action === AlarmAction.ACTIVATE && type === AlarmType.CORRUPT;
+}
+
+function effectOf(request: Fields, name: string, state: EtcdState, leases: ReadonlySet<bigint>): Effect {
   const kind = request.numbers().find((number) => !WITHOUT_EFFECT.has(number));
   if (kind === undefined || kind === Request.v2) return NO_EFFECT;
   const argument = (number: number): bigint => new Fields(request.bytes(kind), name).integer(number);

@@ -1,12 +1,11 @@
 /** The buckets of etcd's database, and what they mean together. */
 import { setImmediate } from 'node:timers/promises';
-import { AlarmMember, AlarmType } from '@understudy/protocol';
 import type { Entry } from '../bolt/bolt-page.js';
 import type { BoltReader, Direction } from '../bolt/bolt-reader.js';
 import { damaged, EtcdDataError } from '../etcd-data-error.js';
 import type { Change, EtcdState } from '../etcd-state.js';
+import { type Alarms, decodeAlarms } from './alarms.js';
 import { decodeChange, decodeRevision, encodeRevision, FIRST_REVISION, HistoryCheck, isWithin } from './history.js';
-import { decodeAs } from './protobuf-fields.js';
 import {
   decodeLease,
   decodeRole,
@@ -31,7 +30,7 @@ export class Database {
   /** The last entry of the WAL that is known to be applied. */
   readonly consistentIndex: number;
   readonly members: number;
-  readonly alarms: readonly string[];
+  readonly alarms: Alarms;
 
   constructor(bolt: BoltReader) {
     this.#bolt = bolt;
@@ -57,7 +56,9 @@ export class Database {
       roles: this.#entries('authRoles').map(decodeRole),
     };
     this.members = this.#entries('members').length;
-    this.alarms = [...new Set(this.#entries('alarm').map(decodeAlarm))];
+    const keysOf = (bucket: Bucket): Buffer[] => this.#entries(bucket).map(({ key }) => key);
+    const removed = this.#buckets.has('members_removed') ? keysOf('members_removed') : [];
+    this.alarms = decodeAlarms(keysOf('alarm'), [...keysOf('members'), ...removed]);
   }
 
   async *history(onBump?: (revision: number) => void): AsyncGenerator<readonly Change[]> {
@@ -155,9 +156,4 @@ function decodeEnabled(auth: ReadonlyMap<string, Buffer>): boolean {
   const flag = auth.get('authEnabled')?.toString('hex', 0, 16) ?? '00';
   if (flag !== '00' && flag !== '01') throw damaged(`its authEnabled is 0x${flag}`);
   return flag === '01';
-}
-
-function decodeAlarm({ key }: Entry): string {
-  const { alarm } = decodeAs(AlarmMember, key, () => 'an alarm');
-  return Object.entries(AlarmType).find(([, type]) => type === alarm)?.[0] ?? String(alarm);
 }
