@@ -40,7 +40,7 @@ export function addSnapshotRestore(group: Command, { io }: RunContext): void {
     .option('--wal-dir <directory>', 'refused: log and state live in one directory')
     .addHelpText(
       'after',
-      '\nRun it for every member, with the same file and --initial-cluster, and start them all with these flags.\nWithout --initial-cluster, the result is a cluster of one. A snapshot has neither the members nor the policy.\n<file> may also be a snapshot of etcd 3.4 to 3.7, or the data directory of an etcd that was stopped cleanly.',
+      '\nRun it for every member, with the same file and --initial-cluster, and start them all with these flags.\nWithout --initial-cluster, the result is a cluster of one. A snapshot has neither the members nor the policy.\n<file> may also be a snapshot of etcd 3.4 to 3.7, or the data directory of an etcd that was stopped cleanly.\nA snapshot may be in a gzip or zip file.',
     );
   command.action(async (words: string[], flags: RestoreFlags) => {
     const [file] = words;
@@ -62,14 +62,15 @@ export function addSnapshotRestore(group: Command, { io }: RunContext): void {
 async function restore(io: Io, file: string, flags: RestoreFlags): Promise<void> {
   // Loads parts of the server, which few commands need.
   const { restoreSnapshot } = await import('../server-parts.js');
-  const { openRestoreSource } = await import('../snapshots/restore-source.js');
+  const { withRestoreSource } = await import('../snapshots/restore-source.js');
   const member = memberOptions(flags);
   const checkHash = flags.skipHashCheck !== true;
-  const source = await openRestoreSource(io, file, checkHash);
-  const options = { ...member, checkHash, bumpRevision: flags.bumpRevision };
-  const restored = await restoreSnapshot(source.chunks, options).finally(() => source.close());
-  const print = lineWriter(io.stdout);
-  print(restoredLine(restored, member.dataDir));
-  for (const line of source.summary()) print(line);
-  for (const line of source.warnings()) lineWriter(io.stderr)(line);
+  await withRestoreSource(io, file, checkHash, async (source) => {
+    const options = { ...member, checkHash, bumpRevision: flags.bumpRevision };
+    const restored = await restoreSnapshot(source.chunks, options);
+    const print = lineWriter(io.stdout);
+    print(restoredLine(restored, member.dataDir));
+    for (const line of source.summary()) print(line);
+    for (const line of source.warnings()) lineWriter(io.stderr)(line);
+  });
 }

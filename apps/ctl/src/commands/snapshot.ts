@@ -1,20 +1,16 @@
 // snapshot save and status: writes the state of one member to a file, and describes the content of such a file.
-import { createReadStream } from 'node:fs';
-import { stat } from 'node:fs/promises';
 import type { Client } from '@understudy/client';
-import type { SnapshotStatus } from '@understudy/mvcc';
 import type { Command } from 'commander';
 import { badArgs, CtlError, ExitCode } from '../exit-code.js';
 import { printerFor, resolveGlobalFlags } from '../global-flags.js';
 import { lineWriter } from '../io.js';
 import { humanBytes } from '../output/human-bytes.js';
 import { type RunContext, withClient } from '../run-context.js';
+import { statIfExists } from '../snapshots/stat-if-exists.js';
 import { commandGroup } from './command-group.js';
 import { addSnapshotExport } from './snapshot-export.js';
 import { addSnapshotRestore } from './snapshot-restore.js';
 
-/** The prefix that the records would get in a store; without effect, since the file is only read. */
-const ANY_PREFIX = 0;
 const PROGRESS_BYTES = 64 * 1024 * 1024;
 
 export function addSnapshotCommands(program: Command, context: RunContext): void {
@@ -48,7 +44,11 @@ export function addSnapshotCommands(program: Command, context: RunContext): void
     const [file] = words;
     if (file === undefined || words.length > 1) throw badArgs('snapshot status requires exactly one argument');
     const printer = printerFor(resolveGlobalFlags(status, context.io.env), context.io);
-    const { hash, revision, keys, bytes } = await checkSnapshot(file);
+    if ((await statIfExists(file)) === null)
+      throw new CtlError(ExitCode.error, `stat ${file}: no such file or directory`);
+    // Loads a state machine, which few commands need.
+    const { checkSnapshot } = await import('../snapshots/check-snapshot.js');
+    const { hash, revision, keys, bytes } = await checkSnapshot(context.io, file);
     printer.snapshotStatus({
       hash: Number.parseInt(hash.slice(0, 8), 16),
       revision,
@@ -70,18 +70,4 @@ function download({ io }: RunContext, client: Client, endpoint: string): AsyncIt
       errorLine(`${humanBytes(bytes)} of about ${humanBytes(bytes + remainingBytes)}`);
     },
   });
-}
-
-/** Reads all of it. @throws CtlError if it is no snapshot, or damaged */
-async function checkSnapshot(file: string): Promise<SnapshotStatus> {
-  // Loads a state machine, which few commands need.
-  const { readSnapshot } = await import('@understudy/mvcc');
-  try {
-    await stat(file);
-    return await readSnapshot(createReadStream(file), ANY_PREFIX);
-  } catch (error) {
-    const { code, message } = error as { code?: string; message: string };
-    if (code === 'ENOENT') throw new CtlError(ExitCode.error, `stat ${file}: no such file or directory`);
-    throw new CtlError(ExitCode.error, message, { cause: error });
-  }
 }

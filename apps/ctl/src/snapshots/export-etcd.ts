@@ -5,7 +5,8 @@ import { hash } from 'bcryptjs';
 import { badArgs } from '../exit-code.js';
 import { type Io, lineWriter } from '../io.js';
 import { humanBytes } from '../output/human-bytes.js';
-import { progressOf, readWithProgress } from './progress.js';
+import { progressOf } from './progress.js';
+import { withSnapshotInput } from './snapshot-input.js';
 import { counted, describeState, hasBcryptHash, needsPasswordLine, withPortablePasswords } from './summary.js';
 
 const ROOT = 'root';
@@ -26,10 +27,12 @@ export async function exportToEtcd(io: Io, { from, to, rootPassword }: ExportOpt
   let unpacked!: UnpackedSnapshot;
   let portable!: ReturnType<typeof withPortablePasswords>;
   const bytes = await writeEtcdSnapshot(to, async (add) => {
-    unpacked = await unpackSnapshot(readWithProgress(from, progressOf(io, 'Exporting')), (batch) => {
-      changes += batch.length;
-      return add(batch);
-    });
+    unpacked = await withSnapshotInput(from, progressOf(io, 'Exporting'), ({ chunks }) =>
+      unpackSnapshot(chunks, (batch) => {
+        changes += batch.length;
+        return add(batch);
+      }),
+    );
     const { content } = unpacked;
     portable = withPortablePasswords(rootPassword === undefined ? content : await withRoot(content, rootPassword));
     // etcd would renew a lease by its checkpoint for ever, and still promise the whole time to its holder.

@@ -1,48 +1,58 @@
 // What a restore reads. A snapshot of etcd, or the directory of a stopped member, is converted as it is read.
 import { stat } from 'node:fs/promises';
-import { type Change, type EtcdData, EtcdDataError, isEtcdData, openEtcdData } from '@understudy/etcd-data';
+import { type Change, type EtcdData, EtcdDataError, openEtcdData } from '@understudy/etcd-data';
 import { packSnapshot } from '@understudy/mvcc';
 import { CtlError, ExitCode } from '../exit-code.js';
 import type { Io } from '../io.js';
-import { progressOf, readWithProgress } from './progress.js';
+import { progressOf } from './progress.js';
+import { withSnapshotInput } from './snapshot-input.js';
 import { counted, describeState, hasBcryptHash, needsPasswordLine, withPortablePasswords } from './summary.js';
 
 const BARE_DATABASE =
   "for member/snap/db, name the member's directory instead; --skip-hash-check takes the file as it is, perhaps without the last writes";
 const CORRUPT =
   'etcd has raised the alarm CORRUPT: its members had different data. Find a member with the right data, run "etcdctl alarm disarm", and save a snapshot of that member';
+const FENCED =
+  'Warning: this etcd was fenced by a migration. If the cutover was completed, later writes are only in the new cluster';
 const UNCHECKED =
   'Warning: no hash was checked, so a changed byte in a key or a value would not be noticed. A snapshot of etcd has a hash';
 const EARLIER_RELEASES =
   'The passwords are kept as bcrypt hashes. A member of an earlier release refuses them, until they are set again';
 
-export interface RestoreSource {
+interface RestoreSource {
   /** Of a snapshot of Understudy. */
   readonly chunks: AsyncIterable<Uint8Array>;
   /** Lines for stdout and for stderr, after all chunks are read. */
   summary(): readonly string[];
   warnings(): readonly string[];
-  close(): Promise<void>;
 }
 
-/** `path` may also be a pipe with a snapshot of Understudy. */
-export async function openRestoreSource(io: Io, path: string, checkHash: boolean): Promise<RestoreSource> {
+type Use = (source: RestoreSource) => Promise<void>;
+
+/** `path` is a file, a pipe, or the directory of an etcd. */
+export async function withRestoreSource(io: Io, path: string, checkHash: boolean, use: Use): Promise<void> {
   // A directory is no snapshot of ours, and the reader of etcd's data says what it lacks.
-  if ((await stat(path)).isDirectory() || (await isEtcdData(path))) return openEtcd(io, path, checkHash);
-  const chunks = readWithProgress(path, progressOf(io, 'Restoring'));
-  return { chunks, summary: () => [], warnings: () => [], close: async () => undefined };
+  if ((await stat(path)).isDirectory()) return withEtcd(io, path, checkHash, use);
+  return withSnapshotInput(path, progressOf(io, 'Restoring'), async ({ isEtcd, chunks, asFile }) =>
+    isEtcd ? withEtcd(io, await asFile(), checkHash, use) : use({ chunks, summary: () => [], warnings: () => [] }),
+  );
 }
 
-async function openEtcd(io: Io, path: string, checkHash: boolean): Promise<RestoreSource> {
+async function withEtcd(io: Io, path: string, checkHash: boolean, use: Use): Promise<void> {
   const onProgress = progressOf(io, 'Checking the hash');
   const data = await openEtcdData(path, { checkHash, onProgress }).catch((cause: unknown) => {
     const isBare = cause instanceof EtcdDataError && cause.code === 'no-hash';
     throw isBare ? new CtlError(ExitCode.error, `${cause.message}; ${BARE_DATABASE}`, { cause }) : cause;
   });
-  if (data.alarms.includes('CORRUPT')) {
+  try {
+    if (data.alarms.includes('CORRUPT') && !data.isFenced) throw new CtlError(ExitCode.error, CORRUPT);
+    await use(convert(io, data, checkHash));
+  } finally {
     await data.close();
-    throw new CtlError(ExitCode.error, CORRUPT);
   }
+}
+
+function convert(io: Io, data: EtcdData, checkHash: boolean): RestoreSource {
   const { state, needPassword } = withPortablePasswords(data.state);
   const history = new History(io, data);
   return {
@@ -53,13 +63,13 @@ async function openEtcd(io: Io, path: string, checkHash: boolean): Promise<Resto
       ...needPassword.map(needsPasswordLine),
     ],
     warnings: () => [
+      ...(data.isFenced ? [FENCED] : []),
       ...(checkHash && data.source === 'file' ? [] : [UNCHECKED]),
       ...(history.orphans.size === 0
         ? []
         : [`Warning: ${counted(history.orphans.size, 'key')} with a lease that is gone will not expire, as in etcd`]),
       ...(state.users.some(hasBcryptHash) ? [EARLIER_RELEASES] : []),
     ],
-    close: () => data.close(),
   };
 }
 
@@ -67,7 +77,7 @@ function leftOut({ members, alarms, source }: EtcdData): string[] {
   return [
     'the id of the cluster',
     counted(members, 'member'),
-    ...alarms.map((alarm) => `the alarm ${alarm}`),
+    ...alarms.map((alarm) => (alarm === 'CORRUPT' ? 'the fence of a migration' : `the alarm ${alarm}`)),
     ...(source === 'directory' ? ['the keys of the v2 API, if any'] : []),
   ];
 }
