@@ -15,26 +15,30 @@ export function addArchiveFlags(command: Command): Command {
     .option('--backup-key-file <file>', 'the keys of encrypted backups; or UNDERSTUDY_BACKUP_KEY_FILE');
 }
 
+export function backupUrlOf(command: Command, io: Io): string | undefined {
+  return command.opts<{ backupUrl?: string }>().backupUrl ?? variable(io, 'BACKUP_URL');
+}
+
+/** The server's own variables count too, so that the commands work as they are in its container. */
+function variable({ env }: Io, name: string): string | undefined {
+  return env[`UNDERSTUDYCTL_${name}`] || env[`UNDERSTUDY_${name}`];
+}
+
 /** Runs a command's body with the backups that its flags name. */
-export async function withArchive(
+export async function withArchive<T>(
   command: Command,
   io: Io,
-  body: (archive: Archive, backups: BackupPackage) => Promise<void>,
-): Promise<void> {
-  // The server's own variables count too, so that the commands work as they are in its container.
-  const variable = (name: string): string | undefined =>
-    io.env[`UNDERSTUDYCTL_${name}`] || io.env[`UNDERSTUDY_${name}`];
-  const { backupUrl = variable('BACKUP_URL'), backupKeyFile = variable('BACKUP_KEY_FILE') } = command.opts<{
-    backupUrl?: string;
-    backupKeyFile?: string;
-  }>();
+  body: (archive: Archive, backups: BackupPackage) => Promise<T>,
+): Promise<T> {
+  const backupUrl = backupUrlOf(command, io);
+  const { backupKeyFile = variable(io, 'BACKUP_KEY_FILE') } = command.opts<{ backupKeyFile?: string }>();
   if (!backupUrl) throw badArgs(`backup ${command.name()} needs --backup-url, as the servers have it`);
   // Loads a state machine, which few commands need.
   const backups = await import('@understudy/backup');
   const store = fromFlag('backup-url', () => backups.openStore(backupUrl));
   const keys = backupKeyFile ? fromFlag('backup-key-file', () => backups.readKeyFile(backupKeyFile)) : [];
   try {
-    await body({ store, keys }, backups);
+    return await body({ store, keys }, backups);
   } catch (error) {
     throw io.interrupted.aborted ? new CtlError(ExitCode.interrupted, 'interrupted; nothing was written') : error;
   } finally {

@@ -4,6 +4,7 @@ import { createInterface } from 'node:readline/promises';
 import { Readable } from 'node:stream';
 import type { Survivor } from '@understudy/data-dir';
 import type { Command } from 'commander';
+import { compareWithBackups } from '../backups/compare-survivor.js';
 import { CtlError, ExitCode } from '../exit-code.js';
 import { type Io, lineWriter } from '../io.js';
 import { hexId } from '../output/byte-text.js';
@@ -20,27 +21,31 @@ export function addRecoverCommand(program: Command, context: RunContext): void {
     .option('--yes', 'do not ask')
     .option('--dry-run', 'only list what would be kept and lost')
     .option('--salvage', 'if the state is damaged, keep its intact records and list the lost keys')
-    .action(async (dataDir: string, flags: { yes?: boolean; dryRun?: boolean; salvage?: boolean }) => {
-      const line = lineWriter(context.io.stdout);
-      // Imported only here: it is a whole server, which no other command needs.
-      const parts = await import('../server-parts.js');
-      const [inspect, recover] =
-        flags.salvage === true
-          ? [parts.inspectSalvage, parts.salvageSurvivor]
-          : [parts.inspectSurvivor, parts.recoverSurvivor];
-      const survivor = await reached(() => inspect(dataDir));
-      for (const text of survivorLines(survivor)) line(text);
-      if (flags.dryRun === true) return;
-      if (flags.yes !== true && !(await confirmed(context.io))) {
-        throw new CtlError(ExitCode.error, 'nothing was changed');
-      }
-      const { clusterId, memberId } = await reached(() => recover(dataDir));
-      line(
-        `done: ${parts.ownerOfArchive(dataDir) ?? dataDir} is cluster ${hexId(clusterId)} now, of member ${hexId(memberId)} alone`,
-      );
-      line('start it with its flags as they were, then add new members with empty directories');
-      line('standbys follow it if they know its address; any other machine needs an empty directory and --join');
-    });
+    .option('--backup-url <url>', 'check whether these backups are newer than the survivor; or UNDERSTUDY_BACKUP_URL')
+    .action(
+      async (dataDir: string, flags: { yes?: boolean; dryRun?: boolean; salvage?: boolean }, command: Command) => {
+        const line = lineWriter(context.io.stdout);
+        // Imported only here: it is a whole server, which no other command needs.
+        const parts = await import('../server-parts.js');
+        const [inspect, recover] =
+          flags.salvage === true
+            ? [parts.inspectSalvage, parts.salvageSurvivor]
+            : [parts.inspectSurvivor, parts.recoverSurvivor];
+        const survivor = await reached(() => inspect(dataDir));
+        for (const text of survivorLines(survivor)) line(text);
+        for (const text of await compareWithBackups(command, context.io, survivor)) line(text);
+        if (flags.dryRun === true) return;
+        if (flags.yes !== true && !(await confirmed(context.io))) {
+          throw new CtlError(ExitCode.error, 'nothing was changed');
+        }
+        const { clusterId, memberId } = await reached(() => recover(dataDir));
+        line(
+          `done: ${parts.ownerOfArchive(dataDir) ?? dataDir} is cluster ${hexId(clusterId)} now, of member ${hexId(memberId)} alone`,
+        );
+        line('start it with its flags as they were, then add new members with empty directories');
+        line('standbys follow it if they know its address; any other machine needs an empty directory and --join');
+      },
+    );
 }
 
 export function survivorLines(survivor: Survivor): string[] {

@@ -51,6 +51,8 @@ it('lists what is kept and lost, and changes nothing without a confirmation', as
   expect(dry.stdout).toMatch(
     /^member \w{16} of cluster \w{16}\nkept: everything up to index \d+ of term \d+, revision 21\n/,
   );
+  const unreadable = await capture(['recover', dataDir, '--dry-run', `--backup-url=file://${dataDir}/absent`]);
+  expect(unreadable).toMatchObject({ code: 0, stdout: expect.stringMatching(/backups: not checked.* does not exist/) });
   expect(dry.stdout).toMatch(/\nremoved: \w{16}, \w{16}\n/);
   const refused = await capture(['recover', dataDir], { stdin: 'no\n' });
   expect(refused).toMatchObject({ code: 1, stderr: 'Error: nothing was changed\n' });

@@ -1,0 +1,54 @@
+// Tells `recover` whether the backups have writes that a survivor lacks.
+import type { Chain } from '@understudy/backup';
+import type { Survivor } from '@understudy/data-dir';
+import type { Command } from 'commander';
+import type { Io } from '../io.js';
+import { hexId } from '../output/byte-text.js';
+import { backupUrlOf, withArchive } from './archive-flags.js';
+
+type Position = Pick<Survivor, 'formerClusterId' | 'revision' | 'lastIndex' | 'knownCommitted' | 'salvage'>;
+
+/** A store that fails does not prevent a recovery: the disaster may have hit it too. */
+export async function compareWithBackups(command: Command, io: Io, survivor: Position): Promise<string[]> {
+  if (!backupUrlOf(command, io)) return [notChecked('if the cluster has any, give --backup-url')];
+  try {
+    const { chains } = await withArchive(command, io, (archive, { listBackups }) =>
+      listBackups(archive, io.interrupted),
+    );
+    return comparisonLines(survivor, chains);
+  } catch (error) {
+    if (io.interrupted.aborted) throw error;
+    return [notChecked((error as Error).message)];
+  }
+}
+
+/** `chains` are oldest first. A cluster may have several timelines, and each is compared. */
+export function comparisonLines(survivor: Position, chains: readonly Chain[]): string[] {
+  const clusterId = hexId(survivor.formerClusterId);
+  const heads = [...new Map(chains.map((chain) => [chain.timeline.number, chain])).values()];
+  const firstOwn = heads.findIndex(({ timeline }) => timeline.clusterId === clusterId);
+  if (firstOwn === -1) return [notChecked(`that location has no restorable backup of cluster ${clusterId}`)];
+  return heads.slice(firstOwn).map((head) => {
+    const { timeline, lastRevision, untilMs } = head;
+    const end = `timeline ${timeline.number} ends at revision ${lastRevision}, as of ${new Date(untilMs).toISOString()}`;
+    const lead =
+      timeline.clusterId === clusterId
+        ? leadOf(head, survivor)
+        : `may be newer, from the later cluster ${timeline.clusterId}`;
+    if (lead === null) return `backups: not newer than this member; ${end}`;
+    return `backups: ${lead}; ${end}. To keep that state, run "understudyctl backup restore --timeline ${timeline.number}" instead`;
+  });
+}
+
+/** Null if the survivor has everything. Revisions alone do not show that: users, roles and leases change without one. */
+function leadOf({ lastRevision, lastIndex = Infinity }: Chain, survivor: Position): string | null {
+  if (lastRevision > survivor.revision) return `NEWER than this member, which has revision ${survivor.revision}`;
+  if (survivor.salvage) return 'may have keys that the salvage loses';
+  const committed = Math.min(survivor.knownCommitted, survivor.lastIndex);
+  if (lastIndex <= committed) return null;
+  return `may be newer: they reach index ${lastIndex}, and this member's log is certain only up to ${committed}`;
+}
+
+function notChecked(reason: string): string {
+  return `backups: not checked, so they may be newer than this member; ${reason}`;
+}
