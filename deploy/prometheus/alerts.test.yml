@@ -310,6 +310,19 @@ tests:
           - { labels: 'ALERTS{alertname="UnderstudyBackupFailing", alertstate="firing", severity="warning", job="understudy"}', value: 1 }
       - { eval_time: 21m, expr: 'ALERTS{alertstate="firing"}', exp_samples: [] }
 
+  - name: backups have stopped when the last member that reported them is replaced
+    interval: 1m
+    input_series:
+      - { series: 'up{job="understudy", instance="c"}', values: 1x40 }
+      - { series: 'understudy_backup_interval_seconds{job="understudy", instance="a"}', values: 10 stale }
+      - { series: 'understudy_backup_interval_seconds{job="understudy", instance="b"}', values: 10x20 stale }
+    promql_expr_test:
+      - { eval_time: 30m, expr: 'ALERTS{alertname="UnderstudyBackupStopped", alertstate="firing"}', exp_samples: [] }
+      - eval_time: 32m
+        expr: ALERTS{alertname="UnderstudyBackupStopped"}
+        exp_samples:
+          - { labels: 'ALERTS{alertname="UnderstudyBackupStopped", alertstate="firing", severity="critical", job="understudy"}', value: 1 }
+
   - name: a certificate is a warning in its last 14 days and critical in its last day, until it is renewed
     interval: 1m
     input_series:

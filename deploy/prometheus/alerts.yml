@@ -240,6 +240,17 @@ groups:
           summary: "Backups of {{ $labels.job }}, or the deletion of old ones, keep failing."
           action: Run "ctl backup status", which has the cause. Without full backups, a restore takes longer and longer.
 
+      - alert: UnderstudyBackupStopped
+        expr: >-
+          max by (job) (max_over_time(understudy_backup_interval_seconds{job=~"understudy.*"}[7d]))
+          unless max by (job) (understudy_backup_interval_seconds{job=~"understudy.*"})
+          and max by (job) (up{job=~"understudy.*"}) == 1
+        for: 10m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }} made backups in the last 7 days, but no member reports any now."
+          action: Give every member --backup-url. If you turned backups off on purpose, silence this alert for 7 days.
+
       - alert: UnderstudyCertificateExpiresSoon
         expr: understudy_certificate_expiry_timestamp_seconds{job=~"understudy.*"} - time() < 14 * 86400 >= 86400
         labels: { severity: warning }
