@@ -1,5 +1,5 @@
 /**
- * Runs a command in an image as an engine would, with the tools of util-linux: as process 1 of its namespaces, as another
+ * Runs a command in an image as an engine would, with util-linux and chroot: as process 1 of its namespaces, as another
  * user than root, and on a read-only root. Needs root.
  */
 import { mkdirSync, statSync, writeFileSync } from 'node:fs';
@@ -17,6 +17,7 @@ export interface Container {
   readonly hostname: string;
   readonly user: number;
   readonly group: number;
+  readonly supplementaryGroups?: readonly number[];
   readonly workingDir: string;
   readonly mounts: readonly Mount[];
   /** Each as NAME=value; a later one wins. */
@@ -28,7 +29,7 @@ export interface Container {
 
 /** Node reads the limit of memory from the files of version 1 or 2 of control groups, so there are both. */
 const ENTER = `
-  root=$1 name=$2 user=$3 group=$4 folder=$5 bytes=$6; shift 6
+  root=$1 name=$2 user=$3 groups=$4 folder=$5 bytes=$6; shift 6
   echo "$name" > /proc/sys/kernel/hostname
   mount --bind "$root" "$root"
   while [ "$1" != -- ]; do mount -o "bind,$1" "$2" "$root$3"; shift 3; done; shift
@@ -40,7 +41,7 @@ const ENTER = `
     echo "$bytes" > "$limits/$file"
   done
   mount -o remount,bind,ro "$root"
-  exec unshare --root="$root" --wd="$folder" --setuid="$user" --setgid="$group" /usr/bin/env -i "$@"
+  exec chroot --userspec="$user" --groups="$groups" "$root" /usr/bin/env --chdir="$folder" -i "$@"
 `;
 
 /**
@@ -49,12 +50,13 @@ const ENTER = `
  */
 export function prepareContainer(network: string, container: Container): string[] {
   const { root, hostname, user, group, workingDir, memoryBytes, environment, command } = container;
+  const groups = [group, ...(container.supplementaryGroups ?? [])];
   const mounts = [...container.mounts, { source: '/dev/null', target: '/dev/null' }];
   for (const folder of ['proc', 'sys/fs/cgroup']) mkdirSync(join(root, folder), { recursive: true });
   for (const mount of mounts) makeMountPoint(root, mount);
   return [
     ...[`--net=${network}`, 'unshare', '--mount', '--pid', '--uts', '--cgroup', '--kill-child', 'sh', '-ec', ENTER],
-    ...['sh', root, hostname, String(user), String(group), workingDir, String(memoryBytes)],
+    ...['sh', root, hostname, `${user}:${group}`, groups.join(','), workingDir, String(memoryBytes)],
     ...mounts.flatMap(({ source, target, readOnly }: Mount) => [readOnly === true ? 'ro' : 'rw', source, target]),
     ...['--', ...environment, ...command],
   ];

@@ -6,7 +6,7 @@ import { execFile } from 'node:child_process';
 import { cp, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { deployPath, ROOT } from './deploy-files.js';
+import { ROOT } from './deploy-files.js';
 
 export interface Image {
   /** The folder with its files. */
@@ -36,8 +36,8 @@ async function run(command: string, ...args: string[]): Promise<string> {
   return (await promisify(execFile)(command, args)).stdout.trim();
 }
 
-/** Everything is kept in `directory`. Needs root, and the repository's `dist`. */
-export async function buildImage(directory: string): Promise<Image> {
+/** Everything is kept in `directory`. Needs root, and the `dist` of `checkout`. */
+export async function buildImage(directory: string, checkout = ROOT): Promise<Image> {
   const at = (name: string): string => join(directory, name);
   const buildah = (...args: string[]): Promise<string> =>
     run('buildah', `--root=${at('store')}`, `--runroot=${at('run')}`, '--storage-driver=vfs', ...args);
@@ -47,9 +47,9 @@ export async function buildImage(directory: string): Promise<Image> {
   await buildah('config', '--env=PATH=/usr/local/bin:/usr/bin:/bin', '--env=HOME=/root', base);
   await buildah('commit', '--rm', base, 'localhost/node');
 
-  await pack(at('package'), at('context'));
+  await pack(checkout, at('package'), at('context'));
   const flags = ['--isolation=chroot', '--pull-never', '--build-arg=NODE_IMAGE=localhost/node', '--tag=understudy'];
-  await buildah('build', ...flags, `--file=${deployPath('container/Dockerfile')}`, at('context'));
+  await buildah('build', ...flags, `--file=${join(checkout, 'deploy/container/Dockerfile')}`, at('context'));
 
   const { OCIv1 } = JSON.parse(await buildah('inspect', '--type=image', 'localhost/understudy'));
   const container = await buildah('from', '--pull-never', 'localhost/understudy');
@@ -57,9 +57,9 @@ export async function buildImage(directory: string): Promise<Image> {
 }
 
 /** Packs a copy without scripts: they would write `dist` again, while other tests run it. */
-async function pack(copy: string, destination: string): Promise<void> {
-  const manifest = JSON.parse(await readFile(join(ROOT, 'package.json'), 'utf8')) as { files: string[] };
-  for (const name of manifest.files) await cp(join(ROOT, name), join(copy, name), { recursive: true });
+async function pack(checkout: string, copy: string, destination: string): Promise<void> {
+  const manifest = JSON.parse(await readFile(join(checkout, 'package.json'), 'utf8')) as { files: string[] };
+  for (const name of manifest.files) await cp(join(checkout, name), join(copy, name), { recursive: true });
   await writeFile(join(copy, 'package.json'), JSON.stringify({ ...manifest, scripts: {} }));
   await mkdir(destination);
   await run('npm', 'pack', '--no-update-notifier', `--pack-destination=${destination}`, copy);

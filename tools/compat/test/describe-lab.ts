@@ -12,7 +12,7 @@ const BUILD_MS = 600_000;
 const ALL_MS = 45 * 60_000;
 
 export function describeLab(names: readonly string[]): void {
-  describe.skipIf(lacksLab())('the chart loses no write, founds one cluster, and goes on writing', () =>
+  describe.skipIf(lacksLab())('the chart loses no write, bootstraps one cluster, and goes on writing', () =>
     testsOf(names),
   );
 }
@@ -26,7 +26,7 @@ function testsOf(names: readonly string[]): void {
 
   beforeAll(async () => {
     directory = await mkdtemp(join(tmpdir(), 'lab-'));
-    const order = { ...(await buildParts(directory)), scenarios: names, atOnce: AT_ONCE };
+    const order = { ...(await buildParts(directory, names)), scenarios: names, atOnce: AT_ONCE };
     const onOutcome = (outcome: Outcome): void => {
       outcomes.set(outcome.name, outcome);
       waiting.get(outcome.name)?.(outcome);
@@ -38,7 +38,7 @@ function testsOf(names: readonly string[]): void {
     ending.abort();
     await lab;
     const all = [...outcomes.values()];
-    console.info([TABLE_HEAD, ...all.map(rowOf)].join('\n'));
+    console.info([TABLE_HEAD, ...all.map(rowOf), ...all.flatMap(({ figures }) => figures)].join('\n'));
     await cleanUp(
       directory,
       all.length < names.length || all.some((one) => [...faultsOf(one), ...stallsOf(one)].length > 0),
@@ -57,7 +57,8 @@ function testsOf(names: readonly string[]): void {
   it.each(names)('%s', { timeout: ALL_MS }, async (name) => {
     const outcome = await outcomeOf(name);
     const details = [...outcome.steps, outcome.logFolder].join('\n');
-    expectSafe('acknowledged writes are lost', (outcome.lost ?? 0) > 0 ? [`${outcome.lost} in ${details}`] : []);
+    expectSafe('acknowledged writes are lost', outcome.lost > 0 ? [`${outcome.lost} in ${details}`] : []);
+    expectSafe('two clusters are ready', outcome.split === null ? [] : [`${outcome.split} in ${details}`]);
     expect([...faultsOf(outcome), ...stallsOf(outcome)], details).toEqual([]);
   });
 }

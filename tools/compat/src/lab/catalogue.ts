@@ -1,10 +1,12 @@
 /** All scenarios by their names, and the verdict on an outcome. */
 import { type Outcome, seconds } from './outcome.js';
-import { PAGE_SCENARIOS } from './page-scenarios.js';
-import { randomSequence } from './random-sequence.js';
-import { SCENARIOS, type Scenario } from './scenarios.js';
+import { MANUAL_SCENARIOS } from './scenarios/manual.js';
+import { MEMORY_SCENARIOS } from './scenarios/memory.js';
+import { randomSequence } from './scenarios/random-sequence.js';
+import { SCALING_AND_RESTARTS } from './scenarios/scaling-and-restarts.js';
+import type { Scenario } from './scenarios/scenario.js';
 
-const NAMED = [...PAGE_SCENARIOS, ...SCENARIOS];
+const NAMED = [...MANUAL_SCENARIOS, ...SCALING_AND_RESTARTS, ...MEMORY_SCENARIOS];
 const MAX_GAP_MS = 2000;
 
 export const SCENARIO_NAMES = NAMED.map(({ name }) => name);
@@ -23,6 +25,7 @@ export function scenarioOf(name: string): Scenario {
 /** What must never happen, however busy the machine is. */
 export function faultsOf(outcome: Outcome): string[] {
   const expected = { lost: 0, clusters: 1, personSteps: 0, crashes: 0, ...scenarioOf(outcome.name).expected };
+  if (outcome.split !== null) return [`two clusters were ready: ${outcome.split}`];
   if (outcome.problem !== null) return [outcome.problem];
   return Object.entries(expected).flatMap(([name, wanted]) => {
     const found = outcome[name as keyof typeof expected];

@@ -39,6 +39,7 @@ function orderOrExit(): ReturnType<typeof readArguments> {
 
 function print(outcome: Outcome): void {
   console.log(rowOf(outcome));
+  for (const figure of outcome.figures) console.log(`    ${figure}`);
   const faults = [...faultsOf(outcome), ...stallsOf(outcome)];
   if (faults.length === 0) return;
   process.exitCode = 1;
@@ -48,7 +49,7 @@ function print(outcome: Outcome): void {
 const order = orderOrExit();
 if (lacksLab()) process.exit(2);
 const directory = await mkdtemp(join(tmpdir(), 'lab-'));
-const parts = await buildParts(directory);
+const parts = await buildParts(directory, order.scenarios);
 if (order.scenarios.length > 0) console.log(TABLE_HEAD);
 await runLab({ ...parts, ...order }, print);
 await cleanUp(directory, process.exitCode === 1);

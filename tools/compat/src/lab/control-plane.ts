@@ -9,7 +9,7 @@ import { openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Authority, type KeyPair, waitUntil } from '@understudy/testbed';
 import { KubeApi } from './kube-api.js';
-import { API_PORT, API_SERVICE_ADDRESS, NODE_ADDRESS, RESOLVERS, SERVICE_RANGE } from './network.js';
+import { API_PORT, API_SERVICE_ADDRESS, CLUSTER_DOMAINS, NODE_ADDRESS, RESOLVERS, SERVICE_RANGE } from './network.js';
 
 const API_URL = `https://${NODE_ADDRESS}:${API_PORT}`;
 const STORE_URL = 'http://127.0.0.1:2379';
@@ -64,8 +64,9 @@ export class ControlPlane {
         '--conntrack-tcp-timeout-close-wait=0',
       ],
     ]);
+    const domains = Object.values(CLUSTER_DOMAINS).join(' ');
     const zone = (address: string, cache: string): string =>
-      `.:53 {\n bind ${address}\n kubernetes cluster.local {\n  kubeconfig ${kubeconfig}\n  ttl 30\n }\n ${cache}\n}\n`;
+      `.:53 {\n bind ${address}\n kubernetes ${domains} {\n  kubeconfig ${kubeconfig}\n  ttl 30\n }\n ${cache}\n}\n`;
     writeFileSync(this.#at('Corefile'), zone(RESOLVERS.fresh, '') + zone(RESOLVERS.cached, 'cache 30'));
     this.#run('coredns', ['-conf', this.#at('Corefile')]);
   }

@@ -4,13 +4,15 @@ import { once } from 'node:events';
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { cacheFolder, lacks } from '@understudy/testbed';
+import { cacheFolder, lacks, lacksReleases, RELEASES, type Release, releasedServer } from '@understudy/testbed';
 import { buildImage } from '../container-image.js';
 import { ROOT } from '../deploy-files.js';
 import { lacksRoot } from '../lacks-root.js';
 import { run } from '../run.js';
-import type { LabParts } from './lab.js';
+import { scenarioOf } from './catalogue.js';
+import type { LabParts, Released } from './lab.js';
 import type { Outcome } from './outcome.js';
+import { CHART } from './release.js';
 
 export interface LabOrder extends LabParts {
   /** Their names. */
@@ -28,15 +30,24 @@ export function lacksLab(): boolean {
   const kubernetes = ['kube-apiserver', 'kube-controller-manager', 'kube-proxy', 'kubectl', 'helm', 'coredns'] as const;
   return (
     lacks(...kubernetes, 'etcd', 'buildah', 'go', 'ip', 'nft', 'openssl', 'unshare') ||
+    lacksReleases() ||
     lacksRoot('the chart in the lab')
   );
 }
 
-export async function buildParts(directory: string): Promise<LabParts> {
+export async function buildParts(directory: string, scenarios: readonly string[]): Promise<LabParts> {
   const writer = join(cacheFolder('clients'), 'writer');
   await run(['go', 'build', '-o', writer, './writer'], join(ROOT, 'tools/compat/clients/go'));
   await mkdir(join(directory, 'image'));
-  return { directory, writer, image: await buildImage(join(directory, 'image')) };
+  const image = await buildImage(join(directory, 'image'));
+  const usesReleased = scenarios.some((name) => scenarioOf(name).usesReleased);
+  return { directory, writer, image, released: usesReleased ? await buildReleased(join(directory, 'released')) : null };
+}
+
+async function buildReleased(directory: string): Promise<Released> {
+  const checkout = join(await releasedServer(RELEASES.at(-1) as Release), '../../../..');
+  await mkdir(directory);
+  return { chart: join(checkout, CHART), image: await buildImage(directory, checkout) };
 }
 
 /** Resolves when the lab and all of its processes have ended. */
@@ -58,11 +69,11 @@ export async function runLab(
   });
   child.on('message', (outcome) => onOutcome(outcome as Outcome));
   const [code] = await once(child, 'close');
-  if (code !== 0) throw new Error(`the lab has ended with ${code}; its logs are in ${order.directory}`);
+  if (code !== 0) throw new Error(`the lab exited with code ${code}; its logs are in ${order.directory}`);
 }
 
 /** Keeps the logs if a scenario has failed. */
 export async function cleanUp(directory: string, hasFailed: boolean): Promise<void> {
-  const folders = hasFailed ? ['image', 'etcd'].map((name) => join(directory, name)) : [directory];
+  const folders = hasFailed ? ['image', 'released', 'etcd'].map((name) => join(directory, name)) : [directory];
   for (const folder of folders) await rm(folder, { recursive: true, force: true });
 }

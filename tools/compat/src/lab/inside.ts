@@ -6,7 +6,7 @@ import { scenarioOf } from './catalogue.js';
 import type { LabOrder } from './enter.js';
 import { type Lab, startLab } from './lab.js';
 import { Release } from './release.js';
-import type { Scenario } from './scenarios.js';
+import type { Scenario } from './scenarios/scenario.js';
 import { Trial } from './trial.js';
 
 async function carryOut(lab: Lab, { name, run, mostVoters }: Scenario): Promise<void> {
@@ -19,7 +19,7 @@ async function carryOut(lab: Lab, { name, run, mostVoters }: Scenario): Promise<
     problem = (error as Error).message;
     await trial.release.shell('kubectl exec understudy-0 -- ctl status').catch(() => undefined);
   }
-  await trial.stopWriter();
+  await trial.stop();
   await new Promise((resolve) => process.send?.(trial.outcome(name, problem), resolve));
   await trial.release.shell('kubectl delete statefulset,service --all --wait=false');
 }

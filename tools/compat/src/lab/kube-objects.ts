@@ -33,7 +33,12 @@ export interface Pod extends KubeObject {
     readonly subdomain?: string;
     readonly serviceAccountName: string;
     readonly terminationGracePeriodSeconds: number;
-    readonly securityContext: { readonly runAsUser?: number; readonly runAsGroup?: number; readonly fsGroup?: number };
+    readonly securityContext: {
+      readonly runAsUser?: number;
+      readonly runAsGroup?: number;
+      readonly fsGroup?: number;
+      readonly supplementalGroups?: readonly number[];
+    };
   };
   readonly status: {
     readonly podIP?: string;

@@ -6,10 +6,22 @@ import { Network } from './network.js';
 import { Kubelet } from './node/kubelet.js';
 import { serveKubelet } from './node/kubelet-server.js';
 
+/** The tag of the last release's image. Every other name and tag stands for the image of this checkout. */
+export const RELEASED_TAG = 'released';
+
+/** The last release of the product. */
+export interface Released {
+  /** The folder of its chart. */
+  readonly chart: string;
+  readonly image: Image;
+}
+
 export interface LabParts {
   /** For everything that the lab writes. */
   readonly directory: string;
   readonly image: Image;
+  /** Null if no scenario needs it. */
+  readonly released: Released | null;
   /** The built `clients/go/writer`. */
   readonly writer: string;
 }
@@ -19,6 +31,8 @@ export interface Lab {
   readonly plane: ControlPlane;
   readonly kubelet: Kubelet;
   readonly writer: string;
+  readonly released: Released | null;
+  readonly directory: string;
   /** For a shell in which helm and kubectl know this cluster and no other, with the namespace as the current one. */
   environment(namespace: string): NodeJS.ProcessEnv;
 }
@@ -26,16 +40,20 @@ export interface Lab {
 /** Many pods share few cores, and a login that takes some seconds is no fault of theirs. */
 const PATIENT_CTL = ['UNDERSTUDYCTL_COMMAND_TIMEOUT=30s', 'UNDERSTUDYCTL_DIAL_TIMEOUT=30s'];
 
-export async function startLab({ directory, image, writer }: LabParts): Promise<Lab> {
+export async function startLab({ directory, image, released, writer }: LabParts): Promise<Lab> {
   const network = await Network.make(directory);
   const plane = new ControlPlane(directory);
   await plane.start();
-  const config = { ...image.config, Env: [...image.config.Env, ...PATIENT_CTL] };
-  const kubelet = new Kubelet({ api: plane.api, network, image: { ...image, config }, directory });
+  const pull = (name: string): Image => {
+    const found = name.endsWith(`:${RELEASED_TAG}`) ? released?.image : image;
+    if (found === undefined) throw new Error(`the image ${name} was not built`);
+    return { ...found, config: { ...found.config, Env: [...found.config.Env, ...PATIENT_CTL] } };
+  };
+  const kubelet = new Kubelet({ api: plane.api, network, pull, directory });
   await kubelet.start();
   serveKubelet(kubelet, plane.certificate);
   const environment = (namespace: string): NodeJS.ProcessEnv => {
     return { ...process.env, HOME: join(directory, 'home'), KUBECONFIG: plane.kubeconfig(namespace) };
   };
-  return { network, plane, kubelet, writer, environment };
+  return { network, plane, kubelet, writer, released, directory, environment };
 }

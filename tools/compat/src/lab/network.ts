@@ -12,6 +12,14 @@ export const SERVICE_RANGE = '10.96.0.0/16';
 export const API_SERVICE_ADDRESS = '10.96.0.1';
 /** The first answers from the API at once. The second keeps answers for 30 s, also "no such name", as many clusters do. */
 export const RESOLVERS = { fresh: NODE_ADDRESS, cached: '10.77.0.2' } as const;
+/** DNS serves both, so a namespace can stand for a Kubernetes cluster with a domain of its own. */
+export const CLUSTER_DOMAINS = { usual: 'cluster.local', other: 'corp.example' } as const;
+
+/** The DNS settings that a kubelet gives to a pod. */
+export interface PodDns {
+  readonly resolver: string;
+  readonly clusterDomain: string;
+}
 
 const SET_UP = `
   ip link set lo up

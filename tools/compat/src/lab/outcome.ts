@@ -6,11 +6,15 @@ export interface Outcome {
   readonly problem: string | null;
   /** Each with its duration, its longest time without a write, and its failed calls. */
   readonly steps: readonly string[];
+  /** Other measurements of the scenario, as text. */
+  readonly figures: readonly string[];
   readonly logFolder: string;
   readonly durationMs: number;
   readonly acknowledged: number;
-  /** Acknowledged writes that some pod lacks at the end; null if there was no end. */
-  readonly lost: number | null;
+  /** Acknowledged writes that were missing after a step, or from some pod at the end. */
+  readonly lost: number;
+  /** The pods of different clusters that were ready at the same time; null if there were none. */
+  readonly split: string | null;
   readonly clusters: number;
   readonly personSteps: number;
   /** The longest time without a write, and the calls that failed, outside of steps in which all pods are gone. */
@@ -31,7 +35,7 @@ export const TABLE_HEAD = [
 export function rowOf(outcome: Outcome): string {
   const { name, acknowledged, lost, clusters, personSteps, longestGapMs, failed, longestOutageMs } = outcome;
   const outage = longestOutageMs === 0 ? '' : `${seconds(longestOutageMs)}, ${outcome.failedInOutages}`;
-  const cells = [name, acknowledged, lost ?? '?', clusters, personSteps, seconds(longestGapMs), failed, outage];
+  const cells = [name, acknowledged, lost, clusters, personSteps, seconds(longestGapMs), failed, outage];
   return `| ${cells.join(' | ')} |`;
 }
 

@@ -43,9 +43,9 @@ export class Release {
   }
 
   /** Runs commands in the root of the repository, and resolves to their output. Both are also in `commands.log`. */
-  shell(script: string): Promise<string> {
+  shell(script: string, timeout = 2 * PATIENCE_MS): Promise<string> {
     this.note(`$ ${script}`);
-    const options = { cwd: ROOT, env: this.#env, timeout: 2 * PATIENCE_MS };
+    const options = { cwd: ROOT, env: this.#env, timeout };
     return new Promise((resolve, reject) => {
       execFile('bash', ['--norc', '-euo', 'pipefail', '-c', script], options, (error, stdout, stderr) => {
         this.note(`${stdout}${stderr}`);
@@ -72,7 +72,20 @@ export class Release {
   /** Of the clients' service, or of one pod. */
   host(ordinal?: number): string {
     const name = ordinal === undefined ? 'understudy' : `understudy-${ordinal}.understudy-peers`;
-    return `${name}.${this.namespace}.svc.cluster.local`;
+    return `${name}.${this.namespace}.svc.${this.tenant.clusterDomain}`;
+  }
+
+  /** The client URL of the service, or of one pod. */
+  endpoint(ordinal?: number): string {
+    return `https://${this.host(ordinal)}:2379`;
+  }
+
+  /** Creates a claim that all pods can mount. It has the release's instance label, as under a parent chart. */
+  async createClaim(name: string): Promise<void> {
+    await this.lab.plane.api.call('POST', `/api/v1/namespaces/${this.namespace}/persistentvolumeclaims`, {
+      metadata: { name, labels: { 'app.kubernetes.io/instance': 'understudy' } },
+      spec: { accessModes: ['ReadWriteMany'], resources: { requests: { storage: '8Gi' } } },
+    });
   }
 
   statefulSet(): Promise<StatefulSet> {

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { ordinalOf } from './kube-objects.js';
 import { type Outcome, seconds } from './outcome.js';
 import { CHART, type Release } from './release.js';
+import { SplitWatch } from './split-watch.js';
 import { Writer } from './writer.js';
 
 export interface StepOptions {
@@ -15,17 +16,21 @@ export interface StepOptions {
 
 export class Trial {
   readonly release: Release;
-  #writer: Writer | null = null;
+  readonly writer: Writer;
+  readonly #splitWatch: SplitWatch;
+  readonly #figures: string[] = [];
   readonly #steps: string[] = [];
   #personSteps = 0;
   #longestGapMs = 0;
   #longestOutageMs = 0;
   #failedInOutages = 0;
-  #lost: number | null = null;
+  readonly #lost = new Set<string>();
   readonly #beganMs = Date.now();
 
   constructor(release: Release) {
     this.release = release;
+    this.writer = new Writer(release.lab.writer, join(release.tenant.logFolder, 'writer.log'));
+    this.#splitWatch = new SplitWatch(release);
   }
 
   /** Each setting as `--set` takes it. Resolves when the first write is acknowledged. */
@@ -40,18 +45,19 @@ export class Trial {
     await release.rolledOut();
     const ca = await release.secret('understudy-tls', 'ca.crt');
     const password = await release.secret('understudy-root', 'password');
-    this.#writer ??= new Writer(release.lab.writer, { ca, password }, join(release.tenant.logFolder, 'writer.log'));
-    this.#writer.start(`https://${release.host()}:2379`);
+    this.writer.start(release.endpoint(), { ca, password });
     await this.#nextWrite();
   }
 
-  async stopWriter(): Promise<void> {
-    await this.#writer?.stop();
+  /** Adds a measurement to the outcome. */
+  record(figure: string): void {
+    this.release.note(figure);
+    this.#figures.push(figure);
   }
 
-  /** Ends when all pods are ready and a write has succeeded. The votes may still be moving then. */
+  /** Ends when all pods are ready, a write has succeeded and all earlier ones were read back. Votes may still be moving. */
   async step(name: string, action: () => Promise<unknown>, { isOutage, byPerson }: StepOptions = {}): Promise<void> {
-    const writer = this.#writer as Writer;
+    const { writer } = this;
     const [beganMs, failedBefore] = [Date.now(), writer.failed.length];
     this.release.note(`step: ${name}`);
     if (byPerson === true) this.#personSteps += 1;
@@ -59,6 +65,7 @@ export class Trial {
       await action();
       await this.release.rolledOut();
       await (writer.isRunning ? this.#nextWrite() : this.startWriter());
+      await this.#readBack();
     } finally {
       const [gapMs, failed] = [writer.longestGapMs(beganMs), writer.failed.length - failedBefore];
       if (isOutage === true) {
@@ -71,14 +78,19 @@ export class Trial {
 
   /** Waits until the lowest ordinals have the votes, and then reads all keys through each pod. */
   async verify(mostVoters = 3): Promise<void> {
-    const { release } = this;
-    const writer = this.#writer as Writer;
+    const { release, writer } = this;
     const ordinals = release.pods.map(ordinalOf);
     const size = Math.min(mostVoters, ordinals.length - 1 + (ordinals.length % 2));
-    await this.step('votes settle', () => release.voters(...ordinals.slice(0, size)));
+    const settle = () => release.voters(...ordinals.slice(0, size));
+    await (writer.isRunning ? this.step('votes settle', settle) : settle());
     await writer.stop();
-    const missing = await Promise.all(ordinals.map((one) => writer.missingAt(`https://${release.host(one)}:2379`)));
-    this.#lost = new Set(missing.flat()).size;
+    await Promise.all(ordinals.map((ordinal) => this.#readBack(ordinal)));
+    if (this.#splitWatch.clusterIds.size === 0) throw new Error('no ready pod has reported its cluster id');
+  }
+
+  async stop(): Promise<void> {
+    this.#splitWatch.stop();
+    await this.writer.stop();
   }
 
   /** `problem` is why the scenario has not come to its end: a person would have had to step in. */
@@ -86,25 +98,32 @@ export class Trial {
     const { everLived, logFolder } = this.release.tenant;
     return {
       ...{ name, problem, steps: this.#steps, logFolder, durationMs: Date.now() - this.#beganMs },
-      acknowledged: this.#writer?.acknowledged.length ?? 0,
-      lost: this.#lost,
-      clusters: clustersIn(logFolder),
+      acknowledged: this.writer.acknowledged.length,
+      lost: this.#lost.size,
+      split: this.#splitWatch.split,
+      figures: this.#figures,
+      clusters: Math.max(clustersIn(logFolder), this.#splitWatch.clusterIds.size),
       personSteps: this.#personSteps + Number(problem !== null),
       longestGapMs: this.#longestGapMs,
       longestOutageMs: this.#longestOutageMs,
-      failed: (this.#writer?.failed.length ?? 0) - this.#failedInOutages,
+      failed: this.writer.failed.length - this.#failedInOutages,
       failedInOutages: this.#failedInOutages,
       crashes: everLived.reduce((sum, { crashes }) => sum + crashes, 0),
     };
   }
 
+  /** Through one pod, or through the service. */
+  async #readBack(ordinal?: number): Promise<void> {
+    for (const key of await this.writer.missingAt(this.release.endpoint(ordinal))) this.#lost.add(key);
+  }
+
   #nextWrite(): Promise<void> {
     const nowMs = Date.now();
-    return this.release.until('a write succeeds', () => (this.#writer as Writer).lastWriteMs > nowMs);
+    return this.release.until('a write succeeds', () => this.writer.lastWriteMs > nowMs);
   }
 }
 
-/** By the pods' logs: the foundings, or the ids of the clusters that were served, if those are more. */
+/** By the pods' logs: the bootstraps, or the ids of the clusters that were served, if those are more. */
 function clustersIn(logFolder: string): number {
   const files = readdirSync(logFolder).filter((name) => name.startsWith('understudy-'));
   const log = files.map((name) => readFileSync(join(logFolder, name), 'utf8')).join('');

@@ -14,7 +14,7 @@ export interface Put {
 }
 
 export interface Credentials {
-  /** The authority, as PEM. */
+  /** The CA, as PEM. */
   readonly ca: string;
   readonly password: string;
 }
@@ -23,7 +23,7 @@ const NOTED_GAP_MS = 500;
 
 export class Writer {
   readonly #program: string;
-  readonly #env: NodeJS.ProcessEnv;
+  #env: NodeJS.ProcessEnv = {};
   readonly #logFile: string;
   #process: ChildProcess | null = null;
   /** Both in the order of their ends. */
@@ -31,9 +31,8 @@ export class Writer {
   readonly failed: Put[] = [];
 
   /** `logFile` gets the puts that fail, the pauses of writes, and the states of the connection. */
-  constructor(program: string, { ca, password }: Credentials, logFile: string) {
+  constructor(program: string, logFile: string) {
     this.#program = program;
-    this.#env = { WRITER_CA: ca, WRITER_PASSWORD: password };
     this.#logFile = logFile;
   }
 
@@ -46,7 +45,9 @@ export class Writer {
     return this.acknowledged.at(-1)?.endedMs ?? 0;
   }
 
-  start(endpoint: string): void {
+  /** Later reads use the same credentials. */
+  start(endpoint: string, { ca, password }: Credentials): void {
+    this.#env = { WRITER_CA: ca, WRITER_PASSWORD: password };
     const child = spawn(this.#program, ['put', endpoint, `${Date.now()}/`], { env: this.#env });
     this.#process = child;
     child.stderr.on('data', (bytes: Buffer) => appendFileSync(this.#logFile, bytes));
@@ -76,8 +77,16 @@ export class Writer {
   /** The acknowledged keys that a linearizable read at `endpoint` does not have, or has with another revision. */
   async missingAt(endpoint: string): Promise<string[]> {
     const expected = [...this.acknowledged];
-    const { stdout } = await promisify(execFile)(this.#program, ['get', endpoint], { env: this.#env });
-    const revisions = JSON.parse(stdout) as Record<string, number>;
+    const revisions = await this.#run<Record<string, number>>('get', endpoint);
     return expected.filter(({ key, revision }) => revisions[key] !== revision).map(({ key }) => key);
+  }
+
+  /** Writes until the store is full, and resolves to the number of keys. */
+  fill(endpoint: string, valueBytes: number): Promise<number> {
+    return this.#run('fill', endpoint, String(valueBytes));
+  }
+
+  async #run<T>(...args: string[]): Promise<T> {
+    return JSON.parse((await promisify(execFile)(this.#program, args, { env: this.#env })).stdout);
   }
 }

@@ -1,9 +1,10 @@
 // Command writer uses a cluster as an application would, with etcd's own Go client and its default settings.
 //
 //	writer put ENDPOINT PREFIX   begins a put of a new key every 200 ms, until its standard input ends
-//	writer get ENDPOINT          prints the revision of each key
+//	writer get ENDPOINT          prints the revision of each of those keys
+//	writer fill ENDPOINT BYTES   writes values of that size until the store is full
 //
-// Both print lines of JSON. WRITER_CA is the authority as PEM, and WRITER_PASSWORD the password of root.
+// All print lines of JSON. WRITER_CA is the CA as PEM, and WRITER_PASSWORD the password of root.
 package main
 
 import (
@@ -14,6 +15,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strconv"
 	"sync"
 	"time"
 
@@ -46,9 +48,12 @@ func main() {
 		Logger:      zap.NewNop(),
 	}))
 	defer client.Close()
-	if os.Args[1] == "get" {
+	switch os.Args[1] {
+	case "get":
 		get(client)
-	} else {
+	case "fill":
+		fill(client, Must(strconv.Atoi(os.Args[3])))
+	default:
 		put(client, os.Args[3])
 	}
 }
@@ -96,7 +101,7 @@ func get(client *clientv3.Client) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	revisions := map[string]int64{}
-	for _, one := range Must(client.Get(ctx, "", clientv3.WithPrefix(), clientv3.WithKeysOnly())).Kvs {
+	for _, one := range Must(client.Get(ctx, "\x00", clientv3.WithRange(fillPrefix), clientv3.WithKeysOnly())).Kvs {
 		revisions[string(one.Key)] = one.ModRevision
 	}
 	report(revisions)

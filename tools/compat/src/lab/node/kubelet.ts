@@ -5,7 +5,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type KeyedObject, ordinalOf, type Pod } from '../kube-objects.js';
-import { NODE_ADDRESS, RESOLVERS } from '../network.js';
+import { CLUSTER_DOMAINS, NODE_ADDRESS, RESOLVERS } from '../network.js';
 import { PodLife } from './pod-life.js';
 import type { SandboxDeps } from './sandbox.js';
 
@@ -18,10 +18,11 @@ export class Tenant {
   readonly lives = new Map<string, PodLife>();
   /** Also those that are gone. */
   readonly everLived: PodLife[] = [];
-  /** Ordinals of pods that do not start. */
+  /** Ordinals of pods that stay Pending. */
   readonly held = new Set<number>();
   /** For pods that are created from now on. */
   resolver: string = RESOLVERS.fresh;
+  clusterDomain: string = CLUSTER_DOMAINS.usual;
   /** It has a file for each name of a pod. */
   readonly logFolder: string;
 
@@ -81,6 +82,7 @@ export class Kubelet {
     const life = new PodLife(this.#deps, pod, {
       node: `node-${ZONES[ordinal % ZONES.length] ?? ZONES[0]}`,
       resolver: tenant.resolver,
+      clusterDomain: tenant.clusterDomain,
       logFile: join(tenant.logFolder, `${pod.metadata.name}.log`),
       isHeld: () => tenant.held.has(ordinal),
     });

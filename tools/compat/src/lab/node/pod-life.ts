@@ -9,13 +9,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { childrenOf } from '../../children.js';
 import { pathOf } from '../kube-api.js';
 import type { KubeObject, Pod } from '../kube-objects.js';
+import type { PodDns } from '../network.js';
 import { probe } from './probes.js';
 import { Sandbox, type SandboxDeps } from './sandbox.js';
 
 /** What a scenario decides for a pod. */
-export interface Placement {
+export interface Placement extends PodDns {
   readonly node: string;
-  readonly resolver: string;
   /** The container's output, and lines that begin with "#" for what happens to it. */
   readonly logFile: string;
   /** While it is true the pod does not start, as on a slow node. */
@@ -53,7 +53,7 @@ export class PodLife {
     await this.#retry(() => this.#bind(), signal);
     while (this.placement.isHeld() && !signal.aborted) await sleep(RETRY_MS);
     await this.#retry(async () => {
-      this.sandbox = await Sandbox.make(this.#deps, await this.#call<Pod>('GET'), this.placement.resolver);
+      this.sandbox = await Sandbox.make(this.#deps, await this.#call<Pod>('GET'), this.placement);
     }, signal);
     await this.#restartUntilDone();
     if (!signal.aborted) await once(signal, 'abort');
@@ -70,16 +70,26 @@ export class PodLife {
     void this.#stop(graceSeconds);
   }
 
+  /** Process 1 of the container; null unless it runs the program of the image. */
+  get pid(): number | null {
+    try {
+      const [pid = 0] = childrenOf(this.#process?.pid ?? 0);
+      return /^(sh|unshare|chroot|env)\n/.test(readFileSync(`/proc/${pid}/comm`, 'utf8')) ? null : pid;
+    } catch {
+      return null;
+    }
+  }
+
   /** Sends the signal to process 1 of the container, as soon as that runs the program of the image. */
   async signal(name: NodeJS.Signals): Promise<void> {
     for (const parent = this.#process; parent !== null && parent === this.#process; await sleep(20)) {
+      const { pid } = this;
+      if (pid === null) continue;
       try {
-        const [pid = 0] = childrenOf(parent.pid as number);
-        if (/^(sh|unshare|env)\n/.test(readFileSync(`/proc/${pid}/comm`, 'utf8'))) continue;
         this.#note(name);
         return void process.kill(pid, name);
       } catch {
-        // It has not begun yet, or has just ended.
+        // It has just exited.
       }
     }
   }

@@ -7,15 +7,14 @@ import { type Container, prepareContainer } from '../../container-command.js';
 import type { Image } from '../../container-image.js';
 import type { KubeApi } from '../kube-api.js';
 import type { Pod } from '../kube-objects.js';
-import type { Network, PodNetwork } from '../network.js';
+import type { Network, PodDns, PodNetwork } from '../network.js';
 import { environmentOf, expand } from './environment.js';
 import { Volumes } from './volumes.js';
 
 export interface SandboxDeps {
   readonly api: KubeApi;
   readonly network: Network;
-  /** It stands for every name and tag. */
-  readonly image: Image;
+  readonly pull: (name: string) => Image;
   readonly directory: string;
 }
 
@@ -28,8 +27,9 @@ export class Sandbox {
   readonly #directory: string;
 
   /** Throws while a secret or a claim is missing. */
-  static async make({ api, network, image, directory }: SandboxDeps, pod: Pod, resolver: string): Promise<Sandbox> {
+  static async make({ api, network, pull, directory }: SandboxDeps, pod: Pod, dns: PodDns): Promise<Sandbox> {
     const { metadata, spec } = pod;
+    const image = pull(spec.containers[0].image);
     const [{ command = image.config.Entrypoint, args = [], volumeMounts = [], resources }] = spec.containers;
     const own = join(directory, 'pods', metadata.uid);
     mkdirSync(own, { recursive: true });
@@ -38,15 +38,18 @@ export class Sandbox {
     const variables = await environmentOf(api, pod);
     const connected = await network.connect(metadata.namespace);
     const [user = 0, group = 0] = image.config.User.split(':').map(Number);
+    const { runAsUser = user, runAsGroup, fsGroup, supplementalGroups = [] } = spec.securityContext;
     return new Sandbox(volumes, connected, own, {
       ...{ root: image.root, hostname: metadata.name, workingDir: image.config.WorkingDir },
-      user: spec.securityContext.runAsUser ?? user,
-      group: spec.securityContext.runAsGroup ?? group,
+      user: runAsUser,
+      // A user whom the image does not know is in group 0, as on OpenShift.
+      group: runAsGroup ?? (runAsUser === user ? group : 0),
+      supplementaryGroups: supplementalGroups.concat(fsGroup ?? []),
       memoryBytes: bytesOf(resources.limits?.['memory']),
       environment: [...image.config.Env, ...Object.entries(variables).map((pair) => pair.join('='))],
       command: [...command, ...args].map((word) => expand(word, variables)),
       mounts: [
-        ...Object.entries(nameFiles(pod, connected.address, resolver)).map(([name, content]) => {
+        ...Object.entries(nameFiles(pod, connected.address, dns)).map(([name, content]) => {
           writeFileSync(join(own, name), content);
           return { source: join(own, name), target: `/etc/${name}` };
         }),
@@ -68,6 +71,10 @@ export class Sandbox {
     return this.#network.address;
   }
 
+  get memoryBytes(): number {
+    return this.#container.memoryBytes;
+  }
+
   /** By default the container's own command. The only child of the result is process 1. */
   start(stdio: StdioOptions, command = this.#container.command): ChildProcess {
     return spawn('nsenter', prepareContainer(this.#network.file, { ...this.#container, command }), { stdio });
@@ -79,12 +86,12 @@ export class Sandbox {
   }
 }
 
-function nameFiles({ metadata: { name, namespace }, spec }: Pod, address: string, resolver: string) {
-  const domain = `${namespace}.svc.cluster.local`;
+function nameFiles({ metadata: { name, namespace }, spec }: Pod, address: string, { resolver, clusterDomain }: PodDns) {
+  const domain = `${namespace}.svc.${clusterDomain}`;
   const names = spec.subdomain === undefined ? name : `${name}.${spec.subdomain}.${domain}\t${name}`;
   return {
     hosts: `127.0.0.1\tlocalhost\n${address}\t${names}\n`,
-    'resolv.conf': `search ${domain} svc.cluster.local cluster.local\nnameserver ${resolver}\noptions ndots:5\n`,
+    'resolv.conf': `search ${domain} svc.${clusterDomain} ${clusterDomain}\nnameserver ${resolver}\noptions ndots:5\n`,
   };
 }
 

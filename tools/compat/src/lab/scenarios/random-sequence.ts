@@ -1,9 +1,9 @@
 /** A scenario that a seed makes of the steps. The seed chooses settings and steps; their timing cannot be replayed. */
 import { createHash } from 'node:crypto';
-import { RESOLVERS } from './network.js';
-import type { Scenario } from './scenarios.js';
-import * as steps from './steps.js';
-import type { Trial } from './trial.js';
+import { RESOLVERS } from '../network.js';
+import * as steps from '../steps.js';
+import type { Trial } from '../trial.js';
+import type { Scenario } from './scenario.js';
 
 const STEPS = 3;
 const SIZES = [1, 1, 2, 3, 3, 4, 5];

@@ -1,27 +1,16 @@
-/** The scenarios with names. Each installs the chart with TLS and users, as its defaults are. */
+/** Scaling, restarts and lost volumes, with TLS and authentication as in the defaults. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { RESOLVERS } from './network.js';
-import * as steps from './steps.js';
-import type { Trial } from './trial.js';
-
-export interface Scenario {
-  /** Also that of its namespace. */
-  readonly name: string;
-  readonly run: (trial: Trial) => Promise<void>;
-  /** It concerns the whole control plane, so no other runs beside it. */
-  readonly alone?: true;
-  /** If it is not 3. */
-  readonly mostVoters?: number;
-  /** If they are not 1, 0 and 0. */
-  readonly expected?: { readonly clusters?: number; readonly personSteps?: number; readonly crashes?: number };
-}
+import { RESOLVERS } from '../network.js';
+import * as steps from '../steps.js';
+import type { Trial } from '../trial.js';
+import type { Scenario } from './scenario.js';
 
 async function upAndDown(trial: Trial, whenScaled: string): Promise<void> {
   await trial.install('replicas=1', `persistence.whenScaled=${whenScaled}`);
   for (const replicas of [3, 5, 3, 1, 3]) await steps.scale(trial, replicas);
 }
 
-export const SCENARIOS: readonly Scenario[] = [
+export const SCALING_AND_RESTARTS: readonly Scenario[] = [
   { name: 'scale-keeping-volumes', run: (trial) => upAndDown(trial, 'Retain') },
   { name: 'scale-deleting-volumes', run: (trial) => upAndDown(trial, 'Delete') },
   {

@@ -5,11 +5,11 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
-import { ROOT } from '../deploy-files.js';
-import { isReady } from './kube-objects.js';
-import { CHART, type Release } from './release.js';
-import type { Scenario } from './scenarios.js';
-import { deleteClaims, deletePods } from './steps.js';
+import { ROOT } from '../../deploy-files.js';
+import { isReady } from '../kube-objects.js';
+import { CHART, type Release } from '../release.js';
+import { deleteClaims, deletePods } from '../steps.js';
+import type { Scenario } from './scenario.js';
 
 /** Runs the shell blocks under a heading, and resolves to their output. */
 function follow(release: Release, heading: string): Promise<string> {
@@ -35,7 +35,7 @@ async function showNewCertificate(release: Release): Promise<void> {
   }
 }
 
-export const PAGE_SCENARIOS: readonly Scenario[] = [
+export const MANUAL_SCENARIOS: readonly Scenario[] = [
   {
     name: 'page-operate',
     async run(trial) {
@@ -70,7 +70,7 @@ export const PAGE_SCENARIOS: readonly Scenario[] = [
     async run(trial) {
       const { release } = trial;
       await trial.install();
-      await trial.stopWriter();
+      await trial.writer.stop();
       const recover = async (): Promise<void> => {
         await deleteClaims(release, [0, 1]);
         await deletePods(release, [0, 1]);
@@ -88,12 +88,10 @@ export const PAGE_SCENARIOS: readonly Scenario[] = [
     expected: { clusters: 2, personSteps: 1 },
     async run(trial) {
       const { release } = trial;
-      const spec = { accessModes: ['ReadWriteMany'], resources: { requests: { storage: '1Gi' } } };
-      const claims = `/api/v1/namespaces/${release.namespace}/persistentvolumeclaims`;
-      await release.lab.plane.api.call('POST', claims, { metadata: { name: 'backups' }, spec });
+      await release.createClaim('backups');
       await trial.install();
       await trial.step('backups on', () => follow(release, 'Backups'));
-      await trial.stopWriter();
+      await trial.writer.stop();
       await release.shell('kubectl exec understudy-0 -- ctl backup now');
       const restore = () => follow(release, 'Start again from the newest backup');
       await trial.step('all volumes deleted', restore, { isOutage: true, byPerson: true });
