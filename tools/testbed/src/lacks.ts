@@ -12,6 +12,7 @@ const PACKAGES = {
   go: 'golang',
   ip: 'iproute2',
   javac: 'default-jdk',
+  jq: 'jq',
   'kube-apiserver': 'none; Kubernetes has it among its server binaries',
   'kube-controller-manager': 'none; Kubernetes has it among its server binaries',
   mvn: 'maven',

@@ -29,7 +29,7 @@ export const AT_ONCE = 4;
 export function lacksLab(): boolean {
   const kubernetes = ['kube-apiserver', 'kube-controller-manager', 'kube-proxy', 'kubectl', 'helm', 'coredns'] as const;
   return (
-    lacks(...kubernetes, 'etcd', 'buildah', 'go', 'ip', 'nft', 'openssl', 'unshare') ||
+    lacks(...kubernetes, 'etcd', 'buildah', 'go', 'ip', 'jq', 'nft', 'openssl', 'unshare') ||
     lacksReleases() ||
     lacksRoot('the chart in the lab')
   );

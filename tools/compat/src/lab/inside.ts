@@ -17,11 +17,11 @@ async function carryOut(lab: Lab, { name, run, mostVoters }: Scenario): Promise<
     await trial.verify(mostVoters);
   } catch (error) {
     problem = (error as Error).message;
-    await trial.release.shell('kubectl exec understudy-0 -- ctl status').catch(() => undefined);
+    await trial.release.ctl('status').catch(() => undefined);
   }
   await trial.stop();
   await new Promise((resolve) => process.send?.(trial.outcome(name, problem), resolve));
-  await trial.release.shell('kubectl delete statefulset,service --all --wait=false');
+  await trial.release.discard();
 }
 
 const order = JSON.parse(process.argv[2] as string) as LabOrder;

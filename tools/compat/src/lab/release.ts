@@ -1,13 +1,21 @@
 /** One release of the chart in a namespace of its own: the commands of a person, and what can be seen of the release. */
 import { execFile } from 'node:child_process';
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, readFileSync } from 'node:fs';
 import { get } from 'node:https';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { waitUntil } from '@understudy/testbed';
 import { ROOT } from '../deploy-files.js';
 import { pathOf } from './kube-api.js';
-import { isReady, type KeyedObject, ordinalOf, type Pod, type StatefulSet, secretText } from './kube-objects.js';
+import {
+  isReady,
+  type KeyedObject,
+  type KubeObject,
+  ordinalOf,
+  type Pod,
+  type StatefulSet,
+  secretText,
+} from './kube-objects.js';
 import type { Lab } from './lab.js';
 import type { Tenant } from './node/kubelet.js';
 import type { PodLife } from './node/pod-life.js';
@@ -17,9 +25,14 @@ export const CHART = 'deploy/helm/understudy';
 /** Longer than the grace period. What has not happened by then would need a person. */
 export const PATIENCE_MS = 200_000;
 
-/** The answer of a member's peer port. */
-export interface MemberReport {
-  readonly members: readonly { readonly peerUrls: readonly string[]; readonly isLearner: boolean }[];
+/** As a peer port reports it. */
+interface Member {
+  readonly peerUrls: readonly string[];
+  readonly isLearner: boolean;
+}
+
+export function setFlags(settings: readonly string[]): string {
+  return settings.map((one) => `--set ${one}`).join(' ');
 }
 
 export class Release {
@@ -55,6 +68,26 @@ export class Release {
     });
   }
 
+  /** Runs `ctl` in pod 0. */
+  ctl(args: string): Promise<string> {
+    return this.shell(`kubectl exec understudy-0 -- ctl ${args}`);
+  }
+
+  async scale(replicas: number): Promise<void> {
+    await this.shell(`kubectl scale statefulset/understudy --replicas=${replicas}`);
+  }
+
+  /** Each setting as `--set` takes it. */
+  async upgrade(...settings: string[]): Promise<void> {
+    await this.shell(
+      `helm upgrade understudy ${CHART} --reset-then-reuse-values --force-conflicts ${setFlags(settings)}`,
+    );
+  }
+
+  async discard(): Promise<void> {
+    await this.shell('kubectl delete statefulset,service,pod --all --grace-period=1 --wait=false --ignore-not-found');
+  }
+
   note(text: string): void {
     appendFileSync(join(this.tenant.logFolder, 'commands.log'), `${new Date().toISOString()} ${text.trim()}\n`);
   }
@@ -88,6 +121,12 @@ export class Release {
     });
   }
 
+  async volumeFolder(ordinal: number): Promise<string> {
+    const path = pathOf('persistentvolumeclaims', this.namespace, `data-understudy-${ordinal}`);
+    const { metadata } = await this.lab.plane.api.call<KubeObject>('GET', path);
+    return join(this.lab.directory, 'claims', metadata.uid);
+  }
+
   statefulSet(): Promise<StatefulSet> {
     return this.lab.plane.api.call('GET', `/apis/apps/v1/namespaces/${this.namespace}/statefulsets/understudy`);
   }
@@ -102,6 +141,22 @@ export class Release {
       const pods = this.pods.map((pod) => `${ordinalOf(pod)} ${isReady(pod) ? 'ready' : 'not ready'}`);
       throw new Error(`${message}; pods: ${pods.join(', ')}${cause === undefined ? '' : `; ${cause}`}`);
     });
+  }
+
+  started(...ordinals: number[]): Promise<void> {
+    return this.until(`pods ${ordinals} have started`, () =>
+      ordinals.every((one) => this.lifeOf(one)?.sandbox != null),
+    );
+  }
+
+  stopped(): Promise<void> {
+    return this.until('all pods are gone', () => this.pods.length === 0);
+  }
+
+  /** Resolves when the pod's log, or its answer to a probe, matches. Earlier pods of that name count too. */
+  says(ordinal: number, pattern: RegExp): Promise<void> {
+    const file = join(this.tenant.logFolder, `understudy-${ordinal}.log`);
+    return this.until(`pod ${ordinal} says ${pattern}`, () => pattern.test(readFileSync(file, 'utf8')));
   }
 
   /** All that a person sees: there are as many pods as wanted, and each is of the newest template and ready. */
@@ -119,22 +174,22 @@ export class Release {
   /** Resolves when pod 0 knows exactly these pods as voters. */
   voters(...ordinals: number[]): Promise<void> {
     return this.until(`the voters are ${ordinals}`, async () => {
-      const voters = (await this.#report()).members.filter(({ isLearner }) => !isLearner);
+      const voters = (await this.members()).filter(({ isLearner }) => !isLearner);
       const found = voters.map(({ peerUrls }) => /-(\d+)\./.exec(String(peerUrls))?.[1]).sort();
       if (String(found) !== String(ordinals)) throw new Error(`they are ${found}`);
       return true;
     });
   }
 
-  async #report(): Promise<MemberReport> {
-    const volumes = this.lifeOf(0)?.pod.spec.volumes ?? [];
-    const name = volumes.find((volume) => volume.name === 'tls-secret')?.secret?.secretName ?? '';
-    const secret = await this.lab.plane.api.call<KeyedObject>('GET', pathOf('secrets', this.namespace, name));
-    const [ca, cert, key] = ['ca.crt', 'tls.crt', 'tls.key'].map((file) => secretText(secret, file));
+  /** As pod 0 knows them. */
+  async members(): Promise<Member[]> {
+    const folder = this.lifeOf(0)?.sandbox?.volumes.folders.get('tls-secret');
+    const [ca, cert, key] = ['ca.crt', 'tls.crt', 'tls.key'].map((file) => readFileSync(`${folder}/${file}`));
     const options = { ca, cert, key, agent: false, signal: AbortSignal.timeout(5000) };
-    return new Promise((resolve, reject) => {
+    const report = await new Promise((resolve, reject) => {
       const url = `https://${this.host(0)}:2380/members`;
-      get(url, options, (answer) => resolve(json(answer) as Promise<MemberReport>)).on('error', reject);
+      get(url, options, (answer) => resolve(json(answer))).on('error', reject);
     });
+    return (report as { members: Member[] }).members;
   }
 }

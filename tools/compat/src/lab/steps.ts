@@ -1,7 +1,7 @@
 /** What people and failures do to a release. Scenarios and random sequences are made of these. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ordinalOf } from './kube-objects.js';
-import { CHART, type Release } from './release.js';
+import type { Release } from './release.js';
 import type { Trial } from './trial.js';
 
 const RESTART = 'kubectl rollout restart statefulset/understudy';
@@ -9,7 +9,7 @@ const RESTART = 'kubectl rollout restart statefulset/understudy';
 export function scale(trial: Trial, replicas: number): Promise<void> {
   const { release } = trial;
   const name = `${release.pods.length} → ${replicas}`;
-  return trial.step(name, () => release.shell(`kubectl scale statefulset/understudy --replicas=${replicas}`));
+  return trial.step(name, () => release.scale(replicas));
 }
 
 export function restart(trial: Trial): Promise<void> {
@@ -27,10 +27,11 @@ export function restartWithSlowPod(trial: Trial, ordinal: number, delayMs: numbe
 }
 
 export function upgradeImage(trial: Trial): Promise<void> {
-  const { release } = trial;
-  const values = `--reuse-values --set image.tag=v${Date.now()} --set replicas=${release.pods.length}`;
-  const action = () => release.shell(`helm upgrade understudy ${CHART} ${values}`);
-  return trial.step('upgrade of the image', action, ofRollout(trial));
+  return trial.step('upgrade of the image', () => newImage(trial.release), ofRollout(trial));
+}
+
+export function newImage(release: Release): Promise<void> {
+  return release.upgrade(`image.tag=v${Date.now()}`, `replicas=${release.pods.length}`);
 }
 
 export function deleteAllPods(trial: Trial): Promise<void> {
@@ -38,15 +39,15 @@ export function deleteAllPods(trial: Trial): Promise<void> {
   return trial.step('all pods deleted', () => deletePods(release, release.pods.map(ordinalOf)), { isOutage: true });
 }
 
-/** All pods are deleted. Pod 0 has lost its volume, and is alone for a while. */
+/** All pods are killed. Pod 0 has lost its volume, and is alone for a while. */
 export function podZeroFirstAndEmpty(trial: Trial, aloneMs: number): Promise<void> {
   const { release } = trial;
   const all = release.pods.map(ordinalOf);
   const action = () =>
     holding(release, all.slice(1), async () => {
       await deleteClaims(release, [0]);
-      await deletePods(release, all);
-      await release.until('pod 0 runs', () => release.lifeOf(0)?.sandbox != null);
+      await killPods(release, all);
+      await release.started(0);
       await sleep(aloneMs);
     });
   return trial.step('pod 0 first and without its volume', action, { isOutage: true });
@@ -93,9 +94,14 @@ export async function deleteClaims(release: Release, ordinals: number[]): Promis
   await release.shell(`kubectl delete pvc --wait=false ${ordinals.map((one) => `data-understudy-${one}`).join(' ')}`);
 }
 
-export function deletePods(release: Release, ordinals: number[]): Promise<void> {
+export function deletePods(release: Release, ordinals: number[], flags = ''): Promise<void> {
   const names = ordinals.map((one) => `understudy-${one}`);
-  return replacing(release, ordinals, `kubectl delete pod --wait=false ${names.join(' ')}`);
+  return replacing(release, ordinals, `kubectl delete pod --wait=false ${flags} ${names.join(' ')}`);
+}
+
+/** As when their nodes fail: the pods get no time to hand anything over. */
+export function killPods(release: Release, ordinals: number[]): Promise<void> {
+  return deletePods(release, ordinals, '--grace-period=1');
 }
 
 /** Resolves when the pods that have these ordinals before the command are gone. */

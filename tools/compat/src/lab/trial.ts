@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ordinalOf } from './kube-objects.js';
 import { type Outcome, seconds } from './outcome.js';
-import { CHART, type Release } from './release.js';
+import { CHART, type Release, setFlags } from './release.js';
 import { SplitWatch } from './split-watch.js';
 import { Writer } from './writer.js';
 
@@ -35,7 +35,7 @@ export class Trial {
 
   /** Each setting as `--set` takes it. Resolves when the first write is acknowledged. */
   async install(...settings: string[]): Promise<void> {
-    await this.release.shell(`helm install understudy ${CHART} ${settings.map((one) => `--set ${one}`).join(' ')}`);
+    await this.release.shell(`helm install understudy ${CHART} ${setFlags(settings)}`);
     await this.startWriter();
   }
 

@@ -33,11 +33,12 @@ export class PodLife {
   /** As the API has it. */
   pod: Pod;
   sandbox: Sandbox | null = null;
-  /** How often the container has ended without being asked to, or was killed for its probes or its grace period. */
+  /** How often the container has ended without being asked to, or was killed for its probes or its full grace period. */
   crashes = 0;
   #process: ChildProcess | null = null;
   #phase: Phase = 'Pending';
   #isReady = false;
+  #graceSeconds = Number.POSITIVE_INFINITY;
   #reports: Promise<unknown> = Promise.resolve();
   readonly #ending = new AbortController();
 
@@ -63,9 +64,10 @@ export class PodLife {
     await this.#call('DELETE', '', options).catch(() => undefined);
   }
 
-  /** The pod is being deleted. */
+  /** The pod is being deleted. A second deletion can shorten the grace period. */
   end(graceSeconds: number): void {
-    if (this.#ending.signal.aborted) return;
+    if (graceSeconds >= this.#graceSeconds) return;
+    this.#graceSeconds = graceSeconds;
     this.#ending.abort();
     void this.#stop(graceSeconds);
   }
@@ -151,7 +153,7 @@ export class PodLife {
     await this.signal('SIGTERM');
     await sleep(graceSeconds * 1000);
     if (running === null || running !== this.#process) return;
-    this.crashes += 1;
+    if (graceSeconds >= this.pod.spec.terminationGracePeriodSeconds) this.crashes += 1;
     await this.signal('SIGKILL');
   }
 

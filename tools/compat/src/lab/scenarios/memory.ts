@@ -48,7 +48,7 @@ async function measure(trial: Trial, valueBytes: number): Promise<void> {
 
 /** Resolves to the time from the start of pod 0's first snapshot to the end of the backup. */
 async function feedDuringBackup(release: Release): Promise<number> {
-  await release.shell('kubectl scale statefulset/understudy --replicas=3');
+  await release.scale(3);
   const isSending = async () => (await metric(release, 'etcd_network_snapshot_send_inflights_total')) > 0;
   const [snapshotBeganMs, backupEndedMs] = await Promise.all([
     release.until('pod 0 sends a snapshot', isSending).then(Date.now),

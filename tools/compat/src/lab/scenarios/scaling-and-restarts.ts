@@ -47,9 +47,9 @@ export const SCALING_AND_RESTARTS: readonly Scenario[] = [
       await trial.install('replicas=1');
       await trial.step('1 → 5 without pods 1 and 2, then 5 → 3', () =>
         steps.holding(release, [1, 2], async () => {
-          await release.shell('kubectl scale statefulset/understudy --replicas=5');
+          await release.scale(5);
           await release.voters(0, 3, 4);
-          await release.shell('kubectl scale statefulset/understudy --replicas=3');
+          await release.scale(3);
         }),
       );
     },
