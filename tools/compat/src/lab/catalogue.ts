@@ -3,10 +3,18 @@ import { type Outcome, seconds } from './outcome.js';
 import { MANUAL_SCENARIOS } from './scenarios/manual.js';
 import { MEMORY_SCENARIOS } from './scenarios/memory.js';
 import { randomSequence } from './scenarios/random-sequence.js';
+import { RUNBOOK_SCENARIOS } from './scenarios/runbooks.js';
 import { SCALING_AND_RESTARTS } from './scenarios/scaling-and-restarts.js';
 import type { Scenario } from './scenarios/scenario.js';
+import { WHOLE_RELEASE_SCENARIOS } from './scenarios/whole-release.js';
 
-const NAMED = [...MANUAL_SCENARIOS, ...SCALING_AND_RESTARTS, ...MEMORY_SCENARIOS];
+const NAMED = [
+  ...MANUAL_SCENARIOS,
+  ...RUNBOOK_SCENARIOS,
+  ...WHOLE_RELEASE_SCENARIOS,
+  ...SCALING_AND_RESTARTS,
+  ...MEMORY_SCENARIOS,
+];
 const MAX_GAP_MS = 2000;
 
 export const SCENARIO_NAMES = NAMED.map(({ name }) => name);

@@ -7,7 +7,7 @@ import { deleteClaims, deletePods, holding, newImage } from './steps.js';
 import type { Trial } from './trial.js';
 
 /** How long pods get to do what they must not do: bootstrap, turn ready, stop, or take another's place. */
-export const EXPOSURE_MS = 10_000;
+const EXPOSURE_MS = 10_000;
 
 /** Scales to 0, loses the volumes of `lost`, and comes back by way of one replica. */
 export function scaleToZero(trial: Trial, lost: number[] = []): Promise<void> {

@@ -1,6 +1,6 @@
 /** One release of the chart in a namespace of its own: the commands of a person, and what can be seen of the release. */
 import { execFile } from 'node:child_process';
-import { appendFileSync, readFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, symlinkSync } from 'node:fs';
 import { get } from 'node:https';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
@@ -31,7 +31,7 @@ interface Member {
   readonly isLearner: boolean;
 }
 
-export function setFlags(settings: readonly string[]): string {
+function setFlags(settings: readonly string[]): string {
   return settings.map((one) => `--set ${one}`).join(' ');
 }
 
@@ -53,12 +53,13 @@ export class Release {
     this.namespace = namespace;
     this.tenant = lab.kubelet.tenant(namespace);
     this.#env = lab.environment(namespace);
+    symlinkSync(join(ROOT, 'deploy'), join(this.tenant.logFolder, 'deploy'));
   }
 
-  /** Runs commands in the root of the repository, and resolves to their output. Both are also in `commands.log`. */
+  /** Runs commands in the log folder, which links to `deploy/`, and resolves to their output. Both are also in `commands.log`. */
   shell(script: string, timeout = 2 * PATIENCE_MS): Promise<string> {
     this.note(`$ ${script}`);
-    const options = { cwd: ROOT, env: this.#env, timeout };
+    const options = { cwd: this.tenant.logFolder, env: this.#env, timeout };
     return new Promise((resolve, reject) => {
       execFile('bash', ['--norc', '-euo', 'pipefail', '-c', script], options, (error, stdout, stderr) => {
         this.note(`${stdout}${stderr}`);
@@ -78,6 +79,10 @@ export class Release {
   }
 
   /** Each setting as `--set` takes it. */
+  async install(...settings: string[]): Promise<void> {
+    await this.shell(`helm install understudy ${CHART} ${setFlags(settings)}`);
+  }
+
   async upgrade(...settings: string[]): Promise<void> {
     await this.shell(
       `helm upgrade understudy ${CHART} --reset-then-reuse-values --force-conflicts ${setFlags(settings)}`,

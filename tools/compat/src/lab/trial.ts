@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ordinalOf } from './kube-objects.js';
 import { type Outcome, seconds } from './outcome.js';
-import { CHART, type Release, setFlags } from './release.js';
+import type { Release } from './release.js';
 import { SplitWatch } from './split-watch.js';
 import { Writer } from './writer.js';
 
@@ -35,15 +35,15 @@ export class Trial {
 
   /** Each setting as `--set` takes it. Resolves when the first write is acknowledged. */
   async install(...settings: string[]): Promise<void> {
-    await this.release.shell(`helm install understudy ${CHART} ${setFlags(settings)}`);
+    await this.release.install(...settings);
     await this.startWriter();
   }
 
-  /** Waits for the pods first. The writer goes through the clients' service. */
-  async startWriter(): Promise<void> {
+  /** Waits for the pods first. The writer goes through the clients' service, and also trusts `extraCa`. */
+  async startWriter(extraCa = ''): Promise<void> {
     const { release } = this;
     await release.rolledOut();
-    const ca = await release.secret('understudy-tls', 'ca.crt');
+    const ca = (await release.secret('understudy-tls', 'ca.crt')) + extraCa;
     const password = await release.secret('understudy-root', 'password');
     this.writer.start(release.endpoint(), { ca, password });
     await this.#nextWrite();

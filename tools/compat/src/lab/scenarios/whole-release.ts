@@ -1,0 +1,82 @@
+/** Scaling to zero, upgrades in bad conditions, copies, and the upgrade from the last release. */
+import { strict as assert } from 'node:assert';
+import { follow } from '../follow-manual.js';
+import { RELEASED_TAG } from '../lab.js';
+import { CLUSTER_DOMAINS } from '../network.js';
+import * as releaseSteps from '../release-steps.js';
+import * as steps from '../steps.js';
+import type { Scenario } from './scenario.js';
+
+export const WHOLE_RELEASE_SCENARIOS: readonly Scenario[] = [
+  {
+    name: 'upgrade-from-release',
+    usesReleased: true,
+    async run(trial) {
+      const { release } = trial;
+      await release.shell(`helm install understudy ${release.lab.released?.chart} --set image.tag=${RELEASED_TAG}`);
+      await trial.startWriter();
+      await trial.step('upgrade of chart and server', () => follow(release, 'Upgrade'));
+      const hasRecord = () => release.shell('kubectl get configmap understudy-cluster').then(Boolean);
+      await release.until('the cluster record exists', hasRecord);
+      assert.doesNotMatch(String(release.pods[0]?.spec.containers[0].args), /auto-compaction/);
+      await steps.loseVolume(trial, 0);
+    },
+  },
+  {
+    name: 'scale-to-zero',
+    async run(trial) {
+      await trial.install();
+      await releaseSteps.scaleToZero(trial, [0]);
+      await trial.release.says(0, /scale to 3/);
+      await releaseSteps.reinstall(trial, [1]);
+    },
+  },
+  { name: 'scale-while-paused', run: (trial) => trial.install().then(() => releaseSteps.scaleWhilePaused(trial, 1)) },
+  {
+    name: 'upgrade-while-pending',
+    async run(trial) {
+      const { release } = trial;
+      await trial.install();
+      await trial.step('Helm refuses a rollout while pod 0 is Pending', () =>
+        steps.holding(release, [0], async () => {
+          await steps.deletePods(release, [0]);
+          await assert.rejects(release.upgrade('image.tag=next'), /tolerates no failure/);
+        }),
+      );
+      await releaseSteps.restartWhilePending(trial, 0);
+    },
+  },
+  {
+    name: 'repair-of-an-upgrade',
+    async run(trial) {
+      const { release } = trial;
+      await trial.install();
+      await trial.step('an upgrade names a missing secret, and the next one repairs that', async () => {
+        await release.upgrade('backup.credentialsSecret=missing');
+        await release.says(2, /secrets\/missing: 404/);
+        await release.upgrade('backup.credentialsSecret=', 'image.tag=next');
+      });
+      await releaseSteps.rollBack(trial);
+    },
+  },
+  {
+    name: 'copied-namespace',
+    async run(trial) {
+      await trial.install();
+      await releaseSteps.runBesideCopy(trial, 'objects', []);
+      await releaseSteps.runBesideCopy(trial, 'volumes', [2], 35_000);
+    },
+  },
+  {
+    name: 'other-cluster-domain',
+    async run(trial) {
+      const { release } = trial;
+      release.tenant.clusterDomain = CLUSTER_DOMAINS.other;
+      await release.install();
+      await release.says(0, /"level":"error".*corp\.example/);
+      await release.upgrade(`clusterDomain=${CLUSTER_DOMAINS.other}`);
+      await release.shell('kubectl delete pod --all');
+      await trial.startWriter();
+    },
+  },
+];
