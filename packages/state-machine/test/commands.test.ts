@@ -36,6 +36,7 @@ describe('commands in the log', () => {
       setMemoryLimit: 61,
       migrate: 80,
       nameBackupOwner: 90,
+      recordBackups: 91,
     });
   });
 

@@ -10,7 +10,11 @@ export const changeAuth = command({
   codec: { encode: encodeAuthChange, decode: decodeAuthChange },
   permission: ({ method }) => method.permission,
   needsSpace: 'exempt',
-  apply: ({ apply }, { mvcc }) => apply(mvcc.auth),
+  apply: ({ apply }, { mvcc }) => {
+    // Backups follow the keys by a watch, and must see earlier writes before this change.
+    mvcc.endApply();
+    return apply(mvcc.auth);
+  },
 });
 
 /** The entry's index is part of the token, so that a member that is behind can wait until it has applied the grant. */

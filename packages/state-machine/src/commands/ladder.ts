@@ -14,7 +14,11 @@ export const setPolicy = ladderCommand({
   kind: 20,
   since: 1,
   codec: ladderCodec<SetPolicy>(),
-  apply: (request, { ladder }) => ladder.setPolicy(request),
+  apply: (request, { ladder, mvcc }) => {
+    // Backups follow the keys by a watch, and must see earlier writes before this change.
+    mvcc.endApply();
+    return ladder.setPolicy(request);
+  },
 });
 
 export const setDrain = ladderCommand({

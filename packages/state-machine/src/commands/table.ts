@@ -2,7 +2,7 @@
 import { strict as assert } from 'node:assert';
 import { changeAuth, grantToken } from './access.js';
 import { changeAlarms, raiseAlarm } from './alarms.js';
-import { nameBackupOwner } from './backups.js';
+import { nameBackupOwner, recordBackups } from './backups.js';
 import type { Command } from './command.js';
 import { recordEvents } from './events.js';
 import { compact, compactByPolicy, deleteRange, put, txn } from './keys.js';
@@ -31,6 +31,7 @@ export const commands = {
   publishMember,
   setMemoryLimit,
   nameBackupOwner,
+  recordBackups,
   raiseVersion,
   setPolicy,
   setDrain,

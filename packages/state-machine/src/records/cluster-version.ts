@@ -6,7 +6,7 @@
  * 2. Logs in segments, checkpoints of leases.
  * 3. The version itself is stored and raised by a command.
  * 4. Leaving, the ring of events, backups, the move from etcd, and value files.
- * 5. Members fetch records from each other to repair corruption.
+ * 5. Members fetch records from each other to repair corruption. The state records where the backups are.
  */
 import { CHECKPOINTS_SINCE } from './lease-checkpoints.js';
 import type { MemberRecord, MemberVersions } from './member-record.js';

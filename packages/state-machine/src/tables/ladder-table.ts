@@ -3,6 +3,7 @@
  * members have been silent, past removals, and the version of the cluster. Changes make no revision and no watch event.
  */
 import type { StoreRecord, StoreWrite } from '@understudy/store';
+import type { BackupsRow } from '../records/backups-row.js';
 import type { LeaveMark, SetDrain, SetLeave, SetPolicy, SetSilences, Silence } from '../records/ladder-requests.js';
 import type { MemberRecord } from '../records/member-record.js';
 import type { MemoryLimit } from '../records/memory-limit.js';
@@ -42,14 +43,6 @@ export interface AutomaticRemoval {
   /** Milliseconds since 1970, by the clock of the leader that removed them. */
   readonly atMs: number;
   readonly memberIds: readonly number[];
-}
-
-/** Whose backups the cluster makes. The ids have sixteen hexadecimal digits. */
-export interface BackupsRow {
-  /** Random; null until the cluster makes backups. */
-  readonly ownerId: string | null;
-  /** The owner of the backups from which the cluster was restored; null if it was not. */
-  readonly restoredFrom: string | null;
 }
 
 interface PolicyRow {
