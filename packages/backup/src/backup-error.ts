@@ -16,13 +16,20 @@ export type BackupErrorCode =
 
 export class BackupError extends Error {
   override readonly name = 'BackupError';
+  /**
+   * Set if an operator has to decide.
+   * - `missing`: the store has none of the backups that the cluster remembers
+   * - `branches`: several timelines were alive at the same time, and the restore names none
+   */
+  readonly reason?: 'missing' | 'branches';
 
   constructor(
     readonly code: BackupErrorCode,
     message: string,
-    options?: { readonly cause?: unknown },
+    options?: { readonly cause?: unknown; readonly reason?: 'missing' | 'branches' },
   ) {
     super(message, options);
+    if (options?.reason !== undefined) this.reason = options.reason;
   }
 }
 

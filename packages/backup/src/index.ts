@@ -7,6 +7,7 @@ export type { Policy } from './format/records.js';
 export { type BackupDuty, BackupMaker, type BackupMakerDeps } from './making/backup-maker.js';
 export type { BackupEvent, BackupTask } from './making/backup-schedule.js';
 export type { BackupSource, OpenSnapshot, Owner } from './making/backup-source.js';
+export type { BackupLedger } from './making/ledger.js';
 export type { BackupMakerOptions } from './making/maker-options.js';
 export type { RestoreTarget } from './restore/choose-chain.js';
 export { openRestore, type Restore, type RestoreOptions } from './restore/open-restore.js';

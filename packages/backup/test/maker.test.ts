@@ -180,25 +180,6 @@ describe('a prefix', () => {
     expect((await listBackups(archive)).chains.length).toBeLessThan(2);
   });
 
-  test('goes to a restored cluster only when the former has fallen silent, and never back', async () => {
-    vi.useFakeTimers({ toFake: ['Date'], now: 0 });
-    const archive = await newArchive();
-    const member = await TestMember.open();
-    member.put('a', 'former');
-    const former = await member.backUp(archive);
-    vi.setSystemTime(10 * HOUR_MS);
-    await former.changesNow();
-    const successor = await TestMember.open({ ...OTHER, restoredFrom: 'a'.repeat(16) });
-    const maker = successor.maker(archive);
-    maker.setDuty('make');
-    await expect(maker.changesNow()).rejects.toThrow('may still be making backups');
-    vi.setSystemTime(14 * HOUR_MS);
-    await maker.changesNow();
-    await expect(former.changesNow()).rejects.toThrow('cluster dddddddddddddddd has taken over');
-    expect(await restored(archive)).toMatchObject({ timeline: { number: 2 }, keys: 0 });
-    expect(await restored(archive, { timeMs: HOUR_MS })).toMatchObject({ timeline: { number: 1 }, keys: 1 });
-  });
-
   // Each start adds entries to the log, which may make up for the lost ones.
   test.each([1, 9])('gets a new timeline if the cluster is behind its own backups, at index %i', async (index) => {
     const archive = await newArchive();

@@ -8,6 +8,7 @@ import { onTestFinished } from 'vitest';
 import {
   type Archive,
   type BackupEvent,
+  type BackupLedger,
   BackupMaker,
   type BackupMakerOptions,
   type BackupSource,
@@ -34,6 +35,8 @@ export async function newArchive(keys: readonly Uint8Array[] = []): Promise<Arch
 
 export class TestMember implements BackupSource {
   index = 1;
+  ledger: BackupLedger | null = null;
+  isLagging = false;
   policy: Policy | null = null;
   /** Each key at each revision, as `restored` has them in `lines`. */
   readonly states = new Map<number, string[]>([[1, []]]);

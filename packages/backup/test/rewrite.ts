@@ -28,3 +28,15 @@ export async function corruptFull({ store }: Archive, { name }: Backup): Promise
 export function copyContent({ store }: Archive, from: string, to: string): Promise<void> {
   return store.put(to, seal(to, unseal(from, store.get(from), []), undefined));
 }
+
+/** Leaves the object as the release of cluster version 4 writes it: without digests and caveats. */
+export async function stripNotes({ store }: Archive, { name }: Backup): Promise<void> {
+  const content = await buffer(unseal(name, store.get(name), []));
+  const writer = new RecordWriter();
+  for (let at = 0, end = 0; at < content.length; at = end) {
+    end = at + 5 + content.readUInt32LE(at + 1);
+    if (content[at] !== 1) writer.append(content.subarray(at, end));
+    else if (content.readDoubleLE(at + 5) > 0) writer.time(content.readDoubleLE(at + 5));
+  }
+  await store.put(name, seal(name, Readable.from(writer.take()), undefined));
+}

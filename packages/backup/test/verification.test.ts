@@ -4,7 +4,7 @@ import { byAge } from '../src/archive/chains.js';
 import { backupName } from '../src/format/names.js';
 import { type Backup, BackupError, verifyBackups } from '../src/index.js';
 import { newArchive, restored, TestMember } from './member.js';
-import { copyContent, corruptFull, VALUE, withCorruptRecord } from './rewrite.js';
+import { copyContent, corruptFull, stripNotes, VALUE, withCorruptRecord } from './rewrite.js';
 
 /** A member with one full backup, at revision 2. */
 async function backedUp() {
@@ -81,13 +81,14 @@ test('a full backup of another revision than its name says is damaged', async ()
   expect((await verifyBackups(archive)).faults).toEqual([expect.stringContaining('it has revision 2')]);
 });
 
-test('a restore refuses changes that skip a revision, or end too early', async () => {
+test('a restore refuses changes without digests that skip a revision, or end too early', async () => {
   const { archive, member, maker, list } = await backedUp();
   for (const key of ['b', 'c']) {
     member.put(key, key);
     await maker.changesNow();
   }
   const [third, fourth] = (await list('changes')) as [Backup, Backup];
+  for (const backup of [third, fourth]) await stripNotes(archive, backup);
   await copyContent(archive, third.name, 'third');
   await copyContent(archive, fourth.name, third.name);
   await expect(restored(archive)).rejects.toThrow('it lacks revision 3');

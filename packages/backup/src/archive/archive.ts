@@ -9,12 +9,15 @@ import {
   folderOf,
   idleName,
   parseBackup,
+  parseFolder,
   parseTimeline,
   TIMELINES,
   type Timeline,
 } from '../format/names.js';
+import type { Provenance } from '../format/notes.js';
 import { readRecords } from '../format/records.js';
 import type { ObjectStore } from '../stores/object-store.js';
+import { listHeartbeats } from './heartbeats.js';
 
 export interface Archive {
   readonly store: ObjectStore;
@@ -28,24 +31,65 @@ export function checkKeys({ keys = [] }: Archive): void {
   if (wrong !== undefined) throw new BackupError('invalid', `a key must have ${KEY_BYTES} bytes, not ${wrong.length}`);
 }
 
-/** Ascending. */
-export async function listTimelines({ store }: Archive, signal?: AbortSignal): Promise<Timeline[]> {
+/** Stands for the owner and the cluster of a timeline that has neither a marker nor a heartbeat. */
+export const UNKNOWN_ID = '0'.repeat(16);
+
+/** Ascending, one for each number. It includes timelines that have lost their marker. */
+export async function listTimelines(archive: Archive, signal?: AbortSignal): Promise<Timeline[]> {
+  const markers = await listMarkers(archive, signal);
+  const folders = ((await archive.store.folders?.(signal)) ?? []).flatMap((name) => parseFolder(name) ?? []);
+  const timelines: Timeline[] = [];
+  for (const number of new Set([...markers.map((marker) => marker.number), ...folders])) {
+    const claims = markers.filter((marker) => marker.number === number);
+    const heartbeats = claims.length === 1 ? [] : await listHeartbeats(archive.store, number, signal);
+    timelines.push(heartbeats.at(-1)?.timeline ?? claims[0] ?? { number, ownerId: UNKNOWN_ID, clusterId: UNKNOWN_ID });
+  }
+  return timelines.sort((a, b) => a.number - b.number);
+}
+
+/** Ascending. Clusters that claimed a number at the same time may each have left one. */
+export async function listMarkers({ store }: Archive, signal?: AbortSignal): Promise<Timeline[]> {
   const objects = await store.list(TIMELINES, '', signal);
   return objects.flatMap((object) => parseTimeline(object) ?? []).sort((a, b) => a.number - b.number);
 }
 
 /** In any order. With `recent`, it leaves out the changes before the newest full backup. */
 export async function listTimeline(
-  { store }: Archive,
+  archive: Archive,
   timeline: number,
   scope: 'all' | 'recent',
   signal?: AbortSignal,
 ): Promise<Backup[]> {
-  const list = async (kind: Backup['kind'], after: string): Promise<Backup[]> =>
-    (await store.list(folderOf(timeline, kind), after, signal)).flatMap((object) => parseBackup(object) ?? []);
-  const fulls = await list('full', '');
+  const fulls = await listBackupsFrom(archive, timeline, 'full', 0, signal);
   const newest = fulls.reduce((most, { index }) => Math.max(most, index), 0);
-  return fulls.concat(await list('changes', scope === 'all' ? '' : beforeIndex(timeline, 'changes', newest)));
+  return fulls.concat(await listBackupsFrom(archive, timeline, 'changes', scope === 'all' ? 0 : newest, signal));
+}
+
+/** The backups with this index or a later one, in any order. */
+export async function listBackupsFrom(
+  { store }: Archive,
+  timeline: number,
+  kind: Backup['kind'],
+  index: number,
+  signal?: AbortSignal,
+): Promise<Backup[]> {
+  const after = index === 0 ? '' : beforeIndex(timeline, kind, index);
+  return (await store.list(folderOf(timeline, kind), after, signal)).flatMap((object) => parseBackup(object) ?? []);
+}
+
+/** Reads changes to their end, but only the start of a full backup. `keyId` is null if it is not encrypted. */
+export async function readProvenance(
+  { store, keys = [] }: Archive,
+  { name, kind }: BackupIdentity,
+  signal?: AbortSignal,
+): Promise<Provenance & { readonly keyId: string | null }> {
+  const found = { keyId: null };
+  const content = unseal(name, store.get(name, signal), keys, (keyId) => Object.assign(found, { keyId }));
+  for await (const records of readRecords(name, content)) {
+    for (const record of records) if (record.kind === 'provenance') Object.assign(found, record.provenance);
+    if (kind === 'full') break;
+  }
+  return found;
 }
 
 /**
@@ -62,7 +106,7 @@ export async function upload(
   const { name } = backup;
   await store.put(name, seal(name, content, keys[0]), signal);
   try {
-    return (await check(archive, backup, signal)).bytes;
+    return await check(archive, backup, signal);
   } catch (cause) {
     if (!isFaultOfObject(cause)) throw cause;
     await store.delete(name, signal).catch(() => undefined);
@@ -70,25 +114,22 @@ export async function upload(
   }
 }
 
-/** Verifies the envelope and the content of a backup. `keyId` is null if it is not encrypted. */
+/** Verifies the envelope and the content of a backup. Resolves with its size in the store. */
 export async function check(
   { store, keys = [] }: Archive,
   backup: BackupIdentity,
   signal?: AbortSignal,
-): Promise<{ readonly bytes: number; readonly keyId: string | null }> {
+): Promise<number> {
   const { name } = backup;
-  const found = { bytes: 0, keyId: null as string | null };
+  let bytes = 0;
   async function* counted(): AsyncGenerator<Uint8Array> {
     for await (const chunk of store.get(name, signal)) {
-      found.bytes += chunk.length;
+      bytes += chunk.length;
       yield chunk;
     }
   }
-  const onKey = (id: string | null): void => {
-    found.keyId = id;
-  };
-  await verifyContent(backup, unseal(name, counted(), keys, onKey));
-  return found;
+  await verifyContent(backup, unseal(name, counted(), keys));
+  return bytes;
 }
 
 /** Why the backup cannot be restored; null if it passes `check`. Throws if the store fails. */

@@ -1,6 +1,7 @@
-/** What is under a prefix, as an operator wants to see it. It reads names only, and needs no key. */
+/** What is under a prefix, as an operator wants to see it. It needs no key. */
 import type { Backup, Timeline } from '../format/names.js';
-import { type Archive, idleAtMs, listTimeline, listTimelines } from './archive.js';
+import type { Archive } from './archive.js';
+import { lostTail, readCatalog } from './catalog.js';
 import { cutOff, type Link, linksOf } from './chains.js';
 
 /** A full backup with the changes that follow it. Each revision from `firstRevision` to `lastRevision` can be restored. */
@@ -24,23 +25,25 @@ export interface BackupList {
   readonly chains: readonly Chain[];
   /** Changes that cannot be restored, since a backup before them is missing. */
   readonly cutOff: readonly Backup[];
+  /** One for each timeline whose newest backups are missing. */
+  readonly warnings?: readonly string[];
 }
 
 export async function listBackups(archive: Archive, signal?: AbortSignal): Promise<BackupList> {
   const chains: Chain[] = [];
   let lost: Backup[] = [];
-  for (const timeline of await listTimelines(archive, signal)) {
-    // Read first: the time must not be later than the listing.
-    const idleMs = await idleAtMs(archive, timeline.number, signal);
-    const backups = await listTimeline(archive, timeline.number, 'all', signal);
+  const catalog = await readCatalog(archive, signal);
+  for (const listed of catalog) {
+    const { timeline, backups, lastAliveMs } = listed;
     const links = linksOf(backups);
     const unreached = cutOff(backups, links);
     const own = chainsOf(timeline, links);
-    const last = unreached.length === 0 ? own.pop() : undefined;
-    chains.push(...own, ...(last === undefined ? [] : [{ ...last, untilMs: Math.max(last.untilMs, idleMs) }]));
+    const last = unreached.length === 0 && lostTail(listed) === null ? own.pop() : undefined;
+    chains.push(...own, ...(last === undefined ? [] : [{ ...last, untilMs: Math.max(last.untilMs, lastAliveMs) }]));
     lost = lost.concat(unreached);
   }
-  return { chains, cutOff: lost };
+  const warnings = catalog.flatMap((listed) => lostTail(listed) ?? []);
+  return { chains, cutOff: lost, ...(warnings.length > 0 && { warnings }) };
 }
 
 function chainsOf(timeline: Timeline, links: readonly Link[]): Chain[] {

@@ -1,11 +1,11 @@
 /** The names of objects. They say all that is needed to choose what a restore reads; the layout is in FORMAT.md. */
 import type { StoredObject } from '../stores/object-store.js';
 
-/** The backups of one cluster, from its founding or its restore on. */
+/** The backups of one cluster, from its bootstrap or its restore on. */
 export interface Timeline {
   /** From 1. */
   readonly number: number;
-  /** The random id of the cluster's data, which a second founding with the same flags does not have. Hexadecimal. */
+  /** The random id of the cluster's data, which a second bootstrap with the same flags does not have. Hexadecimal. */
   readonly ownerId: string;
   /** Hexadecimal. */
   readonly clusterId: string;
@@ -29,10 +29,22 @@ export interface Backup extends Point, StoredObject {
   readonly baseIndex: number;
 }
 
+/** A cluster was running at `timeMs`, and its backups then ended at `index` and `revision`. */
+export interface Heartbeat extends Point {
+  readonly name: string;
+  readonly timeline: Timeline;
+  /** The highest number that it had seen under the prefix. */
+  readonly newestTimeline: number;
+  /** Its writer was shutting down. */
+  readonly isFinal: boolean;
+}
+
 export const TIMELINES = 'timelines';
 
 const TIMELINE_NAME = /^timelines\/(\d{6})-([\da-f]{16})-([\da-f]{16})$/;
 const BACKUP_NAME = /^\d{6}\/(full|changes)\/(\d{16})-(\d{1,16})-(\d{1,16})-(\d{1,16})-(\d{1,15})$/;
+const HEARTBEAT_NAME =
+  /^(\d{6})\/alive\/(\d{16})-(\d{1,16})-(\d{1,15})-(\d{1,6})-([\da-f]{16})-([\da-f]{16})-(running|stopped)$/;
 
 export function timelineName({ number, ownerId, clusterId }: Timeline): string {
   return `${TIMELINES}/${padded(number, 6)}-${ownerId}-${clusterId}`;
@@ -66,7 +78,38 @@ export function parseBackup(object: StoredObject): Backup | null {
   return { ...object, kind, index, baseIndex, fromRevision, revision, timeMs };
 }
 
-/** The object that a cluster writes in place of changes while it has none. */
+/** The number of the timeline; null for another folder. */
+export function parseFolder(name: string): number | null {
+  return /^\d{6}$/.test(name) ? Number(name) : null;
+}
+
+export function heartbeatFolder(timeline: number): string {
+  return `${padded(timeline, 6)}/alive`;
+}
+
+export function heartbeatName({
+  timeline,
+  index,
+  revision,
+  timeMs,
+  newestTimeline,
+  isFinal,
+}: Omit<Heartbeat, 'name'>): string {
+  const parts = [padded(index, 16), revision, timeMs, newestTimeline, timeline.ownerId, timeline.clusterId];
+  return `${heartbeatFolder(timeline.number)}/${parts.join('-')}-${isFinal ? 'stopped' : 'running'}`;
+}
+
+/** Null for a name of something else. */
+export function parseHeartbeat({ name }: StoredObject): Heartbeat | null {
+  const parts = HEARTBEAT_NAME.exec(name);
+  if (parts === null) return null;
+  const [number = 0, index = 0, revision = 0, timeMs = 0, newestTimeline = 0] = parts.slice(1, 6).map(Number);
+  const [ownerId = '', clusterId = '', state] = parts.slice(6);
+  const timeline = { number, ownerId, clusterId };
+  return { name, timeline, index, revision, timeMs, newestTimeline, isFinal: state === 'stopped' };
+}
+
+/** What the release of cluster version 4 writes instead of heartbeats. */
 export function idleName(timeline: number): string {
   return `${padded(timeline, 6)}/idle`;
 }

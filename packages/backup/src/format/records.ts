@@ -2,6 +2,7 @@
 import { type Event, EventType, type SnapshotChange, type SnapshotContent } from '@understudy/mvcc';
 import { damaged } from '../backup-error.js';
 import { ByteQueue } from './byte-queue.js';
+import type { Caveats, Provenance } from './notes.js';
 
 /** The settings of the membership policy. A backup keeps them as JSON, and does not interpret them. */
 export type Policy = Readonly<Record<string, unknown>>;
@@ -10,7 +11,8 @@ export type AuthContent = Pick<SnapshotContent, 'authEnabled' | 'authRevision' |
 
 export type BackupRecord =
   /** The records that follow were applied at this time, or before. */
-  | { readonly kind: 'time'; readonly timeMs: number }
+  | ({ readonly kind: 'time'; readonly timeMs: number } & Caveats)
+  | { readonly kind: 'provenance'; readonly provenance: Provenance }
   /** `leaseTtl` is in seconds; 0 if there is no lease, or if it had ended when the change was read. */
   | { readonly kind: 'change'; readonly change: Omit<SnapshotChange, 'sub'>; readonly leaseTtl: number }
   /** `ttl` is in seconds; 0 if the lease has ended. */
@@ -39,9 +41,20 @@ export class RecordWriter {
   #from = 0;
   #end = 0;
 
-  time(timeMs: number): void {
-    const at = this.#begin(KIND.time, 8);
-    this.#slab.writeDoubleLE(timeMs, at);
+  time(timeMs: number, caveats?: Caveats): void {
+    this.#time(timeMs, caveats);
+  }
+
+  /** It has the time 0, which ends no restore. */
+  provenance(provenance: Provenance): void {
+    this.#time(0, { provenance });
+  }
+
+  /** Adds records that are already encoded. */
+  append(records: Buffer): void {
+    this.#cut();
+    this.#done.push(records);
+    this.bytes += records.length;
   }
 
   compacted(revision: number): void {
@@ -97,6 +110,13 @@ export class RecordWriter {
     return this.#done.splice(0);
   }
 
+  #time(timeMs: number, note: object | undefined): void {
+    const json = note === undefined ? NO_BYTES : Buffer.from(JSON.stringify(note));
+    const at = this.#begin(KIND.time, 8 + json.length);
+    this.#slab.writeDoubleLE(timeMs, at);
+    this.#slab.set(json, at + 8);
+  }
+
   #copy(kind: number, body: Uint8Array): void {
     const at = this.#begin(kind, body.length);
     this.#slab.set(body, at);
@@ -127,7 +147,10 @@ export class RecordWriter {
 }
 
 /** Throws BackupError `damaged`. */
-export async function* readRecords(name: string, content: AsyncIterable<Uint8Array>): AsyncGenerator<BackupRecord[]> {
+export async function* readRecords(
+  name: string,
+  content: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+): AsyncGenerator<BackupRecord[]> {
   const queue = new ByteQueue();
   for await (const chunk of content) {
     queue.push(chunk);
@@ -150,8 +173,11 @@ export async function* readRecords(name: string, content: AsyncIterable<Uint8Arr
 
 function decode(kind: number | undefined, body: Buffer): BackupRecord {
   switch (kind) {
-    case KIND.time:
-      return { kind: 'time', timeMs: body.readDoubleLE() };
+    case KIND.time: {
+      const note = body.length > 8 ? JSON.parse(body.toString('utf8', 8)) : {};
+      if (note.provenance) return { kind: 'provenance', provenance: note.provenance };
+      return { ...note, kind: 'time', timeMs: body.readDoubleLE() };
+    }
     case KIND.put:
       return decodePut(body);
     case KIND.delete: {

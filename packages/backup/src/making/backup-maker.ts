@@ -22,6 +22,8 @@ export interface BackupMakerDeps {
   readonly source: BackupSource;
   /** Must not throw. */
   readonly onEvent?: (event: BackupEvent) => void;
+  /** Told when the backups continue in a new timeline for a reason that an operator should know. Must not throw. */
+  readonly onWarning?: (text: string) => void;
 }
 
 /** A change of users or of the policy gets its time at least this often. */
@@ -79,11 +81,11 @@ export class BackupMaker {
       this.#recent = null;
       return;
     }
-    const { archive, source, onEvent = () => undefined } = this.#deps;
+    const { archive, source, onEvent = () => undefined, onWarning = () => undefined } = this.#deps;
     this.#recent ??= new RecentChanges(source, this.#options.bufferBytes);
     if (duty === 'make') {
       const stop = new AbortController();
-      const deps = { archive, source, onEvent, recent: this.#recent, signal: stop.signal };
+      const deps = { archive, source, onEvent, onWarning, recent: this.#recent, signal: stop.signal };
       this.#making = { schedule: new BackupSchedule(deps, this.#options), stop };
     }
     this.#poll();
@@ -107,6 +109,11 @@ export class BackupMaker {
   /** The same, with a new full backup. */
   async fullNow(): Promise<Backup> {
     return this.#schedule.fullNow();
+  }
+
+  /** For a shutdown: uploads the changes, even without a leader, and notes the shutdown in the store. */
+  async finish(): Promise<void> {
+    await this.#schedule.finish();
   }
 
   /** Resolves when nothing is running any more. The store stays open. */

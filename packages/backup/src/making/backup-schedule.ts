@@ -3,19 +3,27 @@
  * Every failure is reported and tried again. Nothing here is awaited by a write.
  */
 import { check } from '../archive/archive.js';
+import { pruneHeartbeats } from '../archive/heartbeats.js';
 import { Retention } from '../archive/retention.js';
 import { hasCode } from '../backup-error.js';
 import type { Backup, Point, Timeline } from '../format/names.js';
-import type { Head } from './find-head.js';
+import { Cadence } from './cadence.js';
+import type { Head, WriterDeps } from './find-head.js';
+import { FullCheck } from './full-check.js';
 import type { BackupMakerOptions } from './maker-options.js';
-import type { RecentChanges } from './recent-changes.js';
-import { TimelineWriter, type WriterDeps } from './timeline-writer.js';
+import { TimelineWriter } from './timeline-writer.js';
 
 export type BackupTask = 'changes' | 'full' | 'retention';
 
 export type BackupEvent =
-  /** Everything up to this point is in the store, and was read back. */
-  | { readonly kind: 'safe'; readonly timeline: number; readonly point: Point; readonly fullTimeMs: number }
+  /** Everything up to this point is in the store, and was read back. `ageMs` is by the monotonic clock. */
+  | {
+      readonly kind: 'safe';
+      readonly timeline: number;
+      readonly point: Point;
+      readonly fullTimeMs: number;
+      readonly ageMs?: number;
+    }
   | { readonly kind: 'full'; readonly timeline: number; readonly backup: Backup; readonly tookMs: number }
   | { readonly kind: 'pruned'; readonly deleted: number }
   /** A full backup is made at once. The revisions between the two of the message cannot be restored. */
@@ -23,17 +31,17 @@ export type BackupEvent =
   | { readonly kind: 'failed'; readonly task: BackupTask; readonly error: Error };
 
 export interface ScheduleDeps extends WriterDeps {
-  readonly recent: RecentChanges;
   readonly onEvent: (event: BackupEvent) => void;
 }
 
 const FIRST_RETRY_MS = 1000;
-/** A cluster has stopped its backups if it has made none for so many intervals. */
-const SILENT_INTERVALS = 3;
+/** How often a round that waits for a full backup looks whether changes must be uploaded. */
+const WAIT_STEP_MS = 250;
 /** After a full backup has failed, the next waits so many times as long as that one took. */
 const FULL_RETRY_FACTOR = 3;
 /** A full backup is due early if the changes since the last are larger than this, and than four times that one. */
 const LONG_CHAIN_BYTES = 256 * 1024 ** 2;
+const PRUNE_RETRY_MS = 300_000;
 /** While the store is full, old backups are looked for this often. */
 const MAKE_ROOM_MS = 3_600_000;
 
@@ -46,6 +54,13 @@ export class BackupSchedule {
   readonly #options: Required<BackupMakerOptions>;
   readonly #writer: TimelineWriter;
   readonly #retention: Retention;
+  readonly #fullCheck: FullCheck;
+  readonly #cadence = new Cadence();
+  /** The full backup under the head, and since when by the monotonic clock. */
+  #fullSince = { name: '', atMs: 0 };
+  /** What the last heartbeat was written for. */
+  #announced = { fullName: '', newestTimeline: 0 };
+  #isFinishing = false;
   /** Rounds run one after the other. This is the end of the last; it never rejects. */
   #rounds: Promise<unknown> = Promise.resolve();
   #waitingRounds = 0;
@@ -54,6 +69,7 @@ export class BackupSchedule {
   #full: Promise<Backup> | null = null;
   #fullNotBeforeMs = 0;
   #roomNotBeforeMs = 0;
+  #pruneAgainAtMs = Infinity;
   #pruning: Promise<void> = Promise.resolve();
 
   constructor(deps: ScheduleDeps, options: Required<BackupMakerOptions>) {
@@ -61,6 +77,7 @@ export class BackupSchedule {
     this.#options = options;
     this.#writer = new TimelineWriter(deps);
     this.#retention = new Retention(deps.archive, options.retentionMs);
+    this.#fullCheck = new FullCheck(deps);
   }
 
   get isMakingFull(): boolean {
@@ -69,42 +86,50 @@ export class BackupSchedule {
 
   /** Begins a round if one is due. Returns the time until the next may be. */
   poll(): number {
-    const { intervalMs, bufferBytes } = this.#options;
+    const { intervalMs } = this.#options;
     if (this.#waitingRounds > 0) return intervalMs;
     const waitMs = this.#dueAtMs - performance.now();
-    const isFilling = this.failures === 0 && this.#deps.recent.bytes > bufferBytes / 4;
-    if (waitMs > 0 && !isFilling) return waitMs;
-    this.#enqueue(false).catch(() => undefined);
+    if (waitMs > 0 && !(this.failures === 0 && this.#isFilling)) return waitMs;
+    this.#enqueue('scheduled').catch(() => undefined);
     return intervalMs;
   }
 
   /** Resolves when a state that is no older than the call is safe. */
   async changesNow(): Promise<void> {
-    await this.#enqueue(false);
+    await this.#enqueue('changes');
   }
 
   async fullNow(): Promise<Backup> {
     for (;;) {
       // One that is under way has a state from before the call.
       await this.#full?.catch(() => undefined);
-      const { uploaded } = await this.#enqueue(true);
+      const { uploaded } = await this.#enqueue('full');
       if (uploaded !== null) return uploaded;
     }
+  }
+
+  async finish(): Promise<void> {
+    this.#isFinishing = true;
+    await this.#enqueue('final');
   }
 
   /** After the signal is aborted: resolves when nothing is running any more. */
   async ended(): Promise<void> {
     await Promise.allSettled([this.#rounds, this.#full]);
-    await this.#pruning;
+    await Promise.all([this.#pruning, this.#fullCheck.ended()]);
   }
 
-  #enqueue(wantsFull: boolean): Promise<Round> {
+  get #isFilling(): boolean {
+    return this.#deps.recent.bytes > this.#options.bufferBytes / 4;
+  }
+
+  #enqueue(purpose: Purpose): Promise<Round> {
     this.#waitingRounds += 1;
     const round = this.#rounds.then(async () => {
       const { intervalMs } = this.#options;
       this.#dueAtMs = performance.now() + intervalMs;
       try {
-        const done = await this.#round(wantsFull);
+        const done = await this.#round(purpose);
         this.failures = 0;
         this.errors.delete('changes');
         return done;
@@ -120,32 +145,44 @@ export class BackupSchedule {
     return round;
   }
 
-  async #round(wantsFull: boolean): Promise<Round> {
+  async #round(purpose: Purpose): Promise<Round> {
     const { source, signal } = this.#deps;
+    const writer = this.#writer;
     signal.throwIfAborted();
-    const timeline = await this.#writer.attach(SILENT_INTERVALS * this.#options.intervalMs);
+    const beganMs = performance.now();
     // Without a leader, what this member has is still worth saving. But it may not be everything.
-    const doubt = await source.catchUp().then(
-      () => null,
-      (error: unknown) => ({ error }),
-    );
-    const point = await this.#writeChanges(timeline);
+    const doubt = await source
+      .catchUp()
+      .then(() => source.ledger?.register())
+      .then(
+        () => null,
+        (error: unknown) => ({ error }),
+      );
+    const unchanged = await writer.unchangedPoint();
+    const isRoutine = purpose === 'scheduled' && this.failures === 0;
+    const { depth, wantsHeartbeat } = this.#cadence.next(unchanged !== null);
+    let point = unchanged;
+    if (depth !== null || !isRoutine) {
+      const loss = await writer.attach(depth === 'chain' || (isRoutine && depth !== null) ? depth : 'prefix');
+      if (loss !== null && !this.errors.has('full')) this.#failed('full', loss);
+      point = await this.#writeChanges(doubt === null ? {} : { unconfirmed: true });
+    }
+    if (purpose === 'final' && writer.head !== null) await writer.writeHeartbeat(writer.head, Date.now(), true);
     if (doubt !== null) throw doubt.error;
-    // The changes go first, since this may take long. They are not safe unless the full backup below them is good.
-    const fault = await this.#writer.verifyChain();
-    if (fault !== null) this.#failed('full', fault);
-    const { head } = this.#writer;
-    if (point === null || head === null) return this.#beginChain(timeline, wantsFull);
-    this.#safe(timeline, point, head.full);
-    const isDue = this.#isFullDue(head) && performance.now() >= this.#fullNotBeforeMs;
-    return this.#full === null && (wantsFull || isDue) ? this.#beginFull(timeline) : { uploaded: null };
+    await this.#verifyFull();
+    const { head } = writer;
+    if (point === null || head === null) return this.#beginChain(purpose === 'full');
+    await this.#safe(head, point, beganMs, wantsHeartbeat || (!isRoutine && unchanged !== null));
+    if (performance.now() >= this.#pruneAgainAtMs) this.#pruneBelow(head.full);
+    const isDue = this.#isFullDue(head) && performance.now() >= this.#fullNotBeforeMs && !this.#isFinishing;
+    return this.#full === null && (purpose === 'full' || isDue) ? this.#beginFull() : { uploaded: null };
   }
 
   /** Null if there is no chain to continue. */
-  async #writeChanges(timeline: Timeline): Promise<Point | null> {
+  async #writeChanges(flags: Parameters<TimelineWriter['writeChanges']>[1]): Promise<Point | null> {
     const { head } = this.#writer;
     try {
-      return head && (await this.#writer.writeChanges(timeline, head, this.#deps.recent));
+      return head && (await this.#writer.writeChanges(head, flags));
     } catch (error) {
       if (!hasCode(error, 'overtaken')) throw error;
       this.#deps.onEvent({ kind: 'overtaken', error });
@@ -154,29 +191,72 @@ export class BackupSchedule {
     }
   }
 
-  async #beginChain(timeline: Timeline, isWanted: boolean): Promise<Round> {
+  /** Drops the head if its full backup is bad. A long check of one that the cluster knows as good delays nothing. */
+  async #verifyFull(): Promise<void> {
+    const { full } = this.#writer.head ?? {};
+    if (full === undefined) return;
+    const checking = this.#fullCheck.faultOf(full);
+    if (this.#deps.source.ledger?.location?.head?.fullName !== full.name)
+      await this.#uploadChangesDuring(checking, false);
+    else if (!(await settlesWithin(checking, WAIT_STEP_MS))) return;
+    const fault = await checking;
+    // A full backup may have been finished meanwhile.
+    if (fault === null || this.#writer.head?.full.name !== full.name) return;
+    this.#failed('full', fault);
+    this.#writer.head = null;
+  }
+
+  /**
+   * Waits for long work on a full backup. Meanwhile changes leave the buffer, or a compaction would overtake them.
+   * Provisional ones cannot be restored yet, so they wait until it fills.
+   */
+  async #uploadChangesDuring(work: Promise<unknown>, isProvisional: boolean): Promise<void> {
+    while (!(await settlesWithin(work, WAIT_STEP_MS))) {
+      const isDue = !isProvisional && (this.#isFinishing || performance.now() >= this.#dueAtMs);
+      if (!isDue && !this.#isFilling) continue;
+      this.#dueAtMs = performance.now() + this.#options.intervalMs;
+      const point = await this.#writeChanges(isProvisional ? { provisional: true } : {});
+      if (point !== null) this.#deps.recent.trim(point);
+    }
+  }
+
+  async #beginChain(isWanted: boolean): Promise<Round> {
+    const writer = this.#writer;
     await this.#full?.catch(() => undefined);
     const failure = this.errors.get('full');
     if (failure !== undefined && !isWanted && performance.now() < this.#fullNotBeforeMs) throw failure;
-    this.#writer.head = null;
-    const { uploaded } = await this.#beginFull(timeline);
-    const full = await uploaded;
-    this.#safe(timeline, full, full);
+    const beganMs = performance.now();
+    const { uploaded } = await this.#beginFull();
+    const start = writer.head as Head;
+    await this.#uploadChangesDuring(uploaded, true).catch((error: unknown) => this.#failed('changes', error));
+    const full = await uploaded.catch((error: unknown) => {
+      writer.head = null;
+      throw error;
+    });
+    await this.#safe(writer.head ?? start, full, beganMs, false);
     return { uploaded };
   }
 
+  /** Either clock may make it due: one backup too many does no harm. A time in the future counts like one in the past. */
   #isFullDue({ full, changesBytes, hasOtherKey }: Head): boolean {
+    if (this.#fullSince.name !== full.name) this.#fullSince = { name: full.name, atMs: performance.now() };
+    const ageMs = Math.max(Math.abs(Date.now() - full.timeMs), performance.now() - this.#fullSince.atMs);
     const isLong = changesBytes > Math.max(LONG_CHAIN_BYTES, 4 * full.bytes);
-    return hasOtherKey || isLong || this.errors.has('full') || Date.now() - full.timeMs >= this.#options.fullIntervalMs;
+    return hasOtherKey || isLong || this.errors.has('full') || ageMs >= this.#options.fullIntervalMs;
   }
 
-  async #beginFull(timeline: Timeline): Promise<{ uploaded: Promise<Backup> }> {
+  async #beginFull(): Promise<{ uploaded: Promise<Backup> }> {
     const beganMs = performance.now();
-    const { uploaded } = await this.#writer.beginFull(timeline);
+    const timeline = this.#writer.timeline as Timeline;
+    const { uploaded } = await this.#writer.beginFull().catch((error: unknown) => {
+      this.#failed('full', error);
+      throw error;
+    });
     this.#full = uploaded;
     uploaded.then(
       (backup) => {
         this.#full = null;
+        this.#fullCheck.pass(backup);
         this.errors.delete('full');
         this.#deps.onEvent({ kind: 'full', timeline: timeline.number, backup, tookMs: performance.now() - beganMs });
         this.#prune(timeline.number, async () => backup);
@@ -194,6 +274,8 @@ export class BackupSchedule {
   #prune(timeline: number, proven: () => Promise<Backup>): void {
     const { signal, onEvent } = this.#deps;
     this.#pruning = this.#pruning
+      // A heartbeat that stays does no harm, and the retention reports a store that refuses deletions.
+      .then(() => pruneHeartbeats(this.#deps.archive.store, timeline, signal).catch(() => undefined))
       .then(proven)
       .then((backup) => this.#retention.prune({ timeline, backup }, signal))
       .then(
@@ -207,17 +289,36 @@ export class BackupSchedule {
 
   /** A full store takes no new full backup, after which old ones would be deleted. So the last one is read again. */
   #makeRoom(): void {
-    const { archive, signal } = this.#deps;
-    const { timeline, head } = this.#writer;
-    if (timeline === null || head === null || performance.now() < this.#roomNotBeforeMs) return;
+    const { head } = this.#writer;
+    if (head === null || performance.now() < this.#roomNotBeforeMs) return;
     this.#roomNotBeforeMs = performance.now() + MAKE_ROOM_MS;
-    this.#prune(timeline.number, () => check(archive, head.full, signal).then(() => head.full));
+    this.#pruneBelow(head.full);
   }
 
-  #safe({ number: timeline }: Timeline, { index, revision, timeMs }: Point, full: Backup): void {
+  #pruneBelow(full: Backup): void {
+    const { archive, signal } = this.#deps;
+    this.#pruneAgainAtMs = Infinity;
+    this.#prune((this.#writer.timeline as Timeline).number, () => check(archive, full, signal).then(() => full));
+  }
+
+  /** Records the head in the cluster and, if that is news, in the store. Only then is the point reported as good. */
+  async #safe(head: Head, { index, revision, timeMs }: Point, beganMs: number, wantsHeartbeat: boolean): Promise<void> {
+    const writer = this.#writer;
+    const { newestTimeline } = writer;
+    await writer.record(head);
+    const isNews = this.#announced.fullName !== head.full.name || this.#announced.newestTimeline !== newestTimeline;
+    if ((wantsHeartbeat || isNews) && !this.#isFinishing) await writer.writeHeartbeat(head, timeMs, false);
+    this.#announced = { fullName: head.full.name, newestTimeline };
     const point = { index, revision, timeMs };
+    const { number: timeline } = writer.timeline as Timeline;
     this.#deps.recent.trim(point);
-    this.#deps.onEvent({ kind: 'safe', timeline, point, fullTimeMs: full.timeMs });
+    this.#deps.onEvent({
+      kind: 'safe',
+      timeline,
+      point,
+      fullTimeMs: head.full.timeMs,
+      ageMs: performance.now() - beganMs,
+    });
   }
 
   #failed(task: BackupTask, cause: unknown): void {
@@ -225,9 +326,25 @@ export class BackupSchedule {
     const error = cause instanceof Error ? cause : new Error(String(cause));
     this.errors.set(task, error);
     this.#deps.onEvent({ kind: 'failed', task, error });
+    if (task === 'retention' && hasCode(error, 'unavailable'))
+      this.#pruneAgainAtMs = performance.now() + PRUNE_RETRY_MS;
     if (hasCode(error, 'full')) this.#makeRoom();
   }
 }
+
+function settlesWithin(work: Promise<unknown>, timeoutMs: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(() => resolve(false), timeoutMs);
+    const settle = (): void => {
+      clearTimeout(timer);
+      resolve(true);
+    };
+    work.then(settle, settle);
+  });
+}
+
+/** Why a round runs: by the interval, on request, or for a shutdown. */
+type Purpose = 'scheduled' | 'changes' | 'full' | 'final';
 
 interface Round {
   /** The full backup that it has begun, if any. */

@@ -1,56 +1,127 @@
-/** Finds out from the store where the backups of a cluster go on. Members share nothing else about that. */
-import { type Archive, check, listTimeline } from '../archive/archive.js';
-import { byAge, chainTo, linksOf } from '../archive/chains.js';
+/**
+ * Finds the backup that the next changes follow. Index and revision do not identify it, since disks are cloned and set
+ * back: whatever is newer than the head that the cluster knows must be shown to be of its own history.
+ */
+import { type Archive, readProvenance } from '../archive/archive.js';
+import { byAge, chainTo, type Link, linksOf } from '../archive/chains.js';
 import { BackupError, hasCode } from '../backup-error.js';
+import { digestOf } from '../format/digest.js';
 import { keyIdOf } from '../format/keys.js';
 import type { Backup } from '../format/names.js';
+import type { Provenance } from '../format/notes.js';
+import type { BackupSource } from './backup-source.js';
+import { digestAt } from './cut.js';
+import type { KnownHead } from './ledger.js';
+import type { RecentChanges } from './recent-changes.js';
+import { settingsDigest } from './settings.js';
+
+export interface WriterDeps {
+  readonly archive: Archive;
+  readonly source: BackupSource;
+  readonly recent: RecentChanges;
+  readonly onWarning: (text: string) => void;
+  readonly signal: AbortSignal;
+}
 
 /** The end of the newest chain. */
-export interface Head {
+export interface Head extends Pick<KnownHead, 'digest' | 'settings'> {
   readonly backup: Backup;
   readonly full: Backup;
-  /** This member has verified the records of the full backup. */
-  readonly isFullVerified: boolean;
-  /** Of the changes since the full backup, in the store. */
+  /** The size in the store of the changes since the full backup. */
   readonly changesBytes: number;
   /** It is not encrypted with the key that is used now. */
   readonly hasOtherKey: boolean;
 }
 
-/**
- * Null if a full backup is needed. The last backup is read, unless it is `trusted`: its member may have died before it
- * had read it back. Throws BackupError `no-key` if it cannot be decrypted, so that no chain mixes unrelated keys.
- */
+export type FoundHead =
+  /** `head` is null if a full backup is needed. */
+  | { readonly ok: true; readonly head: Head | null }
+  /** The timeline has a backup that may be of another history. */
+  | { readonly ok: false; readonly foreign: Backup };
+
+/** `backups` are the recent ones of a timeline. Throws BackupError `no-key`, so that no chain mixes unrelated keys. */
 export async function findHead(
-  archive: Archive,
-  timeline: number,
-  trusted: Head | null,
-  signal: AbortSignal,
-): Promise<Head | null> {
-  const [key] = archive.keys ?? [];
-  let backups = await listTimeline(archive, timeline, 'recent', signal);
-  const newestFull = backups
-    .filter(({ kind }) => kind === 'full')
-    .sort(byAge)
-    .at(-1);
-  for (let end = linksOf(backups).at(-1); end !== undefined; end = linksOf(backups).at(-1)) {
-    const { backup, full } = end;
-    // The changes after an older full backup are not listed.
-    if (newestFull !== undefined && full.index < newestFull.index) return null;
-    const changesBytes = chainTo(end).reduce((sum, { bytes }) => sum + bytes, -full.bytes);
-    const wasVerified = trusted?.full.name === full.name && trusted.isFullVerified;
-    if (backup.name === trusted?.backup.name) return { ...trusted, full, isFullVerified: wasVerified, changesBytes };
-    try {
-      const { keyId } = await check(archive, backup, signal);
-      const hasOtherKey = keyId !== (key === undefined ? null : keyIdOf(key));
-      return { backup, full, isFullVerified: wasVerified || backup === full, changesBytes, hasOtherKey };
-    } catch (cause) {
-      if (hasCode(cause, 'no-key')) throw new BackupError('no-key', `${cause.message}; ${BOTH_KEYS}`, { cause });
-      if (!hasCode(cause, 'damaged') && !hasCode(cause, 'not-found')) throw cause;
-      backups = backups.filter((each) => each !== backup);
+  deps: WriterDeps,
+  backups: readonly Backup[],
+  known: KnownHead | null,
+): Promise<FoundHead> {
+  const unknown =
+    known === null ? [] : backups.filter(({ index, name }) => index >= known.index && name !== known.name);
+  const foreign = await findForeign(deps, unknown);
+  if (foreign !== undefined) return { ok: false, foreign };
+  // The changes after an older full backup are not listed.
+  const fullIndex = backups.reduce((most, { kind, index }) => (kind === 'full' ? Math.max(most, index) : most), 0);
+  for (let usable = backups; ; ) {
+    const end = linksOf(usable).at(-1);
+    if (end === undefined || end.full.index < fullIndex || end.backup.index < (known?.index ?? 0)) {
+      return { ok: true, head: null };
     }
+    // Its writer may have crashed before reading it back.
+    const read = await readIfIntact(deps, end.backup);
+    if (read === null) usable = usable.filter((each) => each !== end.backup);
+    else if (await isOwnHistory(deps, end.backup, read, known)) return { ok: true, head: headOf(deps, end, read) };
+    else return { ok: false, foreign: end.backup };
   }
-  return null;
+}
+
+/** The newest backup that is ahead of the cluster, or was written by a process that the cluster does not know. */
+export async function findForeign(deps: WriterDeps, backups: readonly Backup[]): Promise<Backup | undefined> {
+  for (const backup of backups.toSorted((a, b) => byAge(b, a))) {
+    if (await isForeign(deps.source, backup, (await readIfIntact(deps, backup)) ?? {})) return backup;
+  }
+  return undefined;
+}
+
+async function isForeign(source: BackupSource, { index, revision }: Backup, { writer }: Provenance): Promise<boolean> {
+  const seemsForeign = (): boolean =>
+    index > source.index ||
+    revision > source.mvcc.revision ||
+    (writer !== undefined && source.ledger?.hasWriter(writer) === false);
+  if (seemsForeign()) await source.catchUp();
+  return seemsForeign();
+}
+
+async function isOwnHistory(
+  { source, recent }: WriterDeps,
+  backup: Backup,
+  provenance: Provenance,
+  known: KnownHead | null,
+): Promise<boolean> {
+  if (backup.name === known?.name) return true;
+  if (await isForeign(source, backup, provenance)) return false;
+  const { start, end, settings } = provenance;
+  if (end === undefined) return true;
+  if (known !== null && source.ledger) {
+    const hasKnownSettings = settings === known.settings || settings === settingsDigest(source);
+    return hasKnownSettings && (await digestAt(source, recent, known, backup.revision)) === end;
+  }
+  // Without a ledger, every hand-over comes here, so only a proven difference counts.
+  if (start === undefined) return true;
+  const own = await digestAt(source, recent, { revision: backup.fromRevision, digest: start }, backup.revision);
+  return own === null || own === end;
+}
+
+function headOf({ archive }: WriterDeps, end: Link, read: Provenance & { keyId: string | null }): Head {
+  const { backup, full } = end;
+  const [key] = archive.keys ?? [];
+  return {
+    backup,
+    full,
+    digest: read.end ?? digestOf(backup.name),
+    settings: read.settings ?? '',
+    changesBytes: chainTo(end).reduce((sum, { bytes }) => sum + bytes, -full.bytes),
+    hasOtherKey: read.keyId !== (key === undefined ? null : keyIdOf(key)),
+  };
+}
+
+async function readIfIntact({ archive, signal }: WriterDeps, backup: Backup) {
+  try {
+    return await readProvenance(archive, backup, signal);
+  } catch (cause) {
+    if (hasCode(cause, 'no-key')) throw new BackupError('no-key', `${cause.message}; ${BOTH_KEYS}`, { cause });
+    if (hasCode(cause, 'damaged') || hasCode(cause, 'not-found')) return null;
+    throw cause;
+  }
 }
 
 const BOTH_KEYS = 'keep the former key in the key file, after the new one, or use another prefix';

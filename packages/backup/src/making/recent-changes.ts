@@ -2,22 +2,27 @@
  * The changes that are not backed up yet, as records in memory, with the times at which they were applied. A compaction
  * cannot take them away. It is a cache with a limit: what it lacks is read from the history. It never delays a write.
  */
-import type { Event, Watch } from '@understudy/mvcc';
+import type { Event, Mvcc, Watch } from '@understudy/mvcc';
 import type { Point } from '../format/names.js';
+import type { Caveats } from '../format/notes.js';
 import { RecordWriter } from '../format/records.js';
 import type { BackupSource } from './backup-source.js';
 import { watchAfter, writeEvents } from './history.js';
-import { hasVersion, type SettingsVersion, settingsVersion, writeSettings } from './settings.js';
+import { hasVersion, readSettings, type Settings } from './settings.js';
 
 /** Records up to the point at which it was closed. */
 interface Piece extends Point {
   readonly chunks: readonly Uint8Array[];
   readonly bytes: number;
+  /** Null if they are not known at this point. */
+  readonly settings: Settings | null;
 }
 
 export interface Recent {
   /** The records have every change after this point. */
-  readonly after: Pick<Point, 'revision' | 'timeMs'>;
+  readonly after: Pick<Piece, 'revision' | 'timeMs' | 'settings'>;
+  /** The settings at their end. */
+  readonly settings: Settings;
   readonly chunks: readonly Uint8Array[];
 }
 
@@ -25,6 +30,8 @@ const PIECE_BYTES = 256 * 1024;
 /** Settings up to this size are written at each change. Larger ones get a share of the time. */
 const SMALL_SETTINGS_BYTES = 16 * 1024;
 const SETTINGS_SHARE = 0.01;
+/** The wall clock counts as stepped if it has moved this far against the monotonic one. */
+const STEP_MS = 1000;
 
 export class RecentChanges {
   /** Of the closed pieces. */
@@ -32,20 +39,26 @@ export class RecentChanges {
   readonly #source: BackupSource;
   readonly #maxBytes: number;
   #watch: Watch | null = null;
-  #after: Recent['after'] = { revision: 0, timeMs: 0 };
+  #after: Recent['after'] = { revision: 0, timeMs: 0, settings: null };
   /** Oldest first. */
   #pieces: Piece[] = [];
   /** Has the records after the last piece, up to `#revision`. */
   readonly #writer = new RecordWriter();
   #revision = 0;
-  #settings: SettingsVersion;
+  /** The last that were recorded. */
+  #settings: Settings;
+  /** The settings have changed, but were not recorded at that point. */
+  #isUnordered = false;
+  /** The state whose changes arrive as they are applied; null while the watch reads history. */
+  #live: Mvcc | null = null;
+  #clockOffsetMs = Date.now() - performance.now();
   #settingsNotBeforeMs = 0;
   #isClosed = false;
 
   constructor(source: BackupSource, maxBytes: number) {
     this.#source = source;
     this.#maxBytes = maxBytes;
-    this.#settings = settingsVersion(source);
+    this.#settings = readSettings(source);
     this.#restart();
   }
 
@@ -57,7 +70,7 @@ export class RecentChanges {
   /** Call it now and then: a change of users without a write is noticed only here. */
   poll(): void {
     if (!this.#watch?.active) this.#restart();
-    this.#noteSettings(false);
+    if (this.#revision === this.#source.mvcc.revision) this.#noteSettings(false);
     this.#closePiece();
   }
 
@@ -69,7 +82,7 @@ export class RecentChanges {
     if (!this.#watch?.active || this.#revision !== mvcc.revision) this.#restart();
     this.#noteSettings(true);
     this.#closePiece();
-    return { after: this.#after, chunks: this.#pieces.flatMap(({ chunks }) => chunks) };
+    return { after: this.#after, settings: this.#settings, chunks: this.#pieces.flatMap(({ chunks }) => chunks) };
   }
 
   /** Forgets what is backed up. */
@@ -90,7 +103,10 @@ export class RecentChanges {
     this.#pieces = [];
     this.bytes = 0;
     this.#revision = mvcc.revision;
-    this.#after = { revision: mvcc.revision, timeMs: Date.now() };
+    this.#live = mvcc;
+    this.#isUnordered = false;
+    if (!hasVersion(this.#source, this.#settings)) this.#settings = readSettings(this.#source);
+    this.#after = { revision: mvcc.revision, timeMs: Date.now(), settings: this.#settings };
     this.#watch = watchAfter(mvcc, mvcc.revision, {
       events: ({ events }) => this.#record(events),
       compacted: () => this.#giveUp(),
@@ -103,9 +119,14 @@ export class RecentChanges {
   }
 
   #record(events: readonly Event[]): boolean {
-    this.#noteSettings(false);
-    this.#writer.time(Date.now());
-    const revision = writeEvents(this.#writer, this.#source.mvcc, this.#revision, events);
+    const { mvcc } = this.#source;
+    const isCaughtUp = events.at(-1)?.kv.modRevision === mvcc.revision;
+    if (!isCaughtUp) this.#live = null;
+    if (this.#live === mvcc) this.#noteSettings(false);
+    this.#isUnordered = !hasVersion(this.#source, this.#settings);
+    this.#stamp(this.#isUnordered ? { unordered: true } : undefined);
+    if (isCaughtUp) this.#live = mvcc;
+    const revision = writeEvents(this.#writer, mvcc, this.#revision, events);
     if (revision === null) this.#giveUp();
     else this.#revision = revision;
     if (this.#writer.bytes >= PIECE_BYTES) this.#closePiece();
@@ -115,20 +136,34 @@ export class RecentChanges {
   #noteSettings(atOnce: boolean): void {
     if (hasVersion(this.#source, this.#settings)) return;
     const beganMs = performance.now();
-    if (!atOnce && beganMs < this.#settingsNotBeforeMs) return;
-    const { bytes } = this.#writer;
-    this.#settings = settingsVersion(this.#source);
-    this.#writer.time(Date.now());
-    writeSettings(this.#writer, this.#source);
-    if (this.#writer.bytes - bytes < SMALL_SETTINGS_BYTES) return;
+    if (!atOnce && beganMs < this.#settingsNotBeforeMs) {
+      this.#isUnordered = true;
+      return;
+    }
+    this.#settings = readSettings(this.#source);
+    this.#stamp(this.#isUnordered ? { late: true } : undefined);
+    this.#isUnordered = false;
+    this.#writer.append(this.#settings.records);
+    if (this.#settings.records.length < SMALL_SETTINGS_BYTES) return;
     this.#settingsNotBeforeMs = beganMs + (performance.now() - beganMs) / SETTINGS_SHARE;
+  }
+
+  #stamp(given: Caveats | undefined): void {
+    const timeMs = Date.now();
+    const offsetMs = timeMs - performance.now();
+    let caveats = given;
+    if (this.#source.isLagging || this.#live !== this.#source.mvcc) caveats = { ...caveats, late: true };
+    if (Math.abs(offsetMs - this.#clockOffsetMs) > STEP_MS) caveats = { ...caveats, stepped: true };
+    this.#clockOffsetMs = offsetMs;
+    this.#writer.time(timeMs, caveats);
   }
 
   #closePiece(): void {
     const { bytes } = this.#writer;
     if (bytes === 0) return;
     const point = { index: this.#source.index, revision: this.#revision, timeMs: Date.now() };
-    this.#pieces.push({ ...point, bytes, chunks: this.#writer.take() });
+    const settings = this.#isUnordered ? null : this.#settings;
+    this.#pieces.push({ ...point, bytes, settings, chunks: this.#writer.take() });
     this.bytes += bytes;
     this.#dropWhile(() => this.bytes > this.#maxBytes);
   }
@@ -137,7 +172,7 @@ export class RecentChanges {
     for (let [piece] = this.#pieces; piece !== undefined && isDropped(piece); [piece] = this.#pieces) {
       this.#pieces.shift();
       this.bytes -= piece.bytes;
-      this.#after = { revision: piece.revision, timeMs: piece.timeMs };
+      this.#after = { revision: piece.revision, timeMs: piece.timeMs, settings: piece.settings };
     }
   }
 }

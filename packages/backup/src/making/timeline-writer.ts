@@ -1,21 +1,26 @@
-/** Adds backups to the timeline of a cluster. One call runs at a time, but for the upload of a full backup. */
-import { type Archive, findFault, upload } from '../archive/archive.js';
-import { type Backup, backupName, idleName, type Point, type Timeline } from '../format/names.js';
+/** Adds backups to the timeline of a cluster. One call runs at a time, beside the upload or check of a full backup. */
+import { listBackupsFrom, listMarkers, upload } from '../archive/archive.js';
+import { BackupError, hasCode } from '../backup-error.js';
+import { randomDigest } from '../format/digest.js';
+import { type Backup, backupName, heartbeatName, type Point, type Timeline } from '../format/names.js';
+import type { Provenance } from '../format/notes.js';
 import { RecordWriter } from '../format/records.js';
-import type { BackupSource, OpenSnapshot } from './backup-source.js';
-import { beginTimeline, claimTimeline, isCurrent, putTime } from './claim-timeline.js';
-import { type Tables, takeCut } from './cut.js';
-import { findHead, type Head } from './find-head.js';
-import type { RecentChanges } from './recent-changes.js';
+import type { OpenSnapshot } from './backup-source.js';
+import { putMarker } from './claim-timeline.js';
+import { digestAt, type Tables, takeCut } from './cut.js';
+import { findForeign, type Head, type WriterDeps } from './find-head.js';
+import type { BackupLocation, KnownHead } from './ledger.js';
+import { locate, locationOf } from './locate.js';
+import { settingsDigest } from './settings.js';
 
-export interface WriterDeps {
-  readonly archive: Archive;
-  readonly source: BackupSource;
-  readonly signal: AbortSignal;
-}
+/**
+ * How much of the store is compared with what the writer expects.
+ * - `head`: the last changes, and anything after them
+ * - `prefix`: also the full backups and the timelines
+ * - `chain`: also every backup of the newest chain
+ */
+export type CheckDepth = 'head' | 'prefix' | 'chain';
 
-/** Every so many checks list the chain again, to notice if somebody has deleted a part of it. */
-const CHECKS_PER_LISTING = 30;
 const SNAPSHOT_RECORD_BYTES = 256 * 1024;
 
 export class TimelineWriter {
@@ -23,100 +28,195 @@ export class TimelineWriter {
   timeline: Timeline | null = null;
   /** Null if there is no chain that changes could follow. */
   head: Head | null = null;
+  /** The highest number that was seen under the prefix. */
+  newestTimeline = 0;
   readonly #deps: WriterDeps;
   /** The tables of the head; null if the next backup must have them all. */
   #base: Tables | null = null;
-  /** The head is looked for again when this reaches 0. */
-  #checksLeft = 0;
+  /** The names of the recent backups that this writer has written or examined. */
+  #seen = new Set<string>();
+  /** False while the store may differ from `head`. */
+  #isAttached = false;
 
   constructor(deps: WriterDeps) {
     this.#deps = deps;
   }
 
-  /** Before each backup: makes sure that this cluster may write, and where. */
-  async attach(silenceMs: number): Promise<Timeline> {
-    const { archive, source, signal } = this.#deps;
-    if (this.timeline !== null && this.#checksLeft-- > 0 && (await isCurrent(archive, this.timeline, signal))) {
-      return this.timeline;
-    }
-    this.#checksLeft = 0;
-    let timeline = await claimTimeline(archive, await source.owner(), silenceMs, signal);
-    let head = await findHead(archive, timeline.number, this.head, signal);
-    if (isAhead(head, source)) await source.catchUp();
-    // The backups are ahead of the cluster: all its disks were set back, and it goes on with another history.
-    if (isAhead(head, source)) {
-      timeline = await beginTimeline(archive, timeline, timeline.number + 1, signal);
-      head = null;
-    }
+  /** Makes sure that this cluster may write, and where. Returns an error if good backups have been lost. */
+  async attach(depth: CheckDepth): Promise<BackupError | null> {
+    if (depth !== 'chain' && (await this.#isAsExpected(depth))) return null;
+    this.#isAttached = false;
+    const remembered = this.#remembered();
+    const { timeline, head, backups, newestTimeline } = await locate(this.#deps, remembered);
     if (head?.backup.name !== this.head?.backup.name) this.#base = null;
-    [this.timeline, this.head, this.#checksLeft] = [timeline, head, CHECKS_PER_LISTING];
-    return timeline;
+    [this.timeline, this.head, this.newestTimeline] = [timeline, head, newestTimeline];
+    this.#seen = new Set(backups.map(({ name }) => name));
+    this.#isAttached = true;
+    if (head !== null || !remembered?.head || remembered.timeline !== timeline.number) return null;
+    const text = `the chain to revision ${remembered.head.revision} at ${remembered.url} has a missing or damaged backup; a full backup follows`;
+    return new BackupError('damaged', text);
   }
 
-  /** Uploads what has changed since the head, and returns the state that is safe by that. Throws `overtaken`. */
-  async writeChanges({ number }: Timeline, head: Head, recent: RecentChanges): Promise<Point> {
-    const { archive, source, signal } = this.#deps;
-    const { content, tables, ...point } = await takeCut(source, recent, head.backup, this.#base);
+  /** The current state, if the head has all of it. Makes no request to the store. */
+  async unchangedPoint(): Promise<Point | null> {
+    if (this.head?.backup.revision !== this.#deps.source.mvcc.revision || !this.#isCurrent) return null;
+    try {
+      const { content, point } = await takeCut(this.#deps, this.head, this.#base, {});
+      return content === null ? point : null;
+    } catch (error) {
+      if (hasCode(error, 'overtaken')) return null;
+      throw error;
+    }
+  }
+
+  /** Uploads what has changed since the head, and returns the state that the store then has. Throws `overtaken`. */
+  async writeChanges(head: Head, flags: Pick<Provenance, 'provisional' | 'unconfirmed'>): Promise<Point> {
+    const { source, signal } = this.#deps;
+    const provenance = { ...flags, writer: source.ledger?.writerId };
+    const { content, tables, point, history, settings } = await takeCut(this.#deps, head, this.#base, provenance);
     // Without the duty, the recent changes may have been closed before the cut.
     signal.throwIfAborted();
-    if (content === null) {
-      await putTime(archive, idleName(number), point.timeMs, signal);
-      return point;
-    }
+    if (content === null) return point;
     const baseIndex = this.#base === null ? 0 : head.backup.index;
-    const backup = await this.#upload(
-      number,
-      { kind: 'changes', ...point, baseIndex, fromRevision: head.backup.revision },
-      content,
-    );
+    const named = this.#name({ kind: 'changes', ...point, baseIndex, fromRevision: head.backup.revision });
+    const backup = await this.#upload(named, content, head.backup.index);
     // A full backup may have been finished meanwhile.
     const before = this.head ?? head;
-    this.head = { ...before, backup, changesBytes: before.changesBytes + backup.bytes };
+    this.head = {
+      ...before,
+      backup,
+      digest: history.digest,
+      settings,
+      changesBytes: before.changesBytes + backup.bytes,
+    };
     this.#base = tables;
     return point;
   }
 
-  /** Verifies the full backup of an inherited chain, once. If it is bad, drops the head and returns the fault. */
-  async verifyChain(): Promise<Error | null> {
-    if (this.head === null || this.head.isFullVerified) return null;
-    const { full } = this.head;
-    const fault = await findFault(this.#deps.archive, full, this.#deps.signal);
-    // A full backup may have been finished meanwhile.
-    if (this.head.full !== full) return null;
-    this.head = fault === null ? { ...this.head, isFullVerified: true } : null;
-    return fault;
-  }
-
-  /** Resolves when the state is fixed. Changes may then be written while `uploaded` is pending. */
-  async beginFull({ number }: Timeline): Promise<{ readonly uploaded: Promise<Backup> }> {
-    const { source } = this.#deps;
+  /**
+   * Resolves when the state is fixed. Changes may then be written while `uploaded` is pending. If there was no head, the
+   * unfinished backup becomes the head, and the caller drops it if the upload fails.
+   */
+  async beginFull(): Promise<{ readonly uploaded: Promise<Backup> }> {
+    const { source, recent } = this.#deps;
     const snapshot = await source.openSnapshot();
-    const { index, revision } = snapshot;
-    const fromRevision = Math.min(Math.max(source.mvcc.compactedRevision, 1), revision);
-    const full = { kind: 'full', index, revision, timeMs: Date.now(), baseIndex: 0, fromRevision } as const;
-    // The next changes must be able to follow this backup as well as the head.
-    this.#base = null;
-    const writer = new RecordWriter();
-    writer.policy(source.policy);
-    const uploading = this.#upload(number, full, contentOf(writer, snapshot)).finally(() => snapshot.close());
-    return { uploaded: uploading.then((backup) => this.#adopt(number, backup)) };
+    try {
+      const { index, revision } = snapshot;
+      const [policy, settings] = [source.policy, settingsDigest(source)];
+      const fromRevision = Math.min(Math.max(source.mvcc.compactedRevision, 1), revision);
+      const full = this.#name({ kind: 'full', index, revision, timeMs: Date.now(), baseIndex: 0, fromRevision });
+      const known = this.#remembered()?.head;
+      const digest = (known && (await digestAt(source, recent, known, revision))) ?? randomDigest();
+      const own: Head = { backup: full, full, digest, settings, changesBytes: 0, hasOtherKey: false };
+      const writer = new RecordWriter();
+      writer.provenance({ end: digest, settings, writer: source.ledger?.writerId });
+      writer.policy(policy);
+      // The next changes must be able to follow this backup as well as the head.
+      this.#base = null;
+      this.head ??= own;
+      const number = this.timeline?.number;
+      const uploading = this.#upload(full, contentOf(writer, snapshot), 0).finally(() => snapshot.close());
+      return { uploaded: uploading.then((done) => (this.timeline?.number === number ? this.#adopt(own, done) : done)) };
+    } catch (error) {
+      snapshot.close();
+      throw error;
+    }
   }
 
-  #adopt(timeline: number, full: Backup): Backup {
-    if (this.timeline?.number !== timeline) return full;
-    this.head = { backup: this.head?.backup ?? full, full, isFullVerified: true, changesBytes: 0, hasOtherKey: false };
+  /** Makes the cluster remember a head whose full backup is verified. Writes nothing if it already does. */
+  async record(head: Head): Promise<void> {
+    const { ledger } = this.#deps.source;
+    const recorded = ledger?.location?.head;
+    if (!ledger || (recorded?.name === head.backup.name && recorded.fullName === head.full.name)) return;
+    const location = { ...locationOf(this.#deps, this.timeline as Timeline), head: knownOf(head) };
+    // The cluster may have got its ledger since `attach`.
+    await (ledger.location === null ? ledger.move(location) : ledger.advance(location));
+    if (ledger.location?.url === location.url && ledger.location.timeline === location.timeline) return;
+    throw new BackupError('unavailable', 'another member has moved the backups meanwhile');
+  }
+
+  async writeHeartbeat({ backup: { index, revision } }: Head, timeMs: number, isFinal: boolean): Promise<void> {
+    const [timeline, newestTimeline] = [this.timeline as Timeline, this.newestTimeline];
+    const name = heartbeatName({ timeline, index, revision, timeMs, newestTimeline, isFinal });
+    await putMarker(this.#deps.archive, name, this.#deps.signal);
+  }
+
+  /** Whether the ledger still says what this writer assumes. */
+  get #isCurrent(): boolean {
+    const remembered = this.#remembered();
+    return this.#isAttached && remembered?.head != null && remembered.head.name === this.head?.backup.name;
+  }
+
+  /** The ledger's location if it is in this store, with this writer's own head if that is newer. */
+  #remembered(): BackupLocation | null {
+    const { archive, source } = this.#deps;
+    const own = this.timeline && { ...locationOf(this.#deps, this.timeline), head: this.head && knownOf(this.head) };
+    if (!source.ledger) return own;
+    const { location } = source.ledger;
+    if (location?.url !== archive.store.url) return null;
+    const isOwnNewer = own?.timeline === location.timeline && (own.head?.index ?? -1) >= (location.head?.index ?? 0);
+    return isOwnNewer ? own : location;
+  }
+
+  async #isAsExpected(depth: CheckDepth): Promise<boolean> {
+    const { archive, signal } = this.#deps;
+    const { timeline, head } = this;
+    if (timeline === null || head === null || !this.#isCurrent) return false;
+    const isThorough = depth === 'prefix' || head.backup.kind === 'full';
+    try {
+      const listed = await this.#list('changes', head.backup.index);
+      if (isThorough) listed.push(...(await this.#list('full', Math.min(head.full.index, head.backup.index))));
+      const names = listed.map(({ name }) => name);
+      if (!names.includes(head.backup.name) || !names.every((name) => this.#seen.has(name))) return false;
+      if (!isThorough) return true;
+      const numbers = (await listMarkers(archive, signal)).map(({ number }) => number);
+      this.newestTimeline = Math.max(this.newestTimeline, ...numbers);
+      return names.includes(head.full.name) && numbers.includes(timeline.number);
+    } catch (error) {
+      this.#isAttached = false;
+      throw error;
+    }
+  }
+
+  /** Of a cluster and its clone that append at the same time, at least one sees the other here. */
+  async #withdrawIfContested(own: Backup, fromIndex: number): Promise<void> {
+    const { archive, signal } = this.#deps;
+    const others = (await this.#list(own.kind, fromIndex)).filter(({ name }) => !this.#seen.has(name));
+    const foreign = await findForeign(this.#deps, others);
+    if (foreign === undefined) return;
+    this.#isAttached = false;
+    await archive.store.delete(own.name, signal);
+    throw new BackupError('other-cluster', `a copy of this cluster wrote ${foreign.name} at the same time`);
+  }
+
+  #adopt(own: Head, full: Backup): Backup {
+    if (this.head === null) return full;
+    // Writes between the head and the full backup still go into the next changes, which have their times.
+    const isSuperseded = this.head.backup.index <= full.index && this.head.backup.revision === full.revision;
+    const end = isSuperseded ? { ...own, backup: full } : this.head;
+    this.head = { ...end, full, changesBytes: 0, hasOtherKey: false };
     return full;
   }
 
-  async #upload(timeline: number, fields: Omit<Backup, 'name' | 'bytes'>, content: AsyncIterable<Uint8Array>) {
-    const backup = { ...fields, name: backupName(timeline, fields) };
-    return { ...backup, bytes: await upload(this.#deps.archive, backup, content, this.#deps.signal) };
+  #list(kind: Backup['kind'], fromIndex: number): Promise<Backup[]> {
+    return listBackupsFrom(this.#deps.archive, (this.timeline as Timeline).number, kind, fromIndex, this.#deps.signal);
+  }
+
+  #name(fields: Omit<Backup, 'name' | 'bytes'>): Backup {
+    return { ...fields, name: backupName((this.timeline as Timeline).number, fields), bytes: 0 };
+  }
+
+  /** A rival would have `fromIndex` or a later one. */
+  async #upload(backup: Backup, content: AsyncIterable<Uint8Array>, fromIndex: number): Promise<Backup> {
+    this.#seen.add(backup.name);
+    const bytes = await upload(this.#deps.archive, backup, content, this.#deps.signal);
+    await this.#withdrawIfContested(backup, fromIndex);
+    return { ...backup, bytes };
   }
 }
 
-/** The index is not enough: each start adds entries to the log. */
-function isAhead(head: Head | null, { index, mvcc }: BackupSource): boolean {
-  return head !== null && (head.backup.index > index || head.backup.revision > mvcc.revision);
+function knownOf({ backup: { name, index, revision }, digest, settings, full }: Head): KnownHead {
+  return { name, index, revision, digest, settings, fullName: full.name };
 }
 
 async function* contentOf(writer: RecordWriter, { chunks }: OpenSnapshot): AsyncGenerator<Uint8Array> {

@@ -1,7 +1,10 @@
 /** Chooses the backups from which a state is restored. It never gives an older state in place of a lost one. Pure. */
-import { byAge, chainTo, firstRevisionOf, type Link, linksOf } from '../archive/chains.js';
+import { type ListedTimeline, lostTail } from '../archive/catalog.js';
+import { chainTo, firstRevisionOf, type Link, linksOf } from '../archive/chains.js';
 import { BackupError } from '../backup-error.js';
-import type { Backup, Timeline } from '../format/names.js';
+import type { Backup } from '../format/names.js';
+import { chooseBranch } from './choose-branch.js';
+import { isoTime } from './iso-time.js';
 
 /** Without a revision or a time, it is the newest state. */
 export interface RestoreTarget {
@@ -9,22 +12,17 @@ export interface RestoreTarget {
   readonly revision?: number | undefined;
   /** The last state at or before this time, in milliseconds since 1970. */
   readonly timeMs?: number | undefined;
-  /** Default: the newest timeline that has the target. */
+  /** Default: the newest timeline that has the target. It is required if several ran at the same time. */
   readonly timeline?: number | undefined;
 }
 
-export interface ListedTimeline {
-  readonly timeline: Timeline;
-  readonly backups: readonly Backup[];
-}
-
-export interface ChosenChain {
-  readonly timeline: Timeline;
+export interface ChosenChain extends ListedTimeline {
+  readonly warnings: readonly string[];
   /** The full backup is first. The target is within the last one, or is its end. */
   readonly chain: readonly Backup[];
 }
 
-/** `listed` is ascending; `unusable` has names. Throws BackupError `not-found`, `damaged`. */
+/** `listed` is ascending; `unusable` has names. Throws BackupError `not-found`, `damaged`, `invalid`. */
 export function chooseChain(
   url: string,
   listed: readonly ListedTimeline[],
@@ -32,59 +30,82 @@ export function chooseChain(
   unusable: ReadonlySet<string>,
 ): ChosenChain {
   const { revision, timeMs = Infinity } = target;
-  // A full backup has no times in it, so one after the time must not take the changes away from the chain before it.
-  const isUsable = (backup: Backup): boolean =>
-    !unusable.has(backup.name) && (backup.kind === 'changes' || backup.timeMs <= timeMs);
   const timelines = listed
-    .filter(({ timeline, backups }) => backups.length > 0 && (target.timeline ?? timeline.number) === timeline.number)
-    .map((each) => ({ ...each, links: linksOf(each.backups.filter(isUsable)) }));
+    .filter(({ backups, heartbeat }) => backups.length > 0 || heartbeat !== undefined)
+    .filter(({ timeline }) => (target.timeline ?? timeline.number) === timeline.number);
   if (timelines.length === 0) {
     const where = target.timeline === undefined ? '' : ` in timeline ${target.timeline}`;
     throw new BackupError('not-found', `${url} has no backup${where}`);
   }
-  for (const { timeline, backups, links } of timelines.toReversed()) {
-    const end = revision === undefined ? linkAtTime(backups, links, timeMs) : linkWith(links, revision);
-    if (end !== undefined) return { timeline, chain: chainTo(end) };
+  const usable = ({ backups }: ListedTimeline): Backup[] => backups.filter(({ name }) => !unusable.has(name));
+  // Damage does not count here: it must not move a restore to another history.
+  const candidates = timelines.filter(({ backups }) =>
+    revision === undefined
+      ? timeMs === Infinity || backups.some((backup) => backup.timeMs <= timeMs)
+      : backups.some((backup) => backup.fromRevision <= revision && revision <= backup.revision),
+  );
+  const branch = candidates.length === 0 ? null : chooseBranch(candidates);
+  if (branch !== null) {
+    const { chosen, warnings } = branch;
+    const end =
+      revision === undefined ? linkAtTime(chosen, usable(chosen), timeMs) : linkWith(usable(chosen), revision);
+    if (end !== undefined) return { ...chosen, warnings, chain: chainTo(end) };
   }
   if (revision !== undefined) {
-    const ranges = timelines.flatMap(({ links }) => rangesOf(links)).join(', ') || 'none';
+    const searched = branch === null ? timelines : [branch.chosen];
+    const ranges = searched.flatMap((each) => rangesOf(linksOf(usable(each)))).join(', ') || 'none';
     throw new BackupError('not-found', `${url} has no backup of revision ${revision}; it has revisions ${ranges}`);
   }
-  const firstMs = (timelines[0] as ListedTimeline).backups.reduce(
-    (least, each) => Math.min(least, each.timeMs),
-    Infinity,
-  );
+  const [first] = timelines.flatMap(({ backups }) => backups);
   throw new BackupError(
     'not-found',
-    `${url} has no backup that old; the first is of ${new Date(firstMs).toISOString()}`,
+    `${url} has no backup that old${first ? `; the first is of ${timeOf(first)}` : ''}`,
   );
 }
 
-/** The oldest: its leases and users are the nearest to the revision, and later backups do not change the choice. */
-function linkWith(links: readonly Link[], revision: number): Link | undefined {
-  return links.find((link) => firstRevisionOf(link) <= revision && revision <= link.backup.revision);
+/**
+ * The oldest: its leases are the nearest to the revision, and later backups do not change the choice. Changes are
+ * preferred to the history within a full backup, which has neither times nor settings.
+ */
+function linkWith(backups: readonly Backup[], revision: number): Link | undefined {
+  const find = (among: readonly Backup[]): Link | undefined =>
+    linksOf(among).find((link) => firstRevisionOf(link) <= revision && revision <= link.backup.revision);
+  return find(backups.filter((backup) => backup.kind === 'changes' || backup.revision < revision)) ?? find(backups);
 }
 
-function linkAtTime(backups: readonly Backup[], links: readonly Link[], timeMs: number): Link | undefined {
-  const sorted = backups.toSorted(byAge);
-  const last = sorted.findLast((backup) => backup.timeMs <= timeMs);
-  if (last === undefined) return undefined;
+function linkAtTime(listed: ListedTimeline, usable: readonly Backup[], timeMs: number): Link {
+  const last = lastBefore(listed.backups, timeMs);
+  const loss = lostTail(listed);
+  if (last === undefined) throw unrestorable(loss ?? 'the backups are missing', undefined);
+  // A full backup has no times in it, so one after the time must not take the changes away from the chain before it.
+  const links = linksOf(
+    usable.filter(
+      (each) =>
+        each.kind === 'changes' || each.index < last.index || (each.index === last.index && each.timeMs <= timeMs),
+    ),
+  );
   // The changes after it have the writes of the last seconds before the time.
-  const next = links.find(
-    ({ backup, previous }) => backup.index > last.index && previous !== null && previous.backup.timeMs <= timeMs,
-  );
+  const next = links.find(({ backup }) => backup.index > last.index);
   if (next !== undefined) return next;
   const end = links.findLast(({ backup }) => backup.index === last.index);
-  if (end === undefined) {
-    const whole = links.findLast(({ backup }) => backup.index < last.index)?.backup;
-    throw unrestorable(`the chain to revision ${last.revision} lacks a backup`, whole);
-  }
-  const later = sorted.find(({ index }) => index > last.index);
-  if (later === undefined || last.timeMs === timeMs) return end;
-  const isUnbroken =
-    later.kind === 'full' ? later.revision === last.revision : links.some(({ backup }) => backup === later);
-  if (isUnbroken) return end;
+  if (end === undefined)
+    throw unrestorable(`the chain to revision ${last.revision} lacks a backup`, links.at(-1)?.backup);
+  if (last.timeMs === timeMs) return end;
+  const later = listed.backups.find(({ index }) => index > last.index);
+  if (later === undefined && loss !== null) throw unrestorable(loss, last);
+  if (later === undefined || (later.kind === 'full' && later.revision === last.revision)) return end;
   throw unrestorable(`the changes from ${timeOf(last)} to ${timeOf(later)} are missing`, last);
+}
+
+/** The last backup before the time. If a clock was stepped, it is the one that the fewest others contradict. */
+function lastBefore(backups: readonly Backup[], timeMs: number): Backup | undefined {
+  let best: { backup: Backup; score: number } | undefined;
+  let score = 0;
+  for (const backup of backups) {
+    score += backup.timeMs <= timeMs ? 1 : -1;
+    if (backup.timeMs <= timeMs && score >= (best?.score ?? -Infinity)) best = { backup, score };
+  }
+  return best?.backup;
 }
 
 function unrestorable(why: string, whole: Backup | undefined): BackupError {
@@ -96,7 +117,7 @@ function unrestorable(why: string, whole: Backup | undefined): BackupError {
 }
 
 function timeOf({ timeMs }: Backup): string {
-  return new Date(timeMs).toISOString();
+  return isoTime(timeMs);
 }
 
 function rangesOf(links: readonly Link[]): string[] {

@@ -1,14 +1,17 @@
 /** Makes a snapshot file of a past state from a chain of backups. It only reads from the store. */
 import { tmpdir } from 'node:os';
 import { packSnapshot, type SnapshotChange } from '@understudy/mvcc';
-import { type Archive, checkKeys, listTimeline, listTimelines } from '../archive/archive.js';
+import { type Archive, checkKeys } from '../archive/archive.js';
+import { type ListedTimeline, readCatalog } from '../archive/catalog.js';
 import { BackupError } from '../backup-error.js';
-import type { Timeline } from '../format/names.js';
-import type { Policy } from '../format/records.js';
-import { type ChosenChain, chooseChain, type ListedTimeline, type RestoreTarget } from './choose-chain.js';
+import type { Backup, Timeline } from '../format/names.js';
+import { type Policy, readRecords } from '../format/records.js';
+import { type ChosenChain, chooseChain, type RestoreTarget } from './choose-chain.js';
+import { HistoryCheck, overlap } from './history-check.js';
 import { Replay } from './replay.js';
 import { Spool } from './spool.js';
 import { survey } from './survey.js';
+import { settingsWarning, timeWarning } from './uncertainty.js';
 
 export interface RestoreOptions extends RestoreTarget {
   /**
@@ -36,7 +39,15 @@ export interface Restore {
   readonly users: number;
   /** Null if the cluster had none. */
   readonly policy: Policy | null;
-  /** About damaged backups that were not needed, and backups that were not encrypted although there are keys. */
+  /**
+   * What the backups cannot vouch for; empty if the state is exact. Each has a warning.
+   * - `time`: that this is the state of the requested time
+   * - `settings`: that users, roles and the policy are those of this revision
+   * - `leases`: the TTLs of some leases
+   * - `history`: that its last changes are the cluster's, and not those of a copy that wrote to the same timeline
+   */
+  readonly unknown?: readonly ('time' | 'settings' | 'leases' | 'history')[];
+  /** Also about other timelines, damaged backups that were not needed, and backups that are not encrypted despite keys. */
   readonly warnings: readonly string[];
   /** A snapshot file of `@understudy/mvcc`. The same state gives the same bytes. */
   snapshot(): AsyncIterable<Uint8Array>;
@@ -54,15 +65,16 @@ const UNKNOWN_TTL = 60;
 export async function openRestore(archive: Archive, options: RestoreOptions = {}): Promise<Restore> {
   checkKeys(archive);
   checkOptions(options);
-  const listed: ListedTimeline[] = [];
-  for (const timeline of await listTimelines(archive, options.signal)) {
-    listed.push({ timeline, backups: await listTimeline(archive, timeline.number, 'all', options.signal) });
-  }
+  const listed = await readCatalog(archive, options.signal);
   const spool = await Spool.open(archive, options.temporaryFolder ?? tmpdir());
   try {
-    const { timeline, chain, warnings } = await fetchChain(archive, listed, spool, options);
+    const chosen = await fetchChain(archive, listed, spool, options);
+    const { timeline, chain } = chosen;
     async function* history(replay = new Replay(options)): AsyncGenerator<readonly SnapshotChange[]> {
-      for (const backup of chain) yield* replay.read(backup, spool.content(backup, options.signal));
+      for (const backup of chain) {
+        const records = readRecords(backup.name, spool.content(backup, options.signal));
+        yield* replay.read(backup, records, backup === chain.at(-1));
+      }
     }
     const state = new Replay(options);
     const live = await survey(history(state), Infinity);
@@ -70,10 +82,19 @@ export async function openRestore(archive: Archive, options: RestoreOptions = {}
     const keepsHistory = revision === state.revision;
     const compactRevision = keepsHistory ? state.compactRevision : revision;
     const { compact } = keepsHistory ? await survey(history(), compactRevision) : live;
-    const content = { revision, compactRevision, leases: leasesOf(state, live.leasesInUse), ...state.access };
+    const { leases, warning: leaseWarning } = leasesOf(state, live.leasesInUse);
+    const content = { revision, compactRevision, leases, ...state.access };
+    const doubts = {
+      time: timeWarning(state, chosen),
+      settings: settingsWarning(state),
+      leases: leaseWarning,
+      history: chosen.fork,
+    };
+    const unknown = (['time', 'settings', 'leases', 'history'] as const).filter((aspect) => doubts[aspect] !== null);
+    const warnings = [...chosen.warnings, ...Object.values(doubts).flatMap((text) => text ?? [])];
     return {
       ...{ timeline, revision: state.revision, timeMs: state.timeMs, raisedRevision: revision, policy: state.policy },
-      ...{ keys: live.keys, leases: content.leases.length, users: content.users.length, warnings },
+      ...{ keys: live.keys, leases: content.leases.length, users: content.users.length, unknown, warnings },
       snapshot: () => packSnapshot(content, () => compact(history())),
       close: () => spool.close(),
     };
@@ -95,24 +116,56 @@ function checkOptions(options: RestoreOptions): void {
   }
 }
 
-/** If a backup is damaged, it looks for another chain to the same target. */
+/** If a backup is damaged or of another history, it looks for another chain to the same target. */
 async function fetchChain(
   { store, keys = [] }: Archive,
   listed: readonly ListedTimeline[],
   spool: Spool,
   options: RestoreOptions,
-): Promise<ChosenChain & { warnings: string[] }> {
+): Promise<ChosenChain & { fork: string | null }> {
   const faults = new Map<string, BackupError>();
   for (;;) {
     const chosen = chooseAround(store.url, listed, options, faults);
     const found = await spool.fetch(chosen.chain, options.onProgress ?? (() => undefined), options.signal);
     for (const [name, fault] of found) faults.set(name, fault);
     if (found.size > 0) continue;
+    const { broken, fork } = await compareHistories(chosen, spool, options.signal);
+    if (broken !== null) {
+      faults.set(...broken);
+      continue;
+    }
     const warnings = [...faults.values()].map(({ message }) => `${message}; other backups were used in its place`);
     const plain = keys.length === 0 ? undefined : chosen.chain.find(({ name }) => spool.unencrypted.has(name));
     if (plain !== undefined) warnings.push(`${plain.name} is not encrypted, so the key does not prove who wrote it`);
-    return { ...chosen, warnings };
+    return { ...chosen, fork, warnings: [...chosen.warnings, ...warnings] };
   }
+}
+
+/** `broken` is a backup that the next in the chain does not continue. `fork` describes a rival of the chain's end. */
+async function compareHistories(
+  { chain, backups }: ChosenChain,
+  spool: Spool,
+  signal: AbortSignal | undefined,
+): Promise<{ broken: [name: string, BackupError] | null; fork: string | null }> {
+  const last = chain.at(-1) as Backup;
+  const siblings = backups.filter((each) => overlap(each, last) && !chain.includes(each));
+  const unreadable = await spool.fetch(siblings, () => undefined, signal);
+  const compared = [...chain, ...siblings.filter(({ name }) => !unreadable.has(name))];
+  const history = new HistoryCheck(compared);
+  for (const backup of compared) {
+    for await (const _records of history.read(backup, readRecords(backup.name, spool.content(backup, signal)))) {
+      if (backup.kind === 'full') break;
+    }
+  }
+  for (const [at, backup] of chain.slice(0, -1).entries()) {
+    const conflict = history.conflict(backup, chain[at + 1] as Backup);
+    if (conflict !== null) return { broken: [backup.name, new BackupError('damaged', conflict)], fork: null };
+  }
+  const [conflict] = siblings.flatMap((sibling) => history.conflict(last, sibling) ?? []);
+  return {
+    broken: null,
+    fork: conflict ? `${conflict}; the first is restored, and may be from a copy of the cluster` : null,
+  };
 }
 
 function chooseAround(
@@ -143,8 +196,13 @@ function raisedRevision(revision: number, listed: readonly ListedTimeline[], bum
 }
 
 /** A key whose lease has ended after the target gets that lease back: it would otherwise never expire. */
-function leasesOf({ leases, formerLeases }: Replay, inUse: ReadonlySet<bigint>) {
-  return [...new Set([...leases.keys(), ...inUse])].map((id) => {
-    return { id, ttl: leases.get(id) ?? formerLeases.get(id) ?? UNKNOWN_TTL, remainingTtl: 0 };
-  });
+function leasesOf({ leases, attachedLeases }: Replay, inUse: ReadonlySet<bigint>) {
+  const ttlOf = (id: bigint) => (inUse.has(id) ? attachedLeases.get(id) : undefined) ?? leases.get(id);
+  const ids = [...new Set([...leases.keys(), ...inUse])];
+  const { length } = ids.filter((id) => ttlOf(id) === undefined);
+  return {
+    leases: ids.map((id) => ({ id, ttl: ttlOf(id) ?? UNKNOWN_TTL, remainingTtl: 0 })),
+    warning:
+      length === 0 ? null : `${length} of the leases ended before a backup saw them, and get a TTL of ${UNKNOWN_TTL} s`,
+  };
 }

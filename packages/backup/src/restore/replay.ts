@@ -1,12 +1,20 @@
 /** One pass over a chain, up to the target: it yields the history, and collects the rest of the state. */
+import { isDeepStrictEqual } from 'node:util';
 import { type SnapshotChange, unpackSnapshot } from '@understudy/mvcc';
 import { damaged } from '../backup-error.js';
 import { awaitSnapshot, snapshotIn } from '../format/content.js';
 import type { Backup } from '../format/names.js';
-import { type AuthContent, type BackupRecord, type Policy, readRecords } from '../format/records.js';
+import type { Provenance } from '../format/notes.js';
+import type { AuthContent, BackupRecord, Policy } from '../format/records.js';
 import type { RestoreTarget } from './choose-chain.js';
+import { type Stamp, TimeLimit } from './time-limit.js';
 
-type Content = AsyncIterable<Uint8Array>;
+/** The settings may have changed anywhere between these revisions; those of `usedRevision` are restored. */
+interface UnknownSettings {
+  readonly fromRevision: number;
+  readonly toRevision: number;
+  readonly usedRevision: number;
+}
 
 export class Replay {
   revision = 0;
@@ -18,25 +26,38 @@ export class Replay {
   policy: Policy | null = null;
   /** The TTLs of the leases that exist at the end of the last backup. */
   readonly leases = new Map<bigint, number>();
-  /** Those of all other leases that the last backup may need, if the target is before its end. */
-  readonly formerLeases = new Map<bigint, number>();
+  /** The TTLs as the restored keys last saw them. Later in the backup, a lease may end, and its id be granted again. */
+  readonly attachedLeases = new Map<bigint, number>();
+  readonly limit: TimeLimit;
+  /** Null if the settings are exact. */
+  unknownSettings: UnknownSettings | null = null;
+  /** That of the last changes; null if they have none. */
+  provenance: Provenance | null = null;
   readonly #lastRevision: number;
-  readonly #lastTimeMs: number;
-  /** The time of the records that are being read. */
-  #recordsTimeMs = 0;
-  /** A record after the time of the target has been read. */
-  #isLate = false;
+  /** The backup that is being read is the last of the chain. */
+  #isLast = false;
+  /** The time of the records that are being read, and the revision that they have reached. */
+  #stamp: Stamp = { timeMs: 0 };
+  #readRevision = 0;
+  /** The revision after which restored changes are not in order with the settings; null if they all are. */
+  #unorderedAfter: number | null = null;
+  /** An access record takes effect with the policy record that follows it. */
+  #readAccess = this.access;
   /** The position of the next change within its revision. */
   #sub = 0;
 
   constructor({ revision = Infinity, timeMs = Infinity }: RestoreTarget) {
     this.#lastRevision = revision;
-    this.#lastTimeMs = timeMs;
+    this.limit = new TimeLimit(timeMs);
   }
 
   /** Call it for each backup of the chain, in order. Throws BackupError `damaged`. */
-  read(backup: Backup, content: Content): AsyncGenerator<readonly SnapshotChange[]> {
-    const records = readRecords(backup.name, content);
+  read(
+    backup: Backup,
+    records: AsyncIterable<BackupRecord[]>,
+    isLast: boolean,
+  ): AsyncGenerator<readonly SnapshotChange[]> {
+    this.#isLast = isLast;
     return backup.kind === 'full' ? this.#readFull(backup, records) : this.#readChanges(backup, records);
   }
 
@@ -56,57 +77,82 @@ export class Replay {
     this.timeMs = backup.timeMs;
     this.compactRevision = compactRevision;
     this.access = access;
+    const wereChanged = access.authRevision > 1 || this.policy !== null;
+    if (this.revision < revision && wereChanged) {
+      this.unknownSettings = { fromRevision: backup.fromRevision, toRevision: revision, usedRevision: revision };
+    }
     for (const { id, ttl } of leases) this.leases.set(id, ttl);
   }
 
   async *#readChanges(backup: Backup, batches: AsyncIterable<BackupRecord[]>): AsyncGenerator<SnapshotChange[]> {
     const known = this.revision;
-    this.formerLeases.clear();
-    if (backup.baseIndex === 0) for (const id of this.leases.keys()) this.#setLease(id, 0);
+    this.provenance = null;
+    this.#readRevision = known;
+    this.#unorderedAfter = null;
+    if (this.#isLast) for (const [id, ttl] of this.leases) this.attachedLeases.set(id, ttl);
+    if (backup.baseIndex === 0) this.leases.clear();
     for await (const records of batches) {
       const changes: SnapshotChange[] = [];
       for (const record of records) {
-        if (record.kind !== 'change') this.#note(record);
+        if (record.kind !== 'change') this.#note(backup, record);
         else if (record.change.modRevision > known) this.#apply(backup, record, changes);
       }
       yield changes;
     }
-    if (this.#isLate) this.timeMs = this.#lastTimeMs;
-    else if (this.revision !== Math.min(backup.revision, this.#lastRevision)) {
+    const { isReached, isUnknown, timeMs } = this.limit;
+    if (!isReached && this.revision !== Math.min(backup.revision, this.#lastRevision)) {
       throw damaged(backup.name, `it ends at revision ${this.revision}`);
-    } else if (!this.#isDone) this.timeMs = Math.min(backup.timeMs, this.#lastTimeMs);
-  }
-
-  get #isDone(): boolean {
-    return this.#isLate || this.revision >= this.#lastRevision;
+    }
+    if (isUnknown || this.revision >= this.#lastRevision) return;
+    this.timeMs = isReached ? timeMs : Math.min(backup.timeMs, timeMs);
   }
 
   #apply(backup: Backup, { change, leaseTtl }: BackupRecord & { kind: 'change' }, changes: SnapshotChange[]): void {
     const { modRevision, lease } = change;
-    if (this.#isLate || modRevision > this.#lastRevision) return;
+    this.#readRevision = modRevision;
+    if (modRevision > this.#lastRevision || !this.limit.admits(this.#stamp, modRevision, this.#isLast)) return;
+    if (this.#stamp.unordered) this.#unorderedAfter ??= this.revision;
     if (modRevision !== this.revision) {
       if (modRevision !== this.revision + 1) throw damaged(backup.name, `it lacks revision ${this.revision + 1}`);
       this.revision = modRevision;
-      this.timeMs = this.#recordsTimeMs;
+      this.timeMs = this.#stamp.timeMs;
       this.#sub = 0;
     }
-    if (leaseTtl > 0) this.formerLeases.set(lease, leaseTtl);
+    if (leaseTtl > 0 && this.#isLast) this.attachedLeases.set(lease, leaseTtl);
     changes.push({ ...change, sub: this.#sub++ });
   }
 
-  #note(record: BackupRecord): void {
+  #note(backup: Backup, record: BackupRecord): void {
     if (record.kind === 'time') {
-      this.#recordsTimeMs = record.timeMs;
-      this.#isLate ||= record.timeMs > this.#lastTimeMs;
-    } else if (record.kind === 'lease') this.#setLease(record.id, record.ttl);
+      // An object without provenance has no caveats either. After a restart, it starts with changes from the history.
+      const isSuspect = this.provenance === null && backup.baseIndex === 0 && this.#readRevision <= backup.fromRevision;
+      this.#stamp = isSuspect ? { ...record, late: true, unordered: true } : record;
+    } else if (record.kind === 'provenance') this.provenance ??= record.provenance;
+    else if (record.kind === 'lease') this.#setLease(record.id, record.ttl);
     else if (record.kind === 'compacted' && record.revision <= this.revision) this.compactRevision = record.revision;
-    else if (record.kind === 'access' && !this.#isDone) this.access = record.access;
-    else if (record.kind === 'policy' && !this.#isDone) this.policy = record.policy;
+    else if (record.kind === 'access') this.#readAccess = record.access;
+    else if (record.kind === 'policy') this.#applySettings(this.#readAccess, record.policy);
+  }
+
+  #applySettings(access: AuthContent, policy: Policy | null): void {
+    const fromRevision = this.#unorderedAfter;
+    this.#unorderedAfter = null;
+    const order = access.authRevision - this.access.authRevision || +access.authEnabled - +this.access.authEnabled;
+    // Changes that overlap the backup before them repeat older settings.
+    if (order < 0 && this.#isLast && this.limit.timeMs < Infinity) return;
+    if (order === 0 && isDeepStrictEqual(policy, this.policy)) return;
+    const toRevision = this.#readRevision;
+    if (this.revision >= this.#lastRevision || !this.limit.admits(this.#stamp, toRevision, this.#isLast)) {
+      if (fromRevision === null) return;
+      // The later settings have every revocation, but they must not be what disables authentication.
+      const keepsEarlier = this.access.authEnabled && !access.authEnabled;
+      this.unknownSettings = { fromRevision, toRevision, usedRevision: keepsEarlier ? fromRevision : toRevision };
+      if (keepsEarlier) return;
+    }
+    [this.access, this.policy] = [access, policy];
   }
 
   #setLease(id: bigint, ttl: number): void {
-    const before = this.leases.get(id);
-    if (before !== undefined) this.formerLeases.set(id, before);
     if (ttl === 0) this.leases.delete(id);
     else this.leases.set(id, ttl);
   }

@@ -1,8 +1,11 @@
 /** Reads every backup under a prefix as a restore would, and writes nothing. */
-import { type Archive, checkKeys, isFaultOfObject, listTimeline, listTimelines } from '../archive/archive.js';
+import { type Archive, checkKeys, isFaultOfObject } from '../archive/archive.js';
+import { lostTail, readCatalog } from '../archive/catalog.js';
 import { cutOff, linksOf } from '../archive/chains.js';
 import { unseal } from '../format/envelope.js';
 import type { Backup, Point } from '../format/names.js';
+import { readRecords } from '../format/records.js';
+import { HistoryCheck, overlap } from './history-check.js';
 import { Replay } from './replay.js';
 import { withRetries } from './with-retries.js';
 
@@ -17,7 +20,7 @@ export interface Verified {
   readonly bytes: number;
   /** The newest state that can be restored; null if there is none. */
   readonly newest: (Point & { readonly timeline: number }) | null;
-  /** One for each backup that is damaged or cannot be decrypted, and for each timeline with a gap. */
+  /** One for each backup that is damaged or cannot be decrypted, for each gap, and wherever two histories meet. */
   readonly faults: readonly string[];
 }
 
@@ -26,18 +29,16 @@ const READS_AT_ONCE = 8;
 /** Throws BackupError if the store fails. */
 export async function verifyBackups(archive: Archive, { onProgress, signal }: VerifyOptions = {}): Promise<Verified> {
   checkKeys(archive);
-  const listed = new Map<number, Backup[]>();
-  for (const { number } of await listTimelines(archive, signal)) {
-    listed.set(number, await listTimeline(archive, number, 'all', signal));
-  }
-  const all = [...listed.values()].flat();
+  const catalog = await readCatalog(archive, signal);
+  const all = catalog.flatMap(({ backups }) => backups);
+  const history = new HistoryCheck(all);
   const totalBytes = sizeOf(all);
   const faults: string[] = [];
   const good = new Set<Backup>();
   let doneBytes = 0;
   const verify = async (backup: Backup): Promise<void> => {
     try {
-      await withRetries(() => read(archive, backup, signal), signal);
+      await withRetries(() => read(archive, backup, history, signal), signal);
       good.add(backup);
     } catch (error) {
       if (!isFaultOfObject(error)) throw error;
@@ -52,22 +53,42 @@ export async function verifyBackups(archive: Archive, { onProgress, signal }: Ve
   const changes = all.filter(({ kind }) => kind === 'changes');
   while (changes.length > 0) await Promise.all(changes.splice(0, READS_AT_ONCE).map(verify));
   let newest: Verified['newest'] = null;
-  for (const [timeline, backups] of listed) {
-    const usable = backups.filter((backup) => good.has(backup));
-    const links = linksOf(usable);
-    const lost = cutOff(usable, links);
-    if (lost[0] !== undefined)
-      faults.push(`a backup before ${lost[0].name} is missing, which ${lost.length} others need`);
-    const last = links.at(-1)?.backup;
+  for (const listed of catalog) {
+    const usable = listed.backups.filter((backup) => good.has(backup));
+    const { last, found } = checkChains(usable, history);
+    faults.push(...found, ...[lostTail(listed) ?? []].flat());
+    const timeline = listed.timeline.number;
     if (last !== undefined) newest = { timeline, index: last.index, revision: last.revision, timeMs: last.timeMs };
   }
   return { backups: good.size, bytes: sizeOf([...good]), newest, faults };
 }
 
-async function read({ store, keys = [] }: Archive, backup: Backup, signal?: AbortSignal): Promise<void> {
+/** Finds gaps and conflicts among the intact backups of a timeline, and the end of the last chain that has neither. */
+function checkChains(
+  backups: readonly Backup[],
+  history: HistoryCheck,
+): { last: Backup | undefined; found: Set<string> } {
+  const links = linksOf(backups);
+  const found = new Set<string>();
+  const mixed = new Set<Backup>();
+  for (const [at, { backup, previous }] of links.entries()) {
+    if (previous === null) continue;
+    const conflict = history.conflict(previous.backup, backup);
+    if (conflict !== null || mixed.has(previous.backup)) mixed.add(backup);
+    const neighbour = links[at - 1]?.backup as Backup;
+    const fault = conflict ?? (overlap(neighbour, backup) ? history.conflict(neighbour, backup) : null);
+    if (fault !== null) found.add(fault);
+  }
+  const lost = cutOff(backups, links);
+  if (lost[0] !== undefined) found.add(`a backup before ${lost[0].name} is missing, which ${lost.length} others need`);
+  return { last: links.findLast(({ backup }) => !mixed.has(backup))?.backup, found };
+}
+
+async function read({ store, keys = [] }: Archive, backup: Backup, history: HistoryCheck, signal?: AbortSignal) {
   const replay = new Replay({});
   replay.revision = backup.fromRevision;
-  for await (const _changes of replay.read(backup, unseal(backup.name, store.get(backup.name, signal), keys)));
+  const records = readRecords(backup.name, unseal(backup.name, store.get(backup.name, signal), keys));
+  for await (const _changes of replay.read(backup, history.read(backup, records), true));
 }
 
 function sizeOf(backups: readonly Backup[]): number {

@@ -1,0 +1,31 @@
+/** Says what a replayed chain does not know about the requested state. Pure. */
+import type { Backup } from '../format/names.js';
+import type { ChosenChain } from './choose-chain.js';
+import { isoTime } from './iso-time.js';
+import type { Replay } from './replay.js';
+
+/** Null if the state is that of the requested time, or if none was requested. */
+export function timeWarning({ limit, revision, provenance }: Replay, { backups, chain }: ChosenChain): string | null {
+  if (limit.timeMs === Infinity) return null;
+  const time = isoTime(limit.timeMs);
+  if (limit.isAmbiguous(backups, chain.at(-1) as Backup)) {
+    return `a clock was stepped around ${time}, so revision ${revision} may not be the state of that time; restore by revision to be exact`;
+  }
+  if (limit.isUnknown && limit.uncertainRevision === revision) {
+    return `users, roles or the policy changed after revision ${revision} at an unknown time, possibly before ${time}; the restored state lacks that change`;
+  }
+  if (limit.isUnknown) {
+    return `the backups do not know when revisions ${revision + 1} to ${limit.uncertainRevision} were made. Revision ${revision} is restored, but the state of ${time} may be any of them, with other users; restore by revision to choose`;
+  }
+  if (!limit.isReached && provenance?.unconfirmed) {
+    return `the backup writer had no leader, so writes after revision ${revision} may have been made before ${time}`;
+  }
+  return null;
+}
+
+/** Null if users, roles and the policy are exact. */
+export function settingsWarning({ unknownSettings, access }: Replay): string | null {
+  if (unknownSettings === null) return null;
+  const { fromRevision, toRevision, usedRevision } = unknownSettings;
+  return `the backups do not know how users, roles and the policy changed between revisions ${fromRevision} and ${toRevision}. Those of revision ${usedRevision} are restored, with authentication ${access.authEnabled ? 'enabled' : 'disabled'}`;
+}

@@ -1,0 +1,137 @@
+import { cp, readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterEach, describe, expect, test, vi } from 'vitest';
+import { listBackups, verifyBackups } from '../src/index.js';
+import { cloneOf, newCluster } from './ledger.js';
+import { newArchive, restored } from './member.js';
+
+afterEach(() => void vi.useRealTimers());
+
+async function production() {
+  const archive = await newArchive();
+  const cluster = await newCluster();
+  const writer = await cluster.backUp(archive);
+  const keysOf = async (timeline?: number) =>
+    (await restored(archive, { timeline })).lines.map((line) => line.split(' ')[0]);
+  return { archive, cluster, writer, keysOf };
+}
+
+describe('a copy of a disk', () => {
+  test('branches by the digest if it has passed the original in index and revision', async () => {
+    const { archive, cluster, writer, keysOf } = await production();
+    const clone = await cloneOf(cluster);
+    cluster.put('real', '');
+    await writer.changesNow();
+    for (const key of ['x', 'y', 'z']) clone.put(key, '');
+    await clone.backUp(archive);
+    cluster.put('real-later', '');
+    await writer.changesNow();
+    expect(await keysOf(1)).toEqual(['real', 'real-later']);
+    expect(await keysOf(2)).toEqual(['x', 'y', 'z']);
+    await expect(keysOf()).rejects.toMatchObject({
+      reason: 'branches',
+      message: expect.stringMatching(/timeline 1 .* timeline 2/),
+    });
+  });
+
+  test('that uploads first makes the original branch, even if their keys are the same', async () => {
+    const { archive, cluster, writer } = await production();
+    const clone = await cloneOf(cluster);
+    clone.apply((mvcc) => mvcc.leaseGrant(7n, 60));
+    await clone.backUp(archive);
+    cluster.index += 100;
+    await writer.changesNow();
+    expect(cluster.ledger.location?.timeline).toBe(2);
+  });
+
+  test('that uploads at the same moment leaves no second history in the timeline', async () => {
+    const { archive, cluster, writer, keysOf } = await production();
+    const clone = await cloneOf(cluster);
+    cluster.put('real', '');
+    clone.put('clone', '');
+    vi.spyOn(archive.store, 'put').mockImplementationOnce(async (name, chunks) => {
+      await clone.backUp(archive);
+      await archive.store.put(name, chunks);
+    });
+    await expect(writer.changesNow()).rejects.toMatchObject({ code: 'other-cluster' });
+    await writer.changesNow();
+    expect([await keysOf(1), await keysOf(2)]).toEqual([['clone'], ['real']]);
+    expect((await verifyBackups(archive)).faults).toEqual([]);
+  });
+
+  test('whose objects are copied among those of the original is found by verify and restore', async () => {
+    const { archive, cluster, writer } = await production();
+    const [other, clone] = [await newArchive(), await cloneOf(cluster)];
+    await cp(archive.folder, other.folder, { recursive: true });
+    cluster.put('real', '');
+    await writer.changesNow();
+    for (const key of ['x', 'y']) clone.put(key, '');
+    await clone.backUp(other);
+    await cp(other.folder, archive.folder, { recursive: true });
+    expect((await verifyBackups(archive)).faults).toEqual([
+      expect.stringContaining('different histories at revision 2'),
+    ]);
+    expect(await restored(archive)).toMatchObject({ lines: clone.states.get(3), unknown: ['history'] });
+  });
+});
+
+test('an upload that the cluster could not record is continued after a restart', async () => {
+  const { archive, cluster, writer } = await production();
+  vi.spyOn(cluster.ledger, 'advance').mockRejectedValueOnce(new Error('no leader'));
+  cluster.put('a', '');
+  await expect(writer.changesNow()).rejects.toThrow('no leader');
+  await writer.close();
+  cluster.put('b', '');
+  await cluster.backUp(archive);
+  expect((await listBackups(archive)).chains).toMatchObject([{ timeline: { number: 1 }, lastRevision: 3 }]);
+});
+
+test('a drill never locks out production, and a restore asks until production has outlived it', async () => {
+  vi.useFakeTimers({ toFake: ['Date'], now: 1000 });
+  const { archive, cluster, writer } = await production();
+  const drill = await newCluster({ ownerId: 'b'.repeat(16), restoredFrom: 'a'.repeat(16) });
+  vi.setSystemTime(2000);
+  const drillWriter = await drill.backUp(archive);
+  expect((await restored(archive)).timeline.number).toBe(2);
+  vi.setSystemTime(3000);
+  cluster.put('a', '');
+  await writer.changesNow();
+  await expect(restored(archive)).rejects.toMatchObject({ reason: 'branches' });
+  await drillWriter.finish();
+  await expect(restored(archive)).rejects.toMatchObject({ reason: 'branches' });
+  vi.setSystemTime(4000);
+  cluster.put('b', '');
+  await writer.changesNow();
+  expect(await restored(archive)).toMatchObject({ keys: 2, warnings: [expect.stringMatching(/^timeline 2 /)] });
+});
+
+describe('a store that has lost', () => {
+  test('everything is not written to until a reset', async () => {
+    const { archive, cluster, writer, keysOf } = await production();
+    for (const name of await readdir(archive.folder)) await rm(join(archive.folder, name), { recursive: true });
+    cluster.put('a', '');
+    await expect(writer.changesNow()).rejects.toMatchObject({ reason: 'missing' });
+    expect(await readdir(archive.folder)).toEqual([]);
+    await cluster.ledger.move(null);
+    await writer.changesNow();
+    expect(await keysOf()).toEqual(['a']);
+  });
+
+  test('the marker is still read', async () => {
+    const { archive } = await production();
+    await rm(join(archive.folder, 'timelines'), { recursive: true });
+    expect((await restored(archive)).timeline).toMatchObject({ number: 1, ownerId: 'a'.repeat(16) });
+  });
+
+  test('the newest changes fails verify and restore, until the writer has made a full backup', async () => {
+    const { archive, cluster, writer, keysOf } = await production();
+    cluster.put('a', '');
+    await writer.finish();
+    await writer.close();
+    await rm(join(archive.folder, cluster.ledger.location?.head?.name ?? ''));
+    expect((await verifyBackups(archive)).faults).toEqual([expect.stringContaining('had reached revision 2')]);
+    await expect(keysOf()).rejects.toMatchObject({ code: 'damaged' });
+    expect((await cluster.backUp(archive)).events.slice(0, 2)).toMatchObject([{ kind: 'failed' }, { kind: 'full' }]);
+    expect(await keysOf()).toEqual(['a']);
+  });
+});
