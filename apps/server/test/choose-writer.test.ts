@@ -36,3 +36,11 @@ it.each<[string, Candidate[], current: number, chosen: number]>([
 ])('backups are made by %s', (_, candidates, current, chosen) => {
   expect(chooseWriter(candidates, current)).toBe(chosen);
 });
+
+it('a member that lacks the changes gets its turn only after a long outage', () => {
+  const candidates = [
+    { ...LEARNER, isReady: false },
+    { ...FOLLOWER, failedAtMs: 5 },
+  ];
+  expect([20_000, 90_000].map((ageMs) => chooseWriter(candidates, 2, ageMs))).toEqual([2, 4]);
+});

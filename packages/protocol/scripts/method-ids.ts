@@ -83,6 +83,7 @@ export const methodIds: Readonly<Record<string, number>> = {
   'understudy.v1.Backup/Now': 101,
   'understudy.v1.BackupPeer/Report': 102,
   'understudy.v1.BackupPeer/Make': 103,
+  'understudy.v1.Backup/Reset': 104,
   'understudy.v1.Integrity/Scrub': 110,
   'understudy.v1.IntegrityPeer/Read': 111,
   'understudy.v1.IntegrityPeer/NextPart': 112,

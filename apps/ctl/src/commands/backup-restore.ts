@@ -1,9 +1,10 @@
 // backup restore: makes the data directory of a member of a new cluster from the backups, at any revision or time.
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import type { Restore, RestoreOptions } from '@understudy/backup';
+import type { BackupError, Restore, RestoreOptions } from '@understudy/backup';
 import type { Command } from 'commander';
 import { addArchiveFlags, withArchive } from '../backups/archive-flags.js';
+import { lateVoterWarning } from '../backups/late-voter.js';
 import { parseTime, timeText } from '../backups/time-argument.js';
 import { badArgs } from '../exit-code.js';
 import { type Io, lineWriter } from '../io.js';
@@ -33,7 +34,7 @@ export function addBackupRestore(group: Command, { io }: RunContext): void {
     .option('--to-time <time>', 'the last state at or before this time, as 2031-05-17T14:30:00Z', parseTime)
     .option(
       '--timeline <number>',
-      'a timeline from "backup list" (default: the newest that has the state)',
+      'a timeline from "backup list" (default: the newest that has the state; required if several ran at the same time)',
       atLeast(1, 'timeline'),
     )
     .option(
@@ -64,16 +65,21 @@ function atLeast(least: number, flag: string): (text: string) => number {
 }
 
 function restore(command: Command, io: Io, flags: RestoreFlags): Promise<void> {
-  return withArchive(command, io, async (archive, { openRestore }) => {
+  return withArchive(command, io, async (archive, { listBackups, openRestore }) => {
     const { checkRestore, restoreSnapshot } = await import('../server-parts.js');
     const member = { ...memberOptions(flags), checkHash: true };
     await checkRestore(member);
-    const state = await openRestore(archive, restoreOptions(io, flags, member.dataDir));
+    const state = await openRestore(archive, restoreOptions(io, flags, member.dataDir)).catch((error: BackupError) => {
+      throw error.reason === 'branches' ? badArgs(`${error.message}; choose one with --timeline`) : error;
+    });
     try {
+      const mustAgree = flags.bumpRevision === undefined && member.initialCluster?.includes(',');
+      const chains = mustAgree ? (await listBackups(archive, io.interrupted)).chains : [];
+      const notes = [...warnings(state, flags), ...lateVoterWarning(chains, state, Date.now())];
       const inherited = { policy: state.policy, restoredFrom: state.timeline.ownerId };
       const restored = await restoreSnapshot(withProgress(io, state), { ...member, inherited });
       for (const line of [restoredLine(restored, member.dataDir), ...summary(state)]) lineWriter(io.stdout)(line);
-      for (const line of warnings(state, flags)) lineWriter(io.stderr)(`Warning: ${line}`);
+      for (const line of notes) lineWriter(io.stderr)(`Warning: ${line}`);
     } finally {
       await state.close();
     }
@@ -109,7 +115,7 @@ function summary({ timeline, revision, raisedRevision, timeMs, leases, users, po
   ];
 }
 
-function warnings({ warnings: found, timeMs }: Restore, { toTime = 0 }: RestoreFlags): string[] {
-  const isEarlier = toTime > timeMs;
+function warnings({ warnings: found, unknown, timeMs }: Restore, { toTime = 0 }: RestoreFlags): string[] {
+  const isEarlier = toTime > timeMs && !unknown?.includes('time');
   return [...found, ...(isEarlier ? [`the backups have no change between ${timeText(timeMs)} and --to-time`] : [])];
 }

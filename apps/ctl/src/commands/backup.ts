@@ -1,6 +1,6 @@
-// backup status and now ask the cluster; backup list and verify read the store, and need no cluster.
+// backup status, now and reset ask the cluster; backup list and verify read the store, and need no cluster.
 import type { Chain } from '@understudy/backup';
-import { BackupNowResponse, BackupService, BackupStatusResponse } from '@understudy/protocol';
+import { BackupNowResponse, BackupResetResponse, BackupService, BackupStatusResponse } from '@understudy/protocol';
 import type { Command } from 'commander';
 import { addArchiveFlags, withArchive } from '../backups/archive-flags.js';
 import { timeText } from '../backups/time-argument.js';
@@ -35,6 +35,7 @@ export function addBackupCommands(program: Command, context: RunContext): void {
     '--changes-only',
     'upload only the changes since the last backup',
   );
+  add('reset', 'make the cluster forget backups that are lost or turned off; deletes nothing', reset);
   addArchiveFlags(add('list', 'the revisions and times that can be restored', list));
   addArchiveFlags(add('verify', 'read every backup as a restore would, and look for gaps', verify));
   addBackupRestore(group, context);
@@ -69,14 +70,31 @@ function now(command: Command, context: RunContext): Promise<void> {
   });
 }
 
+function reset(command: Command, context: RunContext): Promise<void> {
+  return withClient(context, command, async ({ client, printer }) => {
+    const answer = await client.call(methods.reset, {});
+    const line =
+      answer.url === ''
+        ? 'The cluster remembers no backups.'
+        : `The cluster no longer expects backups at ${visible(answer.url)}. Members with --backup-url continue with what the store has, or start anew.`;
+    printer.report({
+      type: BackupResetResponse,
+      answer,
+      lines: [line],
+      tables: [{ titles: ['BACKUP'], rows: [[line]] }],
+    });
+  });
+}
+
 function list(command: Command, { io }: RunContext): Promise<void> {
   const isJson = wantsJson(command, io);
   return withArchive(command, io, async (archive, { listBackups }) => {
-    const { chains, cutOff } = await listBackups(archive, io.interrupted);
+    const { chains, cutOff, warnings = [] } = await listBackups(archive, io.interrupted);
     const print = lineWriter(io.stdout);
     if (isJson) print(JSON.stringify({ chains: chains.map(chainJson), cutOff: cutOff.map(({ name }) => name) }));
     else if (chains.length === 0) print(visible(`${archive.store.url} has no backup`));
     else for (const line of textTable(CHAIN_TITLES, chains.map(chainRow), io.columns)) print(line);
+    for (const warning of warnings) lineWriter(io.stderr)(`Warning: ${warning}`);
     if (cutOff[0] === undefined) return;
     const text = `${counted(cutOff.length, 'backup')} cannot be restored, since one before ${cutOff[0].name} is missing`;
     lineWriter(io.stderr)(`Warning: ${text}`);

@@ -5,6 +5,11 @@ import { formatDuration } from '../go-duration.js';
 /** A backup is late after so many intervals. */
 const LATE_INTERVALS = 6;
 
+const ADVICE: Readonly<Record<string, readonly string[]>> = {
+  'backup-missing': ['If they are gone for good, run "ctl backup reset" to start new ones.'],
+  'backup-unconfigured': ['If backups were turned off on purpose, run "ctl backup reset".'],
+};
+
 /** Empty if the cluster makes none. */
 export function backupLines(status: BackupStatus | undefined): string[] {
   if (status?.enabled !== true) return [];
@@ -13,7 +18,8 @@ export function backupLines(status: BackupStatus | undefined): string[] {
   const late = ageMs > LATE_INTERVALS * Math.max(intervalMs, 1000) ? 'LATE: ' : '';
   const last =
     lastGoodMs === 0 ? 'No good backup is known yet.' : `The last good backup is ${age} old, at revision ${revision}.`;
-  const maker = memberName === '' ? 'No member writes backups' : `${memberName} writes backups`;
+  const writer = memberName === '' ? 'No member writes backups' : `${memberName} writes backups`;
   const full = fullRunning ? ', and is making a full backup' : '';
-  return [`${late}${last} ${maker} to ${url}${full}.`, ...(error === '' ? [] : [`FAILING: ${error}`])];
+  const advice = ADVICE[status.problem ?? ''] ?? [];
+  return [`${late}${last} ${writer} to ${url}${full}.`, ...(error === '' ? [] : [`FAILING: ${error}`, ...advice])];
 }

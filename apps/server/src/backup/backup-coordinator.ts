@@ -17,9 +17,11 @@ export function reportIntervalMs(backupIntervalMs: number): number {
 /** A member that has not reported for so long loses the duty. */
 const REPORT_TIMEOUT_MS = 2500;
 /** After so many failures in a row, another member gets its turn: the cause may be on one machine. */
-const MAX_FAILURES = 3;
+export const MAX_FAILURES = 3;
 /** How long other members are preferred to a member that has failed. */
 const DISFAVOUR_MS = 600_000;
+/** The default of `--backup-interval`, for the status while no member reports its own. */
+const USUAL_INTERVAL_MS = 10_000;
 const LATE_INTERVALS = 3;
 
 interface Heard extends Pick<Candidate, 'isReady' | 'failedAtMs'> {
@@ -35,12 +37,14 @@ export class BackupCoordinator {
   readonly #progress: BackupProgress;
   /** The last report of each member. */
   readonly #heard = new Map<number, Heard>();
-  /** The current term, and when its first report arrived. */
+  /** The current term, and when it was first noticed. */
   #since = { term: 0, atMs: 0 };
   /** 0 for none. */
   #writer = 0;
   /** The last failure of any backup writer, kept until one succeeds. */
-  #failure = { text: '', lastGoodMs: 0 };
+  #failure: Pick<BackupStatus, 'error' | 'problem' | 'lastGoodMs'> = { error: '', lastGoodMs: 0 };
+  /** The same for full backups, which uploads of changes do not make up for. */
+  #fullFailure = { error: '', lastFullMs: 0 };
   #isNamingOwner = false;
 
   constructor(member: Member, progress: BackupProgress) {
@@ -49,25 +53,25 @@ export class BackupCoordinator {
   }
 
   hear(report: BackupReportRequest): BackupStatus {
-    const { node, state } = this.#member;
+    const { state } = this.#member;
     const { memberId: id, making, status = BackupStatus.create() } = report;
+    this.noteTerm();
     const atMs = performance.now();
-    if (this.#since.term !== node.term) [this.#since, this.#writer] = [{ term: node.term, atMs }, 0];
     const before = this.#heard.get(id);
     const hasFailed = making && id === this.#writer && report.failures >= MAX_FAILURES;
     this.#heard.set(id, {
       ...{ report, status, atMs, appliedIndex: state.applied.index },
-      isReady: making || (report.hasChanges && report.appliedIndex >= (before?.appliedIndex ?? 0)),
+      isReady: (making && !hasFailed) || (report.hasChanges && report.appliedIndex >= (before?.appliedIndex ?? 0)),
       failedAtMs: hasFailed ? atMs : (before?.failedAtMs ?? null),
     });
     this.#progress.learn(status);
     if (making && this.#writer === 0) this.#writer = id;
-    if (making && id === this.#writer && (status.error !== '' || status.lastGoodMs !== this.#failure.lastGoodMs)) {
-      this.#failure = { text: status.error, lastGoodMs: status.lastGoodMs };
-    }
+    if (making && id === this.#writer) this.#noteFailures(report, status);
     if (whyNoBackups(this.#member) !== '') this.#writer = 0;
     else if (state.ladder.backups.ownerId === null) this.#nameOwner();
-    else if (this.#hasHeardAll(atMs, status)) this.#writer = chooseWriter(this.#candidates(atMs), this.#writer);
+    else if (this.#hasHeardAll(atMs, status)) {
+      this.#writer = chooseWriter(this.#candidates(atMs), this.#writer, this.#progress.status({}).ageMs);
+    }
     return this.status();
   }
 
@@ -77,15 +81,39 @@ export class BackupCoordinator {
     for (const id of this.#heard.keys()) if (state.members.get(id) === undefined) this.#heard.delete(id);
     const nowMs = performance.now();
     const [any] = this.#heard.values();
-    if (any === undefined) return BackupStatus.create();
+    const { location } = state.ladder.backups;
+    const isUnconfigured = !this.#member.config.backup && this.#candidates(nowMs).length === 0;
+    if (isUnconfigured && location && nowMs - this.#since.atMs >= REPORT_TIMEOUT_MS) {
+      const error = `the cluster has made backups to ${location.url}, but no running member has --backup-url`;
+      return this.#progress.status({
+        url: location.url,
+        intervalMs: USUAL_INTERVAL_MS,
+        error,
+        problem: 'backup-unconfigured',
+      });
+    }
+    if (any === undefined || (isUnconfigured && location === null)) return BackupStatus.create();
     const writer = this.#heard.get(this.#writer);
     const { url, intervalMs, fullRunning } = (writer ?? any).status;
     if (writer === undefined || nowMs - writer.atMs >= REPORT_TIMEOUT_MS) {
       return this.#progress.status({ url, intervalMs, error: this.#whyNoWriter(nowMs) });
     }
     const memberName = state.members.get(this.#writer)?.name ?? '';
-    const error = this.#failure.text || this.#otherUrl(url, nowMs);
-    return this.#progress.status({ url, intervalMs, fullRunning, memberId: this.#writer, memberName, error });
+    const error = this.#failure.error || this.#fullFailure.error || this.#otherUrl(url, nowMs);
+    const problem = this.#failure.error === '' ? undefined : this.#failure.problem;
+    return this.#progress.status({ url, intervalMs, fullRunning, memberId: this.#writer, memberName, error, problem });
+  }
+
+  /** Starts the wait for reports, if the term is new. */
+  noteTerm(): void {
+    const { term } = this.#member.node;
+    if (this.#since.term !== term) [this.#since, this.#writer] = [{ term, atMs: performance.now() }, 0];
+  }
+
+  #noteFailures({ fullError }: BackupReportRequest, { error, problem, lastGoodMs, lastFullMs }: BackupStatus): void {
+    if (error !== '' || lastGoodMs !== this.#failure.lastGoodMs) this.#failure = { error, problem, lastGoodMs };
+    if (fullError || lastFullMs !== this.#fullFailure.lastFullMs)
+      this.#fullFailure = { error: fullError ?? '', lastFullMs };
   }
 
   #whyNoWriter(nowMs: number): string {

@@ -1,5 +1,12 @@
 /** A member that has `--backup-url`: it reports to the leader, and makes the backups while the leader says so. */
-import { type BackupEvent, BackupMaker, type BackupTask, type ObjectStore } from '@understudy/backup';
+
+import {
+  type BackupEvent,
+  BackupMaker,
+  type BackupSource,
+  type BackupTask,
+  type ObjectStore,
+} from '@understudy/backup';
 import {
   type BackupNowRequest,
   type BackupNowResponse,
@@ -9,13 +16,16 @@ import {
   RpcError,
   StatusCode,
 } from '@understudy/protocol';
+import { withTimeout } from '@understudy/protocol/internal';
 import type { Call } from '@understudy/rpc-server';
 import type { BackupConfig } from '../config/backup-config.js';
 import type { Member } from '../member/member.js';
 import { repeat } from '../member/repeat.js';
-import { reportIntervalMs } from './backup-coordinator.js';
+import { MAX_FAILURES, reportIntervalMs } from './backup-coordinator.js';
 import type { BackupProgress } from './backup-progress.js';
+import { Lag } from './lag.js';
 import { memberSource, whyNoBackups } from './member-source.js';
+import { StallGuard } from './stall-guard.js';
 
 export interface BackupWorkerDeps {
   readonly member: Member;
@@ -23,9 +33,16 @@ export interface BackupWorkerDeps {
   /** The worker closes it. */
   readonly store: ObjectStore;
   readonly report: (request: BackupReportRequest, call: Call) => Promise<BackupReportResponse>;
+  /** Asks the backup writer, through the leader. */
+  readonly askNow: (request: BackupNowRequest, call: Call) => Promise<BackupNowResponse>;
 }
 
 const REPORT_CALL: Call = { raw: null, timeoutMs: 1000 };
+const LEADER_TIMEOUT_MS = 3000;
+/** At a shutdown: the limits for the whole final upload, for the writer's answer, and for each wait for the leader. */
+const FINAL_UPLOAD_MS = 5000;
+const FINAL_ASK_MS = 1500;
+const FINAL_LEADER_TIMEOUT_MS = 500;
 /** A new cluster has raised its version by then. */
 const BOOTSTRAP_GRACE_MS = 5000;
 /** The same failure is logged again after this time. */
@@ -34,7 +51,7 @@ const LOG_INTERVAL_MS = 60_000;
 const FAILED: Readonly<Record<BackupTask, string>> = {
   changes: 'a backup has failed, and will be retried',
   full: 'a full backup has failed, and will be retried',
-  retention: 'old backups could not be deleted; retrying after the next full backup',
+  retention: 'old backups could not be deleted; it will be retried',
 };
 
 export class BackupWorker {
@@ -43,56 +60,81 @@ export class BackupWorker {
   readonly #deps: BackupWorkerDeps;
   readonly #config: BackupConfig;
   readonly #store: ObjectStore;
+  /** Null for a store that has timeouts of its own. */
+  readonly #guard: StallGuard | null;
+  readonly #lag = new Lag();
+  readonly #source: BackupSource;
   readonly #writer: BackupMaker;
   readonly #stopReports: () => void;
   /** The error in the leader's last answer. */
   #clusterError = '';
   #logged: { readonly text: string; readonly atMs: number } | null = null;
+  /** Why the last full backup of this duty failed. */
+  #fullError: string | undefined;
+  #isRegistered = false;
   #isReporting = false;
-  #isStopped = false;
+  #phase: 'running' | 'finishing' | 'stopped' = 'running';
 
   constructor(deps: BackupWorkerDeps, config: BackupConfig) {
     this.#deps = deps;
     this.#config = config;
-    this.#store = deps.store;
+    this.#guard = deps.store.url.startsWith('file:') ? new StallGuard(deps.store) : null;
+    this.#store = this.#guard?.store ?? deps.store;
+    const timeoutMs = (): number => (this.#phase === 'running' ? LEADER_TIMEOUT_MS : FINAL_LEADER_TIMEOUT_MS);
+    this.#source = memberSource(deps.member, this.#lag, timeoutMs);
+    const onWarning = (text: string): void => deps.member.logger.warn(text);
     const archive = { store: this.#store, keys: config.keys };
     const onEvent = (event: BackupEvent): void => this.#note(event);
-    this.#writer = new BackupMaker({ archive, source: memberSource(deps.member), onEvent }, config);
+    this.#writer = new BackupMaker({ archive, source: this.#source, onEvent, onWarning }, config);
     this.#stopReports = repeat(deps.member, reportIntervalMs(config.intervalMs), () => void this.report());
   }
 
-  /** Whether backups fail, here or at the member that makes them. */
-  get isFailing(): boolean {
-    return this.#writer.error !== null || this.#clusterError !== '';
+  /** The status with the error of the backup writer, if that is another member. */
+  clusterStatus(): BackupStatus {
+    const own = this.status();
+    return { ...own, error: own.error || this.#clusterError };
   }
 
   status(): BackupStatus {
     const { member, progress } = this.#deps;
-    const { isMakingFull: fullRunning, error, duty } = this.#writer;
+    const { isMakingFull, duty } = this.#writer;
+    const stall = this.#guard?.error;
+    const error = stall ?? this.#writer.error;
+    const problem = error !== null && 'reason' in error && error.reason === 'missing' ? 'backup-missing' : undefined;
     const writer = duty === 'make' ? { memberId: member.id, memberName: member.config.name } : {};
     const place = { url: this.#store.url, intervalMs: Math.ceil(this.#config.intervalMs) };
-    return progress.status({ ...place, ...writer, fullRunning, error: error?.message ?? '' });
+    return progress.status({
+      ...place,
+      ...writer,
+      fullRunning: isMakingFull && !stall,
+      problem,
+      error: error?.message ?? '',
+    });
   }
 
   /** Tells the leader how it is going, and takes the duty from the answer. Without one, the duty stays. Never rejects. */
   async report(): Promise<void> {
     if (this.#isReporting) return;
     const { member, report } = this.#deps;
-    const { duty, failures } = this.#writer;
+    const { duty } = this.#writer;
+    const failures = this.#guard?.error ? MAX_FAILURES : this.#writer.failures;
     const own = { memberId: member.id, appliedIndex: member.state.applied.index, making: duty === 'make', failures };
     const status = this.status();
     const hasChanges = this.#writer.hasChangesAfter(status);
     this.#isReporting = true;
-    const answer = await report({ ...own, status, hasChanges, corrupt: member.isCorrupt }, REPORT_CALL).catch(
-      () => undefined,
-    );
+    const request = { ...own, status, hasChanges, corrupt: member.isCorrupt, fullError: this.#fullError };
+    const askedAtMs = performance.now();
+    const answer = await report(request, REPORT_CALL).catch(() => undefined);
     this.#isReporting = false;
-    if (answer?.status !== undefined && !this.#isStopped) this.#follow(answer.status);
+    if (answer?.status === undefined || this.#phase !== 'running') return;
+    this.#lag.hear(answer.appliedIndex ?? answer.status.index, askedAtMs, member.state.applied.index);
+    this.#follow(answer.status);
+    this.#register();
   }
 
   /** The leader has chosen this member, which may not have heard that yet. Throws RpcError. */
   async now({ changesOnly }: BackupNowRequest): Promise<BackupNowResponse> {
-    if (!this.#isStopped) this.#takeDuty(true);
+    if (this.#phase !== 'stopped') this.#takeDuty(true);
     try {
       const full = await (changesOnly ? this.#writer.changesNow().then(() => null) : this.#writer.fullNow());
       const status = this.status();
@@ -103,10 +145,56 @@ export class BackupWorker {
     }
   }
 
+  /** For a clean shutdown: gets this member's state into the store, within a time limit. Never rejects. */
+  async finish(): Promise<void> {
+    const { member } = this.#deps;
+    if (this.#phase !== 'running' || this.#writer.duty === 'none') return;
+    this.#phase = 'finishing';
+    try {
+      await withTimeout(this.#uploadRest(), FINAL_UPLOAD_MS, () => {
+        throw new Error(`it took longer than ${FINAL_UPLOAD_MS / 1000} s`);
+      });
+    } catch (error) {
+      const revisions = { revision: member.state.mvcc.revision, backedUp: this.status().revision };
+      member.logger.warn(revisions, `the final backup is not confirmed: ${(error as Error).message}`);
+    }
+    this.#close();
+  }
+
   stop(): void {
-    this.#isStopped = true;
     this.#stopReports();
+    if (this.#phase === 'running') this.#close();
+  }
+
+  #close(): void {
+    this.#phase = 'stopped';
     void this.#writer.close().then(() => this.#store.close());
+  }
+
+  /** The writer may be shutting down too, so every member sees to its own state. */
+  async #uploadRest(): Promise<void> {
+    const { member, askNow } = this.#deps;
+    if (this.#writer.duty !== 'make') {
+      if (this.status().index >= member.state.applied.index) return;
+      const answer = await askNow({ changesOnly: true }, { raw: null, timeoutMs: FINAL_ASK_MS }).catch(() => null);
+      if (answer !== null || member.isCorrupt || this.#phase === 'stopped') return;
+      // With another URL, it would move the cluster's backups.
+      if ((this.#source.ledger?.location?.url ?? this.#store.url) !== this.#store.url) return;
+      this.#writer.setDuty('make');
+    }
+    // Requests that were in flight may be acknowledged during the first upload.
+    const { revision } = member.state.mvcc;
+    await this.#writer.finish().finally(() => member.state.mvcc.revision > revision && this.#writer.finish());
+  }
+
+  /** It is done early: a final upload may have no leader. */
+  #register(): void {
+    const { ledger } = this.#source;
+    if (!ledger || this.#isRegistered || this.#writer.duty === 'none') return;
+    this.#isRegistered = true;
+    ledger.register().catch(() => {
+      this.#isRegistered = false;
+    });
   }
 
   #follow(status: BackupStatus): void {
@@ -125,23 +213,22 @@ export class BackupWorker {
   }
 
   #takeDuty(makes: boolean): void {
-    const { node, logger } = this.#deps.member;
+    const { logger } = this.#deps.member;
     if (makes !== (this.#writer.duty === 'make')) {
       logger.info(
         { url: this.#store.url },
         makes ? 'this member is the backup writer' : 'another member is the backup writer',
       );
     }
-    // The leader is the last to be chosen, so its writes do not pay for being ready.
-    this.#writer.setDuty(makes ? 'make' : node.isLeader ? 'none' : 'stand-in');
+    if (!makes) this.#fullError = undefined;
+    this.#writer.setDuty(makes ? 'make' : 'stand-in');
   }
 
   #note(event: BackupEvent): void {
     const { member, progress } = this.#deps;
     const { logger } = member;
     if (event.kind === 'safe') {
-      const { timeline, point, fullTimeMs: lastFullMs } = event;
-      const ageMs = Math.max(0, Date.now() - point.timeMs);
+      const { timeline, point, fullTimeMs: lastFullMs, ageMs = 0 } = event;
       progress.learn({ timeline, ...point, lastGoodMs: point.timeMs, lastFullMs, ageMs });
       if (this.#logged === null || this.#writer.error !== null) return;
       this.#logged = null;
@@ -149,12 +236,14 @@ export class BackupWorker {
     } else if (event.kind === 'full') {
       const { timeline, backup, tookMs } = event;
       const { revision, bytes } = backup;
+      this.#fullError = undefined;
       logger.info({ timeline, revision, bytes, tookMs: Math.round(tookMs) }, 'made a full backup');
     } else if (event.kind === 'pruned') {
       logger.info({ objects: event.deleted }, 'deleted backups that are older than the retention');
     } else if (event.kind === 'overtaken') {
       logger.warn(`${event.error.message}: a full backup is made, and the revisions between cannot be restored`);
     } else {
+      if (event.task === 'full') this.#fullError = `the last full backup failed: ${event.error.message}`;
       this.#logFailure(event.task, event.error);
     }
   }

@@ -1,10 +1,13 @@
-/** Which member makes the backups: a healthy one whose attempts succeed; a learner, else a follower, else the leader. Pure. */
+/**
+ * Which member makes the backups: a healthy one that has the changes and whose attempts succeed; among those a learner,
+ * else a follower, else the leader. Pure.
+ */
 
 /** A member that has a place for backups, and has reported a moment ago. */
 export interface Candidate {
   readonly id: number;
   readonly role: 'learner' | 'follower' | 'leader';
-  /** It is in step with the leader, and has all changes since the last good backup; or it is making the backups. */
+  /** It is in step with the leader, and has all changes since the last good backup; or its backups succeed. */
   readonly isReady: boolean;
   readonly isCorrupt: boolean;
   readonly isMakingFull: boolean;
@@ -16,15 +19,19 @@ export interface Candidate {
 
 const RANKS = { learner: 0, follower: 1, leader: 2 } as const;
 
-/** 0 if there is no candidate. `current` keeps the duty unless another member is better. */
-export function chooseWriter(candidates: readonly Candidate[], current: number): number {
+/** After backups have failed for so long, a member that lacks changes may try: a gap is better than no backups. */
+const PATIENCE_MS = 60_000;
+
+/** 0 if there is no candidate. `current` keeps the duty unless another is better. `ageMs`: of the last good backup. */
+export function chooseWriter(candidates: readonly Candidate[], current: number, ageMs = 0): number {
   const kept = candidates.find(({ id }) => id === current);
   // Another member would start the same long work again, and frequent handovers would never let it end.
   if (kept?.isMakingFull || kept?.isCatchingUp) return current;
   const traits = ({ id, role, isReady, isCorrupt, failedAtMs }: Candidate): number[] => [
     Number(isCorrupt),
-    Number(failedAtMs !== null),
+    Number(ageMs > PATIENCE_MS && failedAtMs !== null),
     Number(!isReady),
+    Number(failedAtMs !== null),
     // If all fail, they take turns.
     failedAtMs ?? 0,
     RANKS[role],

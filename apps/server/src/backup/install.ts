@@ -10,9 +10,10 @@ import {
   RpcError,
   StatusCode,
 } from '@understudy/protocol';
+import { commands } from '@understudy/state-machine';
 import type { FeatureContext } from '../dispatch/feature.js';
-import { Scraped } from '../telemetry/scraped.js';
 import { BackupCoordinator } from './backup-coordinator.js';
+import { backupMetrics } from './backup-metrics.js';
 import { BackupProgress } from './backup-progress.js';
 import { BackupWorker } from './backup-worker.js';
 
@@ -28,16 +29,27 @@ export function installBackups({ table, member, leaderCalls: calls, tasks, envir
   const { methods: peer } = BackupPeerService;
   const progress = new BackupProgress();
   const coordinator = new BackupCoordinator(member, progress);
-  const report = calls.add(peer.report, async (request) => ({ status: coordinator.hear(request) }));
+  const report = calls.add(peer.report, async (request) => ({
+    status: coordinator.hear(request),
+    appliedIndex: member.state.applied.index,
+  }));
+  const askNow = calls.add(methods.now, (request) => now(request));
+  member.node.on('leader-change', () => coordinator.noteTerm());
   const { openBackupStore = openStore } = environment;
   const worker = backup
-    ? new BackupWorker({ member, progress, report, store: openBackupStore(backup.url) }, backup)
+    ? new BackupWorker({ member, progress, report, askNow, store: openBackupStore(backup.url) }, backup)
     : null;
   if (worker !== null) {
     tasks.add(worker);
     calls.serve(peer.make, (request) => worker.now(request));
-    member.metrics.include(metricsOf(worker).registry);
+    tasks.beforeShutdown(() => worker.finish());
   }
+  // A leader without `--backup-url` has the metrics too, so that they outlast the last member with it.
+  const measured = (): BackupStatus | null => {
+    const known = worker?.clusterStatus() ?? (member.node.isLeader ? coordinator.status() : null);
+    return known?.enabled ? known : null;
+  };
+  member.metrics.include(backupMetrics(measured, worker && (() => worker.failures)).registry);
 
   const status = (): BackupStatus => {
     const heard = coordinator.status();
@@ -57,7 +69,15 @@ export function installBackups({ table, member, leaderCalls: calls, tasks, envir
   const askStatus = calls.add(methods.status, async () => ({ header: member.header(), status: status() }), {
     idempotent: true,
   });
-  const askNow = calls.add(methods.now, now);
+  table.add(methods.reset, async (_request, call) => {
+    await member.readBarrier(call);
+    const url = member.state.ladder.backups.location?.url ?? '';
+    if (url !== '') {
+      await member.propose(commands.recordBackups, { kind: 'move', location: null }, call);
+      member.logger.warn({ url }, 'an operator has reset the record of the backups');
+    }
+    return { header: member.header(), url };
+  });
   table.add(methods.status, askStatus);
   table.add(methods.now, (request, call) => askNow(request, { ...call, timeoutMs: call.timeoutMs ?? NOW_TIMEOUT_MS }));
 }
@@ -73,23 +93,4 @@ async function chosenWriter(coordinator: BackupCoordinator): Promise<number> {
     }
     await setTimeout(CHECK_MS);
   }
-}
-
-function metricsOf(worker: BackupWorker): Scraped {
-  const scraped = new Scraped();
-  scraped.gauge(
-    'understudy_backup_age_seconds',
-    'Time since the backups last had everything; since the start, if this member knows of no backup.',
-    () => worker.status().ageMs / 1000,
-  );
-  scraped.gauge(
-    'understudy_backup_interval_seconds',
-    'How often the changes are to be uploaded.',
-    () => worker.status().intervalMs / 1000,
-  );
-  scraped.gauge('understudy_backup_failing', '1 while changes, full backups or their deletion fail.', () =>
-    Number(worker.isFailing),
-  );
-  scraped.counter('understudy_backup_failures_total', 'Failed attempts of this member.', () => worker.failures);
-  return scraped;
 }

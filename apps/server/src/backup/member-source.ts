@@ -1,10 +1,10 @@
 /** A member as the source of backups. */
 import type { BackupSource } from '@understudy/backup';
 import { writeSnapshot } from '@understudy/mvcc';
-import { formatId } from '@understudy/state-machine';
+import { commands, formatId } from '@understudy/state-machine';
 import type { Member } from '../member/member.js';
-
-const CATCH_UP_MS = 3000;
+import type { Lag } from './lag.js';
+import { memberLedger } from './member-ledger.js';
 
 /** Empty if the state can be backed up. */
 export function whyNoBackups({ state }: Member): string {
@@ -12,11 +12,13 @@ export function whyNoBackups({ state }: Member): string {
   return state.ladder.migration.isClosed ? 'backups wait until the migration from etcd has finished' : '';
 }
 
-export function memberSource(member: Member): BackupSource {
+/** `timeoutMs` limits each wait for the leader. */
+export function memberSource(member: Member, lag: Lag, timeoutMs: () => number): BackupSource {
   const { state, node } = member;
   const clusterId = formatId(member.clusterId);
+  const ledger = memberLedger(member, timeoutMs);
   const catchUp = async (): Promise<void> => {
-    await node.readBarrier({ timeoutMs: CATCH_UP_MS }).catch((cause: Error) => {
+    await node.readBarrier({ timeoutMs: timeoutMs() }).catch((cause: Error) => {
       throw new Error(`no leader confirms that this member has every write: ${cause.message}`, { cause });
     });
   };
@@ -33,6 +35,12 @@ export function memberSource(member: Member): BackupSource {
     },
     get policy() {
       return state.ladder.policyVersion === 0 ? null : state.ladder.policyFields;
+    },
+    get ledger() {
+      return member.supports(commands.recordBackups) ? ledger : null;
+    },
+    get isLagging() {
+      return lag.isLagging(state.applied.index, performance.now());
     },
     catchUp,
     whenWhole: (read) =>

@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { ConfigError } from '@understudy/data-dir';
 import { parseAuthToken } from './auth-token.js';
-import { backupConfig } from './backup-config.js';
+import { backupConfig, restoreSource } from './backup-config.js';
 import { bootstrapFlags, bootstrapPolicy } from './bootstrap-flags.js';
 import { clusterSecret } from './cluster-secret.js';
 import type { ParsedFlags } from './command-line.js';
@@ -42,6 +42,7 @@ export function completeConfig(given: PublicConfig): Config {
     clusterSecret: given.clusterSecret ?? null,
     earlyFailover: given.earlyFailover ?? false,
     backup: given.backup ?? null,
+    restoreSource: given.restoreSource ?? null,
     initialRootPassword: given.initialRootPassword ?? null,
     compactHashCheckIntervalMs: given.compactHashCheckIntervalMs ?? 0,
     tracing: given.tracing ?? null,
@@ -121,6 +122,7 @@ export function resolveOptions(given: ServerOptions, { terminal, hosts, warn }: 
     },
     autoCompaction: autoCompaction(options),
     backup: backupConfig(options, warn),
+    restoreSource: restoreSource(options),
     initialRootPassword: initialRootPassword(options.initialRootPasswordFile),
     jwt: parseAuthToken(options.authToken, warn),
     authTokenTtlMs: options.authTokenTtlSeconds * 1000,

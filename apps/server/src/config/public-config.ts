@@ -3,7 +3,7 @@ import type { InitialMember } from '@understudy/data-dir';
 import type { PolicySettings } from '@understudy/membership';
 import type { TlsFiles } from '@understudy/rpc-server';
 import type { JwtConfig } from './auth-token.js';
-import type { BackupConfig } from './backup-config.js';
+import type { BackupConfig, RestoreSource } from './backup-config.js';
 import type { BootstrapConfig } from './bootstrap-flags.js';
 import type { DiscoveryConfig } from './discovery-flags.js';
 import type { StatefulSetConfig } from './pod-options.js';
@@ -91,6 +91,8 @@ export interface PublicConfig {
   readonly autoCompaction: AutoCompaction;
   /** Null without `--backup-url`. */
   readonly backup?: BackupConfig | null;
+  /** Null without `--backup-restore`. Default: as `backup` says. */
+  readonly restoreSource?: RestoreSource | null;
   readonly strictReconfigCheck: boolean;
   /** The cluster does not raise its version beyond this while this process is a member. */
   readonly maxClusterVersion?: number;

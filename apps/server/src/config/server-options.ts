@@ -247,6 +247,13 @@ export interface ServerOptions {
    * Default: "never".
    */
   readonly backupRestore?: 'never' | 'always' | 'if-any';
+  /** Where backupRestore reads, if not from backupUrl; nothing is written there. */
+  readonly backupRestoreUrl?: string;
+  /**
+   * The timeline that backupRestore reads; needed if several clusters made backups under the prefix at the same
+   * time. From 1 to 999999.
+   */
+  readonly backupRestoreTimeline?: number;
   /**
    * How long all members must run a new release before the cluster version is raised; after that, a downgrade is
    * not possible. Default: 3600000.

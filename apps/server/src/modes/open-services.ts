@@ -49,6 +49,8 @@ export interface OpenServices extends MemberProbes {
   readonly joined: Promise<void>;
   /** To be called before any client is served. Throws if this member must not serve. */
   checkBeforeServing(): Promise<void>;
+  /** See `Tasks`. */
+  finish(): Promise<unknown> | null;
   /** Stops the timers. */
   stop(): void;
 }
@@ -123,6 +125,7 @@ function assemble(deps: ServicesDeps, config: Config, tasks: Tasks): OpenService
     leave: (request, call) => leaderCalls.call(DepartureService.methods.leave, request, call),
     isAskedToLeave: followOwnMark(opened.state, opened.id, opened.life.bootCount),
     checkBeforeServing: () => tasks.runStartupChecks(),
+    finish: () => tasks.finish(),
     stop: () => tasks.stop(),
   };
 }

@@ -272,6 +272,7 @@ export class PeerMode implements Mode {
   async #stop(end: ModeEnd, handOver: boolean, whileClosed?: () => Promise<void>): Promise<void> {
     if (!this.#beginStopping()) return;
     this.services.drain();
+    const lastSteps = end.kind === 'stopped' ? this.services.finish() : null;
     // The background loops need a member that accepts proposals.
     this.#stopTasks();
     // If the process continues in another mode, its client port stays open.
@@ -280,6 +281,7 @@ export class PeerMode implements Mode {
       end.kind === 'stopped' || (isRemoved && (this.#config.onRemoval === 'exit' || this.services.isAskedToLeave()));
     if (exits) this.#deps.clientPort.drain();
     try {
+      if (lastSteps !== null) await lastSteps;
       await this.member.node.stop({ handOver });
       await this.#release();
       await whileClosed?.();

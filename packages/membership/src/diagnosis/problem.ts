@@ -92,6 +92,21 @@ const KINDS = {
     'Backups are failing',
     'Check that the members can write to the backup URL. They keep trying.',
   ],
+  'backup-late': [
+    'warning',
+    'Backups are late',
+    'Check the load of the backup writer, and its bandwidth to the store.',
+  ],
+  'backup-missing': [
+    'critical',
+    "The store does not have this cluster's backups",
+    'Check the mount or the bucket. If the backups are gone for good, run "ctl backup reset" to start new ones.',
+  ],
+  'backup-unconfigured': [
+    'warning',
+    'Backups have stopped',
+    'Start the members with --backup-url. If backups were turned off on purpose, run "ctl backup reset".',
+  ],
   'version-pending': ['info', '', ''],
   other: ['warning', '', ''],
 } satisfies Record<AlarmKind | MemberFault, Kind> & Record<string, Kind>;

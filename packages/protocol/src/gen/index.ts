@@ -216,6 +216,8 @@ export {
   BackupStatusResponse,
   BackupNowRequest,
   BackupNowResponse,
+  BackupResetRequest,
+  BackupResetResponse,
   BackupReportRequest,
   BackupReportResponse,
   IntegrityReport,

@@ -148,6 +148,8 @@ import {
   BackupStatusResponse,
   BackupNowRequest,
   BackupNowResponse,
+  BackupResetRequest,
+  BackupResetResponse,
   BackupReportRequest,
   BackupReportResponse,
   ScrubRequest,
@@ -1201,6 +1203,7 @@ export const BackupService: {
   readonly methods: {
     readonly status: MethodDescriptor<BackupStatusRequest, BackupStatusResponse, 'unary'>;
     readonly now: MethodDescriptor<BackupNowRequest, BackupNowResponse, 'unary'>;
+    readonly reset: MethodDescriptor<BackupResetRequest, BackupResetResponse, 'unary'>;
   };
 } = {
   typeName: 'understudy.v1.Backup',
@@ -1225,6 +1228,17 @@ export const BackupService: {
       output: BackupNowResponse,
       http: [{ method: 'POST', path: '/understudy/v1/backup/now' }],
       id: 101,
+      permission: 'admin',
+    },
+    reset: {
+      service: 'understudy.v1.Backup',
+      name: 'Reset',
+      path: '/understudy.v1.Backup/Reset',
+      kind: 'unary',
+      input: BackupResetRequest,
+      output: BackupResetResponse,
+      http: [{ method: 'POST', path: '/understudy/v1/backup/reset' }],
+      id: 104,
       permission: 'admin',
     },
   },

@@ -8825,7 +8825,7 @@ export const MigrationKeysRequest: MessageType<MigrationKeysRequest> = {
 };
 
 export interface BackupStatus {
-  /** False if no member has a place for backups; all other fields are empty then. */
+  /** False if no member has a place for backups and the cluster remembers none; all other fields are empty then. */
   enabled: boolean;
   /** Without its parameters. */
   url: string;
@@ -8848,6 +8848,8 @@ export interface BackupStatus {
   error: string;
   /** The index of the last log entry in the last good backup. */
   index: number;
+  /** Absent if all is well; else backup-failing, backup-late, backup-missing or backup-unconfigured. */
+  problem?: string | undefined;
 }
 
 export function sizeBackupStatus(m: BackupStatus): number {
@@ -8865,6 +8867,7 @@ export function sizeBackupStatus(m: BackupStatus): number {
   if (m.fullRunning) n += 2;
   if (m.error !== '') n += 1 + sizeOfString(m.error);
   if (m.index !== 0) n += 1 + sizeOfUint64(m.index);
+  if (m.problem !== undefined) n += 1 + sizeOfString(m.problem);
   return n;
 }
 
@@ -8921,6 +8924,10 @@ export function writeBackupStatus(m: BackupStatus, w: WireWriter): void {
     w.byte(104);
     w.uint64(m.index);
   }
+  if (m.problem !== undefined) {
+    w.byte(114);
+    w.string(m.problem);
+  }
 }
 
 export function readBackupStatus(r: WireReader, end: number): BackupStatus {
@@ -8937,6 +8944,7 @@ export function readBackupStatus(r: WireReader, end: number): BackupStatus {
   let fullRunning: boolean = false;
   let error: string = '';
   let index: number = 0;
+  let problem: string | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -8980,6 +8988,9 @@ export function readBackupStatus(r: WireReader, end: number): BackupStatus {
       case 104:
         index = r.uint64(end);
         break;
+      case 114:
+        problem = r.string(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.BackupStatus', BackupStatus.fields);
     }
@@ -8999,6 +9010,7 @@ export function readBackupStatus(r: WireReader, end: number): BackupStatus {
     fullRunning,
     error,
     index,
+    problem,
   };
 }
 
@@ -9018,6 +9030,7 @@ export const BackupStatus: MessageType<BackupStatus> = {
     describeField(11, 'full_running', 'fullRunning', 'fullRunning', 'bool'),
     describeField(12, 'error', 'error', 'error', 'string'),
     describeField(13, 'index', 'index', 'index', 'uint64'),
+    describeField(14, 'problem', 'problem', 'problem', 'string', { oneof: '_problem' }),
   ],
   create(init?: Partial<BackupStatus>): BackupStatus {
     return {
@@ -9034,6 +9047,7 @@ export const BackupStatus: MessageType<BackupStatus> = {
       fullRunning: init?.fullRunning ?? false,
       error: init?.error ?? '',
       index: init?.index ?? 0,
+      problem: init?.problem,
     };
   },
   sizeOf: sizeBackupStatus,
@@ -9320,6 +9334,118 @@ export const BackupNowResponse: MessageType<BackupNowResponse> = {
   },
 };
 
+export type BackupResetRequest = Record<never, never>;
+
+export function sizeBackupResetRequest(_m: BackupResetRequest): number {
+  return 0;
+}
+
+export function writeBackupResetRequest(_m: BackupResetRequest, _w: WireWriter): void {}
+
+export function readBackupResetRequest(r: WireReader, end: number): BackupResetRequest {
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    r.unexpected(tag, end, 'understudy.v1.BackupResetRequest', BackupResetRequest.fields);
+  }
+
+  return {};
+}
+
+export const BackupResetRequest: MessageType<BackupResetRequest> = {
+  typeName: 'understudy.v1.BackupResetRequest',
+  fields: [],
+  create(): BackupResetRequest {
+    return {};
+  },
+  sizeOf: sizeBackupResetRequest,
+  encode(m: BackupResetRequest): Uint8Array {
+    const w = beginMessage(sizeBackupResetRequest(m));
+    writeBackupResetRequest(m, w);
+    return w.take();
+  },
+  write: writeBackupResetRequest,
+  encodeInto(m: BackupResetRequest, w: WireWriter): void {
+    w.reserve(sizeBackupResetRequest(m));
+    writeBackupResetRequest(m, w);
+  },
+  decode(bytes: Uint8Array): BackupResetRequest {
+    const r = new WireReader(bytes);
+    return readBackupResetRequest(r, r.end);
+  },
+};
+
+export interface BackupResetResponse {
+  header: ResponseHeader | undefined;
+  /** Where the forgotten backups were; empty if the cluster remembered none. */
+  url: string;
+}
+
+export function sizeBackupResetResponse(m: BackupResetResponse): number {
+  let n = 0;
+  if (m.header !== undefined) n += 1 + sizeOfLength(sizeResponseHeader(m.header));
+  if (m.url !== '') n += 1 + sizeOfString(m.url);
+  return n;
+}
+
+export function writeBackupResetResponse(m: BackupResetResponse, w: WireWriter): void {
+  if (m.header !== undefined) {
+    w.byte(10);
+    w.varint32(sizeResponseHeader(m.header));
+    writeResponseHeader(m.header, w);
+  }
+  if (m.url !== '') {
+    w.byte(18);
+    w.string(m.url);
+  }
+}
+
+export function readBackupResetResponse(r: WireReader, end: number): BackupResetResponse {
+  let header: ResponseHeader | undefined = undefined;
+  let url: string = '';
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        header = readResponseHeader(r, r.nested(end));
+        break;
+      case 18:
+        url = r.string(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.BackupResetResponse', BackupResetResponse.fields);
+    }
+  }
+
+  return { header, url };
+}
+
+export const BackupResetResponse: MessageType<BackupResetResponse> = {
+  typeName: 'understudy.v1.BackupResetResponse',
+  fields: [
+    describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
+    describeField(2, 'url', 'url', 'url', 'string'),
+  ],
+  create(init?: Partial<BackupResetResponse>): BackupResetResponse {
+    return { header: init?.header, url: init?.url ?? '' };
+  },
+  sizeOf: sizeBackupResetResponse,
+  encode(m: BackupResetResponse): Uint8Array {
+    const w = beginMessage(sizeBackupResetResponse(m));
+    writeBackupResetResponse(m, w);
+    return w.take();
+  },
+  write: writeBackupResetResponse,
+  encodeInto(m: BackupResetResponse, w: WireWriter): void {
+    w.reserve(sizeBackupResetResponse(m));
+    writeBackupResetResponse(m, w);
+  },
+  decode(bytes: Uint8Array): BackupResetResponse {
+    const r = new WireReader(bytes);
+    return readBackupResetResponse(r, r.end);
+  },
+};
+
 export interface BackupReportRequest {
   memberId: number;
   appliedIndex: number;
@@ -9333,6 +9459,8 @@ export interface BackupReportRequest {
   hasChanges: boolean;
   /** Its state has corruption that is not repaired. */
   corrupt?: boolean | undefined;
+  /** Why its last full backup failed, if none has succeeded since. */
+  fullError?: string | undefined;
 }
 
 export function sizeBackupReportRequest(m: BackupReportRequest): number {
@@ -9344,6 +9472,7 @@ export function sizeBackupReportRequest(m: BackupReportRequest): number {
   if (m.status !== undefined) n += 1 + sizeOfLength(sizeBackupStatus(m.status));
   if (m.hasChanges) n += 2;
   if (m.corrupt !== undefined) n += 2;
+  if (m.fullError !== undefined) n += 1 + sizeOfString(m.fullError);
   return n;
 }
 
@@ -9377,6 +9506,10 @@ export function writeBackupReportRequest(m: BackupReportRequest, w: WireWriter):
     w.byte(56);
     w.bool(m.corrupt);
   }
+  if (m.fullError !== undefined) {
+    w.byte(66);
+    w.string(m.fullError);
+  }
 }
 
 export function readBackupReportRequest(r: WireReader, end: number): BackupReportRequest {
@@ -9387,6 +9520,7 @@ export function readBackupReportRequest(r: WireReader, end: number): BackupRepor
   let status: BackupStatus | undefined = undefined;
   let hasChanges: boolean = false;
   let corrupt: boolean | undefined = undefined;
+  let fullError: string | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -9412,12 +9546,15 @@ export function readBackupReportRequest(r: WireReader, end: number): BackupRepor
       case 56:
         corrupt = r.bool(end);
         break;
+      case 66:
+        fullError = r.string(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.BackupReportRequest', BackupReportRequest.fields);
     }
   }
 
-  return { memberId, appliedIndex, making, failures, status, hasChanges, corrupt };
+  return { memberId, appliedIndex, making, failures, status, hasChanges, corrupt, fullError };
 }
 
 export const BackupReportRequest: MessageType<BackupReportRequest> = {
@@ -9430,6 +9567,7 @@ export const BackupReportRequest: MessageType<BackupReportRequest> = {
     describeField(5, 'status', 'status', 'status', 'message', { messageType: () => BackupStatus }),
     describeField(6, 'has_changes', 'hasChanges', 'hasChanges', 'bool'),
     describeField(7, 'corrupt', 'corrupt', 'corrupt', 'bool', { oneof: '_corrupt' }),
+    describeField(8, 'full_error', 'fullError', 'fullError', 'string', { oneof: '_full_error' }),
   ],
   create(init?: Partial<BackupReportRequest>): BackupReportRequest {
     return {
@@ -9440,6 +9578,7 @@ export const BackupReportRequest: MessageType<BackupReportRequest> = {
       status: init?.status,
       hasChanges: init?.hasChanges ?? false,
       corrupt: init?.corrupt,
+      fullError: init?.fullError,
     };
   },
   sizeOf: sizeBackupReportRequest,
@@ -9462,11 +9601,14 @@ export const BackupReportRequest: MessageType<BackupReportRequest> = {
 export interface BackupReportResponse {
   /** Its member_id says who is to make the backups. */
   status: BackupStatus | undefined;
+  /** The leader's. */
+  appliedIndex?: number | undefined;
 }
 
 export function sizeBackupReportResponse(m: BackupReportResponse): number {
   let n = 0;
   if (m.status !== undefined) n += 1 + sizeOfLength(sizeBackupStatus(m.status));
+  if (m.appliedIndex !== undefined) n += 1 + sizeOfUint64(m.appliedIndex);
   return n;
 }
 
@@ -9476,10 +9618,15 @@ export function writeBackupReportResponse(m: BackupReportResponse, w: WireWriter
     w.varint32(sizeBackupStatus(m.status));
     writeBackupStatus(m.status, w);
   }
+  if (m.appliedIndex !== undefined) {
+    w.byte(16);
+    w.uint64(m.appliedIndex);
+  }
 }
 
 export function readBackupReportResponse(r: WireReader, end: number): BackupReportResponse {
   let status: BackupStatus | undefined = undefined;
+  let appliedIndex: number | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -9487,19 +9634,25 @@ export function readBackupReportResponse(r: WireReader, end: number): BackupRepo
       case 10:
         status = readBackupStatus(r, r.nested(end));
         break;
+      case 16:
+        appliedIndex = r.uint64(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.BackupReportResponse', BackupReportResponse.fields);
     }
   }
 
-  return { status };
+  return { status, appliedIndex };
 }
 
 export const BackupReportResponse: MessageType<BackupReportResponse> = {
   typeName: 'understudy.v1.BackupReportResponse',
-  fields: [describeField(1, 'status', 'status', 'status', 'message', { messageType: () => BackupStatus })],
+  fields: [
+    describeField(1, 'status', 'status', 'status', 'message', { messageType: () => BackupStatus }),
+    describeField(2, 'applied_index', 'appliedIndex', 'appliedIndex', 'uint64', { oneof: '_applied_index' }),
+  ],
   create(init?: Partial<BackupReportResponse>): BackupReportResponse {
-    return { status: init?.status };
+    return { status: init?.status, appliedIndex: init?.appliedIndex };
   },
   sizeOf: sizeBackupReportResponse,
   encode(m: BackupReportResponse): Uint8Array {

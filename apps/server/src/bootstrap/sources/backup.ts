@@ -1,7 +1,7 @@
 /** `--backup-restore`: a machine that is about to bootstrap a cluster takes the state from the newest backup. */
 import { BackupError, openRestore, openStore, type Policy, type Restore } from '@understudy/backup';
 import { ConfigError, restoreFounder } from '@understudy/data-dir';
-import type { BackupConfig } from '../../config/backup-config.js';
+import type { RestoreSource } from '../../config/backup-config.js';
 import type { Config } from '../../config/config.js';
 import type { Logger } from '../../telemetry/logger.js';
 import type { MemberPlan } from '../decision.js';
@@ -10,7 +10,8 @@ const PROGRESS_BYTES = 256 * 1024 * 1024;
 
 /** True if the data directory now has the only member of the new cluster; false if the plan is to be followed. */
 export async function bootstrapFromBackup(plan: MemberPlan, config: Config, logger: Logger): Promise<boolean> {
-  const { backup, dataDir } = config;
+  const { dataDir } = config;
+  const backup = config.restoreSource ?? config.backup;
   const own = plan.bootstrap.find(({ id }) => id === plan.memberId);
   // An initial member that starts late writes the first entries too, but its cluster exists.
   const exists = Object.keys(plan.founders ?? {}).length > 0;
@@ -47,7 +48,7 @@ export function initialPolicy(restored: Policy | null, fromFlags: Policy, voters
 
 /** Null if there is none, and the cluster may start empty. A store that fails is never taken for an empty one. */
 async function openNewest(
-  { url, keys, restore }: BackupConfig,
+  { url, keys, restore, timeline }: RestoreSource,
   dataDir: string,
   logger: Logger,
 ): Promise<Restore | null> {
@@ -60,10 +61,15 @@ async function openNewest(
   };
   logger.info({ url: store.url }, 'looking for the newest backup, to bootstrap the cluster from it');
   try {
-    return await openRestore({ store, keys }, { temporaryFolder: dataDir, onProgress });
+    return await openRestore({ store, keys }, { timeline, temporaryFolder: dataDir, onProgress });
   } catch (cause) {
     if (!(cause instanceof BackupError)) throw cause;
-    if (cause.code !== 'not-found' || restore === 'always') {
+    if (cause.reason === 'branches') {
+      throw ConfigError.forFlag('backup-restore', `${cause.message}; choose one with --backup-restore-timeline`, {
+        cause,
+      });
+    }
+    if (cause.code !== 'not-found' || restore === 'always' || timeline !== undefined) {
       throw ConfigError.forFlag('backup-restore', cause.message, { cause });
     }
     logger.warn(`${cause.message}; the cluster starts empty`);

@@ -60,5 +60,22 @@ export const BACKUP_FLAGS: FlagGroup = {
       indirect: true,
       help: 'whether a cluster that this machine bootstraps starts from the newest backup: never, always, or if-any exists',
     },
+    {
+      name: 'backup-restore-url',
+      kind: 'text',
+      value: 'url',
+      own: true,
+      indirect: true,
+      help: 'where --backup-restore reads, if not from --backup-url; nothing is written there',
+    },
+    {
+      name: 'backup-restore-timeline',
+      kind: 'integer',
+      value: 'number',
+      own: true,
+      range: [1, 999_999],
+      indirect: true,
+      help: 'the timeline that --backup-restore reads; needed if several clusters made backups under the prefix at the same time',
+    },
   ],
 };

@@ -9,6 +9,7 @@ export class Tasks implements Task {
   readonly #ticks: TickSource;
   readonly #running: Task[] = [];
   readonly #startupChecks: (() => Promise<void>)[] = [];
+  readonly #lastSteps: (() => Promise<void>)[] = [];
 
   constructor(ticks: TickSource) {
     this.#ticks = ticks;
@@ -31,6 +32,16 @@ export class Tasks implements Task {
 
   async runStartupChecks(): Promise<void> {
     for (const check of this.#startupChecks) await check();
+  }
+
+  /** `step` runs at a clean shutdown, while the node still does. It limits its own time, and never rejects. */
+  beforeShutdown(step: () => Promise<void>): void {
+    this.#lastSteps.push(step);
+  }
+
+  /** Call it just before `stop`. Null if there is nothing to wait for. */
+  finish(): Promise<unknown> | null {
+    return this.#lastSteps.length === 0 ? null : Promise.all(this.#lastSteps.map((step) => step()));
   }
 
   stop(): void {

@@ -1,6 +1,6 @@
 /** Completes a state: all its problems, its condition in a word and in a sentence, and advice without a leader. Pure. */
 import { type Problem, problemOf, rankProblems, recoveryAdvice } from '@understudy/membership';
-import { type ClusterState, ClusterStatusResponse } from '@understudy/protocol';
+import { type BackupStatus, type ClusterState, ClusterStatusResponse } from '@understudy/protocol';
 import { nameOf } from '../../member/member-name.js';
 import { problemFields } from './alarms.js';
 
@@ -19,8 +19,14 @@ function allProblems({ problems, reports, backup }: ClusterState): Problem[] {
   return rankProblems([
     ...(problems?.items ?? []),
     ...reports.flatMap((report) => (report.ageMs < FRESH_MS ? (report.problems?.items ?? []) : [])),
-    ...(backup?.error ? [problemOf('backup-failing', null, backup.error)] : []),
+    ...(backup === undefined ? [] : backupProblems(backup)),
   ]);
+}
+
+function backupProblems({ problem, error, ageMs }: BackupStatus): Problem[] {
+  if (problem === 'backup-missing' || problem === 'backup-unconfigured') return [problemOf(problem, null, error)];
+  if (problem === 'backup-late') return [problemOf(problem, null, `no good backup for ${Math.round(ageMs / 1000)} s`)];
+  return error ? [problemOf('backup-failing', null, error)] : [];
 }
 
 function withLeader({ alarms, problems }: ClusterState, status: ClusterStatusResponse): Diagnosis {
