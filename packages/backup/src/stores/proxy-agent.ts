@@ -5,6 +5,8 @@
 import { setMaxListeners } from 'node:events';
 import { type ClientRequest, Agent as HttpAgent } from 'node:http';
 import { Agent as HttpsAgent } from 'node:https';
+import type { Socket } from 'node:net';
+import { checkServerIdentity } from 'node:tls';
 import { Agent, type AgentConnectOpts } from 'agent-base';
 import { HttpProxyAgent } from 'http-proxy-agent';
 import { HttpsProxyAgent } from 'https-proxy-agent';
@@ -40,9 +42,18 @@ export class ProxyAgent extends Agent {
 
   #newAgent(isSecure: boolean, proxy: URL | null): HttpAgent {
     if (proxy === null) return new (isSecure ? HttpsAgent : HttpAgent)({ keepAlive: true });
+    const { signal } = this.#closing;
     // On a reused socket, HttpProxyAgent would send the path in place of the whole URL.
-    const options = { keepAlive: isSecure, signal: this.#closing.signal };
-    return isSecure ? new HttpsProxyAgent(proxy, options) : new HttpProxyAgent(proxy, options);
+    if (!isSecure) return new HttpProxyAgent(proxy, { keepAlive: false, signal });
+    return new TunnelAgent(proxy, { keepAlive: true, signal });
+  }
+}
+
+/** For an endpoint that is an IP address, HttpsProxyAgent would check the certificate against "localhost". */
+class TunnelAgent extends HttpsProxyAgent<string> {
+  override connect(request: ClientRequest, options: AgentConnectOpts): Promise<Socket> {
+    const check: typeof checkServerIdentity = (_, certificate) => checkServerIdentity(options.host ?? '', certificate);
+    return super.connect(request, { ...options, secureEndpoint: true, checkServerIdentity: check });
   }
 }
 
