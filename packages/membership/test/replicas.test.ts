@@ -42,6 +42,32 @@ describe('replicas', () => {
     },
   );
 
+  it.each<Partial<Policy>>([
+    { paused: true },
+    { autoPromote: { join: false, size: false, failover: false }, maxAutoRemovals: 0, maxLearners: 1 },
+  ])('move the votes that are scaled away in spite of %j', (settings) => {
+    for (const voting of [1, 3, 5].flatMap((size) => subsets(5, size))) {
+      for (const count of [1, 3]) {
+        const start = with_(replicaCluster('aaaaa', voting, voting.at(-1) as number), scaledTo(count));
+        const { cluster, actions } = comeToRest({ ...start, policy: { ...start.policy, ...settings } });
+        expect(ordinalsOf(cluster.view.members).at(-1), `${voting} to ${count}`).toBeLessThan(count);
+        if (settings.paused && Math.max(...voting) < count) expect(actions).toEqual([]);
+      }
+    }
+  });
+
+  it.each([
+    ['a drained voter', [pod(0, { draining: true })], []],
+    ['a drained standby', [], [standby(20, { ordinal: 0, drained: true })]],
+    ['demoted', [learner(1, { ordinal: 0, promotion: 'manual' })], []],
+    ['a reader', [learner(1, { ordinal: 0, role: 'reader' })], []],
+    ['without its volume', [pod(0, { lost: true, ...silentFor(9_000) })], []],
+  ])('give the vote to the only one that stays, even if it is %s', (_what, members, standbys) => {
+    const start = view([...members, pod(1), pod(2)], { leaderId: 2, standbys, ...scaledTo(1) });
+    const { cluster } = comeToRest({ view: start, policy: policy({ activeSize: 3, paused: true }), nextId: 1_000 });
+    expect(ordinalsOf(votersOf(cluster.view))).toEqual([0]);
+  });
+
   it('change nothing while their number is unknown', () => {
     expect(comeToRest(replicaCluster('aaaaa', [0, 3, 4], 4)).actions).toEqual([]);
   });

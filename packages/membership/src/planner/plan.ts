@@ -20,6 +20,7 @@ import { planMove } from './move-step.js';
 import { needsOf } from './need.js';
 import { planOverSize } from './over-size.js';
 import { planPromotion } from './promote-step.js';
+import { overrideForScaleDown } from './scale-down.js';
 import { assess, holdMember, type Situation } from './situation.js';
 import { planStandbys } from './standby-step.js';
 import { firstOf } from './step.js';
@@ -43,9 +44,10 @@ export interface Plan {
 }
 
 export function plan(view: ClusterView, policy: Policy, nowMs: number): Plan {
-  const situation = assess(view, policy, nowMs);
+  const effective = overrideForScaleDown(view, policy);
+  const situation = assess(effective.view, effective.policy, nowMs);
   const { actions, holds } = decide(situation);
-  const general = holdEverything(view, policy);
+  const general = holdEverything(view, effective.policy);
   if (general === undefined) return finish(situation, actions, holds, []);
   // An operator wants to know what a pause prevents. What an unconfirmed leader would do is of no use.
   const dry = general.reason === 'paused' ? actions.map(({ text }) => `but for the pause: ${text}`) : [];

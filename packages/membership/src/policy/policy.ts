@@ -19,7 +19,7 @@ export interface Policy {
   readonly activeSizeBy?: 'automation';
   /** When `auto` learners become voters; a learner's own triggers take precedence. */
   readonly autoPromote: PromoteTriggers;
-  /** Pauses the automation: it explains its plan and carries out nothing. */
+  /** Pauses the automation: it explains its plan and carries out nothing but a scale-down of replicas. */
   readonly paused: boolean;
   /**
    * How long a learner must have been close to the leader without a break before it is promoted, and how long a member
