@@ -14,9 +14,10 @@ import {
 } from '@understudy/data-dir';
 import { type ClusterReport, formatId } from '@understudy/state-machine';
 import { withDiscovered } from './bootstrap/sources/discovered-cluster.js';
-import { StatefulSet } from './bootstrap/sources/stateful-set-api.js';
 import type { Config } from './config/config.js';
 import type { Environment } from './environment.js';
+import type { RecordWatch } from './kubernetes/record-watch.js';
+import { StatefulSet } from './kubernetes/stateful-set.js';
 import type { ReplicaSet } from './ladder/replica-set.js';
 import { deferred } from './member/deferred.js';
 import { unconnectedVoters } from './member/health/peer-faults.js';
@@ -24,6 +25,7 @@ import type { StartContext } from './member/open/open-member.js';
 import { type BootstrapMode, openBootstrapMode } from './modes/bootstrap-mode.js';
 import type { ModeEnd } from './modes/mode.js';
 import { openPeerMode, type PeerMode, type PeerModeDeps } from './modes/peer-mode.js';
+import { watchRecord } from './modes/pod-readiness.js';
 import type { Ports } from './modes/ports.js';
 import { RolloutGate } from './modes/rollout-gate.js';
 import { openStandbyMode, type StandbyMode } from './modes/standby-mode.js';
@@ -44,11 +46,12 @@ interface LoopDeps {
 
 export class Server {
   readonly replicaSet: ReplicaSet | undefined;
+  readonly statefulSet: StatefulSet | null;
   /** An orchestrator stops and starts this machine. */
   readonly isOrchestrated: boolean;
   readonly #deps: LoopDeps;
   readonly #modeDeps: PeerModeDeps;
-  readonly #statefulSet: StatefulSet | null;
+  readonly #recordWatch: RecordWatch | null;
   readonly #gate: RolloutGate;
   /** Discovery adds the addresses that it finds. */
   #config: Config;
@@ -66,8 +69,8 @@ export class Server {
     const shared = { logger, environment, peerPort: ports.peer, clientPort: ports.client };
     this.#deps = deps;
     this.#config = config;
-    this.#statefulSet = config.statefulSet ? new StatefulSet(shared, config.statefulSet) : null;
-    this.replicaSet = deps.replicaSet ?? this.#statefulSet ?? undefined;
+    this.statefulSet = config.statefulSet ? new StatefulSet(shared, config.statefulSet) : null;
+    this.replicaSet = deps.replicaSet ?? this.statefulSet ?? undefined;
     this.isOrchestrated = config.leaveOnStop || this.replicaSet !== undefined;
     this.#gate = new RolloutGate({
       whyNotServing: () => this.#whyNotServing(),
@@ -78,7 +81,10 @@ export class Server {
       dial: () => ports.peer.dial,
     });
     const rollout = this.isOrchestrated ? () => this.#gate.whyClosed() : undefined;
-    this.#modeDeps = { ...shared, replicaSet: this.replicaSet, rollout };
+    const watch = this.statefulSet && watchRecord({ ...shared, mode: () => this.#mode }, this.statefulSet);
+    const ownCluster = watch === null ? undefined : async () => watch.whyNotReady();
+    this.#recordWatch = watch;
+    this.#modeDeps = { ...shared, replicaSet: this.replicaSet, rollout, ownCluster };
   }
 
   get config(): Config {
@@ -112,7 +118,7 @@ export class Server {
       this.#begin(mode);
       void this.#run(mode);
     } catch (error) {
-      this.#statefulSet?.stop();
+      this.#stopWatching();
       throw error;
     }
   }
@@ -124,7 +130,16 @@ export class Server {
   }
 
   async whyNotReady(): Promise<string | null> {
-    return (await this.#whyNotServing()) ?? this.#gate.whyClosed();
+    return (await this.#whyNotServing()) ?? this.#recordWatch?.whyNotReady() ?? this.#gate.whyClosed();
+  }
+
+  whyNoVoterMayStop(): Promise<string | null> {
+    return this.#gate.whyNoVoterMayStop();
+  }
+
+  #stopWatching(): void {
+    this.statefulSet?.stop();
+    this.#recordWatch?.stop();
   }
 
   async #whyNotServing(): Promise<string | null> {
@@ -161,7 +176,7 @@ export class Server {
       end = { kind: 'failed', error: await explainFailure(error, this.#config.dataDir, this.#deps) };
     }
     this.#endedAs = isMember ? 'ended' : 'none';
-    this.#statefulSet?.stop();
+    this.#stopWatching();
     await this.#deps.ports.close();
     this.#end.resolve(end);
   }
@@ -192,7 +207,7 @@ export class Server {
       case 'standby':
         return openStandbyMode(this.#modeDeps, this.#config, opened.cluster);
       case 'wait':
-        return openBootstrapMode({ ...this.#modeDeps, statefulSet: this.#statefulSet }, this.#config);
+        return openBootstrapMode({ ...this.#modeDeps, statefulSet: this.statefulSet }, this.#config);
       case 'removed':
         if (this.#config.onRemoval === 'exit' && opened.reason === undefined) {
           throw new RemovedError(

@@ -5,6 +5,8 @@ import { type Config, completeConfig } from './config/config.js';
 import { withOptionNames } from './config/option-names.js';
 import type { PublicConfig } from './config/public-config.js';
 import { type Environment, systemEnvironment } from './environment.js';
+import { confineToNamespace, refuseCopy } from './kubernetes/namespace.js';
+import { checkCertificateName } from './kubernetes/pod-certificate.js';
 import type { ReplicaSet } from './ladder/replica-set.js';
 import { Ports } from './modes/ports.js';
 import { Shutdown } from './modes/shutdown.js';
@@ -48,12 +50,16 @@ export async function startServer(first: StartOptions | ServerDeps, given?: Publ
 
 /** If it fails, nothing is left open. */
 async function openServer(deps: ServerDeps, given: Config): Promise<ListeningServer> {
-  const { logger, environment = systemEnvironment, routes, replicaSet, onMode } = deps;
+  const { logger, environment: unconfined = systemEnvironment, routes, replicaSet, onMode } = deps;
+  const { statefulSet: pod, peerTls } = given;
+  const environment = pod ? confineToNamespace(unconfined, pod) : unconfined;
   let ports: Ports | undefined;
   try {
     ports = new Ports({ logger, environment, routes }, given);
     // Checked before a port answers, so that no other machine takes this process for a member.
     await refuseEtcdDirectory(given.dataDir, environment.disk);
+    if (pod) await refuseCopy(environment, pod, given.dataDir);
+    if (pod && peerTls?.trustedCaFile) await checkCertificateName(logger, pod, peerTls.certFile);
     const server = new Server({ logger, environment, ports, replicaSet, onMode }, await ports.listen());
     await server.start();
     return publicFace(server, new Shutdown(server, logger));

@@ -1,12 +1,19 @@
-/** Kubernetes' API on loopback, with the one StatefulSet `db` in namespace `shop`, and a service account for it. */
+/** Kubernetes' API on loopback, with the StatefulSet `db` and its cluster record, and a service account for them. */
 import { once } from 'node:events';
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import type { IncomingMessage } from 'node:http';
 import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { Authority } from '@understudy/testbed';
 
-const PATH = '/apis/apps/v1/namespaces/shop/statefulsets/db';
+interface ConfigMap {
+  readonly metadata: { readonly resourceVersion?: string; readonly ownerReferences?: readonly object[] };
+  readonly data: Readonly<Record<string, string>>;
+}
+
+type Answer = [status: number, body?: object];
 
 export class ApiServer {
   replicas = 3;
@@ -14,11 +21,17 @@ export class ApiServer {
   pods: number | undefined;
   /** In place of the answer: a status, or no answer at all. */
   fault: number | 'silent' | null = null;
+  whenDeleted: 'Retain' | 'Delete' = 'Retain';
+  record: ConfigMap | undefined;
+  /** False for a Role without a rule for the record. */
+  allowsRecord = true;
   /** Method and path of each request. */
   readonly requests: string[] = [];
   readonly accountDir: string;
   readonly #server: Server;
   #token = '';
+  #namespace = '';
+  #version = 0;
 
   private constructor(directory: string) {
     const authority = new Authority(directory, 'kubernetes');
@@ -26,16 +39,46 @@ export class ApiServer {
     this.accountDir = join(directory, 'account');
     mkdirSync(this.accountDir);
     copyFileSync(authority.caFile, join(this.accountDir, 'ca.crt'));
-    writeFileSync(join(this.accountDir, 'namespace'), 'shop');
+    this.moveTo('shop');
     this.rotateToken();
-    this.#server = createServer({ cert: readFileSync(certFile), key: readFileSync(keyFile) }, (request, response) => {
-      this.requests.push(`${request.method} ${request.url}`);
-      if (this.fault === 'silent') return;
-      const { replicas, pods = replicas } = this;
-      const isKnown = request.headers.authorization === `Bearer ${this.#token}`;
-      response.statusCode = this.fault ?? (isKnown ? (request.url === PATH ? 200 : 403) : 401);
-      response.end(JSON.stringify({ spec: { replicas, podManagementPolicy: 'Parallel' }, status: { replicas: pods } }));
-    });
+    this.#server = createServer(
+      { cert: readFileSync(certFile), key: readFileSync(keyFile) },
+      async (request, response) => {
+        this.requests.push(`${request.method} ${request.url}`);
+        if (this.fault === 'silent') return;
+        const [status, body = {}] =
+          this.fault === null ? this.#answer(request, await text(request).catch(() => '')) : [this.fault];
+        response.writeHead(status).end(JSON.stringify(body));
+      },
+    );
+  }
+
+  #answer({ method, url = '', headers }: IncomingMessage, body: string): Answer {
+    if (headers.authorization !== `Bearer ${this.#token}`) return [401];
+    const [path] = url.split('?');
+    if (path === `/apis/apps/v1/namespaces/${this.#namespace}/statefulsets/db`) {
+      const { replicas, pods = replicas, whenDeleted } = this;
+      const spec = { replicas, podManagementPolicy: 'Parallel', persistentVolumeClaimRetentionPolicy: { whenDeleted } };
+      return [200, { metadata: { uid: 'uid-of-db' }, spec, status: { replicas: pods } }];
+    }
+    if (!this.allowsRecord || path !== `/api/v1/namespaces/${this.#namespace}/configmaps/db-cluster`) return [403];
+    if (method === 'GET') return this.record === undefined ? [404] : [200, this.record];
+    return body === '' ? [400] : this.#patch(headers['content-type'], JSON.parse(body));
+  }
+
+  #patch(type: string | undefined, { metadata, data }: ConfigMap): Answer {
+    const before = this.record;
+    if (before === undefined && type !== 'application/apply-patch+yaml') return [404];
+    if (before?.metadata.resourceVersion !== metadata.resourceVersion) return [409];
+    this.#version += 1;
+    this.record = { metadata: { ...metadata, resourceVersion: String(this.#version) }, data };
+    return [before === undefined ? 201 : 200, this.record];
+  }
+
+  /** The objects are restored under this namespace. */
+  moveTo(namespace: string): void {
+    this.#namespace = namespace;
+    writeFileSync(join(this.accountDir, 'namespace'), namespace);
   }
 
   static async start(directory: string): Promise<ApiServer> {

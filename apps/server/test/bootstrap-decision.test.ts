@@ -7,12 +7,13 @@ import { type ClusterReport, formatId, type MemberRecord, type MemberView } from
 import { describe, expect, it } from 'vitest';
 import { decide } from '../src/bootstrap/decide.js';
 import type { Answers, Decision, DiskState, MemberPlan, SoleVoter, Wait } from '../src/bootstrap/decision.js';
-import { ifOwnAnswer } from '../src/bootstrap/sources/stateful-set.js';
-import type { Scale } from '../src/bootstrap/sources/stateful-set-api.js';
 import { WipedError } from '../src/bootstrap/wiped-mark.js';
 import { type Config, resolveOptions } from '../src/config/config.js';
 import { NO_HOSTS } from '../src/config/discovered-hosts.js';
 import type { ServerOptions } from '../src/config/server-options.js';
+import type { FoundRecord } from '../src/kubernetes/cluster-record.js';
+import { ifOwnAnswer } from '../src/kubernetes/pod-survey.js';
+import type { Scale } from '../src/kubernetes/stateful-set.js';
 import { type Answer, reportsIn } from '../src/peers/discovery.js';
 
 const urlOf = (host: string): string => `http://${host}.test:1`;
@@ -253,7 +254,11 @@ describe.each(Object.entries(RANDOM_IDS))('if a cluster exists, a machine with %
       standsBy(null),
       { disk: { ...EMPTY, isUnused: false } },
     ],
-    ['is refused if two clusters answer', [member('b', OTHER), member('c', OURS)], refuses(/two clusters/)],
+    [
+      'joins neither of two clusters',
+      [member('b', OTHER), member('c', OURS)],
+      config.statefulSet ? waits(/all but one/) : refuses(/two clusters/),
+    ],
   ]);
 });
 
@@ -345,7 +350,7 @@ describe('with --statefulset, a pod', () => {
   });
   const pods = (...ordinals: number[]) => ordinals.map((ordinal) => empty(`db-${ordinal}`));
   const misdirected = ifOwnAnswer(empty('db-1', { machine: { peerUrl: urlOf('db-2') } }));
-  table({ config: pod(0), disk: registered('db-0') }, [
+  table({ config: pod(0), disk: registered('db-0'), record: { kind: 'absent' } }, [
     ['announces itself before it asks', null, waits(/not been asked/)],
     ['bootstraps as the only replica', [], bootstraps('db-0'), scale(1)],
     ['bootstraps with one voter of two replicas', pods(1), bootstraps('db-0'), scale(2)],
@@ -360,6 +365,37 @@ describe('with --statefulset, a pod', () => {
     ['waits for a further pod that is still in DNS', [down('db-3')], waits(/db-3/), scale(1)],
     ['names the policy that holds the others back', [down('db-1')], waits(/Parallel/), scale(2, { isParallel: false })],
     ['does not take the answer of one pod for that of another', [misdirected], waits(/leads to .*db-2/), scale(2)],
+  ]);
+
+  const record: FoundRecord = {
+    ...{ kind: 'found', version: '1', copiedFrom: null, ownerUid: undefined },
+    ...{ clusterId: OURS.clusterId, voters: [0, 1, 2], failureTolerance: 1 },
+  };
+  const NO_API = { record: { kind: 'unknown', cause: 'no answer' } } as const;
+  const COPIED = { record: { ...record, copiedFrom: 'prod' } };
+  const { backup = null } = flags({ backupUrl: 'file:///backups', backupRestore: 'if-any' });
+  const RESTORES = { config: { ...pod(0), backup } };
+  const both = (more: Partial<ClusterReport> = {}) => [member('db-1', { ...OTHER, ...more }), member('db-2', OURS)];
+  table({ config: pod(0), disk: registered('db-0'), record, ...scale(3) }, [
+    ['asks for the recorded voters', [], waits(/db-1, db-2 are scaled away.*scale to 3/), scale(1)],
+    ['starts empty only on purpose', pods(1, 2), waits(/all pods are empty.*delete configmap db-cluster/)],
+    ['replaces lost volumes by a backup alone', pods(1, 2), { restoreReason: expect.any(String) }, RESTORES],
+    ['restores nothing beside kept volumes', [], waits(/scale to 3/), { ...RESTORES, ...scale(1) }],
+    ['starts nothing in a copied release', pods(1, 2), waits(/copy from namespace prod/), { ...RESTORES, ...COPIED }],
+    ['waits until the record is read', pods(1, 2), waits(/db-cluster names one: no answer/), NO_API],
+    [
+      'bootstraps under a Role without the record',
+      [],
+      bootstraps('db-0'),
+      { ...scale(1), record: { kind: 'forbidden' } },
+    ],
+    ['joins without the API', [member('db-1', OTHER)], standsBy(OTHER), NO_API],
+    ['follows the recorded one of two clusters', both({ leaderId: '1' }), standsBy(OURS)],
+    ['follows a recovery of the recorded cluster', both({ formerClusterId: OURS.clusterId }), standsBy(OTHER)],
+    ['joins no other cluster than the recorded one', [member('db-1', OTHER)], waits(/names cluster/)],
+    ['remembers no other cluster than the recorded one', [remembers('db-1', OTHER)], waits(/names cluster/)],
+    ['follows the cluster with a leader if none is recorded', both({ leaderId: '1' }), standsBy(OTHER), NO_API],
+    ['waits between two equal clusters', both(), waits(/all but one/), NO_API],
   ]);
 });
 

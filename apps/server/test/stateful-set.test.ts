@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { Authority, lacks } from '@understudy/testbed';
 import pino from 'pino';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { StatefulSet } from '../src/bootstrap/sources/stateful-set-api.js';
 import { ordinalIn, type PodFacts, podOptions, type StatefulSetConfig } from '../src/config/pod-options.js';
 import type { ServerOptions } from '../src/config/server-options.js';
 import { systemEnvironment } from '../src/environment.js';
+import { StatefulSet } from '../src/kubernetes/stateful-set.js';
 import { parseHosts } from '../src/net/dns/system-files.js';
 import { ApiServer } from './api-server.js';
 

@@ -166,6 +166,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
       'telemetry',
       'process',
       'peers',
+      'kubernetes',
       'bootstrap',
       'member',
       'auth',

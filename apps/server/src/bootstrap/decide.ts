@@ -4,6 +4,7 @@
  *
  * The order of evidence is: this machine's disk, the reports of members, the memory of standbys, and only then the
  * flags. `existing-cluster.ts` has the rules for a cluster that some machine knows, `new-cluster.ts` those for the rest.
+ * Pods also consult the cluster record, by the rules of `recorded-cluster.ts`.
  * An only voter decides again once its log is open, by the rules of `sole-voter.ts`.
  */
 import { ConfigError, clusterFromFlags, refuseOtherPlace } from '@understudy/data-dir';
@@ -23,6 +24,7 @@ import {
 import { followMemory, followReports, joinAsAdded, joinOrStandBy, startAsInitialMember } from './existing-cluster.js';
 import { bootstrapByDns, bootstrapByList, bootstrapByStatefulSet, waitForList } from './new-cluster.js';
 import { refuseOtherSecret } from './other-secret.js';
+import { followPods } from './recorded-cluster.js';
 import { checkSoleVoter } from './sole-voter.js';
 import { methodOf } from './sources/flags.js';
 
@@ -50,11 +52,13 @@ function decideByCluster(disk: DiskState, answers: Answers | null, options: Deci
   if (method.kind === 'list') return answers === null ? ASK : decideByList(registration, answers, options);
 
   if (answers === null) return waitFor('the other machines have not been asked yet');
+  if (method.kind === 'stateful-set') {
+    return (
+      followPods(method.pod, registration, answers, options) ?? bootstrapByStatefulSet(method.pod, answers, options)
+    );
+  }
   const existing = followReports(registration, answers.reports, options) ?? followMemory(answers.machines);
-  if (existing !== null) return existing;
-  return method.kind === 'dns'
-    ? bootstrapByDns(registration, answers.machines, options)
-    : bootstrapByStatefulSet(method.pod, answers, options);
+  return existing ?? bootstrapByDns(registration, answers.machines, options);
 }
 
 /** A standby that has not met its cluster yet. Its own loop finds out whether it has become a member. */

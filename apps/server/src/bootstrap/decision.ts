@@ -2,10 +2,11 @@
 import { ConfigError, type StandbyInfo } from '@understudy/data-dir';
 import type { ClusterReport, MemberRecord } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
+import type { RecordReading } from '../kubernetes/cluster-record.js';
+import type { Reading } from '../kubernetes/stateful-set.js';
 import type { Answer } from '../peers/discovery.js';
 import type { InitialDirectories } from '../peers/initial-directories.js';
 import type { KnownAtStart } from '../peers/known-peers.js';
-import type { Reading } from './sources/stateful-set-api.js';
 
 /** What the data directory holds. */
 export type DiskState = DiskWithLog | DiskWithoutLog;
@@ -58,6 +59,8 @@ export interface Answers {
   readonly reports: readonly ClusterReport[];
   /** What Kubernetes' API says about the StatefulSet. Only pod 0 asks, and only if no pod knows a cluster. */
   readonly scale?: Reading;
+  /** What it says about the cluster record. Each empty pod asks. */
+  readonly record?: RecordReading;
   /** How many probes were made so far, including this one, and how many of them reached a member. Default: 1 each. */
   readonly attempts?: { readonly total: number; readonly answered: number };
 }
@@ -82,6 +85,8 @@ export interface MemberPlan extends KnownAtStart {
   readonly founders?: InitialDirectories;
   /** This machine has decided on the new cluster; the other initial members take their places in it. */
   readonly isFounding?: boolean;
+  /** Why the new cluster must come from a backup, if it must not start empty. */
+  readonly restoreReason?: string;
 }
 
 /** Start as a standby. */

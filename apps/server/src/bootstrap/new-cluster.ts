@@ -7,9 +7,11 @@ import { createHash } from 'node:crypto';
 import { INITIAL_VOTERS } from '../config/bootstrap-flags.js';
 import type { Config } from '../config/config.js';
 import { podUrls, type StatefulSetConfig } from '../config/pod-options.js';
+import { NOT_READ } from '../kubernetes/cluster-record.js';
 import type { Answer } from '../peers/discovery.js';
 import { type Answers, type DecisionOptions, type MemberPlan, type Wait, waitFor } from './decision.js';
 import { type InitialMachine, initialMembers } from './initial-members.js';
+import { checkRecord } from './recorded-cluster.js';
 import { initialUrls } from './sources/flags.js';
 
 /** A machine behind a DNS name that waits to bootstrap. */
@@ -108,8 +110,8 @@ function candidatesIn(machines: readonly Answer[]): Candidate[] {
  */
 export function bootstrapByStatefulSet(
   pod: StatefulSetConfig,
-  { machines, scale = 'it has not been asked yet' }: Answers,
-  { nonce }: DecisionOptions,
+  { machines, scale = 'it has not been asked yet', record = NOT_READ }: Answers,
+  options: DecisionOptions,
 ): MemberPlan | Wait {
   if (pod.ordinal > 0) {
     return waitFor(`no pod knows a cluster yet; ${pod.name}-0 bootstraps one, and says what it waits for`);
@@ -125,12 +127,13 @@ export function bootstrapByStatefulSet(
   const unanswered = waitForAll(machines);
   if (unanswered !== null) {
     const advice = isParallel
-      ? 'the headless Service needs publishNotReadyAddresses'
+      ? 'those names need the right cluster domain, the peer certificate must be valid for them, and the headless Service needs publishNotReadyAddresses'
       : 'the StatefulSet needs podManagementPolicy: Parallel';
     return { ...unanswered, reason: `${unanswered.reason}. If that lasts: ${advice}` };
   }
   const voters = podUrls(pod, votersAmong(Math.min(replicas, pod.maxVoters)));
-  return planBootstrap([pod.peerUrl], machinesAt(voters, machines), nonce);
+  const plan = planBootstrap([pod.peerUrl], machinesAt(voters, machines), options.nonce);
+  return checkRecord(plan, { pod, replicas, record }, options);
 }
 
 /** Null if each of the machines has said whether it had a cluster. */

@@ -4,13 +4,13 @@ import type { Disk } from '@understudy/store';
 import { logExists } from '@understudy/wal-level';
 import { secretsIn } from '../config/cluster-secret.js';
 import type { Config } from '../config/config.js';
+import type { StatefulSet } from '../kubernetes/stateful-set.js';
 import type { Dial } from '../net/dial.js';
 import { type Answer, askReferred, reportsIn, survey } from '../peers/discovery.js';
 import type { Answers, DiskState } from './decision.js';
 import { DnsSource, dnsSourceDeps } from './sources/dns.js';
 import { methodOf, otherUrls } from './sources/flags.js';
 import { askPods } from './sources/stateful-set.js';
-import type { StatefulSet } from './sources/stateful-set-api.js';
 
 export interface ProbeDeps {
   readonly dial: Dial;

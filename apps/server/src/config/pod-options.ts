@@ -37,7 +37,7 @@ export interface PodFacts {
 }
 
 /** Votes move to low ordinals, and a standby knows the members. So these pods lead to the cluster. */
-const JOINED_PODS = 5;
+export const JOINED_PODS = 5;
 
 const POD_NAME = /^([a-z0-9][a-z0-9-]*)-(0|[1-9]\d{0,8})$/;
 

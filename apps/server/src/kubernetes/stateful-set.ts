@@ -1,16 +1,14 @@
 /**
- * Reads the StatefulSet of this pod from Kubernetes' API, with the pod's service account. That is the only request, and
- * it needs `get` on that one object. Token and CA are read for each request, since the kubelet replaces them.
- * Without an answer the number of replicas is unknown: an old one is never used, so nothing changes.
+ * Follows the StatefulSet of this pod, which needs `get` on that one object. Without an answer the number of replicas is
+ * unknown: an old one is never used, so nothing changes.
  */
-import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { withTimeout } from '@understudy/protocol/internal';
-import { readText } from '@understudy/state-machine';
-import { ordinalIn, type StatefulSetConfig } from '../../config/pod-options.js';
-import type { Environment } from '../../environment.js';
-import { causeOf, fetchAnswer } from '../../net/fetch-json.js';
-import type { Logger } from '../../telemetry/logger.js';
+import { ordinalIn, type StatefulSetConfig } from '../config/pod-options.js';
+import type { Environment } from '../environment.js';
+import type { Logger } from '../telemetry/logger.js';
+import { API_TIMEOUT_MS, KubernetesApi } from './api.js';
+import { RecordStore } from './cluster-record.js';
 
 export interface Scale {
   /** `spec.replicas` */
@@ -21,38 +19,40 @@ export interface Scale {
   readonly isObserved: boolean;
   /** With `OrderedReady`, a pod is made only when the one before it is ready. */
   readonly isParallel: boolean;
+  /** The uid of the StatefulSet, if its volumes are deleted with it. */
+  readonly volumeOwnerUid?: string | undefined;
 }
 
 /** The scale, or in words why it is not known. */
 export type Reading = Scale | string;
 
 const INTERVAL_MS = 2000;
-const TIMEOUT_MS = 5000;
 /** One request may fail without effect. */
-const FRESH_MS = 2 * (INTERVAL_MS + TIMEOUT_MS);
+const FRESH_MS = 2 * (INTERVAL_MS + API_TIMEOUT_MS);
 /** A voter that is scaled away must not miss that because of one failed request. */
-const REFRESH = { withinMs: TIMEOUT_MS, pauseMs: 250 } as const;
+const REFRESH = { withinMs: API_TIMEOUT_MS, pauseMs: 250 } as const;
 
 /** Asking again at once would give the same answer. */
 const REFUSALS: ReadonlySet<number> = new Set([401, 403, 404]);
 
 export class StatefulSet {
   readonly maxVoters: number;
-  readonly #environment: Environment;
+  readonly pod: StatefulSetConfig;
+  readonly record: RecordStore;
+  readonly #api: KubernetesApi;
   readonly #logger: Logger;
-  readonly #config: StatefulSetConfig;
   readonly #abort = new AbortController();
   /** `askedAtMs` is on the clock of `performance.now()`. */
   #last: { readonly scale: Scale; readonly askedAtMs: number } | null = null;
-  /** The last request got one of `REFUSALS`, as it does when the whole release is uninstalled. */
-  #isRefused = false;
+  #isDeleted = false;
   #logged = '';
 
   /** It reads until `stop` is called. */
   constructor(deps: { readonly environment: Environment; readonly logger: Logger }, config: StatefulSetConfig) {
-    this.#environment = deps.environment;
+    this.#api = new KubernetesApi(deps.environment, config);
     this.#logger = deps.logger;
-    this.#config = config;
+    this.pod = config;
+    this.record = new RecordStore(this.#api, config);
     this.maxVoters = config.maxVoters;
     void this.#follow();
   }
@@ -62,13 +62,27 @@ export class StatefulSet {
   }
 
   /** Null unless the API has answered within the last seconds. */
-  wanted(): number | null {
+  get scale(): Scale | null {
     const last = this.#last;
-    return last === null || performance.now() - last.askedAtMs > FRESH_MS ? null : last.scale.replicas;
+    return last === null || performance.now() - last.askedAtMs > FRESH_MS ? null : last.scale;
+  }
+
+  /** It is being deleted, or the API refuses to show it, as after the release with its Role was uninstalled. */
+  get isDeleted(): boolean {
+    return this.#isDeleted;
+  }
+
+  /** All of its pods stop. */
+  get isStopping(): boolean {
+    return this.#isDeleted || this.wanted() === 0;
+  }
+
+  wanted(): number | null {
+    return this.scale?.replicas ?? null;
   }
 
   ordinalOf({ peerUrls }: { readonly peerUrls: readonly string[] }): number | null {
-    return peerUrls.map((url) => ordinalIn(this.#config, url)).find((ordinal) => ordinal !== null) ?? null;
+    return peerUrls.map((url) => ordinalIn(this.pod, url)).find((ordinal) => ordinal !== null) ?? null;
   }
 
   /** Reads until the API answers, for a few seconds at most. */
@@ -76,7 +90,7 @@ export class StatefulSet {
     const done = new AbortController();
     const { signal } = done;
     const poll = async (): Promise<void> => {
-      while (typeof (await this.read()) === 'string' && !this.#isRefused) {
+      while (typeof (await this.read()) === 'string' && !this.#isDeleted) {
         await setTimeout(REFRESH.pauseMs, undefined, { signal });
       }
     };
@@ -104,7 +118,7 @@ export class StatefulSet {
   }
 
   #log(reading: Reading): void {
-    const { name } = this.#config;
+    const { name } = this.pod;
     const isKnown = typeof reading !== 'string';
     const text = isKnown
       ? `StatefulSet ${name} asks for ${reading.replicas} ${reading.replicas === 1 ? 'replica' : 'replicas'}`
@@ -114,31 +128,11 @@ export class StatefulSet {
   }
 
   async #ask(): Promise<Reading> {
-    const { apiUrl, name } = this.#config;
-    this.#isRefused = false;
-    const token = await this.#accountFile('token');
-    const ca = await this.#accountFile('ca.crt');
-    const namespace = await this.#accountFile('namespace');
-    const { connect, lookup } = this.#environment.network;
-    const url = `${apiUrl}/apis/apps/v1/namespaces/${encodeURIComponent(namespace)}/statefulsets/${name}`;
-    try {
-      const { status, json } = await fetchAnswer(url, {
-        timeoutMs: TIMEOUT_MS,
-        dial: { connect, lookup, tls: { ca, allowPartialTrustChain: true } },
-        headers: { authorization: `Bearer ${token}`, accept: 'application/json' },
-      });
-      this.#isRefused = REFUSALS.has(status);
-      return status === 200 ? scaleIn(json) : refusalOf(status, name, namespace);
-    } catch (error) {
-      return `the API at ${apiUrl} cannot be asked: ${causeOf(error as Error, TIMEOUT_MS)}`;
-    }
-  }
-
-  async #accountFile(name: string): Promise<string> {
-    const path = join(this.#config.accountDir, name);
-    const text = (await readText(path, this.#environment.disk))?.trim() ?? '';
-    if (text === '') throw new Error(`${path} is missing or empty; the pod needs automountServiceAccountToken`);
-    return text;
+    const { name } = this.pod;
+    const { status, json, namespace } = await this.#api.request('statefulsets', name);
+    const object = (json ?? {}) as ApiObject;
+    this.#isDeleted = REFUSALS.has(status) || object.metadata?.deletionTimestamp !== undefined;
+    return status === 200 ? scaleIn(object) : refusalOf(status, name, namespace);
   }
 }
 
@@ -156,13 +150,17 @@ function refusalOf(status: number, name: string, namespace: string): string {
 }
 
 interface ApiObject {
-  readonly metadata?: { readonly generation?: number };
-  readonly spec?: { replicas?: number; podManagementPolicy?: string; ordinals?: { start?: number } };
+  readonly metadata?: { readonly generation?: number; readonly uid?: string; readonly deletionTimestamp?: string };
+  readonly spec?: {
+    replicas?: number;
+    podManagementPolicy?: string;
+    ordinals?: { start?: number };
+    persistentVolumeClaimRetentionPolicy?: { whenDeleted?: string };
+  };
   readonly status?: { readonly replicas?: number; readonly observedGeneration?: number };
 }
 
-function scaleIn(json: unknown): Reading {
-  const { metadata, spec, status } = (json ?? {}) as ApiObject;
+function scaleIn({ metadata, spec, status }: ApiObject): Reading {
   const replicas = spec?.replicas;
   const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0;
   if (!isCount(replicas)) return 'the answer of the API has no spec.replicas';
@@ -172,5 +170,6 @@ function scaleIn(json: unknown): Reading {
     pods: isCount(status?.replicas) ? status.replicas : 0,
     isObserved: (status?.observedGeneration ?? Infinity) >= (metadata?.generation ?? 0),
     isParallel: spec?.podManagementPolicy !== 'OrderedReady',
+    volumeOwnerUid: spec?.persistentVolumeClaimRetentionPolicy?.whenDeleted === 'Delete' ? metadata?.uid : undefined,
   };
 }

@@ -18,6 +18,7 @@ import {
 } from '@understudy/state-machine';
 import { type Config, completeConfig } from '../config/config.js';
 import type { PublicConfig } from '../config/public-config.js';
+import type { PodProblem } from '../kubernetes/pod-check.js';
 import type { Logger } from '../telemetry/logger.js';
 import { SLOW_READ_INDEX_MS } from '../telemetry/member-counts.js';
 import type { ServerMetrics } from '../telemetry/metrics.js';
@@ -79,6 +80,8 @@ export class Member {
   readonly repair: RepairView = { setAside: [], obstacle: '', hasHealthyPeer: false };
   /** Set while this only voter sees another leader of its cluster. `isAhead`: that one has a higher revision. */
   secondLeader: { readonly detail: string; readonly isAhead: boolean } | null = null;
+  /** Set while its StatefulSet keeps this pod from being ready. */
+  podProblem: PodProblem | null = null;
   /** An alarm about the quota is being raised. */
   #raising: Promise<unknown> | null = null;
 

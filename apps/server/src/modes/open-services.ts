@@ -34,7 +34,7 @@ import type { Logger } from '../telemetry/logger.js';
 import type { ServerMetrics } from '../telemetry/metrics.js';
 import type { Traces } from '../telemetry/traces.js';
 import { FEATURES, type MemberContext } from './features.js';
-import { withRollout } from './rollout-gate.js';
+import { type ProcessChecks, withProcessChecks } from './process-checks.js';
 
 export interface OpenServices extends MemberProbes {
   readonly member: Member;
@@ -55,7 +55,7 @@ export interface OpenServices extends MemberProbes {
   stop(): void;
 }
 
-export interface ServicesDeps extends Pick<RepairHost, 'reopen'> {
+export interface ServicesDeps extends ProcessChecks, Pick<RepairHost, 'reopen'> {
   readonly opened: OpenMember;
   readonly environment: Environment;
   readonly clientPort: ForwardingPort;
@@ -64,8 +64,6 @@ export interface ServicesDeps extends Pick<RepairHost, 'reopen'> {
   /** Null while tracing is off. */
   readonly traces: Traces | null;
   readonly replicaSet?: ReplicaSet | undefined;
-  /** One more check of /readyz. */
-  readonly rollout?: (() => Promise<string | null>) | undefined;
   /** The cluster has rejected this member. */
   readonly onRejected: (why: MemberRejection) => void;
 }
@@ -105,7 +103,7 @@ function assemble(deps: ServicesDeps, config: Config, tasks: Tasks): OpenService
 
   // An orchestrator sends clients to ready machines only, and the last voter may leave as soon as this one has its vote.
   const own = openProbes(member, rollout && (() => forwarder.isServed()));
-  const probes = withRollout(own.probes, rollout);
+  const probes = withProcessChecks(own.probes, deps);
   const dispatcher = new Dispatcher(member, withCommandEvents(table, member, events), access, leaderCalls, forwarder);
   const target = deps.traces?.around(dispatcher) ?? dispatcher;
   const guard = hostGuard(config, clientPort.machineUrls);

@@ -25,6 +25,8 @@ export interface OwnDepartureDeps {
   readonly replicaSet: () => ReplicaSet | undefined;
   /** `none` before a bootstrap and after an end without a member; `changing` between two modes; `ended` if it ended as a member. */
   readonly mode: () => PeerMode | StandbyMode | 'none' | 'changing' | 'ended';
+  /** All replicas stop, so none can take a vote. */
+  readonly isSetStopping: () => boolean;
 }
 
 const ASK_EVERY_MS = 200;
@@ -56,10 +58,8 @@ export class OwnDeparture {
     return this.#running;
   }
 
-  /** Leaves if the stop calls for that. Resolves with the reason if it had to, could not, and is needed. Never rejects. */
-  async beforeStop(): Promise<string | undefined> {
-    const timeoutMs = await this.#timeToLeave();
-    if (timeoutMs === null) return undefined;
+  /** Resolves with the reason if it had to leave, could not, and is needed. Never rejects. */
+  async leaveBeforeStop(timeoutMs: number): Promise<string | undefined> {
     const result = await this.leave(timeoutMs);
     const isExpectedBack = !this.#deps.config().leaveOnStop && !this.#isScaledAway;
     return result.left || isExpectedBack || !this.#isNeededForQuorum ? undefined : result.reason;
@@ -96,12 +96,13 @@ export class OwnDeparture {
     return this.#isScaledAway || (hasLearner && this.#deps.replicaSet() !== undefined);
   }
 
-  /** Null if the machine keeps its vote, since it is expected back. */
-  async #timeToLeave(): Promise<number | null> {
+  /** How long a shutdown may try to leave. Null if the machine keeps its vote, since it is expected back. */
+  async timeToLeave(): Promise<number | null> {
     if (this.#deps.config().leaveOnStop) return this.#timeoutMs;
     const set = this.#deps.replicaSet();
     await set?.refresh?.().catch(() => undefined);
     if (this.#isScaledAway) return this.#timeoutMs;
+    if (this.#deps.isSetStopping()) return null;
     // Writes would stop until it is back, although another replica could take over.
     const mode = this.#deps.mode();
     if (typeof mode === 'string' || mode.kind !== 'peer') return null;
@@ -128,6 +129,8 @@ export class OwnDeparture {
         if (mode !== 'changing' && hasLeft(mode.memberId, mode.member.state)) return { left: true };
         return this.#stay('leave-timed-out', `after ${formatDuration(timeoutMs)}: ${waitsFor}`);
       }
+      // While the last number of replicas holds, a refusal by the API may be a passing fault.
+      if (this.#deps.isSetStopping() && !this.#isScaledAway) return this.#stay('leave-refused', 'all replicas stop');
       const answer = mode === 'changing' ? null : await ask(mode, leftMs);
       if (answer?.isFinal === true && !this.#mayLeaveLater(mode)) {
         const isLast = mode !== 'changing' && mode.member.state.confState.voters.every((id) => id === mode.memberId);

@@ -3,7 +3,7 @@
  * in this order, and closes them in the opposite one.
  */
 import { setTimeout } from 'node:timers/promises';
-import { explainDiskFull } from '@understudy/data-dir';
+import { explainDiskFull, sameUrls } from '@understudy/data-dir';
 import { ClusterService } from '@understudy/protocol';
 import { type ClusterReport, formatId } from '@understudy/state-machine';
 import type { CopyCheck } from '../bootstrap/copy-check.js';
@@ -34,7 +34,7 @@ import { openTraces, type Traces } from '../telemetry/traces.js';
 import type { Mode, ModeEnd } from './mode.js';
 import { type OpenServices, openServices, type ServicesDeps } from './open-services.js';
 
-export interface PeerModeDeps extends Pick<ServicesDeps, 'replicaSet' | 'rollout'> {
+export interface PeerModeDeps extends Pick<ServicesDeps, 'replicaSet' | 'rollout' | 'ownCluster'> {
   readonly environment: Environment;
   readonly logger: Logger;
   readonly peerPort: PeerPort;
@@ -113,9 +113,7 @@ export class PeerMode implements Mode {
     this.services = openServices({ ...deps, opened: member, onRejected: rejections.report, reopen }, config);
     this.joined = this.services.joined;
     this.#isolation = this.#watchIsolation();
-    // A member that was recovered after its removal has no peer URLs yet.
-    const lacksUrls = member.state.members.get(member.id)?.peerUrls.length === 0;
-    this.#addresses = config.bootstrap || lacksUrls ? this.#watchAddresses() : null;
+    this.#addresses = this.#mayHaveMoved ? this.#watchAddresses() : null;
     this.#stopCopyWatch = watchForCopy({
       ...deps,
       member: this.services.member,
@@ -169,6 +167,13 @@ export class PeerMode implements Mode {
       },
       this.#config,
     );
+  }
+
+  get #mayHaveMoved(): boolean {
+    const { bootstrap, statefulSet, advertisePeerUrls } = this.#config;
+    const stored = this.member.state.members.get(this.member.id)?.peerUrls ?? advertisePeerUrls;
+    // A member that was recovered after its removal has no peer URLs yet. A pod's follow from where it runs.
+    return Boolean(bootstrap || stored.length === 0 || (statefulSet && !sameUrls(stored, advertisePeerUrls)));
   }
 
   #watchAddresses(): AddressWatch {

@@ -3,7 +3,6 @@
  * process is not ready until the leader has said that this is safe. From then on the gate stays open: clients go to
  * ready machines only, and the failure of one must not take the others away from them.
  */
-import type { ProbeSource } from '@understudy/rpc-server';
 import { type ClusterReport, formatId } from '@understudy/state-machine';
 import type { Dial } from '../net/dial.js';
 import { fetchAnswer } from '../net/fetch-json.js';
@@ -37,16 +36,26 @@ export class RolloutGate {
   async whyClosed(): Promise<string | null> {
     if (this.#isOpen) return null;
     // Until this process serves, the leader may still count the one before it.
-    const why = (await this.#deps.whyNotServing()) ?? (await this.#askLeader());
+    const why = (await this.#deps.whyNotServing()) ?? (await this.#askLeader(this.#ownQuery));
     this.#isOpen ||= why === null;
     return why;
   }
 
-  async #askLeader(): Promise<string | null> {
-    const { cluster, memberId, unconnectedIds, dial } = this.#deps;
+  /** Asks as no member, for which the leader makes no exception. Null if a voter may stop now. Never rejects. */
+  whyNoVoterMayStop(): Promise<string | null> {
+    return this.#askLeader([`member=${formatId(0)}`]);
+  }
+
+  get #ownQuery(): string[] {
+    const { memberId, unconnectedIds } = this.#deps;
     const query = [`member=${formatId(memberId())}`, ...unconnectedIds().map((id) => `unconnected=${formatId(id)}`)];
     const registration = this.#deps.registration();
     if (registration !== null) query.push(`standby=${registration}`);
+    return query;
+  }
+
+  async #askLeader(query: readonly string[]): Promise<string | null> {
+    const { cluster, dial } = this.#deps;
     const { members = [], leaderId } = cluster() ?? {};
     for (const url of members.find(({ id }) => id === leaderId)?.peerUrls ?? []) {
       const question = `${url}${ROLLOUT_PATH}?${query.join('&')}`;
@@ -58,11 +67,4 @@ export class RolloutGate {
     }
     return 'no leader has said whether a voter may stop';
   }
-}
-
-/** The same probes, with the check `rollout` in /readyz. Without a check they are returned as they are. */
-export function withRollout(probes: ProbeSource, rollout: (() => Promise<string | null>) | undefined): ProbeSource {
-  if (rollout === undefined) return probes;
-  const readyChecks = () => ({ ...(probes.readyChecks ?? { ready: () => probes.notReady() }), rollout });
-  return Object.create(probes, { readyChecks: { get: readyChecks } });
 }

@@ -1,32 +1,39 @@
-/** How a server shuts down: it waits for load balancers, leaves its cluster if the stop calls for that, and stops. */
+/** How a server shuts down: it waits for load balancers, then leaves its cluster or waits for the quorum if it must. */
 import { setTimeout } from 'node:timers/promises';
 import type { Config } from '../config/config.js';
+import type { StatefulSet } from '../kubernetes/stateful-set.js';
 import type { ReplicaSet } from '../ladder/replica-set.js';
 import type { Logger } from '../telemetry/logger.js';
 import { type LeaveResult, OwnDeparture, type OwnDepartureDeps } from './own-departure.js';
+import { holdForQuorum } from './quorum-hold.js';
 
 interface Stoppable {
   readonly config: Config;
   readonly replicaSet: ReplicaSet | undefined;
+  readonly statefulSet: StatefulSet | null;
   readonly membership: ReturnType<OwnDepartureDeps['mode']>;
   readonly isOrchestrated: boolean;
   readonly isStopping: boolean;
   readonly ended: Promise<unknown>;
+  whyNoVoterMayStop(): Promise<string | null>;
   stop(): Promise<void>;
 }
 
 export class Shutdown {
   readonly #server: Stoppable;
+  readonly #logger: Logger;
   readonly #departure: OwnDeparture;
   #handOverFailure: string | undefined;
 
   constructor(server: Stoppable, logger: Logger) {
     this.#server = server;
+    this.#logger = logger;
     this.#departure = new OwnDeparture({
       logger,
       config: () => server.config,
       replicaSet: () => server.replicaSet,
       mode: () => server.membership,
+      isSetStopping: () => server.statefulSet?.isStopping === true,
     });
   }
 
@@ -50,7 +57,24 @@ export class Shutdown {
     const server = this.#server;
     const { stopDelayMs } = server.config;
     if (stopDelayMs > 0) await Promise.race([server.ended, setTimeout(stopDelayMs, undefined, { ref: false })]);
-    if (server.isOrchestrated && !server.isStopping) this.#handOverFailure = await this.#departure.beforeStop();
+    if (server.isOrchestrated && !server.isStopping) {
+      const timeoutMs = await this.#departure.timeToLeave();
+      if (timeoutMs === null) await this.#holdForQuorum();
+      else this.#handOverFailure = await this.#departure.leaveBeforeStop(timeoutMs);
+    }
     await server.stop();
+  }
+
+  /** Only a pod can tell its own restart from the end of the whole cluster, in which it would wait for nobody. */
+  async #holdForQuorum(): Promise<void> {
+    const server = this.#server;
+    const set = server.statefulSet;
+    if (set === null || set.isStopping) return;
+    const mode = () => {
+      const { membership } = server;
+      return typeof membership !== 'string' && membership.kind === 'peer' ? membership : null;
+    };
+    const whyNoVoterMayStop = () => server.whyNoVoterMayStop();
+    await holdForQuorum({ logger: this.#logger, set, mode, whyNoVoterMayStop }, server.config);
   }
 }

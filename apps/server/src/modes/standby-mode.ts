@@ -21,15 +21,13 @@ import { standbyProbes } from '../standby/standby-metrics.js';
 import { certificateRegistry } from '../telemetry/certificate-metrics.js';
 import type { Logger } from '../telemetry/logger.js';
 import type { Mode, ModeEnd } from './mode.js';
-import { withRollout } from './rollout-gate.js';
+import { type ProcessChecks, withProcessChecks } from './process-checks.js';
 
-export interface StandbyModeDeps {
+export interface StandbyModeDeps extends ProcessChecks {
   readonly environment: Environment;
   readonly logger: Logger;
   readonly peerPort: PeerPort;
   readonly clientPort: ForwardingPort;
-  /** One more check of /readyz. */
-  readonly rollout?: (() => Promise<string | null>) | undefined;
 }
 
 /** `cluster` is what a log or the flags led to; null if nothing is known. Throws if the disk cannot be used. */
@@ -88,7 +86,7 @@ export class StandbyMode implements Mode {
       standbyAnswer(deps, config, () => loop.cluster),
     );
     this.probes = standbyProbes(loop, certificateRegistry(deps.clientPort, deps.peerPort));
-    deps.clientPort.standBy(config, loop, withRollout(this.probes, deps.rollout));
+    deps.clientPort.standBy(config, loop, withProcessChecks(this.probes, deps));
     deps.logger.info(
       { registration: loop.registration, cluster: loop.cluster?.clusterId, client: config.listenClientUrls },
       'standing by',

@@ -10,7 +10,8 @@ export interface FetchOptions {
   /** The timeout, which excludes the DNS lookup. */
   readonly timeoutMs: number;
   readonly dial: Pick<Dial, 'connect' | 'lookup'> & { readonly tls: Partial<DialTls> | undefined };
-  /** If given, the request is a POST. */
+  /** Default: POST with a body, else GET. */
+  readonly method?: string;
   readonly body?: string;
   readonly headers?: Readonly<Record<string, string>>;
   /** The most redirects to follow; 0 by default. */
@@ -58,11 +59,10 @@ async function ask(url: URL, options: FetchOptions, signal: AbortSignal): Promis
 
 function send(
   url: URL,
-  { body, headers = {}, dial: { connect, lookup, tls } }: FetchOptions,
+  { body, method = body === undefined ? 'GET' : 'POST', headers = {}, dial: { connect, lookup, tls } }: FetchOptions,
   signal: AbortSignal,
 ): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
-    const method = body === undefined ? 'GET' : 'POST';
     const options = {
       method,
       headers,

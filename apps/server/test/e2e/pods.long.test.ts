@@ -1,49 +1,11 @@
-/** Pods with `--statefulset`, as real processes. The test is the API, DNS, the controller and the kubelet. */
+/** How the pods of a StatefulSet bootstrap, scale and restart. */
 import { renameSync } from 'node:fs';
 import { join } from 'node:path';
-import { Authority, waitUntil } from '@understudy/testbed';
-import { describe, expect, it, onTestFinished } from 'vitest';
-import { ApiServer } from '../api-server.js';
+import { waitUntil } from '@understudy/testbed';
+import { describe, expect, it } from 'vitest';
 import { GrpcPuts } from './grpc-puts.js';
-import { lacksNamespaces, type NamedServer, NamedSite, votersAre } from './named-site.js';
-
-const DOMAIN = 'peers.shop.svc.cluster.local';
-const hostOf = (ordinal: number): string => `db-${ordinal}.${DOMAIN}`;
-
-/** `zones` has a letter for each ordinal. */
-async function openSet(replicas: number, zones = '') {
-  const site = await NamedSite.open();
-  const api = await ApiServer.start(site.directory);
-  onTestFinished(() => api.close());
-  api.replicas = replicas;
-  const authority = new Authority(site.directory);
-  const { certFile, keyFile } = authority.sign('db', 'db', { extensions: [`subjectAltName=DNS:*.${DOMAIN}`] });
-  const flags = [
-    ...['--statefulset', `--statefulset-account-dir=${api.accountDir}`],
-    ...[`--peer-cert-file=${certFile}`, `--peer-key-file=${keyFile}`, `--peer-trusted-ca-file=${authority.caFile}`],
-  ];
-  const pods: NamedServer[] = [];
-  const pod = (ordinal: number): NamedServer => pods[ordinal] as NamedServer;
-  /** `isListed` is false while DNS has an older answer. */
-  const start = (ordinal: number, { isListed = true, address = site.newAddress() } = {}): NamedServer => {
-    const env = { ...api.env, UNDERSTUDY_ZONE: zones.charAt(ordinal) };
-    const settings = { fullName: hostOf(ordinal), env, peerScheme: 'https', address } as const;
-    pods[ordinal] = site.start(`db-${ordinal}`, flags, settings);
-    if (isListed) site.records.set(hostOf(ordinal), [address]);
-    return pod(ordinal);
-  };
-  return {
-    ...{ site, api, pod, start },
-    startAll: (...ordinals: number[]) => Promise.all(ordinals.map((ordinal) => start(ordinal).joined())),
-    /** SIGTERM for all at once; each must end well. */
-    stopAll: async (...ordinals: number[]) => {
-      const exits = await Promise.all(ordinals.map((ordinal) => pod(ordinal).process.end('SIGTERM')));
-      expect(exits.map(({ code }) => code)).toEqual(ordinals.map(() => 0));
-    },
-    voters: (...ordinals: number[]) => votersAre(pod(0).client(), ordinals.map(hostOf)),
-    valueAt: async (ordinal: number) => (await pod(ordinal).client().get('key')).kv?.text(),
-  };
-}
+import { lacksNamespaces, type NamedServer } from './named-site.js';
+import { hostOf, openSet } from './pod-set.js';
 
 /** Puts by gRPC and by JSON, none of which is repeated. The result stops that, and resolves with the failures. */
 function writeTo({ clientUrl }: NamedServer): () => Promise<string[]> {

@@ -70,6 +70,8 @@ const KINDS = {
   recovering: ['warning', 'counts in no quorum until it has refetched its log', ''],
   'needs-approval': ['warning', 'is not activated', ''],
   'second-leader': ['critical', 'is one of two leaders', ''],
+  'other-cluster': ['critical', 'shares its StatefulSet with another cluster', ''],
+  'voters-scaled-away': ['critical', 'has no quorum', ''],
   'low-memory': ['warning', 'will run out of memory if the state grows', ''],
   unfit: ['warning', 'is unfit to vote', ''],
   'link-down': [

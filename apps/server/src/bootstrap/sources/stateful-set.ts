@@ -1,11 +1,13 @@
 /** `--statefulset`: asks the other pods. A pod needs Kubernetes' API to bootstrap a cluster, but never to join one. */
 import { podUrls, type StatefulSetConfig } from '../../config/pod-options.js';
+import { NOT_READ } from '../../kubernetes/cluster-record.js';
+import { surveyPods } from '../../kubernetes/pod-survey.js';
+import type { StatefulSet } from '../../kubernetes/stateful-set.js';
 import { hostOf, withHost } from '../../net/address-kinds.js';
 import { destinationsOf } from '../../net/addresses.js';
 import type { Dial } from '../../net/dial.js';
-import { type Answer, reportsIn, survey } from '../../peers/discovery.js';
+import { reportsIn } from '../../peers/discovery.js';
 import type { Answers } from '../decision.js';
-import type { StatefulSet } from './stateful-set-api.js';
 
 /** Pod 0 asks at least so many names, whatever `replicas` is. */
 const PODS_LOOKED_FOR = 16;
@@ -17,10 +19,10 @@ export async function askPods(
   set: StatefulSet | null,
   dial: Dial,
 ): Promise<Answers> {
+  const record = (await set?.record.read()) ?? NOT_READ;
   const ask = async (urls: readonly string[]): Promise<Answers> => {
-    const others = urls.filter((url) => url !== pod.peerUrl);
-    const machines = (await survey(others, dial)).map(ifOwnAnswer);
-    return { machines, reports: reportsIn(machines) };
+    const machines = await surveyPods(pod, urls, dial);
+    return { machines, reports: reportsIn(machines), record };
   };
   const first = await ask(join);
   const knowsCluster = first.machines.some(({ kind }) => kind === 'member' || kind === 'remembers');
@@ -30,13 +32,6 @@ export async function askPods(
   const urls = podUrls(pod, Math.max(replicas, pods, PODS_LOOKED_FOR));
   const exists = await Promise.all(urls.map((url, ordinal) => ordinal < replicas || mayExist(url, dial)));
   return { ...(await ask(urls.filter((_, ordinal) => exists[ordinal]))), scale };
-}
-
-/** An address from a cache may belong to another pod by now, even to one of another cluster. */
-export function ifOwnAnswer(answer: Answer): Answer {
-  const { url, machine } = answer;
-  if ('cause' in answer || machine?.peerUrl === url) return answer;
-  return { url, kind: 'unsure', cause: `its name leads to ${machine?.peerUrl ?? 'a machine of an earlier release'}` };
 }
 
 /** False only if a name server says that there is no such name. The final dot keeps the search list out of it. */

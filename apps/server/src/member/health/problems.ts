@@ -17,6 +17,7 @@ export function ownProblems(member: Member): Problem[] {
   const shortage = member.isLearner ? member.memory.ownShortage() : null;
   if (shortage !== null) problems.push(problemOf('low-memory', self, shortage));
   if (member.secondLeader) problems.push(problemOf('second-leader', self, member.secondLeader.detail));
+  if (member.podProblem) problems.push(problemOf(member.podProblem.code, self, member.podProblem.detail));
   if (member.isCorrupt) {
     const { obstacle } = member.repair;
     const detail = member.state.integrity.status().corruption?.detail ?? 'its whole state is being replaced';

@@ -1,7 +1,8 @@
 /**
- * Members with `--bootstrap` may come back with their data at other addresses, even all at once. While one is missing,
- * this looks for it behind the names of `--join`, and lets the transport dial it there; the handshake decides whether
- * it is that member. Once there is a leader, each member that has moved updates its own record.
+ * Members with `--bootstrap`, and pods under another cluster domain, may come back with their data at other addresses,
+ * even all at once. While one is missing, this looks for it behind the names of `--join`, and lets the transport dial it
+ * there; the handshake decides whether it is that member. Once there is a leader, each member that has moved updates its
+ * own record.
  */
 import { sameUrls } from '@understudy/data-dir';
 import { formatId } from '@understudy/state-machine';

@@ -112,4 +112,4 @@ function hasLeader({ leaderId }: ClusterReport): boolean {
 const NOBODY_LEADS =
   'this member finds no leader among the machines that it knows. If they were replaced while it was away, start it with --join=URL of a present member, in place of --initial-cluster or --bootstrap-expect. If most voters have lost their data, "understudyctl status" says how to recover';
 const NO_MAJORITY =
-  'this member finds no leader among the machines that it knows. More than half of the voters must run, with their data. If that data is lost for ever, run "understudyctl recover" on a member that has its own';
+  'this member finds no leader among the machines that it knows. More than half of the voters must run, with their data: scale up again if they were scaled away. Only if that data is lost for ever, run "understudyctl recover" on a member that has its own';

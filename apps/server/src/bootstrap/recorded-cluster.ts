@@ -1,0 +1,71 @@
+/**
+ * The rules of `decide` for an empty pod and the cluster record. The pods that run cannot speak for volumes that are
+ * scaled away, and may have the volumes of a cluster that was given up. Pure.
+ */
+import type { Config } from '../config/config.js';
+import type { StatefulSetConfig } from '../config/pod-options.js';
+import { deleteCommand, NOT_READ, type RecordReading, recordName } from '../kubernetes/cluster-record.js';
+import { scaleAdvice } from '../kubernetes/pod-check.js';
+import { clusterIdIn } from '../kubernetes/pod-survey.js';
+import { reportsToFollow } from '../peers/own-cluster.js';
+import { type Answers, type Decision, type MemberPlan, type Wait, waitFor } from './decision.js';
+import { followMemory, followReports } from './existing-cluster.js';
+
+/** Null if no pod knows a cluster. */
+export function followPods(
+  pod: StatefulSetConfig,
+  registration: string,
+  { machines, reports, record = NOT_READ }: Answers,
+  config: Config,
+): Decision | null {
+  const ids = [...new Set(machines.flatMap((answer) => clusterIdIn(answer) ?? []))].sort();
+  if (ids.length === 0) return null;
+  if (record.kind === 'found' && record.copiedFrom === null) {
+    return (
+      followReports(registration, reportsToFollow(record, reports), config) ??
+      followMemory(machines.filter((answer) => clusterIdIn(answer) === record.clusterId)) ??
+      waitFor(
+        `ConfigMap ${recordName(pod)} names cluster ${record.clusterId}, but the pods that answer belong to ${ids.join(' and ')}; their logs say what to do`,
+      )
+    );
+  }
+  const led = reports.filter(({ leaderId }) => leaderId !== '');
+  const candidates = new Set((led.length > 0 ? led : reports).map(({ clusterId }) => clusterId));
+  if (candidates.size > 1) {
+    return waitFor(
+      `the pods belong to the clusters ${ids.join(' and ')}; delete the pods and volume claims of all but one`,
+    );
+  }
+  const chosen = reports.filter(({ clusterId }) => candidates.has(clusterId));
+  return followReports(registration, chosen, config) ?? followMemory(machines);
+}
+
+/** Each of the `replicas` pods has answered that it is empty. `plan` stands only if the record allows it. */
+export function checkRecord(
+  plan: MemberPlan,
+  { pod, replicas, record }: { pod: StatefulSetConfig; replicas: number; record: RecordReading },
+  { backup }: Config,
+): MemberPlan | Wait {
+  if (record.kind === 'absent' || record.kind === 'forbidden') return plan;
+  const name = `ConfigMap ${recordName(pod)}`;
+  if (record.kind === 'unknown') {
+    return waitFor(`a cluster is bootstrapped only when the API says whether ${name} names one: ${record.cause}`);
+  }
+  if (record.copiedFrom !== null) {
+    return waitFor(
+      `${name} is a copy from namespace ${record.copiedFrom}. To start a new cluster here, give this release its own backup URL if it has one, and run ${deleteCommand(pod)} in this namespace`,
+    );
+  }
+  const giveUp = `To give that cluster up and start a new one, run ${deleteCommand(pod)}`;
+  const advice = scaleAdvice(pod, record.voters, replicas);
+  if (advice !== null) return waitFor(`cluster ${record.clusterId} exists, and ${advice}. ${giveUp}`);
+  if (backup && backup.restore !== 'never' && record.voters.length > 0) {
+    return {
+      ...plan,
+      restoreReason: `cluster ${record.clusterId} has lost its volumes, and only a backup replaces it. ${giveUp}`,
+    };
+  }
+  return waitFor(
+    `${name} names cluster ${record.clusterId}, but all pods are empty. Bring its volumes back, or restore a backup with --backup-restore. ${giveUp}`,
+  );
+}

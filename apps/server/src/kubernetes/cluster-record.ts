@@ -1,0 +1,128 @@
+/**
+ * The cluster record: a ConfigMap that says which cluster the volumes of a StatefulSet hold, also while no pod runs. The
+ * leader creates it, and it has no labels, so that neither Helm nor a GitOps tool resets or prunes it.
+ */
+import type { StatefulSetConfig } from '../config/pod-options.js';
+import type { ApiAnswer, KubernetesApi, Patch } from './api.js';
+
+export interface ClusterRecord {
+  readonly clusterId: string;
+  /** The ordinals of the pods that vote, ascending. */
+  readonly voters: readonly number[];
+  readonly failureTolerance: number;
+  /** The uid of the StatefulSet, if the record is to be deleted with it, as the volumes are. */
+  readonly ownerUid: string | undefined;
+}
+
+export type RecordReading =
+  | FoundRecord
+  /** With `version`, the ConfigMap exists and names no cluster. */
+  | { readonly kind: 'absent'; readonly version?: string }
+  /** The Role has no rule for it. Such pods work without a record. */
+  | { readonly kind: 'forbidden' }
+  | { readonly kind: 'unknown'; readonly cause: string };
+
+export interface FoundRecord extends ClusterRecord {
+  readonly kind: 'found';
+  /** `metadata.resourceVersion` */
+  readonly version: string;
+  /** The namespace in which it was written, if that is not the pod's. */
+  readonly copiedFrom: string | null;
+}
+
+interface ConfigMap {
+  readonly metadata?: { readonly resourceVersion?: string; readonly ownerReferences?: readonly { uid: string }[] };
+  readonly data?: Readonly<Record<string, string>>;
+}
+
+export const NOT_READ: RecordReading = { kind: 'unknown', cause: 'it has not been asked yet' };
+
+export function recordName({ name }: StatefulSetConfig): string {
+  return `${name}-cluster`;
+}
+
+/** The command that gives up the recorded cluster, for messages. */
+export function deleteCommand(pod: StatefulSetConfig): string {
+  return `"kubectl delete configmap ${recordName(pod)}"`;
+}
+
+export function isUpToDate(reading: RecordReading, record: ClusterRecord): boolean {
+  return (
+    reading.kind === 'found' &&
+    reading.copiedFrom === null &&
+    reading.clusterId === record.clusterId &&
+    reading.voters.join() === record.voters.join() &&
+    reading.failureTolerance === record.failureTolerance &&
+    reading.ownerUid === record.ownerUid
+  );
+}
+
+export class RecordStore {
+  readonly #api: KubernetesApi;
+  readonly #pod: StatefulSetConfig;
+
+  constructor(api: KubernetesApi, pod: StatefulSetConfig) {
+    this.#api = api;
+    this.#pod = pod;
+  }
+
+  /** Never rejects. */
+  read(): Promise<RecordReading> {
+    return this.#api
+      .request('configmaps', recordName(this.#pod))
+      .then(readingIn)
+      .catch((error: Error) => ({ kind: 'unknown', cause: error.message }));
+  }
+
+  /**
+   * Replaces `version` of the record, or creates it if that is undefined. Resolves with false if another pod has written
+   * first. Rejects with a message for the operator.
+   */
+  async write(record: ClusterRecord, version: string | undefined): Promise<boolean> {
+    const patch = patchOf(this.#pod, await this.#api.namespace(), record, version);
+    const { status } = await this.#api.request('configmaps', recordName(this.#pod), patch);
+    if (status === 200 || status === 201) return true;
+    if (status === 404 || status === 409) return false;
+    const advice = status === 403 ? '; the service account needs the verbs "create" and "patch" on it' : '';
+    throw new Error(`the API answers with status ${status}${advice}`);
+  }
+}
+
+/**
+ * A Role can limit `create` to one name only for a server-side apply. Each cluster is a field manager of its own, so the
+ * second of two clusters that both found no record gets a conflict.
+ */
+function patchOf(pod: StatefulSetConfig, namespace: string, record: ClusterRecord, version: string | undefined): Patch {
+  const { clusterId, voters, failureTolerance, ownerUid: uid } = record;
+  const ownerReferences =
+    uid === undefined ? [] : [{ apiVersion: 'apps/v1', kind: 'StatefulSet', name: pod.name, uid }];
+  return {
+    type: version === undefined ? 'apply-patch+yaml' : 'merge-patch+json',
+    fieldManager: `understudy-${clusterId}`,
+    body: {
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata: { name: recordName(pod), resourceVersion: version, ownerReferences },
+      data: { clusterId, namespace, voters: voters.join(), failureTolerance: String(failureTolerance) },
+    },
+  };
+}
+
+function readingIn({ status, json, namespace: own }: ApiAnswer): RecordReading {
+  if (status === 404) return { kind: 'absent' };
+  if (status === 403) return { kind: 'forbidden' };
+  if (status !== 200) return { kind: 'unknown', cause: `the API answers with status ${status}` };
+  const { metadata, data } = (json ?? {}) as ConfigMap;
+  const version = metadata?.resourceVersion ?? '';
+  const { clusterId = '', namespace = own, voters = '', failureTolerance } = data ?? {};
+  if (clusterId === '') return { kind: 'absent', version };
+  return {
+    kind: 'found',
+    version,
+    clusterId,
+    copiedFrom: namespace === own ? null : namespace,
+    voters: /^\d{1,4}(,\d{1,4})*$/.test(voters) ? voters.split(',').map(Number) : [],
+    failureTolerance: Number(failureTolerance),
+    ownerUid: metadata?.ownerReferences?.[0]?.uid,
+  };
+}
