@@ -2,16 +2,18 @@
 import { ConfigError } from '@understudy/data-dir';
 import type { FilledOptions } from './defaults.js';
 import { parseDurationMs } from './duration.js';
+import { parseInteger } from './flags/flag.js';
 import type { AutoCompaction } from './public-config.js';
 
 export function autoCompaction(options: FilledOptions): AutoCompaction {
   const { autoCompactionMode: mode, autoCompactionRetention: text } = options;
   if (parseDurationMs(text, 1) === 0) return { mode: 'off' };
   if (mode === 'revision') {
-    if (!/^\d{1,15}$/.test(text)) {
+    const retentionRevisions = parseInteger(text);
+    if (retentionRevisions === null || retentionRevisions <= 0) {
       throw ConfigError.forFlag('auto-compaction-retention', `"${text}" is not a number of revisions`);
     }
-    return { mode: 'revision', retentionRevisions: Number(text) };
+    return { mode: 'revision', retentionRevisions };
   }
   const retentionMs = parseDurationMs(text, 3_600_000);
   if (retentionMs === null || retentionMs <= 0) {
