@@ -26,6 +26,45 @@ tests:
           - { labels: 'ALERTS{alertname="UnderstudyNoLeader", alertstate="firing", severity="critical", job="understudy"}', value: 1 }
           - { labels: 'ALERTS{alertname="UnderstudyMachineDown", alertstate="firing", severity="warning", job="understudy", instance="a"}', value: 1 }
 
+  - name: a cluster whose pods are all gone is missed, although another cluster has targets
+    interval: 1m
+    input_series:
+      - { series: 'up{job="understudy", instance="a"}', values: 1 1 stale }
+      - { series: 'etcd_server_is_leader{job="understudy", instance="a"}', values: 1 1 stale }
+      - { series: 'up{job="understudy-2", instance="b"}', values: 1x10 }
+      - { series: 'etcd_server_is_leader{job="understudy-2", instance="b"}', values: 1x10 }
+    promql_expr_test:
+      - { eval_time: 3m, expr: 'ALERTS{alertstate="firing"}', exp_samples: [] }
+      - eval_time: 10m
+        expr: ALERTS{alertstate="firing"}
+        exp_samples:
+          - { labels: 'ALERTS{alertname="UnderstudyAllTargetsGone", alertstate="firing", severity="critical", job="understudy"}', value: 1 }
+
+  - name: members must agree on the cluster id
+    interval: 1m
+    input_series:
+      - { series: 'understudy_cluster_id{job="understudy", instance="a", cluster_id="1"}', values: 1x10 }
+      - { series: 'understudy_cluster_id{job="understudy", instance="b", cluster_id="1"}', values: 1x10 }
+      - { series: 'understudy_cluster_id{job="understudy", instance="c", cluster_id="2"}', values: _x5 1x5 }
+    promql_expr_test:
+      - { eval_time: 4m, expr: 'ALERTS{alertstate="firing"}', exp_samples: [] }
+      - eval_time: 10m
+        expr: ALERTS{alertstate="firing"}
+        exp_samples:
+          - { labels: 'ALERTS{alertname="UnderstudyTwoClusters", alertstate="firing", severity="critical", job="understudy"}', value: 1 }
+
+  - name: two leaders are an alert only if they last
+    interval: 1m
+    input_series:
+      - { series: 'etcd_server_is_leader{job="understudy", instance="a"}', values: 1x10 }
+      - { series: 'etcd_server_is_leader{job="understudy", instance="b"}', values: 1 1 0 1x7 }
+    promql_expr_test:
+      - { eval_time: 1m, expr: 'ALERTS{alertstate="firing"}', exp_samples: [] }
+      - eval_time: 10m
+        expr: ALERTS{alertstate="firing"}
+        exp_samples:
+          - { labels: 'ALERTS{alertname="UnderstudyTwoLeaders", alertstate="firing", severity="critical", job="understudy"}', value: 1 }
+
   - name: the jobs of other programs are left alone
     interval: 1m
     input_series:

@@ -13,6 +13,34 @@ groups:
             Run "ctl status", which also works without a quorum, and start or reconnect the voters that it misses.
             If most voters are lost for ever, recover from a survivor with "ctl recover".
 
+      - alert: UnderstudyAllTargetsGone
+        # A Pending or deleted pod is no target, so it has no "up" of 0.
+        expr: group by (job) (present_over_time(up{job=~"understudy.*"}[1d])) unless on (job) up{job=~"understudy.*"}
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }} had targets within the last day, and has none now."
+          action: Run "kubectl describe" on its StatefulSet and pods. If it was removed on purpose, silence this for a day.
+
+      - alert: UnderstudyTwoClusters
+        expr: count by (job) (group by (job, cluster_id) (understudy_cluster_id{job=~"understudy.*"})) > 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The members of {{ $labels.job }} have {{ $value }} different cluster ids."
+          action: >-
+            Compare "ctl status" on each machine. Stop the machines of the cluster that you do not want to keep,
+            save their data, and let them join with empty directories.
+
+      - alert: UnderstudyTwoLeaders
+        # Scrapes during an election may see both the old and the new one.
+        expr: sum by (job) (etcd_server_is_leader{job=~"understudy.*"}) > 1
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }} has {{ $value }} leaders."
+          action: Compare "ctl status" on each of them. Stop the one that runs on a copied disk, or belongs to another cluster.
+
       - alert: UnderstudyNoFailureTolerance
         # A cluster that is meant to have one voter never has any. Earlier releases report only the slack.
         expr: |
@@ -36,7 +64,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} gives no metrics."
           action: >-
-            Read its log: the process is down, cannot be reached, or still waits for the other founders.
+            Read its log: the process is down, cannot be reached, or still waits for the other initial members.
             If the machine is gone for ever, take it off the targets.
 
       - alert: UnderstudyMemberCutOff
@@ -120,7 +148,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The disk of {{ $labels.instance }} hangs, fails or is full."
-          action: Its log says which. Make room or repair the disk; the member then catches up by itself.
+          action: Its log says which. Free some space or repair the disk; the member then catches up by itself.
 
       - alert: UnderstudySlowLogDisk
         expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket{job=~"understudy.*"}[5m])) > 0.1
@@ -188,7 +216,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} keeps {{ $value | humanizePercentage }} of its heap in use."
           action: >-
-            The process ends if the heap is full. Look for many watches or large answers, or raise --max-old-space-size
+            The process crashes if the heap is full. Look for many watches or large answers, or raise --max-old-space-size
             in NODE_OPTIONS.
 
       - alert: UnderstudyEventLoopLate

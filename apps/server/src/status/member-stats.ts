@@ -32,7 +32,7 @@ export function openMetrics(opened: OpenMember, config: Config, grpcBytes: Proce
   return metrics;
 }
 
-function metricsSource({ id, node, state }: OpenMember, config: Config): MetricsSource {
+function metricsSource({ id, clusterId, node, state }: OpenMember, config: Config): MetricsSource {
   const status = node.status();
   const stats = state.mvcc.stats();
   const sizes = stateSizes(state);
@@ -61,6 +61,7 @@ function metricsSource({ id, node, state }: OpenMember, config: Config): Metrics
     installing: status.installing,
     quotaBytes: config.quotaBackendBytes,
     memberId: formatId(id),
+    clusterId: formatId(clusterId),
     alarms: state.mvcc.alarms.list().map(({ memberId, type }) => {
       return { memberId: formatId(memberId), alarm: nameOfAlarm(type) };
     }),

@@ -37,6 +37,7 @@ export interface MetricsSource {
   readonly installing: boolean;
   readonly quotaBytes: number;
   readonly memberId: string;
+  readonly clusterId: string;
   /** The cluster version without its patch number, such as `3.7`. */
   readonly clusterVersion: string;
   readonly alarms: readonly { readonly memberId: string; readonly alarm: string }[];
@@ -109,6 +110,7 @@ export function stateRegistry(source: () => MetricsSource): Registry {
     ['cluster_version'],
   );
   one('etcd_server_id', 'The member id; always 1.', () => ({ server_id: source().memberId }), ['server_id']);
+  one('understudy_cluster_id', 'The cluster id; always 1.', () => ({ cluster_id: source().clusterId }), ['cluster_id']);
   scraped.gauges(
     'etcd_debugging_server_alarms',
     'Alarms that are raised, by member; always 1.',
