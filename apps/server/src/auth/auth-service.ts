@@ -50,7 +50,12 @@ export function addAuthService(table: ServiceTableBuilder, deps: AuthDeps): void
     });
   };
   add(methods.authEnable);
-  add(methods.authDisable);
+  add(methods.authDisable, async (request) => {
+    if (!member.config.requireAuth) return request;
+    const text =
+      'understudy: authentication cannot be disabled while members run with --require-auth (Helm: auth.enabled)';
+    throw new RpcError(StatusCode.FAILED_PRECONDITION, text, { outcome: 'not-applied' });
+  });
   add(methods.userAdd, async (request, { signal }) => {
     if (Buffer.byteLength(request.name) > MAX_CALLER_NAME_BYTES) throw RpcError.from(etcdErrors.requestTooLarge);
     const hashedPassword = request.options?.noPassword === true ? '' : await passwords.of(request.password, signal);

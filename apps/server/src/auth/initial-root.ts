@@ -1,32 +1,41 @@
 /**
- * With `--initial-root-password-file`, a cluster that never had users gets the user root, and authentication is
- * enabled. The state says which step is next, so any voter continues where another one has stopped. Once users have
- * been changed in any other way, nothing is done: a changed password and `auth disable` persist.
+ * Sets up the user root from `--initial-root-password-file`. Every step goes through the log and is skipped if the state
+ * already has it, so all members agree, and any voter continues where another one has stopped.
  */
-import { AuthService, AuthUserAddRequest, AuthUserGrantRoleRequest, RpcError, StatusCode } from '@understudy/protocol';
+import type { AuthState } from '@understudy/mvcc';
+import {
+  AuthService,
+  AuthUserAddRequest,
+  AuthUserChangePasswordRequest,
+  RpcError,
+  StatusCode,
+} from '@understudy/protocol';
 import { authChange, commands } from '@understudy/state-machine';
+import { errorForReason } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import { repeat } from '../member/repeat.js';
-import { hashCost, PasswordHash } from './password-hash.js';
+import type { AuthDeps } from './auth-service.js';
+import type { PasswordHash } from './password-hash.js';
 
 const ROOT = 'root';
-const RETRY_MS = 100;
+const RETRY_MS = 1000;
+const { methods } = AuthService;
 
-type Step = 'add' | 'grant' | 'enable';
+const AS_MEMBER = { raw: null, timeoutMs: undefined };
+/** Refused once authentication is enabled, so a delayed step cannot undo what root has changed since. */
+const AS_ANONYMOUS = { ...AS_MEMBER, identity: null };
+type Call = typeof AS_MEMBER | typeof AS_ANONYMOUS;
 
-/** Each change of users raises their revision by one, from 1 on; turning authentication on does not. */
-function nextStep({ config, state }: Member): Step | null {
-  if (typeof config.initialRootPassword !== 'string') return null;
-  const { auth } = state.mvcc;
-  if (auth.enabled) return null;
-  if (auth.revision === 1) return 'add';
-  if (auth.revision === 2 && auth.user(ROOT) !== undefined) return 'grant';
-  return auth.revision === 3 && auth.isRoot(ROOT) ? 'enable' : null;
+/** Whether nothing but this setup has changed the users. Each change raises their revision by one, from 1. */
+function isUntouched(auth: AuthState): boolean {
+  return auth.revision === 1 + Number(auth.user(ROOT) !== undefined) + Number(auth.isRoot(ROOT));
 }
 
 /** While this is true, the member serves no client: anybody could do anything. */
-export function awaitsRoot(member: Member): boolean {
-  return nextStep(member) !== null;
+export function awaitsRoot({ config, state }: Member): boolean {
+  if (config.initialRootPassword === null && !config.requireAuth) return false;
+  const { auth } = state.mvcc;
+  return !auth.enabled && (config.requireAuth || isUntouched(auth));
 }
 
 export function awaitedRoot(): RpcError {
@@ -37,45 +46,92 @@ export function awaitedRoot(): RpcError {
 
 export class InitialRoot {
   readonly #member: Member;
+  readonly #passwords: PasswordHash;
+  readonly #password: string;
   readonly stop: () => void;
-  #trying = false;
+  #isResetDue: boolean;
+  /** Infinite during an attempt. */
+  #nextAttemptAtMs = 0;
+  #lastFailure = '';
 
-  constructor(member: Member) {
+  constructor({ member, passwords }: AuthDeps, password: string) {
     this.#member = member;
-    this.stop = awaitsRoot(member) ? repeat(member, RETRY_MS, () => this.#try()) : () => {};
-  }
-
-  #try(): void {
-    const member = this.#member;
-    if (!awaitsRoot(member)) this.stop();
-    else if (!this.#trying && member.node.leader !== 0 && !member.isLearner) {
-      this.#trying = true;
-      this.#create()
-        .catch((error: unknown) => member.logger.debug({ err: error }, 'could not create the user root yet'))
-        .finally(() => {
-          this.#trying = false;
-        });
+    this.#passwords = passwords;
+    this.#password = password;
+    this.#isResetDue = member.config.resetRootPassword;
+    this.stop = repeat(member, member.config.heartbeatIntervalMs, () => this.#tick());
+    if (!this.#auth.enabled && !awaitsRoot(member)) {
+      member.logger.warn('authentication is disabled despite --initial-root-password-file; --require-auth enables it');
     }
   }
 
-  async #create(): Promise<void> {
+  /** A snapshot may replace it during any wait. */
+  get #auth(): AuthState {
+    return this.#member.state.mvcc.auth;
+  }
+
+  #tick(): void {
     const member = this.#member;
-    // A member that has just joined or started may not know yet of the users that there are.
-    await member.readBarrier({ raw: null, timeoutMs: undefined });
-    for (let step = nextStep(member); step !== null; step = nextStep(member)) {
-      const { ok } = await member.propose(commands.changeAuth, await this.#change(step));
-      // Another voter was first.
-      if (!ok) return;
-      if (step === 'enable') member.logger.info('created the user root, and enabled authentication');
+    if (!this.#isResetDue && !awaitsRoot(member)) return;
+    if (member.node.leader === 0 || member.isLearner || member.isStateLost) return;
+    if (performance.now() >= this.#nextAttemptAtMs) void this.#attempt();
+  }
+
+  async #attempt(): Promise<void> {
+    const member = this.#member;
+    this.#nextAttemptAtMs = Number.POSITIVE_INFINITY;
+    try {
+      // A member that has just joined or started may not know the current users.
+      await member.readBarrier(AS_MEMBER);
+      if (awaitsRoot(member)) await this.#enable();
+      if (this.#isResetDue) await this.#reset();
+    } catch (error) {
+      const { message } = error as Error;
+      // A single failure is normal: another voter was first.
+      member.logger[message === this.#lastFailure ? 'warn' : 'debug'](`could not set up the user root: ${message}`);
+      this.#lastFailure = message;
+    } finally {
+      this.#nextAttemptAtMs = performance.now() + RETRY_MS;
     }
   }
 
-  async #change(step: Step): Promise<ReturnType<typeof authChange>> {
-    const { userAdd, userGrantRole, authEnable } = AuthService.methods;
-    if (step === 'enable') return authChange(authEnable, {});
-    if (step === 'grant') return authChange(userGrantRole, AuthUserGrantRoleRequest.create({ user: ROOT, role: ROOT }));
-    const { initialRootPassword, bcryptCost } = this.#member.config;
-    const hashedPassword = await new PasswordHash(hashCost(bcryptCost)).of(initialRootPassword ?? '');
-    return authChange(userAdd, AuthUserAddRequest.create({ name: ROOT, hashedPassword }));
+  async #enable(): Promise<void> {
+    const { requireAuth } = this.#member.config;
+    if (requireAuth && this.#auth.user(ROOT)?.noPassword) {
+      await this.#propose(authChange(methods.userDelete, { name: ROOT }), AS_ANONYMOUS);
+    }
+    // Anybody may have created root while authentication was disabled.
+    if (requireAuth || this.#auth.user(ROOT) === undefined) await this.#setPassword(AS_ANONYMOUS);
+    await this.#propose(authChange(methods.userGrantRole, { user: ROOT, role: ROOT }), AS_ANONYMOUS);
+    await this.#propose(authChange(methods.authEnable, {}), AS_ANONYMOUS);
+    this.#member.logger.info('created the user root, and enabled authentication');
+  }
+
+  async #reset(): Promise<void> {
+    const { logger } = this.#member;
+    if (this.#auth.user(ROOT)?.noPassword) {
+      logger.error('cannot reset the password of root, which has none: log in with a client certificate for root');
+    } else {
+      await this.#setPassword(AS_MEMBER);
+      logger.warn('the password of root is reset; remove --reset-root-password, or the next start resets it again');
+    }
+    this.#isResetDue = false;
+  }
+
+  /** Creates root if necessary. A password that matches is left alone, since a change revokes root's tokens. */
+  async #setPassword(call: Call): Promise<void> {
+    const root = this.#auth.user(ROOT);
+    if (root !== undefined && (await this.#passwords.matches(this.#password, root.passwordHash))) return;
+    const fields = { name: ROOT, hashedPassword: await this.#passwords.of(this.#password) };
+    const change =
+      root === undefined
+        ? authChange(methods.userAdd, AuthUserAddRequest.create(fields))
+        : authChange(methods.userChangePassword, AuthUserChangePasswordRequest.create(fields));
+    await this.#propose(change, call);
+  }
+
+  async #propose(change: ReturnType<typeof authChange>, call: Call): Promise<void> {
+    const result = await this.#member.propose(commands.changeAuth, change, call);
+    if (!result.ok) throw errorForReason(result.reason);
   }
 }

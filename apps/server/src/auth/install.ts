@@ -22,7 +22,8 @@ export function openAuth(member: Member): AuthDeps {
 
 export function installAuth(context: AuthDeps & { readonly table: ServiceTableBuilder; readonly tasks: Tasks }): void {
   addAuthService(context.table, context);
-  context.tasks.add(new InitialRoot(context.member));
+  const { initialRootPassword } = context.member.config;
+  if (initialRootPassword !== null) context.tasks.add(new InitialRoot(context, initialRootPassword));
 }
 
 function openJwt({ jwt }: Config): Jwt | null {

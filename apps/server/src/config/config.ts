@@ -18,7 +18,7 @@ import { logFlags } from './log-flags.js';
 import { podOptions } from './pod-options.js';
 import { checkedPolicy } from './policy-flags.js';
 import type { PublicConfig } from './public-config.js';
-import { initialRootPassword } from './root-password.js';
+import { checkRootFlags, initialRootPassword } from './root-password.js';
 import type { ServerOptions } from './server-options.js';
 import { srvFlags } from './srv-discovery.js';
 import { tlsFiles } from './tls-flags.js';
@@ -96,6 +96,7 @@ export function resolveOptions(given: ServerOptions, { terminal, hosts, warn }: 
   const { listenClientUrls, advertiseClientUrls, listenPeerUrls, advertisePeerUrls } = urls;
   const join = discovered.length > 0 ? discovered : (urlsOf(options.join, 'join') ?? []);
   const catchUpEntries = options.snapshotCatchupEntries;
+  checkRootFlags(options);
   return {
     ...flagSettings(options),
     ...urls,

@@ -33,6 +33,8 @@ export interface FlagSettings {
   readonly maxTxnOps: number;
   readonly maxConcurrentStreams: number;
   readonly console: boolean;
+  readonly requireAuth: boolean;
+  readonly resetRootPassword: boolean;
   readonly bcryptCost: number;
 }
 
@@ -99,6 +101,8 @@ export type DefaultedOption =
   | 'selfSignedCertValidityYears'
   | 'tlsMinVersion'
   | 'tlsMaxVersion'
+  | 'requireAuth'
+  | 'resetRootPassword'
   | 'authToken'
   | 'authTokenTtlSeconds'
   | 'bcryptCost'

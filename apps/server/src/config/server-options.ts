@@ -347,6 +347,16 @@ export interface ServerOptions {
    */
   readonly initialRootPasswordFile?: string;
   /**
+   * Never serve clients without authentication: if it is disabled, give root the password of
+   * initialRootPasswordFile and enable it; refuse "auth disable". Default: false.
+   */
+  readonly requireAuth?: boolean;
+  /**
+   * On a voter, give root the password of initialRootPasswordFile in the whole cluster. Remove the flag after that
+   * start. Default: false.
+   */
+  readonly resetRootPassword?: boolean;
+  /**
    * Authentication token type: "simple", or "jwt,sign-method=RS256,pub-key=file,priv-key=file,ttl=5m". Default:
    * "simple".
    */

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { initialRootPassword } from '../../src/config/root-password.js';
+import { checkRootFlags, initialRootPassword } from '../../src/config/root-password.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'initial-root-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -17,6 +17,10 @@ function fileWith(name: string, content: string | Uint8Array): string {
 describe('the file of the password', () => {
   it('loses its byte-order mark and line end, but no space', () => {
     expect(initialRootPassword(fileWith('edited', '\ufeff sésame \r\n'))).toBe(' sésame ');
+  });
+
+  it.each([{ requireAuth: true }, { resetRootPassword: true }])('is needed for %j', (options) => {
+    expect(() => checkRootFlags(options)).toThrow('needs --initial-root-password-file');
   });
 
   it.each([
@@ -42,9 +46,14 @@ describe('a new cluster with a password for root', () => {
 
   afterAll(() => cluster.stop());
 
-  async function post(path: string, body: object, token = ''): Promise<{ message?: string; token?: string }> {
+  async function post(
+    path: string,
+    body: object,
+    token = '',
+    member = first,
+  ): Promise<{ message?: string; token?: string }> {
     const init = { method: 'POST', body: JSON.stringify(body), headers: token === '' ? {} : { authorization: token } };
-    return (await (await fetch(`${first.clientUrl}/v3/${path}`, init)).json()) as object;
+    return (await (await fetch(`${member.clientUrl}/v3/${path}`, init)).json()) as object;
   }
 
   const logIn = (password: string) => post('auth/authenticate', { name: 'root', password });
@@ -69,5 +78,44 @@ describe('a new cluster with a password for root', () => {
     first.process.start();
     await first.process.answers(`${first.clientUrl}/health`);
     expect(await post('kv/put', PUT)).toMatchObject({ header: { revision: '3' } });
+  });
+
+  async function restart(...flags: string[]): Promise<void> {
+    await first.process.stop();
+    first.process.start(flags);
+    await first.process.answers(`${first.clientUrl}/readyz`);
+  }
+
+  it.each([{ password: 'squatter' }, { options: { no_password: true } }])(
+    'enables it with --require-auth, although anybody has created root with %j',
+    async (root) => {
+      await post('auth/user/delete', { name: 'root' });
+      expect(await post('auth/user/add', { name: 'root', ...root })).toHaveProperty('header');
+      await restart('--require-auth');
+      expect((await post('kv/put', PUT)).message).toBe('etcdserver: user name is empty');
+      expect((await post('auth/disable', {}, (await logIn('sesame')).token)).message).toContain('--require-auth');
+      await restart();
+      expect(await post('auth/disable', {}, (await logIn('sesame')).token)).toHaveProperty('header');
+    },
+  );
+
+  it('enables it again if it is disabled through a member without --require-auth', async () => {
+    await restart('--require-auth');
+    const { token } = await logIn('sesame');
+    expect(await post('auth/disable', {}, token, cluster.member('n2'))).toHaveProperty('header');
+    await waitUntil('root logs in', async () => (await logIn('sesame')).token);
+  });
+
+  it('keeps a changed password, until one voter resets it for all members', async () => {
+    await post('auth/user/changepw', { name: 'root', password: 'lost' }, (await logIn('sesame')).token);
+    await restart('--require-auth');
+    const { token } = await logIn('lost');
+    expect(token).toBeDefined();
+    await restart('--reset-root-password');
+    await waitUntil('the reset', () => first.process.output.includes('the password of root is reset'));
+    for (const member of cluster.members) {
+      expect(await post('auth/authenticate', { name: 'root', password: 'sesame' }, '', member)).toHaveProperty('token');
+      expect(await post('kv/put', PUT, token, member)).not.toHaveProperty('header');
+    }
   });
 });

@@ -187,6 +187,22 @@ export const SECURITY_FLAGS: FlagGroup = {
       help: 'in a cluster that never had users, create the user root with this password, and serve no client until authentication is enabled',
     },
     {
+      name: 'require-auth',
+      kind: 'boolean',
+      value: 'bool',
+      own: true,
+      default: false,
+      help: 'never serve clients without authentication: if it is disabled, give root the password of --initial-root-password-file and enable it; refuse "auth disable"',
+    },
+    {
+      name: 'reset-root-password',
+      kind: 'boolean',
+      value: 'bool',
+      own: true,
+      default: false,
+      help: 'on a voter, give root the password of --initial-root-password-file in the whole cluster. Remove the flag after that start',
+    },
+    {
       name: 'auth-token',
       kind: 'text',
       value: 'kind',
