@@ -6,6 +6,7 @@ import type { Survivor } from '@understudy/data-dir';
 import type { Command } from 'commander';
 import { compareWithBackups } from '../backups/compare-survivor.js';
 import { CtlError, ExitCode } from '../exit-code.js';
+import { resolveGlobalFlags } from '../global-flags.js';
 import { type Io, lineWriter } from '../io.js';
 import { hexId } from '../output/byte-text.js';
 import { salvageLines } from '../output/salvage-lines.js';
@@ -32,6 +33,9 @@ export function addRecoverCommand(program: Command, context: RunContext): void {
             ? [parts.inspectSalvage, parts.salvageSurvivor]
             : [parts.inspectSurvivor, parts.recoverSurvivor];
         const survivor = await reached(() => inspect(dataDir));
+        if (flags.dryRun === true && resolveGlobalFlags(command, context.io.env).writeOut === 'json') {
+          return line(survivorJson(survivor));
+        }
         for (const text of survivorLines(survivor)) line(text);
         for (const text of await compareWithBackups(command, context.io, survivor)) line(text);
         if (flags.dryRun === true) return;
@@ -46,6 +50,12 @@ export function addRecoverCommand(program: Command, context: RunContext): void {
         line('standbys follow it if they know its address; any other machine needs an empty directory and --join');
       },
     );
+}
+
+/** What a script needs to compare survivors. */
+function survivorJson({ memberId, formerClusterId, lastTerm, lastIndex, revision, damage }: Survivor): string {
+  const ids = { memberId: hexId(memberId), clusterId: hexId(formerClusterId) };
+  return JSON.stringify({ ...ids, lastTerm, lastIndex, revision, damage });
 }
 
 export function survivorLines(survivor: Survivor): string[] {

@@ -54,6 +54,8 @@ it('lists what is kept and lost, and changes nothing without a confirmation', as
   const unreadable = await capture(['recover', dataDir, '--dry-run', `--backup-url=file://${dataDir}/absent`]);
   expect(unreadable).toMatchObject({ code: 0, stdout: expect.stringMatching(/backups: not checked.* does not exist/) });
   expect(dry.stdout).toMatch(/\nremoved: \w{16}, \w{16}\n/);
+  const { lastTerm, lastIndex } = JSON.parse((await capture(['recover', dataDir, '--dry-run', '-w=json'])).stdout);
+  expect(dry.stdout).toContain(`last term ${lastTerm}, last index ${lastIndex};`);
   const refused = await capture(['recover', dataDir], { stdin: 'no\n' });
   expect(refused).toMatchObject({ code: 1, stderr: 'Error: nothing was changed\n' });
   expect((await capture(['recover', dataDir, '--dry-run'])).stdout).toBe(dry.stdout);
