@@ -1,4 +1,4 @@
-# npm pack --pack-destination deploy/container && docker build --tag understudy deploy/container
+# npm pack --pack-destination deploy/container && docker build --tag localhost/understudy deploy/container
 # The image has Node, the libraries that Node links to, and the two commands. See docs/containers.md.
 ARG NODE_IMAGE=docker.io/library/node:24-slim
 

@@ -2,8 +2,8 @@
 name: understudy
 
 x-machine: &machine
-  image: understudy
-  # The image is built here; no registry has it.
+  image: localhost/understudy
+  # The image is built locally.
   pull_policy: never
   environment:
     UNDERSTUDY_LISTEN_CLIENT_URLS: http://0.0.0.0:2379

@@ -6,8 +6,8 @@ replicas: 3
 voters: 3
 
 image:
-  # Built from deploy/container.
-  repository: understudy
+  # Built from deploy/container. A published chart names the published image.
+  repository: localhost/understudy
   # Default: the chart's appVersion.
   tag: ""
   # If it is set, it counts instead of the tag.
@@ -15,37 +15,47 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# Half of the limit of memory is Node's heap. There is no limit of CPU, since a throttled leader is late with heartbeats.
+# Half of the memory limit is Node's heap, and a higher request is lowered to the limit.
+# There is no CPU limit, since a throttled leader is late with heartbeats.
 resources:
   requests: { cpu: 250m, memory: 1Gi }
   limits: { memory: 1Gi }
 
 persistence:
-  # Kubernetes does not let these two change after the installation.
+  # The quota is a quarter of it, at most 2 GiB. docs/kubernetes.md says how to enlarge volumes.
   size: 8Gi
-  # Default: that of the Kubernetes cluster.
+  # Default: that of the Kubernetes cluster. It cannot change after the installation.
   storageClass: ""
   # Retain or Delete: the volume of a pod that is scaled away, and all volumes at "helm uninstall".
+  # With whenScaled: Delete, "kubectl scale --replicas=0" deletes all data; the chart refuses replicas: 0.
   whenScaled: Retain
   whenDeleted: Retain
 
 tls:
   # For clients and between pods. It cannot change after the installation.
   enabled: true
-  # A secret with tls.crt, tls.key and ca.crt. Default: the chart makes an authority and a certificate.
+  # A secret with tls.crt, tls.key and ca.crt. Default: the chart generates a CA and a certificate.
   existingSecret: ""
+  # CA certificates (PEM) that the pods trust instead of ca.crt, for a switch to another CA.
+  caBundle: ""
   # Clients must show a certificate that ca.crt has signed.
   clientCertificates: false
 
 auth:
-  # A new cluster creates the user root and turns authentication on before it serves a client.
+  # The pods create the user root and enable authentication. Without it they are not ready, and serve no client.
   enabled: true
   # A secret with root's first password in the key "password". Default: the chart makes one.
   existingSecret: ""
+  # Each start of a voter sets root's password to the one in the secret.
+  resetPassword: false
 
 clusterSecret:
   # A secret with 16 bytes or more in the key "secret", which a pod needs to become a member. Default: the chart makes one.
   existingSecret: ""
+
+# Generate secrets even without access to Kubernetes (helm template), for previews. Each rendering has new ones. They are
+# immutable, so Kubernetes refuses to apply a second rendering over the first.
+generateSecretsOffline: false
 
 backup:
   # s3://BUCKET/PREFIX?endpoint=URL&region=NAME, or file:///backups with existingClaim. Empty: no backups.
@@ -60,7 +70,7 @@ backup:
   keySecret: ""
   # A claim that all pods can write to. It is mounted at /backups.
   existingClaim: ""
-  # Whether a new cluster starts from the newest backup: never, always (it waits for one), or if-any.
+  # Whether a new cluster starts from the newest backup: never, always (the pod exits if there is none), or if-any.
   restore: never
 
 service:
@@ -68,6 +78,7 @@ service:
   annotations: {}
 # More names under which clients reach the service. They get into the chart's certificate, and are accepted as Host.
 extraHosts: []
+# For the names in certificates. A pod logs an error if it runs in another domain.
 clusterDomain: cluster.local
 # True if the first address of a pod is one of IPv6.
 ipv6: false
@@ -75,10 +86,16 @@ ipv6: false
 # The policy of a new cluster; later, "ctl policy set" changes it. A pod that restarts keeps its vote for failoverAfter.
 policy:
   failoverAfter: 60s
-# More flags of the server, without dashes: { auto-compaction-retention: 1h }.
+# More flags of the server, without dashes: { log-level: debug }. They override the chart's auto-compaction-retention (1h)
+# and quota-backend-bytes.
 flags: {}
+# A new cluster refuses clients until "ctl migrate cutover" opens it.
+awaitMigration: false
 
-# How long a pod that is scaled away may take to hand its vote over. A pod that only restarts stops at once.
+# The Helm revision that may restart pods even if that costs the quorum. A refused upgrade prints the number.
+forceRollout: 0
+
+# How long a terminating pod may keep voting: until its vote has moved, or the quorum no longer needs it.
 terminationGracePeriodSeconds: 120
 
 # Pods are spread over zones and nodes. DoNotSchedule: a pod waits rather than making the spread uneven.
@@ -110,5 +127,7 @@ affinity: {}
 extraEnv: []
 extraVolumes: []
 extraVolumeMounts: []
-# Default: the release's name, followed by "-understudy" unless it has that word.
+# The label app.kubernetes.io/name. Default: understudy, or the alias of a subchart. It cannot change after the installation.
+nameOverride: ""
+# Default: RELEASE-ALIAS or RELEASE-understudy, or the release's name alone if it contains "understudy".
 fullnameOverride: ""

@@ -1,59 +1,112 @@
-/** What the chart makes of values, without a cluster. `e2e/chart.long.test.ts` installs it. */
-import { spawnSync } from 'node:child_process';
-import { devNull } from 'node:os';
-import { lacks } from '@understudy/testbed';
-import { describe, expect, it } from 'vitest';
-import { parseAllDocuments } from 'yaml';
-import { deployPath } from '../src/deploy-files.js';
+/** What the chart renders from values and from what is installed. `e2e/chart.long.test.ts` installs it. */
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { lacks, lacksReleases, unpackRelease } from '@understudy/testbed';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { CHART, helm, type Manifest, type RenderOptions, render } from './render-chart.js';
 
-function helm(command: readonly string[], settings: string): { status: number | null; stdout: string; stderr: string } {
-  const args = [...command, deployPath('helm/understudy'), ...(settings === '' ? [] : [`--set=${settings}`])];
-  return spawnSync('helm', args, { encoding: 'utf8', env: { ...process.env, KUBECONFIG: devNull } });
+const OWN_SECRETS = 'tls.existingSecret=a,auth.existingSecret=b,clusterSecret.existingSecret=c';
+
+const install = (settings = '', options: RenderOptions = {}) => render(settings, { installed: [], ...options });
+const allOf = (objects: Manifest[], wanted: string) => objects.filter(({ kind }) => kind === wanted);
+const named = (objects: Manifest[], name: string) => objects.find(({ metadata }) => metadata.name === name);
+const setOf = (objects: Manifest[]) => allOf(objects, 'StatefulSet')[0];
+const podOf = (objects: Manifest[]) => setOf(objects).spec.template;
+const containerOf = (objects: Manifest[]) => podOf(objects).spec.containers[0];
+const storageFlags = (objects: Manifest[]) =>
+  containerOf(objects).args.filter((arg: string) => /compaction|quota/.test(arg));
+const object = (kind: string, name: string, rest = {}) => ({ apiVersion: 'v1', kind, metadata: { name }, ...rest });
+const afterUninstall = (objects: Manifest[]) => [
+  ...objects.filter(({ metadata }) => metadata.annotations?.['helm.sh/resource-policy'] === 'keep'),
+  object('PersistentVolumeClaim', 'data-understudy-1'),
+];
+
+/** The objects with their pods, and with a cluster record if there is one. */
+function running(objects: Manifest[], down: readonly number[] = [], record?: object): Manifest[] {
+  const pods = Array.from({ length: setOf(objects).spec.replicas }, (_, ordinal) => {
+    const conditions = [{ type: 'Ready', status: down.includes(ordinal) ? 'False' : 'True' }];
+    return object('Pod', `understudy-${ordinal}`, { spec: podOf(objects).spec, status: { conditions } });
+  });
+  const data = { namespace: 'default', voters: '0,1,2', failureTolerance: '1', ...record };
+  return [...objects, ...pods, ...(record ? [object('ConfigMap', 'understudy-cluster', { data })] : [])];
 }
 
-function render(settings = '', release = 'store') {
-  const { status, stdout, stderr } = helm(['template', release], settings);
-  expect(status, stderr).toBe(0);
-  return parseAllDocuments(stdout).map((document) => document.toJS());
-}
+describe.skipIf(lacks('helm'))('the chart', { tags: ['slow'] }, () => {
+  let directory: string;
+  beforeAll(() => {
+    directory = mkdtempSync(join(tmpdir(), 'chart-'));
+  });
+  afterAll(() => rmSync(directory, { recursive: true }));
 
-const podOf = (settings = '') => render(settings).find(({ kind }) => kind === 'StatefulSet').spec.template;
+  function parentOf(chart: string, aliases: readonly string[]): string {
+    const parent = mkdtempSync(join(directory, 'parent-'));
+    const dependencies = aliases.map((alias) => ({
+      name: 'understudy',
+      version: '*',
+      alias,
+      condition: `${alias}.enabled`,
+    }));
+    cpSync(chart, join(parent, 'charts/understudy'), { recursive: true });
+    writeFileSync(
+      join(parent, 'Chart.yaml'),
+      JSON.stringify({ apiVersion: 'v2', name: 'shop', version: '1.0.0', dependencies }),
+    );
+    return parent;
+  }
 
-describe.skipIf(lacks('helm'))('the chart', () => {
-  it('passes the strict lint', () => {
-    const { status, stdout } = helm(['lint', '--strict'], 'podMonitor.enabled=true');
-    expect(status, stdout).toBe(0);
+  it('passes the strict lint', async () => {
+    expect(await helm('lint', '--strict', CHART, '--set=podMonitor.enabled=true')).toContain('0 chart(s) failed');
   });
 
-  it('has no workload but the StatefulSet, and no hook', () => {
-    const objects = render();
-    const kinds = ['PodDisruptionBudget', 'Role', 'RoleBinding', 'Secret', 'Service', 'ServiceAccount', 'StatefulSet'];
-    expect([...new Set(objects.map(({ kind }) => kind))].sort()).toEqual(kinds);
+  it('has no workload but the StatefulSet, no hook, and leaves the cluster record to the leader', async () => {
+    const objects = await install();
+    const kinds = 'ConfigMap PodDisruptionBudget Role RoleBinding Secret Service ServiceAccount StatefulSet';
+    expect([...new Set(objects.map(({ kind }) => kind))].sort().join(' ')).toBe(kinds);
     expect(JSON.stringify(objects)).not.toMatch(/helm\.sh\/hook|lifecycle|initContainers/);
+    expect(named(allOf(objects, 'ConfigMap'), 'understudy-cluster')).toBeUndefined();
   });
 
-  it('has the same pods for any number of replicas', () => {
-    expect(podOf('replicas=7')).toEqual(podOf('replicas=1'));
+  it('has the same pods for any number of replicas, and in any namespace', async () => {
+    const other = await render(`${OWN_SECRETS},replicas=7`, { flags: ['--namespace=other'] });
+    expect(podOf(other)).toEqual(podOf(await render(OWN_SECRETS)));
   });
 
-  it('makes no secret if it is given all three', () => {
-    const objects = render('tls.existingSecret=a,auth.existingSecret=b,clusterSecret.existingSecret=c');
-    expect(objects.filter(({ kind }) => kind === 'Secret')).toEqual([]);
-  });
-
-  it('keeps the names of the longest release within the limits of Kubernetes', () => {
-    for (const { kind, metadata } of render('', 'x'.repeat(53))) {
-      expect(metadata.name.length).toBeLessThanOrEqual(kind === 'StatefulSet' ? 52 : 63);
+  it.each(['x'.repeat(53), 'my.db'])('has valid names for the release %s', async (release) => {
+    for (const { kind, metadata } of await install('', { release })) {
+      expect(metadata.name).toMatch(kind === 'StatefulSet' ? /^[a-z-]{1,52}$/ : /^[a-z-]{1,63}$/);
     }
   });
 
   it.each([
-    ['512Mi', 256],
-    ['1.5Gi', 768],
-    ['2G', 953],
-  ])('gives a pod of %s a heap of %i MiB', (limit, mib) => {
-    const { env } = podOf(`resources.limits.memory=${limit}`).spec.containers[0];
+    ['512Mi', 256, '512Mi'],
+    ['1.5Gi', 768, '1Gi'],
+    ['2G', 953, '1Gi'],
+  ])('gives a pod of %s a heap of %i MiB and a request of %s', async (limit, mib, request) => {
+    const { env, resources } = containerOf(await install(`resources.limits.memory=${limit}`));
     expect(env).toContainEqual({ name: 'NODE_OPTIONS', value: expect.stringMatching(`old-space-size=${mib}$`) });
+    expect(resources.requests.memory).toBe(request);
+  });
+
+  it.each([
+    ['1Gi', 2 ** 28],
+    ['1Ti', 2 ** 31],
+  ])('compacts, and gives a volume of %s a quota of %i, also after a reinstallation', async (size, bytes) => {
+    const installed = afterUninstall(await install());
+    const objects = await install(`persistence.size=${size}`, { installed });
+    expect(storageFlags(objects)).toEqual(['--auto-compaction-retention=1h', `--quota-backend-bytes=${bytes}`]);
+  });
+
+  it('prefers flags and variables to its defaults, and prints numbers in full', async () => {
+    const flags = ['--set-json=flags.auto-compaction-retention=1000000'];
+    const objects = await install('extraEnv[0].name=ETCD_QUOTA_BACKEND_BYTES', { flags });
+    expect(storageFlags(objects)).toEqual(['--auto-compaction-retention=1000000']);
+  });
+
+  it.each(['shop', 'x'.repeat(53)])('keeps two aliases of the release %s apart', async (release) => {
+    const objects = await install('locks.enabled=true', { release, chart: parentOf(CHART, ['locks', 'myConfig']) });
+    expect(new Set(objects.map(({ kind, metadata }) => `${kind} ${metadata.name}`)).size).toBe(objects.length);
+    expect(new Set(allOf(objects, 'Service').map(({ spec }) => JSON.stringify(spec.selector))).size).toBe(2);
   });
 
   it.each([
@@ -62,12 +115,120 @@ describe.skipIf(lacks('helm'))('the chart', () => {
     ['voters=4', 'voters'],
     ['resources.limits.memory=256Mi', 'a pod needs 512Mi or more'],
     ['resources.limits.memory=null', 'memory'],
+    ['persistence.size=100Mi', 'a pod needs 200Mi or more'],
+    ['replicas=0,persistence.whenScaled=Delete', 'would delete all data'],
     ['tls.enabled=false,tls.clientCertificates=true', 'need tls.enabled'],
+    ['auth.enabled=false,auth.resetPassword=true', 'needs auth.enabled'],
     ['policy.activeSize=5', 'follows from replicas'],
     ['backup.restore=always', 'backup.restore needs backup.url'],
     ['backup.url=file:///backups', 'needs backup.existingClaim'],
-  ])('refuses %s, and names the cause', (settings, cause) => {
-    const { status, stderr } = helm(['template', 'store'], settings);
-    expect([status, stderr]).toEqual([1, expect.stringContaining(cause)]);
+  ])('refuses %s, and names the cause', async (settings, cause) => {
+    await expect(install(settings)).rejects.toThrow(cause);
+  });
+
+  describe('without lookup', () => {
+    it('names the secrets that it would replace', async () => {
+      await expect(render('tls.enabled=false')).rejects.toThrow(
+        'Set auth.existingSecret, clusterSecret.existingSecret,',
+      );
+    });
+
+    it('renders the same objects each time, and no secret', async () => {
+      const objects = await render(OWN_SECRETS);
+      expect(await render(OWN_SECRETS)).toEqual(objects);
+      expect(allOf(objects, 'Secret')).toEqual([]);
+    });
+
+    it('generates only immutable secrets on request', async () => {
+      const secrets = allOf(await render('generateSecretsOffline=true'), 'Secret');
+      expect(secrets.map(({ immutable }) => immutable)).toEqual([true, true, true, true]);
+    });
+  });
+
+  describe('in an upgrade', () => {
+    const FIVE = { voters: '0,1,2,3,4' };
+    async function roll(replicas: number, down: number[], record?: object, settings = 'image.tag=next') {
+      return render(settings, { installed: running(await install(`replicas=${replicas}`), down, record) });
+    }
+
+    it.each([
+      ['a voter is down, and the record is stale', 3, [0], {}],
+      ['a voter is down, and there is no record', 3, [1], undefined],
+      ['only the leader knows of the fault', 3, [], { failureTolerance: '0' }],
+      ['the last voter may be unready only because another is down', 3, [0, 2], {}],
+      ['two of five voters are down', 5, [0, 1], FIVE],
+    ])('refuses to restart pods if %s', async (_, replicas, down, record) => {
+      await expect(roll(replicas, down, record)).rejects.toThrow(/tolerates no failure.*forceRollout=1/);
+    });
+
+    it.each([
+      ['the rollout begins with the broken pod', 3, [2], { failureTolerance: '0' }],
+      ['no pod is ready', 3, [0, 1, 2], { failureTolerance: '0' }],
+      ['a standby has taken the vote', 4, [0], { voters: '1,2,3' }],
+      ['one of five voters is down', 5, [0], FIVE],
+      ['one voter is all there is', 1, [], { voters: '0', failureTolerance: '0' }],
+      ['the record is of another namespace', 3, [], { namespace: 'other', failureTolerance: '0' }],
+    ])('restarts pods if %s', async (_, replicas, down, record) => {
+      expect(containerOf(await roll(replicas, down, record)).image).toMatch(/:next$/);
+    });
+
+    it('scales while a voter is down, and is forced for one revision only', async () => {
+      await roll(3, [0], {}, 'replicas=5');
+      await roll(3, [0], {}, 'image.tag=next,forceRollout=1');
+      await expect(roll(3, [0], {}, 'image.tag=next,forceRollout=2')).rejects.toThrow('not ready: understudy-0');
+    });
+
+    it('corrects a cluster domain, but keeps one that works, and the scheme', async () => {
+      await roll(3, [0, 1, 2], undefined, 'clusterDomain=corp.example');
+      await expect(roll(3, [], {}, 'clusterDomain=corp.example')).rejects.toThrow('with another clusterDomain');
+      await expect(roll(3, [], {}, 'tls.enabled=false')).rejects.toThrow('tls.enabled cannot change');
+    });
+
+    it('switches to another CA only after the pods trust both', async () => {
+      const first = await install();
+      const own = object('Secret', 'own', { data: named(await install(), 'understudy-tls').data });
+      const cas = [own, named(first, 'understudy-tls')].map(({ data }) => atob(data['ca.crt']));
+      const step = (from: Manifest[], settings: string, bundle = '') =>
+        render(settings, { installed: [own, ...running(from)], flags: [`--set-literal=tls.caBundle=${bundle}`] });
+      await expect(step(first, 'tls.existingSecret=own', cas.join(''))).rejects.toThrow('tls.caBundle');
+      await expect(step(first, '', cas[0])).rejects.toThrow('tls.caBundle');
+      const switched = await step(await step(first, '', cas.join('')), 'tls.existingSecret=own', cas.join(''));
+      expect(containerOf(switched).args).toContain('--peer-trusted-ca-file=/etc/understudy/ca/ca.crt');
+      await step(switched, 'tls.existingSecret=own');
+    });
+  });
+
+  describe.skipIf(lacksReleases())('over a release of the first chart', () => {
+    let released: string;
+    beforeAll(async () => {
+      await unpackRelease({ version: 4, commit: 'c1fa51d8' }, join(directory, 'released'));
+      released = join(directory, 'released/deploy/helm/understudy');
+    });
+
+    const immutableFields = ({ metadata, spec }: Manifest) => ({ ...spec, name: metadata.name, template: null });
+
+    it('keeps immutable fields, secrets, history and quota, also with --reuse-values', async () => {
+      // That flag replaces the chart's defaults with the old ones.
+      const chart = join(directory, 'reused');
+      cpSync(CHART, chart, { recursive: true });
+      cpSync(join(released, 'values.yaml'), join(chart, 'values.yaml'));
+      const before = await install('', { chart: released });
+      const after = await render('', { chart, installed: running(before) });
+      expect(immutableFields(setOf(after))).toEqual(immutableFields(setOf(before)));
+      for (const name of ['understudy-root', 'understudy-cluster', 'understudy-ca']) {
+        expect(named(after, name).data).toEqual(named(before, name).data);
+      }
+      for (const installed of [before, after, afterUninstall(before)]) {
+        expect(storageFlags(await render('', { installed }))).toEqual([]);
+      }
+    });
+
+    it('keeps the name and selector of an alias, also beside a new one', async () => {
+      const installed = await install('', { release: 'shop', chart: parentOf(released, ['locks']) });
+      const after = await render('', { release: 'shop', chart: parentOf(CHART, ['locks', 'more']), installed });
+      const [locks, more] = allOf(after, 'StatefulSet');
+      expect(immutableFields(locks)).toEqual(immutableFields(setOf(installed)));
+      expect(more.metadata.name).toBe('shop-more');
+    });
   });
 });

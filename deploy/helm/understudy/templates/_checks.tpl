@@ -1,10 +1,10 @@
-{{/* Refuses values that contradict each other or the running release, which the schema cannot say. */}}
-{{- define "understudy.check" -}}
+{{/* Refuses values that contradict each other, which the schema cannot say. */}}
+{{- define "understudy.checkValues" -}}
 {{- if lt (include "understudy.memoryMiB" . | int) 512 -}}
 {{- fail (printf "resources.limits.memory is %s, and a pod needs 512Mi or more" .Values.resources.limits.memory) -}}
 {{- end -}}
-{{- if and (not .Values.tls.enabled) (or .Values.tls.clientCertificates .Values.tls.existingSecret) -}}
-{{- fail "tls.clientCertificates and tls.existingSecret need tls.enabled" -}}
+{{- if and (not .Values.tls.enabled) (or .Values.tls.clientCertificates .Values.tls.existingSecret .Values.tls.caBundle) -}}
+{{- fail "tls.clientCertificates, tls.existingSecret and tls.caBundle need tls.enabled" -}}
 {{- end -}}
 {{- if hasKey (default dict .Values.policy) "activeSize" -}}
 {{- fail "policy.activeSize follows from replicas; set replicas and voters instead" -}}
@@ -15,14 +15,32 @@
 {{- if and (hasPrefix "file:" .Values.backup.url) (not .Values.backup.existingClaim) (not .Values.extraVolumeMounts) -}}
 {{- fail "a backup.url with file: needs backup.existingClaim, a volume that all pods share" -}}
 {{- end -}}
-{{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "understudy.name" .) -}}
-{{- $wanted := include "understudy.peerUrls" . -}}
-{{- $known := dig "metadata" "annotations" "understudy/peer-urls" $wanted $running -}}
-{{- if ne $known $wanted -}}
-{{- fail (printf "tls.enabled and clusterDomain cannot change: the members know each other as %s, not as %s. Install another release from a backup" $known $wanted) -}}
+{{- if and .Values.auth.resetPassword (not .Values.auth.enabled) -}}
+{{- fail "auth.resetPassword needs auth.enabled" -}}
+{{- end -}}
+{{- if and (not .Values.replicas) (eq .Values.persistence.whenScaled "Delete") -}}
+{{- fail "replicas=0 with persistence.whenScaled=Delete would delete all data; set it to Retain first" -}}
+{{- end -}}
+{{- if and (regexMatch "^[0-9]" (include "understudy.name" .)) (not (include "understudy.installed" . | fromJson)) -}}
+{{- fail (printf "the Service %s must begin with a letter; set fullnameOverride" (include "understudy.name" .)) -}}
+{{- end -}}
+{{- if not (include "understudy.hasLookup" .) -}}
+{{- include "understudy.checkOffline" . -}}
 {{- end -}}
 {{- end -}}
 
-{{- define "understudy.peerUrls" -}}
-{{ include "understudy.scheme" . }}://*.{{ include "understudy.podDomain" . }}
+{{/* Without lookup, the chart cannot tell a first installation from a later one, and must destroy nothing in either. */}}
+{{- define "understudy.checkOffline" -}}
+{{- $missing := list -}}
+{{- range $group, $isUsed := dict "tls" .Values.tls.enabled "auth" .Values.auth.enabled "clusterSecret" true -}}
+{{- if and $isUsed (not (get $.Values $group).existingSecret) -}}
+{{- $missing = append $missing (printf "%s.existingSecret" $group) -}}
+{{- end -}}
+{{- end -}}
+{{- if and $missing (not .Values.generateSecretsOffline) -}}
+{{- fail (printf "the chart cannot read its secrets (helm template, Argo CD), and new ones would replace the installed ones. Set %s, and protect those secrets from pruning: see GitOps in docs/kubernetes.md. For a preview, add --dry-run=server or --set generateSecretsOffline=true" (join ", " $missing)) -}}
+{{- end -}}
+{{- if and (ne .Chart.Name "understudy") (not .Values.nameOverride) (eq .Values.persistence.whenDeleted "Delete") -}}
+{{- fail "under an alias, persistence.whenDeleted=Delete needs nameOverride, since a renamed StatefulSet would lose its data. Set it to the label app.kubernetes.io/name of the pods, if there are any" -}}
+{{- end -}}
 {{- end -}}

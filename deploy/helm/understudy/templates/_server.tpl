@@ -1,7 +1,10 @@
-{{/* The flags of the server. None depends on the number of replicas, which the pods read from the StatefulSet. */}}
+{{/*
+The server's flags. None depends on the number of replicas, which the pods read from the StatefulSet, or on the release's
+namespace: a copy in another namespace must not reach the original.
+*/}}
 {{- define "understudy.args" -}}
+{{- $here := list . "$(POD_NAMESPACE)" -}}
 - --statefulset
-- --statefulset-domain={{ include "understudy.podDomain" . }}
 - --statefulset-voters={{ .Values.voters }}
 - --name=$(POD_NAME)
 - --data-dir=/var/lib/understudy/data
@@ -10,11 +13,11 @@
 {{- /* Until the service has dropped the pod. A client that dials a pod that is gone waits 20 s for an answer. */}}
 - --stop-delay=2s
 - --standby-mode=forward
-- --host-whitelist={{ include "understudy.hosts" . }}
+- --host-whitelist={{ include "understudy.hosts" $here }}
 - --cluster-secret-file=/etc/understudy/cluster/secret
 {{- with .Values.policy }}
 {{- $settings := list }}
-{{- range $name, $value := . }}{{ $settings = append $settings (printf "%s=%v" $name $value) }}{{ end }}
+{{- range $name, $value := . }}{{ $settings = append $settings (printf "%s=%s" $name (include "understudy.scalar" $value)) }}{{ end }}
 - {{ printf "--policy=%s" (join " " $settings) | quote }}
 {{- end }}
 {{- if .Values.tls.enabled }}
@@ -22,16 +25,30 @@
 - --key-file=/etc/understudy/tls/tls.key
 - --peer-cert-file=/etc/understudy/tls/tls.crt
 - --peer-key-file=/etc/understudy/tls/tls.key
-- --peer-trusted-ca-file=/etc/understudy/tls/ca.crt
-{{- /* The authority may sign for clients and other services too. Only the pods' certificate has this name. */}}
-- --peer-cert-allowed-hostname={{ include "understudy.name" . }}-0.{{ include "understudy.podDomain" . }}
+- --peer-trusted-ca-file={{ include "understudy.caFile" . }}
+{{- /* The CA may sign for clients and other services too. Only the pods' certificate has this name. */}}
+- --peer-cert-allowed-hostname={{ include "understudy.name" . }}-0.{{ include "understudy.podDomain" $here }}
 {{- if .Values.tls.clientCertificates }}
-- --trusted-ca-file=/etc/understudy/tls/ca.crt
+- --trusted-ca-file={{ include "understudy.caFile" . }}
 - --client-cert-auth
 {{- end }}
 {{- end }}
 {{- if .Values.auth.enabled }}
 - --initial-root-password-file=/etc/understudy/root/password
+{{- end }}
+{{- if .Values.auth.resetPassword }}
+- --reset-root-password
+{{- end }}
+{{- if .Values.awaitMigration }}
+- --await-migration
+{{- end }}
+{{- if eq (include "understudy.storageDefaults" .) "chart" }}
+{{- if not (include "understudy.isSet" (list . "auto-compaction")) }}
+- --auto-compaction-retention=1h
+{{- end }}
+{{- if not (include "understudy.isSet" (list . "quota-backend-bytes")) }}
+- --quota-backend-bytes={{ include "understudy.quotaBytes" . }}
+{{- end }}
 {{- end }}
 {{- if .Values.backup.url }}
 - --backup-interval={{ .Values.backup.interval }}
@@ -40,21 +57,33 @@
 - --backup-restore={{ .Values.backup.restore }}
 {{- end }}
 {{- range $name, $value := .Values.flags }}
-- {{ printf "--%s=%v" $name $value | quote }}
+- {{ printf "--%s=%s" $name (include "understudy.scalar" $value) | quote }}
 {{- end }}
 {{- end -}}
 
-{{/* The limit of memory in MiB. The schema allows the units M, Mi, G and Gi. */}}
-{{- define "understudy.memoryMiB" -}}
-{{- $limit := .Values.resources.limits.memory -}}
-{{- $unit := regexFind "[MG]i?$" $limit -}}
-{{- $bytes := get (dict "M" 1000000 "Mi" 1048576 "G" 1000000000 "Gi" 1073741824) $unit -}}
-{{- divf (mulf (trimSuffix $unit $limit) $bytes) 1048576 | int -}}
+{{/* Helm reads numbers as floats, and would print 1000000 as 1e+06. */}}
+{{- define "understudy.scalar" -}}
+{{- ternary . (toJson .) (kindIs "string" .) -}}
+{{- end -}}
+
+{{/* (list $ PREFIX): not empty if flags, extraEnv or a configuration file may set a flag with this prefix. */}}
+{{- define "understudy.isSet" -}}
+{{- $names := keys (default dict (first .).Values.flags) -}}
+{{- range (first .).Values.extraEnv }}{{ $names = append $names (lower .name | replace "_" "-") }}{{ end -}}
+{{- range $names -}}
+  {{- regexFind (printf "^(understudy-|etcd-)?(%s|config-file)" (last $)) . -}}
+{{- end -}}
+{{- end -}}
+
+{{- define "understudy.caFile" -}}
+/etc/understudy/{{ if .Values.tls.caBundle }}ca{{ else }}tls{{ end }}/ca.crt
 {{- end -}}
 
 {{- define "understudy.env" -}}
 - name: POD_NAME
   valueFrom: { fieldRef: { fieldPath: metadata.name } }
+- name: POD_NAMESPACE
+  valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
 - name: UNDERSTUDY_ZONE
   valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } }
 - name: NODE_OPTIONS
@@ -64,10 +93,14 @@
   value: /var/lib/understudy/cache
 {{- /* With the following, "kubectl exec POD -- ctl" needs no flags. */}}
 - name: UNDERSTUDYCTL_ENDPOINTS
-  value: {{ include "understudy.scheme" . }}://$(POD_NAME).{{ include "understudy.podDomain" . }}:2379
+{{- if .Values.tls.existingSecret }}
+  value: https://$(POD_NAME).{{ include "understudy.podDomain" (list . "$(POD_NAMESPACE)") }}:2379
+{{- else }}
+  value: {{ include "understudy.scheme" . }}://127.0.0.1:2379
+{{- end }}
 {{- if .Values.tls.enabled }}
 - name: UNDERSTUDYCTL_CACERT
-  value: /etc/understudy/tls/ca.crt
+  value: {{ include "understudy.caFile" . }}
 {{- if .Values.tls.clientCertificates }}
 - name: UNDERSTUDYCTL_CERT
   value: /etc/understudy/tls/tls.crt
@@ -76,10 +109,13 @@
 {{- end }}
 {{- end }}
 {{- if .Values.auth.enabled }}
+{{- /* A variable, since an older image would refuse the flag. */}}
+- name: UNDERSTUDY_REQUIRE_AUTH
+  value: "true"
 - name: UNDERSTUDYCTL_USER
   value: root
 - name: UNDERSTUDYCTL_PASSWORD
-  valueFrom: { secretKeyRef: { name: {{ include "understudy.rootSecret" . }}, key: password } }
+  valueFrom: { secretKeyRef: { name: {{ include "understudy.rootSecret" . | quote }}, key: password } }
 {{- end }}
 {{- if .Values.backup.url }}
 - name: UNDERSTUDY_BACKUP_URL
@@ -99,6 +135,9 @@
 cluster: {{ include "understudy.clusterSecret" . | quote }}
 {{- if .Values.tls.enabled }}
 tls: {{ include "understudy.tlsSecret" . | quote }}
+{{- end }}
+{{- if .Values.tls.caBundle }}
+ca: {{ include "understudy.name" . }}-ca-bundle
 {{- end }}
 {{- if .Values.auth.enabled }}
 root: {{ include "understudy.rootSecret" . | quote }}

@@ -1,16 +1,16 @@
 {{- if and .Values.tls.enabled (not .Values.tls.existingSecret) -}}
 {{- $name := include "understudy.name" . -}}
-{{- $authority := genCAWithKey (printf "%s-ca" $name) 10950 (genPrivateKey "ecdsa") -}}
+{{- $ca := genCAWithKey (printf "%s-ca" $name) 10950 (genPrivateKey "ecdsa") -}}
 {{- with (lookup "v1" "Secret" .Release.Namespace (printf "%s-ca" $name)).data -}}
-{{- $authority = buildCustomCert (get . "tls.crt") (get . "tls.key") -}}
+{{- $ca = buildCustomCert (get . "tls.crt") (get . "tls.key") -}}
 {{- end -}}
-{{- $names := list (printf "*.%s" (include "understudy.podDomain" .)) -}}
+{{- $names := list (printf "*.%s" (include "understudy.podDomain" (list . .Release.Namespace))) -}}
 {{- $addresses := list "127.0.0.1" -}}
-{{- range include "understudy.hosts" . | splitList "," -}}
+{{- range include "understudy.hosts" (list . .Release.Namespace) | splitList "," -}}
 {{- if regexMatch "^[0-9.]+$" . }}{{ $addresses = append $addresses . }}{{ else }}{{ $names = append $names . }}{{ end -}}
 {{- end -}}
-{{- $pods := genSignedCertWithKey $name $addresses $names 3650 $authority (genPrivateKey "ecdsa") -}}
-# Made once, so that clients go on trusting it. No pod has its key.
+{{- $pods := genSignedCertWithKey $name $addresses $names 3650 $ca (genPrivateKey "ecdsa") -}}
+# Generated once, so that clients keep trusting it. No pod has its key.
 apiVersion: v1
 kind: Secret
 type: kubernetes.io/tls
@@ -19,11 +19,14 @@ metadata:
   namespace: {{ .Release.Namespace | quote }}
   labels: {{- include "understudy.labels" . | nindent 4 }}
   annotations: { helm.sh/resource-policy: keep }
+{{- if not (include "understudy.hasLookup" $) }}
+immutable: true
+{{- end }}
 data:
-  tls.crt: {{ b64enc $authority.Cert }}
-  tls.key: {{ b64enc $authority.Key }}
+  tls.crt: {{ b64enc $ca.Cert }}
+  tls.key: {{ b64enc $ca.Key }}
 ---
-# Each upgrade signs a new certificate, which the pods take up without a restart.
+# Each upgrade signs a new certificate, which the pods load without a restart.
 apiVersion: v1
 kind: Secret
 type: kubernetes.io/tls
@@ -31,8 +34,13 @@ metadata:
   name: {{ include "understudy.tlsSecret" . }}
   namespace: {{ .Release.Namespace | quote }}
   labels: {{- include "understudy.labels" . | nindent 4 }}
+  # Pods still mount it during the rollout to tls.existingSecret.
+  annotations: { helm.sh/resource-policy: keep }
+{{- if not (include "understudy.hasLookup" $) }}
+immutable: true
+{{- end }}
 data:
-  ca.crt: {{ b64enc $authority.Cert }}
+  ca.crt: {{ b64enc $ca.Cert }}
   tls.crt: {{ b64enc $pods.Cert }}
   tls.key: {{ b64enc $pods.Key }}
 {{- end }}

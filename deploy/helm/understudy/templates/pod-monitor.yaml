@@ -1,4 +1,5 @@
 {{- if .Values.podMonitor.enabled -}}
+{{- $app := include "understudy.appName" . -}}
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
@@ -12,7 +13,9 @@ spec:
     - port: metrics
       relabelings:
         # The alert rules and the dashboard take each job that begins with "understudy" for one cluster.
-        - { targetLabel: job, replacement: "understudy/{{ .Release.Namespace }}/{{ .Release.Name }}" }
+        - targetLabel: job
+          sourceLabels: [__meta_kubernetes_namespace]
+          replacement: "understudy/${1}/{{ .Release.Name }}{{ if ne $app "understudy" }}/{{ $app }}{{ end }}"
         # A pod keeps its name, but not its address.
         - { targetLabel: instance, sourceLabels: [__meta_kubernetes_pod_name] }
 {{- end }}

@@ -15,6 +15,9 @@ metadata:
   namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "understudy.labels" $ | nindent 4 }}
   annotations: { helm.sh/resource-policy: keep }
+{{- if not (include "understudy.hasLookup" $) }}
+immutable: true
+{{- end }}
 data:
   {{ $key }}: {{ lookup "v1" "Secret" $.Release.Namespace $name | dig "data" $key (randAlphaNum 32 | b64enc) | quote }}
 {{- end }}

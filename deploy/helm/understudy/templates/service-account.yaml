@@ -9,7 +9,7 @@ metadata:
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}
 ---
-# The pods read the number of replicas. They can read no other object, and change none.
+# The pods read the number of replicas, and the leader keeps the cluster record. They can access no other object.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -18,6 +18,7 @@ metadata:
   labels: {{- include "understudy.labels" . | nindent 4 }}
 rules:
   - { apiGroups: [apps], resources: [statefulsets], resourceNames: [{{ $name }}], verbs: [get] }
+  - { apiGroups: [""], resources: [configmaps], resourceNames: [{{ include "understudy.recordName" . }}], verbs: [get, create, patch] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

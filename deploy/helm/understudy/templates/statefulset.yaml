@@ -1,6 +1,6 @@
-{{- include "understudy.check" . -}}
+{{- include "understudy.checkValues" . -}}
+{{- include "understudy.checkUpgrade" . -}}
 {{- $name := include "understudy.name" . -}}
-{{- $secrets := include "understudy.mountedSecrets" . | fromYaml -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -9,6 +9,7 @@ metadata:
   labels: {{- include "understudy.labels" . | nindent 4 }}
   annotations:
     understudy/peer-urls: {{ include "understudy.peerUrls" . | quote }}
+    understudy/pod-checksum: {{ include "understudy.pod" . | sha256sum | quote }}
 spec:
   replicas: {{ .Values.replicas }}
   serviceName: {{ $name }}-peers
@@ -19,97 +20,7 @@ spec:
     whenDeleted: {{ .Values.persistence.whenDeleted }}
   selector:
     matchLabels: {{- include "understudy.selector" . | nindent 6 }}
-  template:
-    metadata:
-      labels: {{- merge (include "understudy.selector" . | fromYaml) (default dict .Values.podLabels) | toYaml | nindent 8 }}
-      {{- with .Values.podAnnotations }}
-      annotations: {{- toYaml . | nindent 8 }}
-      {{- end }}
-    spec:
-      serviceAccountName: {{ $name }}
-      # The variables of a service called understudy would look like flags.
-      enableServiceLinks: false
-      terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
-      securityContext: {{- toYaml .Values.podSecurityContext | nindent 8 }}
-      topologySpreadConstraints:
-        {{- range $key, $rule := dict "topology.kubernetes.io/zone" .Values.spread.zones "kubernetes.io/hostname" .Values.spread.nodes }}
-        - topologyKey: {{ $key }}
-          maxSkew: 1
-          whenUnsatisfiable: {{ $rule }}
-          labelSelector:
-            matchLabels: {{- include "understudy.selector" $ | nindent 14 }}
-        {{- end }}
-      {{- range $field, $value := pick .Values "imagePullSecrets" "priorityClassName" "nodeSelector" "tolerations" "affinity" }}
-      {{- with $value }}
-      {{ $field }}: {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- end }}
-      containers:
-        - name: understudy
-          {{- with .Values.image }}
-          image: "{{ .repository }}{{ if .digest }}@{{ .digest }}{{ else }}:{{ default $.Chart.AppVersion .tag }}{{ end }}"
-          imagePullPolicy: {{ .pullPolicy }}
-          {{- end }}
-          args: {{- include "understudy.args" . | nindent 12 }}
-          env: {{- include "understudy.env" . | nindent 12 }}
-          {{- with .Values.backup.credentialsSecret }}
-          envFrom:
-            - secretRef: { name: {{ quote . }} }
-          {{- end }}
-          ports:
-            - { name: client, containerPort: 2379 }
-            - { name: peer, containerPort: 2380 }
-            - { name: metrics, containerPort: 2381 }
-          # A large state may take minutes to open.
-          startupProbe:
-            httpGet: { path: /livez, port: metrics }
-            periodSeconds: 2
-            timeoutSeconds: 5
-            failureThreshold: 900
-          # It passes without a quorum, which a restart would not bring back.
-          livenessProbe:
-            httpGet: { path: /livez, port: metrics }
-            periodSeconds: 10
-            timeoutSeconds: 5
-            failureThreshold: 6
-          # After a start, it fails until the next pod may be stopped.
-          readinessProbe:
-            httpGet: { path: /readyz, port: metrics }
-            periodSeconds: 2
-            timeoutSeconds: 5
-            failureThreshold: 3
-          # "kubectl describe" then shows why the server has ended.
-          terminationMessagePolicy: FallbackToLogsOnError
-          resources: {{- toYaml .Values.resources | nindent 12 }}
-          securityContext:
-            readOnlyRootFilesystem: true
-            allowPrivilegeEscalation: false
-            capabilities: { drop: [ALL] }
-          volumeMounts:
-            - { name: data, mountPath: /var/lib/understudy }
-            - { name: tmp, mountPath: /tmp }
-            {{- range $folder, $secret := $secrets }}
-            - { name: {{ $folder }}-secret, mountPath: /etc/understudy/{{ $folder }}, readOnly: true }
-            {{- end }}
-            {{- if .Values.backup.existingClaim }}
-            - { name: backups, mountPath: /backups }
-            {{- end }}
-            {{- with .Values.extraVolumeMounts }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
-      volumes:
-        - { name: tmp, emptyDir: {} }
-        {{- range $folder, $secret := $secrets }}
-        - name: {{ $folder }}-secret
-          secret: { secretName: {{ quote $secret }}, defaultMode: 0440 }
-        {{- end }}
-        {{- with .Values.backup.existingClaim }}
-        - name: backups
-          persistentVolumeClaim: { claimName: {{ quote . }} }
-        {{- end }}
-        {{- with .Values.extraVolumes }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+  template: {{- include "understudy.pod" . | nindent 4 }}
   volumeClaimTemplates:
     - apiVersion: v1
       kind: PersistentVolumeClaim
