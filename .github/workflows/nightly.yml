@@ -28,6 +28,7 @@ jobs:
           node: '24'
           cache: ci
       - run: .ci/run
+      - run: .ci/check-skips
 
   test:
     name: ${{ matrix.part }}
@@ -56,12 +57,15 @@ jobs:
           - chart
           - chart-a
           - chart-b
+          - deploy
           - etcd-tests
           - robustness
           - clients
           - operations
     env:
       PART: ${{ matrix.part }}
+      # These make network namespaces or build images.
+      NEEDS_ROOT: ${{ startsWith(matrix.part, 'chart') || contains(fromJSON('["deploy", "embedded", "robustness"]'), matrix.part) }}
     steps:
       - uses: actions/checkout@v5
         with:
@@ -81,12 +85,12 @@ jobs:
         run: sudo apt-get update && sudo apt-get install --yes rclone redis-server
       - if: matrix.part == 'console'
         run: bash .ci/install-chromium
-      - if: startsWith(matrix.part, 'chart') || matrix.part == 'migrations'
+      - if: startsWith(matrix.part, 'chart') || contains(fromJSON('["deploy", "embedded", "migrations"]'), matrix.part)
         run: |
           folder=$(sudo --preserve-env env "PATH=$PATH" tools/compat/install-programs.sh)
           echo "$folder" >> "$GITHUB_PATH"
-      - if: matrix.part != 'robustness' && !startsWith(matrix.part, 'chart')
+      - if: env.NEEDS_ROOT == 'false'
         run: npm run test:full -- "$PART"
-      # They make network namespaces, which only root may do.
-      - if: matrix.part == 'robustness' || startsWith(matrix.part, 'chart')
+      - if: env.NEEDS_ROOT == 'true'
         run: sudo --preserve-env env "PATH=$PATH" npm run test:full -- "$PART"
+      - run: .ci/check-skips

@@ -1,4 +1,4 @@
-# If there are changesets, this opens a pull request with the new version. If there are none, it publishes what npm lacks.
+# If there are changesets, this opens a pull request with the new version. If there are none, it publishes what the registries lack.
 name: Release
 
 on:
@@ -16,10 +16,12 @@ jobs:
 
   release:
     needs: ci
-    if: github.repository == 'understudy/understudy'
+    if: vars.PUBLISH_RELEASES == 'true'
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     environment: npm
+    outputs:
+      tag: ${{ steps.tag.outputs.name }}
     permissions:
       contents: write
       pull-requests: write
@@ -34,7 +36,8 @@ jobs:
           node-version: '24'
       - name: Build, and check the packages as they are published
         run: npm run check:publish
-      - uses: changesets/action@v1
+      - id: changesets
+        uses: changesets/action@v1
         with:
           version: .ci/release version
           publish: .ci/release publish
@@ -44,3 +47,35 @@ jobs:
           GITHUB_TOKEN: ${{ secrets.GITHUB_TOKEN }}
           NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
           NPM_CONFIG_PROVENANCE: 'true'
+      - id: tag
+        if: steps.changesets.outputs.hasChangesets == 'false'
+        run: jq --raw-output '"name=\(.name)@\(.version)"' apps/server/package.json >> "$GITHUB_OUTPUT"
+
+  image-and-chart:
+    needs: release
+    if: needs.release.outputs.tag != ''
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    permissions:
+      contents: read
+      packages: write
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # The commit that npm has, even if main has moved on since a failed attempt.
+          ref: refs/tags/${{ needs.release.outputs.tag }}
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: '24'
+      - run: npm run build
+      - uses: docker/setup-qemu-action@v3
+      - uses: docker/setup-buildx-action@v3
+      # Helm uses this login too.
+      - uses: docker/login-action@v3
+        with:
+          registry: ghcr.io
+          username: ${{ github.actor }}
+          password: ${{ secrets.GITHUB_TOKEN }}
+      - run: .ci/release image
+      - run: .ci/release chart

@@ -47,6 +47,10 @@ const PARTS = {
   chart: { about: "the Helm chart under Kubernetes' own controllers", paths: /^tools\/compat\/.*\/chart\./ },
   'chart-a': { about: 'the chart in 25 random sequences of faults', paths: /\/chart-random-a\./ },
   'chart-b': { about: 'the chart in 25 more', paths: /\/chart-random-b\./ },
+  deploy: {
+    about: 'the image, and Prometheus with the alert rules',
+    paths: /^tools\/compat\/.*\/(container|monitoring)\./,
+  },
   'etcd-tests': { about: "etcd's own end-to-end tests", paths: /^tools\/compat\/.*\/etcd-tests\./ },
   robustness: { about: "etcd's robustness checks", paths: /^tools\/compat\/.*\/robustness\./ },
   clients: { about: 'clients in Go, Java, Rust and Python', paths: /^tools\/compat\/.*\/clients\./ },
