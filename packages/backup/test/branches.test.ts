@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { listBackups, verifyBackups } from '../src/index.js';
 import { cloneOf, newCluster } from './ledger.js';
-import { newArchive, restored } from './member.js';
+import { newArchive, restored, TestMember } from './member.js';
 
 afterEach(() => void vi.useRealTimers());
 
@@ -73,6 +73,18 @@ describe('a copy of a disk', () => {
     ]);
     expect(await restored(archive)).toMatchObject({ lines: clone.states.get(3), unknown: ['history'] });
   });
+});
+
+test('without a ledger, a cluster that was set back branches by its last changes', async () => {
+  const [archive, member, setBack] = [await newArchive(), await TestMember.open(), await TestMember.open()];
+  const writer = await member.backUp(archive);
+  member.put('a', '');
+  await writer.changesNow();
+  member.apply((mvcc) => mvcc.leaseGrant(7n, 60));
+  await writer.changesNow();
+  for (const key of ['x', 'y', 'z']) setBack.put(key, '');
+  await setBack.backUp(archive);
+  expect(await restored(archive)).toMatchObject({ timeline: { number: 2 }, lines: setBack.states.get(4) });
 });
 
 test('an upload that the cluster could not record is continued after a restart', async () => {

@@ -131,6 +131,32 @@ describe('a cluster with --backup-url', () => {
   });
 });
 
+it('a shutdown under load uploads every acknowledged write, which a drill restores', async () => {
+  const own = mkdtempSync(join(tmpdir(), 'backup-'));
+  onTestFinished(() => rmSync(own, { recursive: true }));
+  const serverFlags = [`--backup-url=file://${own}`, '--backup-interval=1h'];
+  const stopping = await TestCluster.start({ flags: serverFlags });
+  onTestFinished(() => stopping.stop());
+  const writer = connect(stopping.endpoints);
+  await statusWhen(writer, 'the first backup', ({ lastGoodMs }) => lastGoodMs > 0);
+  let acknowledged = (await writer.put('a', '')).header.revision;
+  const load = (async () => {
+    for (;;) acknowledged = (await writer.put('a', '')).header.revision;
+  })().catch(() => undefined);
+  await Promise.all(stopping.members.map(({ process }) => process.end('SIGTERM')));
+  await Promise.all([writer.close(), load]);
+
+  const drill = await TestCluster.start({
+    voters: 1,
+    flags: ['--backup-restore=always', `--backup-restore-url=file://${own}`],
+  });
+  onTestFinished(() => drill.stop());
+  const reader = connect(drill.endpoints);
+  onTestFinished(() => reader.close());
+  expect((await reader.getAll('')).kvs[0]?.modRevision).toBeGreaterThanOrEqual(acknowledged);
+  expect(readdirSync(join(own, 'timelines'))).toHaveLength(1);
+});
+
 describe('--backup-restore', () => {
   it.each([
     [1, 'always', /--backup-restore: file:\S+ has no backup/],

@@ -75,6 +75,11 @@ export class BackupCoordinator {
     return this.status();
   }
 
+  /** The last full backup has failed. */
+  get wantsFull(): boolean {
+    return this.#fullFailure.error !== '';
+  }
+
   /** Does no I/O. */
   status(): BackupStatus {
     const { state } = this.#member;

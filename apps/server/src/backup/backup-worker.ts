@@ -71,6 +71,7 @@ export class BackupWorker {
   #logged: { readonly text: string; readonly atMs: number } | null = null;
   /** Why the last full backup of this duty failed. */
   #fullError: string | undefined;
+  #hasTriedFull = false;
   #isRegistered = false;
   #isReporting = false;
   #phase: 'running' | 'finishing' | 'stopped' = 'running';
@@ -130,6 +131,7 @@ export class BackupWorker {
     this.#lag.hear(answer.appliedIndex ?? answer.status.index, askedAtMs, member.state.applied.index);
     this.#follow(answer.status);
     this.#register();
+    if (answer.wantsFull) this.#retryFull();
   }
 
   /** The leader has chosen this member, which may not have heard that yet. Throws RpcError. */
@@ -171,8 +173,15 @@ export class BackupWorker {
     void this.#writer.close().then(() => this.#store.close());
   }
 
-  /** The writer may be shutting down too, so every member sees to its own state. */
+  /** Requests that were in flight may be acknowledged during the first upload. */
   async #uploadRest(): Promise<void> {
+    const { state } = this.#deps.member;
+    const { revision } = state.mvcc;
+    await this.#uploadState().finally(() => state.mvcc.revision > revision && this.#uploadState());
+  }
+
+  /** The writer may be shutting down too, so every member sees to its own state. */
+  async #uploadState(): Promise<void> {
     const { member, askNow } = this.#deps;
     if (this.#writer.duty !== 'make') {
       if (this.status().index >= member.state.applied.index) return;
@@ -182,9 +191,16 @@ export class BackupWorker {
       if ((this.#source.ledger?.location?.url ?? this.#store.url) !== this.#store.url) return;
       this.#writer.setDuty('make');
     }
-    // Requests that were in flight may be acknowledged during the first upload.
-    const { revision } = member.state.mvcc;
-    await this.#writer.finish().finally(() => member.state.mvcc.revision > revision && this.#writer.finish());
+    await this.#writer.finish();
+  }
+
+  /** A writer retries its own failures; this is for one of its predecessor. Failures are logged as events. */
+  #retryFull(): void {
+    if (this.#writer.duty !== 'make' || this.#writer.error !== null || this.#hasTriedFull) return;
+    this.#hasTriedFull = true;
+    this.#writer.fullNow().catch(() => {
+      this.#hasTriedFull = this.#fullError !== undefined;
+    });
   }
 
   /** It is done early: a final upload may have no leader. */
@@ -220,7 +236,7 @@ export class BackupWorker {
         makes ? 'this member is the backup writer' : 'another member is the backup writer',
       );
     }
-    if (!makes) this.#fullError = undefined;
+    if (!makes) [this.#fullError, this.#hasTriedFull] = [undefined, false];
     this.#writer.setDuty(makes ? 'make' : 'stand-in');
   }
 
@@ -236,7 +252,7 @@ export class BackupWorker {
     } else if (event.kind === 'full') {
       const { timeline, backup, tookMs } = event;
       const { revision, bytes } = backup;
-      this.#fullError = undefined;
+      [this.#fullError, this.#hasTriedFull] = [undefined, true];
       logger.info({ timeline, revision, bytes, tookMs: Math.round(tookMs) }, 'made a full backup');
     } else if (event.kind === 'pruned') {
       logger.info({ objects: event.deleted }, 'deleted backups that are older than the retention');

@@ -32,6 +32,7 @@ export function installBackups({ table, member, leaderCalls: calls, tasks, envir
   const report = calls.add(peer.report, async (request) => ({
     status: coordinator.hear(request),
     appliedIndex: member.state.applied.index,
+    wantsFull: coordinator.wantsFull,
   }));
   const askNow = calls.add(methods.now, (request) => now(request));
   member.node.on('leader-change', () => coordinator.noteTerm());

@@ -59,7 +59,7 @@ export async function findHead(
     // Its writer may have crashed before reading it back.
     const read = await readIfIntact(deps, end.backup);
     if (read === null) usable = usable.filter((each) => each !== end.backup);
-    else if (await isOwnHistory(deps, end.backup, read, known)) return { ok: true, head: headOf(deps, end, read) };
+    else if (await isOwnHistory(deps, end, read, known)) return { ok: true, head: headOf(deps, end, read) };
     else return { ok: false, foreign: end.backup };
   }
 }
@@ -82,23 +82,37 @@ async function isForeign(source: BackupSource, { index, revision }: Backup, { wr
 }
 
 async function isOwnHistory(
-  { source, recent }: WriterDeps,
-  backup: Backup,
+  deps: WriterDeps,
+  link: Link,
   provenance: Provenance,
   known: KnownHead | null,
 ): Promise<boolean> {
+  const { source, recent } = deps;
+  const { backup } = link;
   if (backup.name === known?.name) return true;
   if (await isForeign(source, backup, provenance)) return false;
-  const { start, end, settings } = provenance;
+  const { end, settings } = provenance;
   if (end === undefined) return true;
   if (known !== null && source.ledger) {
     const hasKnownSettings = settings === known.settings || settings === settingsDigest(source);
     return hasKnownSettings && (await digestAt(source, recent, known, backup.revision)) === end;
   }
   // Without a ledger, every hand-over comes here, so only a proven difference counts.
-  if (start === undefined) return true;
-  const own = await digestAt(source, recent, { revision: backup.fromRevision, digest: start }, backup.revision);
-  return own === null || own === end;
+  const lastWrite = chainTo(link).findLast((each) => each.kind === 'changes' && each.revision > each.fromRevision);
+  return lastWrite === undefined || !(await hasOtherChanges(deps, lastWrite));
+}
+
+/** False if this member cannot tell. */
+async function hasOtherChanges(deps: WriterDeps, backup: Backup): Promise<boolean> {
+  const { start, end } = (await readIfIntact(deps, backup)) ?? {};
+  if (start === undefined) return false;
+  const own = await digestAt(
+    deps.source,
+    deps.recent,
+    { revision: backup.fromRevision, digest: start },
+    backup.revision,
+  );
+  return own !== null && own !== end;
 }
 
 function headOf({ archive }: WriterDeps, end: Link, read: Provenance & { keyId: string | null }): Head {

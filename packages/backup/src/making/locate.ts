@@ -28,7 +28,10 @@ export async function locate(deps: WriterDeps, remembered: BackupLocation | null
   const isRecorded = remembered !== null && !!source.ledger;
   if (!isRecorded) await store.create?.();
   const timelines = await listTimelines(archive, signal);
-  const number = isRecorded ? remembered.timeline : timelines.findLast((each) => isOwn(each, owner))?.number;
+  // A clone has the same ids, so the newest timeline with them is only the last resort.
+  const own = timelines.filter((each) => isOwn(each, owner)).map((each) => each.number);
+  const number =
+    remembered !== null && (isRecorded || own.includes(remembered.timeline)) ? remembered.timeline : own.at(-1);
   if (number === undefined) return startTimeline(deps, owner, timelines);
 
   const timeline = { number, ownerId: owner.ownerId, clusterId: isRecorded ? remembered.clusterId : owner.clusterId };

@@ -9603,12 +9603,15 @@ export interface BackupReportResponse {
   status: BackupStatus | undefined;
   /** The leader's. */
   appliedIndex?: number | undefined;
+  /** The last full backup has failed, possibly at a former writer. */
+  wantsFull?: boolean | undefined;
 }
 
 export function sizeBackupReportResponse(m: BackupReportResponse): number {
   let n = 0;
   if (m.status !== undefined) n += 1 + sizeOfLength(sizeBackupStatus(m.status));
   if (m.appliedIndex !== undefined) n += 1 + sizeOfUint64(m.appliedIndex);
+  if (m.wantsFull !== undefined) n += 2;
   return n;
 }
 
@@ -9622,11 +9625,16 @@ export function writeBackupReportResponse(m: BackupReportResponse, w: WireWriter
     w.byte(16);
     w.uint64(m.appliedIndex);
   }
+  if (m.wantsFull !== undefined) {
+    w.byte(24);
+    w.bool(m.wantsFull);
+  }
 }
 
 export function readBackupReportResponse(r: WireReader, end: number): BackupReportResponse {
   let status: BackupStatus | undefined = undefined;
   let appliedIndex: number | undefined = undefined;
+  let wantsFull: boolean | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -9637,12 +9645,15 @@ export function readBackupReportResponse(r: WireReader, end: number): BackupRepo
       case 16:
         appliedIndex = r.uint64(end);
         break;
+      case 24:
+        wantsFull = r.bool(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.BackupReportResponse', BackupReportResponse.fields);
     }
   }
 
-  return { status, appliedIndex };
+  return { status, appliedIndex, wantsFull };
 }
 
 export const BackupReportResponse: MessageType<BackupReportResponse> = {
@@ -9650,9 +9661,10 @@ export const BackupReportResponse: MessageType<BackupReportResponse> = {
   fields: [
     describeField(1, 'status', 'status', 'status', 'message', { messageType: () => BackupStatus }),
     describeField(2, 'applied_index', 'appliedIndex', 'appliedIndex', 'uint64', { oneof: '_applied_index' }),
+    describeField(3, 'wants_full', 'wantsFull', 'wantsFull', 'bool', { oneof: '_wants_full' }),
   ],
   create(init?: Partial<BackupReportResponse>): BackupReportResponse {
-    return { status: init?.status, appliedIndex: init?.appliedIndex };
+    return { status: init?.status, appliedIndex: init?.appliedIndex, wantsFull: init?.wantsFull };
   },
   sizeOf: sizeBackupReportResponse,
   encode(m: BackupReportResponse): Uint8Array {
