@@ -129,6 +129,17 @@ describe('a store that has lost', () => {
     expect(await keysOf()).toEqual(['a']);
   });
 
+  test.each(['changes', 'a heartbeat'])('its mount during an upload of %s is not trusted', async (what) => {
+    const { archive, cluster, writer } = await production();
+    vi.spyOn(archive.store, 'put').mockImplementationOnce(async (name, chunks) => {
+      for (const each of await readdir(archive.folder)) await rm(join(archive.folder, each), { recursive: true });
+      await archive.store.put(name, chunks);
+    });
+    if (what === 'changes') cluster.put('a', '');
+    await writer.changesNow().catch(() => undefined);
+    await expect(writer.changesNow()).rejects.toMatchObject({ reason: 'missing' });
+  });
+
   test('the marker is still read', async () => {
     const { archive } = await production();
     await rm(join(archive.folder, 'timelines'), { recursive: true });

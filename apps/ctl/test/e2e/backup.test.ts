@@ -162,9 +162,11 @@ describe('--backup-restore', () => {
     [1, 'always', /--backup-restore: file:\S+ has no backup/],
     [3, 'if-any', /--backup-restore: --initial-cluster has several members/],
   ])('founds nothing with %i members and %s, under an empty prefix', async (voters, when, text) => {
+    const empty = mkdtempSync(join(tmpdir(), 'backup-'));
+    onTestFinished(() => rmSync(empty, { recursive: true }));
     const other = await TestCluster.prepare({
       voters,
-      flags: [`--backup-url=${url}-none`, `--backup-restore=${when}`],
+      flags: [`--backup-url=file://${empty}`, `--backup-restore=${when}`],
     });
     onTestFinished(() => other.stop());
     const { process } = other.member('n1');

@@ -38,7 +38,10 @@ export async function locate(deps: WriterDeps, remembered: BackupLocation | null
   const known = remembered?.timeline === number ? remembered.head : null;
   const backups = await listTimeline(archive, number, 'recent', signal);
   const isThis = (each: Timeline): boolean => timelineName(each) === timelineName(timeline);
-  if (!timelines.some(isThis) && !backups.some(({ name }) => name === known?.name)) {
+  const hasMarker = (await listMarkers(archive, signal)).some(isThis);
+  // Newer objects prove nothing: they may have been written just as a mount vanished.
+  const hasKnownBackup = backups.some(({ name }) => name === known?.name || name === known?.fullName);
+  if (isRecorded && !hasMarker && !hasKnownBackup) {
     const upTo = known === null ? '' : `, up to revision ${known.revision}`;
     const text = `${store.url} does not have this cluster's backups (timeline ${number}${upTo}); check the mount or the bucket`;
     throw new BackupError('not-found', text, { reason: 'missing' });
@@ -53,7 +56,7 @@ export async function locate(deps: WriterDeps, remembered: BackupLocation | null
     return startTimeline(deps, owner, timelines);
   }
   // A lifecycle rule may have expired it, and earlier releases find a timeline only by its marker.
-  if (!(await listMarkers(archive, signal)).some(isThis)) await putMarker(archive, timelineName(timeline), signal);
+  if (!hasMarker) await putMarker(archive, timelineName(timeline), signal);
   if (!isRecorded) await source.ledger?.move(locationOf(deps, timeline));
   return { timeline, head: found.head, backups, newestTimeline: Math.max(number, timelines.at(-1)?.number ?? 0) };
 }

@@ -178,15 +178,19 @@ export class TimelineWriter {
     }
   }
 
-  /** Of a cluster and its clone that append at the same time, at least one sees the other here. */
-  async #withdrawIfContested(own: Backup, fromIndex: number): Promise<void> {
+  /** Why a new backup must be withdrawn; null if it is in the right store and has no rival. */
+  async #objectionTo(own: Backup, fromIndex: number): Promise<BackupError | null> {
     const { archive, signal } = this.#deps;
-    const others = (await this.#list(own.kind, fromIndex)).filter(({ name }) => !this.#seen.has(name));
-    const foreign = await findForeign(this.#deps, others);
-    if (foreign === undefined) return;
-    this.#isAttached = false;
-    await archive.store.delete(own.name, signal);
-    throw new BackupError('other-cluster', `a copy of this cluster wrote ${foreign.name} at the same time`);
+    const others = (await this.#list(own.kind, fromIndex)).filter(({ name }) => name !== own.name);
+    const unseen = others.filter(({ name }) => !this.#seen.has(name));
+    // Of a cluster and its clone that append at the same time, at least one sees the other here.
+    const foreign = await findForeign(this.#deps, unseen);
+    if (foreign !== undefined) {
+      return new BackupError('other-cluster', `a copy of this cluster wrote ${foreign.name} at the same time`);
+    }
+    if (others.some(({ name }) => name === this.head?.backup.name || name === this.head?.full.name)) return null;
+    if ((await listMarkers(archive, signal)).some(({ number }) => number === this.timeline?.number)) return null;
+    return new BackupError('unavailable', `the earlier backups vanished from ${archive.store.url} during an upload`);
   }
 
   #adopt(own: Head, full: Backup): Backup {
@@ -210,8 +214,11 @@ export class TimelineWriter {
   async #upload(backup: Backup, content: AsyncIterable<Uint8Array>, fromIndex: number): Promise<Backup> {
     this.#seen.add(backup.name);
     const bytes = await upload(this.#deps.archive, backup, content, this.#deps.signal);
-    await this.#withdrawIfContested(backup, fromIndex);
-    return { ...backup, bytes };
+    const objection = await this.#objectionTo(backup, fromIndex);
+    if (objection === null) return { ...backup, bytes };
+    this.#isAttached = false;
+    await this.#deps.archive.store.delete(backup.name, this.#deps.signal);
+    throw objection;
   }
 }
 
