@@ -679,6 +679,9 @@ importers:
 
   tools/simulator:
     dependencies:
+      '@understudy/backup':
+        specifier: workspace:*
+        version: link:../../packages/backup
       '@understudy/data-dir':
         specifier: workspace:*
         version: link:../../packages/data-dir

@@ -4,6 +4,8 @@
  * found, 2 for a wrong command line, 130 after an interruption.
  */
 import { Command, type CommanderError, InvalidArgumentError, Option } from 'commander';
+import { backupPlanOf } from './backups/plan.js';
+import { runBackups } from './backups/run.js';
 import { claimsPlanOf } from './claims/plan.js';
 import { runClaims } from './claims/run.js';
 import { corruptionPlanOf } from './corruption/plan.js';
@@ -13,7 +15,7 @@ import { huntAll } from './mutants/hunt.js';
 import { inLives } from './mutants/mutant.js';
 import { MUTANTS } from './mutants/mutants.js';
 import { type Plan, plainPlanOf, planOf, run } from './run.js';
-import { CLAIMS_CASES, CLUSTER_CASES, CORRUPTION_CASES, LIFE_CASES } from './runs/cases.js';
+import { BACKUP_CASES, CLAIMS_CASES, CLUSTER_CASES, CORRUPTION_CASES, LIFE_CASES } from './runs/cases.js';
 import { Session, type SessionOptions } from './runs/session.js';
 import type { AnyPlan, Simulator } from './runs/simulator.js';
 
@@ -23,6 +25,7 @@ interface SimOptions extends SessionOptions {
   readonly lives: boolean;
   readonly corruption: boolean;
   readonly claims: boolean;
+  readonly backups: boolean;
 }
 
 const USAGE_ERROR = 2;
@@ -63,6 +66,11 @@ const program = new Command('sim')
     new Option('--claims', 'whole servers, and an operator who does whatever their status calls safe')
       .default(false)
       .conflicts(['plain', 'lives', 'corruption']),
+  )
+  .addOption(
+    new Option('--backups', 'whole servers that back up to a faulty store, and restores that are compared with them')
+      .default(false)
+      .conflicts(['plain', 'lives', 'corruption', 'claims']),
   )
   .option('--plain', 'always three voters, 20 operations a second and ordinary limits: for measuring speed', false)
   .addHelpText('after', '\nA seed that breaks an invariant is shrunk, kept under cases/ and runs first from then on.')
@@ -139,6 +147,12 @@ function startKind(seed: number | undefined, options: SimOptions): Promise<numbe
     return start(new Session('lives', { planOf: lifeOf, run: live }, LIFE_CASES, options), seed, options);
   if (options.claims)
     return start(new Session('claims', { planOf: claimsPlanOf, run: runClaims }, CLAIMS_CASES, options), seed, options);
+  if (options.backups)
+    return start(
+      new Session('backups', { planOf: backupPlanOf, run: runBackups }, BACKUP_CASES, options),
+      seed,
+      options,
+    );
   if (!options.corruption)
     return start(new Session('clusters', clusters(options), CLUSTER_CASES, options), seed, options);
   const simulator = { planOf: corruptionPlanOf, run: runCorruption };

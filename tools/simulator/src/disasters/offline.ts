@@ -33,7 +33,8 @@ export function recovered({ files }: Machine): Promise<MemoryFiles> {
   });
 }
 
-function afterCommand(command: (dataDir: string) => Promise<unknown>): Promise<MemoryFiles> {
+/** Runs a command on an absent data directory, and returns a disk with what it has made. */
+export function afterCommand(command: (dataDir: string) => Promise<unknown>): Promise<MemoryFiles> {
   return withRealTimers(async () => {
     const folder = await mkdtemp(join(tmpdir(), 'understudy-simulated-'));
     try {

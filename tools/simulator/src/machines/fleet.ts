@@ -51,8 +51,7 @@ export async function withFleet(options: FleetOptions, run: (fleet: Fleet) => Pr
         await run(fleet);
         fleet.judge();
       } finally {
-        for (const machine of fleet.machines) machine.kill();
-        await fleet.net.end();
+        await fleet.end();
       }
     });
   } finally {
@@ -96,7 +95,6 @@ export interface FleetEvents {
 }
 
 export class Fleet extends EventEmitter<FleetEvents> {
-  readonly clock = new VirtualClock();
   readonly random: Random;
   readonly net: Net;
   readonly machines: Machine[] = [];
@@ -107,7 +105,11 @@ export class Fleet extends EventEmitter<FleetEvents> {
   private readonly configs = new Map<boolean, Config>();
   private failure: unknown = null;
 
-  constructor(options: FleetOptions) {
+  /** Fleets that share a clock have separate networks, with the same addresses. */
+  constructor(
+    options: FleetOptions,
+    readonly clock = new VirtualClock(),
+  ) {
     super();
     this.options = options;
     this.random = Random.of(options.seed ?? 1, 'fleet');
@@ -166,6 +168,12 @@ export class Fleet extends EventEmitter<FleetEvents> {
 
   judge(): void {
     if (this.failure !== null) throw this.failure;
+  }
+
+  /** Kills every process, and closes the network. */
+  async end(): Promise<void> {
+    for (const machine of this.machines) machine.kill();
+    await this.net.end();
   }
 
   async run(ms: number): Promise<void> {

@@ -2,6 +2,7 @@
  * One machine: its disk and its server. The server is the whole `@understudy/server`, on the disk, the network and the
  * time of the simulation.
  */
+import type { ObjectStore } from '@understudy/backup';
 import type { SnapshotMeta } from '@understudy/raft-core';
 import { type Config, createLogger, type RunningServer, type ServerEnd, startServer } from '@understudy/server';
 import type { OpenMember, OpenServices, PeerMode, StandbyLoop, StandbyMode } from '@understudy/server/testing';
@@ -65,6 +66,8 @@ export class Machine {
   mayRefuse = false;
   /** Why its last process has refused to run; null if it has not. */
   refusal: string | null = null;
+  /** Opens what its server finds at `--backup-url`. */
+  openBackupStore: (() => ObjectStore) | null = null;
   private boots = 0;
   /** A kill also ends the attempts of the service manager to start the server again. */
   private kills = 0;
@@ -89,6 +92,11 @@ export class Machine {
 
   get running(): boolean {
     return this.process !== null;
+  }
+
+  /** The code that runs now is that of its process. */
+  get isCurrent(): boolean {
+    return this.process !== null && this.process === VirtualProcess.current;
   }
 
   /** Its process is stopping, or its member has failed. */
@@ -146,6 +154,7 @@ export class Machine {
       drive,
       files,
       memoryLimit,
+      openBackupStore: this.openBackupStore,
     });
     this.happens(() => {
       const onMode = (mode: object): void => this.begins(mode as PeerMode | StandbyMode);
@@ -219,6 +228,12 @@ export class Machine {
     this.resumedAtMs = this.fleet.clock.now;
     if (this.peer !== null) this.awaySinceMs = null;
     this.process.resume((work) => this.fleet.clock.after(0, work));
+  }
+
+  /** Moves the wall clock, also for a running process. The monotonic clock is not affected. */
+  stepClock(byMs: number): void {
+    this.epochMs += byMs;
+    if (this.process !== null) this.process.clocks = { ...this.process.clocks, epochMs: this.epochMs };
   }
 
   /** The machine has another host name from its next start on. */

@@ -1,4 +1,5 @@
 /** The environment of a simulated server: a disk in memory and the simulated network, both on virtual time. */
+import type { ObjectStore } from '@understudy/backup';
 import type { Memory } from '@understudy/mvcc';
 import type { Environment } from '@understudy/server';
 import type { MemoryFiles } from '@understudy/store/testing';
@@ -13,11 +14,12 @@ interface Hardware {
   readonly files: MemoryFiles;
   readonly memoryLimit: Memory;
   readonly net: Net;
+  readonly openBackupStore: (() => ObjectStore) | null;
 }
 
 export function environmentOf(
   process: VirtualProcess,
-  { clock, drive, files, memoryLimit, net }: Hardware,
+  { clock, drive, files, memoryLimit, net, openBackupStore }: Hardware,
 ): Environment {
   return {
     disk: new DriveDisk(
@@ -27,6 +29,7 @@ export function environmentOf(
       (queue) => (step) => clock.at(drive.doneAt(clock.now, queue), () => process.run(step)),
     ),
     memoryLimit,
+    ...(openBackupStore && { openBackupStore }),
     network: {
       listen: async (server, { port }) => net.listen(process, port, server),
       connect: (options) => net.connect(process, options as ConnectOptions),

@@ -9,6 +9,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import net from 'node:net';
 import perfHooks from 'node:perf_hooks';
 import timersPromises from 'node:timers/promises';
+import zlib from 'node:zlib';
 import type { Random } from '../random.js';
 import type { VirtualClock } from '../virtual-clock.js';
 import { COMMON_CLOCKS, ofThisProcess, type ProcessClocks, VirtualProcess } from './virtual-process.js';
@@ -144,6 +145,8 @@ export async function onVirtualTime<T>(clock: VirtualClock, random: Random, run:
   replace(perfHooks, 'PerformanceObserver', IdleMonitor);
   replace(crypto, 'randomInt', (from: number, to: number) => from + random.below(to - from));
   replace(crypto, 'randomBytes', (size: number) => Buffer.from(random.hex(2 * size), 'hex'));
+  replace(zlib, 'deflateRaw', inThisThread(zlib.deflateRawSync));
+  replace(zlib, 'inflateRaw', inThisThread(zlib.inflateRawSync));
   syncBuiltinESMExports();
   try {
     return await run();
@@ -205,6 +208,15 @@ function timersOn(clock: VirtualClock): Owner {
     clearTimeout: clear,
     clearInterval: clear,
     clearImmediate: clear,
+  };
+}
+
+/** Work in Node's thread pool would finish during any later event. */
+function inThisThread(convert: typeof zlib.deflateRawSync) {
+  return (input: Uint8Array, options: zlib.ZlibOptions, done: (error: unknown, output?: Buffer) => void): void => {
+    Promise.resolve()
+      .then(() => convert(input, options))
+      .then((output) => done(null, output), done);
   };
 }
 

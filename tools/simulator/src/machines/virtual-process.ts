@@ -25,7 +25,7 @@ export class VirtualProcess {
 
   constructor(
     readonly host: string,
-    readonly clocks = COMMON_CLOCKS,
+    public clocks = COMMON_CLOCKS,
   ) {}
 
   get alive(): boolean {

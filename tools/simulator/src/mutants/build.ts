@@ -22,6 +22,7 @@ const LADDER_ENTRY = fileURLToPath(new URL('../ladder/run.ts', import.meta.url))
 const WORKERS = {
   clusters: fileURLToPath(new URL('../runs/cluster-worker.ts', import.meta.url)),
   lives: fileURLToPath(new URL('../runs/life-worker.ts', import.meta.url)),
+  backups: fileURLToPath(new URL('../runs/backups-worker.ts', import.meta.url)),
   claims: fileURLToPath(new URL('../runs/claims-worker.ts', import.meta.url)),
   corruption: fileURLToPath(new URL('../runs/corruption-worker.ts', import.meta.url)),
 };

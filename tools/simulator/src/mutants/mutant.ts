@@ -10,8 +10,8 @@ export interface Edit {
   readonly replace: string;
 }
 
-/** Runs of clusters, lives of fleets, or runs of whole servers that have corrupt disks or whose claims are tested. */
-export type RunKind = 'clusters' | 'lives' | 'corruption' | 'claims';
+/** Runs of clusters, lives of fleets, or runs of whole servers that have corrupt disks or whose claims or backups are tested. */
+export type RunKind = 'clusters' | 'lives' | 'corruption' | 'claims' | 'backups';
 
 export interface Mutant {
   readonly name: string;
@@ -26,6 +26,7 @@ export interface Mutant {
 
 /** The same mistake, to be found on whole servers. */
 export function inLives(mutant: Mutant): Mutant {
-  if (mutant.runs === 'corruption' || mutant.runs === 'claims') return mutant;
+  const { runs = 'clusters' } = mutant;
+  if (runs !== 'clusters' && runs !== 'lives') return mutant;
   return { ...mutant, edits: mutant.serverEdits ?? mutant.edits, runs: 'lives' };
 }

@@ -1,4 +1,5 @@
 /** The known mistakes that the simulator must find: in the core, the runtime, the log, the state and the fleet. */
+import { BACKUP_MUTANTS } from './backup-mutants.js';
 import { CLAIMS_MUTANTS } from './claims-mutants.js';
 import { CORE_MUTANTS } from './core-mutants.js';
 import { CORRUPTION_MUTANTS } from './corruption-mutants.js';
@@ -18,4 +19,5 @@ export const MUTANTS: readonly Mutant[] = [
   ...WEAR_MUTANTS,
   ...CORRUPTION_MUTANTS,
   ...CLAIMS_MUTANTS,
+  ...BACKUP_MUTANTS,
 ];

@@ -1,0 +1,79 @@
+/** Mistakes that make a backup restore something else than it says. */
+import type { Mutant } from './mutant.js';
+
+const BACKUPS: readonly Omit<Mutant, 'runs'>[] = [
+  {
+    name: 'revoked-lease-restored',
+    mistake: 'a backup of changes omits the end of the leases with the highest ids',
+    edits: [
+      {
+        file: 'packages/backup/src/making/cut.ts',
+        find: 'for (const id of formerIds.subarray(former)) writer.lease(id, 0);',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'users-at-next-poll',
+    mistake: 'a change of users is recorded after the writes that follow it',
+    edits: [
+      {
+        file: 'packages/backup/src/making/recent-changes.ts',
+        find: 'if (this.#live === mvcc) this.#noteSettings(false);',
+        replace: '',
+      },
+      {
+        file: 'packages/backup/src/making/recent-changes.ts',
+        find: 'this.#isUnordered = !hasVersion(this.#source, this.#settings);',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'missing-mount-starts-anew',
+    mistake: 'a writer that finds none of its backups writes to the empty directory',
+    edits: [
+      {
+        file: 'packages/backup/src/making/locate.ts',
+        find: "throw new BackupError('not-found', text, { reason: 'missing' });",
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'newest-branch-wins',
+    mistake: 'a restore takes the timeline of a drill without asking',
+    edits: [
+      {
+        file: 'packages/backup/src/restore/choose-branch.ts',
+        find: 'if (rivals.length > 0) {',
+        replace: 'if (false) {',
+      },
+    ],
+  },
+  {
+    name: 'drill-prunes-production',
+    mistake: 'a cluster applies its own retention to the timelines of others',
+    edits: [
+      {
+        file: 'packages/backup/src/archive/retention.ts',
+        find: 'olderThan(backups, ABANDONED_MS, present).size === backups.length',
+        replace: 'true',
+      },
+    ],
+  },
+  {
+    name: 'history-has-times',
+    mistake: 'changes that were read from the history count as having exact times and users',
+    edits: [{ file: 'packages/backup/src/making/cut.ts', find: ', { late: true, unordered: true }', replace: '' }],
+  },
+  {
+    name: 'no-final-upload',
+    mistake: 'a clean shutdown leaves the last changes out of the backups',
+    edits: [
+      { file: 'packages/backup/src/making/backup-schedule.ts', find: "await this.#enqueue('final');", replace: '' },
+    ],
+  },
+];
+
+export const BACKUP_MUTANTS: readonly Mutant[] = BACKUPS.map((mutant) => ({ ...mutant, runs: 'backups' }));

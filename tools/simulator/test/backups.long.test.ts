@@ -1,0 +1,16 @@
+import { expect, test } from 'vitest';
+import { HAZARDS, INCIDENTS } from '../src/backups/plan.js';
+import { campaignRuns } from './campaign-runs.js';
+
+test('none of ten thousand restores is wrong, and most are exact', { timeout: 3_600_000 }, async () => {
+  const limits = { maxSeeds: 200, maxSimulatedMs: Number.POSITIVE_INFINITY, threads: 2 };
+  const { violations, tally } = await campaignRuns('backups', limits);
+  expect(violations).toEqual([]);
+  expect(tally.counted.get('restores')).toBeGreaterThan(10_000);
+  // A restore that always refuses would never be wrong.
+  for (const kind of ['by revision', 'by time', 'of the newest state']) {
+    const count = (outcome: string): number => tally.counted.get(`restores ${kind}: ${outcome}`) ?? 0;
+    expect(count('exact'), kind).toBeGreaterThan(count('refused') + count('partly unknown'));
+  }
+  expect([...HAZARDS, ...INCIDENTS].filter((fault) => (tally.faults.get(fault) ?? 0) < 50)).toEqual([]);
+});
