@@ -92,3 +92,22 @@ test('a key gets the TTL of its own lease, although the id was granted again', a
   await writer.changesNow();
   expect((await restored(archive, { revision })).content.leases).toMatchObject([{ ttl: 100 }]);
 });
+
+test.each(['changes', 'a full backup'])('a TTL that was read later for %s is reported as unknown', async (kind) => {
+  const [archive, member] = [await newArchive(), await TestMember.open()];
+  if (kind === 'changes') await (await member.backUp(archive)).close();
+  member.apply((mvcc) => mvcc.leaseGrant(7n, 100));
+  const revision = member.put('a', '', 7n);
+  member.apply((mvcc) => [mvcc.leaseRevoke(7n), mvcc.leaseGrant(7n, 200)]);
+  member.put('b', '', 7n);
+  await member.backUp(archive);
+  expect(await restored(archive, { revision })).toMatchObject({ unknown: ['leases'] });
+  expect(await restored(archive)).toMatchObject({ unknown: [], content: { leases: [{ ttl: 200 }] } });
+});
+
+test('a time after the end of the backups is reported as unknown', async () => {
+  const { archive, member, writer } = await started();
+  await writer.close();
+  member.put('a', '');
+  expect(await restored(archive, { timeMs: pause() })).toMatchObject({ keys: 0, unknown: ['time'] });
+});

@@ -196,13 +196,15 @@ function raisedRevision(revision: number, listed: readonly ListedTimeline[], bum
 }
 
 /** A key whose lease has ended after the target gets that lease back: it would otherwise never expire. */
-function leasesOf({ leases, attachedLeases }: Replay, inUse: ReadonlySet<bigint>) {
+function leasesOf({ leases, attachedLeases, lateLeases }: Replay, inUse: ReadonlySet<bigint>) {
   const ttlOf = (id: bigint) => (inUse.has(id) ? attachedLeases.get(id) : undefined) ?? leases.get(id);
   const ids = [...new Set([...leases.keys(), ...inUse])];
-  const { length } = ids.filter((id) => ttlOf(id) === undefined);
+  const { length } = ids.filter((id) => ttlOf(id) === undefined || (inUse.has(id) && lateLeases.has(id)));
   return {
     leases: ids.map((id) => ({ id, ttl: ttlOf(id) ?? UNKNOWN_TTL, remainingTtl: 0 })),
     warning:
-      length === 0 ? null : `${length} of the leases ended before a backup saw them, and get a TTL of ${UNKNOWN_TTL} s`,
+      length === 0
+        ? null
+        : `no backup saw ${length} of the leases at this revision; each gets the TTL that its id had at another time, or ${UNKNOWN_TTL} s`,
   };
 }

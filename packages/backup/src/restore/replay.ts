@@ -28,6 +28,8 @@ export class Replay {
   readonly leases = new Map<bigint, number>();
   /** The TTLs as the restored keys last saw them. Later in the backup, a lease may end, and its id be granted again. */
   readonly attachedLeases = new Map<bigint, number>();
+  /** Leases whose TTL was read only after the restored state, when the id may have been granted again. */
+  readonly lateLeases = new Set<bigint>();
   readonly limit: TimeLimit;
   /** Null if the settings are exact. */
   unknownSettings: UnknownSettings | null = null;
@@ -82,6 +84,7 @@ export class Replay {
       this.unknownSettings = { fromRevision: backup.fromRevision, toRevision: revision, usedRevision: revision };
     }
     for (const { id, ttl } of leases) this.leases.set(id, ttl);
+    if (this.revision < revision) for (const { id } of leases) this.lateLeases.add(id);
   }
 
   async *#readChanges(backup: Backup, batches: AsyncIterable<BackupRecord[]>): AsyncGenerator<SnapshotChange[]> {
@@ -99,6 +102,7 @@ export class Replay {
       }
       yield changes;
     }
+    if (this.revision === backup.revision) this.#useFinalLeases();
     const { isReached, isUnknown, timeMs } = this.limit;
     if (!isReached && this.revision !== Math.min(backup.revision, this.#lastRevision)) {
       throw damaged(backup.name, `it ends at revision ${this.revision}`);
@@ -118,7 +122,7 @@ export class Replay {
       this.timeMs = this.#stamp.timeMs;
       this.#sub = 0;
     }
-    if (leaseTtl > 0 && this.#isLast) this.attachedLeases.set(lease, leaseTtl);
+    if (lease !== 0n && this.#isLast) this.#attach(lease, leaseTtl);
     changes.push({ ...change, sub: this.#sub++ });
   }
 
@@ -150,6 +154,22 @@ export class Replay {
       if (keepsEarlier) return;
     }
     [this.access, this.policy] = [access, policy];
+  }
+
+  /** `ttl` is 0 if the lease had ended when the writer saw the change. */
+  #attach(id: bigint, ttl: number): void {
+    if (ttl > 0) this.attachedLeases.set(id, ttl);
+    if (ttl === 0 || this.#stamp.late) this.lateLeases.add(id);
+    else this.lateLeases.delete(id);
+  }
+
+  /** A lease with keys cannot end without a new revision, so the table at the end of the backup is that of its revision. */
+  #useFinalLeases(): void {
+    for (const id of this.lateLeases) {
+      if (!this.leases.has(id)) continue;
+      this.lateLeases.delete(id);
+      this.attachedLeases.delete(id);
+    }
   }
 
   #setLease(id: bigint, ttl: number): void {

@@ -1,14 +1,18 @@
 /** Says what a replayed chain does not know about the requested state. Pure. */
 import type { Backup } from '../format/names.js';
 import type { ChosenChain } from './choose-chain.js';
+import { wasJumpedOver } from './clock-jump.js';
 import { isoTime } from './iso-time.js';
 import type { Replay } from './replay.js';
 
 /** Null if the state is that of the requested time, or if none was requested. */
-export function timeWarning({ limit, revision, provenance }: Replay, { backups, chain }: ChosenChain): string | null {
+export function timeWarning(
+  { limit, revision, provenance }: Replay,
+  { backups, chain, lastAliveMs }: ChosenChain,
+): string | null {
   if (limit.timeMs === Infinity) return null;
   const time = isoTime(limit.timeMs);
-  if (limit.isAmbiguous(backups, chain.at(-1) as Backup)) {
+  if (limit.isAmbiguous(backups, chain.at(-1) as Backup) || wasJumpedOver(backups, limit.timeMs)) {
     return `a clock was stepped around ${time}, so revision ${revision} may not be the state of that time; restore by revision to be exact`;
   }
   if (limit.isUnknown && limit.uncertainRevision === revision) {
@@ -19,6 +23,9 @@ export function timeWarning({ limit, revision, provenance }: Replay, { backups, 
   }
   if (!limit.isReached && provenance?.unconfirmed) {
     return `the backup writer had no leader, so writes after revision ${revision} may have been made before ${time}`;
+  }
+  if (!limit.isReached && limit.timeMs > lastAliveMs) {
+    return `the backups end at ${isoTime(lastAliveMs)}, with revision ${revision}; the cluster may have taken more writes before ${time}`;
   }
   return null;
 }
