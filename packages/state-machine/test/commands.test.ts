@@ -35,6 +35,7 @@ describe('commands in the log', () => {
       raiseVersion: 50,
       setMemoryLimit: 61,
       migrate: 80,
+      awaitMigration: 81,
       nameBackupOwner: 90,
       recordBackups: 91,
     });

@@ -28,6 +28,12 @@ afterEach(async () => {
   await rm(directory, { recursive: true });
 });
 
+async function restart(): Promise<void> {
+  await promisify(state.flush).call(state);
+  await state.close();
+  state = await open();
+}
+
 /** Returns 'ok', or why it is refused. */
 function apply<Request extends object>(command: Command<Request>, request: Request): string {
   const data = encodeEntry(command, command.codec.encode(request));
@@ -51,13 +57,13 @@ function history(positions: [number, number][], wholeRevision: number, compactRe
   return { history: MigratedHistory.create({ changes, wholeRevision, compactRevision }) };
 }
 
-it('a cluster that was written to begins no move', () => {
+it('a cluster that was written to begins no migration', () => {
   put();
   expect(claim('a', 'follow')).toMatch(/not empty \(revision 2, keys: 1/);
   expect(state.ladder.migration.record).toBeNull();
 });
 
-it('a write that is applied during a move is refused; an abort before any copy leaves the cluster as new', () => {
+it('at version 4, an abort before any copy leaves the cluster as new, as that release does', () => {
   expect([claim('a', 'follow'), put(), claim('b', 'abort', 'a'), put()]).toEqual(['ok', 'migrating', 'ok', 'ok']);
 });
 
@@ -110,10 +116,41 @@ it('the cluster opens only after a proof of its revision, which outlasts a resta
   expect(step('b', proof(3))).toMatch(/proof is of revision 3/);
   expect([step('b', proof(2)), step('b', history([[3, 0]], 3))]).toEqual(['ok', 'the migration is proven']);
 
-  await promisify(state.flush).call(state);
-  await state.close();
-  state = await open();
+  await restart();
   expect([put(), claim('c', 'follow', 'b')]).toEqual(['migrating', 'a cutover has begun']);
   expect([step('b', { phase: 'open' }), put()]).toEqual(['ok', 'user-empty']);
   expect(state.mvcc.auth.user('root')).toMatchObject({ passwordHash: 'hash' });
+});
+
+it('an abort before any copy keeps the cluster closed, and another etcd may be migrated then', () => {
+  apply(commands.raiseVersion, { version: 5 });
+  expect([claim('a', 'follow'), claim('b', 'abort', 'a'), put()]).toEqual(['ok', 'ok', 'migrating']);
+  expect(claim('c', 'follow', 'b', 'e2')).toBe('ok');
+});
+
+it('a cluster that awaits a migration is closed, also after a restart', async () => {
+  apply(commands.awaitMigration, {});
+  await restart();
+  expect([put(), claim('a', 'follow')]).toEqual(['migrating', 'ok']);
+});
+
+it('a cluster with data awaits no migration', () => {
+  expect([put(), apply(commands.awaitMigration, {}), put()]).toEqual(['ok', 'ok', 'ok']);
+});
+
+it.each([
+  [4, undefined],
+  [5, 'hash'],
+])('pinned users survive a restart and are imported only since version 5 (version %i)', async (version, hash) => {
+  apply(commands.raiseVersion, { version });
+  claim('a', 'follow');
+  step('a', { phase: 'following' });
+  claim('b', 'cutover', 'a');
+  const users = [{ name: Buffer.from('ann'), password: Buffer.from('hash'), roles: [], options: undefined }];
+  step('b', { phase: 'fenced', pinnedUsers: { authEnabled: false, authRevision: 2, users, roles: [] } });
+  await restart();
+  step('b', { phase: 'fenced' });
+  step('b', { proof: MigrationProof.create({ revision: 1, usesPinnedUsers: true }) });
+  expect(step('b', { phase: 'open' })).toBe('ok');
+  expect([state.mvcc.auth.user('ann')?.passwordHash, state.ladder.migration.pinnedUsers]).toEqual([hash, null]);
 });

@@ -3,13 +3,14 @@ import type { BackupSource } from '@understudy/backup';
 import { writeSnapshot } from '@understudy/mvcc';
 import { commands, formatId } from '@understudy/state-machine';
 import type { Member } from '../member/member.js';
+import { isClosed } from '../member/migration-status.js';
 import type { Lag } from './lag.js';
 import { memberLedger } from './member-ledger.js';
 
 /** Empty if the state can be backed up. */
-export function whyNoBackups({ state }: Member): string {
+export function whyNoBackups(member: Member): string {
   // Until then, the history has gaps, and the leases are placeholders.
-  return state.ladder.migration.isClosed ? 'backups wait until the migration from etcd has finished' : '';
+  return isClosed(member) ? 'backups wait until the migration from etcd has finished' : '';
 }
 
 /** `timeoutMs` limits each wait for the leader. */

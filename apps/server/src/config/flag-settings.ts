@@ -7,6 +7,7 @@ export interface FlagSettings {
   readonly metrics: 'basic' | 'extensive';
   readonly logLevel: 'debug' | 'info' | 'warn' | 'error' | 'fatal' | 'silent';
   readonly initialClusterState: 'new' | 'existing';
+  readonly awaitMigration: boolean;
   readonly forceNewCluster: boolean;
   readonly role: 'any' | 'standby-only';
   readonly onRemoval: 'standby' | 'exit';
@@ -47,6 +48,7 @@ export type DefaultedOption =
   | 'logOutputs'
   | 'initialClusterState'
   | 'initialClusterToken'
+  | 'awaitMigration'
   | 'statefulset'
   | 'statefulsetVoters'
   | 'statefulsetAccountDir'

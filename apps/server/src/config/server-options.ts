@@ -45,6 +45,11 @@ export interface ServerOptions {
   /** Distinguishes clusters that are bootstrapped with the same URLs. Default: "understudy-cluster". */
   readonly initialClusterToken?: string;
   /**
+   * In a cluster that was never written to, refuse clients until "ctl migrate cutover" opens it; no effect on a
+   * cluster with data. Default: false.
+   */
+  readonly awaitMigration?: boolean;
+  /**
    * Client or peer URLs of a cluster to join, in the role that it needs: standby, learner or voter; a DNS name
    * expands to all its addresses.
    */

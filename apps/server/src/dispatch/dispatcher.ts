@@ -62,7 +62,7 @@ export class Dispatcher implements RpcTarget {
     this.#leaderCalls = leaderCalls;
     this.#table = table;
     this.#leaderRequired = new LeaderRequired(member);
-    this.#migration = new MigrationGate(member.state);
+    this.#migration = new MigrationGate(member);
   }
 
   /** Rejects with an RpcError, and with nothing else. */
@@ -96,12 +96,14 @@ export class Dispatcher implements RpcTarget {
       try {
         answer = await this.#run(method, request, call, handler);
       } catch (error) {
+        this.#checkGateAgain(method, request, call);
         // Users and roles may change while a call runs, or this member may learn of a change through the call itself. A
         // call that is then refused has changed nothing, and is retried once, with a new check of its permission.
         if (method.permission === 'none' || this.#access.revision === revision || !isRefusal(error)) throw error;
         call.identity = undefined;
         answer = await this.#authorized(method, request, call, handler);
       }
+      this.#checkGateAgain(method, request, call, answer);
       rpcs.unary(method, StatusCode.OK, beganMs);
       return answer;
     } catch (error) {
@@ -117,6 +119,13 @@ export class Dispatcher implements RpcTarget {
       rpcs.unary(method, failed.code, beganMs);
       throw failed;
     }
+  }
+
+  /** A member may learn of a migration through the barrier of a read. Writes are checked when they are applied. */
+  #checkGateAgain(method: MethodDescriptor, request: object, call: Call, answer?: object): void {
+    if (!this.#migration.refuses(method) || !isReadOnlyCall(method, request)) return;
+    if (answer !== undefined) closeLists(method.output, answer);
+    this.#migration.check(method, call);
   }
 
   /** The leader refuses a member's proposals before that member knows of its removal, and begins to forward. */

@@ -1,6 +1,8 @@
-/** understudy.v1.Migration: the side of the cluster in a move from etcd. */
+/** understudy.v1.Migration: the side of the cluster in a migration from etcd. */
+import { createHash } from 'node:crypto';
 import {
   type HashKVResponse,
+  type MigratedUsers,
   MigrationService,
   type MigrationStatusResponse,
   type MigrationStepRequest,
@@ -13,7 +15,7 @@ import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
 import { commands } from '@understudy/state-machine';
 import { errorForReason } from '../member/errors.js';
 import type { Member } from '../member/member.js';
-import { migrationStatus } from '../member/migration-status.js';
+import { isClosed, migrationStatus } from '../member/migration-status.js';
 
 /** A step is applied in one turn. */
 const MAX_ITEMS = 5000;
@@ -31,18 +33,18 @@ export function addMigrationService(table: ServiceTableBuilder, member: Member):
   });
   table.add(methods.step, (request, call) => step(member, request, call), checkStep);
   table.add(methods.keys, async ({ from }, call) => {
-    await demandMove(member, call);
+    await demandMigration(member, call);
     return keysFrom(member, from);
   });
   table.add(methods.hash, async (_request, call) => {
-    await demandMove(member, call);
+    await demandMigration(member, call);
     return etcdHash(member);
   });
 }
 
 function statusOf(member: Member): MigrationStatusResponse {
   const { maxRequestBytes } = member.config;
-  return { header: member.header(), status: migrationStatus(member.state), maxRequestBytes };
+  return { header: member.header(), status: migrationStatus(member.state), maxRequestBytes, closed: isClosed(member) };
 }
 
 function checkStep({ session, claim, history, leases }: MigrationStepRequest): void {
@@ -67,10 +69,20 @@ async function step(member: Member, request: MigrationStepRequest, call: Call): 
   const answer = statusOf(member);
   const { phase, revision, sourceClusterId: source } = answer.status ?? {};
   if (phase !== before) member.logger.info({ phase, revision, source }, 'the migration from etcd is in another phase');
-  return answer;
+  const { pinnedUsers } = member.state.ladder.migration;
+  return request.claim && pinnedUsers ? { ...answer, pinnedUsers: withDigests(pinnedUsers) } : answer;
 }
 
-async function demandMove(member: Member, call: Call): Promise<void> {
+/** A digest shows that a password has changed, and lacks the salt that guessing it would need. */
+function withDigests(pinned: MigratedUsers): MigratedUsers {
+  const users = pinned.users.map((user) => ({
+    ...user,
+    password: createHash('sha256').update(user.password).digest(),
+  }));
+  return { ...pinned, users };
+}
+
+async function demandMigration(member: Member, call: Call): Promise<void> {
   await member.readBarrier(call);
   if (member.state.ladder.migration.isClosed) return;
   throw refusal(StatusCode.FAILED_PRECONDITION, 'this cluster is not migrating from etcd');

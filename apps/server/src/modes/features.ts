@@ -10,7 +10,7 @@ import { installLadder, type LadderContext } from '../ladder/install.js';
 import { installLeases } from '../lease/install.js';
 import { installLocks } from '../lock/install.js';
 import { installMaintenance } from '../maintenance/install.js';
-import { addMigrationService } from '../migration/migration-service.js';
+import { installMigration } from '../migration/install.js';
 import type { EventRecorder } from '../status/events/event-recorder.js';
 import { installStatus } from '../status/install.js';
 import { addWatchService } from '../watch/watch-stream.js';
@@ -28,7 +28,7 @@ export const FEATURES: Readonly<Record<string, (context: MemberContext) => void>
   lease: installLeases,
   lock: installLocks,
   maintenance: installMaintenance,
-  migration: ({ table, member }) => addMigrationService(table, member),
+  migration: installMigration,
   reflection: ({ table }) => addReflectionService(table),
   status: installStatus,
   watch: ({ table, member, access }) => addWatchService(table, member, access),

@@ -86,7 +86,7 @@ export function readyChecks(member: Member, isServedByVoter?: () => Promise<bool
 export async function whyNoReader(member: Member): Promise<string | null> {
   if (!member.isReader) return 'NOT A READER';
   try {
-    new MigrationGate(member.state).check(KVService.methods.range, { raw: null, timeoutMs: READ_TIMEOUT_MS });
+    new MigrationGate(member).check(KVService.methods.range, { raw: null, timeoutMs: READ_TIMEOUT_MS });
     await member.staleness.check();
   } catch (error) {
     return toRpcError(error).text;

@@ -109,6 +109,16 @@ const KINDS = {
     'Backups have stopped',
     'Start the members with --backup-url. If backups were turned off on purpose, run "ctl backup reset".',
   ],
+  'migration-pending': [
+    'warning',
+    'Clients are refused until a migration from etcd opens this cluster, and none is running',
+    'Run "ctl migrate --from=URL". To use the cluster without one, start it with empty data directories and without --await-migration.',
+  ],
+  'cutover-interrupted': [
+    'critical',
+    'A cutover was interrupted, so neither etcd nor this cluster accepts writes',
+    'Run "ctl migrate cutover" again, or "ctl migrate abort".',
+  ],
   'version-pending': ['info', '', ''],
   other: ['warning', '', ''],
 } satisfies Record<AlarmKind | MemberFault, Kind> & Record<string, Kind>;

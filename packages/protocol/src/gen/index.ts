@@ -210,6 +210,8 @@ export {
   MigratedChange,
   MigratedLeases,
   MigrationProof,
+  MigratedUsers,
+  MigrationReach,
   MigrationKeysRequest,
   BackupStatus,
   BackupStatusRequest,

@@ -7684,10 +7684,14 @@ export const MigrationStatusRequest: MessageType<MigrationStatusRequest> = {
 
 export interface MigrationStatusResponse {
   header: ResponseHeader | undefined;
-  /** absent if there never was a move */
+  /** absent if there never was a migration */
   status: MigrationStatus | undefined;
   /** of the member that answers */
   maxRequestBytes: number;
+  /** The member refuses clients. With --await-migration it does so before there is a status. */
+  closed?: boolean | undefined;
+  /** Only in the answer to a claim. Each password hash is replaced by its SHA-256. */
+  pinnedUsers?: MigratedUsers | undefined;
 }
 
 export function sizeMigrationStatusResponse(m: MigrationStatusResponse): number {
@@ -7695,6 +7699,8 @@ export function sizeMigrationStatusResponse(m: MigrationStatusResponse): number 
   if (m.header !== undefined) n += 1 + sizeOfLength(sizeResponseHeader(m.header));
   if (m.status !== undefined) n += 1 + sizeOfLength(sizeMigrationStatus(m.status));
   if (m.maxRequestBytes !== 0) n += 1 + sizeOfInt64(m.maxRequestBytes);
+  if (m.closed !== undefined) n += 2;
+  if (m.pinnedUsers !== undefined) n += 1 + sizeOfLength(sizeMigratedUsers(m.pinnedUsers));
   return n;
 }
 
@@ -7713,12 +7719,23 @@ export function writeMigrationStatusResponse(m: MigrationStatusResponse, w: Wire
     w.byte(24);
     w.int64(m.maxRequestBytes);
   }
+  if (m.closed !== undefined) {
+    w.byte(32);
+    w.bool(m.closed);
+  }
+  if (m.pinnedUsers !== undefined) {
+    w.byte(42);
+    w.varint32(sizeMigratedUsers(m.pinnedUsers));
+    writeMigratedUsers(m.pinnedUsers, w);
+  }
 }
 
 export function readMigrationStatusResponse(r: WireReader, end: number): MigrationStatusResponse {
   let header: ResponseHeader | undefined = undefined;
   let status: MigrationStatus | undefined = undefined;
   let maxRequestBytes: number = 0;
+  let closed: boolean | undefined = undefined;
+  let pinnedUsers: MigratedUsers | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -7732,12 +7749,18 @@ export function readMigrationStatusResponse(r: WireReader, end: number): Migrati
       case 24:
         maxRequestBytes = r.int64(end);
         break;
+      case 32:
+        closed = r.bool(end);
+        break;
+      case 42:
+        pinnedUsers = readMigratedUsers(r, r.nested(end));
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.MigrationStatusResponse', MigrationStatusResponse.fields);
     }
   }
 
-  return { header, status, maxRequestBytes };
+  return { header, status, maxRequestBytes, closed, pinnedUsers };
 }
 
 export const MigrationStatusResponse: MessageType<MigrationStatusResponse> = {
@@ -7746,9 +7769,20 @@ export const MigrationStatusResponse: MessageType<MigrationStatusResponse> = {
     describeField(1, 'header', 'header', 'header', 'message', { messageType: () => ResponseHeader }),
     describeField(2, 'status', 'status', 'status', 'message', { messageType: () => MigrationStatus }),
     describeField(3, 'max_request_bytes', 'maxRequestBytes', 'maxRequestBytes', 'int64'),
+    describeField(4, 'closed', 'closed', 'closed', 'bool', { oneof: '_closed' }),
+    describeField(5, 'pinned_users', 'pinnedUsers', 'pinnedUsers', 'message', {
+      oneof: '_pinned_users',
+      messageType: () => MigratedUsers,
+    }),
   ],
   create(init?: Partial<MigrationStatusResponse>): MigrationStatusResponse {
-    return { header: init?.header, status: init?.status, maxRequestBytes: init?.maxRequestBytes ?? 0 };
+    return {
+      header: init?.header,
+      status: init?.status,
+      maxRequestBytes: init?.maxRequestBytes ?? 0,
+      closed: init?.closed,
+      pinnedUsers: init?.pinnedUsers,
+    };
   },
   sizeOf: sizeMigrationStatusResponse,
   encode(m: MigrationStatusResponse): Uint8Array {
@@ -7781,7 +7815,7 @@ export interface MigrationStatus {
   nextSub: number;
   /** As ctl reported it last. */
   sourceRevision: number;
-  /** Who runs the move; empty if that ctl has ended. */
+  /** Who runs the migration; empty if that ctl has ended. */
   driver: string;
   /** What it was started for: follow, cutover or abort. */
   intent: string;
@@ -8015,6 +8049,8 @@ export interface MigrationStepRequest {
   phase?: string | undefined;
   /** ctl ends */
   release?: boolean | undefined;
+  /** With the phase fenced: etcd's users from before the fence, to be stored. Ignored before cluster version 5. */
+  pinnedUsers?: MigratedUsers | undefined;
 }
 
 export function sizeMigrationStepRequest(m: MigrationStepRequest): number {
@@ -8029,6 +8065,7 @@ export function sizeMigrationStepRequest(m: MigrationStepRequest): number {
   if (m.proof !== undefined) n += 1 + sizeOfLength(sizeMigrationProof(m.proof));
   if (m.phase !== undefined) n += 1 + sizeOfString(m.phase);
   if (m.release !== undefined) n += 2;
+  if (m.pinnedUsers !== undefined) n += 1 + sizeOfLength(sizeMigratedUsers(m.pinnedUsers));
   return n;
 }
 
@@ -8077,6 +8114,11 @@ export function writeMigrationStepRequest(m: MigrationStepRequest, w: WireWriter
     w.byte(80);
     w.bool(m.release);
   }
+  if (m.pinnedUsers !== undefined) {
+    w.byte(90);
+    w.varint32(sizeMigratedUsers(m.pinnedUsers));
+    writeMigratedUsers(m.pinnedUsers, w);
+  }
 }
 
 export function readMigrationStepRequest(r: WireReader, end: number): MigrationStepRequest {
@@ -8090,6 +8132,7 @@ export function readMigrationStepRequest(r: WireReader, end: number): MigrationS
   let proof: MigrationProof | undefined = undefined;
   let phase: string | undefined = undefined;
   let release: boolean | undefined = undefined;
+  let pinnedUsers: MigratedUsers | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -8154,12 +8197,15 @@ export function readMigrationStepRequest(r: WireReader, end: number): MigrationS
         proof = undefined;
         phase = undefined;
         break;
+      case 90:
+        pinnedUsers = readMigratedUsers(r, r.nested(end));
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.MigrationStepRequest', MigrationStepRequest.fields);
     }
   }
 
-  return { session, sequence, sourceRevision, atMs, claim, history, leases, proof, phase, release };
+  return { session, sequence, sourceRevision, atMs, claim, history, leases, proof, phase, release, pinnedUsers };
 }
 
 export const MigrationStepRequest: MessageType<MigrationStepRequest> = {
@@ -8175,6 +8221,10 @@ export const MigrationStepRequest: MessageType<MigrationStepRequest> = {
     describeField(8, 'proof', 'proof', 'proof', 'message', { oneof: 'step', messageType: () => MigrationProof }),
     describeField(9, 'phase', 'phase', 'phase', 'string', { oneof: 'step' }),
     describeField(10, 'release', 'release', 'release', 'bool', { oneof: 'step' }),
+    describeField(11, 'pinned_users', 'pinnedUsers', 'pinnedUsers', 'message', {
+      oneof: '_pinned_users',
+      messageType: () => MigratedUsers,
+    }),
   ],
   create(init?: Partial<MigrationStepRequest>): MigrationStepRequest {
     return {
@@ -8188,6 +8238,7 @@ export const MigrationStepRequest: MessageType<MigrationStepRequest> = {
       proof: init?.proof,
       phase: init?.phase,
       release: init?.release,
+      pinnedUsers: init?.pinnedUsers,
     };
   },
   sizeOf: sizeMigrationStepRequest,
@@ -8207,7 +8258,7 @@ export const MigrationStepRequest: MessageType<MigrationStepRequest> = {
   },
 };
 
-/** Begins the move, or takes it over. */
+/** Begins the migration, or takes it over. */
 export interface MigrationClaim {
   /** follow, cutover or abort */
   intent: string;
@@ -8638,6 +8689,10 @@ export interface MigrationProof {
   authRevision: number;
   users: User[];
   roles: Role[];
+  /** The pinned users take the place of the four fields above. Since cluster version 5. */
+  usesPinnedUsers?: boolean | undefined;
+  /** Ignored before cluster version 5. */
+  reach?: MigrationReach | undefined;
 }
 
 export function sizeMigrationProof(m: MigrationProof): number {
@@ -8649,6 +8704,8 @@ export function sizeMigrationProof(m: MigrationProof): number {
   if (m.authRevision !== 0) n += 1 + sizeOfUint64(m.authRevision);
   for (const item of m.users) n += 1 + sizeOfLength(sizeUser(item));
   for (const item of m.roles) n += 1 + sizeOfLength(sizeRole(item));
+  if (m.usesPinnedUsers !== undefined) n += 2;
+  if (m.reach !== undefined) n += 1 + sizeOfLength(sizeMigrationReach(m.reach));
   return n;
 }
 
@@ -8684,6 +8741,15 @@ export function writeMigrationProof(m: MigrationProof, w: WireWriter): void {
     w.varint32(sizeRole(item));
     writeRole(item, w);
   }
+  if (m.usesPinnedUsers !== undefined) {
+    w.byte(64);
+    w.bool(m.usesPinnedUsers);
+  }
+  if (m.reach !== undefined) {
+    w.byte(74);
+    w.varint32(sizeMigrationReach(m.reach));
+    writeMigrationReach(m.reach, w);
+  }
 }
 
 export function readMigrationProof(r: WireReader, end: number): MigrationProof {
@@ -8694,6 +8760,8 @@ export function readMigrationProof(r: WireReader, end: number): MigrationProof {
   let authRevision: number = 0;
   const users: User[] = [];
   const roles: Role[] = [];
+  let usesPinnedUsers: boolean | undefined = undefined;
+  let reach: MigrationReach | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -8719,12 +8787,18 @@ export function readMigrationProof(r: WireReader, end: number): MigrationProof {
       case 58:
         roles.push(readRole(r, r.nested(end)));
         break;
+      case 64:
+        usesPinnedUsers = r.bool(end);
+        break;
+      case 74:
+        reach = readMigrationReach(r, r.nested(end));
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.MigrationProof', MigrationProof.fields);
     }
   }
 
-  return { revision, hash, members, authEnabled, authRevision, users, roles };
+  return { revision, hash, members, authEnabled, authRevision, users, roles, usesPinnedUsers, reach };
 }
 
 export const MigrationProof: MessageType<MigrationProof> = {
@@ -8737,6 +8811,10 @@ export const MigrationProof: MessageType<MigrationProof> = {
     describeField(5, 'auth_revision', 'authRevision', 'authRevision', 'uint64'),
     describeField(6, 'users', 'users', 'users', 'message', { repeated: true, messageType: () => User }),
     describeField(7, 'roles', 'roles', 'roles', 'message', { repeated: true, messageType: () => Role }),
+    describeField(8, 'uses_pinned_users', 'usesPinnedUsers', 'usesPinnedUsers', 'bool', {
+      oneof: '_uses_pinned_users',
+    }),
+    describeField(9, 'reach', 'reach', 'reach', 'message', { oneof: '_reach', messageType: () => MigrationReach }),
   ],
   create(init?: Partial<MigrationProof>): MigrationProof {
     return {
@@ -8747,6 +8825,8 @@ export const MigrationProof: MessageType<MigrationProof> = {
       authRevision: init?.authRevision ?? 0,
       users: init?.users ?? [],
       roles: init?.roles ?? [],
+      usesPinnedUsers: init?.usesPinnedUsers,
+      reach: init?.reach,
     };
   },
   sizeOf: sizeMigrationProof,
@@ -8763,6 +8843,176 @@ export const MigrationProof: MessageType<MigrationProof> = {
   decode(bytes: Uint8Array): MigrationProof {
     const r = new WireReader(bytes);
     return readMigrationProof(r, r.end);
+  },
+};
+
+export interface MigratedUsers {
+  authEnabled: boolean;
+  authRevision: number;
+  users: User[];
+  roles: Role[];
+}
+
+export function sizeMigratedUsers(m: MigratedUsers): number {
+  let n = 0;
+  if (m.authEnabled) n += 2;
+  if (m.authRevision !== 0) n += 1 + sizeOfUint64(m.authRevision);
+  for (const item of m.users) n += 1 + sizeOfLength(sizeUser(item));
+  for (const item of m.roles) n += 1 + sizeOfLength(sizeRole(item));
+  return n;
+}
+
+export function writeMigratedUsers(m: MigratedUsers, w: WireWriter): void {
+  if (m.authEnabled) {
+    w.byte(8);
+    w.bool(m.authEnabled);
+  }
+  if (m.authRevision !== 0) {
+    w.byte(16);
+    w.uint64(m.authRevision);
+  }
+  for (const item of m.users) {
+    w.byte(26);
+    w.varint32(sizeUser(item));
+    writeUser(item, w);
+  }
+  for (const item of m.roles) {
+    w.byte(34);
+    w.varint32(sizeRole(item));
+    writeRole(item, w);
+  }
+}
+
+export function readMigratedUsers(r: WireReader, end: number): MigratedUsers {
+  let authEnabled: boolean = false;
+  let authRevision: number = 0;
+  const users: User[] = [];
+  const roles: Role[] = [];
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 8:
+        authEnabled = r.bool(end);
+        break;
+      case 16:
+        authRevision = r.uint64(end);
+        break;
+      case 26:
+        users.push(readUser(r, r.nested(end)));
+        break;
+      case 34:
+        roles.push(readRole(r, r.nested(end)));
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.MigratedUsers', MigratedUsers.fields);
+    }
+  }
+
+  return { authEnabled, authRevision, users, roles };
+}
+
+export const MigratedUsers: MessageType<MigratedUsers> = {
+  typeName: 'understudy.v1.MigratedUsers',
+  fields: [
+    describeField(1, 'auth_enabled', 'authEnabled', 'authEnabled', 'bool'),
+    describeField(2, 'auth_revision', 'authRevision', 'authRevision', 'uint64'),
+    describeField(3, 'users', 'users', 'users', 'message', { repeated: true, messageType: () => User }),
+    describeField(4, 'roles', 'roles', 'roles', 'message', { repeated: true, messageType: () => Role }),
+  ],
+  create(init?: Partial<MigratedUsers>): MigratedUsers {
+    return {
+      authEnabled: init?.authEnabled ?? false,
+      authRevision: init?.authRevision ?? 0,
+      users: init?.users ?? [],
+      roles: init?.roles ?? [],
+    };
+  },
+  sizeOf: sizeMigratedUsers,
+  encode(m: MigratedUsers): Uint8Array {
+    const w = beginMessage(sizeMigratedUsers(m));
+    writeMigratedUsers(m, w);
+    return w.take();
+  },
+  write: writeMigratedUsers,
+  encodeInto(m: MigratedUsers, w: WireWriter): void {
+    w.reserve(sizeMigratedUsers(m));
+    writeMigratedUsers(m, w);
+  },
+  decode(bytes: Uint8Array): MigratedUsers {
+    const r = new WireReader(bytes);
+    return readMigratedUsers(r, r.end);
+  },
+};
+
+/** The advertised URLs at which ctl has reached the members of etcd. From another machine they may lead elsewhere. */
+export interface MigrationReach {
+  machine: string;
+  urls: string[];
+}
+
+export function sizeMigrationReach(m: MigrationReach): number {
+  let n = 0;
+  if (m.machine !== '') n += 1 + sizeOfString(m.machine);
+  for (const item of m.urls) n += 1 + sizeOfString(item);
+  return n;
+}
+
+export function writeMigrationReach(m: MigrationReach, w: WireWriter): void {
+  if (m.machine !== '') {
+    w.byte(10);
+    w.string(m.machine);
+  }
+  for (const item of m.urls) {
+    w.byte(18);
+    w.string(item);
+  }
+}
+
+export function readMigrationReach(r: WireReader, end: number): MigrationReach {
+  let machine: string = '';
+  const urls: string[] = [];
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        machine = r.string(end);
+        break;
+      case 18:
+        urls.push(r.string(end));
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.MigrationReach', MigrationReach.fields);
+    }
+  }
+
+  return { machine, urls };
+}
+
+export const MigrationReach: MessageType<MigrationReach> = {
+  typeName: 'understudy.v1.MigrationReach',
+  fields: [
+    describeField(1, 'machine', 'machine', 'machine', 'string'),
+    describeField(2, 'urls', 'urls', 'urls', 'string', { repeated: true }),
+  ],
+  create(init?: Partial<MigrationReach>): MigrationReach {
+    return { machine: init?.machine ?? '', urls: init?.urls ?? [] };
+  },
+  sizeOf: sizeMigrationReach,
+  encode(m: MigrationReach): Uint8Array {
+    const w = beginMessage(sizeMigrationReach(m));
+    writeMigrationReach(m, w);
+    return w.take();
+  },
+  write: writeMigrationReach,
+  encodeInto(m: MigrationReach, w: WireWriter): void {
+    w.reserve(sizeMigrationReach(m));
+    writeMigrationReach(m, w);
+  },
+  decode(bytes: Uint8Array): MigrationReach {
+    const r = new WireReader(bytes);
+    return readMigrationReach(r, r.end);
   },
 };
 

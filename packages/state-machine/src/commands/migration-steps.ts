@@ -1,4 +1,4 @@
-/** The steps of a move from etcd that change keys, leases and users, or its phase. */
+/** The steps of a migration from etcd that change keys, leases and users, or its phase. */
 import type { MigratedHistory, MigratedLeases, MigrationProof } from '@understudy/protocol';
 import type { MigrationRecord } from '../records/migration-record.js';
 import type { AppliedState } from './command.js';
@@ -43,8 +43,11 @@ export function addLeases({ leases }: MigratedLeases, { phase }: MigrationRecord
   return wrong === undefined ? {} : { fault: `lease ${wrong.id} cannot have a TTL of ${wrong.ttl} seconds` };
 }
 
-export function prove(proof: MigrationProof, record: MigrationRecord, { ladder }: AppliedState): Progress {
+export function prove(given: MigrationProof, record: MigrationRecord, { ladder }: AppliedState): Progress {
   if (record.phase !== 'fenced') return { fault: `the migration is ${record.phase}, and takes no proof` };
+  const users = given.usesPinnedUsers === true ? ladder.migration.pinnedUsers : {};
+  if (users === null) return { fault: 'the proof refers to pinned users, and there are none' };
+  const proof = { ...given, ...users };
   if (proof.revision !== record.revision || record.nextSub > 0) {
     return { fault: `the proof is of revision ${proof.revision}, and this cluster has ${record.revision}` };
   }
@@ -72,7 +75,7 @@ function open(proof: MigrationProof, { mvcc, ladder }: AppliedState): void {
   const { authEnabled, authRevision } = proof;
   mvcc.copy.dropPlaceholders();
   ladder.migration.setProof({ ...proof, users: [], roles: [] });
-  // A move never switches authentication off.
+  // A migration never switches authentication off.
   if (mvcc.auth.enabled && !authEnabled) return;
   const users = proof.users.map(({ name, password, roles, options }) => {
     return { name: textOf(name), passwordHash: textOf(password), noPassword: options?.noPassword === true, roles };

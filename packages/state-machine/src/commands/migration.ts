@@ -1,10 +1,10 @@
 /**
  * The command by which `ctl migrate` moves an etcd into this cluster, one step at a time. Only the ctl that has claimed
- * the move last may take steps, and each is taken once, so a ctl that was paused or cut off can do no harm.
+ * the migration last may take steps, and each is taken once, so a ctl that was paused or cut off can do no harm.
  */
 import { type MigrationClaim, MigrationService, MigrationStepRequest } from '@understudy/protocol';
 import type { MigrationRecord } from '../records/migration-record.js';
-import { type AppliedState, type Command, command } from './command.js';
+import { type AppliedState, type Command, command, tableCommand } from './command.js';
 import { addHistory, addLeases, enterPhase, type Progress, prove } from './migration-steps.js';
 
 export type MigrationOutcome =
@@ -14,6 +14,19 @@ export type MigrationOutcome =
 /** Of a change, beside its key and its value. */
 const CHANGE_BYTES = 64;
 const EMPTY_REVISION = 1;
+/** Below this cluster version, a step must have the same effect as on a member of version 4. */
+const EXTENDED_SINCE = 5;
+
+/** Closes a cluster that was never written to, until a cutover opens it. Any other cluster is left as it is. */
+export const awaitMigration = tableCommand('ladder')<object, { ok: true }>({
+  kind: 81,
+  since: EXTENDED_SINCE,
+  codec: { encode: () => new Uint8Array(0), decode: () => ({}) },
+  apply: (_request, state) => {
+    if (isUnwritten(state)) state.ladder.migration.setAwaited();
+    return { ok: true };
+  },
+});
 
 export const migrate = command({
   kind: 80,
@@ -23,7 +36,7 @@ export const migrate = command({
   needsSpace: ({ history }) =>
     (history?.changes ?? []).reduce((bytes, { key, value }) => bytes + CHANGE_BYTES + key.length + value.length, 0),
   apply: (request, state): MigrationOutcome => {
-    const why = takeStep(request, state);
+    const why = takeStep(isExtended(state) ? request : asOfVersion4(request), state);
     return why === null ? { ok: true } : { ok: false, reason: 'migration-refused', why };
   },
   observe: (result, { listener }, { claim, proof, phase }) => {
@@ -36,6 +49,19 @@ export function refuseDuringMigration({ kind, needsSpace }: Command, { ladder }:
   return ladder.migration.isClosed && needsSpace !== 'exempt' && kind !== migrate.kind ? 'migrating' : null;
 }
 
+function isExtended({ ladder }: AppliedState): boolean {
+  return ladder.version >= EXTENDED_SINCE;
+}
+
+function isUnwritten({ mvcc }: AppliedState): boolean {
+  return mvcc.revision === EMPTY_REVISION && mvcc.stats().leases === 0;
+}
+
+function asOfVersion4(request: MigrationStepRequest): MigrationStepRequest {
+  const proof = request.proof && { ...request.proof, usesPinnedUsers: undefined, reach: undefined };
+  return { ...request, proof, pinnedUsers: undefined };
+}
+
 /** Returns why the step is refused, or null. */
 function takeStep(request: MigrationStepRequest, state: AppliedState): string | null {
   const { migration } = state.ladder;
@@ -43,10 +69,11 @@ function takeStep(request: MigrationStepRequest, state: AppliedState): string | 
   const { record } = migration;
   if (record?.session === session && sequence <= record.sequence) return null;
   if (record?.phase === 'open') return 'the migration from etcd is over, and this cluster is open';
-  const claimed = claim === undefined ? owned(record, session) : claimMove(claim, record, state);
+  const claimed = claim === undefined ? owned(record, session) : claimMigration(claim, record, state);
   if (typeof claimed === 'string') return claimed;
-  if (claimed.phase === 'aborted' && record?.phase === 'copying' && state.mvcc.revision === EMPTY_REVISION) {
-    // Nothing was copied, so the cluster is as new.
+  const isEarlyAbort =
+    claimed.phase === 'aborted' && record?.phase === 'copying' && state.mvcc.revision === EMPTY_REVISION;
+  if (isEarlyAbort && !isExtended(state)) {
     migration.setRecord(null);
     return null;
   }
@@ -55,6 +82,8 @@ function takeStep(request: MigrationStepRequest, state: AppliedState): string | 
   const next = { ...claimed, ...changed, ...(fault === null && { session, sequence, atMs, sourceRevision }) };
   migration.setRecord(next);
   if (next.phase !== 'proven' && next.phase !== 'open') migration.setProof(null);
+  if (next.intent === 'follow' || next.phase === 'open') migration.pinUsers(null);
+  else if (next.phase === 'fenced' && request.pinnedUsers !== undefined) migration.pinUsers(request.pinnedUsers);
   return fault;
 }
 
@@ -72,7 +101,7 @@ function owned(record: MigrationRecord | null, session: string): MigrationRecord
   return record.session === session ? record : 'another ctl has taken over the migration';
 }
 
-function claimMove(
+function claimMigration(
   claim: MigrationClaim,
   record: MigrationRecord | null,
   state: AppliedState,
@@ -80,6 +109,10 @@ function claimMove(
   const { intent, driver, sourceClusterId, sourceEndpoints } = claim;
   if (record === null) return intent === 'follow' ? begin(claim, state) : 'this cluster is not migrating from etcd';
   if (claim.previousSession !== record.session) return 'another ctl has taken over the migration';
+  // Nothing was copied, so any etcd will do.
+  if (intent === 'follow' && record.phase === 'aborted' && isExtended(state) && isUnwritten(state)) {
+    return begin(claim, state);
+  }
   if (sourceClusterId !== record.sourceClusterId) {
     return `this cluster has the data of etcd cluster ${record.sourceClusterId}, and the source is cluster ${sourceClusterId}`;
   }
@@ -92,9 +125,10 @@ function claimMove(
   return phase === 'aborted' ? { ...claimed, phase: 'copying' } : claimed;
 }
 
-function begin(claim: MigrationClaim, { mvcc }: AppliedState): MigrationRecord | string {
-  const { keys, leases } = mvcc.stats();
-  if (mvcc.revision > EMPTY_REVISION || leases > 0) {
+function begin(claim: MigrationClaim, state: AppliedState): MigrationRecord | string {
+  if (!isUnwritten(state)) {
+    const { mvcc } = state;
+    const { keys, leases } = mvcc.stats();
     return `this cluster is not empty (revision ${mvcc.revision}, keys: ${keys}, leases: ${leases}); a migration keeps etcd's revisions, so it needs a cluster that was never written to`;
   }
   const { intent, driver, sourceClusterId, sourceEndpoints } = claim;

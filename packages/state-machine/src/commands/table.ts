@@ -10,7 +10,7 @@ import { setDrain, setLeave, setPolicy, setSilences } from './ladder.js';
 import { checkpointLeases, expireLease, leaseGrant, leaseRevoke } from './leases.js';
 import { publishMember } from './members.js';
 import { setMemoryLimit } from './memory.js';
-import { migrate } from './migration.js';
+import { awaitMigration, migrate } from './migration.js';
 import { forgetStandbys, registerStandbys, releaseStandby, reserveStandby } from './standbys.js';
 import { raiseVersion } from './version.js';
 
@@ -43,6 +43,7 @@ export const commands = {
   reserveStandby,
   releaseStandby,
   migrate,
+  awaitMigration,
 } as const;
 
 export type ResultOf<Row> = Row extends Command<never, infer Result> ? Result : never;

@@ -1,8 +1,8 @@
-/** How far a move from etcd is, as the ladder table stores it. */
+/** How far a migration from etcd is, as the ladder table stores it. */
 
 /**
  * copying → following → fenced → proven → open. A cutover that begins again goes back to fenced. Every phase but open
- * may become aborted, and from there the move may go on.
+ * may become aborted, and from there the migration may go on.
  */
 export type MigrationPhase = 'copying' | 'following' | 'fenced' | 'proven' | 'open' | 'aborted';
 
@@ -19,7 +19,7 @@ export interface MigrationRecord {
   readonly nextSub: number;
   /** Of etcd's entry without a key, which its hash includes; 0 if it has none. */
   readonly bumpRevision: number;
-  /** The ctl that claimed the move last. Its `driver` is empty once it has ended. */
+  /** The ctl that claimed the migration last. Its `driver` is empty once it has ended. */
   readonly session: string;
   readonly intent: string;
   readonly driver: string;

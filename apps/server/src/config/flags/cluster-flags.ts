@@ -29,6 +29,14 @@ export const CLUSTER_FLAGS: FlagGroup = {
       help: 'distinguishes clusters that are bootstrapped with the same URLs',
     },
     {
+      name: 'await-migration',
+      own: true,
+      kind: 'boolean',
+      value: 'bool',
+      default: false,
+      help: 'in a cluster that was never written to, refuse clients until "ctl migrate cutover" opens it; no effect on a cluster with data',
+    },
+    {
       name: 'join',
       own: true,
       kind: 'urls',

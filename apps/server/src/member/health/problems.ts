@@ -4,6 +4,7 @@ import { AlarmType } from '@understudy/mvcc';
 import type { ReplicatedState } from '@understudy/state-machine';
 import type { Member } from '../member.js';
 import { namedMember } from '../member-name.js';
+import { migrationProblems } from '../migration-status.js';
 import { ownFault } from './faults.js';
 
 /** What this member has found in itself. Its report carries them to every member that is observed. */
@@ -42,6 +43,7 @@ export function localProblems(member: Member): Problem[] {
   return [
     ...storeAlarms(state, member.memory.shortage()),
     ...ownProblems(member),
+    ...migrationProblems(member),
     ...member.peerFaults().map(({ memberId, cause }) => problemOf('unreachable', namedMember(state, memberId), cause)),
   ];
 }
