@@ -17,6 +17,7 @@ const SWITCHES: ReadonlySet<string> = new Set([
   '--detail',
   '--dry-run',
   '--salvage',
+  '--etcd-stopped',
   '--explain',
   '--from-insecure-skip-tls-verify',
   '--follow',

@@ -1,11 +1,13 @@
-// migrate, with status, cutover and abort: the move from a running etcd.
+// migrate, with status, cutover and abort: the migration from a running etcd.
 import { type Client, ClientError } from '@understudy/client';
+import { parseDuration } from '@understudy/membership';
 import { etcdErrorName, MigrationStatusResponse } from '@understudy/protocol';
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { endpointUrl } from '../client-endpoints.js';
 import { badArgs } from '../exit-code.js';
 import { clientFor, fromEnvironment, type GlobalFlags, proofFor } from '../global-flags.js';
 import { type Io, lineWriter } from '../io.js';
+import type { CutoverOptions } from '../migrate/cutover.js';
 import type { Move } from '../migrate/move.js';
 import type { Report } from '../output/report.js';
 import { askPassword } from '../password.js';
@@ -22,10 +24,23 @@ interface SourceFlags {
   fromInsecureSkipTlsVerify?: boolean;
 }
 
+interface CutoverFlags {
+  assumeStopped?: string;
+  stopCommand?: string;
+  etcdStopped?: boolean;
+  downFor?: string;
+  dryRun?: boolean;
+}
+
+/** Longer than the restart delay of common systemd units, and than the kubelet's first backoff. */
+const DOWN_FOR = '15s';
+const DRY_RUN = 'only check capacity, alarms, members and authentication of both sides';
+
 const HELP = `
 "migrate" copies etcd into this cluster, which must be empty, and follows it. Leave it running, and finish with
 "migrate cutover". After an interruption, each command resumes where it stopped. Until the cutover ends, this cluster refuses
-clients. --endpoints, --cacert and --user are for this cluster; the --from flags are for etcd.`;
+clients; start its servers with --await-migration, so that it does so from the beginning.
+--endpoints, --cacert and --user are for this cluster; the --from flags are for etcd.`;
 
 export function addMigrateCommands(program: Command, context: RunContext): void {
   const group = program.command('migrate').description('migrate a running etcd into this cluster, with its revisions');
@@ -39,10 +54,11 @@ export function addMigrateCommands(program: Command, context: RunContext): void 
     .option('--from-user <name[:password]>', 'a user of etcd with the role root; without a password it is asked for')
     .option('--from-password <password>', 'the password, if --from-user has none')
     .option('--from-insecure-skip-tls-verify', 'do not verify the certificate of etcd (for tests only)')
+    .option('--dry-run', DRY_RUN)
     .addHelpText('after', HELP)
-    .action(async ([word]: string[]) => {
+    .action(async ([word]: string[], flags: { dryRun?: boolean }) => {
       if (word !== undefined) throw unknownCommand(group, word);
-      await moving(context, group, async (move) => (await import('../migrate/follow.js')).follow(move));
+      await moving(context, group, async (move) => (await import('../migrate/follow.js')).follow(move, flags));
     });
 
   const status = group.command('status').description('the phase of the migration, and how far this cluster is behind');
@@ -59,18 +75,45 @@ export function addMigrateCommands(program: Command, context: RunContext): void 
     .option(
       '--assume-stopped <names>',
       'members of etcd that you know to be stopped, although their machines are unreachable',
-    );
-  cutover.action(({ assumeStopped = '' }: { assumeStopped?: string }) =>
-    moving(context, cutover, async (move) => {
-      const { Cutover } = await import('../migrate/cutover.js');
-      await new Cutover(move, listOf(assumeStopped)).run();
-    }),
-  );
+    )
+    .option(
+      '--stop-command <command>',
+      'shell command that stops every member of etcd and keeps it stopped; exit code 0 confirms that',
+    )
+    .addOption(
+      new Option(
+        '--etcd-stopped',
+        'confirm that you have stopped every member, and finish a cutover that waits for that',
+      ).conflicts('stopCommand'),
+    )
+    .option(
+      '--down-for <duration>',
+      `without a confirmation, how long etcd must stay down; longer than its supervisor takes to restart it (default: ${DOWN_FOR})`,
+    )
+    .option('--dry-run', DRY_RUN);
+  cutover.action(async () => {
+    const options = cutoverOptions(cutover.optsWithGlobals());
+    const { Cutover } = await import('../migrate/cutover.js');
+    await moving(context, cutover, (move) => new Cutover(move, options).run());
+  });
 
-  const abort = group
+  const cancel = group
     .command('abort')
     .description('cancel, and leave etcd unchanged; possible until this cluster is open');
-  abort.action(() => moving(context, abort, async (move) => (await import('../migrate/abort.js')).abort(move)));
+  cancel.action(async () => {
+    if (group.opts<CutoverFlags>().dryRun === true) throw badArgs('migrate abort has no --dry-run');
+    const { abort, explainAbortFailure } = await import('../migrate/abort.js');
+    await moving(context, cancel, abort).catch((error: unknown) => Promise.reject(explainAbortFailure(error)));
+  });
+}
+
+function cutoverOptions(flags: CutoverFlags): CutoverOptions {
+  const { assumeStopped = '', downFor = DOWN_FOR, stopCommand, etcdStopped, dryRun } = flags;
+  const downForMs = parseDuration(downFor) ?? 0;
+  if (!(downForMs >= 1000)) throw badArgs('--down-for takes a duration of at least 1s, such as 30s or 2m');
+  // An empty command would succeed, and so confirm the stop.
+  if (stopCommand?.trim() === '') throw badArgs('--stop-command is empty');
+  return { assumedStopped: listOf(assumeStopped), downForMs, stopCommand, etcdStopped, dryRun };
 }
 
 function moving(context: RunContext, command: Command, run: (move: Move) => Promise<void>): Promise<void> {
@@ -136,7 +179,10 @@ async function openedFor(flags: GlobalFlags, { user, password }: GlobalFlags): P
 function statusReport(answer: MigrationStatusResponse): Report<MigrationStatusResponse> {
   const report = { type: MigrationStatusResponse, answer };
   const { status } = answer;
-  if (status === undefined) return { ...report, lines: ['this cluster is not migrating from etcd'], tables: [] };
+  if (status === undefined) {
+    const state = answer.closed ? 'refuses clients, and awaits "ctl migrate --from=URL"' : 'is not migrating from etcd';
+    return { ...report, lines: [`this cluster ${state}`], tables: [] };
+  }
   const { phase, revision, sourceRevision, driver, summary } = status;
   const fields = {
     phase,

@@ -6,9 +6,11 @@ import {
   type AlarmMember,
   AlarmRequest,
   AlarmType,
+  ClusterService,
   etcdErrorName,
   LadderService,
   MaintenanceService,
+  Member,
   type MethodDescriptor,
   type RpcError,
   StatusCode,
@@ -86,15 +88,26 @@ export class EtcdMember {
     return { ...answer, clusterId: clusterIdIn(bytes), revision: answer.header?.revision ?? 0 };
   }
 
+  /** The name of the member that answers. Decoded ids keep only 53 of their 64 bits, so the raw ones are compared. */
+  async name(): Promise<string | undefined> {
+    const response = await this.#callAsUser(ClusterService.methods.memberList, { linearizable: false });
+    const [ownId] = field(field(response, 1)[0], 2);
+    const own = field(response, 2).find((member) => field(member, 1)[0] === ownId);
+    return own instanceof Uint8Array ? Member.decode(own).name : undefined;
+  }
+
   /** The call goes through etcd's log: after it, this member has applied every write that was acknowledged before. */
+  async alarms(): Promise<AlarmMember[]> {
+    return (await this.call(alarm, AlarmRequest.create({ action: AlarmAction.GET }))).alarms;
+  }
+
   async corruptAlarms(): Promise<AlarmMember[]> {
-    const { alarms } = await this.call(alarm, AlarmRequest.create({ action: AlarmAction.GET }));
-    return alarms.filter((raised) => raised.alarm === AlarmType.CORRUPT);
+    return (await this.alarms()).filter((raised) => raised.alarm === AlarmType.CORRUPT);
   }
 
   /** The revision of the cluster. Unlike a read, it needs no permission for keys. */
   async revision(): Promise<number> {
-    await this.corruptAlarms();
+    await this.alarms();
     return (await this.status()).revision;
   }
 
@@ -132,13 +145,13 @@ export class EtcdMember {
 
 /** Reads all 64 bits of `header.cluster_id`; a decoded header keeps only 53. */
 function clusterIdIn(response: Uint8Array): string {
-  const header = fieldOne(response);
-  const id = header instanceof Uint8Array ? fieldOne(header) : undefined;
+  const [id] = field(field(response, 1)[0], 1);
   if (typeof id !== 'bigint') throw unavailable('its status has no cluster ID');
   return BigInt.asUintN(64, id).toString(16);
 }
 
-function fieldOne(message: Uint8Array): bigint | Uint8Array | undefined {
-  for (const [number, value] of readFields(message)) if (number === 1) return value;
-  return undefined;
+/** The values of the field with this number; none if `message` is not one. */
+function field(message: bigint | Uint8Array | undefined, wanted: number): (bigint | Uint8Array)[] {
+  if (!(message instanceof Uint8Array)) return [];
+  return [...readFields(message)].filter(([number]) => number === wanted).map(([, value]) => value);
 }

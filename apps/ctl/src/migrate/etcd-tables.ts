@@ -2,9 +2,10 @@
 import type { EtcdState } from '@understudy/etcd-data';
 import {
   AuthService,
+  etcdErrorName,
   type LeaseGrantRequest,
   LeaseService,
-  type MigrationProof,
+  type MigratedUsers,
   type RpcError,
   StatusCode,
 } from '@understudy/protocol';
@@ -13,11 +14,10 @@ import type { EtcdMember } from './etcd-member.js';
 import { takeSnapshot } from './etcd-snapshot.js';
 import type { Reporter } from './reporter.js';
 
-export type AuthVersion = Pick<MigrationProof, 'authEnabled' | 'authRevision'>;
-export type EtcdUsers = AuthVersion & Pick<MigrationProof, 'users' | 'roles'>;
+export type AuthVersion = Pick<MigratedUsers, 'authEnabled' | 'authRevision'>;
 
 const CONCURRENT_CALLS = 64;
-const { authStatus, userList, roleList } = AuthService.methods;
+const { authStatus, authenticate, userList, userGet, roleList, roleGet } = AuthService.methods;
 
 /** With the seconds that were granted. etcd must be fenced, and the member must have applied the fence. */
 export async function readLeases(member: EtcdMember): Promise<LeaseGrantRequest[]> {
@@ -46,12 +46,44 @@ export async function authVersionOf(member: EtcdMember): Promise<AuthVersion | n
   }
 }
 
+export async function isAuthEnabled(member: EtcdMember): Promise<boolean> {
+  const version = await authVersionOf(member);
+  if (version !== null) return version.authEnabled;
+  // etcd 3.4 tells it only by how it refuses a login.
+  try {
+    await member.call(authenticate, { name: '', password: '' });
+    return true;
+  } catch (error) {
+    const name = etcdErrorName((error as RpcError).text);
+    if (name !== 'authNotEnabled' && name !== 'authFailed') throw error;
+    return name === 'authFailed';
+  }
+}
+
+/** Needs no snapshot, but leaves the passwords empty. `authRevision` is 0 if etcd does not tell it. */
+export async function listUsers(member: EtcdMember): Promise<MigratedUsers> {
+  const version = (await authVersionOf(member)) ?? { authEnabled: await isAuthEnabled(member), authRevision: 0 };
+  const listed: MigratedUsers = { ...version, users: [], roles: [] };
+  for (const name of (await member.call(userList, {})).users) {
+    const { roles } = await member.call(userGet, { name });
+    listed.users.push({ name: Buffer.from(name), password: new Uint8Array(0), roles, options: undefined });
+  }
+  for (const role of (await member.call(roleList, {})).roles) {
+    listed.roles.push({ name: Buffer.from(role), keyPermission: (await member.call(roleGet, { role })).perm });
+  }
+  return listed;
+}
+
 export function isSameVersion(a: AuthVersion, b: AuthVersion): boolean {
   return a.authEnabled === b.authEnabled && a.authRevision === b.authRevision;
 }
 
 /** Only a snapshot has the hashes of passwords. None is taken if `known` is still right, or if there are no users. */
-export async function readUsers(member: EtcdMember, known: EtcdUsers | null, reporter: Reporter): Promise<EtcdUsers> {
+export async function readUsers(
+  member: EtcdMember,
+  known: MigratedUsers | null,
+  reporter: Reporter,
+): Promise<MigratedUsers> {
   const version = await authVersionOf(member);
   if (known !== null && version !== null && isSameVersion(known, version)) return known;
   const [{ users }, { roles }] = [await member.call(userList, {}), await member.call(roleList, {})];
@@ -64,7 +96,7 @@ export async function readUsers(member: EtcdMember, known: EtcdUsers | null, rep
   return usersOf(state);
 }
 
-function usersOf({ authEnabled, authRevision, users, roles }: EtcdState): EtcdUsers {
+function usersOf({ authEnabled, authRevision, users, roles }: EtcdState): MigratedUsers {
   return {
     authEnabled,
     authRevision,
@@ -78,7 +110,7 @@ function usersOf({ authEnabled, authRevision, users, roles }: EtcdState): EtcdUs
     }),
     roles: roles.map(({ name, permissions }) => ({
       name: Buffer.from(name),
-      keyPermission: permissions as EtcdUsers['roles'][number]['keyPermission'],
+      keyPermission: permissions as MigratedUsers['roles'][number]['keyPermission'],
     })),
   };
 }

@@ -1,23 +1,30 @@
-// ctl migrate: copies etcd, and follows it until a cutover or an abort takes the move over.
+// ctl migrate: copies etcd, and follows it until a cutover or an abort takes the migration over.
 import { badArgs, CtlError, ExitCode } from '../exit-code.js';
-import { hasFence } from './fence.js';
+import { hasFence, MANUAL_LIFT } from './fence.js';
 import { Follower } from './follower.js';
 import { isFenced, type Move } from './move.js';
+import { OldMembers } from './old-members.js';
+import { preflight } from './preflight.js';
 import { secondsSince } from './reporter.js';
 
 const PROGRESS_MS = 5000;
 
-export async function follow(move: Move): Promise<void> {
-  const { source, target, reporter, endpoints } = move;
+export async function follow(move: Move, { dryRun = false } = {}): Promise<void> {
+  const { source, target, reporter } = move;
   const { phase, summary } = target.status ?? {};
-  if (endpoints.length === 0) throw badArgs('migrate needs --from, with the endpoints of the etcd to migrate');
+  if (source.urls.length === 0) throw badArgs('migrate needs --from, with the endpoints of the etcd to migrate');
   if (phase === 'open') throw new CtlError(ExitCode.error, `this cluster is open: it has ${summary}`);
   if (isFenced(phase)) throw new CtlError(ExitCode.error, `a cutover has begun: ${summary}`);
   await source.check();
   if (await source.use((member) => hasFence(member, target))) {
-    throw new CtlError(ExitCode.error, 'etcd is still fenced; run "ctl migrate abort" first');
+    throw new CtlError(
+      ExitCode.error,
+      `etcd is still fenced; run "ctl migrate abort" with the same flags, or ${MANUAL_LIFT}`,
+    );
   }
-  await target.claim('follow', source, endpoints);
+  await preflight(move, new OldMembers(move), { stage: 'copy', assumedStopped: [], hasStopCommand: false });
+  if (dryRun) return reporter.say('The migration can begin; nothing was changed');
+  await target.claim('follow', source);
   const resumed = target.position.revision > 1 ? `, resuming after revision ${target.position.revision}` : '';
   reporter.say(`Migrating from etcd ${source.version}, cluster ${source.clusterId}${resumed}`);
   const progress = showProgress(move);

@@ -4,11 +4,15 @@ import { ChangeFeed, compactRevisionOf, isCompacted, type Revisions } from './ch
 import type { EtcdMember } from './etcd-member.js';
 import { takeSnapshot } from './etcd-snapshot.js';
 import { HistorySender } from './history-sender.js';
-import type { Move } from './move.js';
+import { BEGIN_AGAIN, type Move } from './move.js';
 import { copySnapshot } from './snapshot-copy.js';
 
 /** etcd reads all the remaining history again for every thousand revisions that it sends to a watch. */
 const MAX_WATCHED_REVISIONS = 100_000;
+/** etcd holds the missed history in memory, more than once, before it sends any of it to a watch. */
+const MAX_WATCHED_BYTES = 32 * 1024 * 1024;
+/** A gap this short is filled by a watch whatever its size, as for any client that reconnects. */
+const SHORT_GAP_MS = 10_000;
 const CHECK_MS = 1000;
 /** The target is in step if it takes no longer to catch up. */
 const IN_STEP_MS = 500;
@@ -25,9 +29,12 @@ export class Follower {
   #compacted = 1;
   #sentCompacted = 1;
   #checkedAtMs = 0;
+  /** When this ctl, or the one that it takes over from, last followed a watch. */
+  #followedAtMs: number;
 
-  constructor(move: Move) {
+  constructor(move: Move, { takesOver = false } = {}) {
     this.#move = move;
+    this.#followedAtMs = takesOver ? performance.now() : Number.NEGATIVE_INFINITY;
   }
 
   /** False if etcd is still ahead after `maxMs`. */
@@ -73,10 +80,10 @@ export class Follower {
     const { target, reporter } = this.#move;
     const [{ revision }, head] = [target.position, await member.revision()];
     if (head < revision) {
-      const text = `etcd is at revision ${head}, and this cluster has ${revision} of it: etcd was restored or recreated. Begin again with empty data directories here`;
+      const text = `etcd is at revision ${head}, and this cluster has ${revision} of it: etcd was restored or recreated. ${BEGIN_AGAIN}`;
       throw new CtlError(ExitCode.error, text);
     }
-    const isNear = revision > 1 && head - revision <= MAX_WATCHED_REVISIONS;
+    const isNear = revision > 1 && (await this.#isCheapToWatch(member, head - revision));
     if (isNear && !(await isCompacted(member, revision))) return ChangeFeed.open(member, revision + 1);
     // Before the snapshot, so that no compaction can come between the two.
     const feed = await ChangeFeed.open(member, head + 1);
@@ -91,10 +98,19 @@ export class Follower {
     return feed;
   }
 
+  /** etcd does not tell the size of a range of revisions, so an upper bound decides. */
+  async #isCheapToWatch(member: EtcdMember, revisions: number): Promise<boolean> {
+    if (revisions > MAX_WATCHED_REVISIONS) return false;
+    if (performance.now() - this.#followedAtMs <= SHORT_GAP_MS) return true;
+    const { dbSizeInUse } = await member.status();
+    return Math.min(dbSizeInUse, revisions * this.#move.target.maxRequestBytes) <= MAX_WATCHED_BYTES;
+  }
+
   /** Passes on what has arrived. False if the watch cannot give the next revision. */
   async #follow(feed: ChangeFeed): Promise<boolean> {
     const { target } = this.#move;
     const arrived = await feed.next(CHECK_MS);
+    this.#followedAtMs = performance.now();
     if (arrived.length === 0 && this.#compacted > target.position.revision) return false;
     const sender = new HistorySender(target);
     let whole = target.position.revision;

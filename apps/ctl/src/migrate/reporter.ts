@@ -1,4 +1,4 @@
-// What a move tells its operator: news on stdout, and on stderr what it waits for.
+// What a migration tells its operator: news on stdout, and on stderr what it waits for.
 import { type Io, lineWriter } from '../io.js';
 import { visible } from '../output/visible-text.js';
 
@@ -7,6 +7,7 @@ const REPEAT_MS = 10_000;
 export class Reporter {
   readonly #io: Io;
   readonly #saidAtMs = new Map<string, number>();
+  readonly #warnings = new Set<string>();
 
   constructor(io: Io) {
     this.#io = io;
@@ -14,6 +15,12 @@ export class Reporter {
 
   say(line: string): void {
     lineWriter(this.#io.stdout)(visible(line));
+  }
+
+  /** Each warning is given once. */
+  warn(text: string): void {
+    if (!this.#warnings.has(text)) lineWriter(this.#io.stderr)(visible(`Warning: ${text}`));
+    this.#warnings.add(text);
   }
 
   /** For an obstacle that is met again and again: the same line is repeated only after a while. */

@@ -1,4 +1,4 @@
-// The etcd that is moved. One member is used at a time; if it fails, the work is repeated with another member of the
+// The etcd that is migrated. One member is used at a time; if it fails, the work is repeated with another member of the
 // same cluster, for as long as that takes.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AuthService, ClusterService, etcdErrorName, type Member, RpcError, StatusCode } from '@understudy/protocol';
@@ -11,10 +11,13 @@ import type { Reporter } from './reporter.js';
 const KNOWN_VERSIONS = /^3\.[4-7]\./;
 const POLL_MS = 1000;
 const RETRY_MS = 200;
+const MAX_STORED_URLS = 32;
 
 export interface SourceDeps {
   /** As the operator gave them. */
   readonly endpoints: readonly string[];
+  /** Those that an earlier command has stored in the target. */
+  readonly stored: readonly string[];
   readonly access: EtcdAccess;
   /** In hexadecimal; undefined if any cluster will do. */
   readonly clusterId: string | undefined;
@@ -26,6 +29,7 @@ export class Source {
   readonly #deps: SourceDeps;
   /** The member in use is the last. */
   #urls: readonly string[];
+  #advertised: readonly string[] = [];
   #member: EtcdMember | null = null;
   #clusterId: string | undefined;
   /** Of the member in use. */
@@ -35,7 +39,7 @@ export class Source {
 
   constructor(deps: SourceDeps) {
     this.#deps = deps;
-    this.#urls = deps.endpoints;
+    this.#urls = this.urls;
     this.#clusterId = deps.clusterId;
     deps.signal.addEventListener('abort', () => this.#member?.close(), { once: true });
   }
@@ -45,12 +49,35 @@ export class Source {
     return this.#clusterId ?? '';
   }
 
-  /** Tries each endpoint once. @throws CtlError if none is a working member of the right cluster */
-  async check(hint = ''): Promise<void> {
-    try {
-      await this.#connect();
-    } catch (error) {
-      throw error instanceof RpcError ? new CtlError(ExitCode.error, `no etcd answers: ${error.text}${hint}`) : error;
+  /** Every known way to etcd, for later commands. */
+  get urls(): string[] {
+    const { endpoints, stored } = this.#deps;
+    const others = memberEndpoints([{ clientUrls: [...stored, ...this.#advertised] }], this.#firstUrls);
+    return [...new Set([...endpoints, ...others])].slice(0, MAX_STORED_URLS);
+  }
+
+  /** Whether a password may be sent there: not in clear text if the operator has asked for TLS. */
+  mayLogInAt(url: string): boolean {
+    return this.#firstUrls.includes(url) || memberEndpoints([{ clientUrls: [url] }], this.#firstUrls).length > 0;
+  }
+
+  /** The operator's own choice, in this command or an earlier one. */
+  get #firstUrls(): readonly string[] {
+    const { endpoints, stored } = this.#deps;
+    return endpoints.length > 0 ? endpoints : stored.slice(0, 1);
+  }
+
+  /** Tries each endpoint, and again for `patienceMs`. @throws CtlError if none is a working member of the right cluster */
+  async check(hint = '', patienceMs = 0): Promise<EtcdMember> {
+    const { reporter, signal } = this.#deps;
+    for (const untilMs = performance.now() + patienceMs; ; await sleep(RETRY_MS, undefined, { signal })) {
+      try {
+        return this.#member?.isClosed === false ? this.#member : await this.#connect();
+      } catch (error) {
+        if (!(error instanceof RpcError)) throw error;
+        if (performance.now() >= untilMs) throw new CtlError(ExitCode.error, `no etcd answers: ${error.text}${hint}`);
+        reporter.waiting(`Waiting for etcd: ${error.text}`);
+      }
     }
   }
 
@@ -80,6 +107,7 @@ export class Source {
       const member = new EtcdMember(url, this.#deps.access);
       try {
         await this.#admit(member);
+        void this.#poll(member);
         await work(member);
         return true;
       } catch {
@@ -94,13 +122,14 @@ export class Source {
   async #connect(): Promise<EtcdMember> {
     const { access, endpoints, signal } = this.#deps;
     const failures: string[] = [];
+    this.#member?.close();
     for (const url of this.#urls) {
       signal.throwIfAborted();
       const member = new EtcdMember(url, access);
       this.#member = member;
       try {
-        const learned = await this.#admit(member);
-        this.#urls = [...new Set([...this.#urls, ...learned].filter((other) => other !== url)), url];
+        this.#advertised = await this.#admit(member);
+        this.#urls = [...new Set([...this.#urls, ...this.#advertised].filter((other) => other !== url)), url];
         void this.#poll(member);
         return member;
       } catch (error) {
@@ -108,7 +137,7 @@ export class Source {
         const refusal = error instanceof RpcError ? refusalOf(error, url) : error;
         // An address that a member advertises may lead elsewhere from here.
         if (refusal !== null && endpoints.includes(url)) throw refusal;
-        failures.push(`${url}: ${(error as Error).message}`);
+        failures.push(refusal instanceof CtlError ? refusal.message : `${url}: ${(error as Error).message}`);
       }
     }
     throw unavailable(failures.sort().join('; '));
@@ -132,7 +161,7 @@ export class Source {
     await member.call(AuthService.methods.userList, {});
     this.version = version;
     this.revision = Math.max(this.revision, revision);
-    return memberEndpoints(members, this.#deps.endpoints);
+    return memberEndpoints(members, this.#firstUrls);
   }
 
   /** A stream does not notice that its member has become silent. */

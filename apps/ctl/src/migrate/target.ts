@@ -7,6 +7,7 @@ import { type Client, ClientError } from '@understudy/client';
 import {
   etcdErrorName,
   type MethodDescriptor,
+  type MigratedUsers,
   MigrationService,
   type MigrationStatus,
   type MigrationStatusResponse,
@@ -17,7 +18,13 @@ import { CtlError, describeError, ExitCode } from '../exit-code.js';
 import type { Reporter } from './reporter.js';
 
 export type Intent = 'follow' | 'cutover' | 'abort';
-type Step = Pick<MigrationStepRequest, 'claim' | 'history' | 'leases' | 'proof' | 'phase' | 'release'>;
+type Step = Pick<MigrationStepRequest, 'claim' | 'history' | 'leases' | 'proof' | 'phase' | 'release' | 'pinnedUsers'>;
+
+interface Origin {
+  readonly clusterId: string;
+  readonly revision: number;
+  readonly urls: readonly string[];
+}
 
 const { methods } = MigrationService;
 const HEARTBEAT_MS = 1000;
@@ -25,6 +32,8 @@ const HEARTBEAT_MS = 1000;
 const RIVAL_SILENCE_MS = 4000;
 const RETRY_MS = 200;
 const STEP_TIMEOUT_MS = 10_000;
+/** Short, since the evidence that etcd has stopped ages while the call waits for a connection. */
+const OPEN_TIMEOUT_MS = 2000;
 /** Within the time that ctl has after an interrupt. */
 const RELEASE_TIMEOUT_MS = 700;
 
@@ -41,6 +50,8 @@ export class Target {
   /** Aborted by an interrupt, and with the reason if a heartbeat is refused. */
   readonly signal: AbortSignal;
   #answer: MigrationStatusResponse;
+  /** As of this session's claim, with digests in place of password hashes. */
+  pinnedUsers: MigratedUsers | undefined;
   #sequence = 0;
   #steps: Promise<unknown> = Promise.resolve();
   #sourceRevision: () => number = () => 0;
@@ -61,7 +72,7 @@ export class Target {
     this.signal = AbortSignal.any([interrupted, this.#lost.signal]);
   }
 
-  /** As of the last answer; undefined if there is no move. */
+  /** As of the last answer; undefined if there is no migration. */
   get status(): MigrationStatus | undefined {
     return this.#answer.status;
   }
@@ -69,6 +80,16 @@ export class Target {
   /** The last whole revision, and how many positions of the next one are taken. */
   get position(): Pick<MigrationStatus, 'revision' | 'nextSub'> {
     return this.status ?? { revision: 1, nextSub: 0 };
+  }
+
+  get isClosed(): boolean {
+    return this.#answer.closed ?? (this.status !== undefined && this.status.phase !== 'open');
+  }
+
+  /** Some ctl was running the migration at the last answer. */
+  get isDriven(): boolean {
+    const { driver = '', silentMs = 0 } = this.status ?? {};
+    return driver !== '' && silentMs <= RIVAL_SILENCE_MS;
   }
 
   get clusterId(): number {
@@ -79,7 +100,7 @@ export class Target {
     return this.#answer.maxRequestBytes;
   }
 
-  /** Another ctl has claimed the move since this one did, as of the last answer. */
+  /** Another ctl has claimed the migration since this one did, as of the last answer. */
   get isSuperseded(): boolean {
     return this.#heartbeat !== undefined && this.status?.session !== this.#session;
   }
@@ -88,49 +109,50 @@ export class Target {
     this.#answer = await migrationStatusOf(this.#client);
   }
 
-  /** An abort takes the move from any other ctl, and a cutover from one that follows. */
-  async claim(
-    intent: Intent,
-    source: { readonly clusterId: string; readonly revision: number },
-    endpoints: readonly string[],
-  ) {
+  /** Refuses if another ctl is running, unless `force` is set or a cutover takes over from a ctl that follows. */
+  async claim(intent: Intent, source: Origin, { force = false } = {}): Promise<void> {
     await this.refresh();
     const rival = this.status;
-    const prevails = intent === 'abort' || (intent === 'cutover' && rival?.intent === 'follow');
+    const prevails = force || (intent === 'cutover' && rival?.intent === 'follow');
     if (rival !== undefined && !prevails) await this.#outwait(rival);
     const driver = `${hostname()}, pid ${process.pid}`;
-    const origin = { sourceClusterId: source.clusterId, sourceEndpoints: [...endpoints] };
+    const origin = { sourceClusterId: source.clusterId, sourceEndpoints: [...source.urls] };
     this.#sourceRevision = () => source.revision;
     await this.step({ claim: { intent, previousSession: this.status?.session ?? '', driver, ...origin } });
-    this.#beat();
+    this.pinnedUsers = this.#answer.pinnedUsers;
+    if (this.#heartbeat === undefined) this.#beat();
   }
 
   /** @throws CtlError if the cluster refuses it */
   step(step: Step): Promise<void> {
-    const taken = this.#steps.then(async () => {
+    return this.#inTurn(async () => {
       this.#answer = await this.call(methods.step, this.#request(step), STEP_TIMEOUT_MS);
     });
-    this.#steps = taken.catch(() => undefined);
-    return taken;
   }
 
-  /** Repeats the call until the cluster answers. */
+  /** Opens the cluster. `isSafe` is asked before each attempt, since etcd may come back while this cluster is down. */
+  openIf(isSafe: () => Promise<boolean>): Promise<boolean> {
+    return this.#inTurn(async () => {
+      const request = this.#request({ phase: 'open' });
+      while (await isSafe()) {
+        const answer = await this.#attempt(methods.step, request, OPEN_TIMEOUT_MS);
+        if (answer === null) continue;
+        this.#answer = answer;
+        return true;
+      }
+      return false;
+    });
+  }
+
+  /** Retries the call until the cluster answers. */
   async call<I extends object, O extends object>(
     method: MethodDescriptor<I, O, 'unary'>,
     request: I,
     timeoutMs = STEP_TIMEOUT_MS,
   ): Promise<O> {
-    const { signal } = this;
     for (;;) {
-      try {
-        return await this.#client.call(method, request, { timeoutMs, signal, retry: 'at-least-once' });
-      } catch (error) {
-        signal.throwIfAborted();
-        if (!(error instanceof ClientError)) throw error;
-        if (error.code !== 'UNAVAILABLE' && error.code !== 'DEADLINE_EXCEEDED') throw refusalOf(error);
-        this.#reporter.waiting(`Waiting for this cluster: ${describeError(error)}`);
-      }
-      await sleep(RETRY_MS, undefined, { signal });
+      const answer = await this.#attempt(method, request, timeoutMs);
+      if (answer !== null) return answer;
     }
   }
 
@@ -141,6 +163,30 @@ export class Target {
     if (this.status?.session !== this.#session || this.status.driver === '') return;
     const options = { timeoutMs: RELEASE_TIMEOUT_MS };
     await this.#client.call(methods.step, this.#request({ release: true }), options).catch(() => undefined);
+  }
+
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const done = this.#steps.then(work);
+    this.#steps = done.catch(() => undefined);
+    return done;
+  }
+
+  /** Null, after a pause, if the cluster has not answered. */
+  async #attempt<I extends object, O extends object>(
+    method: MethodDescriptor<I, O, 'unary'>,
+    request: I,
+    timeoutMs: number,
+  ): Promise<O | null> {
+    const { signal } = this;
+    try {
+      return await this.#client.call(method, request, { timeoutMs, signal, retry: 'at-least-once' });
+    } catch (error) {
+      signal.throwIfAborted();
+      if (!(error instanceof ClientError)) throw error;
+      if (error.code !== 'UNAVAILABLE' && error.code !== 'DEADLINE_EXCEEDED') throw refusalOf(error);
+      this.#reporter.waiting(`Waiting for this cluster: ${describeError(error)}`);
+    }
+    return sleep(RETRY_MS, null, { signal });
   }
 
   #request(step: Step): MigrationStepRequest {

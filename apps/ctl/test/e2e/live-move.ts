@@ -98,6 +98,11 @@ export class Side {
     await Promise.all(this.members.map(({ process }) => process.running && process.end('SIGKILL')));
   }
 
+  /** The flag with which a cutover kills all members. */
+  stopFlag(): string {
+    return `--stop-command=kill -9 ${this.members.map(({ process }) => process.pid).join(' ')}`;
+  }
+
   async remove(): Promise<void> {
     for (const connection of this.#connections.values()) connection.close();
     await this.kill();

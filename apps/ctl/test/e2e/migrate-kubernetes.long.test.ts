@@ -143,7 +143,7 @@ test.skipIf(lacks('etcd', 'openssl', 'kube-apiserver', 'kube-controller-manager'
     const isOld = /Version: 3\.[45]\./.test((await runProgram('etcd', ['--version'])).stdout);
     const flags = [`--${isOld ? 'experimental-' : ''}watch-progress-notify-interval=5s`];
     const etcd = await sideOfTest('etcd', { voters: 3, tls: true, flags });
-    const ours = await sideOfTest('understudy', { voters: 3, tls: etcd.files ?? true, flags: [] });
+    const ours = await sideOfTest('understudy', { voters: 3, tls: etcd.files ?? true, flags: ['--await-migration'] });
     await Promise.all([etcd.start(), ours.start()]);
     await says(startMigrate(etcd, ours), /In step/);
     const plane = new ControlPlane(etcd, (await freePorts(1))[0] as number);
@@ -162,10 +162,8 @@ test.skipIf(lacks('etcd', 'openssl', 'kube-apiserver', 'kube-controller-manager'
     const lists = await plane.lists();
     expect([lists > 40, load.failures]).toEqual([true, []]);
 
-    const cutover = startMigrate(etcd, ours, 'cutover');
-    await says(cutover, /Stop every member/);
-    await etcd.kill();
-    const [, pause] = await says(cutover, /writes paused for (.* s)/);
+    const cutover = startMigrate(etcd, ours, 'cutover', etcd.stopFlag());
+    const [, pause] = await says(cutover, /writes paused for (.* s)/, START_MS);
     const createdInEtcd = load.created.length;
     await plane.deploy('after');
     // Longer than the interval of compactions, after which a cache that was left behind would have to list.

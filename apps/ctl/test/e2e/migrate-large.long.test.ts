@@ -78,10 +78,8 @@ describe.skipIf(lacks('etcd', 'etcdctl'))('a large etcd', { timeout: 2 * LONG_MS
     await ours.start();
     const written = writeUntilFenced(etcd, keys);
     const [, inStep] = await says(startMigrate(etcd, ours), /In step at revision \d+, after (.* s)\./, LONG_MS);
-    const cutover = startMigrate(etcd, ours, 'cutover');
-    await says(cutover, /Stop every member/, LONG_MS);
-    await etcd.kill();
-    const [, pause] = await says(cutover, /writes paused for (.* s)/);
+    const cutover = startMigrate(etcd, ours, 'cutover', etcd.stopFlag());
+    const [, pause] = await says(cutover, /writes paused for (.* s)/, LONG_MS);
     const { rate, revision } = await written;
     const { count, header } = await ours.call(range, { ...ALL, countOnly: true });
     expect(count).toBe(keys);

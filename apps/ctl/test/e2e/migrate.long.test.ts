@@ -50,7 +50,7 @@ function keepBusy(etcd: Side): () => Promise<void> {
 /** Returns what ctl said. */
 async function moveAll(etcd: Side, ours: Side): Promise<string> {
   await says(startMigrate(etcd, ours), /In step/);
-  const cutover = startMigrate(etcd, ours, 'cutover');
+  const cutover = startMigrate(etcd, ours, 'cutover', '--down-for=1s');
   await says(cutover, /Stop every member/);
   await etcd.kill();
   await says(cutover, /is open/);
@@ -133,7 +133,7 @@ describe.skipIf(lacks('etcd', 'etcdctl', 'openssl'))('a move from a running etcd
   test('is refused by a cluster that was written to', async () => {
     const [etcd, ours] = await Promise.all([single('etcd'), single('understudy')]);
     await write(ours, 'own');
-    await says(startMigrate(etcd, ours), /Error: understudy: this cluster is not empty \(revision 2, keys: 1/);
+    await says(startMigrate(etcd, ours), /Error: this cluster is not empty \(revision 2/);
     await write(ours, 'still served');
   });
 

@@ -168,11 +168,10 @@ describe.skipIf(lacks('etcd'))('a move from a running etcd', { sequential: true 
     const expected = await etcd.view(compacted);
 
     etcd.first.process.signal('SIGSTOP');
-    await again.says(/n1 may still run \(.*no answer within.*--assume-stopped=n1/);
+    await again.says(/n1 may still run \(.*accepts connections.*--assume-stopped=n1/);
     await again.interrupt();
     await etcd.kill();
-    expect(await refusal('abort')).toMatch(/no etcd answers.*start etcd/);
-    expect(await migrate('cutover').ended).toMatchObject({
+    expect(await migrate('cutover', '--down-for=1s').ended).toMatchObject({
       stdout: expect.stringMatching(/open at revision 15\netcd's users and passwords have replaced/),
       stderr: expect.stringContaining('no member of etcd confirms the proof of revision 15'),
     });

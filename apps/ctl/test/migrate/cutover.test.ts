@@ -1,7 +1,7 @@
-import { Member } from '@understudy/protocol';
+import { AlarmType, Member } from '@understudy/protocol';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { abort } from '../../src/migrate/abort.js';
-import { Cutover } from '../../src/migrate/cutover.js';
+import { Cutover, type CutoverOptions } from '../../src/migrate/cutover.js';
 import { CLUSTER_ID, FakeCluster } from './fake-cluster.js';
 import { FakeEtcd } from './fake-etcd.js';
 
@@ -13,8 +13,9 @@ beforeEach(async () => {
   cluster.onWaiting = () => etcd.stop();
 });
 
-const cutOver = (...assumedStopped: string[]) =>
-  cluster.run(etcd.url, (move) => new Cutover(move, assumedStopped).run());
+const cutOver = (options: Partial<CutoverOptions> = {}) =>
+  cluster.run(etcd.url, (move) => new Cutover(move, { assumedStopped: [], downForMs: 1, ...options }).run());
+const cancel = () => cluster.run(etcd.url, (move) => abort(move, { patienceMs: 100 }));
 const state = () => ({ phase: cluster.status.phase, isFenced: etcd.alarms.has(CLUSTER_ID) });
 const proofs = () => cluster.steps.flatMap(({ proof }) => proof ?? []);
 
@@ -73,6 +74,7 @@ describe('a cutover', () => {
   test.each([
     ['a write', () => etcd.revision++],
     ['a change of users', () => etcd.authRevision++],
+    ['a displaced fence', () => Object.assign(etcd, { isFenceDisplaced: true })],
     ['a lifted fence', () => etcd.alarms.clear()],
   ])('makes a new proof after %s', async (_what, change) => {
     await interruptAfterProof();
@@ -81,13 +83,63 @@ describe('a cutover', () => {
     expect(proofs()).toMatchObject([{ revision: 5 }, { revision: etcd.revision, authRevision: etcd.authRevision }]);
   });
 
-  test('waits for a member that it cannot probe, until the operator names it', async () => {
-    etcd.members.push(Member.create({ name: 'e2' }));
-    cluster.onWaiting = (line, interrupt) => (line.includes('e2 may still run') ? interrupt() : etcd.stop());
-    await expect(cutOver()).rejects.toThrow('interrupted');
-    await expect(cutOver('e3')).rejects.toThrow('etcd has no member e3');
-    await cutOver('e2');
+  test('names an unreachable member before the fence', async () => {
+    etcd.members.push(Member.create({ id: 2, name: 'e2' }));
+    await expect(cutOver()).rejects.toThrow('--assume-stopped=e2');
+    await expect(cutOver({ assumedStopped: ['e3'] })).rejects.toThrow('etcd has no member e3');
+    expect(cluster.steps).toEqual([]);
+    await cutOver({ assumedStopped: ['e2'] });
     expect(state().phase).toBe('open');
+  });
+
+  test('changes nothing in a dry run', async () => {
+    await cutOver({ dryRun: true });
+    expect([cluster.steps, state().isFenced]).toEqual([[], false]);
+  });
+
+  test('gives etcd back if the cluster fills up behind the fence', async () => {
+    cluster.onStep = ({ phase }) => phase === 'fenced' && cluster.alarms.push(AlarmType.NOSPACE);
+    await expect(cutOver()).rejects.toThrow(/NOSPACE.*etcd takes writes again/);
+  });
+
+  test('does not import users that changed behind the fence of etcd 3.5', async () => {
+    etcd.version = '3.5.21';
+    cluster.onStep = ({ phase }) => phase === 'fenced' && etcd.authRevision++;
+    await cutOver();
+    expect(proofs()).toMatchObject([{ authRevision: 1 }]);
+    expect(cluster.warnings.join()).toContain('users have changed since it was fenced');
+  });
+
+  test('on another machine needs a confirmation, which is refused while etcd answers', async () => {
+    await expect(cutOver({ etcdStopped: true })).rejects.toThrow('run "ctl migrate cutover" first');
+    await interruptAfterProof();
+    await expect(cutOver({ etcdStopped: true })).rejects.toThrow('etcd has not stopped');
+    etcd.stop();
+    Object.assign(cluster.status.proof?.reach ?? {}, { machine: 'another' });
+    cluster.onWaiting = (line, interrupt) => line.includes('has not reached its own') && interrupt();
+    await expect(cutOver()).rejects.toThrow('interrupted');
+    await cutOver({ etcdStopped: true });
+    expect(state().phase).toBe('open');
+  });
+
+  test('opens after a stop command only if that succeeds', async () => {
+    await expect(cutOver({ stopCommand: 'exit 3' })).rejects.toThrow('--stop-command failed (exit code 3)');
+    expect(state().phase).toBe('proven');
+    await cutOver({ stopCommand: 'exit 0', downForMs: 3_600_000 });
+    expect(state().phase).toBe('open');
+  });
+
+  test('does not open if etcd comes back while the cluster is down', async () => {
+    cluster.answers = ({ phase }) => {
+      if (phase !== 'open') return true;
+      etcd.restart();
+      cluster.answers = () => true;
+      cluster.onWaiting = () => undefined;
+      etcd.revision++;
+      etcd.hash.hash++;
+      return false;
+    };
+    await expect(cutOver()).rejects.toThrow('etcd takes writes again');
   });
 });
 
@@ -95,7 +147,7 @@ describe('an abort', () => {
   test('voids the proof before it lifts the fence', async () => {
     await interruptAfterProof();
     const states: object[] = [];
-    cluster.onStep = () => states.push(state());
+    cluster.onStep = ({ claim }) => claim?.intent === 'abort' && states.push(state());
     await cluster.run(etcd.url, abort);
     expect([states[0], state()]).toEqual([true, false].map((isFenced) => ({ phase: 'aborted', isFenced })));
   });
@@ -103,8 +155,25 @@ describe('an abort', () => {
   test('keeps the proof while etcd is down', async () => {
     await interruptAfterProof();
     etcd.stop();
-    await expect(cluster.run(etcd.url, abort)).rejects.toThrow('no etcd answers');
+    await expect(cancel()).rejects.toThrow(/no etcd answers.*etcdctl alarm disarm/);
     expect(state().phase).toBe('proven');
+  });
+
+  test('gives up if the cluster does not answer, keeps the fence, and names the manual way', async () => {
+    await interruptAfterProof();
+    cluster.answers = () => false;
+    cluster.onWaiting = () => undefined;
+    await expect(cancel()).rejects.toThrow(/has not recorded the abort.*etcdctl alarm disarm/);
+    expect(state().isFenced).toBe(true);
+  });
+
+  test('works through a stored member if the given one is down', async () => {
+    await interruptAfterProof();
+    const dead = await new FakeEtcd().start();
+    dead.stop();
+    cluster.status.sourceEndpoints = [etcd.url];
+    await cluster.run(dead.url, abort);
+    expect(state()).toEqual({ phase: 'aborted', isFenced: false });
   });
 
   test('is refused once the cluster is open', async () => {

@@ -1,5 +1,6 @@
 // One member of etcd on loopback, with as much of its gRPC API as a cutover uses. Each revision puts one key.
 import { once } from 'node:events';
+import { createServer as createHttpServer } from 'node:http';
 import { createServer, type Http2Session, type ServerHttp2Stream } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import {
@@ -9,6 +10,7 @@ import {
   ClusterService,
   Event,
   encodeGrpcMessage,
+  etcdErrors,
   KeyValue,
   KVService,
   LeaseService,
@@ -34,8 +36,11 @@ export class FakeEtcd {
   hash = { hash: 77, compactRevision: 0 };
   /** The ids of the members that have raised the alarm CORRUPT. */
   readonly alarms = new Set<number>();
+  /** Like etcd 3.5 after another alarm: writes are accepted until the listed alarm is disarmed. */
+  isFenceDisplaced = false;
   readonly members: Member[] = [];
   readonly #server = createServer();
+  readonly #peer = createHttpServer((_request, response) => response.setHeader('x-etcd-cluster-id', 'e1').end());
   readonly #sessions = new Set<Http2Session>();
   readonly #handlers = new Map<string, (request: Uint8Array, stream: ServerHttp2Stream) => void>();
 
@@ -55,11 +60,19 @@ export class FakeEtcd {
     await once(this.#server.listen(0, '127.0.0.1'), 'listening');
     onTestFinished(() => this.stop());
     this.url = `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
-    this.members.push(Member.create({ name: 'e1', clientUrls: [this.url] }));
+    await once(this.#peer.listen(0, '127.0.0.1'), 'listening');
+    const peerUrls = [`http://127.0.0.1:${(this.#peer.address() as AddressInfo).port}`];
+    this.members.push(Member.create({ name: 'e1', clientUrls: [this.url], peerUrls }));
     return this;
   }
 
+  /** Only the client port comes back. */
+  restart(): void {
+    this.#server.listen(Number(new URL(this.url).port), '127.0.0.1');
+  }
+
   stop(): void {
+    this.#peer.close();
     this.#server.close();
     for (const session of this.#sessions) session.destroy();
   }
@@ -69,13 +82,14 @@ export class FakeEtcd {
     this.#answer(MaintenanceService.methods.hashKV, () => [this.hash]);
     this.#answer(MaintenanceService.methods.alarm, ({ action, memberId }) => {
       if (action === AlarmAction.ACTIVATE) this.alarms.add(memberId);
-      if (action === AlarmAction.DEACTIVATE) this.alarms.delete(memberId);
+      if (action === AlarmAction.DEACTIVATE && this.alarms.delete(memberId)) this.isFenceDisplaced = false;
       return [{ alarms: [...this.alarms].map((id) => ({ memberId: id, alarm: AlarmType.CORRUPT })) }];
     });
     this.#answer(ClusterService.methods.memberList, () => [{ members: this.members }]);
     this.#answer(AuthService.methods.authStatus, () => [{ authRevision: this.authRevision }]);
     this.#answer(AuthService.methods.userList, () => [{}]);
     this.#answer(AuthService.methods.roleList, () => [{}]);
+    this.#answer(KVService.methods.deleteRange, () => [{}]);
     this.#answer(KVService.methods.range, () => [{}]);
     this.#answer(LeaseService.methods.leaseLeases, () => [{ leases: [{ id: 7n }] }]);
     this.#answer(LeaseService.methods.leaseTimeToLive, () => [{ ttl: 3, grantedTtl: 60 }]);
@@ -93,6 +107,10 @@ export class FakeEtcd {
     answer: (request: I) => Partial<NoInfer<O>>[],
   ): void {
     this.#handlers.set(method.path, (request, stream) => {
+      if (method.path === KVService.methods.deleteRange.path && this.alarms.size > 0 && !this.isFenceDisplaced) {
+        const { code, text } = etcdErrors.corrupt;
+        return stream.respond({ ...GRPC_HEADERS, 'grpc-status': code, 'grpc-message': text }, { endStream: true });
+      }
       const header = ResponseHeader.create({ clusterId: this.clusterId, revision: this.revision });
       stream.respond(GRPC_HEADERS, { waitForTrailers: true });
       stream.once('wantTrailers', () => stream.sendTrailers({ 'grpc-status': StatusCode.OK }));
