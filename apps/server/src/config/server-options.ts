@@ -139,8 +139,9 @@ export interface ServerOptions {
    */
   readonly leaveOnStop?: boolean;
   /**
-   * How long a shutdown waits for the member to leave, up to half of it for a replacement. Set it below the grace
-   * period after which the process is killed. From 1000 to 86400000. Default: 30000.
+   * How long a shutdown waits for the member to leave, up to half of it for a replacement, or a pod for the quorum
+   * to spare it. Set it below the grace period after which the process is killed. From 1000 to 86400000. Default:
+   * 30000.
    */
   readonly leaveTimeoutMs?: number;
   /**

@@ -6,7 +6,7 @@ import dns from 'node:dns';
 import type { LookupFunction } from 'node:net';
 import { ConfigError, dataDirectoryOf, readKnownMembers, readStandbyInfo } from '@understudy/data-dir';
 import type { Disk } from '@understudy/store';
-import type { StatefulSetConfig } from '../config/pod-options.js';
+import { ordinalIn, type StatefulSetConfig } from '../config/pod-options.js';
 import type { Environment } from '../environment.js';
 import { hostOf } from '../net/address-kinds.js';
 import { KubernetesApi } from './api.js';
@@ -36,7 +36,7 @@ export async function refuseCopy(environment: Environment, pod: StatefulSetConfi
   }
   const urls = await storedPeerUrls(dataDir, environment.disk);
   const [origin] = urls.flatMap((url) => otherNamespaceOf(pod, hostOf(url)) ?? []);
-  if (origin === undefined) return;
+  if (origin === undefined || urls.some((url) => ordinalIn(pod, url) !== null)) return;
   throw ConfigError.forFlag(
     'data-dir',
     `${dataDir} is a copy from namespace ${origin}, and has the ids of the cluster there. To make it a cluster of its own in ${actual}: scale to 0, give the release its own backup URL and certificate if it has any, run "ctl recover" on the volume of one voter, delete the other volume claims, and scale up`,

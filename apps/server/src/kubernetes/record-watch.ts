@@ -9,7 +9,7 @@ import type { Answer } from '../peers/discovery.js';
 import type { Logger } from '../telemetry/logger.js';
 import { isUpToDate, NOT_READ, type RecordReading, recordName } from './cluster-record.js';
 import { checkPod, isRecorded, type PodProblem, votingPods } from './pod-check.js';
-import { replicasFor } from './pod-survey.js';
+import { clusterIdIn, replicasFor } from './pod-survey.js';
 import type { StatefulSet } from './stateful-set.js';
 
 /** How often the pod looks at its own state. That takes no request. */
@@ -89,7 +89,9 @@ export class RecordWatch {
   #isDue({ clusterId, leaderId }: ClusterReport): boolean {
     const asked = this.#asked;
     if (asked === null || asked.own.clusterId !== clusterId || asked.own.leaderId !== leaderId) return true;
-    const isQuiet = this.#problem === null && this.#writeFailure === null && this.#record.kind !== 'absent';
+    const seesOther = this.#answers.some((answer) => (clusterIdIn(answer) ?? clusterId) !== clusterId);
+    const isQuiet =
+      !seesOther && this.#problem === null && this.#writeFailure === null && this.#record.kind !== 'absent';
     return performance.now() - asked.atMs >= (isQuiet ? QUIET_INTERVAL_MS : RETRY_INTERVAL_MS);
   }
 

@@ -40,9 +40,11 @@ export async function holdForQuorum(deps: QuorumHoldDeps, config: Config): Promi
     const mode = deps.mode();
     const nowMs = performance.now();
     if (mode === null) return;
-    // Its vote has moved. The mode ends when another member confirms that.
-    if (hasLeft(mode.memberId, mode.member.state))
-      return void (await withTimeout(mode.ended, Math.min(patienceMs, untilMs - nowMs)));
+    if (hasLeft(mode.memberId, mode.member.state)) {
+      // Its vote has moved. The mode ends when another member confirms that.
+      await withTimeout(mode.ended, Math.min(patienceMs, untilMs - nowMs));
+      return;
+    }
     if (!isWorkingVoter(mode)) return;
     if (mode.member.node.leader !== 0) ledAtMs = nowMs;
     const decision = decideStop({

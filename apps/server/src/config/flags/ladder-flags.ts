@@ -56,7 +56,7 @@ export const LADDER_FLAGS: FlagGroup = {
       value: 'duration',
       range: [1000, 86_400_000],
       default: 30_000,
-      help: 'how long a shutdown waits for the member to leave, up to half of it for a replacement. Set it below the grace period after which the process is killed',
+      help: 'how long a shutdown waits for the member to leave, up to half of it for a replacement, or a pod for the quorum to spare it. Set it below the grace period after which the process is killed',
     },
     {
       name: 'standby-mode',
