@@ -68,6 +68,20 @@ describe('replicas', () => {
     expect(ordinalsOf(votersOf(cluster.view))).toEqual([0]);
   });
 
+  it('give a voter that stops the standby that was kept for one that is down', () => {
+    const down = view([pod(0), pod(1, silentFor(2_000)), pod(2)], {
+      standbys: [standby(20, { ordinal: 3 })],
+      ...scaledTo(4),
+    });
+    const { cluster } = comeToRest({ view: down, policy: policy({ activeSize: 3 }), nextId: 1_000 });
+    expect(cluster.view.standbys[0]?.reservation).toMatchObject({ purpose: 'failover' });
+    const leaving = { waitsUntilMs: NOW_MS + 15_000, stops: false };
+    const members = cluster.view.members.map((one) => (one.ordinal === 2 ? { ...one, leaving } : one));
+    expect(comeToRest(with_(cluster, { members })).actions).toContainEqual(
+      expect.objectContaining({ type: 'remove', memberIds: [3] }),
+    );
+  });
+
   it('change nothing while their number is unknown', () => {
     expect(comeToRest(replicaCluster('aaaaa', [0, 3, 4], 4)).actions).toEqual([]);
   });

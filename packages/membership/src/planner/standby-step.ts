@@ -5,7 +5,7 @@
  */
 import { findMember, type MemberView } from '../view/cluster-view.js';
 import { counted, thereAre } from '../view/counted.js';
-import { isScaledAway } from '../view/replicas.js';
+import { isLeaver, isScaledAway } from '../view/replicas.js';
 import { describeStandby, type Reservation, type StandbyView } from '../view/standby-view.js';
 import type { Action } from './action.js';
 import { type Assignment, countLearners } from './assignment.js';
@@ -112,7 +112,7 @@ function openNeeds({ policy, view }: Situation, assignments: readonly Assignment
 
 /**
  * Matches each valid reservation with a need: the one that it was made for, or else another, since a learner may have
- * been assigned to the more urgent one meanwhile.
+ * been assigned to the more urgent one meanwhile. A voter that is about to stop goes before a need that is not due.
  */
 function keep(situation: Situation, open: readonly Need[], reserved: readonly Reserved[]): Map<Need, Reserved> {
   const kept = new Map<Need, Reserved>();
@@ -122,7 +122,10 @@ function keep(situation: Situation, open: readonly Need[], reserved: readonly Re
   );
   const isFor = (need: Need, { reservation }: Reserved): boolean =>
     need.purpose === reservation.purpose && need.forMemberId === reservation.forMemberId;
-  for (const matches of [isFor, () => true]) {
+  const isForDue = (need: Need, one: Reserved): boolean => need.due && isFor(need, one);
+  const isOfLeaver = ({ forMemberId }: Need): boolean =>
+    situation.leaving.some((voter) => voter.id === forMemberId && isLeaver(situation.view, voter));
+  for (const matches of [isForDue, isOfLeaver, isFor, () => true]) {
     for (const one of holds) {
       if ([...kept.values()].includes(one)) continue;
       const need = open.find(
