@@ -260,6 +260,11 @@ describe("etcd's flags", () => {
     expect(() => configOf(argv, env as Record<string, string>)).toThrow(text);
   });
 
+  it('reads a retention of revisions as Helm prints it', () => {
+    const { autoCompaction } = configOf(['--auto-compaction-mode=revision', '--auto-compaction-retention=1e+06']);
+    expect(autoCompaction).toEqual({ mode: 'revision', retentionRevisions: 1_000_000 });
+  });
+
   it('accept the same limits as in etcd', () => {
     const most = ['--max-concurrent-streams=4294967295', '--grpc-keepalive-timeout=0'];
     expect(configOf(most)).toMatchObject({ maxConcurrentStreams: 4_294_967_295, grpcKeepAliveTimeoutMs: 0 });
