@@ -72,6 +72,10 @@ backup:
   existingClaim: ""
   # Whether a new cluster starts from the newest backup: never, always (the pod exits if there is none), or if-any.
   restore: never
+  # Where it reads that backup, as for a staging copy. Nothing is written there. Default: url.
+  restoreUrl: ""
+  # A timeline from "ctl backup list", needed if several clusters wrote there at the same time.
+  restoreTimeline: 0
 
 service:
   type: ClusterIP

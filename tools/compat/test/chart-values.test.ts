@@ -103,6 +103,13 @@ describe.skipIf(lacks('helm'))('the chart', { tags: ['slow'] }, () => {
     expect(storageFlags(objects)).toEqual(['--auto-compaction-retention=1000000']);
   });
 
+  it("restores another release's encrypted backups without writing there", async () => {
+    const settings = 'backup.restore=always,backup.restoreUrl=s3://b/prod,backup.restoreTimeline=2,backup.keySecret=k';
+    const { args, env } = containerOf(await install(settings));
+    expect(args.join(' ')).toContain('restore=always --backup-restore-url=s3://b/prod --backup-restore-timeline=2');
+    expect(JSON.stringify(env).match(/UNDERSTUDY_BACKUP\w+/g)).toEqual(['UNDERSTUDY_BACKUP_KEY_FILE']);
+  });
+
   it.each(['shop', 'x'.repeat(53)])('keeps two aliases of the release %s apart', async (release) => {
     const objects = await install('locks.enabled=true', { release, chart: parentOf(CHART, ['locks', 'myConfig']) });
     expect(new Set(objects.map(({ kind, metadata }) => `${kind} ${metadata.name}`)).size).toBe(objects.length);
@@ -121,6 +128,7 @@ describe.skipIf(lacks('helm'))('the chart', { tags: ['slow'] }, () => {
     ['auth.enabled=false,auth.resetPassword=true', 'needs auth.enabled'],
     ['policy.activeSize=5', 'follows from replicas'],
     ['backup.restore=always', 'backup.restore needs backup.url'],
+    ['backup.restoreUrl=s3://b/prod', 'need backup.restore=always'],
     ['backup.url=file:///backups', 'needs backup.existingClaim'],
   ])('refuses %s, and names the cause', async (settings, cause) => {
     await expect(install(settings)).rejects.toThrow(cause);

@@ -9,11 +9,16 @@
 {{- if hasKey (default dict .Values.policy) "activeSize" -}}
 {{- fail "policy.activeSize follows from replicas; set replicas and voters instead" -}}
 {{- end -}}
-{{- if and (ne .Values.backup.restore "never") (not .Values.backup.url) -}}
-{{- fail "backup.restore needs backup.url" -}}
+{{- if and (ne .Values.backup.restore "never") (not .Values.backup.url) (not .Values.backup.restoreUrl) -}}
+{{- fail "backup.restore needs backup.url or backup.restoreUrl" -}}
 {{- end -}}
-{{- if and (hasPrefix "file:" .Values.backup.url) (not .Values.backup.existingClaim) (not .Values.extraVolumeMounts) -}}
-{{- fail "a backup.url with file: needs backup.existingClaim, a volume that all pods share" -}}
+{{- if and (eq .Values.backup.restore "never") (or .Values.backup.restoreUrl .Values.backup.restoreTimeline) -}}
+{{- fail "backup.restoreUrl and backup.restoreTimeline need backup.restore=always or if-any" -}}
+{{- end -}}
+{{- range $key, $url := pick .Values.backup "url" "restoreUrl" -}}
+{{- if and (hasPrefix "file:" $url) (not $.Values.backup.existingClaim) (not $.Values.extraVolumeMounts) -}}
+{{- fail (printf "a backup.%s with file: needs backup.existingClaim, a volume that all pods share" $key) -}}
+{{- end -}}
 {{- end -}}
 {{- if and .Values.auth.resetPassword (not .Values.auth.enabled) -}}
 {{- fail "auth.resetPassword needs auth.enabled" -}}

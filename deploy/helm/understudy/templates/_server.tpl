@@ -54,7 +54,15 @@ namespace: a copy in another namespace must not reach the original.
 - --backup-interval={{ .Values.backup.interval }}
 - --backup-full-interval={{ .Values.backup.fullInterval }}
 - --backup-retention={{ .Values.backup.retention }}
+{{- end }}
+{{- if ne .Values.backup.restore "never" }}
 - --backup-restore={{ .Values.backup.restore }}
+{{- with .Values.backup.restoreUrl }}
+- {{ printf "--backup-restore-url=%s" . | quote }}
+{{- end }}
+{{- with .Values.backup.restoreTimeline }}
+- --backup-restore-timeline={{ int . }}
+{{- end }}
 {{- end }}
 {{- range $name, $value := .Values.flags }}
 - {{ printf "--%s=%s" $name (include "understudy.scalar" $value) | quote }}
@@ -120,10 +128,10 @@ namespace: a copy in another namespace must not reach the original.
 {{- if .Values.backup.url }}
 - name: UNDERSTUDY_BACKUP_URL
   value: {{ .Values.backup.url | quote }}
+{{- end }}
 {{- if .Values.backup.keySecret }}
 - name: UNDERSTUDY_BACKUP_KEY_FILE
   value: /etc/understudy/backup/key
-{{- end }}
 {{- end }}
 {{- with .Values.extraEnv }}
 {{ toYaml . }}
