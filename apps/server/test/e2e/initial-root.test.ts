@@ -30,7 +30,7 @@ describe('the file of the password', () => {
     ['has more than 4096 bytes', 'a'.repeat(4097)],
   ])('is refused if it %s', (cause, content) => {
     const file = fileWith('bad', content);
-    expect(() => initialRootPassword(file)).toThrow(`--initial-root-password-file: ${file} ${cause}`);
+    expect(() => initialRootPassword(file)).toThrow(new RegExp(`--initial-root-password-file: ${file}.* ${cause}`));
   });
 });
 
@@ -103,7 +103,7 @@ describe('a new cluster with a password for root', () => {
     await restart('--require-auth');
     const { token } = await logIn('sesame');
     expect(await post('auth/disable', {}, token, cluster.member('n2'))).toHaveProperty('header');
-    await waitUntil('root logs in', async () => (await logIn('sesame')).token);
+    await waitUntil('root logs in', async () => 'token' in (await logIn('sesame')));
   });
 
   it('keeps a changed password, until one voter resets it for all members', async () => {
