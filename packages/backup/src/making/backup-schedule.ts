@@ -41,7 +41,8 @@ const WAIT_STEP_MS = 250;
 const FULL_RETRY_FACTOR = 3;
 /** A full backup is due early if the changes since the last are larger than this, and than four times that one. */
 const LONG_CHAIN_BYTES = 256 * 1024 ** 2;
-const PRUNE_RETRY_MS = 300_000;
+/** A deletion that could not reach the store is retried after the shorter of the two. */
+const PRUNE_RETRY = { intervals: 30, ms: 300_000 };
 /** While the store is full, old backups are looked for this often. */
 const MAKE_ROOM_MS = 3_600_000;
 
@@ -327,7 +328,8 @@ export class BackupSchedule {
     this.errors.set(task, error);
     this.#deps.onEvent({ kind: 'failed', task, error });
     if (task === 'retention' && hasCode(error, 'unavailable'))
-      this.#pruneAgainAtMs = performance.now() + PRUNE_RETRY_MS;
+      this.#pruneAgainAtMs =
+        performance.now() + Math.min(PRUNE_RETRY.ms, PRUNE_RETRY.intervals * this.#options.intervalMs);
     if (hasCode(error, 'full')) this.#makeRoom();
   }
 }
