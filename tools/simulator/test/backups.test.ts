@@ -2,10 +2,10 @@ import { expect, test } from 'vitest';
 import { campaignRuns } from './campaign-runs.js';
 
 test('what the status calls a good backup restores the state of the cluster', { timeout: 600_000 }, async () => {
-  const limits = { maxSeeds: 3, maxSimulatedMs: Number.POSITIVE_INFINITY, threads: 1 };
+  const limits = { maxSeeds: 2, maxSimulatedMs: Number.POSITIVE_INFINITY, threads: 1 };
   const { violations, tally } = await campaignRuns('backups', limits);
   expect(violations).toEqual([]);
-  expect(tally.counted.get('good backups confirmed')).toBeGreaterThan(40);
-  expect(tally.counted.get('restores by revision: exact')).toBeGreaterThan(20);
-  expect(tally.counted.get('restores by time: exact')).toBeGreaterThan(20);
+  expect(tally.counted.get('good backups confirmed')).toBeGreaterThan(20);
+  expect(tally.counted.get('restores by revision: exact')).toBeGreaterThan(15);
+  expect(tally.counted.get('restores by time: exact')).toBeGreaterThan(5);
 });

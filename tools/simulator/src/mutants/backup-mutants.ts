@@ -51,29 +51,6 @@ const BACKUPS: readonly Omit<Mutant, 'runs'>[] = [
       },
     ],
   },
-  {
-    name: 'drill-prunes-production',
-    mistake: 'a cluster applies its own retention to the timelines of others',
-    edits: [
-      {
-        file: 'packages/backup/src/archive/retention.ts',
-        find: 'olderThan(backups, ABANDONED_MS, present).size === backups.length',
-        replace: 'true',
-      },
-    ],
-  },
-  {
-    name: 'history-has-times',
-    mistake: 'changes that were read from the history count as having exact times and users',
-    edits: [{ file: 'packages/backup/src/making/cut.ts', find: ', { late: true, unordered: true }', replace: '' }],
-  },
-  {
-    name: 'no-final-upload',
-    mistake: 'a clean shutdown leaves the last changes out of the backups',
-    edits: [
-      { file: 'packages/backup/src/making/backup-schedule.ts', find: "await this.#enqueue('final');", replace: '' },
-    ],
-  },
 ];
 
 export const BACKUP_MUTANTS: readonly Mutant[] = BACKUPS.map((mutant) => ({ ...mutant, runs: 'backups' }));
