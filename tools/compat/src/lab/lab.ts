@@ -38,7 +38,7 @@ export interface Lab {
 }
 
 /** Many pods share few cores, and a login that takes some seconds is no fault of theirs. */
-const PATIENT_CTL = ['UNDERSTUDYCTL_COMMAND_TIMEOUT=30s', 'UNDERSTUDYCTL_DIAL_TIMEOUT=30s'];
+const PATIENT_CTL = ['COMMAND_TIMEOUT', 'DIAL_TIMEOUT', 'KEEPALIVE_TIME'].map((name) => `UNDERSTUDYCTL_${name}=30s`);
 
 export async function startLab({ directory, image, released, writer }: LabParts): Promise<Lab> {
   const network = await Network.make(directory);
