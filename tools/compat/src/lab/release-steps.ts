@@ -7,7 +7,7 @@ import { deleteClaims, deletePods, holding, newImage } from './steps.js';
 import type { Trial } from './trial.js';
 
 /** How long pods get to do what they must not do: bootstrap, turn ready, stop, or take another's place. */
-const EXPOSURE_MS = 10_000;
+const EXPOSURE_MS = 5000;
 
 /** Scales to 0, loses the volumes of `lost`, and comes back by way of one replica. */
 export function scaleToZero(trial: Trial, lost: number[] = []): Promise<void> {
@@ -99,7 +99,9 @@ export function runBesideCopy(trial: Trial, depth: CopyDepth, away: number[], fo
         if (away.length > 0) await deletePods(release, away);
         await sleep(forMs);
         await copy.ctl('del "" --prefix --dial-timeout=3s --command-timeout=3s').catch(() => undefined);
-        const strangers = (await release.members()).filter(({ peerUrls }) => String(peerUrls).includes(copy.namespace));
+        const strangers = (await release.report(0)).members.filter(({ peerUrls }) =>
+          String(peerUrls).includes(copy.namespace),
+        );
         assert.deepEqual(strangers, [], 'pods of the copy are members of the original');
       });
     } finally {

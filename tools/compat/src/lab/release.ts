@@ -1,9 +1,8 @@
 /** One release of the chart in a namespace of its own: the commands of a person, and what can be seen of the release. */
 import { execFile } from 'node:child_process';
 import { appendFileSync, readFileSync, symlinkSync } from 'node:fs';
-import { get } from 'node:https';
+import type { Agent } from 'node:https';
 import { join } from 'node:path';
-import { json } from 'node:stream/consumers';
 import { waitUntil } from '@understudy/testbed';
 import { ROOT } from '../deploy-files.js';
 import { pathOf } from './kube-api.js';
@@ -19,17 +18,12 @@ import {
 import type { Lab } from './lab.js';
 import type { Tenant } from './node/kubelet.js';
 import type { PodLife } from './node/pod-life.js';
+import { askPeerPort, type PeerReport } from './peer-port.js';
 
 /** From the root of the repository. */
 export const CHART = 'deploy/helm/understudy';
 /** Longer than the grace period. What has not happened by then would need a person. */
 export const PATIENCE_MS = 200_000;
-
-/** As a peer port reports it. */
-interface Member {
-  readonly peerUrls: readonly string[];
-  readonly isLearner: boolean;
-}
 
 function setFlags(settings: readonly string[]): string {
   return settings.map((one) => `--set ${one}`).join(' ');
@@ -149,9 +143,7 @@ export class Release {
   }
 
   started(...ordinals: number[]): Promise<void> {
-    return this.until(`pods ${ordinals} have started`, () =>
-      ordinals.every((one) => this.lifeOf(one)?.sandbox != null),
-    );
+    return this.until(`pods ${ordinals} have started`, () => ordinals.every((one) => this.lifeOf(one)?.hasStarted));
   }
 
   stopped(): Promise<void> {
@@ -179,22 +171,16 @@ export class Release {
   /** Resolves when pod 0 knows exactly these pods as voters. */
   voters(...ordinals: number[]): Promise<void> {
     return this.until(`the voters are ${ordinals}`, async () => {
-      const voters = (await this.members()).filter(({ isLearner }) => !isLearner);
+      const voters = (await this.report(0)).members.filter(({ isLearner }) => !isLearner);
       const found = voters.map(({ peerUrls }) => /-(\d+)\./.exec(String(peerUrls))?.[1]).sort();
       if (String(found) !== String(ordinals)) throw new Error(`they are ${found}`);
       return true;
     });
   }
 
-  /** As pod 0 knows them. */
-  async members(): Promise<Member[]> {
-    const folder = this.lifeOf(0)?.sandbox?.volumes.folders.get('tls-secret');
-    const [ca, cert, key] = ['ca.crt', 'tls.crt', 'tls.key'].map((file) => readFileSync(`${folder}/${file}`));
-    const options = { ca, cert, key, agent: false, signal: AbortSignal.timeout(5000) };
-    const report = await new Promise((resolve, reject) => {
-      const url = `https://${this.host(0)}:2380/members`;
-      get(url, options, (answer) => resolve(json(answer))).on('error', reject);
-    });
-    return (report as { members: Member[] }).members;
+  async report(ordinal: number, agent: Agent | false = false): Promise<PeerReport> {
+    const sandbox = this.lifeOf(ordinal)?.sandbox;
+    if (sandbox == null) throw new Error(`pod ${ordinal} has not started`);
+    return askPeerPort(sandbox, this.host(ordinal), agent);
   }
 }

@@ -1,12 +1,10 @@
 /** Asks every ready pod of a release for its cluster id, once a second. Pods of two clusters must never both be ready. */
-import { Agent, request } from 'node:https';
-import { json } from 'node:stream/consumers';
+import { Agent } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isReady, type Pod } from './kube-objects.js';
+import { isReady, ordinalOf, type Pod } from './kube-objects.js';
 import type { Release } from './release.js';
 
 const INTERVAL_MS = 1000;
-const TIMEOUT_MS = 2000;
 
 export class SplitWatch {
   /** Every cluster that has had a ready pod. */
@@ -14,8 +12,7 @@ export class SplitWatch {
   /** The ready pods and their cluster ids when these first differed. */
   split: string | null = null;
   readonly #release: Release;
-  // It sends no credentials, and must also reach pods whose certificate is for another namespace.
-  readonly #agent = new Agent({ keepAlive: true, rejectUnauthorized: false });
+  readonly #agent = new Agent({ keepAlive: true });
   #isStopped = false;
 
   constructor(release: Release) {
@@ -38,14 +35,7 @@ export class SplitWatch {
     }
   }
 
-  async #clusterIdOf({ status }: Pod): Promise<string | undefined> {
-    const url = `https://${status.podIP}:2379/v3/maintenance/status`;
-    const options = { method: 'POST', agent: this.#agent, signal: AbortSignal.timeout(TIMEOUT_MS) };
-    const answer = await new Promise((resolve, reject) => {
-      request(url, options, (response) => resolve(json(response)))
-        .on('error', reject)
-        .end('{}');
-    });
-    return (answer as { header?: { cluster_id?: string } }).header?.cluster_id;
+  async #clusterIdOf(pod: Pod): Promise<string | undefined> {
+    return (await this.#release.report(ordinalOf(pod), this.#agent)).clusterId;
   }
 }

@@ -35,7 +35,11 @@ export class PodLife {
   sandbox: Sandbox | null = null;
   /** How often the container has ended without being asked to, or was killed for its probes or its full grace period. */
   crashes = 0;
+  /** Its program is past its startup: it has answered a readiness probe, or has exited. */
+  hasStarted = false;
   #process: ChildProcess | null = null;
+  /** The process that has been sent SIGTERM. */
+  #stopping: ChildProcess | null = null;
   #phase: Phase = 'Pending';
   #isReady = false;
   #graceSeconds = Number.POSITIVE_INFINITY;
@@ -132,6 +136,7 @@ export class PodLife {
     const exited = new AbortController();
     const listener = {
       ready: (isReady: boolean, answer: string) => {
+        this.hasStarted = true;
         this.#note(isReady ? 'ready' : `not ready: ${answer}`);
         if (isReady !== this.#isReady) this.#report('Running', isReady);
       },
@@ -143,6 +148,7 @@ export class PodLife {
     void probe(containers[0], sandbox.address, listener, exited.signal);
     const [code, signal] = await once(this.#process, 'exit');
     exited.abort();
+    this.hasStarted = true;
     this.#process = null;
     this.#note(`exit with ${code ?? signal}`);
     return code;
@@ -150,7 +156,9 @@ export class PodLife {
 
   async #stop(graceSeconds: number): Promise<void> {
     const running = this.#process;
-    await this.signal('SIGTERM');
+    // A second SIGTERM would make the server exit at once.
+    if (this.#stopping !== running) void this.signal('SIGTERM');
+    this.#stopping = running;
     await sleep(graceSeconds * 1000);
     if (running === null || running !== this.#process) return;
     if (graceSeconds >= this.pod.spec.terminationGracePeriodSeconds) this.crashes += 1;
