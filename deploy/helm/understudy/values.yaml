@@ -27,9 +27,10 @@ persistence:
   # Default: that of the Kubernetes cluster. It cannot change after the installation.
   storageClass: ""
   # Retain or Delete: the volume of a pod that is scaled away, and all volumes at "helm uninstall".
-  # With whenScaled: Delete, "kubectl scale --replicas=0" deletes all data; the chart refuses replicas: 0.
   whenScaled: Retain
   whenDeleted: Retain
+  # With whenScaled: Delete, a cluster-scoped admission policy refuses 0 replicas, which would delete all data. This omits it.
+  skipScaleGuard: false
 
 tls:
   # For clients and between pods. It cannot change after the installation.
@@ -52,10 +53,6 @@ auth:
 clusterSecret:
   # A secret with 16 bytes or more in the key "secret", which a pod needs to become a member. Default: the chart makes one.
   existingSecret: ""
-
-# Generate secrets even without access to Kubernetes (helm template), for previews. Each rendering has new ones. They are
-# immutable, so Kubernetes refuses to apply a second rendering over the first.
-generateSecretsOffline: false
 
 backup:
   # s3://BUCKET/PREFIX?endpoint=URL&region=NAME, or file:///backups with existingClaim. Empty: no backups.
@@ -131,7 +128,7 @@ affinity: {}
 extraEnv: []
 extraVolumes: []
 extraVolumeMounts: []
-# The label app.kubernetes.io/name. Default: understudy, or the alias of a subchart. It cannot change after the installation.
+# The label app.kubernetes.io/name. Default: understudy, or with lookup the alias of a subchart. It cannot change later.
 nameOverride: ""
 # Default: RELEASE-ALIAS or RELEASE-understudy, or the release's name alone if it contains "understudy".
 fullnameOverride: ""

@@ -134,11 +134,23 @@ describe.skipIf(lacks('helm'))('the chart', { tags: ['slow'] }, () => {
     await expect(install(settings)).rejects.toThrow(cause);
   });
 
+  it('guards against a scale to zero that deletes the volumes, unless told not to', async () => {
+    const guards = async (version: string, skip: boolean) => {
+      const settings = `persistence.whenScaled=Delete,persistence.skipScaleGuard=${skip}`;
+      return allOf(await render(settings, { flags: [`--kube-version=${version}`] }), 'ValidatingAdmissionPolicy');
+    };
+    expect(await guards('1.30.0', false)).toHaveLength(1);
+    expect(await guards('1.29.0', true)).toEqual([]);
+    await expect(guards('1.29.0', false)).rejects.toThrow('skipScaleGuard');
+  });
+
   describe('without lookup', () => {
-    it('names the secrets that it would replace', async () => {
-      await expect(render('tls.enabled=false')).rejects.toThrow(
-        'Set auth.existingSecret, clusterSecret.existingSecret,',
-      );
+    it('asks for a name or a quota that it would have to guess', async () => {
+      const chart = parentOf(CHART, ['locks']);
+      await expect(render('', { chart })).rejects.toThrow('needs nameOverride');
+      await render('locks.nameOverride=locks', { chart });
+      await expect(render('persistence.size=1Gi')).rejects.toThrow(/needs flags.quota-backend-bytes.* 268435456;/);
+      await render('persistence.size=1Gi,flags.quota-backend-bytes=268435456');
     });
 
     it('renders the same objects each time, and no secret', async () => {
@@ -147,9 +159,13 @@ describe.skipIf(lacks('helm'))('the chart', { tags: ['slow'] }, () => {
       expect(allOf(objects, 'Secret')).toEqual([]);
     });
 
-    it('generates only immutable secrets on request', async () => {
-      const secrets = allOf(await render('generateSecretsOffline=true'), 'Secret');
+    it('generates secrets that can neither replace others nor be replaced', async () => {
+      const secrets = allOf(await render(), 'Secret');
       expect(secrets.map(({ immutable }) => immutable)).toEqual([true, true, true, true]);
+      for (const { metadata, type } of allOf(await install(), 'Secret')) {
+        expect(named(secrets, metadata.name).type).not.toBe(type);
+      }
+      expect(allOf(await render('', { installed: secrets }), 'Secret')).toEqual(secrets);
     });
   });
 
@@ -228,6 +244,21 @@ describe.skipIf(lacks('helm'))('the chart', { tags: ['slow'] }, () => {
       }
       for (const installed of [before, after, afterUninstall(before)]) {
         expect(storageFlags(await render('', { installed }))).toEqual([]);
+      }
+    });
+
+    it('separates the clients of two aliases in place, with and without lookup', async () => {
+      const names = 'a.fullnameOverride=a,b.fullnameOverride=b';
+      const chart = parentOf(CHART, ['a', 'b']);
+      const selector = (objects: Manifest[], name: string) => named(allOf(objects, 'Service'), name).spec.selector;
+      const before = await render(names, { chart: parentOf(released, ['a', 'b']) });
+      const labelled = await render(names, { chart, installed: before });
+      expect(selector(labelled, 'a')).toEqual(selector(before, 'a'));
+      for (const after of [await render(names, { chart }), await render(names, { chart, installed: labelled })]) {
+        expect(immutableFields(setOf(after))).toEqual(immutableFields(setOf(before)));
+        expect(selector(after, 'a-peers')).toEqual(selector(before, 'a-peers'));
+        expect(podOf(after).metadata.labels).toMatchObject(selector(after, 'a'));
+        expect(podOf(after).metadata.labels).not.toMatchObject(selector(after, 'b'));
       }
     });
 

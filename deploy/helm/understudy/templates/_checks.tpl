@@ -36,16 +36,12 @@
 
 {{/* Without lookup, the chart cannot tell a first installation from a later one, and must destroy nothing in either. */}}
 {{- define "understudy.checkOffline" -}}
-{{- $missing := list -}}
-{{- range $group, $isUsed := dict "tls" .Values.tls.enabled "auth" .Values.auth.enabled "clusterSecret" true -}}
-{{- if and $isUsed (not (get $.Values $group).existingSecret) -}}
-{{- $missing = append $missing (printf "%s.existingSecret" $group) -}}
+{{- if and (ne .Chart.Name "understudy") (not .Values.nameOverride) (not .Values.fullnameOverride) -}}
+{{- fail (printf "without lookup (helm template, Argo CD), the alias %s needs nameOverride, since another name would mean empty volumes. For a new store, set it to %s; for an existing one, to its pods' label app.kubernetes.io/name" .Chart.Name (include "understudy.alias" .)) -}}
 {{- end -}}
+{{- with include "understudy.defaultQuota" . -}}
+{{- if lt (int64 .) 2147483648 -}}
+{{- fail (printf "without lookup (helm template, Argo CD), persistence.size=%s needs flags.quota-backend-bytes, since existing data may exceed the quota that fits. For a new store, set it to %s; for an existing one, to its current quota (the server's default is 2147483648)" $.Values.persistence.size .) -}}
 {{- end -}}
-{{- if and $missing (not .Values.generateSecretsOffline) -}}
-{{- fail (printf "the chart cannot read its secrets (helm template, Argo CD), and new ones would replace the installed ones. Set %s, and protect those secrets from pruning: see GitOps in docs/kubernetes.md. For a preview, add --dry-run=server or --set generateSecretsOffline=true" (join ", " $missing)) -}}
-{{- end -}}
-{{- if and (ne .Chart.Name "understudy") (not .Values.nameOverride) (eq .Values.persistence.whenDeleted "Delete") -}}
-{{- fail "under an alias, persistence.whenDeleted=Delete needs nameOverride, since a renamed StatefulSet would lose its data. Set it to the label app.kubernetes.io/name of the pods, if there are any" -}}
 {{- end -}}
 {{- end -}}

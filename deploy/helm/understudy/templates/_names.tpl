@@ -1,12 +1,16 @@
-{{/* The label that tells the stores of one release apart: the alias, unless the store was installed without it. */}}
+{{/* The label that tells the stores of one release apart: the alias, unless the store may have been installed without it. */}}
 {{- define "understudy.appName" -}}
 {{- /* Cached in the chart's context, since every name needs it and each lookup is a request. */ -}}
 {{- if not .appName }}{{ $_ := set . "appName" (include "understudy.findAppName" .) }}{{ end -}}
 {{- .appName -}}
 {{- end -}}
 
+{{- define "understudy.alias" -}}
+{{- .Chart.Name | lower | replace "_" "-" -}}
+{{- end -}}
+
 {{- define "understudy.findAppName" -}}
-{{- $app := .Chart.Name | lower | replace "_" "-" -}}
+{{- $app := ternary "understudy" (include "understudy.alias" .) (empty (include "understudy.hasLookup" .)) -}}
 {{- if ne $app "understudy" -}}
   {{- $name := include "understudy.nameOf" (list . "understudy") -}}
   {{- $kept := lookup "v1" "Secret" .Release.Namespace (printf "%s-cluster" $name) -}}
@@ -74,10 +78,31 @@
 {{ default (printf "%s-cluster" (include "understudy.name" .)) .Values.clusterSecret.existingSecret }}
 {{- end -}}
 
-{{/* These never change. Pods have no others of the chart, so that a new version of it alone restarts none. */}}
+{{/* These never change. */}}
 {{- define "understudy.selector" -}}
 app.kubernetes.io/name: {{ include "understudy.appName" . | quote }}
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end -}}
+
+{{/*
+Aliases may share a selector, so one more label tells their pods apart. No label has the chart's version, so that a new
+version alone restarts no pod.
+*/}}
+{{- define "understudy.podLabels" -}}
+{{ include "understudy.selector" . }}
+{{- if and .Values.fullnameOverride (not .Values.nameOverride) (ne (include "understudy.appName" .) (include "understudy.alias" .)) }}
+understudy/store: {{ include "understudy.name" . | quote }}
+{{- end }}
+{{- end -}}
+
+{{/* Selects this store's pods, but not by a label that the installed ones lack. */}}
+{{- define "understudy.ownPods" -}}
+{{- $labels := include "understudy.installed" . | fromJson | dig "spec" "template" "metadata" "labels" dict -}}
+{{- if and $labels (not (hasKey $labels "understudy/store")) -}}
+  {{- include "understudy.selector" . -}}
+{{- else -}}
+  {{- include "understudy.podLabels" . -}}
+{{- end -}}
 {{- end -}}
 
 {{- define "understudy.labels" -}}

@@ -2,7 +2,7 @@
 {{- define "understudy.pod" -}}
 {{- $secrets := include "understudy.mountedSecrets" . | fromYaml -}}
 metadata:
-  labels: {{- merge (include "understudy.selector" . | fromYaml) (default dict .Values.podLabels) | toYaml | nindent 4 }}
+  labels: {{- merge (include "understudy.podLabels" . | fromYaml) (default dict .Values.podLabels) | toYaml | nindent 4 }}
   {{- with .Values.podAnnotations }}
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}
@@ -18,7 +18,7 @@ spec:
       maxSkew: 1
       whenUnsatisfiable: {{ $rule }}
       labelSelector:
-        matchLabels: {{- include "understudy.selector" $ | nindent 10 }}
+        matchLabels: {{- include "understudy.podLabels" $ | nindent 10 }}
     {{- end }}
   {{- range $field, $value := pick .Values "imagePullSecrets" "priorityClassName" "nodeSelector" "tolerations" "affinity" }}
   {{- with $value }}

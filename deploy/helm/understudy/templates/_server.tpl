@@ -46,9 +46,9 @@ namespace: a copy in another namespace must not reach the original.
 {{- if not (include "understudy.isSet" (list . "auto-compaction")) }}
 - --auto-compaction-retention=1h
 {{- end }}
-{{- if not (include "understudy.isSet" (list . "quota-backend-bytes")) }}
-- --quota-backend-bytes={{ include "understudy.quotaBytes" . }}
 {{- end }}
+{{- with include "understudy.defaultQuota" . }}
+- --quota-backend-bytes={{ . }}
 {{- end }}
 {{- if .Values.backup.url }}
 - --backup-interval={{ .Values.backup.interval }}

@@ -18,6 +18,13 @@
 {{- min 2048 (div $volume 4) (div (sub $volume 100) 3) | mul 1048576 -}}
 {{- end -}}
 
+{{/* The quota that the chart sets; empty if the values or the server's default decide. */}}
+{{- define "understudy.defaultQuota" -}}
+{{- if and (eq (include "understudy.storageDefaults" .) "chart") (not (include "understudy.isSet" (list . "quota-backend-bytes"))) -}}
+  {{- include "understudy.quotaBytes" . -}}
+{{- end -}}
+{{- end -}}
+
 {{/* The memory request is lowered to the limit, so that the limit can be set alone. */}}
 {{- define "understudy.resources" -}}
 {{- $resources := deepCopy .Values.resources -}}

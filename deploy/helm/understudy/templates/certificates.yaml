@@ -10,37 +10,11 @@
 {{- if regexMatch "^[0-9.]+$" . }}{{ $addresses = append $addresses . }}{{ else }}{{ $names = append $names . }}{{ end -}}
 {{- end -}}
 {{- $pods := genSignedCertWithKey $name $addresses $names 3650 $ca (genPrivateKey "ecdsa") -}}
+{{- $caData := dict "tls.crt" (b64enc $ca.Cert) "tls.key" (b64enc $ca.Key) -}}
+{{- $podData := dict "ca.crt" (b64enc $ca.Cert) "tls.crt" (b64enc $pods.Cert) "tls.key" (b64enc $pods.Key) -}}
 # Generated once, so that clients keep trusting it. No pod has its key.
-apiVersion: v1
-kind: Secret
-type: kubernetes.io/tls
-metadata:
-  name: {{ $name }}-ca
-  namespace: {{ .Release.Namespace | quote }}
-  labels: {{- include "understudy.labels" . | nindent 4 }}
-  annotations: { helm.sh/resource-policy: keep }
-{{- if not (include "understudy.hasLookup" $) }}
-immutable: true
-{{- end }}
-data:
-  tls.crt: {{ b64enc $ca.Cert }}
-  tls.key: {{ b64enc $ca.Key }}
+{{ include "understudy.generatedSecret" (list . (printf "%s-ca" $name) "kubernetes.io/tls" $caData) }}
 ---
 # Each upgrade signs a new certificate, which the pods load without a restart.
-apiVersion: v1
-kind: Secret
-type: kubernetes.io/tls
-metadata:
-  name: {{ include "understudy.tlsSecret" . }}
-  namespace: {{ .Release.Namespace | quote }}
-  labels: {{- include "understudy.labels" . | nindent 4 }}
-  # Pods still mount it during the rollout to tls.existingSecret.
-  annotations: { helm.sh/resource-policy: keep }
-{{- if not (include "understudy.hasLookup" $) }}
-immutable: true
-{{- end }}
-data:
-  ca.crt: {{ b64enc $ca.Cert }}
-  tls.crt: {{ b64enc $pods.Cert }}
-  tls.key: {{ b64enc $pods.Key }}
+{{ include "understudy.generatedSecret" (list . (include "understudy.tlsSecret" .) "kubernetes.io/tls" $podData) }}
 {{- end }}

@@ -9,5 +9,5 @@ metadata:
 spec:
   maxUnavailable: 1
   selector:
-    matchLabels: {{- include "understudy.selector" . | nindent 6 }}
+    matchLabels: {{- include "understudy.ownPods" . | nindent 6 }}
 {{- end }}

@@ -1,5 +1,5 @@
 {{- if .Values.podMonitor.enabled -}}
-{{- $app := include "understudy.appName" . -}}
+{{- $app := include "understudy.podLabels" . | fromYaml | dig "understudy/store" (include "understudy.appName" .) -}}
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
@@ -8,7 +8,7 @@ metadata:
   labels: {{- merge (include "understudy.labels" . | fromYaml) (default dict .Values.podMonitor.labels) | toYaml | nindent 4 }}
 spec:
   selector:
-    matchLabels: {{- include "understudy.selector" . | nindent 6 }}
+    matchLabels: {{- include "understudy.ownPods" . | nindent 6 }}
   podMetricsEndpoints:
     - port: metrics
       relabelings:

@@ -1,4 +1,4 @@
-{{- /* The password and the cluster's secret are made once, and outlive the release as its volumes do. */ -}}
+{{- /* The password and the cluster's secret are generated once. */ -}}
 {{- $keys := dict -}}
 {{- if and .Values.auth.enabled (not .Values.auth.existingSecret) -}}
 {{- $_ := set $keys (include "understudy.rootSecret" .) "password" -}}
@@ -7,17 +7,7 @@
 {{- $_ := set $keys (include "understudy.clusterSecret" .) "secret" -}}
 {{- end -}}
 {{- range $name, $key := $keys }}
+{{- $value := lookup "v1" "Secret" $.Release.Namespace $name | dig "data" $key (randAlphaNum 32 | b64enc) }}
 ---
-apiVersion: v1
-kind: Secret
-metadata:
-  name: {{ $name }}
-  namespace: {{ $.Release.Namespace | quote }}
-  labels: {{- include "understudy.labels" $ | nindent 4 }}
-  annotations: { helm.sh/resource-policy: keep }
-{{- if not (include "understudy.hasLookup" $) }}
-immutable: true
-{{- end }}
-data:
-  {{ $key }}: {{ lookup "v1" "Secret" $.Release.Namespace $name | dig "data" $key (randAlphaNum 32 | b64enc) | quote }}
+{{ include "understudy.generatedSecret" (list $ $name "Opaque" (dict $key $value)) }}
 {{- end }}

@@ -11,7 +11,7 @@ metadata:
   {{- end }}
 spec:
   type: {{ .Values.service.type }}
-  selector: {{- include "understudy.selector" . | nindent 4 }}
+  selector: {{- include "understudy.ownPods" . | nindent 4 }}
   ports:
     - { name: client, port: 2379, targetPort: client }
 ---

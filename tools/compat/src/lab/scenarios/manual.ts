@@ -60,7 +60,6 @@ export const MANUAL_SCENARIOS: readonly Scenario[] = [
       const render = `helm template understudy ${CHART}`;
       const sync = () => release.shell(`${render} -f - <<'END' | kubectl apply -f -\n${blocksOf('GitOps', 'yaml')}END`);
       const record = () => release.shell('kubectl get configmap understudy-cluster -o jsonpath={.data.clusterId}');
-      await assert.rejects(release.shell(render), /existingSecret/);
       await follow(release, 'GitOps');
       await sync();
       await trial.startWriter();
