@@ -1,10 +1,12 @@
 /** `--backup-restore`: a machine that is about to bootstrap a cluster takes the state from the newest backup. */
+import { fileURLToPath } from 'node:url';
 import { BackupError, openRestore, openStore, type Policy, type Restore } from '@understudy/backup';
 import { ConfigError, restoreFounder } from '@understudy/data-dir';
 import type { RestoreSource } from '../../config/backup-config.js';
 import type { Config } from '../../config/config.js';
 import type { Logger } from '../../telemetry/logger.js';
 import type { MemberPlan } from '../decision.js';
+import { inspectBackupDirectory } from './backup-directory.js';
 
 const PROGRESS_BYTES = 256 * 1024 * 1024;
 
@@ -46,6 +48,18 @@ export function initialPolicy(restored: Policy | null, fromFlags: Policy, voters
   return voters === 1 ? restored : { ...(restored ?? fromFlags), activeSize: voters };
 }
 
+/** Throws BackupError: `not-found` for a directory that is yet to be created, `unavailable` if its volume may be missing. */
+async function checkDirectory(path: string): Promise<void> {
+  const directory = await inspectBackupDirectory(path);
+  if (directory.kind === 'listable') return;
+  if (directory.kind === 'new') throw new BackupError('not-found', `${path} does not exist, so it has no backup`);
+  const text =
+    directory.kind === 'unmounted'
+      ? `/etc/fstab has a volume at ${directory.mountPoint}, which is not mounted; mount it`
+      : 'the directory does not exist, and its volume may not be mounted; mount it, or create the directory if there are no backups yet';
+  throw new BackupError('unavailable', `cannot look for backups in ${path}: ${text}`);
+}
+
 /** Null if there is none, and the cluster may start empty. A store that fails is never taken for an empty one. */
 async function openNewest(
   { url, keys, restore, timeline }: RestoreSource,
@@ -61,6 +75,7 @@ async function openNewest(
   };
   logger.info({ url: store.url }, 'looking for the newest backup, to bootstrap the cluster from it');
   try {
+    if (store.url.startsWith('file:')) await checkDirectory(fileURLToPath(store.url));
     return await openRestore({ store, keys }, { timeline, temporaryFolder: dataDir, onProgress });
   } catch (cause) {
     if (!(cause instanceof BackupError)) throw cause;
