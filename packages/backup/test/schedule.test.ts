@@ -1,7 +1,7 @@
 import { EventEmitter, once } from 'node:events';
 import { expect, test, vi } from 'vitest';
 import { listTimeline } from '../src/archive/archive.js';
-import { verifyBackups } from '../src/index.js';
+import { BackupError, verifyBackups } from '../src/index.js';
 import { newCluster } from './ledger.js';
 import { newArchive, restored } from './member.js';
 
@@ -50,4 +50,19 @@ test('a successor reports good backups while it still reads a full backup that t
   };
   const revision = cluster.put('a', '');
   expect((await cluster.backUp(archive)).events.at(-1)).toMatchObject({ kind: 'safe', point: { revision } });
+});
+
+test.each(['unavailable', 'denied'] as const)('a retention that fails as %s is retried soon', async (code) => {
+  const [archive, cluster] = [await newArchive(), await newCluster()];
+  const writer = await cluster.backUp(archive, { intervalMs: 5, retentionMs: 1 });
+  const remove = vi.spyOn(archive.store, 'delete').mockRejectedValue(new BackupError(code, 'refused'));
+  while (writer.error === null) {
+    cluster.put('a', '');
+    await writer.fullNow();
+  }
+  // Each full backup starts one attempt, so any beyond those is a retry.
+  const count = (kind: string): number => writer.events.filter((event) => event.kind === kind).length;
+  await vi.waitUntil(() => count('failed') > count('full'), 20_000);
+  remove.mockRestore();
+  await vi.waitUntil(() => writer.error === null && count('pruned') > 0, 20_000);
 });

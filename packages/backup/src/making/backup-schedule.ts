@@ -41,8 +41,10 @@ const WAIT_STEP_MS = 250;
 const FULL_RETRY_FACTOR = 3;
 /** A full backup is due early if the changes since the last are larger than this, and than four times that one. */
 const LONG_CHAIN_BYTES = 256 * 1024 ** 2;
-/** A deletion that could not reach the store is retried after the shorter of the two. */
-const PRUNE_RETRY = { intervals: 30, ms: 300_000 };
+/** A failed retention is first retried after the shorter of the two. Each retry reads a full backup, so the pause doubles. */
+const PRUNE_RETRY = { intervals: 6, ms: 60_000 };
+/** An outage ends by itself, while a refusal may last for ever. */
+const PRUNE_RETRY_MAX_FACTOR = { outage: 5, refusal: 60 };
 /** While the store is full, old backups are looked for this often. */
 const MAKE_ROOM_MS = 3_600_000;
 
@@ -71,6 +73,7 @@ export class BackupSchedule {
   #fullNotBeforeMs = 0;
   #roomNotBeforeMs = 0;
   #pruneAgainAtMs = Infinity;
+  #pruneFailures = 0;
   #pruning: Promise<void> = Promise.resolve();
 
   constructor(deps: ScheduleDeps, options: Required<BackupMakerOptions>) {
@@ -282,10 +285,17 @@ export class BackupSchedule {
       .then(
         (deleted) => {
           this.errors.delete('retention');
+          [this.#pruneFailures, this.#pruneAgainAtMs] = [0, Infinity];
           if (deleted > 0) onEvent({ kind: 'pruned', deleted });
         },
         (error: unknown) => this.#failed('retention', error),
       );
+  }
+
+  #pruneLater(error: Error): void {
+    const firstMs = Math.min(PRUNE_RETRY.ms, PRUNE_RETRY.intervals * this.#options.intervalMs);
+    const maxFactor = PRUNE_RETRY_MAX_FACTOR[hasCode(error, 'unavailable') ? 'outage' : 'refusal'];
+    this.#pruneAgainAtMs = performance.now() + firstMs * Math.min(maxFactor, 2 ** this.#pruneFailures++);
   }
 
   /** A full store takes no new full backup, after which old ones would be deleted. So the last one is read again. */
@@ -327,9 +337,7 @@ export class BackupSchedule {
     const error = cause instanceof Error ? cause : new Error(String(cause));
     this.errors.set(task, error);
     this.#deps.onEvent({ kind: 'failed', task, error });
-    if (task === 'retention' && hasCode(error, 'unavailable'))
-      this.#pruneAgainAtMs =
-        performance.now() + Math.min(PRUNE_RETRY.ms, PRUNE_RETRY.intervals * this.#options.intervalMs);
+    if (task === 'retention') this.#pruneLater(error);
     if (hasCode(error, 'full')) this.#makeRoom();
   }
 }
