@@ -87,6 +87,20 @@ test('without a ledger, a cluster that was set back branches by its last changes
   expect(await restored(archive)).toMatchObject({ timeline: { number: 2 }, lines: setBack.states.get(4) });
 });
 
+test.each([
+  ['is behind its backups warns', [], [/at revision 1, is behind .* revision 2; .* timeline 1/]],
+  ['has passed its backups with other writes warns', ['x', 'y'], [/may lack changes .* timeline 1/]],
+  ['has all of its backups does not warn', ['real', 'y'], []],
+])('a recovered cluster that %s', async (_, keys, expected) => {
+  const { archive, cluster, writer } = await production();
+  const survivor = await cloneOf(cluster, { clusterId: 'd'.repeat(16) });
+  cluster.put('real', '');
+  await writer.changesNow();
+  for (const key of keys) survivor.put(key, '');
+  expect((await survivor.backUp(archive)).warnings).toEqual(expected.map((each) => expect.stringMatching(each)));
+  expect(survivor.ledger.location?.timeline).toBe(2);
+});
+
 test('an upload that the cluster could not record is continued after a restart', async () => {
   const { archive, cluster, writer } = await production();
   vi.spyOn(cluster.ledger, 'advance').mockRejectedValueOnce(new Error('no leader'));

@@ -1,6 +1,6 @@
 // The replicated record of backups, for a member without Raft.
 import { randomUUID } from 'node:crypto';
-import type { BackupLedger } from '../src/index.js';
+import type { BackupLedger, Owner } from '../src/index.js';
 import { TestMember } from './member.js';
 
 type Location = BackupLedger['location'];
@@ -27,14 +27,17 @@ export class TestLedger implements BackupLedger {
 
 export type Cluster = TestMember & { ledger: TestLedger };
 
-export async function newCluster(ids: Parameters<typeof TestMember.open>[0] = {}): Promise<Cluster> {
+export async function newCluster(ids: Partial<Owner> = {}): Promise<Cluster> {
   const member = await TestMember.open(ids);
   return Object.assign(member, { ledger: new TestLedger(member) });
 }
 
 /** Another process on a copy of the disk of a cluster that has no keys yet. */
-export async function cloneOf({ index, ledger: { location, writers } }: Cluster): Promise<Cluster> {
-  const clone = Object.assign(await newCluster(), { index });
+export async function cloneOf(
+  { index, ledger: { location, writers } }: Cluster,
+  ids: Partial<Owner> = {},
+): Promise<Cluster> {
+  const clone = Object.assign(await newCluster(ids), { index });
   Object.assign(clone.ledger, { location, writers: [...writers] });
   return clone;
 }

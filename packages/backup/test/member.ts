@@ -94,12 +94,17 @@ export class TestMember implements BackupSource {
   }
 
   /** It makes backups when it is asked to, and at its start. */
-  maker(archive: Archive, options: BackupMakerOptions = {}): BackupMaker & { events: BackupEvent[] } {
+  maker(
+    archive: Archive,
+    options: BackupMakerOptions = {},
+  ): BackupMaker & { events: BackupEvent[]; warnings: string[] } {
     const events: BackupEvent[] = [];
-    const deps = { archive, source: this, onEvent: (event: BackupEvent) => events.push(event) };
+    const warnings: string[] = [];
+    const onWarning = (warning: string) => warnings.push(warning);
+    const deps = { archive, source: this, onWarning, onEvent: (event: BackupEvent) => events.push(event) };
     const maker = new BackupMaker(deps, { intervalMs: 3_600_000, ...options });
     onTestFinished(() => maker.close());
-    return Object.assign(maker, { events });
+    return Object.assign(maker, { events, warnings });
   }
 
   /** Resolves with a maker that has backed up the present state. */

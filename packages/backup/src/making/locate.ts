@@ -3,12 +3,12 @@
  * full backup, or in a new timeline. A store that has nothing of them may be the wrong one, and is not written to.
  */
 import { listMarkers, listTimeline, listTimelines } from '../archive/archive.js';
-import { BackupError } from '../backup-error.js';
+import { BackupError, hasCode } from '../backup-error.js';
 import { type Backup, type Timeline, timelineName } from '../format/names.js';
 import type { Owner } from './backup-source.js';
 import { claimTimeline, isOwn, putMarker } from './claim-timeline.js';
 import { findHead, type Head, type WriterDeps } from './find-head.js';
-import type { BackupLocation } from './ledger.js';
+import type { BackupLocation, KnownHead } from './ledger.js';
 
 export interface Position {
   readonly timeline: Timeline;
@@ -22,7 +22,7 @@ export interface Position {
 
 /** `remembered` is in this store. Throws BackupError, with the reason `missing` if the store has nothing of it. */
 export async function locate(deps: WriterDeps, remembered: BackupLocation | null): Promise<Position> {
-  const { archive, source, signal, onWarning } = deps;
+  const { archive, source, signal } = deps;
   const { store } = archive;
   const owner = await source.owner();
   const isRecorded = remembered !== null && !!source.ledger;
@@ -32,7 +32,11 @@ export async function locate(deps: WriterDeps, remembered: BackupLocation | null
   const own = timelines.filter((each) => isOwn(each, owner)).map((each) => each.number);
   const number =
     remembered !== null && (isRecorded || own.includes(remembered.timeline)) ? remembered.timeline : own.at(-1);
-  if (number === undefined) return startTimeline(deps, owner, timelines);
+  if (number === undefined) {
+    const former = timelines.findLast(({ ownerId }) => ownerId === owner.ownerId)?.number;
+    const warning = former === undefined ? null : await lossWarning(deps, former, null);
+    return startTimeline(deps, owner, timelines, warning);
+  }
 
   const timeline = { number, ownerId: owner.ownerId, clusterId: isRecorded ? remembered.clusterId : owner.clusterId };
   const known = remembered?.timeline === number ? remembered.head : null;
@@ -46,14 +50,12 @@ export async function locate(deps: WriterDeps, remembered: BackupLocation | null
     const text = `${store.url} does not have this cluster's backups (timeline ${number}${upTo}); check the mount or the bucket`;
     throw new BackupError('not-found', text, { reason: 'missing' });
   }
-  if (!isOwn(timeline, owner)) return startTimeline(deps, owner, timelines);
+  if (!isOwn(timeline, owner)) return startTimeline(deps, owner, timelines, await lossWarning(deps, number, known));
 
   const found = await findHead(deps, backups, known);
   if (!found.ok) {
-    onWarning(
-      `${found.foreign.name} cannot be shown to be of this cluster's history: a copy of its disks may have written it, or its disks were set back. Backups continue in a new timeline`,
-    );
-    return startTimeline(deps, owner, timelines);
+    const warning = `${found.foreign.name} cannot be shown to be of this cluster's history: a copy of its disks may have written it, or its disks were set back. Backups continue in a new timeline; timeline ${number} keeps the state of revision ${lastRevision(backups)}`;
+    return startTimeline(deps, owner, timelines, warning);
   }
   // A lifecycle rule may have expired it, and earlier releases find a timeline only by its marker.
   if (!hasMarker) await putMarker(archive, timelineName(timeline), signal);
@@ -65,19 +67,40 @@ export function locationOf({ archive }: WriterDeps, { clusterId, number }: Timel
   return { url: archive.store.url, clusterId, timeline: number, head: null };
 }
 
-async function startTimeline(deps: WriterDeps, owner: Owner, timelines: readonly Timeline[]): Promise<Position> {
+/**
+ * For a recovered cluster: null if it has all that its former timeline has. Revisions alone do not show that, since
+ * clients may have written since the recovery, and users change without a revision.
+ */
+async function lossWarning(deps: WriterDeps, former: number, known: KnownHead | null): Promise<string | null> {
+  const { archive, source, signal } = deps;
+  const backups = await listTimeline(archive, former, 'recent', signal);
+  const reached = lastRevision(backups);
+  const advice = `its former backups, which reach revision ${reached}; to get their state, restore timeline ${former}`;
+  if (reached > source.mvcc.revision) return `this cluster, at revision ${source.mvcc.revision}, is behind ${advice}`;
+  try {
+    if ((await findHead(deps, backups, known)).ok) return null;
+  } catch (error) {
+    // The new timeline does not depend on reading the former.
+    if (!hasCode(error, 'no-key') && !hasCode(error, 'unsupported')) throw error;
+  }
+  return `this cluster may lack changes that are in ${advice}`;
+}
+
+function lastRevision(backups: readonly Backup[]): number {
+  return backups.reduce((most, { revision }) => Math.max(most, revision), 0);
+}
+
+async function startTimeline(
+  deps: WriterDeps,
+  owner: Owner,
+  timelines: readonly Timeline[],
+  warning: string | null,
+): Promise<Position> {
   const { archive, source, signal, onWarning } = deps;
   // A member that is cut off must not move the backups of its cluster.
   await source.catchUp();
-  const previous = timelines.findLast(({ ownerId }) => ownerId === owner.ownerId)?.number;
-  const backups = previous === undefined ? [] : await listTimeline(archive, previous, 'recent', signal);
-  const reached = backups.reduce((most, { revision }) => Math.max(most, revision), 0);
   const timeline = await claimTimeline(archive, owner, timelines, signal);
+  if (warning !== null) onWarning(warning);
   await source.ledger?.move(locationOf(deps, timeline));
-  if (reached > source.mvcc.revision) {
-    onWarning(
-      `the backups of timeline ${previous} reach revision ${reached}, but this cluster starts timeline ${timeline.number} at revision ${source.mvcc.revision}; restore timeline ${previous} to get the later writes`,
-    );
-  }
   return { timeline, head: null, backups: [], newestTimeline: timeline.number };
 }
