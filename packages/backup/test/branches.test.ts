@@ -131,6 +131,24 @@ test('a drill never locks out production, and a restore asks until production ha
   expect(await restored(archive)).toMatchObject({ keys: 2, warnings: [expect.stringMatching(/^timeline 2 /)] });
 });
 
+test.each([
+  { sign: 'had more writes', writes: 3, stoppedAtMs: 3000 },
+  { sign: 'ran for hours', writes: 0, stoppedAtMs: 7_200_000 },
+])('a replaced cluster that was left on does not win over a stopped one that $sign', async (given) => {
+  vi.useFakeTimers({ toFake: ['Date'], now: 1000 });
+  const { archive, cluster: replaced, writer } = await production();
+  const successor = await newCluster({ ownerId: 'b'.repeat(16), restoredFrom: 'a'.repeat(16) });
+  vi.setSystemTime(2000);
+  const successorWriter = await successor.backUp(archive);
+  for (let count = 0; count < given.writes; count++) successor.put('real', '');
+  vi.setSystemTime(given.stoppedAtMs);
+  await successorWriter.finish();
+  vi.setSystemTime(given.stoppedAtMs + 1000);
+  replaced.put('stray', '');
+  await writer.changesNow();
+  await expect(restored(archive)).rejects.toMatchObject({ reason: 'branches' });
+});
+
 describe('a store that has lost', () => {
   test('everything is not written to until a reset', async () => {
     const { archive, cluster, writer, keysOf } = await production();

@@ -8,6 +8,8 @@ import { isoTime } from './iso-time.js';
 
 /** A timeline no longer competes once it has ended this long before the oldest backup that the other still retains. */
 const OBSOLETE_MS = 24 * 3_600_000;
+/** A cluster that ran for longer may have been production, however little was written to it. */
+const TRIAL_MS = 3_600_000;
 
 /** `candidates` is ascending and not empty. Throws BackupError `invalid` with the reason `branches`. */
 export function chooseBranch(candidates: readonly ListedTimeline[]): { chosen: ListedTimeline; warnings: string[] } {
@@ -21,7 +23,10 @@ export function chooseBranch(candidates: readonly ListedTimeline[]): { chosen: L
   }
   const warnings = trials
     .filter(({ timeline }) => timeline.number > chosen.timeline.number)
-    .map((trial) => `${describe(trial)} was not used: it ended while timeline ${chosen.timeline.number} continued`);
+    .map(
+      (trial) =>
+        `${describe(trial)} was not used: it ended while timeline ${chosen.timeline.number} continued; if it was production, restore that timeline instead`,
+    );
   const previous = rest.at(-1);
   const startRevision = chosen.backups[0]?.revision ?? Infinity;
   if (previous !== undefined && lastRevision(previous) > startRevision) {
@@ -37,12 +42,24 @@ function ranTogether(earlier: ListedTimeline, later: ListedTimeline): boolean {
   return hasSeen(earlier, later) || earlier.lastAliveMs > (later.backups[0]?.timeMs ?? Infinity);
 }
 
-/** A finished drill: the later cluster was shut down, and the earlier one, which knew of it, took writes afterwards. */
+/**
+ * Whether the later cluster was a trial that has ended. Running for longer is no evidence: so does a replaced cluster that
+ * was left on, and an expiring lease gives it a write. The earlier one must also be where the clients went.
+ */
 function hasOutlived(earlier: ListedTimeline, later: ListedTimeline): boolean {
-  if (!hasSeen(earlier, later)) return false;
+  const [first] = later.backups;
+  if (first === undefined || !hasSeen(earlier, later)) return false;
   const wasShutDown = later.heartbeat?.isFinal === true && later.heartbeat.timeMs === later.lastAliveMs;
-  const write = earlier.backups.findLast((each) => each.kind === 'changes' && each.revision > each.fromRevision);
-  return isObsolete(later, earlier) || (wasShutDown && write !== undefined && write.timeMs > later.lastAliveMs);
+  const wasBrief = later.backups.every(({ timeMs }) => Math.abs(later.lastAliveMs - timeMs) < TRIAL_MS);
+  // The history in its first backup counts, since it may have written any of that.
+  const trialWrites = lastRevision(later) - first.fromRevision;
+  const hasEnded = (wasShutDown && wasBrief) || isObsolete(later, earlier);
+  return hasEnded && writesAfter(earlier, later.lastAliveMs) > trialWrites;
+}
+
+function writesAfter(listed: ListedTimeline, timeMs: number): number {
+  const start = listed.backups.findLast((each) => each.timeMs <= timeMs) ?? listed.backups[0];
+  return lastRevision(listed) - (start?.revision ?? 0);
 }
 
 function hasSeen({ heartbeat }: ListedTimeline, { timeline }: ListedTimeline): boolean {
