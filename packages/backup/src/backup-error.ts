@@ -18,7 +18,7 @@ export class BackupError extends Error {
   override readonly name = 'BackupError';
   /**
    * Set if an operator has to decide.
-   * - `missing`: the store has none of the backups that the cluster remembers
+   * - `missing`: the store has none of the backups that the cluster remembers, or its directory does not exist
    * - `branches`: several timelines were alive at the same time, and the restore names none
    */
   readonly reason?: 'missing' | 'branches';

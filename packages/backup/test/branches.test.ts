@@ -172,6 +172,14 @@ describe('a store that has lost', () => {
     await expect(writer.changesNow()).rejects.toMatchObject({ reason: 'missing' });
   });
 
+  test('its directory is reported as missing, and not created again', async () => {
+    const { archive, writer } = await production();
+    await rm(archive.folder, { recursive: true });
+    await expect(writer.changesNow()).rejects.toMatchObject({ reason: 'missing' });
+    await expect(writer.changesNow()).rejects.toMatchObject({ reason: 'missing' });
+    await expect(readdir(archive.folder)).rejects.toMatchObject({ code: 'ENOENT' });
+  });
+
   test('the marker is still read', async () => {
     const { archive } = await production();
     await rm(join(archive.folder, 'timelines'), { recursive: true });

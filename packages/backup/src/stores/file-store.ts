@@ -129,7 +129,7 @@ export class FileStore implements ObjectStore {
     this.#isUsed = true;
     return readdir(this.#root, { withFileTypes: true }).catch((cause: unknown) => {
       if (!isAbsent(cause)) throw this.#explain(cause, doing);
-      throw new BackupError('unavailable', `cannot ${doing} at ${this.url}: ${NO_ROOT}`, { cause });
+      throw new BackupError('unavailable', `cannot ${doing} at ${this.url}: ${NO_ROOT}`, { cause, reason: 'missing' });
     });
   }
 
