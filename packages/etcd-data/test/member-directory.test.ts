@@ -30,6 +30,8 @@ const PUT = field(4, field(1, Buffer.from('k')));
 const LOGIN = field(1012, field(1, Buffer.from('root')));
 const FENCE = field(10, encodeIntegers([1n, 7n, 2n]));
 const DISARM = field(10, encodeIntegers([2n, 7n, 2n]));
+const remove = (key: string, end = ''): Buffer =>
+  field(5, Buffer.concat([field(1, Buffer.from(key)), field(2, Buffer.from(end))]));
 const grant = (id: bigint): Buffer => field(8, encodeIntegers([60n, id]));
 const revoke = (id: bigint): Buffer => field(9, encodeIntegers([id]));
 const compact = (revision: bigint): Buffer => field(7, encodeIntegers([revision]));
@@ -47,6 +49,8 @@ async function member(entries: readonly Buffer[]): Promise<string> {
 test.each([
   ['none', []],
   ['writes that a fence refused', [entry(1, FENCE), entry(2, PUT), entry(3, revoke(-5n))]],
+  ['a write that an applied fence refused', [entry(0, FENCE), entry(1, PUT)]],
+  ['the delete of an absent key, by which an abort tests etcd', [entry(1, DISARM), entry(2, remove('absent'))]],
   ['an empty entry and a login', [entry(1), entry(2, LOGIN)]],
   ['leases as in the database', [entry(1, grant(-5n)), entry(2, grant(8n)), entry(3, revoke(8n))]],
   ['authentication is switched on, as in the database', [entry(1, field(1000, Buffer.alloc(0)))]],
@@ -67,6 +71,9 @@ test.each([
   ['a put before a fence', [entry(1, PUT), entry(2, FENCE)]],
   ['a put after a fence was lifted', [entry(1, FENCE), entry(2, DISARM), entry(3, PUT)]],
   ['a put that replaced a fence', [entry(1, FENCE), entry(1, PUT)]],
+  ['the delete of a key that the database has', [entry(1, remove('k2'))]],
+  ['the delete of a range', [entry(1, remove('a', 'z'))]],
+  ['a put and the delete of its key', [entry(1, PUT), entry(2, remove('k'))]],
   ['a gap', [entry(3)]],
 ])('entries after the database are refused: %s', async (_, entries) => {
   await expect(read(await member(entries))).rejects.toMatchObject({

@@ -29,19 +29,17 @@ export async function findMember(path: string): Promise<MemberDirectory | null> 
 
 /** Rejects with `not-stopped` unless the member was stopped cleanly, with all of its WAL applied. */
 export async function checkStopped({ snap, wal }: MemberDirectory, database: Database): Promise<void> {
-  const { consistentIndex, state } = database;
+  const { consistentIndex } = database;
   const names = await namesIn(wal);
   if (!names.some(isWalFile)) throw notStopped(`${wal} has no WAL, so the database may lack the last writes`);
   const isNewer = (name: string): boolean =>
     Number.parseInt(RECEIVED_DATABASE.exec(name)?.[1] ?? '0', 16) > consistentIndex;
   const received = (await namesIn(snap)).find(isNewer);
   if (received !== undefined) throw notStopped(`the member has not applied the database ${received} from its leader`);
-  const unapplied = await countUnapplied(walEntries(wal, names, consistentIndex), consistentIndex, state).catch(
-    (error: unknown) => {
-      // A write that a crash has torn looks like damage.
-      throw error instanceof EtcdDataError ? new EtcdDataError(error.code, `${error.message}; ${ADVICE}`) : error;
-    },
-  );
+  const unapplied = await countUnapplied(walEntries(wal, names, consistentIndex), database).catch((error: unknown) => {
+    // A write that a crash has torn looks like damage.
+    throw error instanceof EtcdDataError ? new EtcdDataError(error.code, `${error.message}; ${ADVICE}`) : error;
+  });
   if (unapplied > 0) {
     const writes = unapplied === 1 ? '1 write' : `${unapplied} writes`;
     throw notStopped(`the WAL has ${writes} after entry ${consistentIndex} that the database may lack`);

@@ -6,12 +6,14 @@
  */
 import { AlarmAction, AlarmType } from '@understudy/protocol';
 import type { EtcdState } from '../etcd-state.js';
+import type { Database } from '../schema/database.js';
 import { Fields } from '../schema/protobuf-fields.js';
 import type { WalEntry } from './wal-entries.js';
 
 /** The fields of etcd's `InternalRaftRequest`. A request of the v2 API has its method in field 2. */
 const Request = {
   v2: 2,
+  deleteRange: 5,
   compaction: 7,
   leaseGrant: 8,
   leaseRevoke: 9,
@@ -32,40 +34,60 @@ const REFUSED_IF_CORRUPT: ReadonlySet<number> = new Set([4, 5, 6, 7, 8, 9]);
 interface Effect {
   readonly subject: string;
   readonly isStored: boolean;
+  /** The entry deletes only this key, so `isStored` holds only if the database lacks it. */
+  readonly deletedKey?: string;
 }
 
 const NO_EFFECT: Effect = { subject: 'nothing', isStored: true };
 
-export async function countUnapplied(
-  entries: AsyncIterable<WalEntry>,
-  consistentIndex: number,
-  state: EtcdState,
-): Promise<number> {
+export async function countUnapplied(entries: AsyncIterable<WalEntry>, database: Database): Promise<number> {
+  const { consistentIndex, state } = database;
   const leases = new Set(state.leases.map(({ id }) => id));
   /** Of the entries after `consistentIndex`, by position. */
-  const effects: (Effect & { readonly isFenced: boolean })[] = [];
-  for await (const entry of entries) {
-    const position = entry.index - consistentIndex - 1;
+  const effects: Effect[] = [];
+  /** Those before `consistentIndex` count too, since a fenced etcd may still store its index. */
+  const alarmChanges: { readonly index: number; readonly isFenced: boolean }[] = [];
+  for await (const { index, request: bytes } of entries) {
+    const position = index - consistentIndex - 1;
     // The WAL no longer has the entries in between.
     if (position > effects.length) return position + 1;
     effects.length = Math.max(0, position);
+    alarmChanges.length = alarmChanges.findLastIndex((change) => change.index < index) + 1;
+    const name = `entry ${index} of the WAL`;
+    const request = new Fields(bytes, name);
+    const isFenced = isFencedAfter(request, name);
+    if (isFenced !== null) alarmChanges.push({ index, isFenced });
     if (position < 0) continue;
-    const name = `entry ${entry.index} of the WAL`;
-    const request = new Fields(entry.request, name);
-    const isFenced = isFencedAfter(request, name, effects.at(-1)?.isFenced ?? false);
-    const isRefused = isFenced && request.numbers().some((number) => REFUSED_IF_CORRUPT.has(number));
-    effects.push({ ...(isRefused ? NO_EFFECT : effectOf(request, name, state, leases)), isFenced });
+    const isRefused = alarmChanges.at(-1)?.isFenced && request.numbers().some((kind) => REFUSED_IF_CORRUPT.has(kind));
+    effects.push(isRefused ? NO_EFFECT : effectOf(request, name, state, leases));
   }
   const last = new Map(effects.map(({ subject, isStored }) => [subject, isStored]));
-  return [...last.values()].filter((isStored) => !isStored).length;
+  const deletedKeys = new Set(effects.flatMap(({ deletedKey }) => deletedKey ?? []));
+  return [...last.values()].filter((isStored) => !isStored).length + (await countExisting(deletedKeys, database));
 }
 
-/** Any other change of alarms may end the refusals, even if CORRUPT stays raised. */
-function isFencedAfter(request: Fields, name: string, wasFenced: boolean): boolean {
-  if (!request.numbers().includes(Request.alarm)) return wasFenced;
+/** Null if the request changes no alarm. Any other change may end the refusals, even if CORRUPT stays raised. */
+function isFencedAfter(request: Fields, name: string): boolean | null {
   const alarm = new Fields(request.bytes(Request.alarm), name);
   const [action, type] = [Number(alarm.integer(1)), Number(alarm.integer(3))];
-  return action === AlarmAction.GET ? wasFenced : action === AlarmAction.ACTIVATE && type === AlarmType.CORRUPT;
+  return action === AlarmAction.GET ? null : action === AlarmAction.ACTIVATE && type === AlarmType.CORRUPT;
+}
+
+async function countExisting(keys: ReadonlySet<string>, database: Database): Promise<number> {
+  if (keys.size === 0) return 0;
+  const existing = new Set<string>();
+  for await (const changes of database.history()) {
+    for (const change of changes) {
+      const key = keyText(change.key);
+      if (change.deleted) existing.delete(key);
+      else if (keys.has(key)) existing.add(key);
+    }
+  }
+  return existing.size;
+}
+
+function keyText(key: Uint8Array): string {
+  return Buffer.from(key).toString('latin1');
 }
 
 function effectOf(request: Fields, name: string, state: EtcdState, leases: ReadonlySet<bigint>): Effect {
@@ -73,6 +95,11 @@ function effectOf(request: Fields, name: string, state: EtcdState, leases: Reado
   if (kind === undefined || kind === Request.v2) return NO_EFFECT;
   const argument = (number: number): bigint => new Fields(request.bytes(kind), name).integer(number);
   switch (kind) {
+    case Request.deleteRange: {
+      const range = new Fields(request.bytes(kind), name);
+      if (range.bytes(2).length > 0) return { subject: name, isStored: false };
+      return { subject: name, isStored: true, deletedKey: keyText(range.bytes(1)) };
+    }
     case Request.compaction:
       return { subject: name, isStored: argument(1) <= state.compactRevision };
     case Request.leaseGrant:
