@@ -123,6 +123,17 @@ tests:
           - { labels: 'ALERTS{alertname="UnderstudyNoFailureTolerance", alertstate="firing", severity="critical", job="understudy-2"}', value: 1 }
           - { labels: 'ALERTS{alertname="UnderstudyFailoverAtRisk", alertstate="firing", severity="warning", job="understudy", code="under-size"}', value: 1 }
 
+  - name: an interrupted cutover is an outage, and a pending migration is none
+    interval: 1m
+    input_series:
+      - { series: 'understudy_problems{job="understudy", instance="a", code="cutover-interrupted"}', values: 1x2 }
+      - { series: 'understudy_problems{job="understudy-2", instance="b", code="migration-pending"}', values: 1x2 }
+    promql_expr_test:
+      - eval_time: 2m
+        expr: ALERTS{alertstate="firing"}
+        exp_samples:
+          - { labels: 'ALERTS{alertname="UnderstudyCutoverInterrupted", alertstate="firing", severity="critical", job="understudy"}', value: 1 }
+
   - name: six elections in 15 minutes are too many, and a new member's first term is none
     interval: 1m
     input_series:

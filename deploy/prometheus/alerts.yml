@@ -108,6 +108,14 @@ groups:
           summary: "{{ $labels.job }} has no standby left that can take the place of a voter."
           action: Repair the machine that was replaced, or start another one with --join.
 
+      - alert: UnderstudyCutoverInterrupted
+        expr: max by (job) (understudy_problems{job=~"understudy.*", code="cutover-interrupted"}) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Neither {{ $labels.job }} nor the etcd that it replaces accepts writes."
+          action: Run "ctl migrate cutover" again, or "ctl migrate abort".
+
       - alert: UnderstudyFailoverAtRisk
         expr: max by (job, code) (understudy_problems{job=~"understudy.*", code=~"unfit|needs-approval|link-down|under-size|zone-majority"}) > 0
         for: 10m
