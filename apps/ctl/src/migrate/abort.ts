@@ -80,13 +80,16 @@ async function liftOrphanedFence(move: Move): Promise<void> {
 
 async function giveBack({ source, target, reporter }: Move, pinned: PinnedUsers | null): Promise<void> {
   const found = { isCorrupt: false, isFull: false };
-  const isLifted = await source.tryOnce(async (member) => {
+  const failure = await source.tryOnce(async (member) => {
     await liftFence(member, target);
     found.isCorrupt = await refusesWrites(member);
     found.isFull = (await member.alarms()).some(({ alarm }) => alarm === AlarmType.NOSPACE);
   });
-  if (!isLifted)
-    throw new CtlError(ExitCode.error, `etcd may still be fenced: run this command again, or ${MANUAL_LIFT}`);
+  if (failure !== null)
+    throw new CtlError(
+      ExitCode.error,
+      `${failure}. etcd may still be fenced: run this command again, or ${MANUAL_LIFT}`,
+    );
   if (found.isCorrupt) {
     throw new CtlError(
       ExitCode.error,

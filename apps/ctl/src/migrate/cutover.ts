@@ -231,9 +231,9 @@ export class Cutover {
     // It is refused if another ctl has the migration: then the fence is left only to another cutover.
     await target.step({ phase: 'following' }).catch(() => target.refresh());
     if (isFenced(target.status?.phase) || target.status?.phase === 'open') return cause;
-    const isLifted = await source.tryOnce((member) => liftFence(member, target));
+    const failure = await source.tryOnce((member) => liftFence(member, target));
     await this.#pinned?.areUnchangedIn(source);
-    const state = isLifted ? 'etcd takes writes again' : 'etcd may still be fenced: run "ctl migrate abort"';
+    const state = failure === null ? 'etcd takes writes again' : 'etcd may still be fenced: run "ctl migrate abort"';
     return new CtlError(ExitCode.error, `${describeError(cause)}. ${state}`, { cause });
   }
 

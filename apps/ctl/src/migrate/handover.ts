@@ -11,6 +11,8 @@ import { runStopCommand } from './stop-command.js';
 import { StopEvidence, type StopRules } from './stop-evidence.js';
 
 const POLL_MS = 100;
+/** Enough for an election or a stall. Members that are left without a quorum never confirm a proof. */
+const CONFIRM_MS = 10_000;
 
 export interface StopOptions extends StopRules {
   /** A shell command that stops every member of etcd. */
@@ -51,10 +53,15 @@ export class Handover {
 
   /** For the proof of an earlier run: once etcd is stopped, nobody can tell whether it has changed since. */
   async checkProof({ wasWatched }: { wasWatched: boolean }): Promise<Change | null> {
-    const { members, reporter, proof } = this.#deps;
-    await members.probe((member, status) => this.#inspect(member, status));
-    if (this.#change !== null || this.#isProofConfirmed) return this.#change;
-    if (members.refusal !== null) throw members.refusal;
+    const { members, reporter, proof, target } = this.#deps;
+    for (const untilMs = performance.now() + CONFIRM_MS; performance.now() < untilMs; ) {
+      const probes = await members.probe((member, status) => this.#inspect(member, status));
+      if (this.#change !== null || this.#isProofConfirmed) return this.#change;
+      if (members.refusal !== null) throw members.refusal;
+      if (![...probes.values()].some(({ is }) => is === 'answering' || is === 'listening')) break;
+      reporter.waiting('Waiting for etcd to confirm that it is still fenced');
+      await sleep(POLL_MS, undefined, { signal: target.signal });
+    }
     if (wasWatched) return null;
     reporter.warn(
       `no member of etcd confirms the proof of revision ${proof.revision}. If its alarms were changed since, this cluster may lack later writes`,
@@ -81,7 +88,7 @@ export class Handover {
   }
 
   #requestStop(signal: AbortSignal): void {
-    const { io, reporter, proof } = this.#deps;
+    const { reporter, proof } = this.#deps;
     const { stopCommand, etcdStopped } = this.#options;
     const names = proof.members.map(({ name }) => name).join(', ');
     if (etcdStopped === true) this.#evidence.confirm(performance.now());
@@ -89,7 +96,7 @@ export class Handover {
     else {
       reporter.say(`Stopping every member of etcd with --stop-command: ${names}`);
       this.#isStopping = true;
-      void runStopCommand(stopCommand, io, signal).then((failure) => {
+      void runStopCommand(stopCommand, this.#deps, signal).then((failure) => {
         this.#stopFailure = failure;
         if (failure !== null) return;
         this.#isStopping = false;

@@ -34,10 +34,10 @@ export class PinnedUsers {
   /** Compares after the fence is lifted. Never rejects. */
   async areUnchangedIn(source: Source): Promise<boolean> {
     let isUnchanged = false;
-    const isCompared = await source.tryOnce(async (member) => {
+    const failure = await source.tryOnce(async (member) => {
       isUnchanged = !(await this.compare(member));
     });
-    if (!isCompared) this.#reporter.warn(UNVERIFIED_USERS);
+    if (failure !== null) this.#reporter.warn(UNVERIFIED_USERS);
     return isUnchanged;
   }
 

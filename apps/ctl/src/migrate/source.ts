@@ -101,22 +101,23 @@ export class Source {
     }
   }
 
-  /** Tries each member once, also after the signal. False if none has done the work. */
-  async tryOnce(work: (member: EtcdMember) => Promise<void>): Promise<boolean> {
+  /** Tries each member once, also after the signal. Resolves with null if one has done the work, or else with the causes. */
+  async tryOnce(work: (member: EtcdMember) => Promise<void>): Promise<string | null> {
+    const failures: string[] = [];
     for (const url of this.#urls.toReversed()) {
       const member = new EtcdMember(url, this.#deps.access);
       try {
         await this.#admit(member);
         void this.#poll(member);
         await work(member);
-        return true;
-      } catch {
-        // The next member may do better.
+        return null;
+      } catch (error) {
+        failures.push(describeFailure(error, url));
       } finally {
         member.close();
       }
     }
-    return false;
+    return failures.join('; ');
   }
 
   async #connect(): Promise<EtcdMember> {
@@ -137,7 +138,7 @@ export class Source {
         const refusal = error instanceof RpcError ? refusalOf(error, url) : error;
         // An address that a member advertises may lead elsewhere from here.
         if (refusal !== null && endpoints.includes(url)) throw refusal;
-        failures.push(refusal instanceof CtlError ? refusal.message : `${url}: ${(error as Error).message}`);
+        failures.push(describeFailure(error, url));
       }
     }
     throw unavailable(failures.sort().join('; '));
@@ -180,6 +181,11 @@ export class Source {
 
 export async function listMembers(member: EtcdMember): Promise<Member[]> {
   return (await member.call(ClusterService.methods.memberList, { linearizable: false })).members;
+}
+
+function describeFailure(error: unknown, url: string): string {
+  const refusal = error instanceof RpcError ? refusalOf(error, url) : error;
+  return refusal instanceof CtlError ? refusal.message : `${url}: ${(error as Error).message}`;
 }
 
 /** Null if another member, or a later attempt, may do better. */

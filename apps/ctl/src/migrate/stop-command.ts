@@ -2,11 +2,23 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { CtlError, describeError, ExitCode } from '../exit-code.js';
-import type { Io } from '../io.js';
+import type { Move } from './move.js';
+import { terminateTree } from './process-tree.js';
 
 /** Its output goes to stderr. `signal` ends it. Resolves with the error to report, or with null if it has succeeded. */
-export async function runStopCommand(command: string, io: Io, signal: AbortSignal): Promise<CtlError | null> {
-  const child = spawn(command, { shell: true, env: io.env, signal, stdio: ['inherit', 'pipe', 'pipe'] });
+export async function runStopCommand(
+  command: string,
+  { io, reporter }: Pick<Move, 'io' | 'reporter'>,
+  signal: AbortSignal,
+): Promise<CtlError | null> {
+  if (signal.aborted) return new CtlError(ExitCode.error, '--stop-command was not run');
+  const child = spawn(command, { shell: true, env: io.env, stdio: ['inherit', 'pipe', 'pipe'] });
+  const cancel = (): void => {
+    if (child.pid !== undefined) terminateTree(child.pid);
+    child.unref();
+    reporter.warn('--stop-command was canceled, and may have stopped members of etcd; check which of them run');
+  };
+  signal.addEventListener('abort', cancel);
   for (const output of [child.stdout, child.stderr]) {
     output.on('data', io.stderr);
     // A process that the command leaves behind must not keep ctl running.
@@ -16,8 +28,10 @@ export async function runStopCommand(command: string, io: Io, signal: AbortSigna
     ([code, killedBy]) => (code === 0 ? null : (killedBy ?? `exit code ${code}`)),
     describeError,
   );
+  signal.removeEventListener('abort', cancel);
   if (failure === null) return null;
-  const next = 'run "ctl migrate cutover" again, or start etcd and run "ctl migrate abort"';
+  const next =
+    'run "ctl migrate cutover" again, with --etcd-stopped if every member has stopped; or start etcd and run "ctl migrate abort"';
   return new CtlError(
     ExitCode.error,
     `--stop-command failed (${failure}). etcd stays fenced, and this cluster closed: ${next}`,

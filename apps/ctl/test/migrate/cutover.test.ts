@@ -1,4 +1,4 @@
-import { AlarmType, Member } from '@understudy/protocol';
+import { AlarmType, etcdErrors, Member } from '@understudy/protocol';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { abort } from '../../src/migrate/abort.js';
 import { Cutover, type CutoverOptions } from '../../src/migrate/cutover.js';
@@ -83,6 +83,15 @@ describe('a cutover', () => {
     expect(proofs()).toMatchObject([{ revision: 5 }, { revision: etcd.revision, authRevision: etcd.authRevision }]);
   });
 
+  test('does not ask to stop a slow etcd before it has checked an earlier proof', async () => {
+    await interruptAfterProof();
+    etcd.alarms.clear();
+    etcd.deleteErrors.push(etcdErrors.timeout, etcdErrors.timeout);
+    cluster.onWaiting = (line) => line.includes('to stop') && etcd.stop();
+    await cutOver();
+    expect(proofs()).toHaveLength(2);
+  });
+
   test('names an unreachable member before the fence', async () => {
     etcd.members.push(Member.create({ id: 2, name: 'e2' }));
     await expect(cutOver()).rejects.toThrow('--assume-stopped=e2');
@@ -150,6 +159,12 @@ describe('an abort', () => {
     cluster.onStep = ({ claim }) => claim?.intent === 'abort' && states.push(state());
     await cluster.run(etcd.url, abort);
     expect([states[0], state()]).toEqual([true, false].map((isFenced) => ({ phase: 'aborted', isFenced })));
+  });
+
+  test('names the cause if etcd asks for a login only once the fence is lifted', async () => {
+    await interruptAfterProof();
+    etcd.deleteErrors.push(etcdErrors.userEmpty);
+    await expect(cancel()).rejects.toThrow(/--from-user.*etcdctl alarm disarm/);
   });
 
   test('keeps the proof while etcd is down', async () => {

@@ -38,6 +38,8 @@ export class FakeEtcd {
   readonly alarms = new Set<number>();
   /** Like etcd 3.5 after another alarm: writes are accepted until the listed alarm is disarmed. */
   isFenceDisplaced = false;
+  /** The next deletes fail with these errors. */
+  readonly deleteErrors: { code: number; text: string }[] = [];
   readonly members: Member[] = [];
   readonly #server = createServer();
   readonly #peer = createHttpServer((_request, response) => response.setHeader('x-etcd-cluster-id', 'e1').end());
@@ -102,13 +104,19 @@ export class FakeEtcd {
     });
   }
 
+  #deleteError(): { code: number; text: string } | undefined {
+    const isFenced = this.alarms.size > 0 && !this.isFenceDisplaced;
+    return this.deleteErrors.shift() ?? (isFenced ? etcdErrors.corrupt : undefined);
+  }
+
   #answer<I extends object, O extends object>(
     method: MethodDescriptor<I, O>,
     answer: (request: I) => Partial<NoInfer<O>>[],
   ): void {
     this.#handlers.set(method.path, (request, stream) => {
-      if (method.path === KVService.methods.deleteRange.path && this.alarms.size > 0 && !this.isFenceDisplaced) {
-        const { code, text } = etcdErrors.corrupt;
+      const error = method.path === KVService.methods.deleteRange.path ? this.#deleteError() : undefined;
+      if (error !== undefined) {
+        const { code, text } = error;
         return stream.respond({ ...GRPC_HEADERS, 'grpc-status': code, 'grpc-message': text }, { endStream: true });
       }
       const header = ResponseHeader.create({ clusterId: this.clusterId, revision: this.revision });
