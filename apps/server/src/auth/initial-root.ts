@@ -2,7 +2,7 @@
  * Sets up the user root from `--initial-root-password-file`. Every step goes through the log and is skipped if the state
  * already has it, so all members agree, and any voter continues where another one has stopped.
  */
-import type { AuthState } from '@understudy/mvcc';
+import type { AuthState, Caller } from '@understudy/mvcc';
 import {
   AuthService,
   AuthUserAddRequest,
@@ -21,10 +21,9 @@ const ROOT = 'root';
 const RETRY_MS = 1000;
 const { methods } = AuthService;
 
-const AS_MEMBER = { raw: null, timeoutMs: undefined };
+const CALL = { raw: null, timeoutMs: undefined };
 /** Refused once authentication is enabled, so a delayed step cannot undo what root has changed since. */
-const AS_ANONYMOUS = { ...AS_MEMBER, identity: null };
-type Call = typeof AS_MEMBER | typeof AS_ANONYMOUS;
+const ANONYMOUS = null;
 
 /** Whether nothing but this setup has changed the users. Each change raises their revision by one, from 1. */
 function isUntouched(auth: AuthState): boolean {
@@ -82,7 +81,7 @@ export class InitialRoot {
     this.#nextAttemptAtMs = Number.POSITIVE_INFINITY;
     try {
       // A member that has just joined or started may not know the current users.
-      await member.readBarrier(AS_MEMBER);
+      await member.readBarrier(CALL);
       if (awaitsRoot(member)) await this.#enable();
       if (this.#isResetDue) await this.#reset();
     } catch (error) {
@@ -98,12 +97,12 @@ export class InitialRoot {
   async #enable(): Promise<void> {
     const { requireAuth } = this.#member.config;
     if (requireAuth && this.#auth.user(ROOT)?.noPassword) {
-      await this.#propose(authChange(methods.userDelete, { name: ROOT }), AS_ANONYMOUS);
+      await this.#propose(authChange(methods.userDelete, { name: ROOT }), ANONYMOUS);
     }
     // Anybody may have created root while authentication was disabled.
-    if (requireAuth || this.#auth.user(ROOT) === undefined) await this.#setPassword(AS_ANONYMOUS);
-    await this.#propose(authChange(methods.userGrantRole, { user: ROOT, role: ROOT }), AS_ANONYMOUS);
-    await this.#propose(authChange(methods.authEnable, {}), AS_ANONYMOUS);
+    if (requireAuth || this.#auth.user(ROOT) === undefined) await this.#setPassword(ANONYMOUS);
+    await this.#propose(authChange(methods.userGrantRole, { user: ROOT, role: ROOT }), ANONYMOUS);
+    await this.#propose(authChange(methods.authEnable, {}), ANONYMOUS);
     this.#member.logger.info('created the user root, and enabled authentication');
   }
 
@@ -112,14 +111,15 @@ export class InitialRoot {
     if (this.#auth.user(ROOT)?.noPassword) {
       logger.error('cannot reset the password of root, which has none: log in with a client certificate for root');
     } else {
-      await this.#setPassword(AS_MEMBER);
+      // Only root may change its password. Like a token, this identity is refused if the password has changed meanwhile.
+      await this.#setPassword({ user: ROOT, revision: this.#auth.revision, lasting: true });
       logger.warn('the password of root is reset; remove --reset-root-password, or the next start resets it again');
     }
     this.#isResetDue = false;
   }
 
   /** Creates root if necessary. A password that matches is left alone, since a change revokes root's tokens. */
-  async #setPassword(call: Call): Promise<void> {
+  async #setPassword(identity: Caller | null): Promise<void> {
     const root = this.#auth.user(ROOT);
     if (root !== undefined && (await this.#passwords.matches(this.#password, root.passwordHash))) return;
     const fields = { name: ROOT, hashedPassword: await this.#passwords.of(this.#password) };
@@ -127,11 +127,11 @@ export class InitialRoot {
       root === undefined
         ? authChange(methods.userAdd, AuthUserAddRequest.create(fields))
         : authChange(methods.userChangePassword, AuthUserChangePasswordRequest.create(fields));
-    await this.#propose(change, call);
+    await this.#propose(change, identity);
   }
 
-  async #propose(change: ReturnType<typeof authChange>, call: Call): Promise<void> {
-    const result = await this.#member.propose(commands.changeAuth, change, call);
+  async #propose(change: ReturnType<typeof authChange>, identity: Caller | null): Promise<void> {
+    const result = await this.#member.propose(commands.changeAuth, change, { ...CALL, identity });
     if (!result.ok) throw errorForReason(result.reason);
   }
 }
