@@ -103,6 +103,12 @@ describe.skipIf(lacks('helm'))('the chart', { tags: ['slow'] }, () => {
     expect(storageFlags(objects)).toEqual(['--auto-compaction-retention=1000000']);
   });
 
+  it('omits a flag or a policy setting that is null, but not one that is 0', async () => {
+    const objects = await install('flags.quota-backend-bytes=null,flags.auto-compaction-retention=0,policy.typo=null');
+    expect(storageFlags(objects)).toEqual([`--quota-backend-bytes=${2 ** 31}`, '--auto-compaction-retention=0']);
+    expect(containerOf(objects).args).toContain('--policy=failoverAfter=60s');
+  });
+
   it("restores another release's encrypted backups without writing there", async () => {
     const settings = 'backup.restore=always,backup.restoreUrl=s3://b/prod,backup.restoreTimeline=2,backup.keySecret=k';
     const { args, env } = containerOf(await install(settings));

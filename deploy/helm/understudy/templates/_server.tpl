@@ -15,9 +15,9 @@ namespace: a copy in another namespace must not reach the original.
 - --standby-mode=forward
 - --host-whitelist={{ include "understudy.hosts" $here }}
 - --cluster-secret-file=/etc/understudy/cluster/secret
-{{- with .Values.policy }}
+{{- with include "understudy.settings" .Values.policy | fromJson }}
 {{- $settings := list }}
-{{- range $name, $value := . }}{{ $settings = append $settings (printf "%s=%s" $name (include "understudy.scalar" $value)) }}{{ end }}
+{{- range $name, $value := . }}{{ $settings = append $settings (printf "%s=%s" $name $value) }}{{ end }}
 - {{ printf "--policy=%s" (join " " $settings) | quote }}
 {{- end }}
 {{- if .Values.tls.enabled }}
@@ -64,19 +64,25 @@ namespace: a copy in another namespace must not reach the original.
 - --backup-restore-timeline={{ int . }}
 {{- end }}
 {{- end }}
-{{- range $name, $value := .Values.flags }}
-- {{ printf "--%s=%s" $name (include "understudy.scalar" $value) | quote }}
+{{- range $name, $value := include "understudy.settings" .Values.flags | fromJson }}
+- {{ printf "--%s=%s" $name $value | quote }}
 {{- end }}
 {{- end -}}
 
-{{/* Helm reads numbers as floats, and would print 1000000 as 1e+06. */}}
-{{- define "understudy.scalar" -}}
-{{- ternary . (toJson .) (kindIs "string" .) -}}
+{{/* Flags or a policy as strings, in JSON; Helm would print 1000000 as 1e+06. An upgrade removes a setting with null. */}}
+{{- define "understudy.settings" -}}
+{{- $settings := dict -}}
+{{- range $name, $value := . -}}
+  {{- if not (kindIs "invalid" $value) -}}
+    {{- $_ := set $settings $name (ternary $value (toJson $value) (kindIs "string" $value)) -}}
+  {{- end -}}
+{{- end -}}
+{{- toJson $settings -}}
 {{- end -}}
 
 {{/* (list $ PREFIX): not empty if flags, extraEnv or a configuration file may set a flag with this prefix. */}}
 {{- define "understudy.isSet" -}}
-{{- $names := keys (default dict (first .).Values.flags) -}}
+{{- $names := include "understudy.settings" (first .).Values.flags | fromJson | keys -}}
 {{- range (first .).Values.extraEnv }}{{ $names = append $names (lower .name | replace "_" "-") }}{{ end -}}
 {{- range $names -}}
   {{- regexFind (printf "^(understudy-|etcd-)?(%s|config-file)" (last $)) . -}}
