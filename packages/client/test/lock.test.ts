@@ -105,6 +105,35 @@ describe('the lostSignal of a lock', () => {
 });
 
 describe('a lock', () => {
+  it('takes one request if it is free, and one for its release', async () => {
+    const { id } = await client.lease.grant(60);
+    const { calls } = cluster.member(0);
+    calls.length = 0;
+    const lock = await client.lock('l', { lease: id });
+    await lock.release();
+    expect(calls.filter((name) => /Txn|Range|Watch|Lease/.test(name))).toEqual(['Txn', 'Txn']);
+    expect(lock.request.repeated).toBe(false);
+  });
+
+  it('reports that its request was repeated', async () => {
+    const member = cluster.member(0);
+    member.intercept = ({ name }) => {
+      if (name !== 'Txn') return false;
+      member.intercept = undefined;
+      member.disconnect();
+      return true;
+    };
+    expect((await client.lock('l')).request.repeated).toBe(true);
+  });
+
+  it('is not given to a waiter whose key was deleted', async () => {
+    await other.lock('l');
+    const waiting = client.lock('l').catch((error: unknown) => error);
+    await eventually(async () => (await other.getAll('l/')).count === 2, 'both are in the queue');
+    await other.delete({ prefix: 'l/' });
+    expect(await waiting).toMatchObject({ code: 'NOT_FOUND' });
+  });
+
   it('is had when the connection breaks before its lease is granted', async () => {
     const member = cluster.member(0);
     member.intercept = ({ name }) => {

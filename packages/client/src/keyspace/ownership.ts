@@ -23,6 +23,14 @@ export abstract class Ownership implements AsyncDisposable {
     return this.entry.createRevision;
   }
 
+  /**
+   * About the request that joined the queue: the Raft term of its answer, and whether it was repeated. If it was, the
+   * first attempt may still arrive and create the key again, so revoke a lease that you provided after the release.
+   */
+  get request(): { readonly raftTerm: number; readonly repeated: boolean } {
+    return this.entry.request;
+  }
+
   /** Aborted when the lock or leadership is lost: pass it to work that must stop then. */
   get lostSignal(): AbortSignal {
     return this.entry.lostSignal;

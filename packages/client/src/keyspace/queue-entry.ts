@@ -2,7 +2,7 @@
 // create revision is the owner. The layout is etcd's, so locks and elections of other clients share the queue. Every
 // step may be repeated safely, so a broken connection loses none.
 import { known, leaseId, type Names, text } from '../contracts/arguments.js';
-import { ClientError } from '../contracts/client-error.js';
+import { abortedError, ClientError } from '../contracts/client-error.js';
 import type { LeaseId } from '../kv/kv-requests.js';
 import { compare, op } from '../kv/txn.js';
 import type { LeaseKeeper } from '../leases/lease-keeper.js';
@@ -28,12 +28,24 @@ const LEAVE_MS = 500;
 /** Every step of an entry may be repeated: a second time it changes nothing. */
 const TWICE_IS_ONCE = { retry: 'at-least-once' } as const;
 
+/** A shorter hold needs no watch. The watch starts at the revision of the acquisition, so it misses nothing. */
+const WATCH_AFTER_MS = 20;
+
+const NEWEST = { sortBy: 'create', order: 'descend', limit: 1, keysOnly: true } as const;
+
+/** The key of the entry directly ahead, if there was one at this revision. */
+interface Ahead {
+  readonly key: Uint8Array | undefined;
+  readonly revision: number;
+}
+
 export class QueueEntry {
   /** `name/lease`. */
   readonly key: string;
   readonly lease: bigint;
   /** The revision that created the key; greater than that of every earlier owner. */
   createRevision = 0;
+  request = { raftTerm: 0, repeated: false };
   private readonly keyspace: Keyspace;
   private readonly prefix: string;
   private readonly keeper: LeaseKeeper | undefined;
@@ -93,9 +105,8 @@ export class QueueEntry {
    * reached
    */
   static take(keyspace: Keyspace, name: string, value: string, options: OwnershipOptions): Promise<QueueEntry> {
-    return QueueEntry.stand(keyspace, name, value, options, async (entry, signal) => {
-      await entry.waitForTurn(signal);
-      await entry.hold(signal);
+    return QueueEntry.stand(keyspace, name, value, options, async (entry, ahead, signal) => {
+      await entry.hold(await entry.waitForTurn(ahead, signal), signal);
       return entry;
     });
   }
@@ -110,9 +121,9 @@ export class QueueEntry {
     // If the queue is not empty, nothing is written.
     const { count } = await keyspace.getAll(`${name}/`, { countOnly: true, signal: options.signal });
     if (count > 0) return undefined;
-    return QueueEntry.stand(keyspace, name, value, options, async (entry, signal) => {
-      if ((await entry.before(signal)).key === undefined) {
-        await entry.hold(signal);
+    return QueueEntry.stand(keyspace, name, value, options, async (entry, ahead, signal) => {
+      if (ahead.key === undefined) {
+        await entry.hold(ahead.revision, signal);
         return entry;
       }
       await entry.leave();
@@ -125,13 +136,12 @@ export class QueueEntry {
     name: string,
     value: string,
     options: OwnershipOptions,
-    proceed: (entry: QueueEntry, signal: AbortSignal) => Promise<T>,
+    proceed: (entry: QueueEntry, ahead: Ahead, signal: AbortSignal) => Promise<T>,
   ): Promise<T> {
     const entry = await QueueEntry.withLease(keyspace, name, options);
     const { signal, unlink } = linkSignals(options.signal, entry.lostSignal);
     try {
-      await entry.enter(value, signal);
-      return await proceed(entry, signal);
+      return await proceed(entry, await entry.enter(value, signal), signal);
     } catch (error) {
       const { isLost } = entry;
       await entry.leaveSoon();
@@ -150,54 +160,62 @@ export class QueueEntry {
     return new QueueEntry(keyspace, name, granted.id, keyspace.lease.keepAlive(granted.id, { ttl: granted.ttl }));
   }
 
-  private async enter(value: string, signal: AbortSignal): Promise<void> {
-    const { key, lease } = this;
-    const { succeeded, header, responses } = await this.keyspace.txn(
-      {
-        compare: [compare.createRevision(key, '=', 0)],
-        success: [op.put(key, value, { lease })],
-        failure: [op.get(key)],
-      },
-      { ...TWICE_IS_ONCE, signal },
-    );
-    const [found] = responses;
-    const existing = found?.type === 'range' ? found.result.kvs[0] : undefined;
-    this.createRevision = succeeded ? header.revision : (existing?.createRevision ?? 0);
-    if (!succeeded && existing?.text() !== value) await this.write(value, { signal });
+  // One transaction creates the key and reads the queue, so a free lock takes one quorum round.
+  private async enter(value: string, signal: AbortSignal): Promise<Ahead> {
+    const { key, lease, prefix, keyspace } = this;
+    const txn = {
+      compare: [compare.createRevision(key, '=', 0)],
+      success: [op.get({ prefix }, NEWEST), op.put(key, value, { lease })],
+      failure: [op.get(key)],
+    } as const;
+    let repeated = false;
+    const result = await keyspace.txn(txn, { retry: 'safe', signal }).catch((error: ClientError) => {
+      if (error.code !== 'UNAVAILABLE' || error.outcome !== 'unknown') throw error;
+      repeated = true;
+      return keyspace.txn(txn, { ...TWICE_IS_ONCE, signal });
+    });
+    const { revision, raftTerm } = result.header;
+    const [found] = result.responses[0].result.kvs;
+    this.request = { raftTerm, repeated };
+    if (result.succeeded) {
+      this.createRevision = revision;
+      return { key: found?.key, revision };
+    }
+    this.createRevision = found?.createRevision ?? 0;
+    if (found?.text() !== value) await this.write(value, { signal });
+    return this.lookAhead(signal);
   }
 
-  private async waitForTurn(signal: AbortSignal): Promise<void> {
-    for (;;) {
-      const { key, revision } = await this.before(signal);
-      if (key === undefined) return;
-      await untilDeleted(this.keyspace, key, revision + 1, signal);
+  /** Resolves with a revision at which this entry was first. */
+  private async waitForTurn(initial: Ahead, signal: AbortSignal): Promise<number> {
+    let ahead = initial;
+    while (ahead.key !== undefined) {
+      await untilDeleted(this.keyspace, ahead.key, ahead.revision + 1, signal);
       if (signal.aborted) {
         throw new ClientError('CANCELLED', 'the wait was aborted', { outcome: 'not-applied', cause: signal.reason });
       }
+      ahead = await this.lookAhead(signal);
     }
+    return ahead.revision;
   }
 
-  // The key of the next entry before this one, and the revision of that answer.
-  private async before(signal: AbortSignal): Promise<{ key: Uint8Array | undefined; revision: number }> {
-    const { kvs, header } = await this.keyspace.getAll(this.prefix, {
-      maxCreateRevision: this.createRevision - 1,
-      sortBy: 'create',
-      order: 'descend',
-      limit: 1,
-      keysOnly: true,
-      signal,
-    });
-    return { key: kvs[0]?.key, revision: header.revision };
+  // The same read shows whether this entry still exists.
+  private async lookAhead(signal: AbortSignal): Promise<Ahead> {
+    const options = { ...NEWEST, limit: 2, maxCreateRevision: this.createRevision, signal };
+    const { kvs, header } = await this.keyspace.getAll(this.prefix, options);
+    const [own, ahead] = kvs;
+    if (own?.createRevision !== this.createRevision) throw this.gone(true);
+    return { key: ahead?.key, revision: header.revision };
   }
 
   // The place is held as long as the key exists.
-  private async hold(signal: AbortSignal): Promise<void> {
-    await orAborted(this.renewed, signal);
-    const { kv, header } = await this.keyspace.get(this.key, { signal });
-    if (kv?.createRevision !== this.createRevision) throw this.gone(true);
+  private async hold(sinceRevision: number, signal: AbortSignal): Promise<void> {
+    if (this.keeper !== undefined) await orAborted(this.renewed, signal);
     // The answer may have waited in a blocked process.
     if (this.isLost) throw this.gone(true);
-    void this.watchOver(header.revision);
+    if (signal.aborted) throw abortedError(signal, 'not-applied', undefined);
+    const timer = setTimeout(() => void this.watchOver(sinceRevision), WATCH_AFTER_MS);
+    onAbort(this.gaveUp.signal, () => clearTimeout(timer));
   }
 
   private async watchOver(sinceRevision: number): Promise<void> {
@@ -248,8 +266,9 @@ export class QueueEntry {
       // The create revision is unknown if the wait ended early.
       const own =
         createRevision > 0 ? compare.createRevision(key, '=', createRevision) : compare.lease(key, '=', this.lease);
-      await this.keyspace.txn({ compare: [own], success: [op.delete(key)] }, TWICE_IS_ONCE);
+      // Revoking a lease deletes its keys.
       if (keeper !== undefined) await this.keyspace.lease.revoke(this.lease, TWICE_IS_ONCE);
+      else await this.keyspace.txn({ compare: [own], success: [op.delete(key)] }, TWICE_IS_ONCE);
     } catch (error) {
       // The lease has already ended.
       if (!(error instanceof ClientError) || error.code !== 'NOT_FOUND') throw error;
