@@ -13,7 +13,7 @@ import {
 import { ClusterError } from './contracts/cluster-error.js';
 import type { ResolvedOptions } from './contracts/join-options.js';
 import type { ClusterStatus } from './contracts/status.js';
-import { atMost, type Context, GRACE_MS, keyOf, linkTo } from './coordination/context.js';
+import { atMost, type Context, GRACE_MS, keyOf, linkTo, PREFIX } from './coordination/context.js';
 import {
   CronJob,
   type CronOptions,
@@ -33,9 +33,6 @@ export interface LeaveOptions {
   /** With `dir`: this copy will not come back, so it hands over its vote. Without `dir` it always does. */
   readonly forGood?: boolean | undefined;
 }
-
-/** Of all keys that this package writes. */
-const PREFIX = 'embedded/';
 
 export class Cluster implements AsyncDisposable {
   /** The whole client, through this copy's member. `leave` closes it. The keys under `embedded/` are this package's. */

@@ -16,6 +16,9 @@ export interface Context {
   explain(what: string, error: unknown): ClusterError;
 }
 
+/** Of all keys that this package writes. */
+export const PREFIX = 'embedded/';
+
 /** How long `leave` and `stop` wait for callbacks after they have aborted their signals. */
 export const GRACE_MS = 5000;
 /** Between two attempts in the background. */

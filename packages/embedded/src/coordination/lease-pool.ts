@@ -1,26 +1,24 @@
 /**
  * The leases of this process. Each serves one lock at a time, so a lock whose release fails ends with its lease. After a
- * clean release it serves the next, which saves two writes. It does so only while it is young: a request that was
- * repeated may arrive late, and then holds a place in a queue until its lease ends.
+ * clean release it serves the next, which saves two writes. A lease is reused only while it is young, so an idle
+ * process soon has none to renew.
  */
 import { once } from 'node:events';
-import { compare, type LeaseKeeper, op } from '@understudy/client';
+import type { ClientError, LeaseKeeper } from '@understudy/client';
 import { atMost, type Context, linkTo, REPEATABLE } from './context.js';
+import { currentEpoch, type Epoch, newLeaseId } from './epoch.js';
 
 export interface Lease {
   readonly keeper: LeaseKeeper;
   readonly ttlSeconds: number;
-  /** A token is this plus a revision. */
-  readonly epoch: number;
+  readonly epoch: Epoch;
   /** On the clock of `performance.now()`. */
   readonly youngUntilMs: number;
 }
 
 const YOUNG_MS = 10_000;
 const REVOKE_MS = 1000;
-const EPOCH_KEY = 'epoch';
-/** Tokens of a later cluster are greater as long as the earlier one made fewer revisions than this. */
-const REVISIONS_PER_MS = 1000;
+const GRANT_ATTEMPTS = 5;
 
 export class LeasePool {
   readonly #context: Context;
@@ -76,14 +74,14 @@ export class LeasePool {
 
   async #grant(ttlSeconds: number, signal: AbortSignal): Promise<Lease> {
     const { lease: leases } = this.#context.keys;
-    const { id, ttl } = await leases.grant(ttlSeconds, { ...REPEATABLE, signal });
+    const { id, ttl } = await this.#create(ttlSeconds, signal);
     const keeper = leases.keepAlive(id, { ttl });
     const wait = linkTo(signal, keeper.lostSignal);
     try {
       // Only a renewal tells how long the lease lasts, since the answer to the grant may have waited. The epoch is read
       // after the grant: so a lock on this lease has the epoch of the cluster that it is held in.
       const renewed = once(keeper, 'renewed', { signal: wait.signal }).catch(() => undefined);
-      const [epoch] = await Promise.all([this.#epoch(signal), renewed]);
+      const [epoch] = await Promise.all([currentEpoch(this.#context, signal), renewed]);
       const lease = { keeper, ttlSeconds, epoch, youngUntilMs: performance.now() + YOUNG_MS };
       this.#all.add(lease);
       this.#note(id, true);
@@ -96,15 +94,15 @@ export class LeasePool {
     }
   }
 
-  /** The time of the cluster's first lock. Revisions begin anew after a total loss; the clock does not. */
-  async #epoch(signal: AbortSignal): Promise<number> {
-    const { keys } = this.#context;
-    for (;;) {
-      const { kv } = await keys.get(EPOCH_KEY, { signal });
-      if (kv !== undefined) return Number(kv.text());
-      const epoch = String(Date.now() * REVISIONS_PER_MS);
-      const ifAbsent = { compare: [compare.version(EPOCH_KEY, '=', 0)], success: [op.put(EPOCH_KEY, epoch)] };
-      await keys.txn(ifAbsent, { ...REPEATABLE, signal });
+  /** Each attempt has its own id, so a late one cannot bring back a lease that was revoked. */
+  async #create(ttlSeconds: number, signal: AbortSignal): Promise<{ id: bigint; ttl: number }> {
+    for (let attempt = 1; ; attempt += 1) {
+      try {
+        return await this.#context.keys.lease.grant(ttlSeconds, { id: newLeaseId(), signal });
+      } catch (error) {
+        const { code, outcome } = error as ClientError;
+        if (code !== 'UNAVAILABLE' || outcome !== 'unknown' || attempt === GRANT_ATTEMPTS) throw error;
+      }
     }
   }
 }

@@ -69,7 +69,8 @@ export class Locks {
       try {
         lease = await this.#leases.take(ttlSeconds, signal);
         const lock = await this.#context.keys.lock(key, { lease: lease.keeper.id, signal });
-        if (lock.held() && !lease.keeper.lostSignal.aborted) return { lock, lease };
+        const hasValidEpoch = lock.request.raftTerm === lease.epoch.raftTerm;
+        if (hasValidEpoch && lock.held() && !lease.keeper.lostSignal.aborted) return { lock, lease };
         await this.#leases.drop(lease);
       } catch (error) {
         if (lease !== undefined) void this.#leases.drop(lease);
@@ -86,7 +87,8 @@ export class Locks {
       () => wasHeld,
       () => false,
     );
-    if (isReleased) this.#leases.putBack(lease);
+    // The first attempt of a repeated request may still arrive, and would hold the lock for as long as the lease lives.
+    if (isReleased && !lock.request.repeated) this.#leases.putBack(lease);
     else await this.#leases.drop(lease);
   }
 }
@@ -103,5 +105,5 @@ function holdOf({ lock, lease }: Taken, what: string, stop: AbortController): Ho
     if (aborted()) throw signal.reason;
   };
   Object.defineProperties(signal, { aborted: { get: aborted }, throwIfAborted: { value: throwIfAborted } });
-  return { token: lease.epoch + lock.fencingToken, signal, held: () => lock.held() };
+  return { token: lease.epoch.base + lock.fencingToken, signal, held: () => lock.held() };
 }
