@@ -13,7 +13,7 @@ import {
 import { ClusterError } from './contracts/cluster-error.js';
 import type { ResolvedOptions } from './contracts/join-options.js';
 import type { ClusterStatus } from './contracts/status.js';
-import { atMost, type Context, GRACE_MS, keyOf, linkTo, PREFIX } from './coordination/context.js';
+import { atMost, type Context, GRACE_MS, linkTo, PREFIX, unlessAborted } from './coordination/context.js';
 import {
   CronJob,
   type CronOptions,
@@ -26,6 +26,7 @@ import { encode } from './coordination/json.js';
 import { type Leader, type LeadOptions, lead } from './coordination/leader.js';
 import { LeasePool } from './coordination/lease-pool.js';
 import { type Hold, type LockOptions, Locks } from './coordination/locks.js';
+import { NamedLocks, outsideLocks, type TryLockResult } from './coordination/named-locks.js';
 import { type SharedValue, WatchedValue } from './coordination/shared-value.js';
 import { MemberLink } from './link/member-link.js';
 
@@ -43,6 +44,7 @@ export class Cluster implements AsyncDisposable {
   readonly #context: Context;
   readonly #leases: LeasePool;
   readonly #locks: Locks;
+  readonly #namedLocks: NamedLocks;
   readonly #jobs = new Map<string, Job>();
   readonly #values = new Map<string, Promise<SharedValue<unknown>>>();
   /** What `leave` waits for. */
@@ -72,6 +74,7 @@ export class Cluster implements AsyncDisposable {
     };
     this.#leases = new LeasePool(this.#context, (id, has) => link.noteLease(id, has));
     this.#locks = new Locks(this.#context, this.#leases);
+    this.#namedLocks = new NamedLocks(this.#locks, this.#leaving.signal);
     this.runCoordinator = runCoordinator(this.#context);
   }
 
@@ -96,17 +99,24 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Waits for the lock, calls `work`, and releases the lock when that has settled. Callers get their turn in order. A
-   * callback that asks for its own lock waits for ever.
+   * Waits for the lock, calls `work`, and releases the lock when that has settled. The callers of one process are served
+   * in order. A callback that asks for its own lock gets `invalid-argument`.
    *
    * @throws ClusterError `unavailable`, `stopped` or `invalid-argument`; the reason of the signal; or what `work` throws
    */
   async lock<T>(name: string, work: (hold: Hold) => T, options: LockOptions = {}): Promise<Awaited<T>> {
-    this.#checkCall('lock', name, work);
-    checkSignal(checkOptions('lock', options, ['ttlSeconds', 'signal']).signal);
-    checkWhole('ttlSeconds', options.ttlSeconds, 2, 3600);
-    const what = `the lock ${JSON.stringify(name)}`;
-    return await this.#track(this.#locks.run(keyOf('locks', name), what, work, options));
+    this.#checkLock('lock', name, work, options);
+    return await this.#track(this.#namedLocks.run(name, work, options));
+  }
+
+  /** Like `lock`, but does not call `work` if another caller holds the lock or waits for it. */
+  async tryLock<T>(
+    name: string,
+    work: (hold: Hold) => T,
+    options: LockOptions = {},
+  ): Promise<TryLockResult<Awaited<T>>> {
+    this.#checkLock('tryLock', name, work, options);
+    return await this.#track(this.#namedLocks.runIfFree(name, work, options));
   }
 
   /**
@@ -116,7 +126,7 @@ export class Cluster implements AsyncDisposable {
   lead(name: string, work: (hold: Hold) => unknown, options: LeadOptions = {}): Leader {
     this.#checkCall('lead', name, work);
     checkWhole('ttlSeconds', checkOptions('lead', options, ['ttlSeconds']).ttlSeconds, 2, 3600);
-    return lead(this.#context, this.#locks, name, work, options);
+    return outsideLocks(() => lead(this.#context, this.#locks, name, work, options));
   }
 
   /**
@@ -127,22 +137,27 @@ export class Cluster implements AsyncDisposable {
     this.#checkCall('cron', name, work);
     checkType('timezone', checkOptions('cron', options, ['timezone']).timezone, 'string');
     if (this.#jobs.get(name)?.next) throw wrong('the name of a job', name, 'one that no other job of this copy has');
-    const job = new CronJob(this.#context, name, expression, work, options.timezone);
+    const job = outsideLocks(() => new CronJob(this.#context, name, expression, work, options.timezone));
     this.#jobs.set(name, job);
     return job;
   }
 
   /**
-   * Resolves when the value was read, however long that takes. It is `initial` until a copy changes it. A second call
+   * Resolves when the value was read, unless `signal` ends the wait. It is `initial` until a copy changes it. A second call
    * with the same name returns the same object.
    */
-  async value<T>(name: string, initial: T): Promise<SharedValue<T>> {
+  async value<T>(
+    name: string,
+    initial: T,
+    options: { readonly signal?: AbortSignal | undefined } = {},
+  ): Promise<SharedValue<T>> {
+    checkSignal(checkOptions('value', options, ['signal']).signal);
     checkName('the name of a value', name);
     const text = encode(`the initial state of the value ${JSON.stringify(name)}`, initial);
     this.#leaving.signal.throwIfAborted();
-    const value = this.#values.get(name) ?? new WatchedValue(this.#context, name, text).open();
+    const value = this.#values.get(name) ?? outsideLocks(() => new WatchedValue(this.#context, name, text).open());
     this.#values.set(name, value);
-    return (await value) as SharedValue<T>;
+    return (await unlessAborted(value, options.signal)) as SharedValue<T>;
   }
 
   /**
@@ -176,6 +191,12 @@ export class Cluster implements AsyncDisposable {
     checkName(`the name for ${call}`, name);
     checkFunction(`the callback of ${call}`, work);
     this.#leaving.signal.throwIfAborted();
+  }
+
+  #checkLock(call: string, name: string, work: unknown, options: LockOptions): void {
+    this.#checkCall(call, name, work);
+    checkSignal(checkOptions(call, options, ['ttlSeconds', 'signal']).signal);
+    checkWhole('ttlSeconds', options.ttlSeconds, 2, 3600);
   }
 
   #track<T>(work: Promise<T>): Promise<T> {

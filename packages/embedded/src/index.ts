@@ -6,5 +6,6 @@ export type { ClusterStatus } from './contracts/status.js';
 export type { CronOptions, Job, JobRun, RunCoordinator } from './coordination/jobs.js';
 export type { Leader, LeadOptions } from './coordination/leader.js';
 export type { Hold, LockOptions } from './coordination/locks.js';
+export type { TryLockResult } from './coordination/named-locks.js';
 export type { SharedValue } from './coordination/shared-value.js';
 export { join } from './join.js';

@@ -45,6 +45,16 @@ export async function atMost(ms: number, work: Promise<unknown>): Promise<void> 
   await pause(ms, settled.signal);
 }
 
+/** Rejects with the reason of the signal; the work continues. */
+export function unlessAborted<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const abort = (): void => reject(signal?.reason);
+    if (signal?.aborted) abort();
+    signal?.addEventListener('abort', abort);
+    void work.then(resolve, reject).then(() => signal?.removeEventListener('abort', abort));
+  });
+}
+
 export function stopped(what: string): ClusterError {
   return new ClusterError('stopped', `${what} was stopped`);
 }

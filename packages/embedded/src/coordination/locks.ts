@@ -21,10 +21,16 @@ export interface LockOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-interface RunOptions extends LockOptions {
+export interface RunOptions extends LockOptions {
   /** Ends the wait too, and is passed on to the callback's signal. */
   readonly ends?: AbortSignal;
+  /** Throws `LockBusy` instead of waiting. */
+  readonly ifFree?: boolean;
+  /** Called with the error if the cluster fails the request. */
+  readonly onUnavailable?: (error: ClusterError) => void;
 }
+
+export class LockBusy extends Error {}
 
 const DEFAULT_TTL_SECONDS = 10;
 /** The caller waits so long for the release, which then goes on in the background. */
@@ -49,7 +55,7 @@ export class Locks {
     const stop = linkTo(this.#context.leaving, options.ends);
     const wait = linkTo(stop.signal, options.signal);
     try {
-      const taken = await this.#take(key, what, options.ttlSeconds ?? DEFAULT_TTL_SECONDS, wait.signal);
+      const taken = await this.#take(key, what, options, wait.signal);
       try {
         wait.signal.throwIfAborted();
         return await work(holdOf(taken, what, stop));
@@ -62,21 +68,31 @@ export class Locks {
     }
   }
 
-  async #take(key: string, what: string, ttlSeconds: number, signal: AbortSignal): Promise<Taken> {
+  async #take(key: string, what: string, options: RunOptions, signal: AbortSignal): Promise<Taken> {
+    const { keys, explain } = this.#context;
+    const { ttlSeconds = DEFAULT_TTL_SECONDS, ifFree, onUnavailable } = options;
     for (;;) {
       signal.throwIfAborted();
       let lease: Lease | undefined;
       try {
+        // Polling a busy lock needs no lease, and writes nothing.
+        if (ifFree && (await keys.getAll(`${key}/`, { countOnly: true, signal })).count > 0) throw new LockBusy();
         lease = await this.#leases.take(ttlSeconds, signal);
-        const lock = await this.#context.keys.lock(key, { lease: lease.keeper.id, signal });
+        const request = { lease: lease.keeper.id, signal };
+        const lock = await (ifFree ? keys.tryLock(key, request) : keys.lock(key, request));
+        if (lock === undefined) throw new LockBusy();
         const hasValidEpoch = lock.request.raftTerm === lease.epoch.raftTerm;
         if (hasValidEpoch && lock.held() && !lease.keeper.lostSignal.aborted) return { lock, lease };
         await this.#leases.drop(lease);
       } catch (error) {
         if (lease !== undefined) void this.#leases.drop(lease);
         signal.throwIfAborted();
-        // Otherwise the lease has ended during the wait, and the next one gets a new place in the queue.
-        if ((error as ClientError).code !== 'NOT_FOUND') throw this.#context.explain(`${what} was not taken`, error);
+        if (error instanceof LockBusy) throw error;
+        // The lease has ended during the wait, and the next one gets a new place in the queue.
+        if ((error as ClientError).code === 'NOT_FOUND') continue;
+        const failure = explain(`${what} was not taken`, error);
+        onUnavailable?.(failure);
+        throw failure;
       }
     }
   }

@@ -60,11 +60,53 @@ describe('a lock', () => {
   });
 
   it('leaves the queue when its signal is aborted', async () => {
-    await cluster.lock('busy', async () => {
-      const waiting = cluster.lock('busy', () => 'had', { signal: AbortSignal.timeout(50) });
-      await expect(waiting).rejects.toMatchObject({ name: 'TimeoutError' });
-      await waitUntil('only the holder is left', async () => (await keys.getAll('locks/busy/')).count === 1);
-    });
+    const holder = await keys.lock('locks/busy');
+    const waiting = [100, 50].map((ms) => cluster.lock('busy', () => 'had', { signal: AbortSignal.timeout(ms) }));
+    expect(await Promise.allSettled(waiting)).toMatchObject(Array(2).fill({ reason: { name: 'TimeoutError' } }));
+    await waitUntil('only the holder is left', async () => (await keys.getAll('locks/busy/')).count === 1);
+    await holder.release();
+    expect(await cluster.lock('busy', () => 'had')).toBe('had');
+  });
+
+  it('serves waiters in order, with two transactions each and no watch', async () => {
+    await cluster.lock('order', () => undefined);
+    const spies = (['txn', 'watch'] as const).map((call) => vi.spyOn(Object.getPrototypeOf(keys) as Keyspace, call));
+    onTestFinished(() => void vi.restoreAllMocks());
+    const asked = [...Array(100).keys()];
+    const served: number[] = [];
+    await Promise.all(asked.map((n) => cluster.lock('order', () => served.push(n))));
+    expect(served).toEqual(asked);
+    expect(spies.map(({ mock }) => mock.calls.length)).toEqual([200, 0]);
+  });
+
+  it('refuses a nested request, but not one from work that outlives the callback', async () => {
+    const take = (): Promise<string> => cluster.lock('nested', () => 'had');
+    await expect(cluster.lock('nested', () => cluster.lock('between', take))).rejects.toThrow('not reentrant');
+    const { later } = await cluster.lock('nested', () => ({ later: sleep(0).then(take) }));
+    expect(await later).toBe('had');
+  });
+
+  it('goes to the next caller when it is lost, although its callback still runs', async () => {
+    const first = cluster.lock('lost', () => keys.delete({ prefix: 'locks/lost/' }).then(() => second));
+    const second = cluster.lock('lost', () => 'had');
+    expect(await first).toBe('had');
+  });
+
+  it('fails the callers behind one that has found no majority', async () => {
+    const timeout = new ClientError('DEADLINE_EXCEEDED', 'no leader', { outcome: 'not-applied' });
+    const lock = vi.spyOn(Object.getPrototypeOf(keys) as Keyspace, 'lock').mockRejectedValueOnce(timeout);
+    const results = await Promise.allSettled([1, 2, 3].map(() => cluster.lock('outage', () => 'had')));
+    lock.mockRestore();
+    expect(results).toMatchObject(Array(3).fill({ reason: { code: 'unavailable' } }));
+  });
+
+  it('is taken by tryLock only if it is free', async () => {
+    const attempt = () => cluster.tryLock('try', () => 'had');
+    expect(await cluster.lock('try', attempt)).toEqual({ acquired: false });
+    const holder = await keys.lock('locks/try');
+    expect(await attempt()).toEqual({ acquired: false });
+    await holder.release();
+    expect(await attempt()).toEqual({ acquired: true, result: 'had' });
   });
 
   it('is kept, and its callback goes on, if the signal is aborted after the wait', async () => {
@@ -186,6 +228,14 @@ describe('a job', () => {
 });
 
 describe('a value', () => {
+  it('ends the wait of the caller whose signal is aborted, and of no other', async () => {
+    const limit = new AbortController();
+    const [limited, patient] = [cluster.value('awaited', 1, { signal: limit.signal }), cluster.value('awaited', 1)];
+    limit.abort(new Error('too late'));
+    await expect(limited).rejects.toThrow('too late');
+    expect((await patient).current).toBe(1);
+  });
+
   it('shows its own updates, and follows those of others', async () => {
     const flags = await cluster.value('flags', { beta: false, limits: [1] });
     const heard: boolean[] = [];
