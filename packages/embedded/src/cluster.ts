@@ -33,7 +33,12 @@ import { MemberLink } from './link/member-link.js';
 export interface LeaveOptions {
   /** With `dir`: this copy will not come back, so it hands over its vote. Without `dir` it always does. */
   readonly forGood?: boolean | undefined;
+  /** How long running jobs may take to finish before their signals are aborted. Default 5,000. */
+  readonly jobTimeoutMs?: number | undefined;
 }
+
+const DEFAULT_JOB_TIMEOUT_MS = 5000;
+const MAX_JOB_TIMEOUT_MS = 86_400_000;
 
 export class Cluster implements AsyncDisposable {
   /** The whole client, through this copy's member. `leave` closes it. The keys under `embedded/` are this package's. */
@@ -45,10 +50,11 @@ export class Cluster implements AsyncDisposable {
   readonly #leases: LeasePool;
   readonly #locks: Locks;
   readonly #namedLocks: NamedLocks;
-  readonly #jobs = new Map<string, Job>();
+  readonly #jobs = new Map<string, CronJob>();
   readonly #values = new Map<string, Promise<SharedValue<unknown>>>();
   /** What `leave` waits for. */
   readonly #work = new Set<Promise<unknown>>();
+  readonly #draining = new AbortController();
   readonly #leaving = new AbortController();
   #left: Promise<void> | undefined;
 
@@ -68,6 +74,7 @@ export class Cluster implements AsyncDisposable {
     this.#context = {
       keys: this.client.namespace(PREFIX),
       logger,
+      draining: this.#draining.signal,
       leaving: this.#leaving.signal,
       track: (work) => this.#track(work),
       explain: (what, error) => this.#explain(what, error),
@@ -86,7 +93,7 @@ export class Cluster implements AsyncDisposable {
   /** From memory. */
   status(): ClusterStatus {
     const { status } = this.#link;
-    return this.#leaving.signal.aborted ? { ...status, ready: false, reason: 'this copy leaves' } : status;
+    return this.#draining.signal.aborted ? { ...status, ready: false, reason: 'this copy leaves' } : status;
   }
 
   /** Resolves when `ready` is true. @throws ClusterError `stopped`, or the reason of the signal */
@@ -161,13 +168,15 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Aborts the signals of all callbacks, waits up to 5 s for them, frees the locks, and ends the member. Without `dir`,
-   * the member first hands its vote and data over. Afterwards nothing of this package keeps the process alive.
+   * Lets running jobs finish. Then aborts the signals of all callbacks, waits up to 5 s for them, frees the locks, and ends
+   * the member. Without `dir`, the member first hands its vote and data over. Afterwards nothing of this package keeps the
+   * process alive.
    */
   leave(options: LeaveOptions = {}): Promise<void> {
-    const { forGood = false } = checkOptions('leave', options, ['forGood']);
+    const { forGood = false, jobTimeoutMs } = checkOptions('leave', options, ['forGood', 'jobTimeoutMs']);
+    checkWhole('jobTimeoutMs', jobTimeoutMs, 0, MAX_JOB_TIMEOUT_MS);
     checkType('forGood', forGood, 'boolean');
-    this.#left ??= this.#leave(forGood);
+    this.#left ??= this.#leave(forGood, jobTimeoutMs ?? DEFAULT_JOB_TIMEOUT_MS);
     return this.#left;
   }
 
@@ -175,7 +184,11 @@ export class Cluster implements AsyncDisposable {
     return this.leave();
   }
 
-  async #leave(forGood: boolean): Promise<void> {
+  async #leave(forGood: boolean, jobTimeoutMs: number): Promise<void> {
+    this.#draining.abort();
+    // Locks and values keep working meanwhile, since the jobs may need them.
+    const runs = [...this.#jobs.values()].flatMap((job) => job.current ?? []);
+    if (runs.length > 0) await atMost(jobTimeoutMs, Promise.allSettled(runs));
     this.#leaving.abort(new ClusterError('stopped', 'this copy has left the cluster'));
     await atMost(GRACE_MS, this.#idle());
     await this.#leases.close();

@@ -8,7 +8,9 @@ export interface Context {
   /** The keys of this package. */
   readonly keys: Keyspace;
   readonly logger: ClusterLogger;
-  /** Aborted when `leave` begins, with a ClusterError `stopped`. */
+  /** Aborted when `leave` begins: no more jobs start. */
+  readonly draining: AbortSignal;
+  /** Aborted when `leave` no longer waits for jobs, with a ClusterError `stopped`. */
   readonly leaving: AbortSignal;
   /** `leave` waits for this work, for up to `GRACE_MS`. */
   track<T>(work: Promise<T>): Promise<T>;

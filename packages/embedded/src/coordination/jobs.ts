@@ -19,7 +19,7 @@ import { Schedule } from './schedule.js';
 export interface JobRun {
   /** The time for which the job runs; after an outage it is in the past. */
   readonly due: Date;
-  /** Aborted when the job is stopped, or this copy leaves. */
+  /** Aborted when the job is stopped, or when `leave` has waited for `jobTimeoutMs`. */
   readonly signal: AbortSignal;
 }
 
@@ -50,6 +50,7 @@ export class CronJob implements Job {
   readonly #work: (run: JobRun) => unknown;
   readonly #stop: ReturnType<typeof linkTo>;
   readonly #running: Promise<void>;
+  #current: Promise<void> | undefined;
 
   constructor(context: Context, name: string, expression: string, work: (run: JobRun) => unknown, timezone = 'UTC') {
     this.#context = context;
@@ -64,20 +65,25 @@ export class CronJob implements Job {
     return this.#stop.signal.aborted ? null : this.#schedule.after(new Date());
   }
 
+  /** The claim or run that is in progress. */
+  get current(): Promise<void> | undefined {
+    return this.#current;
+  }
+
   stop(): Promise<void> {
     this.#stop.abort(stopped(`the job ${JSON.stringify(this.#name)}`));
     return atMost(GRACE_MS, this.#running);
   }
 
   async #loop(): Promise<void> {
-    const { keys, logger, explain } = this.#context;
+    const { keys, logger, explain, draining } = this.#context;
     const { signal } = this.#stop;
     const startedAt = new Date();
     // All times up to this one are dealt with.
     let done: Date | undefined;
     // A claim whose outcome is not known stays, since it may have succeeded.
     let open: { due: Date; claim: Claim } | undefined;
-    while (!signal.aborted) {
+    while (!signal.aborted && !draining.aborted) {
       try {
         done ??= await this.#scheduledSince(startedAt);
         const due = this.#schedule.latest(done, new Date());
@@ -89,7 +95,11 @@ export class CronJob implements Job {
         }
         if (open?.due.getTime() !== due.getTime())
           open = { due, claim: new Claim(keys, keyOf('jobs', this.#name), due) };
-        if (await open.claim.make()) await this.#run(due);
+        if (signal.aborted || draining.aborted) return;
+        this.#current = open.claim.make().then((isClaimed) => (isClaimed ? this.#run(due) : undefined));
+        await this.#current.finally(() => {
+          this.#current = undefined;
+        });
         done = due;
       } catch (error) {
         if (!signal.aborted) logger.warn({}, explain(`the job ${JSON.stringify(this.#name)} waits`, error).message);
@@ -98,37 +108,54 @@ export class CronJob implements Job {
     }
   }
 
-  /** When the cluster first had the job with this schedule. Earlier times were not missed. */
+  /** When this schedule last came into force. Earlier times were not missed. */
   async #scheduledSince(now: Date): Promise<Date> {
-    const key = `${keyOf('schedules', this.#name)}/${this.#schedule.id}`;
-    const result = await this.#context.keys.txn(
-      { compare: [compare.version(key, '=', 0)], success: [op.put(key, now.toISOString())], failure: [op.get(key)] },
-      { ...REPEATABLE, signal: this.#stop.signal },
-    );
-    return result.succeeded ? now : new Date(result.responses[0].result.kvs[0]?.text() ?? now);
+    const { keys } = this.#context;
+    const { signal } = this.#stop;
+    const prefix = `${keyOf('schedules', this.#name)}/`;
+    const key = `${prefix}${this.#schedule.id}`;
+    for (;;) {
+      // The schedule in force is the one that was written last.
+      const { kvs } = await keys.getAll(prefix, { sortBy: 'modify', order: 'descend', signal });
+      const own = kvs.find((kv) => Buffer.from(kv.key).toString() === key);
+      if (own !== undefined && own === kvs[0]) return new Date(own.text());
+      const { succeeded } = await keys.txn(
+        { compare: [compare.modRevision(key, '=', own?.modRevision ?? 0)], success: [op.put(key, now.toISOString())] },
+        { ...REPEATABLE, signal },
+      );
+      if (succeeded) return now;
+    }
   }
 
   async #run(due: Date): Promise<void> {
     // A signal for each run, so that the listeners of one end with it.
     const { signal, unlink } = linkTo(this.#stop.signal);
+    const { leaving, logger } = this.#context;
+    const reportCut = (): void => {
+      if (!leaving.aborted) return;
+      const run = `the job ${JSON.stringify(this.#name)}, due at ${due.toISOString()},`;
+      logger.warn({ name: this.#name, due }, `${run} was aborted by leave() and is not repeated; raise jobTimeoutMs`);
+    };
+    reportCut();
+    signal.addEventListener('abort', reportCut);
     try {
       await this.#work({ due: new Date(due), signal });
     } catch (err) {
-      if (!endedBy(signal, err)) this.#context.logger.error({ err, name: this.#name, due }, 'a job has thrown');
+      if (!endedBy(signal, err)) logger.error({ err, name: this.#name, due }, 'a job has thrown');
     }
     unlink();
   }
 }
 
 /** It has no `onComplete`, since a claim is never released. */
-export function runCoordinator({ keys, leaving, explain }: Context): RunCoordinator {
+export function runCoordinator({ keys, draining, explain }: Context): RunCoordinator {
   return {
     async shouldRun(key) {
       const [, name = '', time = ''] = /^(.*):(\d{4}-[\d-]+T[\d:.]+Z)$/s.exec(key) ?? [];
       const due = new Date(time);
       if (Number.isNaN(due.getTime()))
         throw wrong('the key', key, "as node-cron makes it: the task's name, ':', a time");
-      if (leaving.aborted) return false;
+      if (draining.aborted) return false;
       return new Claim(keys, keyOf('node-cron', name), due).make().catch((error: unknown) => {
         throw explain(`the task ${JSON.stringify(name)} was not claimed`, error);
       });

@@ -203,6 +203,41 @@ describe('a job', () => {
     expect(runs).toEqual([`missed ${new Date().getUTCFullYear()}`]);
   });
 
+  it('does not catch up on a schedule that comes back after a rollback', async () => {
+    await keys.put('schedules/back/* * * * * * UTC', '2001-06-01T00:00:00.000Z');
+    await keys.put('schedules/back/0 3 * * * UTC', '2002-06-01T00:00:00.000Z');
+    const rolledBackAt = Date.now();
+    const dues: number[] = [];
+    const job = cluster.cron('back', '* * * * * *', ({ due }) => dues.push(due.getTime()));
+    await waitUntil('a run', () => dues.length > 0);
+    await job.stop();
+    expect(dues[0]).toBeGreaterThan(rolledBackAt);
+  });
+
+  it('may finish, with locks, while its copy leaves; one that takes too long is reported', async () => {
+    const lines: string[] = [];
+    const copy = await join({ peers: 'alone', logger: recordingLogger(lines) });
+    onTestFinished(() => copy.leave());
+    const events: string[] = [];
+    const gate = new EventTarget();
+    copy.cron('short', '* * * * * *', async () => {
+      events.push('began');
+      await once(gate, 'open');
+      await copy.lock('a', () => events.push('finished'));
+    });
+    copy.cron('endless', '* * * * * *', ({ signal }) => {
+      events.push('began');
+      return once(signal, 'abort');
+    });
+    await waitUntil('both run', () => events.length === 2);
+    const left = copy.leave({ jobTimeoutMs: 2000 });
+    expect(copy.ready).toBe(false);
+    gate.dispatchEvent(new Event('open'));
+    await left;
+    expect(events).toEqual(['began', 'began', 'finished']);
+    expect(lines.filter((line) => line.includes('aborted by leave'))).toEqual([expect.stringContaining('"endless"')]);
+  });
+
   it('has one claim for a time, none for an earlier one, and knows a claim whose answer was lost', async () => {
     const claim = (ms: number): Claim => new Claim(keys, 'jobs/claimed', new Date(ms));
     expect((await Promise.all([claim(2000).make(), claim(2000).make()])).sort()).toEqual([false, true]);
