@@ -51,9 +51,8 @@ export class QueueEntry {
   private readonly keeper: LeaseKeeper | undefined;
   // the signals of the keepers in this client that renew the lease, its own included
   private readonly keepers = new Set<AbortSignal>();
-  // The remaining time of the entry's own lease is known only after a renewal, since the answer to its grant may have
-  // been slow.
-  private readonly renewed: Promise<unknown>;
+  // After a slow grant, the remaining time of the entry's own lease is known only from a renewal.
+  private renewed: Promise<unknown> | undefined;
   private readonly lost = new AbortController();
   // aborted when the place is lost or given up: what happens to it afterwards is not reported
   private readonly gaveUp = new AbortController();
@@ -66,7 +65,6 @@ export class QueueEntry {
     this.keeper = keeper;
     // A keeper whose time is over aborts its signal when that is read, and `follow` hears of it.
     checkedOnRead(this.lost.signal, () => [...this.keepers].some(({ aborted }) => aborted));
-    this.renewed = keeper === undefined ? Promise.resolve() : new Promise((resolve) => keeper.once('renewed', resolve));
     // The caller may have keepers for its own lease, and may start them later.
     for (const each of keeper === undefined ? keyspace.lease.keepersOf(lease) : [keeper]) this.follow(each);
     const unlisten = keyspace.lease.onKeeper(lease, (each) => this.follow(each));
@@ -155,9 +153,15 @@ export class QueueEntry {
     const { lease, ttl = DEFAULT_TTL, signal } = known(options, OWNERSHIP_OPTIONS);
     text('name', name);
     if (lease !== undefined) return new QueueEntry(keyspace, name, leaseId(lease), undefined);
+    const askedAtMs = performance.now();
     // If the grant is repeated, the first lease has no keys and expires.
     const granted = await keyspace.lease.grant(ttl, { ...TWICE_IS_ONCE, signal });
-    return new QueueEntry(keyspace, name, granted.id, keyspace.lease.keepAlive(granted.id, { ttl: granted.ttl }));
+    const elapsed = (performance.now() - askedAtMs) / 1000;
+    const wasSlow = elapsed > granted.ttl / 10;
+    const keeper = keyspace.lease.keepAlive(granted.id, { ttl: wasSlow ? granted.ttl : granted.ttl - elapsed });
+    const entry = new QueueEntry(keyspace, name, granted.id, keeper);
+    if (wasSlow) entry.renewed = new Promise((resolve) => keeper.once('renewed', resolve));
+    return entry;
   }
 
   // One transaction creates the key and reads the queue, so a free lock takes one quorum round.
@@ -210,7 +214,7 @@ export class QueueEntry {
 
   // The place is held as long as the key exists.
   private async hold(sinceRevision: number, signal: AbortSignal): Promise<void> {
-    if (this.keeper !== undefined) await orAborted(this.renewed, signal);
+    if (this.renewed !== undefined) await orAborted(this.renewed, signal);
     // The answer may have waited in a blocked process.
     if (this.isLost) throw this.gone(true);
     if (signal.aborted) throw abortedError(signal, 'not-applied', undefined);
@@ -259,7 +263,8 @@ export class QueueEntry {
   /** Leaves the queue, and revokes the lease if this entry created it. */
   async leave(): Promise<void> {
     const { key, createRevision, keeper } = this;
-    this.gaveUp.abort();
+    // Without a reason, each release would pay for an exception with a stack trace.
+    this.gaveUp.abort('released');
     await keeper?.close();
     if (this.isLost) return;
     try {
