@@ -40,11 +40,15 @@ export async function pause(ms: number, signal: AbortSignal): Promise<void> {
 }
 
 /** Resolves when the work has settled, or the time is over. */
-export async function atMost(ms: number, work: Promise<unknown>): Promise<void> {
-  const settled = new AbortController();
-  const end = (): void => settled.abort();
-  work.then(end, end);
-  await pause(ms, settled.signal);
+export function atMost(ms: number, work: Promise<unknown>): Promise<void> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(resolve, ms);
+    const end = (): void => {
+      clearTimeout(timer);
+      resolve();
+    };
+    work.then(end, end);
+  });
 }
 
 /** Rejects with the reason of the signal; the work continues. */
