@@ -13,6 +13,8 @@ import type { ClusterStatus } from '../contracts/status.js';
 import { MemberFolder } from './member-folder.js';
 import { type AppMessage, type MemberMessage, onMessage, send } from './messages.js';
 
+/** Makes glibc return freed memory to the system. */
+const SMALL_MALLOC = { MALLOC_ARENA_MAX: '1', MALLOC_MMAP_THRESHOLD_: '131072' };
 const POLL_MS = 10;
 /** Processes that one attempt starts: one may lose to the member of another worker, which may be about to end. */
 const MAX_SPAWNS = 4;
@@ -125,8 +127,10 @@ export class MemberLink extends EventEmitter<{ status: [] }> {
 
   #spawn(): ChildProcess {
     // What the app preloads, such as a tracer, a debugger with its port or certificates, is not for the member.
-    const env = { ...process.env, NODE_OPTIONS: undefined, NODE_EXTRA_CA_CERTS: undefined };
-    return spawn(process.execPath, [this.#program, this.folder.path], { env, stdio: ['pipe', 'ignore', 'inherit'] });
+    const env = { ...SMALL_MALLOC, ...process.env, NODE_OPTIONS: undefined, NODE_EXTRA_CA_CERTS: undefined };
+    // By default, V8 lets the heap grow to several times the size of a member's data.
+    const args = ['--max-semi-space-size=1', '--optimize-for-size', this.#program, this.folder.path];
+    return spawn(process.execPath, args, { env, stdio: ['pipe', 'ignore', 'inherit'] });
   }
 
   /** Null if the member ends without an answer. */

@@ -29,6 +29,14 @@ const POLICY: NonNullable<ServerOptions['policy']> = {
 };
 
 const HISTORY = '5m';
+/** A member shares its machine with the app, so it keeps less in memory than a server does. */
+const SHORT_LOG = { snapshotCount: 1000, snapshotCatchupEntries: 1000 };
+const SMALL_BUFFERS = { cacheBytes: 256 * 1024, writeBufferBytes: 512 * 1024 };
+const disk: typeof systemEnvironment.disk = {
+  ...systemEnvironment.disk,
+  openStore: (folder, options) => systemEnvironment.disk.openStore(folder, { ...options, ...SMALL_BUFFERS }),
+};
+
 /** The member of a killed app may have the port and the directory for so long. */
 const PREDECESSOR_MS = 5000;
 const RETRY_MS = 100;
@@ -73,8 +81,9 @@ export class Member {
       // A redirect would lead to the port between the copies.
       standbyMode: 'forward',
       autoCompactionRetention: HISTORY,
+      ...SHORT_LOG,
       logger: serverLogger(logger),
-      environment: { ...systemEnvironment, network: sharedPort(systemEnvironment.network, options, logger) },
+      environment: { ...systemEnvironment, disk, network: sharedPort(systemEnvironment.network, options, logger) },
     });
     return new Member(server, options, address, logger);
   }
