@@ -57,6 +57,7 @@ jobs:
           - chart
           - chart-a
           - chart-b
+          - chart-memory
           - deploy
           - etcd-tests
           - robustness

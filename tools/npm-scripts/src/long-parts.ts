@@ -47,6 +47,7 @@ const PARTS = {
   chart: { about: "the Helm chart under Kubernetes' own controllers", paths: /^tools\/compat\/.*\/chart\./ },
   'chart-a': { about: 'the chart in 25 random sequences of faults', paths: /\/chart-random-a\./ },
   'chart-b': { about: 'the chart in 25 more', paths: /\/chart-random-b\./ },
+  'chart-memory': { about: "the memory of the chart's pods with a full store", paths: /\/chart-memory\./ },
   deploy: {
     about: 'the image, and Prometheus with the alert rules',
     paths: /^tools\/compat\/.*\/(container|monitoring)\./,

@@ -17,7 +17,9 @@ const NAMED = [
 ];
 const MAX_GAP_MS = 2000;
 
-export const SCENARIO_NAMES = NAMED.map(({ name }) => name);
+/** These take long, and run only when they are named. */
+export const MEMORY_NAMES = MEMORY_SCENARIOS.map(({ name }) => name);
+export const SCENARIO_NAMES = NAMED.map(({ name }) => name).filter((name) => !MEMORY_NAMES.includes(name));
 
 export function seedNames(count: number): string[] {
   return Array.from({ length: count }, (_, index) => randomSequence(index + 1).name);
@@ -27,7 +29,9 @@ export function scenarioOf(name: string): Scenario {
   const [, seed] = /^seed-([1-9]\d*)$/.exec(name) ?? [];
   const scenario = seed === undefined ? NAMED.find((one) => one.name === name) : randomSequence(Number(seed));
   if (scenario !== undefined) return scenario;
-  throw new Error(`there is no scenario "${name}"; there are ${SCENARIO_NAMES.join(', ')}, and seed-NUMBER`);
+  throw new Error(
+    `there is no scenario "${name}"; there are ${NAMED.map((one) => one.name).join(', ')}, and seed-NUMBER`,
+  );
 }
 
 /** What must never happen, however busy the machine is. */

@@ -3,13 +3,14 @@ import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { faultsOf, SCENARIO_NAMES, scenarioOf, seedNames, stallsOf } from './catalogue.js';
+import { faultsOf, MEMORY_NAMES, SCENARIO_NAMES, scenarioOf, seedNames, stallsOf } from './catalogue.js';
 import { AT_ONCE, buildParts, cleanUp, lacksLab, runLab } from './enter.js';
 import { type Outcome, rowOf, TABLE_HEAD } from './outcome.js';
 
 const USAGE = `usage: pnpm lab [SCENARIO | seed-NUMBER]... [--seeds=COUNT] [--at-once=${AT_ONCE}] [--shell]
 
 Without arguments, it runs these: ${SCENARIO_NAMES.join(', ')}.
+These run only when named: ${MEMORY_NAMES.join(', ')}.
 --seeds    the random sequences from 1 to COUNT
 --at-once  how many releases run side by side
 --shell    opens a shell in which helm and kubectl reach the lab`;

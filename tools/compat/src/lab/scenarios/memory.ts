@@ -46,13 +46,15 @@ async function measure(trial: Trial, valueBytes: number): Promise<void> {
   assert.ok(Math.max(...anonymous) < limit, 'a pod exceeds its memory limit');
 }
 
-/** Resolves to the time from the start of pod 0's first snapshot to the end of the backup. */
+/** Resolves to the time from the start of pod 0's first snapshot to the end of its backup. */
 async function feedDuringBackup(release: Release): Promise<number> {
   await release.scale(3);
   const isSending = async () => (await metric(release, 'etcd_network_snapshot_send_inflights_total')) > 0;
+  // A learner that has caught up takes the backups over, which aborts the one in progress.
+  const handedOver = () => release.says(0, /another member is the backup writer/);
   const [snapshotBeganMs, backupEndedMs] = await Promise.all([
     release.until('pod 0 sends a snapshot', isSending).then(Date.now),
-    release.shell('kubectl exec understudy-0 -- ctl backup now', COPY_MS).then(Date.now),
+    release.shell('kubectl exec understudy-0 -- ctl backup now', COPY_MS).catch(handedOver).then(Date.now),
   ]);
   assert.ok(snapshotBeganMs < backupEndedMs, 'the backup ended before the snapshot began');
   return backupEndedMs - snapshotBeganMs;

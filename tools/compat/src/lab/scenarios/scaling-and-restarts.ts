@@ -1,4 +1,5 @@
 /** Scaling, restarts and lost volumes, with TLS and authentication as in the defaults. */
+import { strict as assert } from 'node:assert';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RESOLVERS } from '../network.js';
 import * as steps from '../steps.js';
@@ -8,6 +9,7 @@ import type { Scenario } from './scenario.js';
 async function upAndDown(trial: Trial, whenScaled: string): Promise<void> {
   await trial.install('replicas=1', `persistence.whenScaled=${whenScaled}`);
   for (const replicas of [3, 5, 3, 1, 3]) await steps.scale(trial, replicas);
+  if (whenScaled === 'Delete') await assert.rejects(trial.release.scale(0), /would delete all data/);
 }
 
 export const SCALING_AND_RESTARTS: readonly Scenario[] = [

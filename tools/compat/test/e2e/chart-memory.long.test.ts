@@ -1,0 +1,5 @@
+// The chart in the lab: pods with a full store stay within their default memory limit.
+import { MEMORY_NAMES } from '../../src/lab/catalogue.js';
+import { describeLab } from '../describe-lab.js';
+
+describeLab(MEMORY_NAMES);
