@@ -2,6 +2,6 @@
 export const ACCEPTED_CHANGES: readonly RegExp[] = [
   // The union has the same members, which are now named types.
   /^@understudy\/client: OpResult lost /,
-  // Only the server makes an `OpenMember`: it has instances of classes that are not exported.
-  /^@understudy\/server\/testing: OpenMember now requires /,
+  // Only the server makes these: they have instances of classes that are not exported.
+  /^@understudy\/server\/testing: Open(Member|Services) now requires /,
 ];

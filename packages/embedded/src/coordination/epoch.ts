@@ -13,7 +13,7 @@ export interface Epoch {
 
 interface Raise {
   readonly raftTerm: number;
-  /** Until this time, a copy of release 0.1 may still use the previous epoch. */
+  /** Until this time, a copy of an earlier release may still use the previous epoch. */
   readonly settledAtMs: number;
 }
 
@@ -21,7 +21,7 @@ const EPOCH_KEY = 'epoch';
 const RAISE_KEY = 'epoch-raise';
 /** Tokens stay behind the clock as long as the cluster makes fewer revisions than this. */
 const REVISIONS_PER_MS = 1000;
-/** Release 0.1 reads the epoch once for a lease, and uses that lease for 10 s whatever the term. */
+/** An earlier release reads the epoch once for a lease, and uses that lease for 10 s whatever the term. */
 const SETTLE_MS = 12_000;
 /** The upper bits of a lease whose owner checks the term. */
 const LEASE_TAG = 0x75e3n;
