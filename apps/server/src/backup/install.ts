@@ -1,5 +1,4 @@
 /** The backups of a member: the calls about them, their metrics, and the work if it has `--backup-url`. */
-import { setTimeout } from 'node:timers/promises';
 import { openStore } from '@understudy/backup';
 import {
   type BackupNowRequest,
@@ -7,11 +6,10 @@ import {
   BackupPeerService,
   BackupService,
   type BackupStatus,
-  RpcError,
-  StatusCode,
 } from '@understudy/protocol';
 import { commands } from '@understudy/state-machine';
 import type { FeatureContext } from '../dispatch/feature.js';
+import { askWriter } from './ask-writer.js';
 import { BackupCoordinator } from './backup-coordinator.js';
 import { backupMetrics } from './backup-metrics.js';
 import { BackupProgress } from './backup-progress.js';
@@ -19,9 +17,6 @@ import { BackupWorker } from './backup-worker.js';
 
 /** The longest that a full backup on request may take. */
 const NOW_TIMEOUT_MS = 3_600_000;
-/** A new leader has chosen a member by then. */
-const CHOICE_MS = 2000;
-const CHECK_MS = 100;
 
 export function installBackups({ table, member, leaderCalls: calls, tasks, environment }: FeatureContext): void {
   const { backup } = member.config;
@@ -59,10 +54,13 @@ export function installBackups({ table, member, leaderCalls: calls, tasks, envir
   };
 
   const now = async (request: BackupNowRequest): Promise<BackupNowResponse> => {
-    const writer = await chosenWriter(coordinator);
-    const answer = await (writer === member.id && worker !== null
-      ? worker.now(request)
-      : calls.ask(writer, peer.make, request, NOW_TIMEOUT_MS));
+    const answer = await askWriter(
+      () => coordinator.status(),
+      (writer) =>
+        writer === member.id && worker !== null
+          ? worker.now(request)
+          : calls.ask(writer, peer.make, request, NOW_TIMEOUT_MS),
+    );
     if (answer.status !== undefined) progress.learn(answer.status);
     return { ...answer, header: member.header() };
   };
@@ -81,17 +79,4 @@ export function installBackups({ table, member, leaderCalls: calls, tasks, envir
   });
   table.add(methods.status, askStatus);
   table.add(methods.now, (request, call) => askNow(request, { ...call, timeoutMs: call.timeoutMs ?? NOW_TIMEOUT_MS }));
-}
-
-async function chosenWriter(coordinator: BackupCoordinator): Promise<number> {
-  for (let waitedMs = 0; ; waitedMs += CHECK_MS) {
-    const { enabled, memberId, error } = coordinator.status();
-    if (memberId !== 0) return memberId;
-    if (waitedMs >= CHOICE_MS) {
-      const why = enabled ? error || 'no backup writer is chosen yet' : 'no member has --backup-url';
-      const text = `understudy: no backups are made: ${why}`;
-      throw new RpcError(StatusCode.FAILED_PRECONDITION, text, { outcome: 'not-applied' });
-    }
-    await setTimeout(CHECK_MS);
-  }
 }

@@ -50,11 +50,9 @@ async function measure(trial: Trial, valueBytes: number): Promise<void> {
 async function feedDuringBackup(release: Release): Promise<number> {
   await release.scale(3);
   const isSending = async () => (await metric(release, 'etcd_network_snapshot_send_inflights_total')) > 0;
-  // A learner that has caught up takes the backups over, which aborts the one in progress.
-  const handedOver = () => release.says(0, /another member is the backup writer/);
   const [snapshotBeganMs, backupEndedMs] = await Promise.all([
     release.until('pod 0 sends a snapshot', isSending).then(Date.now),
-    release.shell('kubectl exec understudy-0 -- ctl backup now', COPY_MS).catch(handedOver).then(Date.now),
+    release.shell('kubectl exec understudy-0 -- ctl backup now', COPY_MS).then(Date.now),
   ]);
   assert.ok(snapshotBeganMs < backupEndedMs, 'the backup ended before the snapshot began');
   return backupEndedMs - snapshotBeganMs;
