@@ -30,6 +30,11 @@ import { NamedLocks, outsideLocks, type TryLockResult } from './coordination/nam
 import { type SharedValue, WatchedValue } from './coordination/shared-value.js';
 import { MemberLink } from './link/member-link.js';
 
+export interface ValueOptions {
+  /** Ends the wait for the first read. */
+  readonly signal?: AbortSignal | undefined;
+}
+
 export interface LeaveOptions {
   /** With `dir`: this copy will not come back, so it hands over its vote. Without `dir` it always does. */
   readonly forGood?: boolean | undefined;
@@ -153,11 +158,12 @@ export class Cluster implements AsyncDisposable {
    * Resolves when the value was read, unless `signal` ends the wait. It is `initial` until a copy changes it. A second call
    * with the same name returns the same object.
    */
-  async value<T>(
-    name: string,
-    initial: T,
-    options: { readonly signal?: AbortSignal | undefined } = {},
-  ): Promise<SharedValue<T>> {
+  value<T>(name: string, initial: T, options: ValueOptions | undefined): Promise<SharedValue<T>>;
+  /** The same, without a limit on the wait. */
+  value<T>(name: string, initial: T): Promise<SharedValue<T>>;
+  async value<T>(name: string, initial: T, third: ValueOptions = {}): Promise<SharedValue<T>> {
+    // As a callback of `map`, this gets the array here.
+    const options: ValueOptions = Array.isArray(third) ? {} : third;
     checkSignal(checkOptions('value', options, ['signal']).signal);
     checkName('the name of a value', name);
     const text = encode(`the initial state of the value ${JSON.stringify(name)}`, initial);

@@ -1,4 +1,4 @@
-export type { Cluster, LeaveOptions } from './cluster.js';
+export type { Cluster, LeaveOptions, ValueOptions } from './cluster.js';
 export { ClusterError, type ClusterErrorCode } from './contracts/cluster-error.js';
 export type { JoinOptions } from './contracts/join-options.js';
 export type { ClusterLogger } from './contracts/logger.js';
