@@ -95,7 +95,12 @@ beforeEach(async () => {
   member = {
     ...{ state, readBarrier, header, isLearner: false, replay: { over: true } },
     memory: roomOf(state.mvcc),
-    config: { electionTimeoutMs: 1000, maxRequestBytes: 1024 * 1024, watchProgressIntervalMs: 50 },
+    config: {
+      initialRootPassword: null,
+      electionTimeoutMs: 1000,
+      maxRequestBytes: 1024 * 1024,
+      watchProgressIntervalMs: 50,
+    },
     node: Object.assign(new EventEmitter(), {
       isLeader: false,
       leader: 2,

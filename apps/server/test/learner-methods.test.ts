@@ -30,7 +30,13 @@ describe.each([
   table.addStream(snapshot, opened);
   table.add(put, () => expect.fail('it is called'));
   const metrics = { rpcs: new RpcCounts(() => ({ receivedBytes: 0, sentBytes: 0 })) };
-  const member = { isLearner: true, isReader, metrics, config: {}, state: { members: new Map() } } as unknown as Member;
+  const member = {
+    isLearner: true,
+    isReader,
+    metrics,
+    config: { initialRootPassword: null },
+    state: { members: new Map() },
+  } as unknown as Member;
   const dispatcher = new Dispatcher(member, table, {} as Access);
   const call = { raw: null, timeoutMs: undefined };
   const open = (method: MethodDescriptor) => () =>

@@ -27,7 +27,10 @@ it('a server has exactly the metrics that METRICS.md lists, and those of its pro
     const names = [...text.matchAll(/^# TYPE (\S+)/gm)].map(([, name]) => name as string);
     const ours = names.filter((name) => !/^(process|nodejs)_/.test(name));
     const listed = [...(await namesBelow("With etcd's names")), ...(await namesBelow('With names of our own'))];
-    expect(ours.sort()).toEqual(listed.sort());
+    // The gauges of backups are declared, and have no value until the cluster has backups.
+    const declared = (await namesBelow('With `--backup-url`')).filter((name) => !name.endsWith('_total'));
+    expect(ours.sort()).toEqual([...listed, ...declared].sort());
+    expect(text).not.toMatch(/^understudy_backup_/m);
     expect(new Set(names).size).toBe(names.length);
     const read = (await sectionOf('Dashboards')).matchAll(/`((?:etcd|grpc|process)_[a-z_]+)`/g);
     expect([...read].map(([, name]) => name as string).filter((name) => !names.includes(name))).toEqual([]);

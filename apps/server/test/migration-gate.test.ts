@@ -13,7 +13,8 @@ const { range } = KVService.methods;
 const CLOSED = { text: CLOSED_FOR_MIGRATION.text };
 
 /** A member that has applied nothing yet. */
-function lateMember(config = {}): Member {
+function lateMember(flags = {}): Member {
+  const config = { initialRootPassword: null, ...flags };
   const mvcc = { revision: 1, auth: { enabled: false, revision: 1 }, stats: () => ({ leases: 0 }) };
   const state = Object.assign(new EventEmitter(), { mvcc, ladder: { migration: { isClosed: false, record: null } } });
   const metrics = { rpcs: new RpcCounts(() => ({ receivedBytes: 0, sentBytes: 0 })) };

@@ -162,7 +162,7 @@ describe('--cluster-secret-file', () => {
     const start = (file: string) => machines.start('n', `--cluster-secret-file=${file}`);
     await expect(start(`${machines.directory}/none`)).rejects.toThrow(/--cluster-secret-file: .* no such file/);
     await expect(start(machines.directory)).rejects.toThrow(/is a directory/);
-    await expect(start(await machines.file('long', 'x'.repeat(5000)))).rejects.toThrow(/at most 4096 bytes/);
+    await expect(start(await machines.file('long', 'x'.repeat(5000)))).rejects.toThrow(/more than 4096 bytes/);
     await expect(start(await machines.file('short', `abc${'\n'.repeat(20)}`))).rejects.toThrow(/has 3 bytes/);
   });
 });
