@@ -13,10 +13,6 @@ const DIFFERENCES: readonly RegExp[] = [
   /membership\/test\/vote-move\.test\.ts: goes to a learner with a lower ordinal$/,
   // Its rules predate the balancing of zones outside Kubernetes, for which a standby is reserved.
   /membership\/test\/random-life\.test\.ts: breaks no rule in 20,000 random steps/,
-  // They age backups by stepping the wall clock alone, which retention does not trust.
-  /backup\/test\/maker\.test\.ts: .*retention/,
-  // It deletes the directory of the backups, which counts as a missing mount.
-  /backup\/test\/maker\.test\.ts: .*an emptied prefix/,
   // It lists all services, of which there are more.
   /^packages\/protocol\/test\/generated\.test.*(table|method|service)/,
 ];
