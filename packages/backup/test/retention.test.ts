@@ -1,7 +1,10 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { listTimeline } from '../src/archive/archive.js';
+import { listHeartbeats, pruneHeartbeats } from '../src/archive/heartbeats.js';
 import { Retention } from '../src/archive/retention.js';
+import { heartbeatName } from '../src/format/names.js';
 import { type Archive, type Backup, BackupError, verifyBackups } from '../src/index.js';
+import { putMarker } from '../src/making/claim-timeline.js';
 import { ObjectLockedError } from '../src/stores/object-store.js';
 import { advanceTo, archiveOnFakeTime } from './clocks.js';
 import { restored, TestMember } from './member.js';
@@ -88,6 +91,44 @@ test.each([
   const { archive } = await hourlyBackups();
   await prune(archive, await addSuccessor(archive, hour), Infinity);
   expect(await hoursOfFulls(archive)).toEqual(left);
+});
+
+test('the only full backup that the retention needs is verified before older ones are deleted', async () => {
+  const { archive, fulls } = await hourlyBackups();
+  await corruptFull(archive, fulls[2]);
+  await corruptFull(archive, fulls[3]);
+  await prune(archive, await addSuccessor(archive, 750), Infinity);
+  expect(await hoursOfFulls(archive)).toEqual([1, 2, 3]);
+});
+
+test('nothing is deleted if the proven backup vanishes while an older one is verified', async () => {
+  const { archive, proven } = await hourlyBackups();
+  const { store } = archive;
+  const get = store.get.bind(store);
+  store.get = async function* (...args) {
+    await store.delete(proven.backup.name);
+    yield* get(...args);
+  };
+  await prune(archive, proven, 2.5 * HOUR_MS);
+  expect(await hoursOfFulls(archive)).toEqual([0, 1, 2]);
+});
+
+test('the heartbeat with the highest index stays, even if its time is the earliest', async () => {
+  const archive = await archiveOnFakeTime(0);
+  const timeline = { number: 1, ownerId: 'a'.repeat(16), clusterId: 'c'.repeat(16) };
+  for (const index of [1, 2, 3]) {
+    const name = heartbeatName({
+      timeline,
+      index,
+      revision: index,
+      timeMs: HOUR_MS - index,
+      newestTimeline: 1,
+      isFinal: false,
+    });
+    await putMarker(archive, name, signal);
+  }
+  await pruneHeartbeats(archive.store, 1, signal);
+  expect(await listHeartbeats(archive.store, 1)).toMatchObject([{ index: 3 }]);
 });
 
 test('a full store is not pruned on the strength of a corrupt backup', async () => {
