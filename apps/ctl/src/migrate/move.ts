@@ -12,7 +12,7 @@ export const BEGIN_AGAIN = 'To begin again, restart this cluster with empty data
 export interface MoveRequest {
   readonly io: Io;
   readonly client: Client;
-  /** Of etcd, as given to this command; there may be none. */
+  /** The endpoints of etcd, as given to this command; there may be none. */
   readonly endpoints: readonly string[];
   readonly access: EtcdAccess;
 }

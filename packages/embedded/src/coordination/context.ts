@@ -18,7 +18,7 @@ export interface Context {
   explain(what: string, error: unknown): ClusterError;
 }
 
-/** Of all keys that this package writes. */
+/** The prefix of all keys that this package writes. */
 export const PREFIX = 'embedded/';
 
 /** How long `leave` and `stop` wait for callbacks after they have aborted their signals. */
