@@ -89,7 +89,12 @@ export { votingEndpoints } from './client/voting-endpoints.js';
 export type { ConnectionEventMap, ConnectionWatch } from './connections/connection-watch.js';
 export type { Credentials } from './connections/endpoint-pool.js';
 export type { CallOptions } from './contracts/call-options.js';
-export { ClientError, type ClientErrorCode, type ClientErrorDetails } from './contracts/client-error.js';
+export {
+  ClientError,
+  type ClientErrorCode,
+  type ClientErrorDetails,
+  type ClusterChange,
+} from './contracts/client-error.js';
 export type { ClientOptions, ReadersMode } from './contracts/client-options.js';
 export type { RetryMode } from './contracts/retry-policy.js';
 export type { TlsOptions } from './contracts/tls-options.js';

@@ -5,8 +5,9 @@ import { Connection, type ConnectionOptions } from '../connections/connection.js
 import type { Endpoint } from '../connections/endpoint.js';
 import type { EndpointPoolDeps } from '../connections/endpoint-pool.js';
 import { ClientError, serverError } from '../contracts/client-error.js';
+import { otherCluster } from '../contracts/cluster-change.js';
 
-export type LinkDeps = Pick<EndpointPoolDeps, 'tls' | 'auth' | 'token' | 'openSocket'>;
+export type LinkDeps = Pick<EndpointPoolDeps, 'tls' | 'auth' | 'token' | 'pinnedId' | 'openSocket'>;
 
 export interface LinkEvents {
   observed(link: ObservationLink, observation: Observation & { readonly state: ClusterState }): void;
@@ -45,16 +46,21 @@ export class ObservationLink {
     );
   }
 
+  get clusterId(): number {
+    return this.connection.clusterId;
+  }
+
   close(): void {
     this.over = true;
     clearTimeout(this.silence);
     this.connection.close();
   }
 
-  private begin({ auth, token }: LinkDeps): void {
-    const { session } = this.connection;
+  private begin({ auth, token, pinnedId }: LinkDeps): void {
+    const { session, clusterId } = this.connection;
     this.expectWithin(FIRST_SILENCE_MS);
     try {
+      if (pinnedId !== undefined && clusterId !== pinnedId) throw otherCluster(this.endpoint.name, pinnedId, clusterId);
       if (token !== undefined) session.setToken(token);
       const stream = session.openStream(ObserverService.methods.observe, {
         message: (payload) => this.received(payload),
@@ -91,6 +97,7 @@ export class ObservationLink {
 }
 
 function errorOf(cause: Error, endpoint: string): ClientError {
+  if (cause instanceof ClientError) return cause;
   const details = { outcome: 'not-applied', endpoint, cause } as const;
   if (!(cause instanceof RpcError))
     return new ClientError('UNAVAILABLE', cause.message, { ...details, retryable: true });

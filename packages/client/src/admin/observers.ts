@@ -93,6 +93,8 @@ class Observer implements LinkEvents {
   private redirect: string | undefined = undefined;
   private readonly turn: number;
   private picture: ClusterPicture | undefined = undefined;
+  // of `picture`
+  private clusterId = 0;
   private read: ClusterPicture | undefined = undefined;
   private failure: ClientError | undefined = undefined;
   private closed = false;
@@ -132,7 +134,9 @@ class Observer implements LinkEvents {
       this.failures.clear();
     }
     if (!confirmed && ageMs > CUT_OFF_MS) this.dialNext();
-    this.picture = nextPicture(this.picture, observation, link.endpoint.name);
+    const previous = link.clusterId === this.clusterId ? this.picture : undefined;
+    this.clusterId = link.clusterId;
+    this.picture = nextPicture(previous, observation, link.endpoint.name);
     this.wake?.();
   }
 
@@ -143,7 +147,8 @@ class Observer implements LinkEvents {
     if (this.isRival(link)) return;
     // During an upgrade, another member may have the method.
     const isUnknown = this.candidates().every(({ url }) => this.failures.get(url)?.error.code === 'UNIMPLEMENTED');
-    if (REFUSED_LOGINS.has(etcdErrorName(error.message)) || isUnknown) {
+    const isForeign = this.candidates().every(({ url }) => this.failures.get(url)?.error.clusterChange !== undefined);
+    if (REFUSED_LOGINS.has(etcdErrorName(error.message)) || isUnknown || isForeign) {
       this.close(error);
       return;
     }

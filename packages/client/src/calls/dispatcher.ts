@@ -14,7 +14,14 @@ import type { EndpointPool } from '../connections/endpoint-pool.js';
 import type { EndpointState } from '../connections/endpoint-state.js';
 import { choice, type Names, text, wrong } from '../contracts/arguments.js';
 import { CALL_OPTIONS, type CallOptions, optionsOf } from '../contracts/call-options.js';
-import { abortedError, ClientError, closedError, invalidArgument, serverError } from '../contracts/client-error.js';
+import {
+  abortedError,
+  ClientError,
+  closedError,
+  invalidArgument,
+  serverError,
+  withOutcome,
+} from '../contracts/client-error.js';
 import { checkNumber, MAX_TIMEOUT_MS, type ResolvedClientOptions } from '../contracts/client-options.js';
 import {
   type CallKind,
@@ -235,6 +242,30 @@ export class Dispatcher implements CallOwner {
     this.streams.refuse(serverError(error, undefined, 'not-applied'));
   }
 
+  /** Fails the calls and streams that name this endpoint; without one, those that name none. */
+  refuseAt(state: EndpointState | undefined, error: ClientError): void {
+    const isMeant = (name: string | undefined): boolean =>
+      (name === undefined ? undefined : this.pool.named(name)) === state;
+    this.failWhere(({ spec }) => isMeant(spec.pinned), error);
+    this.streams.refuse(error, isMeant);
+  }
+
+  /** A write that the former cluster may have applied is not retried in the next. */
+  clusterChanged(change: ClientError): void {
+    const mayBeApplied = ({ spec, state, outcome }: Call): boolean =>
+      spec.kind !== 'read' && (state !== undefined || outcome === 'unknown');
+    this.failWhere(mayBeApplied, change);
+  }
+
+  private failWhere(isMeant: (call: Call) => boolean, error: ClientError): void {
+    for (const entry of this.deadlines.entries()) {
+      const call = entry as Call;
+      if (!isMeant(call)) continue;
+      this.giveUp(call);
+      this.settle(call).reject(withOutcome(error, outcomeFor(call.spec.kind, call.outcome)));
+    }
+  }
+
   // ---- results of attempts ----
 
   answered(call: Call, payload: Uint8Array): void {
@@ -244,7 +275,7 @@ export class Dispatcher implements CallOwner {
     let result: unknown;
     try {
       const answer = call.spec.method.output.decode(payload) as { header?: ResponseHeader };
-      if (answer.header !== undefined) this.pool.tracker.observe(answer.header);
+      if (answer.header !== undefined) this.pool.observe(answer.header);
       result = call.spec.finish(answer);
     } catch (cause) {
       const details = { outcome: outcomeFor(call.spec.kind, 'unknown'), endpoint: state?.endpoint.name, cause };
@@ -356,12 +387,7 @@ export class Dispatcher implements CallOwner {
   /** Fails all pending calls. */
   close(): void {
     this.closed = true;
-    for (const entry of this.deadlines.entries()) {
-      const call = entry as Call;
-      this.giveUp(call);
-      const outcome = outcomeFor(call.spec.kind, call.outcome);
-      this.settle(call).reject(closedError(outcome));
-    }
+    this.failWhere(() => true, closedError());
     this.streams.refuse(closedError());
     this.deadlines.stop();
   }

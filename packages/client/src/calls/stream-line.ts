@@ -68,8 +68,8 @@ export class StreamLine {
     }
   }
 
-  refuse(error: ClientError): void {
-    for (const waiter of this.waiters) waiter.reject(error);
+  refuse(error: ClientError, isMeant: (pinned: string | undefined) => boolean = () => true): void {
+    for (const waiter of this.waiters) if (isMeant(waiter.route.pinned)) waiter.reject(error);
   }
 
   private find({ pinned, avoid, readerTurn }: StreamRoute): EndpointState | undefined {

@@ -30,6 +30,11 @@ export interface ClientDeps {
   readonly auth?: Credentials | undefined;
   /** In place of `auth`: a token from `auth.logIn`, or one that was issued elsewhere, such as a JWT. It is never renewed. */
   readonly token?: string | undefined;
+  /**
+   * Sends nothing to any other cluster: a number as in `header.clusterId`, or the hexadecimal digits that `ctl` prints.
+   * Default: the client follows its endpoints to another cluster.
+   */
+  readonly clusterId?: number | string | undefined;
   /** Random numbers in [0, 1), for jitter and the choice of the first endpoint. Default `Math.random`. */
   readonly random?: (() => number) | undefined;
 }
@@ -57,7 +62,7 @@ interface Core extends KeyspaceDeps {
 
 const { methods } = KVService;
 const CLOSE: Names<CloseOptions> = { finish: true };
-const DEPS: Names<ClientDeps> = { endpoints: true, tls: true, auth: true, token: true, random: true };
+const DEPS: Names<ClientDeps> = { endpoints: true, tls: true, auth: true, token: true, clusterId: true, random: true };
 
 /** The keyspace of all keys, and the connections to the members. `Client` is this class on a given platform. */
 export abstract class ClientBase extends Keyspace implements AsyncDisposable {
@@ -106,6 +111,11 @@ export abstract class ClientBase extends Keyspace implements AsyncDisposable {
     options: CallOptions = NO_OPTIONS,
   ): Promise<O> {
     return this.core.dispatcher.ask(method, request, options);
+  }
+
+  /** The cluster that calls go to; undefined until an endpoint has answered, unless the client is pinned. */
+  get clusterId(): number | undefined {
+    return this.core.pool.identity.id;
   }
 
   /** The endpoints that calls go to, as they were configured. */
@@ -166,10 +176,11 @@ export abstract class ClientBase extends Keyspace implements AsyncDisposable {
 
 function assemble(
   platform: Platform,
-  { endpoints, tls, auth, token, random = Math.random }: ClientDeps,
+  { endpoints, tls, auth, token, clusterId, random = Math.random }: ClientDeps,
   options: ResolvedClientOptions,
 ): Core {
   if (token !== undefined && auth !== undefined) throw invalidArgument('auth and token exclude each other');
+  const pinnedId = clusterId === undefined ? undefined : parseClusterId(clusterId);
   const connections = new ConnectionWatch();
   const pool: EndpointPool = new EndpointPool(
     {
@@ -177,19 +188,31 @@ function assemble(
       tls,
       auth,
       token: token === undefined ? undefined : text('token', token),
+      pinnedId,
       random,
       connections,
       openSocket: platform.openSocket,
       onChange: () => dispatcher.drainSoon(),
       onRefused: (error) => dispatcher.refuseWaiting(error),
+      onClusterChange: (change) => dispatcher.clusterChanged(change),
+      onForeign: (change, state) => dispatcher.refuseAt(state, change),
     },
     options,
   );
   const dispatcher = new Dispatcher({ pool, random }, options);
   const keepers = new Set<LeaseKeeper>();
   const lease = new Leases({ pool, dispatcher, random, options }, keepers);
-  const observers = new Observers({ pool, tls, auth, token, random, openSocket: platform.openSocket }, options);
+  const observers = new Observers(
+    { pool, tls, auth, token, pinnedId, random, openSocket: platform.openSocket },
+    options,
+  );
   return { platform, pool, dispatcher, random, options, connections, lease, keepers, observers, watchers: new Set() };
+}
+
+function parseClusterId(given: number | string): number {
+  const id = typeof given === 'string' && /^[\da-f]{1,16}$/i.test(given) ? Number.parseInt(given, 16) : given;
+  if (typeof id === 'number' && Number.isSafeInteger(id) && id > 0) return id;
+  throw wrong('clusterId', given, 'the id of an Understudy cluster, as a number or in hexadecimal digits');
 }
 
 function parseEndpoints(texts: readonly string[], { hasUnixSockets = false }: Platform): Endpoint[] {

@@ -2,8 +2,8 @@
 // index. Learners and standbys get no traffic; the leader is preferred if the caller asks for it, since it saves a hop;
 // all others take turns.
 
-/** The known role of an endpoint. `unknown` counts as a voter until its status arrives. */
-export type EndpointRole = 'unknown' | 'voter' | 'leader' | 'learner' | 'standby';
+/** The known role of an endpoint. `unknown` counts as a voter until its status arrives. `foreign`: of another cluster. */
+export type EndpointRole = 'unknown' | 'voter' | 'leader' | 'learner' | 'standby' | 'foreign';
 
 /** The state of an endpoint, as far as the balancer needs it. */
 export interface Candidate {
@@ -33,7 +33,7 @@ export type Pick =
 
 /** True if an endpoint may take a call that names no endpoint. */
 export function takesTraffic(role: EndpointRole): boolean {
-  return role !== 'learner' && role !== 'standby';
+  return role !== 'learner' && role !== 'standby' && role !== 'foreign';
 }
 
 /**

@@ -23,6 +23,7 @@ export interface ConnectionDeps {
 }
 
 export interface ConnectionEvents {
+  /** The server has said which member and cluster it is. */
   opened(): void;
   /** A call was refused because a limit was reached, and might be accepted now. */
   room(): void;
@@ -135,6 +136,11 @@ export class Connection {
     return this.hello?.memberId ?? 0;
   }
 
+  /** The server's cluster id; 0 until its hello has arrived. */
+  get clusterId(): number {
+    return this.hello?.clusterId ?? 0;
+  }
+
   /** To be called after calls ended: others may have been refused before. */
   ended(): void {
     if (this.refused) this.signalRoom();
@@ -181,9 +187,7 @@ export class Connection {
   }
 
   private opened(): void {
-    if (this.wasClosed) return;
-    this.heldFlush?.();
-    this.events.opened();
+    if (!this.wasClosed) this.heldFlush?.();
   }
 
   private received(frame: Uint8Array | undefined): void {
@@ -192,7 +196,9 @@ export class Connection {
       return;
     }
     this.bytesReceived += frame.length;
+    const { hello } = this;
     this.session.receive(frame);
+    if (this.hello !== hello && !this.wasClosed) this.events.opened();
     this.leaveWhenDone();
   }
 
@@ -203,7 +209,7 @@ export class Connection {
       bytesRead: bytesRead ?? this.bytesReceived,
       bytesSent: this.bytesSent,
       // A socket that only counts whole messages looks silent while a long one arrives.
-      waiting: bytesRead !== undefined && this.session.pendingCalls > 0,
+      waiting: this.hello === undefined || (bytesRead !== undefined && this.session.pendingCalls > 0),
     });
     // If the connection ends, the ping fails; that is reported elsewhere.
     if (verdict === 'ping') this.session.ping().catch(() => {});

@@ -1,12 +1,21 @@
 // The endpoints of one client: their connections, their roles, and which one leads. The pool dials and backs off,
 // leaves out endpoints that do not vote, and notifies its owner when waiting calls can be sent.
-import { AuthService, etcdErrorName, LadderService, MaintenanceService, RpcError } from '@understudy/protocol';
+import {
+  AuthService,
+  etcdErrorName,
+  LadderService,
+  MaintenanceService,
+  type ResponseHeader,
+  RpcError,
+} from '@understudy/protocol';
 import { backoffMs } from '@understudy/protocol/internal';
+import type { ClientError } from '../contracts/client-error.js';
 import type { ResolvedClientOptions } from '../contracts/client-options.js';
 import { classifyWithToken, type FailureHint } from '../contracts/retry-policy.js';
 import type { TlsOptions } from '../contracts/tls-options.js';
 import { emitEvent } from '../runtime/emit-event.js';
 import { pickEndpoint, takesTraffic } from './balancer.js';
+import { ClusterIdentity } from './cluster-identity.js';
 import { type CloseReason, Connection } from './connection.js';
 import type { ConnectionWatch } from './connection-watch.js';
 import { type Endpoint, offeredEndpoint, parseEndpoint } from './endpoint.js';
@@ -26,6 +35,8 @@ export interface EndpointPoolDeps {
   readonly tls: TlsOptions | undefined;
   readonly auth: Credentials | undefined;
   readonly token: string | undefined;
+  /** The only cluster that may get requests; undefined for any. */
+  readonly pinnedId: number | undefined;
   readonly random: () => number;
   readonly connections: ConnectionWatch;
   readonly openSocket: Platform['openSocket'];
@@ -33,6 +44,10 @@ export interface EndpointPoolDeps {
   readonly onChange: () => void;
   /** A server refused the credentials: every endpoint will. */
   readonly onRefused: (error: RpcError) => void;
+  /** The client has left its cluster, or the cluster its history. */
+  readonly onClusterChange: (change: ClientError) => void;
+  /** The client is pinned to another cluster than that of this endpoint; without one, than that of all that answer. */
+  readonly onForeign: (change: ClientError, state: EndpointState | undefined) => void;
 }
 
 // While no connection is open, another endpoint is dialled too if the first has not answered for this long.
@@ -47,6 +62,7 @@ const REFUSED_CREDENTIALS: ReadonlySet<string | undefined> = new Set(['authFaile
 const IDLE_BACKOFF_FACTOR = 8;
 
 export class EndpointPool {
+  readonly identity: ClusterIdentity;
   readonly tracker: LeaderTracker;
   readonly readers: Readers;
   private readonly deps: EndpointPoolDeps;
@@ -65,6 +81,10 @@ export class EndpointPool {
     this.deps = deps;
     this.options = options;
     this.states = deps.endpoints.map((endpoint, index) => new EndpointState(endpoint, index));
+    this.identity = new ClusterIdentity(
+      { pinnedId: deps.pinnedId, states: () => this.configured, onChange: (change) => this.clusterChanged(change) },
+      options.dialTimeoutMs,
+    );
     this.tracker = new LeaderTracker({ states: () => this.states, onChange: deps.onChange }, options);
     this.readers = new Readers(
       {
@@ -142,7 +162,7 @@ export class EndpointPool {
   }
 
   /** @throws ClientError if the name is no endpoint */
-  private named(name: string): EndpointState {
+  named(name: string): EndpointState {
     const known = this.states.find(({ endpoint }) => endpoint.name === name) ?? this.extras.get(name);
     if (known !== undefined) return known;
     const parsed = parseEndpoint(name);
@@ -222,11 +242,18 @@ export class EndpointPool {
     return this.deps.auth !== undefined;
   }
 
+  /** Reads the header of an answer. */
+  observe(header: ResponseHeader): void {
+    if (header.clusterId !== this.identity.id) return;
+    this.identity.observe(header);
+    this.tracker.observe(header);
+  }
+
   /** Updates what is known of a member or of the leader after a failure. */
   applyHint(hint: FailureHint, state: EndpointState): void {
     if (hint === 'leader-lost') this.tracker.forget();
     else if (hint === 'bad-token') this.renewToken(state);
-    else if (hint === 'not-a-voter') {
+    else if (hint === 'not-a-voter' && state.role !== 'foreign') {
       this.tracker.notAVoter(state);
       void this.findVoters(state);
     }
@@ -299,9 +326,11 @@ export class EndpointPool {
     const { dialTimeoutMs, followLeader, excludeLearners } = this.options;
     try {
       if (state.discovered !== undefined) await this.verify(connection, state.discovered);
+      const mismatch = this.checkCluster(state, connection);
       const token = auth === undefined ? this.deps.token : await this.logIn(state, connection, auth);
       if (token !== undefined) connection.session.setToken(token);
-      if (followLeader || excludeLearners) {
+      if (mismatch === undefined && state.index !== -1) await this.identity.checkRevision(connection);
+      if (mismatch === undefined && (followLeader || excludeLearners)) {
         const status = await connection.ask(MaintenanceService.methods.status, {}, dialTimeoutMs);
         if (state.connection === connection) this.tracker.learn(state, status);
       }
@@ -315,13 +344,43 @@ export class EndpointPool {
     state.dialling = false;
     state.open = true;
     state.failures = 0;
-    state.lastError = undefined;
+    state.isUnreachable = false;
+    if (state.role === 'foreign') void this.identity.changeWhenLost(state, connection);
+    else state.lastError = undefined;
     this.tracker.opened(state);
     this.readers.opened();
     emitEvent(this.deps.connections, 'open', state.endpoint.name);
     this.deps.onChange();
     if (followLeader) this.dialIdle();
     if (state.role === 'learner') void this.findVoters(state);
+  }
+
+  /**
+   * An endpoint of another cluster gets only the calls that name it.
+   * @throws ClientError if the client is pinned: it then gets nothing, not even credentials
+   */
+  private checkCluster(state: EndpointState, connection: Connection): ClientError | undefined {
+    if (state.role === 'foreign' || state.role === 'standby') state.role = 'unknown';
+    const mismatch = this.identity.check(state, connection);
+    if (mismatch === undefined) return undefined;
+    state.role = 'foreign';
+    state.lastError = mismatch;
+    if (this.identity.pinnedId === undefined) return mismatch;
+    this.deps.onForeign(mismatch, state);
+    throw mismatch;
+  }
+
+  private clusterChanged(change: ClientError): void {
+    const { id } = this.identity;
+    this.tracker.reset();
+    this.deps.onClusterChange(change);
+    if (change.clusterChange?.foundId !== id) this.deps.onForeign(change, undefined);
+    // Connections that have changed sides are made again, and so checked again.
+    for (const { connection, role } of this.states) {
+      if (connection === undefined || connection.clusterId === 0 || this.identity.pinnedId !== undefined) continue;
+      if ((connection.clusterId === id) === (role === 'foreign')) connection.close(change.message);
+    }
+    for (const state of this.states) if (state.connection === undefined) state.role = 'unknown';
   }
 
   // Addresses are reused: a discovered one gets no credentials and no calls unless the listed reader answers there.
@@ -368,6 +427,7 @@ export class EndpointPool {
     if (!this.closed) emitEvent(this.deps.connections, state.open ? 'lost' : 'failed', state.endpoint.name, error);
     const { backoffBaseMs: baseMs, backoffMaxMs: maxMs } = this.options;
     const { random } = this.deps;
+    state.isUnreachable = !state.open;
     state.connection = undefined;
     state.open = false;
     state.dialling = false;

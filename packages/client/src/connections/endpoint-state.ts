@@ -23,6 +23,8 @@ export class EndpointState implements Candidate {
   /** `connection` is open, has its token, and the role is known. */
   open = false;
   dialling = false;
+  /** The last attempt to connect failed. */
+  isUnreachable = false;
   retryAtMs = 0;
   /** Connections lost or failed since the last one that worked. */
   failures = 0;

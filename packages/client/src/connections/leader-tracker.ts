@@ -4,6 +4,7 @@
 import { MaintenanceService, type ResponseHeader, type StatusResponse } from '@understudy/protocol';
 import type { ResolvedClientOptions } from '../contracts/client-options.js';
 import { inBackground } from '../runtime/timers.js';
+import { takesTraffic } from './balancer.js';
 import type { Connection } from './connection.js';
 import type { EndpointState } from './endpoint-state.js';
 
@@ -54,6 +55,12 @@ export class LeaderTracker {
     this.probe(0);
   }
 
+  /** The terms of another cluster are unrelated. */
+  reset(): void {
+    this.term = 0;
+    this.forget();
+  }
+
   /** A connection is now in use. */
   opened(state: EndpointState): void {
     this.appoint();
@@ -85,7 +92,7 @@ export class LeaderTracker {
     this.leader = undefined;
     for (const state of this.deps.states()) {
       const leads = this.leaderId !== 0 && state.memberId === this.leaderId && this.options.followLeader;
-      if (leads && state.role !== 'learner') state.role = 'leader';
+      if (leads && state.role !== 'learner' && state.role !== 'foreign') state.role = 'leader';
       else if (state.role === 'leader') state.role = 'voter';
       if (state.role === 'leader' && state.open) this.leader = state;
     }
@@ -112,7 +119,7 @@ export class LeaderTracker {
   private probe(delayMs: number): void {
     if (this.closed || !this.options.followLeader || this.probeTimer !== undefined) return;
     this.probeTimer = setTimeout(() => {
-      const voters = this.deps.states().filter((state) => state.open && state.role !== 'learner');
+      const voters = this.deps.states().filter((state) => state.open && takesTraffic(state.role));
       const state = voters[this.turn % voters.length];
       this.turn += 1;
       // A new connection asks by itself.

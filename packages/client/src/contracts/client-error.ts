@@ -5,6 +5,14 @@ import { type Outcome, type RpcError, type RpcStatus, type StatusName, statusNam
 /** gRPC's status names. The set is closed: match on it. */
 export type ClientErrorCode = Exclude<StatusName, 'OK'>;
 
+/** How the cluster behind the endpoints differs from the one that the client knew, or is pinned to. */
+export interface ClusterChange {
+  /** `rolled-back`: the id is the same, but the revision is lower than one that the client has seen. */
+  readonly reason: 'other-cluster' | 'rolled-back';
+  readonly expectedId: number;
+  readonly foundId: number;
+}
+
 /** The fields of a `ClientError`. */
 export interface ClientErrorDetails {
   readonly outcome: Outcome;
@@ -13,6 +21,7 @@ export interface ClientErrorDetails {
   readonly endpoint?: string | undefined;
   readonly compactRevision?: number | undefined;
   readonly waitedFor?: ClientError['waitedFor'];
+  readonly clusterChange?: ClusterChange | undefined;
   readonly cause?: unknown;
 }
 
@@ -33,6 +42,8 @@ export class ClientError extends Error {
   readonly compactRevision: number | undefined;
   /** For a call that timed out: it waited for the `answer` of `endpoint`, or for a `connection` (see `cause`). */
   readonly waitedFor?: 'answer' | 'connection' | undefined;
+  /** Set if the cluster has changed: what was read before, revisions and leases included, is no longer valid. */
+  readonly clusterChange?: ClusterChange | undefined;
 
   constructor(code: ClientErrorCode, message: string, details: ClientErrorDetails) {
     super(message, details.cause === undefined ? undefined : { cause: details.cause });
@@ -42,6 +53,7 @@ export class ClientError extends Error {
     this.endpoint = details.endpoint;
     this.compactRevision = details.compactRevision;
     this.waitedFor = details.waitedFor;
+    this.clusterChange = details.clusterChange;
   }
 }
 
@@ -63,13 +75,19 @@ export function invalidArgument(message: string): ClientError {
 }
 
 /** The error of every call on a closed client. */
-export function closedError(outcome: Outcome = 'not-applied'): ClientError {
-  return new ClientError('CANCELLED', 'the client is closed', { outcome });
+export function closedError(): ClientError {
+  return new ClientError('CANCELLED', 'the client is closed', { outcome: 'not-applied' });
+}
+
+/** A failure that several calls share, with the outcome of one of them. */
+export function withOutcome(error: ClientError, outcome: Outcome): ClientError {
+  return new ClientError(error.code, error.message, { ...error, outcome });
 }
 
 /** The error of a call that the caller's signal ended. */
 export function abortedError(signal: AbortSignal, outcome: Outcome, endpoint: string | undefined): ClientError {
   const cause: unknown = signal.reason;
+  if (cause instanceof ClientError && cause.clusterChange !== undefined) return withOutcome(cause, outcome);
   const timeout = cause instanceof Error && cause.name === 'TimeoutError';
   return timeout
     ? new ClientError('DEADLINE_EXCEEDED', 'the signal timed out', { outcome, endpoint, cause, retryable: true })

@@ -75,9 +75,10 @@ export class Elections {
           yield kv;
         }
       } catch (error) {
-        const { code } = error as ClientError;
+        const { code, clusterChange } = error as ClientError;
         if (isAborted(signal)) return;
         if (code !== 'OUT_OF_RANGE') throw error;
+        if (clusterChange !== undefined) shown = undefined;
         revision = 0;
       }
     }

@@ -3,6 +3,7 @@
 import { KVService, type RequestOp } from '@understudy/protocol';
 import type { Names } from '../contracts/arguments.js';
 import { CALL_OPTIONS, type CallOptions, NO_OPTIONS, optionsOf } from '../contracts/call-options.js';
+import { withCode } from '../contracts/cluster-change.js';
 import { KeyPrefix } from '../kv/key-prefix.js';
 import { type Bytes, type KeyRange, toBytes } from '../kv/key-range.js';
 import type { KeyValue } from '../kv/key-value.js';
@@ -111,6 +112,14 @@ export class Keyspace {
     this.election = new Elections(this);
   }
 
+  /**
+   * Aborted when the endpoints lead to another cluster, or its revision has gone back; the reason is a `ClientError` with
+   * `clusterChange`. Afterwards this is a new signal. Pass it to a call that depends on an earlier read.
+   */
+  get clusterSignal(): AbortSignal {
+    return this.deps.pool.identity.signal;
+  }
+
   /** The keyspace of a prefix: the key `app/x` of this one is `x` there. */
   namespace(prefix: Bytes): Keyspace {
     return new Keyspace(this.deps, joinBytes(this.prefix.bytes, toBytes(prefix, 'prefix')));
@@ -153,11 +162,17 @@ export class Keyspace {
 
   /**
    * Yields every key of a range in order, all at the same revision; for ranges that are too large for one answer.
-   * @throws ClientError OUT_OF_RANGE if that revision is compacted before the end
+   * @throws ClientError OUT_OF_RANGE if that revision is compacted before the end, or the cluster changes
    */
   async *scan(keys: Bytes | KeyRange, options: ScanOptions = NO_OPTIONS): AsyncGenerator<KeyValue, void, undefined> {
     const { pageKeys = PAGE_KEYS, ...rest } = optionsOf(options, SCAN_OPTIONS);
-    yield* readPages(this, keys, { ...rest, pageKeys });
+    let history: AbortSignal | undefined;
+    for await (const kv of readPages(this, keys, { ...rest, pageKeys })) {
+      history ??= this.clusterSignal;
+      if (history.aborted) break;
+      yield kv;
+    }
+    if (history?.aborted === true) throw withCode('OUT_OF_RANGE', history.reason);
   }
 
   /** Deletes one key, or a range of them. */

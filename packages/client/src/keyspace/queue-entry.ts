@@ -3,6 +3,7 @@
 // step may be repeated safely, so a broken connection loses none.
 import { known, leaseId, type Names, text } from '../contracts/arguments.js';
 import { abortedError, ClientError } from '../contracts/client-error.js';
+import { withCode } from '../contracts/cluster-change.js';
 import type { LeaseId } from '../kv/kv-requests.js';
 import { compare, op } from '../kv/txn.js';
 import type { LeaseKeeper } from '../leases/lease-keeper.js';
@@ -65,6 +66,11 @@ export class QueueEntry {
     this.keeper = keeper;
     // A keeper whose time is over aborts its signal when that is read, and `follow` hears of it.
     checkedOnRead(this.lost.signal, () => [...this.keepers].some(({ aborted }) => aborted));
+    const history = keyspace.clusterSignal;
+    onAbort(
+      this.gaveUp.signal,
+      onAbort(history, () => this.lose(withCode('NOT_FOUND', history.reason))),
+    );
     // The caller may have keepers for its own lease, and may start them later.
     for (const each of keeper === undefined ? keyspace.lease.keepersOf(lease) : [keeper]) this.follow(each);
     const unlisten = keyspace.lease.onKeeper(lease, (each) => this.follow(each));
@@ -295,7 +301,11 @@ export class QueueEntry {
   /** While it waits, an entry with its own lease can simply be made again. */
   private gone(waiting = false): ClientError {
     const retryable = waiting && this.keeper !== undefined;
-    const details = { outcome: 'not-applied', retryable, cause: this.lostSignal.reason } as const;
+    const cause: ClientError | undefined = this.lostSignal.reason;
+    const clusterChange = cause?.clusterChange;
+    const details = { outcome: 'not-applied', retryable, cause, clusterChange } as const;
+    if (clusterChange !== undefined)
+      return new ClientError('NOT_FOUND', `${this.key} is gone: ${cause?.message}`, details);
     return new ClientError('NOT_FOUND', `${this.key} is gone: its lease ended`, details);
   }
 }

@@ -139,7 +139,7 @@ class Attempts {
       this.last = { state, error: answer };
       return this.last;
     }
-    deps.pool.tracker.observe(headerOf(answer));
+    deps.pool.observe(headerOf(answer));
     return { answer, sentAtMs, state };
   }
 

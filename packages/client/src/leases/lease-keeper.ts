@@ -5,6 +5,7 @@ import type { LeaseKeepAliveResponse } from '@understudy/protocol';
 import { EventEmitter } from 'events';
 import { wrong } from '../contracts/arguments.js';
 import { ClientError } from '../contracts/client-error.js';
+import { withCode } from '../contracts/cluster-change.js';
 import { checkedOnRead, onAbort } from '../runtime/abort-signals.js';
 import { emitEvent } from '../runtime/emit-event.js';
 import { sleep } from '../runtime/time-limit.js';
@@ -72,12 +73,15 @@ export class LeaseKeeper extends EventEmitter<LeaseKeeperEvents> implements Asyn
 
   private async run(): Promise<void> {
     const { signal } = this.stopped;
+    const history = this.deps.pool.identity.signal;
+    const unfollow = onAbort(history, () => this.loseNow(withCode('NOT_FOUND', history.reason)));
     // Gives the caller time to add listeners.
     await Promise.resolve();
     while (!signal.aborted) {
       const error = await this.renew();
       if (error !== undefined) this.fail(error);
     }
+    unfollow();
     this.unlisten();
     this.onEnd();
     const { error } = this;
@@ -91,8 +95,10 @@ export class LeaseKeeper extends EventEmitter<LeaseKeeperEvents> implements Asyn
   }
 
   private checkTime(): void {
-    if (performance.now() < this.expiresAtMs) return;
-    const error = this.expired(undefined);
+    if (performance.now() >= this.expiresAtMs) this.loseNow(this.expired(undefined));
+  }
+
+  private loseNow(error: ClientError): void {
     this.fail(error);
     this.lost.abort(this.error ?? error);
   }

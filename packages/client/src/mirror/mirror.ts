@@ -88,6 +88,8 @@ export class Mirror {
   private readonly pageKeys: number;
   // everything up to this revision is in the destination; undefined if nothing is known
   private mirrored: number | undefined;
+  // of the source: a copy from another cluster would delete what the destination has of this one
+  private history: AbortSignal | undefined = undefined;
   private puts = 0;
   private deletes = 0;
 
@@ -110,10 +112,11 @@ export class Mirror {
 
   /**
    * Runs until the signal is aborted.
-   * @throws ClientError if either side refuses a request
+   * @throws ClientError if either side refuses a request, or the source's cluster changes
    */
   async run(): Promise<void> {
     const { signal, patienceMs = PATIENCE_MS } = this.options;
+    this.history = this.source.clusterSignal;
     let outageFromMs = Number.POSITIVE_INFINITY;
     while (!isAborted(signal)) {
       const before = this.puts + this.deletes;
@@ -122,6 +125,7 @@ export class Mirror {
         await this.follow();
       } catch (error) {
         if (isAborted(signal)) return;
+        this.history?.throwIfAborted();
         if (!(error instanceof ClientError)) throw error;
         if (error.code === 'OUT_OF_RANGE') {
           // The next events are compacted, so both sides are compared instead.
@@ -197,6 +201,7 @@ export class Mirror {
 
   // A mirror writes one transaction at a time, and repeating one changes nothing.
   private async write(ops: readonly RequestOp[]): Promise<void> {
+    this.history?.throwIfAborted();
     if (ops.length === 0) return;
     await this.destination.txn({ success: ops }, { retry: 'at-least-once' });
     for (const { requestPut } of ops) {

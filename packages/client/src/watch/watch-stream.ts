@@ -16,8 +16,10 @@ import type { EndpointPool } from '../connections/endpoint-pool.js';
 import type { EndpointState } from '../connections/endpoint-state.js';
 import { ClientError, codeOf } from '../contracts/client-error.js';
 import type { ResolvedClientOptions } from '../contracts/client-options.js';
+import { otherCluster, withCode } from '../contracts/cluster-change.js';
 import { classifyWithToken } from '../contracts/retry-policy.js';
 import { headerOf } from '../kv/kv-results.js';
+import { onAbort } from '../runtime/abort-signals.js';
 import { WatchChannel, type WatchSink } from './watch-channel.js';
 import { statusOfRefusal } from './watch-refusal.js';
 
@@ -73,6 +75,10 @@ export class WatchStream implements WatchSink {
   // tokens requested since a server last watched
   private renewals = 0;
   private retryTimer: NodeJS.Timeout | undefined = undefined;
+  // of the first server that watched
+  private clusterId: number | undefined = undefined;
+  // set once the watch has a revision, which ties it to one history
+  private unbind: (() => void) | undefined = undefined;
   private over = false;
 
   constructor(
@@ -90,7 +96,13 @@ export class WatchStream implements WatchSink {
       this.readerTurn = deps.pool.readers.nextTurn('watch');
       deps.pool.readers.listeners.add(this.prepareMove);
     }
+    if (this.nextRevision > 0) this.bind();
     void this.open(undefined);
+  }
+
+  private bind(): void {
+    const { signal } = this.deps.pool.identity;
+    this.unbind ??= onAbort(signal, () => this.fail(withCode('OUT_OF_RANGE', signal.reason)));
   }
 
   close(): void {
@@ -98,6 +110,7 @@ export class WatchStream implements WatchSink {
     this.over = true;
     clearTimeout(this.retryTimer);
     this.deps.pool.readers.listeners.delete(this.prepareMove);
+    this.unbind?.();
     this.stopped.abort();
     this.leave?.();
   }
@@ -108,6 +121,10 @@ export class WatchStream implements WatchSink {
       const state = await this.deps.dispatcher.connection(route, this.stopped.signal);
       if (this.over) return;
       const { connection } = state;
+      // The client does not follow the cluster of an endpoint that only this watch names.
+      if (connection !== undefined && this.clusterId !== undefined && connection.clusterId !== this.clusterId) {
+        throw withCode('OUT_OF_RANGE', otherCluster(state.endpoint.name, this.clusterId, connection.clusterId));
+      }
       this.state = state;
       this.fragments = [];
       this.fragmentBytes = 0;
@@ -135,13 +152,15 @@ export class WatchStream implements WatchSink {
 
   answer(answer: WatchResponse, bytes: number): void {
     const header = headerOf(answer);
-    this.deps.pool.tracker.observe(header);
+    this.deps.pool.observe(header);
     if (answer.canceled) {
       this.leave = undefined;
       this.canceled(answer);
     } else if (answer.created) {
       this.failures = 0;
       this.renewals = 0;
+      this.clusterId ??= this.state?.connection?.clusterId;
+      this.bind();
       if (this.nextRevision === 0) this.nextRevision = header.revision + 1;
       this.events.created(header);
       this.prepareMove();

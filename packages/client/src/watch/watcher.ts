@@ -1,6 +1,6 @@
 // A watch that survives the loss of its connections. It keeps the revision of the next event, and continues there after
 // a reconnect or a change of leader: no event is missed or repeated. It ends when it is closed, when the revision to
-// continue from is compacted, or when the server refuses it for good.
+// continue from is compacted, when the cluster changes, or when the server refuses it for good.
 import { EventType, FilterType, type ResponseHeader, WatchCreateRequest } from '@understudy/protocol';
 import { checkMessage } from '../calls/check-message.js';
 import { choice, known, type Names } from '../contracts/arguments.js';
@@ -134,7 +134,7 @@ export class Watcher implements AsyncIterable<WatchEvent>, AsyncDisposable {
 
   /**
    * Whole answers instead of single events; with `progress` also those without events.
-   * @throws ClientError OUT_OF_RANGE with `compactRevision`, or the reason why the server refuses the watch
+   * @throws ClientError OUT_OF_RANGE with `compactRevision` or `clusterChange`, or the reason why the server refuses the watch
    */
   async *updates(): AsyncGenerator<WatchUpdate, void, undefined> {
     try {

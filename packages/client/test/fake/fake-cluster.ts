@@ -164,7 +164,7 @@ export class FakeMember {
 }
 
 export class FakeCluster implements AsyncDisposable {
-  readonly id = 0xc1;
+  id = 0xc1;
   readonly store = new FakeStore();
   readonly members: FakeMember[];
   term = 2;
