@@ -12,6 +12,7 @@ export interface Epoch {
 }
 
 interface Raise {
+  readonly clusterId: number;
   readonly raftTerm: number;
   /** Until this time, a copy of an earlier release may still use the previous epoch. */
   readonly settledAtMs: number;
@@ -38,14 +39,14 @@ export async function currentEpoch(context: Context, signal: AbortSignal): Promi
   for (;;) {
     const { kvs, header } = await keys.getAll(EPOCH_KEY, { signal });
     const [epoch, raised] = [EPOCH_KEY, RAISE_KEY].map((name) => kvs.find(({ key }) => textOf(key) === name));
-    const { raftTerm, revision } = header;
+    const { clusterId, raftTerm, revision } = header;
     const base = Number(epoch?.text() ?? 0);
     const last = raised?.json() as Raise | undefined;
-    if (epoch !== undefined && last?.raftTerm === raftTerm) {
+    if (epoch !== undefined && last?.clusterId === clusterId && last.raftTerm === raftTerm) {
       await waitForOlderCopies(context, last, signal);
       return { base, raftTerm };
     }
-    const raise: Raise = { raftTerm, settledAtMs: epoch === undefined ? 0 : Date.now() + SETTLE_MS };
+    const raise: Raise = { clusterId, raftTerm, settledAtMs: epoch === undefined ? 0 : Date.now() + SETTLE_MS };
     const next = Math.max(base, Date.now() * REVISIONS_PER_MS - revision);
     await keys.txn(
       {

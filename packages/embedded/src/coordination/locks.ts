@@ -88,8 +88,9 @@ export class Locks {
         if (lease !== undefined) void this.#leases.drop(lease);
         signal.throwIfAborted();
         if (error instanceof LockBusy) throw error;
-        // The lease has ended during the wait, and the next one gets a new place in the queue.
-        if ((error as ClientError).code === 'NOT_FOUND') continue;
+        // The lease or the generation has ended during the wait, and the next lease gets a new place in the queue.
+        const { code, clusterChange } = error as ClientError;
+        if (code === 'NOT_FOUND' || clusterChange !== undefined) continue;
         const failure = explain(`${what} was not taken`, error);
         onUnavailable?.(failure);
         throw failure;

@@ -8,7 +8,7 @@ import { type Context, keyOf, pause, REPEATABLE, RETRY_MS } from './context.js';
 import { decodeFrozen, encode } from './json.js';
 
 export interface SharedValue<T> {
-  /** From memory, and frozen. It may be stale, never goes back, and has this process's own changes. */
+  /** From memory, and frozen. It may be stale, has this process's own changes, and goes back only if the cluster loses data. */
   readonly current: T;
   /**
    * Stores what `change` makes of the latest value, atomically, and resolves with that. If another copy was faster,
@@ -39,8 +39,10 @@ export class WatchedValue<T> implements SharedValue<T> {
   readonly #listeners = new Set<{ readonly listener: (value: T) => unknown }>();
   #text: string;
   #current: T;
-  /** `#text` was the value at this revision. It only rises. */
+  /** `#text` was the value at this revision. It only rises within one history. */
   #revision = 0;
+  /** The client's `clusterSignal` when `#revision` was read. */
+  #history: AbortSignal;
   /** The updates of this process take turns, so that they do not race each other. */
   #updates: Promise<unknown> = Promise.resolve();
   /** Of the last update that could not read. Those that waited behind it fail too, or their timeouts would add up. */
@@ -49,6 +51,7 @@ export class WatchedValue<T> implements SharedValue<T> {
   /** `initial` is JSON. */
   constructor(context: Context, name: string, initial: string) {
     this.#context = context;
+    this.#history = context.keys.clusterSignal;
     this.#name = name;
     this.#key = keyOf('values', name);
     this.#writerKey = keyOf('writers', name);
@@ -111,12 +114,15 @@ export class WatchedValue<T> implements SharedValue<T> {
   async #follow(): Promise<void> {
     const { keys, leaving: signal } = this.#context;
     while (!signal.aborted) {
+      const history = this.#history;
       try {
+        history.throwIfAborted();
         for await (const { type, kv } of keys.watch(this.#key, { startRevision: this.#revision + 1, signal })) {
+          history.throwIfAborted();
           this.#learn(type === 'put' ? kv : undefined, kv.modRevision);
         }
       } catch {
-        // The next events are compacted.
+        // The next events are compacted, or a new generation has begun.
         const read = await keys.get(this.#key, { signal }).catch(() => undefined);
         if (read !== undefined) this.#learn(read.kv, read.header.revision);
       }
@@ -125,7 +131,8 @@ export class WatchedValue<T> implements SharedValue<T> {
   }
 
   #learn(stored: Pick<KeyValue, 'text'> | undefined, revision: number): void {
-    if (revision <= this.#revision) return;
+    if (this.#history.aborted) this.#history = this.#context.keys.clusterSignal;
+    else if (revision <= this.#revision) return;
     this.#revision = revision;
     const text = stored?.text() ?? this.#initial;
     if (text === this.#text) return;
@@ -172,9 +179,11 @@ export class WatchedValue<T> implements SharedValue<T> {
     throw new ClusterError('invalid-argument', text);
   }
 
-  /** Resolves with the revision of the change; null if it was not made, since the value had changed. */
+  /** Resolves with the revision of the change; null if it was not made, since the value or the generation had changed. */
   async #swap(modRevision: number, readAt: number, text: string): Promise<number | null> {
     const { keys, explain } = this.#context;
+    // In another generation, the same revision may be that of another value.
+    const signal = this.#history;
     const writer = randomUUID();
     const txn = {
       compare: [compare.modRevision(this.#key, '=', modRevision)],
@@ -182,14 +191,16 @@ export class WatchedValue<T> implements SharedValue<T> {
       failure: [op.get(this.#writerKey)],
     } as const;
     try {
-      const { succeeded, header } = await keys.txn(txn);
+      const { succeeded, header } = await keys.txn(txn, { signal });
       return succeeded ? header.revision : null;
     } catch (error) {
-      if ((error as ClientError).outcome !== 'unknown') throw explain(`${this.#what} was not changed`, error);
+      const { outcome } = error as ClientError;
+      if (outcome !== 'unknown' && signal.aborted) return null;
+      if (outcome !== 'unknown') throw explain(`${this.#what} was not changed`, error);
     }
     try {
       // The comparison holds for one of the attempts at most. If it fails now, the history tells whether one was made.
-      const result = await keys.txn(txn, REPEATABLE);
+      const result = await keys.txn(txn, { ...REPEATABLE, signal });
       if (result.succeeded) return result.header.revision;
       return await this.#revisionOf(writer, readAt, result.responses[0].result.kvs[0]?.modRevision ?? 0);
     } catch (error) {
