@@ -19,6 +19,8 @@ export interface Environment {
   readonly memoryLimit?: Memory;
   /** Opens the store to which a member writes backups. Default: `openStore` of `@understudy/backup`. */
   readonly openBackupStore?: (url: string) => ObjectStore;
+  /** Replaces what a waiting standby advises its log and its clients, for a program whose users have no flags or `ctl`. */
+  readonly standbyAdvice?: { readonly votersUnreachable?: string; readonly otherCluster?: string };
 }
 
 export interface Network {

@@ -2,6 +2,7 @@ interface ConfigErrorOptions extends ErrorOptions {
   readonly code?: string | undefined;
   readonly option?: string | undefined;
   readonly detail?: string | undefined;
+  readonly finding?: string | undefined;
 }
 
 /** A flag, or a combination of flags, that cannot be used. The message is one line and names the flag. */
@@ -13,16 +14,23 @@ export class ConfigError extends Error {
   readonly option?: string | undefined;
   /** What is wrong with `option`: the message without that name. */
   readonly detail?: string | undefined;
+  /** If the stored data cannot be used: why, without the advice about flags and commands. */
+  readonly finding?: string | undefined;
 
   constructor(message?: string, options?: ConfigErrorOptions) {
     super(message, options);
     this.code = options?.code ?? 'invalid';
     this.option = options?.option;
     this.detail = options?.detail;
+    this.finding = options?.finding;
   }
 
   /** `flag` is a name without the leading dashes. */
-  static forFlag(flag: string, detail: string, options?: Pick<ConfigErrorOptions, 'code' | 'cause'>): ConfigError {
+  static forFlag(
+    flag: string,
+    detail: string,
+    options?: Pick<ConfigErrorOptions, 'code' | 'cause' | 'finding'>,
+  ): ConfigError {
     return new ConfigError(`--${flag}: ${detail}`, { ...options, option: flag, detail });
   }
 }

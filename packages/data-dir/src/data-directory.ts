@@ -48,9 +48,11 @@ export async function refuseEtcdDirectory(path: string, disk: Disk = systemDisk)
   if (logNames.includes('identity')) return;
   if (!logNames.some((name) => name.endsWith('.wal')) && !(await namesIn(join(member, 'snap'), disk)).includes('db'))
     return;
+  const finding = `${path} is the data directory of an etcd, which has other files`;
   throw ConfigError.forFlag(
     'data-dir',
-    `${path} is the data directory of an etcd, which has other files: use another directory, and convert this one with "ctl snapshot restore"`,
+    `${finding}: use another directory, and convert this one with "ctl snapshot restore"`,
+    { finding },
   );
 }
 

@@ -34,10 +34,10 @@ export async function readStandbyInfo(directory: string, disk: Disk = systemDisk
   } catch {
     // Reported below, like other invalid content.
   }
-  throw ConfigError.forFlag(
-    'data-dir',
-    `${join(directory, STANDBY_FILE)} cannot be read; remove it to let this machine register anew, with --join`,
-  );
+  const finding = `${join(directory, STANDBY_FILE)} cannot be read`;
+  throw ConfigError.forFlag('data-dir', `${finding}; remove it to let this machine register anew, with --join`, {
+    finding,
+  });
 }
 
 export function writeStandbyInfo(directory: string, info: StandbyInfo, disk: Disk = systemDisk): Promise<void> {

@@ -130,8 +130,8 @@ export function waitFor(reason: string): Wait {
   return { kind: 'wait', reason, topic: reason };
 }
 
-export function refuseFlag(flag: string, detail: string): Refusal {
-  return { kind: 'refuse', error: ConfigError.forFlag(flag, detail) };
+export function refuseFlag(flag: string, detail: string, finding?: string): Refusal {
+  return { kind: 'refuse', error: ConfigError.forFlag(flag, detail, { finding }) };
 }
 
 export function refuse(message: string): Refusal {

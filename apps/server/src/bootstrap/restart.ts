@@ -5,7 +5,7 @@
 import { ConfigError } from '@understudy/data-dir';
 import { type ClusterReport, formatId } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
-import { explainOther } from '../peers/own-cluster.js';
+import { describeOther, explainOther } from '../peers/own-cluster.js';
 import type { MemberPlan } from './decision.js';
 import { contactsIn } from './existing-cluster.js';
 import { otherUrls } from './sources/flags.js';
@@ -42,6 +42,7 @@ function restart(config: Config, stored: StoredIdentity, reports: readonly Clust
     throw ConfigError.forFlag(
       'data-dir',
       `${config.dataDir}: ${explainOther({ clusterId: formatId(stored.clusterId) }, first, 'member')}`,
+      { finding: describeOther({ clusterId: formatId(stored.clusterId) }, first) },
     );
   }
   // Needed if the replicated state, which contains the members, has to be rebuilt.

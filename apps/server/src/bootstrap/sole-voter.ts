@@ -28,9 +28,11 @@ export function checkSoleVoter(own: SoleVoter, answers: Answers, config: Config)
   }
   const rival = rivals.find(({ report }) => report.leaderId !== '' && !hasRemovedVoter(own, report));
   if (rival === undefined) return null;
+  const finding = `${config.dataDir} has the only voter of cluster ${own.clusterId}, but that cluster also has a leader at ${addressesOf(rival)}. One of the two runs on a copy. This one is at revision ${own.revision}, the other at ${rival.report.revision ?? 'an unknown one'}`;
   return refuseFlag(
     'data-dir',
-    `${config.dataDir} has the only voter of cluster ${own.clusterId}, but that cluster also has a leader at ${addressesOf(rival)}. One of the two runs on a copy. This one is at revision ${own.revision}, the other at ${rival.report.revision ?? 'an unknown one'}. Stop the copy, keep its data, and start it with an empty data directory and --join`,
+    `${finding}. Stop the copy, keep its data, and start it with an empty data directory and --join`,
+    finding,
   );
 }
 

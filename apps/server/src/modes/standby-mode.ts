@@ -55,6 +55,7 @@ async function openLoop(deps: StandbyModeDeps, config: Config, cluster: ClusterR
   return new StandbyLoop(
     {
       logger: deps.logger,
+      advice: deps.environment.standbyAdvice,
       link: linkToLeader(machine, dial),
       find: searchCluster(dial, deps.clientPort.dialTls === undefined ? dial : deps.clientPort.dial),
       watch: watchVoter(dial),

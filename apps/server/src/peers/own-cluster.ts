@@ -38,15 +38,24 @@ const CHOICE_ADVICE =
   'decide which of the two has the data to keep, and start the machines of the other with empty data directories and --join; if the one that you keep has no quorum, run "understudyctl recover" on its member first';
 
 /** Explains what the reported cluster is to a machine that does not belong to it, and what to do. */
-export function explainOther(own: OwnCluster, report: ClusterReport, role: 'member' | 'standby'): string {
-  const advice = role === 'member' ? CHOICE_ADVICE : JOIN_ADVICE;
+export function explainOther(
+  own: OwnCluster,
+  report: ClusterReport,
+  role: 'member' | 'standby',
+  advice?: string,
+): string {
+  const mustChoose = role === 'member' && relationTo(own, report) !== 'recovered';
+  return `${describeOther(own, report)}; ${advice ?? (mustChoose ? CHOICE_ADVICE : JOIN_ADVICE)}`;
+}
+
+export function describeOther(own: OwnCluster, report: ClusterReport): string {
   switch (relationTo(own, report)) {
     case 'recovered':
-      return `the members that answer are cluster ${report.clusterId}, which was recovered from cluster ${own.clusterId} without this machine; ${JOIN_ADVICE}`;
+      return `the members that answer are cluster ${report.clusterId}, which was recovered from cluster ${own.clusterId} without this machine`;
     case 'other-bootstrap':
-      return `cluster ${own.clusterId} was bootstrapped or restored twice, and the members that answer have another store than this machine knows; ${advice}`;
+      return `cluster ${own.clusterId} was bootstrapped or restored twice, and the members that answer have another store than this machine knows`;
     default:
-      return `this machine belongs to cluster ${own.clusterId}, but the members that answer are cluster ${report.clusterId}: they were bootstrapped or restored separately, or not from the same snapshot file; ${advice}`;
+      return `this machine belongs to cluster ${own.clusterId}, but the members that answer are cluster ${report.clusterId}: they were bootstrapped or restored separately, or not from the same snapshot file`;
   }
 }
 

@@ -2,11 +2,12 @@
 import type { MemberView } from '@understudy/state-machine';
 
 /** Null if it knows no voter. The text is short, since clients truncate the reason of a refused handshake. */
-export function describeOutage(members: readonly MemberView[]): string | null {
+export function describeOutage(members: readonly MemberView[], advice?: string): string | null {
   const voters = members.filter(({ isLearner }) => !isLearner).map(({ name, id }) => name || id);
   if (voters.length === 0) return null;
   const [noun, pronoun] = voters.length === 1 ? ['voter', 'it'] : ['voters', 'them'];
-  return `this standby waits for the unreachable ${noun} ${voters.sort().join(', ')}; start ${pronoun}, or see "understudyctl recover DATA-DIR --dry-run"`;
+  const remedy = advice ?? `start ${pronoun}, or see "understudyctl recover DATA-DIR --dry-run"`;
+  return `this standby waits for the unreachable ${noun} ${voters.sort().join(', ')}; ${remedy}`;
 }
 
 export function describeFailedSearch(outage: string | null, failures: readonly string[]): string {

@@ -8,6 +8,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { newStandbyInfo, type StandbyInfo, sameUrls } from '@understudy/data-dir';
 import { backoffMs } from '@understudy/protocol/internal';
 import type { ClusterReport, MemberView } from '@understudy/state-machine';
+import type { Environment } from '../environment.js';
 import { deferred } from '../member/deferred.js';
 import { initialDirectoriesIn } from '../peers/initial-directories.js';
 import {
@@ -73,6 +74,7 @@ export type Find = (urls: readonly string[], onFailure?: (cause: string) => void
 
 export interface StandbyLoopDeps {
   readonly logger: Logger;
+  readonly advice?: Environment['standbyAdvice'];
   readonly link: Link;
   readonly find: Find;
   /**
@@ -313,7 +315,7 @@ export class StandbyLoop {
     // News that came meanwhile is newer than these reports.
     if (this.#round.signal.aborted) return null;
     this.#noteOthers(found);
-    this.#outage = best === null ? describeOutage(known) : null;
+    this.#outage = best === null ? describeOutage(known, this.#deps.advice?.votersUnreachable) : null;
     if (best !== null) this.#unpublished = unpublishedIn(best);
     if (best !== null) this.#learn(best);
     else if (found.length === 0 && failures.size > 0)
@@ -360,7 +362,8 @@ export class StandbyLoop {
     const isLed = ours.some(({ leaderId }) => leaderId !== '');
     const others = isLed ? [] : found.filter((report) => !ours.includes(report) && relationTo(own, report) !== 'same');
     this.#foreignUrls = others.flatMap(({ members }) => members.flatMap(({ clientUrls }) => clientUrls));
-    if (others[0] !== undefined) this.#waits.say(explainOther(own, others[0], 'standby'));
+    if (others[0] !== undefined)
+      this.#waits.say(explainOther(own, others[0], 'standby', this.#deps.advice?.otherCluster));
     else if (!isLed && found.some((report) => this.#images.isImage(own, report))) this.#waits.say(IMAGE_FOUND);
   }
 

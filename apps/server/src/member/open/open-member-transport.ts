@@ -58,7 +58,7 @@ export function openMemberTransport(
       own: log.identity,
       hasLeft: (member) => hasLeft(member, state),
       onWiped: () => onRejected('other-directory'),
-      onOtherBootstrap: (member) => logger.error({ member: formatId(member) }, OTHER_FOUNDING),
+      onOtherBootstrap: (member) => logger.error({ code: 'other-cluster', member: formatId(member) }, OTHER_FOUNDING),
     },
     mergeInitialDirectories(plan.founders ?? {}, initialDirectoriesAmong(state.members.list())),
   );

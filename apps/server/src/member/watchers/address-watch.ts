@@ -99,7 +99,7 @@ export class AddressWatch {
     if (this.#otherClusters.has(clusterId)) return;
     this.#otherClusters.add(clusterId);
     this.#deps.logger.error(
-      { cluster: clusterId, peerUrl },
+      { code: 'other-cluster', cluster: clusterId, peerUrl },
       'the machines of --join are two clusters, which share no data; keep one, and start the machines of the other with empty data directories',
     );
   }
