@@ -19,8 +19,8 @@ async function listen(server: Server, address: { port: number; path?: string }):
   if (address.path === undefined) await once(server.listen(address.port, host), 'listening');
 }
 
-function networkOf(secret: string) {
-  const options = { peers: [{ host, port }], port, secret };
+function networkOf(secret: string, previousSecret?: string) {
+  const options = { peers: [{ host, port }], port, secret, previousSecret };
   return sharedPort({ listen, connect: undefined }, options, { info: warn, warn, error: warn });
 }
 
@@ -29,7 +29,9 @@ async function answerOf(socket: Socket): Promise<string> {
   return String((await once(socket, 'data').finally(() => socket.destroy()))[0]);
 }
 
-beforeEach(async () => {
+beforeEach(() => serve('the right secret'));
+
+async function serve(secret: string, previousSecret?: string): Promise<void> {
   [port] = (await freePorts(1)) as [number];
   reached = [];
   warnings.length = 0;
@@ -41,10 +43,10 @@ beforeEach(async () => {
     servers.push(server);
     return server;
   };
-  const network = networkOf('the right secret');
+  const network = networkOf(secret, previousSecret);
   await network.listen(side('peer'), { host, port });
   await network.listen(side('client'), { host: '', port: 0, path: 'socket' });
-});
+}
 
 afterEach(() => {
   for (const server of servers.splice(0)) server.close();
@@ -71,6 +73,27 @@ it('a copy with another secret reaches neither side, and both copies say why', a
   await expect(answerOf(socket)).rejects.toThrow('it has another secret');
   await waitUntil('both have warned', () => warnings.length === 2);
   expect(reached).toEqual([]);
+});
+
+it.each<[[string, string?], [string, string?], boolean[]]>([
+  [['new', 'old'], ['old'], [true, true]],
+  [['old'], ['new', 'old'], [true, true]],
+  [['new'], ['new', 'old'], [true, true]],
+  [['new', 'old'], ['new'], [false, true, true]],
+  [
+    ['new', 'old'],
+    ['newer', 'new'],
+    [false, true],
+  ],
+  [['new', 'old'], ['other'], [false, false]],
+  [['other'], ['new', 'old'], [false, false]],
+])('a copy with %j dials one with %j: %j, and warns only if they share no secret', async (own, other, expected) => {
+  await serve(...other);
+  const network = networkOf(...own);
+  for (const connects of expected) {
+    expect(await answerOf(network.connect?.({ host, port }) as Socket).then(Boolean, () => false)).toBe(connects);
+  }
+  expect(warnings.length > 0).toBe(!expected.includes(true));
 });
 
 it('plain HTTP reaches neither side', async () => {

@@ -14,6 +14,8 @@ export interface JoinOptions {
   readonly peers: string | readonly string[] | undefined;
   /** The same on all copies, at least 16 characters. Who has it can read and change everything. Not for `'alone'`. */
   readonly secret?: string | undefined;
+  /** While `secret` is being changed: the one before it, which stays valid too. An empty text counts as none. */
+  readonly previousSecret?: string | undefined;
   /** Where the data is kept, so that it outlives a restart of all copies. Default: it ends with this copy. */
   readonly dir?: string | undefined;
   /** The port between the copies. Default: the one that `peers` names, if that is only one; else 7380. */
@@ -40,6 +42,7 @@ export interface Address {
 export interface MemberOptions extends Pick<JoinOptions, 'dir' | 'host' | 'expectedCopies' | 'clientUrl'> {
   readonly peers: readonly Address[];
   readonly secret: string;
+  readonly previousSecret?: string | undefined;
   readonly port: number;
 }
 
@@ -54,10 +57,27 @@ const MAX_PORT = 65_535;
 /** Whoever sees one handshake can try secrets against it at leisure. */
 const MIN_SECRET_CHARACTERS = 16;
 const HOST_AND_PORT = /^([\w.-]+|\[[\da-f:.]+\])(?::(\d+))?$/i;
-const NAMES = ['peers', 'secret', 'dir', 'port', 'host', 'expectedCopies', 'clientUrl', 'timeoutMs', 'logger'] as const;
+const NAMES = [
+  'peers',
+  'secret',
+  'previousSecret',
+  'dir',
+  'port',
+  'host',
+  'expectedCopies',
+  'clientUrl',
+  'timeoutMs',
+  'logger',
+] as const;
 
 export function resolveOptions(options: JoinOptions = { peers: undefined }): ResolvedOptions {
-  const { dir, expectedCopies, clientUrl, timeoutMs = 10_000 } = checkOptions('join', options, NAMES);
+  const {
+    dir,
+    expectedCopies,
+    clientUrl,
+    previousSecret = '',
+    timeoutMs = 10_000,
+  } = checkOptions('join', options, NAMES);
   checkType('dir', dir, 'string');
   checkWhole('port', options.port, 1, MAX_PORT);
   checkWhole('expectedCopies', expectedCopies, 1, 9);
@@ -71,7 +91,9 @@ export function resolveOptions(options: JoinOptions = { peers: undefined }): Res
   checkClientUrl(clientUrl, port);
   const member: MemberOptions = {
     peers: named.map((peer) => ({ host: peer.host, port: peer.port ?? port })),
-    secret: named.length === 0 ? '' : checkedSecret(options.secret),
+    secret: named.length === 0 ? '' : checkedSecret('secret', options.secret),
+    previousSecret:
+      named.length === 0 || previousSecret === '' ? undefined : checkedSecret('previousSecret', previousSecret),
     host: parseHost(options.host),
     dir: dir === undefined ? undefined : resolve(dir),
     ...{ port, expectedCopies, clientUrl },
@@ -108,12 +130,12 @@ export function isWildcard(host: string): boolean {
 }
 
 /** The message never shows the secret. */
-function checkedSecret(secret: unknown): string {
+function checkedSecret(name: string, secret: unknown): string {
   const trimmed = typeof secret === 'string' ? secret.trim() : '';
   if (trimmed.length >= MIN_SECRET_CHARACTERS) return trimmed;
   const fault = typeof secret === 'string' ? `has ${trimmed.length} characters` : secret ? 'is no text' : 'is missing';
   const advice = `all copies need the same one, of ${MIN_SECRET_CHARACTERS} characters or more: openssl rand -base64 32`;
-  throw new ClusterError('invalid-argument', `secret ${fault}; ${advice}`);
+  throw new ClusterError('invalid-argument', `${name} ${fault}; ${advice}`);
 }
 
 function checkClientUrl(url: string | undefined, port: number): void {

@@ -3,12 +3,12 @@
  * from the secret (RFC 8446, section 2.2): each side proves that it has the key, and no certificate is needed. ALPN says
  * whether a connection is for the server's peer side or its client side. Nothing reaches either before the handshake.
  */
-import { hkdfSync } from 'node:crypto';
 import type { Server, Socket, TcpNetConnectOpts } from 'node:net';
 import { connect, createSecureContext, createServer, type Server as TlsServer } from 'node:tls';
 import type { Environment } from '@understudy/server';
 import type { MemberOptions } from '../contracts/join-options.js';
 import type { ClusterLogger } from '../contracts/logger.js';
+import { KeyRing } from './key-ring.js';
 
 type Network = Environment['network'];
 
@@ -20,11 +20,15 @@ const HANDSHAKE_MS = 5000;
 const WARNING_INTERVAL_MS = 10_000;
 
 /** Without peers, no port is opened. */
-export function sharedPort(system: Network, { peers, port, secret }: MemberOptions, logger: ClusterLogger): Network {
-  const key = Buffer.from(hkdfSync('sha256', secret, '', 'understudy embedded port', 32));
+export function sharedPort(
+  system: Network,
+  { peers, port, secret, previousSecret }: MemberOptions,
+  logger: ClusterLogger,
+): Network {
+  const keys = new KeyRing(secret, previousSecret);
   const sides = new Map<unknown, Server>();
   const warn = limitedWarning(logger);
-  const dial = dialler(key, warn);
+  const dial = dialler(keys, warn);
   return {
     ...system,
     connect: (options) => dial(options as TcpNetConnectOpts, PEER),
@@ -35,7 +39,7 @@ export function sharedPort(system: Network, { peers, port, secret }: MemberOptio
       if (address.port !== port) return system.listen(server, address);
       sides.set(PEER, server);
       if (peers.length === 0) return;
-      const gate = createGate(key, sides, warn);
+      const gate = createGate(keys, sides, warn);
       await system.listen(gate, address);
       server.once('close', () => gate.close());
       // From this event on, an HTTP server keeps track of its connections and their timeouts.
@@ -46,26 +50,33 @@ export function sharedPort(system: Network, { peers, port, secret }: MemberOptio
 
 type Warn = (address: string | undefined) => void;
 
-function createGate(key: Buffer, sides: ReadonlyMap<unknown, Server>, warn: Warn): TlsServer {
-  const options = { ...TLS, pskCallback: () => key, ALPNProtocols: [PEER, CLIENT], handshakeTimeout: HANDSHAKE_MS };
+function createGate(keys: KeyRing, sides: ReadonlyMap<unknown, Server>, warn: Warn): TlsServer {
+  const retrying = new WeakSet<Socket>();
+  const pskCallback = (socket: Socket, identity: string): Buffer => {
+    if (keys.expectsRetry(identity)) retrying.add(socket);
+    return keys.keyFor(identity);
+  };
+  const options = { ...TLS, pskCallback, ALPNProtocols: [PEER, CLIENT], handshakeTimeout: HANDSHAKE_MS };
   const gate = createServer({ ...options, noDelay: true }, (socket) => {
     const side = sides.get(socket.alpnProtocol);
     if (side === undefined) socket.destroy();
     else side.emit('connection', socket);
   });
   return gate.on('tlsClientError', (error: NodeJS.ErrnoException, socket) => {
-    if (error.code === 'ERR_SSL_BINDER_DOES_NOT_VERIFY') warn(socket.remoteAddress);
+    if (error.code === 'ERR_SSL_BINDER_DOES_NOT_VERIFY' && !retrying.has(socket)) warn(socket.remoteAddress);
     socket.destroy();
   });
 }
 
-function dialler(key: Buffer, warn: Warn): (to: TcpNetConnectOpts, side: string) => Socket {
-  // It trusts no authority: a server that shows a certificate in place of the key is refused.
+function dialler(keys: KeyRing, warn: Warn): (to: TcpNetConnectOpts, side: string) => Socket {
+  // It trusts no CA: a server that shows a certificate in place of the key is refused.
   const secureContext = createSecureContext({ ...TLS, ca: [] });
   return ({ host, port, lookup }, side) => {
+    const address = `${host}:${port}`;
+    const { identity, psk, refused } = keys.offer(address);
     const socket = connect({
       ...{ host, port: Number(port), lookup, secureContext, ALPNProtocols: [side] },
-      pskCallback: () => ({ psk: key, identity: 'understudy' }),
+      pskCallback: () => ({ psk, identity }),
       checkServerIdentity: () => new Error('it does not know the secret'),
       rejectUnauthorized: true,
     });
@@ -73,7 +84,7 @@ function dialler(key: Buffer, warn: Warn): (to: TcpNetConnectOpts, side: string)
       // Which of the two alerts it is depends on the version of OpenSSL.
       if (!/alert (illegal parameter|decrypt error)/.test(error.message)) return;
       error.message = 'it has another secret';
-      warn(`${host}:${port}`);
+      if (!refused()) warn(address);
     });
     return socket.setNoDelay(true);
   };
