@@ -5,6 +5,8 @@ it.each([
   [{ code: 'last-voter' }, ['info']],
   [{ httpStatus: 503 }, ['info']],
   [{ refusal: 'removed' }, ['info']],
+  [{ outcome: 'dropped' }, ['info']],
+  [{ outcome: 'failed' }, ['warn']],
   [{ refusal: 'wrong-cluster' }, ['warn']],
   [{ code: 'unusable-peer-url' }, ['warn']],
   [{ code: 'unusable-client-url' }, []],
@@ -13,4 +15,15 @@ it.each([
   const at = (level: string) => () => void levels.push(level);
   serverLogger({ info: at('info'), warn: at('warn'), error: at('error') }).warn(fields, 'any text');
   expect(levels).toEqual(expected);
+});
+
+it.each([
+  ['other-cluster', 'peers'],
+  ['no-leader-found', 'peers'],
+  ['unusable-peer-url', 'host'],
+])('the advice for %s names the option %s', (code, option) => {
+  const texts: string[] = [];
+  const keep = (_: object, text: string) => void texts.push(text);
+  serverLogger({ info: keep, warn: keep, error: keep }).error({ code }, 'use --join');
+  expect(texts).toEqual([expect.stringContaining(option)]);
 });

@@ -1,6 +1,6 @@
 /** The server's log, for an app: what would alarm an operator is routine among copies that come and go. */
 import type { ServerLogger } from '@understudy/server';
-import type { ClusterLogger } from '../contracts/logger.js';
+import type { ClusterLogger, LogLevel } from '../contracts/logger.js';
 
 /** The server does not know that the port between the copies leads to its client side too. */
 const MISTAKEN = 'unusable-client-url';
@@ -11,13 +11,31 @@ const ROUTINE = new Map<string, readonly unknown[]>([
   // A dialled copy is starting or standing by, or another copy has its address by now.
   ['httpStatus', [404, 503]],
   ['refusal', ['removed', 'wrong-member']],
+  // The leader's plan was overtaken by a copy that came or went, and it plans again.
+  ['outcome', ['dropped', 'refused']],
+]);
+
+const TWO_CLUSTERS =
+  'peers leads to copies of another cluster, which shares no data with this one. Check that peers lists only copies of this app; if so, start the copies of one cluster with an empty dir';
+
+/** By code, the texts that replace the server's advice about flags and commands. */
+const TEXTS = new Map<unknown, string>([
+  ['other-cluster', TWO_CLUSTERS],
+  [
+    'no-leader-found',
+    'this copy finds no leader. More than half of the voting copies must run, be listed in peers, and reach each other on their port',
+  ],
+  [
+    'unusable-peer-url',
+    'the other copies may not reach this one at its address; unless that is translated, set host to a network address of this machine',
+  ],
 ]);
 
 export function serverLogger(logger: ClusterLogger): ServerLogger {
-  const warn = (fields: { code?: unknown }, text: string): void => {
+  const at = (level: LogLevel) => (fields: { code?: unknown }, text: string) => {
     if (fields.code === MISTAKEN) return;
     const isRoutine = Object.entries(fields).some(([name, value]) => ROUTINE.get(name)?.includes(value));
-    logger[isRoutine ? 'info' : 'warn'](fields, text);
+    logger[level === 'warn' && isRoutine ? 'info' : level](fields, TEXTS.get(fields.code) ?? text);
   };
-  return { ...logger, warn, debug: () => undefined };
+  return { debug: () => undefined, info: at('info'), warn: at('warn'), error: at('error') };
 }
