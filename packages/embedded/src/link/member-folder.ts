@@ -1,38 +1,26 @@
 /**
  * The private folder in which an app and its member meet: their unix sockets, and the data if there is no `dir`. The
- * workers of one `node:cluster` compute the same path, and so share the member.
+ * workers of one `node:cluster` share it, and so the member.
  *
  * Each member listens at `control-N`, and only if N - 1 has no listener. A path can be bound once, so of the members
  * that workers start at the same time, one stays. Nobody unlinks a dead socket, since two could do so in turn.
  */
-import cluster from 'node:cluster';
-import { createHash } from 'node:crypto';
-import { lstatSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { lstatSync, mkdirSync, readdirSync, renameSync, rmSync, type Stats, writeFileSync } from 'node:fs';
 import { connect, type Server, type Socket } from 'node:net';
-import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { threadId } from 'node:worker_threads';
 import { ClusterError } from '../contracts/cluster-error.js';
-import type { MemberOptions } from '../contracts/join-options.js';
 
-/** The path of a socket may have 103 bytes on macOS. */
-const MAX_FOLDER_BYTES = 88;
+/** Begins the name of an empty file by which workers recognize the folder of their app. */
+const OWNER = 'owner-';
 
 /** File calls are synchronous, since the app may have filled the thread pool. */
 export class MemberFolder {
   readonly path: string;
+  readonly #owner: string | undefined;
 
-  constructor(path: string) {
+  constructor(path: string, owner?: string) {
     this.path = path;
-  }
-
-  /** `instance` tells the clusters apart that one process has joined with equal options. */
-  static of(options: MemberOptions, instance: number): MemberFolder {
-    const family = [hostname(), cluster.isWorker ? process.ppid : process.pid, threadId, process.cwd()];
-    const hash = createHash('sha256').update(JSON.stringify([family, options, instance]));
-    const name = `understudy-${hash.digest('hex').slice(0, 16)}`;
-    const path = join(tmpdir(), name);
-    return new MemberFolder(Buffer.byteLength(path) <= MAX_FOLDER_BYTES ? path : join('/tmp', name));
+    this.#owner = owner;
   }
 
   get clientUrl(): string {
@@ -47,12 +35,24 @@ export class MemberFolder {
   ensure(): void {
     try {
       mkdirSync(this.path, { recursive: true, mode: 0o700 });
-      const found = lstatSync(this.path);
-      if (found.isDirectory() && found.uid === process.getuid?.() && (found.mode & 0o077) === 0) return;
-      throw new Error('other users have access to it');
+      if (!isPrivate(lstatSync(this.path))) throw new Error('other users have access to it');
+      if (this.#owner !== undefined) writeFileSync(join(this.path, OWNER + this.#owner), '');
     } catch (error) {
+      const { code, syscall } = error as NodeJS.ErrnoException;
+      // A member that exits has just removed it. The next attempt makes it again.
+      if (code === 'ENOENT' && syscall !== 'mkdir') return;
       const text = `${this.path} cannot be used: ${(error as Error).message}; set TMPDIR to a folder that can be written`;
       throw new ClusterError('cannot-start', text, error);
+    }
+  }
+
+  /** The apps whose workers have used it; none if it is missing or not this user's alone. */
+  owners(): string[] {
+    try {
+      const names = isPrivate(lstatSync(this.path)) ? readdirSync(this.path) : [];
+      return names.filter((name) => name.startsWith(OWNER)).map((name) => name.slice(OWNER.length));
+    } catch {
+      return [];
     }
   }
 
@@ -118,4 +118,8 @@ export class MemberFolder {
       return 0;
     }
   }
+}
+
+function isPrivate(found: Stats): boolean {
+  return found.isDirectory() && found.uid === process.getuid?.() && (found.mode & 0o077) === 0;
 }

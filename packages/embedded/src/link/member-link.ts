@@ -2,7 +2,7 @@
  * The app's side of the connection to its member. It starts the member's process if none runs, and again if it dies or hangs.
  * The member ends when its last connection does, so no way in which the app ends leaves it behind.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -10,11 +10,11 @@ import { ClusterError } from '../contracts/cluster-error.js';
 import type { MemberOptions, ResolvedOptions } from '../contracts/join-options.js';
 import type { ClusterLogger } from '../contracts/logger.js';
 import type { ClusterStatus } from '../contracts/status.js';
-import { MemberFolder } from './member-folder.js';
+import { chooseFolder, thisProcess } from './folder-choice.js';
+import type { MemberFolder } from './member-folder.js';
 import { type AppMessage, type MemberMessage, onMessage, send } from './messages.js';
+import { buildOf, spawnMember } from './spawn-member.js';
 
-/** Makes glibc return freed memory to the system. */
-const SMALL_MALLOC = { MALLOC_ARENA_MAX: '1', MALLOC_MMAP_THRESHOLD_: '131072' };
 const POLL_MS = 10;
 /** Processes that one attempt starts: one may lose to the member of another worker, which may be about to end. */
 const MAX_SPAWNS = 4;
@@ -26,13 +26,17 @@ const LEAVE_MS = 35_000;
 /** Counted in ticks of the app's own timer, so that a blocked app does not take its member for silent. */
 const SILENT_SECONDS = { notReady: 5, killed: 30 } as const;
 
-/** Of the links of this process. */
-const foldersInUse = new Set<string>();
+/** The folders of this process's links. Global, since a process may load both builds of this package, or reload it. */
+const IN_USE = Symbol.for('@understudy/embedded folders in use');
+const globals = globalThis as { [IN_USE]?: Set<string> };
+globals[IN_USE] ??= new Set();
+const foldersInUse = globals[IN_USE];
 
 export class MemberLink extends EventEmitter<{ status: [] }> {
   readonly folder: MemberFolder;
   status: ClusterStatus = { ready: false, reason: 'starting', role: null, address: null, clientUrl: null, pid: null };
   readonly #program: string;
+  readonly #build: string;
   readonly #options: MemberOptions;
   readonly #logger: ClusterLogger;
   readonly #leases = new Set<bigint>();
@@ -40,16 +44,19 @@ export class MemberLink extends EventEmitter<{ status: [] }> {
   #socket: Socket | null = null;
   #supervision: Promise<void> = Promise.resolve();
   #forGood = false;
+  /** The member has said that it exits in order to be started again. */
+  #restarts = false;
 
   constructor(program: string, { member, logger }: ResolvedOptions) {
     super();
     this.setMaxListeners(0);
     this.#program = program;
+    this.#build = buildOf(program);
     this.#options = member;
     this.#logger = logger;
     let instance = 0;
-    while (foldersInUse.has(MemberFolder.of(member, instance).path)) instance += 1;
-    this.folder = MemberFolder.of(member, instance);
+    do this.folder = chooseFolder(thisProcess(), member, instance++);
+    while (foldersInUse.has(this.folder.path));
   }
 
   /** @throws ClusterError `cannot-start` */
@@ -87,8 +94,10 @@ export class MemberLink extends EventEmitter<{ status: [] }> {
       const sinceMs = performance.now();
       await attachment?.closed;
       this.#setStatus({ ...this.status, ready: false, reason: 'the member does not run', role: null, pid: null });
-      if (signal.aborted) return;
-      if (attachment) this.#logger.warn({}, 'the process of the member has exited; restarting it');
+      const isPlanned = this.#restarts;
+      this.#restarts = false;
+      if (signal.aborted && !isPlanned) return;
+      if (attachment && !isPlanned) this.#logger.warn({}, 'the process of the member has exited; restarting it');
       const diedYoung = performance.now() - sinceMs < RESTART_MS.young;
       pauseMs = diedYoung ? Math.min(RESTART_MS.max, 2 * pauseMs || RESTART_MS.first) : 0;
       // A copy that leaves now starts its member once more, which has the data to hand over.
@@ -114,7 +123,7 @@ export class MemberLink extends EventEmitter<{ status: [] }> {
         if (++spawns > MAX_SPAWNS)
           throw new ClusterError('cannot-start', `the member's process cannot start: ${fault}`);
         fault = null;
-        child = this.#spawn()
+        child = spawnMember(this.#program, this.folder.path, this.#build)
           .on('error', (error) => (fault = error.message))
           .on('exit', (code, signal) => (fault = `it exited with ${signal ?? `exit code ${code}`}`));
       }
@@ -125,19 +134,11 @@ export class MemberLink extends EventEmitter<{ status: [] }> {
     }
   }
 
-  #spawn(): ChildProcess {
-    // What the app preloads, such as a tracer, a debugger with its port or certificates, is not for the member.
-    const env = { ...SMALL_MALLOC, ...process.env, NODE_OPTIONS: undefined, NODE_EXTRA_CA_CERTS: undefined };
-    // By default, V8 lets the heap grow to several times the size of a member's data.
-    const args = ['--max-semi-space-size=1', '--optimize-for-size', this.#program, this.folder.path];
-    return spawn(process.execPath, args, { env, stdio: ['pipe', 'ignore', 'inherit'] });
-  }
-
   /** Null if the member ends without an answer. */
   #greet(socket: Socket): Promise<Attachment | null> {
     const closed = new Promise<void>((resolve) => socket.once('close', () => resolve()));
     this.#socket = socket;
-    this.#send({ type: 'attach', options: this.#options });
+    this.#send({ type: 'attach', options: this.#options, build: this.#build });
     for (const id of this.#leases) this.noteLease(id, true);
     if (this.#leaving.signal.aborted) this.#send({ type: 'leave', forGood: this.#forGood });
     const heard = this.#watchSilence(closed);
@@ -152,6 +153,7 @@ export class MemberLink extends EventEmitter<{ status: [] }> {
         else if (message.type === 'failed') failure = new ClusterError('cannot-start', message.text);
         else {
           heard();
+          this.#restarts = message.restarts === true;
           this.#setStatus(message.status);
           resolve({ closed });
         }

@@ -1,4 +1,7 @@
-/** What an app and its member say to each other beside the calls of the client: one JSON message a line. */
+/**
+ * What an app and its member say to each other beside the calls of the client: one JSON message a line. The two may be of
+ * different releases, and the first release misreads unknown types of messages, so add optional fields instead.
+ */
 import type { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import type { MemberOptions } from '../contracts/join-options.js';
@@ -7,7 +10,7 @@ import type { ClusterStatus } from '../contracts/status.js';
 
 export type AppMessage =
   /** The first one starts the server. */
-  | { readonly type: 'attach'; readonly options: MemberOptions }
+  | { readonly type: 'attach'; readonly options: MemberOptions; readonly build?: string }
   /** The member revokes the leases that an app has when it dies. */
   | { readonly type: 'lease'; readonly id: string; readonly has: boolean }
   /** The member closes the connection; for the last app, by ending. */
@@ -15,7 +18,7 @@ export type AppMessage =
 
 export type MemberMessage =
   /** The first one says that the server has started, and each later one that the process does not hang. */
-  | { readonly type: 'status'; readonly status: ClusterStatus }
+  | { readonly type: 'status'; readonly status: ClusterStatus; readonly restarts?: true }
   | { readonly type: 'failed'; readonly text: string }
   | { readonly type: 'log'; readonly level: LogLevel; readonly fields: object; readonly text: string };
 

@@ -1,4 +1,4 @@
-/** The program of the member's process. Its argument is the folder in which it meets its apps. */
+/** The program of the member's process. Its arguments are the folder in which it meets its apps, and the id of its build. */
 import { createServer } from 'node:net';
 import { MemberFolder } from '../link/member-folder.js';
 import { MemberProcess } from './member-process.js';
@@ -6,12 +6,13 @@ import { MemberProcess } from './member-process.js';
 // A terminal or a service manager signals the app too, which needs its member in order to leave.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGUSR2'] as const) process.on(signal, () => undefined);
 
-const folder = new MemberFolder(process.argv[2] ?? '');
+const [path = '', build] = process.argv.slice(2);
+const folder = new MemberFolder(path);
 const control = createServer();
-const generation = await folder.listen(control);
-if (generation === null) process.exit(0);
-
-const member = new MemberProcess(folder, generation === 1);
-control.on('connection', (socket) => member.accept(socket));
-// The app that started this process holds the pipe until it is attached, or dead.
-process.stdin.on('close', () => member.endIfUnused()).resume();
+void folder.listen(control).then((generation) => {
+  if (generation === null) process.exit(0);
+  const member = new MemberProcess(folder, generation === 1, build);
+  control.on('connection', (socket) => member.accept(socket));
+  // The app that started this process holds the pipe until it is attached, or dead.
+  process.stdin.on('close', () => member.endIfUnused()).resume();
+});

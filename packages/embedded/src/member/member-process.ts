@@ -4,6 +4,7 @@
  */
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import type { MemberOptions } from '../contracts/join-options.js';
 import type { LogLevel } from '../contracts/logger.js';
 import type { MemberFolder } from '../link/member-folder.js';
@@ -28,11 +29,17 @@ export class MemberProcess {
   readonly #apps = new Map<Socket, Set<string>>();
   /** Get the log: the attached apps, and the last one while it waits for the end. */
   readonly #readers = new Set<Socket>();
+  readonly #build: string | undefined;
+  /** The apps that would start the same program with the same options. */
+  readonly #satisfied = new WeakSet<Socket>();
+  #options: MemberOptions | undefined;
   #member: Promise<Member> | null = null;
   #revoking: Promise<unknown> = Promise.resolve();
   #ending = false;
+  #restarting = false;
 
-  constructor(folder: MemberFolder, isFirst: boolean) {
+  constructor(folder: MemberFolder, isFirst: boolean, build?: string) {
+    this.#build = build;
     this.#folder = folder;
     this.#isFirst = isFirst;
   }
@@ -42,7 +49,7 @@ export class MemberProcess {
     onMessage<AppMessage>(socket, (message) => {
       // An app that comes now finds the connection closed by the end, and starts the next member.
       if (this.#ending) return;
-      if (message.type === 'attach') this.#attach(socket, message.options);
+      if (message.type === 'attach') this.#attach(socket, message.options, message.build);
       else if (message.type === 'lease') this.#apps.get(socket)?.[message.has ? 'add' : 'delete'](message.id);
       else this.#leave(socket, message.forGood);
     });
@@ -52,7 +59,9 @@ export class MemberProcess {
     if (this.#apps.size === 0) void this.#end('orphaned', false);
   }
 
-  #attach(socket: Socket, options: MemberOptions): void {
+  #attach(socket: Socket, options: MemberOptions, build: string | undefined): void {
+    this.#options ??= options;
+    if (build === this.#build && isDeepStrictEqual(options, this.#options)) this.#satisfied.add(socket);
     this.#apps.set(socket, new Set());
     this.#readers.add(socket);
     this.#member ??= this.#start(options);
@@ -62,10 +71,12 @@ export class MemberProcess {
     this.#apps.delete(socket);
     if (this.#apps.size === 0) void this.#end('asked', forGood);
     else if (this.#readers.delete(socket)) socket.end();
+    this.#restartIfSuperseded();
   }
 
   /** Its locks are free at once: a dead process does not continue, as a paused one would. */
   #died(socket: Socket): void {
+    if (this.#restarting) return;
     const leases = this.#apps.get(socket);
     // An app that is killed while it waits for the end leaves no more time than any other.
     if (this.#readers.delete(socket) && this.#ending) this.#exitWithin('orphaned');
@@ -73,6 +84,28 @@ export class MemberProcess {
     this.#apps.delete(socket);
     this.#revoking = Promise.all([this.#revoking, this.#member?.then((member) => member.revoke([...leases]))]);
     this.endIfUnused();
+    this.#restartIfSuperseded();
+  }
+
+  /** Workers that are reloaded one by one always keep a member running, so it would never get their changes. */
+  #restartIfSuperseded(): void {
+    if ([...this.#apps.keys()].some((socket) => this.#satisfied.has(socket))) return;
+    void this.#restart('its workers have other options or another release now');
+  }
+
+  /** Exits with its vote and data kept. The apps start the next member. */
+  async #restart(cause: string): Promise<void> {
+    if (this.#ending) return;
+    this.#ending = true;
+    this.#restarting = true;
+    const reason = `the member restarts, since ${cause}`;
+    this.#log('info', {}, reason);
+    const status = { ready: false, reason, role: null, address: null, clientUrl: null, pid: process.pid };
+    for (const socket of this.#apps.keys()) send(socket, { type: 'status', status, restarts: true });
+    setTimeout(() => process.exit(0), STOP_MS.asked);
+    await this.#revoking;
+    await (await this.#member)?.close();
+    process.exit(0);
   }
 
   async #start(options: MemberOptions): Promise<Member> {
@@ -86,6 +119,7 @@ export class MemberProcess {
         error: at('error'),
       });
       void this.#report(member);
+      void member.outdated.then(() => this.#restart('peers shows that this copy has another address'));
       // The apps start the next one, with the same data.
       void member.ended.then(() => this.#ending || process.exit(1));
       return member;
@@ -99,6 +133,7 @@ export class MemberProcess {
   async #report(member: Member): Promise<void> {
     let status = await member.status();
     const tell = (): void => {
+      if (this.#restarting) return;
       for (const socket of this.#apps.keys()) {
         if (socket.writableLength < MAX_UNSENT_BYTES) send(socket, { type: 'status', status });
       }

@@ -1,83 +1,138 @@
-/** Where the member listens, and at which address the other copies know it. */
+/**
+ * Where the member listens, and at which address the other copies know it. A name may list a copy only some time after
+ * its start. Until then its address is provisional, and each of the server's look-ups checks it.
+ */
 import { createSocket } from 'node:dgram';
 import type { LookupAddress } from 'node:dns';
-import { isIP, isIPv6, type LookupFunction } from 'node:net';
+import { isIP, isIPv6, type LookupFunction, SocketAddress } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { type ServerOptions, systemEnvironment } from '@understudy/server';
-import { type Address, isWildcard, type MemberOptions } from '../contracts/join-options.js';
+import { type Environment, type ServerOptions, systemEnvironment } from '@understudy/server';
+import { isWildcard, type MemberOptions } from '../contracts/join-options.js';
 import type { MemberFolder } from '../link/member-folder.js';
+import { guessAddress, isLoopback, listedAddresses, type ResolvedPeer, routeTargets } from './own-host.js';
+
+const systemLookup = systemEnvironment.network.lookup as LookupFunction;
 
 export interface MemberUrls {
   /** `host:port`. */
   readonly address: string;
   readonly urls: ServerOptions;
+  readonly network: Environment['network'];
+  /** Resolves if `peers` shows that this copy has another address. The member must restart then. */
+  readonly outdated: Promise<void>;
 }
 
+interface Choice {
+  /** Equally valid; the first is taken. */
+  readonly hosts: readonly string[];
+  readonly basis: 'certain' | 'route' | 'guess';
+}
+
+type NamedPeer = ResolvedPeer & { readonly host: string };
+
 export async function memberUrls(folder: MemberFolder, options: MemberOptions): Promise<MemberUrls> {
-  const { peers, port, clientUrl } = options;
-  const host = peers.length === 0 ? '127.0.0.1' : (options.host ?? (await ownHost(options)));
-  const address = `${host}:${port}`;
+  const { port, clientUrl } = options;
+  const given = options.peers.length === 0 ? '127.0.0.1' : options.host;
+  const resolving = given === undefined ? options.peers : [];
+  const peers = await Promise.all(resolving.map(async (peer) => ({ ...peer, addresses: await resolve(peer.host) })));
+  const choice: Choice = given === undefined ? await choose(peers, port) : { hosts: [bare(given)], basis: 'certain' };
+  const [host] = choice.hosts;
+  if (host === undefined) throw new Error('host: this machine has no network address, and peers names none of its');
+  const address = `${bracketed(host)}:${port}`;
   // A name, or an address that is translated on its way here, may lead to any interface.
-  const everywhere = host.startsWith('[') || (await addressesOf(host)).some(isIPv6) ? '[::]' : '0.0.0.0';
+  const isExact = ownAddresses().includes(host) && peers.every((peer) => isIP(bare(peer.host)) !== 0);
+  const everywhere = ownAddresses().some(isIPv6) ? '[::]' : '0.0.0.0';
   const urls: ServerOptions = {
-    listenPeerUrls: [`http://${isLoopback(host) || isOwn(bare(host)) ? host : everywhere}:${port}`],
+    listenPeerUrls: [isExact || isLoopback(host) ? `http://${address}` : `http://${everywhere}:${port}`],
     initialAdvertisePeerUrls: [`http://${address}`],
     listenClientUrls: [folder.clientUrl, ...(clientUrl === undefined ? [] : [clientUrl])],
     advertiseClientUrls: [reachable(clientUrl, host) ?? `http://${address}`],
   };
-  return { address, urls };
+  const network = { ...systemEnvironment.network };
+  const outdated = new Promise<void>((onOutdated) => {
+    network.lookup = checkingLookup({ host, port, basis: choice.basis, peers }, onOutdated);
+  });
+  return { address, urls, network, outdated };
+}
+
+/** Withholds an answer that shows `host` to be wrong, so that no cluster is bootstrapped with that address. */
+function checkingLookup(
+  { host, port, basis, peers }: { host: string; port: number; basis: Choice['basis']; peers: readonly NamedPeer[] },
+  onOutdated: () => void,
+): LookupFunction {
+  const isStillValid = async (name: string, addresses: readonly string[]): Promise<boolean> => {
+    peers = peers.map((peer) => (peer.host === name ? { ...peer, addresses } : peer));
+    const latest = await choose(peers, port);
+    // Only better evidence counts: with several networks, the route depends on the order of the answer.
+    if (basis === 'certain' || latest.basis === 'guess' || latest.basis === basis) return true;
+    if (!latest.hosts.includes(host)) return false;
+    basis = latest.basis;
+    return true;
+  };
+  return (name, options, done) => {
+    systemLookup(name, options, async (error, found, family) => {
+      // A single address says nothing about the others of its name.
+      const isFinal = error !== null || basis === 'certain' || typeof found === 'string';
+      if (isFinal || (await isStillValid(name, addressesIn(found)))) return done(error, found, family);
+      onOutdated();
+      done(new Error(`${name} shows that ${host} is not the address of this copy`), []);
+    });
+  };
+}
+
+async function choose(peers: readonly ResolvedPeer[], port: number): Promise<Choice> {
+  const own = ownAddresses();
+  const listed = listedAddresses(peers, port, own);
+  if (listed.length > 0) return { hosts: listed, basis: 'certain' };
+  for (const target of routeTargets(peers)) {
+    const source = await sendingAddress(target, port);
+    if (source !== undefined) return { hosts: [source], basis: 'route' };
+  }
+  const guess = guessAddress(own);
+  return { hosts: guess === undefined ? [] : [guess], basis: 'guess' };
 }
 
 /** The URL by which `ctl` on another copy's machine would reach the client port; undefined if there is none. */
-function reachable(clientUrl: string | undefined, ownHost: string): string | undefined {
+function reachable(clientUrl: string | undefined, host: string): string | undefined {
   if (clientUrl === undefined) return undefined;
   const { hostname } = new URL(clientUrl);
-  if (isWildcard(hostname)) return clientUrl.endsWith(':0') ? undefined : clientUrl.replace(hostname, ownHost);
-  return isLoopback(hostname) && !isLoopback(ownHost) ? undefined : clientUrl;
+  if (isWildcard(hostname)) return clientUrl.endsWith(':0') ? undefined : clientUrl.replace(hostname, bracketed(host));
+  return isLoopback(bare(hostname)) && !isLoopback(host) ? undefined : clientUrl;
 }
 
-/** Its own address among the peers; if a name does not list it yet, the one from which it reaches them. */
-async function ownHost({ peers, port }: MemberOptions): Promise<string> {
-  const found = await Promise.all(peers.map(async (peer) => ({ ...peer, addresses: await addressesOf(peer.host) })));
-  const entry = found.find((peer) => peer.port === port && peer.addresses.some(isOwn));
-  const other = found.find(({ addresses }) => addresses.length > 0);
-  const address =
-    entry?.addresses.find(isOwn) ??
-    (other && (await sendingAddress({ host: other.addresses[0] as string, port: other.port }))) ??
-    interfaces().find(({ family, internal }) => family === 'IPv4' && !internal)?.address;
-  if (address === undefined) throw new Error('host: this machine has no network address, and peers names none of its');
-  return isIPv6(address) ? `[${address}]` : address;
-}
-
-/** IPv4 first, so that all copies choose alike. */
-async function addressesOf(host: string): Promise<string[]> {
-  if (isIP(bare(host)) !== 0) return [bare(host)];
-  const lookup = systemEnvironment.network.lookup as LookupFunction;
-  const found = await new Promise<LookupAddress[]>((resolve) => {
-    lookup(host, { all: true }, (error, all) => resolve(error ? [] : (all as LookupAddress[])));
+function resolve(host: string): Promise<string[]> {
+  return new Promise((done) => {
+    systemLookup(bare(host), { all: true }, (error, all) => done(error ? [] : addressesIn(all as LookupAddress[])));
   });
-  return found.sort((one, other) => one.family - other.family).map(({ address }) => address);
+}
+
+/** An IPv6 address has many spellings. These are spelled like those of the interfaces. */
+function addressesIn(found: readonly LookupAddress[]): string[] {
+  return found.map(({ address }) =>
+    isIPv6(address) ? new SocketAddress({ address, family: 'ipv6' }).address : address,
+  );
 }
 
 /** Nothing is sent. Undefined if there is no route. */
-function sendingAddress({ host, port }: Address): Promise<string | undefined> {
-  const socket = createSocket(isIPv6(host) ? 'udp6' : 'udp4');
-  return new Promise<string | undefined>((resolve) => {
-    socket.once('error', () => resolve(undefined)).once('connect', () => resolve(socket.address().address));
-    socket.connect(port, host);
+function sendingAddress(target: string, port: number): Promise<string | undefined> {
+  const socket = createSocket(isIPv6(target) ? 'udp6' : 'udp4');
+  return new Promise<string | undefined>((done) => {
+    socket.once('error', () => done(undefined)).once('connect', () => done(socket.address().address));
+    socket.connect(port, target);
   }).finally(() => socket.close());
 }
 
-function interfaces() {
-  return Object.values(networkInterfaces()).flatMap((list) => list ?? []);
+function ownAddresses(): string[] {
+  try {
+    return Object.values(networkInterfaces()).flatMap((list = []) => list.map(({ address }) => address));
+  } catch {
+    // A sandbox may hide the interfaces.
+    return [];
+  }
 }
 
-function isOwn(address: string): boolean {
-  return interfaces().some((one) => one.address === address);
-}
-
-function isLoopback(host: string): boolean {
-  return /^(127\.[\d.]+|\[::1\]|localhost)$/.test(host);
+function bracketed(host: string): string {
+  return isIPv6(host) ? `[${host}]` : host;
 }
 
 function bare(host: string): string {

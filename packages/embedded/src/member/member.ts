@@ -12,7 +12,8 @@ import type { MemberOptions } from '../contracts/join-options.js';
 import type { ClusterLogger } from '../contracts/logger.js';
 import type { ClusterStatus } from '../contracts/status.js';
 import type { MemberFolder } from '../link/member-folder.js';
-import { memberUrls } from './member-urls.js';
+import { type MemberUrls, memberUrls } from './member-urls.js';
+import { errorForApp, STANDBY_ADVICE } from './server-errors.js';
 import { serverLogger } from './server-logger.js';
 import { sharedPort } from './shared-port.js';
 
@@ -28,6 +29,8 @@ const POLICY: NonNullable<ServerOptions['policy']> = {
   removalWindowMs: 60_000,
 };
 
+/** The version of the previous release, so that an app can be rolled back after a complete rollout. */
+const CLUSTER_VERSION = 4;
 const HISTORY = '5m';
 /** A member shares its machine with the app, so it keeps less in memory than a server does. */
 const SHORT_LOG = { snapshotCount: 1000, snapshotCatchupEntries: 1000 };
@@ -42,50 +45,50 @@ const PREDECESSOR_MS = 5000;
 const RETRY_MS = 100;
 const REVOKE_MS = 1500;
 
-/** The server's names for the options of `join`. */
-const OPTION_NAMES = new Map([
-  ['listenPeerUrls', 'port'],
-  ['listenClientUrls', 'clientUrl'],
-  ['dataDir', 'dir'],
-  ['bootstrapExpect', 'expectedCopies'],
-]);
-
 export class Member {
   /** Resolves when the server has ended, for whatever reason. */
   readonly ended: Promise<void>;
+  readonly outdated: MemberUrls['outdated'];
   readonly #server: ListeningServer;
   readonly #options: MemberOptions;
   readonly #address: string;
   #hasJoined = false;
 
-  private constructor(server: ListeningServer, options: MemberOptions, address: string, logger: ClusterLogger) {
+  private constructor(server: ListeningServer, options: MemberOptions, own: MemberUrls, logger: ClusterLogger) {
     this.#server = server;
     this.#options = options;
-    this.#address = address;
+    this.#address = own.address;
+    this.outdated = own.outdated;
     void server.joined.then(() => {
       this.#hasJoined = true;
     });
     this.ended = server.ended.then((end) => {
-      if (end.kind === 'failed') logger.error({ err: end.error }, 'the member stops');
+      if (end.kind === 'failed') logger.error({ err: errorForApp(end.error) }, 'the member stops');
     });
   }
 
   /** Errors name the options of `join`. */
   static async start(folder: MemberFolder, options: MemberOptions, logger: ClusterLogger): Promise<Member> {
-    const { address, urls } = await memberUrls(folder, options);
+    const own = await memberUrls(folder, options);
     const server = await startWhenFree({
-      ...urls,
+      ...own.urls,
       ...joining(options),
-      name: address,
+      name: own.address,
+      maxClusterVersion: CLUSTER_VERSION,
       ...(options.dir === undefined ? { dataDir: folder.dataDir, ballastBytes: 0 } : { dataDir: options.dir }),
       // A redirect would lead to the port between the copies.
       standbyMode: 'forward',
       autoCompactionRetention: HISTORY,
       ...SHORT_LOG,
       logger: serverLogger(logger),
-      environment: { ...systemEnvironment, disk, network: sharedPort(systemEnvironment.network, options, logger) },
+      environment: {
+        ...systemEnvironment,
+        disk,
+        network: sharedPort(own.network, options, logger),
+        standbyAdvice: STANDBY_ADVICE,
+      },
     });
-    return new Member(server, options, address, logger);
+    return new Member(server, options, own, logger);
   }
 
   async status(): Promise<ClusterStatus> {
@@ -118,6 +121,11 @@ export class Member {
     await client.close();
   }
 
+  /** Stops without a handover. */
+  close(): Promise<void> {
+    return this.#server.stop();
+  }
+
   /** A member whose data is kept is expected back, so it keeps its vote unless it goes `forGood`. */
   async stop(forGood: boolean, timeoutMs: number): Promise<void> {
     const { peers, dir } = this.#options;
@@ -142,10 +150,7 @@ async function startWhenFree(options: StartOptions): Promise<ListeningServer> {
     try {
       return await startServer(options);
     } catch (error) {
-      const { code, option = '', detail } = error as ConfigError;
-      if (code === 'in-use' && performance.now() < deadlineMs) continue;
-      const name = OPTION_NAMES.get(option);
-      throw name === undefined ? error : new Error(`${name}: ${detail}`, { cause: error });
+      if ((error as ConfigError).code !== 'in-use' || performance.now() >= deadlineMs) throw errorForApp(error);
     }
   }
 }

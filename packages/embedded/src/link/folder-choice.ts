@@ -1,0 +1,100 @@
+/**
+ * Chooses the folder in which an app meets its member. Workers of one app must choose the same one, also if a reload has
+ * given some of them another working directory, other options or another release of this package.
+ */
+import cluster from 'node:cluster';
+import { createHash } from 'node:crypto';
+import { accessSync, constants, existsSync, readdirSync, readlinkSync } from 'node:fs';
+import { hostname, tmpdir } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
+import { threadId } from 'node:worker_threads';
+import type { MemberOptions } from '../contracts/join-options.js';
+import { MemberFolder } from './member-folder.js';
+
+const NAME = /^understudy-[\da-f]{16}$/;
+/** The path of a socket may have 103 bytes on macOS. The names of the folder and the socket take the rest. */
+const MAX_PARENT_BYTES = 60;
+
+/** The process that joins. */
+export interface AppProcess {
+  readonly isWorker: boolean;
+  /** For a worker, that of its primary. */
+  readonly pid: number;
+  /** The name under pm2, whose daemon is the primary of all its apps. */
+  readonly name: string | undefined;
+  readonly cwd: string;
+  readonly tmpdir: string;
+}
+
+export function thisProcess(): AppProcess {
+  const { isWorker } = cluster;
+  const { pm_id, namespace, name } = process.env;
+  return {
+    isWorker,
+    pid: isWorker ? process.ppid : process.pid,
+    name: pm_id === undefined ? undefined : `${namespace}/${name}`,
+    cwd: process.cwd(),
+    tmpdir: resolve(tmpdir()),
+  };
+}
+
+/** `instance` tells the clusters apart that one process has joined with equal options. */
+export function chooseFolder(app: AppProcess, options: MemberOptions, instance: number): MemberFolder {
+  const parent = parentFolder(app, options);
+  const family = [hostname(), app.pid, threadId];
+  const { peers, secret, previousSecret, host, dir, port, expectedCopies, clientUrl } = options;
+  // Workers of the first release compute this name too, so its ingredients and their order must stay.
+  const released = { peers, secret: previousSecret ?? secret, host, dir, port, expectedCopies, clientUrl };
+  const pathFor = (cwd: string) => join(parent, `understudy-${digest([[...family, cwd], released, instance])}`);
+  if (!app.isWorker) return new MemberFolder(pathFor(app.cwd));
+
+  const owner = digest([family, app.name, peers.length === 0 ? null : port, host, dir, instance]);
+  const at = (path: string) => new MemberFolder(path, owner);
+  const existing = namesIn(parent).filter((name) => NAME.test(name));
+  const marked = existing.map((name) => at(join(parent, name))).find((folder) => folder.owners().includes(owner));
+  if (marked !== undefined) return marked;
+  // The first release marks no folder. Without a port or a directory, such a folder may be that of another app.
+  const cwds = [app.cwd, ...(peers.length > 0 || dir !== undefined ? workingDirectories() : [])];
+  const unmarked = cwds.map(pathFor).find((path) => existsSync(path) && at(path).owners().length === 0);
+  return at(unmarked ?? pathFor(app.cwd));
+}
+
+/** A container with a read-only root usually still has /dev/shm. */
+function parentFolder(app: AppProcess, { dir }: MemberOptions): string {
+  const places = [app.tmpdir, '/tmp', '/dev/shm', ...(dir === undefined ? [] : [dir])];
+  return places.find((path) => Buffer.byteLength(path) <= MAX_PARENT_BYTES && canWrite(path)) ?? '/tmp';
+}
+
+function canWrite(path: string): boolean {
+  try {
+    accessSync(path, constants.W_OK);
+    return true;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'ENOENT' && canWrite(dirname(path));
+  }
+}
+
+/** Those of this user's processes on Linux; none elsewhere. */
+function workingDirectories(): Set<string> {
+  const found = new Set<string>();
+  for (const entry of namesIn('/proc')) {
+    try {
+      found.add(readlinkSync(`/proc/${entry}/cwd`));
+    } catch {
+      // It is not a process, or belongs to another user.
+    }
+  }
+  return found;
+}
+
+function namesIn(folder: string): string[] {
+  try {
+    return readdirSync(folder).sort();
+  } catch {
+    return [];
+  }
+}
+
+function digest(value: unknown): string {
+  return createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 16);
+}
