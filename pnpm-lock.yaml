@@ -426,13 +426,19 @@ importers:
       '@understudy/client':
         specifier: workspace:*
         version: link:../client
-      '@understudy/server':
-        specifier: workspace:*
-        version: link:../../apps/server
+      bcryptjs:
+        specifier: ^3.0.3
+        version: 3.0.3
       croner:
         specifier: ^11.2.0
         version: 11.2.0
+      level:
+        specifier: 'catalog:'
+        version: 10.0.0
     devDependencies:
+      '@understudy/server':
+        specifier: workspace:*
+        version: link:../../apps/server
       '@understudy/testbed':
         specifier: workspace:*
         version: link:../../tools/testbed

@@ -1,8 +1,8 @@
-// Bundles the commands. The argument says for which package: `server`, `ctl`, or by default `root`, which has both. The
-// root is what a project gets that depends on this repository by its git URL, and what the tests run.
+// Bundles the programs. The argument says for which package: `server`, `ctl`, `embedded`, or by default `root`, which has
+// both commands. The root is what a project gets that depends on this repository by its git URL, and what the tests run.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { modules, page, script, writeBundles } from './bundle/recipe.mjs';
+import { dualLibrary, modules, page, script, writeBundles } from './bundle/recipe.mjs';
 import { manifestOf } from './bundle/workspace-sources.mjs';
 import { ROOT } from './src/root.mjs';
 
@@ -41,6 +41,17 @@ const PACKAGES = {
   async ctl() {
     const entries = { index: 'apps/ctl/src/index.ts', main: 'apps/ctl/src/main.ts' };
     await writeBundles(join(ROOT, 'apps/ctl/dist'), [modules(entries, dependenciesOf('apps/ctl'))]);
+  },
+  async embedded() {
+    const home = 'packages/embedded';
+    const programs = { 'understudy-member': `${home}/src/member/main.ts`, detach: `${home}/src/member/detach.ts` };
+    await writeBundles(join(ROOT, home, 'dist'), [
+      dualLibrary({ index: `${home}/src/index.ts` }, dependenciesOf(home), '../traced-files.cjs'),
+      // The libraries that are loaded on demand are for S3 and traces, which a member has no option for.
+      script(programs, NATIVE).then(([withoutLibraries]) => withoutLibraries),
+      consolePage(),
+    ]);
+    writeFileSync(join(ROOT, home, 'dist/index.d.cts'), "export * from './index.js';\n");
   },
 };
 

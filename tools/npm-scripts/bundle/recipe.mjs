@@ -1,4 +1,4 @@
-// How the server, its console and ctl are bundled, for their packages and for the root alike.
+// How the server, its console, ctl and `embedded` are bundled, for their packages and for the root alike.
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
@@ -9,6 +9,7 @@ import { workspaceSources } from './workspace-sources.mjs';
 
 /** For CommonJS libraries that load Node's modules. */
 const REQUIRE = "import { createRequire as requireOf } from 'node:module'; const require = requireOf(import.meta.url);";
+const IMPORT_META_URL = "const importMetaUrl = require('node:url').pathToFileURL(__filename).href;";
 
 /** One CommonJS file, since V8 can save the compiled code of a script at any time: apps/server/src/process/code-cache.ts. */
 const SCRIPT = {
@@ -53,6 +54,24 @@ export async function script(entryPoints, external) {
     await compile(external, { ...SCRIPT, entryPoints, plugins: [onDemand.first] }),
     await compile(external, { ...SCRIPT, entryPoints: onDemand.entryPoints, plugins: [onDemand.second] }),
   ];
+}
+
+/**
+ * A library as an ES module, and as CommonJS for loaders such as Jest's. Our own packages are inside the latter. Both
+ * import the file `prelude`, which stays as it is.
+ */
+export function dualLibrary(entryPoints, external, prelude) {
+  const thirdParty = external.filter((name) => !name.startsWith('@understudy/'));
+  return Promise.all([
+    compile(external, { entryPoints, format: 'esm', splitting: true, banner: { js: `import '${prelude}';` } }),
+    compile(thirdParty, {
+      entryPoints,
+      format: 'cjs',
+      outExtension: { '.js': '.cjs' },
+      define: { 'import.meta.url': 'importMetaUrl' },
+      banner: { js: `'use strict'; require('${prelude}'); ${IMPORT_META_URL}` },
+    }),
+  ]);
 }
 
 /** A web page in the folder `name`: its document and icon as they are, one script and one style sheet. */

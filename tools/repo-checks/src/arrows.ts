@@ -124,6 +124,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
   },
   'packages/embedded': {
     imports: ['client', 'server'],
+    bundled: ['server'],
     testImports: ['ctl', 'testbed'],
     folders: ['contracts', 'link', 'member', 'coordination'],
   },

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { ClusterError } from '../contracts/cluster-error.js';
 
 /** From a file of `dist`, and from this one. */
-const PLACES = ['./understudy-member.js', '../../dist/understudy-member.js'];
+const PLACES = ['./understudy-member.cjs', '../../dist/understudy-member.cjs'];
 
 export function memberProgram(): string {
   // In a CommonJS bundle, `import.meta` is empty.
@@ -13,6 +13,6 @@ export function memberProgram(): string {
   if (found !== undefined) return found;
   throw new ClusterError(
     'cannot-start',
-    '@understudy/embedded starts a process from its own files, so leave it out of the bundle: --external:@understudy/embedded',
+    '@understudy/embedded starts a process from its own files, so leave it out of the bundle: --external:@understudy/embedded for esbuild, serverExternalPackages for Next.js',
   );
 }

@@ -1,0 +1,17 @@
+// This package as the last release has it.
+import { existsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { RELEASES, type Release, releasedServer } from '@understudy/testbed';
+import { ROOT, run } from './installed.js';
+
+/** Resolves with its folder, in which it is built once. */
+export async function releasedPackage(): Promise<string> {
+  const cwd = join(await releasedServer(RELEASES.at(-1) as Release), '../../../..');
+  const built = join(cwd, 'embedded-built');
+  if (!existsSync(built)) {
+    const libraries = ['--filter-prod=@understudy/embedded...', '--filter-prod=!@understudy/server'];
+    await run(join(ROOT, 'node_modules/.bin/pnpm'), [...libraries, 'run', 'bundle'], { cwd });
+    writeFileSync(built, '');
+  }
+  return join(cwd, 'packages/embedded');
+}
