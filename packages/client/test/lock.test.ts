@@ -160,7 +160,81 @@ describe('a lock', () => {
   });
 });
 
+describe('locks in quick succession', () => {
+  const cycle = async (): Promise<bigint> => {
+    await using lock = await client.lock('l', { ttl: 600 });
+    return lock.lease;
+  };
+
+  it.each(['lock', 'tryLock'] as const)('take one request by %s', async (method) => {
+    await cycle().then(cycle);
+    const { calls } = cluster.member(0);
+    calls.length = 0;
+    await client[method]('l', { ttl: 600 });
+    expect(calls.filter((name) => name !== 'LeaseKeepAlive')).toEqual(['Txn']);
+  });
+
+  it('each have a lease that ends with them, and leave none behind', async () => {
+    const { leases } = cluster.store;
+    await cycle();
+    expect(leases.size).toBe(0);
+    for (const _ of [1, 2, 3]) expect(leases.has(await cycle())).toBe(false);
+    await client.close();
+    expect(leases.size).toBe(0);
+  });
+
+  it('replace a spare lease that was revoked', async () => {
+    await cycle().then(cycle);
+    const [spare] = cluster.store.leases.keys();
+    await other.lease.revoke(spare!);
+    expect(await cycle()).not.toBe(spare);
+  });
+
+  it('do not use a spare lease that has aged', async () => {
+    await cycle().then(cycle);
+    const [spare] = cluster.store.leases.keys();
+    const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 61_000);
+    expect(await cycle().finally(() => clock.mockRestore())).not.toBe(spare);
+  });
+});
+
 describe('a wait for a lock', () => {
+  it('scans no queue at a handover, also among the waiters of another client', async () => {
+    const holder = await client.lock('l');
+    const served: number[] = [];
+    const waits: Promise<void>[] = [];
+    for (let n = 0; n < 40; n += 1) {
+      waits.push(
+        (n % 4 < 2 ? client : other).lock('l').then((lock) => {
+          served.push(n);
+          return lock.release();
+        }),
+      );
+      await eventually(async () => (await other.getAll('l/')).count === n + 2, 'it is in the queue');
+    }
+    const before = cluster.member(0).countOf('Range');
+    await Promise.all([holder.release(), ...waits]);
+    expect(served).toEqual([...waits.keys()]);
+    expect(cluster.member(0).countOf('Range') - before).toBeLessThan(2);
+  });
+
+  it('continues when all known waiters ahead give up', async () => {
+    const holder = await other.lock('l');
+    const abort = new AbortController();
+    const impatient = Promise.allSettled(Array.from({ length: 20 }, () => client.lock('l', { signal: abort.signal })));
+    const patient = client.lock('l');
+    await eventually(async () => (await other.getAll('l/')).count === 22, 'all are in the queue');
+    const watchesHolder = new Promise((resolve) => {
+      cluster.member(0).refuseWatch = ({ key, startRevision }) => {
+        if (Buffer.from(key).toString() === holder.key && startRevision > holder.fencingToken + 22) resolve('waits');
+        return undefined;
+      };
+    });
+    abort.abort();
+    expect(await Promise.race([patient, watchesHolder])).toBe('waits');
+    await Promise.all([holder.release(), patient, impatient]);
+  });
+
   it('fails, to be begun again, when its lease cannot be renewed', async () => {
     await other.lock('l');
     const waiting = client.lock('l', { ttl: 1 });
@@ -171,6 +245,26 @@ describe('a wait for a lock', () => {
 });
 
 describe('tryLock', () => {
+  it('gets the lock that an attempt without an answer has taken', async () => {
+    const member = cluster.member(0);
+    member.intercept = ({ name }) => {
+      if (name === 'Txn' && member.countOf('Txn') === 1) member.disconnect();
+      return false;
+    };
+    expect((await client.tryLock('l'))?.request.repeated).toBe(true);
+  });
+
+  it('fails if an attempt with the lease of the caller may still arrive', async () => {
+    await other.lock('l');
+    const member = cluster.member(0);
+    member.intercept = ({ name }) => {
+      if (name === 'Txn' && member.countOf('Txn') === 2) member.disconnect();
+      return false;
+    };
+    const { id: lease } = await client.lease.grant(60);
+    await expect(client.tryLock('l', { lease })).rejects.toMatchObject({ outcome: 'unknown' });
+  });
+
   it('gets the lock at once if it is free, and otherwise writes nothing', async () => {
     const lock = await client.tryLock('l');
     expect(lock?.fencingToken).toBeGreaterThan(0);

@@ -18,6 +18,7 @@ import type { TlsOptions } from '../contracts/tls-options.js';
 import { Keyspace, type KeyspaceDeps } from '../keyspace/keyspace.js';
 import type { LeaseKeeper } from '../leases/lease-keeper.js';
 import { Leases } from '../leases/leases.js';
+import { LockLeases } from '../leases/lock-leases.js';
 import { inBackground } from '../runtime/timers.js';
 import { startedEndpoints, votingEndpoints } from './voting-endpoints.js';
 
@@ -56,6 +57,7 @@ interface Core extends KeyspaceDeps {
   readonly options: ResolvedClientOptions;
   readonly platform: Platform;
   readonly keepers: Set<LeaseKeeper>;
+  readonly lockLeases: LockLeases;
   readonly connections: ConnectionWatch;
   readonly observers: Observers;
 }
@@ -150,10 +152,10 @@ export abstract class ClientBase extends Keyspace implements AsyncDisposable {
   async close(options?: CloseOptions): Promise<void> {
     // As a listener, this method gets a signal name, an event or an error. Only a plain object can have a misspelled option.
     if (options?.constructor === Object) known(options, CLOSE);
-    const { watchers, keepers, dispatcher, pool, observers } = this.core;
+    const { watchers, keepers, lockLeases, dispatcher, pool, observers } = this.core;
     clearInterval(this.syncTimer);
     observers.close();
-    await Promise.all([...watchers, ...keepers].map((each) => each.close()));
+    await Promise.all([lockLeases, ...watchers, ...keepers].map((each) => each.close()));
     if (flag('finish', options?.finish)) await dispatcher.finish();
     dispatcher.close();
     pool.close();
@@ -202,11 +204,24 @@ function assemble(
   const dispatcher = new Dispatcher({ pool, random }, options);
   const keepers = new Set<LeaseKeeper>();
   const lease = new Leases({ pool, dispatcher, random, options }, keepers);
+  const lockLeases = new LockLeases(lease, () => pool.identity.signal);
   const observers = new Observers(
     { pool, tls, auth, token, pinnedId, random, openSocket: platform.openSocket },
     options,
   );
-  return { platform, pool, dispatcher, random, options, connections, lease, keepers, observers, watchers: new Set() };
+  return {
+    platform,
+    pool,
+    dispatcher,
+    random,
+    options,
+    connections,
+    lease,
+    lockLeases,
+    keepers,
+    observers,
+    watchers: new Set(),
+  };
 }
 
 function parseClusterId(given: number | string): number {

@@ -1,14 +1,16 @@
 // An entry in the queue for a lock or an election: a key under the name, held by a lease. The entry with the lowest
 // create revision is the owner. The layout is etcd's, so locks and elections of other clients share the queue. Every
 // step may be repeated safely, so a broken connection loses none.
-import { known, leaseId, type Names, text } from '../contracts/arguments.js';
+import { known, leaseId, type Names, text, wrong } from '../contracts/arguments.js';
 import { abortedError, ClientError } from '../contracts/client-error.js';
-import { withCode } from '../contracts/cluster-change.js';
 import type { LeaseId } from '../kv/kv-requests.js';
-import { compare, op } from '../kv/txn.js';
-import type { LeaseKeeper } from '../leases/lease-keeper.js';
-import { checkedOnRead, linkSignals, onAbort } from '../runtime/abort-signals.js';
+import { compare, op, type TxnSpec } from '../kv/txn.js';
+import type { Ops, TxnResultOf } from '../kv/txn-types.js';
+import { type LockLease, LockLeases } from '../leases/lock-leases.js';
+import { linkSignals, onAbort } from '../runtime/abort-signals.js';
 import type { Keyspace } from './keyspace.js';
+import { type Ahead, QueueView } from './queue-view.js';
+import { Tenure } from './tenure.js';
 
 /** Options of locks and elections. */
 export interface OwnershipOptions {
@@ -29,16 +31,10 @@ const LEAVE_MS = 500;
 /** Every step of an entry may be repeated: a second time it changes nothing. */
 const TWICE_IS_ONCE = { retry: 'at-least-once' } as const;
 
-/** A shorter hold needs no watch. The watch starts at the revision of the acquisition, so it misses nothing. */
-const WATCH_AFTER_MS = 20;
+/** A shorter hold needs no watch and no renewal. The watch starts at the revision of the acquisition, so it misses nothing. */
+const SHORT_HOLD_MS = 20;
 
-const NEWEST = { sortBy: 'create', order: 'descend', limit: 1, keysOnly: true } as const;
-
-/** The key of the entry directly ahead, if there was one at this revision. */
-interface Ahead {
-  readonly key: Uint8Array | undefined;
-  readonly revision: number;
-}
+type Acquire<T> = (entry: QueueEntry, signal: AbortSignal) => Promise<T>;
 
 export class QueueEntry {
   /** `name/lease`. */
@@ -49,58 +45,30 @@ export class QueueEntry {
   request = { raftTerm: 0, repeated: false };
   private readonly keyspace: Keyspace;
   private readonly prefix: string;
-  private readonly keeper: LeaseKeeper | undefined;
-  // the signals of the keepers in this client that renew the lease, its own included
-  private readonly keepers = new Set<AbortSignal>();
-  // After a slow grant, the remaining time of the entry's own lease is known only from a renewal.
-  private renewed: Promise<unknown> | undefined;
-  private readonly lost = new AbortController();
-  // aborted when the place is lost or given up: what happens to it afterwards is not reported
-  private readonly gaveUp = new AbortController();
+  // undefined if the lease is the caller's
+  private readonly ownLease: LockLease | undefined;
+  private readonly tenure: Tenure;
+  private readonly view: QueueView;
 
-  private constructor(keyspace: Keyspace, name: string, lease: bigint, keeper: LeaseKeeper | undefined) {
+  private constructor(keyspace: Keyspace, name: string, lease: bigint | LockLease) {
     this.keyspace = keyspace;
     this.prefix = `${name}/`;
-    this.lease = lease;
-    this.key = `${this.prefix}${BigInt.asUintN(64, lease).toString(16)}`;
-    this.keeper = keeper;
-    // A keeper whose time is over aborts its signal when that is read, and `follow` hears of it.
-    checkedOnRead(this.lost.signal, () => [...this.keepers].some(({ aborted }) => aborted));
-    const history = keyspace.clusterSignal;
-    onAbort(
-      this.gaveUp.signal,
-      onAbort(history, () => this.lose(withCode('NOT_FOUND', history.reason))),
-    );
-    // The caller may have keepers for its own lease, and may start them later.
-    for (const each of keeper === undefined ? keyspace.lease.keepersOf(lease) : [keeper]) this.follow(each);
-    const unlisten = keyspace.lease.onKeeper(lease, (each) => this.follow(each));
-    onAbort(this.gaveUp.signal, unlisten);
-  }
-
-  // The place is lost with the lease, and when the last keeper is closed.
-  private follow({ lostSignal }: LeaseKeeper): void {
-    if (lostSignal.aborted) {
-      this.lose(lostSignal.reason);
-      return;
-    }
-    this.keepers.add(lostSignal);
-    const unfollow = onAbort(lostSignal, () => {
-      forget();
-      this.keepers.delete(lostSignal);
-      const { reason } = lostSignal;
-      if (this.keepers.size === 0 || (reason as ClientError).code !== 'CANCELLED') this.lose(reason);
-    });
-    const forget = onAbort(this.gaveUp.signal, unfollow);
+    this.lease = typeof lease === 'bigint' ? lease : lease.id;
+    this.ownLease = typeof lease === 'bigint' ? undefined : lease;
+    this.key = `${this.prefix}${BigInt.asUintN(64, this.lease).toString(16)}`;
+    this.tenure = new Tenure(keyspace, this.lease, this.ownLease);
+    this.view = QueueView.open(keyspace, this.prefix);
+    this.tenure.onEnd(() => this.view.close());
   }
 
   /** Aborted when the place may be lost: the lease or the key is gone, or the client is closed and cannot find out. */
   get lostSignal(): AbortSignal {
-    return this.lost.signal;
+    return this.tenure.lostSignal;
   }
 
   /** False once the place may be lost, or was given up. */
   get isHeld(): boolean {
-    return !this.lostSignal.aborted && !this.gaveUp.signal.aborted;
+    return this.tenure.isHeld;
   }
 
   /**
@@ -109,150 +77,171 @@ export class QueueEntry {
    * reached
    */
   static take(keyspace: Keyspace, name: string, value: string, options: OwnershipOptions): Promise<QueueEntry> {
-    return QueueEntry.stand(keyspace, name, value, options, async (entry, ahead, signal) => {
-      await entry.hold(await entry.waitForTurn(ahead, signal), signal);
-      return entry;
-    });
+    return QueueEntry.withLease(keyspace, name, options, (entry, signal) => entry.acquire(value, signal));
   }
 
   /** Like `take` if the queue is empty; otherwise undefined. */
-  static async takeIfFree(
+  static takeIfFree(
     keyspace: Keyspace,
     name: string,
     value: string,
     options: OwnershipOptions,
   ): Promise<QueueEntry | undefined> {
-    // If the queue is not empty, nothing is written.
-    const { count } = await keyspace.getAll(`${name}/`, { countOnly: true, signal: options.signal });
-    if (count > 0) return undefined;
-    return QueueEntry.stand(keyspace, name, value, options, async (entry, ahead, signal) => {
-      if (ahead.key === undefined) {
-        await entry.hold(ahead.revision, signal);
-        return entry;
-      }
-      await entry.leave();
-      return undefined;
-    });
+    return QueueEntry.withLease(keyspace, name, options, (entry, signal) => entry.acquireIfFree(value, signal));
   }
 
-  private static async stand<T>(
+  private static async withLease<T>(
     keyspace: Keyspace,
     name: string,
-    value: string,
     options: OwnershipOptions,
-    proceed: (entry: QueueEntry, ahead: Ahead, signal: AbortSignal) => Promise<T>,
+    acquire: Acquire<T>,
   ): Promise<T> {
-    const entry = await QueueEntry.withLease(keyspace, name, options);
-    const { signal, unlink } = linkSignals(options.signal, entry.lostSignal);
-    try {
-      return await proceed(entry, await entry.enter(value, signal), signal);
-    } catch (error) {
-      const { isLost } = entry;
-      await entry.leaveSoon();
-      throw isLost ? entry.gone(true) : error;
-    } finally {
-      unlink();
-    }
-  }
-
-  private static async withLease(keyspace: Keyspace, name: string, options: OwnershipOptions): Promise<QueueEntry> {
     const { lease, ttl = DEFAULT_TTL, signal } = known(options, OWNERSHIP_OPTIONS);
     text('name', name);
-    if (lease !== undefined) return new QueueEntry(keyspace, name, leaseId(lease), undefined);
-    const askedAtMs = performance.now();
-    // If the grant is repeated, the first lease has no keys and expires.
-    const granted = await keyspace.lease.grant(ttl, { ...TWICE_IS_ONCE, signal });
-    const elapsed = (performance.now() - askedAtMs) / 1000;
-    const wasSlow = elapsed > granted.ttl / 10;
-    const keeper = keyspace.lease.keepAlive(granted.id, { ttl: wasSlow ? granted.ttl : granted.ttl - elapsed });
-    const entry = new QueueEntry(keyspace, name, granted.id, keeper);
-    if (wasSlow) entry.renewed = new Promise((resolve) => keeper.once('renewed', resolve));
-    return entry;
+    if (signal !== undefined && typeof signal?.addEventListener !== 'function')
+      throw wrong('signal', signal, 'an AbortSignal');
+    if (signal?.aborted === true) throw abortedError(signal, 'not-applied', undefined);
+    if (lease !== undefined) return await new QueueEntry(keyspace, name, leaseId(lease)).attempt(acquire, signal);
+    const leases = LockLeases.of(keyspace.lease);
+    const spare = leases.takeSpare(ttl);
+    if (spare !== undefined) {
+      const entry = new QueueEntry(keyspace, name, spare);
+      try {
+        return await entry.attempt(acquire, signal);
+      } catch (error) {
+        // A spare lease may have ended before its first use.
+        if ((error as ClientError).code !== 'NOT_FOUND' || entry.createRevision > 0) throw error;
+      }
+    }
+    return await new QueueEntry(keyspace, name, await leases.grant(ttl, signal)).attempt(acquire, signal);
   }
 
-  // One transaction creates the key and reads the queue, so a free lock takes one quorum round.
-  private async enter(value: string, signal: AbortSignal): Promise<Ahead> {
-    const { key, lease, prefix, keyspace } = this;
+  private async attempt<T>(acquire: Acquire<T>, callerSignal: AbortSignal | undefined): Promise<T> {
+    const { tenure } = this;
+    const link = callerSignal && linkSignals(callerSignal, tenure.signal);
+    if (this.ownLease !== undefined) this.unlessShort(() => tenure.keepAlive());
+    try {
+      return await acquire(this, (link ?? tenure).signal);
+    } catch (error) {
+      const { isLost } = tenure;
+      await this.leaveSoon();
+      throw isLost ? this.gone(true) : error;
+    } finally {
+      link?.unlink();
+    }
+  }
+
+  // One transaction creates the key and counts the queue, so a free lock takes one quorum round.
+  private async acquire(value: string, signal: AbortSignal): Promise<QueueEntry> {
+    const { key, lease, prefix } = this;
     const txn = {
       compare: [compare.createRevision(key, '=', 0)],
-      success: [op.get({ prefix }, NEWEST), op.put(key, value, { lease })],
+      success: [op.get({ prefix }, { countOnly: true }), op.put(key, value, { lease })],
       failure: [op.get(key)],
     } as const;
-    let repeated = false;
-    const result = await keyspace.txn(txn, { retry: 'safe', signal }).catch((error: ClientError) => {
-      if (error.code !== 'UNAVAILABLE' || error.outcome !== 'unknown') throw error;
-      repeated = true;
-      return keyspace.txn(txn, { ...TWICE_IS_ONCE, signal });
-    });
-    const { revision, raftTerm } = result.header;
-    const [found] = result.responses[0].result.kvs;
-    this.request = { raftTerm, repeated };
-    if (result.succeeded) {
-      this.createRevision = revision;
-      return { key: found?.key, revision };
-    }
-    this.createRevision = found?.createRevision ?? 0;
-    if (found?.text() !== value) await this.write(value, { signal });
-    return this.lookAhead(signal);
-  }
-
-  /** Resolves with a revision at which this entry was first. */
-  private async waitForTurn(initial: Ahead, signal: AbortSignal): Promise<number> {
-    let ahead = initial;
-    while (ahead.key !== undefined) {
-      await untilDeleted(this.keyspace, ahead.key, ahead.revision + 1, signal);
+    const { succeeded, header, responses } = await this.enter(txn, signal);
+    const { count, kvs } = responses[0].result;
+    this.createRevision = succeeded ? header.revision : (kvs[0]?.createRevision ?? 0);
+    if (!succeeded && kvs[0]?.text() !== value) await this.write(value, { signal });
+    let ahead = succeeded ? this.view.joined(this, count === 0) : undefined;
+    ahead ??= await this.lookAhead(undefined, signal);
+    while (ahead.places[0] !== undefined) {
+      this.tenure.keepAlive();
+      await untilDeleted(this.keyspace, ahead.places[0].key, ahead.revision + 1, signal);
       if (signal.aborted) {
         throw new ClientError('CANCELLED', 'the wait was aborted', { outcome: 'not-applied', cause: signal.reason });
       }
-      ahead = await this.lookAhead(signal);
+      ahead = await this.lookAhead(ahead, signal);
     }
-    return ahead.revision;
+    return await this.hold(ahead.revision, signal);
   }
 
-  // The same read shows whether this entry still exists.
-  private async lookAhead(signal: AbortSignal): Promise<Ahead> {
-    const options = { ...NEWEST, limit: 2, maxCreateRevision: this.createRevision, signal };
-    const { kvs, header } = await this.keyspace.getAll(this.prefix, options);
-    const [own, ahead] = kvs;
-    if (own?.createRevision !== this.createRevision) throw this.gone(true);
-    return { key: ahead?.key, revision: header.revision };
+  private async acquireIfFree(value: string, signal: AbortSignal): Promise<QueueEntry | undefined> {
+    const { key, lease, prefix, ownLease } = this;
+    const txn = { compare: [compare.version({ prefix }, '=', 0)], success: [op.put(key, value, { lease })] };
+    const { succeeded, header } = await this.enter(txn, signal);
+    if (succeeded) {
+      this.createRevision = header.revision;
+      return await this.hold(header.revision, signal);
+    }
+    if (this.request.repeated) return await this.resolveFirstAttempt(signal);
+    this.tenure.end();
+    if (ownLease !== undefined) await LockLeases.of(this.keyspace.lease).putBack(ownLease);
+    return undefined;
+  }
+
+  // The first attempt of a try-lock may have taken the lock, or may still arrive: only the end of its lease stops it.
+  private async resolveFirstAttempt(signal: AbortSignal): Promise<QueueEntry | undefined> {
+    const { kvs, header } = await this.keyspace.getAll(this.prefix, {
+      sortBy: 'create',
+      order: 'ascend',
+      limit: 1,
+      signal,
+    });
+    if (kvs[0]?.lease === this.lease) {
+      this.createRevision = kvs[0].createRevision;
+      return await this.hold(header.revision, signal);
+    }
+    if (this.ownLease === undefined) {
+      const message = `a request for ${this.key} was not answered and may still arrive: revoke its lease`;
+      throw new ClientError('UNAVAILABLE', message, { outcome: 'unknown', retryable: true });
+    }
+    await this.leave();
+    return undefined;
+  }
+
+  private async enter<S extends Ops, F extends Ops>(
+    txn: TxnSpec<S, F>,
+    signal: AbortSignal,
+  ): Promise<TxnResultOf<S, F>> {
+    const result = await this.keyspace.txn(txn, { retry: 'safe', signal }).catch((error: ClientError) => {
+      if (error.code !== 'UNAVAILABLE' || error.outcome !== 'unknown') throw error;
+      this.request.repeated = true;
+      return this.keyspace.txn(txn, { ...TWICE_IS_ONCE, signal });
+    });
+    this.request.raftTerm = result.header.raftTerm;
+    return result;
+  }
+
+  private async lookAhead(last: Ahead | undefined, signal: AbortSignal): Promise<Ahead> {
+    const ahead = await this.view.lookAhead(this, last, signal);
+    if (ahead === undefined) throw this.gone(true);
+    return ahead;
   }
 
   // The place is held as long as the key exists.
-  private async hold(sinceRevision: number, signal: AbortSignal): Promise<void> {
-    if (this.renewed !== undefined) await orAborted(this.renewed, signal);
+  private async hold(sinceRevision: number, signal: AbortSignal): Promise<QueueEntry> {
+    const { tenure } = this;
+    if (tenure.renewed !== undefined) await orAborted(tenure.renewed, signal);
     // The answer may have waited in a blocked process.
-    if (this.isLost) throw this.gone(true);
+    if (tenure.isLost) throw this.gone(true);
     if (signal.aborted) throw abortedError(signal, 'not-applied', undefined);
-    const timer = setTimeout(() => void this.watchOver(sinceRevision), WATCH_AFTER_MS);
-    onAbort(this.gaveUp.signal, () => clearTimeout(timer));
+    this.view.reachedHead(this);
+    this.unlessShort(() => void this.watchOver(sinceRevision));
+    return this;
+  }
+
+  private unlessShort(task: () => void): void {
+    const timer = setTimeout(task, SHORT_HOLD_MS);
+    this.tenure.onEnd(() => clearTimeout(timer));
   }
 
   private async watchOver(sinceRevision: number): Promise<void> {
-    const { signal } = this.gaveUp;
+    const ended = new AbortController();
+    const { signal } = ended;
+    this.tenure.onEnd(() => ended.abort());
     let revision = sinceRevision;
     while (!signal.aborted) {
       try {
         await untilDeleted(this.keyspace, this.key, revision + 1, signal);
         const { kv, header } = await this.keyspace.get(this.key, { signal });
-        if (kv?.createRevision !== this.createRevision) this.lose(this.gone());
+        if (kv?.createRevision !== this.createRevision) this.tenure.lose(this.gone());
         revision = header.revision;
       } catch (error) {
         // The place is not lost while the cluster is temporarily unreachable.
-        if (!(error as ClientError).retryable) this.lose(error);
+        if (!(error as ClientError).retryable) this.tenure.lose(error);
       }
     }
-  }
-
-  // If the keeper was closed, the lease is no longer renewed, but the key still exists.
-  private get isLost(): boolean {
-    return this.lostSignal.aborted && (this.lostSignal.reason as ClientError).code !== 'CANCELLED';
-  }
-
-  private lose(reason: unknown): void {
-    if (this.gaveUp.signal.aborted) return;
-    this.gaveUp.abort();
-    this.lost.abort(reason);
   }
 
   /** @throws ClientError NOT_FOUND if the place is lost; nothing was written */
@@ -268,17 +257,14 @@ export class QueueEntry {
 
   /** Leaves the queue, and revokes the lease if this entry created it. */
   async leave(): Promise<void> {
-    const { key, createRevision, keeper } = this;
-    // Without a reason, each release would pay for an exception with a stack trace.
-    this.gaveUp.abort('released');
-    await keeper?.close();
-    if (this.isLost) return;
+    const { key, createRevision, ownLease, tenure } = this;
+    tenure.end();
+    if (tenure.isLost) return;
     try {
       // The create revision is unknown if the wait ended early.
       const own =
         createRevision > 0 ? compare.createRevision(key, '=', createRevision) : compare.lease(key, '=', this.lease);
-      // Revoking a lease deletes its keys.
-      if (keeper !== undefined) await this.keyspace.lease.revoke(this.lease, TWICE_IS_ONCE);
+      if (ownLease !== undefined) await LockLeases.of(this.keyspace.lease).revoke(ownLease);
       else await this.keyspace.txn({ compare: [own], success: [op.delete(key)] }, TWICE_IS_ONCE);
     } catch (error) {
       // The lease has already ended.
@@ -300,7 +286,7 @@ export class QueueEntry {
 
   /** While it waits, an entry with its own lease can simply be made again. */
   private gone(waiting = false): ClientError {
-    const retryable = waiting && this.keeper !== undefined;
+    const retryable = waiting && this.ownLease !== undefined;
     const cause: ClientError | undefined = this.lostSignal.reason;
     const clusterChange = cause?.clusterChange;
     const details = { outcome: 'not-applied', retryable, cause, clusterChange } as const;

@@ -95,7 +95,7 @@ export class LeaseKeeper extends EventEmitter<LeaseKeeperEvents> implements Asyn
   }
 
   private checkTime(): void {
-    if (performance.now() >= this.expiresAtMs) this.loseNow(this.expired(undefined));
+    if (performance.now() >= this.expiresAtMs) this.loseNow(expiredError(undefined));
   }
 
   private loseNow(error: ClientError): void {
@@ -114,12 +114,12 @@ export class LeaseKeeper extends EventEmitter<LeaseKeeperEvents> implements Asyn
   private async renew(): Promise<ClientError | undefined> {
     const { signal } = this.stopped;
     const leftMs = this.expiresAtMs - performance.now();
-    if (leftMs <= 0) return this.expired(undefined);
+    if (leftMs <= 0) return expiredError(undefined);
     const timeoutMs = Math.max(1, Math.ceil(Math.min(leftMs, this.deps.options.timeoutMs)));
     const renewal = await renewOnce(this.deps, this.id, { timeoutMs, signal }).catch((error: ClientError) => error);
     if (renewal instanceof ClientError) {
       if (!renewal.retryable) return renewal;
-      if (performance.now() >= this.expiresAtMs) return this.expired(renewal);
+      if (performance.now() >= this.expiresAtMs) return expiredError(renewal);
       await sleep(MIN_INTERVAL_MS, signal);
       return undefined;
     }
@@ -130,13 +130,13 @@ export class LeaseKeeper extends EventEmitter<LeaseKeeperEvents> implements Asyn
     }
     this.expiresAtMs = sentAtMs + ttl * 1000;
     // The answer was slow, or this process was paused.
-    if (performance.now() >= this.expiresAtMs) return this.expired(undefined);
+    if (performance.now() >= this.expiresAtMs) return expiredError(undefined);
     emitEvent(this, 'renewed', answer);
     await sleep(Math.max(MIN_INTERVAL_MS, sentAtMs + (ttl * 1000) / 3 - performance.now()), signal);
     return undefined;
   }
+}
 
-  private expired(cause: ClientError | undefined): ClientError {
-    return new ClientError('DEADLINE_EXCEEDED', 'the lease was not renewed in time', { outcome: 'unknown', cause });
-  }
+export function expiredError(cause: ClientError | undefined): ClientError {
+  return new ClientError('DEADLINE_EXCEEDED', 'the lease was not renewed in time', { outcome: 'unknown', cause });
 }

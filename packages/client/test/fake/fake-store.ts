@@ -121,7 +121,7 @@ export class FakeStore {
   }
 
   private holds(each: Compare): boolean {
-    const kv = this.select(each.key, new Uint8Array(0), this.revision)[0];
+    const kv = this.select(each.key, each.rangeEnd, this.revision)[0];
     const pairs: Record<number, [number | bigint | string, number | bigint | string]> = {
       [CompareTarget.VERSION]: [kv?.version ?? 0, each.version ?? 0],
       [CompareTarget.CREATE]: [kv?.createRevision ?? 0, each.createRevision ?? 0],

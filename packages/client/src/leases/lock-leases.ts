@@ -1,0 +1,104 @@
+// The leases of locks and elections that were given none. Each serves one entry and is revoked with it, so neither a late
+// request nor a former owner can touch the next. While a client takes locks in quick succession, each revocation shares
+// its quorum round with the grant for the next lock. A spare lease is never renewed.
+import { closedError } from '../contracts/client-error.js';
+import type { Leases } from './leases.js';
+
+export interface LockLease {
+  readonly id: bigint;
+  /** Seconds, as requested; the server may grant more. */
+  readonly ttl: number;
+  readonly grantedTtl: number;
+  /** When the grant was requested, on the clock of `performance.now()`. */
+  readonly sinceMs: number;
+  /** Aborted when the cluster that granted it has changed. */
+  readonly history: AbortSignal;
+}
+
+/** A lock starts without a renewal if at most this part of its lease's time is over. */
+const FRESH = 1 / 10;
+const MAX_SPARES = 64;
+const CLOSE_MS = 250;
+/** If a grant is retried, the first lease has no keys and expires. */
+const RETRY = { retry: 'at-least-once' } as const;
+
+const instances = new WeakMap<Leases, LockLeases>();
+
+export function isFresh({ sinceMs, grantedTtl, history }: LockLease): boolean {
+  return performance.now() - sinceMs <= grantedTtl * 1000 * FRESH && !history.aborted;
+}
+
+export class LockLeases {
+  private readonly leases: Leases;
+  private readonly history: () => AbortSignal;
+  private readonly closing = new AbortController();
+  private spares: LockLease[] = [];
+  private lastRequestMs = Number.NEGATIVE_INFINITY;
+  // between the last two requests
+  private intervalMs = Number.POSITIVE_INFINITY;
+
+  constructor(leases: Leases, history: () => AbortSignal) {
+    this.leases = leases;
+    this.history = history;
+    instances.set(leases, this);
+  }
+
+  /** Those of the same client. */
+  static of(leases: Leases): LockLeases {
+    return instances.get(leases) as LockLeases;
+  }
+
+  /** Aborted when the client is closed. */
+  get closed(): AbortSignal {
+    return this.closing.signal;
+  }
+
+  takeSpare(ttl: number): LockLease | undefined {
+    const nowMs = performance.now();
+    this.intervalMs = nowMs - this.lastRequestMs;
+    this.lastRequestMs = nowMs;
+    for (const stale of this.spares.filter((spare) => !isFresh(spare))) void this.discard(stale);
+    const index = this.spares.findIndex((spare) => spare.ttl === ttl);
+    return index === -1 ? undefined : this.spares.splice(index, 1)[0];
+  }
+
+  /** @throws ClientError */
+  async grant(ttl: number, signal?: AbortSignal): Promise<LockLease> {
+    const sinceMs = performance.now();
+    const { id, ttl: grantedTtl } = await this.leases.grant(ttl, { ...RETRY, signal });
+    return { id, ttl, grantedTtl, sinceMs, history: this.history() };
+  }
+
+  /** Deletes its keys too. @throws ClientError */
+  async revoke(lease: LockLease): Promise<void> {
+    if (this.needsSpare(lease)) {
+      this.grant(lease.ttl).then(
+        (spare) => this.putBack(spare),
+        () => {},
+      );
+    }
+    await this.leases.revoke(lease.id, RETRY);
+  }
+
+  /** For a lease that has never had a key, and that no request in flight names. */
+  async putBack(lease: LockLease): Promise<void> {
+    if (this.needsSpare(lease)) this.spares.push(lease);
+    else await this.discard(lease);
+  }
+
+  async close(): Promise<void> {
+    this.closing.abort(closedError());
+    await Promise.all(this.spares.map((spare) => this.discard(spare, CLOSE_MS)));
+  }
+
+  private needsSpare({ grantedTtl }: LockLease): boolean {
+    const intervalMs = Math.max(this.intervalMs, performance.now() - this.lastRequestMs);
+    return intervalMs <= grantedTtl * 1000 * FRESH && this.spares.length < MAX_SPARES && !this.closed.aborted;
+  }
+
+  // If this fails, the lease expires.
+  private async discard(lease: LockLease, timeoutMs?: number): Promise<void> {
+    this.spares = this.spares.filter((spare) => spare !== lease);
+    await this.leases.revoke(lease.id, { ...RETRY, timeoutMs, signal: lease.history }).catch(() => {});
+  }
+}
