@@ -5,8 +5,9 @@
  */
 import { once } from 'node:events';
 import type { ClientError, LeaseKeeper } from '@understudy/client';
-import { atMost, type Context, linkTo, REPEATABLE } from './context.js';
-import { currentEpoch, type Epoch, newLeaseId } from './epoch.js';
+import { atMost, type Context, linkTo, REPEATABLE, unlessAborted } from './context.js';
+import { currentEpoch, type Epoch } from './epoch.js';
+import { newLeaseId } from './older-copies.js';
 
 export interface Lease {
   readonly keeper: LeaseKeeper;
@@ -26,6 +27,7 @@ export class LeasePool {
   readonly #all = new Set<Lease>();
   /** Each with the timer that drops it. */
   readonly #idle = new Map<Lease, NodeJS.Timeout>();
+  #epochRead: Promise<Epoch> | undefined;
 
   /** `note` is told which leases exist. */
   constructor(context: Context, note: (id: bigint, has: boolean) => void) {
@@ -81,17 +83,26 @@ export class LeasePool {
       // Only a renewal tells how long the lease lasts, since the answer to the grant may have waited. The epoch is read
       // after the grant: so a lock on this lease has the epoch of the cluster that it is held in.
       const renewed = once(keeper, 'renewed', { signal: wait.signal }).catch(() => undefined);
-      const [epoch] = await Promise.all([currentEpoch(this.#context, signal), renewed]);
+      const [epoch] = await Promise.all([unlessAborted(this.#readEpoch(), wait.signal), renewed]);
       const lease = { keeper, ttlSeconds, epoch, youngUntilMs: performance.now() + YOUNG_MS };
       this.#all.add(lease);
       this.#note(id, true);
       return lease;
     } catch (error) {
+      if (error === keeper.lostSignal.reason) return await this.#grant(ttlSeconds, signal);
       await keeper.close();
       throw error;
     } finally {
       wait.unlink();
     }
+  }
+
+  /** Callers share one read, and none ends it: after an election it may take longer than each of them waits. */
+  #readEpoch(): Promise<Epoch> {
+    this.#epochRead ??= currentEpoch(this.#context, this.#context.leaving).finally(() => {
+      this.#epochRead = undefined;
+    });
+    return this.#epochRead;
   }
 
   /** Each attempt has its own id, so a late one cannot bring back a lease that was revoked. */

@@ -53,7 +53,7 @@ export class Locks {
   /** `what` names the lock in errors. */
   async run<T>(key: string, what: string, work: (hold: Hold) => T, options: RunOptions): Promise<Awaited<T>> {
     const stop = linkTo(this.#context.leaving, options.ends);
-    const wait = linkTo(stop.signal, options.signal);
+    const wait = options.signal === undefined ? stop : linkTo(stop.signal, options.signal);
     try {
       const taken = await this.#take(key, what, options, wait.signal);
       try {
@@ -75,19 +75,19 @@ export class Locks {
       signal.throwIfAborted();
       let lease: Lease | undefined;
       try {
-        // Polling a busy lock needs no lease, and writes nothing.
-        if (ifFree && (await keys.getAll(`${key}/`, { countOnly: true, signal })).count > 0) throw new LockBusy();
         lease = await this.#leases.take(ttlSeconds, signal);
         const request = { lease: lease.keeper.id, signal };
         const lock = await (ifFree ? keys.tryLock(key, request) : keys.lock(key, request));
-        if (lock === undefined) throw new LockBusy();
+        if (lock === undefined) {
+          this.#leases.putBack(lease);
+          break;
+        }
         const hasValidEpoch = lock.request.raftTerm === lease.epoch.raftTerm;
         if (hasValidEpoch && lock.held() && !lease.keeper.lostSignal.aborted) return { lock, lease };
         await this.#leases.drop(lease);
       } catch (error) {
         if (lease !== undefined) void this.#leases.drop(lease);
         signal.throwIfAborted();
-        if (error instanceof LockBusy) throw error;
         // The lease or the generation has ended during the wait, and the next lease gets a new place in the queue.
         const { code, clusterChange } = error as ClientError;
         if (code === 'NOT_FOUND' || clusterChange !== undefined) continue;
@@ -96,6 +96,7 @@ export class Locks {
         throw failure;
       }
     }
+    throw new LockBusy();
   }
 
   async #release({ lock, lease }: Taken): Promise<void> {

@@ -2,7 +2,7 @@ import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { ClientError, type Keyspace } from '@understudy/client';
 import { waitUntil } from '@understudy/testbed';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type Cluster, type JoinOptions, join } from '../../src/index.js';
 
 async function start(options: Partial<JoinOptions> = {}): Promise<Cluster> {
@@ -13,6 +13,12 @@ async function start(options: Partial<JoinOptions> = {}): Promise<Cluster> {
 }
 
 const tokenOf = (cluster: Cluster): Promise<number> => cluster.lock('a', ({ token }) => token, { ttlSeconds: 120 });
+
+async function restartMember(cluster: Cluster): Promise<void> {
+  const pid = cluster.status().pid as number;
+  process.kill(pid, 'SIGKILL');
+  await waitUntil('another member is ready', () => cluster.ready && cluster.status().pid !== pid);
+}
 
 it('tokens rise after a restore from a backup of a running member', async () => {
   const root = await mkdtemp(`${tmpdir()}/tokens-`);
@@ -28,20 +34,59 @@ it('tokens rise after a restore from a backup of a running member', async () => 
   expect(await tokenOf(await start({ dir: `${root}/backup` }))).toBeGreaterThan(last);
 });
 
-it('a new term gets a new epoch, which waits for the leases of older copies', async () => {
-  const lines: string[] = [];
-  const keep = (_: object, text: string): void => void lines.push(text);
-  const cluster = await start({ logger: { info: keep, warn: keep, error: keep } });
-  const older = await cluster.client.lease.grant(120);
-  await tokenOf(cluster);
-  const pid = cluster.status().pid as number;
-  const killedAt = Date.now();
-  process.kill(pid, 'SIGKILL');
-  await waitUntil('another member is ready', () => cluster.ready && cluster.status().pid !== pid);
-  const token = tokenOf(cluster);
-  await waitUntil('the lock waits', () => lines.some((line) => line.includes('older release')));
-  expect(await Promise.race([token, cluster.client.lease.revoke(older.id).then(() => 'revoked')])).toBe('revoked');
-  expect(await token).toBeGreaterThan(killedAt * 1000);
+describe('in a new term', () => {
+  /** `useLease` takes a lock as an older release does. */
+  async function restarted(hasOlderCopy: boolean) {
+    const lines: string[] = [];
+    const keep = (_: object, text: string): void => void lines.push(text);
+    const cluster = await start({ logger: { info: keep, warn: keep, error: keep } });
+    const { id: lease } = await cluster.client.lease.grant(120);
+    const useLease = async () => (await cluster.client.lock('embedded/locks/b', { lease })).release();
+    const before = await tokenOf(cluster);
+    await cluster.client.compact((await cluster.client.put('key', '')).header.revision);
+    if (hasOlderCopy) await useLease();
+    const clock = Date.now() * 1000;
+    await restartMember(cluster);
+    const hasWaited = (): boolean => lines.some((line) => line.includes('older release'));
+    return { cluster, lease, useLease, before, clock, hasWaited, token: tokenOf(cluster) };
+  }
+
+  it('the epoch rises without a wait for the leases of the app', async () => {
+    const { token, clock, hasWaited } = await restarted(false);
+    expect(await token).toBeGreaterThan(clock);
+    expect(hasWaited()).toBe(false);
+  });
+
+  it('the epoch rises once the lease of an older copy has ended', async () => {
+    const { cluster, lease, token, clock, hasWaited } = await restarted(true);
+    await waitUntil('the lock waits', hasWaited);
+    expect(await Promise.race([token, cluster.client.lease.revoke(lease).then(() => 'revoked')])).toBe('revoked');
+    expect(await token).toBeGreaterThan(clock);
+  });
+
+  it('the epoch stays while an older copy takes locks', async () => {
+    const { useLease, token, before, hasWaited } = await restarted(true);
+    await waitUntil('the lock waits', hasWaited);
+    await useLease();
+    expect((await token) - before).toBeLessThan(100);
+  });
+});
+
+it('values, leaders and tokens continue when the member comes back without its data', async () => {
+  const dir = await mkdtemp(`${tmpdir()}/tokens-`);
+  onTestFinished(() => rm(dir, { recursive: true }));
+  const cluster = await start({ dir });
+  const terms: number[] = [];
+  cluster.lead('chief', ({ token }) => terms.push(token), { ttlSeconds: 120 });
+  const value = await cluster.value('count', 0);
+  for (let n = 1; n <= 20; n += 1) await value.set(n);
+  const before = await tokenOf(cluster);
+  process.kill(cluster.status().pid as number, 'SIGSTOP');
+  await rm(`${dir}/member`, { recursive: true });
+  await restartMember(cluster);
+  await waitUntil('the value is read again, and a new term begins', () => value.current === 0 && terms.length === 2);
+  expect(await value.update((count) => count + 1)).toBe(1);
+  expect(Math.min(terms[1]!, await tokenOf(cluster))).toBeGreaterThan(before);
 });
 
 it('a request that arrives after its repetition was released takes no lock', async () => {
