@@ -56,7 +56,7 @@ export class Cluster implements AsyncDisposable {
   readonly #locks: Locks;
   readonly #namedLocks: NamedLocks;
   readonly #jobs = new Map<string, CronJob>();
-  readonly #values = new Map<string, Promise<SharedValue<unknown>>>();
+  readonly #values = new Map<string, WatchedValue<unknown>>();
   /** What `leave` waits for. */
   readonly #work = new Set<Promise<unknown>>();
   readonly #draining = new AbortController();
@@ -147,9 +147,10 @@ export class Cluster implements AsyncDisposable {
    */
   cron(name: string, expression: string, work: (run: JobRun) => unknown, options: CronOptions = {}): Job {
     this.#checkCall('cron', name, work);
-    checkType('timezone', checkOptions('cron', options, ['timezone']).timezone, 'string');
+    checkType('timezone', checkOptions('cron', options, ['timezone', 'retryOnLeave']).timezone, 'string');
+    checkType('retryOnLeave', options.retryOnLeave, 'boolean');
     if (this.#jobs.get(name)?.next) throw wrong('the name of a job', name, 'one that no other job of this copy has');
-    const job = outsideLocks(() => new CronJob(this.#context, name, expression, work, options.timezone));
+    const job = outsideLocks(() => new CronJob(this.#context, name, expression, work, options));
     this.#jobs.set(name, job);
     return job;
   }
@@ -168,9 +169,19 @@ export class Cluster implements AsyncDisposable {
     checkName('the name of a value', name);
     const text = encode(`the initial state of the value ${JSON.stringify(name)}`, initial);
     this.#leaving.signal.throwIfAborted();
-    const value = this.#values.get(name) ?? outsideLocks(() => new WatchedValue(this.#context, name, text).open());
+    const value = this.#values.get(name) ?? new WatchedValue(this.#context, name, text);
     this.#values.set(name, value);
-    return (await unlessAborted(value, options.signal)) as SharedValue<T>;
+    return (await unlessAborted(
+      outsideLocks(() => value.open()),
+      options.signal,
+    )) as SharedValue<T>;
+  }
+
+  /** This process stops following the value, and its object refuses updates. The stored value stays. */
+  closeValue(name: string): void {
+    checkName('the name of a value', name);
+    this.#values.get(name)?.close();
+    this.#values.delete(name);
   }
 
   /**

@@ -6,7 +6,7 @@
  * - `unavailable`: no majority answered in time, or the store refuses writes. Nothing was changed.
  * - `outcome-unknown`: an update was sent, and may or may not have been made.
  * - `lost`: the reason of a signal whose lock or leadership may be another copy's by now.
- * - `stopped`: `leave` or `stop` was called.
+ * - `stopped`: `leave`, `stop` or `closeValue` was called.
  */
 export type ClusterErrorCode =
   | 'invalid-argument'

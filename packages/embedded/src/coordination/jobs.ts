@@ -13,7 +13,9 @@ import {
   REPEATABLE,
   RETRY_MS,
   stopped,
+  unlessAborted,
 } from './context.js';
+import { CutRuns } from './cut-runs.js';
 import { Schedule } from './schedule.js';
 
 export interface JobRun {
@@ -26,6 +28,8 @@ export interface JobRun {
 export interface CronOptions {
   /** Such as `Europe/Berlin`. Default `UTC`, and not the machine's, in which copies may differ. */
   readonly timezone?: string | undefined;
+  /** If `leave` aborts a run, another copy runs it again with the same `due`. Default false. */
+  readonly retryOnLeave?: boolean | undefined;
 }
 
 export interface Job {
@@ -42,6 +46,8 @@ export interface RunCoordinator {
 
 /** Timers do not follow a change of the system's time, so it is read again this often. */
 const MAX_SLEEP_MS = 10_000;
+/** How long an aborted run may take to end before it is handed over, so that `leave` still waits for the write. */
+const HAND_OVER_MS = GRACE_MS - 2000;
 
 export class CronJob implements Job {
   readonly #context: Context;
@@ -49,16 +55,28 @@ export class CronJob implements Job {
   readonly #schedule: Schedule;
   readonly #work: (run: JobRun) => unknown;
   readonly #stop: ReturnType<typeof linkTo>;
+  readonly #cutRuns: CutRuns | undefined;
   readonly #running: Promise<void>;
   #current: Promise<void> | undefined;
 
-  constructor(context: Context, name: string, expression: string, work: (run: JobRun) => unknown, timezone = 'UTC') {
+  constructor(
+    context: Context,
+    name: string,
+    expression: string,
+    work: (run: JobRun) => unknown,
+    { timezone = 'UTC', retryOnLeave }: CronOptions,
+  ) {
     this.#context = context;
     this.#name = name;
     this.#schedule = new Schedule(expression, timezone);
     this.#work = work;
     this.#stop = linkTo(context.leaving);
-    this.#running = context.track(this.#loop().finally(this.#stop.unlink));
+    this.#cutRuns = retryOnLeave ? new CutRuns(context, name) : undefined;
+    const close = (): void => {
+      this.#stop.unlink();
+      this.#cutRuns?.close();
+    };
+    this.#running = context.track(this.#loop().finally(close));
   }
 
   get next(): Date | null {
@@ -85,27 +103,41 @@ export class CronJob implements Job {
     let open: { due: Date; claim: Claim } | undefined;
     while (!signal.aborted && !draining.aborted) {
       try {
+        if (this.#cutRuns?.isEmpty === false) {
+          await this.#runIfClaimed(this.#cutRuns.take());
+          continue;
+        }
         done ??= await this.#scheduledSince(startedAt);
         const due = this.#schedule.latest(done, new Date());
         if (due === null) {
           const next = this.#schedule.after(done);
           if (next === null) return;
-          await pause(Math.min(MAX_SLEEP_MS, Math.max(1, next.getTime() - Date.now())), signal);
+          await this.#sleepUntil(next);
           continue;
         }
         if (open?.due.getTime() !== due.getTime())
           open = { due, claim: new Claim(keys, keyOf('jobs', this.#name), due) };
         if (signal.aborted || draining.aborted) return;
-        this.#current = open.claim.make().then((isClaimed) => (isClaimed ? this.#run(due) : undefined));
-        await this.#current.finally(() => {
-          this.#current = undefined;
-        });
+        await this.#runIfClaimed(open.claim.make().then((isClaimed) => (isClaimed ? due : undefined)));
         done = due;
       } catch (error) {
         if (!signal.aborted) logger.warn({}, explain(`the job ${JSON.stringify(this.#name)} waits`, error).message);
         await pause(RETRY_MS, signal);
       }
     }
+  }
+
+  async #sleepUntil(time: Date): Promise<void> {
+    const ms = Math.min(MAX_SLEEP_MS, Math.max(1, time.getTime() - Date.now()));
+    if (this.#cutRuns === undefined) await pause(ms, this.#stop.signal);
+    else if (this.#cutRuns.isEmpty) await this.#cutRuns.pause(ms, this.#stop.signal);
+  }
+
+  #runIfClaimed(claim: Promise<Date | undefined>): Promise<void> {
+    this.#current = claim.then((due) => due && this.#run(due));
+    return this.#current.finally(() => {
+      this.#current = undefined;
+    });
   }
 
   /** When this schedule last came into force. Earlier times were not missed. */
@@ -131,19 +163,28 @@ export class CronJob implements Job {
     // A signal for each run, so that the listeners of one end with it.
     const { signal, unlink } = linkTo(this.#stop.signal);
     const { leaving, logger } = this.#context;
-    const reportCut = (): void => {
-      if (!leaving.aborted) return;
-      const run = `the job ${JSON.stringify(this.#name)}, due at ${due.toISOString()},`;
-      logger.warn({ name: this.#name, due }, `${run} was aborted by leave() and is not repeated; raise jobTimeoutMs`);
-    };
-    reportCut();
-    signal.addEventListener('abort', reportCut);
-    try {
-      await this.#work({ due: new Date(due), signal });
-    } catch (err) {
+    const call = async (): Promise<unknown> => this.#work({ due: new Date(due), signal });
+    const running = call().catch((err: unknown) => {
       if (!endedBy(signal, err)) logger.error({ err, name: this.#name, due }, 'a job has thrown');
-    }
+    });
+    await unlessAborted(running, signal).catch(() => (leaving.aborted ? this.#reportCut(due, running) : undefined));
+    await running;
     unlink();
+  }
+
+  async #reportCut(due: Date, running: Promise<unknown>): Promise<void> {
+    const { logger } = this.#context;
+    const fields = { name: this.#name, due };
+    const cut = `the job ${JSON.stringify(this.#name)}, due at ${due.toISOString()}, was aborted by leave()`;
+    if (this.#cutRuns === undefined) {
+      logger.warn(fields, `${cut} and is not repeated; raise jobTimeoutMs, or set retryOnLeave`);
+      return;
+    }
+    await atMost(HAND_OVER_MS, running);
+    await this.#cutRuns.add(due).then(
+      () => logger.warn(fields, `${cut}; another copy will run it again`),
+      (err: unknown) => logger.warn({ ...fields, err }, `${cut}, and could not be handed to another copy`),
+    );
   }
 }
 

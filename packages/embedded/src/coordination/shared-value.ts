@@ -4,7 +4,7 @@ import { isPromise } from 'node:util/types';
 import { type ClientError, compare, type KeyValue, op } from '@understudy/client';
 import { checkFunction } from '../contracts/arguments.js';
 import { ClusterError } from '../contracts/cluster-error.js';
-import { type Context, keyOf, pause, REPEATABLE, RETRY_MS } from './context.js';
+import { type Context, keyOf, type LinkedController, linkTo, pause, REPEATABLE, RETRY_MS } from './context.js';
 import { decodeFrozen, encode } from './json.js';
 
 export interface SharedValue<T> {
@@ -37,6 +37,8 @@ export class WatchedValue<T> implements SharedValue<T> {
   readonly #writerKey: string;
   readonly #initial: string;
   readonly #listeners = new Set<{ readonly listener: (value: T) => unknown }>();
+  readonly #closed: LinkedController;
+  #opened: Promise<this> | undefined;
   #text: string;
   #current: T;
   /** `#text` was the value at this revision. It only rises within one history. */
@@ -52,6 +54,7 @@ export class WatchedValue<T> implements SharedValue<T> {
   constructor(context: Context, name: string, initial: string) {
     this.#context = context;
     this.#history = context.keys.clusterSignal;
+    this.#closed = linkTo(context.leaving);
     this.#name = name;
     this.#key = keyOf('values', name);
     this.#writerKey = keyOf('writers', name);
@@ -61,9 +64,22 @@ export class WatchedValue<T> implements SharedValue<T> {
   }
 
   /** Resolves when the value was read. */
-  async open(): Promise<this> {
-    const { keys, leaving, logger, explain } = this.#context;
-    const options = { timeoutMs: FIRST_READ_MS, signal: leaving };
+  open(): Promise<this> {
+    this.#opened ??= this.#readFirst();
+    return this.#opened;
+  }
+
+  /** Ends the watch and the listeners. Updates that were already asked for continue. */
+  close(): void {
+    this.#listeners.clear();
+    this.#closed.abort(new ClusterError('stopped', `${this.#what} was closed`));
+    this.#closed.unlink();
+  }
+
+  async #readFirst(): Promise<this> {
+    const { keys, logger, explain } = this.#context;
+    const { signal } = this.#closed;
+    const options = { timeoutMs: FIRST_READ_MS, signal };
     for (let attempt = 1; ; attempt += 1) {
       try {
         const { kv, header } = await keys
@@ -73,9 +89,9 @@ export class WatchedValue<T> implements SharedValue<T> {
         void this.#follow();
         return this;
       } catch (error) {
-        leaving.throwIfAborted();
+        signal.throwIfAborted();
         if (attempt === 1) logger.warn({}, explain(`${this.#what} cannot be read yet`, error).message);
-        await pause(RETRY_MS, leaving);
+        await pause(RETRY_MS, signal);
       }
     }
   }
@@ -86,6 +102,8 @@ export class WatchedValue<T> implements SharedValue<T> {
 
   async update(change: (old: T) => T): Promise<T> {
     checkFunction('the argument of update', change);
+    // Callbacks may still store their state while `leave` waits for them.
+    if (!this.#context.leaving.aborted) this.#closed.signal.throwIfAborted();
     const earlier = this.#failure;
     const updated = this.#updates.then(() => {
       if (this.#failure !== earlier) throw this.#failure;
@@ -112,7 +130,8 @@ export class WatchedValue<T> implements SharedValue<T> {
   }
 
   async #follow(): Promise<void> {
-    const { keys, leaving: signal } = this.#context;
+    const { keys } = this.#context;
+    const { signal } = this.#closed;
     while (!signal.aborted) {
       const history = this.#history;
       try {

@@ -1,4 +1,6 @@
 import { once } from 'node:events';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ClientError, type Keyspace } from '@understudy/client';
 import { waitUntil } from '@understudy/testbed';
@@ -238,6 +240,24 @@ describe('a job', () => {
     expect(lines.filter((line) => line.includes('aborted by leave'))).toEqual([expect.stringContaining('"endless"')]);
   });
 
+  it('with retryOnLeave is run again by the next copy, once', async () => {
+    const dir = await mkdtemp(`${tmpdir()}/jobs-`);
+    onTestFinished(() => rm(dir, { recursive: true }));
+    const options = { peers: 'alone', dir, logger: recordingLogger() } as const;
+    const runs: Date[] = [];
+    await using first = await join(options);
+    first.cron('cut', '* * * * * *', ({ due, signal }) => runs.push(due) && once(signal, 'abort'), {
+      retryOnLeave: true,
+    });
+    await waitUntil('the job runs', () => runs.length === 1);
+    await first.leave({ jobTimeoutMs: 0 });
+    await using second = await join(options);
+    second.cron('cut', '@yearly', ({ due }) => runs.push(due), { retryOnLeave: true });
+    await waitUntil('the job runs again', () => runs.length > 1);
+    await second.leave();
+    expect(runs).toEqual([runs[0], runs[0]]);
+  });
+
   it('has one claim for a time, none for an earlier one, and knows a claim whose answer was lost', async () => {
     const claim = (ms: number): Claim => new Claim(keys, 'jobs/claimed', new Date(ms));
     expect((await Promise.all([claim(2000).make(), claim(2000).make()])).sort()).toEqual([false, true]);
@@ -269,6 +289,17 @@ describe('a value', () => {
     limit.abort(new Error('too late'));
     await expect(limited).rejects.toThrow('too late');
     expect((await patient).current).toBe(1);
+  });
+
+  it('is no longer followed after closeValue, and can be opened again', async () => {
+    const closed = await cluster.value('closed', 0);
+    await closed.set(1);
+    cluster.closeValue('closed');
+    await expect(closed.set(5)).rejects.toMatchObject({ code: 'stopped' });
+    const reopened = await cluster.value('closed', 0);
+    await keys.put('values/closed', '2');
+    await waitUntil('the new object follows', () => reopened.current === 2);
+    expect(closed.current).toBe(1);
   });
 
   it('shows its own updates, and follows those of others', async () => {
