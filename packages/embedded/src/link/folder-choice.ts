@@ -50,13 +50,19 @@ export function chooseFolder(app: AppProcess, options: MemberOptions, instance: 
 
   const owner = digest([family, app.name, peers.length === 0 ? null : port, host, dir, instance]);
   const at = (path: string) => new MemberFolder(path, owner);
-  const existing = namesIn(parent).filter((name) => NAME.test(name));
-  const marked = existing.map((name) => at(join(parent, name))).find((folder) => folder.owners().includes(owner));
+  const marked = folderPaths(parent)
+    .map(at)
+    .find((folder) => folder.marks().includes(owner));
   if (marked !== undefined) return marked;
   // The first release marks no folder. Without a port or a directory, such a folder may be that of another app.
   const cwds = [app.cwd, ...(peers.length > 0 || dir !== undefined ? workingDirectories() : [])];
-  const unmarked = cwds.map(pathFor).find((path) => existsSync(path) && at(path).owners().length === 0);
+  const unmarked = cwds.map(pathFor).find((path) => existsSync(path) && at(path).marks().length === 0);
   return at(unmarked ?? pathFor(app.cwd));
+}
+
+/** The folders of all members, running or not. */
+export function folderPaths(parent: string): string[] {
+  return namesIn(parent).flatMap((name) => (NAME.test(name) ? join(parent, name) : []));
 }
 
 /** A container with a read-only root usually still has /dev/shm. */
@@ -95,6 +101,6 @@ function namesIn(folder: string): string[] {
   }
 }
 
-function digest(value: unknown): string {
+export function digest(value: unknown): string {
   return createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 16);
 }

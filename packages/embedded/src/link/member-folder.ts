@@ -10,8 +10,8 @@ import { connect, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { ClusterError } from '../contracts/cluster-error.js';
 
-/** Begins the name of an empty file by which workers recognize the folder of their app. */
-const OWNER = 'owner-';
+/** Begins the name of an empty file by which workers and successors recognize the folder of their app. */
+const MARK = 'mark-';
 
 /** File calls are synchronous, since the app may have filled the thread pool. */
 export class MemberFolder {
@@ -36,7 +36,7 @@ export class MemberFolder {
     try {
       mkdirSync(this.path, { recursive: true, mode: 0o700 });
       if (!isPrivate(lstatSync(this.path))) throw new Error('other users have access to it');
-      if (this.#owner !== undefined) writeFileSync(join(this.path, OWNER + this.#owner), '');
+      if (this.#owner !== undefined) this.mark(this.#owner);
     } catch (error) {
       const { code, syscall } = error as NodeJS.ErrnoException;
       // A member that exits has just removed it. The next attempt makes it again.
@@ -46,11 +46,15 @@ export class MemberFolder {
     }
   }
 
-  /** The apps whose workers have used it; none if it is missing or not this user's alone. */
-  owners(): string[] {
+  mark(mark: string): void {
+    writeFileSync(join(this.path, MARK + mark), '');
+  }
+
+  /** None if it is missing or not this user's alone. */
+  marks(): string[] {
     try {
       const names = isPrivate(lstatSync(this.path)) ? readdirSync(this.path) : [];
-      return names.filter((name) => name.startsWith(OWNER)).map((name) => name.slice(OWNER.length));
+      return names.filter((name) => name.startsWith(MARK)).map((name) => name.slice(MARK.length));
     } catch {
       return [];
     }
@@ -71,22 +75,27 @@ export class MemberFolder {
    */
   async listen(server: Server): Promise<number | null> {
     const last = this.#generation();
-    try {
-      (await this.#dial(last)).destroy();
-      return null;
-    } catch (error) {
-      // Other errors, such as a full backlog, also occur while a member runs.
-      const { code } = error as NodeJS.ErrnoException;
-      if (code !== 'ENOENT' && code !== 'ECONNREFUSED') return null;
-    }
+    if (!(await this.isAbandoned(last))) return null;
     return new Promise((resolve) => {
       server.on('error', () => resolve(null));
       server.listen(this.#control(last + 1), () => resolve(last + 1));
     });
   }
 
+  /** Whether it is certain that its last member has exited. */
+  async isAbandoned(generation = this.#generation()): Promise<boolean> {
+    try {
+      (await this.#dial(generation)).destroy();
+      return false;
+    } catch (error) {
+      // Other errors, such as a full backlog, also occur while a member runs.
+      const { code } = error as NodeJS.ErrnoException;
+      return code === 'ENOENT' || code === 'ECONNREFUSED';
+    }
+  }
+
   /**
-   * Deletes the folder with its data. Only the listening member may call it, when no app needs that data any more. The
+   * Deletes the folder with its data. Only its member or a successor may call it, when no app needs that data any more. The
    * folder is renamed first, since a new worker may make it again at once.
    */
   remove(): void {

@@ -2,6 +2,7 @@
  * Runs one server for the apps that are attached: one, or the workers of a `node:cluster`. It starts with the first and
  * ends with the last. Without `dir`, the data ends with it, so it hands over first.
  */
+import { existsSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
@@ -125,7 +126,8 @@ export class MemberProcess {
       return member;
     } catch (error) {
       for (const socket of this.#readers) send(socket, { type: 'failed', text: (error as Error).message });
-      if (this.#isFirst) this.#folder.remove();
+      // The data may be that of a predecessor.
+      if (this.#isFirst && !existsSync(this.#folder.dataDir)) this.#folder.remove();
       process.exit(1);
     }
   }

@@ -13,6 +13,7 @@ import type { ClusterLogger } from '../contracts/logger.js';
 import type { ClusterStatus } from '../contracts/status.js';
 import type { MemberFolder } from '../link/member-folder.js';
 import { type MemberUrls, memberUrls } from './member-urls.js';
+import { inheritData } from './predecessor.js';
 import { errorForApp, STANDBY_ADVICE } from './server-errors.js';
 import { serverLogger } from './server-logger.js';
 import { sharedPort } from './shared-port.js';
@@ -70,7 +71,7 @@ export class Member {
   /** Errors name the options of `join`. */
   static async start(folder: MemberFolder, options: MemberOptions, logger: ClusterLogger): Promise<Member> {
     const own = await memberUrls(folder, options);
-    const server = await startWhenFree({
+    const server = await startWhenFree(() => inheritData(folder, options), {
       ...own.urls,
       ...joining(options),
       name: own.address,
@@ -145,8 +146,9 @@ function joining({ peers, expectedCopies }: MemberOptions): ServerOptions {
   };
 }
 
-async function startWhenFree(options: StartOptions): Promise<ListeningServer> {
+async function startWhenFree(inherit: () => Promise<boolean>, options: StartOptions): Promise<ListeningServer> {
   for (const deadlineMs = performance.now() + PREDECESSOR_MS; ; await sleep(RETRY_MS)) {
+    if (!(await inherit()) && performance.now() < deadlineMs) continue;
     try {
       return await startServer(options);
     } catch (error) {

@@ -5,9 +5,9 @@ import type { ClusterLogger, LogLevel } from '../contracts/logger.js';
 /** The server does not know that the port between the copies leads to its client side too. */
 const MISTAKEN = 'unusable-client-url';
 
-/** A warning is routine if one of these fields has one of these values. */
+/** A line is routine if one of these fields has one of these values. */
 const ROUTINE = new Map<string, readonly unknown[]>([
-  ['code', ['stranger-refused', 'no-leader-found', 'last-voter']],
+  ['code', ['stranger-refused', 'no-leader-found', 'last-voter', 'other-cluster']],
   // A dialled copy is starting or standing by, or another copy has its address by now.
   ['httpStatus', [404, 503]],
   ['refusal', ['removed', 'wrong-member']],
@@ -15,12 +15,9 @@ const ROUTINE = new Map<string, readonly unknown[]>([
   ['outcome', ['dropped', 'refused']],
 ]);
 
-const TWO_CLUSTERS =
-  'peers leads to copies of another cluster, which shares no data with this one. Check that peers lists only copies of this app; if so, start the copies of one cluster with an empty dir';
-
 /** By code, the texts that replace the server's advice about flags and commands. */
 const TEXTS = new Map<unknown, string>([
-  ['other-cluster', TWO_CLUSTERS],
+  ['other-cluster', 'peers leads to copies of another cluster, which shares no data with this one'],
   [
     'no-leader-found',
     'this copy finds no leader. More than half of the voting copies must run, be listed in peers, and reach each other on their port',
@@ -35,7 +32,7 @@ export function serverLogger(logger: ClusterLogger): ServerLogger {
   const at = (level: LogLevel) => (fields: { code?: unknown }, text: string) => {
     if (fields.code === MISTAKEN) return;
     const isRoutine = Object.entries(fields).some(([name, value]) => ROUTINE.get(name)?.includes(value));
-    logger[level === 'warn' && isRoutine ? 'info' : level](fields, TEXTS.get(fields.code) ?? text);
+    logger[isRoutine ? 'info' : level](fields, TEXTS.get(fields.code) ?? text);
   };
   return { debug: () => undefined, info: at('info'), warn: at('warn'), error: at('error') };
 }
