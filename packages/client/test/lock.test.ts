@@ -115,6 +115,12 @@ describe('a lock', () => {
     expect(lock.request.repeated).toBe(false);
   });
 
+  it('renews its own lease during a longer hold', async () => {
+    const lock = await client.lock('l', { ttl: 60 });
+    await eventually(() => cluster.member(0).countOf('LeaseKeepAlive') > 0, 'the lease is renewed');
+    expect(lock.held()).toBe(true);
+  });
+
   it('reports that its request was repeated', async () => {
     const member = cluster.member(0);
     member.intercept = ({ name }) => {

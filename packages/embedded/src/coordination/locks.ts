@@ -89,8 +89,10 @@ export class Locks {
         if (lease !== undefined) void this.#leases.drop(lease);
         signal.throwIfAborted();
         // The lease or the generation has ended during the wait, and the next lease gets a new place in the queue.
-        const { code, clusterChange } = error as ClientError;
+        const { code, outcome, clusterChange } = error as ClientError;
         if (code === 'NOT_FOUND' || clusterChange !== undefined) continue;
+        // An attempt without an answer ends with its lease.
+        if (ifFree && lease !== undefined && code === 'UNAVAILABLE' && outcome === 'unknown') continue;
         const failure = explain(`${what} was not taken`, error);
         onUnavailable?.(failure);
         throw failure;

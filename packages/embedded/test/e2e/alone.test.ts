@@ -111,6 +111,13 @@ describe('a lock', () => {
     expect(await attempt()).toEqual({ acquired: true, result: 'had' });
   });
 
+  it('is reported as busy by a tryLock whose first answer was lost', async () => {
+    await using _held = await keys.lock('locks/busy');
+    await cluster.lock('free', () => undefined);
+    loseNextAnswer((make) => make());
+    expect(await cluster.tryLock('busy', () => undefined)).toEqual({ acquired: false });
+  });
+
   it('is kept, and its callback goes on, if the signal is aborted after the wait', async () => {
     const limit = new AbortController();
     const work = ({ signal, held }: Hold): boolean[] => {
