@@ -1,12 +1,15 @@
-// Five copies under load and faults, for SOAK_SECONDS; at least for one of each fault and three rolling deployments.
+// Five copies under load and faults, for SOAK_SECONDS; at least for one of each fault. They begin as the last release,
+// and are upgraded, partly rolled back and upgraded again. Nothing but a restart of ended copies helps them recover.
 import { appendFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { reportLack, seededRandom, waitUntil } from '@understudy/testbed';
+import { pathToFileURL } from 'node:url';
+import { lacksReleases, reportLack, seededRandom, waitUntil } from '@understudy/testbed';
 import { expect, it, onTestFinished } from 'vitest';
 import { obstacle } from '../../../../apps/ctl/test/e2e/machines.js';
 import { type Copy, Fleet } from './fleet.js';
 import { install } from './installed.js';
+import { releasedPackage } from './released-package.js';
 
 const random = seededRandom();
 const RUN_MS = Number(process.env['SOAK_SECONDS'] ?? 180) * 1000;
@@ -14,6 +17,7 @@ const BETWEEN_FAULTS_MS = 3000;
 
 const noMachines = await obstacle();
 if (noMachines !== undefined) reportLack(`five copies on machines of their own: ${noMachines}`);
+const cannotRun = noMachines !== undefined || lacksReleases();
 
 /** Some are shorter than a lease and the failover, and some longer. */
 const someMs = (): number => 1000 + Math.round(random() * 9000);
@@ -24,7 +28,7 @@ const killing =
   (whom: 'app' | 'machine'): Fault =>
   async (fleet, copy) => {
     await fleet.end(copy, 'SIGKILL', whom);
-    fleet.start(random() < 0.5 ? copy.machine : fleet.machineAfter(copy.machine));
+    fleet.start(random() < 0.5 ? copy.machine : fleet.machineAfter(copy.machine), copy.entry);
   };
 
 const freezing =
@@ -66,23 +70,55 @@ const FAULTS: Readonly<Record<string, Fault>> = {
   'cut off two copies': partition,
 };
 
-/** Each step waits for `ready` of the new copy, and for nothing else. */
-async function deploy(fleet: Fleet, order: 'start first' | 'stop first'): Promise<void> {
-  for (const old of [...fleet.copies]) {
-    if (order === 'start first') await fleet.ready(fleet.start(fleet.machineAfter(old.machine)));
-    await fleet.end(old, 'SIGTERM', 'app');
-    if (order === 'stop first') await fleet.ready(fleet.start(old.machine));
-  }
+/** Ends these copies together, and starts each again as soon as it has ended. */
+function restart(fleet: Fleet, copies: Iterable<Copy>, signal: NodeJS.Signals): Promise<unknown> {
+  const one = async (copy: Copy): Promise<void> => {
+    await fleet.end(copy, signal, signal === 'SIGKILL' ? 'machine' : 'app');
+    fleet.start(copy.machine);
+  };
+  return Promise.all([...copies].map(one));
 }
 
+async function twoVoters(fleet: Fleet): Promise<Copy[]> {
+  const addresses = await fleet.voters();
+  return victims(fleet)
+    .filter(({ machine }) => addresses.includes(`10.0.0.${machine}`))
+    .slice(0, 2);
+}
+
+/** Only these may start a new generation. */
+const OUTAGES: Readonly<Record<string, Fault>> = {
+  'restart all at once': (fleet) => restart(fleet, fleet.copies, 'SIGTERM'),
+  'lose two voters': async (fleet) => restart(fleet, await twoVoters(fleet), 'SIGKILL'),
+  'kill all at once': (fleet) => restart(fleet, fleet.copies, 'SIGKILL'),
+  'lose two voters and their addresses': async (fleet) => {
+    const lost = await twoVoters(fleet);
+    const ended = lost.map((copy) => fleet.end(copy, 'SIGKILL', 'machine'));
+    for (const { machine } of lost) fleet.start(fleet.machineAfter(machine));
+    await Promise.all(ended);
+  },
+};
+
+/** Replaces the oldest copies. Each step waits for `ready` of the new copy, and for nothing else. */
+const deploying =
+  (order: 'start first' | 'stop first', count: number, entry?: string): Fault =>
+  async (fleet) => {
+    for (const old of [...fleet.copies].slice(0, count)) {
+      if (order === 'start first') await fleet.ready(fleet.start(fleet.machineAfter(old.machine), entry));
+      await fleet.end(old, 'SIGTERM', 'app');
+      if (order === 'stop first') await fleet.ready(fleet.start(old.machine, entry));
+    }
+  };
+
 /** Members first, since most faults do little to a standby. */
-function victims(fleet: Fleet): [Copy, Copy] {
+function victims(fleet: Fleet): [Copy, Copy, ...Copy[]] {
   const rank = ({ name }: Copy): number => random() + (fleet.journal.last('status', name)?.role === 'member' ? 0 : 0.4);
   const ranked = [...fleet.copies].map((copy) => ({ copy, rank: rank(copy) })).sort((a, b) => a.rank - b.rank);
   return ranked.map(({ copy }) => copy) as [Copy, Copy];
 }
 
-it.skipIf(noMachines)('five copies keep their promises', { timeout: RUN_MS + 1_200_000 }, async () => {
+it.skipIf(cannotRun)('five copies keep their promises', { timeout: RUN_MS + 1_200_000 }, async () => {
+  const released = pathToFileURL(join(await releasedPackage(), 'dist/index.js')).href;
   const folder = await install();
   console.log(`the journal is in ${folder}, which stays if the test fails`);
   const fleet = await Fleet.create(folder);
@@ -94,27 +130,34 @@ it.skipIf(noMachines)('five copies keep their promises', { timeout: RUN_MS + 1_2
     const entry = { event: 'fault', at: Number(process.hrtime.bigint()) / 1e6, name, copies: [copy.name, other.name] };
     appendFileSync(join(folder, 'journal'), `${JSON.stringify(entry)}\n`);
     made[name] = (made[name] ?? 0) + 1;
+    const generations = journal.generations();
     await fault(fleet, copy, other);
     await fleet.working();
-    expect(journal.violations()).toEqual([]);
+    expect(journal.violations(), name).toEqual([]);
+    if (!(name in OUTAGES)) expect(journal.generations(), name).toEqual(generations);
     await sleep(BETWEEN_FAULTS_MS);
   };
 
-  for (const machine of [1, 2, 3, 4, 5]) fleet.start(machine);
+  for (const machine of [1, 2, 3, 4, 5]) fleet.start(machine, released);
   await fleet.working();
   const startedAt = performance.now();
   const faults = Object.entries(FAULTS);
+  const outages = Object.entries(OUTAGES);
   let turn = 0;
+  const makeFault = () => make(...(faults[turn++ % faults.length] as [string, Fault]));
   const makeFaults = async (part: number): Promise<void> => {
-    while (performance.now() - startedAt < part * RUN_MS || turn < part * faults.length) {
-      await make(...(faults[turn++ % faults.length] as [string, Fault]));
-    }
+    while (performance.now() - startedAt < part * RUN_MS || turn < part * faults.length) await makeFault();
   };
-  for (const [index, order] of (['start first', 'stop first', 'start first'] as const).entries()) {
-    await makeFaults((index + 1) / 4);
-    await make(`deploy, ${order}`, () => deploy(fleet, order));
+  await make('upgrade three copies', deploying('start first', 3));
+  await makeFaults(0.3);
+  await make('deploy', deploying('stop first', 5));
+  for (let n = 0; n < outages.length || performance.now() - startedAt < 0.8 * RUN_MS; n += 1) {
+    await make(...(outages[n % outages.length] as [string, Fault]));
+    await makeFault();
   }
+  await make('roll back two copies', deploying('start first', 2, released));
   await makeFaults(1);
+  await make(...(outages[0] as [string, Fault]));
 
   const seconds = Math.round((performance.now() - startedAt) / 1000);
   const tokens = (what: string) =>
@@ -129,12 +172,13 @@ it.skipIf(noMachines)('five copies keep their promises', { timeout: RUN_MS + 1_2
   console.log({
     seconds,
     made,
+    generations: journal.generations().length,
     ...work,
     failures: failures.length,
     unknown: failures.filter((code) => code === 'outcome-unknown').length,
   });
   // A cluster that did nothing would break no promise.
-  for (const count of [work.jobs, work.locks, work.updates]) expect(count).toBeGreaterThan(seconds / 2);
+  for (const count of [work.jobs, work.locks, work.updates]) expect(count).toBeGreaterThan(seconds / 3);
   await fleet.close();
   rmSync(folder, { recursive: true });
 });

@@ -11,10 +11,14 @@ import { Journal } from './journal.js';
 const MACHINES = 10;
 const OPTIONS = JSON.stringify({ peers: 'dns:app.internal', secret: 'the secret of this test' });
 const ENV = { ...process.env, PATH: `${process.env['PATH']}:/usr/sbin:/sbin` };
+/** Longer than a new generation takes if the name has dropped the lost voters. */
+const RECOVERY_MS = 150_000;
 
 export interface Copy {
   readonly name: string;
   readonly machine: number;
+  /** What the app imports, and so its release. */
+  readonly entry: string;
   /** It leads a process group, in which its member is too. */
   readonly app: ChildProcess;
 }
@@ -49,17 +53,17 @@ export class Fleet {
   }
 
   /** With an empty disk. */
-  start(machine: number): Copy {
+  start(machine: number, entry = '@understudy/embedded'): Copy {
     const name = `c${++this.#started}@${machine}`;
     const disk = join(this.#folder, name);
     mkdirSync(disk);
-    const program = [join(this.#folder, 'loaded-copy.mjs'), name, join(this.#folder, 'journal'), OPTIONS];
+    const program = [join(this.#folder, 'loaded-copy.mjs'), name, join(this.#folder, 'journal'), OPTIONS, entry];
     const app = spawn('nsenter', [...this.#machines.on(machine), process.execPath, ...program], {
       detached: true,
       env: { ...ENV, TMPDIR: disk },
       stdio: ['pipe', 'inherit', 'inherit'],
     });
-    const copy = { name, machine, app };
+    const copy = { name, machine, entry, app };
     this.copies.add(copy);
     this.#publish();
     return copy;
@@ -96,9 +100,22 @@ export class Fleet {
   async working(): Promise<void> {
     const nowMs = Number(process.hrtime.bigint()) / 1e6;
     for (const { name } of this.copies) {
-      await waitUntil(`${name} makes updates`, () => (this.journal.last('updated', name)?.at ?? 0) > nowMs);
+      await waitUntil(
+        `${name} makes updates`,
+        () => (this.journal.last('updated', name)?.at ?? 0) > nowMs,
+        RECOVERY_MS,
+      );
     }
     await this.ready(...this.copies);
+  }
+
+  /** Their addresses, once there are three. */
+  voters(): Promise<string[]> {
+    const before = this.journal.all('voters').length;
+    return waitUntil('three copies vote', () => {
+      const { hosts = [] } = this.journal.all('voters').slice(before).at(-1) ?? {};
+      return hosts.length === 3 && hosts;
+    });
   }
 
   async close(): Promise<void> {

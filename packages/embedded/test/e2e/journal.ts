@@ -7,13 +7,13 @@ interface Fields {
   leave: object;
   left: object;
   status: ClusterStatus;
-  job: { due: number };
+  job: { generation: number; due: number };
   held: { what: 'lock' | 'leader'; token: number };
   unblocked: { held: boolean; aborted: boolean };
-  updated: { total: number; own: number; sum: number };
+  updated: { generation: number; total: number; own: number; sum: number };
   'went-back': object;
+  voters: { hosts: string[] };
   failed: { code: string; text: string };
-  cluster: { id: string };
 }
 
 type Entry<Event extends keyof Fields> = Fields[Event] & { event: Event; copy: string; at: number };
@@ -45,23 +45,30 @@ export class Journal {
     return this.all(event).findLast((entry) => entry.copy === copy);
   }
 
+  /** The ids of the clusters that have done work. */
+  generations(): number[] {
+    return [...new Set([...this.all('job'), ...this.all('updated')].map(({ generation }) => generation))];
+  }
+
   /** One text for each broken promise. */
   violations(): string[] {
-    const ids = new Set(this.all('cluster').map(({ id }) => id));
     return [
-      ...repeated(this.all('job').map(({ due }) => due)).map((due) => `the time ${due} was claimed twice`),
+      ...this.generations().flatMap((id) => [...this.#jobFaults(id), ...this.#updateFaults(id)]),
       ...this.#tokenFaults('lock'),
       ...this.#tokenFaults('leader'),
-      ...this.#updateFaults(),
       ...this.all('went-back').map(({ copy }) => `the value went back at ${copy}`),
       ...this.all('unblocked').flatMap(({ copy, held, aborted }) =>
         held || !aborted ? `${copy} missed its loss` : [],
       ),
-      ...(ids.size === 1 ? [] : [`there were ${ids.size} clusters`]),
     ];
   }
 
-  /** If two holds had overlapped, a lower token would follow a higher one. */
+  #jobFaults(id: number): string[] {
+    const times = this.all('job').flatMap(({ generation, due }) => (generation === id ? due : []));
+    return repeated(times).map((due) => `the time ${due} was claimed twice`);
+  }
+
+  /** Across generations. If two holds had overlapped, a lower token would follow a higher one. */
   #tokenFaults(what: string): string[] {
     const holds = this.all('held').filter((hold) => hold.what === what);
     return holds
@@ -74,14 +81,15 @@ export class Journal {
   }
 
   /** Each update adds one to the total and to the count of its copy, which only an unknown outcome may add more to. */
-  #updateFaults(): string[] {
-    const updates = this.all('updated');
+  #updateFaults(id: number): string[] {
+    const updates = this.all('updated').filter(({ generation }) => generation === id);
     const faults = repeated(updates.map(({ total }) => total)).map((total) => `two updates made ${total}`);
     const unknown = this.all('failed').filter(({ code }) => code === 'outcome-unknown');
     const previous = new Map<string, Entry<'updated'>>();
     for (const update of updates) {
       const { copy, own, total, sum, at } = update;
-      const before = previous.get(copy) ?? { own: 0, at: 0 };
+      // A later generation may begin with any part of a copy's count.
+      const before = previous.get(copy) ?? { own: id === this.generations()[0] ? 0 : own - 1, at: 0 };
       const doubts = unknown.filter((one) => one.copy === copy && one.at > before.at && one.at < at).length;
       if (own <= before.own || own > before.own + 1 + doubts || sum !== total) {
         faults.push(`${copy} counted ${own} after ${before.own}, at the total ${total}`);
