@@ -116,7 +116,7 @@ describe('a lock', () => {
   });
 
   it('renews its own lease during a longer hold', async () => {
-    const lock = await client.lock('l', { ttl: 60 });
+    const lock = await client.lock('l', { ttl: 3 });
     await eventually(() => cluster.member(0).countOf('LeaseKeepAlive') > 0, 'the lease is renewed');
     expect(lock.held()).toBe(true);
   });
@@ -222,6 +222,24 @@ describe('a wait for a lock', () => {
     await Promise.all([holder.release(), ...waits]);
     expect(served).toEqual([...waits.keys()]);
     expect(cluster.member(0).countOf('Range') - before).toBeLessThan(2);
+  });
+
+  it('needs a limited number of leases for any number of callers, and keeps their order', async () => {
+    const served: number[] = [];
+    let mostLeases = 0;
+    const waits = Array.from({ length: 200 }, async (_, n) => {
+      await using _lock = await client.lock('l', { ttl: 600 });
+      served.push(n);
+      mostLeases = Math.max(mostLeases, cluster.store.leases.size);
+    });
+    const abort = new AbortController();
+    const impatient = client.lock('l', { signal: abort.signal });
+    abort.abort();
+    await expect(impatient).rejects.toMatchObject({ code: 'CANCELLED' });
+    expect(served).toEqual([]);
+    await Promise.all(waits);
+    expect(served).toEqual([...waits.keys()]);
+    expect(mostLeases).toBeLessThan(150);
   });
 
   it('continues when all known waiters ahead give up', async () => {

@@ -7,8 +7,10 @@ import type { LeaseId } from '../kv/kv-requests.js';
 import { compare, op, type TxnSpec } from '../kv/txn.js';
 import type { Ops, TxnResultOf } from '../kv/txn-types.js';
 import { type LockLease, LockLeases } from '../leases/lock-leases.js';
-import { linkSignals, onAbort } from '../runtime/abort-signals.js';
+import { ENDED, linkSignals, onAbort } from '../runtime/abort-signals.js';
+import { after } from '../runtime/time-limit.js';
 import type { Keyspace } from './keyspace.js';
+import { takeSlot } from './queue-slots.js';
 import { type Ahead, QueueView } from './queue-view.js';
 import { Tenure } from './tenure.js';
 
@@ -31,7 +33,7 @@ const LEAVE_MS = 500;
 /** Every step of an entry may be repeated: a second time it changes nothing. */
 const TWICE_IS_ONCE = { retry: 'at-least-once' } as const;
 
-/** A shorter hold needs no watch and no renewal. The watch starts at the revision of the acquisition, so it misses nothing. */
+/** A shorter hold needs no watch. The watch starts at the revision of the acquisition, so it misses nothing. */
 const SHORT_HOLD_MS = 20;
 
 type Acquire<T> = (entry: QueueEntry, signal: AbortSignal) => Promise<T>;
@@ -76,18 +78,28 @@ export class QueueEntry {
    * @throws ClientError CANCELLED by the signal; NOT_FOUND if the lease ended meanwhile, because no member could be
    * reached
    */
-  static take(keyspace: Keyspace, name: string, value: string, options: OwnershipOptions): Promise<QueueEntry> {
-    return QueueEntry.withLease(keyspace, name, options, (entry, signal) => entry.acquire(value, signal));
+  static async take(keyspace: Keyspace, name: string, value: string, options: OwnershipOptions): Promise<QueueEntry> {
+    checkRequest(name, options);
+    const freeSlot = options.lease === undefined ? await takeSlot(keyspace, name, options.signal) : () => {};
+    try {
+      const held = await QueueEntry.withLease(keyspace, name, options, (entry, signal) => entry.acquire(value, signal));
+      held.tenure.onEnd(freeSlot);
+      return held;
+    } catch (error) {
+      freeSlot();
+      throw error;
+    }
   }
 
   /** Like `take` if the queue is empty; otherwise undefined. */
-  static takeIfFree(
+  static async takeIfFree(
     keyspace: Keyspace,
     name: string,
     value: string,
     options: OwnershipOptions,
   ): Promise<QueueEntry | undefined> {
-    return QueueEntry.withLease(keyspace, name, options, (entry, signal) => entry.acquireIfFree(value, signal));
+    checkRequest(name, options);
+    return await QueueEntry.withLease(keyspace, name, options, (entry, signal) => entry.acquireIfFree(value, signal));
   }
 
   private static async withLease<T>(
@@ -96,11 +108,7 @@ export class QueueEntry {
     options: OwnershipOptions,
     acquire: Acquire<T>,
   ): Promise<T> {
-    const { lease, ttl = DEFAULT_TTL, signal } = known(options, OWNERSHIP_OPTIONS);
-    text('name', name);
-    if (signal !== undefined && typeof signal?.addEventListener !== 'function')
-      throw wrong('signal', signal, 'an AbortSignal');
-    if (signal?.aborted === true) throw abortedError(signal, 'not-applied', undefined);
+    const { lease, ttl = DEFAULT_TTL, signal } = options;
     if (lease !== undefined) return await new QueueEntry(keyspace, name, leaseId(lease)).attempt(acquire, signal);
     const leases = LockLeases.of(keyspace.lease);
     const spare = leases.takeSpare(ttl);
@@ -119,7 +127,6 @@ export class QueueEntry {
   private async attempt<T>(acquire: Acquire<T>, callerSignal: AbortSignal | undefined): Promise<T> {
     const { tenure } = this;
     const link = callerSignal && linkSignals(callerSignal, tenure.signal);
-    if (this.ownLease !== undefined) this.unlessShort(() => tenure.keepAlive());
     try {
       return await acquire(this, (link ?? tenure).signal);
     } catch (error) {
@@ -146,7 +153,6 @@ export class QueueEntry {
     let ahead = succeeded ? this.view.joined(this, count === 0) : undefined;
     ahead ??= await this.lookAhead(undefined, signal);
     while (ahead.places[0] !== undefined) {
-      this.tenure.keepAlive();
       await untilDeleted(this.keyspace, ahead.places[0].key, ahead.revision + 1, signal);
       if (signal.aborted) {
         throw new ClientError('CANCELLED', 'the wait was aborted', { outcome: 'not-applied', cause: signal.reason });
@@ -217,19 +223,14 @@ export class QueueEntry {
     if (tenure.isLost) throw this.gone(true);
     if (signal.aborted) throw abortedError(signal, 'not-applied', undefined);
     this.view.reachedHead(this);
-    this.unlessShort(() => void this.watchOver(sinceRevision));
+    tenure.onEnd(after(SHORT_HOLD_MS, () => void this.watchOver(sinceRevision)));
     return this;
-  }
-
-  private unlessShort(task: () => void): void {
-    const timer = setTimeout(task, SHORT_HOLD_MS);
-    this.tenure.onEnd(() => clearTimeout(timer));
   }
 
   private async watchOver(sinceRevision: number): Promise<void> {
     const ended = new AbortController();
     const { signal } = ended;
-    this.tenure.onEnd(() => ended.abort());
+    this.tenure.onEnd(() => ended.abort(ENDED));
     let revision = sinceRevision;
     while (!signal.aborted) {
       try {
@@ -294,6 +295,14 @@ export class QueueEntry {
       return new ClientError('NOT_FOUND', `${this.key} is gone: ${cause?.message}`, details);
     return new ClientError('NOT_FOUND', `${this.key} is gone: its lease ended`, details);
   }
+}
+
+function checkRequest(name: string, options: OwnershipOptions): void {
+  const { signal } = known(options, OWNERSHIP_OPTIONS);
+  text('name', name);
+  if (signal === undefined) return;
+  if (typeof signal?.addEventListener !== 'function') throw wrong('signal', signal, 'an AbortSignal');
+  if (signal.aborted) throw abortedError(signal, 'not-applied', undefined);
 }
 
 /** Settles with the promise, or resolves when the signal is aborted. */

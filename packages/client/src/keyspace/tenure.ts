@@ -1,11 +1,12 @@
 // Whether an entry still has its place, as far as its lease, the clock and the client tell. Most locks are released
-// within milliseconds, so the entry's own lease gets a keeper only on request.
+// within milliseconds, so the entry's own lease gets a keeper only when a renewal is due.
 import type { ClientError } from '../contracts/client-error.js';
 import { withCode } from '../contracts/cluster-change.js';
 import { expiredError, type LeaseKeeper } from '../leases/lease-keeper.js';
 import type { Leases } from '../leases/leases.js';
 import { isFresh, type LockLease, LockLeases } from '../leases/lock-leases.js';
 import { checkedOnRead, onAbort } from '../runtime/abort-signals.js';
+import { after } from '../runtime/time-limit.js';
 import type { Keyspace } from './keyspace.js';
 
 export class Tenure {
@@ -32,6 +33,9 @@ export class Tenure {
       this.onEnd(leases.onKeeper(id, (keeper) => this.follow(keeper)));
     } else if (isFresh(own)) {
       this.unkept = own;
+      // Within the first third of its time, and at random, so that the renewals of many waiters are spread evenly.
+      const delayMs = (secondsLeft(own) - (own.grantedTtl * 2) / 3) * 1000 * Math.random();
+      this.onEnd(after(delayMs, () => this.keepAlive(own)));
     } else {
       this.renewed = new Promise((resolve) => this.startKeeper(id, own.grantedTtl).once('renewed', resolve));
     }
@@ -58,14 +62,6 @@ export class Tenure {
     return !this.isHeld && this.signal.aborted && (this.signal.reason as ClientError).code !== 'CANCELLED';
   }
 
-  /** Renews the entry's own lease from now on. */
-  keepAlive(): void {
-    const { unkept } = this;
-    if (unkept === undefined || !this.isHeld) return;
-    this.unkept = undefined;
-    this.startKeeper(unkept.id, secondsLeft(unkept));
-  }
-
   onEnd(cleanup: () => void): void {
     if (this.cleanups === undefined) cleanup();
     else this.cleanups.add(cleanup);
@@ -88,6 +84,11 @@ export class Tenure {
     if (this.unkept !== undefined && secondsLeft(this.unkept) === 0) this.lose(expiredError(undefined));
     // A keeper whose time is over aborts its signal when that is read, and `follow` hears of it.
     for (const { aborted } of this.keepers) if (aborted) return;
+  }
+
+  private keepAlive(own: LockLease): void {
+    this.unkept = undefined;
+    this.startKeeper(own.id, secondsLeft(own));
   }
 
   private startKeeper(id: bigint, ttl: number): LeaseKeeper {

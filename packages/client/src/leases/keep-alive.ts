@@ -20,7 +20,7 @@ import { ClientError, serverError } from '../contracts/client-error.js';
 import type { ResolvedClientOptions } from '../contracts/client-options.js';
 import { classifyWithToken } from '../contracts/retry-policy.js';
 import { headerOf } from '../kv/kv-results.js';
-import { type LinkedSignal, linkSignals, onAbort } from '../runtime/abort-signals.js';
+import { ENDED, type LinkedSignal, linkSignals, onAbort } from '../runtime/abort-signals.js';
 import { limitTime, sleep } from '../runtime/time-limit.js';
 
 export interface KeepAliveDeps {
@@ -147,7 +147,7 @@ class Attempts {
   async next(ms: number): Promise<Renewal | Failure | undefined> {
     if (this.ended.length === 0) {
       const wait = linkSignals(this.running.signal);
-      this.wake = wait.abort;
+      this.wake = () => wait.abort(ENDED);
       await sleep(ms, wait.signal);
       wait.unlink();
     }
@@ -164,7 +164,7 @@ class Attempts {
 
   /** Cancels the requests that are still running. */
   end(): void {
-    this.running.abort();
+    this.running.abort(ENDED);
     this.running.unlink();
   }
 }

@@ -6,7 +6,7 @@ import { EventEmitter } from 'events';
 import { wrong } from '../contracts/arguments.js';
 import { ClientError } from '../contracts/client-error.js';
 import { withCode } from '../contracts/cluster-change.js';
-import { checkedOnRead, onAbort } from '../runtime/abort-signals.js';
+import { checkedOnRead, ENDED, onAbort } from '../runtime/abort-signals.js';
 import { emitEvent } from '../runtime/emit-event.js';
 import { sleep } from '../runtime/time-limit.js';
 import { type KeepAliveDeps, renewOnce } from './keep-alive.js';
@@ -63,7 +63,7 @@ export class LeaseKeeper extends EventEmitter<LeaseKeeperEvents> implements Asyn
 
   /** Stops renewing; the lease ends when its time is over or when it is revoked. */
   async close(): Promise<void> {
-    this.stopped.abort();
+    this.stopped.abort(ENDED);
     await this.running;
   }
 

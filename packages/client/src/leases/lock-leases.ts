@@ -33,6 +33,8 @@ export class LockLeases {
   private readonly history: () => AbortSignal;
   private readonly closing = new AbortController();
   private spares: LockLease[] = [];
+  // callers that wait for a grant: a later one with a spare lease would overtake them
+  private waiting = 0;
   private lastRequestMs = Number.NEGATIVE_INFINITY;
   // between the last two requests
   private intervalMs = Number.POSITIVE_INFINITY;
@@ -59,11 +61,18 @@ export class LockLeases {
     this.lastRequestMs = nowMs;
     for (const stale of this.spares.filter((spare) => !isFresh(spare))) void this.discard(stale);
     const index = this.spares.findIndex((spare) => spare.ttl === ttl);
-    return index === -1 ? undefined : this.spares.splice(index, 1)[0];
+    return index === -1 || this.waiting > 0 ? undefined : this.spares.splice(index, 1)[0];
   }
 
   /** @throws ClientError */
-  async grant(ttl: number, signal?: AbortSignal): Promise<LockLease> {
+  grant(ttl: number, signal: AbortSignal | undefined): Promise<LockLease> {
+    this.waiting += 1;
+    return this.create(ttl, signal).finally(() => {
+      this.waiting -= 1;
+    });
+  }
+
+  private async create(ttl: number, signal?: AbortSignal): Promise<LockLease> {
     const sinceMs = performance.now();
     const { id, ttl: grantedTtl } = await this.leases.grant(ttl, { ...RETRY, signal });
     return { id, ttl, grantedTtl, sinceMs, history: this.history() };
@@ -72,7 +81,7 @@ export class LockLeases {
   /** Deletes its keys too. @throws ClientError */
   async revoke(lease: LockLease): Promise<void> {
     if (this.needsSpare(lease)) {
-      this.grant(lease.ttl).then(
+      this.create(lease.ttl).then(
         (spare) => this.putBack(spare),
         () => {},
       );

@@ -6,6 +6,9 @@ interface Callbacks {
   readonly fire: () => void;
 }
 
+/** For a signal whose reason nobody reads: the default is an exception, whose stack trace is expensive. */
+export const ENDED = 'ended';
+
 const callbacksBySignal = new WeakMap<AbortSignal, Callbacks>();
 
 /**

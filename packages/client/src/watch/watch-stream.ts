@@ -19,7 +19,7 @@ import type { ResolvedClientOptions } from '../contracts/client-options.js';
 import { otherCluster, withCode } from '../contracts/cluster-change.js';
 import { classifyWithToken } from '../contracts/retry-policy.js';
 import { headerOf } from '../kv/kv-results.js';
-import { onAbort } from '../runtime/abort-signals.js';
+import { ENDED, onAbort } from '../runtime/abort-signals.js';
 import { WatchChannel, type WatchSink } from './watch-channel.js';
 import { statusOfRefusal } from './watch-refusal.js';
 
@@ -111,7 +111,7 @@ export class WatchStream implements WatchSink {
     clearTimeout(this.retryTimer);
     this.deps.pool.readers.listeners.delete(this.prepareMove);
     this.unbind?.();
-    this.stopped.abort();
+    this.stopped.abort(ENDED);
     this.leave?.();
   }
 
