@@ -79,6 +79,7 @@ export class Cluster implements AsyncDisposable {
     this.#context = {
       keys: this.client.namespace(PREFIX),
       logger,
+      timeoutMs,
       draining: this.#draining.signal,
       leaving: this.#leaving.signal,
       track: (work) => this.#track(work),

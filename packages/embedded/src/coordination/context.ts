@@ -8,6 +8,8 @@ export interface Context {
   /** The keys of this package. */
   readonly keys: Keyspace;
   readonly logger: ClusterLogger;
+  /** How long a call waits for a majority. */
+  readonly timeoutMs: number;
   /** Aborted when `leave` begins: no more jobs start. */
   readonly draining: AbortSignal;
   /** Aborted when `leave` no longer waits for jobs, with a ClusterError `stopped`. */

@@ -107,9 +107,11 @@ export class LeasePool {
 
   /** Each attempt has its own id, so a late one cannot bring back a lease that was revoked. */
   async #create(ttlSeconds: number, signal: AbortSignal): Promise<{ id: bigint; ttl: number }> {
+    const deadlineMs = performance.now() + this.#context.timeoutMs;
     for (let attempt = 1; ; attempt += 1) {
+      const timeoutMs = Math.max(1, Math.ceil(deadlineMs - performance.now()));
       try {
-        return await this.#context.keys.lease.grant(ttlSeconds, { id: newLeaseId(), signal });
+        return await this.#context.keys.lease.grant(ttlSeconds, { id: newLeaseId(), timeoutMs, signal });
       } catch (error) {
         const { code, outcome } = error as ClientError;
         if (code !== 'UNAVAILABLE' || outcome !== 'unknown' || attempt === GRANT_ATTEMPTS) throw error;
