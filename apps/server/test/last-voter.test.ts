@@ -6,6 +6,7 @@ import { waitUntil } from '@understudy/testbed';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { reportEnd } from '../src/report-end.js';
 import { type Machine, Machines, QUICK_POLICY } from './machines.js';
+import { Replicas } from './replica-set.js';
 
 async function post({ clientUrl }: Machine, path: string, body: object = {}): Promise<string> {
   return (await fetch(`${clientUrl}/v3/${path}`, { method: 'POST', body: JSON.stringify(body) })).text();
@@ -45,6 +46,19 @@ it('the last voter reports that it could not leave, and data that was set aside 
   await waitUntil('its peer URL is published', async () =>
     (await post(first, 'cluster/member/list')).includes(first.peerUrl),
   );
+}, 90_000);
+
+it('the only voter of two replicas delays its restart until the other one is fit to vote', async () => {
+  const replicas = await Replicas.found(2, { policy: { stabilizationTimeMs: 500, standbySyncIntervalMs: 500 } });
+  onTestFinished(() => replicas.end());
+  replicas.wanted = 2;
+  await (await replicas.start(1, { quotaBackendBytes: 1_000_000 })).joined;
+  const ended = replicas.servers.get(0)?.ended;
+  void replicas.stop(0);
+  await waitUntil('it finds no successor', () => replicas.log.some((line) => /only voter.*1 unfit/.test(line)));
+  await replicas.stop(1);
+  await replicas.start(1);
+  expect(await ended).toMatchObject({ hasLeft: true });
 }, 90_000);
 
 it('a voter among too many that lost entries exits with a remedy and no stack', () => {

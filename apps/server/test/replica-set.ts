@@ -19,7 +19,7 @@ export class Replicas {
   static async found(most: number, options: StartOptions): Promise<Replicas> {
     const urls = (await freePorts(2 * most)).map((port) => `http://127.0.0.1:${port}`);
     const replicas = new Replicas(urls, await mkdtemp(join(tmpdir(), 'replicas-')), options);
-    await (await replicas.#start(0, [])).joined;
+    await (await replicas.#start(0, {})).joined;
     return replicas;
   }
 
@@ -41,8 +41,8 @@ export class Replicas {
     );
   }
 
-  start(ordinal: number): Promise<ListeningServer> {
-    return this.#start(ordinal, this.#peerUrls.toSpliced(ordinal, 1));
+  start(ordinal: number, overrides: StartOptions = {}): Promise<ListeningServer> {
+    return this.#start(ordinal, { join: this.#peerUrls.toSpliced(ordinal, 1), ...overrides });
   }
 
   async stop(ordinal: number): Promise<void> {
@@ -63,16 +63,17 @@ export class Replicas {
     await rm(this.#directory, { recursive: true, force: true });
   }
 
-  async #start(ordinal: number, others: readonly string[]): Promise<ListeningServer> {
+  async #start(ordinal: number, overrides: StartOptions): Promise<ListeningServer> {
     const name = `db-${ordinal}`;
     const note = (_: object, text: string): void => void this.log.push(`${Date.now()} ${name}: ${text}`);
     const server = await startServer({
-      ...{ name, dataDir: join(this.#directory, String(ordinal)), ballastBytes: 0, join: others },
+      ...{ name, dataDir: join(this.#directory, String(ordinal)), ballastBytes: 0 },
       listenClientUrls: this.clientUrls.slice(ordinal, ordinal + 1),
       listenPeerUrls: this.#peerUrls.slice(ordinal, ordinal + 1),
       logger: { debug: () => undefined, info: note, warn: note, error: note },
       replicaSet: { wanted: () => this.wanted, ordinalOf: ({ peerUrls }) => this.#peerUrls.indexOf(peerUrls[0] ?? '') },
       ...this.#options,
+      ...overrides,
     });
     this.servers.set(ordinal, server);
     return server;

@@ -90,10 +90,15 @@ export class OwnDeparture {
     return (set?.ordinalOf({ name, peerUrls }) ?? -1) >= (replicasOf(set)?.count ?? Number.POSITIVE_INFINITY);
   }
 
-  /** The leader moves the vote of a replica that is scaled away by itself, and an unreachable learner may be a replica whose name is outdated. */
+  /**
+   * The leader moves the vote of a replica that is scaled away by itself. A replica that has just restarted is unreachable
+   * or unfit until DNS has its new address.
+   */
   #mayLeaveLater(mode: PeerMode | 'changing'): boolean {
-    const hasLearner = mode !== 'changing' && mode.member.state.confState.learners.length > 0;
-    return this.#isScaledAway || (hasLearner && this.#deps.replicaSet() !== undefined);
+    if (this.#isScaledAway) return true;
+    if (mode === 'changing' || this.#deps.replicaSet() === undefined) return false;
+    const { confState, standbys } = mode.member.state;
+    return confState.learners.length > 0 || standbys.list().some(({ drained, untrusted }) => !drained && !untrusted);
   }
 
   /** How long a shutdown may try to leave. Null if the machine keeps its vote, since it is expected back. */
