@@ -72,7 +72,8 @@ export class InitialRoot {
   #tick(): void {
     const member = this.#member;
     if (!this.#isResetDue && !awaitsRoot(member)) return;
-    if (member.node.leader === 0 || member.isLearner || member.isStateLost) return;
+    const isVoter = member.state.confState.voters.includes(member.id);
+    if (member.node.leader === 0 || !isVoter || member.isStateLost) return;
     if (performance.now() >= this.#nextAttemptAtMs) void this.#attempt();
   }
 
