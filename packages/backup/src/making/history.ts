@@ -45,11 +45,11 @@ export async function* readHistory(source: BackupSource, from: number, to: numbe
   let wake = (): void => undefined;
   const watch = watchAfter(source.mvcc, from, {
     events: ({ events }) => {
-      if (writer.bytes > 0 || revision === null) return false;
+      if (writer.bytes > 0 || revision === null || revision === to) return false;
       const wanted = events.filter(({ kv }) => kv.modRevision <= to);
-      revision = wanted.length === 0 && revision < to ? null : writeEvents(writer, source.mvcc, revision, wanted);
+      revision = wanted.length === 0 ? null : writeEvents(writer, source.mvcc, revision, wanted);
       wake();
-      return revision !== to;
+      return true;
     },
     compacted: () => {
       if (revision !== to) revision = null;
