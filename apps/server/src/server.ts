@@ -5,16 +5,21 @@
 import {
   archiveMember,
   Ballast,
+  ConfigError,
   clearStandbyInfo,
   DiskFullError,
   explainDiskFull,
   makeDirectory,
   newStandbyInfo,
+  recoverSurvivor,
   writeStandbyInfo,
 } from '@understudy/data-dir';
 import { type ClusterReport, formatId } from '@understudy/state-machine';
+import type { Renewal, Yield } from './bootstrap/decision.js';
+import { readGenerationRecord } from './bootstrap/generation-file.js';
 import { withDiscovered } from './bootstrap/sources/discovered-cluster.js';
 import type { Config } from './config/config.js';
+import type { GenerationOptions } from './config/generation-options.js';
 import type { Environment } from './environment.js';
 import type { RecordWatch } from './kubernetes/record-watch.js';
 import { StatefulSet } from './kubernetes/stateful-set.js';
@@ -23,12 +28,14 @@ import { deferred } from './member/deferred.js';
 import { unconnectedVoters } from './member/health/peer-faults.js';
 import type { StartContext } from './member/open/open-member.js';
 import { type BootstrapMode, openBootstrapMode } from './modes/bootstrap-mode.js';
+import { GenerationWatch } from './modes/generation-watch.js';
 import type { ModeEnd } from './modes/mode.js';
 import { openPeerMode, type PeerMode, type PeerModeDeps } from './modes/peer-mode.js';
 import { watchRecord } from './modes/pod-readiness.js';
 import type { Ports } from './modes/ports.js';
 import { RolloutGate } from './modes/rollout-gate.js';
 import { openStandbyMode, type StandbyMode } from './modes/standby-mode.js';
+import { bareReport } from './peers/cluster-memory.js';
 import { RemovedError, type ServerEnd } from './running-server.js';
 import { whyNotReady } from './status/readiness.js';
 import type { Logger } from './telemetry/logger.js';
@@ -59,6 +66,9 @@ export class Server {
   /** Set at the end: whether the machine was a member then. */
   #endedAs: 'ended' | 'none' | null = null;
   #stopping = false;
+  #generations: GenerationWatch | null = null;
+  /** What the present mode is being closed for. */
+  #change: Renewal | Yield | null = null;
   readonly #joined = deferred<void>();
   readonly joined = this.#joined.promise;
   readonly #end = deferred<ServerEnd>();
@@ -84,7 +94,8 @@ export class Server {
     const watch = this.statefulSet && watchRecord({ ...shared, mode: () => this.#mode }, this.statefulSet);
     const ownCluster = watch === null ? undefined : async () => watch.whyNotReady();
     this.#recordWatch = watch;
-    this.#modeDeps = { ...shared, replicaSet: this.replicaSet, rollout, ownCluster };
+    const isWithheld = () => this.#generations?.isWithheld === true;
+    this.#modeDeps = { ...shared, replicaSet: this.replicaSet, rollout, ownCluster, isWithheld };
   }
 
   get config(): Config {
@@ -108,17 +119,18 @@ export class Server {
   /** Opens the first mode. If that fails, only the ports are left open. */
   async start(): Promise<void> {
     const { ports, environment } = this.#deps;
-    const { dataDir } = this.#config;
+    const { dataDir, generations } = this.#config;
     try {
       await this.#discover();
       ports.peer.advertisedUrl = this.#config.advertisePeerUrls[0];
       ports.client.explainWait('starting');
       await makeDirectory(dataDir, dataDir, environment.disk);
+      if (generations !== undefined) await this.#watchGenerations(generations);
       const mode = await this.#openFromDisk({ activation: null, rolledBack: null });
       this.#begin(mode);
       void this.#run(mode);
     } catch (error) {
-      this.#stopWatching();
+      await this.#stopWatching();
       throw error;
     }
   }
@@ -130,16 +142,34 @@ export class Server {
   }
 
   async whyNotReady(): Promise<string | null> {
-    return (await this.#whyNotServing()) ?? this.#recordWatch?.whyNotReady() ?? this.#gate.whyClosed();
+    const why = (await this.#whyNotServing()) ?? this.#recordWatch?.whyNotReady() ?? (await this.#gate.whyClosed());
+    return this.#generations?.obstacle ?? why ?? this.#generations?.whyNotReady() ?? null;
   }
 
   whyNoVoterMayStop(): Promise<string | null> {
     return this.#gate.whyNoVoterMayStop();
   }
 
-  #stopWatching(): void {
+  async #watchGenerations(options: GenerationOptions): Promise<void> {
+    const { logger, environment, ports } = this.#deps;
+    const { disk } = environment;
+    const mode = () => (this.#mode?.kind === 'bootstrap' || this.#change !== null ? null : this.#mode);
+    const execute = (change: Renewal | Yield): void => {
+      this.#change = change;
+      if (this.#mode?.kind === 'peer') this.#mode.close();
+      else this.#mode?.stop();
+    };
+    const record = await readGenerationRecord(this.#config.dataDir, disk);
+    const deps = { logger, disk, peerPort: ports.peer, mode, execute };
+    const watch = new GenerationWatch(deps, this.#config, options, record);
+    this.#generations = watch;
+    ports.peer.generation = (caller) => watch.answer(caller);
+  }
+
+  async #stopWatching(): Promise<void> {
     this.statefulSet?.stop();
     this.#recordWatch?.stop();
+    await this.#generations?.stop();
   }
 
   async #whyNotServing(): Promise<string | null> {
@@ -176,7 +206,7 @@ export class Server {
       end = { kind: 'failed', error: await explainFailure(error, this.#config.dataDir, this.#deps) };
     }
     this.#endedAs = isMember ? 'ended' : 'none';
-    this.#stopWatching();
+    await this.#stopWatching();
     await this.#deps.ports.close();
     this.#end.resolve(end);
   }
@@ -184,17 +214,52 @@ export class Server {
   #begin(mode: Mode): void {
     this.#mode = mode;
     void mode.joined.then(this.#joined.resolve);
-    if (mode.kind !== 'bootstrap') this.#deps.onMode?.(mode);
+    if (mode.kind === 'bootstrap') return;
+    this.#generations?.begins(mode);
+    this.#deps.onMode?.(mode);
   }
 
   /** Null if the process is to end. */
   async #openNext(end: ModeEnd, memberId: number): Promise<Mode | null> {
+    const change = this.#change;
+    this.#change = null;
+    // If the mode has ended for a reason of its own, the decision is outdated.
+    if (change !== null && (end.kind === 'closed' || end.kind === 'stopped'))
+      return this.#changeCluster(change, memberId);
     if (end.kind === 'activated') return this.#openFromDisk({ activation: end.plan, rolledBack: null });
     if (end.kind === 'damaged' || end.kind === 'exists')
       return this.#openFromDisk({ activation: null, rolledBack: null });
     if (end.kind === 'rolled-back') return this.#openFromDisk({ activation: null, rolledBack: end.forgotten });
     if (end.kind !== 'removed' || (this.#config.onRemoval === 'exit' && end.reason === undefined)) return null;
     return this.#standByAfter(memberId, end.cluster, end.reason);
+  }
+
+  /** Each step is atomic. After a crash between two, the machine is still in its former cluster, and decides again. */
+  async #changeCluster(change: Renewal | Yield, memberId: number): Promise<Mode> {
+    const { logger, environment } = this.#deps;
+    await this.#generations?.leaveCluster(change, memberId !== 0);
+    if (change.kind === 'yield') {
+      if (memberId !== 0) return this.#standByAfter(memberId, change.cluster, change.reason);
+      await writeStandbyInfo(this.#config.dataDir, newStandbyInfo(change.cluster), environment.disk);
+      return openStandbyMode(this.#modeDeps, this.#config, change.cluster);
+    }
+    const { plan, replaced } = change;
+    logger.info({ replaced }, 'starting a new generation');
+    if (plan === null) await this.#recover(memberId);
+    else if (memberId !== 0) await this.#setAside(memberId, bareReport(formatId(plan.clusterId)));
+    return this.#openFromDisk({ activation: plan, rolledBack: null });
+  }
+
+  /** If the data is unusable, it stays as it is, and the next best machine is nominated. */
+  async #recover(memberId: number): Promise<void> {
+    const { dataDir, generations } = this.#config;
+    try {
+      await (generations?.recover ?? recoverSurvivor)(dataDir);
+    } catch (err) {
+      if (!(err instanceof ConfigError)) throw err;
+      this.#deps.logger.error({ err }, 'no new generation can start from the data of this copy');
+      this.#generations?.markUnusable(memberId);
+    }
   }
 
   /** Peer mode if there is a log, or if one is to be created; else standby mode. */

@@ -6,6 +6,7 @@ import { checkOptions } from './config/check-options.js';
 import { type Config, resolveOptions } from './config/config.js';
 import { configWarnings } from './config/config-warnings.js';
 import { findOwnHost } from './config/discovered-hosts.js';
+import type { GenerationOptions } from './config/generation-options.js';
 import { namingOptions } from './config/option-names.js';
 import type { ServerOptions } from './config/server-options.js';
 import type { Environment } from './environment.js';
@@ -28,6 +29,8 @@ export interface StartOptions extends ServerOptions {
   readonly routes?: Readonly<Record<string, HttpRoute>>;
   /** For machines that an orchestrator numbers and scales: the number of voters follows it. */
   readonly replicaSet?: ReplicaSet;
+  /** For `@understudy/embedded`; it may change in any release. Needs `bootstrap`, and a peer port that only peers reach. */
+  readonly generations?: GenerationOptions;
   /** Disk and network. Default: those of the system. */
   readonly environment?: Environment;
 }
@@ -35,7 +38,7 @@ export interface StartOptions extends ServerOptions {
 /** Checks everything that a program has passed, and opens the log. Throws ConfigError, with the names of flags. */
 export async function resolveStart(all: StartOptions): Promise<{ readonly logger: Logger; readonly config: Config }> {
   if (!isRecord(all)) throw new ConfigError('the options must be an object');
-  const { logger: given, routes, replicaSet, environment: _, ...rest } = all;
+  const { logger: given, routes, replicaSet, generations, environment: _, ...rest } = all;
   if (routes !== undefined && !isRecord(routes)) throw invalidOption('routes', 'must be an object with paths as keys');
   const fault = replicaSet === undefined ? null : faultOfReplicaSet(replicaSet);
   if (fault !== null) throw invalidOption('replicaSet', fault);
@@ -46,6 +49,7 @@ export async function resolveStart(all: StartOptions): Promise<{ readonly logger
     hosts: await findOwnHost(options),
     warn: (text) => warnings.push(`ignored: ${text}`),
   });
+  if (generations !== undefined && config.bootstrap === null) throw invalidOption('generations', 'needs bootstrap');
   if (given !== undefined) checkLogger(given, options);
   const { name, logLevel, logFormat, logOutputs } = config;
   const logger = given === undefined ? createLogger(name, logLevel, logFormat, logOutputs) : loggerTo(given, logLevel);

@@ -2,6 +2,7 @@
 import { ConfigError, refuseEtcdDirectory } from '@understudy/data-dir';
 import { type HttpRoute, PortError } from '@understudy/rpc-server';
 import { type Config, completeConfig } from './config/config.js';
+import type { GenerationOptions } from './config/generation-options.js';
 import { withOptionNames } from './config/option-names.js';
 import type { PublicConfig } from './config/public-config.js';
 import { type Environment, systemEnvironment } from './environment.js';
@@ -23,6 +24,8 @@ export interface ServerDeps {
   readonly routes?: Readonly<Record<string, HttpRoute>>;
   /** As in `StartOptions`. */
   readonly replicaSet?: ReplicaSet;
+  /** As in `StartOptions`. */
+  readonly generations?: GenerationOptions;
   /** For tests: called with each `PeerMode` or `StandbyMode` of `@understudy/server/testing` when it begins. */
   readonly onMode?: (mode: object) => void;
 }
@@ -60,7 +63,8 @@ async function openServer(deps: ServerDeps, given: Config): Promise<ListeningSer
     await refuseEtcdDirectory(given.dataDir, environment.disk);
     if (pod) await refuseCopy(environment, pod, given.dataDir);
     if (pod && peerTls?.trustedCaFile) await checkCertificateName(logger, pod, peerTls.certFile);
-    const server = new Server({ logger, environment, ports, replicaSet, onMode }, await ports.listen());
+    const config = { ...(await ports.listen()), generations: deps.generations };
+    const server = new Server({ logger, environment, ports, replicaSet, onMode }, config);
     await server.start();
     return publicFace(server, new Shutdown(server, logger));
   } catch (error) {

@@ -6,9 +6,10 @@
  * flags. `existing-cluster.ts` has the rules for a cluster that some machine knows, `new-cluster.ts` those for the rest.
  * Pods also consult the cluster record, by the rules of `recorded-cluster.ts`.
  * An only voter decides again once its log is open, by the rules of `sole-voter.ts`.
+ * A machine with generations keeps deciding while it runs, by the rules of `generation.ts`.
  */
 import { ConfigError, clusterFromFlags, refuseOtherPlace } from '@understudy/data-dir';
-import { formatId } from '@understudy/state-machine';
+import { type ClusterReport, formatId } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
 import { reportsIn } from '../peers/discovery.js';
 import {
@@ -17,11 +18,15 @@ import {
   type Decision,
   type DecisionOptions,
   type DiskState,
+  type GenerationDecision,
+  type GenerationInput,
   type Refusal,
+  type RunningMachine,
   refuseFlag,
   waitFor,
 } from './decision.js';
 import { followMemory, followReports, joinAsAdded, joinOrStandBy, startAsInitialMember } from './existing-cluster.js';
+import { decideGeneration } from './generation.js';
 import { bootstrapByDns, bootstrapByList, bootstrapByStatefulSet, waitForList } from './new-cluster.js';
 import { refuseOtherSecret } from './other-secret.js';
 import { followPods } from './recorded-cluster.js';
@@ -31,7 +36,20 @@ import { methodOf } from './sources/flags.js';
 const ASK: Ask = { kind: 'ask', reason: null };
 
 /** `answers` is null until the other machines have been probed. */
-export function decide(disk: DiskState, answers: Answers | null, options: DecisionOptions): Decision {
+export function decide(disk: DiskState, answers: Answers | null, options: DecisionOptions): Decision;
+export function decide(machine: RunningMachine, answers: Answers, options: GenerationInput): GenerationDecision;
+export function decide(...input: AtStart | WhileRunning): Decision | GenerationDecision {
+  return isRunning(input) ? decideGeneration(...input) : decideAtStart(...input);
+}
+
+type AtStart = Parameters<typeof decideAtStart>;
+type WhileRunning = Parameters<typeof decideGeneration>;
+
+function isRunning(input: AtStart | WhileRunning): input is WhileRunning {
+  return 'report' in input[0];
+}
+
+function decideAtStart(disk: DiskState, answers: Answers | null, options: DecisionOptions): Decision {
   const decision = decideByCluster(disk, answers, options);
   if (disk.hasLog || answers === null) return decision;
   return refuseOtherSecret(decision, disk.standby?.registration ?? '', answers, options) ?? decision;
@@ -57,8 +75,16 @@ function decideByCluster(disk: DiskState, answers: Answers | null, options: Deci
       followPods(method.pod, registration, answers, options) ?? bootstrapByStatefulSet(method.pod, answers, options)
     );
   }
-  const existing = followReports(registration, answers.reports, options) ?? followMemory(answers.machines);
+  const reports = options.generations ? ofOneCluster(answers.reports, registration) : answers.reports;
+  const existing = followReports(registration, reports, options) ?? followMemory(answers.machines);
   return existing ?? bootstrapByDns(registration, answers.machines, options);
+}
+
+/** Two clusters are no error here, since one will yield. Prefers one that waits for this machine, then one that works. */
+function ofOneCluster(reports: readonly ClusterReport[], registration: string): ClusterReport[] {
+  const waiting = reports.find(({ members }) => members.some((member) => member.registration === registration));
+  const chosen = waiting ?? reports.find(({ leaderId }) => leaderId !== '') ?? reports[0];
+  return reports.filter(({ clusterId }) => clusterId === chosen?.clusterId);
 }
 
 /** A standby that has not met its cluster yet. Its own loop finds out whether it has become a member. */

@@ -58,6 +58,12 @@ export function bootstrapByDns(
   const unanswered = waitForAll(machines);
   if (unanswered !== null) return unanswered;
   const candidates = candidatesIn(machines);
+  const isOwn = (answer: Answer): boolean => answer.kind === 'none' && answer.registration === registration;
+  if (options.generations && !machines.some((answer) => isOwn(answer) && !answer.isIndirect)) {
+    return waitFor(
+      `no copy knows a cluster, and ${options.join.join(', ')} does not list the address of this copy, ${options.advertisePeerUrls.join()}. peers must list each copy, as a headless Service does, and not a load balancer; if a listed address is translated to this copy alone, set host to it`,
+    );
+  }
   const registrations = candidates.map((candidate) => candidate.registration);
   if (!registrations.includes(registration)) {
     return waitFor(`no machine knows a cluster, and ${options.join.join(', ')} does not lead to this machine yet`);
@@ -166,7 +172,11 @@ function machinesAt(urls: readonly string[], machines: readonly Answer[]): Initi
 }
 
 /** Plans a cluster whose voters are this machine, at `peerUrls`, and `others`. */
-function planBootstrap(peerUrls: readonly string[], others: readonly InitialMachine[], nonce: string): MemberPlan {
+export function planBootstrap(
+  peerUrls: readonly string[],
+  others: readonly InitialMachine[],
+  nonce: string,
+): MemberPlan {
   const { clusterId, members } = initialMembers([{ peerUrls, registration: nonce }, ...others]);
   const [memberId = 0] = members.filter(({ registration }) => registration === nonce).map(({ id }) => id);
   return { kind: 'bootstrap', memberId, clusterId, bootstrap: members, contacts: members, isFounding: true };

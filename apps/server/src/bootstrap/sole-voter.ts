@@ -27,7 +27,8 @@ export function checkSoleVoter(own: SoleVoter, answers: Answers, config: Config)
     return { kind: 'standby', cluster: original.report, reason };
   }
   const rival = rivals.find(({ report }) => report.leaderId !== '' && !hasRemovedVoter(own, report));
-  if (rival === undefined) return null;
+  // With generations, this member serves nobody until `checkRivals` has settled the conflict.
+  if (rival === undefined || config.generations) return null;
   const finding = `${config.dataDir} has the only voter of cluster ${own.clusterId}, but that cluster also has a leader at ${addressesOf(rival)}. One of the two runs on a copy. This one is at revision ${own.revision}, the other at ${rival.report.revision ?? 'an unknown one'}`;
   return refuseFlag(
     'data-dir',

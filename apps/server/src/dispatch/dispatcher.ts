@@ -3,8 +3,12 @@
  * counts the outcome.
  */
 import {
+  ElectionService,
   etcdErrors,
   isReadOnlyCall,
+  KVService,
+  LeaseService,
+  LockService,
   type MethodDescriptor,
   type MethodPermission,
   ObserverService,
@@ -91,6 +95,7 @@ export class Dispatcher implements RpcTarget {
       if (this.#awaitsLog(method) && isReadOnlyCall(method, request)) await this.#member.replay.wait();
       this.#checkState(method);
       this.#migration.check(method, call);
+      if (this.#member.isWithheld() && changesKeys(method, request)) throw RpcError.from(etcdErrors.noLeader);
       const { revision } = this.#access;
       let answer: object;
       try {
@@ -216,6 +221,11 @@ export class Dispatcher implements RpcTarget {
     if (!refusesClients(this.#member) || isServedByLearner(method, request, this.#member.isReader)) return;
     throw RpcError.from(refusalByLearner(method));
   }
+}
+
+function changesKeys(method: MethodDescriptor, request: object): boolean {
+  const services = [KVService, LeaseService, LockService, ElectionService];
+  return services.some(({ methods }) => Object.values(methods).includes(method)) && !isReadOnlyCall(method, request);
 }
 
 function unimplemented(method: MethodDescriptor): RpcError {

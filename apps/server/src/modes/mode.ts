@@ -23,6 +23,8 @@ export type ModeEnd =
   | { readonly kind: 'damaged' }
   /** A machine that waited to bootstrap has learned that the cluster exists, and the standby file says so. */
   | { readonly kind: 'exists' }
+  /** The mode was closed so that the machine can change its cluster. */
+  | { readonly kind: 'closed' }
   /** A standby, or a machine that waited to bootstrap, is to start as a member. */
   | { readonly kind: 'activated'; readonly plan: MemberPlan };
 

@@ -1,6 +1,13 @@
 /** Assembles a running member from its opened parts: installs the features, and connects them to the two ports. */
 import { DepartureService } from '@understudy/protocol';
-import { type ClientBackend, type GrpcServerOptions, rpcBackend, ServiceTableBuilder } from '@understudy/rpc-server';
+import {
+  type ClientBackend,
+  closeWith,
+  type GrpcServerOptions,
+  rawHttpResponse,
+  rpcBackend,
+  ServiceTableBuilder,
+} from '@understudy/rpc-server';
 import { formatId } from '@understudy/state-machine';
 import { openAuth } from '../auth/install.js';
 import type { Config } from '../config/config.js';
@@ -64,6 +71,8 @@ export interface ServicesDeps extends ProcessChecks, Pick<RepairHost, 'reopen'> 
   /** Null while tracing is off. */
   readonly traces: Traces | null;
   readonly replicaSet?: ReplicaSet | undefined;
+  /** See `Member`. */
+  readonly isWithheld?: () => boolean;
   /** The cluster has rejected this member. */
   readonly onRejected: (why: MemberRejection) => void;
 }
@@ -93,8 +102,14 @@ function assemble(deps: ServicesDeps, config: Config, tasks: Tasks): OpenService
   const forwarder = new LearnerForwarding(member, { ...deps, ...opened });
   const { joined } = startUpkeep(context, deps.onRejected);
   opened.setPeerCallHandler((body) => leaderCalls.answer(body));
+  const onStandby: typeof standbys.onUpgrade = (request, socket, head) => {
+    // Clones of an only voter have the same ids. If several of them added members, their logs would mix.
+    const mayBeClone = member.isWithheld() && opened.state.confState.voters.length === 1;
+    if (mayBeClone) closeWith(socket, rawHttpResponse('503 Service Unavailable', 'starting'));
+    else standbys.onUpgrade(request, socket, head);
+  };
   peerPort.open({
-    ...peerBackend(opened, standbys.onUpgrade),
+    ...peerBackend(opened, onStandby),
     rollout: ({ memberId, registrationId, unconnectedIds }) =>
       registrationId === undefined
         ? ladder.rollout.answer(memberId, unconnectedIds)
@@ -129,7 +144,7 @@ function assemble(deps: ServicesDeps, config: Config, tasks: Tasks): OpenService
 }
 
 function newMember(
-  { opened, logger, environment }: ServicesDeps,
+  { opened, logger, environment, isWithheld }: ServicesDeps,
   config: Config,
   metrics: ServerMetrics,
   tasks: Tasks,
@@ -139,6 +154,7 @@ function newMember(
   const headroom = tasks.add(new DiskHeadroom(parts, () => files.disk.freeBytes?.(files.folder)));
   return new Member({
     ...parts,
+    isWithheld,
     memoryLimit: environment.memoryLimit,
     diskFull: () => ballast.missing || headroom.isLow,
     peerFaults: () => peerFaults(opened),

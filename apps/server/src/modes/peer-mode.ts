@@ -34,7 +34,7 @@ import { openTraces, type Traces } from '../telemetry/traces.js';
 import type { Mode, ModeEnd } from './mode.js';
 import { type OpenServices, openServices, type ServicesDeps } from './open-services.js';
 
-export interface PeerModeDeps extends Pick<ServicesDeps, 'replicaSet' | 'rollout' | 'ownCluster'> {
+export interface PeerModeDeps extends Pick<ServicesDeps, 'replicaSet' | 'rollout' | 'ownCluster' | 'isWithheld'> {
   readonly environment: Environment;
   readonly logger: Logger;
   readonly peerPort: PeerPort;
@@ -193,6 +193,11 @@ export class PeerMode implements Mode {
   stop(): void {
     const { voters } = this.member.state.confState;
     void this.#stop({ kind: 'stopped' }, voters.length > 1);
+  }
+
+  /** Ends the mode without a handover. The process continues. */
+  close(): void {
+    void this.#stop({ kind: 'closed' }, false);
   }
 
   rejected(why: MemberRejection): void {

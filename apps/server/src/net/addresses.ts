@@ -4,7 +4,7 @@
  */
 import dns, { type LookupAddress } from 'node:dns';
 import { isIP, type LookupFunction } from 'node:net';
-import { hostOf } from './address-kinds.js';
+import { hostOf, withHost } from './address-kinds.js';
 import type { Dial } from './dial.js';
 
 /** One of the machines behind a URL. */
@@ -38,6 +38,12 @@ export function dialTo({ url, address }: Destination, dial: Dial): Dial {
     else process.nextTick(done, null, address.address, address.family);
   };
   return { ...dial, lookup };
+}
+
+/** The URL with the address in place of the name. */
+export function addressUrl({ url, address }: Destination): string {
+  if (address === null) return url;
+  return withHost(url, address.family === 6 ? `[${address.address}]` : address.address);
 }
 
 /** Formats a destination for messages. */

@@ -13,6 +13,8 @@ export interface Dial {
   readonly lookup?: LookupFunction | undefined;
   /** This machine's cluster secrets, if `survey` is to compare them with those of the machines that it asks. */
   readonly secrets?: readonly Uint8Array[];
+  /** This machine's peer URL, if the machines that `survey` asks are to ask it in turn. */
+  readonly caller?: string;
 }
 
 export const SYSTEM_DIAL: Dial = { tls: undefined, connect: undefined, lookup: systemNames.lookup };

@@ -66,9 +66,13 @@ export function machineHeaders({ peerUrl, memberId }: Machine): Record<string, s
 
 /** Undefined for an earlier release. */
 export function machineInHeaders(headers: IncomingHttpHeaders): Machine | undefined {
-  const peerUrl = headers[MACHINE]?.toString() ?? '';
-  const isPeerUrl = /^https?:\/\/[^/?#@\s]+:\d+$/.test(peerUrl) && URL.canParse(peerUrl);
-  return isPeerUrl ? { peerUrl, memberId: idIn(headers[MEMBER]) } : undefined;
+  const peerUrl = peerUrlIn(headers[MACHINE]);
+  return peerUrl === undefined ? undefined : { peerUrl, memberId: idIn(headers[MEMBER]) };
+}
+
+export function peerUrlIn(header: unknown): string | undefined {
+  const isPeerUrl = typeof header === 'string' && /^https?:\/\/[^/?#@\s]+:\d+$/.test(header) && URL.canParse(header);
+  return isPeerUrl ? header : undefined;
 }
 
 function idIn(header: unknown): string | undefined {

@@ -8,6 +8,7 @@ import { type Destination, destinationsOf, dialTo } from '../net/addresses.js';
 import { type Dial, SYSTEM_DIAL } from '../net/dial.js';
 import { causeOf, type Fetched, fetchAnswer, fetchJson } from '../net/fetch-json.js';
 import { type ClusterMemory, type Machine, machineInHeaders, memoryInHeaders } from './cluster-memory.js';
+import { CALLER_HEADER, GENERATION_HEADER, type GenerationReport, generationIn } from './generation-report.js';
 import { asInitialDirectories } from './initial-directories.js';
 import { askForSecret, SECRET_HEADER } from './secret-comparison.js';
 
@@ -26,6 +27,11 @@ export type Answer = {
   readonly machine?: Machine | undefined;
   /** One of the two machines has a cluster secret, and they share none: see `Dial.secrets`. */
   readonly secretDiffers?: boolean | undefined;
+  readonly generation?: GenerationReport | undefined;
+  /** The names of `--join` do not list this address. */
+  readonly isUnlisted?: boolean;
+  /** This machine has reached itself at an address that is not its own, such as a load balancer's. */
+  readonly isIndirect?: boolean;
 } & (
   | { readonly kind: 'member'; readonly report: ClusterReport }
   | ClusterMemory
@@ -40,12 +46,16 @@ export function survey(
   timeoutMs = ASK_TIMEOUT_MS,
 ): Promise<Answer[]> {
   const question = dial.secrets && askForSecret(dial.secrets);
-  const headers = question === undefined ? {} : { [SECRET_HEADER]: question.header };
+  const headers = {
+    ...(question && { [SECRET_HEADER]: question.header }),
+    ...(dial.caller && { [CALLER_HEADER]: dial.caller }),
+  };
   const ask = (url: string): Promise<Answer> =>
     fetchAnswer(`${url}${MEMBERS_PATH}`, { dial, timeoutMs, headers }).then(
       (fetched) => ({
         ...answerIn(url, fetched),
         machine: machineInHeaders(fetched.headers),
+        generation: generationIn(fetched.headers[GENERATION_HEADER]),
         secretDiffers: question?.isMismatch(fetched.headers[SECRET_HEADER]?.toString()),
       }),
       (error: Error) => ({ url, kind: 'silent', cause: causeOf(error, timeoutMs) }),

@@ -26,6 +26,7 @@ export interface PeerBackend {
 export class PeerPort {
   /** The URL under which the cluster knows this port; each answer names it. */
   advertisedUrl: string | undefined;
+  generation: PeerPortDeps['generation'];
   /** This machine's cluster secrets, with which callers compare theirs. */
   readonly #secrets: readonly Uint8Array[];
   #servers: readonly Server[] = [];
@@ -54,6 +55,7 @@ export class PeerPort {
           machine: () =>
             this.advertisedUrl ? { peerUrl: this.advertisedUrl, memberId: this.#backend?.memberId } : null,
           secrets: () => this.#secrets,
+          generation: (caller) => this.generation?.(caller),
           memory: () => this.#memory?.() ?? null,
           clusterReport: () => this.#backend?.clusterReport() ?? null,
           version: () => this.#backend?.version() ?? VERSION_REPORT.body,

@@ -16,8 +16,9 @@ import {
   type UpgradeListener,
 } from '@understudy/rpc-server';
 import type { ClusterReport } from '@understudy/state-machine';
-import { type ClusterMemory, type Machine, machineHeaders, memoryHeaders } from './cluster-memory.js';
+import { type ClusterMemory, type Machine, machineHeaders, memoryHeaders, peerUrlIn } from './cluster-memory.js';
 import { MEMBERS_PATH } from './discovery.js';
+import { CALLER_HEADER, GENERATION_HEADER, type GenerationReport } from './generation-report.js';
 import { answerForSecret, SECRET_HEADER } from './secret-comparison.js';
 
 /** A standby opens its WebSocket to the leader here. */
@@ -44,6 +45,8 @@ export interface PeerPortDeps {
   readonly memory: () => ClusterMemory | null;
   /** Null until this member knows a cluster. */
   readonly clusterReport: () => ClusterReport | null;
+  /** Undefined without generations. */
+  readonly generation?: (caller: string | undefined) => GenerationReport | undefined;
   /** The body of GET /version. */
   readonly version: () => object;
   /** Why a rollout must wait, for this machine; null if it need not. */
@@ -71,6 +74,8 @@ function route(deps: PeerPortDeps, request: IncomingMessage, response: ServerRes
   const machine = deps.machine();
   const headers = { ...(machine && machineHeaders(machine)), ...(memory && memoryHeaders(memory)) };
   for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
+  const generation = path === MEMBERS_PATH && deps.generation?.(peerUrlIn(request.headers[CALLER_HEADER]));
+  if (generation) response.setHeader(GENERATION_HEADER, JSON.stringify(generation));
   const question = request.headers[SECRET_HEADER]?.toString();
   const isCertified = request.socket instanceof TLSSocket && request.socket.authorized;
   if (question !== undefined && !isCertified)

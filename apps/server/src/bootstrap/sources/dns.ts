@@ -4,8 +4,8 @@
  */
 import { isIP } from 'node:net';
 import type { Config } from '../../config/config.js';
-import { hostOf } from '../../net/address-kinds.js';
-import { type Destination, describe, destinationsOf, dialTo } from '../../net/addresses.js';
+import { hostOf, isLoopback, isOfThisMachine } from '../../net/address-kinds.js';
+import { addressUrl, type Destination, describe, destinationsOf, dialTo } from '../../net/addresses.js';
 import type { Dial } from '../../net/dial.js';
 import { type Answer, survey } from '../../peers/discovery.js';
 
@@ -36,34 +36,57 @@ export class DnsSource {
     this.#config = config;
   }
 
-  /** A name that cannot be looked up counts as an unreachable machine. */
   async askAll(): Promise<Answer[]> {
-    const unknown: Answer[] = [];
-    const listed = await Promise.all(
-      this.#config.join.map((url) =>
-        this.#deps.lookUp(url).then(
-          (found) => this.#ofOwnFamily(found),
-          (error: Error) => void unknown.push({ url, kind: 'silent', cause: error.message }),
-        ),
-      ),
-    );
+    const { listed, failures } = await lookUpAll(this.#deps, this.#config);
     const sinceMs = performance.now() - FORGET_AFTER_MS;
     const recent = [...this.#seen.values()].filter(({ atMs }) => atMs > sinceMs).map(({ destination }) => destination);
-    const all = new Map([...listed.flatMap((found) => found ?? []), ...recent].map((one) => [describe(one), one]));
+    const all = new Map([...listed, ...recent].map((one) => [describe(one), one]));
     const answers = await Promise.all(
       [...all].map(async ([url, destination]): Promise<Answer> => {
         const answer = await this.#deps.ask(destination);
         if (answer.kind === 'none') this.#seen.set(url, { destination, atMs: performance.now() });
-        return { ...answer, url };
+        return { ...answer, url, ...(await markIfIndirect(this.#deps, destination, answer, this.#config)) };
       }),
     );
-    return [...unknown, ...answers].sort((one, other) => (one.url < other.url ? -1 : 1));
+    return [...failures, ...answers].sort((one, other) => (one.url < other.url ? -1 : 1));
   }
+}
 
-  /** A name may have two addresses for each machine, which listens at one of them. */
-  #ofOwnFamily(found: readonly Destination[]): readonly Destination[] {
-    const family = isIP(hostOf(this.#config.advertisePeerUrls[0] ?? '')) || 4;
-    const same = found.filter(({ address }) => address?.family === family);
-    return same.length > 0 ? same : found;
-  }
+/** A name that cannot be looked up counts as an unreachable machine. */
+export async function lookUpAll(
+  { lookUp }: DnsSourceDeps,
+  config: Config,
+): Promise<{ readonly listed: Destination[]; readonly failures: Answer[] }> {
+  const failures: Answer[] = [];
+  const listed = await Promise.all(
+    config.join.map((url) =>
+      lookUp(url).then(
+        (found) => ofOwnFamily(found, config),
+        (error: Error) => void failures.push({ url, kind: 'silent', cause: error.message }),
+      ),
+    ),
+  );
+  return { listed: listed.flatMap((found) => found ?? []), failures };
+}
+
+/** A name may have two addresses for each machine, which listens at one of them. */
+function ofOwnFamily(found: readonly Destination[], { advertisePeerUrls }: Config): readonly Destination[] {
+  const family = isIP(hostOf(advertisePeerUrls[0] ?? '')) || 4;
+  const same = found.filter(({ address }) => address?.family === family);
+  return same.length > 0 ? same : found;
+}
+
+/** See `Answer.isIndirect`. */
+export async function markIfIndirect(
+  { lookUp }: DnsSourceDeps,
+  destination: Destination,
+  { machine }: Answer,
+  { advertisePeerUrls: [own = ''], generations }: Config,
+): Promise<Pick<Answer, 'isIndirect'>> {
+  if (!generations || machine?.peerUrl !== own) return {};
+  const url = addressUrl(destination);
+  if ((await lookUp(own).catch(() => [])).map(addressUrl).includes(url)) return {};
+  // Machines on loopback have all local addresses in common.
+  const isLocal = !isLoopback(own) && isOfThisMachine(url) && new URL(url).port === new URL(own).port;
+  return { isIndirect: !isLocal };
 }

@@ -1,0 +1,62 @@
+/** What a machine with generations says about itself, in a header of its answer to GET /members. Ids are hexadecimal. */
+import type { GenerationChange } from '../config/generation-options.js';
+
+export const GENERATION_HEADER = 'understudy-generation';
+/** A machine that cannot serve sends its peer URL, so that it is found even if the name does not list it. */
+export const CALLER_HEADER = 'understudy-caller';
+/** The most entries of each list in a report, since headers are limited in size. */
+export const MAX_REPORTED = 16;
+
+export interface ReplacedCluster extends Pick<GenerationChange, 'cause' | 'lost'> {
+  readonly clusterId: string;
+}
+
+export interface GenerationReport {
+  /** Random for each process, since a cloned disk has all other ids. Empty for an earlier release. */
+  readonly processId: string;
+  readonly peerUrl: string;
+  /** Its `join`. Addresses are reused, also by other deployments. */
+  readonly names: readonly string[];
+  /** Null while it starts or changes its mode; empty for a standby that knows no cluster. */
+  readonly clusterId: string | null;
+  readonly member: MemberPosition | null;
+  /** The clusters that its own has replaced, the oldest first. */
+  readonly replaced: readonly ReplacedCluster[];
+  /** The wall-clock time at which this process began to serve its cluster; null if it has not yet. */
+  readonly servingSinceMs: number | null;
+  /** The names list an address of its own. */
+  readonly isListed: boolean;
+  readonly isRequested: boolean;
+  /** The process that may start the next generation. Set only after the leases of this machine's clients have expired. */
+  readonly nominee: string | null;
+  /** By URL: for how long it was seen to be neither listed nor reachable. */
+  readonly absentMs: Readonly<Record<string, number>>;
+}
+
+export interface MemberPosition {
+  readonly id: string;
+  /** Empty unless it has applied an entry of that leader's term. */
+  readonly leaderId: string;
+  /** Each of these needs a majority: there are two in a joint configuration, and none before the first one. */
+  readonly voterSets: readonly (readonly string[])[];
+  readonly canVote: boolean;
+  readonly appliedIndex: number;
+  readonly revision: number;
+  /** Null if no generation can start from its data. */
+  readonly logEnd: { readonly term: number; readonly index: number } | null;
+}
+
+/** Undefined if the header is missing or malformed. */
+export function generationIn(header: unknown): GenerationReport | undefined {
+  if (typeof header !== 'string') return undefined;
+  try {
+    const report = JSON.parse(header) as GenerationReport;
+    const { processId, names, replaced, member, absentMs } = report;
+    const texts = [processId, ...names, ...replaced.map(({ clusterId }) => clusterId)];
+    const isMember = member === null || member.voterSets.every(Array.isArray);
+    const isValid = texts.every((text) => typeof text === 'string') && Object.values(absentMs).every(Number.isFinite);
+    return isValid && isMember ? report : undefined;
+  } catch {
+    return undefined;
+  }
+}
