@@ -22,7 +22,7 @@ const PARTS = {
   mutants: { about: "the simulator's planted bugs", paths: /^tools\/simulator\/test\/mutants\./ },
   simulator: {
     about: 'simulated clusters under seeded faults',
-    paths: /^tools\/simulator\/test\/(backups|claims|corruption|coverage|seeds|shrink)\./,
+    paths: /^tools\/simulator\/test\/(backups|claims|corruption|coverage|generations|seeds|shrink)\./,
   },
   scenarios: { about: 'simulated fleets with standbys, replacements and scaling', paths: /^tools\/simulator\// },
   ladder: {

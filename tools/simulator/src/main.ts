@@ -10,12 +10,21 @@ import { claimsPlanOf } from './claims/plan.js';
 import { runClaims } from './claims/run.js';
 import { corruptionPlanOf } from './corruption/plan.js';
 import { runCorruption } from './corruption/run.js';
+import { generationsPlanOf } from './generations/plan.js';
+import { runGenerations } from './generations/run.js';
 import { lifeOf, live } from './lives/life.js';
 import { huntAll } from './mutants/hunt.js';
 import { inLives } from './mutants/mutant.js';
 import { MUTANTS } from './mutants/mutants.js';
 import { type Plan, plainPlanOf, planOf, run } from './run.js';
-import { BACKUP_CASES, CLAIMS_CASES, CLUSTER_CASES, CORRUPTION_CASES, LIFE_CASES } from './runs/cases.js';
+import {
+  BACKUP_CASES,
+  CLAIMS_CASES,
+  CLUSTER_CASES,
+  CORRUPTION_CASES,
+  GENERATION_CASES,
+  LIFE_CASES,
+} from './runs/cases.js';
 import { Session, type SessionOptions } from './runs/session.js';
 import type { AnyPlan, Simulator } from './runs/simulator.js';
 
@@ -26,6 +35,7 @@ interface SimOptions extends SessionOptions {
   readonly corruption: boolean;
   readonly claims: boolean;
   readonly backups: boolean;
+  readonly generations: boolean;
 }
 
 const USAGE_ERROR = 2;
@@ -71,6 +81,11 @@ const program = new Command('sim')
     new Option('--backups', 'whole servers that back up to a faulty store, and restores that are compared with them')
       .default(false)
       .conflicts(['plain', 'lives', 'corruption', 'claims']),
+  )
+  .addOption(
+    new Option('--generations', 'the copies of an app, which lose their majority or split, and must come back as one')
+      .default(false)
+      .conflicts(['plain', 'lives', 'corruption', 'claims', 'backups']),
   )
   .option('--plain', 'always three voters, 20 operations a second and ordinary limits: for measuring speed', false)
   .addHelpText('after', '\nA seed that breaks an invariant is shrunk, kept under cases/ and runs first from then on.')
@@ -153,6 +168,10 @@ function startKind(seed: number | undefined, options: SimOptions): Promise<numbe
       seed,
       options,
     );
+  if (options.generations) {
+    const simulator = { planOf: generationsPlanOf, run: runGenerations };
+    return start(new Session('generations', simulator, GENERATION_CASES, options), seed, options);
+  }
   if (!options.corruption)
     return start(new Session('clusters', clusters(options), CLUSTER_CASES, options), seed, options);
   const simulator = { planOf: corruptionPlanOf, run: runCorruption };

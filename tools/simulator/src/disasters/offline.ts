@@ -33,6 +33,17 @@ export function recovered({ files }: Machine): Promise<MemoryFiles> {
   });
 }
 
+/** The same, on the disk of a process that has closed its member. */
+export async function recoverInPlace(machine: Machine): Promise<void> {
+  const result = await recovered(machine);
+  const install = (path: string): void => {
+    machine.files.set(path, result.get(path) ?? 'folder');
+    for (const name of result.names(path)) install(`${path}/${name}`);
+  };
+  machine.files.remove(DATA_DIR);
+  install(DATA_DIR);
+}
+
 /** Runs a command on an absent data directory, and returns a disk with what it has made. */
 export function afterCommand(command: (dataDir: string) => Promise<unknown>): Promise<MemoryFiles> {
   return withRealTimers(async () => {

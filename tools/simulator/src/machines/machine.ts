@@ -4,7 +4,15 @@
  */
 import type { ObjectStore } from '@understudy/backup';
 import type { SnapshotMeta } from '@understudy/raft-core';
-import { type Config, createLogger, type RunningServer, type ServerEnd, startServer } from '@understudy/server';
+import {
+  type Config,
+  createLogger,
+  type ListeningServer,
+  type RunningServer,
+  type ServerDeps,
+  type ServerEnd,
+  startServer,
+} from '@understudy/server';
 import type { OpenMember, OpenServices, PeerMode, StandbyLoop, StandbyMode } from '@understudy/server/testing';
 import { MemoryFile, MemoryFiles } from '@understudy/store/testing';
 import { Drive } from './drive.js';
@@ -68,6 +76,9 @@ export class Machine {
   refusal: string | null = null;
   /** Opens what its server finds at `--backup-url`. */
   openBackupStore: (() => ObjectStore) | null = null;
+  /** The addresses that its name server has for any name; null if it has none. */
+  resolveName: (() => readonly string[]) | null = null;
+  generations: ServerDeps['generations'];
   private boots = 0;
   /** A kill also ends the attempts of the service manager to start the server again. */
   private kills = 0;
@@ -155,11 +166,14 @@ export class Machine {
       files,
       memoryLimit,
       openBackupStore: this.openBackupStore,
+      resolveName: this.resolveName,
     });
     this.happens(() => {
       const onMode = (mode: object): void => this.begins(mode as PeerMode | StandbyMode);
       const { replicaSet } = this.fleet;
-      startServer({ logger, environment, onMode, ...(replicaSet && { replicaSet }) }, this.config).then(
+      const { generations } = this;
+      const optional = { ...(replicaSet && { replicaSet }), ...(generations && { generations }) };
+      startServer({ logger, environment, onMode, ...optional }, this.config).then(
         (server) => {
           this.server = server;
           void server.ended.then((end) => this.ended(end));
@@ -250,6 +264,13 @@ export class Machine {
   /** Reads something of the server that depends on its clocks. */
   inspect<T>(read: () => T): T {
     return this.process === null ? read() : this.process.inspect(read);
+  }
+
+  /** What a program that embeds the server is told. Never settles if the process ends first. */
+  whyNotReady(): Promise<string | null> {
+    // The cast is sound: both forms of `startServer` return the same object.
+    const server = this.server as ListeningServer | null;
+    return new Promise((resolve) => this.happens(() => resolve(server?.whyNotReady() ?? 'starting')));
   }
 
   /** An external call. Rejects if the machine does not answer, or ends first. */

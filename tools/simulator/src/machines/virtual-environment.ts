@@ -1,4 +1,5 @@
 /** The environment of a simulated server: a disk in memory and the simulated network, both on virtual time. */
+import type { LookupFunction } from 'node:net';
 import type { ObjectStore } from '@understudy/backup';
 import type { Memory } from '@understudy/mvcc';
 import type { Environment } from '@understudy/server';
@@ -15,12 +16,17 @@ interface Hardware {
   readonly memoryLimit: Memory;
   readonly net: Net;
   readonly openBackupStore: (() => ObjectStore) | null;
+  readonly resolveName: (() => readonly string[]) | null;
 }
 
 export function environmentOf(
   process: VirtualProcess,
-  { clock, drive, files, memoryLimit, net, openBackupStore }: Hardware,
+  { clock, drive, files, memoryLimit, net, openBackupStore, resolveName }: Hardware,
 ): Environment {
+  const lookup: LookupFunction = (_name, { all }, done) => {
+    const found = (resolveName?.() ?? []).map((address) => ({ address, family: 4 }));
+    clock.after(1, () => process.run(() => done(null, all ? found : (found[0]?.address ?? ''), 4)));
+  };
   return {
     disk: new DriveDisk(
       drive,
@@ -31,6 +37,7 @@ export function environmentOf(
     memoryLimit,
     ...(openBackupStore && { openBackupStore }),
     network: {
+      ...(resolveName && { lookup }),
       listen: async (server, { port }) => net.listen(process, port, server),
       connect: (options) => net.connect(process, options as ConnectOptions),
     },

@@ -23,6 +23,7 @@ const WORKERS = {
   clusters: fileURLToPath(new URL('../runs/cluster-worker.ts', import.meta.url)),
   lives: fileURLToPath(new URL('../runs/life-worker.ts', import.meta.url)),
   backups: fileURLToPath(new URL('../runs/backups-worker.ts', import.meta.url)),
+  generations: fileURLToPath(new URL('../runs/generations-worker.ts', import.meta.url)),
   claims: fileURLToPath(new URL('../runs/claims-worker.ts', import.meta.url)),
   corruption: fileURLToPath(new URL('../runs/corruption-worker.ts', import.meta.url)),
 };

@@ -10,8 +10,8 @@ export interface Edit {
   readonly replace: string;
 }
 
-/** Runs of clusters, lives of fleets, or runs of whole servers that have corrupt disks or whose claims or backups are tested. */
-export type RunKind = 'clusters' | 'lives' | 'corruption' | 'claims' | 'backups';
+/** Runs of clusters, lives of fleets, or runs of whole servers that test one subject. */
+export type RunKind = 'clusters' | 'lives' | 'corruption' | 'claims' | 'backups' | 'generations';
 
 export interface Mutant {
   readonly name: string;

@@ -4,6 +4,7 @@ import { CLAIMS_MUTANTS } from './claims-mutants.js';
 import { CORE_MUTANTS } from './core-mutants.js';
 import { CORRUPTION_MUTANTS } from './corruption-mutants.js';
 import { FLEET_MUTANTS } from './fleet-mutants.js';
+import { GENERATION_MUTANTS } from './generation-mutants.js';
 import type { Mutant } from './mutant.js';
 import { RECOVERY_MUTANTS } from './recovery-mutants.js';
 import { RUNTIME_MUTANTS } from './runtime-mutants.js';
@@ -20,4 +21,5 @@ export const MUTANTS: readonly Mutant[] = [
   ...CORRUPTION_MUTANTS,
   ...CLAIMS_MUTANTS,
   ...BACKUP_MUTANTS,
+  ...GENERATION_MUTANTS,
 ];

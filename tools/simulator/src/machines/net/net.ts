@@ -2,7 +2,7 @@
  * The network between the machines: host names, lost packets, listeners, and the results of dials. `line.ts` is a
  * connection. If packets are lost, neither side is notified.
  */
-import type { Server } from 'node:net';
+import type { LookupFunction, Server } from 'node:net';
 import type { Random } from '../../random.js';
 import type { VirtualClock } from '../../virtual-clock.js';
 import { settled } from '../virtual-globals.js';
@@ -10,6 +10,8 @@ import type { VirtualProcess } from '../virtual-process.js';
 import { Line, type LineEnd } from './line.js';
 import { VirtualSocket } from './virtual-socket.js';
 
+/** Names in this domain are looked up. Any other is that of a host. */
+const RESOLVED_DOMAIN = '.test';
 const LATENCY_MS = 2;
 /** After a silence, lost data is sent again within this time. */
 const RESEND_MS = 400;
@@ -38,6 +40,7 @@ export interface Call {
 
 /** Those of `net.connect`. */
 export interface ConnectOptions extends Pick<Call, 'host' | 'port'> {
+  readonly lookup?: LookupFunction | undefined;
   readonly timeout?: number | undefined;
 }
 
@@ -46,6 +49,8 @@ export type Lag = (sender: LineEnd) => number;
 
 export class Net {
   readonly lags = new Set<Lag>();
+  /** By address: chooses the name of a host for each dial. */
+  readonly balancers = new Map<string, () => string>();
   /** Hosts with power, by their names. */
   private readonly hosts = new Map<string, string>();
   /** By host and port. */
@@ -88,11 +93,14 @@ export class Net {
   }
 
   /** A connection like that of `net.connect`. */
-  connect(process: VirtualProcess, { host, port, timeout = 0 }: ConnectOptions): VirtualSocket {
+  connect(process: VirtualProcess, { host, lookup, port, timeout = 0 }: ConnectOptions): VirtualSocket {
     const socket = this.socketTo(host);
     socket.setTimeout(timeout);
     const onOpen = (end: LineEnd): void => socket.open(end);
-    this.dial({ process, host, port, onOpen, onFailure: (error) => socket.destroy(error) });
+    const dial = (to: string): void =>
+      this.dial({ process, host: to, port, onOpen, onFailure: (error) => socket.destroy(error) });
+    if (lookup === undefined || !host.endsWith(RESOLVED_DOMAIN)) dial(host);
+    else lookup(host, {}, (error, address) => (error ? socket.destroy(error) : dial(address as string)));
     return socket;
   }
 
@@ -177,7 +185,7 @@ export class Net {
 
   /** `silence` if no packet comes back, `nobody` if the host reports that there is no listener. */
   private find(from: string, { host: name, port }: Call): Listener | 'silence' | 'nobody' | 'exhausted' {
-    const host = this.hosts.get(name);
+    const host = this.hosts.get(this.balancers.get(name)?.() ?? name);
     if (host === undefined || !this.talks(host, from) || this.blocked.has(`${from}>${host}`)) return 'silence';
     const listener = this.listeners.get(`${host}:${port}`);
     if (listener?.process.alive !== true) return 'nobody';

@@ -1,0 +1,168 @@
+/** The copies of an app behind one name, and the invariants that are checked while time passes. */
+import type { MemoryFiles } from '@understudy/store/testing';
+import { HttpClient } from '../claims/http-client.js';
+import { Writes } from '../claims/writes.js';
+import { recoverInPlace } from '../disasters/offline.js';
+import type { Fleet } from '../machines/fleet.js';
+import type { Machine } from '../machines/machine.js';
+import { ofThisProcess } from '../machines/virtual-process.js';
+import { Random } from '../random.js';
+import { Violation } from '../violation.js';
+import { App } from './app.js';
+import type { GenerationsSetup } from './plan.js';
+
+export type Trace = ((line: string) => void) | null;
+
+const NAME_URL = 'http://app.test:2380';
+const STEP_MS = 100;
+const LOOK_MS = 500;
+/** The chance of a power cut just before, and again just after, a survivor's data is recovered. */
+const CRASH = 0.2;
+
+export class Deployment {
+  random: Random;
+  readonly writes: Writes;
+  apps: App[] = [];
+  /** Running machines that the name does not list. */
+  readonly unlisted = new Set<Machine>();
+  /** Replaces the answer of the name servers, for the machine that asks. */
+  answer: ((asker: Machine) => string[]) | null = null;
+  /** The name has hidden running machines for too long, so two clusters may serve until they meet. */
+  maySplit = false;
+  readonly counted = new Map<string, number>();
+  private readonly client: HttpClient;
+  /** They use the system's disk, so virtual time stands still for them. */
+  private readonly recoveries: { readonly machine: Machine; readonly done: () => void }[] = [];
+
+  constructor(
+    readonly fleet: Fleet,
+    readonly setup: GenerationsSetup,
+    private readonly trace: Trace,
+  ) {
+    this.random = Random.of(setup.seed, 'deployment');
+    this.client = new HttpClient(fleet);
+    this.writes = new Writes(this.client);
+  }
+
+  get machines(): Machine[] {
+    return this.apps.map(({ machine }) => machine);
+  }
+
+  /** In random order. */
+  get voters(): Machine[] {
+    return this.random.shuffled(this.machines.filter(({ peer }) => peer?.member.isLearner === false));
+  }
+
+  tell(line: string): void {
+    this.trace?.(`${this.fleet.clock.now} ${line}`);
+  }
+
+  count(what: string): void {
+    this.tell(what);
+    this.counted.set(what, (this.counted.get(what) ?? 0) + 1);
+  }
+
+  /** Starts a copy at a new address. */
+  add(files?: MemoryFiles): Machine {
+    const { fleet, setup } = this;
+    const [machine] = fleet.add(1) as [Machine];
+    const app = new App(fleet, this.client, machine, setup.ttlSeconds);
+    fleet.move(machine, `198.51.100.${fleet.machines.length}`);
+    machine.files = files ?? machine.files;
+    machine.config = { ...machine.config, initialCluster: [], join: [NAME_URL], bootstrap: { expect: undefined } };
+    machine.resolveName = () =>
+      this.answer?.(machine) ?? this.machines.filter((one) => !this.unlisted.has(one)).map(({ hostName }) => hostName);
+    machine.generations = {
+      isAutomatic: setup.isAutomatic,
+      goneAfterMs: setup.goneAfterMs,
+      isRequested: () => app.isRequesting,
+      leases: () => app.leases,
+      onChange: ({ cause, lost }) => {
+        app.losses.push(lost);
+        this.count(`event: ${cause}, ${lost}`);
+      },
+      recover: () => new Promise<void>((resolve) => this.recoveries.push({ machine, done: ofThisProcess(resolve) })),
+    };
+    this.apps.push(app);
+    machine.start();
+    app.run();
+    return machine;
+  }
+
+  remove(machine: Machine): void {
+    machine.kill({ power: this.random.chance(0.5) });
+    this.apps = this.apps.filter((app) => app.machine !== machine);
+  }
+
+  /** The copy loses its data, and returns at its address or at a new one. */
+  replace(machine: Machine): void {
+    this.tell(`${machine.name} is lost`);
+    if (this.random.chance(0.5)) {
+      this.remove(machine);
+      this.add();
+      return;
+    }
+    const { config } = machine;
+    machine.wipe();
+    machine.config = config;
+    machine.start();
+  }
+
+  cutOff(side: readonly Machine[]): void {
+    this.tell(`${side.map(({ name }) => name)} are cut off`);
+    for (const { name } of this.machines.filter((machine) => !side.includes(machine))) {
+      for (const other of side) {
+        this.fleet.net.silence(name, other.name);
+        this.fleet.net.silence(other.name, name);
+      }
+    }
+  }
+
+  async run(ms: number): Promise<void> {
+    for (let passed = 0; passed < ms; passed += STEP_MS) {
+      await this.fleet.run(STEP_MS);
+      for (const { machine, done } of this.recoveries.splice(0)) await this.recover(machine, done);
+      if (!this.maySplit) this.checkUnity();
+    }
+  }
+
+  /** Runs until all of these copies are ready in one cluster, with as many voters as there can be. */
+  async expectReady(machines = this.machines): Promise<void> {
+    const { fleet, setup } = this;
+    const untilMs = fleet.clock.now + 2 * (setup.goneAfterMs + setup.ttlSeconds * 1000) + 60_000;
+    const reasons = new Map<Machine, string | null>();
+    for (;;) {
+      reasons.clear();
+      for (const machine of machines) void machine.whyNotReady().then((why) => reasons.set(machine, why));
+      await this.run(LOOK_MS);
+      const voters = machines.filter(({ peer }) => peer?.member.isLearner === false);
+      const isWhole = voters.length >= (machines.length < 3 ? 1 : 3) && leadersAmong(machines).length === 1;
+      if (isWhole && machines.every((machine) => reasons.get(machine) === null)) return;
+      if (fleet.clock.now < untilMs) continue;
+      const states = machines.map((machine) => `${machine.name}: ${reasons.get(machine)}`);
+      throw new Violation('comes-back', `${states.join('; ')}; ${fleet.describe()}`);
+    }
+  }
+
+  private checkUnity(): void {
+    const holders = this.apps.filter(({ holdsLock }) => holdsLock).map(({ machine }) => machine.name);
+    if (holders.length > 1) throw new Violation('one-holder', `${holders} hold the lock`);
+    const serving = leadersAmong(this.machines).filter(({ peer }) => !peer?.member.isWithheld());
+    if (new Set(serving.map(({ peer }) => peer?.clusterId)).size > 1) {
+      throw new Violation('one-generation', `${serving.map(({ name }) => name)} lead different clusters`);
+    }
+  }
+
+  private async recover(machine: Machine, done: () => void): Promise<void> {
+    const crashesBefore = this.random.chance(CRASH);
+    if (!crashesBefore) await recoverInPlace(machine);
+    if (!crashesBefore && !this.random.chance(CRASH)) return this.fleet.clock.after(0, done);
+    this.count('crash at the start of a generation');
+    machine.kill({ power: false });
+    machine.start();
+  }
+}
+
+export function leadersAmong(machines: readonly Machine[]): Machine[] {
+  return machines.filter(({ peer }) => peer?.node.isLeader);
+}

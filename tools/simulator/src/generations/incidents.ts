@@ -1,0 +1,155 @@
+/** What happens to a deployment. Each incident starts with a working cluster, and says which writes may be lost. */
+import type { Machine } from '../machines/machine.js';
+import { Violation } from '../violation.js';
+import { type Deployment, leadersAmong } from './deployment.js';
+import type { Incident } from './plan.js';
+
+const BALANCER = '198.51.100.250';
+/** Long enough for a survivor to miss writes, and too short for it to be replaced. */
+const LAG_MS = 3_000;
+/** Two clusters behind one name have noticed each other by then. */
+const MEET_MS = 12_000;
+
+export const PLAYS: Readonly<Record<Incident, (site: Deployment) => Promise<void>>> = {
+  async 'majority-lost'(site) {
+    const [survivor, ...others] = site.voters as [Machine, ...Machine[]];
+    site.cutOff([survivor]);
+    await site.run(site.random.below(LAG_MS));
+    await lose(site, others);
+  },
+
+  'members-lost': (site) =>
+    lose(
+      site,
+      site.machines.filter(({ peer }) => peer !== null),
+    ),
+
+  async 'lost-in-handover'(site) {
+    const [first, second] = site.voters as [Machine, Machine];
+    site.replace(first);
+    await site.run(site.random.below(8_000));
+    await lose(site, [second]);
+  },
+
+  async 'restart-of-all'(site) {
+    for (const machine of site.machines) machine.kill({ power: site.random.chance(0.5) });
+    for (const machine of site.random.shuffled(site.machines)) {
+      machine.start();
+      await site.run(site.random.pick([0, 1_000, 15_000]));
+    }
+  },
+
+  async partition(site) {
+    site.cutOff(site.voters.slice(0, 2));
+    await site.run(recoveryMs(site));
+  },
+
+  async 'name-lapses'(site) {
+    const hidden = site.voters.slice(0, 2);
+    site.cutOff(hidden);
+    // Short lapses must not add up.
+    for (let lapse = 0; lapse < 3; lapse++) {
+      for (const machine of hidden) site.unlisted.add(machine);
+      await site.run(site.setup.goneAfterMs - 3_000);
+      site.unlisted.clear();
+      await site.run(5_000);
+    }
+  },
+
+  async 'voters-return'(site) {
+    const hidden = site.voters.slice(0, 2);
+    const rest = site.machines.filter((machine) => !hidden.includes(machine));
+    const wereDown = site.random.chance(0.5);
+    site.maySplit = !wereDown;
+    site.cutOff(hidden);
+    for (const machine of hidden) {
+      site.unlisted.add(machine);
+      if (wereDown) machine.kill();
+    }
+    await site.run(LAG_MS);
+    await recover(site, rest);
+    site.writes.keepOnly(new Set());
+    await site.fleet.done(site.writes.put(site.random.pick(rest)));
+    for (const machine of hidden) machine.start();
+  },
+
+  async 'split-start'(site) {
+    removeAll(site);
+    site.maySplit = true;
+    site.answer = ({ hostName }) => [hostName];
+    for (const machine of addAll(site)) await site.expectReady([machine]);
+    site.answer = null;
+    await site.run(MEET_MS);
+    const serving = leadersAmong(site.machines).filter(({ peer }) => !peer?.member.isWithheld());
+    if (serving.length > 1) throw new Violation('one-generation', `${serving.length} clusters have met, and serve`);
+    await request(site, site.machines);
+  },
+
+  async image(site) {
+    removeAll(site);
+    const builder = site.add();
+    await site.expectReady();
+    await site.fleet.done(site.writes.put(builder));
+    site.remove(builder);
+    for (let copy = 0; copy < site.setup.copies; copy++) site.add(builder.files.clone());
+    if (site.random.chance(0.5)) site.cutOff(site.machines.slice(0, 1));
+    await site.run(recoveryMs(site));
+  },
+
+  async 'load-balancer'(site) {
+    removeAll(site);
+    site.answer = () => [BALANCER];
+    site.fleet.net.balancers.set(BALANCER, () => site.random.pick(site.machines).hostName);
+    addAll(site);
+    await site.run(MEET_MS);
+  },
+};
+
+/** Only writes that no surviving member has may be lost, and a copy that has seen them must be told. */
+async function lose(site: Deployment, victims: readonly Machine[]): Promise<void> {
+  const { fleet, writes } = site;
+  const witnesses = site.apps.filter(
+    ({ machine }) => !victims.includes(machine) && machine.peer?.member.isLearner === false,
+  );
+  const clusterId = witnesses[0]?.machine.peer?.clusterId;
+  for (const machine of victims) site.replace(machine);
+  fleet.net.heal();
+  const reads = witnesses.map(({ machine }) => writes.keysAt(machine, { serializable: true }));
+  writes.keepOnly(new Set((await fleet.done(Promise.all(reads))).flatMap((keys) => [...(keys ?? [])])));
+  await site.run(LAG_MS);
+  await recover(site, site.machines);
+  const expected = fleet.leading.clusterId === clusterId ? '' : 'recent-changes';
+  const misled = witnesses.find(({ losses }) => losses.join() !== expected);
+  if (misled === undefined) return;
+  throw new Violation('loss-reported', `${misled.machine.name} was told "${misled.losses}", not "${expected}"`);
+}
+
+async function recover(site: Deployment, machines: Machine[]): Promise<void> {
+  if (!site.setup.isAutomatic) {
+    await site.run(recoveryMs(site));
+    const told = site.apps.find(({ losses }) => losses.length > 0);
+    if (told !== undefined) throw new Violation('only-on-request', `${told.machine.name} is in a new generation`);
+  }
+  await request(site, machines);
+}
+
+async function request(site: Deployment, machines: Machine[]): Promise<void> {
+  const app = site.random.pick(site.apps.filter(({ machine }) => machines.includes(machine)));
+  app.isRequesting = !site.setup.isAutomatic;
+  await site.expectReady(machines);
+  app.isRequesting = false;
+}
+
+/** A new generation would have started by then. */
+function recoveryMs({ setup }: Deployment): number {
+  return Math.max(setup.goneAfterMs, setup.ttlSeconds * 1000) + 15_000;
+}
+
+function removeAll(site: Deployment): void {
+  for (const machine of site.machines) site.remove(machine);
+  site.writes.keepOnly(new Set());
+}
+
+export function addAll(site: Deployment): Machine[] {
+  return Array.from({ length: site.setup.copies }, () => site.add());
+}

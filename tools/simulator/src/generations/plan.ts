@@ -1,0 +1,48 @@
+/** The plan of a generations run: the copies of an app, and one incident after another. Plain data. */
+import { Random } from '../random.js';
+
+export const INCIDENTS = [
+  'majority-lost',
+  'members-lost',
+  'lost-in-handover',
+  'restart-of-all',
+  'partition',
+  'name-lapses',
+  'voters-return',
+  'split-start',
+  'image',
+  'load-balancer',
+] as const;
+export type Incident = (typeof INCIDENTS)[number];
+
+export interface GenerationsSetup {
+  readonly seed: number;
+  readonly copies: number;
+  readonly isAutomatic: boolean;
+  readonly goneAfterMs: number;
+  readonly ttlSeconds: number;
+}
+
+export interface GenerationsPlan {
+  readonly setup: GenerationsSetup;
+  readonly faults: readonly { readonly at: number; readonly seed: number; readonly incident: Incident }[];
+}
+
+const ROUNDS = 5;
+
+export function generationsPlanOf(seed: number): GenerationsPlan {
+  const random = Random.of(seed, 'generations');
+  const setup = {
+    seed,
+    copies: random.pick([3, 4, 5]),
+    isAutomatic: random.chance(0.75),
+    goneAfterMs: random.pick([10_000, 30_000]),
+    ttlSeconds: random.pick([3, 10, 30]),
+  };
+  const faults = Array.from({ length: ROUNDS }, (_, at) => ({
+    at,
+    seed: random.word(),
+    incident: random.pick([...INCIDENTS, 'majority-lost'] as const),
+  }));
+  return { setup, faults };
+}
