@@ -11,9 +11,20 @@ import {
   wrong,
 } from './contracts/arguments.js';
 import { ClusterError } from './contracts/cluster-error.js';
-import type { ResolvedOptions } from './contracts/join-options.js';
+import type { GenerationEvent } from './contracts/generation.js';
+import { DEFAULT_GONE_AFTER_MS, type ResolvedOptions } from './contracts/join-options.js';
 import type { ClusterStatus } from './contracts/status.js';
-import { atMost, type Context, GRACE_MS, linkTo, PREFIX, unlessAborted } from './coordination/context.js';
+import {
+  atMost,
+  type Context,
+  GRACE_MS,
+  linkTo,
+  PREFIX,
+  pause,
+  RETRY_MS,
+  unlessAborted,
+} from './coordination/context.js';
+import { currentEpoch } from './coordination/epoch.js';
 import {
   CronJob,
   type CronOptions,
@@ -42,6 +53,12 @@ export interface LeaveOptions {
   readonly jobTimeoutMs?: number | undefined;
 }
 
+export interface RecoverOptions {
+  /** Withdraws the request, and ends the wait with its reason. Without it, the call fails after `goneAfterMs` plus 60 s. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+const RECOVER_MS = 60_000;
 const DEFAULT_JOB_TIMEOUT_MS = 5000;
 const MAX_JOB_TIMEOUT_MS = 86_400_000;
 
@@ -61,6 +78,7 @@ export class Cluster implements AsyncDisposable {
   readonly #work = new Set<Promise<unknown>>();
   readonly #draining = new AbortController();
   readonly #leaving = new AbortController();
+  readonly #recoverMs: number;
   #left: Promise<void> | undefined;
 
   /** For `join`. */
@@ -70,7 +88,7 @@ export class Cluster implements AsyncDisposable {
     return new Cluster(link, options);
   }
 
-  private constructor(link: MemberLink, { timeoutMs, logger }: ResolvedOptions) {
+  private constructor(link: MemberLink, { member, timeoutMs, logger }: ResolvedOptions) {
     this.#link = link;
     // There is one endpoint, which passes calls on in every role.
     const options = { timeoutMs, excludeLearners: false, followLeader: false, backoffMaxMs: 500, keepAliveMs: 2000 };
@@ -85,10 +103,13 @@ export class Cluster implements AsyncDisposable {
       track: (work) => this.#track(work),
       explain: (what, error) => this.#explain(what, error),
     };
-    this.#leases = new LeasePool(this.#context, (id, has) => link.noteLease(id, has));
+    this.#leases = new LeasePool(this.#context, (id, ttlSeconds) => link.noteLease(id, ttlSeconds));
     this.#locks = new Locks(this.#context, this.#leases);
     this.#namedLocks = new NamedLocks(this.#locks, this.#leaving.signal);
     this.runCoordinator = runCoordinator(this.#context);
+    this.#recoverMs = (member.goneAfterMs ?? DEFAULT_GONE_AFTER_MS) + RECOVER_MS;
+    // Copies of an earlier release do not raise the epoch themselves. If this fails, the next lock here raises it.
+    link.on('generation', () => void currentEpoch(this.#context, this.#leaving.signal).catch(() => undefined));
   }
 
   /** The cluster works from this copy, and a rollout may stop the next one: the answer for a readiness probe. */
@@ -109,6 +130,45 @@ export class Cluster implements AsyncDisposable {
     while (!this.ready && !signal.aborted) await once(this.#link, 'status', { signal }).catch(() => undefined);
     unlink();
     signal.throwIfAborted();
+  }
+
+  /**
+   * Calls back when this copy begins to work with another cluster, which may lack data; and once for the last such event,
+   * if there was one. Returns a function that ends this.
+   */
+  onGeneration(listener: (event: GenerationEvent) => unknown): () => void {
+    checkFunction('the argument of onGeneration', listener);
+    const tell = (event: GenerationEvent): void => {
+      Promise.resolve(event)
+        .then(listener)
+        .catch((err: unknown) => this.#context.logger.error({ err }, 'the listener of onGeneration has thrown'));
+    };
+    const { generation } = this.#link.status;
+    if (generation !== undefined) tell(generation);
+    this.#link.on('generation', tell);
+    return () => void this.#link.off('generation', tell);
+  }
+
+  /**
+   * While this call waits, all copies act as with `autoRecover`, which may lose data. Of two clusters, that of this copy is
+   * kept. Resolves when this copy is ready. A cluster that can still have a majority is never replaced.
+   *
+   * @throws ClusterError `unavailable`, which says what is missing, or `stopped`; or the reason of the signal
+   */
+  async recover(options: RecoverOptions = {}): Promise<void> {
+    checkSignal(checkOptions('recover', options, ['signal']).signal);
+    const signal = options.signal ?? AbortSignal.timeout(this.#recoverMs);
+    signal.throwIfAborted();
+    const withdraw = this.#link.requestRecovery();
+    try {
+      // `ready` may be from before the failure.
+      do await this.whenReady({ signal });
+      while (!(await this.#hasMajority(signal)));
+    } catch (error) {
+      throw options.signal?.aborted ? error : this.#explain('the cluster has not recovered', error);
+    } finally {
+      withdraw();
+    }
   }
 
   /**
@@ -212,6 +272,16 @@ export class Cluster implements AsyncDisposable {
     await this.#leases.close();
     await this.client.close();
     await this.#link.leave(forGood);
+  }
+
+  async #hasMajority(signal: AbortSignal): Promise<boolean> {
+    try {
+      await this.client.get(PREFIX, { signal });
+      return this.ready;
+    } catch {
+      await pause(RETRY_MS, signal);
+      return false;
+    }
   }
 
   async #idle(): Promise<void> {

@@ -1,5 +1,6 @@
-export type { Cluster, LeaveOptions, ValueOptions } from './cluster.js';
+export type { Cluster, LeaveOptions, RecoverOptions, ValueOptions } from './cluster.js';
 export { ClusterError, type ClusterErrorCode } from './contracts/cluster-error.js';
+export type { GenerationEvent } from './contracts/generation.js';
 export type { JoinOptions } from './contracts/join-options.js';
 export type { ClusterLogger } from './contracts/logger.js';
 export type { ClusterStatus } from './contracts/status.js';

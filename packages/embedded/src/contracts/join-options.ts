@@ -16,7 +16,7 @@ export interface JoinOptions {
   readonly secret?: string | undefined;
   /** While `secret` is being changed: the one before it, which stays valid too. An empty text counts as none. */
   readonly previousSecret?: string | undefined;
-  /** Where the data is kept, so that it outlives a restart of all copies. Default: it ends with this copy. */
+  /** Where the data is kept, so that it outlives a restart of all copies. Default: a temporary folder. */
   readonly dir?: string | undefined;
   /** The port between the copies. Default: the one that `peers` names, if that is only one; else 7380. */
   readonly port?: number | undefined;
@@ -24,6 +24,16 @@ export interface JoinOptions {
   readonly host?: string | undefined;
   /** A new cluster is founded only when `peers` leads to this many copies. Default 1. */
   readonly expectedCopies?: number | undefined;
+  /**
+   * Whether the copies start a new generation by themselves if most voters are gone, and whether one of two clusters
+   * yields. Both may lose data. If false, they wait for `recover`. Default true without `dir`; with `dir` it is always false.
+   */
+  readonly autoRecover?: boolean | undefined;
+  /**
+   * An unreachable copy is taken to have stopped when `peers` has not listed it for this long. Choose more than the time
+   * for which a copy may run without being listed. From 1,000; default 30,000.
+   */
+  readonly goneAfterMs?: number | undefined;
   /** Opens a port for `ctl` and the console, such as `http://127.0.0.1:2379`. The secret does not protect it. */
   readonly clientUrl?: string | undefined;
   /** How long a call waits for a majority before it fails. Default 10,000. */
@@ -39,7 +49,8 @@ export interface Address {
 }
 
 /** Plain data. `peers` is empty for `'alone'`. */
-export interface MemberOptions extends Pick<JoinOptions, 'dir' | 'host' | 'expectedCopies' | 'clientUrl'> {
+export interface MemberOptions
+  extends Pick<JoinOptions, 'dir' | 'host' | 'expectedCopies' | 'clientUrl' | 'autoRecover' | 'goneAfterMs'> {
   readonly peers: readonly Address[];
   readonly secret: string;
   readonly previousSecret?: string | undefined;
@@ -52,6 +63,7 @@ export interface ResolvedOptions {
   readonly logger: ClusterLogger;
 }
 
+export const DEFAULT_GONE_AFTER_MS = 30_000;
 const DEFAULT_PORT = 7380;
 const MAX_PORT = 65_535;
 /** Whoever sees one handshake can try secrets against it at leisure. */
@@ -65,6 +77,8 @@ const NAMES = [
   'port',
   'host',
   'expectedCopies',
+  'autoRecover',
+  'goneAfterMs',
   'clientUrl',
   'timeoutMs',
   'logger',
@@ -74,6 +88,8 @@ export function resolveOptions(options: JoinOptions = { peers: undefined }): Res
   const {
     dir,
     expectedCopies,
+    autoRecover,
+    goneAfterMs,
     clientUrl,
     previousSecret = '',
     timeoutMs = 10_000,
@@ -82,6 +98,9 @@ export function resolveOptions(options: JoinOptions = { peers: undefined }): Res
   checkWhole('port', options.port, 1, MAX_PORT);
   checkWhole('expectedCopies', expectedCopies, 1, 9);
   checkWhole('timeoutMs', timeoutMs, 100, 3_600_000);
+  checkWhole('goneAfterMs', goneAfterMs, 1000, 86_400_000);
+  checkType('autoRecover', autoRecover, 'boolean');
+  if (autoRecover && dir !== undefined) throw wrong('autoRecover', true, 'false with dir: call recover() instead');
   const named = parsePeers(options.peers);
   const ports = [...new Set(named.flatMap(({ port }) => port ?? []))];
   const port = options.port ?? (ports.length === 1 ? (ports[0] as number) : DEFAULT_PORT);
@@ -96,9 +115,14 @@ export function resolveOptions(options: JoinOptions = { peers: undefined }): Res
       named.length === 0 || previousSecret === '' ? undefined : checkedSecret('previousSecret', previousSecret),
     host: parseHost(options.host),
     dir: dir === undefined ? undefined : resolve(dir),
-    ...{ port, expectedCopies, clientUrl },
+    ...{ port, expectedCopies, clientUrl, autoRecover, goneAfterMs },
   };
   return { member, timeoutMs, logger: resolveLogger(options.logger) };
+}
+
+/** Whether the member's temporary folder has data that other copies may depend on. */
+export function hasTemporaryShare({ peers, dir }: MemberOptions): boolean {
+  return peers.length > 0 && dir === undefined;
 }
 
 function parsePeers(peers: JoinOptions['peers']): { host: string; port: number | undefined }[] {

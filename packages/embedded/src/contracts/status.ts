@@ -1,3 +1,5 @@
+import type { GenerationEvent } from './generation.js';
+
 /** What a copy knows of itself. */
 export interface ClusterStatus {
   /** The cluster works from this copy, and a rollout may stop the next one. */
@@ -12,4 +14,6 @@ export interface ClusterStatus {
   readonly clientUrl: string | null;
   /** The process of the member; null while there is none. */
   readonly pid: number | null;
+  /** The last event of `onGeneration`; missing if there was none. */
+  readonly generation?: GenerationEvent;
 }

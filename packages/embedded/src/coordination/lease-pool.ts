@@ -23,14 +23,14 @@ const GRANT_ATTEMPTS = 5;
 
 export class LeasePool {
   readonly #context: Context;
-  readonly #note: (id: bigint, has: boolean) => void;
+  readonly #note: (id: bigint, ttlSeconds: number) => void;
   readonly #all = new Set<Lease>();
   /** Each with the timer that drops it. */
   readonly #idle = new Map<Lease, NodeJS.Timeout>();
   #epochRead: Promise<Epoch> | undefined;
 
-  /** `note` is told which leases exist. */
-  constructor(context: Context, note: (id: bigint, has: boolean) => void) {
+  /** `note` is told the time to live of each lease, and 0 at its end. */
+  constructor(context: Context, note: (id: bigint, ttlSeconds: number) => void) {
     this.#context = context;
     this.#note = note;
   }
@@ -65,7 +65,7 @@ export class LeasePool {
     const revoke = async (): Promise<void> => {
       await keeper.close();
       await this.#context.keys.lease.revoke(keeper.id, REPEATABLE).catch(() => undefined);
-      this.#note(keeper.id, false);
+      this.#note(keeper.id, 0);
     };
     await this.#context.track(atMost(REVOKE_MS, revoke()));
   }
@@ -86,7 +86,7 @@ export class LeasePool {
       const [epoch] = await Promise.all([unlessAborted(this.#readEpoch(), wait.signal), renewed]);
       const lease = { keeper, ttlSeconds, epoch, youngUntilMs: performance.now() + YOUNG_MS };
       this.#all.add(lease);
-      this.#note(id, true);
+      this.#note(id, ttl);
       return lease;
     } catch (error) {
       if (error === keeper.lostSignal.reason) return await this.#grant(ttlSeconds, signal);

@@ -6,7 +6,9 @@ import type { ChildProcess } from 'node:child_process';
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { ClusterError } from '../contracts/cluster-error.js';
+import type { GenerationEvent } from '../contracts/generation.js';
 import type { MemberOptions, ResolvedOptions } from '../contracts/join-options.js';
 import type { ClusterLogger } from '../contracts/logger.js';
 import type { ClusterStatus } from '../contracts/status.js';
@@ -32,18 +34,22 @@ const globals = globalThis as { [IN_USE]?: Set<string> };
 globals[IN_USE] ??= new Set();
 const foldersInUse = globals[IN_USE];
 
-export class MemberLink extends EventEmitter<{ status: [] }> {
+export class MemberLink extends EventEmitter<{ status: []; generation: [GenerationEvent] }> {
   readonly folder: MemberFolder;
   status: ClusterStatus = { ready: false, reason: 'starting', role: null, address: null, clientUrl: null, pid: null };
   readonly #program: string;
   readonly #build: string;
   readonly #options: MemberOptions;
   readonly #logger: ClusterLogger;
-  readonly #leases = new Set<bigint>();
+  /** Each with its time to live in seconds. */
+  readonly #leases = new Map<bigint, number>();
   readonly #leaving = new AbortController();
   #socket: Socket | null = null;
   #supervision: Promise<void> = Promise.resolve();
   #forGood = false;
+  /** The number of calls of `recover` that wait. */
+  #recoveries = 0;
+  #canRecover = false;
   /** The member has said that it exits in order to be started again. */
   #restarts = false;
 
@@ -70,10 +76,22 @@ export class MemberLink extends EventEmitter<{ status: [] }> {
     }
   }
 
-  noteLease(id: bigint, has: boolean): void {
-    if (has) this.#leases.add(id);
+  /** `ttlSeconds` is 0 when the lease is given up. */
+  noteLease(id: bigint, ttlSeconds: number): void {
+    const has = ttlSeconds > 0;
+    if (has) this.#leases.set(id, ttlSeconds);
     else this.#leases.delete(id);
-    this.#send({ type: 'lease', id: String(id), has });
+    this.#send({ type: 'lease', id: String(id), has, ttlSeconds });
+  }
+
+  /** Allows the copies to give up data, until the returned function is called. */
+  requestRecovery(): () => void {
+    this.#recoveries += 1;
+    this.#sendRecovery();
+    return () => {
+      this.#recoveries -= 1;
+      this.#sendRecovery();
+    };
   }
 
   /** Resolves when the member has ended, or at once if other workers still use it. */
@@ -138,8 +156,9 @@ export class MemberLink extends EventEmitter<{ status: [] }> {
   #greet(socket: Socket): Promise<Attachment | null> {
     const closed = new Promise<void>((resolve) => socket.once('close', () => resolve()));
     this.#socket = socket;
+    this.#canRecover = false;
     this.#send({ type: 'attach', options: this.#options, build: this.#build });
-    for (const id of this.#leases) this.noteLease(id, true);
+    for (const [id, ttlSeconds] of this.#leases) this.noteLease(id, ttlSeconds);
     if (this.#leaving.signal.aborted) this.#send({ type: 'leave', forGood: this.#forGood });
     const heard = this.#watchSilence(closed);
     return new Promise((resolve, reject) => {
@@ -154,6 +173,9 @@ export class MemberLink extends EventEmitter<{ status: [] }> {
         else {
           heard();
           this.#restarts = message.restarts === true;
+          this.#canRecover = message.canRecover === true;
+          // This may be another member than the one that got the request.
+          if (this.#recoveries > 0) this.#sendRecovery();
           this.#setStatus(message.status);
           resolve({ closed });
         }
@@ -186,12 +208,19 @@ export class MemberLink extends EventEmitter<{ status: [] }> {
     };
   }
 
+  #sendRecovery(): void {
+    if (this.#canRecover) this.#send({ type: 'recover', isRequested: this.#recoveries > 0 });
+  }
+
   #send(message: AppMessage): void {
     if (this.#socket !== null) send(this.#socket, message);
   }
 
   #setStatus(status: ClusterStatus): void {
-    this.status = status;
+    const known = this.status.generation;
+    const { generation = known } = status;
+    this.status = { ...status, ...(generation && { generation }) };
+    if (generation !== undefined && !isDeepStrictEqual(generation, known)) this.emit('generation', generation);
     this.emit('status');
   }
 }

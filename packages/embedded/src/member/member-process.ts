@@ -1,15 +1,17 @@
 /**
  * Runs one server for the apps that are attached: one, or the workers of a `node:cluster`. It starts with the first and
- * ends with the last. Without `dir`, the data ends with it, so it hands over first.
+ * ends with the last. Without `dir`, it hands over first, and deletes its data only if that has succeeded.
  */
 import { existsSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import type { MemberOptions } from '../contracts/join-options.js';
+import type { GenerationEvent } from '../contracts/generation.js';
+import { hasTemporaryShare, type MemberOptions } from '../contracts/join-options.js';
 import type { LogLevel } from '../contracts/logger.js';
 import type { MemberFolder } from '../link/member-folder.js';
 import { type AppMessage, onMessage, send } from '../link/messages.js';
+import type { Apps } from './generations.js';
 import type { Member } from './member.js';
 
 /** An app waits for the end; or the app is dead, and its successor needs the port. */
@@ -26,8 +28,10 @@ export class MemberProcess {
   readonly #folder: MemberFolder;
   /** No earlier member has left data in the folder. */
   readonly #isFirst: boolean;
-  /** The attached apps, each with its leases. */
-  readonly #apps = new Map<Socket, Set<string>>();
+  /** The attached apps, each with the time to live of its leases in milliseconds. */
+  readonly #apps = new Map<Socket, Map<string, number>>();
+  /** The apps in which `recover` waits. */
+  readonly #recovering = new WeakSet<Socket>();
   /** Get the log: the attached apps, and the last one while it waits for the end. */
   readonly #readers = new Set<Socket>();
   readonly #build: string | undefined;
@@ -36,6 +40,7 @@ export class MemberProcess {
   #options: MemberOptions | undefined;
   #member: Promise<Member> | null = null;
   #revoking: Promise<unknown> = Promise.resolve();
+  #generation: GenerationEvent | undefined;
   #ending = false;
   #restarting = false;
 
@@ -51,7 +56,8 @@ export class MemberProcess {
       // An app that comes now finds the connection closed by the end, and starts the next member.
       if (this.#ending) return;
       if (message.type === 'attach') this.#attach(socket, message.options, message.build);
-      else if (message.type === 'lease') this.#apps.get(socket)?.[message.has ? 'add' : 'delete'](message.id);
+      else if (message.type === 'lease') this.#noteLease(socket, message);
+      else if (message.type === 'recover') this.#recovering[message.isRequested ? 'add' : 'delete'](socket);
       else this.#leave(socket, message.forGood);
     });
   }
@@ -63,9 +69,26 @@ export class MemberProcess {
   #attach(socket: Socket, options: MemberOptions, build: string | undefined): void {
     this.#options ??= options;
     if (build === this.#build && isDeepStrictEqual(options, this.#options)) this.#satisfied.add(socket);
-    this.#apps.set(socket, new Set());
+    this.#apps.set(socket, new Map());
     this.#readers.add(socket);
     this.#member ??= this.#start(options);
+  }
+
+  #noteLease(socket: Socket, { id, has, ttlSeconds = 0 }: Extract<AppMessage, { type: 'lease' }>): void {
+    if (has) this.#apps.get(socket)?.set(id, ttlSeconds * 1000);
+    else this.#apps.get(socket)?.delete(id);
+  }
+
+  get #allApps(): Apps {
+    return {
+      leases: () => new Map([...this.#apps.values()].flatMap((leases) => [...leases])),
+      isRequested: () => [...this.#apps.keys()].some((socket) => this.#recovering.has(socket)),
+      onGeneration: (event) => {
+        const { message, ...fields } = event;
+        this.#generation = event;
+        this.#log('warn', { code: 'new-generation', ...fields }, message);
+      },
+    };
   }
 
   #leave(socket: Socket, forGood: boolean): void {
@@ -83,7 +106,7 @@ export class MemberProcess {
     if (this.#readers.delete(socket) && this.#ending) this.#exitWithin('orphaned');
     if (leases === undefined) return;
     this.#apps.delete(socket);
-    this.#revoking = Promise.all([this.#revoking, this.#member?.then((member) => member.revoke([...leases]))]);
+    this.#revoking = Promise.all([this.#revoking, this.#member?.then((member) => member.revoke([...leases.keys()]))]);
     this.endIfUnused();
     this.#restartIfSuperseded();
   }
@@ -114,7 +137,7 @@ export class MemberProcess {
       // Only now, since a process that finds another member in the folder ends at once.
       const { Member } = await import('./member.js');
       const at = (level: LogLevel) => (fields: object, text: string) => this.#log(level, fields, text);
-      const member = await Member.start(this.#folder, options, {
+      const member = await Member.start(this.#folder, options, this.#allApps, {
         info: at('info'),
         warn: at('warn'),
         error: at('error'),
@@ -136,8 +159,9 @@ export class MemberProcess {
     let status = await member.status();
     const tell = (): void => {
       if (this.#restarting) return;
+      const whole = { ...status, ...(this.#generation && { generation: this.#generation }) };
       for (const socket of this.#apps.keys()) {
-        if (socket.writableLength < MAX_UNSENT_BYTES) send(socket, { type: 'status', status });
+        if (socket.writableLength < MAX_UNSENT_BYTES) send(socket, { type: 'status', status: whole, canRecover: true });
       }
     };
     // The next status may wait for the cluster, and an app takes silence for a hang.
@@ -162,17 +186,17 @@ export class MemberProcess {
     this.#ending = true;
     this.#exitWithin(how);
     await this.#revoking;
-    await (await this.#member)?.stop(forGood, HANDOVER_MS[how]);
-    this.#exit();
+    this.#exit((await (await this.#member)?.stop(forGood, HANDOVER_MS[how])) === true);
   }
 
   #exitWithin(how: End): void {
-    setTimeout(() => this.#exit(), HANDOVER_MS[how] + STOP_MS[how]);
+    setTimeout(() => this.#exit(false), HANDOVER_MS[how] + STOP_MS[how]);
   }
 
-  #exit(): void {
-    // Workers that still run may need the data of an earlier member.
-    if (this.#member !== null || this.#isFirst) this.#folder.remove();
+  #exit(hasHandedOver: boolean): void {
+    // If no server was started here, the folder may have the data of an earlier member.
+    const isNeeded = this.#options === undefined ? !this.#isFirst : hasTemporaryShare(this.#options) && !hasHandedOver;
+    if (!isNeeded) this.#folder.remove();
     process.exit(0);
   }
 }

@@ -1,4 +1,6 @@
 /** The server, set up for the copies of an app: three vote, machines come and go, and history is compacted. */
+
+import { renameSync, rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
   type ConfigError,
@@ -8,10 +10,11 @@ import {
   startServer,
   systemEnvironment,
 } from '@understudy/server';
-import type { MemberOptions } from '../contracts/join-options.js';
+import { hasTemporaryShare, type MemberOptions } from '../contracts/join-options.js';
 import type { ClusterLogger } from '../contracts/logger.js';
 import type { ClusterStatus } from '../contracts/status.js';
 import type { MemberFolder } from '../link/member-folder.js';
+import { type Apps, generationsFor } from './generations.js';
 import { type MemberUrls, memberUrls } from './member-urls.js';
 import { inheritData } from './predecessor.js';
 import { errorForApp, STANDBY_ADVICE } from './server-errors.js';
@@ -69,11 +72,11 @@ export class Member {
   }
 
   /** Errors name the options of `join`. */
-  static async start(folder: MemberFolder, options: MemberOptions, logger: ClusterLogger): Promise<Member> {
+  static async start(folder: MemberFolder, options: MemberOptions, apps: Apps, logger: ClusterLogger): Promise<Member> {
     const own = await memberUrls(folder, options);
-    const server = await startWhenFree(() => inheritData(folder, options), {
+    const startOptions: StartOptions = {
       ...own.urls,
-      ...joining(options),
+      ...joining(options, apps),
       name: own.address,
       maxClusterVersion: CLUSTER_VERSION,
       ...(options.dir === undefined ? { dataDir: folder.dataDir, ballastBytes: 0 } : { dataDir: options.dir }),
@@ -88,6 +91,14 @@ export class Member {
         network: sharedPort(own.network, options, logger),
         standbyAdvice: STANDBY_ADVICE,
       },
+    };
+    const start = () => startWhenFree(() => inheritData(folder, options), startOptions);
+    const server = await start().catch((error: Error) => {
+      const { finding } = (error.cause ?? {}) as ConfigError;
+      if (finding === undefined || !hasTemporaryShare(options)) throw error;
+      logger.warn({}, `${finding}; this copy starts without its temporary data`);
+      setAside(folder.dataDir);
+      return start();
     });
     return new Member(server, options, own, logger);
   }
@@ -127,23 +138,36 @@ export class Member {
     return this.#server.stop();
   }
 
-  /** A member whose data is kept is expected back, so it keeps its vote unless it goes `forGood`. */
-  async stop(forGood: boolean, timeoutMs: number): Promise<void> {
+  /**
+   * A member with `dir` is expected back, so it keeps its vote unless it goes `forGood`. Resolves with whether it has
+   * handed over.
+   */
+  async stop(forGood: boolean, timeoutMs: number): Promise<boolean> {
     const { peers, dir } = this.#options;
+    const leaves = peers.length > 0 && (forGood || dir === undefined);
     // The server logs it if there is no handover.
-    if (peers.length > 0 && (forGood || dir === undefined)) await this.#server.leave({ timeoutMs });
+    const hasLeft = leaves && (await this.#server.leave({ timeoutMs })).left;
     await this.#server.stop();
+    return hasLeft;
   }
 }
 
-function joining({ peers, expectedCopies }: MemberOptions): ServerOptions {
+function joining(options: MemberOptions, apps: Apps): StartOptions {
+  const { peers, expectedCopies } = options;
   if (peers.length === 0) return {};
   return {
     join: peers.map(({ host, port }) => `http://${host}:${port}`),
     bootstrap: true,
     ...(expectedCopies === undefined ? {} : { bootstrapExpect: expectedCopies }),
     policy: POLICY,
+    generations: generationsFor(options, apps),
   };
+}
+
+/** Every later start would find the same damage. The last such folder is kept until the member has handed over. */
+function setAside(dataDir: string): void {
+  rmSync(`${dataDir}.damaged`, { recursive: true, force: true });
+  renameSync(dataDir, `${dataDir}.damaged`);
 }
 
 async function startWhenFree(inherit: () => Promise<boolean>, options: StartOptions): Promise<ListeningServer> {
