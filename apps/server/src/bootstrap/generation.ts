@@ -110,6 +110,8 @@ function checkMoved({ report, hasMoved }: RunningMachine, { machines }: Answers)
 const NOT_LISTED = 'peers must list the address of each copy, and not that of a load balancer';
 
 function whyUnanswered(machines: readonly Answer[]): string | null {
+  const unresolved = machines.find(({ isUnresolved }) => isUnresolved);
+  if (unresolved?.kind === 'silent') return unresolved.cause;
   const silent = machines.filter(({ machine, isUnlisted }) => machine === undefined && !isUnlisted);
   return silent.length === 0 ? null : `no answer from ${silent.map(({ url }) => url).join(', ')}, which peers lists`;
 }

@@ -30,6 +30,8 @@ export type Answer = {
   readonly generation?: GenerationReport | undefined;
   /** The names of `--join` do not list this address. */
   readonly isUnlisted?: boolean;
+  /** The name could not be looked up. */
+  readonly isUnresolved?: boolean;
   /** This machine has reached itself at an address that is not its own, such as a load balancer's. */
   readonly isIndirect?: boolean;
 } & (

@@ -58,7 +58,7 @@ export class Census {
       for (const url of done) this.#seen.add(url);
       this.#count(failures.length > 0 ? [] : absentIn(answers, [...memberUrls, ...named]), answers);
     }
-    return [...failures, ...answers];
+    return [...failures.map((failure) => ({ ...failure, isUnresolved: true })), ...answers];
   }
 
   /** The counts of other machines are taken over, since no process may live long enough while the cluster is down. */
