@@ -95,7 +95,7 @@ export class Dispatcher implements RpcTarget {
       if (this.#awaitsLog(method) && isReadOnlyCall(method, request)) await this.#member.replay.wait();
       this.#checkState(method);
       this.#migration.check(method, call);
-      if (this.#member.isWithheld() && changesKeys(method, request)) throw RpcError.from(etcdErrors.noLeader);
+      if (this.#member.isWithheld?.() && changesKeys(method, request)) throw RpcError.from(etcdErrors.noLeader);
       const { revision } = this.#access;
       let answer: object;
       try {

@@ -77,7 +77,7 @@ export function addLeaseService(
   table.addStream(methods.leaseKeepAlive, (sink, call) => {
     return new KeepAliveStream(sink, async (request, signal) => {
       await access.demand(methods.leaseKeepAlive, request, call);
-      if (member.isWithheld()) throw RpcError.from(etcdErrors.noLeader);
+      if (member.isWithheld?.()) throw RpcError.from(etcdErrors.noLeader);
       return keepAlive(request, { ...NO_TIMEOUT, signal });
     });
   });

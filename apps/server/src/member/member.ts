@@ -42,7 +42,7 @@ export interface MemberDeps extends MemoryBudgetDeps {
   /** The same as fields. Default: none. */
   readonly peerFaults?: Member['peerFaults'];
   /** Default: never. */
-  readonly isWithheld?: Member['isWithheld'] | undefined;
+  readonly isWithheld?: Member['isWithheld'];
 }
 
 /** What the repair of the state has last found out. */
@@ -80,7 +80,7 @@ export class Member {
   readonly unreachable: () => string[];
   readonly peerFaults: () => readonly { readonly memberId: number; readonly cause: string }[];
   /** Whether clients must not write or renew leases here now: see `Withhold`. */
-  readonly isWithheld: () => boolean;
+  readonly isWithheld?: (() => boolean) | undefined;
   readonly repair: RepairView = { setAside: [], obstacle: '', hasHealthyPeer: false };
   /** Set while this only voter sees another leader of its cluster. `isAhead`: that one has a higher revision. */
   secondLeader: { readonly detail: string; readonly isAhead: boolean } | null = null;
@@ -107,7 +107,7 @@ export class Member {
     this.diskFull = deps.diskFull;
     this.unreachable = deps.unreachable;
     this.peerFaults = deps.peerFaults ?? (() => []);
-    this.isWithheld = deps.isWithheld ?? (() => false);
+    this.isWithheld = deps.isWithheld;
   }
 
   get isLearner(): boolean {

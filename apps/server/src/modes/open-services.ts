@@ -104,7 +104,7 @@ function assemble(deps: ServicesDeps, config: Config, tasks: Tasks): OpenService
   opened.setPeerCallHandler((body) => leaderCalls.answer(body));
   const onStandby: typeof standbys.onUpgrade = (request, socket, head) => {
     // Clones of an only voter have the same ids. If several of them added members, their logs would mix.
-    const mayBeClone = member.isWithheld() && opened.state.confState.voters.length === 1;
+    const mayBeClone = member.isWithheld?.() && opened.state.confState.voters.length === 1;
     if (mayBeClone) closeWith(socket, rawHttpResponse('503 Service Unavailable', 'starting'));
     else standbys.onUpgrade(request, socket, head);
   };

@@ -80,7 +80,7 @@ export const PLAYS: Readonly<Record<Incident, (site: Deployment) => Promise<void
     for (const machine of addAll(site)) await site.expectReady([machine]);
     site.answer = null;
     await site.run(MEET_MS);
-    const serving = leadersAmong(site.machines).filter(({ peer }) => !peer?.member.isWithheld());
+    const serving = leadersAmong(site.machines).filter(({ peer }) => !peer?.member.isWithheld?.());
     if (serving.length > 1) throw new Violation('one-generation', `${serving.length} clusters have met, and serve`);
     await request(site, site.machines);
   },
