@@ -22,6 +22,23 @@ describe("the leader's history of its members' health", () => {
     expect(tracks.get(1)).toMatchObject({ quietSinceMs: 900, silentSinceMs: 900, falls: [900] });
   });
 
+  it("does not count the wait behind another member's snapshot as a stall, while that one advances", () => {
+    const tracks = new HealthHistory(1000);
+    const empty = (id: number, answers: boolean): Observation => ({
+      ...sees(id, answers),
+      replication: 'probe',
+      match: 0,
+    });
+    const look = (sentBytes: number, nowMs: number): void => {
+      const fed: Observation = { ...empty(1, true), replication: 'snapshot', snapshot: { sentBytes, totalBytes: 9 } };
+      tracks.look([fed, empty(2, true), empty(3, false)], CONTEXT, nowMs);
+    };
+    look(1, 0);
+    look(2, 1000);
+    look(2, 2000);
+    expect([1, 2, 3].map((id) => tracks.get(id)?.progressAtMs)).toEqual([1000, 1000, 0]);
+  });
+
   it('counts a member that was silent from the first observation as silent, but not as fallen', () => {
     const tracks = new HealthHistory(1000);
     expect(tracks.look([sees(1, false, 1100)], CONTEXT, 2000)).toBe(true);

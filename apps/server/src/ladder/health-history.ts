@@ -96,6 +96,9 @@ export class HealthHistory {
     let changed = observations.length !== this.#tracks.size;
     const seen = new Set(observations.map(({ id }) => id));
     for (const id of this.#tracks.keys()) if (!seen.has(id)) this.#tracks.delete(id);
+    const isFeeding = observations.some(
+      ({ id, snapshot }) => (snapshot?.sentBytes ?? 0) > (this.#tracks.get(id)?.snapshotSentBytes ?? 0),
+    );
     for (const observation of observations) {
       const { id, silentMs, recovering, fault } = observation;
       const trouble = fault ?? (recovering ? 'recovering' : undefined);
@@ -106,7 +109,9 @@ export class HealthHistory {
       changed ||= before === undefined || this.#differ(before, after) || this.#troubles.get(id) !== trouble;
       if (trouble === undefined) this.#troubles.delete(id);
       else this.#troubles.set(id, trouble);
-      this.#tracks.set(id, after);
+      // Snapshots are sent in turn, and a member that waits for its own has not stalled.
+      const isQueued = isFeeding && observation.answers && observation.replication === 'probe';
+      this.#tracks.set(id, isQueued ? { ...after, progressAtMs: nowMs } : after);
     }
     return changed;
   }
