@@ -110,6 +110,9 @@ export class Cluster implements AsyncDisposable {
     this.#recoverMs = (member.goneAfterMs ?? DEFAULT_GONE_AFTER_MS) + RECOVER_MS;
     // Copies of an earlier release do not raise the epoch themselves. If this fails, the next lock here raises it.
     link.on('generation', () => void currentEpoch(this.#context, this.#leaving.signal).catch(() => undefined));
+    link.on('generation', () => {
+      for (const value of this.#values.values()) void value.readAgain();
+    });
   }
 
   /** The cluster works from this copy, and a rollout may stop the next one: the answer for a readiness probe. */

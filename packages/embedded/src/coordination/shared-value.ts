@@ -76,6 +76,18 @@ export class WatchedValue<T> implements SharedValue<T> {
     this.#closed.unlink();
   }
 
+  /** For a change that the client cannot see: clones of one directory share their cluster id and their revisions. */
+  async readAgain(): Promise<void> {
+    const { signal } = this.#closed;
+    while (!signal.aborted && !(await this.#tryRead())) await pause(RETRY_MS, signal);
+  }
+
+  async #tryRead(): Promise<boolean> {
+    const read = await this.#context.keys.get(this.#key, { signal: this.#closed.signal }).catch(() => undefined);
+    if (read !== undefined) this.#learn(read.kv, read.header.revision);
+    return read !== undefined;
+  }
+
   async #readFirst(): Promise<this> {
     const { keys, logger, explain } = this.#context;
     const { signal } = this.#closed;
@@ -142,8 +154,7 @@ export class WatchedValue<T> implements SharedValue<T> {
         }
       } catch {
         // The next events are compacted, or a new generation has begun.
-        const read = await keys.get(this.#key, { signal }).catch(() => undefined);
-        if (read !== undefined) this.#learn(read.kv, read.header.revision);
+        await this.#tryRead();
       }
       await pause(RETRY_MS, signal);
     }
@@ -151,7 +162,7 @@ export class WatchedValue<T> implements SharedValue<T> {
 
   #learn(stored: Pick<KeyValue, 'text'> | undefined, revision: number): void {
     if (this.#history.aborted) this.#history = this.#context.keys.clusterSignal;
-    else if (revision <= this.#revision) return;
+    else if (revision < this.#revision) return;
     this.#revision = revision;
     const text = stored?.text() ?? this.#initial;
     if (text === this.#text) return;
