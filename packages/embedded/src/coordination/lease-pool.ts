@@ -108,12 +108,16 @@ export class LeasePool {
   /** Each attempt has its own id, so a late one cannot bring back a lease that was revoked. */
   async #create(ttlSeconds: number, signal: AbortSignal): Promise<{ id: bigint; ttl: number }> {
     const deadlineMs = performance.now() + this.#context.timeoutMs;
+    let earlier: unknown;
     for (let attempt = 1; ; attempt += 1) {
       const timeoutMs = Math.max(1, Math.ceil(deadlineMs - performance.now()));
       try {
         return await this.#context.keys.lease.grant(ttlSeconds, { id: newLeaseId(), timeoutMs, signal });
       } catch (error) {
         const { code, outcome } = error as ClientError;
+        // The timeout of a later attempt is only what was left, and would mislead.
+        if (code === 'DEADLINE_EXCEEDED') throw earlier ?? error;
+        earlier = error;
         if (code !== 'UNAVAILABLE' || outcome !== 'unknown' || attempt === GRANT_ATTEMPTS) throw error;
       }
     }
