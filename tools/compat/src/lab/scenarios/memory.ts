@@ -9,7 +9,7 @@ import type { Scenario } from './scenario.js';
 
 const PODS = [0, 1, 2];
 const SAMPLE_MS = 250;
-const COPY_MS = 20 * 60_000;
+const COPY_MS = 40 * 60_000;
 const MIB = 2 ** 20;
 
 export const MEMORY_SCENARIOS: readonly Scenario[] = [
