@@ -1,5 +1,5 @@
 /**
- * `npm run generate:flags`: writes the option and setting types and the tables of docs/flags.md from the flag table.
+ * `npm run generate:flags`: writes the option and setting types and the tables of docs/configuration.md from the flag table.
  * With `--check` it writes nothing, and fails if a file is out of date.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -11,7 +11,7 @@ import { DIRECT_FLAGS, FLAGS } from '../src/config/flags/flag-names.js';
 import { OTHER_ETCD_FLAGS, type OtherEtcdFlag } from '../src/config/flags/other-etcd-flags.js';
 import { namingOptions } from '../src/config/option-names.js';
 
-const PAGE = join(import.meta.dirname, '../../../docs/flags.md');
+const PAGE = join(import.meta.dirname, '../../../docs/configuration.md');
 const OPTIONS = join(import.meta.dirname, '../src/config/server-options.ts');
 const SETTINGS = join(import.meta.dirname, '../src/config/flag-settings.ts');
 const HEADER = '// Generated from flags/ by `npm run generate:flags`. Do not edit.';

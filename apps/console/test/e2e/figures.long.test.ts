@@ -1,4 +1,4 @@
-// The figures of docs/console.md, and the picture of the README. With CONSOLE_PICTURE=docs/console.png it is written.
+// The figures of docs/benchmarks.md, and the picture of the README. With CONSOLE_PICTURE=docs/console.png it is written.
 import { readFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { lacks, slowness, type TestCluster, waitUntil } from '@understudy/testbed';

@@ -6,7 +6,7 @@ import { obstacle } from './machines.js';
 import { blocksOf, Operator, read } from './manual.js';
 
 const KEYS = 100_000;
-const [START_VOTERS = ''] = blocksOf('three-machines.md');
+const [START_VOTERS = ''] = blocksOf('machines.md');
 
 /** One entry for each key, so that the log is cut and a learner needs a snapshot. */
 const FILL = `
@@ -38,7 +38,7 @@ const title = `the manual${reason === undefined ? '' : ` (NOT TESTED: ${reason})
 describe.skipIf(reason !== undefined)(title, { timeout: 600_000 }, () => {
   it('sets up three machines, a learner that copies 100,000 keys and is promoted, and a standby', async () => {
     const operator = await Operator.of(5);
-    const next = read('three-machines.md');
+    const next = read('machines.md');
     await operator.follow(next());
     expect(await operator.follow(next())).toMatch(/^OK\nCLUSTER\n/);
 
@@ -65,9 +65,9 @@ describe.skipIf(reason !== undefined)(title, { timeout: 600_000 }, () => {
     expect(await operator.run(5, 'ctl get hello')).toBe('hello\nagain\n');
   });
 
-  it.skipIf(lacks('openssl'))('turns on TLS and users', async () => {
+  it.skipIf(lacks('openssl'))('enables TLS and authentication', async () => {
     const operator = await Operator.of(3);
-    const next = read('tls-and-users.md');
+    const next = read('security.md');
     await operator.follow(next());
     await operator.follow(next());
     expect(await operator.follow(next())).toContain('Authentication Enabled');
@@ -81,7 +81,7 @@ describe.skipIf(reason !== undefined)(title, { timeout: 600_000 }, () => {
 
   it('adds, replaces and removes a machine', async () => {
     const operator = await threeVoters(5);
-    const next = read('change-machines.md');
+    const next = read('members.md');
     const voters = `ctl member list | awk -F', ' '$6 == "false" { print $3 }' | sort | xargs`;
     await operator.follow(next());
     await operator.follow(next());
@@ -103,10 +103,10 @@ describe.skipIf(reason !== undefined)(title, { timeout: 600_000 }, () => {
     await operator.sees(1, /^n1 n5\n/, voters);
   });
 
-  it.skipIf(lacksReleases())('upgrades from the last release, and goes back', async () => {
+  it.skipIf(lacksReleases())('upgrades from the last release, and rolls back', async () => {
     const former = await releasedServer(RELEASES.at(-1) as Release);
     const operator = await Operator.of(3);
-    const next = read('upgrades.md');
+    const next = read('upgrade.md');
     const [upgrade, check, goBack] = [next(), next(), next()];
     async function install(n: number, block: string): Promise<void> {
       const asked = await operator.run(n, `npm() { echo "$@"; }\n${block}`);
@@ -145,7 +145,7 @@ describe.skipIf(reason !== undefined)(title, { timeout: 600_000 }, () => {
 
   it('recovers from a lost quorum', async () => {
     const operator = await threeVoters();
-    const next = read('disaster-recovery.md');
+    const next = read('troubleshooting.md', 'Lost quorum');
     await Promise.all([2, 3].map((n) => operator.server(n).end('SIGKILL')));
     await operator.run(3, 'rm -r n3.understudy');
     await operator.server(1).stop();
@@ -160,9 +160,9 @@ describe.skipIf(reason !== undefined)(title, { timeout: 600_000 }, () => {
     await operator.sees(3, /^hello\nworld\n/, 'ctl get hello');
   });
 
-  it('makes room if the quota is full', async () => {
+  it('frees space if the quota is full', async () => {
     const operator = await Operator.of(3);
-    const next = read('full-disk.md');
+    const next = read('troubleshooting.md', 'Out of space');
     await operator.follow(`export UNDERSTUDY_QUOTA_BACKEND_BYTES=3000000\n${START_VOTERS}`, [1, 2, 3]);
     expect((await operator.attempt(1, putLarge('old/', 5))).stdout).toContain('mvcc: database space exceeded');
 
@@ -171,9 +171,9 @@ describe.skipIf(reason !== undefined)(title, { timeout: 600_000 }, () => {
     await operator.run(1, putLarge('new/', 1));
   });
 
-  it('makes room if a disk is full', async () => {
+  it('frees space if a disk is full', async () => {
     const operator = await Operator.of(3);
-    const next = read('full-disk.md');
+    const next = read('troubleshooting.md', 'Out of space');
     // So large that only the deleted keys make room for it again.
     const start = `export UNDERSTUDY_BALLAST_BYTES=${32 * 2 ** 20}\n${START_VOTERS}`;
     await operator.run(1, 'mkdir n1.understudy; mount -t tmpfs -o size=200m none n1.understudy');

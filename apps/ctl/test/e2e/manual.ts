@@ -14,15 +14,17 @@ const CTL = fileURLToPath(new URL('../../bin/understudyctl.js', import.meta.url)
 const BLOCK_MS = 180_000;
 const READY = 'ready to serve client requests';
 
-/** The blocks of a page that begin with `# on n1`, or with other machines. */
-export function blocksOf(page: string): string[] {
+/** The blocks of a page, or of one section, that begin with `# on n1`, or with other machines. */
+export function blocksOf(page: string, heading?: string): string[] {
   const text = readFileSync(new URL(`../../../../docs/${page}`, import.meta.url), 'utf8');
-  return [...text.matchAll(/```sh\n(# on [^`]*)```/g)].map(([, block]) => block as string);
+  const section = heading === undefined ? text : text.split(/^## /m).find((part) => part.startsWith(`${heading}\n`));
+  if (section === undefined) throw new Error(`${page} has no section "${heading}"`);
+  return [...section.matchAll(/```sh\n(# on [^`]*)```/g)].map(([, block]) => block as string);
 }
 
-/** Returns one block of the page after the other. The test fails if it leaves one out. */
-export function read(page: string): () => string {
-  const left = blocksOf(page);
+/** Returns those blocks one at a time. The test fails if it leaves one out. */
+export function read(page: string, heading?: string): () => string {
+  const left = blocksOf(page, heading);
   onTestFinished(({ task }) => {
     if (task.result?.state !== 'fail') expect(left).toEqual([]);
   });

@@ -1,6 +1,6 @@
 /**
  * The figures of etcd's learner design on real processes: what a new member, a partition and a mistaken add do to a
- * cluster. The outcome is the one that the figure shows with learners, or better; docs/scenarios.md
+ * cluster. The outcome is the one that the figure shows with learners, or better; docs/members.md
  * lists the outcomes.
  */
 import { Client } from '@understudy/client';

@@ -9,7 +9,7 @@
 {{- include "understudy.MiB" .Values.resources.limits.memory -}}
 {{- end -}}
 
-{{/* A volume needs three times the quota and 100 MiB (docs/disk-space.md). At most the server's default of 2 GiB. */}}
+{{/* A volume needs three times the quota and 100 MiB (docs/sizing.md). At most the server's default of 2 GiB. */}}
 {{- define "understudy.quotaBytes" -}}
 {{- $volume := include "understudy.MiB" .Values.persistence.size | int -}}
 {{- if lt $volume 200 -}}

@@ -14,15 +14,15 @@ const CLUSTER = new URL('../../cluster.ts', import.meta.url).href;
 const CTL = join(ROOT, 'apps/ctl/bin/understudyctl.js');
 
 const readme = readFileSync(join(ROOT, 'README.md'), 'utf8');
-const section = readme.slice(readme.indexOf('## Quick tour'), readme.indexOf('## Packages'));
-const [START, ...BLOCKS] = [...section.matchAll(/```sh\n([^`]*)```/g)].map(([, block]) => block as string);
+const section = readme.split(/^## /m).find((text) => text.startsWith('Quick tour\n')) ?? '';
+const BLOCKS = [...section.matchAll(/```sh\n([^`]*)```/g)].map(([, block]) => block as string);
 
 /** Takes the tour so many times, on the same data. */
 export async function takeTour(times: number): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'understudy-tour-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const ports = await freePorts(11);
-  expect(START).toBe('npm start\n');
+  expect(readme).toContain('```sh\nnpm start ');
   for (let round = 0; round < times; round++) {
     const tour = new Tour(folder, ports);
     try {

@@ -1,4 +1,4 @@
-/** A row of the flag table. Parsing, validation, defaults, help, types and docs/flags.md are all derived from it. */
+/** A row of the flag table. Parsing, validation, defaults, help, types and docs/configuration.md are all derived from it. */
 import { ConfigError } from '@understudy/data-dir';
 import { formatDuration, parseDuration } from '@understudy/membership';
 import { Option } from 'commander';
