@@ -37,6 +37,14 @@ export function paceOnRefusal(reason: RefusalReason): DialPace {
   return reason === 'duplicate' ? 'backoff' : 'slow';
 }
 
+/** A member that starts answers with an HTTP status for about this many dials. */
+const STARTING_DIALS = 10;
+
+/** A process that keeps answering with an HTTP status is not the member, and each dial costs both sides a TLS handshake. */
+export function paceOnFailure(httpAnswersInARow: number): DialPace {
+  return httpAnswersInARow > STARTING_DIALS ? 'slow' : 'backoff';
+}
+
 /** Refusals by a process other than the dialled member: another URL may still lead to the member. */
 export function triesNextUrl(reason: RefusalReason): boolean {
   return reason === 'wrong-member' || reason === 'wrong-cluster';

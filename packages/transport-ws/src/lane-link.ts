@@ -6,8 +6,8 @@ import type { DisconnectCause, Lane, SendResult } from '@understudy/raft-node';
 import { Backoff } from './backoff.js';
 import type { Channel } from './channel.js';
 import type { PeerCounters } from './counters.js';
-import { DialAttempt, type DialResult } from './dial-attempt.js';
-import { answerToHello, type DialPace, paceOnLoss, paceOnRefusal, paceOnStart } from './dial-plan.js';
+import { DialAttempt, type DialResult, UnexpectedResponse } from './dial-attempt.js';
+import { answerToHello, type DialPace, paceOnFailure, paceOnLoss, paceOnRefusal, paceOnStart } from './dial-plan.js';
 import type { Environment } from './environment.js';
 import type { FlushSchedule } from './flush-schedule.js';
 import type { HandshakeResponder } from './handshake-responder.js';
@@ -41,6 +41,8 @@ export class LaneLink {
   /** The peer refused this member as removed: no more dials until the peer is added again. */
   #barred = false;
   #closed = false;
+  /** The last dials in a row that were answered with an HTTP status. */
+  #httpAnswers = 0;
 
   constructor(env: Environment, lane: Lane, owner: LinkOwner) {
     this.lane = lane;
@@ -126,8 +128,11 @@ export class LaneLink {
       this.#owner.dialled(this.lane, result);
       // The owner's callback may have closed this link.
       if (this.#closed) return;
+      const isHttpAnswer = 'error' in result && result.error instanceof UnexpectedResponse;
+      this.#httpAnswers = isHttpAnswer ? this.#httpAnswers + 1 : 0;
       if (result.kind === 'confirmed') this.#adopt(result.channel);
-      else this.#dialAt(result.kind === 'refused' ? paceOnRefusal(result.refusal.reason) : 'backoff');
+      else if (result.kind === 'refused') this.#dialAt(paceOnRefusal(result.refusal.reason));
+      else this.#dialAt(paceOnFailure(this.#httpAnswers));
     });
     this.#attempt = attempt;
   }
@@ -150,6 +155,7 @@ export class LaneLink {
   }
 
   #adopt(channel: Channel): void {
+    this.#httpAnswers = 0;
     this.#clearTimer();
     this.#attempt?.cancel();
     this.#attempt = null;

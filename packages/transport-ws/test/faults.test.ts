@@ -74,6 +74,27 @@ test('an HTTP answer is logged with its status, and its connection is closed', a
   expect(lines).toMatchObject([{ peer: 2, httpStatus: 503 }]);
 });
 
+test('a process that keeps answering with an HTTP status is dialled at the slow pace', async ({ onTestFinished }) => {
+  let [answers, resets] = [0, 0];
+  const answering = createServer((_request, response) => response.writeHead(503).end(String(++answers)));
+  const resetting = createServer(({ socket }) => {
+    socket.destroy();
+    if (++resets === 100) resetting.emit('enough');
+  });
+  const servers = [answering, resetting];
+  onTestFinished(() => {
+    for (const server of servers) server.close();
+  });
+  await Promise.all(servers.map((server) => once(server.listen(0, '127.0.0.1'), 'listening')));
+  const one = await member(1, { options: { backoffMinMs: 2, backoffMaxMs: 2, refusedRetryMs: 600_000 } });
+  one.transport.setPeers(
+    servers.map((server, at) => ({ id: 2 + at, urls: [`http://127.0.0.1:${(server.address() as AddressInfo).port}`] })),
+  );
+  await once(resetting, 'enough');
+  // Eleven for each lane.
+  expect(answers).toBe(22);
+});
+
 test('each error has its cause in words, the same each time', () => {
   const alert = Object.assign(new Error('write EPROTO 80AC:error:0A000412:SSL routines'), {
     reason: 'bad certificate',
