@@ -14,8 +14,13 @@ type Network = Environment['network'];
 
 const PEER = 'understudy-peer';
 const CLIENT = 'understudy-client';
-/** OpenSSL takes such a key only for suites with SHA-256. */
-const TLS = { minVersion: 'TLSv1.3', ciphers: 'TLS_AES_128_GCM_SHA256:TLS_CHACHA20_POLY1305_SHA256' } as const;
+const TLS = {
+  minVersion: 'TLSv1.3',
+  // OpenSSL takes such a key only for suites with SHA-256.
+  ciphers: 'TLS_AES_128_GCM_SHA256:TLS_CHACHA20_POLY1305_SHA256',
+  // A system may prefer P-384, whose handshake takes several times as long. Copies without a leader make many.
+  ecdhCurve: 'X25519:P-256:P-384',
+} as const;
 const HANDSHAKE_MS = 5000;
 const WARNING_INTERVAL_MS = 10_000;
 
