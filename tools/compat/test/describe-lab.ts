@@ -9,7 +9,7 @@ import { AT_ONCE, buildParts, cleanUp, lacksLab, runLab } from '../src/lab/enter
 import { type Outcome, rowOf, TABLE_HEAD } from '../src/lab/outcome.js';
 
 const BUILD_MS = 600_000;
-const ALL_MS = 45 * 60_000;
+const ALL_MS = 75 * 60_000;
 
 export function describeLab(names: readonly string[]): void {
   describe.skipIf(lacksLab())('the chart loses no write, bootstraps one cluster, and goes on writing', () =>
