@@ -88,4 +88,5 @@ export const methodIds: Readonly<Record<string, number>> = {
   'understudy.v1.IntegrityPeer/Read': 111,
   'understudy.v1.IntegrityPeer/NextPart': 112,
   'understudy.v1.InspectionPeer/Inspect': 115,
+  'understudy.v1.Ladder/TransferLeadership': 116,
 };

@@ -8,6 +8,7 @@ import {
   type DefragmentResponse,
   etcdErrors,
   type HashResponse,
+  LadderService,
   MaintenanceService,
   type MoveLeaderRequest,
   type MoveLeaderResponse,
@@ -49,7 +50,10 @@ export function addMaintenanceService(
   table.add(methods.alarm, (request, call) => alarm(member, request, call));
   table.add(methods.defragment, () => defragmentation.run());
   table.add(methods.downgrade, (request) => downgrade(member, request));
-  table.add(methods.moveLeader, (request) => moveLeader(member, memberCommands, request));
+  const transfer = (request: MoveLeaderRequest) => moveLeader(member, memberCommands, request);
+  const { transferLeadership } = LadderService.methods;
+  table.add(methods.moveLeader, transfer);
+  table.add(transferLeadership, peers.add(transferLeadership, transfer));
   table.add(methods.hash, () => timed(member.metrics.works.hash, () => hash(member)));
   table.add(methods.hashKV, (request) => lastingHashKv(member, request));
   peers.serve(methods.hashKV, (request) => hashKv(member, request));

@@ -861,6 +861,7 @@ export const LadderService: {
     readonly memberAdd: MethodDescriptor<AddMemberRequest, AddMemberResponse, 'unary'>;
     readonly memberPromote: MethodDescriptor<PromoteMemberRequest, PromoteMemberResponse, 'unary'>;
     readonly memberDemote: MethodDescriptor<DemoteMemberRequest, DemoteMemberResponse, 'unary'>;
+    readonly transferLeadership: MethodDescriptor<MoveLeaderRequest, MoveLeaderResponse, 'unary'>;
     readonly memberReplace: MethodDescriptor<ReplaceMemberRequest, ReplaceMemberResponse, 'unary'>;
     readonly drain: MethodDescriptor<DrainRequest, DrainResponse, 'unary'>;
     readonly pause: MethodDescriptor<PauseRequest, PauseResponse, 'unary'>;
@@ -957,6 +958,17 @@ export const LadderService: {
       output: DemoteMemberResponse,
       http: [{ method: 'POST', path: '/understudy/v1/member/demote' }],
       id: 66,
+      permission: 'admin',
+    },
+    transferLeadership: {
+      service: 'understudy.v1.Ladder',
+      name: 'TransferLeadership',
+      path: '/understudy.v1.Ladder/TransferLeadership',
+      kind: 'unary',
+      input: MoveLeaderRequest,
+      output: MoveLeaderResponse,
+      http: [{ method: 'POST', path: '/understudy/v1/transfer-leadership' }],
+      id: 116,
       permission: 'admin',
     },
     memberReplace: {

@@ -91,8 +91,8 @@ const WORDS: ReadonlyMap<string, Words<object>> = new Map([
   row(ladder.pause, () => say('pause', 'pause')),
   row(ladder.resume, () => say('resume', 'resume')),
   row(ladder.standbyApprove, ({ standby }) => say('approve', 'standby approve', standby)),
-  row(MaintenanceService.methods.moveLeader, ({ targetId }, { state }) =>
-    say('move-leader', 'move-leader', nameById(state, targetId)),
+  ...[MaintenanceService.methods.moveLeader, ladder.transferLeadership].map((method) =>
+    row(method, ({ targetId }, { state }) => say('move-leader', 'move-leader', nameById(state, targetId))),
   ),
   row(MaintenanceService.methods.alarm, ({ action, alarm }) => {
     const verb = action === AlarmAction.ACTIVATE ? 'activate' : 'disarm';
