@@ -2,13 +2,29 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { escapeBytes, fromHex, unescapeBytes } from '../src/keys/byte-escapes.js';
-import { bytesOf, draftOf } from '../src/keys/draft.js';
+import { bytesOf, draftOf, jsonErrorOf, looksLikeJson } from '../src/keys/draft.js';
 import { formatsOf, kubernetesKindOf, shown } from '../src/keys/formats.js';
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
-const PIECES = ['\\', 'x', 'X', '5c', 'ff', '\r', '\n', '\t', '\0', 'é', '😀', '\ufeff', '\u202e'].map((text) => [
-  ...utf8(text),
-]);
+const PIECES = [
+  '\\',
+  ' ',
+  '/',
+  '\u0301',
+  'а',
+  'x',
+  'X',
+  '5c',
+  'ff',
+  '\r',
+  '\n',
+  '\t',
+  '\0',
+  'é',
+  '😀',
+  '\ufeff',
+  '\u202e',
+].map((text) => [...utf8(text)]);
 /** Full of what a careless spelling would confuse. */
 const awkward = fc
   .array(fc.oneof(fc.constantFrom(...PIECES), fc.array(fc.nat(255), { maxLength: 4 })))
@@ -34,6 +50,31 @@ it.each(['text', 'escaped', 'hex'] as const)('a value survives a text field as %
     }),
     { numRuns: 500 },
   );
+});
+
+it.each([
+  ['db host/größe/ключ', 'db host/größe/ключ'],
+  [' a  b /c ', '\\x20a\\x20\\x20b\\x20/c\\x20'],
+  ['a\u00a0b\u200d', 'a\\xc2\\xa0b\\xe2\\x80\\x8d'],
+  ['cafe\u0301', 'cafe\\xcc\\x81'],
+  ['p\u0430y', 'p\\xd0\\xb0y'],
+])('the key %j is displayed as %s', (key, displayed) => {
+  expect(escapeBytes(utf8(key))).toBe(displayed);
+});
+
+it.each([
+  ['a\r\n', 'a\nC:\\x64\n', 'a\r\nC:\\x64\r\n'],
+  ['a\r\nb\nc\r\nd\r', 'new\nb\nc\nd\n\\x64', 'new\r\nb\nc\r\nd\r\\x64'],
+  ['\x1b[0m', '\x1b[0m\n\\x64', '\x1b[0m\n\\x64'],
+])('an edit of %j is stored as typed, with its line ends', (original, text, stored) => {
+  const edited = { ...draftOf(utf8(original)), text };
+  expect(bytesOf(edited)).toEqual(utf8(stored));
+});
+
+it('JSON is checked, but an INI file or a template is not taken for it', () => {
+  const isFlagged = (text: string): boolean =>
+    looksLikeJson(draftOf(utf8(text))) && jsonErrorOf(draftOf(utf8(text))) !== undefined;
+  expect(['{"a":1,}', '[1', '\ufeff{}', '[main]', '{{ name }}'].filter(isFlagged)).toEqual(['{"a":1,}', '[1']);
 });
 
 it('wrong hex names its fault', () => {

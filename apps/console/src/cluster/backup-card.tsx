@@ -61,7 +61,9 @@ export function BackupCard({ state: { backup: status, confirmed } }: { readonly 
           title="Back up now"
           action="Upload a full backup"
           done="The backup is uploaded and checked."
-          run={() => client().call(BackupService.methods.now, { changesOnly: false }, { timeoutMs: FULL_BACKUP_MS })}
+          run={({ signal }) =>
+            client().call(BackupService.methods.now, { changesOnly: false }, { timeoutMs: FULL_BACKUP_MS, signal })
+          }
           onClose={() => setAsks(false)}
         >
           <p>All data is uploaded to {url} and read back. The cluster serves clients meanwhile.</p>

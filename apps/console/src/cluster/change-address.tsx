@@ -19,7 +19,7 @@ export function ChangeAddress({ machine: { name, ref }, member, onClose }: Chang
     action: `Reach ${name} at this address`,
     done: `The members now dial ${name} at ${peerUrls.join(' ')}.`,
     preview: peerUrls.length === 0 ? undefined : { command: { type: 'update', machine: ref, peerUrls } },
-    run: () => client().cluster.memberUpdate(member.id, peerUrls),
+    run: (options) => client().cluster.memberUpdate(member.id, peerUrls, options),
   };
   return (
     <CommandDialog command={command} onClose={onClose}>

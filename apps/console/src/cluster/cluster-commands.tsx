@@ -19,14 +19,14 @@ const PAUSE: Command = {
   action: 'Stop all automatic changes',
   done: 'The automation is paused.',
   preview: { command: { type: 'pause' } },
-  run: () => client().ladder.pause(),
+  run: (options) => client().ladder.pause(options),
 };
 
 const RESUME: Command = {
   action: 'Allow automatic changes again',
   done: 'The automation runs.',
   preview: { command: { type: 'resume' } },
-  run: () => client().ladder.resume(),
+  run: (options) => client().ladder.resume(options),
 };
 
 export function ClusterCommands({ paused }: { readonly paused: boolean }) {
@@ -55,7 +55,7 @@ function AddMember({ onClose }: { readonly onClose: () => void }) {
     action: `Add a ${role === 'join' ? 'future voter' : role}`,
     done: 'The member is added. Start its machine with that peer URL and --join.',
     preview: member.peerUrls.length === 0 ? undefined : { command: { type: 'add', ...member } },
-    run: () => client().ladder.add(member),
+    run: (options) => client().ladder.add(member, options),
   };
   return (
     <CommandDialog command={command} onClose={onClose}>

@@ -2,7 +2,7 @@
 import type { WhatIf, WhatIfResponse } from '@understudy/client';
 import type { ComponentChildren } from 'preact';
 import { client, needsRoot, picture } from '../session/session.js';
-import { Confirm } from '../ui/dialog.js';
+import { Confirm, type Run } from '../ui/dialog.js';
 import { Loaded, Notice } from '../ui/states.js';
 import { useLoad } from '../ui/use-load.js';
 import { Prose } from './prose.js';
@@ -15,7 +15,7 @@ export interface Command {
   readonly danger?: boolean;
   /** Undefined while the form is not filled in. */
   readonly preview: WhatIf | undefined;
-  readonly run: () => Promise<unknown>;
+  readonly run: Run;
 }
 
 const REFRESH_MS = 2000;
@@ -49,12 +49,21 @@ export function CommandDialog({ command: { preview, ...command }, onClose, child
       : load.value === undefined
         ? 'There is no preview yet.'
         : load.value.refusal || undefined;
+  const run: Run = async (options) => {
+    const fresh = await client().ladder.whatIf(preview, options);
+    if (load.value !== undefined && !isRiskier(fresh, load.value)) return await command.run(options);
+    throw new Error('The cluster has changed, and this is now riskier than its preview. Nothing was done.');
+  };
   return (
-    <Confirm {...command} title={command.action} forbidden={whyNoCommand() ?? unfit} onClose={onClose}>
+    <Confirm {...command} run={run} title={command.action} forbidden={whyNoCommand() ?? unfit} onClose={onClose}>
       {children}
       {preview && <Loaded load={load}>{(answer) => answer && <Preview answer={answer} />}</Loaded>}
     </Confirm>
   );
+}
+
+function isRiskier(fresh: WhatIfResponse, displayed: WhatIfResponse): boolean {
+  return fresh.lowestTolerance < displayed.lowestTolerance || (fresh.losesQuorum && !displayed.losesQuorum);
 }
 
 function Preview({ answer }: { readonly answer: WhatIfResponse }) {

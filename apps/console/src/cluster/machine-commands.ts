@@ -1,7 +1,8 @@
 // The commands that apply to one machine in its present role.
-import { etcdErrorName } from '@understudy/protocol';
+import { LadderService } from '@understudy/protocol';
 import { ENDPOINTS } from '../session/endpoints.js';
 import { client, picture } from '../session/session.js';
+import type { Run, RunOptions } from '../ui/dialog.js';
 import type { Command } from './command-dialog.js';
 import { type Machine, votes } from './machines.js';
 
@@ -10,7 +11,7 @@ export interface MachineCommand extends Command {
   readonly verb: string;
 }
 
-type Row = readonly [type: string, verb: string, action: string, done: string, run: () => Promise<unknown>];
+type Row = readonly [type: string, verb: string, action: string, done: string, run: Run];
 
 export function commandsOf(machine: Machine): MachineCommand[] {
   return rowsOf(machine)
@@ -26,7 +27,7 @@ function rowsOf(machine: Machine): (Row | false)[] {
   const { name, ref, role, member, standby } = machine;
   const { ladder, cluster } = client();
   if (member === undefined) {
-    const approve = () => ladder.standbyApprove(ref);
+    const approve: Run = (options) => ladder.standbyApprove(ref, options);
     return [
       !!standby?.untrusted && ['approve', 'Approve', `Trust ${name} with all data`, `${name} is approved.`, approve],
     ];
@@ -38,15 +39,21 @@ function rowsOf(machine: Machine): (Row | false)[] {
       'Make leader',
       `Make ${name} the leader`,
       `${name} leads.`,
-      () => moveLeader(id),
+      (options) => moveLeader(id, options),
     ],
-    role === 'learner' && ['promote', 'Promote', `Give ${name} a vote`, `${name} votes.`, () => ladder.promote(id)],
+    role === 'learner' && [
+      'promote',
+      'Promote',
+      `Give ${name} a vote`,
+      `${name} votes.`,
+      (options) => ladder.promote(id, options),
+    ],
     votes(machine) && [
       'demote',
       'Demote',
       `Take the vote from ${name}`,
       `${name} is a learner.`,
-      () => ladder.demote(id),
+      (options) => ladder.demote(id, options),
     ],
     votes(machine) &&
       !draining && [
@@ -54,31 +61,43 @@ function rowsOf(machine: Machine): (Row | false)[] {
         'Replace',
         `Replace ${name} by a spare machine`,
         `${name} is being replaced.`,
-        () => ladder.replace(id),
+        (options) => ladder.replace(id, {}, options),
       ],
     draining
-      ? ['cancel-drain', 'Cancel drain', `Keep ${name} in the cluster`, `${name} stays.`, () => ladder.cancelDrain(id)]
-      : ['drain', 'Drain', `Take ${name} out when it is safe`, `${name} is draining.`, () => ladder.drain(id)],
-    ['leave', 'Leave', `Have ${name} hand over and stop`, `${name} has left.`, () => leave(id)],
-    ['remove', 'Remove', `Remove ${name} from the cluster now`, `${name} is removed.`, () => cluster.memberRemove(id)],
+      ? [
+          'cancel-drain',
+          'Cancel drain',
+          `Keep ${name} in the cluster`,
+          `${name} stays.`,
+          (options) => ladder.cancelDrain(id, options),
+        ]
+      : [
+          'drain',
+          'Drain',
+          `Take ${name} out when it is safe`,
+          `${name} is draining.`,
+          (options) => ladder.drain(id, options),
+        ],
+    ['leave', 'Leave', `Have ${name} hand over and stop`, `${name} has left.`, (options) => leave(id, options)],
+    [
+      'remove',
+      'Remove',
+      `Remove ${name} from the cluster now`,
+      `${name} is removed.`,
+      (options) => cluster.memberRemove(id, options),
+    ],
   ];
 }
 
-/** As in etcd, only the leader takes this call: no member passes it on. */
-async function moveLeader(id: number): Promise<void> {
+/** Asks the leader directly if the page can reach it: leaders of earlier releases accept no forwarded transfer. */
+async function moveLeader(targetId: number, options: RunOptions): Promise<void> {
   const leader = picture().state.status?.members.find(({ isLeader }) => isLeader);
   const endpoint = leader?.clientUrls.find((url) => ENDPOINTS.includes(url));
-  try {
-    await client().maintenance.moveLeader(id, { endpoint });
-  } catch (error) {
-    if (etcdErrorName((error as Error).message) !== 'notLeader') throw error;
-    throw new Error(
-      'Only the leader takes this command, and this page is connected to another member. Open the console at the leader, or run "ctl move-leader".',
-    );
-  }
+  if (endpoint === undefined) await client().call(LadderService.methods.transferLeadership, { targetId }, options);
+  else await client().maintenance.moveLeader(targetId, { ...options, endpoint });
 }
 
-async function leave(id: number): Promise<void> {
-  const { left, waitsFor } = await client().ladder.leave(id);
+async function leave(id: number, options: RunOptions): Promise<void> {
+  const { left, waitsFor } = await client().ladder.leave(id, options);
   if (!left) throw new Error(`It has not left within a minute, and stays: ${waitsFor}`);
 }

@@ -4,6 +4,7 @@ import type { PolicySetting } from '@understudy/protocol';
 import { useState } from 'preact/hooks';
 import { client, picture } from '../session/session.js';
 import { Button } from '../ui/button.js';
+import type { Run } from '../ui/dialog.js';
 import { plural } from '../ui/format.js';
 import { Card, Page } from '../ui/layout.js';
 import { Notice } from '../ui/states.js';
@@ -42,8 +43,8 @@ export function PolicyView() {
     event.preventDefault();
     setPreviewed(status?.policyVersion ?? 0);
   };
-  const run = async (): Promise<void> => {
-    await client().ladder.setPolicy(words, { version: previewed });
+  const run: Run = async ({ signal }) => {
+    await client().ladder.setPolicy(words, { version: previewed, signal });
     setTyped({});
   };
   return (

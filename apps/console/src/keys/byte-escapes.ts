@@ -7,6 +7,10 @@ const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 const CHARACTER = /[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}|[\x80-\xff]/g;
 /** Control characters, marks that turn the direction of text, and a backslash that would be read as an escape. */
 const INVISIBLE = /[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}\u200b\ufeff]|\\(?=x[0-9a-f]{2})/giu;
+/** Characters without a shape, and every space but a single ordinary one inside a path segment. */
+const BLANK = /[\p{Default_Ignorable_Code_Point}\p{Cf}\u2800]|[^\P{Zs} ]|(?<=^|[ /]) | (?=$|[ /])/gu;
+const WORD = /[\p{L}\p{M}]+/gu;
+const LIKE_LATIN = /[\p{Script=Cyrillic}\p{Script=Greek}]/gu;
 const ESCAPE = /\\x([0-9a-f]{2})/i;
 
 /** Null if the bytes are not UTF-8. */
@@ -18,15 +22,18 @@ export function textOf(bytes: Uint8Array): string | null {
   }
 }
 
-/** Null unless the bytes are text that a text field returns unchanged; it would drop carriage returns. */
+/** Null unless the bytes are text with no control characters but tabs and line ends. */
 export function plainTextOf(bytes: Uint8Array): string | null {
   const text = textOf(bytes);
-  return text === null || /[^\P{Cc}\n\t]/u.test(text) ? null : text;
+  return text === null || /[^\P{Cc}\r\n\t]|\r(?!\n)/u.test(text) ? null : text;
 }
 
+/** Names that would look alike are escaped too; `keepLines` is for values, which keep their layout instead. */
 export function escapeBytes(bytes: Uint8Array, { keepLines = false } = {}): string {
-  const visible = (text: string): string =>
-    text.replace(INVISIBLE, (found) => (keepLines && found === '\n' ? found : escaped(encoder.encode(found))));
+  const visible = (text: string): string => {
+    const printable = text.replace(INVISIBLE, (found) => (keepLines && found === '\n' ? found : escapedText(found)));
+    return keepLines ? printable : printable.replace(WORD, unambiguous).replace(BLANK, escapedText);
+  };
   const whole = textOf(bytes);
   if (whole !== null) return visible(whole);
   const units = Array.from(bytes, (byte) => String.fromCharCode(byte)).join('');
@@ -38,6 +45,10 @@ export function escapeBytes(bytes: Uint8Array, { keepLines = false } = {}): stri
     start = index + found.length;
   }
   return spelt + visible(strict.decode(bytes.subarray(start)));
+}
+
+export function hasEscapes(text: string): boolean {
+  return ESCAPE.test(text);
 }
 
 export function unescapeBytes(text: string): Uint8Array {
@@ -64,6 +75,16 @@ export function fromHex(text: string): Uint8Array {
   if (wrong !== null) throw new Error(`“${wrong[0]}” is not a hexadecimal digit.`);
   if (digits.length % 2 === 1) throw new Error('The last byte has only one of its two digits.');
   return Uint8Array.from(digits.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16));
+}
+
+/** Escapes decomposed accents, and Cyrillic or Greek letters in a Latin word. */
+function unambiguous(word: string): string {
+  if (word !== word.normalize()) return word.replace(/\P{ASCII}/gu, escapedText);
+  return /[a-z]/i.test(word) ? word.replace(LIKE_LATIN, escapedText) : word;
+}
+
+function escapedText(text: string): string {
+  return escaped(encoder.encode(text));
 }
 
 function escaped(bytes: Uint8Array): string {

@@ -4,16 +4,18 @@ import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { go, href } from '../session/route.js';
 import { client } from '../session/session.js';
 import { Button } from '../ui/button.js';
-import { Confirm } from '../ui/dialog.js';
+import { Confirm, type RunOptions } from '../ui/dialog.js';
 import { Card, Facts } from '../ui/layout.js';
 import { Empty, Loaded, Notice } from '../ui/states.js';
 import { useLoad } from '../ui/use-load.js';
-import { unescapeBytes } from './byte-escapes.js';
+import { consistency, needsQuorum } from './access.js';
+import { escapeBytes, unescapeBytes } from './byte-escapes.js';
 import { Editor } from './editor.js';
 import { History } from './history.js';
 import { leaseName } from './lease-name.js';
 import { Paused } from './live.js';
 import type { Place } from './place.js';
+import { Restore } from './restore.js';
 import { covers, type KeyPermissions, spanOfKey } from './spans.js';
 import { useChanges, useReloadAfter } from './use-changes.js';
 import { Value } from './value.js';
@@ -28,14 +30,26 @@ export function KeyDetail({ name, place, access }: Props) {
   const span = useMemo(() => spanOfKey(unescapeBytes(name)), [name]);
   const revision = /^[1-9]\d{0,15}$/.test(place.at ?? '') ? Number(place.at) : undefined;
   const changes = useChanges(useMemo(() => (revision === undefined ? [span] : []), [span, revision]));
-  const load = useLoad((signal) => client().get(span.from, { revision, signal }), []);
+  const load = useLoad(
+    (signal) => client().get(span.from, { revision, consistency: consistency.value, signal }),
+    [consistency.value],
+  );
   useReloadAfter(changes, load);
-  const [dialog, setDialog] = useState<{ readonly kind: 'edit' | 'delete'; readonly kv: KeyValue } | null>(null);
+  const [dialog, setDialog] = useState<{ readonly kind: 'edit' | 'delete' | 'restore'; readonly kv: KeyValue } | null>(
+    null,
+  );
   const heading = useRef<HTMLParagraphElement>(null);
   useEffect(() => heading.current?.focus(), []);
 
   const current = revision === undefined ? load.value?.kv : undefined;
-  const forbidden = covers(access.write, span) ? undefined : 'None of your roles may write this key.';
+  const forbidden = covers(access.write, span) ? needsQuorum.value : 'None of your roles may write this key.';
+  const restoreButton = (kv: KeyValue) =>
+    kv.modRevision !== current?.modRevision && (
+      <Button small forbidden={forbidden} onClick={() => setDialog({ kind: 'restore', kv })}>
+        Restore this version
+      </Button>
+    );
+  const showNewest = revision === undefined ? load.reload : () => go('keys', { ...place, at: undefined });
   const actions = (
     <>
       {current !== undefined && (
@@ -62,7 +76,7 @@ export function KeyDetail({ name, place, access }: Props) {
       <Card title="Key" actions={actions}>
         <div class="stack">
           <p class="mono key-name" ref={heading} tabIndex={-1}>
-            {name}
+            {escapeBytes(span.from)}
           </p>
           {revision !== undefined && (
             <Notice tone="warn" title={`As it was at revision ${revision}`}>
@@ -77,20 +91,23 @@ export function KeyDetail({ name, place, access }: Props) {
       </Card>
       {load.value?.kv !== undefined && (
         <Card title="History">
-          <History kv={load.value.kv} place={place} />
+          <History kv={load.value.kv} place={place} actions={restoreButton} />
         </Card>
       )}
       {dialog?.kind === 'edit' && <Editor subject={dialog.kv} onSaved={load.reload} onClose={() => setDialog(null)} />}
+      {dialog?.kind === 'restore' && (
+        <Restore version={dialog.kv} onRestored={showNewest} onClose={() => setDialog(null)} />
+      )}
       {dialog?.kind === 'delete' && (
         <Confirm
           danger
           title="Delete this key?"
           action="Delete the key"
           done="Deleted."
-          run={() => remove(dialog.kv)}
+          run={(options) => remove(dialog.kv, options).finally(load.reload)}
           onClose={() => setDialog(null)}
         >
-          <p class="mono">{name}</p>
+          <p class="mono">{escapeBytes(span.from)}</p>
           <p>Its versions can be read at their revisions until the next compaction.</p>
         </Confirm>
       )}
@@ -124,10 +141,13 @@ function Content({ kv }: { readonly kv: KeyValue }) {
   );
 }
 
-async function remove({ key, modRevision }: KeyValue): Promise<void> {
-  const { succeeded } = await client().txn({
-    compare: [compare.modRevision(key, '=', modRevision)],
-    success: [op.delete(key)],
-  });
+async function remove({ key, modRevision }: KeyValue, options: RunOptions): Promise<void> {
+  const { succeeded } = await client().txn(
+    {
+      compare: [compare.modRevision(key, '=', modRevision)],
+      success: [op.delete(key)],
+    },
+    options,
+  );
   if (!succeeded) throw new Error('The key was changed or deleted meanwhile, so nothing was done. Look at it again.');
 }

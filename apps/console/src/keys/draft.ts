@@ -1,5 +1,6 @@
 /** A value while it is edited. Each notation returns exactly the bytes that it was made from. */
-import { escapeBytes, fromHex, hexOf, plainTextOf, unescapeBytes } from './byte-escapes.js';
+import { escapeBytes, fromHex, hexOf, textOf, unescapeBytes } from './byte-escapes.js';
+import { restoreLineEnds, withLineFeeds } from './line-ends.js';
 
 /** A text field with more makes every keystroke slow. */
 const MAX_TYPED_BYTES = 100_000;
@@ -7,22 +8,38 @@ const MAX_TYPED_BYTES = 100_000;
 export type Notation = 'text' | 'escaped' | 'hex';
 
 export type Draft =
-  | { readonly notation: Notation; readonly text: string }
+  | { readonly notation: 'text'; readonly text: string; readonly original: string }
+  | { readonly notation: 'escaped' | 'hex'; readonly text: string }
   | { readonly notation: 'file'; readonly bytes: Uint8Array };
 
-/** Bytes that are not plain text get the notation `escaped` in place of `text`. */
+/** Bytes that are not text get the notation `escaped` in place of `text`. */
 export function draftOf(bytes: Uint8Array, notation: Notation = 'text'): Draft {
   if (bytes.length > MAX_TYPED_BYTES) return { notation: 'file', bytes };
   if (notation === 'hex') return { notation, text: hexOf(bytes).join(' ') };
-  const text = notation === 'text' ? plainTextOf(bytes) : null;
-  return text === null
+  const text = notation === 'text' ? textOf(bytes) : null;
+  return text === null || text.includes('\0')
     ? { notation: 'escaped', text: escapeBytes(bytes, { keepLines: true }) }
-    : { notation: 'text', text };
+    : { notation: 'text', text: withLineFeeds(text), original: text };
 }
 
 /** Throws an error that says what is wrong. */
 export function bytesOf(draft: Draft): Uint8Array {
   if (draft.notation === 'file') return draft.bytes;
-  if (draft.notation === 'hex') return fromHex(draft.text);
-  return draft.notation === 'escaped' ? unescapeBytes(draft.text) : new TextEncoder().encode(draft.text);
+  if (draft.notation === 'text') return new TextEncoder().encode(restoreLineEnds(draft.text, draft.original));
+  return draft.notation === 'hex' ? fromHex(draft.text) : unescapeBytes(draft.text);
+}
+
+/** The parser's complaint; undefined for valid JSON, and for a draft that is not text. */
+export function jsonErrorOf(draft: Draft): string | undefined {
+  try {
+    if (draft.notation === 'text') JSON.parse(draft.text.replace(/^\ufeff/, ''));
+    return undefined;
+  } catch (error) {
+    return (error as Error).message;
+  }
+}
+
+/** It begins like a JSON object or array, unlike an INI section or a template. */
+export function looksLikeJson(draft: Draft): boolean {
+  return draft.notation === 'text' && /^\s*(\{(?![{%])|\[\s*[[\]{"\d])/.test(draft.text);
 }

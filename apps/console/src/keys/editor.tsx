@@ -2,86 +2,121 @@
 import { compare, type KeyValue, op } from '@understudy/client';
 import { useState } from 'preact/hooks';
 import { client } from '../session/session.js';
-import { Confirm } from '../ui/dialog.js';
+import { Confirm, type Run } from '../ui/dialog.js';
 import { Choice, Field } from '../ui/fields.js';
-import { bytes } from '../ui/format.js';
-import { Failure } from '../ui/states.js';
-import { escapeBytes, unescapeBytes } from './byte-escapes.js';
+import { Notice } from '../ui/states.js';
+import { escapeBytes, hasEscapes, unescapeBytes } from './byte-escapes.js';
 import { Difference } from './difference.js';
-import { bytesOf, type Draft, draftOf, type Notation } from './draft.js';
+import { bytesOf, draftOf, jsonErrorOf, looksLikeJson } from './draft.js';
+import { DraftFields } from './draft-fields.js';
+import { LeaseEffect } from './lease-effect.js';
 
 const EMPTY = new Uint8Array(0);
-/** More than any server accepts. */
-const MAX_FILE_BYTES = 32 * 1024 * 1024;
-const NOTATIONS = [
-  ['text', 'Text'],
-  ['escaped', 'Text with \\xNN'],
-  ['hex', 'Hex'],
+const NAME_NOTATIONS = [
+  ['text', 'As typed'],
+  ['escaped', '\\xNN is one byte'],
 ] as const;
 
 interface Props {
-  /** What is edited; or the beginning of a new key, spelt. */
+  /** What is edited; or the beginning of a new key, escaped. */
   readonly subject: KeyValue | string;
   readonly onSaved?: (key: string) => void;
   readonly onClose: () => void;
 }
 
+interface Name {
+  readonly text: string;
+  readonly notation: 'text' | 'escaped';
+}
+
 export function Editor({ subject, onSaved, onClose }: Props) {
   const [first] = useState(typeof subject === 'string' ? undefined : subject);
-  const [name, setName] = useState(typeof subject === 'string' ? subject : escapeBytes(subject.key));
-  const [draft, setDraft] = useState(() => draftOf(first?.value ?? EMPTY));
-  // What a save found in place of what it expected. The next save expects that.
-  const [conflict, setConflict] = useState<{ readonly kv: KeyValue | undefined } | null>(null);
+  const [name, setName] = useState(() => nameOf(subject));
+  const [initial] = useState(() => draftOf(first?.value ?? EMPTY));
+  const [draft, setDraft] = useState(initial);
+  // What a save under this name found in place of what it expected.
+  const [refused, setRefused] = useState<{ readonly name: Name; readonly kv: KeyValue | undefined }>();
+  const conflict = refused?.name === name ? refused : undefined;
 
-  const save = async (): Promise<void> => {
-    const key = unescapeBytes(name);
-    if (key.length === 0) throw new Error('The key is empty.');
-    const expected = conflict === null ? first : conflict.kv;
-    const { succeeded, responses } = await client().txn({
-      compare: [compare.modRevision(key, '=', expected?.modRevision ?? 0)],
-      success: [op.put(key, bytesOf(draft), { lease: expected?.lease })],
-      failure: [op.get(key)],
-    });
-    if (succeeded) return onSaved?.(escapeBytes(key));
-    const [found] = responses;
-    const kv = found?.type === 'range' ? found.result.kvs[0] : undefined;
-    setConflict({ kv });
-    throw new Error(`${describeConflict(expected, kv)} Nothing was saved.`);
-  };
+  const saveOver =
+    (expected: KeyValue | undefined): Run =>
+    async (options) => {
+      const key = name.notation === 'text' ? new TextEncoder().encode(name.text) : unescapeBytes(name.text);
+      if (key.length === 0) throw new Error('The key is empty.');
+      const { succeeded, responses } = await client().txn(
+        {
+          compare: [compare.modRevision(key, '=', expected?.modRevision ?? 0)],
+          success: [op.put(key, bytesOf(draft), { lease: expected?.lease })],
+          failure: [op.get(key)],
+        },
+        options,
+      );
+      if (succeeded) return onSaved?.(escapeBytes(key));
+      const [found] = responses;
+      const kv = found?.type === 'range' ? found.result.kvs[0] : undefined;
+      setRefused({ name, kv });
+      throw new Error(`${describeConflict(expected, kv)} Nothing was saved.`);
+    };
 
+  const mustBeJson = name.text.endsWith('.json') || (looksLikeJson(initial) && jsonErrorOf(initial) === undefined);
+  const jsonError = mustBeJson || looksLikeJson(draft) ? jsonErrorOf(draft) : undefined;
+  const breaksJson = mustBeJson && jsonError !== undefined;
+  const overwrite = conflict && { action: describeOverwrite(first, conflict.kv), run: saveOver(conflict.kv) };
   return (
     <Confirm
       wide
       title={first === undefined ? 'New key' : 'Edit the value'}
-      action={conflict === null ? 'Save' : conflict.kv === undefined ? 'Create it again' : 'Overwrite their change'}
-      danger={conflict !== null}
-      run={save}
+      action="Save"
+      forbidden={breaksJson ? 'The value is not valid JSON.' : undefined}
+      run={saveOver(first)}
+      override={overwrite ?? (breaksJson ? { action: 'Store invalid JSON', run: saveOver(first) } : undefined)}
+      unsaved={'text' in draft && 'text' in initial ? draft.text !== initial.text : draft !== initial}
       done="Saved."
       onClose={onClose}
     >
-      {first === undefined ? (
-        <Field label="Key" hint="Write \xNN for a byte that is not text.">
-          <input
-            class="mono"
-            value={name}
-            spellcheck={false}
-            onInput={({ currentTarget }) => {
-              setName(currentTarget.value);
-              setConflict(null);
-            }}
-          />
-        </Field>
-      ) : (
-        <p class="mono">{name}</p>
-      )}
+      {first === undefined ? <NameFields name={name} onChange={setName} /> : <p class="mono">{name.text}</p>}
       <DraftFields draft={draft} onChange={setDraft} />
+      {jsonError !== undefined && (
+        <Notice tone="warn" title="This is not valid JSON">
+          <p>{jsonError}</p>
+        </Notice>
+      )}
       {conflict?.kv !== undefined && (
         <section class="stack" aria-label="Their change">
           <strong>Their change</strong>
           <Difference before={first?.value ?? EMPTY} after={conflict.kv.value} />
         </section>
       )}
+      <LeaseEffect former={first} current={conflict === undefined ? first : conflict.kv} />
     </Confirm>
+  );
+}
+
+function nameOf(subject: KeyValue | string): Name {
+  const text = typeof subject === 'string' ? subject : escapeBytes(subject.key);
+  return { text, notation: hasEscapes(text) ? 'escaped' : 'text' };
+}
+
+function NameFields({ name, onChange }: { readonly name: Name; readonly onChange: (name: Name) => void }) {
+  return (
+    <>
+      <Field label="Key">
+        <input
+          class="mono"
+          value={name.text}
+          spellcheck={false}
+          onInput={({ currentTarget }) => onChange({ ...name, text: currentTarget.value })}
+        />
+      </Field>
+      {hasEscapes(name.text) && (
+        <Choice
+          label="Notation of the name"
+          value={name.notation}
+          options={NAME_NOTATIONS}
+          onChange={(notation) => onChange({ ...name, notation })}
+        />
+      )}
+    </>
   );
 }
 
@@ -90,56 +125,7 @@ function describeConflict(expected: KeyValue | undefined, found: KeyValue | unde
   return expected === undefined ? 'This key exists already.' : `The key was changed at revision ${found.modRevision}.`;
 }
 
-function DraftFields({ draft, onChange }: { readonly draft: Draft; readonly onChange: (draft: Draft) => void }) {
-  const [error, setError] = useState<unknown>(null);
-  const replace = async (make: () => Draft | Promise<Draft>): Promise<void> => {
-    try {
-      onChange(await make());
-      setError(null);
-    } catch (failure) {
-      setError(failure);
-    }
-  };
-  return (
-    <>
-      {draft.notation === 'file' ? (
-        <p>
-          The value has {bytes(draft.bytes.length)}, too much to edit here. Download it, and choose the changed file.
-        </p>
-      ) : (
-        <>
-          <Choice
-            label="Notation"
-            value={draft.notation}
-            options={NOTATIONS}
-            onChange={(notation: Notation) => replace(() => draftOf(bytesOf(draft), notation))}
-          />
-          <Field label="Value">
-            <textarea
-              class="mono"
-              rows={7}
-              spellcheck={false}
-              value={draft.text}
-              onInput={({ currentTarget }) => onChange({ notation: draft.notation, text: currentTarget.value })}
-            />
-          </Field>
-        </>
-      )}
-      <Field label="Or take the value from a file">
-        <input
-          type="file"
-          onChange={({ currentTarget }) => {
-            const file = currentTarget.files?.[0];
-            if (file !== undefined) void replace(() => draftOfFile(file));
-          }}
-        />
-      </Field>
-      {error !== null && <Failure error={error} />}
-    </>
-  );
-}
-
-async function draftOfFile(file: File): Promise<Draft> {
-  if (file.size > MAX_FILE_BYTES) throw new Error(`The file has ${bytes(file.size)}, which is too much for a value.`);
-  return draftOf(new Uint8Array(await file.arrayBuffer()));
+function describeOverwrite(first: KeyValue | undefined, found: KeyValue | undefined): string {
+  if (found === undefined) return first?.lease ? 'Create it without a lease' : 'Create it again';
+  return first === undefined ? 'Overwrite the existing key' : 'Overwrite their change';
 }

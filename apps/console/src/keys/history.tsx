@@ -1,5 +1,6 @@
 /** The versions of a key back to its creation or the last compaction, each with what it changed. */
 import { ClientError, type KeyValue } from '@understudy/client';
+import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { href } from '../session/route.js';
 import { client } from '../session/session.js';
@@ -7,6 +8,7 @@ import { Button } from '../ui/button.js';
 import { bytes } from '../ui/format.js';
 import { Loaded } from '../ui/states.js';
 import { useLoad } from '../ui/use-load.js';
+import { consistency } from './access.js';
 import { Difference } from './difference.js';
 import type { Place } from './place.js';
 
@@ -18,7 +20,13 @@ interface Versions {
   readonly end: 'more' | 'created' | 'compacted';
 }
 
-export function History({ kv, place }: { readonly kv: KeyValue; readonly place: Place }) {
+interface Props {
+  readonly kv: KeyValue;
+  readonly place: Place;
+  readonly actions: (version: KeyValue) => ComponentChildren;
+}
+
+export function History({ kv, place, actions }: Props) {
   const [wanted, want] = useState(STEP);
   const load = useLoad((signal) => versionsUpTo(kv, wanted, signal), [kv.modRevision, wanted]);
   return (
@@ -27,7 +35,14 @@ export function History({ kv, place }: { readonly kv: KeyValue; readonly place: 
         <div class="stack">
           <ol class="versions">
             {(end === 'more' ? list.slice(0, -1) : list).map((version, at) => (
-              <Version key={version.modRevision} kv={version} before={list[at + 1]} place={place} isOpen={at === 0} />
+              <Version
+                key={version.modRevision}
+                kv={version}
+                before={list[at + 1]}
+                place={place}
+                actions={actions}
+                isOpen={at === 0}
+              />
             ))}
           </ol>
           {end === 'compacted' && <p class="muted">Earlier versions were removed by a compaction.</p>}
@@ -44,14 +59,12 @@ export function History({ kv, place }: { readonly kv: KeyValue; readonly place: 
   );
 }
 
-interface VersionProps {
-  readonly kv: KeyValue;
+interface VersionProps extends Props {
   readonly before: KeyValue | undefined;
-  readonly place: Place;
   readonly isOpen: boolean;
 }
 
-function Version({ kv, before, place, isOpen }: VersionProps) {
+function Version({ kv, before, place, actions, isOpen }: VersionProps) {
   const [open, setOpen] = useState(isOpen);
   return (
     <li>
@@ -65,7 +78,10 @@ function Version({ kv, before, place, isOpen }: VersionProps) {
         {open && (
           <div class="stack">
             {before !== undefined && <Difference before={before.value} after={kv.value} />}
-            <a href={href('keys', { ...place, at: String(kv.modRevision) })}>Show the value at this revision</a>
+            <div class="row">
+              <a href={href('keys', { ...place, at: String(kv.modRevision) })}>Show the value at this revision</a>
+              {actions(kv)}
+            </div>
           </div>
         )}
       </details>
@@ -79,7 +95,11 @@ async function versionsUpTo(newest: KeyValue, wanted: number, signal: AbortSigna
   for (let last = newest; last.version > 1; ) {
     if (list.length > wanted) return { list, end: 'more' };
     try {
-      const { kv } = await client().get(last.key, { revision: last.modRevision - 1, signal });
+      const { kv } = await client().get(last.key, {
+        revision: last.modRevision - 1,
+        consistency: consistency.value,
+        signal,
+      });
       // A transaction may have created the key and changed it again.
       if (kv === undefined) break;
       list.push(kv);

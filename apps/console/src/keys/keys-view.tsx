@@ -1,19 +1,19 @@
 /** The view of keys: the list on one side, and on the other the open key, or the changes as they happen. */
 import { useMemo, useState } from 'preact/hooks';
 import { go, href } from '../session/route.js';
-import { client } from '../session/session.js';
+import { hasQuorum } from '../session/session.js';
 import { Button } from '../ui/button.js';
 import { Choice } from '../ui/fields.js';
 import { Page } from '../ui/layout.js';
-import { Loaded } from '../ui/states.js';
-import { useLoad } from '../ui/use-load.js';
+import { Loading, Notice } from '../ui/states.js';
+import { keyAccess, needsQuorum } from './access.js';
 import { unescapeBytes } from './byte-escapes.js';
 import { KeyDetail } from './detail.js';
 import { Editor } from './editor.js';
 import { KeyList } from './list.js';
 import { LiveChanges } from './live.js';
 import { currentPlace, type Place } from './place.js';
-import { accessOf, type KeyPermissions, spanOfPrefix, within } from './spans.js';
+import { type KeyPermissions, spanOfPrefix, within } from './spans.js';
 import { useChanges } from './use-changes.js';
 import './keys.css';
 
@@ -24,9 +24,9 @@ const LAYOUTS = [
 
 export function KeysView() {
   const place = currentPlace();
-  const load = useLoad(async (signal) => accessOf((await client().auth.whoAmI({ signal })).permissions), []);
+  const access = keyAccess.value;
   const [creating, setCreating] = useState(false);
-  const forbidden = load.value?.write.length === 0 ? 'None of your roles may write a key.' : undefined;
+  const forbidden = access?.write.length === 0 ? 'None of your roles may write a key.' : needsQuorum.value;
   const create = (
     <Button kind="primary" icon="plus" forbidden={forbidden} onClick={() => setCreating(true)}>
       New key
@@ -35,9 +35,16 @@ export function KeysView() {
   return (
     <Page title="Keys" actions={create}>
       <Toolbar place={place} />
-      <Loaded load={load}>
-        {(access) => <Browser key={`${place.flat} ${place.prefix}`} place={place} access={access} />}
-      </Loaded>
+      {!hasQuorum.value && (
+        <Notice tone="warn" title="Possibly stale">
+          <p>Without a quorum, keys are read from one member's copy, which may lack the latest writes.</p>
+        </Notice>
+      )}
+      {access === undefined ? (
+        <Loading />
+      ) : (
+        <Browser key={`${place.flat} ${place.prefix}`} place={place} access={access} />
+      )}
       {creating && (
         <Editor
           subject={place.prefix ?? ''}

@@ -3,14 +3,15 @@ import { useState } from 'preact/hooks';
 import { go, href } from '../session/route.js';
 import { client } from '../session/session.js';
 import { Button } from '../ui/button.js';
-import { Confirm } from '../ui/dialog.js';
 import { plural } from '../ui/format.js';
 import { Icon } from '../ui/icon.js';
 import { Badge, Card } from '../ui/layout.js';
 import { Empty, Loaded } from '../ui/states.js';
 import { Table } from '../ui/table.js';
 import { useLoad } from '../ui/use-load.js';
+import { consistency, needsQuorum } from './access.js';
 import { escapeBytes, unescapeBytes } from './byte-escapes.js';
+import { DeletePrefix } from './delete-prefix.js';
 import { listKeys, type Row } from './listing.js';
 import type { Place } from './place.js';
 import { covers, type KeyPermissions, spanOfPrefix } from './spans.js';
@@ -33,14 +34,17 @@ export function KeyList({ place, access, changes }: Props) {
     start: unescapeBytes(place.start ?? ''),
     flat: place.flat !== undefined,
   };
-  const load = useLoad((signal) => listKeys(client(), request, signal), [place.start]);
+  const load = useLoad(
+    (signal) => listKeys(client(), request, { consistency: consistency.value, signal }),
+    [place.start, consistency.value],
+  );
   useReloadAfter(changes, load);
   const [deleting, setDeleting] = useState(false);
   const span = spanOfPrefix(prefix);
   const total = load.value?.total ?? 0;
   const forbidden =
     covers(access.write, span) && covers(access.read, span)
-      ? undefined
+      ? needsQuorum.value
       : 'Your roles may not read and write every key with this prefix.';
   const deleteAll = prefix.length > 0 && total > 0 && (
     <Button small kind="quiet" icon="trash" forbidden={forbidden} onClick={() => setDeleting(true)}>
@@ -49,23 +53,19 @@ export function KeyList({ place, access, changes }: Props) {
   );
   return (
     <Card flush title={load.value === undefined ? 'Keys' : plural(total, 'key')} actions={deleteAll}>
+      {changes.stopped !== null && (
+        <div class="row key-foot">
+          <Badge tone="warn">This list may be outdated</Badge>
+          <Button small icon="refresh" onClick={changes.resume}>
+            Refresh
+          </Button>
+        </div>
+      )}
       <Loaded load={load}>
         {({ rows }) => <Rows rows={rows} place={place} isPartial={!covers(access.read, span)} />}
       </Loaded>
       <Pages next={load.value?.next ?? null} place={place} />
-      {deleting && (
-        <Confirm
-          danger
-          title="Delete all keys with this prefix?"
-          action={`Delete ${plural(total, 'key')}`}
-          done="Deleted."
-          run={() => client().delete({ prefix }).then(load.reload)}
-          onClose={() => setDeleting(false)}
-        >
-          <p class="mono">{place.prefix}</p>
-          <p>This deletes the keys in its folders too.</p>
-        </Confirm>
-      )}
+      {deleting && <DeletePrefix prefix={prefix} onDeleted={load.reload} onClose={() => setDeleting(false)} />}
     </Card>
   );
 }

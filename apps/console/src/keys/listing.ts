@@ -2,7 +2,7 @@
  * One page of the keys under a prefix. A folder is skipped with one call, whatever it holds. Pages are read at the newest
  * revision, so they need no history and no compaction ends them.
  */
-import type { Keyspace, KeyValue } from '@understudy/client';
+import type { Keyspace, KeyValue, RangeOptions } from '@understudy/client';
 import { compareKeys, keyAfter, rangeOf, type Span, spanOfPrefix, within } from './spans.js';
 
 export const PAGE_ROWS = 50;
@@ -28,12 +28,13 @@ export interface ListingRequest {
 }
 
 type Reader = Pick<Keyspace, 'range'>;
+type ReadOptions = Pick<RangeOptions, 'consistency' | 'signal'>;
 
-export async function listKeys(reader: Reader, request: ListingRequest, signal?: AbortSignal): Promise<Listing> {
-  const count = (prefix: Uint8Array): Promise<number> => countKeys(reader, request.readable, prefix, signal);
+export async function listKeys(reader: Reader, request: ListingRequest, options?: ReadOptions): Promise<Listing> {
+  const count = (prefix: Uint8Array): Promise<number> => countKeys(reader, request.readable, prefix, options);
   const rows: Promise<Row>[] = [];
   let next: Uint8Array | null = null;
-  for await (const { kv, folder } of walk(reader, request, signal)) {
+  for await (const { kv, folder } of walk(reader, request, options)) {
     if (rows.length === PAGE_ROWS) {
       next = kv.key;
       break;
@@ -53,21 +54,21 @@ export async function countKeys(
   reader: Reader,
   readable: readonly Span[],
   prefix: Uint8Array,
-  signal?: AbortSignal,
+  options?: ReadOptions,
 ): Promise<number> {
   const spans = within(readable, spanOfPrefix(prefix));
-  const results = await Promise.all(spans.map((span) => reader.range(rangeOf(span), { countOnly: true, signal })));
+  const results = await Promise.all(spans.map((span) => reader.range(rangeOf(span), { countOnly: true, ...options })));
   return results.reduce((sum, { count }) => sum + count, 0);
 }
 
 /** Yields each key that is in no folder, and the first key of each folder. */
-async function* walk(reader: Reader, { readable, prefix, start, flat }: ListingRequest, signal?: AbortSignal) {
+async function* walk(reader: Reader, { readable, prefix, start, flat }: ListingRequest, options?: ReadOptions) {
   const spans = within(readable, spanOfPrefix(prefix));
   let from: Uint8Array | null = start;
   while (from !== null) {
     const [span]: Span[] = within(spans, { from, to: null });
     if (span === undefined) return;
-    const { kvs, more } = await reader.range(rangeOf(span), { limit: PAGE_ROWS + 1, keysOnly: true, signal });
+    const { kvs, more } = await reader.range(rangeOf(span), { limit: PAGE_ROWS + 1, keysOnly: true, ...options });
     for (const kv of kvs) {
       if (from === null || compareKeys(kv.key, from) < 0) continue;
       const slash = flat ? -1 : kv.key.indexOf(SLASH, prefix.length);

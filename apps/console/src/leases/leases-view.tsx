@@ -1,5 +1,4 @@
 /** The leases, with the time that each has left and the keys that end with it. */
-import type { LeaseTimeToLiveResponse as Lease } from '@understudy/protocol';
 import { useState } from 'preact/hooks';
 import { escapeBytes } from '../keys/byte-escapes.js';
 import { leaseIdOf, leaseName } from '../keys/lease-name.js';
@@ -12,6 +11,7 @@ import { Empty, Loaded } from '../ui/states.js';
 import { Table } from '../ui/table.js';
 import { useLoad } from '../ui/use-load.js';
 import { Revoke } from './revoke.js';
+import { type Lease, listLeases, MAX_SCANNED_KEYS, readLease } from './visible-leases.js';
 import './leases.css';
 
 const PAGE_ROWS = 25;
@@ -22,7 +22,7 @@ const LIST_REFRESH_MS = 6000;
 export function LeasesView() {
   const only = leaseIdOf(route.value.params.get('id') ?? '');
   const load = useLoad(
-    (signal) => (only === null ? allLeases(signal) : Promise.resolve([only])),
+    (signal) => (only === null ? listLeases(client(), signal) : Promise.resolve({ ids: [only], isPartial: false })),
     [only],
     LIST_REFRESH_MS,
   );
@@ -32,14 +32,15 @@ export function LeasesView() {
       lead="A lease expires unless its client renews it. Its keys are deleted then."
       actions={only !== null && <a href={href('leases')}>Show all leases</a>}
     >
-      <Loaded load={load}>{(ids) => <LeasePage ids={ids} keysShown={only === null ? 3 : 200} />}</Loaded>
+      {load.value?.isPartial && (
+        <p class="muted">
+          Your roles may not list all leases. These are the leases of keys that you may read, among the first{' '}
+          {count(MAX_SCANNED_KEYS)} of each range.
+        </p>
+      )}
+      <Loaded load={load}>{({ ids }) => <LeasePage ids={ids} keysShown={only === null ? 3 : 200} />}</Loaded>
     </Page>
   );
-}
-
-async function allLeases(signal: AbortSignal): Promise<bigint[]> {
-  const { leases } = await client().lease.leases({ signal });
-  return Array.from(BigInt64Array.from(leases, ({ id }) => id).sort());
 }
 
 function LeasePage({ ids, keysShown }: { readonly ids: readonly bigint[]; readonly keysShown: number }) {
@@ -48,7 +49,7 @@ function LeasePage({ ids, keysShown }: { readonly ids: readonly bigint[]; readon
   const start = wanted < ids.length ? wanted : 0;
   const page = ids.slice(start, start + PAGE_ROWS);
   const load = useLoad(
-    (signal) => Promise.all(page.map((id) => client().lease.timeToLive(id, { keys: true, signal }))),
+    (signal) => Promise.all(page.map((id) => readLease(client(), id, signal))),
     [page.join()],
     REFRESH_MS,
   );
@@ -127,6 +128,7 @@ function Remaining({ lease: { id, ttl, grantedTtl } }: { readonly lease: Lease }
 }
 
 function Keys({ lease: { id, keys }, shown }: { readonly lease: Lease; readonly shown: number }) {
+  if (keys === undefined) return <span class="muted">includes keys that you may not read</span>;
   if (keys.length === 0) return <span class="muted">none</span>;
   return (
     <div class="lease">

@@ -21,7 +21,7 @@ const MAX_VALUE_BYTES = 100;
 export function LocksView() {
   const prefix = route.value.params.get('prefix') ?? '';
   const load = useLoad((signal) => findLocks(client(), prefix, signal), [prefix], REFRESH_MS);
-  const [revoking, setRevoking] = useState<bigint | null>(null);
+  const [revoking, setRevoking] = useState<KeyValue | null>(null);
   const search = (event: SubmitEvent): void => {
     event.preventDefault();
     go('locks', { prefix: String(new FormData(event.currentTarget as HTMLFormElement).get('prefix')) || undefined });
@@ -51,7 +51,7 @@ export function LocksView() {
             {locks.map((lock) => (
               <Queue key={lock.name} lock={lock} onRelease={setRevoking} />
             ))}
-            {locks.length === 0 && (
+            {locks.length === 0 && !isPartial && (
               <Card>
                 <Empty icon="lock" title="No lock is held">
                   Try one with <code>ctl lock my-job</code>.
@@ -62,24 +62,23 @@ export function LocksView() {
         )}
       </Loaded>
       {revoking !== null && (
-        <Revoke id={revoking} onRevoked={load.reload} onClose={() => setRevoking(null)}>
-          <p>The next waiter gets the lock. The holder may go on working until it notices.</p>
-        </Revoke>
+        <Revoke id={revoking.lease} lockKey={revoking.key} onRevoked={load.reload} onClose={() => setRevoking(null)} />
       )}
     </Page>
   );
 }
 
 function Queue({
-  lock: { name, queue },
+  lock: { name, queue, blocker },
   onRelease,
 }: {
   readonly lock: Lock;
-  readonly onRelease: (lease: bigint) => void;
+  readonly onRelease: (holder: KeyValue) => void;
 }) {
-  const holder = queue[0] as KeyValue;
+  const holder = blocker === undefined ? queue[0] : undefined;
+  const waiters = queue.filter((kv) => kv !== holder);
   const place = (kv: KeyValue) =>
-    kv === holder ? <Badge tone="good">holds</Badge> : <Badge>waits, {queue.indexOf(kv)}</Badge>;
+    kv === holder ? <Badge tone="good">holds</Badge> : <Badge>waits, {waiters.indexOf(kv) + 1}</Badge>;
   const owner = ({ lease, value }: KeyValue) => (
     <div class="lease">
       <a class="mono" href={href('leases', { id: leaseName(lease) })}>
@@ -90,10 +89,12 @@ function Queue({
   );
   const actions = (
     <>
-      <span class="muted">{plural(queue.length - 1, 'waiter')}</span>
-      <Button small onClick={() => onRelease(holder.lease)}>
-        Release
-      </Button>
+      <span class="muted">{plural(waiters.length, 'waiter')}</span>
+      {holder && (
+        <Button small onClick={() => onRelease(holder)}>
+          Release
+        </Button>
+      )}
     </>
   );
   return (
@@ -108,6 +109,14 @@ function Queue({
           { title: 'Fencing token', numeric: true, cell: ({ createRevision }) => createRevision },
         ]}
       />
+      {blocker && (
+        <p class="muted key-foot">
+          Blocked by an older key under this name:{' '}
+          <a class="mono" href={href('keys', { key: escapeBytes(blocker.key) })}>
+            {escapeBytes(blocker.key)}
+          </a>
+        </p>
+      )}
       {queue.length > MAX_ROWS && <p class="muted key-foot">And {count(queue.length - MAX_ROWS)} more.</p>}
     </Card>
   );

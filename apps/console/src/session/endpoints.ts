@@ -20,7 +20,10 @@ export const IS_DIRECT = named.some(isHome);
 /** A page with TLS never leaves it. */
 const isUsable = (url: string): boolean => location.protocol === 'http:' || url.startsWith('https:');
 
-export const ENDPOINTS = [HOME, ...named.filter((url) => IS_DIRECT && !isHome(url) && isUsable(url))];
+/** A proxy redirects a path prefix without its final slash, and a WebSocket follows no redirect. */
+export const HOME_ENDPOINT = HOME === location.origin ? HOME : `${HOME}/`;
+
+export const ENDPOINTS = [HOME_ENDPOINT, ...named.filter((url) => IS_DIRECT && !isHome(url) && isUsable(url))];
 
 /** A browser hides why a WebSocket was refused. A plain request with the same origin gets the reason as text. */
 export async function whyRefused(): Promise<string | undefined> {

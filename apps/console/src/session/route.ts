@@ -16,9 +16,26 @@ function current(): Route {
 
 export const route = signal(current());
 
-addEventListener('hashchange', () => {
-  route.value = current();
+let onBlocked: (() => void) | undefined;
+
+addEventListener('hashchange', ({ oldURL }) => {
+  if (onBlocked === undefined) route.value = current();
+  else {
+    history.pushState(null, '', oldURL);
+    onBlocked();
+  }
 });
+
+/** Until the returned function is called, the back button only calls `onAttempt`, and the browser asks before a reload. */
+export function blockNavigation(onAttempt: () => void): () => void {
+  const ask = (event: Event): void => event.preventDefault();
+  onBlocked = onAttempt;
+  addEventListener('beforeunload', ask);
+  return () => {
+    onBlocked = undefined;
+    removeEventListener('beforeunload', ask);
+  };
+}
 
 export function href(view: string, params: Params = {}): string {
   const given = Object.entries(params).filter((entry): entry is [string, string] => entry[1] !== undefined);

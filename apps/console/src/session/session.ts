@@ -1,9 +1,10 @@
 // The client of the page, who uses it, and its picture of the cluster. Password and tokens stay in the memory of that
 // client: nothing is stored in the browser. A session is open once a picture arrives, which needs no quorum.
+// The page is pinned to the first cluster that it sees: no call and no password goes to another one.
 import { batch, computed, signal } from '@preact/signals';
-import { Client, ClientError, type ClusterPicture, type Credentials } from '@understudy/client';
-import { etcdErrorName } from '@understudy/protocol';
-import { ENDPOINTS, HOME } from './endpoints.js';
+import { Client, ClientError, type ClusterChange, type ClusterPicture, type Credentials } from '@understudy/client';
+import { etcdErrorName, type Permission } from '@understudy/protocol';
+import { ENDPOINTS, HOME_ENDPOINT } from './endpoints.js';
 
 export interface User {
   readonly name: string;
@@ -13,7 +14,8 @@ export interface User {
 
 export type Phase =
   | { readonly kind: 'connecting' | 'open' }
-  | { readonly kind: 'login' | 'unreachable'; readonly error?: unknown };
+  | { readonly kind: 'login' | 'unreachable'; readonly error?: unknown }
+  | { readonly kind: 'cluster-changed'; readonly change: ClusterChange };
 
 const RETRY_MS = 2000;
 /** If another machine takes over within this time, the page does not report that it lost one. */
@@ -31,15 +33,26 @@ export function picture(): ClusterPicture {
   return latest.value;
 }
 
-/** Null if users are off. */
+/** Undefined until the first picture. It never changes afterwards. */
+export const clusterId = signal<number | undefined>(undefined);
+
+/** False if the member that answers has no leader, so that only its local copy can be read. */
+export const hasQuorum = computed(() => latest.value?.state.confirmed === true);
+
+/** Changes with every user and role; 0 if authentication is disabled. */
+export const authRevision = computed(() => latest.value?.state.authRevision ?? 0);
+
+/** Null if authentication is disabled. */
 export const user = signal<User | null>(null);
 
-const rolesAreKnown = signal(false);
+/** The user's permissions, as last confirmed by a quorum. */
+export const permissions = signal<readonly Permission[] | undefined>(undefined);
 
 /** Why the calls of an administrator are forbidden; undefined if they are allowed. */
 export const needsRoot = computed(() => {
   if (user.value === null || user.value.roles.includes('root')) return undefined;
-  if (!rolesAreKnown.value) return 'This needs the role root, and the cluster has not yet confirmed your roles.';
+  if (permissions.value === undefined)
+    return 'This needs the role root, and the cluster has not yet confirmed your roles.';
   return `This needs the role root, which ${user.value.name} does not have.`;
 });
 
@@ -53,8 +66,10 @@ export function client(): Client {
 /** Ends the present session and begins another. Resolves when that is open, or has failed. */
 export function connect(auth?: Credentials): Promise<void> {
   void current?.close();
-  const own = new Client({ endpoints: [HOME], auth });
+  const own = new Client({ endpoints: [HOME_ENDPOINT], auth, clusterId: clusterId.value });
   current = own;
+  const { clusterSignal } = own;
+  clusterSignal.addEventListener('abort', () => fail(own, auth, clusterSignal.reason));
   const settled = new Promise<void>((resolve) => void follow(own, auth, resolve).finally(resolve));
   // Only now, since a client begins at a random one of its endpoints.
   own.setEndpoints(ENDPOINTS);
@@ -77,6 +92,12 @@ async function follow(own: Client, auth: Credentials | undefined, onOpen: () => 
   let lostTimer: ReturnType<typeof setTimeout> | undefined;
   try {
     for await (const next of own.ladder.observe({ timeoutMs: auth === undefined ? undefined : LOGIN_MS })) {
+      if (clusterId.value === undefined) {
+        clusterId.value = next.state.status?.header?.clusterId;
+        if (clusterId.value === undefined) continue;
+        // A client can be pinned only when it is created.
+        return await connect(auth);
+      }
       clearTimeout(lostTimer);
       if (next.lost !== undefined) {
         lostTimer = setTimeout(() => (latest.value = next), FAILOVER_MS);
@@ -97,14 +118,21 @@ async function follow(own: Client, auth: Credentials | undefined, onOpen: () => 
       });
     }
   } catch (error) {
-    if (own !== current) return;
-    if (wantsLogin(error)) leave({ kind: 'login', error: auth && error });
-    else {
-      leave({ kind: 'unreachable', error });
-      setTimeout(() => own === current && connect(auth), RETRY_MS);
-    }
+    fail(own, auth, error);
   } finally {
     clearTimeout(lostTimer);
+  }
+}
+
+function fail(own: Client, auth: Credentials | undefined, error: unknown): void {
+  if (own !== current || phase.value.kind === 'cluster-changed') return;
+  if (error instanceof ClientError && error.clusterChange !== undefined) {
+    leave({ kind: 'cluster-changed', change: error.clusterChange });
+    void own.close();
+  } else if (wantsLogin(error)) leave({ kind: 'login', error: auth && error });
+  else {
+    leave({ kind: 'unreachable', error });
+    setTimeout(() => own === current && phase.value.kind === 'unreachable' && connect(auth), RETRY_MS);
   }
 }
 
@@ -114,7 +142,7 @@ async function identify(own: Client): Promise<boolean> {
   if (who === undefined || own !== current) return false;
   batch(() => {
     user.value = who.authEnabled ? { name: who.user, roles: who.roles } : null;
-    rolesAreKnown.value = true;
+    permissions.value = who.permissions;
   });
   return true;
 }
@@ -123,7 +151,7 @@ function leave(next: Phase): void {
   batch(() => {
     phase.value = next;
     user.value = null;
-    rolesAreKnown.value = false;
+    permissions.value = undefined;
   });
 }
 

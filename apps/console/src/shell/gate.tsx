@@ -1,10 +1,12 @@
 // What is shown until a session is open: the login, or why the cluster cannot be reached.
 import { useSignal } from '@preact/signals';
+import type { ClusterChange } from '@understudy/client';
 import type { ComponentChildren, TargetedSubmitEvent } from 'preact';
 import { HOME, IS_DIRECT, whyRefused } from '../session/endpoints.js';
 import { connect, phase } from '../session/session.js';
 import { Button } from '../ui/button.js';
 import { Field } from '../ui/fields.js';
+import { hexId } from '../ui/format.js';
 import { Card } from '../ui/layout.js';
 import { Failure, Loading, Notice } from '../ui/states.js';
 import { useLoad } from '../ui/use-load.js';
@@ -22,6 +24,7 @@ export function Gate() {
       )}
       {now.kind === 'login' && <Login error={now.error} />}
       {now.kind === 'unreachable' && <Unreachable error={now.error} />}
+      {now.kind === 'cluster-changed' && <ClusterChanged {...now.change} />}
     </main>
   );
 }
@@ -59,6 +62,27 @@ function Login({ error }: { readonly error: unknown }) {
         </Button>
       </form>
       <p class="muted">Authentication is enabled. The page stores nothing, so a reload logs you out.</p>
+    </Step>
+  );
+}
+
+function ClusterChanged({ reason, expectedId, foundId }: ClusterChange) {
+  const [title, cause] =
+    reason === 'other-cluster'
+      ? [
+          'This address now leads to another cluster',
+          `This page showed cluster ${hexId(expectedId)}, but cluster ${hexId(foundId)} answers now.`,
+        ]
+      : [
+          'The cluster was restored or replaced',
+          `Cluster ${hexId(foundId)} is at an earlier revision than this page has seen.`,
+        ];
+  return (
+    <Step title={title}>
+      <Failure title="The page has disconnected and dropped what it had loaded." error={cause} />
+      <Button kind="primary" onClick={() => location.reload()}>
+        Open cluster {hexId(foundId)}
+      </Button>
     </Step>
   );
 }

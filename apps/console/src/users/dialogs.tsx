@@ -4,8 +4,11 @@ import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { unescapeBytes } from '../keys/byte-escapes.js';
 import { client } from '../session/session.js';
-import { Confirm } from '../ui/dialog.js';
+import { BoundConfirm, OutdatedError } from '../ui/bound-confirm.js';
+import type { Run, RunOptions } from '../ui/dialog.js';
 import { Choice, Field } from '../ui/fields.js';
+import { Notice } from '../ui/states.js';
+import { describeAccess, describeKeys, replacedBy } from './permissions.js';
 
 export interface DialogProps {
   readonly onDone: () => void;
@@ -16,12 +19,27 @@ interface ChangeProps extends DialogProps {
   readonly title: string;
   readonly action: string;
   readonly danger?: boolean;
-  readonly run: () => Promise<unknown>;
+  readonly run: Run;
   readonly children: ComponentChildren;
 }
 
 export function Change({ run, onDone, ...rest }: ChangeProps) {
-  return <Confirm {...rest} done="Done." run={() => run().then(onDone)} />;
+  const apply = async (revision: number, options: RunOptions): Promise<void> => {
+    await requireRevision(revision, options);
+    await run(options);
+    onDone();
+  };
+  return <BoundConfirm {...rest} done="Done." read={readRevision} run={apply} />;
+}
+
+async function readRevision(options: RunOptions): Promise<number> {
+  return (await client().auth.status(options)).authRevision;
+}
+
+/** The API has no conditional change of users and roles, so this is checked immediately before the change. */
+async function requireRevision(displayed: number, options: RunOptions): Promise<void> {
+  if ((await readRevision(options)) === displayed) return;
+  throw new OutdatedError('Users or roles have changed since this dialog opened. Nothing was done.');
 }
 
 interface TextProps {
@@ -53,7 +71,7 @@ export function AddUser(props: DialogProps) {
       {...props}
       title="New user"
       action="Add the user"
-      run={() => client().auth.userAdd(name, { password: password || undefined })}
+      run={(options) => client().auth.userAdd(name, { password: password || undefined, ...options })}
     >
       <Text label="Name" onInput={setName} />
       <Text
@@ -74,7 +92,7 @@ export function ChangePassword({ user, ...props }: DialogProps & { readonly user
       {...props}
       title="New password"
       action="Change the password"
-      run={() => client().auth.userChangePassword(user, password)}
+      run={(options) => client().auth.userChangePassword(user, password, options)}
     >
       <p>
         Every client of <span class="mono">{user}</span> must log in again, with the new password.
@@ -91,7 +109,12 @@ export function GrantRole({
 }: DialogProps & { readonly user: string; readonly roles: readonly string[] }) {
   const [role, setRole] = useState(roles[0] ?? '');
   return (
-    <Change {...props} title="Grant a role" action="Grant the role" run={() => client().auth.userGrantRole(user, role)}>
+    <Change
+      {...props}
+      title="Grant a role"
+      action="Grant the role"
+      run={(options) => client().auth.userGrantRole(user, role, options)}
+    >
       <p>
         <span class="mono">{user}</span> gets{' '}
         {role === 'root' ? 'every permission, also on members and users' : 'all permissions of the role'}.
@@ -112,7 +135,7 @@ export function GrantRole({
 export function AddRole(props: DialogProps) {
   const [name, setName] = useState('');
   return (
-    <Change {...props} title="New role" action="Add the role" run={() => client().auth.roleAdd(name)}>
+    <Change {...props} title="New role" action="Add the role" run={(options) => client().auth.roleAdd(name, options)}>
       <Text label="Name" onInput={setName} />
     </Change>
   );
@@ -129,26 +152,64 @@ const REACH = [
   ['all', 'All keys'],
 ] as const;
 
-export function GrantPermission({ role, ...props }: DialogProps & { readonly role: string }) {
+export function GrantPermission({ role, onDone, onClose }: DialogProps & { readonly role: string }) {
   const [access, setAccess] = useState<Access>('read');
   const [reach, setReach] = useState<(typeof REACH)[number][0]>('prefix');
   const [text, setText] = useState('');
   const keys = reach === 'key' ? { key: unescapeBytes(text) } : { prefix: unescapeBytes(reach === 'all' ? '' : text) };
+  const read = async (options: RunOptions) => ({
+    revision: await readRevision(options),
+    granted: (await client().auth.roleGet(role, options)).perm,
+  });
   return (
-    <Change
-      {...props}
+    <BoundConfirm
       title="Grant a permission"
-      action="Grant the permission"
-      run={() => client().auth.roleGrantPermission(role, access, keys)}
+      action={(state) =>
+        state && replacedBy(state.granted, access, keys) ? 'Replace the permission' : 'Grant the permission'
+      }
+      done="Done."
+      read={read}
+      effect={({ granted }) => {
+        const replaced = replacedBy(granted, access, keys);
+        return (
+          replaced && (
+            <Notice tone="warn" title={`The role loses ${access === 'read' ? 'write' : 'read'} access`}>
+              <p>
+                This replaces its permission to {describeAccess(replaced)} {describeKeys(replaced)}.
+              </p>
+            </Notice>
+          )
+        );
+      }}
+      run={async ({ revision }, options) => {
+        await requireRevision(revision, options);
+        await client().auth.roleGrantPermission(role, access, keys, options);
+        onDone();
+      }}
+      onClose={onClose}
     >
       <p>
         Every user with the role <span class="mono">{role}</span> gets it at once.
       </p>
       <div class="row">
         <Choice label="Access" value={access} options={ACCESS} onChange={setAccess} />
-        <Choice label="Keys" value={reach} options={REACH} onChange={setReach} />
+        <Choice
+          label="Keys"
+          value={reach}
+          options={REACH}
+          onChange={(next) => {
+            setReach(next);
+            if (next === 'all') setText('');
+          }}
+        />
       </div>
-      {reach !== 'all' && <Text label={reach === 'key' ? 'Key' : 'Prefix'} onInput={setText} />}
-    </Change>
+      {reach !== 'all' && (
+        <Text
+          label={reach === 'key' ? 'Key' : 'Prefix'}
+          hint="Write \xNN for a byte that is not text."
+          onInput={setText}
+        />
+      )}
+    </BoundConfirm>
   );
 }

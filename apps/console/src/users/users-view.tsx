@@ -1,8 +1,9 @@
 /** Users and roles, and whether a log-in is needed. */
 import type { ComponentChildren } from 'preact';
-import { useState } from 'preact/hooks';
-import { client, needsRoot, refreshSession, user as sessionUser } from '../session/session.js';
+import { useEffect, useState } from 'preact/hooks';
+import { authRevision, client, needsRoot, refreshSession, user as sessionUser } from '../session/session.js';
 import { Button } from '../ui/button.js';
+import type { Run } from '../ui/dialog.js';
 import { Badge, Card, Page } from '../ui/layout.js';
 import { Empty, Loaded, Notice } from '../ui/states.js';
 import { Table } from '../ui/table.js';
@@ -12,6 +13,9 @@ import { AddRole, AddUser, Change, ChangePassword, type DialogProps, GrantPermis
 import { describeAccess, describeKeys, keysOf } from './permissions.js';
 import './users.css';
 
+/** The cluster reports changes of users and roles only while authentication is enabled. */
+const POLL_MS = 3000;
+
 type Dialog = (props: DialogProps) => ComponentChildren;
 
 interface Props {
@@ -20,7 +24,8 @@ interface Props {
 }
 
 export function UsersView() {
-  const load = useLoad((signal) => readAccounts(client(), signal), []);
+  const load = useLoad((signal) => readAccounts(client(), signal), [], authRevision.value === 0 ? POLL_MS : undefined);
+  useEffect(load.reload, [authRevision.value]);
   const [dialog, setDialog] = useState<{ readonly show: Dialog } | null>(null);
   const open = (show: Dialog): void => setDialog({ show });
   return (
@@ -43,7 +48,7 @@ export function UsersView() {
 }
 
 /** A dialog that only asks. */
-function asking(action: string, effect: string, run: () => Promise<unknown>): Dialog {
+function asking(action: string, effect: string, run: Run): Dialog {
   return (props) => (
     <Change {...props} danger title={`${action}?`} action={action} run={run}>
       <p class="effect">{effect}</p>
@@ -54,7 +59,9 @@ function asking(action: string, effect: string, run: () => Promise<unknown>): Di
 function TurnOn({ accounts: { users }, open }: Props) {
   const hasRoot = users.some(({ name, roles }) => name === 'root' && roles.includes('root'));
   const effect = 'Every client without a log-in or a certificate is refused from then on, and so is this page.';
-  const dialog = asking('Enable authentication', effect, () => client().auth.enable().then(refreshSession));
+  const dialog = asking('Enable authentication', effect, (options) =>
+    client().auth.enable(options).then(refreshSession),
+  );
   return (
     <Notice tone="warn" title="Authentication is off">
       <p>Whoever reaches the cluster may do everything.</p>
@@ -71,7 +78,9 @@ function TurnOn({ accounts: { users }, open }: Props) {
 
 function TurnOff({ open }: Pick<Props, 'open'>) {
   const effect = 'Whoever reaches the cluster may then read and change everything. Users and roles are kept.';
-  const dialog = asking('Disable authentication', effect, () => client().auth.disable().then(refreshSession));
+  const dialog = asking('Disable authentication', effect, (options) =>
+    client().auth.disable(options).then(refreshSession),
+  );
   return (
     <Button forbidden={needsRoot.value} onClick={() => open(dialog)}>
       Disable authentication
@@ -116,8 +125,8 @@ function Users({ accounts, open }: Props) {
             open={open}
             icon="close"
             label={`Revoke the role ${role} from ${name}`}
-            dialog={asking('Revoke the role', `${name} loses the permissions of ${role}.`, () =>
-              auth.userRevokeRole(name, role).then(after(name)),
+            dialog={asking('Revoke the role', `${name} loses the permissions of ${role}.`, (options) =>
+              auth.userRevokeRole(name, role, options).then(after(name)),
             )}
           />
         </span>
@@ -142,8 +151,8 @@ function Users({ accounts, open }: Props) {
         open={open}
         icon="trash"
         label={`Delete the user ${name}`}
-        dialog={asking('Delete the user', `Every client of ${name} is refused from then on.`, () =>
-          auth.userDelete(name).then(after(name)),
+        dialog={asking('Delete the user', `Every client of ${name} is refused from then on.`, (options) =>
+          auth.userDelete(name, options).then(after(name)),
         )}
       />
     </div>
@@ -182,8 +191,8 @@ function Roles({ accounts, open }: Props) {
       <div class="grants">
         {permissions.map((permission) => {
           const text = `${describeAccess(permission)} ${describeKeys(permission)}`;
-          const revoke = asking('Revoke the permission', `The role ${name} may no longer ${text}.`, () =>
-            auth.roleRevokePermission(name, keysOf(permission)),
+          const revoke = asking('Revoke the permission', `The role ${name} may no longer ${text}.`, (options) =>
+            auth.roleRevokePermission(name, keysOf(permission), options),
           );
           return (
             <span key={text} class="grant">
@@ -206,7 +215,9 @@ function Roles({ accounts, open }: Props) {
       open={open}
       icon="trash"
       label={`Delete the role ${name}`}
-      dialog={asking('Delete the role', `Every user with ${name} loses its permissions.`, () => auth.roleDelete(name))}
+      dialog={asking('Delete the role', `Every user with ${name} loses its permissions.`, (options) =>
+        auth.roleDelete(name, options),
+      )}
     />
   );
   const add = (

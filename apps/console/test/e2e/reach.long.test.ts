@@ -38,8 +38,9 @@ describe.skipIf(lacks('chromium'))('the way to the console', { timeout: 300_000 
     await page.getByRole('button', { name: `Details and commands of ${name}` }).click();
     await page.getByRole('button', { name: 'Make leader' }).click();
     await page.getByRole('button', { name: `Make ${name} the leader` }).click();
-    await page.getByRole('alert').getByText('Only the leader takes this command').waitFor();
-    expect([...sockets]).toEqual([`${proxy.origin.replace('http', 'ws')}${PREFIX}`]);
+    await page.getByText(`${name} leads.`).waitFor();
+    expect((await cluster.leader()).name).toBe(name);
+    expect([...sockets]).toEqual([`${proxy.origin.replace('http', 'ws')}${PREFIX}/`]);
   });
 
   it('names the flag that a proxy needs if it changes the host, and opens once the machine has it', async () => {

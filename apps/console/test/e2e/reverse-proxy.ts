@@ -6,6 +6,9 @@ import { pipeline } from 'node:stream';
 
 export const PREFIX = '/tools/store';
 
+/** As in nginx, the prefix without its final slash does not match. */
+const isProxied = ({ url = '' }: IncomingMessage): boolean => url.startsWith(`${PREFIX}/`);
+
 export interface ReverseProxy extends Disposable {
   readonly origin: string;
 }
@@ -14,11 +17,11 @@ export async function startProxy(target: string, { keepsHost }: { keepsHost: boo
   const { host, hostname, port } = new URL(target);
   const passed = ({ url = '', method = 'GET', headers }: IncomingMessage) => ({
     method,
-    path: url.slice(PREFIX.length) || '/',
+    path: url.slice(PREFIX.length),
     headers: keepsHost ? headers : { ...headers, host },
   });
   const server = createServer((incoming, response) => {
-    if (!incoming.url?.startsWith(PREFIX)) {
+    if (!isProxied(incoming)) {
       response.writeHead(200, { 'content-type': 'text/html' }).end('<title>Another site</title>');
       return;
     }
@@ -32,7 +35,7 @@ export async function startProxy(target: string, { keepsHost }: { keepsHost: boo
     const upstream = connect(Number(port), hostname);
     const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`);
     upstream.write(`GET ${path} HTTP/1.1\r\n${lines.join('')}\r\n`);
-    if (incoming.url?.startsWith(PREFIX)) pipeline(socket, upstream, socket, () => upstream.destroy());
+    if (isProxied(incoming)) pipeline(socket, upstream, socket, () => upstream.destroy());
     else for (const each of [socket, upstream]) each.destroy();
   });
   const sockets: Socket[] = [];

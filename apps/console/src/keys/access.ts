@@ -1,0 +1,19 @@
+/** Which keys the page can read and write now. Without a quorum it reads one member's copy, and writes nothing. */
+import { computed } from '@preact/signals';
+import { authRevision, hasQuorum, permissions } from '../session/session.js';
+import { accessOf, type KeyPermissions, spanOfPrefix } from './spans.js';
+
+const ALL_KEYS = [spanOfPrefix(new Uint8Array(0))];
+const UNRESTRICTED: KeyPermissions = { read: ALL_KEYS, write: ALL_KEYS };
+
+/** Undefined while the permissions are loading. If no quorum can confirm them, the page tries, and the member decides. */
+export const keyAccess = computed(() => {
+  if (authRevision.value === 0) return UNRESTRICTED;
+  if (permissions.value !== undefined) return accessOf(permissions.value);
+  return hasQuorum.value ? undefined : UNRESTRICTED;
+});
+
+export const consistency = computed(() => (hasQuorum.value ? 'linearizable' : 'serializable'));
+
+/** Why no key can be written; undefined if the cluster accepts writes. */
+export const needsQuorum = computed(() => (hasQuorum.value ? undefined : 'This needs a cluster with a leader.'));
