@@ -1,7 +1,6 @@
 // A confirmation that reads its effect when it opens, and applies only the effect that it has displayed.
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import { Button } from './button.js';
 import { Confirm, type ConfirmProps, type RunOptions } from './dialog.js';
 import { Loaded } from './states.js';
 import { useLoad } from './use-load.js';
@@ -39,16 +38,10 @@ export function BoundConfirm<State>({ read, effect, action, forbidden, run, chil
       action={typeof action === 'string' ? action : action(state)}
       forbidden={review.isOutdated ? 'Review the effect again first.' : obstacle}
       run={apply}
+      onReview={review.isOutdated ? () => setReview({ round: review.round + 1, isOutdated: false }) : undefined}
     >
       {children}
       <Loaded load={load}>{(loaded) => (obstacle === undefined ? effect?.(loaded) : <p>{obstacle}</p>)}</Loaded>
-      {review.isOutdated && (
-        <div>
-          <Button icon="refresh" onClick={() => setReview({ round: review.round + 1, isOutdated: false })}>
-            Review again
-          </Button>
-        </div>
-      )}
     </Confirm>
   );
 }

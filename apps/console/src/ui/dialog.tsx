@@ -3,7 +3,7 @@ import './overlays.css';
 import { useSignal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { blockNavigation } from '../session/route.js';
+import { blockNavigation, route } from '../session/route.js';
 import { clusterId } from '../session/session.js';
 import { Button } from './button.js';
 import { hexId } from './format.js';
@@ -80,6 +80,8 @@ export interface ConfirmProps extends DialogProps {
   readonly run: Run;
   /** A second button that goes ahead despite a warning. Enter in a field never presses it. */
   readonly override?: { readonly action: string; readonly run: Run } | undefined;
+  /** Offered with a failure that needs a fresh look at the effect. */
+  readonly onReview?: (() => void) | undefined;
   /** Closing would lose the user's work, so it needs a confirmation. */
   readonly unsaved?: boolean;
   /** The message after `run` has succeeded. */
@@ -93,22 +95,28 @@ export function Confirm({
   forbidden,
   run,
   override,
+  onReview,
   unsaved,
   done,
   children,
   ...dialog
 }: ConfirmProps) {
-  const { start, busy, failure } = useRun(() => {
+  const { start, reset, busy, failure } = useRun(() => {
     if (done !== undefined) toast(done);
     dialog.onClose();
   });
   const [discarding, setDiscarding] = useState(false);
   const leave = (): void => {
     if (busy) toast('Cancelled. A request that was already sent may still take effect.');
+    reset();
     dialog.onClose();
   };
   const close = unsaved ? () => setDiscarding(true) : leave;
   useLayoutEffect(() => (unsaved ? blockNavigation(close) : undefined), [unsaved]);
+  const review = (): void => {
+    reset();
+    onReview?.();
+  };
   const submit = (event: Event): void => {
     event.preventDefault();
     if (forbidden === undefined && !discarding) void start(run);
@@ -117,7 +125,16 @@ export function Confirm({
     <Dialog {...dialog} onClose={close}>
       <form class="stack" onSubmit={submit} onInput={() => setDiscarding(false)}>
         {children}
-        {failure !== undefined && <Failure error={failure} />}
+        {failure !== undefined && (
+          <div class="stack" ref={reveal}>
+            <Failure error={failure} />
+            {onReview && (
+              <Button icon="refresh" onClick={review}>
+                Review again
+              </Button>
+            )}
+          </div>
+        )}
         {discarding ? (
           <div key="discard" class="row dialog-foot">
             <strong role="alert">Discard your changes?</strong>
@@ -144,11 +161,25 @@ export function Confirm({
   );
 }
 
-/** Runs one action at a time, and aborts it if the component is removed. */
+function reveal(element: HTMLElement | null): void {
+  element?.scrollIntoView({ block: 'nearest' });
+}
+
+/** Runs one action at a time. `reset` aborts it, and clears its failure. */
 function useRun(onSuccess: () => void) {
   const running = useSignal<AbortController | undefined>(undefined);
   const failure = useSignal<unknown>(undefined);
-  useLayoutEffect(() => () => running.value?.abort(), []);
+  const reset = (): void => {
+    running.value?.abort();
+    failure.value = undefined;
+  };
+  // A dialog also disappears if its own action removes its subject. Only navigation means that the user has left.
+  useLayoutEffect(() => {
+    const openedAt = route.peek();
+    return () => {
+      if (route.peek() !== openedAt) reset();
+    };
+  }, []);
   const start = async (run: Run): Promise<void> => {
     if (running.value !== undefined) return;
     running.value = new AbortController();
@@ -162,5 +193,5 @@ function useRun(onSuccess: () => void) {
     }
     running.value = undefined;
   };
-  return { start, busy: running.value && 'The cluster has not answered yet.', failure: failure.value };
+  return { start, reset, busy: running.value && 'The cluster has not answered yet.', failure: failure.value };
 }
