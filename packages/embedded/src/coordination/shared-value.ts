@@ -6,6 +6,7 @@ import { checkFunction } from '../contracts/arguments.js';
 import { ClusterError } from '../contracts/cluster-error.js';
 import { type Context, keyOf, type LinkedController, linkTo, pause, REPEATABLE, RETRY_MS } from './context.js';
 import { decodeFrozen, encode } from './json.js';
+import { outsideLocks } from './named-locks.js';
 
 export interface SharedValue<T> {
   /** From memory, and frozen. It may be stale, has this process's own changes, and goes back only if the cluster loses data. */
@@ -176,8 +177,8 @@ export class WatchedValue<T> implements SharedValue<T> {
     }
     const value = this.#current;
     for (const { listener } of this.#listeners) {
-      Promise.resolve(value)
-        .then(listener)
+      Promise.resolve()
+        .then(() => outsideLocks(() => listener(value)))
         .catch((err: unknown) => logger.error({ err, name: this.#name }, 'the listener of a value has thrown'));
     }
   }

@@ -88,6 +88,16 @@ describe('a lock', () => {
     expect(await later).toBe('had');
   });
 
+  it('may be requested by the listener of a value that its callback changes', async () => {
+    // A watch that is ahead of the update's answer would call the listener from elsewhere.
+    const watch = vi.spyOn(Object.getPrototypeOf(keys) as Keyspace, 'watch');
+    onTestFinished(() => watch.mockRestore());
+    watch.mockReturnValueOnce(keys.watch('unchanged'));
+    const value = await cluster.value('guarded', 0);
+    const heard = new Promise((resolve) => value.onChange(() => resolve(cluster.lock('guard', () => 'had'))));
+    expect(await Promise.all([heard, cluster.lock('guard', () => value.set(1))])).toEqual(['had', 1]);
+  });
+
   it('goes to the next caller when it is lost, although its callback still runs', async () => {
     const first = cluster.lock('lost', () => keys.delete({ prefix: 'locks/lost/' }).then(() => second));
     const second = cluster.lock('lost', () => 'had');
