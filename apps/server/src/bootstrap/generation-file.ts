@@ -11,7 +11,7 @@ export interface GenerationRecord extends Pick<GenerationReport, 'replaced' | 'a
   readonly last: { readonly clusterId: string; readonly peerUrl: string } | null;
 }
 
-export const NO_RECORD: GenerationRecord = { replaced: [], absentMs: {}, last: null };
+const NO_RECORD: GenerationRecord = { replaced: [], absentMs: {}, last: null };
 
 /** A damaged file counts as missing: the other machines have the same facts. */
 export async function readGenerationRecord(dataDir: string, disk: Disk): Promise<GenerationRecord> {

@@ -22,6 +22,8 @@ export class LeaderContact {
   /** To be called several times within `CONFIRMED_MS`. */
   async refresh(mode: ClusterMode): Promise<void> {
     if (mode.kind === 'standby' || canCampaign(mode.member) || this.#isReading) return;
+    // No leader answers a removed member, and its shutdown would wait for the read.
+    if (hasLeft(mode.member.id, mode.member.state)) return;
     this.#isReading = true;
     try {
       await mode.member.node.readBarrier({ timeoutMs: CONFIRMED_MS });
