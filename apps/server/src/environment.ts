@@ -21,6 +21,11 @@ export interface Environment {
   readonly openBackupStore?: (url: string) => ObjectStore;
   /** Replaces what a waiting standby advises its log and its clients, for a program whose users have no flags or `ctl`. */
   readonly standbyAdvice?: { readonly votersUnreachable?: string; readonly otherCluster?: string };
+  /**
+   * The server is part of an app, and has no operator. A full store refuses writes without an alarm that somebody must
+   * disarm, a voter needs no capacity for the whole quota, and a peer may take as long to restart as an app does.
+   */
+  readonly isUnattended?: boolean;
 }
 
 export interface Network {

@@ -81,6 +81,8 @@ export class Member {
   readonly peerFaults: () => readonly { readonly memberId: number; readonly cause: string }[];
   /** Whether clients must not write or renew leases here now: see `Withhold`. */
   readonly isWithheld?: (() => boolean) | undefined;
+  /** See `Environment`. */
+  readonly isUnattended?: boolean | undefined;
   readonly repair: RepairView = { setAside: [], obstacle: '', hasHealthyPeer: false };
   /** Set while this only voter sees another leader of its cluster. `isAhead`: that one has a higher revision. */
   secondLeader: { readonly detail: string; readonly isAhead: boolean } | null = null;
@@ -108,6 +110,7 @@ export class Member {
     this.unreachable = deps.unreachable;
     this.peerFaults = deps.peerFaults ?? (() => []);
     this.isWithheld = deps.isWithheld;
+    this.isUnattended = deps.isUnattended;
   }
 
   get isLearner(): boolean {
@@ -149,12 +152,12 @@ export class Member {
     return mvcc.stats().bytes + bytes <= this.config.quotaBackendBytes && this.memory.hasRoom();
   }
 
-  /** Throws if there is no capacity for this many more bytes; the alarm is raised then. */
+  /** Throws if there is no capacity for this many more bytes; the alarm is raised then, if there is an operator. */
   async demandSpace(bytes: number): Promise<void> {
     if (this.hasSpace(bytes)) return;
     // A full disk affects only this member and clears once space is freed, so it raises no alarm in the cluster.
     if (this.diskFull()) throw RpcError.from(etcdErrors.noSpace);
-    if (!this.state.mvcc.alarms.active(StateAlarm.noSpace)) await this.#raiseNoSpace();
+    if (!this.isUnattended && !this.state.mvcc.alarms.active(StateAlarm.noSpace)) await this.#raiseNoSpace();
     throw RpcError.from(etcdErrors.noSpace);
   }
 

@@ -32,10 +32,8 @@ const LISTED_KEY_BYTES = 160;
 /** A refusal is logged at most so often. */
 const LOG_INTERVAL_MS = 10_000;
 
-const RESOURCES = [
-  { field: 'heapBytes', name: 'heap', remedy: 'raise its --max-old-space-size' },
-  { field: 'totalBytes', name: 'memory', remedy: 'give it more memory' },
-] as const;
+const HEAP = { field: 'heapBytes', name: 'heap', remedy: 'raise its --max-old-space-size' } as const;
+const TOTAL = { field: 'totalBytes', name: 'memory', remedy: 'give it more memory' } as const;
 const { userAdd, userGrantRole, roleAdd, roleGrantPermission } = AuthService.methods;
 const ADDING: ReadonlySet<object> = new Set([userAdd, userGrantRole, roleAdd, roleGrantPermission]);
 
@@ -48,6 +46,8 @@ export interface MemoryBudgetDeps {
   readonly logger: Logger;
   /** Absent: this member has none. */
   readonly memoryLimit?: Memory | undefined;
+  /** See `Environment`. */
+  readonly isUnattended?: boolean | undefined;
 }
 
 export class MemoryBudget {
@@ -144,7 +144,10 @@ export class MemoryBudget {
 
   #excess(memory: Memory, share: number, limit: Limit): string | null {
     if (memory.heapBytes <= share * limit.heapBytes && memory.totalBytes <= share * limit.totalBytes) return null;
-    const { field, name, remedy } = RESOURCES[memory.heapBytes > share * limit.heapBytes ? 0 : 1];
+    const resource = memory.heapBytes > share * limit.heapBytes ? HEAP : TOTAL;
+    const { field, name } = resource;
+    // Without flags, the heap's limit follows the memory of the machine.
+    const { remedy } = this.#deps.isUnattended ? TOTAL : resource;
     const member = this.#deps.state.members.get(limit.memberId)?.name || formatId(limit.memberId);
     return `${inMib(memory[field])} of ${name}, and member ${member} has ${inMib(share * limit[field])} for that: ${remedy}`;
   }

@@ -155,6 +155,7 @@ function newMember(
   return new Member({
     ...parts,
     isWithheld,
+    isUnattended: environment.isUnattended,
     memoryLimit: environment.memoryLimit,
     diskFull: () => ballast.missing || headroom.isLow,
     peerFaults: () => peerFaults(opened),

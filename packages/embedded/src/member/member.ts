@@ -90,6 +90,7 @@ export class Member {
         disk,
         network: sharedPort(own.network, options, logger),
         standbyAdvice: STANDBY_ADVICE,
+        isUnattended: true,
       },
     };
     const start = () => startWhenFree(() => inheritData(folder, options), startOptions);

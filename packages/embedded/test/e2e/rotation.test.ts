@@ -8,7 +8,7 @@ import { recordingLogger } from './observations.js';
 
 const [OLD, NEW] = ['the old secret of this test', 'the new secret of this test'];
 
-it('two rollouts rotate the secret, with no failed lock and no warning about it', {
+it('two rollouts rotate the secret, with no failed lock and no warning', {
   tags: ['slow'],
   timeout: 240_000,
 }, async () => {
@@ -45,6 +45,5 @@ it('two rollouts rotate the secret, with no failed lock and no warning about it'
     }
   }
   expect((await copyAt(2).value('kept', false)).current).toBe(true);
-  // That one is about a copy that is slow to restart.
-  expect(warnings.filter((text) => text !== 'no connection to the peer')).toEqual([]);
+  expect(warnings).toEqual([]);
 });

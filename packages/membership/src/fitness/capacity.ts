@@ -36,7 +36,7 @@ export function capacityReasons(
     // Voters whose memory is full refuse puts, and can still be replaced by their equals.
     const now = code === 'memory' && used > smallest ? SAME_SIZE * smallest : used;
     const later = Math.min(Math.max(atQuota, 2 * used), SAME_SIZE * smallest);
-    if (has >= now && has >= later) return [];
+    if (has >= now && (has >= later || state.staysSmall)) return [];
     const text = `it has ${inMib(has)} of ${name} for the state`;
     return has < now
       ? reason(code, 'blocks', `${text}, which takes ${inMib(used)}`, remedy)

@@ -47,4 +47,6 @@ export interface StateSize {
   readonly bytes: number;
   readonly heapBytes: number;
   readonly totalBytes: number;
+  /** It is not expected to grow to the quota, so a voter needs capacity only for its present size. */
+  readonly staysSmall?: boolean | undefined;
 }

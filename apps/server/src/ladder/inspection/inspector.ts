@@ -20,7 +20,7 @@ import { type Ask, idOf, isEarlierRelease, type Machine } from './questions.js';
 import { type Timing, timingOf } from './timing.js';
 
 export interface InspectorDeps {
-  readonly member: Pick<Member, 'state' | 'config'>;
+  readonly member: Pick<Member, 'state' | 'config' | 'isUnattended'>;
   readonly ask: Ask;
   /** An object that stands for the present connection of a standby; undefined if it has none. */
   readonly connectionOf: (registrationId: number) => object | undefined;
@@ -68,7 +68,8 @@ export class Inspector {
     const standbys = view.standbys.map((standby) =>
       isInspected(standby) ? { ...standby, inspection: this.#inspectionOf(view, standby) } : standby,
     );
-    return { ...view, members, standbys, stateSize: { bytes: mvcc.stats().bytes, heapBytes, totalBytes } };
+    const stateSize = { bytes: mvcc.stats().bytes, heapBytes, totalBytes, staysSmall: this.#deps.member.isUnattended };
+    return { ...view, members, standbys, stateSize };
   }
 
   /** When the oldest report of a working voter's links was made; null if one has made none. */

@@ -5,6 +5,7 @@ import { WsTransport } from '@understudy/transport-ws';
 import type { WalLevel } from '@understudy/wal-level';
 import type { MemberPlan } from '../../bootstrap/decision.js';
 import type { Config } from '../../config/config.js';
+import type { Environment } from '../../environment.js';
 import { admit } from '../../peers/admission.js';
 import { BootstrapIdentity } from '../../peers/bootstrap-identity.js';
 import { newIncarnation } from '../../peers/incarnation.js';
@@ -17,12 +18,15 @@ import type { PeerTimings } from '../../telemetry/peer-timings.js';
 
 /** Most refusals end as soon as one of the two members has caught up. */
 const REFUSED_RETRY_MS = 1000;
+/** A peer that restarts with its app is reported as unreachable only after this time. */
+const APP_RESTART_MS = 60_000;
 
 const OTHER_FOUNDING =
   'a member with another store is refused: this cluster was bootstrapped or restored twice, with the same ids. Keep the machines of one of the two, and start the others with empty data directories';
 
 export interface MemberTransportDeps {
   readonly logger: Logger;
+  readonly environment: Pick<Environment, 'isUnattended'>;
   readonly peerPort: Pick<PeerPort, 'dial'>;
   /** Another member refused a stream for a permanent reason, which may not be in the log here yet. */
   readonly onRejected: (why: MemberRejection) => void;
@@ -41,7 +45,7 @@ export interface TransportSource {
 
 /** To be called before raft-node writes to the log: handshakes contain its last index and term at its opening. */
 export function openMemberTransport(
-  { logger, peerPort, onRejected }: MemberTransportDeps,
+  { logger, environment, peerPort, onRejected }: MemberTransportDeps,
   { electionTimeoutMs, clusterSecret }: Config,
   { log, plan, state, peerTimings, node, configIndex }: TransportSource,
 ): { readonly transport: WsTransport; readonly incarnation: Incarnation; readonly founding: BootstrapIdentity } {
@@ -94,6 +98,7 @@ export function openMemberTransport(
       ...(lookup === undefined ? {} : { lookup }),
     },
     {
+      ...(environment.isUnattended && { faultAfterMs: APP_RESTART_MS }),
       pingTimeoutMs: Math.max(5 * electionTimeoutMs, 5000),
       // Short enough to reconnect to a peer long before an election would be over.
       backoffMaxMs: Math.min(Math.max(Math.floor(electionTimeoutMs / 4), 50), 2000),
