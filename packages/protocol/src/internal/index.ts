@@ -1,6 +1,8 @@
 // Code that Understudy's own packages share. It is not a public API, and may change in any release.
 // Browsers load it too, so it imports only types from `node:*`.
 export { backoffMs } from './backoff.js';
+export { binaryBytes, quotaUsage } from './byte-sizes.js';
+export { type ClusterHealth, clusterHealth, type ProblemGroup, problemGroups } from './cluster-health.js';
 export { GrpcChannel } from './grpc-channel.js';
 export { type GrpcStream, unavailable } from './grpc-stream.js';
 export { logIn } from './log-in.js';

@@ -1,0 +1,92 @@
+/**
+ * A cluster's state as an operator reads it first: one word, one sentence, and the problems. `ctl status` and the console
+ * both print this, so they cannot disagree. It is stricter than the state's `condition`: every warning counts. Pure.
+ */
+import type { ClusterProblem, ClusterState, ClusterStatusResponse } from '../gen/index.js';
+
+export interface ClusterHealth {
+  /** Unavailable: writes fail. Degraded: they work, and something needs attention. */
+  readonly level: 'Healthy' | 'Degraded' | 'Unavailable';
+  /** Writes fail, data is at risk, or the failure tolerance is used up. */
+  readonly isUrgent: boolean;
+  readonly sentence: string;
+}
+
+/** The alarms that stop writes, each with its cause. */
+const BLOCKING = new Map([
+  ['NOSPACE', 'The store is full'],
+  ['CORRUPT', "The members' data differs"],
+]);
+
+export function clusterHealth(state: ClusterState): ClusterHealth {
+  const { status, migration } = state;
+  if (!state.confirmed || status === undefined) {
+    return state.condition === 'no-quorum'
+      ? unavailable('The quorum is lost: writes fail until more voters return.')
+      : unavailable('No leader answers: writes fail until one does.');
+  }
+  const problems = problemsOf(state).filter(({ severity }) => severity !== 'info');
+  const alarm = problems.find(({ code }) => BLOCKING.has(code))?.code;
+  if (alarm !== undefined) return unavailable(`${BLOCKING.get(alarm)} (${alarm}): writes are refused.`);
+  if ((migration?.phase ?? 'open') !== 'open' || problems.some(({ code }) => code === 'migration-pending')) {
+    return unavailable('Clients are refused until the migration from etcd is complete.');
+  }
+  if (status.answeringVoters < status.quorum) return unavailable('Too few voters can store changes: writes fail.');
+  return whileServing(status, problems[0]);
+}
+
+function unavailable(sentence: string): ClusterHealth {
+  return { level: 'Unavailable', isUrgent: true, sentence };
+}
+
+function whileServing(status: ClusterStatusResponse, worst: ClusterProblem | undefined): ClusterHealth {
+  const { voters, quorum, failureTolerance, wantedVoters = 0 } = status;
+  const isReduced = failureTolerance < voters - quorum || voters < wantedVoters;
+  const isCritical = worst?.severity === 'critical';
+  const outage = isCritical ? undefined : voterOutage(status);
+  const cause = worst?.text ?? (isReduced ? 'Redundancy is reduced' : undefined);
+  const survives = `cluster survives ${failureTolerance} ${failureTolerance === 1 ? 'failure' : 'failures'}.`;
+  if (outage === undefined && cause === undefined) {
+    const small = `With only ${voters === 1 ? '1 voter' : `${voters} voters`}, one failure stops writes.`;
+    return { level: 'Healthy', isUrgent: false, sentence: failureTolerance === 0 ? small : `The ${survives}` };
+  }
+  const outlook = failureTolerance === 0 ? 'one more failure stops writes.' : `the ${survives}`;
+  return {
+    level: 'Degraded',
+    isUrgent: isCritical || (isReduced && failureTolerance === 0),
+    sentence: outage === undefined ? `${cause}; ${outlook}` : `${outage}: ${outlook}`,
+  };
+}
+
+function voterOutage({ members }: ClusterStatusResponse): string | undefined {
+  const down = members.filter(({ role, answers }) => role === 'voter' && !answers);
+  if (down.length === 0) return undefined;
+  const who = down.length === 1 ? `${down[0]?.name || 'A voter'} is` : `${down.length} voters are`;
+  return `${who} ${down.some(({ fault }) => fault) ? 'out of service' : 'down'}`;
+}
+
+/** Problems of one kind that have the same remedy. */
+export type ProblemGroup = [ClusterProblem, ...ClusterProblem[]];
+
+/** The most severe come first. */
+export function problemGroups(state: ClusterState): ProblemGroup[] {
+  const groups = new Map<string, ProblemGroup>();
+  for (const problem of problemsOf(state)) {
+    const key = `${problem.code} ${problem.remedy || problem.text}`;
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [problem]);
+    else group.push(problem);
+  }
+  return [...groups.values()];
+}
+
+/** A member of an earlier release sends only alarms. */
+function problemsOf({ problems, alarms }: ClusterState): ClusterProblem[] {
+  return (
+    problems?.items ??
+    alarms.map(({ kind: code, memberId, text, advice: remedy }) => {
+      const severity = BLOCKING.has(code) ? 'critical' : 'warning';
+      return { code, severity, memberId, registration: '', machine: '', text, remedy };
+    })
+  );
+}
