@@ -1,6 +1,7 @@
-import { problemOf } from '@understudy/membership';
+import { problemOf, type StandbyView } from '@understudy/membership';
 import { BackupStatus, ClusterState, ClusterStatusResponse, MemberReport } from '@understudy/protocol';
 import { expect, it } from 'vitest';
+import { followStandbys } from '../src/status/events/leader-events.js';
 import { diagnosed } from '../src/status/state/condition.js';
 
 const N2 = { id: 2, name: 'n2' };
@@ -23,4 +24,17 @@ it('is degraded by a critical problem of an unknown kind, unless the report is o
   const problems = { items: [{ ...problemOf('other', N2), code: 'of-a-later-release', severity: 'critical' }] };
   const conditionAt = (ageMs: number) => stateWith({ reports: [MemberReport.create({ problems, ageMs })] }).condition;
   expect([conditionAt(0), conditionAt(60_000)]).toEqual(['degraded', 'healthy']);
+});
+
+it('records an outage of standbys once, after they had time to reconnect, and leaves out drained ones', () => {
+  const follow = followStandbys();
+  const eventsAt = (nowMs: number, up?: number): string[] => {
+    const standbys = [1, 2, 3, 4, 5, 6].map((id) => {
+      return { registrationId: id, name: `s${id}`, connected: id === up, drained: id === 6, lastSeenMs: 0 };
+    });
+    return follow(standbys as StandbyView[], nowMs).map(({ text }) => text);
+  };
+  expect(eventsAt(1000)).toEqual([]);
+  expect(eventsAt(6000)).toEqual(['5 standbys are unreachable (s1, s2, s3 and 2 more)']);
+  expect(eventsAt(11_000, 2)).toEqual(['standby s2 is reachable again']);
 });

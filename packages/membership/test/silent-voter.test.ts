@@ -13,7 +13,7 @@ describe('the swap of a voter', () => {
       'is made with a learner that is ready',
       DUE,
       {},
-      'swap 5 for 6 | swap: n6 becomes a voter in the place of another, since n5 has been unreachable for 20s',
+      'swap 5 for 6 | swap: n6 becomes a voter in place of n5, since n5 has been unreachable for 20s',
     ],
     [
       'waits for a learner that is behind',

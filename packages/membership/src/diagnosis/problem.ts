@@ -30,12 +30,17 @@ type Kind = readonly [severity: (typeof SEVERITIES)[number], says: string, remed
 const FIX_DISK = 'Read its log, and free or replace its disk.';
 const CHECK_MEMBER = 'Check its disk and its network, or remove it.';
 
-/** The code of an alarm or a fault is its own name. */
+/** The code of an alarm or a fault is its own name. A server fills in REVISION. */
 const KINDS = {
   NOSPACE: [
     'critical',
     'has found the store full, so writes are refused',
-    'Delete keys, then run "ctl compact REVISION", "ctl defrag --cluster" and "ctl alarm disarm".',
+    'Run "ctl compact REVISION" to discard old versions of keys, then "ctl defrag --cluster" and "ctl alarm disarm". If that frees too little, delete keys and repeat.',
+  ],
+  'quota-nearly-full': [
+    'warning',
+    'The store is nearly full',
+    'Run "ctl compact REVISION" to discard old versions of keys, set --auto-compaction-retention, or raise --quota-backend-bytes on all members.',
   ],
   CORRUPT: [
     'critical',
@@ -49,6 +54,11 @@ const KINDS = {
     'Start any member that is down, and check its free disk space. If no good copy is left, overwrite the keys that its log names and compact, or restore a backup, or run "ctl recover --salvage".',
   ],
   unreachable: ['warning', 'cannot be reached', 'Check that it runs, and the network to it.'],
+  'standbys-unreachable': [
+    'warning',
+    '',
+    'Check the machines that "ctl standby list" shows as unreachable, and their network. The leader forgets them after removeDelay.',
+  ],
   flapping: ['warning', 'keeps becoming unreachable', 'Check its network and its load, or drain it.'],
   'no-replacement': [
     'warning',

@@ -29,7 +29,7 @@ function planOne(situation: Situation, { need, learner }: Assignment, readiness:
     const text = `${need.text}; ${describeMember(learner)} takes its place when it does so next`;
     return hold(holdMember(voter, 'flapping', text));
   }
-  const text = `swap: ${describeMember(learner)} becomes a voter in the place of another, since ${need.text}`;
+  const text = `swap: ${describeMember(learner)} becomes a voter in place of ${describeMember(voter)}, since ${need.text}`;
   const ids = { promoteId: learner.id, demoteId: voter.id };
   return act({ type: 'swap', ...ids, ...stamp(situation, text) }, [learner.id, voter.id]);
 }

@@ -1,11 +1,12 @@
 /** The problems that only a leader sees: those of other members, of standbys, and of the cluster version. */
 import { type ClusterView, type Problem, problemOf, rankProblems, redundancyProblems } from '@understudy/membership';
 import type { ReplicatedState } from '@understudy/state-machine';
-import { localProblems } from '../../member/health/problems.js';
+import { localProblems, quotaProblems } from '../../member/health/problems.js';
 import type { Member } from '../../member/member.js';
 import { namedMember } from '../../member/member-name.js';
 import type { Ladder } from '../ladder.js';
 import type { Registrar } from '../standbys/registrar.js';
+import { describeStandbys, unreachableStandbys } from '../standbys/standby-outages.js';
 import { approvalProblems } from './standbys.js';
 
 /** The local problems of this member and, if it leads, those of the cluster. */
@@ -19,10 +20,17 @@ export function visibleProblems(
   return rankProblems([
     ...localProblems(member),
     ...memberProblems(view, member.state),
+    ...quotaProblems(member),
     ...redundancyProblems(view, policy.policy),
+    ...standbyProblems(view),
     ...approvalProblems(registrar),
     ...version.explain().map((text) => problemOf('version-pending', null, text)),
   ]);
+}
+
+function standbyProblems({ standbys }: ClusterView): Problem[] {
+  const down = unreachableStandbys(standbys, performance.now());
+  return down.length === 0 ? [] : [problemOf('standbys-unreachable', null, describeStandbys(down, 'unreachable'))];
 }
 
 function memberProblems({ members, alarms }: ClusterView, state: ReplicatedState): Problem[] {

@@ -7,6 +7,9 @@ import { namedMember } from '../member-name.js';
 import { migrationProblems } from '../migration-status.js';
 import { ownFault } from './faults.js';
 
+/** The share of the quota at which the alert UnderstudyQuotaNearlyFull fires too. */
+const NEARLY_FULL = 0.8;
+
 /** What this member has found in itself. Its report carries them to every member that is observed. */
 export function ownProblems(member: Member): Problem[] {
   const self = { id: member.id, name: member.config.name };
@@ -34,8 +37,22 @@ export function storeAlarms(state: ReplicatedState, shortage: string | null = nu
     .map(({ type, memberId }) =>
       type === AlarmType.corrupt
         ? problemOf('CORRUPT', namedMember(state, memberId))
-        : problemOf('NOSPACE', namedMember(state, memberId), shortage ?? ''),
+        : withRevision(problemOf('NOSPACE', namedMember(state, memberId), shortage ?? ''), state),
     );
+}
+
+/** The warning that precedes NOSPACE. */
+export function quotaProblems({ state, config }: Member): Problem[] {
+  const share = state.mvcc.stats().bytes / config.quotaBackendBytes;
+  if (share <= NEARLY_FULL || storeAlarms(state).some(({ code }) => code === 'NOSPACE')) return [];
+  return [
+    withRevision(problemOf('quota-nearly-full', null, `${Math.round(100 * share)}% of its quota is used`), state),
+  ];
+}
+
+/** Makes the remedy's command ready to paste. */
+function withRevision(problem: Problem, { mvcc }: ReplicatedState): Problem {
+  return { ...problem, remedy: problem.remedy.replace('REVISION', String(mvcc.revision)) };
 }
 
 export function localProblems(member: Member): Problem[] {

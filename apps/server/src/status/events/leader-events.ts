@@ -1,11 +1,13 @@
 /**
  * The events that a leader records: its election, its decisions, members that become unreachable or answer again, and
- * the alarms of the store. Every member follows the last two in its tables, so a new leader repeats none.
+ * the alarms of the store. Every member follows the last two in its tables, so a new leader repeats none. Only a
+ * leader hears from standbys, so each new one reports those that it misses.
  */
-import { describeFault, type MemberView } from '@understudy/membership';
+import { describeFault, type MemberView, type StandbyView } from '@understudy/membership';
 import type { ReplicatedState } from '@understudy/state-machine';
 import type { Decision } from '../../ladder/decision-log.js';
 import type { Ladder } from '../../ladder/ladder.js';
+import { describeStandbys, RECONNECT_MS, unreachableStandbys } from '../../ladder/standbys/standby-outages.js';
 import { storeAlarms } from '../../member/health/problems.js';
 import type { Member } from '../../member/member.js';
 import { nameById } from '../../member/member-name.js';
@@ -26,6 +28,11 @@ export function recordLeaderEvents(member: Member, { executor }: Ladder, recorde
   state.on('ladder', () => record(silences()));
   const alarms = followAlarms(state);
   repeat(member, Math.max(ALARM_CHECK_MS, member.config.heartbeatIntervalMs), () => record(alarms()));
+  const standbys = followStandbys();
+  repeat(member, RECONNECT_MS, () => {
+    const seen = node.isLeader && state.standbys.size > 0 ? executor.view().standbys : [];
+    record(standbys(seen, performance.now()));
+  });
 }
 
 function decisionEvent({ type, text, outcome, detail, term, alarm }: Decision): NewEvent {
@@ -75,6 +82,20 @@ function followOutages(state: ReplicatedState, seen: () => readonly MemberView[]
       }),
       ...risen.map((id) => event(id, 'answers', 'answers again')),
     ];
+  };
+}
+
+/** The returned function gives the changes since its last call: one event for all standbys that changed alike. */
+export function followStandbys(): (standbys: readonly StandbyView[], nowMs: number) => NewEvent[] {
+  const event = (changed: readonly StandbyView[], type: string, state: string): NewEvent[] =>
+    changed.length === 0 ? [] : [{ kind: 'health', type, text: describeStandbys(changed, state) }];
+  let known = new Set<number>();
+  return (standbys, nowMs) => {
+    const down = unreachableStandbys(standbys, nowMs);
+    const fallen = down.filter(({ registrationId }) => !known.has(registrationId));
+    const risen = standbys.filter(({ registrationId, connected }) => connected && known.has(registrationId));
+    known = new Set(down.map(({ registrationId }) => registrationId));
+    return [...event(fallen, 'silent', 'unreachable'), ...event(risen, 'answers', 'reachable again')];
   };
 }
 

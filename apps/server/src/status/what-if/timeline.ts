@@ -1,5 +1,6 @@
 /** Plays the planner forward on a model, and notes each step with the failure tolerance after it. Pure. */
 import {
+  type Action,
   connectedGroup,
   failureTolerance,
   type Hold,
@@ -30,6 +31,8 @@ export class Timeline {
   holds: readonly Hold[] = [];
   #model: Model;
   readonly #beganMs: number;
+  /** How many standbys the latest `forget` step covers. */
+  #forgotten = 0;
   /** The names of all machines so far, by member id or registration. */
   readonly #names = new Map<number, string>();
 
@@ -115,7 +118,7 @@ export class Timeline {
       const { actions, holds, nextCheckAtMs } = plan(this.#model, policy, nowMs);
       this.holds = holds;
       for (const action of actions) {
-        this.note(action.type, action.text, carryOut(this.#model, action));
+        this.#take(action);
         // As in the executor: the other actions would be planned differently.
         if (action.type === 'fix-active-size') break;
       }
@@ -129,6 +132,15 @@ export class Timeline {
         this.note('in-sync', `${some(done.map(labelOf))} ${done.length === 1 ? 'has' : 'have'} caught up`, this.#model);
     }
     return false;
+  }
+
+  /** Standbys that failed moments apart are forgotten one by one, which is shown as one step. */
+  #take(action: Action): void {
+    const before = this.steps.at(-1)?.type === 'forget' && action.type === 'forget' ? this.#forgotten : 0;
+    if (action.type === 'forget') this.#forgotten = before + action.registrationIds.length;
+    if (before > 0) this.steps.pop();
+    const text = before > 0 ? `forget ${this.#forgotten} unreachable standbys` : action.text;
+    this.note(action.type, text, carryOut(this.#model, action));
   }
 }
 
