@@ -20,7 +20,11 @@ function member(id: number, fields: Partial<LadderMember> = {}): LadderMember {
 
 function screenOf(fields: Partial<ClusterStatusResponse>, more: Partial<ClusterState> = {}): string {
   const status = ClusterStatusResponse.create({ voters: 3, answeringVoters: 2, quorum: 2, ...fields });
-  return ledReport({ answer: status, state: ClusterState.create({ status, ...more }) }, 100, 0).lines.join('\n');
+  return ledReport(
+    { answer: status, state: ClusterState.create({ confirmed: true, status, ...more }) },
+    100,
+    0,
+  ).lines.join('\n');
 }
 
 it('says of each machine how it is, and each cause once', () => {
@@ -41,11 +45,11 @@ it('says of each machine how it is, and each cause once', () => {
     },
     { problems: { items: [problemOf('NOSPACE', member(1)), problemOf('disk-stalled', member(3))] } },
   );
-  expect(screen).toContain('ONE MORE FAILURE STOPS WRITES');
+  expect(screen).toContain('CLUSTER\n  Unavailable. The store is full (NOSPACE): writes are refused.');
   expect(screen).toMatch(
     /n2 +voter +unreachable for 9s +- .*\n +n3 +voter +disk stalled.*\n +n4 +learner +snapshot 25% +900/,
   );
-  expect(screen).toMatch(/PROBLEMS\n +NOSPACE: n1 .*\n.*alarm disarm.*\n +n3 cannot write.*replace its disk\.\n\n/);
+  expect(screen).toMatch(/PROBLEMS\n +NOSPACE: n1 .*\n.*alarm disarm.*\n.*\n +n3 cannot write.*replace its disk\.\n\n/);
   expect(screen).toContain(
     'NEXT\n  n2 has been unreachable for 9s; n4 is to take its place\n  n2 has been unreachable for 9s; after 30m, it is removed (in 29m)',
   );
@@ -72,6 +76,12 @@ it('fills the state from single calls if the leader runs an earlier release', as
   expect(ledReport({ answer, state }, 100, 0).lines.join('\n')).toMatch(
     /n5 +learner.*\n +n6 +standby +needs approval.*NEXT\n +n5 is behind\n +but for the pause: promote n5/s,
   );
+});
+
+it.each([20, 36, 63])('keeps a name of %i characters whole, and its id too', (length) => {
+  const name = 'x'.repeat(length);
+  const screen = screenOf({ members: [member(1, { name, zone: 'eu-central-1a', answers: false })] });
+  expect(screen).toMatch(new RegExp(`\\n  ${name}\\s+voter .* 0000000000000001\\n`));
 });
 
 it('stays one screen of text with long or hostile names and a thousand standbys', () => {

@@ -5,7 +5,12 @@
 
 /** By package: a released phrase, and today's. */
 const REWORDED: Readonly<Record<string, readonly (readonly [string | RegExp, string])[]>> = {
-  'apps/ctl': [['the mirror is true', 'the mirror is verified']],
+  'apps/ctl': [
+    ['the mirror is true', 'the mirror is verified'],
+    ['CLUSTER\\n {2}n\\d leads', 'CLUSTER\\n.* {2}n\\d leads'],
+    ['GB +[\\d.]+ [MGT]B', 'GiB +[\\d.]+ [MGT]iB'],
+    ['B of 2\\.1 GB', 'B of 2 GiB'],
+  ],
   'packages/client': [['is no option here', 'is not an option here']],
   'packages/membership': [
     ['has been silent for', 'has been unreachable for'],
@@ -26,6 +31,7 @@ const REWORDED: Readonly<Record<string, readonly (readonly [string | RegExp, str
     ['nothing is known of how far it is', 'its progress is unknown'],
     ['the machine that is to come', 'the new machine'],
     ['an emptier zone or a lower ordinal', 'a lower ordinal'],
+    [/in the place of another, since (\S+)/g, 'in place of $1, since $1'],
     [' all the same', ' anyway'],
   ],
   'packages/mvcc': [['it goes on after its end', 'it has data after its end']],

@@ -92,9 +92,9 @@ it('events are followed, filtered, and printed as text whatever they contain', a
 it("the status has the last events, and each member's release and disk", async () => {
   // The first report of a slow disk has no figures.
   const screen = await waitUntil('the disk', async () =>
-    /RECENT.*RESOURCES.*GB +[\d.]+ [MGT]B/s.exec((await ctl('status')).stdout),
+    /RECENT.*RESOURCES.*GiB +[\d.]+ [MGT]iB/s.exec((await ctl('status')).stdout),
   );
-  expect(screen[0]).toMatch(/ago: member add .*\n +n1 +\d+\.\d+\.\d+ +\d+[sm] +\d+ B of 2\.1 GB/s);
+  expect(screen[0]).toMatch(/ago: member add .*\n +n1 +\d+\.\d+\.\d+ +\d+[sm] +\d+ B of 2 GiB/s);
 });
 
 it('an alarm is the same problem in the status, the metrics and the health check', async () => {

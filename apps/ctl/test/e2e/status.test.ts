@@ -35,9 +35,9 @@ describe('a learner as the only endpoint', { timeout: 180_000 }, () => {
     expect(await must(learner, 'put', 'a', '1')).toBe('OK\n');
     const screen = await waitUntil('all answer', async () => {
       const text = await must(learner, 'status');
-      return text.includes('3 of 3 voters answer, and a write needs 2: survives 1 failure.') && text;
+      return text.includes('Healthy. The cluster survives 1 failure.') && text;
     });
-    expect(screen).toMatch(/^CLUSTER\n {2}n\d leads .*\nMACHINES\n.*\nNEXT\n.*"ctl member promote n4"/s);
+    expect(screen).toMatch(/^CLUSTER\n {2}Healthy.*\n {2}n\d leads .*\nMACHINES\n.*\nNEXT\n.*"ctl member promote n4"/s);
     const follower = /(n\d) +voter/.exec(screen)?.[1] as string;
     expect(await must(learner, 'move-leader', follower)).toMatch(/^Leadership transferred/);
     expect((await cluster.leader()).name).toBe(follower);
@@ -76,6 +76,7 @@ describe('without a quorum', { timeout: 180_000 }, () => {
     await Promise.all(['n2', 'n3'].map((name) => cluster.member(name).process.end('SIGKILL')));
     await waitUntil('the leader is missed', async () => (await at(learner, 'status')).stdout.includes('NO QUORUM'));
     for (const screen of await Promise.all([must(learner, ROOT, 'status'), must(cluster.member('n1'), 'status')])) {
+      expect(screen).toContain('Unavailable. The quorum is lost');
       expect(screen).toContain('1 of 3 voters answers, and a leader needs 2.');
       expect(screen).toMatch(/n1 +voter +up.*\n +n2 +voter +no answer.*\n +n3 +voter +no answer.*\n +n4 +learner +up/);
       expect(screen).toMatch(/WHAT TO DO\n +1\. Start n2 or n3 again.*ctl recover/s);

@@ -6,7 +6,16 @@ import { type ClusterState, ClusterStatusResponse, type LadderMember } from '@un
 import { hexId } from '../byte-text.js';
 import type { Report } from '../report.js';
 import { lastKnown, recentEvents, resourceTable } from './observed.js';
-import { answerCount, endpointOf, inLadderOrder, nameOf, problemLines, screen, withNames } from './screen.js';
+import {
+  answerCount,
+  endpointOf,
+  healthLine,
+  inLadderOrder,
+  nameOf,
+  problemLines,
+  screen,
+  withNames,
+} from './screen.js';
 
 /** `picture` is what one member remembers. */
 export function leaderlessReport(
@@ -23,7 +32,8 @@ export function leaderlessReport(
   const machines = { titles: ['NAME', 'ROLE', 'STATE', 'LAG', 'ENDPOINT', 'ID'], rows };
   const lines = screen(
     [
-      ['CLUSTER', summary(status)],
+      // A leader that the members still follow may only be out of reach from here.
+      ['CLUSTER', [...(status.leader === 0 ? [healthLine(state)] : []), ...summary(status)]],
       ['MACHINES', machines],
       ['PROBLEMS', problemLines(state)],
       ['WHAT TO DO', adviceLines(status, state.advice)],

@@ -13,7 +13,17 @@ import { backupLines } from '../backup-status.js';
 import { commandWord, hexId } from '../byte-text.js';
 import type { Report, Table } from '../report.js';
 import { migrationLines, recentEvents, resourceTable } from './observed.js';
-import { age, answerCount, endpointOf, inLadderOrder, nameOf, problemLines, screen, withNames } from './screen.js';
+import {
+  age,
+  answerCount,
+  endpointOf,
+  healthLine,
+  inLadderOrder,
+  nameOf,
+  problemLines,
+  screen,
+  withNames,
+} from './screen.js';
 
 interface LeaderView {
   readonly state: ClusterState;
@@ -40,7 +50,7 @@ export function ledReport(view: LeaderView, columns: number, nowMs: number): Rep
     events.length > 0 ? events : answer.decisions.slice(-MAX_DECISIONS).map((decision) => pastAction(decision, nowMs));
   const lines = screen(
     [
-      ['CLUSTER', [...summary(status), ...migrationLines(view.picture)]],
+      ['CLUSTER', [plain(healthLine({ ...state, status })), ...summary(status), ...migrationLines(view.picture)]],
       ['MACHINES', machines],
       ['MORE STANDBYS', unlisted > 0 ? [`${unlisted} more; "ctl standby list" has all.`] : []],
       ['DRAINED', drainedLines(standbys)],
@@ -58,13 +68,9 @@ export function ledReport(view: LeaderView, columns: number, nowMs: number): Rep
 function summary(status: ClusterStatusResponse): string[] {
   const { members, header, term, voters, answeringVoters, quorum, failureTolerance } = status;
   const leader = members.find(({ isLeader }) => isLeader) ?? { id: status.leader, name: '' };
-  const tolerance =
-    failureTolerance === 0
-      ? 'ONE MORE FAILURE STOPS WRITES'
-      : `survives ${failureTolerance} ${failureTolerance === 1 ? 'failure' : 'failures'}`;
   return [
     `${nameOf(leader)} leads cluster ${hexId(header?.clusterId ?? 0)} in term ${term}, at revision ${header?.revision ?? 0}.`,
-    `${answerCount(answeringVoters, voters)}, and a write needs ${quorum}: ${tolerance}.`,
+    `${answerCount(answeringVoters, voters)}, and a write needs ${quorum}.`,
     ...(failureTolerance > 0 && status.linksAgeMs === undefined
       ? ['The links between the voters are unverified.']
       : []),

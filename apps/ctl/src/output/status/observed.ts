@@ -1,8 +1,8 @@
 // The sections of `status` that come from one member's picture of the cluster. An earlier release has none.
 import type { ClusterPicture } from '@understudy/client';
 import type { MemberReport, MemberSample } from '@understudy/protocol';
+import { binaryBytes, quotaUsage } from '@understudy/protocol/internal';
 import { eventText } from '../event-reports.js';
-import { humanBytes } from '../human-bytes.js';
 import type { Table } from '../report.js';
 import { age, inLadderOrder, nameOf } from './screen.js';
 
@@ -20,10 +20,10 @@ export function resourceTable(picture: ClusterPicture | undefined): Table | [] {
   const rows = [...(state.status?.members ?? [])].sort(inLadderOrder).flatMap((member) => {
     const report = state.reports.find(({ id, ageMs }) => id === member.id && ageMs < FRESH_MS);
     if (report === undefined) return [];
-    const { version, startedMs, usedBytes, quotaBytes, freeBytes } = report;
+    const { version, startedMs, freeBytes } = report;
     const samples = series.find(({ id }) => id === member.id)?.samples.slice(-LAST_SAMPLES) ?? [];
-    const data = `${humanBytes(usedBytes)} of ${humanBytes(quotaBytes)}`;
-    const free = freeBytes === undefined ? '-' : humanBytes(freeBytes);
+    const data = quotaUsage(report);
+    const free = freeBytes === undefined ? '-' : binaryBytes(freeBytes);
     const writes = load(samples, ({ writes, writeUs }) => [writes, writeUs]);
     const reads = load(samples, ({ reads, readUs }) => [reads, readUs]);
     return [

@@ -1,10 +1,11 @@
 // The layout of `status`: sections under headings, with sentences that wrap and a table without a frame.
 import { shortenLabels } from '@understudy/membership';
 import type { ClusterState, LadderMember } from '@understudy/protocol';
+import { clusterHealth, problemGroups } from '@understudy/protocol/internal';
 import { hexId } from '../byte-text.js';
 import { gapAfter, linesOf, measure, share, wrapped } from '../columns.js';
 import type { Table } from '../report.js';
-import { visible } from '../visible-text.js';
+import { visible, widthOf } from '../visible-text.js';
 
 const INDENT = '  ';
 const GAP = '  ';
@@ -32,19 +33,33 @@ function prose(sentences: readonly string[], room: number): string[] {
   });
 }
 
-/** Columns without a value are left out. */
+/** Columns without a value are left out. A name that would be broken gets a line of its own, above its row. */
 function table({ titles, rows }: Table, room: number): string[] {
   const isFilled = (_: string, at: number): boolean => rows.some((row) => row[at] !== '');
   const [head = [], ...body] = [titles, ...rows].map((row) => row.filter(isFilled).map(visible));
-  const widths = share(measure(head, body), room - GAP.length * (head.length - 1));
-  return [head, ...body]
-    .flatMap((row) => linesOf(row, widths))
-    .map((cells) => cells.map((cell, at) => cell + gapAfter(cell, widths[at] as number)).join(GAP));
+  const fit = (all: readonly string[][]): number[] => share(measure(head, all), room - GAP.length * (head.length - 1));
+  const [nameWidth = 0] = fit(body);
+  const split = body.map(([name = '', ...rest]) =>
+    widthOf(name) > nameWidth
+      ? { above: wrapped(name, room), row: ['', ...rest] }
+      : { above: [], row: [name, ...rest] },
+  );
+  const widths = fit(split.map(({ row }) => row));
+  const lines = (row: readonly string[]): string[] =>
+    linesOf(row, widths).map((cells) => cells.map((cell, at) => cell + gapAfter(cell, widths[at] as number)).join(GAP));
+  return [...lines(head), ...split.flatMap(({ above, row }) => [...above, ...lines(row)])];
 }
 
-/** Each problem with its remedy. A critical one begins with its code. */
-export function problemLines({ problems }: ClusterState): string[] {
-  return (problems?.items ?? []).map(({ code, severity, text, remedy }) => {
+export function healthLine(state: ClusterState): string {
+  const { level, sentence } = clusterHealth(state);
+  return `${level}. ${sentence}`;
+}
+
+/** Problems of one kind share a line and a remedy. A critical one begins with its code. */
+export function problemLines(state: ClusterState): string[] {
+  return problemGroups(state).map((group) => {
+    const [{ code, severity, remedy }] = group;
+    const text = [...new Set(group.map((problem) => problem.text))].join('; ');
     const line = remedy === '' ? text : `${text}. ${remedy}`;
     return severity === 'critical' ? `${code.toUpperCase()}: ${line}` : line;
   });
