@@ -1,7 +1,15 @@
-import { ClusterState, ClusterStatusResponse, LadderMember, MemberSample } from '@understudy/protocol';
+import {
+  ClusterEvent,
+  ClusterState,
+  ClusterStatusResponse,
+  LadderMember,
+  MemberSample,
+  StandbyEntry,
+} from '@understudy/protocol';
 import { describe, expect, it } from 'vitest';
+import { eventRuns } from '../src/cluster/event-runs.js';
 import { loadPoints } from '../src/cluster/load-points.js';
-import { machinesOf } from '../src/cluster/machines.js';
+import { foldedStandbys, machinesOf } from '../src/cluster/machines.js';
 
 function shown(...fields: Partial<LadderMember>[]) {
   const members = fields.map((each, id) =>
@@ -28,9 +36,33 @@ describe('a machine on the ladder', () => {
     ]);
   });
 
+  it('comes before other standbys if it needs an operator, and is down once it had time to reconnect', () => {
+    const standbys = [
+      { name: 'a', connected: true },
+      { name: 'b', silentMs: 9000 },
+      { name: 'y', silentMs: 100 },
+      { name: 'z', connected: true, untrusted: 'no secret' },
+    ].map((fields) => StandbyEntry.create(fields));
+    const machines = machinesOf(ClusterState.create({ confirmed: true, standbys }));
+    expect(machines.map(({ name, rung }) => `${name} ${rung}`).join()).toBe('y standby,z standby,a standby,b lost');
+  });
+
   it('is told apart from another of the same name', () => {
     expect(new Set(shown({}, {}).map(({ key }) => key)).size).toBe(2);
   });
+});
+
+it('the standbys that stay visible come from every zone', () => {
+  const standbys = [...'aaab'].map((zone, at) => StandbyEntry.create({ name: `s${at}`, zone }));
+  expect(foldedStandbys(machinesOf(ClusterState.create({ standbys })), 2).map(({ name }) => name)).toEqual([
+    's1',
+    's2',
+  ]);
+});
+
+it('equal events share a row only if they follow each other', () => {
+  const runs = eventRuns([...'aaaba'].map((text) => ClusterEvent.create({ text })));
+  expect(runs.map(({ times }) => times)).toEqual([3, 1, 1]);
 });
 
 describe('the load of the cluster', () => {

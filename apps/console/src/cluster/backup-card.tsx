@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 import { client } from '../session/session.js';
 import { Button } from '../ui/button.js';
 import { Confirm } from '../ui/dialog.js';
-import { count, duration } from '../ui/format.js';
+import { count, duration, time } from '../ui/format.js';
 import { Badge, Card, Facts } from '../ui/layout.js';
 import { Empty } from '../ui/states.js';
 import { whyNoCommand } from './command-dialog.js';
@@ -16,7 +16,7 @@ export function BackupCard({ state: { backup: status, confirmed } }: { readonly 
   if (!confirmed) {
     return (
       <Card title="Backups">
-        <Empty icon="archive" title="Not known">
+        <Empty icon="archive" title="Unknown">
           Only a leader knows how the backups are going. <code>ctl backup list</code> reads them without one.
         </Empty>
       </Card>
@@ -32,10 +32,7 @@ export function BackupCard({ state: { backup: status, confirmed } }: { readonly 
     );
   }
   const { url, memberName, revision, lastGoodMs, ageMs, lastFullMs, intervalMs, fullRunning, error } = status;
-  const lastFull =
-    lastFullMs === 0
-      ? 'none'
-      : new Date(lastFullMs).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'short' });
+  const lastFull = lastFullMs === 0 ? 'none' : time(lastFullMs);
   const action = (
     <>
       {error !== '' && <Badge tone="bad">failing</Badge>}
@@ -52,7 +49,7 @@ export function BackupCard({ state: { backup: status, confirmed } }: { readonly 
           ['Its revision', lastGoodMs !== 0 && count(revision)],
           ['Last full backup', fullRunning ? 'is running' : lastFull],
           ['Changes every', duration(intervalMs)],
-          ['Made by', memberName],
+          ['Backup writer', memberName],
           ['Stored at', url],
         ]}
       />

@@ -4,7 +4,7 @@ import { computed } from '@preact/signals';
 import type { TargetedPointerEvent } from 'preact';
 import { useState } from 'preact/hooks';
 import { picture } from '../session/session.js';
-import { duration, short } from '../ui/format.js';
+import { duration, short, time } from '../ui/format.js';
 import { type LoadPoint, loadPoints } from './load-points.js';
 
 type Line = readonly [name: string, value: Exclude<keyof LoadPoint, 'timeMs'>];
@@ -101,11 +101,7 @@ function Chart({ title, unit, points, lines }: ChartProps) {
         {pointed !== undefined && shown && <line x1={x(shown)} x2={x(shown)} y2={HEIGHT} />}
       </svg>
       <p class="axis muted">
-        <span>
-          {pointed !== undefined && shown
-            ? new Date(shown.timeMs).toLocaleTimeString('en-GB')
-            : `last ${duration(spanMs)}`}
-        </span>
+        <span>{pointed !== undefined && shown ? time(shown.timeMs) : `last ${duration(spanMs)}`}</span>
         <span>peak {text(peak)}</span>
       </p>
     </section>

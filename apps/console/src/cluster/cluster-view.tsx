@@ -10,36 +10,21 @@ import { ClusterCommands } from './cluster-commands.js';
 import { RecentEvents } from './events.js';
 import { LadderStage } from './ladder-stage.js';
 import { MembersTable } from './members-table.js';
-import { isUnderWay, MoveCard } from './move-card.js';
-import { Problems, problemsOf } from './problems.js';
+import { MigrationCard } from './migration-card.js';
+import { Problems } from './problems.js';
 import { Verdict } from './verdict.js';
 
 export function ClusterView() {
   const now = picture();
   const { state } = now;
-  const moves = isUnderWay(state.migration);
   return (
     <Page title="Cluster" lead={sourceOf(now)} actions={<ClusterCommands paused={state.status?.paused === true} />}>
       <Verdict picture={now} />
       <Problems state={state} />
-      {moves && <MoveCard status={state.migration} />}
-      <LadderStage
-        state={state}
-        isOld={now.lost !== undefined}
-        aside={
-          <>
-            <Charts />
-            {!moves && <MoveCard status={state.migration} />}
-          </>
-        }
-        below={
-          <>
-            <RecentEvents />
-            <MembersTable state={state} />
-            <BackupCard state={state} />
-          </>
-        }
-      />
+      <MigrationCard status={state.migration} />
+      <LadderStage state={state} isOld={now.lost !== undefined} aside={<Charts />} below={<RecentEvents />} />
+      <MembersTable state={state} />
+      <BackupCard state={state} />
     </Page>
   );
 }
@@ -49,5 +34,5 @@ function sourceOf({ state, lost }: ClusterPicture): string {
   const name = status?.members.find(({ id }) => id === servedBy)?.name || hexId(servedBy);
   if (lost !== undefined) return `The connection to ${name} is lost`;
   if (!confirmed) return `As far as ${name} knows; no leader confirms it`;
-  return `Live from ${name} · term ${status?.term}${problemsOf(state).length > 0 ? '' : ' · no alarms'}`;
+  return `Live from ${name} · term ${status?.term}`;
 }

@@ -6,8 +6,10 @@ import { useState } from 'preact/hooks';
 import { href } from '../session/route.js';
 import { picture } from '../session/session.js';
 import { Choice } from '../ui/fields.js';
+import { time } from '../ui/format.js';
 import { Badge, Card, Page, type Tone } from '../ui/layout.js';
 import { Empty } from '../ui/states.js';
+import { type EventRun, eventRuns } from './event-runs.js';
 import { Prose } from './prose.js';
 
 const RECENT = 6;
@@ -33,7 +35,7 @@ export function EventsView() {
       `${event.text} ${event.detail} ${event.user}`.toLowerCase().includes(words.toLowerCase()),
   );
   return (
-    <Page title="Events" lead="The cluster keeps its last 500 events, also if the leader changes.">
+    <Page title="Events" lead="The cluster keeps its last 500 events, even if the leader changes.">
       <div class="row">
         <Choice label="Kind" value={kind} options={KINDS} onChange={setKind} />
         <input
@@ -48,7 +50,7 @@ export function EventsView() {
         {shown.length === 0 && events.value.length > 0 ? (
           <Empty icon="search" title="No event matches" />
         ) : (
-          <EventList shown={shown} withIds />
+          <EventList shown={eventRuns(shown)} withIds />
         )}
       </Card>
     </Page>
@@ -58,12 +60,12 @@ export function EventsView() {
 export function RecentEvents() {
   return (
     <Card title="Recent events" actions={<a href={href('events')}>All events</a>} flush>
-      <EventList shown={events.value.slice(-RECENT)} />
+      <EventList shown={eventRuns(events.value).slice(-RECENT)} />
     </Card>
   );
 }
 
-function EventList({ shown, withIds }: { readonly shown: readonly ClusterEvent[]; readonly withIds?: boolean }) {
+function EventList({ shown, withIds }: { readonly shown: readonly EventRun[]; readonly withIds?: boolean }) {
   if (shown.length === 0) {
     return (
       <Empty icon="list" title="No events yet">
@@ -73,12 +75,13 @@ function EventList({ shown, withIds }: { readonly shown: readonly ClusterEvent[]
   }
   return (
     <ol class="events">
-      {shown.toReversed().map((event) => (
-        <li key={event.sequence}>
+      {shown.toReversed().map(({ first, last: event, times }) => (
+        <li key={first.sequence}>
           <Time ms={event.timeMs} />
           <Badge tone={toneOf(event)}>{event.kind}</Badge>
           <p>
-            <Prose text={event.text} withIds={withIds} /> <span class="muted">{circumstances(event)}</span>
+            <Prose text={event.text} withIds={withIds} /> <span class="muted">{circumstances(event)}</span>{' '}
+            {times > 1 && <Badge>{`${times} times since ${time(first.timeMs)}`}</Badge>}
           </p>
         </li>
       ))}
@@ -88,11 +91,9 @@ function EventList({ shown, withIds }: { readonly shown: readonly ClusterEvent[]
 
 function Time({ ms }: { readonly ms: number }) {
   const date = new Date(ms);
-  const isToday = date.toDateString() === new Date().toDateString();
-  const day = isToday ? '' : `${date.toLocaleDateString('en-GB', { day: 'numeric', month: 'short' })} `;
   return (
     <time class="muted" dateTime={date.toJSON()} title={date.toString()}>
-      {day + date.toLocaleTimeString('en-GB')}
+      {time(ms)}
     </time>
   );
 }

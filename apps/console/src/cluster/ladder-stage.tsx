@@ -49,7 +49,7 @@ export function LadderStage({ state, isOld, below, aside }: StageProps) {
   const hint = step ? (
     <Badge tone="accent">Simulation: {timeOf(step).toLowerCase()}</Badge>
   ) : (
-    <small class="muted">Click machines to see what happens if they fail</small>
+    <small class="muted">Click a machine or zone to preview its failure</small>
   );
   return (
     <div class="stage" data-simulated={step !== undefined} data-old={isOld}>
@@ -119,7 +119,7 @@ function Outcome({ answer, player }: { readonly answer: WhatIfResponse; readonly
   );
 }
 
-function Next({ state: { next, status, notes, confirmed } }: { readonly state: ClusterState }) {
+function Next({ state: { next, status, notes, problems, confirmed } }: { readonly state: ClusterState }) {
   return (
     <Card title="What happens next">
       {next.length > 0 ? (
@@ -130,15 +130,15 @@ function Next({ state: { next, status, notes, confirmed } }: { readonly state: C
         </Empty>
       ) : status?.paused ? (
         <Empty icon="pause" title="The automation is paused">
-          No lost voter is replaced until you resume it.
+          No failed voter is replaced until you resume it.
         </Empty>
       ) : (
-        <Empty icon="check" title="No change is planned">
+        <Empty icon="list" title="No membership change is planned">
           The leader's next steps appear here, with their times and reasons.
         </Empty>
       )}
       <Holds title="Held back" holds={status?.holds ?? []} />
-      <Remarks title="Notes" texts={notes} />
+      {problems === undefined && <Remarks title="Notes" texts={notes} />}
     </Card>
   );
 }

@@ -2,22 +2,21 @@
 import './ladder.css';
 import { useSignal } from '@preact/signals';
 import { Button } from '../ui/button.js';
-import { count } from '../ui/format.js';
+import { count, plural } from '../ui/format.js';
 import { Icon } from '../ui/icon.js';
-import { type Machine, type Rung, votes } from './machines.js';
+import { foldedStandbys, type Machine, type Rung, votes } from './machines.js';
 import { useMoves } from './use-moves.js';
 
 const RUNGS: readonly (readonly [rung: Rung, title: string, duty: string, empty: string])[] = [
+  ['lost', 'Down', 'cannot serve', ''],
   ['leader', 'Leader', 'orders writes', 'No leader'],
   ['voter', 'Voters', 'confirm writes', 'No other voter'],
   ['learner', 'Learners', 'keep a copy', 'No learner'],
-  ['standby', 'Standbys', 'wait for a call', 'No standby. A machine started with --join becomes one.'],
-  ['lost', 'Lost', 'cannot serve', ''],
+  ['standby', 'Standbys', 'wait as spares', 'No standby is available. A machine started with --join becomes one.'],
 ];
 
 /** With more zones there is one column, and each machine names its zone. */
 const MAX_COLUMNS = 4;
-const FIRST_STANDBYS = 12;
 
 interface Marking {
   /** The keys of the machines that are marked as failed. */
@@ -28,8 +27,7 @@ interface Marking {
 
 export function Ladder({ machines, ...marking }: Marking & { readonly machines: readonly Machine[] }) {
   const root = useMoves();
-  const showsAll = useSignal(false);
-  const hidden = showsAll.value ? [] : machines.filter(({ rung }) => rung === 'standby').slice(FIRST_STANDBYS);
+  const expanded = useSignal<readonly Rung[]>([]);
   const zones = [...new Set(machines.map(({ zone }) => zone))].sort();
   return (
     <div
@@ -46,13 +44,17 @@ export function Ladder({ machines, ...marking }: Marking & { readonly machines: 
         </div>
       )}
       {RUNGS.map(([rung, title, duty, empty]) => {
-        const here = machines.filter((machine) => machine.rung === rung && !hidden.includes(machine));
+        const all = machines.filter((machine) => machine.rung === rung);
+        const hidden = expanded.value.includes(rung) ? [] : foldedStandbys(all, rung === 'lost' ? 3 : 6);
+        const here = all.filter((machine) => !hidden.includes(machine));
         const seats = rung === 'voter' ? machines.filter((each) => each.rung === 'lost' && votes(each)) : [];
         if (rung === 'lost' && here.length === 0) return null;
         return (
           <section key={rung} class="rung" data-rung={rung} aria-label={title}>
             <div class="rung-name">
-              <h3>{title}</h3>
+              <h3>
+                {(rung === 'lost' || rung === 'standby') && all.length > 1 ? `${title} (${count(all.length)})` : title}
+              </h3>
               <span class="muted">{duty}</span>
             </div>
             <div class="places">
@@ -66,9 +68,9 @@ export function Ladder({ machines, ...marking }: Marking & { readonly machines: 
                   </div>
                 ))
               )}
-              {rung === 'standby' && hidden.length > 0 && (
-                <Button small onClick={() => (showsAll.value = true)}>
-                  Show {count(hidden.length)} more
+              {hidden.length > 0 && (
+                <Button small onClick={() => (expanded.value = [...expanded.value, rung])}>
+                  Show {plural(hidden.length, 'more standby')}
                 </Button>
               )}
             </div>
@@ -127,7 +129,7 @@ function EmptySeat({ machine }: { readonly machine: Machine }) {
   return (
     <p class="seat muted">
       <span>
-        Seat of <bdi>{machine.name}</bdi>
+        <bdi>{machine.name}</bdi> is down
       </span>
     </p>
   );

@@ -1,5 +1,7 @@
 // All that is known of one machine, and its commands.
+import './machine-dialog.css';
 import type { ClusterState } from '@understudy/protocol';
+import { Fragment } from 'preact';
 import { useState } from 'preact/hooks';
 import { Button } from '../ui/button.js';
 import { Dialog } from '../ui/dialog.js';
@@ -10,6 +12,20 @@ import { CommandDialog, whyNoCommand } from './command-dialog.js';
 import { commandsOf, type MachineCommand } from './machine-commands.js';
 import type { Machine } from './machines.js';
 import { Remarks } from './timeline.js';
+
+/** How the commands differ, by their type. */
+const EFFECTS: Readonly<Record<string, string>> = {
+  approve: 'Lets it be activated, which gives it a copy of all data.',
+  'move-leader': 'Transfers the leadership to it.',
+  promote: 'Makes it a voter.',
+  demote: 'Takes its vote. It stays in the cluster as a learner, with its data.',
+  replace: 'Removes it only after a learner or standby has taken over its vote. The number of voters stays the same.',
+  drain:
+    'Removes it once that is safe. A spare machine takes over its vote if there is one; otherwise the cluster shrinks.',
+  'cancel-drain': 'Keeps it in the cluster.',
+  leave: 'Hands over its vote, with or without a replacement, and shuts down its process.',
+  remove: 'Removes it at once, without waiting for a replacement. For a machine that is gone for good.',
+};
 
 interface MachineDialogProps {
   readonly machine: Machine;
@@ -39,25 +55,26 @@ export function MachineDialog({ machine, state, onClose }: MachineDialogProps) {
       />
       <Remarks title="Held back" texts={[member?.hold, standby?.untrusted].flatMap((text) => text || [])} />
       {commands.length > 0 && (
-        <div class="row">
+        <div class="machine-commands">
           {member && (
-            <Button forbidden={forbidden} onClick={() => setCommand('address')}>
-              Change address
-            </Button>
+            <>
+              <Button forbidden={forbidden} onClick={() => setCommand('address')}>
+                Change address
+              </Button>
+              <p>Tells the other members its new peer URL.</p>
+            </>
           )}
           {commands.map((each) => (
-            <Button
-              key={each.verb}
-              kind={each.danger ? 'danger' : undefined}
-              forbidden={forbidden}
-              onClick={() => setCommand(each)}
-            >
-              {each.verb}
-            </Button>
+            <Fragment key={each.verb}>
+              <Button kind={each.danger ? 'danger' : undefined} forbidden={forbidden} onClick={() => setCommand(each)}>
+                {each.verb}
+              </Button>
+              <p>{EFFECTS[each.preview?.command?.type ?? '']}</p>
+            </Fragment>
           ))}
         </div>
       )}
-      {commands.length > 0 && <p class="muted">{forbidden ?? 'Each command shows a preview before it is given.'}</p>}
+      {commands.length > 0 && <p class="muted">{forbidden ?? 'Each command shows a preview before it runs.'}</p>}
     </Dialog>
   );
 }

@@ -22,9 +22,12 @@ export interface Machine {
 interface Health {
   readonly tone: 'good' | 'warn' | 'bad' | 'accent' | 'plain';
   readonly text: string;
-  /** Of its copy of the data, from 0 to 1. */
+  /** How much of the data it has copied, from 0 to 1. */
   readonly progress?: number;
 }
+
+/** After an election, a standby needs a moment to find the new leader. */
+const RECONNECT_MS = 5000;
 
 export function machinesOf(state: ClusterState): Machine[] {
   const members = (state.status?.members ?? []).map((member) => {
@@ -55,6 +58,16 @@ export function machinesAfter(step: TimelineStep, now: readonly Machine[]): Mach
   return placed([...moved, ...others.map((machine) => (machine.standby ? machine : { ...machine, ...removed }))]);
 }
 
+/** The standbys beyond `limit`. Among equally urgent ones the zones take turns, so that no zone's column looks empty. */
+export function foldedStandbys(machines: readonly Machine[], limit: number): Machine[] {
+  return machines
+    .filter(({ role }) => role === 'standby')
+    .map((machine, at, all) => ({ machine, turn: all.slice(0, at).filter(({ zone }) => zone === machine.zone).length }))
+    .sort((a, b) => urgency(a.machine) - urgency(b.machine) || a.turn - b.turn)
+    .slice(limit)
+    .map(({ machine }) => machine);
+}
+
 export function votes({ role }: Machine): boolean {
   return role === 'voter' || role === 'leader';
 }
@@ -67,7 +80,13 @@ function placed(machines: readonly Omit<Machine, 'key' | 'rung'>[]): Machine[] {
     names.add(machine.name);
     return { ...machine, key, rung: machine.health.tone === 'bad' ? 'lost' : rungOf(machine.role) };
   });
-  return all.sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+  return all.sort((a, b) => urgency(a) - urgency(b) || a.name.localeCompare(b.name, 'en', { numeric: true }));
+}
+
+/** The ladder shows only the first standbys, so those that need an operator or are being activated lead them. */
+function urgency({ role, health: { tone } }: Machine): number {
+  if (role !== 'standby') return 0;
+  return tone === 'warn' || tone === 'accent' ? 1 : 2;
 }
 
 function rungOf(role: string): Rung {
@@ -79,12 +98,12 @@ function memberHealth(member: LadderMember, confirmed: boolean): Health {
   if (fault) return { tone: 'bad', text: fault.replaceAll('-', ' ') };
   if (!member.started && !member.answers) return { tone: 'warn', text: 'not started' };
   if (!member.answers) return { tone: 'bad', text: silence(silentMs) };
-  if (!confirmed) return { tone: 'good', text: 'answers' };
+  if (!confirmed) return { tone: 'good', text: 'reachable' };
   if (snapshotSize > 0) {
     const text = `${bytes(snapshotSent)} of ${bytes(snapshotSize)}`;
     return { tone: 'accent', text, progress: Math.min(1, snapshotSent / snapshotSize) };
   }
-  if (member.recovering) return { tone: 'warn', text: 'refetches its data' };
+  if (member.recovering) return { tone: 'warn', text: 'recovering' };
   if (member.draining) return { tone: 'warn', text: `draining, lag ${count(lag)}` };
   if (member.isLeader) return { tone: 'good', text: `index ${count(member.match)}` };
   if (lag === 0) return { tone: 'good', text: 'in sync' };
@@ -96,10 +115,13 @@ function memberHealth(member: LadderMember, confirmed: boolean): Health {
 
 function standbyHealth(standby: StandbyEntry, confirmed: boolean): Health {
   // Standbys report only to a leader.
-  if (!confirmed) return { tone: 'plain', text: 'not known' };
-  if (!standby.connected) return { tone: 'warn', text: silence(standby.silentMs) };
+  if (!confirmed) return { tone: 'plain', text: 'unknown' };
+  if (!standby.connected) {
+    const isDown = !standby.drained && standby.silentMs >= RECONNECT_MS;
+    return { tone: isDown ? 'bad' : 'warn', text: silence(standby.silentMs) };
+  }
   if (standby.untrusted) return { tone: 'warn', text: 'needs approval' };
-  if (standby.reserved) return { tone: 'accent', text: 'is called up' };
+  if (standby.reserved) return { tone: 'accent', text: 'reserved' };
   if (standby.drained) return { tone: 'plain', text: 'drained' };
   if (standby.standbyOnly) return { tone: 'plain', text: 'standby only' };
   if (standby.verdict?.state === 'unfit') return { tone: 'warn', text: 'unfit' };

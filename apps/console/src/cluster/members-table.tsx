@@ -11,7 +11,7 @@ export function MembersTable({ state }: { readonly state: ClusterState }) {
     numeric: true,
     cell: ({ member }) => {
       const report = state.reports.find(({ id }) => id === member?.id);
-      // The last report of a silent member is old.
+      // The last report of an unreachable member is old.
       return report === undefined || !member?.answers ? '–' : cell(report);
     },
   });
@@ -23,7 +23,10 @@ export function MembersTable({ state }: { readonly state: ClusterState }) {
         rowKey={({ ref }) => ref}
         columns={[
           { title: 'Name', cell: ({ name }) => <strong>{name}</strong> },
-          { title: 'Role', cell: ({ role, rung }) => (rung === 'lost' ? <Badge tone="bad">lost {role}</Badge> : role) },
+          {
+            title: 'Role',
+            cell: ({ role, rung }) => (rung === 'lost' ? <Badge tone="bad">{role}, down</Badge> : role),
+          },
           reported('Version', ({ version }) => version),
 
           reported('Size on disk', ({ diskBytes }) => bytes(diskBytes)),

@@ -1,5 +1,6 @@
 // The problems of the cluster, the most severe first, each with what to do.
-import { AlarmType, ClusterProblem, type ClusterState } from '@understudy/protocol';
+import { AlarmType, type ClusterState } from '@understudy/protocol';
+import { type ProblemGroup, problemGroups } from '@understudy/protocol/internal';
 import { useState } from 'preact/hooks';
 import { client } from '../session/session.js';
 import { Button } from '../ui/button.js';
@@ -17,50 +18,49 @@ const BLOCKING = new Map([
 
 const TONES: Readonly<Record<string, Tone>> = { critical: 'bad', warning: 'warn', info: 'plain' };
 
-/** During an upgrade the page may move to a member of an earlier release, which sends only alarms. */
-export function problemsOf({ problems, alarms }: ClusterState): ClusterProblem[] {
-  return (
-    problems?.items ??
-    alarms.map(({ kind: code, memberId, text, advice: remedy }) =>
-      ClusterProblem.create({ code, severity: BLOCKING.has(code) ? 'critical' : 'warning', memberId, text, remedy }),
-    )
-  );
-}
-
 export function Problems({ state }: { readonly state: ClusterState }) {
-  const problems = problemsOf(state);
-  if (problems.length === 0) return null;
+  const groups = problemGroups(state);
+  if (groups.length === 0) return null;
   return (
-    <Card title="Alarms and problems">
-      {problems.map((problem) => (
-        <Problem key={`${problem.code} ${problem.memberId || problem.text}`} {...problem} />
+    <Card title="Problems">
+      {groups.map((group) => (
+        <Problem key={`${group[0].code} ${group[0].memberId || group[0].text}`} group={group} />
       ))}
     </Card>
   );
 }
 
-function Problem({ code, severity, memberId, text, remedy }: ClusterProblem) {
-  const [asks, setAsks] = useState(false);
+function Problem({ group }: { readonly group: ProblemGroup }) {
+  const [{ code, severity, remedy }] = group;
+  /** The alarms that the open dialog is about. One that is raised later stays. */
+  const [asked, setAsked] = useState<ProblemGroup>();
+  const title = group.map(({ text }) => (
+    <div key={text}>
+      <Prose text={text} />
+    </div>
+  ));
   const blocking = BLOCKING.get(code);
   return (
-    <Notice tone={TONES[severity] ?? 'warn'} title={<Prose text={text} />}>
+    <Notice tone={TONES[severity] ?? 'warn'} title={title}>
       {remedy !== '' && (
         <p>
           What to do: <Prose text={remedy} />
         </p>
       )}
       {blocking && (
-        <Button small forbidden={whyNoCommand()} onClick={() => setAsks(true)}>
+        <Button small forbidden={whyNoCommand()} onClick={() => setAsked(group)}>
           Clear {code}
         </Button>
       )}
-      {blocking && asks && (
+      {blocking && asked && (
         <Confirm
           title={`Clear the alarm ${code}`}
           action="Clear it and accept writes"
           done="The alarm is cleared."
-          run={() => client().maintenance.disarm({ memberId, alarm: blocking.alarm })}
-          onClose={() => setAsks(false)}
+          run={() =>
+            Promise.all(asked.map(({ memberId }) => client().maintenance.disarm({ memberId, alarm: blocking.alarm })))
+          }
+          onClose={() => setAsked(undefined)}
         >
           <p>The cluster accepts writes again once no alarm is left. {blocking.effect}</p>
         </Confirm>

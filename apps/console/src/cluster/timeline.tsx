@@ -1,7 +1,7 @@
 // Steps that the leader will take, or would take, each with the failure tolerance after it.
 import './timeline.css';
 import type { PlanHold, TimelineStep } from '@understudy/protocol';
-import { duration } from '../ui/format.js';
+import { duration, plural } from '../ui/format.js';
 import { Badge } from '../ui/layout.js';
 import { Prose } from './prose.js';
 
@@ -37,6 +37,11 @@ const hasQuorum = ({ answeringVoters, voters }: TimelineStep): boolean => 2 * an
 
 const toneOf = (step: TimelineStep) => (!hasQuorum(step) ? 'bad' : step.failureTolerance === 0 ? 'warn' : 'good');
 
+function toleranceOf(step: TimelineStep): string {
+  if (!hasQuorum(step)) return 'no quorum';
+  return step.failureTolerance === 0 ? 'no failure tolerance' : `survives ${plural(step.failureTolerance, 'failure')}`;
+}
+
 export function timeOf({ type, afterMs }: TimelineStep): string {
   if (type === 'now') return 'Now';
   return afterMs < 500 ? 'At once' : `In ${duration(Math.round(afterMs / 1000) * 1000)}`;
@@ -46,8 +51,7 @@ function Step({ step }: { readonly step: TimelineStep }) {
   return (
     <>
       <span class="step-head">
-        <strong>{timeOf(step)}</strong>{' '}
-        <Badge tone={toneOf(step)}>{hasQuorum(step) ? `survives ${step.failureTolerance}` : 'no quorum'}</Badge>
+        <strong>{timeOf(step)}</strong> <Badge tone={toneOf(step)}>{toleranceOf(step)}</Badge>
       </span>{' '}
       <span>
         <Prose text={step.text} />

@@ -1,4 +1,4 @@
-// The frame around every view: navigation, user and theme.
+// The frame around every view: the cluster's id and health, navigation, user and theme.
 import './shell.css';
 import { useEffect, useErrorBoundary, useRef } from 'preact/hooks';
 import { href, route } from '../session/route.js';
@@ -9,6 +9,7 @@ import { Page } from '../ui/layout.js';
 import { Empty, Failure } from '../ui/states.js';
 import { Toasts } from '../ui/toasts.js';
 import { Brand } from './brand.js';
+import { ClusterBadge } from './cluster-badge.js';
 import { Gate } from './gate.js';
 import { ThemeButton } from './theme.js';
 import { VIEWS, type ViewEntry } from './views.js';
@@ -24,7 +25,6 @@ function Shell() {
   const main = useRef<HTMLElement>(null);
   const shown = useRef(entry);
   useEffect(() => {
-    document.title = `${entry?.title ?? 'Not found'} · Understudy`;
     // As after a real link, keyboard and screen reader go on in the new content.
     if (shown.current !== entry) {
       main.current?.focus({ preventScroll: true });
@@ -39,6 +39,7 @@ function Shell() {
           Skip to the content
         </button>
         <Brand />
+        <ClusterBadge viewTitle={entry?.title ?? 'Not found'} />
         <nav aria-label="Views">
           {VIEWS.map(({ id, title, icon }) => (
             <a key={id} href={href(id)} aria-current={id === entry?.id ? 'page' : undefined}>

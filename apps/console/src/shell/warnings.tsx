@@ -1,20 +1,21 @@
-// What every view must say: that its data may be old, or that the page may soon lose the cluster.
+// What every view must say: that the cluster is in trouble, or that the page may soon lose it.
 import type { ClusterState } from '@understudy/client';
-import { ELECTION_MS } from '../cluster/verdict.js';
+import { healthOf } from '../cluster/health.js';
+import { Prose } from '../cluster/prose.js';
 import { ENDPOINTS, IS_DIRECT, isHome } from '../session/endpoints.js';
 import { href } from '../session/route.js';
 import { picture } from '../session/session.js';
 import { Notice } from '../ui/states.js';
 
 export function Warnings({ isAtCluster }: { readonly isAtCluster: boolean }) {
-  const { state, lost } = picture();
-  const successor = IS_DIRECT ? placeToReopen(state) : undefined;
+  const { level, tone, sentence } = healthOf(picture());
+  const successor = IS_DIRECT ? placeToReopen(picture().state) : undefined;
   return (
     <>
-      {!isAtCluster && (lost !== undefined || (!state.confirmed && state.ageMs > ELECTION_MS)) && (
-        <Notice tone="bad" title={lost === undefined ? 'The cluster has no leader.' : 'No machine answers this page.'}>
+      {!isAtCluster && level !== 'Healthy' && (
+        <Notice tone={tone} title={level}>
           <p>
-            What you see may be old, and changes will fail. <a href={href('cluster')}>See what to do</a>
+            <Prose text={sentence} /> <a href={href('cluster')}>See what to do</a>
           </p>
         </Notice>
       )}

@@ -1,4 +1,5 @@
-// Numbers as a person reads them.
+// Numbers and times as a person reads them.
+export { binaryBytes as bytes } from '@understudy/protocol/internal';
 
 export function count(value: number | bigint): string {
   return value.toLocaleString('en-US');
@@ -8,11 +9,13 @@ export function plural(value: number, one: string, many = `${one}s`): string {
   return `${count(value)} ${value === 1 ? one : many}`;
 }
 
-const BYTE_UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
+const CLOCK = { hour: '2-digit', minute: '2-digit', second: '2-digit', timeZoneName: 'short' } as const;
 
-export function bytes(value: number): string {
-  const power = Math.min(Math.floor(Math.log2(Math.max(value, 1)) / 10), BYTE_UNITS.length - 1);
-  return `${short(value / 1024 ** power)} ${BYTE_UNITS[power]}`;
+/** In the browser's time zone, which it names. The day is left out if it is today. */
+export function time(ms: number): string {
+  const date = new Date(ms);
+  const isToday = date.toDateString() === new Date().toDateString();
+  return date.toLocaleString('en-GB', isToday ? CLOCK : { ...CLOCK, day: 'numeric', month: 'short' });
 }
 
 export function duration(ms: number): string {

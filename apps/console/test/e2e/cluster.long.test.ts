@@ -5,7 +5,7 @@ import { freePorts, lacks, type TestCluster, waitUntil } from '@understudy/testb
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Browser, inspect, logIn } from './browser.js';
-import { clientOf, headline, onRung, startStandby, startZoned } from './zoned-cluster.js';
+import { clientOf, condition, headline, onRung, startStandby, startZoned } from './zoned-cluster.js';
 
 /** The name of a machine may have no `=`. */
 const MARKUP = '<img><script>alert(1)</script>';
@@ -66,7 +66,7 @@ describe.skipIf(lacks('chromium'))('the views of the cluster', { timeout: 300_00
   it('plays forward what happens if a machine fails, and changes nothing', async () => {
     const [name] = await followers();
     await onRung(page, 'voter', name).getByRole('button', { pressed: false }).first().click();
-    await page.getByRole('list', { name: 'Steps of the what-if' }).getByText('survives 0').first().waitFor();
+    await page.getByRole('list', { name: 'Steps of the what-if' }).getByText('no failure tolerance').first().waitFor();
     await button('Play').click();
     await onRung(page, 'voter', 'n4').waitFor();
     await page.getByText('Simulation').waitFor();
@@ -164,7 +164,7 @@ describe.skipIf(lacks('chromium'))('the views of the cluster', { timeout: 300_00
       memberId,
       alarm: AlarmType.NOSPACE,
     });
-    await page.getByRole('region', { name: 'Alarms' }).getByText('ctl compact').waitFor();
+    await page.getByRole('region', { name: 'Problems' }).getByText('ctl compact').waitFor();
     await inspect(page, 'alarm');
     await button('Clear NOSPACE').click();
     await confirm('Clear it and accept writes');
@@ -177,7 +177,7 @@ describe.skipIf(lacks('chromium'))('the views of the cluster', { timeout: 300_00
     try {
       await client.ladder.setPolicy({ failoverAfter: '10m' });
       await onRung(page, 'lost', silent).waitFor();
-      await headline(page, 'Survives no failure').waitFor();
+      await condition(page, 'failure stops writes').waitFor();
       await page.getByRole('list', { name: 'Next steps' }).getByText('n4').first().waitFor();
       await inspect(page, 'degraded');
       await openCommand(other, 'Remove');
@@ -187,7 +187,7 @@ describe.skipIf(lacks('chromium'))('the views of the cluster', { timeout: 300_00
     } finally {
       cluster.member(silent).process.signal('SIGCONT');
     }
-    await headline(page, 'Survives 1 failure').waitFor();
+    await condition(page, 'survives 1 failure').waitFor();
   });
 
   it('asks for a login once users are on, and tells a user what it may not do', async () => {
@@ -233,7 +233,7 @@ describe.skipIf(lacks('chromium'))('the views of the cluster', { timeout: 300_00
     await Promise.all(['n2', 'n3'].map((name) => cluster.member(name).process.end('SIGKILL')));
     await page.reload();
     await logIn(page, 'root', 'secret');
-    await headline(page, 'The quorum is lost').waitFor();
+    await condition(page, 'The quorum is lost').waitFor();
     await inspect(page, 'no-quorum');
     cluster.member('n2').process.start();
     await button('Resume automation').click();

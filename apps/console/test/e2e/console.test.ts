@@ -3,7 +3,7 @@ import { lacks, type TestCluster, type TestMember, waitUntil } from '@understudy
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Browser, findingsOf } from './browser.js';
-import { headline, onRung, QUICK_POLICY, recordRungs, startStandby, startZoned } from './zoned-cluster.js';
+import { condition, headline, onRung, QUICK_POLICY, recordRungs, startStandby, startZoned } from './zoned-cluster.js';
 
 const MAX_COMPRESSED_BYTES = 150_000;
 
@@ -22,8 +22,8 @@ describe.skipIf(lacks('chromium'))('the console in Chromium', () => {
 
   afterAll(() => Promise.all([browser.stop(), cluster.stop()]));
 
-  it('shows how many machines may fail, and each machine on its rung', async () => {
-    await headline(page, 'Survives 1 failure').waitFor();
+  it('shows the failure tolerance, and each machine on its rung', async () => {
+    await condition(page, 'survives 1 failure').waitFor();
     await onRung(page, 'standby', 'n4').getByText('ready').waitFor();
     await onRung(page, 'leader').waitFor();
     await onRung(page, 'voter').nth(1).waitFor();
@@ -48,7 +48,7 @@ describe.skipIf(lacks('chromium'))('the console in Chromium', () => {
     await onRung(page, 'lost', first.name).waitFor();
     await onRung(page, 'voter', 'n4').waitFor();
     await onRung(page, 'leader', (await cluster.leader()).name).waitFor();
-    await headline(page, 'Survives 1 failure').waitFor();
+    await condition(page, 'survives 1 failure').waitFor();
     const times = await rungs();
     expect(times['n4 learner']).toBeLessThan(times['n4 voter'] as number);
     await page.getByRole('region', { name: 'Recent events' }).getByText('n4').first().waitFor();
@@ -57,7 +57,7 @@ describe.skipIf(lacks('chromium'))('the console in Chromium', () => {
   it('says what to do if the quorum is lost, and forbids commands with the reason', async () => {
     const [, ...others] = cluster.members.filter(({ process }) => process.running);
     await Promise.all(others.map(({ process }) => process.end('SIGKILL')));
-    await headline(page, 'The quorum is lost').waitFor();
+    await condition(page, 'The quorum is lost').waitFor();
     await page.getByText('ctl recover').waitFor();
     expect(await onRung(page, 'leader').count()).toBe(0);
     await page.getByRole('button', { name: 'Add member' }).press('Enter');
@@ -67,7 +67,7 @@ describe.skipIf(lacks('chromium'))('the console in Chromium', () => {
 
   it('says that its picture is old if no machine is left', async () => {
     await Promise.all(cluster.members.map(({ process }) => process.running && process.end('SIGKILL')));
-    await headline(page, 'No machine answers this page').waitFor();
+    await condition(page, 'No machine answers this page').waitFor();
     expect(await page.locator('.ladder').evaluate((ladder) => getComputedStyle(ladder).filter)).toBe('grayscale(1)');
     expect(await headline(page, 'What happens next').count()).toBe(0);
   });

@@ -5,7 +5,7 @@ import { lacks, slowness, type TestCluster, waitUntil } from '@understudy/testbe
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Browser } from './browser.js';
-import { clientOf, headline, onRung, recordRungs, startStandby, startZoned } from './zoned-cluster.js';
+import { clientOf, condition, onRung, recordRungs, startStandby, startZoned } from './zoned-cluster.js';
 
 const ROUNDS = 5;
 const PAGES = 20;
@@ -31,7 +31,7 @@ describe.skipIf(lacks('chromium'))('the figures of the console', { timeout: 400_
 
   async function openAtLeader(): Promise<Page> {
     const page = await browser.open(`${(await cluster.leader()).clientUrl}/console`);
-    await headline(page, 'Survives 1 failure').waitFor();
+    await condition(page, 'survives 1 failure').waitFor();
     return page;
   }
 

@@ -1,4 +1,4 @@
-// What the first view says of backups and of a move from etcd, and the commands that take a voter out.
+// What the first view says of backups and of a migration from etcd, and the commands that take a voter out.
 import { mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -42,16 +42,17 @@ describe.skipIf(lacks('chromium'))('operations in the console', { timeout: 300_0
     await writeFile(place, 'a file in place of the folder');
     await using client = clientOf(cluster);
     await client.put('key', 'value');
-    await page.getByRole('region', { name: 'Alarms' }).getByText('Backups are failing').waitFor();
+    await page.getByRole('region', { name: 'Problems' }).getByText('Backups are failing').waitFor();
     await inspect(page, 'backups');
   });
 
-  it.skipIf(lacks('etcd'))('follows a move from etcd', async () => {
+  it.skipIf(lacks('etcd'))('follows a migration from etcd', async () => {
     const etcd = await TestCluster.start({ kind: 'etcd', voters: 1 });
     onTestFinished(() => etcd.stop());
     const { cluster, page } = await openAt(TestCluster.start({ voters: 1 }));
     const card = page.getByRole('region', { name: 'Migration from etcd' });
-    await card.getByText('No migration').waitFor();
+    await onRung(page, 'leader').waitFor();
+    expect(await card.count()).toBe(0);
     const ctl = new ServerProcess(process.execPath, [
       CTL_BIN,
       'migrate',

@@ -3,7 +3,7 @@ import { Authority, freePorts, lacks, TestCluster, waitUntil } from '@understudy
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { Browser, inspect } from './browser.js';
 import { PREFIX, startProxy } from './reverse-proxy.js';
-import { clientOf, headline, onRung, QUICK_POLICY, startStandby, startZoned } from './zoned-cluster.js';
+import { clientOf, condition, onRung, QUICK_POLICY, startStandby, startZoned } from './zoned-cluster.js';
 
 describe.skipIf(lacks('chromium'))('the way to the console', { timeout: 300_000 }, () => {
   let cluster: TestCluster;
@@ -30,7 +30,7 @@ describe.skipIf(lacks('chromium'))('the way to the console', { timeout: 300_000 
     page.on('websocket', (socket) => sockets.add(socket.url()));
     for (const path of ['/console/', '/console']) {
       await page.goto(`${proxy.origin}${PREFIX}${path}`);
-      await headline(page, 'Survives 1 failure').waitFor();
+      await condition(page, 'survives 1 failure').waitFor();
     }
     await page.getByRole('button', { name: 'Pause automation' }).click();
     await page.getByRole('button', { name: 'Stop all automatic changes' }).click();
@@ -52,7 +52,7 @@ describe.skipIf(lacks('chromium'))('the way to the console', { timeout: 300_000 
     await inspect(page, 'unreachable');
     await process.stop();
     process.start([`--cors=${proxy.origin}`]);
-    await headline(page, 'Survives 1 failure').waitFor();
+    await condition(page, 'survives 1 failure').waitFor();
   });
 
   it('is closed to the frames, scripts and sockets of another site', async () => {
@@ -98,7 +98,7 @@ describe.skipIf(lacks('chromium'))('the way to the console', { timeout: 300_000 
 
   it('offers another address once its own machine has left the cluster', async () => {
     const page = await open(`${cluster.member('n3').clientUrl}/console`);
-    await headline(page, 'Survives 1 failure').waitFor();
+    await condition(page, 'survives 1 failure').waitFor();
     await using client = clientOf(cluster);
     const { members } = await client.ladder.status();
     await cluster.member('n3').process.stop();
@@ -107,7 +107,7 @@ describe.skipIf(lacks('chromium'))('the way to the console', { timeout: 300_000 
       client.cluster.memberRemove(members.find(({ name }) => name === 'n3')?.id ?? 0),
     );
     await page.getByRole('link', { name: /^Open it at/ }).click();
-    await headline(page, 'Survives no failure').waitFor();
+    await condition(page, 'failure stops writes').waitFor();
     expect(cluster.endpoints.slice(0, 2)).toContain(new URL(page.url()).origin);
   });
 
@@ -142,9 +142,9 @@ describe.skipIf(lacks('chromium'))('the way to the console', { timeout: 300_000 
       500,
     );
     await page.goto(url);
-    await headline(page, 'Survives 1 failure').waitFor();
+    await condition(page, 'survives 1 failure').waitFor();
     await secure.member('n1').process.end('SIGKILL');
     await onRung(page, 'lost', 'n1').waitFor();
-    await headline(page, 'Survives no failure').waitFor();
+    await condition(page, 'failure stops writes').waitFor();
   });
 });

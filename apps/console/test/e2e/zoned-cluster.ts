@@ -9,12 +9,17 @@ export const QUICK_POLICY = '--policy=failoverAfter=2s stabilizationTime=2s stan
 const ZONES = ['a', 'b', 'c'];
 
 /** The voters n1, n2 and n3, in the zones a, b and c. */
-export async function startZoned(...flags: string[]): Promise<TestCluster> {
+export function startZoned(...flags: string[]): Promise<TestCluster> {
+  const machines = ZONES.map((zone, at) => ({ name: `n${at + 1}`, zone }));
+  return startVoters(machines, flags);
+}
+
+export async function startVoters(machines: { name: string; zone: string }[], flags: string[]): Promise<TestCluster> {
   const cluster = await TestCluster.prepare({ voters: 0, flags });
-  const urls = (await freePorts(2 * ZONES.length)).map((port) => `http://127.0.0.1:${port}`);
-  const initial = `--initial-cluster=${ZONES.map((_, at) => `n${at + 1}=${urls[2 * at + 1]}`)}`;
-  const voters = ZONES.map((zone, at) =>
-    cluster.addMachine(`n${at + 1}`, urls[2 * at] as string, urls[2 * at + 1] as string, [initial, `--zone=${zone}`]),
+  const urls = (await freePorts(2 * machines.length)).map((port) => `http://127.0.0.1:${port}`);
+  const initial = `--initial-cluster=${machines.map(({ name }, at) => `${name}=${urls[2 * at + 1]}`)}`;
+  const voters = machines.map(({ name, zone }, at) =>
+    cluster.addMachine(name, urls[2 * at] as string, urls[2 * at + 1] as string, [initial, `--zone=${zone}`]),
   );
   for (const { process } of voters) process.start();
   // A page knows only the machines that have published their client URLs before it is loaded.
@@ -44,6 +49,11 @@ export function clientOf(cluster: TestCluster, password?: string): Client {
 /** The machines that the ladder shows on a rung; with `name`, only that one. */
 export function onRung(page: Page, rung: 'leader' | 'voter' | 'learner' | 'standby' | 'lost', name?: string): Locator {
   return page.locator(`[data-rung=${rung}] [data-machine${name === undefined ? '' : `=${JSON.stringify(name)}`}]`);
+}
+
+/** The text, at the top of the cluster view. */
+export function condition(page: Page, text: string): Locator {
+  return page.getByRole('region', { name: 'Condition' }).getByText(text).first();
 }
 
 export function headline(page: Page, text: string): Locator {
