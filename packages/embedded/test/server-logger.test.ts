@@ -3,6 +3,7 @@ import { serverLogger } from '../src/member/server-logger.js';
 
 it.each([
   [{ code: 'last-voter' }, ['info']],
+  [{ code: 'not-registered' }, ['info']],
   [{ httpStatus: 503 }, ['info']],
   [{ refusal: 'removed' }, ['info']],
   [{ outcome: 'dropped' }, ['info']],

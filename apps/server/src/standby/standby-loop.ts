@@ -247,7 +247,7 @@ export class StandbyLoop {
     this.#wasRefused = !registered;
     if (isDuplicate) await this.#renewRegistration(reason);
     else if (registered) this.#deps.logger.info({ reason }, 'the connection to the leader was closed');
-    else this.#waits.say(`waiting to be registered: ${reason}`);
+    else this.#waits.say(`waiting to be registered: ${reason}`, { code: 'not-registered' });
     return registered;
   }
 

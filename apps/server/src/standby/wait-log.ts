@@ -16,12 +16,12 @@ export class WaitLog {
   }
 
   /** A reason is logged when it is met for the second time: at a change of leader, many are met once. */
-  say(reason: string): void {
+  say(reason: string, fields: { readonly code?: string } = {}): void {
     this.reason = reason;
     const times = (this.#met.get(reason) ?? 0) + 1;
     if (times === 1 && this.#met.size >= MAX_LOGGED) return;
     this.#met.set(reason, times);
-    if (times === 2) this.#logger.warn(reason);
+    if (times === 2) this.#logger.warn(fields, reason);
   }
 
   over(): void {

@@ -7,7 +7,7 @@ const MISTAKEN = 'unusable-client-url';
 
 /** A line is routine if one of these fields has one of these values. */
 const ROUTINE = new Map<string, readonly unknown[]>([
-  ['code', ['stranger-refused', 'no-leader-found', 'last-voter', 'other-cluster']],
+  ['code', ['stranger-refused', 'no-leader-found', 'not-registered', 'last-voter', 'other-cluster']],
   // A dialled copy is starting or standing by, or another copy has its address by now.
   ['httpStatus', [404, 503]],
   ['refusal', ['removed', 'wrong-member']],
