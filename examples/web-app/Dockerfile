@@ -1,6 +1,7 @@
 FROM docker.io/library/node:24-slim
 WORKDIR /app
-RUN echo '{ "type": "module" }' > package.json && npm install --no-audit --no-fund @understudy/embedded
+COPY vendor vendor
+RUN echo '{ "type": "module" }' > package.json && npm install --no-audit --no-fund ./vendor/*.tgz
 COPY app.js ./
 USER node
 EXPOSE 3000
