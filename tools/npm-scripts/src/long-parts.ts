@@ -10,7 +10,10 @@ interface Part {
 
 /** A file belongs to the first part whose pattern matches its path. The last part takes the rest, so none is forgotten. */
 const PARTS = {
-  membership: { about: 'the planner on every small cluster, and on random lives', paths: /^packages\/membership\// },
+  membership: {
+    about: 'the planner on every small cluster, and on random sequences of events',
+    paths: /^packages\/membership\//,
+  },
   embedded: { about: 'copies of an app under faults, and beside Redis', paths: /^packages\/embedded\// },
   install: { about: 'installs from a git URL, with each package manager', paths: /\/e2e\/install\./ },
   packages: {
@@ -18,7 +21,7 @@ const PARTS = {
     paths: /^packages\/|^tools\/npm-scripts\/|\/released-programs\./,
   },
   server: { about: 'scaled replicas, damaged directories, the soak', paths: /^apps\/server\/test\/(?!e2e\/)/ },
-  lives: { about: 'simulated lives of whole fleets', paths: /^tools\/simulator\/test\/lives\./ },
+  lives: { about: 'simulated runs of whole fleets', paths: /^tools\/simulator\/test\/lives\./ },
   mutants: { about: "the simulator's planted bugs", paths: /^tools\/simulator\/test\/mutants\./ },
   simulator: {
     about: 'simulated clusters under seeded faults',
@@ -30,7 +33,7 @@ const PARTS = {
     paths: /\/e2e\/(ladder|learner|standby|replace-all|lost-zone|reader|many-machines|operator-races|\w+-voter)/,
   },
   faults: {
-    about: 'real processes under kills, power cuts, damage and lack of room',
+    about: 'real processes under kills, power cuts, damage and full disks',
     paths: /\/e2e\/(.*damage|corruption|copied-|power-cut|.*-kills|killed-|failed-|member-faults|hostile-|small-)/,
   },
   backups: { about: 'backups to an S3 server, under kills and compactions', paths: /\/e2e\/backup-/ },
