@@ -10,6 +10,27 @@
 {{- lookup "apps/v1" "StatefulSet" .Release.Namespace (include "understudy.name" .) | toJson -}}
 {{- end -}}
 
+{{/*
+(list $ NAME): the labels of the store with this name, as JSON; empty if there is no trace of it. Its StatefulSet is absent
+while volumes are enlarged, and after an uninstall.
+*/}}
+{{- define "understudy.storeLabels" -}}
+{{- $namespace := (first .).Release.Namespace -}}
+{{- $name := last . -}}
+{{- $labels := lookup "apps/v1" "StatefulSet" $namespace $name | dig "metadata" "labels" dict -}}
+{{- range list (list "Service" "") (list "ConfigMap" "-defaults") (list "Secret" "-cluster") (list "Secret" "-root") (list "Secret" "-ca") -}}
+  {{- if not (hasKey $labels "helm.sh/chart") -}}
+    {{- $labels = lookup "v1" (first .) $namespace (print $name (last .)) | dig "metadata" "labels" dict -}}
+  {{- end -}}
+{{- end -}}
+{{- ternary $labels dict (hasKey $labels "helm.sh/chart") | toJson -}}
+{{- end -}}
+
+{{/* (list $ LABELS): not empty if this chart has set them, under the same alias. */}}
+{{- define "understudy.isOwnChart" -}}
+{{- regexFind (printf "^%s-[0-9]+[.]" (first .).Chart.Name) (get (last .) "helm.sh/chart") -}}
+{{- end -}}
+
 {{/* The pods that are ready and not terminating, by ordinal, as JSON. */}}
 {{- define "understudy.readyPods" -}}
 {{- $name := include "understudy.name" . -}}

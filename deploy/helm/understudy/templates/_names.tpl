@@ -10,16 +10,22 @@
 {{- end -}}
 
 {{- define "understudy.findAppName" -}}
-{{- $app := ternary "understudy" (include "understudy.alias" .) (empty (include "understudy.hasLookup" .)) -}}
-{{- if ne $app "understudy" -}}
-  {{- $name := include "understudy.nameOf" (list . "understudy") -}}
-  {{- $kept := lookup "v1" "Secret" .Release.Namespace (printf "%s-cluster" $name) -}}
-  {{- $labels := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | default $kept | dig "metadata" "labels" dict -}}
-  {{- if regexMatch (printf "^%s-[0-9]+[.]" .Chart.Name) (get $labels "helm.sh/chart") -}}
-    {{- $app = get $labels "app.kubernetes.io/name" -}}
+{{- $alias := include "understudy.alias" . -}}
+{{- if .Values.nameOverride -}}
+  {{- .Values.nameOverride -}}
+{{- else if or (eq $alias "understudy") (not (include "understudy.hasLookup" .)) -}}
+  understudy
+{{- else -}}
+  {{- $plain := include "understudy.nameOf" (list . "understudy") -}}
+  {{- $aliased := include "understudy.nameOf" (list . $alias) -}}
+  {{- $labels := include "understudy.storeLabels" (list . $plain) | fromJson -}}
+  {{- if and (not $labels) (ne $plain $aliased) (lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-0" $plain)) -}}
+    {{- if not (include "understudy.storeLabels" (list . $aliased) | fromJson) -}}
+      {{- fail (printf "the claim data-%s-0 may belong to the alias %s. To continue with its data, set nameOverride=understudy; for a new store, nameOverride=%s" $plain .Chart.Name $alias) -}}
+    {{- end -}}
   {{- end -}}
+  {{- if include "understudy.isOwnChart" (list . $labels) }}{{ get $labels "app.kubernetes.io/name" }}{{ else }}{{ $alias }}{{ end -}}
 {{- end -}}
-{{- default $app .Values.nameOverride -}}
 {{- end -}}
 
 {{/* The name of the StatefulSet and of the clients' Service. */}}
