@@ -93,7 +93,7 @@ flags: {}
 # A new cluster refuses clients until "ctl migrate cutover" opens it.
 awaitMigration: false
 
-# The Helm revision that may restart pods even if that costs the quorum. A refused upgrade prints the number.
+# The Helm revision that may restart pods even if that costs the quorum, or rename the store. A refused upgrade prints the number.
 forceRollout: 0
 
 # How long a terminating pod may keep voting: until its vote has moved, or the quorum no longer needs it.
@@ -130,5 +130,5 @@ extraVolumes: []
 extraVolumeMounts: []
 # The label app.kubernetes.io/name. Default: understudy, or with lookup the alias of a subchart. It cannot change later.
 nameOverride: ""
-# Default: RELEASE-ALIAS or RELEASE-understudy, or the release's name alone if it contains "understudy".
+# Default: RELEASE-ALIAS or RELEASE-understudy, or the release's name alone if it contains "understudy". It cannot change later.
 fullnameOverride: ""

@@ -214,6 +214,19 @@ describe.skipIf(lacks('helm'))('the chart', { tags: ['slow'] }, () => {
       await expect(roll(3, [], {}, 'tls.enabled=false')).rejects.toThrow('tls.enabled cannot change');
     });
 
+    it.each(['nameOverride=store', 'fullnameOverride=store'])('refuses %s, which replaces the store', async (name) => {
+      await expect(roll(3, [], {}, name)).rejects.toThrow('replaces the StatefulSet understudy');
+      await roll(3, [], {}, `${name},forceRollout=1`);
+      await render(name, { release: 'other', installed: await install() });
+    });
+
+    it('promises to retain volumes only if pods run, since Kubernetes updates no other claims', async () => {
+      const installed = await install('replicas=0,persistence.whenDeleted=Delete');
+      await expect(render('replicas=0', { installed })).rejects.toThrow('would still delete the volumes');
+      await render('replicas=3', { installed });
+      await render('replicas=0,persistence.whenDeleted=Delete', { installed });
+    });
+
     it('switches to another CA only after the pods trust both', async () => {
       const first = await install();
       const own = object('Secret', 'own', { data: named(await install(), 'understudy-tls').data });
@@ -274,6 +287,21 @@ describe.skipIf(lacks('helm'))('the chart', { tags: ['slow'] }, () => {
       const [locks, more] = allOf(after, 'StatefulSet');
       expect(immutableFields(locks)).toEqual(immutableFields(setOf(installed)));
       expect(more.metadata.name).toBe('shop-more');
+    });
+
+    it('finds the store of an alias without its StatefulSet and generated secrets, or asks', async () => {
+      const values = OWN_SECRETS.replace(/(^|,)/g, '$1locks.');
+      const options = { release: 'shop', chart: parentOf(CHART, ['locks']) };
+      const nameWith = async (installed: Manifest[], more = '') =>
+        setOf(await render(values + more, { ...options, installed })).metadata.name;
+      const before = await install(values, { release: 'shop', chart: parentOf(released, ['locks']) });
+      const after = await render(values, { ...options, installed: before });
+      const claim = object('PersistentVolumeClaim', 'data-shop-understudy-0');
+      expect(await nameWith(allOf(before, 'Service'))).toBe('shop-understudy');
+      expect(await nameWith(afterUninstall(after))).toBe('shop-understudy');
+      await expect(nameWith([claim])).rejects.toThrow('set nameOverride=understudy');
+      expect(await nameWith([claim], ',locks.nameOverride=understudy')).toBe('shop-understudy');
+      expect(await nameWith([claim, ...afterUninstall(await install(values, options))])).toBe('shop-locks');
     });
   });
 });

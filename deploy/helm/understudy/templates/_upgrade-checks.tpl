@@ -1,4 +1,4 @@
-{{/* Refuses an upgrade that would stop the installed cluster. */}}
+{{/* Refuses an upgrade that would stop the installed cluster, or endanger its volumes. */}}
 {{- define "understudy.checkUpgrade" -}}
 {{- with include "understudy.installed" . | fromJson -}}
   {{- $annotations := dig "metadata" "annotations" dict . -}}
@@ -9,6 +9,10 @@
   {{- $selected := get .spec.selector.matchLabels "app.kubernetes.io/name" -}}
   {{- if ne $selected (include "understudy.appName" $) -}}
     {{- fail (printf "the selector of the StatefulSet %s cannot change: set nameOverride=%s" .metadata.name $selected) -}}
+  {{- end -}}
+  {{- $wasDeleted := eq (dig "spec" "persistentVolumeClaimRetentionPolicy" "whenDeleted" "" .) "Delete" -}}
+  {{- if and $wasDeleted (eq $.Values.persistence.whenDeleted "Retain") (not $.Values.replicas) -}}
+    {{- fail "an uninstall would still delete the volumes, since Kubernetes applies persistence.whenDeleted=Retain only to the claims of existing pods. Set it with the previous number of replicas, and then scale to 0" -}}
   {{- end -}}
   {{- if and $.Values.replicas (ne (int $.Values.forceRollout) $.Release.Revision) -}}
     {{- $risk := "" -}}
@@ -23,6 +27,20 @@
     {{- end -}}
     {{- with $risk -}}
       {{- fail (printf "%s. To upgrade anyway, add --set forceRollout=%d" . $.Release.Revision) -}}
+    {{- end -}}
+  {{- end -}}
+{{- else -}}
+  {{- include "understudy.checkRename" . -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Helm deletes a StatefulSet whose name has changed. It can be forced, since two subcharts may each contain this chart. */}}
+{{- define "understudy.checkRename" -}}
+{{- if ne (int .Values.forceRollout) .Release.Revision -}}
+  {{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items -}}
+    {{- $labels := dig "metadata" "labels" dict . -}}
+    {{- if and (eq (get $labels "app.kubernetes.io/instance") $.Release.Name) (include "understudy.isOwnChart" (list $ $labels)) -}}
+      {{- fail (printf "this upgrade replaces the StatefulSet %s with an empty store called %s; keep nameOverride and fullnameOverride as they were. To upgrade anyway, add --set forceRollout=%d" .metadata.name (include "understudy.name" $) $.Release.Revision) -}}
     {{- end -}}
   {{- end -}}
 {{- end -}}
