@@ -158,6 +158,8 @@ restore_to() {
     kube exec --stdin "$name-runbook" --container=understudy -- \
       node -e "process.stdin.pipe(fs.createWriteStream('/tmp/snapshot'))" <"$snapshot"
     source=(snapshot restore /tmp/snapshot)
+    # As in a restore from backups. Otherwise, clients that know later revisions would miss the rollback.
+    if [[ ${ctl_flags[*]-} != *--bump-revision* ]]; then source+=(--bump-revision=1000000000 --mark-compacted); fi
   fi
   ctl "${source[@]}" --data-dir=$DATA --name="$name-0" --initial-cluster="$name-0=$url" --initial-advertise-peer-urls="$url" \
     --initial-cluster-token="$name-$(date +%s)-$RANDOM"
@@ -172,6 +174,12 @@ delete_all_claims() {
   delete_claims "$all"
 }
 
+# For a cluster that does not descend from the backups: it never writes to another cluster's prefix.
+ask_for_backup_url() {
+  field '.spec.template.spec.containers[0].env[] | select(.name == "UNDERSTUDY_BACKUP_URL")
+    | "warning: the new cluster makes no backups while \(.value) has those of the old one; set backup.url to a new prefix"'
+}
+
 restore() {
   echo 'Verifying with a trial restore'
   restore_to ''
@@ -182,6 +190,7 @@ restore() {
   }' | kube create --filename=-
   restore_to "data-$name-0"
   start_pods
+  if [ -n "$snapshot" ]; then ask_for_backup_url; fi
 }
 
 erase() {
@@ -189,6 +198,7 @@ erase() {
     fail 'the new cluster would start from a backup; set backup.restore=never first'
   delete_all_claims
   start_pods
+  ask_for_backup_url
 }
 
 clean_up() {

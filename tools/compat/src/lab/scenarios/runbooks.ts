@@ -83,7 +83,13 @@ export const RUNBOOK_SCENARIOS: readonly Scenario[] = [
       await release.ctl('snapshot save /var/lib/understudy/snapshot.db');
       await release.shell(`mv ${await release.volumeFolder(0)}/snapshot.db .`);
       await release.ctl('del "" --prefix');
-      await trial.step('all keys deleted', () => follow(release, 'Start from a snapshot file'), DISASTER);
+      const revision = async (): Promise<number> => JSON.parse(await release.ctl('get key -w json')).header.revision;
+      const restore = async (): Promise<void> => {
+        const before = await revision();
+        await follow(release, 'Start from a snapshot file');
+        assert.ok((await revision()) > before, 'the revision has gone back, so watches miss the restore');
+      };
+      await trial.step('all keys deleted', restore, DISASTER);
     },
   },
   {
@@ -97,9 +103,10 @@ export const RUNBOOK_SCENARIOS: readonly Scenario[] = [
         await release.rolledOut();
         assert.equal(await release.ctl('get earlier'), '');
       };
-      await release.install('replicas=1');
+      await release.createClaim('backups');
+      await release.install('replicas=1', 'backup.url=file:///backups', 'backup.existingClaim=backups');
       await release.rolledOut();
-      await isEmptyAfter(() => follow(release, 'Start empty', 'understudy'));
+      await isEmptyAfter(async () => assert.match(await follow(release, 'Start empty', 'understudy'), /no backups/));
       await isEmptyAfter(async () => {
         await loseVolumes(release, [0]);
         await release.says(0, /delete configmap understudy-cluster/);
