@@ -71,12 +71,24 @@ delete_claims() {
   for claim in $1; do kube delete pvc "$claim" --ignore-not-found --timeout=$TIMEOUT; done
 }
 
+# A pause comes back with the data, and would keep the empty pods from getting a copy and a vote.
+resume_automation() {
+  kube wait "statefulset/$name" --for="jsonpath={.status.replicas}=$replicas" --timeout=$TIMEOUT >/dev/null
+  kube wait "pod/$1" --for=condition=Ready --timeout=$TIMEOUT >/dev/null ||
+    fail "$1 is not ready; \"kubectl logs $1\" says why"
+  # The data may have another password for root than the release.
+  kube exec "$1" --container=understudy -- ctl resume ||
+    echo 'warning: if the automation was paused, the other pods wait until root runs "ctl resume"'
+}
+
+# $1 is the ordinal of the pod that has the data, if there is one.
 start_pods() {
   # Last, since the record keeps empty pods from bootstrapping if a run is interrupted.
   kube delete configmap "$name-cluster" --ignore-not-found
   kube scale statefulset "$name" --replicas="$replicas"
   stopped=false
   kube annotate statefulset "$name" understudy/replicas- >/dev/null
+  if [ -n "${1:-}" ]; then resume_automation "$name-$1"; fi
   kube rollout status "statefulset/$name" --timeout=$TIMEOUT
 }
 
@@ -144,7 +156,7 @@ recover() {
     replicas=$((survivor + 1))
     echo "Starting $replicas pods to include the survivor; scale down when they are ready"
   fi
-  start_pods
+  start_pods "$survivor"
 }
 
 # Restores pod 0 as a cluster of one, on the claim $1 or as a trial.
@@ -189,7 +201,7 @@ restore() {
     metadata: {$name, labels: .selector.matchLabels}, spec: .volumeClaimTemplates[0].spec
   }' | kube create --filename=-
   restore_to "data-$name-0"
-  start_pods
+  start_pods 0
   if [ -n "$snapshot" ]; then ask_for_backup_url; fi
 }
 

@@ -25,6 +25,7 @@ export const RUNBOOK_SCENARIOS: readonly Scenario[] = [
       const { release } = trial;
       await trial.install(...OTHER_USER);
       await assert.rejects(follow(release, 'Recover from a survivor'), /has a quorum/);
+      await release.ctl('pause');
       await trial.writer.stop();
       const recover = async (): Promise<void> => {
         await loseVolumes(release, [0, 1]);
@@ -67,6 +68,7 @@ export const RUNBOOK_SCENARIOS: readonly Scenario[] = [
       await trial.step('without a backup, nothing is deleted', () => assert.rejects(restore()));
       await trial.step('backups on', () => follow(release, 'Backups'));
       await trial.writer.stop();
+      await release.ctl('pause');
       await release.ctl('backup now');
       await trial.step('all volumes lost', () => loseVolumes(release, [0, 1, 2]).then(restore), DISASTER);
       await release.shell(`kubectl get pvc ${others.join(' ')}`);
