@@ -31,3 +31,26 @@ it('leaves a member that is cut off for one that has a leader, and for no other'
   expect([...new Set(pictures.map(({ state }) => state.servedBy))]).toEqual([cutOff.id, led.id]);
   expect(pictures.filter(({ lost }) => lost !== undefined)).toEqual([]);
 });
+
+it('ends, if pinned, once another cluster answers and no member of its own does', async () => {
+  await using own = await FakeCluster.start(2);
+  await using recovered = await FakeCluster.start();
+  recovered.id = own.id + 1;
+  const [alive, dead] = [own.member(0), own.member(1)];
+  show(alive, { confirmed: true });
+  await dead.kill();
+  const endpoints = [recovered.member(0).endpoint, dead.endpoint, alive.endpoint];
+  await using client = new Client({ endpoints, clusterId: own.id, random: () => 0 }, { timeoutMs: 60_000 });
+  const pictures = client.ladder.observe();
+  const until = async (isLost: boolean): Promise<void> => {
+    while (((await pictures.next()).value?.lost !== undefined) !== isLost);
+  };
+  await until(false);
+  alive.disconnect();
+  await until(true);
+  await until(false);
+
+  await alive.kill();
+  await until(true);
+  await expect(pictures.next()).rejects.toMatchObject({ clusterChange: { foundId: recovered.id } });
+});

@@ -20,6 +20,13 @@ interface ObserversDeps extends LinkDeps {
   readonly random: () => number;
 }
 
+interface Failure {
+  readonly atMs: number;
+  readonly error: ClientError;
+  /** The cluster that answered there; 0 if none did. */
+  readonly clusterId: number;
+}
+
 const PICTURE_OPTIONS: Names<PictureOptions> = { timeoutMs: true, endpoint: true, signal: true };
 const NOT_APPLIED = { outcome: 'not-applied', retryable: true } as const;
 /** Until the next endpoint is tried too. */
@@ -86,7 +93,7 @@ class Observer implements LinkEvents {
   // by URL; only one while confirmed pictures arrive
   private readonly links = new Map<string, ObservationLink>();
   // by URL, since the last picture
-  private readonly failures = new Map<string, { readonly atMs: number; readonly error: ClientError }>();
+  private readonly failures = new Map<string, Failure>();
   private readonly deadline: ReturnType<typeof setTimeout>;
   private search: ReturnType<typeof setTimeout> | undefined = undefined;
   private current: ObservationLink | undefined = undefined;
@@ -142,14 +149,14 @@ class Observer implements LinkEvents {
 
   ended(link: ObservationLink, error: ClientError, redirect: string | undefined): void {
     this.links.delete(link.endpoint.url);
-    this.failures.set(link.endpoint.url, { atMs: performance.now(), error });
+    this.failures.set(link.endpoint.url, { atMs: performance.now(), error, clusterId: link.clusterId });
     if (redirect !== undefined && URL.canParse(redirect)) this.redirect = new URL(redirect).origin;
     if (this.isRival(link)) return;
     // During an upgrade, another member may have the method.
     const isUnknown = this.candidates().every(({ url }) => this.failures.get(url)?.error.code === 'UNIMPLEMENTED');
-    const isForeign = this.candidates().every(({ url }) => this.failures.get(url)?.error.clusterChange !== undefined);
-    if (REFUSED_LOGINS.has(etcdErrorName(error.message)) || isUnknown || isForeign) {
-      this.close(error);
+    const final = REFUSED_LOGINS.has(etcdErrorName(error.message)) || isUnknown ? error : this.clusterChange();
+    if (final !== undefined) {
+      this.close(final);
       return;
     }
     if (link === this.current && this.picture !== undefined) {
@@ -167,6 +174,13 @@ class Observer implements LinkEvents {
     this.current = undefined;
     this.stopSearching();
     this.wake?.();
+  }
+
+  /** Set if another cluster answers, and the pinned one at no endpoint: after a recovery, most of them stay dead. */
+  private clusterChange(): ClientError | undefined {
+    const failures = this.candidates().map(({ url }) => this.failures.get(url));
+    if (failures.some((each) => each === undefined || each.clusterId === this.deps.pinnedId)) return undefined;
+    return failures.find((each) => each?.error.clusterChange !== undefined)?.error;
   }
 
   /** It was dialled while another link sends pictures. */
