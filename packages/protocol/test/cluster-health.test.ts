@@ -46,6 +46,12 @@ it('groups the problems of one kind only if they share a remedy', () => {
   expect(problemGroups(ClusterState.create({ problems: { items } })).map(({ length }) => length)).toEqual([2, 1]);
 });
 
+it('lists the machines of a group by name, whichever failed first', () => {
+  const items = ['n10', 'n3', 'n2'].map((machine) => ClusterProblem.create({ machine, remedy: 'a' }));
+  const [group] = problemGroups(ClusterState.create({ problems: { items } }));
+  expect(group?.map(({ machine }) => machine)).toEqual(['n2', 'n3', 'n10']);
+});
+
 it('prints no size for a quota that is turned off', () => {
   expect(quotaUsage({ usedBytes: 1536, quotaBytes: 2 ** 31 })).toBe('1.5 KiB of 2 GiB');
   expect(quotaUsage({ usedBytes: 0, quotaBytes: Number.MAX_SAFE_INTEGER })).toBe('0 B, no quota');

@@ -68,7 +68,7 @@ function voterOutage({ members }: ClusterStatusResponse): string | undefined {
 /** Problems of one kind that have the same remedy. */
 export type ProblemGroup = [ClusterProblem, ...ClusterProblem[]];
 
-/** The most severe come first. */
+/** The most severe come first, and the machines of a group are in the order of their names. */
 export function problemGroups(state: ClusterState): ProblemGroup[] {
   const groups = new Map<string, ProblemGroup>();
   for (const problem of problemsOf(state)) {
@@ -77,7 +77,9 @@ export function problemGroups(state: ClusterState): ProblemGroup[] {
     if (group === undefined) groups.set(key, [problem]);
     else group.push(problem);
   }
-  return [...groups.values()];
+  return [...groups.values()].map((group) =>
+    group.sort((a, b) => a.machine.localeCompare(b.machine, 'en', { numeric: true })),
+  );
 }
 
 /** A member of an earlier release sends only alarms. */
