@@ -2,8 +2,9 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { escapeBytes, fromHex, unescapeBytes } from '../src/keys/byte-escapes.js';
-import { bytesOf, draftOf, jsonErrorOf, looksLikeJson } from '../src/keys/draft.js';
+import { bytesOf, draftOf } from '../src/keys/draft.js';
 import { formatsOf, kubernetesKindOf, shown } from '../src/keys/formats.js';
+import { jsonErrorOf, looksLikeJson } from '../src/keys/json-check.js';
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
 const PIECES = [
@@ -72,8 +73,7 @@ it.each([
 });
 
 it('JSON is checked, but an INI file or a template is not taken for it', () => {
-  const isFlagged = (text: string): boolean =>
-    looksLikeJson(draftOf(utf8(text))) && jsonErrorOf(draftOf(utf8(text))) !== undefined;
+  const isFlagged = (text: string): boolean => looksLikeJson(utf8(text)) && jsonErrorOf(utf8(text)) !== undefined;
   expect(['{"a":1,}', '[1', '\ufeff{}', '[main]', '{{ name }}'].filter(isFlagged)).toEqual(['{"a":1,}', '[1']);
 });
 
@@ -84,7 +84,7 @@ it('wrong hex names its fault', () => {
 
 it('JSON is indented, and no number or name changes', () => {
   const value = utf8('{"2":9007199254740993,"1":[],"1":["a,\\"{"]}');
-  expect(formatsOf(value)[0]).toBe('json');
+  expect([value, utf8('\ufeff{}')].map((each) => formatsOf(each)[0])).toEqual(['json', 'json']);
   expect(shown(value, 'json', 1000)).toBe('{\n  "2": 9007199254740993,\n  "1": [],\n  "1": [\n    "a,\\"{"\n  ]\n}');
 });
 

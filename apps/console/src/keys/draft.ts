@@ -29,17 +29,11 @@ export function bytesOf(draft: Draft): Uint8Array {
   return draft.notation === 'hex' ? fromHex(draft.text) : unescapeBytes(draft.text);
 }
 
-/** The parser's complaint; undefined for valid JSON, and for a draft that is not text. */
-export function jsonErrorOf(draft: Draft): string | undefined {
+/** Undefined while the text is not valid in its notation. */
+export function validBytesOf(draft: Draft): Uint8Array | undefined {
   try {
-    if (draft.notation === 'text') JSON.parse(draft.text.replace(/^\ufeff/, ''));
+    return bytesOf(draft);
+  } catch {
     return undefined;
-  } catch (error) {
-    return (error as Error).message;
   }
-}
-
-/** It begins like a JSON object or array, unlike an INI section or a template. */
-export function looksLikeJson(draft: Draft): boolean {
-  return draft.notation === 'text' && /^\s*(\{(?![{%])|\[\s*[[\]{"\d])/.test(draft.text);
 }

@@ -1,15 +1,18 @@
 /** Creates or changes a key. It is saved only if nobody else has changed it since the user saw it. */
 import { compare, type KeyValue, op } from '@understudy/client';
-import { useState } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
 import { client } from '../session/session.js';
 import { Confirm, type Run } from '../ui/dialog.js';
 import { Choice, Field } from '../ui/fields.js';
 import { Notice } from '../ui/states.js';
 import { escapeBytes, hasEscapes, unescapeBytes } from './byte-escapes.js';
 import { Difference } from './difference.js';
-import { bytesOf, draftOf, jsonErrorOf, looksLikeJson } from './draft.js';
+import { bytesOf, draftOf, validBytesOf } from './draft.js';
 import { DraftFields } from './draft-fields.js';
+import { useEditRescue } from './interrupted-edit.js';
+import { jsonErrorOf, looksLikeJson } from './json-check.js';
 import { LeaseEffect } from './lease-effect.js';
+import { compareKeys } from './spans.js';
 
 const EMPTY = new Uint8Array(0);
 const NAME_NOTATIONS = [
@@ -32,8 +35,11 @@ interface Name {
 export function Editor({ subject, onSaved, onClose }: Props) {
   const [first] = useState(typeof subject === 'string' ? undefined : subject);
   const [name, setName] = useState(() => nameOf(subject));
-  const [initial] = useState(() => draftOf(first?.value ?? EMPTY));
-  const [draft, setDraft] = useState(initial);
+  const initial = first?.value ?? EMPTY;
+  const [draft, setDraft] = useState(() => draftOf(initial));
+  const edited = useMemo(() => validBytesOf(draft), [draft]);
+  const unsaved = edited === undefined || compareKeys(edited, initial) !== 0;
+  const close = useEditRescue(unsaved && 'text' in draft ? { name: name.text, text: draft.text } : undefined, onClose);
   // What a save under this name found in place of what it expected.
   const [refused, setRefused] = useState<{ readonly name: Name; readonly kv: KeyValue | undefined }>();
   const conflict = refused?.name === name ? refused : undefined;
@@ -43,25 +49,32 @@ export function Editor({ subject, onSaved, onClose }: Props) {
     async (options) => {
       const key = name.notation === 'text' ? new TextEncoder().encode(name.text) : unescapeBytes(name.text);
       if (key.length === 0) throw new Error('The key is empty.');
+      const [value, lease] = [bytesOf(draft), expected?.lease ?? 0n];
       const { succeeded, responses } = await client().txn(
         {
           compare: [compare.modRevision(key, '=', expected?.modRevision ?? 0)],
-          success: [op.put(key, bytesOf(draft), { lease: expected?.lease })],
+          success: [op.put(key, value, { lease })],
           failure: [op.get(key)],
         },
         options,
       );
-      if (succeeded) return onSaved?.(escapeBytes(key));
       const [found] = responses;
       const kv = found?.type === 'range' ? found.result.kvs[0] : undefined;
+      // An earlier attempt may have taken effect although no answer came.
+      const isStored = kv?.lease === lease && compareKeys(kv.value, value) === 0;
+      if (succeeded || isStored) return onSaved?.(escapeBytes(key));
       setRefused({ name, kv });
       throw new Error(`${describeConflict(expected, kv)} Nothing was saved.`);
     };
 
-  const mustBeJson = name.text.endsWith('.json') || (looksLikeJson(initial) && jsonErrorOf(initial) === undefined);
-  const jsonError = mustBeJson || looksLikeJson(draft) ? jsonErrorOf(draft) : undefined;
+  const wasJson = useMemo(() => looksLikeJson(initial) && jsonErrorOf(initial) === undefined, [initial]);
+  const mustBeJson = wasJson || name.text.endsWith('.json');
+  const jsonError = edited && (mustBeJson || looksLikeJson(edited)) ? jsonErrorOf(edited) : undefined;
   const breaksJson = mustBeJson && jsonError !== undefined;
-  const overwrite = conflict && { action: describeOverwrite(first, conflict.kv), run: saveOver(conflict.kv) };
+  const overwrite = conflict && {
+    action: describeOverwrite(first, conflict.kv) + (breaksJson ? ', with invalid JSON' : ''),
+    run: saveOver(conflict.kv),
+  };
   return (
     <Confirm
       wide
@@ -70,9 +83,9 @@ export function Editor({ subject, onSaved, onClose }: Props) {
       forbidden={breaksJson ? 'The value is not valid JSON.' : undefined}
       run={saveOver(first)}
       override={overwrite ?? (breaksJson ? { action: 'Store invalid JSON', run: saveOver(first) } : undefined)}
-      unsaved={'text' in draft && 'text' in initial ? draft.text !== initial.text : draft !== initial}
+      unsaved={unsaved}
       done="Saved."
-      onClose={onClose}
+      onClose={close}
     >
       {first === undefined ? <NameFields name={name} onChange={setName} /> : <p class="mono">{name.text}</p>}
       <DraftFields draft={draft} onChange={setDraft} />
@@ -84,7 +97,7 @@ export function Editor({ subject, onSaved, onClose }: Props) {
       {conflict?.kv !== undefined && (
         <section class="stack" aria-label="Their change">
           <strong>Their change</strong>
-          <Difference before={first?.value ?? EMPTY} after={conflict.kv.value} />
+          <Difference before={initial} after={conflict.kv.value} />
         </section>
       )}
       <LeaseEffect former={first} current={conflict === undefined ? first : conflict.kv} />

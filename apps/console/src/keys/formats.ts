@@ -42,7 +42,7 @@ export function shown(value: Uint8Array, format: Format, limit: number): string 
 
 function jsonOf(text: string): Record<string, unknown> | null {
   try {
-    return /^\s*[[{]/.test(text) ? JSON.parse(text) : null;
+    return /^\s*[[{]/.test(text) ? JSON.parse(text.replace(/^\ufeff/, '')) : null;
   } catch {
     return null;
   }

@@ -28,13 +28,19 @@ addEventListener('hashchange', ({ oldURL }) => {
 
 /** Until the returned function is called, the back button only calls `onAttempt`, and the browser asks before a reload. */
 export function blockNavigation(onAttempt: () => void): () => void {
-  const ask = (event: Event): void => event.preventDefault();
+  const allowUnload = confirmUnload();
   onBlocked = onAttempt;
-  addEventListener('beforeunload', ask);
   return () => {
     onBlocked = undefined;
-    removeEventListener('beforeunload', ask);
+    allowUnload();
   };
+}
+
+/** Until the returned function is called, the browser asks before it reloads or leaves the page. */
+export function confirmUnload(): () => void {
+  const ask = (event: Event): void => event.preventDefault();
+  addEventListener('beforeunload', ask);
+  return () => removeEventListener('beforeunload', ask);
 }
 
 export function href(view: string, params: Params = {}): string {

@@ -1,6 +1,7 @@
 // The frame around every view: the cluster's id and health, navigation, user and theme.
 import './shell.css';
 import { useEffect, useErrorBoundary, useRef } from 'preact/hooks';
+import { discardInterruptedEdits, InterruptedEdits } from '../keys/interrupted-edit.js';
 import { href, route } from '../session/route.js';
 import { logOut, phase, user } from '../session/session.js';
 import { Button } from '../ui/button.js';
@@ -51,16 +52,22 @@ function Shell() {
         <div class="own-user">
           <bdi class="muted">{user.value?.name ?? 'No authentication'}</bdi>
           <ThemeButton />
-          {user.value !== null && <Button kind="quiet" small icon="leave" label="Log out" onClick={logOut} />}
+          {user.value !== null && <Button kind="quiet" small icon="leave" label="Log out" onClick={endSession} />}
         </div>
       </header>
       <main ref={main} class="stack" tabIndex={-1}>
         <Warnings isAtCluster={entry === VIEWS[0]} />
+        <InterruptedEdits />
         {entry === undefined ? <NotFound /> : <Guarded key={entry.id} {...entry} />}
       </main>
       <Toasts />
     </div>
   );
+}
+
+function endSession(): void {
+  discardInterruptedEdits();
+  logOut();
 }
 
 /** A view that throws leaves the others usable. */

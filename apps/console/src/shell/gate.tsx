@@ -2,6 +2,7 @@
 import { useSignal } from '@preact/signals';
 import type { ClusterChange } from '@understudy/client';
 import type { ComponentChildren, TargetedSubmitEvent } from 'preact';
+import { InterruptedEdits } from '../keys/interrupted-edit.js';
 import { HOME, IS_DIRECT, whyRefused } from '../session/endpoints.js';
 import { connect, phase } from '../session/session.js';
 import { Button } from '../ui/button.js';
@@ -25,6 +26,7 @@ export function Gate() {
       {now.kind === 'login' && <Login error={now.error} />}
       {now.kind === 'unreachable' && <Unreachable error={now.error} />}
       {now.kind === 'cluster-changed' && <ClusterChanged {...now.change} />}
+      <InterruptedEdits />
     </main>
   );
 }

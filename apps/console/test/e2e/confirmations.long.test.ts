@@ -106,8 +106,42 @@ describe.skipIf(lacks('chromium'))('confirmations in the console', { timeout: 30
     await button('Store invalid JSON').click();
     await see('The key would never expire');
     expect(await stored('service')).toBeUndefined();
-    await confirm('Create it without a lease');
+    await confirm('Create it without a lease, with invalid JSON');
     expect(await stored('service')).toBe('{"a":');
+  });
+
+  it('checks JSON in a file that is too large to type, and names both risks of an overwrite', async () => {
+    await client.put('large', JSON.stringify({ text: 'x'.repeat(150_000) }));
+    await open('keys?key=large');
+    await button('Edit').click();
+    const buffer = Buffer.from(`{"text":"${'y'.repeat(150_000)}`);
+    await page.getByLabel('from a file').setInputFiles({ name: 'cut.json', mimeType: 'text/plain', buffer });
+    await see('This is not valid JSON');
+    expect(await button('Save').isDisabled()).toBe(true);
+    await client.put('large', '{}');
+    await button('Store invalid JSON').click();
+    await confirm('Overwrite their change, with invalid JSON');
+  });
+
+  it('sees no conflict in a save that has already taken effect', async () => {
+    await client.put('retried', 'old');
+    await open('keys?key=retried');
+    await button('Edit').click();
+    await valueField().fill('new');
+    await client.put('retried', 'new');
+    await confirm('Save');
+  });
+
+  it('hands back an edit that another cluster has interrupted', async () => {
+    const tunnel = await startTunnel(cluster);
+    await client.put('draft', '');
+    await open('keys?key=draft', tunnel.url);
+    await button('Edit').click();
+    await valueField().fill('much work');
+    tunnel.leadTo(other);
+    await see('This address now leads to another cluster');
+    expect(await page.getByLabel('Your text for draft').inputValue()).toBe('much work');
+    await inspect(page, 'interrupted-edit');
   });
 
   it('restores a version only over the value that it has compared', async () => {
@@ -194,7 +228,7 @@ describe.skipIf(lacks('chromium'))('confirmations in the console', { timeout: 30
     await inspect(page, 'keys-stale');
   });
 
-  it('shows a limited user the leases of its keys', async () => {
+  it('keeps an edit through a login, and shows a limited user the leases of its keys', async () => {
     const [own, shared] = [await client.lease.grant(600), await client.lease.grant(600)];
     await client.put('team/own', 'x', { lease: own.id });
     for (const key of ['team/shared', 'secret']) await client.put(key, 'x', { lease: shared.id });
@@ -204,9 +238,15 @@ describe.skipIf(lacks('chromium'))('confirmations in the console', { timeout: 30
       await client.auth.userGrantRole(name, name);
     }
     await client.auth.roleGrantPermission('team', 'read', { prefix: 'team/' });
+    await open('keys?key=team/own');
+    await button('Edit').click();
+    await valueField().fill('much work');
     await client.auth.enable();
-    await open('leases');
+    await see('Authentication is enabled');
     await logIn(page, 'team', 'secret');
+    expect(await page.getByLabel('Your text for team/own').inputValue()).toBe('much work');
+    await button('Discard').click();
+    await page.getByRole('link', { name: 'Leases' }).click();
     await see('team/own');
     await see('includes keys that you may not read');
   });

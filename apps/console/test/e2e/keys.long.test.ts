@@ -110,7 +110,7 @@ describe.skipIf(lacks('chromium'))('the stored data in the console', { timeout: 
     const buffer = Buffer.alloc(1_200_000, 0xfe);
     await page.getByLabel('from a file').setInputFiles({ name: 'next', mimeType: 'text/plain', buffer });
     await page.getByText('The value has 1.').waitFor();
-    await confirm('Save');
+    await confirm('Store invalid JSON');
     await page.locator('pre.hex', { hasText: 'fe fe' }).waitFor();
     expect(buffer.equals((await stored('large'))?.value ?? Buffer.of())).toBe(true);
   });
