@@ -1,7 +1,7 @@
 // Asks before a command. It shows what the leader's planner says will follow, and is not given without that preview.
 import type { WhatIf, WhatIfResponse } from '@understudy/client';
 import type { ComponentChildren } from 'preact';
-import { client, needsRoot, picture } from '../session/session.js';
+import { client, isLive, needsRoot } from '../session/session.js';
 import { Confirm, type Run } from '../ui/dialog.js';
 import { Loaded, Notice } from '../ui/states.js';
 import { useLoad } from '../ui/use-load.js';
@@ -23,8 +23,7 @@ const TYPING_MS = 200;
 
 /** Why no command can be given now; undefined if one can. */
 export function whyNoCommand(): string | undefined {
-  const { state, lost } = picture();
-  return lost === undefined && state.confirmed ? needsRoot.value : 'This needs a cluster with a leader.';
+  return isLive.value ? needsRoot.value : 'This needs a cluster with a leader.';
 }
 
 interface CommandDialogProps {

@@ -1,6 +1,6 @@
 /** Which keys the page can read and write now. Without a quorum it reads one member's copy, and writes nothing. */
 import { computed } from '@preact/signals';
-import { authRevision, hasQuorum, permissions } from '../session/session.js';
+import { authRevision, hasQuorum, isLive, permissions } from '../session/session.js';
 import { accessOf, type KeyPermissions, spanOfPrefix } from './spans.js';
 
 const ALL_KEYS = [spanOfPrefix(new Uint8Array(0))];
@@ -16,4 +16,4 @@ export const keyAccess = computed(() => {
 export const consistency = computed(() => (hasQuorum.value ? 'linearizable' : 'serializable'));
 
 /** Why no key can be written; undefined if the cluster accepts writes. */
-export const needsQuorum = computed(() => (hasQuorum.value ? undefined : 'This needs a cluster with a leader.'));
+export const needsQuorum = computed(() => (isLive.value ? undefined : 'This needs a cluster with a leader.'));

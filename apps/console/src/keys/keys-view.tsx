@@ -1,7 +1,7 @@
 /** The view of keys: the list on one side, and on the other the open key, or the changes as they happen. */
 import { useMemo, useState } from 'preact/hooks';
 import { go, href } from '../session/route.js';
-import { hasQuorum } from '../session/session.js';
+import { authRevision, hasQuorum, isLive, permissions } from '../session/session.js';
 import { Button } from '../ui/button.js';
 import { Choice } from '../ui/fields.js';
 import { Page } from '../ui/layout.js';
@@ -35,11 +35,7 @@ export function KeysView() {
   return (
     <Page title="Keys" actions={create}>
       <Toolbar place={place} />
-      {!hasQuorum.value && (
-        <Notice tone="warn" title="Possibly stale">
-          <p>Without a quorum, keys are read from one member's copy, which may lack the latest writes.</p>
-        </Notice>
-      )}
+      {!isLive.value && <PossiblyStale />}
       {access === undefined ? (
         <Loading />
       ) : (
@@ -53,6 +49,20 @@ export function KeysView() {
         />
       )}
     </Page>
+  );
+}
+
+function PossiblyStale() {
+  const isLateLogin = authRevision.value !== 0 && permissions.value === undefined;
+  return (
+    <Notice tone="warn" title="Possibly stale">
+      <p>
+        {hasQuorum.value
+          ? 'These keys were read before the connection was lost.'
+          : "Without a quorum, keys are read from one member's copy, which may lack the latest writes."}
+        {isLateLogin && ' A password gives access to keys only once a quorum has confirmed the login.'}
+      </p>
+    </Notice>
   );
 }
 

@@ -1,6 +1,6 @@
 /** The changes under the prefix, as they happen. */
 import { href } from '../session/route.js';
-import { hasQuorum } from '../session/session.js';
+import { isLive } from '../session/session.js';
 import { Button } from '../ui/button.js';
 import { Badge, Card } from '../ui/layout.js';
 import type { Place } from './place.js';
@@ -9,7 +9,7 @@ import type { Changes } from './use-changes.js';
 export function LiveChanges({ changes, place }: { readonly changes: Changes; readonly place: Place }) {
   const { latest, stopped } = changes;
   return (
-    <Card title="Live changes" actions={stopped === null && hasQuorum.value && <Badge tone="good">watching</Badge>}>
+    <Card title="Live changes" actions={stopped === null && isLive.value && <Badge tone="good">watching</Badge>}>
       <div class="stack">
         <Paused changes={changes} />
         {latest.length === 0 && stopped === null && <p class="muted">Changes under this prefix appear here.</p>}

@@ -39,6 +39,9 @@ export const clusterId = signal<number | undefined>(undefined);
 /** False if the member that answers has no leader, so that only its local copy can be read. */
 export const hasQuorum = computed(() => latest.value?.state.confirmed === true);
 
+/** False also if no machine answers the page: what it shows may be outdated, and nothing can be changed. */
+export const isLive = computed(() => hasQuorum.value && latest.value?.lost === undefined);
+
 /** Changes with every user and role; 0 if authentication is disabled. */
 export const authRevision = computed(() => latest.value?.state.authRevision ?? 0);
 

@@ -132,6 +132,15 @@ describe.skipIf(lacks('chromium'))('confirmations in the console', { timeout: 30
     await confirm('Save');
   });
 
+  it('claims no live keys while it is disconnected', async () => {
+    const tunnel = await startTunnel(cluster);
+    await open('keys', tunnel.url);
+    await see('watching');
+    tunnel.leadTo(undefined);
+    await see('Possibly stale');
+    expect([await page.getByText('watching').count(), await button('New key').isDisabled()]).toEqual([0, true]);
+  });
+
   it('hands back an edit that another cluster has interrupted', async () => {
     const tunnel = await startTunnel(cluster);
     await client.put('draft', '');
