@@ -26,6 +26,7 @@ export function LeasesView() {
     [only],
     LIST_REFRESH_MS,
   );
+  const [revoking, setRevoking] = useState<bigint | null>(null);
   return (
     <Page
       title="Leases"
@@ -38,14 +39,22 @@ export function LeasesView() {
           {count(MAX_SCANNED_KEYS)} of each range.
         </p>
       )}
-      <Loaded load={load}>{({ ids }) => <LeasePage ids={ids} keysShown={only === null ? 3 : 200} />}</Loaded>
+      <Loaded load={load}>
+        {({ ids }) => <LeasePage ids={ids} keysShown={only === null ? 3 : 200} onRevoke={setRevoking} />}
+      </Loaded>
+      {revoking !== null && <Revoke id={revoking} onRevoked={load.reload} onClose={() => setRevoking(null)} />}
     </Page>
   );
 }
 
-function LeasePage({ ids, keysShown }: { readonly ids: readonly bigint[]; readonly keysShown: number }) {
+interface PageProps {
+  readonly ids: readonly bigint[];
+  readonly keysShown: number;
+  readonly onRevoke: (id: bigint) => void;
+}
+
+function LeasePage({ ids, keysShown, onRevoke }: PageProps) {
   const [wanted, show] = useState(0);
-  const [revoking, setRevoking] = useState<bigint | null>(null);
   const start = wanted < ids.length ? wanted : 0;
   const page = ids.slice(start, start + PAGE_ROWS);
   const load = useLoad(
@@ -54,7 +63,7 @@ function LeasePage({ ids, keysShown }: { readonly ids: readonly bigint[]; readon
     REFRESH_MS,
   );
   const revoke = ({ id }: Lease) => (
-    <Button small icon="trash" label={`Revoke lease ${leaseName(id)}`} onClick={() => setRevoking(id)} />
+    <Button small icon="trash" label={`Revoke lease ${leaseName(id)}`} onClick={() => onRevoke(id)} />
   );
   return (
     <Card
@@ -107,7 +116,6 @@ function LeasePage({ ids, keysShown }: { readonly ids: readonly bigint[]; readon
           </Button>
         </nav>
       )}
-      {revoking !== null && <Revoke id={revoking} onRevoked={load.reload} onClose={() => setRevoking(null)} />}
     </Card>
   );
 }

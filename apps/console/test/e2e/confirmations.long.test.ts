@@ -141,6 +141,18 @@ describe.skipIf(lacks('chromium'))('confirmations in the console', { timeout: 30
     expect([await page.getByText('watching').count(), await button('New key').isDisabled()]).toEqual([0, true]);
   });
 
+  it('keeps a revocation open while the list of leases fails', async () => {
+    const tunnel = await startTunnel(cluster);
+    const { id } = await client.lease.grant(600);
+    await open('leases', tunnel.url);
+    await button(`Revoke lease ${hexId(id)}`).click();
+    await see('This deletes 0 keys');
+    tunnel.leadTo(undefined);
+    await page.locator('main .failure:not(.card *)').first().waitFor();
+    tunnel.leadTo(cluster);
+    await confirm('Revoke the lease');
+  });
+
   it('hands back an edit that another cluster has interrupted', async () => {
     const tunnel = await startTunnel(cluster);
     await client.put('draft', '');
