@@ -44,6 +44,9 @@ export function PolicyView() {
     setPreviewed(status?.policyVersion ?? 0);
   };
   const run: Run = async ({ signal }) => {
+    // A policy that was never changed has version 0, which the server takes for no condition.
+    if ((await client().ladder.policy({ signal })).version !== previewed)
+      throw new Error('The policy has changed since this preview. Nothing was set: close it, and preview again.');
     await client().ladder.setPolicy(words, { version: previewed, signal });
     setTyped({});
   };

@@ -57,8 +57,10 @@ function Problem({ group }: { readonly group: ProblemGroup }) {
           title={`Clear the alarm ${code}`}
           action="Clear it and accept writes"
           done="The alarm is cleared."
-          run={() =>
-            Promise.all(asked.map(({ memberId }) => client().maintenance.disarm({ memberId, alarm: blocking.alarm })))
+          run={(options) =>
+            Promise.all(
+              asked.map(({ memberId }) => client().maintenance.disarm({ memberId, alarm: blocking.alarm }, options)),
+            )
           }
           onClose={() => setAsked(undefined)}
         >

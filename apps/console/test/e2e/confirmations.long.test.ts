@@ -132,6 +132,16 @@ describe.skipIf(lacks('chromium'))('confirmations in the console', { timeout: 30
     await confirm('Save');
   });
 
+  it('sets no policy over a first change that came after its preview', async () => {
+    await open('policy');
+    await page.getByLabel('failoverAfter').fill('20s');
+    await button('Preview').click();
+    await client.ladder.setPolicy({ failoverAfter: '5m' });
+    await button('Set failoverAfter to 20s').click();
+    await see('The policy has changed');
+    expect((await client.ladder.policy()).settings).toContainEqual(expect.objectContaining({ value: '5m' }));
+  });
+
   it('claims no live keys while it is disconnected', async () => {
     const tunnel = await startTunnel(cluster);
     await open('keys', tunnel.url);
