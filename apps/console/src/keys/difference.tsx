@@ -39,7 +39,13 @@ function changedLines(before: Uint8Array, after: Uint8Array): string[] | null {
     if (old === now) continue;
     const patch = structuredPatch('', '', `${old}\n`, `${now}\n`, '', '', { context: 2, timeout: TIME_LIMIT_MS });
     const lines = patch?.hunks.flatMap((hunk, at) => (at === 0 ? hunk.lines : [' ⋯', ...hunk.lines]));
-    return lines === undefined || lines.length > MAX_LINES ? null : lines;
+    return lines === undefined || lines.length > MAX_LINES ? null : withVisibleLineEnds(lines);
   }
   return null;
+}
+
+/** If the changed lines end in different ways, two of them may differ in nothing else. */
+function withVisibleLineEnds(lines: string[]): string[] {
+  const ends = new Set(lines.filter((line) => /^[+-]/.test(line)).map((line) => line.endsWith('\r')));
+  return ends.size === 1 ? lines : lines.map((line) => line.replace(/\r$/, '\\x0d'));
 }

@@ -189,6 +189,14 @@ describe.skipIf(lacks('chromium'))('confirmations in the console', { timeout: 30
     expect(await stored('setting')).toBe('good');
   });
 
+  it('shows a change of line ends before it restores them', async () => {
+    for (const value of ['line\r\n', 'line\n']) await client.put('windows', value);
+    await open('keys?key=windows');
+    await page.getByText('created,').click();
+    await button('Restore this version').click();
+    expect(await page.locator('dialog ins').textContent()).toBe('+line\\x0d');
+  });
+
   it('shows a waiter behind a nested lock, and revokes no lease that has gained a key', async () => {
     const [inner, outer] = [await client.lease.grant(600), await client.lease.grant(600)];
     await client.put(`deploy/web/${inner.id.toString(16)}`, '', { lease: inner.id });
