@@ -92,6 +92,7 @@ export async function refreshSession(): Promise<void> {
 async function follow(own: Client, auth: Credentials | undefined, onOpen: () => void): Promise<void> {
   /** The revision of users and roles at which the user was looked up; it changes if a role does. */
   let identifiedAt: number | undefined;
+  let wasLost = false;
   let lostTimer: ReturnType<typeof setTimeout> | undefined;
   try {
     for await (const next of own.ladder.observe({ timeoutMs: auth === undefined ? undefined : LOGIN_MS })) {
@@ -103,6 +104,7 @@ async function follow(own: Client, auth: Credentials | undefined, onOpen: () => 
       }
       clearTimeout(lostTimer);
       if (next.lost !== undefined) {
+        wasLost = true;
         lostTimer = setTimeout(() => (latest.value = next), FAILOVER_MS);
         continue;
       }
@@ -114,7 +116,10 @@ async function follow(own: Client, auth: Credentials | undefined, onOpen: () => 
         if (phase.value.kind !== 'open') phase.value = { kind: 'open' };
       });
       onOpen();
-      if (authRevision === 0 || authRevision === identifiedAt || !confirmed) continue;
+      // After an outage a call is needed anyway: only then does the client check that no revision was lost.
+      const isKnown = authRevision === 0 || authRevision === identifiedAt;
+      if (!confirmed || (isKnown && !wasLost)) continue;
+      wasLost = false;
       identifiedAt = authRevision;
       void identify(own).then((isDone) => {
         if (!isDone) identifiedAt = undefined;

@@ -1,5 +1,6 @@
 /** A dialog does what it has displayed, in the cluster that it names, whatever happens while it is open. */
 import { once } from 'node:events';
+import { cp, rename, rm } from 'node:fs/promises';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { pipeline } from 'node:stream';
 import { Client } from '@understudy/client';
@@ -253,6 +254,24 @@ describe.skipIf(lacks('chromium'))('confirmations in the console', { timeout: 30
     await inspect(page, 'other-cluster');
     await page.getByRole('button', { name: 'Open cluster' }).click();
     await see('No keys yet');
+  });
+
+  it('says that a disk was rolled back, also if it has only shown the cluster view', async () => {
+    const lone = await TestCluster.start({ voters: 1 });
+    onTestFinished(() => lone.stop());
+    const { process, dataDir } = lone.member('n1');
+    await process.stop();
+    await cp(dataDir, `${dataDir}.copy`, { recursive: true });
+    process.start();
+    await using writer = new Client({ endpoints: lone.endpoints }, { timeoutMs: 60_000 });
+    await writer.put('lost', 'x');
+    await open('cluster', lone.endpoints[0]);
+    await see('Healthy');
+    await process.stop();
+    await rm(dataDir, { recursive: true });
+    await rename(`${dataDir}.copy`, dataDir);
+    process.start();
+    await see('The cluster was restored or replaced');
   });
 
   it('reads keys without a quorum, and marks them as possibly stale', async () => {

@@ -16,7 +16,7 @@ import { type LinkDeps, type LinkEvents, ObservationLink } from './observation-l
 export type PictureOptions = Omit<CallOptions, 'retry'>;
 
 interface ObserversDeps extends LinkDeps {
-  readonly pool: Pick<EndpointPool, 'endpointNames' | 'isSecure'>;
+  readonly pool: Pick<EndpointPool, 'endpointNames' | 'isSecure' | 'identity'>;
   readonly random: () => number;
 }
 
@@ -129,7 +129,7 @@ class Observer implements LinkEvents {
   }
 
   observed(...[link, observation]: Parameters<LinkEvents['observed']>): void {
-    const { confirmed, ageMs } = observation.state;
+    const { confirmed, ageMs, status } = observation.state;
     if (this.isRival(link) && !confirmed) {
       link.close();
       this.ended(link, new ClientError('UNAVAILABLE', `${link.endpoint.name} has no leader`, NOT_APPLIED), undefined);
@@ -141,6 +141,8 @@ class Observer implements LinkEvents {
       this.failures.clear();
     }
     if (!confirmed && ageMs > CUT_OFF_MS) this.dialNext();
+    const { identity } = this.deps.pool;
+    if (confirmed && status?.header !== undefined && link.clusterId === identity.id) identity.observe(status.header);
     const previous = link.clusterId === this.clusterId ? this.picture : undefined;
     this.clusterId = link.clusterId;
     this.picture = nextPicture(previous, observation, link.endpoint.name);
