@@ -50,6 +50,11 @@ describe('a failed handshake', () => {
     expect(await reason(await listen(answers))).toMatch(/HTTP 415; .* must pass WebSocket/);
   });
 
+  it('names an endpoint that accepts the connection and then does not answer', async () => {
+    const frozen = await listen(createServer());
+    expect(await reason(frozen)).toBe(`${frozen} has not answered the handshake in time`);
+  });
+
   it('has the reason that a member gives', async () => {
     const standby = createHttp((_, response) => response.writeHead(503).end('it knows no member\n'));
     expect(await reason(await listen(standby))).toMatch(/HTTP 503 \(it knows no member\)$/);

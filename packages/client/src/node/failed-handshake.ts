@@ -38,6 +38,7 @@ export async function explainFailure(
   const { code = '', rawPacket } = error as NodeJS.ErrnoException & { rawPacket?: Buffer };
   const { name, secure } = endpoint;
   const because = (text: string): Error => new Error(text, { cause: error });
+  if (/handshake has timed out/.test(error.message)) return because(`${name} has not answered the handshake in time`);
   const isUnreadable = code.startsWith('HPE_');
   if (
     (isUnreadable && rawPacket?.[0] === 0 && HTTP2_FRAMES.has(rawPacket[3])) ||
