@@ -24,7 +24,6 @@ import {
   RETRY_MS,
   unlessAborted,
 } from './coordination/context.js';
-import { currentEpoch } from './coordination/epoch.js';
 import {
   CronJob,
   type CronOptions,
@@ -39,6 +38,7 @@ import { LeasePool } from './coordination/lease-pool.js';
 import { type Hold, type LockOptions, Locks } from './coordination/locks.js';
 import { NamedLocks, outsideLocks, type TryLockResult } from './coordination/named-locks.js';
 import { type SharedValue, WatchedValue } from './coordination/shared-value.js';
+import { Tokens } from './coordination/tokens.js';
 import { MemberLink } from './link/member-link.js';
 
 export interface ValueOptions {
@@ -103,14 +103,16 @@ export class Cluster implements AsyncDisposable {
       track: (work) => this.#track(work),
       explain: (what, error) => this.#explain(what, error),
     };
-    this.#leases = new LeasePool(this.#context, (id, ttlSeconds) => link.noteLease(id, ttlSeconds));
-    this.#locks = new Locks(this.#context, this.#leases);
+    const tokens = new Tokens(this.#context);
+    this.#leases = new LeasePool(this.#context, tokens, (id, ttlSeconds) => link.noteLease(id, ttlSeconds));
+    this.#locks = new Locks(this.#context, this.#leases, tokens);
     this.#namedLocks = new NamedLocks(this.#locks, this.#leaving.signal);
     this.runCoordinator = runCoordinator(this.#context);
     this.#recoverMs = (member.goneAfterMs ?? DEFAULT_GONE_AFTER_MS) + RECOVER_MS;
-    // Copies of an earlier release do not raise the epoch themselves. If this fails, the next lock here raises it.
-    link.on('generation', () => void currentEpoch(this.#context, this.#leaving.signal).catch(() => undefined));
-    link.on('generation', () => {
+    link.on('generation', ({ clusterId, formerClusterId }) => {
+      if (clusterId === formerClusterId) tokens.leaveClone();
+      // The other copies do not know this one's tokens, and those of an earlier release do not raise the epoch at all.
+      void tokens.settle();
       for (const value of this.#values.values()) void value.readAgain();
     });
   }

@@ -8,6 +8,7 @@ import { olderCopyTakesLocks } from './older-copies.js';
 
 export interface Epoch {
   readonly base: number;
+  readonly clusterId: number;
   readonly raftTerm: number;
 }
 
@@ -21,8 +22,8 @@ const VALIDITY_KEY = 'epoch-raise';
 /** Tokens stay behind the clock as long as the cluster makes fewer revisions than this. */
 const REVISIONS_PER_MS = 1000;
 
-/** @throws ClientError */
-export async function currentEpoch(context: Context, signal: AbortSignal): Promise<Epoch> {
+/** The tokens of later requests are above `floor`. @throws ClientError */
+export async function currentEpoch(context: Context, floor: number, signal: AbortSignal): Promise<Epoch> {
   const { keys } = context;
   for (;;) {
     const { kvs, header } = await keys.getAll(EPOCH_KEY, { signal });
@@ -33,9 +34,10 @@ export async function currentEpoch(context: Context, signal: AbortSignal): Promi
     const base = Number(epoch?.text() ?? 0);
     const last = validity?.json() as Validity | undefined;
     const isSameCluster = epoch !== undefined && (last?.clusterId ?? clusterId) === clusterId;
-    if (isSameCluster && last?.raftTerm === raftTerm) return { base, raftTerm };
-    const mustStay = isSameCluster && (await olderCopyTakesLocks(context, signal));
-    const next = mustStay ? base : Math.max(base, Date.now() * REVISIONS_PER_MS - revision);
+    const isUsable = isSameCluster && base + revision >= floor;
+    if (isUsable && last?.raftTerm === raftTerm) return { base, clusterId, raftTerm };
+    const mustStay = isUsable && (await olderCopyTakesLocks(context, signal));
+    const next = mustStay ? base : Math.max(base, floor, Date.now() * REVISIONS_PER_MS - revision);
     await keys.txn(
       {
         compare: [compare.modRevision(EPOCH_KEY, '=', epoch?.modRevision ?? 0)],

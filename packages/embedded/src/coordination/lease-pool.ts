@@ -6,8 +6,9 @@
 import { once } from 'node:events';
 import type { ClientError, LeaseKeeper } from '@understudy/client';
 import { atMost, type Context, linkTo, REPEATABLE, unlessAborted } from './context.js';
-import { currentEpoch, type Epoch } from './epoch.js';
+import type { Epoch } from './epoch.js';
 import { newLeaseId } from './older-copies.js';
+import type { Tokens } from './tokens.js';
 
 export interface Lease {
   readonly keeper: LeaseKeeper;
@@ -23,15 +24,16 @@ const GRANT_ATTEMPTS = 5;
 
 export class LeasePool {
   readonly #context: Context;
+  readonly #tokens: Tokens;
   readonly #note: (id: bigint, ttlSeconds: number) => void;
   readonly #all = new Set<Lease>();
   /** Each with the timer that drops it. */
   readonly #idle = new Map<Lease, NodeJS.Timeout>();
-  #epochRead: Promise<Epoch> | undefined;
 
   /** `note` is told the time to live of each lease, and 0 at its end. */
-  constructor(context: Context, note: (id: bigint, ttlSeconds: number) => void) {
+  constructor(context: Context, tokens: Tokens, note: (id: bigint, ttlSeconds: number) => void) {
     this.#context = context;
+    this.#tokens = tokens;
     this.#note = note;
   }
 
@@ -83,7 +85,7 @@ export class LeasePool {
       // Only a renewal tells how long the lease lasts, since the answer to the grant may have waited. The epoch is read
       // after the grant: so a lock on this lease has the epoch of the cluster that it is held in.
       const renewed = once(keeper, 'renewed', { signal: wait.signal }).catch(() => undefined);
-      const [epoch] = await Promise.all([unlessAborted(this.#readEpoch(), wait.signal), renewed]);
+      const [epoch] = await Promise.all([unlessAborted(this.#tokens.epoch(), wait.signal), renewed]);
       const lease = { keeper, ttlSeconds, epoch, youngUntilMs: performance.now() + YOUNG_MS };
       this.#all.add(lease);
       this.#note(id, ttl);
@@ -95,14 +97,6 @@ export class LeasePool {
     } finally {
       wait.unlink();
     }
-  }
-
-  /** Callers share one read, and none ends it: after an election it may take longer than each of them waits. */
-  #readEpoch(): Promise<Epoch> {
-    this.#epochRead ??= currentEpoch(this.#context, this.#context.leaving).finally(() => {
-      this.#epochRead = undefined;
-    });
-    return this.#epochRead;
   }
 
   /** Each attempt has its own id, so a late one cannot bring back a lease that was revoked. */

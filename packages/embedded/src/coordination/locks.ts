@@ -3,6 +3,7 @@ import type { ClientError, Lock } from '@understudy/client';
 import { ClusterError } from '../contracts/cluster-error.js';
 import { atMost, type Context, linkTo } from './context.js';
 import type { Lease, LeasePool } from './lease-pool.js';
+import type { Tokens } from './tokens.js';
 
 /** What the callback of a lock or a leader gets. */
 export interface Hold {
@@ -39,15 +40,18 @@ const RELEASE_MS = 1000;
 interface Taken {
   readonly lock: Lock;
   readonly lease: Lease;
+  readonly token: number;
 }
 
 export class Locks {
   readonly #context: Context;
   readonly #leases: LeasePool;
+  readonly #tokens: Tokens;
 
-  constructor(context: Context, leases: LeasePool) {
+  constructor(context: Context, leases: LeasePool, tokens: Tokens) {
     this.#context = context;
     this.#leases = leases;
+    this.#tokens = tokens;
   }
 
   /** `what` names the lock in errors. */
@@ -56,10 +60,14 @@ export class Locks {
     const wait = options.signal === undefined ? stop : linkTo(stop.signal, options.signal);
     try {
       const taken = await this.#take(key, what, options, wait.signal);
+      const unlisten = this.#tokens.onSuperseded(taken.token, () => {
+        stop.abort(new ClusterError('lost', `a second cluster has given out higher tokens than that of ${what}`));
+      });
       try {
         wait.signal.throwIfAborted();
         return await work(holdOf(taken, what, stop));
       } finally {
+        unlisten();
         await atMost(RELEASE_MS, this.#release(taken));
       }
     } finally {
@@ -83,7 +91,9 @@ export class Locks {
           break;
         }
         const hasValidEpoch = lock.request.raftTerm === lease.epoch.raftTerm;
-        if (hasValidEpoch && lock.held() && !lease.keeper.lostSignal.aborted) return { lock, lease };
+        const isValid = hasValidEpoch && lock.held() && !lease.keeper.lostSignal.aborted;
+        const token = isValid ? this.#tokens.issue(lease.epoch, lock.fencingToken) : undefined;
+        if (token !== undefined) return { lock, lease, token };
         await this.#leases.drop(lease);
       } catch (error) {
         if (lease !== undefined) void this.#leases.drop(lease);
@@ -113,7 +123,7 @@ export class Locks {
   }
 }
 
-function holdOf({ lock, lease }: Taken, what: string, stop: AbortController): Hold {
+function holdOf({ lock, token }: Taken, what: string, stop: AbortController): Hold {
   const { lostSignal } = lock;
   const { signal } = stop;
   lostSignal.addEventListener('abort', () => {
@@ -125,5 +135,5 @@ function holdOf({ lock, lease }: Taken, what: string, stop: AbortController): Ho
     if (aborted()) throw signal.reason;
   };
   Object.defineProperties(signal, { aborted: { get: aborted }, throwIfAborted: { value: throwIfAborted } });
-  return { token: lease.epoch.base + lock.fencingToken, signal, held: () => lock.held() };
+  return { token, signal, held: () => lock.held() };
 }

@@ -117,6 +117,31 @@ it('damaged temporary data does not prevent a start', LONG, async () => {
   await (await start(0, only)).whenReady();
 });
 
+it('after two clusters have met, leaders and locks have higher tokens than either gave out', LONG, async () => {
+  const [one, two] = ports.map((port) => `127.0.0.1:${port}`) as [string, string];
+  const builder = await start(1, { peers: two });
+  await builder.whenReady();
+  await builder.leave();
+  const senior = await start(0, { peers: one });
+  const terms: number[] = [];
+  senior.lead('outbox', ({ token }) => terms.push(token), { ttlSeconds: 120 });
+  const tokenOf = (copy: Cluster) => copy.lock('account', ({ token }) => token, { ttlSeconds: 120 });
+  await waitUntil('it leads', () => terms.length === 1);
+  await tokenOf(senior);
+
+  const pid = senior.status().pid as number;
+  process.kill(pid, 'SIGSTOP');
+  const junior = await start(1, { peers: [one, two] });
+  await junior.whenReady();
+  const highest = await tokenOf(junior);
+  process.kill(pid, 'SIGCONT');
+  await waitUntil('it has yielded', () => junior.status().generation?.cause === 'clusters-met');
+  await expectEventually('the leader has a higher token', () => (terms.at(-1) as number) > highest);
+  expect(await tokenOf(senior)).toBeGreaterThan(highest);
+  expect(await tokenOf(junior)).toBeGreaterThan(highest);
+  expect(terms).toHaveLength(2);
+});
+
 it('clones of one dir become one cluster, and lose no update', LONG, async () => {
   const builder = await start(0, { peers: 'alone', ...kept(9) });
   await (await builder.value('count', 0)).set(10);
