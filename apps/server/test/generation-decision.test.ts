@@ -10,7 +10,7 @@ type More = Partial<GenerationReport>;
 const urlOf = (host: string): string => `http://${host}.test:1`;
 const standby = (host: string, more: More = {}): GenerationReport => ({
   ...{ processId: host, peerUrl: urlOf(host), names: ['app'], clusterId: 'old', member: null, replaced: [] },
-  ...{ servingSinceMs: 1, isListed: true, isRequested: false, nominee: 'a', absentMs: {}, ...more },
+  ...{ servingSinceMs: 1, isListed: true, isRequested: false, nominee: 'a', isIdle: false, absentMs: {}, ...more },
 });
 const POSITION = { leaderId: '', voterSets: [[...'abc']], canVote: true, appliedIndex: 9, revision: 5 };
 const voter = (host: string, position: Partial<MemberPosition> = {}, more: More = {}) =>

@@ -66,7 +66,7 @@ function ofEarlierRelease(answer: Answer): GenerationReport | null {
   if (answer.machine === undefined) return null;
   const { peerUrl, memberId: id = '' } = answer.machine;
   const passive = { processId: '', names: [], replaced: [], nominee: null, isListed: false, isRequested: false };
-  const base = { ...passive, peerUrl, servingSinceMs: 0, absentMs: {}, member: null };
+  const base = { ...passive, peerUrl, servingSinceMs: 0, isIdle: false, absentMs: {}, member: null };
   if (answer.kind !== 'member') return { ...base, clusterId: answer.kind === 'remembers' ? answer.clusterId : null };
   const { clusterId, leaderId, appliedIndex, members, revision = appliedIndex } = answer.report;
   const voterSets = [members.filter(({ isLearner }) => !isLearner).map((voter) => voter.id)];

@@ -78,7 +78,7 @@ export class GenerationWatch {
     this.#options = options;
     this.#record = record;
     this.#peerUrl = config.advertisePeerUrls[0] ?? '';
-    this.#census = new Census(config, record.absentMs);
+    this.#census = new Census(config, options.goneAfterMs, record.absentMs);
     this.#schedule();
   }
 
@@ -147,9 +147,15 @@ export class GenerationWatch {
     return mode !== null && this.#serving?.clusterId === clusterIdOf(mode) ? this.#serving.sinceMs : null;
   }
 
+  get #nominee(): string | null {
+    return this.#decision.kind === 'stalled' ? (this.#decision.nominee ?? null) : null;
+  }
+
   #report(): GenerationReport {
     const mode = this.#deps.mode();
     const isStalled = mode !== null && !this.#contact.has(mode);
+    const nominee = isStalled ? this.#nominee : null;
+    const isUnused = mode?.kind === 'standby' && this.#serving === null && this.#options.leases().size === 0;
     return {
       processId: this.#processId,
       peerUrl: this.#peerUrl,
@@ -160,7 +166,8 @@ export class GenerationWatch {
       servingSinceMs: this.#servingSinceMs,
       isListed: this.#isListed,
       isRequested: this.#options.isRequested(),
-      nominee: isStalled && this.#decision.kind === 'stalled' ? (this.#decision.nominee ?? null) : null,
+      nominee,
+      isIdle: isUnused && isStalled && nominee !== this.#processId,
       absentMs: this.#census.absentMs,
     };
   }
@@ -278,6 +285,7 @@ export class GenerationWatch {
   #note(decision: GenerationDecision): void {
     const nowMs = performance.now();
     this.#decision = decision;
+    this.#census.nominee = this.#nominee;
     this.#lostAtMs = decision.kind === 'stalled' && decision.isLost ? (this.#lostAtMs ?? nowMs) : null;
     if (decision.kind === 'serve') {
       this.#census.reset();

@@ -29,7 +29,9 @@ export interface GenerationReport {
   readonly isRequested: boolean;
   /** The process that may start the next generation. Set only after the leases of this machine's clients have expired. */
   readonly nominee: string | null;
-  /** By URL: for how long it was seen to be neither listed nor reachable. */
+  /** It has no data and no leases, does not serve, and is not about to start a generation. */
+  readonly isIdle: boolean;
+  /** By URL: for how long it was seen to be neither listed nor reachable. An idle machine starts at `goneAfterMs`. */
   readonly absentMs: Readonly<Record<string, number>>;
 }
 

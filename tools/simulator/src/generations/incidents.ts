@@ -1,6 +1,7 @@
 /** What happens to a deployment. Each incident starts with a working cluster, and says which writes may be lost. */
 import type { Machine } from '../machines/machine.js';
 import { Violation } from '../violation.js';
+import type { App } from './app.js';
 import { type Deployment, leadersAmong } from './deployment.js';
 import type { Incident } from './plan.js';
 
@@ -9,6 +10,8 @@ const BALANCER = '198.51.100.250';
 const LAG_MS = 3_000;
 /** Two clusters behind one name have noticed each other by then. */
 const MEET_MS = 12_000;
+/** How long the name lags behind a copy that was replaced. */
+const NAME_LAG_MS = 2_000;
 
 export const PLAYS: Readonly<Record<Incident, (site: Deployment) => Promise<void>>> = {
   async 'majority-lost'(site) {
@@ -29,6 +32,28 @@ export const PLAYS: Readonly<Record<Incident, (site: Deployment) => Promise<void
     site.replace(first);
     await site.run(site.random.below(8_000));
     await lose(site, [second]);
+  },
+
+  /** An orchestrator replaces each copy that is not ready in time, at a new address and sooner than `goneAfterMs`. */
+  async 'crash-loop'(site) {
+    const { setup, random } = site;
+    const [survivor] = site.voters as [Machine];
+    const others = () => site.machines.filter((machine) => machine !== survivor);
+    const app = site.apps.find(({ machine }) => machine === survivor) as App;
+    await site.run(LAG_MS);
+    app.isRequesting = !setup.isAutomatic;
+    const untilMs = site.fleet.clock.now + 3 * recoveryMs(site);
+    while (app.losses.length === 0) {
+      if (site.fleet.clock.now > untilMs) throw new Violation('comes-back', 'no generation starts in a crash loop');
+      const replaced = others();
+      for (const machine of replaced) machine.kill();
+      const lagMs = random.below(NAME_LAG_MS);
+      for (const _ of replaced) site.add();
+      await site.run(lagMs);
+      for (const machine of replaced) site.remove(machine);
+      await site.run(setup.goneAfterMs - lagMs);
+    }
+    app.isRequesting = false;
   },
 
   async 'restart-of-all'(site) {

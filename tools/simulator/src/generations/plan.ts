@@ -1,7 +1,7 @@
 /** The plan of a generations run: the copies of an app, and one incident after another. Plain data. */
 import { Random } from '../random.js';
 
-export const INCIDENTS = [
+const REPEATABLE = [
   'majority-lost',
   'members-lost',
   'lost-in-handover',
@@ -13,6 +13,7 @@ export const INCIDENTS = [
   'image',
   'load-balancer',
 ] as const;
+export const INCIDENTS = [...REPEATABLE, 'crash-loop'] as const;
 export type Incident = (typeof INCIDENTS)[number];
 
 export interface GenerationsSetup {
@@ -29,6 +30,8 @@ export interface GenerationsPlan {
 }
 
 const ROUNDS = 5;
+/** The chance of a last round with a crash loop. There is at most one, since it starts many machines. */
+const CRASH_LOOP = 0.4;
 
 export function generationsPlanOf(seed: number): GenerationsPlan {
   const random = Random.of(seed, 'generations');
@@ -39,10 +42,11 @@ export function generationsPlanOf(seed: number): GenerationsPlan {
     goneAfterMs: random.pick([10_000, 30_000]),
     ttlSeconds: random.pick([3, 10, 30]),
   };
-  const faults = Array.from({ length: ROUNDS }, (_, at) => ({
+  const faults: GenerationsPlan['faults'][number][] = Array.from({ length: ROUNDS }, (_, at) => ({
     at,
     seed: random.word(),
-    incident: random.pick([...INCIDENTS, 'majority-lost'] as const),
+    incident: random.pick([...REPEATABLE, 'majority-lost'] as const),
   }));
+  if (random.chance(CRASH_LOOP)) faults.push({ at: ROUNDS, seed: random.word(), incident: 'crash-loop' });
   return { setup, faults };
 }

@@ -19,6 +19,11 @@ const GENERATIONS: readonly Omit<Mutant, 'runs'>[] = [
     edits: [{ file: 'apps/server/src/bootstrap/generation.ts', find: 'ms < goneAfterMs', replace: 'ms < 0' }],
   },
   {
+    name: 'idle-copy-is-awaited',
+    mistake: 'each copy that an orchestrator replaces puts off the next generation',
+    edits: [{ file: 'apps/server/src/bootstrap/sources/census.ts', find: 'this.#idle.has(url)', replace: 'false' }],
+  },
+  {
     name: 'generation-before-leases-end',
     mistake: 'a generation starts while old leases are valid',
     edits: [{ file: 'apps/server/src/bootstrap/generation.ts', find: 'own.leasesLeftMs > 0', replace: 'false' }],

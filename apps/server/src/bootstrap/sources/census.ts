@@ -2,6 +2,9 @@
  * Asks every machine that may belong to a cluster: those that the names list, those that they listed before, and the
  * members that anybody knows. It counts for how long each is neither listed nor reachable. Only observed time counts:
  * not a pause of this process, and not an outage of the name servers.
+ *
+ * Nothing depends on an idle machine, so it is gone as soon as it is absent. Otherwise an orchestrator that keeps
+ * replacing unready copies at new addresses would put off the next generation forever.
  */
 import type { Config } from '../../config/config.js';
 import { addressUrl } from '../../net/addresses.js';
@@ -18,12 +21,18 @@ const MAX_CALLERS = 256;
 export class Census {
   /** See `GenerationReport`. */
   absentMs: Readonly<Record<string, number>>;
+  /** The process that this machine nominates. It may start a generation at any time, whatever it has said. */
+  nominee: string | null = null;
   readonly #config: Config;
+  readonly #goneAfterMs: number;
+  /** By URL: the machines that were idle when they last answered. */
+  readonly #idle = new Map<string, { readonly processId: string; readonly atMs: number }>();
   readonly #seen = new Set<string>();
   #askedAtMs = performance.now();
 
-  constructor(config: Config, absentMs: Census['absentMs']) {
+  constructor(config: Config, goneAfterMs: number, absentMs: Census['absentMs']) {
     this.#config = config;
+    this.#goneAfterMs = goneAfterMs;
     this.absentMs = absentMs;
   }
 
@@ -34,6 +43,7 @@ export class Census {
   /** To be called when the cluster works: its members are then known. */
   reset(): void {
     this.#seen.clear();
+    this.#idle.clear();
     this.absentMs = {};
   }
 
@@ -56,9 +66,24 @@ export class Census {
       const named = answers.flatMap(memberUrlsIn);
       answers.push(...(await askUnlisted(named)));
       for (const url of done) this.#seen.add(url);
-      this.#count(failures.length > 0 ? [] : absentIn(answers, [...memberUrls, ...named]), answers);
+      const members = [...memberUrls, ...named];
+      this.#noteIdle(answers, members);
+      this.#count(failures.length > 0 ? [] : absentIn(answers, members), answers);
     }
     return [...failures.map((failure) => ({ ...failure, isUnresolved: true })), ...answers];
+  }
+
+  #noteIdle(answers: readonly Answer[], memberUrls: readonly string[]): void {
+    const nowMs = performance.now();
+    for (const { url, machine, generation } of answers) {
+      if (generation?.isIdle) this.#idle.set(url, { processId: generation.processId, atMs: nowMs });
+      else if (machine !== undefined) this.#idle.delete(url);
+    }
+    for (const [url, { processId, atMs }] of this.#idle) {
+      // During a long partition, it may have become a voter on the other side.
+      const isOutdated = nowMs - atMs > this.#goneAfterMs;
+      if (isOutdated || processId === this.nominee || memberUrls.includes(url)) this.#idle.delete(url);
+    }
   }
 
   /** The counts of other machines are taken over, since no process may live long enough while the cluster is down. */
@@ -68,15 +93,17 @@ export class Census {
     const countOf = (url: string): number => {
       const own = this.absentMs[url];
       const others = answers.map(({ generation }) => generation?.absentMs[url] ?? 0);
-      return Math.max(own === undefined ? 0 : own + stepMs, ...others);
+      return Math.max(own === undefined ? 0 : own + stepMs, this.#idle.has(url) ? this.#goneAfterMs : 0, ...others);
     };
     this.absentMs = Object.fromEntries(absent.map((url) => [url, countOf(url)]));
   }
 }
 
+/** The members first, and then the most recent, since a report has only the first few. */
 function absentIn(answers: readonly Answer[], memberUrls: readonly string[]): string[] {
   const absent = answers.filter(({ machine, isUnlisted }) => isUnlisted && machine === undefined).map(({ url }) => url);
-  return memberUrls.length === 0 ? [UNKNOWN_MEMBERS, ...absent] : absent;
+  const members = memberUrls.length === 0 ? [UNKNOWN_MEMBERS] : absent.filter((url) => memberUrls.includes(url));
+  return [...members, ...absent.filter((url) => !members.includes(url)).reverse()];
 }
 
 function memberUrlsIn(answer: Answer): readonly string[] {
