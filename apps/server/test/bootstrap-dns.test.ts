@@ -27,11 +27,14 @@ class Machines {
   readonly #states = new Map<number, Waiting | 'starting' | 'silent'>();
   readonly #listed = new Map<number, readonly number[]>();
 
-  constructor(count: number, bootstrapExpect?: number) {
+  constructor(count: number, bootstrapExpect?: number, base: Config = CONFIG) {
     for (let n = 1; n <= count; n++) {
       const lookUp = async (url: string) =>
-        (this.#listed.get(n) ?? []).map((other) => ({ url, address: { address: `10.0.0.${other}`, family: 4 } }));
-      const config = { ...CONFIG, advertisePeerUrls: [urlOf(n)], bootstrap: { expect: bootstrapExpect } };
+        (url === NAME ? (this.#listed.get(n) ?? []) : [n]).map((other) => ({
+          url,
+          address: { address: `10.0.0.${other}`, family: 4 },
+        }));
+      const config = { ...base, advertisePeerUrls: [urlOf(n)], bootstrap: { expect: bootstrapExpect } };
       const ask = async ({ address }: { address: { address: string } | null }) =>
         this.#answer(Number(address?.address.split('.')[3]));
       this.#states.set(n, { source: new DnsSource({ lookUp, ask }, config), config });
@@ -83,6 +86,29 @@ describe('machines behind a name', () => {
     vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 31_000);
     await machines.step(1, 1);
     expect(machines.bootstrapped).toEqual([[urlOf(1)]]);
+  });
+
+  describe('with generations', () => {
+    const generations = { isAutomatic: true, goneAfterMs: 30_000, isRequested: () => false };
+    const config = { ...CONFIG, generations: { ...generations, leases: () => new Map(), onChange: () => undefined } };
+
+    it('do not wait for a replaced one that cannot have bootstrapped', async () => {
+      const machines = new Machines(3, undefined, config);
+      machines.silence(3);
+      await machines.step(2, 1, 2, 3);
+      machines.silence(1);
+      await machines.step(2, 2);
+      expect(machines.bootstrapped).toEqual([[urlOf(2)]]);
+    });
+
+    it('wait for one that may have, and for one that still answers', async () => {
+      const machines = new Machines(3, undefined, config);
+      await machines.step(2, 1, 2, 3);
+      machines.silence(1);
+      expect(await machines.step(2, 2)).toMatch(/10.0.0.1 \(silent\)/);
+      await machines.step(3, 1, 2, 3);
+      expect(await machines.step(3, 3)).toMatch(/10.0.0.2:1 bootstraps/);
+    });
   });
 
   it('bootstrap one cluster in every order of rounds, whichever earlier state of DNS each round sees', async () => {

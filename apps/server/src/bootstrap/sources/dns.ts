@@ -1,6 +1,9 @@
 /**
  * `--bootstrap`: asks the machines behind the names of `--join`, this one included. A machine that waits to bootstrap is
  * still asked after it has left DNS; `bootstrapByDns` relies on that.
+ *
+ * The copies of an app may be replaced at new addresses for as long as they are not ready, and each would then wait for
+ * its predecessor. So with generations, one that is unlisted and unreachable counts only if it may have bootstrapped.
  */
 import { isIP } from 'node:net';
 import type { Config } from '../../config/config.js';
@@ -30,6 +33,8 @@ export class DnsSource {
   readonly #config: Config;
   /** The machines that have answered, by their description. */
   readonly #seen = new Map<string, { readonly destination: Destination; readonly atMs: number }>();
+  /** Those that have been the lowest in a view of this machine. No other can bootstrap with its agreement. */
+  readonly #agreedTo = new Set<string>();
 
   constructor(deps: DnsSourceDeps, config: Config) {
     this.#deps = deps;
@@ -48,7 +53,19 @@ export class DnsSource {
         return { ...answer, url, ...(await markIfIndirect(this.#deps, destination, answer, this.#config)) };
       }),
     );
-    return [...failures, ...answers].sort((one, other) => (one.url < other.url ? -1 : 1));
+    const listedUrls = new Set(listed.map(describe));
+    const counts = ({ kind, url }: Answer): boolean =>
+      !this.#config.generations || kind !== 'silent' || listedUrls.has(url) || this.#agreedTo.has(url);
+    const counted = [...failures, ...answers.filter(counts)];
+    this.#noteLowest(counted);
+    return counted.sort((one, other) => (one.url < other.url ? -1 : 1));
+  }
+
+  #noteLowest(answers: readonly Answer[]): void {
+    if (answers.some((answer) => 'cause' in answer)) return;
+    const waiting = answers.flatMap((answer) => (answer.kind === 'none' && answer.registration !== '' ? answer : []));
+    const [lowest] = waiting.map(({ registration }) => registration).sort();
+    for (const { url, registration } of waiting) if (registration === lowest) this.#agreedTo.add(url);
   }
 }
 
