@@ -133,11 +133,13 @@ export class Deployment {
     const reasons = new Map<Machine, string | null>();
     for (;;) {
       reasons.clear();
+      // A machine may be ready in a second cluster when it is asked, and yield during the look.
+      const hadOneLeader = leadersAmong(machines).length === 1;
       for (const machine of machines) void machine.whyNotReady().then((why) => reasons.set(machine, why));
       await this.run(LOOK_MS);
       const voters = machines.filter(({ peer }) => peer?.member.isLearner === false);
       const isWhole = voters.length >= (machines.length < 3 ? 1 : 3) && leadersAmong(machines).length === 1;
-      if (isWhole && machines.every((machine) => reasons.get(machine) === null)) return;
+      if (hadOneLeader && isWhole && machines.every((machine) => reasons.get(machine) === null)) return;
       if (fleet.clock.now < untilMs) continue;
       const states = machines.map((machine) => `${machine.name}: ${reasons.get(machine)}`);
       throw new Violation('comes-back', `${states.join('; ')}; ${fleet.describe()}`);
