@@ -1,4 +1,4 @@
-import { createServer, get, type IncomingMessage } from 'node:http';
+import { createServer, get, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import {
   DeleteRangeResponse,
@@ -12,7 +12,7 @@ import {
 import { describe, expect, it } from 'vitest';
 import { AnswerPieces, lengthIfShort } from '../src/calls/answer-pieces.js';
 import { StreamedList } from '../src/calls/streamed-list.js';
-import { answerInPieces } from '../src/http/http-answer.js';
+import { answerInPieces, writePieces } from '../src/http/http-answer.js';
 
 const header = { clusterId: 7, memberId: 8, revision: 9, raftTerm: 2 };
 const keyValues = (count: number, bytes: number): KeyValue[] =>
@@ -144,18 +144,27 @@ describe('a long answer', () => {
     }
   });
 
-  it('lets other work run in between, and waits for a client that does not read', async () => {
-    let [made, turns] = [0, 0];
+  it('lets other work run in between, even if the client reads at once', async () => {
+    const most = 10_000_000;
+    let made = 0;
+    let hasYielded = false;
+    function* pieces(): Generator<string> {
+      for (; !hasYielded && made < most; made++) yield 'x';
+    }
+    setImmediate(() => {
+      hasYielded = true;
+    });
+    await writePieces({ write: () => true } as unknown as ServerResponse, pieces());
+    expect(made).toBeLessThan(most);
+  });
+
+  it('waits for a client that does not read', async () => {
+    let made = 0;
     const many = 2000;
     function* pieces(): Generator<string> {
       for (; made < many; made++) yield 'x'.repeat(100_000);
     }
     const server = createServer((_request, response) => {
-      const count = (): void => {
-        turns += 1;
-        if (!response.writableEnded) setImmediate(count);
-      };
-      count();
       void answerInPieces(response, 200, 'text/plain', pieces());
     }).listen(0, '127.0.0.1');
     try {
@@ -173,7 +182,6 @@ describe('a long answer', () => {
       let bytes = 0;
       for await (const chunk of response) bytes += (chunk as Buffer).length;
       expect(bytes).toBe(many * 100_000);
-      expect(turns).toBeGreaterThanOrEqual(many);
     } finally {
       server.closeAllConnections();
       server.close();
