@@ -40,7 +40,7 @@ export class Elections {
 
   /** Resolves when this client leads. @throws ClientError CANCELLED by the signal */
   async campaign(name: string, value: string, options: OwnershipOptions = {}): Promise<Leadership> {
-    return new Leadership(await QueueEntry.take(this.keyspace, name, value, options));
+    return new Leadership(await QueueEntry.take(this.keyspace, name, options, { value }));
   }
 
   /** The leader's key and what it proclaims; undefined while nobody leads. */

@@ -217,12 +217,12 @@ export class Keyspace {
    * could not be reached for that long. In both cases this client has left the queue and may ask again.
    */
   async lock(name: string, options: OwnershipOptions = {}): Promise<Lock> {
-    return new Lock(await QueueEntry.take(this, name, '', options));
+    return new Lock(await QueueEntry.take(this, name, options));
   }
 
   /** Like `lock`, but does not wait: undefined if another client holds the lock or waits for it. */
   async tryLock(name: string, options: OwnershipOptions = {}): Promise<Lock | undefined> {
-    const entry = await QueueEntry.takeIfFree(this, name, '', options);
+    const entry = await QueueEntry.takeIfFree(this, name, options);
     return entry === undefined ? undefined : new Lock(entry);
   }
 }

@@ -36,6 +36,10 @@ const TWICE_IS_ONCE = { retry: 'at-least-once' } as const;
 /** A shorter hold needs no watch. The watch starts at the revision of the acquisition, so it misses nothing. */
 const SHORT_HOLD_MS = 20;
 
+interface Campaign {
+  readonly value: string;
+}
+
 type Acquire<T> = (entry: QueueEntry, signal: AbortSignal) => Promise<T>;
 
 export class QueueEntry {
@@ -74,15 +78,22 @@ export class QueueEntry {
   }
 
   /**
-   * Enters the queue, and resolves when this entry is first.
+   * Enters the queue, and resolves when this entry is first. Without `campaign`, it is the queue of a lock.
    * @throws ClientError CANCELLED by the signal; NOT_FOUND if the lease ended meanwhile, because no member could be
    * reached
    */
-  static async take(keyspace: Keyspace, name: string, value: string, options: OwnershipOptions): Promise<QueueEntry> {
+  static async take(
+    keyspace: Keyspace,
+    name: string,
+    options: OwnershipOptions,
+    campaign?: Campaign,
+  ): Promise<QueueEntry> {
     checkRequest(name, options);
     const freeSlot = options.lease === undefined ? await takeSlot(keyspace, name, options.signal) : () => {};
     try {
-      const held = await QueueEntry.withLease(keyspace, name, options, (entry, signal) => entry.acquire(value, signal));
+      const held = await QueueEntry.withLease(keyspace, name, options, (entry, signal) =>
+        entry.acquire(campaign, signal),
+      );
       held.tenure.onEnd(freeSlot);
       return held;
     } catch (error) {
@@ -95,11 +106,10 @@ export class QueueEntry {
   static async takeIfFree(
     keyspace: Keyspace,
     name: string,
-    value: string,
     options: OwnershipOptions,
   ): Promise<QueueEntry | undefined> {
     checkRequest(name, options);
-    return await QueueEntry.withLease(keyspace, name, options, (entry, signal) => entry.acquireIfFree(value, signal));
+    return await QueueEntry.withLease(keyspace, name, options, (entry, signal) => entry.acquireIfFree(signal));
   }
 
   private static async withLease<T>(
@@ -138,19 +148,8 @@ export class QueueEntry {
     }
   }
 
-  // One transaction creates the key and counts the queue, so a free lock takes one quorum round.
-  private async acquire(value: string, signal: AbortSignal): Promise<QueueEntry> {
-    const { key, lease, prefix } = this;
-    const txn = {
-      compare: [compare.createRevision(key, '=', 0)],
-      success: [op.get({ prefix }, { countOnly: true }), op.put(key, value, { lease })],
-      failure: [op.get(key)],
-    } as const;
-    const { succeeded, header, responses } = await this.enter(txn, signal);
-    const { count, kvs } = responses[0].result;
-    this.createRevision = succeeded ? header.revision : (kvs[0]?.createRevision ?? 0);
-    if (!succeeded && kvs[0]?.text() !== value) await this.write(value, { signal });
-    let ahead = succeeded ? this.view.joined(this, count === 0) : undefined;
+  private async acquire(campaign: Campaign | undefined, signal: AbortSignal): Promise<QueueEntry> {
+    let ahead = await (campaign === undefined ? this.joinLock(signal) : this.joinElection(campaign, signal));
     ahead ??= await this.lookAhead(undefined, signal);
     while (ahead.places[0] !== undefined) {
       await untilDeleted(this.keyspace, ahead.places[0].key, ahead.revision + 1, signal);
@@ -162,9 +161,39 @@ export class QueueEntry {
     return await this.hold(ahead.revision, signal);
   }
 
-  private async acquireIfFree(value: string, signal: AbortSignal): Promise<QueueEntry | undefined> {
+  // One transaction creates the key and tells whether the queue was empty, so a free lock takes one quorum round.
+  private async joinLock(signal: AbortSignal): Promise<Ahead | undefined> {
+    const { key, lease, prefix } = this;
+    const txn = {
+      compare: [compare.version({ prefix }, '=', 0)],
+      success: [op.put(key, '', { lease })],
+      failure: [op.put(key, '', { lease, prevKv: true })],
+    } as const;
+    const { succeeded, header, responses } = await this.enter(txn, signal);
+    const { prevKv } = responses[0].result;
+    this.createRevision = prevKv?.createRevision ?? header.revision;
+    return prevKv === undefined ? this.view.joined(this, succeeded) : undefined;
+  }
+
+  // Unlike a lock's key, this one is written only if it is missing: a late request must not undo a proclamation.
+  private async joinElection({ value }: Campaign, signal: AbortSignal): Promise<Ahead | undefined> {
+    const { key, lease, prefix } = this;
+    const txn = {
+      compare: [compare.createRevision(key, '=', 0)],
+      success: [op.get({ prefix }, { countOnly: true }), op.put(key, value, { lease })],
+      failure: [op.get(key)],
+    } as const;
+    const { succeeded, header, responses } = await this.enter(txn, signal);
+    const { count, kvs } = responses[0].result;
+    this.createRevision = succeeded ? header.revision : (kvs[0]?.createRevision ?? 0);
+    if (succeeded) return this.view.joined(this, count === 0);
+    if (kvs[0]?.text() !== value) await this.write(value, { signal });
+    return undefined;
+  }
+
+  private async acquireIfFree(signal: AbortSignal): Promise<QueueEntry | undefined> {
     const { key, lease, prefix, ownLease } = this;
-    const txn = { compare: [compare.version({ prefix }, '=', 0)], success: [op.put(key, value, { lease })] };
+    const txn = { compare: [compare.version({ prefix }, '=', 0)], success: [op.put(key, '', { lease })] };
     const { succeeded, header } = await this.enter(txn, signal);
     if (succeeded) {
       this.createRevision = header.revision;
