@@ -40,6 +40,8 @@ import { RemovedError, type ServerEnd } from './running-server.js';
 import { whyNotReady } from './status/readiness.js';
 import type { Logger } from './telemetry/logger.js';
 
+const NO_LEADER = 'there is no leader: more than half of the voters must run and reach each other';
+
 type Mode = PeerMode | StandbyMode | BootstrapMode;
 
 interface LoopDeps {
@@ -175,8 +177,10 @@ export class Server {
   async #whyNotServing(): Promise<string | null> {
     const mode = this.#mode;
     if (this.#stopping || this.#endedAs !== null) return 'stopping';
-    if (mode?.kind === 'peer') return whyNotReady(mode.services.member);
-    return mode?.kind === 'standby' ? mode.probes.notReady() : this.#deps.ports.client.waitsFor;
+    if (mode?.kind !== 'peer')
+      return mode?.kind === 'standby' ? mode.probes.notReady() : this.#deps.ports.client.waitsFor;
+    const { member } = mode.services;
+    return member.node.leader === 0 ? NO_LEADER : whyNotReady(member);
   }
 
   async #run(first: Mode): Promise<void> {
