@@ -96,3 +96,14 @@ it('stays one screen of text with long or hostile names and a thousand standbys'
   expect(lines.filter((line) => line.length > 100 || /\p{Cc}/u.test(line))).toEqual([]);
   expect(lines.join('\n')).toContain('994 more');
 });
+
+it('announces no failover for a voter whose place no standby can take', () => {
+  const holds = [
+    PlanHold.create({ memberId: 2, reason: 'suspect', text: 'n2 may be replaced' }),
+    PlanHold.create({ memberId: 2, reason: 'no-standby', text: 'there is no standby for n2' }),
+    PlanHold.create({ memberId: 3, reason: 'suspect', text: 'n3 may be replaced' }),
+  ];
+  expect(screenOf({ members: [member(1, { isLeader: true })], holds })).toMatch(
+    /NEXT\n +there is no standby for n2\n +n3 may be replaced$/,
+  );
+});

@@ -62,7 +62,10 @@ function Step({ step }: { readonly step: TimelineStep }) {
 
 /** What the leader holds back, and why. */
 export function Holds({ title, holds }: { readonly title: string; readonly holds: readonly PlanHold[] }) {
-  return <Remarks title={title} texts={holds.map(({ text }) => text)} />;
+  const lacksStandby = new Set(holds.filter(({ reason }) => reason === 'no-standby').map(({ memberId }) => memberId));
+  // A failover that no machine is there for is not announced.
+  const shown = holds.filter(({ reason, memberId }) => !(reason === 'suspect' && lacksStandby.has(memberId)));
+  return <Remarks title={title} texts={shown.map(({ text }) => text)} />;
 }
 
 /** Thousands of standbys may each have a remark. */

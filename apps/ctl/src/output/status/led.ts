@@ -149,9 +149,10 @@ function standbyState(standby: StandbyEntry): string {
 }
 
 function nextSteps({ actions, holds, pausedActions, members }: ClusterStatusResponse): string[] {
-  // The table says who is unreachable.
+  const lacksStandby = new Set(holds.filter(({ reason }) => reason === 'no-standby').map(({ memberId }) => memberId));
+  // The table says who is unreachable, and a failover that no machine is there for is no next step.
   const waits = holds
-    .filter(({ reason }) => reason !== 'silent')
+    .filter(({ reason, memberId }) => reason !== 'silent' && !(reason === 'suspect' && lacksStandby.has(memberId)))
     .sort((a, b) => a.waitMs - b.waitMs)
     .map((hold) => holdText(hold, members));
   const steps = [
