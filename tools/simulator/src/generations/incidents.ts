@@ -12,6 +12,8 @@ const LAG_MS = 3_000;
 const MEET_MS = 12_000;
 /** How long the name lags behind a copy that was replaced. */
 const NAME_LAG_MS = 2_000;
+/** The lock has most likely been with a standby by then. */
+const STANDBY_TURN_MS = 60_000;
 
 export const PLAYS: Readonly<Record<Incident, (site: Deployment) => Promise<void>>> = {
   async 'majority-lost'(site) {
@@ -21,11 +23,16 @@ export const PLAYS: Readonly<Record<Incident, (site: Deployment) => Promise<void
     await lose(site, others);
   },
 
-  'members-lost': (site) =>
-    lose(
+  /** Preferably while a standby holds the lock: its lease outlives all data. */
+  async 'members-lost'(site) {
+    const standbys = site.apps.filter(({ machine }) => machine.peer === null);
+    const untilMs = site.fleet.clock.now + (standbys.length > 0 ? STANDBY_TURN_MS : 0);
+    while (site.fleet.clock.now < untilMs && !standbys.some(({ holdsLock }) => holdsLock)) await site.run(500);
+    await lose(
       site,
       site.machines.filter(({ peer }) => peer !== null),
-    ),
+    );
+  },
 
   async 'lost-in-handover'(site) {
     const [first, second] = site.voters as [Machine, Machine];
