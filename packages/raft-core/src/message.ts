@@ -46,7 +46,7 @@ export class Message {
   to = 0;
   /** 0 for messages of local origin, and for forwarded proposals and read requests. */
   term = 0;
-  /** Term of the entry at `index`. Prop: the term in which it was forwarded; 0 if not stamped. */
+  /** Term of the entry at `index`. Prop, ReadIndex: the term in which it was forwarded; 0 if not stamped. */
   logTerm = 0;
   index = 0;
   commit = 0;

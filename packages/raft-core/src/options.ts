@@ -84,6 +84,13 @@ export interface RaftOptions {
    */
   readonly proposalTerms?: boolean;
   /**
+   * A follower's read request carries its term, and counts as its confirmation of the leader. If the two are a quorum,
+   * the read needs no round of heartbeats. Default false.
+   */
+  readonly readTerms?: boolean;
+  /** A follower does not answer an append that only advances its commit index. Default false. */
+  readonly quietCommits?: boolean;
+  /**
    * What this member's log lost: the member counts in no quorum until it has refetched it and `endRecovery` is called.
    * Needs `replicationSessions` on every member. Default null: nothing is lost.
    */
@@ -129,6 +136,8 @@ export function resolveOptions(options: RaftOptions): ResolvedRaftOptions {
     requireOwnTermCommit: options.requireOwnTermCommit ?? false,
     replicationSessions: options.replicationSessions ?? false,
     proposalTerms: options.proposalTerms ?? false,
+    readTerms: options.readTerms ?? false,
+    quietCommits: options.quietCommits ?? false,
     recovering: options.recovering ?? null,
     stateLost: options.stateLost ?? false,
     crashFailover: options.crashFailover ?? false,

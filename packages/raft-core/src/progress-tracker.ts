@@ -92,6 +92,11 @@ export class ProgressTracker {
     return jointVote(voteOf(this.incoming), voteOf(this.outgoing)) === 'won';
   }
 
+  /** Whether these two are a quorum. A member that is recovering does not count. */
+  isQuorumOfTwo(one: number, other: number): boolean {
+    return jointVote(pairVote(this.incoming, one, other), pairVote(this.outgoing, one, other)) === 'won';
+  }
+
   /** Whether a quorum has sent a message since `recentActive` was last cleared. */
   quorumActive(): boolean {
     return jointVote(activeVote(this.incoming), activeVote(this.outgoing)) === 'won';
@@ -158,6 +163,12 @@ export class ProgressTracker {
   private member(id: number): Progress {
     return this.byId.get(id) ?? fail(`member ${id} of ${this.byId.size} has no progress`);
   }
+}
+
+function pairVote(voters: readonly Progress[], one: number, other: number): VoteOutcome {
+  let granted = 0;
+  for (const { id, recovering } of voters) if ((id === one || id === other) && !recovering) granted++;
+  return majorityVote(voters.length, granted, voters.length - granted);
 }
 
 function activeVote(voters: readonly Progress[]): VoteOutcome {

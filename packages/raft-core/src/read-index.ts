@@ -5,6 +5,8 @@
  * this leader was still the leader after the round began. A request joins the round that is not sent yet; the number
  * that the asker gave it is returned and otherwise unused. Before a round is confirmed, leadership, the term and the
  * commit of an entry of this term are checked again.
+ *
+ * With `readTerms`, a follower's request is such a confirmation for itself: it was sent after its reads began.
  */
 import { Message, MessageType } from './message.js';
 import type { Raft } from './raft.js';
@@ -105,8 +107,20 @@ export function requestRead(raft: Raft, asker: number, context: number): ReadInd
   if (raft.state !== StateType.Follower || raft.lead === 0) return NO_LEADER;
   const message = new Message(MessageType.ReadIndex, raft.lead, asker, 0);
   message.context = context;
+  // A recovering member may have forgotten a later term.
+  if (raft.options.readTerms && asker === raft.id && raft.recovery === null) message.logTerm = raft.term;
   raft.send(message);
   return OK;
+}
+
+export function handleReadRequest(raft: Raft, { from, context, logTerm }: Message): void {
+  const isConfirmed =
+    raft.state === StateType.Leader &&
+    logTerm === raft.term &&
+    raft.committedInTerm() &&
+    raft.tracker.isQuorumOfTwo(raft.id, from);
+  if (isConfirmed) answerOne(raft, from, context, raft.log.committed);
+  else requestRead(raft, from, context);
 }
 
 /**
@@ -156,18 +170,17 @@ function holdsLease(raft: Raft): boolean {
   return raft.tracker.members.every(({ recovering }) => !recovering);
 }
 
-function answer(raft: Raft, round: ReadRound): void {
-  const { askers, contexts, index } = round;
-  for (let i = 0; i < askers.length; i++) {
-    const asker = askers[i] as number;
-    const context = contexts[i] as number;
-    if (asker === raft.id) {
-      raft.readStates.push({ index, context });
-      continue;
-    }
-    const message = raft.message(MessageType.ReadIndexResp, asker);
-    message.index = index;
-    message.context = context;
-    raft.send(message);
+function answer(raft: Raft, { askers, contexts, index }: ReadRound): void {
+  for (let i = 0; i < askers.length; i++) answerOne(raft, askers[i] as number, contexts[i] as number, index);
+}
+
+function answerOne(raft: Raft, asker: number, context: number, index: number): void {
+  if (asker === raft.id) {
+    raft.readStates.push({ index, context });
+    return;
   }
+  const message = raft.message(MessageType.ReadIndexResp, asker);
+  message.index = index;
+  message.context = context;
+  raft.send(message);
 }

@@ -13,10 +13,13 @@ import type { Snapshot } from './snapshot.js';
 
 export function handleAppend(raft: Raft, message: Message): void {
   const { log } = raft;
+  const { committed } = log;
   const answer = raft.answer(MessageType.AppResp, message);
-  if (message.index < log.committed) {
-    answer.index = log.committed;
+  if (message.index < committed) {
+    answer.index = committed;
   } else if (log.appendBehind(message.index, message.logTerm, message.entries, message.commit)) {
+    // If the leader misses an earlier answer, it sends another empty append, and that one advances nothing.
+    if (raft.options.quietCommits && message.entries.length === 0 && log.committed > committed) return;
     answer.index = message.index + message.entries.length;
   } else {
     // Skips entries that cannot agree: those whose term here is above that of the leader's entry.

@@ -8,7 +8,7 @@ import { handleSnapshotRequest } from './lost-state.js';
 import { checksProposalTerms, LOCAL_APPEND_THREAD, LOCAL_APPLY_THREAD, type Message, MessageType } from './message.js';
 import { proposeEntries } from './proposal.js';
 import type { Raft } from './raft.js';
-import { handleReadIndexResponse, requestRead } from './read-index.js';
+import { handleReadIndexResponse, handleReadRequest } from './read-index.js';
 import { StateType } from './ready.js';
 import { handleAppend, handleHeartbeat, handleSnapshot, takeDeferredSnapshot } from './receiving.js';
 import { handleRecovering, noteStranger } from './recovery.js';
@@ -60,7 +60,7 @@ export function step(raft: Raft, message: Message): StepResult {
       return result.ok ? OK : result;
     }
     case MessageType.ReadIndex:
-      requestRead(raft, message.from, message.context);
+      handleReadRequest(raft, message);
       return OK;
     case MessageType.Recovering:
       handleRecovering(raft, message);

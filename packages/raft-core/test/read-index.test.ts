@@ -278,3 +278,61 @@ describe('a read after the configuration shrank', () => {
     node.propose([bytes('a')]);
   });
 });
+
+describe('with readTerms', () => {
+  function led(voters: number[], learners: number[] = []): Network {
+    const network = Network.of(voters, { readTerms: true, replicationSessions: true }, { learners });
+    network.campaign(1);
+    return network;
+  }
+
+  function read(network: Network, id: number): { indexes: number[]; hadRound: boolean } {
+    network.get(id).node.readIndex(5);
+    network.settle();
+    return { indexes: network.get(id).readStates.map(({ index }) => index), hadRound: heartbeats(network).length > 0 };
+  }
+
+  it('the read of a follower among three needs no round', () => {
+    expect(read(led([1, 2, 3]), 2)).toEqual({ indexes: [11], hadRound: false });
+  });
+
+  it('the read of a follower among four needs a round, and so does that of a learner', () => {
+    expect(read(led([1, 2, 3, 4]), 2)).toEqual({ indexes: [11], hadRound: true });
+    expect(read(led([1, 2, 3], [4]), 4)).toEqual({ indexes: [11], hadRound: true });
+  });
+
+  it('a recovering follower does not confirm the leader', () => {
+    const network = led([1, 2, 3]);
+    network.get(2).restart({ recovering: { highWaterIndex: 900, highWaterTerm: 2, voteProven: true } });
+    network.lose = ({ to, type }) => to === 3 || (to === 1 && type !== MessageType.ReadIndex);
+    network.tick(1, [1]);
+    expect(network.get(2).node.lead).toBe(1);
+    expect(read(network, 2).indexes).toEqual([]);
+  });
+
+  it('a deposed leader is not confirmed by a request of a later term, or by one that was passed on', () => {
+    const network = led([1, 2, 3]);
+    network.isolate(1);
+    network.campaign(3);
+    network.propose(3, 'newer');
+    const later = new Message(MessageType.ReadIndex, 1, 2);
+    later.logTerm = network.get(2).node.term;
+    network.get(1).node.step(later);
+    expect(
+      network
+        .get(1)
+        .handleReady()
+        .map(({ type }) => type),
+    ).not.toContain(MessageType.ReadIndexResp);
+
+    network.get(2).node.step(new Message(MessageType.ReadIndex, 2, 1));
+    expect(network.get(2).handleReady()).toMatchObject([{ type: MessageType.ReadIndex, from: 1, logTerm: 0 }]);
+  });
+
+  it('a new leader first commits an entry of its term', () => {
+    const network = Network.of([1, 2, 3], { readTerms: true });
+    network.lose = ({ type }) => type === MessageType.AppResp;
+    network.campaign(1);
+    expect(read(network, 2).indexes).toEqual([]);
+  });
+});

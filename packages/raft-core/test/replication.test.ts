@@ -254,3 +254,26 @@ describe('applying', () => {
     node.advance();
   });
 });
+
+describe('with quietCommits', () => {
+  it('each follower answers a write once', () => {
+    const network = Network.of([1, 2, 3], { quietCommits: true });
+    network.campaign(1);
+    network.sent = [];
+    network.propose(1, 'a');
+    expect(network.sent.filter(({ type }) => type === MessageType.AppResp)).toHaveLength(2);
+    expect([2, 3].map((id) => network.get(id).applied)).toEqual([['a'], ['a']]);
+  });
+
+  it('a lost answer is repeated after the next heartbeat', () => {
+    const network = Network.of([1, 2, 3], { quietCommits: true });
+    const { node } = network.campaign(1);
+    const matches = (): number[] => node.status().progress.map(({ match }) => match);
+    network.lose = ({ from }) => from === 3;
+    network.propose(1, 'a');
+    expect(matches()).toEqual([12, 12, 11]);
+    network.heal();
+    network.tick(1);
+    expect(matches()).toEqual([12, 12, 12]);
+  });
+});

@@ -17,6 +17,8 @@ const everything: Variant = {
   maxInflightMessages: 3,
   maxCommittedBytesPerReady: 60,
   stepDownOnRemoval: true,
+  readTerms: true,
+  quietCommits: true,
 };
 
 // Without check-quorum, members that were removed and do not know it campaign for ever.

@@ -26,6 +26,8 @@ export function coreOptions(options: ResolvedOptions, start: StartState): RaftOp
     requireOwnTermCommit: true,
     replicationSessions: true,
     proposalTerms: true,
+    readTerms: true,
+    quietCommits: true,
     crashFailover: options.crashFailover,
     stalledLeaderHandover: options.stalledLeaderHandover,
   };

@@ -221,6 +221,11 @@ export const CORE_MUTANTS: readonly Mutant[] = [
     ],
   },
   {
+    name: 'read-confirmed-by-any-follower',
+    mistake: "a leader takes a follower's read request for a quorum, however many voters there are",
+    edits: [{ file: `${CORE}/read-index.ts`, find: 'raft.tracker.isQuorumOfTwo(raft.id, from);', replace: 'true;' }],
+  },
+  {
     name: 'read-before-own-commit',
     mistake: 'a new leader answers reads at a commit index that may be old',
     edits: [
