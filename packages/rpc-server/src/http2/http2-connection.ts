@@ -318,7 +318,7 @@ export class Http2Connection implements Http2Events {
   onPing(body: Buffer, ack: boolean): void {
     if (ack) return;
     this.#floodLimit.add(1);
-    this.output.ping(body, true);
+    this.output.acknowledgePing(body);
     this.#host.onPing();
   }
 
@@ -389,6 +389,7 @@ export class Http2Connection implements Http2Events {
     if (this.#gone) return;
     this.#gone = true;
     this.#input.stop();
+    this.output.stop();
     clearTimeout(this.#handshake);
     for (const stream of this.#streams.values()) this.#close(stream);
     this.#host.onClose(reason);

@@ -18,6 +18,7 @@ import {
   writeUint32,
 } from './http2-frames.js';
 import type { Http2Stream } from './http2-stream.js';
+import { WindowProbe } from './window-probe.js';
 
 /** If the socket has more unsent bytes than this, nothing more is read or written. */
 const CONGESTED_BYTES = 1024 * 1024;
@@ -28,6 +29,7 @@ export class Http2Output {
   readonly #socket: Duplex;
   readonly #buffer = new FrameBuffer();
   readonly #writer = this.#buffer.writer;
+  readonly #probe = new WindowProbe((body) => this.ping(body, true));
   /** Called when the whole answer of a stream is written. */
   readonly #onEnded: (stream: Http2Stream) => void;
   readonly #onWritable: (stream: Http2Stream) => void;
@@ -76,6 +78,15 @@ export class Http2Output {
   ping(body: Uint8Array, ack: boolean): void {
     this.#frame(8, FrameType.PING, ack ? Flag.ACK : 0, 0);
     this.#writer.raw(body);
+  }
+
+  acknowledgePing(body: Buffer): void {
+    if (this.pendingBytes > 0 || !this.#probe.hold(body)) this.ping(body, true);
+  }
+
+  /** The connection is closed. */
+  stop(): void {
+    this.#probe.stop();
   }
 
   goAway(lastStreamId: number, code: ErrorCode, text: string): void {
@@ -139,6 +150,7 @@ export class Http2Output {
     }
     this.headers(stream, trailers, true);
     this.#sendWindow -= length;
+    this.#probe.sent(length);
     stream.sendWindow -= length;
     return length;
   }
@@ -223,6 +235,7 @@ export class Http2Output {
     this.#buffer.data(stream.id, bytes);
     stream.sendWindow -= bytes.length;
     this.#sendWindow -= bytes.length;
+    this.#probe.sent(bytes.length);
     this.answered = true;
     // Large answers are split into several writes.
     if (this.#buffer.isFull) this.flush();
@@ -244,6 +257,8 @@ export class Http2Output {
   }
 
   readonly #flushLater = (): void => {
+    // Behind the data: the client sends no new probe while one is open.
+    this.#probe.release();
     this.#flushing = false;
     this.flush();
   };
