@@ -1,6 +1,6 @@
 /**
- * Batches of events as answers. Watches that get the same events under the same id get the same objects, which are then
- * made and encoded once: a change of a key with a thousand watchers is mostly that.
+ * Batches of events as answers. Watches that get the same events get the same header and list, which are then made and
+ * encoded once: a change of a key with a thousand watchers is mostly that.
  */
 import type { Event, WatchBatch } from '@understudy/mvcc';
 import type { ResponseHeader, WatchResponse } from '@understudy/protocol';
@@ -29,19 +29,12 @@ export class WatchAnswers {
   /** The objects are shared with other streams: do not change them. */
   to(watchId: WatchId, batch: WatchBatch, fragments: boolean): readonly WatchResponse[] {
     const last = this.#last;
-    if (last !== null && last.watchId === watchId && last.fragments === fragments && isSame(last.batch, batch)) {
-      return last.answers;
+    if (last !== null && last.fragments === fragments && isSame(last.batch, batch)) {
+      return last.watchId === watchId ? last.answers : last.answers.map((answer) => withId(answer, watchId));
     }
-    const answers = splitBatch(batch, fragments, this.#maxBytes).map(({ revision, events, fragment }) => ({
-      header: this.#header(revision),
-      watchId,
-      created: false,
-      canceled: false,
-      compactRevision: 0,
-      cancelReason: '',
-      fragment,
-      events,
-    }));
+    const answers = splitBatch(batch, fragments, this.#maxBytes).map(({ revision, events, fragment }) =>
+      answerOf(this.#header(revision), watchId, events, fragment),
+    );
     if (last === null) {
       setImmediate(() => {
         this.#last = null;
@@ -50,6 +43,19 @@ export class WatchAnswers {
     this.#last = { watchId, batch, fragments, answers };
     return answers;
   }
+}
+
+function withId({ header, fragment, events }: WatchResponse, watchId: WatchId): WatchResponse {
+  return answerOf(header, watchId, events, fragment);
+}
+
+function answerOf(
+  header: WatchResponse['header'],
+  watchId: WatchId,
+  events: WatchResponse['events'],
+  fragment: boolean,
+): WatchResponse {
+  return { header, watchId, created: false, canceled: false, compactRevision: 0, cancelReason: '', fragment, events };
 }
 
 function isSame(a: WatchBatch, b: WatchBatch): boolean {

@@ -2,19 +2,17 @@
  * A gRPC call that streams: a watch, a keepalive, a snapshot. If the client does not read, the handler must wait, and
  * nothing more is read from the client.
  */
-import { encodeGrpcMessage, RpcError, StatusCode } from '@understudy/protocol';
+import { RpcError, StatusCode } from '@understudy/protocol';
 import { AnswerPieces } from '../calls/answer-pieces.js';
 import { toRpcError } from '../calls/errors.js';
 import { MessageOrder, type MessageSender } from '../calls/message-order.js';
 import type { StreamHandler, StreamSink } from '../calls/service-table.js';
 import { HEADERS } from './grpc-answer.js';
 import { GrpcCall } from './grpc-call.js';
+import { LastFrame } from './last-frame.js';
 import { LongMessageSender } from './long-message.js';
 
-/** The frame of the last message. Services send one object to many streams in a row: it is encoded once. */
-const last: { message: object | null; frame: Uint8Array } = { message: null, frame: new Uint8Array(0) };
-/** Longer frames are not kept. */
-const MAX_KEPT_BYTES = 64 * 1024;
+const lastFrame = new LastFrame();
 
 export class StreamingCall extends GrpcCall implements StreamSink, MessageSender {
   #handler: StreamHandler | null = null;
@@ -38,8 +36,8 @@ export class StreamingCall extends GrpcCall implements StreamSink, MessageSender
 
   send(message: object): boolean {
     if (this.over) return false;
-    const isRepeated = last.message === message && !this.#order.busy;
-    const hasRoom = isRepeated ? this.#sendFrame(last.frame) : this.#order.send(message);
+    const frame = this.#order.busy ? null : lastFrame.reuse(this.method.output, message);
+    const hasRoom = frame === null ? this.#order.send(message) : this.#sendFrame(frame);
     if (!hasRoom) this.stream.pauseReading();
     return hasRoom;
   }
@@ -53,12 +51,7 @@ export class StreamingCall extends GrpcCall implements StreamSink, MessageSender
   }
 
   sendShort(message: object, bytes: number): boolean {
-    const frame = encodeGrpcMessage(this.method.output, message, bytes);
-    if (frame.length <= MAX_KEPT_BYTES) {
-      last.message = message;
-      last.frame = frame;
-    }
-    return this.#sendFrame(frame);
+    return this.#sendFrame(lastFrame.encode(this.method.output, message, bytes));
   }
 
   #sendFrame(frame: Uint8Array): boolean {
