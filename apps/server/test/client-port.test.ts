@@ -1,8 +1,9 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { ClientPort, HostGuard } from '@understudy/rpc-server';
+import type { Duplex } from 'node:stream';
+import { ClientPort, HostGuard, HttpRoutes } from '@understudy/rpc-server';
 import { freePorts, waitUntil } from '@understudy/testbed';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { FrameType, frame, PREFACE } from '../../../packages/rpc-server/test/http2-peer.js';
 import { VERSION_REPORT } from '../src/version.js';
@@ -67,6 +68,32 @@ describe('connections of the client port', () => {
     await waitUntil('twenty answers', () => received().match(/"raft_term"/g)?.length === 20);
     socket.end();
     await closed;
+  });
+
+  it('a gRPC client that connects during the start is served as soon as there is a member', async () => {
+    const [port] = (await freePorts(1)) as [number];
+    const none = (): void => undefined;
+    const guard = new HostGuard({ ownHosts: [], extraHosts: [], origins: [] });
+    const routes = new HttpRoutes({ guard, logger: { info: none, warn: none, error: none } }, {}, 1024);
+    const clientPort = new ClientPort(VERSION_REPORT, undefined, routes);
+    const target = `http://127.0.0.1:${port}`;
+    await clientPort.listen([target], [], guard, null);
+    // On a slow machine, the connection's time to wait could end first.
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const early = dial(target);
+    await once(early.socket, 'connect');
+    early.socket.write(Buffer.concat([PREFACE, frame(FrameType.SETTINGS, 0, 0)]));
+    const echoOnce = (socket: Duplex): void => void socket.once('data', (bytes) => socket.end(bytes)).resume();
+    // Answered, so the earlier connection has been read.
+    expect((await fetch(`${target}/readyz`)).status).toBe(503);
+    clientPort.open(
+      { onRequest: none, onUpgrade: none, drain: none, close: none, onHttp2: echoOnce },
+      { version: VERSION_REPORT, live: () => true, notReady: async () => null, metrics: () => Promise.reject() },
+    );
+    await early.closed;
+    expect(early.received()).toContain('PRI * HTTP/2.0');
+    await clientPort.close();
   });
 
   // gRPC clients count a connection as successful once they have received settings, and reconnect at once.

@@ -70,6 +70,8 @@ export class ClientPort {
   readonly #sockets = new Set<Socket>();
   /** Those of `#sockets` that the backend closes, after their unsent data. */
   readonly #http2Sockets = new WeakSet<Socket>();
+  /** Hands over the HTTP/2 connections that were made without a backend, and have sent no request. */
+  readonly #awaitingBackend = new Set<() => void>();
   #servers: readonly Server[] = [];
   #metricsServers: readonly Server[] = [];
   #tls: TlsCertificates | null = null;
@@ -102,8 +104,8 @@ export class ClientPort {
         }
       },
       onHttp2: (socket) => {
-        if (this.#backend === null && routes !== undefined) awaitFirstRequest(socket, () => this.#http2(socket));
-        else this.#http2(socket);
+        if (this.#backend !== null || routes === undefined) this.#http2(socket);
+        else awaitFirstRequest(socket, this.#awaitingBackend, () => this.#http2(socket));
       },
     };
     this.#http1 = createHttp1(this.#handlers, timeouts);
@@ -176,6 +178,7 @@ export class ClientPort {
     this.#probes = probes;
     this.#backend = backend;
     this.#routesAlone?.close();
+    for (const proceed of this.#awaitingBackend) proceed();
   }
 
   /** What requests and probes are told while there is no backend, until `release`. */

@@ -8,26 +8,33 @@ import { FRAME_HEADER_BYTES, FrameType, MAX_FRAME_BYTES, PREFACE } from '../http
 
 const WAIT_MS = 1000;
 
-/** Sends nothing. Calls `then`, with all bytes unread again, if a request begins in time; otherwise closes the socket. */
-export function awaitFirstRequest(socket: Socket, then: () => void): void {
+/**
+ * Sends nothing. Calls `then`, with all bytes unread again, if a request begins in time; otherwise closes the socket.
+ * Until then, `waiting` has a function that ends the wait and calls `then` at once.
+ */
+export function awaitFirstRequest(socket: Socket, waiting: Set<() => void>, then: () => void): void {
   let bytes = Buffer.alloc(0);
   const stop = (): void => {
     clearTimeout(timer);
+    waiting.delete(proceed);
     socket.removeListener('data', onData).removeListener('close', stop);
   };
   const giveUp = (): void => {
     stop();
     closeWith(socket);
   };
+  const proceed = (): void => {
+    stop();
+    socket.pause().unshift(bytes);
+    then();
+  };
   const onData = (chunk: Buffer): void => {
     bytes = Buffer.concat([bytes, chunk]);
-    if (hasRequest(bytes)) {
-      stop();
-      socket.pause().unshift(bytes);
-      then();
-    } else if (bytes.length > MAX_FRAME_BYTES) giveUp();
+    if (hasRequest(bytes)) proceed();
+    else if (bytes.length > MAX_FRAME_BYTES) giveUp();
   };
   const timer = setTimeout(giveUp, WAIT_MS);
+  waiting.add(proceed);
   socket.on('data', onData).on('close', stop).resume();
 }
 
