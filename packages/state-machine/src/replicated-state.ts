@@ -345,6 +345,12 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
     });
   }
 
+  /** To be called before `close`, so that the next start need not read the latest records. Never rejects. */
+  async saveIndex(): Promise<void> {
+    await new Promise((resolve) => this.flush(resolve));
+    await this.#index?.catchUp().catch(() => undefined);
+  }
+
   async close(): Promise<void> {
     this.#closed = true;
     this.#stepGate.close();

@@ -281,3 +281,16 @@ it('an index is deleted with its database', async () => {
   await directory.discardDamaged();
   expect((await readdir(root)).filter((name) => database.endsWith(name) || name.endsWith('.index'))).toEqual([]);
 });
+
+it('after saveIndex, the next start reads no record', async () => {
+  await stateWithIndex();
+  const state = await open();
+  // It resolves after the check of the start, which could save the index too.
+  (await state.openExport()).close();
+  for (let index = KEYS + 1; index <= KEYS + 5; index++) put(state, index);
+  await state.saveIndex();
+  await state.close();
+  const again = await open();
+  expect(again.mvcc.unread?.records).toBe(KEYS + 5);
+  await again.close();
+});

@@ -2,6 +2,7 @@
  * The process as a member. Once the ports are bound it opens data directory, log, state, transport, node and services,
  * in this order, and closes them in the opposite one.
  */
+
 import { setTimeout } from 'node:timers/promises';
 import { explainDiskFull, sameUrls } from '@understudy/data-dir';
 import { ClusterService } from '@understudy/protocol';
@@ -21,6 +22,7 @@ import {
   type StartedMember,
 } from '../member/open/open-member.js';
 import { Rejections } from '../member/open/rejections.js';
+import { saveIndexBeforeStop } from '../member/save-index.js';
 import { AddressWatch } from '../member/watchers/address-watch.js';
 import { watchForCopy } from '../member/watchers/copy-watch.js';
 import { IsolationWatch } from '../member/watchers/isolation-watch.js';
@@ -292,6 +294,7 @@ export class PeerMode implements Mode {
     if (exits) this.#deps.clientPort.drain();
     try {
       if (lastSteps !== null) await lastSteps;
+      if (end.kind === 'stopped') await saveIndexBeforeStop(this.member.state);
       await this.member.node.stop({ handOver });
       await this.#release();
       await whileClosed?.();

@@ -39,6 +39,7 @@ export class IndexMaintenance {
   readonly #gate = new CompactionGate();
   #checking: Promise<void> = Promise.resolve();
   #isRequested = false;
+  #isHurried = false;
   #stepBeganMs = 0;
   #rest: NodeJS.Timeout | undefined;
 
@@ -87,6 +88,15 @@ export class IndexMaintenance {
   saveSoon(): void {
     this.#isRequested = true;
     this.flushed(null);
+  }
+
+  /** Saves the index if it is stale. From now on, the work takes as much of the processor as it can get. */
+  async catchUp(): Promise<void> {
+    if (this.unread?.isPassed === false && !this.#isDue(STALE_SHARE_AT_REST)) return;
+    this.#isHurried = true;
+    await this.#work;
+    if (this.#isDue(STALE_SHARE_AT_REST)) this.#run(() => this.#save());
+    await this.#work;
   }
 
   /** Resolves when nothing uses the state any more. */
@@ -182,6 +192,7 @@ export class IndexMaintenance {
   }
 
   async #pause(): Promise<void> {
+    if (this.#isHurried) return this.#nextTurn();
     const pauseMs = Math.min((performance.now() - this.#stepBeganMs) * PAUSES, MAX_PAUSE_MS);
     await delay(pauseMs, undefined, { ref: false, signal: this.#end.signal });
     this.#stepBeganMs = performance.now();
