@@ -109,7 +109,8 @@ export interface RaftOptions {
   readonly stalledLeaderHandover?: boolean;
 }
 
-export type ResolvedRaftOptions = Required<RaftOptions>;
+/** `readTerms` and `quietCommits` are missing unless they are on, so a program may build this without them. */
+export type ResolvedRaftOptions = Required<Omit<RaftOptions, 'readTerms' | 'quietCommits'>> & RaftOptions;
 
 /** Fills in defaults and checks ranges and relations. Throws `RaftError` (`invalid-option`) that names the field. */
 export function resolveOptions(options: RaftOptions): ResolvedRaftOptions {
@@ -136,8 +137,8 @@ export function resolveOptions(options: RaftOptions): ResolvedRaftOptions {
     requireOwnTermCommit: options.requireOwnTermCommit ?? false,
     replicationSessions: options.replicationSessions ?? false,
     proposalTerms: options.proposalTerms ?? false,
-    readTerms: options.readTerms ?? false,
-    quietCommits: options.quietCommits ?? false,
+    ...(options.readTerms && { readTerms: true }),
+    ...(options.quietCommits && { quietCommits: true }),
     recovering: options.recovering ?? null,
     stateLost: options.stateLost ?? false,
     crashFailover: options.crashFailover ?? false,
