@@ -179,6 +179,7 @@ export class Http2Output {
       this.#writePiece(stream, room);
     }
     if (stream.pendingBytes > 0) {
+      this.#probe.blocked();
       // A stream that waits for its own window is resumed by the update of that.
       if (stream.sendWindow > 0) this.#blocked.add(stream);
       return;
@@ -257,8 +258,6 @@ export class Http2Output {
   }
 
   readonly #flushLater = (): void => {
-    // Behind the data: the client sends no new probe while one is open.
-    this.#probe.release();
     this.#flushing = false;
     this.flush();
   };

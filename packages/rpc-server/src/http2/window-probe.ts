@@ -1,53 +1,57 @@
 /**
- * Go's gRPC client follows each answer with a ping, to find out whether its receive window is too small. On a quiet
- * connection, these pings and their acknowledgements would be half of all packets. So while far less than a window is sent,
- * the acknowledgement waits for the next write. Other pings, such as those of keepalive, never wait.
+ * Go's gRPC client follows each answer with a ping, to find out whether its receive window is too small, unless its last
+ * ping is still open. On a quiet connection, these pings and their acknowledgements would be half of all packets. So while
+ * the window holds no data back, the acknowledgement waits. Other pings, such as those of keepalive, never wait.
  */
-import { DEFAULT_WINDOW_BYTES } from './http2-frames.js';
-
 const PROBE_BODY = Uint8Array.of(2, 4, 16, 16, 9, 14, 7, 7);
-/** With more data between two probes, the client may need a larger window, and a true round-trip time to choose it. */
-const QUIET_BYTES = DEFAULT_WINDOW_BYTES / 2;
-const MAX_HOLD_MS = 1000;
+/** The client sets its window to twice the data that arrives during a probe, so this also limits that window. */
+const MAX_HELD_BYTES = 256 * 1024;
+const MAX_HOLD_MS = 30_000;
+/** After data was blocked, the client needs true round-trip times to choose a window. */
+const PROMPT_PROBES = 16;
 
 export class WindowProbe {
   readonly #acknowledge: (body: Uint8Array) => void;
-  #bytesSinceProbe = 0;
-  #isHeld = false;
-  /** Outlives a release, so that a busy connection makes one timer a second. */
+  /** Runs while a probe is held. */
   #timer: NodeJS.Timeout | null = null;
+  #bytesSinceProbe = 0;
+  #promptProbesLeft = 0;
 
   constructor(acknowledge: (body: Uint8Array) => void) {
     this.#acknowledge = acknowledge;
   }
 
-  sent(dataBytes: number): void {
-    this.#bytesSinceProbe += dataBytes;
-  }
-
   /** False if the ping must be acknowledged now. */
   hold(body: Buffer): boolean {
-    if (!body.equals(PROBE_BODY)) return false;
-    const isQuiet = this.#bytesSinceProbe <= QUIET_BYTES;
+    if (this.#timer !== null || !body.equals(PROBE_BODY)) return false;
+    if (this.#promptProbesLeft > 0) {
+      this.#promptProbesLeft -= 1;
+      return false;
+    }
     this.#bytesSinceProbe = 0;
-    if (this.#isHeld || !isQuiet) return false;
-    this.#isHeld = true;
-    this.#timer ??= setTimeout(this.#expire, MAX_HOLD_MS);
+    this.#timer = setTimeout(() => this.#release(), MAX_HOLD_MS);
     return true;
   }
 
-  release(): void {
-    if (!this.#isHeld) return;
-    this.#isHeld = false;
-    this.#acknowledge(PROBE_BODY);
+  sent(dataBytes: number): void {
+    this.#bytesSinceProbe += dataBytes;
+    if (this.#bytesSinceProbe > MAX_HELD_BYTES) this.#release();
+  }
+
+  /** Data waits for the client. */
+  blocked(): void {
+    this.#promptProbesLeft = PROMPT_PROBES;
+    this.#release();
   }
 
   stop(): void {
     clearTimeout(this.#timer ?? undefined);
+    this.#timer = null;
   }
 
-  readonly #expire = (): void => {
-    this.#timer = null;
-    this.release();
-  };
+  #release(): void {
+    if (this.#timer === null) return;
+    this.stop();
+    this.#acknowledge(PROBE_BODY);
+  }
 }
