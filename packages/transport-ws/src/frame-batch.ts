@@ -6,11 +6,21 @@ import { MAX_FRAME_BYTES, MessageKind } from './protocol.js';
 
 const LENGTH_BYTES = 4;
 
-/** Encodes `frames[from]` up to, not including, `frames[to]`; `frameBytes` is the sum of their lengths. */
-export function encodeBatch(frames: readonly Uint8Array[], from: number, to: number, frameBytes: number): Buffer {
-  const message = Buffer.allocUnsafe(1 + (to - from) * LENGTH_BYTES + frameBytes);
-  message[0] = MessageKind.frames;
-  let offset = 1;
+/**
+ * Encodes `frames[from]` up to, not including, `frames[to]`; `frameBytes` is the sum of their lengths. The batch is at the
+ * end of the buffer that `allocate` returns.
+ */
+export function encodeBatch(
+  frames: readonly Uint8Array[],
+  from: number,
+  to: number,
+  frameBytes: number,
+  allocate: (bytes: number) => Buffer = Buffer.allocUnsafe,
+): Buffer {
+  const bytes = 1 + (to - from) * LENGTH_BYTES + frameBytes;
+  const message = allocate(bytes);
+  let offset = message.length - bytes;
+  message[offset++] = MessageKind.frames;
   for (let i = from; i < to; i += 1) {
     const frame = frames[i] as Uint8Array;
     message.writeUInt32BE(frame.length, offset);

@@ -5,6 +5,7 @@
 import type { Duplex } from 'node:stream';
 import type { DisconnectCause, SendResult } from '@understudy/raft-node';
 import { type RawData, WebSocket } from 'ws';
+import { allocateBinaryMessage } from './binary-message.js';
 import type { Channel } from './channel.js';
 import type { PeerCounters } from './counters.js';
 import type { Environment } from './environment.js';
@@ -36,6 +37,8 @@ export class LaneStream {
   readonly #keepAlive: KeepAlive;
   readonly #maxQueuedBytes: number;
   readonly #maxBatchBytes: number;
+  /** Null if `ws` must mask the messages. Without compression it queues nothing, so both may write to the socket. */
+  readonly #allocateMessage: ((payloadBytes: number) => Buffer) | null;
   /** Frames of this turn; #queuedBytes is the sum of their lengths. */
   #queue: Uint8Array[] = [];
   #queuedBytes = 0;
@@ -60,6 +63,9 @@ export class LaneStream {
     this.#maxBatchBytes = env.options.maxBatchBytes;
     this.#maxQueuedBytes =
       channel.hello.stream === 'control' ? env.options.maxQueuedControlBytes : env.options.maxQueuedBulkBytes;
+    const isClient = channel.hello.dialledBy === 'us';
+    this.#allocateMessage =
+      isClient && env.options.maskFrames ? null : (bytes) => allocateBinaryMessage(bytes, isClient);
     this.#ws.on('message', this.#onMessage);
     this.#ws.on('error', this.#onError);
     // `ws` does not pass on errors of the network.
@@ -121,7 +127,8 @@ export class LaneStream {
         bytes += (frames[to] as Uint8Array).length;
         to += 1;
       }
-      this.#ws.send(encodeBatch(frames, from, to, bytes), BINARY);
+      if (this.#allocateMessage === null) this.#ws.send(encodeBatch(frames, from, to, bytes), BINARY);
+      else this.#socket.write(encodeBatch(frames, from, to, bytes, this.#allocateMessage));
       this.#counters.messagesOut += 1;
       from = to;
     }
