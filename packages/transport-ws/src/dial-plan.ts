@@ -45,6 +45,17 @@ export function paceOnFailure(httpAnswersInARow: number): DialPace {
   return httpAnswersInARow > STARTING_DIALS ? 'slow' : 'backoff';
 }
 
+/** With the backoff, these take longer than a restart. */
+const RESTARTING_DIALS = 40;
+
+/**
+ * A peer whose port has refused so many dials in a row is down, and will dial when it starts. It is still dialled slowly,
+ * on the control lane: a firewall refuses too, and the peer may not know this member.
+ */
+export function isDown(refusedInARow: number): boolean {
+  return refusedInARow > RESTARTING_DIALS;
+}
+
 /** Refusals by a process other than the dialled member: another URL may still lead to the member. */
 export function triesNextUrl(reason: RefusalReason): boolean {
   return reason === 'wrong-member' || reason === 'wrong-cluster';

@@ -19,6 +19,8 @@ export interface LinkOwner {
   readonly id: number;
   readonly counters: PeerCounters;
   readonly schedule: FlushSchedule;
+  /** Nothing has listened at its URLs for a long time. */
+  readonly isDown: boolean;
   /** The peer's URLs in the order in which they should be tried. */
   dialUrls(): readonly string[];
   dialled(lane: Lane, result: DialResult): void;
@@ -40,6 +42,8 @@ export class LaneLink {
   #timer: NodeJS.Timeout | null = null;
   /** The peer refused this member as removed: no more dials until the peer is added again. */
   #barred = false;
+  /** Dials have slowed down or stopped because the peer is down. */
+  #awaitsPeer = false;
   #closed = false;
   /** The last dials in a row that were answered with an HTTP status. */
   #httpAnswers = 0;
@@ -72,6 +76,11 @@ export class LaneLink {
     this.#attempt = null;
     this.#backoff.reset();
     this.#dialAt('now');
+  }
+
+  /** The other lane has connected. */
+  resume(): void {
+    if (this.#awaitsPeer) this.#dialAt('now');
   }
 
   send(frame: Uint8Array): SendResult {
@@ -132,12 +141,19 @@ export class LaneLink {
       this.#httpAnswers = isHttpAnswer ? this.#httpAnswers + 1 : 0;
       if (result.kind === 'confirmed') this.#adopt(result.channel);
       else if (result.kind === 'refused') this.#dialAt(paceOnRefusal(result.refusal.reason));
+      else if (this.#owner.isDown) this.#awaitPeer();
       else this.#dialAt(paceOnFailure(this.#httpAnswers));
     });
     this.#attempt = attempt;
   }
 
+  #awaitPeer(): void {
+    if (this.lane === 'control') this.#dialAt('slow');
+    this.#awaitsPeer = true;
+  }
+
   #dialAt(pace: DialPace): void {
+    this.#awaitsPeer = false;
     this.#clearTimer();
     if (pace === 'never') this.#barred = true;
     if (this.#closed || this.#barred || pace === 'never') return;

@@ -3,6 +3,7 @@ import type { DisconnectCause, Lane, PeerStatus, TransportHandlers } from '@unde
 import { newCounters, type PeerCounters } from './counters.js';
 import { CrashDetector } from './crash-detector.js';
 import { type DialResult, UnexpectedResponse } from './dial-attempt.js';
+import { isDown } from './dial-plan.js';
 import { DuplicateMemberWatch, type DuplicateVerdict, isCopy } from './duplicate-member-watch.js';
 import type { Environment } from './environment.js';
 import { causeOf, FaultWatch, type PeerFault } from './fault-watch.js';
@@ -26,6 +27,8 @@ export class Peer implements LinkOwner {
   /** The URL that worked last; tried first. */
   #goodUrl = '';
   #heardAt: number | null = null;
+  /** The last dials in a row, of both lanes, that found no listener. */
+  #refusedDials = 0;
 
   constructor(
     env: Environment,
@@ -55,6 +58,7 @@ export class Peer implements LinkOwner {
   setUrls(urls: readonly string[]): void {
     if (urls.length === this.#urls.length && urls.every((url, i) => url === this.#urls[i])) return;
     this.#urls = urls;
+    this.#refusedDials = 0;
     this.control.urlsChanged();
     this.bulk.urlsChanged();
   }
@@ -66,6 +70,10 @@ export class Peer implements LinkOwner {
 
   get fault(): PeerFault | null {
     return this.#faultWatch.fault;
+  }
+
+  get isDown(): boolean {
+    return this.control.stream === null && this.bulk.stream === null && isDown(this.#refusedDials);
   }
 
   get isIdle(): boolean {
@@ -99,6 +107,7 @@ export class Peer implements LinkOwner {
       this.#env.refused(result.refusal);
     } else {
       this.counters.failedDials += 1;
+      this.#refusedDials = result.gone ? this.#refusedDials + 1 : 0;
       const { error } = result;
       this.#failed(causeOf(error), false, error instanceof UnexpectedResponse ? { httpStatus: error.httpStatus } : {});
       if (result.gone && this.#crashDetector.foundNobody()) this.#handlers.onPeerDead(this.id);
@@ -128,6 +137,8 @@ export class Peer implements LinkOwner {
     if (opened.stream !== null && other.stream !== null && isCopy(opened.stream.hello, other.stream.hello)) {
       other.dropStream();
     }
+    this.#refusedDials = 0;
+    other.resume();
     this.heard();
     const over = this.#faultWatch.connected();
     if (over !== null) {
