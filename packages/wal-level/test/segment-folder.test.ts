@@ -152,10 +152,14 @@ describe('files of segments', () => {
     };
   }
 
-  test('are kept after their removal, up to four', async () => {
-    const { folder, make, remove } = await filesOn(systemDisk);
-    for (const step of [make, remove]) for (const segment of [1, 2, 3, 4, 5]) await step(segment);
-    expect((await readdir(folder)).sort()).toEqual(['spare-1', 'spare-2', 'spare-3', 'spare-4']);
+  test.each([
+    ['ample', 32, async () => 2 ** 30],
+    ['short', 4, async () => 2 ** 30 - 1],
+    ['unknown', 4, () => Promise.reject(EIO)],
+  ])('are kept after their removal: if free space is %s, up to %d', async (_space, kept, freeBytes) => {
+    const { folder, make, remove } = await filesOn({ ...systemDisk, freeBytes });
+    for (const step of [make, remove]) for (let segment = 1; segment <= kept + 1; segment++) await step(segment);
+    expect((await readdir(folder)).sort()).toEqual(Array.from({ length: kept }, (_, at) => `spare-${at + 1}`).sort());
   });
 
   test('are made of a spare of the same size, and never of another file', async () => {

@@ -8,8 +8,11 @@ import type { ReadDone, SegmentDevice } from './segment-device.js';
 
 const NAME = /^(\d{10,16})-([0-9a-f]{16})\.segment$/;
 const SPARE = /^spare-\d+$/;
-/** A compaction removes several segments at once. */
-const MAX_SPARES = 4;
+/** A compaction removes many segments at once: some 17 for 10,000 of Kubernetes' writes. */
+const MAX_SPARES = 32;
+/** With less free space, a compaction gives nearly all of its files back. */
+const AMPLE_BYTES = 1024 ** 3;
+const FEW_SPARES = 4;
 
 export interface SegmentName {
   readonly segment: number;
@@ -124,10 +127,17 @@ export class DiskSegments implements SegmentDevice {
     this.#open.delete(segment);
     await closed(open);
     const path = this.#path(segment);
-    if (open.bytes !== this.#options.spareBytes || this.#spares.length === MAX_SPARES) return this.#disk.remove(path);
+    if (open.bytes !== this.#options.spareBytes || !(await this.#wantsSpare())) return this.#disk.remove(path);
     const spare = `spare-${segment}`;
     await this.#disk.rename(path, join(this.#options.folder, spare));
     this.#spares.push(spare);
+  }
+
+  async #wantsSpare(): Promise<boolean> {
+    if (this.#spares.length < FEW_SPARES) return true;
+    if (this.#spares.length >= MAX_SPARES) return false;
+    const freeBytes = await this.#disk.freeBytes?.(this.#options.folder).catch(() => 0);
+    return (freeBytes ?? 0) >= AMPLE_BYTES;
   }
 
   async closeFiles(): Promise<void> {
