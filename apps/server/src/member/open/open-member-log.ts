@@ -27,6 +27,11 @@ import type { Logger } from '../../telemetry/logger.js';
 
 /** The end of the log that is kept in memory for followers that lag: about 5,000 small entries. */
 const LOG_TAIL_BYTES = 2 * 1024 * 1024;
+/**
+ * Older entries that were read for a peer that catches up. In a larger cache they outlive V8's young generation, and all
+ * that the peer is sent stays in memory until a full collection.
+ */
+const LOG_READ_CACHE_BYTES = 2 * 1024 * 1024;
 
 /** The reason for a start within a running process; both are null at the start of the process. */
 export interface StartContext {
@@ -68,7 +73,12 @@ export async function openMemberLog(
   const onSync = (durationMs: number, bytes: number): void => timings.walSynced(durationMs, bytes);
   const place: LogPlace = {
     wal: { directory: directory.wal, disk: deps.environment.disk, onSync },
-    options: { engine: config.walEngine, paranoid: config.walParanoid, tailBytes: LOG_TAIL_BYTES },
+    options: {
+      engine: config.walEngine,
+      paranoid: config.walParanoid,
+      tailBytes: LOG_TAIL_BYTES,
+      readCacheBytes: LOG_READ_CACHE_BYTES,
+    },
     memberDirectory: directory.member,
   };
   const { environment, logger, peerPort } = deps;
