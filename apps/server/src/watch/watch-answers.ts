@@ -18,7 +18,7 @@ interface Made {
 export class WatchAnswers {
   readonly #header: (revision: number) => ResponseHeader;
   readonly #maxBytes: number;
-  /** Kept for the rest of the turn, in which the state notifies all watches of a change. */
+  /** Kept for the rest of the callback, in which the state notifies all watches of a change. */
   #last: Made | null = null;
 
   constructor(header: (revision: number) => ResponseHeader, maxBytes: number) {
@@ -36,7 +36,7 @@ export class WatchAnswers {
       answerOf(this.#header(revision), watchId, events, fragment),
     );
     if (last === null) {
-      setImmediate(() => {
+      process.nextTick(() => {
         this.#last = null;
       });
     }
