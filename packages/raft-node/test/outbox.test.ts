@@ -127,3 +127,19 @@ test('what was not sent is reported with the reason', () => {
   outbox.flush();
   expect(notSent).toEqual([[2, 1, 'full']]);
 });
+
+test('if waiting gains nothing, only every 16th empty append waits, until one finds company', () => {
+  const { outbox, frames } = setup('sent', () => true);
+  const waits = (): boolean => {
+    outbox.sendHeld();
+    frames.length = 0;
+    outbox.add(append(2, 5, 5));
+    outbox.flush();
+    return frames.length === 0;
+  };
+  const held = (appends: number): number => Array.from({ length: appends }, waits).filter(Boolean).length;
+  expect([held(16), held(16), held(16), held(1)]).toEqual([16, 1, 1, 1]);
+  outbox.add(append(2, 5, 5, [entry(6)]));
+  outbox.flush();
+  expect(held(16)).toBe(16);
+});

@@ -5,6 +5,7 @@
  *
  * So a single empty append may wait for the next one, for as long as the sink allows. A client that writes one key
  * after the other then costs each follower one frame for each write instead of two, and the leader two fewer answers.
+ * If writes are further apart, waiting only costs a timer and delays watchers, so it is then tried rarely.
  */
 import { type Message, MessageType, NO_MESSAGES } from '@understudy/raft-core';
 import type { Lane, SendResult } from '../contracts/transport.js';
@@ -13,6 +14,8 @@ import { messageBound } from './message-codec.js';
 
 /** A frame ends with the message that brings it here, so that one frame never holds up the lane for long. */
 const FRAME_TARGET_BYTES = 1024 * 1024;
+/** After so many empty appends in a row were sent alone, only one in so many waits. */
+const LONE_APPENDS = 16;
 const NO_ITEMS: readonly Uint8Array[] = [];
 
 export interface OutboxSink {
@@ -31,6 +34,8 @@ class PeerOutbox {
   queued = false;
   /** Since the last `sendHeld`, its `bulk` has waited. */
   held = false;
+  /** Empty appends that were sent alone since one last gained by waiting. */
+  loneAppends = 0;
 
   constructor(readonly id: number) {}
 }
@@ -58,8 +63,12 @@ export class Outbox {
     }
     const { bulk } = peer;
     const last = bulk.length - 1;
-    if (last >= 0 && supersedes(message, bulk[last] as Message)) bulk[last] = message;
-    else bulk.push(message);
+    if (last >= 0 && supersedes(message, bulk[last] as Message)) {
+      bulk[last] = message;
+      peer.loneAppends = 0;
+    } else {
+      bulk.push(message);
+    }
   }
 
   addItem(to: number, item: Uint8Array): void {
@@ -79,9 +88,7 @@ export class Outbox {
         peer.items = [];
         this.#sendControl(peer.id, control, items);
       }
-      if (bulk.length === 0 || this.#holds(peer)) continue;
-      peer.bulk = [];
-      this.#sendBulk(peer.id, bulk);
+      if (bulk.length > 0 && !this.#holds(peer)) this.#sendBulk(peer);
     }
   }
 
@@ -91,11 +98,8 @@ export class Outbox {
     this.#held = [];
     for (let i = 0; i < held.length; i++) {
       const peer = held[i] as PeerOutbox;
-      const { bulk } = peer;
       peer.held = false;
-      if (bulk.length === 0) continue;
-      peer.bulk = [];
-      this.#sendBulk(peer.id, bulk);
+      if (peer.bulk.length > 0) this.#sendBulk(peer);
     }
   }
 
@@ -105,10 +109,9 @@ export class Outbox {
   }
 
   #holds(peer: PeerOutbox): boolean {
-    const { bulk } = peer;
-    const [first] = bulk;
-    if (bulk.length !== 1 || first?.type !== MessageType.App || first.entries.length > 0) return false;
-    if (!this.sink.mayHold(peer.id)) return false;
+    const { bulk, loneAppends } = peer;
+    const isWorthTrying = loneAppends < LONE_APPENDS || loneAppends % LONE_APPENDS === 0;
+    if (!isLoneEmptyAppend(bulk) || !isWorthTrying || !this.sink.mayHold(peer.id)) return false;
     if (!peer.held) this.#held.push(peer);
     peer.held = true;
     return true;
@@ -129,7 +132,10 @@ export class Outbox {
     }
   }
 
-  #sendBulk(to: number, bulk: readonly Message[]): void {
+  #sendBulk(peer: PeerOutbox): void {
+    const { id: to, bulk } = peer;
+    peer.bulk = [];
+    if (isLoneEmptyAppend(bulk)) peer.loneAppends += 1;
     let lo = 0;
     let size = 0;
     for (let hi = 0; hi < bulk.length; hi++) {
@@ -169,6 +175,11 @@ export class Outbox {
 
 function isBulk(type: MessageType): boolean {
   return type === MessageType.App || type === MessageType.AppResp || type === MessageType.Prop;
+}
+
+function isLoneEmptyAppend(bulk: readonly Message[]): boolean {
+  const first = bulk[0];
+  return bulk.length === 1 && first?.type === MessageType.App && first.entries.length === 0;
 }
 
 /** Whether `earlier` may be left out, as if the network had lost it: `later` has all that it has. */
