@@ -1,6 +1,9 @@
 package main
 
 import (
+	"crypto/tls"
+	"crypto/x509"
+	"os"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -17,8 +20,8 @@ const (
 	redialEvery = 5 * time.Millisecond
 )
 
-// connect makes clients with one connection each, to the endpoints in turn. They repeat no request, so each failure counts.
-func connect(endpoints []string, count int) []*clientv3.Client {
+// connect makes clients with one connection each, to the endpoints in turn. They retry no request, so each failure counts.
+func (shape Shape) connect(count int) []*clientv3.Client {
 	redial := grpc.WithConnectParams(grpc.ConnectParams{
 		Backoff:           backoff.Config{BaseDelay: redialEvery, Multiplier: 1, MaxDelay: redialEvery},
 		MinConnectTimeout: time.Second,
@@ -26,7 +29,9 @@ func connect(endpoints []string, count int) []*clientv3.Client {
 	clients := make([]*clientv3.Client, count)
 	for i := range clients {
 		client, err := clientv3.New(clientv3.Config{
-			Endpoints:       []string{endpoints[i%len(endpoints)]},
+			Endpoints:       []string{shape.Endpoints[i%len(shape.Endpoints)]},
+			TLS:             trusting(shape.CaFile),
+			Token:           shape.Token,
 			DialOptions:     []grpc.DialOption{redial},
 			MaxUnaryRetries: 1,
 			Logger:          zap.NewNop(),
@@ -35,4 +40,15 @@ func connect(endpoints []string, count int) []*clientv3.Client {
 		clients[i] = client
 	}
 	return clients
+}
+
+func trusting(caFile string) *tls.Config {
+	if caFile == "" {
+		return nil
+	}
+	certificate, err := os.ReadFile(caFile)
+	check(err)
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM(certificate)
+	return &tls.Config{RootCAs: roots}
 }

@@ -25,6 +25,11 @@ type Shape struct {
 	FirstKey int
 	Keys     int
 	Watchers int
+	// The time between two compactions; 0 for none.
+	CompactSeconds float64
+	// With these, the connections use TLS and authentication.
+	CaFile string
+	Token  string
 }
 
 func main() {
@@ -40,15 +45,17 @@ func main() {
 func run(shape Shape) Result {
 	switch shape.Op {
 	case "put":
-		return closedLoop(shape, put(shape))
+		return measure(shape, closedLoop, put(shape))
 	case "get":
-		return closedLoop(shape, get(shape))
+		return measure(shape, closedLoop, get(shape))
 	case "list":
-		return closedLoop(shape, list(shape))
+		return measure(shape, closedLoop, list(shape))
 	case "update":
-		return closedLoop(shape, update(shape))
+		return measure(shape, closedLoop, update(shape))
 	case "renew":
-		return closedLoop(shape, renew(shape))
+		return measure(shape, closedLoop, renew(shape))
+	case "day":
+		return ordinaryDay(shape)
 	case "fan-out":
 		return fanOut(shape)
 	case "failover":

@@ -22,7 +22,7 @@ const (
 // failover sends puts to all members in turn without waiting for answers, and gives the cue to end the leader. It
 // measures the longest time without an answered put. Failures are those of puts to the other members.
 func failover(shape Shape) Result {
-	connections := connect(shape.Endpoints, len(shape.Endpoints))
+	connections := shape.connect(len(shape.Endpoints))
 	send := put(shape)
 	var mutex sync.Mutex
 	var result Result
@@ -73,7 +73,7 @@ func failover(shape Shape) Result {
 // firstRead gives the cue to start the members, and measures the time until one of them answers a linearizable read.
 func firstRead(shape Shape) Result {
 	answered := make(chan struct{})
-	for _, client := range connect(shape.Endpoints, len(shape.Endpoints)) {
+	for _, client := range shape.connect(len(shape.Endpoints)) {
 		go func() {
 			for ; ; time.Sleep(attemptEvery) {
 				ctx, cancel := context.WithTimeout(context.Background(), readTimeout)

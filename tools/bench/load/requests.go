@@ -71,7 +71,7 @@ func renew(shape Shape) request {
 		key      string
 		revision int64
 	}
-	stored, err := connect(shape.Endpoints, 1)[0].Get(context.Background(), prefix, clientv3.WithPrefix(), clientv3.WithKeysOnly())
+	stored, err := shape.connect(1)[0].Get(context.Background(), prefix, clientv3.WithPrefix(), clientv3.WithKeysOnly())
 	check(err)
 	waiting := make(chan node, len(stored.Kvs))
 	for _, each := range stored.Kvs {

@@ -29,17 +29,17 @@ func fanOut(shape Shape) Result {
 	const key = "watched"
 	var outcomes tally
 	origin := time.Now()
-	connections := connect(shape.Endpoints, shape.Connections)
+	connections := shape.connect(shape.Connections)
 	for i := range shape.Watchers {
 		watch(connections[i%len(connections)], key, func(event *clientv3.Event) {
 			sent := time.Duration(binary.BigEndian.Uint64(event.Kv.Value))
 			outcomes.add(time.Since(origin)-sent, nil)
 		})
 	}
-	writer := connect(shape.Endpoints, 1)[0]
+	writer := shape.connect(1)[0]
 	var puts sync.WaitGroup
 	began := time.Now()
-	ticks := time.Tick(time.Duration(float64(time.Second) / shape.PerSecond))
+	ticks := time.Tick(seconds(1 / shape.PerSecond))
 	for range shape.Requests {
 		<-ticks
 		puts.Go(func() {

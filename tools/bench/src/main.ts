@@ -23,14 +23,36 @@ import { kubernetesNodes } from './nodes.js';
 import { inPairs, type Side, type Work } from './pairs.js';
 import { print } from './print.js';
 import { benchReaders } from './readers.js';
-import { bytesWritten, restarts } from './restart.js';
+import { bytesWritten, restartAfterStop, restartsAfterKill } from './restart.js';
 import { benchScrubber } from './scrubber.js';
-import { largePuts, putsOfMany, putsOfOne, reads, SMALL_BYTES, sharedWatches, smallGets, updates } from './shapes.js';
+import {
+  largePuts,
+  ordinaryDay,
+  putsOfMany,
+  putsOfOne,
+  reads,
+  SMALL_BYTES,
+  securedUpdates,
+  sharedWatches,
+  smallGets,
+  updates,
+} from './shapes.js';
 import { benchStandbys } from './standbys.js';
 import { tableOf } from './table.js';
 
 const CHART = fileURLToPath(new URL('../../../docs/benchmarks.svg', import.meta.url));
-const NEED_GO = ['large-puts', 'gets', 'updates', 'reads', 'watches', 'restart', 'failover', 'nodes'] as const;
+const NEED_GO = [
+  'large-puts',
+  'gets',
+  'day',
+  'updates',
+  'secured',
+  'reads',
+  'watches',
+  'restart',
+  'failover',
+  'nodes',
+] as const;
 const COMPARED = ['puts', ...NEED_GO, 'idle', 'memory', 'learner'] as const;
 const SCENARIOS = [
   ...COMPARED,
@@ -45,14 +67,16 @@ const SCENARIOS = [
 type Scenario = (typeof SCENARIOS)[number];
 
 const SCENARIOS_HELP = `
-Scenarios under etcd's Go client, each run on a new cluster (without Go, only puts and engines run, under a Node client):
+Scenarios under etcd's Go client, each on a new cluster after a warm-up (without Go, only puts and engines run, under a Node client):
   puts        256 bytes, by 1 client and by 1,000
   large-puts  64 kB, by 16 clients
   gets        one small key, by 1,000 clients
-  updates     compare and put of 3 kB by 100 clients, with a watch on each member, as Kubernetes writes
+  updates     compare and put of 3 kB by 100 clients, with compactions and a watch on each member, as Kubernetes writes
+  secured     the same with TLS and authentication, as the chart deploys it; needs openssl
+  day         an ordinary day: 200 of those writes and 200 gets a second
   reads       pages of 500 values of 3 kB by 4 clients, and single values by 100, as Kubernetes reads
-  watches     1,000 watchers of one key, which share ten streams
-  restart     bytes written by 100,000 puts, and restarts after a kill right after them
+  watches     1,000 watchers of one key, which share ten streams; also on cold members
+  restart     bytes written by 100,000 puts, and restarts right after them, after SIGTERM and after a kill
   failover    the pause of writes after the leader is killed, or falls silent
   nodes       how many Kubernetes nodes could renew their leases
   engines     puts and bytes written with --wal-engine level, to those with segments
@@ -76,7 +100,7 @@ const command = new Command('bench')
       .choices(SCENARIOS)
       .default(COMPARED, 'those that are compared with etcd'),
   )
-  .option('--runs <count>', "pairs of runs of each scenario under etcd's Go client", count, 5)
+  .option('--runs <count>', "pairs of runs of each scenario under etcd's Go client", count, 3)
   .option('--percent <count>', 'of the requests, keys and seconds of those scenarios, for a short trial', count, 100)
   .option('--rss-puts <count>', 'memory: puts before it is read', count, 200_000)
   .option('--idle-seconds <seconds>', 'idle: how long', count, 30)
@@ -147,10 +171,13 @@ const RUN: Readonly<Record<Scenario, (comparison: Comparison) => Promise<void>>>
   puts: besideEtcd(putsOfOne, putsOfMany),
   'large-puts': besideEtcd(largePuts),
   gets: besideEtcd(smallGets),
+  day: besideEtcd(ordinaryDay),
   updates: besideEtcd(updates),
+  secured: (comparison) =>
+    inPairs(comparison, { ...pairs, sides: servers.map((side) => ({ ...side, tls: true })) }, [securedUpdates]),
   reads: besideEtcd(reads),
   watches: besideEtcd(sharedWatches),
-  restart: besideEtcd(restarts),
+  restart: besideEtcd(restartAfterStop, restartsAfterKill),
   failover: besideEtcd(failovers),
   nodes: besideEtcd(kubernetesNodes),
   engines: (comparison) => {

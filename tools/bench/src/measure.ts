@@ -11,7 +11,7 @@ export type LoadClient = 'go' | 'native' | 'grpc';
 /** `../load/main.go` has the same fields, and chooses the operation. */
 export interface LoadShape {
   readonly client: LoadClient;
-  readonly op: 'put' | 'get' | 'list' | 'update' | 'renew' | 'fan-out' | 'failover' | 'first-read';
+  readonly op: 'put' | 'get' | 'list' | 'update' | 'renew' | 'day' | 'fan-out' | 'failover' | 'first-read';
   /** Each has one request in flight. */
   readonly clients?: number;
   /** The clients share them. They go to the members in turn, and the first to the leader. */
@@ -26,6 +26,11 @@ export interface LoadShape {
   /** How many distinct keys; after them, puts begin again with the first. Default: one for each request. */
   readonly keys?: number;
   readonly watchers?: number;
+  /** The time between two compactions. Default: there are none. */
+  readonly compactSeconds?: number;
+  /** For a cluster with TLS, and with authentication. */
+  readonly caFile?: string | undefined;
+  readonly token?: string;
 }
 
 /** What a load process gets as its argument. */
@@ -58,7 +63,9 @@ export interface Measurement extends LoadResult {
 }
 
 export function runShape(members: readonly TestMember[], shape: LoadShape, onCue?: () => void): Promise<LoadResult> {
-  const endpoints = (shape.leaderOnly ? members.slice(0, 1) : members).map(({ clientUrl }) => clientUrl);
+  const endpoints = (shape.leaderOnly ? members.slice(0, 1) : members).map(
+    ({ clientUrl, tlsUrl }) => tlsUrl ?? clientUrl,
+  );
   const order: LoadOrder = { clients: 1, connections: 1, keys: shape.requests ?? 1, ...shape, endpoints };
   const program = shape.client === 'go' ? [goLoadPath()] : nodeScript('./load.ts');
   return runLoad([...program, JSON.stringify(order)], onCue);
@@ -84,7 +91,7 @@ export async function measure(cluster: TestCluster, shape: LoadShape, afterMs = 
     bytes: writtenBytes(pids),
   });
   const before = counters();
-  const result = await runShape(members, shape);
+  const result = await runShape(members, { ...shape, caFile: cluster.ca?.caFile, token: cluster.token });
   await delay(afterMs);
   const after = counters();
   const used = (counter: keyof typeof after): number => after[counter] - before[counter];

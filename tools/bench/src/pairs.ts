@@ -7,7 +7,7 @@ import { print } from './print.js';
 import { QUIET } from './server-flags.js';
 import { shown } from './table.js';
 
-export interface Side extends Pick<TestClusterOptions, 'kind' | 'flags'> {
+export interface Side extends Pick<TestClusterOptions, 'kind' | 'flags' | 'tls'> {
   /** As the comparison knows it. */
   readonly name: string;
 }
@@ -23,7 +23,6 @@ export interface PairsOptions {
 export type Shape = Omit<LoadShape, 'client'>;
 export type Work = (run: Run) => Promise<void>;
 
-const WARM_UP_SECONDS = 2;
 const AFTER_WARM_UP_MS = 300;
 
 /** The sides take turns at being first, so that neither always finds the disk busy with what the other has left. */
@@ -64,23 +63,23 @@ export class Run {
 
   /** The servers' costs include what they do in `afterMs` after the load. */
   async load(name: string, shape: Shape, afterMs = 0): Promise<Measurement> {
-    const { requests, keys, firstKey, seconds } = shape;
+    const { requests, keys, firstKey, seconds, compactSeconds } = shape;
     const sizes = {
       ...(requests !== undefined && { requests: this.scaled(requests) }),
       ...(keys !== undefined && { keys: this.scaled(keys) }),
       ...(firstKey !== undefined && { firstKey: this.scaled(firstKey) }),
       ...(seconds !== undefined && { seconds: seconds * this.#options.scale }),
+      ...(compactSeconds !== undefined && { compactSeconds: compactSeconds * this.#options.scale }),
     };
     const result = await measure(this.cluster, { ...shape, ...sizes, client: this.#options.client }, afterMs);
     this.addFailures(name, result.failures);
     return result;
   }
 
-  /** The same after a warm-up with a tenth of the requests, or of two seconds. */
-  async warmLoad(name: string, shape: Shape): Promise<Measurement> {
-    const { requests } = shape;
-    await this.load(name, { ...shape, ...(requests ? { requests: requests / 10 } : { seconds: WARM_UP_SECONDS }) });
-    if (requests) await delay(AFTER_WARM_UP_MS);
+  /** The same after a warm-up, in which V8 compiles the code: the whole load once before, changed by `warmUp`. */
+  async warmLoad(name: string, shape: Shape, warmUp: Partial<Shape> = {}): Promise<Measurement> {
+    await this.load(name, { ...shape, ...warmUp });
+    await delay(AFTER_WARM_UP_MS);
     const result = await this.load(name, shape);
     print(`  ${name}: ${shown(result.seconds, 's')}, while other processes used ${result.otherCores.toFixed(2)} cores`);
     return result;

@@ -1,11 +1,13 @@
-/** Loads whose clients ask as fast as they are answered, and watchers of one key. */
+/** The loads of puts, reads and watches that are compared with etcd. */
 import { setTimeout as delay } from 'node:timers/promises';
+import { enableAuthentication } from './authentication.js';
 import type { Measurement } from './measure.js';
 import type { Run, Shape } from './pairs.js';
 
 export const SMALL_BYTES = 256;
 /** A typical object of Kubernetes. */
 const OBJECT_BYTES = 3072;
+const OBJECTS = { keys: 20_000, valueBytes: OBJECT_BYTES, connections: 10, watchers: 3 } as const;
 /** Reads are measured when the servers have finished writing what was put. */
 const REST_MS = 4000;
 
@@ -44,12 +46,24 @@ export async function smallGets(run: Run): Promise<void> {
   await addSpeed(run, 'get, 1,000 clients', { op: 'get', clients: 1000, connections: 100, requests: 150_000, keys: 1 });
 }
 
-/** As Kubernetes writes, with a watch that wants previous values on each member. */
-export async function updates(run: Run): Promise<void> {
-  const objects = { keys: 20_000, valueBytes: OBJECT_BYTES };
-  await run.fill(objects.keys, OBJECT_BYTES);
-  const shape = { op: 'update', clients: 100, connections: 10, seconds: 8, watchers: 3, ...objects } as const;
-  await addSpeed(run, 'compare and put of 3 kB, watched', shape);
+/** As Kubernetes writes, with compactions, and a watch that wants previous values on each member. */
+export async function updates(run: Run, name = 'compare and put of 3 kB, watched'): Promise<void> {
+  await run.fill(OBJECTS.keys, OBJECT_BYTES);
+  await addSpeed(run, name, { op: 'update', clients: 100, seconds: 15, compactSeconds: 7.5, ...OBJECTS });
+}
+
+/** Far below saturation, where nothing is batched. An operation is one of those writes and one get. */
+export async function ordinaryDay(run: Run): Promise<void> {
+  const name = 'ordinary day';
+  await run.fill(OBJECTS.keys, OBJECT_BYTES);
+  const shape = { op: 'day', perSecond: 200, seconds: 30, compactSeconds: 15, ...OBJECTS } as const;
+  addCosts(run, name, await run.warmLoad(name, shape, { seconds: 45 }));
+}
+
+/** Kubernetes' writes on a cluster with TLS and authentication, as the chart deploys it. */
+export async function securedUpdates(run: Run): Promise<void> {
+  await enableAuthentication(run.cluster);
+  await updates(run, 'compare and put, TLS and authentication');
 }
 
 /** As Kubernetes reads: pages out of the last 30,000 objects, then single ones out of all 60,000. */
@@ -62,7 +76,7 @@ export async function reads(run: Run): Promise<void> {
   await addSpeed(run, 'get of 3 kB', { op: 'get', clients: 100, connections: 10, seconds: 6, ...all });
 }
 
-/** The events a second are given by the rate of puts, so only their costs are figures. */
+/** The events a second are given by the rate of puts, so only their costs are figures. It is also measured cold. */
 export async function sharedWatches(run: Run): Promise<void> {
   const name = 'event, 1,000 watchers on ten streams';
   const shape = {
@@ -73,5 +87,6 @@ export async function sharedWatches(run: Run): Promise<void> {
     requests: 200,
     valueBytes: 64,
   } as const;
-  addCosts(run, name, await run.warmLoad(name, shape));
+  run.add(`${name}: CPU, cold`, (await run.load(name, shape)).clusterCpuUs, 'µs');
+  addCosts(run, name, await run.warmLoad(name, shape, { perSecond: 200, requests: 4000 }));
 }

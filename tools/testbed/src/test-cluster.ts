@@ -3,6 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { Authority } from './certificates.js';
 import { freePorts } from './free-ports.js';
 import { Links } from './links.js';
 import { ServerProcess } from './server-process.js';
@@ -27,11 +28,14 @@ export interface TestClusterOptions {
   readonly flags?: readonly string[];
   /** Members reach each other through `links`, which a test can cut. Default false. */
   readonly linked?: boolean;
+  /** Peers use mutual TLS, and each member also serves clients at its `tlsUrl`. Needs openssl. Default false. */
+  readonly tls?: boolean;
 }
 
 export interface TestMember {
   readonly name: string;
   readonly clientUrl: string;
+  readonly tlsUrl?: string | undefined;
   /** The URL that other members dial. */
   readonly peerUrl: string;
   readonly dataDir: string;
@@ -39,7 +43,7 @@ export interface TestMember {
 }
 
 /** The addresses of a member; others dial `peerUrl`, which differs from its own URL if there are links. */
-interface Place extends Pick<TestMember, 'name' | 'clientUrl' | 'peerUrl'> {
+interface Place extends Pick<TestMember, 'name' | 'clientUrl' | 'tlsUrl' | 'peerUrl'> {
   readonly listenPeerUrl: string;
 }
 
@@ -58,6 +62,8 @@ export interface MemberStatus {
 export class TestCluster {
   readonly kind: ServerKind;
   readonly directory: string;
+  /** Has signed the members' certificate; null without `tls`. */
+  readonly ca: Authority | null;
   readonly members: TestMember[] = [];
   /** Any user, if authentication is on: otherwise a member refuses its status. */
   token = '';
@@ -79,9 +85,9 @@ export class TestCluster {
 
   /** Prepares directory, ports and flags; starts nothing. */
   static async prepare(options: TestClusterOptions = {}): Promise<TestCluster> {
-    const { kind = 'understudy', voters = 3, flags = [], linked = false } = options;
+    const { kind = 'understudy', voters = 3 } = options;
     const directory = await mkdtemp(join(tmpdir(), `${kind}-cluster-`));
-    const cluster = new TestCluster(kind, directory, flags, linked ? new Links() : null);
+    const cluster = new TestCluster(kind, directory, options);
     const names = Array.from({ length: voters }, (_, index) => `n${index + 1}`);
     const places = await cluster.#places(names);
     const initial = places.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',');
@@ -95,11 +101,12 @@ export class TestCluster {
     return cluster;
   }
 
-  private constructor(kind: ServerKind, directory: string, flags: readonly string[], links: Links | null) {
+  private constructor(kind: ServerKind, directory: string, { flags = [], linked, tls }: TestClusterOptions) {
     this.kind = kind;
     this.directory = directory;
-    this.#flags = flags;
-    this.#links = links;
+    this.ca = tls ? new Authority(directory) : null;
+    this.#flags = this.ca === null ? flags : [...tlsFlags(this.ca), ...flags];
+    this.#links = linked ? new Links() : null;
   }
 
   /** The network between members; throws if the cluster was not started with `linked`. */
@@ -138,23 +145,35 @@ export class TestCluster {
   }
 
   async #places(names: readonly string[]): Promise<Place[]> {
-    const ports = await freePorts(2 * names.length);
-    const url = (port: number | undefined): string => `http://127.0.0.1:${port}`;
+    const [scheme, portsEach] = this.ca === null ? ['http', 2] : ['https', 3];
+    const ports = await freePorts(portsEach * names.length);
+    const url = (port: number): string => `${scheme}://127.0.0.1:${port}`;
     return Promise.all(
       names.map(async (name, index) => {
-        const [client, peer] = ports.slice(2 * index) as [number, number];
+        const [client, peer, tls] = ports.slice(portsEach * index, portsEach * (index + 1)) as [
+          number,
+          number,
+          number?,
+        ];
         const dialled = this.#links === null ? peer : await this.#links.before(name, peer);
-        return { name, clientUrl: url(client), peerUrl: url(dialled), listenPeerUrl: url(peer) };
+        const tlsUrl = tls === undefined ? undefined : url(tls);
+        return {
+          name,
+          clientUrl: `http://127.0.0.1:${client}`,
+          tlsUrl,
+          peerUrl: url(dialled),
+          listenPeerUrl: url(peer),
+        };
       }),
     );
   }
 
-  #add({ name, clientUrl, peerUrl, listenPeerUrl }: Place, joining: readonly string[]): TestMember {
+  #add({ name, clientUrl, tlsUrl, peerUrl, listenPeerUrl }: Place, joining: readonly string[]): TestMember {
     const dataDir = join(this.directory, name);
     const flags = [
       `--name=${name}`,
       `--data-dir=${dataDir}`,
-      `--listen-client-urls=${clientUrl}`,
+      `--listen-client-urls=${clientUrl}${tlsUrl === undefined ? '' : `,${tlsUrl}`}`,
       `--advertise-client-urls=${clientUrl}`,
       `--listen-peer-urls=${listenPeerUrl}`,
       `--initial-advertise-peer-urls=${peerUrl}`,
@@ -165,7 +184,7 @@ export class TestCluster {
       this.kind === 'etcd'
         ? new ServerProcess('etcd', flags)
         : new ServerProcess(process.execPath, [SERVER_BIN, ...flags]);
-    const member = { name, clientUrl, peerUrl, dataDir, process: process_ };
+    const member = { name, clientUrl, tlsUrl, peerUrl, dataDir, process: process_ };
     this.members.push(member);
     this.#links?.know(name, () => ({ name, pid: process_.running ? process_.pid : null }));
     return member;
@@ -222,4 +241,10 @@ export class TestCluster {
     await this.#links?.close();
     await rm(this.directory, { recursive: true, force: true });
   }
+}
+
+function tlsFlags(ca: Authority): string[] {
+  const { certFile, keyFile } = ca.sign('member');
+  const pairs = ['', 'peer-'].flatMap((port) => [`--${port}cert-file=${certFile}`, `--${port}key-file=${keyFile}`]);
+  return [...pairs, `--peer-trusted-ca-file=${ca.caFile}`, '--peer-client-cert-auth=true'];
 }
