@@ -27,6 +27,7 @@ export const SLOW_FILES: readonly string[] = [
   'apps/server/test/e2e/many-machines.test.ts',
   'apps/server/test/e2e/observe.test.ts',
   'apps/server/test/e2e/operator-races.test.ts',
+  'apps/server/test/e2e/promoted-standby.test.ts',
   'apps/server/test/e2e/reader-pool.test.ts',
   'apps/server/test/e2e/reader.test.ts',
   'apps/server/test/e2e/remove-follower.test.ts',

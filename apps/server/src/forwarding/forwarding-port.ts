@@ -1,7 +1,7 @@
 /**
  * The client port of a process that changes its mode. Forwarding belongs to the port and not to a mode, so clients
  * notice no change: between two modes it goes on, and a connection that was accepted for forwarding stays forwarded
- * until it ends.
+ * until it ends. Once the machine votes, gRPC clients are asked to make their new calls on a new connection.
  */
 import {
   answerProbe,
@@ -29,6 +29,7 @@ export interface ClusterSource {
   readonly cluster: ClusterReport | null;
   /** Whether the port is to forward clients when this mode ends. */
   readonly forwards: boolean;
+  readonly votes?: boolean;
   /** Client URLs in `cluster` that get no calls. */
   readonly shunnedUrls: readonly string[];
   /** Client URLs of the standbys that the cluster trusts; only members know them. */
@@ -118,6 +119,7 @@ export class ForwardingPort extends ClientPort {
         tls: this.dial.tls,
         routes: this.routes,
         targets: () => this.targets(),
+        servesDirectly: () => this.#member !== null && this.#source?.votes === true,
         standby: () => this.#standby?.registration ?? '1',
         redirectTarget: () => redirects.choose(this.targets()),
         onConnection: (target, connection) => this.#unreachable.track(target, connection),

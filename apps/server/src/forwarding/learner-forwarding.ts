@@ -100,10 +100,13 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
     return self?.isLearner === true && self.registration !== '';
   }
 
+  get votes(): boolean {
+    return this.#record !== undefined && !this.#member.isLearner && !this.forwards;
+  }
+
   /** Once it votes, the connections that are still forwarded may lead back to it: it may be the only member. */
   get shunnedUrls(): readonly string[] {
-    const votes = this.#record !== undefined && !this.#member.isLearner && !this.forwards;
-    return votes ? [] : this.#member.config.advertiseClientUrls;
+    return this.votes ? [] : this.#member.config.advertiseClientUrls;
   }
 
   takes(method: MethodDescriptor, request: object, call: Call): boolean {

@@ -29,6 +29,8 @@ export interface StandbyBackendDeps extends ForwardOptions {
   readonly targets: () => readonly string[];
   /** The member to which a client may be redirected now; null if there is none. Never rejects. */
   readonly redirectTarget: () => Promise<string | null>;
+  /** Whether this machine has become a voter that accepts connections. */
+  readonly servesDirectly?: () => boolean;
   /** An internal error, not caused by a client. */
   readonly onDefect: (error: unknown) => void;
   /** The routes of the port, for requests over HTTP/2. */

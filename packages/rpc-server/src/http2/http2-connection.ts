@@ -51,6 +51,7 @@ export interface Http2Options {
 
 /** Stream ids end at 2^31, after a day of a busy client. From here on it is told to make a new connection. */
 const LAST_STREAM_IDS = 2 ** 31 - 2 ** 16;
+const MAX_STREAM_ID = 2 ** 31 - 1;
 const SETTINGS_COST = 20;
 const PING_BODY = new Uint8Array(8);
 const TOO_LARGE = encodeFields({ ':status': '431' });
@@ -112,6 +113,11 @@ export class Http2Connection implements Http2Events {
   ping(): void {
     if (this.#gone) return;
     this.output.ping(PING_BODY, false);
+  }
+
+  /** Asks the client to open no more streams here, but accepts those that are on their way (RFC 9113, section 6.8). */
+  announceGoAway(): void {
+    if (!this.#goingAway && !this.#gone) this.output.goAway(MAX_STREAM_ID, ErrorCode.NO_ERROR, '');
   }
 
   /** Refuses new requests; the connection closes when the open ones have ended. */

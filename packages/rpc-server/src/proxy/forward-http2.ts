@@ -33,6 +33,8 @@ export interface Http2ForwardingDeps extends ForwardOptions {
   readonly refusal: () => { readonly text: string; readonly redirect: string | null };
   /** Chooses the member for a redirect, in place of that of `refusal`; null if there is none. Must not reject. */
   readonly redirectTarget?: (() => Promise<string | null>) | undefined;
+  /** Whether this process would serve a new connection itself. A client that makes a call is then asked to open one. */
+  readonly servesDirectly?: (() => boolean) | undefined;
   readonly onDefect: (error: unknown) => void;
   /** Paths that this process answers itself. */
   readonly routes?:
@@ -49,6 +51,8 @@ const OPTIONS: Http2Options = {
   handshakeTimeoutMs: 10_000,
 };
 const CLOSE_TIMEOUT_MS = 500;
+/** How long new calls are accepted from a client that was asked to reconnect. */
+const RECONNECT_GRACE_MS = 5000;
 
 export class Http2Forwarding {
   readonly #deps: Http2ForwardingDeps;
@@ -88,6 +92,7 @@ class ForwardedClient implements Http2Host {
   readonly #onGone: () => void;
   readonly #connection: Http2Connection;
   #upstream: Upstream | null = null;
+  #reconnectGrace: NodeJS.Timeout | undefined;
   #gone = false;
 
   constructor(deps: Http2ForwardingDeps, socket: Duplex, onGone: () => void) {
@@ -103,7 +108,8 @@ class ForwardedClient implements Http2Host {
   }
 
   onStream(stream: Http2Stream, headers: HeaderMap): void {
-    const { routes } = this.#deps;
+    const { routes, servesDirectly } = this.#deps;
+    if (this.#reconnectGrace === undefined && servesDirectly?.()) this.#askToReconnect();
     if (routes?.has(headers[':path'] ?? '') && !isGrpcContentType(headers['content-type'])) {
       serveHttpStream(stream, headers, (request, response) => routes.handle(request, response));
       return;
@@ -131,12 +137,19 @@ class ForwardedClient implements Http2Host {
 
   onClose(): void {
     this.#gone = true;
+    clearTimeout(this.#reconnectGrace);
     this.#upstream?.member?.session.destroy();
     this.#onGone();
   }
 
   onDefect(error: unknown): void {
     this.#deps.onDefect(error);
+  }
+
+  /** Open calls, such as watches, go on until they end. */
+  #askToReconnect(): void {
+    this.#connection.announceGoAway();
+    this.#reconnectGrace = setTimeout(() => this.#connection.goAway(), RECONNECT_GRACE_MS);
   }
 
   /** Whether new calls still go this way. They do not if another member is to be tried first now, usually a new leader. */
