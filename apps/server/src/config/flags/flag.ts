@@ -88,7 +88,7 @@ export function formatValue({ value: shown }: Flag, value: unknown): string {
 
 /** The help text, without the default. */
 export function helpOf({ kind, value, help }: Flag): string {
-  const separator = kind === 'policy' ? 'spaces' : 'commas';
+  const separator = kind === 'policy' ? 'spaces, in one quoted argument' : 'commas';
   const isList = kind === 'policy' || (kind === 'list' && !value.includes(','));
   return isList ? `${help}; separated by ${separator}` : help;
 }
