@@ -260,11 +260,14 @@ describe('a gRPC stream', () => {
     stream.pause();
     const value = 'v'.repeat(50_000);
     for (let index = 0; index < 100; index += 1) await unaryCall(session, put, putRequest('slow', value));
-    let read = 0;
+    const reader = new GrpcMessageReader(200 * value.length);
+    let events = 0;
     const done = new Promise<void>((resolve) => {
       stream.on('data', (chunk: Buffer) => {
-        read += chunk.length;
-        if (read > 100 * value.length) resolve();
+        reader.push(chunk, (message) => {
+          events += WatchResponse.decode(message).events.length;
+        });
+        if (events >= 100) resolve();
       });
     });
     stream.resume();
