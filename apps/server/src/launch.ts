@@ -2,11 +2,13 @@
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import type * as Program from './main.js';
+import { loadBuiltinModules } from './process/builtin-modules.js';
 import { codeCacheFolder, loadWithCodeCache } from './process/code-cache.js';
 import { heapFlags } from './process/heap-settings.js';
 import { memoryLimitOf, processMemory } from './process/memory-limit.js';
 import { onStopSignal } from './process/stop-signals.js';
 
+loadBuiltinModules();
 const memory = processMemory();
 for (const flag of heapFlags(memoryLimitOf(memory), memory.options)) setFlagsFromString(flag);
 
