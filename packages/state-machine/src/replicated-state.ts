@@ -36,7 +36,7 @@ import { waitingApply } from './integrity/waiting-apply.js';
 import { impliedVersion } from './records/cluster-version.js';
 import type { TokenGrant } from './records/token-grant.js';
 import { type Finding, findingOf } from './store/finding.js';
-import { closeStore, nextTurn, reclaimSpace } from './store/store-calls.js';
+import { closeStore, emptyStoreLog, nextTurn, reclaimSpace } from './store/store-calls.js';
 import { applyChange, refuseChange } from './tables/conf-changes.js';
 import type { LadderTable } from './tables/ladder-table.js';
 import type { MemberTable } from './tables/member-table.js';
@@ -345,10 +345,11 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
     });
   }
 
-  /** To be called before `close`, so that the next start need not read the latest records. Never rejects. */
+  /** To be called before `close`, so that the next start of a large state has nothing to replay. Never rejects. */
   async saveIndex(): Promise<void> {
     await new Promise((resolve) => this.flush(resolve));
     await this.#index?.catchUp().catch(() => undefined);
+    if (this.#index?.isSaved) await emptyStoreLog(this.#database.store).catch(() => undefined);
   }
 
   async close(): Promise<void> {

@@ -282,15 +282,17 @@ it('an index is deleted with its database', async () => {
   expect((await readdir(root)).filter((name) => database.endsWith(name) || name.endsWith('.index'))).toEqual([]);
 });
 
-it('after saveIndex, the next start reads no record', async () => {
-  await stateWithIndex();
+it('after saveIndex, the next start reads no record and replays no log', async () => {
+  const database = await stateWithIndex();
   const state = await open();
   // It resolves after the check of the start, which could save the index too.
   (await state.openExport()).close();
-  for (let index = KEYS + 1; index <= KEYS + 5; index++) put(state, index);
+  put(state, KEYS + 1);
   await state.saveIndex();
   await state.close();
+  const logs = (await readdir(database)).filter((name) => name.endsWith('.log'));
+  expect(logs.map((name) => readFileSync(join(database, name)).length)).toEqual([0]);
   const again = await open();
-  expect(again.mvcc.unread?.records).toBe(KEYS + 5);
+  expect(again.mvcc.unread?.records).toBe(KEYS + 1);
   await again.close();
 });

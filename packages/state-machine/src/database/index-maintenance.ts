@@ -12,9 +12,10 @@ import { CompactionGate } from './compaction-gate.js';
 import { headroomBytes } from './headroom.js';
 import type { IndexFolder } from './index-folder.js';
 
-/** Saved again when this share of the records is newer than the index; after a start or at rest, a smaller one. */
+/** Saved again when this share of the records is newer than the index; after a start, at rest or at a stop, a smaller one. */
 const STALE_SHARE = 0.5;
 const STALE_SHARE_AT_REST = 0.05;
+const STALE_SHARE_AT_STOP = 0.002;
 /** And when so many bytes are newer, for each record and in all: the time of a start must not grow with the values. */
 const STALE_BYTES_A_RECORD = 512;
 const MIN_STALE_BYTES = 64 * 1024 * 1024;
@@ -53,6 +54,11 @@ export class IndexMaintenance {
     private readonly minRecords: number,
   ) {
     this.#covered = unread?.records ?? 0;
+  }
+
+  /** Only a large state has a saved index. */
+  get isSaved(): boolean {
+    return this.folder.exists;
   }
 
   /** Resolves when all records on disk are known to be sound. Rejects if they are not, or if the state closes before. */
@@ -95,7 +101,7 @@ export class IndexMaintenance {
     if (this.unread?.isPassed === false && !this.#isDue(STALE_SHARE_AT_REST)) return;
     this.#isHurried = true;
     await this.#work;
-    if (this.#isDue(STALE_SHARE_AT_REST)) this.#run(() => this.#save());
+    if (this.#isDue(STALE_SHARE_AT_STOP)) this.#run(() => this.#save());
     await this.#work;
   }
 

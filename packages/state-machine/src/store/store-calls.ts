@@ -35,3 +35,8 @@ export function reclaimSpace(store: Store, range: StoreRange): Promise<void> {
 export function closeStore(store: Store): Promise<void> {
   return promisify(store.close).call(store);
 }
+
+/** LevelDB turns its log into a table before it rewrites a range, and this range has no records. */
+export function emptyStoreLog(store: Store): Promise<void> {
+  return reclaimSpace(store, { gte: Uint8Array.of(0xff) });
+}
