@@ -345,7 +345,7 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
     });
   }
 
-  /** To be called before `close`, so that the next start of a large state has nothing to replay. Never rejects. */
+  /** To be called before `close`, so that the next start of a large state has little to replay. Never rejects. */
   async saveIndex(): Promise<void> {
     await new Promise((resolve) => this.flush(resolve));
     await this.#index?.catchUp().catch(() => undefined);

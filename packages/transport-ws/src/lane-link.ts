@@ -19,7 +19,7 @@ export interface LinkOwner {
   readonly id: number;
   readonly counters: PeerCounters;
   readonly schedule: FlushSchedule;
-  /** Nothing has listened at its URLs for a long time. */
+  /** Its URLs have refused connections for a long time. */
   readonly isDown: boolean;
   /** The peer's URLs in the order in which they should be tried. */
   dialUrls(): readonly string[];

@@ -27,7 +27,7 @@ export class Peer implements LinkOwner {
   /** The URL that worked last; tried first. */
   #goodUrl = '';
   #heardAt: number | null = null;
-  /** The last dials in a row, of both lanes, that found no listener. */
+  /** The last dials in a row, of both lanes, whose connection was refused. */
   #refusedDials = 0;
 
   constructor(

@@ -67,7 +67,7 @@ const SCENARIOS = [
 type Scenario = (typeof SCENARIOS)[number];
 
 const SCENARIOS_HELP = `
-Scenarios under etcd's Go client, each on a new cluster after a warm-up (without Go, only puts and engines run, under a Node client):
+Scenarios under etcd's Go client, each run on a new cluster (without Go, only puts and engines run, under a Node client):
   puts        256 bytes, by 1 client and by 1,000
   large-puts  64 kB, by 16 clients
   gets        one small key, by 1,000 clients
