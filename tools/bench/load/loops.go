@@ -12,6 +12,14 @@ import (
 // loop sends the requests of a load, and returns when all have their outcome.
 type loop func(shape Shape, connections []*clientv3.Client, send request, outcomes *tally)
 
+// loop is open if the shape has a rate.
+func (shape Shape) loop() loop {
+	if shape.PerSecond > 0 {
+		return openLoop
+	}
+	return closedLoop
+}
+
 // measure runs a loop beside the shape's watchers and compactions. The load lasts until the watchers have the event of
 // each write, and a missing event is a failure.
 func measure(shape Shape, run loop, send request) Result {

@@ -45,9 +45,9 @@ func main() {
 func run(shape Shape) Result {
 	switch shape.Op {
 	case "put":
-		return measure(shape, closedLoop, put(shape))
+		return measure(shape, shape.loop(), put(shape))
 	case "get":
-		return measure(shape, closedLoop, get(shape))
+		return measure(shape, shape.loop(), get(shape))
 	case "list":
 		return measure(shape, closedLoop, list(shape))
 	case "update":

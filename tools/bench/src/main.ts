@@ -23,6 +23,7 @@ import { kubernetesNodes } from './nodes.js';
 import { inPairs, type Side, type Work } from './pairs.js';
 import { print } from './print.js';
 import { benchReaders } from './readers.js';
+import { benchRequestCounts } from './request-counts.js';
 import { bytesWritten, restartAfterStop, restartsAfterKill } from './restart.js';
 import { benchScrubber } from './scrubber.js';
 import {
@@ -41,7 +42,7 @@ import { benchStandbys } from './standbys.js';
 import { tableOf } from './table.js';
 
 const CHART = fileURLToPath(new URL('../../../docs/benchmarks.svg', import.meta.url));
-const NEED_GO = [
+const COMPARED_UNDER_GO = [
   'large-puts',
   'gets',
   'day',
@@ -53,10 +54,12 @@ const NEED_GO = [
   'failover',
   'nodes',
 ] as const;
-const COMPARED = ['puts', ...NEED_GO, 'idle', 'memory', 'learner'] as const;
+const NEED_GO = [...COMPARED_UNDER_GO, 'counts'] as const;
+const COMPARED = ['puts', ...COMPARED_UNDER_GO, 'idle', 'memory', 'learner'] as const;
 const SCENARIOS = [
   ...COMPARED,
   'engines',
+  'counts',
   'standbys',
   'readers',
   'growth',
@@ -80,6 +83,7 @@ Scenarios under etcd's Go client, each run on a new cluster (without Go, only pu
   failover    the pause of writes after the leader is killed, or falls silent
   nodes       how many Kubernetes nodes could renew their leases
   engines     puts and bytes written with --wal-engine level, to those with segments
+  counts      system calls, wake-ups, handoffs, timers and peer messages for one request; needs perf, root and openssl
 Scenarios under a Node client:
   idle        processor time and memory at rest
   memory      memory after puts
@@ -184,6 +188,7 @@ const RUN: Readonly<Record<Scenario, (comparison: Comparison) => Promise<void>>>
     const sides = comparison.sides.map((name) => ({ name, flags: [`--wal-engine=${name}`] }));
     return inPairs(comparison, { ...pairs, sides }, [putsOfOne, putsOfMany, bytesWritten]);
   },
+  counts: benchRequestCounts,
   idle: (comparison) =>
     benchIdle(comparison, { seconds: options.idleSeconds, settleSeconds: options.settleSeconds, etcd }),
   memory: (comparison) => benchMemory(comparison, { puts: options.rssPuts, valueBytes, etcd }),

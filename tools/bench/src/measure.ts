@@ -63,12 +63,16 @@ export interface Measurement extends LoadResult {
 }
 
 export function runShape(members: readonly TestMember[], shape: LoadShape, onCue?: () => void): Promise<LoadResult> {
+  return runLoad(loadCommand(members, shape), onCue);
+}
+
+export function loadCommand(members: readonly TestMember[], shape: LoadShape): string[] {
   const endpoints = (shape.leaderOnly ? members.slice(0, 1) : members).map(
     ({ clientUrl, tlsUrl }) => tlsUrl ?? clientUrl,
   );
   const order: LoadOrder = { clients: 1, connections: 1, keys: shape.requests ?? 1, ...shape, endpoints };
   const program = shape.client === 'go' ? [goLoadPath()] : nodeScript('./load.ts');
-  return runLoad([...program, JSON.stringify(order)], onCue);
+  return [...program, JSON.stringify(order)];
 }
 
 export async function leaderFirst(cluster: TestCluster): Promise<[TestMember, ...TestMember[]]> {
