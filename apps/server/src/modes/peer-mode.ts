@@ -100,6 +100,7 @@ export class PeerMode implements Mode {
   readonly #addresses: AddressWatch | null;
   readonly #stopCopyWatch: () => void;
   #phase: Phase = 'running';
+  #indexSaved: Promise<void> | undefined;
   /** The cluster as this member knew it when it learned of its removal. */
   #lastCluster: ClusterReport | null = null;
   readonly joined: Promise<void>;
@@ -192,9 +193,12 @@ export class PeerMode implements Mode {
     return new AddressWatch({ member, logger, survey, updateUrls }, this.#config);
   }
 
+  /** Saves the index first, in full service: the clients of a single member have nowhere else to go. */
   stop(): void {
-    const { voters } = this.member.state.confState;
-    void this.#stop({ kind: 'stopped' }, voters.length > 1);
+    if (this.#phase === 'stopping' || this.#phase === 'failed') return;
+    const { state } = this.member;
+    this.#indexSaved ??= saveIndexBeforeStop(state);
+    void this.#indexSaved.then(() => this.#stop({ kind: 'stopped' }, state.confState.voters.length > 1));
   }
 
   /** Ends the mode without a handover. The process continues. */
@@ -294,14 +298,14 @@ export class PeerMode implements Mode {
     if (exits) this.#deps.clientPort.drain();
     try {
       if (lastSteps !== null) await lastSteps;
-      if (end.kind === 'stopped') await saveIndexBeforeStop(this.member.state);
       await this.member.node.stop({ handOver });
       await this.#release();
       await whileClosed?.();
       // The next mode does not wait for the collector.
       const lastSpans = this.#deps.traces?.close();
       if (exits && lastSpans !== undefined) await lastSpans;
-      this.#end.resolve(end);
+      // A failure during the stop is the outcome, even if `#fail` has not reported it yet.
+      if (this.#phase !== 'failed') this.#end.resolve(end);
     } catch (error) {
       await this.#fail(error);
     }

@@ -102,4 +102,17 @@ describe.skipIf(obstacle !== null)(`a full disk${obstacle === null ? '' : ` (NOT
     expect((await put('more')).status).toBe(200);
     expect(await ballastBytes()).toBe(BALLAST_BYTES);
   }, 240_000);
+
+  it('makes a stop fail, and not look clean, if the last flush finds no room', async () => {
+    cluster = await TestCluster.prepare({ voters: 1, flags: [`--ballast-bytes=${BALLAST_BYTES}`] });
+    await mountSmall(cluster.directory);
+    const { clientUrl: url, dataDir, process } = cluster.members[0] as (typeof cluster.members)[0];
+    process.start();
+    await process.answers(`${url}/health`);
+    await waitUntil('the ballast is there', async () => (await stat(join(dataDir, 'ballast'))).size === BALLAST_BYTES);
+    await jsonCall(url, '/v3/kv/put', { key: base64('key'), value: base64('x'.repeat(50_000)) });
+    await fill(join(cluster.directory, 'filler'));
+    expect(await process.end('SIGTERM')).toMatchObject({ code: 1 });
+    expect(process.output).toMatch(/the disk of \S+ is full/);
+  }, 120_000);
 });
