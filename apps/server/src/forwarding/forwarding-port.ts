@@ -1,7 +1,7 @@
 /**
  * The client port of a process that changes its mode. Forwarding belongs to the port and not to a mode, so clients
  * notice no change: between two modes it goes on, and a connection that was accepted for forwarding stays forwarded
- * until it ends. Once the machine votes, gRPC clients are asked to make their new calls on a new connection.
+ * until it ends. Once the machine votes, gRPC clients without a token are asked to reconnect.
  */
 import {
   answerProbe,

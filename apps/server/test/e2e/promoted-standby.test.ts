@@ -6,11 +6,12 @@ import { TestCluster, waitUntil } from '@understudy/testbed';
 import { expect, it, onTestFinished } from 'vitest';
 import { setPolicy } from './ladder-status.js';
 
-async function watch(session: ClientHttp2Session): Promise<ClientHttp2Stream> {
+async function watch(session: ClientHttp2Session, metadata = {}): Promise<ClientHttp2Stream> {
   const stream = session.request({
     ':method': 'POST',
     ':path': '/etcdserverpb.Watch/Watch',
     'content-type': 'application/grpc',
+    ...metadata,
   });
   const createRequest = WatchCreateRequest.create({ key: Buffer.from('key') });
   stream.write(encodeGrpcMessage(WatchRequest, WatchRequest.create({ createRequest })));
@@ -18,7 +19,7 @@ async function watch(session: ClientHttp2Session): Promise<ClientHttp2Stream> {
   return stream;
 }
 
-it('a standby that has become a voter asks its gRPC clients to reconnect, and ends none of their calls', async () => {
+it('a standby that has become a voter asks its gRPC clients without a token to reconnect, and ends none of their calls', async () => {
   const cluster = await TestCluster.start({ voters: 2, flags: ['--election-timeout=3000'] });
   onTestFinished(() => cluster.stop());
   const client = new Client({ endpoints: cluster.endpoints });
@@ -31,6 +32,9 @@ it('a standby that has become a voter asks its gRPC clients to reconnect, and en
   const lastStreamIds: number[] = [];
   session.on('goaway', (_code, lastStreamId) => lastStreamIds.push(lastStreamId));
   const earlier = await watch(session);
+  const loggedIn = connect(standby.clientUrl);
+  onTestFinished(() => loggedIn.destroy());
+  await watch(loggedIn, { token: 'secret.1' });
 
   await setPolicy(client, { activeSize: '3', stabilizationTime: '1s' });
   await waitUntil('the standby votes', async () => {
@@ -38,6 +42,8 @@ it('a standby that has become a voter asks its gRPC clients to reconnect, and en
     return !isLearner && !isRedirected && appliedIndex > 0;
   });
   expect(lastStreamIds).toEqual([]);
+  await watch(loggedIn);
+  expect(loggedIn.closed).toBe(false);
   const later = await watch(session);
   expect(lastStreamIds[0]).toBe(2 ** 31 - 1);
 

@@ -33,7 +33,7 @@ export interface Http2ForwardingDeps extends ForwardOptions {
   readonly refusal: () => { readonly text: string; readonly redirect: string | null };
   /** Chooses the member for a redirect, in place of that of `refusal`; null if there is none. Must not reject. */
   readonly redirectTarget?: (() => Promise<string | null>) | undefined;
-  /** Whether this process would serve a new connection itself. A client that makes a call is then asked to open one. */
+  /** Whether this process would serve a new connection itself. A client without a token is then asked to open one. */
   readonly servesDirectly?: (() => boolean) | undefined;
   readonly onDefect: (error: unknown) => void;
   /** Paths that this process answers itself. */
@@ -93,6 +93,8 @@ class ForwardedClient implements Http2Host {
   readonly #connection: Http2Connection;
   #upstream: Upstream | null = null;
   #reconnectGrace: NodeJS.Timeout | undefined;
+  /** A token may be valid only at the member that gets the calls now, so such a client is not asked to reconnect. */
+  #hasSentToken = false;
   #gone = false;
 
   constructor(deps: Http2ForwardingDeps, socket: Duplex, onGone: () => void) {
@@ -109,7 +111,8 @@ class ForwardedClient implements Http2Host {
 
   onStream(stream: Http2Stream, headers: HeaderMap): void {
     const { routes, servesDirectly } = this.#deps;
-    if (this.#reconnectGrace === undefined && servesDirectly?.()) this.#askToReconnect();
+    this.#hasSentToken ||= (headers['token'] ?? headers['authorization']) !== undefined;
+    if (!this.#hasSentToken && this.#reconnectGrace === undefined && servesDirectly?.()) this.#askToReconnect();
     if (routes?.has(headers[':path'] ?? '') && !isGrpcContentType(headers['content-type'])) {
       serveHttpStream(stream, headers, (request, response) => routes.handle(request, response));
       return;
