@@ -163,7 +163,9 @@ export class Process implements Observed {
       (this.deferred[i] as () => void)();
     }
     if (this.deferred.length > 0) this.deferred = [];
+    const { leaderTerm } = this.seen;
     if (this.alive) world.checks.afterEvent(this);
+    if (this.seen.leaderTerm !== leaderTerm) world.elected(this);
   }
 
   private resume(): void {

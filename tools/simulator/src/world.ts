@@ -46,6 +46,8 @@ export class World {
   };
   /** Called once, for the next member with a snapshot that is ready to be installed. */
   whenStaged: ((process: Process) => void) | null = null;
+  /** Called once, for the next member that becomes the leader. */
+  whenElected: ((leader: Process) => void) | null = null;
   /** Called whenever a state gets an unsynced batch, with the number of unsynced ones. */
   whenUnsynced: ((host: Host, batches: number) => void) | null = null;
   /** The run has ended. */
@@ -203,6 +205,11 @@ export class World {
     const { voters, votersOutgoing } = confState;
     const knowing = voters.filter((id) => id !== without && this.ledger.member(id).stateIndex >= index);
     return votersOutgoing.length === 0 && 2 * knowing.length > voters.length;
+  }
+
+  elected(leader: Process): void {
+    this.whenElected?.(leader);
+    this.whenElected = null;
   }
 
   receiveSnapshot(

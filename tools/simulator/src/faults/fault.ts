@@ -70,10 +70,11 @@ export type Fault = Timed &
     /**
      * Waits for a short moment and ends a process in it. `change`: when a change of the configuration is proposed; the
      * leader's messages are lost from then on. `snapshot`: when a snapshot has arrived and is about to be installed.
+     * `election`: when it has become the leader.
      */
     | {
         readonly kind: 'ambush';
-        readonly moment: 'change' | 'snapshot';
+        readonly moment: 'change' | 'snapshot' | 'election';
         readonly power: boolean;
         readonly afterMs: number;
         readonly downMs: number;

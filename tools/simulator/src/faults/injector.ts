@@ -83,6 +83,7 @@ export class Injector {
         return this.transfer(fault);
       case 'ambush':
         if (fault.moment === 'change') this.operator.whenAsked = (leader) => this.ambush(leader.host, fault);
+        else if (fault.moment === 'election') world.whenElected = (leader) => this.ambush(leader.host, fault);
         else world.whenStaged = (process) => this.ambush(process.host, fault);
         return true;
       case 'catch-unsynced':

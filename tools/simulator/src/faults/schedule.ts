@@ -40,10 +40,9 @@ export function scheduleOf(setup: Setup): Fault[] {
   const weights = DRAWN_KINDS.map((kind) => (random.chance(0.6) ? WEIGHTS[kind] * random.pick([1, 1, 4]) : 0));
   const total = weights.reduce((sum, weight) => sum + weight, 0);
   const meanGapMs = random.pick([400, 1_000, 2_000, 4_000]);
-  const faults = catches(setup);
-  if (total === 0) return faults;
+  const faults = [...catches(setup), ...divergences(setup)];
   const slots = setup.voters + setup.spares;
-  for (let at = 1_500; at < setup.safetyMs; at += random.between(0, 2 * meanGapMs)) {
+  for (let at = 1_500; total > 0 && at < setup.safetyMs; at += random.between(0, 2 * meanGapMs)) {
     let draw = random.unit() * total;
     let chosen = 0;
     while (draw >= (weights[chosen] as number)) draw -= weights[chosen++] as number;
@@ -64,6 +63,24 @@ function catches({ safetyMs, seed }: Setup): Fault[] {
     const downMs = random.pick([5, 300, 1_500]);
     const batches = random.pick([1, 2, 2, 3]);
     faults.push({ at: Math.round(at), kind: 'catch-unsynced', batches, all: random.chance(0.3), downMs });
+  }
+  return faults;
+}
+
+/**
+ * An isolated leader appends entries that cannot commit, and its successors crash as soon as they are elected. A candidate
+ * may then have the longest log with an older term, which independent faults almost never cause.
+ */
+function divergences({ safetyMs, seed }: Setup): Fault[] {
+  const random = Random.of(seed, 'divergences');
+  const faults: Fault[] = [];
+  if (!random.chance(0.12)) return faults;
+  for (let begin = 2_000; begin + 5_000 < safetyMs; begin += 8_000) {
+    faults.push({ at: begin, kind: 'isolate', target: 'leader', ways: 'both', stall: false, ms: 2_000 });
+    for (let at = begin; at < begin + 5_000; at += 500) {
+      const afterMs = at < begin + 2_000 ? 40 : 0.5;
+      faults.push({ at, kind: 'ambush', moment: 'election', power: false, afterMs, downMs: random.pick([5, 300]) });
+    }
   }
   return faults;
 }
