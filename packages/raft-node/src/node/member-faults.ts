@@ -21,6 +21,7 @@ export class MemberFaults {
   constructor(
     private readonly self: number,
     private readonly raw: RawNode,
+    private readonly onFaultEnded: (peer: number) => void,
   ) {}
 
   /** An answer to a heartbeat has no use for `rejectHint`, so a leader that knows nothing of faults ignores it. */
@@ -29,8 +30,8 @@ export class MemberFaults {
   }
 
   read({ from, rejectHint }: Message): void {
-    if (rejectHint === 0) this.#reported.delete(from);
-    else this.#reported.set(from, rejectHint);
+    if (rejectHint !== 0) this.#reported.set(from, rejectHint);
+    else if (this.#reported.delete(from)) this.onFaultEnded(from);
   }
 
   of(id: number): number {

@@ -130,7 +130,7 @@ export function createComponents<Result, Local>(
     },
     start.applied,
   );
-  const faults = new MemberFaults(self, raw);
+  const faults = new MemberFaults(self, raw, (peer) => sender.faultEnded(peer));
   const traffic = new PeerTraffic(
     {
       self,

@@ -2,8 +2,14 @@
 
 const MAX_WAIT_TICKS = 100;
 
+interface Streak {
+  failures: number;
+  untilTick: number;
+  skippedWait: boolean;
+}
+
 export class SnapshotBackoff {
-  readonly #peers = new Map<number, { readonly failures: number; readonly untilTick: number }>();
+  readonly #peers = new Map<number, Streak>();
   #tick = 0;
 
   tick(): void {
@@ -16,9 +22,18 @@ export class SnapshotBackoff {
 
   /** The first failure is retried at once. */
   failed(peer: number): void {
-    const earlier = this.#peers.get(peer)?.failures ?? 0;
-    const untilTick = this.#tick + Math.min(2 ** earlier - 1, MAX_WAIT_TICKS);
-    this.#peers.set(peer, { failures: earlier + 1, untilTick });
+    const streak = this.#peers.get(peer) ?? { failures: 0, untilTick: 0, skippedWait: false };
+    streak.untilTick = this.#tick + Math.min(2 ** streak.failures - 1, MAX_WAIT_TICKS);
+    streak.failures++;
+    this.#peers.set(peer, streak);
+  }
+
+  /** Ends the wait, but only once in a streak: each attempt may itself fill the peer's disk for a moment. */
+  faultEnded(peer: number): void {
+    const streak = this.#peers.get(peer);
+    if (streak === undefined || streak.skippedWait) return;
+    streak.untilTick = this.#tick;
+    streak.skippedWait = true;
   }
 
   succeeded(peer: number): void {

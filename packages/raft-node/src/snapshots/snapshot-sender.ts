@@ -205,6 +205,11 @@ export class SnapshotSender {
     stream.abort = this.deps.stream(to, header, view.snapshot, onEnd, pace);
   }
 
+  /** The peer no longer reports a fault, which may be why its snapshots failed. */
+  faultEnded(peer: number): void {
+    this.#backoff.faultEnded(peer);
+  }
+
   tick(): void {
     this.#backoff.tick();
     const view = this.#view;
