@@ -21,6 +21,14 @@ const lateHandOver: Episode = (random) => [
   { at: 700, kind: 'transfer', target: 'follower' },
 ];
 
+/** The leader and one follower still hear each other, but nothing of the next leader. Needs five voters. */
+const staleMinority: Episode = () => [
+  { at: 0, kind: 'transfer', target: 0 },
+  { at: 600, kind: 'silence', side: [0, 1], ways: 'in', ms: 1_500 },
+  { at: 600, kind: 'transfer', target: 2 },
+  rush(700, 1, 20, 500),
+];
+
 /** Leadership moves on while requests, and on some connections the old leader's messages, are on their way. */
 const busyHandOver: Episode = (random, { voters }) => [
   {
@@ -151,8 +159,13 @@ const EPISODES = [
 const GROWTH_MS = 5_000;
 
 export function episodeAt(at: number, random: Random, size: Size): LifeFault[] {
-  const episode = size.voters < 3 && at < GROWTH_MS ? brokenChange : random.pick(EPISODES);
+  const episode = pickEpisode(at, random, size);
   return episode(random, size).map((fault) => ({ ...fault, at: at + fault.at }));
+}
+
+function pickEpisode(at: number, random: Random, { voters }: Size): Episode {
+  if (voters < 3 && at < GROWTH_MS) return brokenChange;
+  return voters >= 5 && random.chance(0.2) ? staleMinority : random.pick(EPISODES);
 }
 
 function rush(at: number, target: Target, requests: number, ms: number): LifeFault {
