@@ -103,7 +103,7 @@ describe.skipIf(obstacle !== null)(`a full disk${obstacle === null ? '' : ` (NOT
     expect(await ballastBytes()).toBe(BALLAST_BYTES);
   }, 240_000);
 
-  it('makes a stop fail, and not look clean, if the last flush finds no room', async () => {
+  it('makes a shutdown exit with 1 if there is no free space for the last flush', async () => {
     cluster = await TestCluster.prepare({ voters: 1, flags: [`--ballast-bytes=${BALLAST_BYTES}`] });
     await mountSmall(cluster.directory);
     const { clientUrl: url, dataDir, process } = cluster.members[0] as (typeof cluster.members)[0];
