@@ -2,6 +2,7 @@
  * The mode loop of one process. A peer that is removed becomes a standby, and a standby that is activated becomes a
  * peer, without a restart.
  */
+
 import {
   archiveMember,
   Ballast,
@@ -21,6 +22,7 @@ import { withDiscovered } from './bootstrap/sources/discovered-cluster.js';
 import type { Config } from './config/config.js';
 import type { GenerationOptions } from './config/generation-options.js';
 import type { Environment } from './environment.js';
+import { SurveyLoop } from './identity/survey-loop.js';
 import type { RecordWatch } from './kubernetes/record-watch.js';
 import { StatefulSet } from './kubernetes/stateful-set.js';
 import type { ReplicaSet } from './ladder/replica-set.js';
@@ -97,7 +99,9 @@ export class Server {
     const ownCluster = watch === null ? undefined : async () => watch.whyNotReady();
     this.#recordWatch = watch;
     const isWithheld = () => this.#generations?.isWithheld === true;
-    this.#modeDeps = { ...shared, replicaSet: this.replicaSet, rollout, ownCluster, isWithheld };
+    const surveys = new SurveyLoop((err) => logger.error({ err }, 'could not check the other machines'));
+    if (watch !== null) surveys.add(watch);
+    this.#modeDeps = { ...shared, surveys, replicaSet: this.replicaSet, rollout, ownCluster, isWithheld };
   }
 
   get config(): Config {
@@ -165,10 +169,12 @@ export class Server {
     const deps = { logger, disk, peerPort: ports.peer, mode, execute };
     const watch = new GenerationWatch(deps, this.#config, options, record);
     this.#generations = watch;
+    this.#modeDeps.surveys.add(watch);
     ports.peer.generation = (caller) => watch.answer(caller);
   }
 
   async #stopWatching(): Promise<void> {
+    this.#modeDeps.surveys.stop();
     this.statefulSet?.stop();
     this.#recordWatch?.stop();
     await this.#generations?.stop();
@@ -300,7 +306,7 @@ export class Server {
     const cause = reason ?? `member ${formatId(memberId)} was removed from the cluster`;
     const level = reason === undefined ? 'info' : 'warn';
     this.#deps.logger[level]({ directory }, `${cause}; its data is set aside, and this machine stands by`);
-    // A member did not look into DNS at its start; a standby may know no other address.
+    // The SRV records may have changed since the start, and a standby may know no other address.
     await this.#discover();
     return openStandbyMode(this.#modeDeps, this.#config, cluster);
   }

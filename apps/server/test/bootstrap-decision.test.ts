@@ -6,7 +6,7 @@ import { clusterFromFlags } from '@understudy/data-dir';
 import { type ClusterReport, formatId, type MemberRecord, type MemberView } from '@understudy/state-machine';
 import { describe, expect, it } from 'vitest';
 import { decide } from '../src/bootstrap/decide.js';
-import type { Answers, Decision, DiskState, MemberPlan, SoleVoter, Wait } from '../src/bootstrap/decision.js';
+import type { Answers, Decision, DiskState, MemberPlan, Wait } from '../src/bootstrap/decision.js';
 import { WipedError } from '../src/bootstrap/wiped-mark.js';
 import { type Config, resolveOptions } from '../src/config/config.js';
 import { NO_HOSTS } from '../src/config/discovered-hosts.js';
@@ -396,99 +396,5 @@ describe('with --statefulset, a pod', () => {
     ['remembers no other cluster than the recorded one', [remembers('db-1', OTHER)], waits(/names cluster/)],
     ['follows the cluster with a leader if none is recorded', both({ leaderId: '1' }), standsBy(OTHER), NO_API],
     ['waits between two equal clusters', both(), waits(/all but one/), NO_API],
-  ]);
-});
-
-describe('an only voter:', () => {
-  const voter = (id: string, host: string, lifeId = 2): MemberView => ({
-    id,
-    name: host,
-    peerUrls: [urlOf(host)],
-    clientUrls: JOIN.advertiseClientUrls,
-    isLearner: false,
-    directoryId: id,
-    registration: '',
-    life: { bootCount: 1, lifeId },
-  });
-  const base = { clusterId: OURS.clusterId, founders: { self: 'self' } };
-  const cluster = (...members: MemberView[]): ClusterReport => ({
-    ...base,
-    members,
-    leaderId: 'self',
-    appliedIndex: 20,
-  });
-  /** The directory was last used at `host`. */
-  const from = (host: string, more: Partial<SoleVoter> = {}): { disk: DiskState } => ({
-    disk: {
-      hasLog: true,
-      soleVoter: {
-        ...base,
-        memberId: 'self',
-        directoryId: 'self',
-        configIndex: 10,
-        formerPeerUrls: [],
-        hasNewWrites: false,
-        revision: 5,
-        isMember: (id) => id === 'learner',
-        wasRemoved: (id) => id === 'removed',
-        atStart: { peerUrls: [urlOf(host)], lifeId: 1, lastIndex: 10, learnerIds: ['learner'] },
-        ...more,
-      },
-    },
-  });
-  /** A cluster that has this member at `host`, and a second voter. */
-  const grown = (host: string, second = 'new', more: Partial<ClusterReport> = {}) => [
-    member('c', { ...cluster(voter('self', host), voter(second, 'c')), ...more }),
-  ];
-  const twin = (lifeId: number, appliedIndex = 20, revision = 4): Answer[] => [
-    {
-      ...member('b', { ...cluster(voter('self', 'b', lifeId)), appliedIndex, revision }),
-      machine: { memberId: 'self', peerUrl: urlOf('b') },
-    },
-  ];
-  const LEADS = { kind: 'reopen' };
-  const YIELDS = { ...standsBy(OURS), reason: expect.stringMatching(/is a copy/) };
-  const CONFLICT = refuses(/also has a leader/);
-  table({ config: JOIN, ...from('a') }, [
-    ['it asks first', null, ASKS],
-    ['it leads if nobody answers', [down('b')], LEADS],
-    ['it ignores another cluster', [member('b', OTHER)], LEADS],
-    ['it ignores another bootstrap', grown('a', 'new', { founders: { self: 'other' } }), LEADS],
-    [
-      'it ignores equal ids without a common directory',
-      [member('c', { ...cluster(voter('new', 'c')), founders: {} })],
-      LEADS,
-    ],
-    ['it ignores a learner that has missed its demotion', grown('a', 'learner', { appliedIndex: 9 }), LEADS],
-    ['it ignores a learner that knows its old address', [member('c', cluster(voter('self', 'b')))], LEADS, from('b')],
-    ['it ignores restored voters that it has removed', grown('b', 'removed'), LEADS, from('b')],
-    ['an image yields to the grown cluster', grown('b'), YIELDS, from('b')],
-    ['an image yields after its own restart', grown('b'), YIELDS, from('a', { formerPeerUrls: [urlOf('b')] })],
-    [
-      'an image yields after it has removed its learner',
-      grown('b', 'learner'),
-      YIELDS,
-      from('b', { wasRemoved: (id) => id === 'learner' }),
-    ],
-    ['an image yields if the cluster has removed the member', [member('c', cluster(voter('new', 'c')))], YIELDS],
-    ['a snapshot that was restored in place yields', grown('a'), YIELDS],
-    ['a snapshot yields if its learner votes by now', grown('a', 'learner'), YIELDS],
-    ['an image yields to an original that is still alone', twin(2), YIELDS, from('b')],
-    [
-      'an image with writes yields to the process that it was taken from',
-      twin(1),
-      YIELDS,
-      from('b', { hasNewWrites: true }),
-    ],
-    ['an image with writes yields to an original with more', twin(2, 20, 9), YIELDS, from('b', { hasNewWrites: true })],
-    ['the original does not yield to a copy', twin(2), CONFLICT],
-    ['the original does not yield to a copy that has grown', grown('b'), CONFLICT],
-    [
-      'a moved member with writes does not yield to its old machine',
-      twin(2),
-      CONFLICT,
-      from('b', { hasNewWrites: true }),
-    ],
-    ['a moved member does not yield to a shorter log', twin(2, 9), CONFLICT, from('b')],
   ]);
 });

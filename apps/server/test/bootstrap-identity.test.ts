@@ -1,9 +1,9 @@
 import { type ClusterReport, formatId } from '@understudy/state-machine';
 import { describe, expect, it, vi } from 'vitest';
+import { reportsToFollow, withInitialDirectories } from '../src/identity/followed-cluster.js';
+import type { InitialDirectories } from '../src/identity/initial-directories.js';
 import { BootstrapIdentity } from '../src/peers/bootstrap-identity.js';
 import { bareReport, memoryHeaders, memoryInHeaders } from '../src/peers/cluster-memory.js';
-import type { InitialDirectories } from '../src/peers/initial-directories.js';
-import { reportsToFollow, withInitialDirectories } from '../src/peers/own-cluster.js';
 
 const directory = (letter: string): string => letter.repeat(32);
 /** The directories of members 1, 2, …; a dash for one that is not known. */

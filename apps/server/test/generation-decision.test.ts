@@ -1,7 +1,7 @@
 /** The specification of `decide` for a running machine. This one is `a`; the voters of cluster `old` are a, b and c. */
 import { describe, expect, it } from 'vitest';
-import { decide } from '../src/bootstrap/decide.js';
 import type { GenerationInput, RunningMachine } from '../src/bootstrap/decision.js';
+import { decideGeneration } from '../src/bootstrap/generation.js';
 import type { Answer } from '../src/peers/discovery.js';
 import { type GenerationReport, generationIn, type MemberPosition } from '../src/peers/generation-report.js';
 
@@ -71,7 +71,7 @@ function table(rows: Row[]): void {
       lostForMs: 3000,
     };
     const input = { isAutomatic: true, goneAfterMs: 30_000, expect: 1, nonce: '1'.repeat(16), ...differences };
-    expect(decide({ ...own, ...differences }, { machines, reports: [] }, input)).toMatchObject(decision);
+    expect(decideGeneration({ ...own, ...differences }, { machines, reports: [] }, input)).toMatchObject(decision);
   });
 }
 

@@ -4,8 +4,8 @@ import { type Incarnation, newerIncarnation } from '@understudy/state-machine';
 import type { PeerHello } from '@understudy/transport-ws';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import type { Acknowledged } from '../src/identity/identity.js';
 import { IncarnationHistory } from '../src/peers/incarnation-history.js';
-import type { Acknowledged } from '../src/peers/rollback-check.js';
 
 /** What is on a member's disk. */
 interface Disk {

@@ -1,7 +1,7 @@
-import { cp, readdir } from 'node:fs/promises';
+import { cp, readdir, readFile } from 'node:fs/promises';
+import { join as joinPath } from 'node:path';
 import { waitUntil } from '@understudy/testbed';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { askCluster } from '../src/peers/discovery.js';
 import { jsonCall } from './json-call.js';
 import { type Machine, Machines, QUICK_POLICY } from './machines.js';
 
@@ -32,33 +32,57 @@ async function join(machine: Machine): Promise<Machine> {
   return machine;
 }
 
+async function contentOf({ dataDir }: Machine): Promise<Record<string, string>> {
+  const read = async (name: string) => [name, await readFile(joinPath(dataDir, name), 'hex').catch(() => 'a folder')];
+  return Object.fromEntries(await Promise.all((await readdir(dataDir, { recursive: true })).map(read)));
+}
+
+async function revisionAt({ clientUrl }: Machine): Promise<number> {
+  const answer = await fetch(`${clientUrl}/v3/kv/range`, { method: 'POST', body: '{"key":"aw=="}' });
+  return Number(((await answer.json()) as { header: { revision: string } }).header.revision);
+}
+
+const QUICK = ['--heartbeat-interval=30', '--election-timeout=300'];
+const SECOND_LEADER = 'code="second-leader",severity="critical"';
+const metricsOf = async ({ clientUrl }: Machine) => (await fetch(`${clientUrl}/metrics`)).text();
+
 describe('an image of an only voter', { timeout: 60_000 }, () => {
-  it('stands by without ever serving, and keeps its data', async () => {
+  it('is refused unchanged beside its original, and can be made independent', async () => {
+    const copy = await imageOf(first);
+    const content = await contentOf(copy);
+    await (await first.start()).server.joined;
+    await expect(copy.start()).rejects.toThrow(/is a copy.*--force-new-cluster.*empty data directory and --join/);
+    await expect(copy.start(`--join=${(await machines.add('other')).peerUrl}`)).rejects.toThrow(/is a copy/);
+    expect(await contentOf(copy)).toEqual(content);
+    await (await copy.start('--force-new-cluster')).server.joined;
+    await put(copy, 1);
+    expect([await revisionAt(first), await revisionAt(copy)]).toEqual([1, 2]);
+  });
+
+  it('stands by for the original that --join names, without ever serving', async () => {
     const copy = await imageOf(first);
     await (await first.start()).server.joined;
-    await copy.start('--on-removal=exit');
+    await copy.start('--on-removal=exit', `--join=${first.clientUrl}`);
+    await copy.server.joined;
     expect(copy.server.mode).toBe('standby');
     expect(copy.log).not.toContain('serving');
     expect(await readdir(copy.dataDir)).toContainEqual(expect.stringMatching(/^removed-/));
   });
 
-  it('yields when the original becomes reachable', async () => {
-    const copy = await imageOf(first);
-    await (await copy.start('--heartbeat-interval=30', '--election-timeout=300')).server.joined;
-    await first.start();
-    await copy.logs(/registered as a standby/);
-    expect(await askCluster([first.peerUrl, copy.peerUrl])).toHaveLength(1);
-  });
-
-  it('with more writes than the original reports the conflict', async () => {
-    const copy = await imageOf(first);
-    await (await copy.start('--heartbeat-interval=30', '--election-timeout=300')).server.joined;
-    await put(copy, 1);
-    await first.start();
-    await copy.logs(/This one is at revision 2, the other at 1/);
-    expect(await (await fetch(`${copy.clientUrl}/metrics`)).text()).toContain(
-      'code="second-leader",severity="critical"',
-    );
+  it('keeps its writes when the old host returns with more, and both are critical until one stops', async () => {
+    const moved = await imageOf(first);
+    await (await moved.start(...QUICK)).server.joined;
+    await put(moved, 1);
+    await moved.logs(/published the new peer URL/);
+    await moved.stop();
+    await (await first.start(...QUICK)).server.joined;
+    await put(first, 20);
+    await expect(moved.start(`--join=${first.peerUrl}`)).rejects.toThrow(/is a copy/);
+    await moved.start(...QUICK);
+    for (const side of [moved, first]) await expect.poll(() => metricsOf(side)).toContain(SECOND_LEADER);
+    expect([await revisionAt(moved), await revisionAt(first)]).toEqual([2, 21]);
+    await first.stop();
+    await expect.poll(() => metricsOf(moved)).not.toContain(SECOND_LEADER);
   });
 
   it('gets no client from a standby that has seen later entries', async () => {
@@ -75,6 +99,21 @@ describe('an image of an only voter', { timeout: 60_000 }, () => {
 });
 
 describe('an image of a standby', { timeout: 60_000 }, () => {
+  it('does not forward to a cluster that its flags do not name', async () => {
+    const copy = await imageOf(await join(await machines.add('original')));
+    await expect(copy.start()).rejects.toThrow(/names no cluster/);
+    await copy.start(`--join=${(await machines.add('other')).peerUrl}`);
+    await copy.logs(/waiting/);
+    expect((await fetch(`${copy.clientUrl}/health`)).status).toBe(503);
+  });
+
+  it('restarts at its own address without --join', async () => {
+    const standby = await join(await machines.add('standby'));
+    await standby.stop();
+    await (await standby.start()).server.joined;
+    await put(standby, 1);
+  });
+
   it('keeps the registration if the original is gone', async () => {
     const original = await join(await machines.add('original'));
     expect((await join(await imageOf(original))).registration).toBe(original.registration);
@@ -97,7 +136,7 @@ describe('an image of a standby', { timeout: 60_000 }, () => {
     const original = await join(await machines.add('original'));
     await enableAuthentication();
     const copies = [await imageOf(original), await imageOf(original)];
-    for (const copy of copies) await copy.start();
+    for (const copy of copies) await copy.start(`--join=${first.peerUrl}`);
     await waitUntil('they differ', () => new Set(copies.map(({ registration }) => registration)).size === 2);
   });
 });

@@ -15,7 +15,11 @@ function watched() {
   const node = Object.assign(new EventEmitter(), { setPeerAddresses: vi.fn() });
   const knownFile = { keep: vi.fn() };
   const founding = { founders: {}, learn: vi.fn() };
-  const watch = new MembershipWatch({ plan, node, state, knownFile, founding } as unknown as MembershipWatchDeps, 1000);
+  const address = Object.assign(new EventEmitter(), { isNew: false });
+  const watch = new MembershipWatch(
+    { plan, node, state, knownFile, founding, address } as unknown as MembershipWatchDeps,
+    1000,
+  );
   return { watch, members, state, node, knownFile };
 }
 

@@ -5,9 +5,10 @@ import { encodeGrpcMessage, KVService, PutRequest, SUBPROTOCOL } from '@understu
 import type { ClusterReport } from '@understudy/state-machine';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { WebSocket } from 'ws';
-import { findMismatch, identityIn } from '../src/forwarding/member-identity.js';
+import { findMismatch } from '../src/forwarding/member-identity.js';
 import { TargetVerifier } from '../src/forwarding/target-verifier.js';
 import { VoterConnection } from '../src/forwarding/voter-connection.js';
+import { identityIn } from '../src/identity/identity.js';
 import { SYSTEM_DIAL } from '../src/net/dial.js';
 import { askCluster } from '../src/peers/discovery.js';
 import { createLogger } from '../src/telemetry/logger.js';
@@ -106,11 +107,13 @@ it('a second bootstrap with equal ids fails on the connection of a learner, and 
 it('an uncommitted bootstrap, another member and an image from the time of one voter are mismatches', async () => {
   const own = await ownCluster();
   const first = own.members[0] as ClusterReport['members'][number];
-  const shown = identityIn(own, first);
+  const shown = identityIn(own, { memberId: first.id });
   const target = new URL(voter.clientUrl);
   const grown = { ...own, members: [first, { ...first, id: 'second' }], appliedIndex: own.appliedIndex + 1 };
-  expect(findMismatch(own, target, { ...shown, founders: {}, directoryId: 'new' })).toMatch(/another bootstrap/);
-  expect(findMismatch(own, target, { ...shown, memberId: 'second' })).toMatch(/not listed/);
+  expect(findMismatch(own, target, { ...shown, initialDirectories: {}, directoryId: 'new' })).toMatch(
+    /another bootstrap/,
+  );
+  expect(findMismatch(own, target, { ...shown, id: 'second' })).toMatch(/not listed/);
   expect(findMismatch(grown, target, shown)).toMatch(/only voter/);
-  expect(findMismatch(grown, target, { ...shown, soleVoterIndex: grown.appliedIndex + 1 })).toBeNull();
+  expect(findMismatch(grown, target, { ...shown, appliedIndex: grown.appliedIndex + 1 })).toBeNull();
 });

@@ -163,10 +163,8 @@ describe('a start with data', () => {
     expect(asked).toEqual([[URLS.n2, URLS.n3, 'http://moved6:1']]);
   });
 
-  it('is refused if all that answer belong to another cluster', async () => {
-    await expect(plan(configOf(), stored, [report(WHOLE, 77)])).rejects.toThrow(
-      /belongs to cluster .* are cluster 0+4d.*same snapshot file/,
-    );
+  it('restarts even if all that answer belong to another cluster', async () => {
+    expect(await plan(configOf(), stored, [report(WHOLE, 77)])).toMatchObject({ kind: 'restart', contacts: [] });
     // Another machine has the address of a former member.
     expect(await plan(configOf(), stored, [report(WHOLE, 77), report(WHOLE)])).toMatchObject({ kind: 'restart' });
   });
@@ -178,7 +176,6 @@ describe('a start with data', () => {
       clusterId: 78,
       contacts: [],
     });
-    await expect(plan(configOf(), forced, [report(WHOLE, 79)])).rejects.toThrow(/belongs to cluster/);
   });
 });
 

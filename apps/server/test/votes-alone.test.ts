@@ -1,7 +1,7 @@
 import { ConfChangeTransition, ConfChangeType, EntryType, encodeConfChange } from '@understudy/raft-core';
 import type { WalLevel } from '@understudy/wal-level';
 import { expect, test } from 'vitest';
-import { votesAlone } from '../src/bootstrap/votes-alone.js';
+import { votesAlone } from '../src/member/identity/votes-alone.js';
 
 const { AddLearnerNode, AddNode, RemoveNode } = ConfChangeType;
 

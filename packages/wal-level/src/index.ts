@@ -7,7 +7,7 @@ export { WalError, type WalErrorCode } from './contracts/wal-error.js';
 export { type InspectLogOptions, inspectLog, type LoggedEntry, type LogReport } from './directory/offline.js';
 export { type LoadDeps, type LoadedLog, type LoadOptions, loadLog } from './log/load.js';
 export { StoreLog, type StoreLogDeps, type StoreLogOptions } from './log/store-log.js';
-export { logExists } from './log-exists.js';
+export { logExists, readLogIdentity } from './log-exists.js';
 export type { WalDatabaseDeps, WalLevelDeps, WalLevelOptions } from './open-arguments.js';
 export type { Damage, DamageKind, DamagePlace } from './records/damage.js';
 export type { HighWaterSlot } from './records/high-water.js';

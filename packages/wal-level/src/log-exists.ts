@@ -9,7 +9,7 @@ import { readSystemBootId } from './directory/system-boot-id.js';
 import type { WalLevelDeps } from './open-arguments.js';
 import { openHome } from './open-home.js';
 import { readHighWater } from './records/high-water.js';
-import { decodeIdentity } from './records/identity.js';
+import { type DirectoryIdentity, decodeIdentity } from './records/identity.js';
 import { IDENTITY_KEY, STATE_KEY } from './records/keys.js';
 
 type LogDirectory = Pick<WalLevelDeps, 'directory' | 'disk'>;
@@ -28,6 +28,20 @@ export async function logExists({ directory, disk = systemDisk }: LogDirectory):
     if (error.code === 'damaged') return true;
     throw error;
   }
+}
+
+/**
+ * Whose log this is, without opening or locking it. Null if the identity file is missing or damaged. Rejects with WalError
+ * if the directory cannot be read, or has a newer format.
+ */
+export async function readLogIdentity({
+  directory,
+  disk = systemDisk,
+}: LogDirectory): Promise<DirectoryIdentity | null> {
+  const { copy } = await readIdentityFile(disk, directory).catch((cause: unknown) => {
+    throw toWalError(cause, `open ${directory}`);
+  });
+  return copy?.ok ? copy.value : null;
 }
 
 /** Files without an identity file are either a log that has lost it, or the remains of an open that created no log. */

@@ -166,6 +166,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
       'config',
       'telemetry',
       'process',
+      'identity',
       'peers',
       'kubernetes',
       'bootstrap',

@@ -5,8 +5,6 @@
  * The order of evidence is: this machine's disk, the reports of members, the memory of standbys, and only then the
  * flags. `existing-cluster.ts` has the rules for a cluster that some machine knows, `new-cluster.ts` those for the rest.
  * Pods also consult the cluster record, by the rules of `recorded-cluster.ts`.
- * An only voter decides again once its log is open, by the rules of `sole-voter.ts`.
- * A machine with generations keeps deciding while it runs, by the rules of `generation.ts`.
  */
 import { ConfigError, clusterFromFlags, refuseOtherPlace } from '@understudy/data-dir';
 import { type ClusterReport, formatId } from '@understudy/state-machine';
@@ -18,48 +16,27 @@ import {
   type Decision,
   type DecisionOptions,
   type DiskState,
-  type GenerationDecision,
-  type GenerationInput,
   type Refusal,
-  type RunningMachine,
   refuseFlag,
   waitFor,
 } from './decision.js';
 import { followMemory, followReports, joinAsAdded, joinOrStandBy, startAsInitialMember } from './existing-cluster.js';
-import { decideGeneration } from './generation.js';
 import { bootstrapByDns, bootstrapByList, bootstrapByStatefulSet, waitForList } from './new-cluster.js';
 import { refuseOtherSecret } from './other-secret.js';
 import { followPods } from './recorded-cluster.js';
-import { checkSoleVoter } from './sole-voter.js';
 import { methodOf } from './sources/flags.js';
 
 const ASK: Ask = { kind: 'ask', reason: null };
 
 /** `answers` is null until the other machines have been probed. */
-export function decide(disk: DiskState, answers: Answers | null, options: DecisionOptions): Decision;
-export function decide(machine: RunningMachine, answers: Answers, options: GenerationInput): GenerationDecision;
-export function decide(...input: AtStart | WhileRunning): Decision | GenerationDecision {
-  return isRunning(input) ? decideGeneration(...input) : decideAtStart(...input);
-}
-
-type AtStart = Parameters<typeof decideAtStart>;
-type WhileRunning = Parameters<typeof decideGeneration>;
-
-function isRunning(input: AtStart | WhileRunning): input is WhileRunning {
-  return 'report' in input[0];
-}
-
-function decideAtStart(disk: DiskState, answers: Answers | null, options: DecisionOptions): Decision {
+export function decide(disk: DiskState, answers: Answers | null, options: DecisionOptions): Decision {
   const decision = decideByCluster(disk, answers, options);
   if (disk.hasLog || answers === null) return decision;
   return refuseOtherSecret(decision, disk.standby?.registration ?? '', answers, options) ?? decision;
 }
 
 function decideByCluster(disk: DiskState, answers: Answers | null, options: DecisionOptions): Decision {
-  if (disk.hasLog) {
-    if (disk.soleVoter === undefined) return { kind: 'reopen' };
-    return answers === null ? ASK : (checkSoleVoter(disk.soleVoter, answers, options) ?? { kind: 'reopen' });
-  }
+  if (disk.hasLog) return { kind: 'reopen' };
   const { standby } = disk;
   if (standby?.cluster) return { kind: 'standby', cluster: standby.cluster };
 

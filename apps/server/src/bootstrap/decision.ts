@@ -3,45 +3,15 @@ import { ConfigError, type StandbyInfo } from '@understudy/data-dir';
 import type { ClusterReport, MemberRecord } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
 import type { GenerationOptions } from '../config/generation-options.js';
+import type { InitialDirectories } from '../identity/initial-directories.js';
 import type { RecordReading } from '../kubernetes/cluster-record.js';
 import type { Reading } from '../kubernetes/stateful-set.js';
 import type { Answer } from '../peers/discovery.js';
 import type { GenerationReport, ReplacedCluster } from '../peers/generation-report.js';
-import type { InitialDirectories } from '../peers/initial-directories.js';
 import type { KnownAtStart } from '../peers/known-peers.js';
 
 /** What the data directory holds. */
-export type DiskState = DiskWithLog | DiskWithoutLog;
-
-interface DiskWithLog {
-  readonly hasLog: true;
-  /** Set once the log and the state are open, if this member is the only voter. */
-  readonly soleVoter?: SoleVoter;
-}
-
-/** What an only voter knows about itself. Ids are hexadecimal. */
-export interface SoleVoter {
-  readonly clusterId: string;
-  readonly memberId: string;
-  readonly directoryId: string;
-  readonly founders: InitialDirectories;
-  /** The configuration has not changed since this index. */
-  readonly configIndex: number;
-  isMember(id: string): boolean;
-  wasRemoved(id: string): boolean;
-  /** What the directory held before this process wrote to it. */
-  readonly atStart: {
-    readonly peerUrls: readonly string[];
-    readonly lifeId: number | null;
-    readonly lastIndex: number;
-    readonly learnerIds: readonly string[];
-  };
-  /** The member's URLs before the directory last appeared at another address; empty if it never did. */
-  readonly formerPeerUrls: readonly string[];
-  readonly revision: number;
-  /** Keys have changed since the start. */
-  readonly hasNewWrites: boolean;
-}
+export type DiskState = { readonly hasLog: true } | DiskWithoutLog;
 
 interface DiskWithoutLog {
   readonly hasLog: false;
@@ -96,8 +66,6 @@ export interface StandbyPlan {
   readonly kind: 'standby';
   /** Null if no member answers yet. */
   readonly cluster: ClusterReport | null;
-  /** Why the log is to be set aside first, if there is one. */
-  readonly reason?: string;
 }
 
 /** Open the existing log, and restart as the member that it names. */

@@ -5,9 +5,9 @@
 import { clusterFromFlags, sameUrls } from '@understudy/data-dir';
 import { type ClusterReport, formatId, type MemberRecord, type MemberView } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
+import { initialDirectoriesIn } from '../identity/initial-directories.js';
 import { bareReport } from '../peers/cluster-memory.js';
 import type { Answer } from '../peers/discovery.js';
-import { initialDirectoriesIn } from '../peers/initial-directories.js';
 import {
   type Answers,
   type Decision,

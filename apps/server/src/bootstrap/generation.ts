@@ -1,5 +1,5 @@
 /**
- * The rules of `decide` for a running machine with generations. A cluster that can never have a quorum again is replaced
+ * The rules for a running machine with generations. A cluster that can never have a quorum again is replaced
  * by a new one, with a new id. That is safe because:
  *
  * 1. Every machine that is listed or known has answered, or is gone. So no voter is overlooked.

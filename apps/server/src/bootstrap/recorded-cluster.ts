@@ -4,10 +4,10 @@
  */
 import type { Config } from '../config/config.js';
 import type { StatefulSetConfig } from '../config/pod-options.js';
+import { reportsToFollow } from '../identity/followed-cluster.js';
 import { deleteCommand, NOT_READ, type RecordReading, recordName } from '../kubernetes/cluster-record.js';
 import { scaleAdvice } from '../kubernetes/pod-check.js';
 import { clusterIdIn } from '../kubernetes/pod-survey.js';
-import { reportsToFollow } from '../peers/own-cluster.js';
 import { type Answers, type Decision, type MemberPlan, type Wait, waitFor } from './decision.js';
 import { followMemory, followReports } from './existing-cluster.js';
 

@@ -1,7 +1,9 @@
 /**
- * The rules of `decide` for a name that leads to two clusters. Both sides compute the same order. The lower one yields,
+ * The rules of generations for a name that leads to two clusters. Both sides compute the same order. The lower one yields,
  * and until then neither serves. Pure.
  */
+import { compare } from '../identity/compare.js';
+import type { Identity } from '../identity/identity.js';
 import { bareReport } from '../peers/cluster-memory.js';
 import type { GenerationReport, ReplacedCluster } from '../peers/generation-report.js';
 import type { Withhold, Yield } from './decision.js';
@@ -34,7 +36,9 @@ export function yieldTo({ clusterId, peerUrl }: GenerationReport, replaced: read
 
 /** For a machine whose cluster has a leader. Null if it may serve. */
 export function checkRivals(own: GenerationReport, all: Machines, mayGiveUp: boolean): Yield | Withhold | null {
-  const clones = all.filter((other) => areClones(own, other));
+  const clones = all.filter(
+    (other) => hasLeader(own) && hasLeader(other) && compare(identityOf(own), identityOf(other)).relation === 'fork',
+  );
   const original = clones.find((other) => precedes(rankOfClone(other), rankOfClone(own)));
   // Only a clone that has served can have writes of its own.
   if (original !== undefined && (mayGiveUp || !hasServed(own))) return yieldTo(original, []);
@@ -54,12 +58,9 @@ export function checkRivals(own: GenerationReport, all: Machines, mayGiveUp: boo
   return { kind: 'withhold', reason: `peers leads to a second cluster, at ${rival.peerUrl}; ${next}` };
 }
 
-/** Two histories under one cluster id: one member runs twice, or two leaders have no voter in common. */
-function areClones(own: GenerationReport, other: GenerationReport): boolean {
-  const [one, two] = [own.member, other.member];
-  if (own === other || own.clusterId !== other.clusterId || !one?.leaderId || !two?.leaderId) return false;
-  const sharesVoter = one.voterSets.flat().some((id) => two.voterSets.flat().includes(id));
-  return one.id === two.id || (one.leaderId === one.id && two.leaderId === two.id && !sharesVoter);
+function identityOf({ clusterId, processId, member }: GenerationReport): Identity {
+  const { id, leaderId = '', voterSets = [] } = member ?? {};
+  return { clusterId: clusterId ?? '', process: processId, id, leaderId, voterIds: voterSets.flat() };
 }
 
 type Rank = readonly (number | string | boolean)[];

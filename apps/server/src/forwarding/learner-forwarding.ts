@@ -18,9 +18,9 @@ import { type ClusterReport, clusterReport, formatId, hasLeft } from '@understud
 import { isNodeLocal } from '../dispatch/learner-methods.js';
 import { type CallForwarder, isMadeByAutomation } from '../dispatch/learner-role.js';
 import { withinDeadline } from '../dispatch/within-deadline.js';
+import { relationTo } from '../identity/followed-cluster.js';
 import type { Member } from '../member/member.js';
 import type { OpenMember } from '../member/open/open-member.js';
-import { relationTo } from '../peers/own-cluster.js';
 import type { PeerPort } from '../peers/peer-port.js';
 import { searchCluster } from '../standby/cluster-search.js';
 import type { Find } from '../standby/standby-loop.js';

@@ -1,9 +1,11 @@
 /** Verifies each connection on which calls are to be forwarded, and each target of a redirect. */
+
 import type { ClusterReport, MemberView } from '@understudy/state-machine';
+import { type Identity, identityIn } from '../identity/identity.js';
 import type { Dial } from '../net/dial.js';
 import { survey } from '../peers/discovery.js';
 import type { Logger } from '../telemetry/logger.js';
-import { decodeIdentity, findMismatch, identityIn, type MemberIdentity, membersAt } from './member-identity.js';
+import { decodeIdentity, findMismatch, membersAt } from './member-identity.js';
 
 export interface TargetVerifierDeps {
   readonly logger: Logger;
@@ -36,15 +38,15 @@ export class TargetVerifier {
   };
 
   /** Earlier releases show no identity. Such a member must confirm on its peer port that it has the address now. */
-  async #askPeerPort(target: URL): Promise<MemberIdentity | null> {
+  async #askPeerPort(target: URL): Promise<Identity | null> {
     const own = this.#deps.cluster();
-    const ask = async (expected: MemberView, url: string): Promise<MemberIdentity> => {
+    const ask = async (expected: MemberView, url: string): Promise<Identity> => {
       const [answer] = await survey([url], this.#deps.peerDial());
       if (answer?.kind !== 'member') throw new Error(`no member answers at ${url}`);
       const memberId = answer.machine?.memberId ?? expected.id;
       const self = membersAt(answer.report, target).find(({ id }) => id === memberId);
       if (self === undefined) throw new Error(`the member at ${url} does not have ${target.origin}`);
-      return identityIn(answer.report, self);
+      return { ...identityIn(answer.report), id: memberId, directoryId: self.directoryId };
     };
     const listed = own === null ? [] : membersAt(own, target);
     return Promise.any(listed.flatMap((member) => member.peerUrls.map((url) => ask(member, url)))).catch(() => null);

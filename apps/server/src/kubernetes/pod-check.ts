@@ -5,8 +5,8 @@
 import { quorumSize } from '@understudy/membership';
 import type { ClusterReport } from '@understudy/state-machine';
 import { ordinalIn, type StatefulSetConfig } from '../config/pod-options.js';
+import { relationTo } from '../identity/followed-cluster.js';
 import type { Answer } from '../peers/discovery.js';
-import { relationTo } from '../peers/own-cluster.js';
 import { deleteCommand, type FoundRecord, type RecordReading, recordName } from './cluster-record.js';
 import { clusterIdIn, replicasFor } from './pod-survey.js';
 import type { Scale } from './stateful-set.js';
@@ -66,7 +66,7 @@ function findConflict(situation: PodSituation): string | null {
 
 /** The record is a copy, or its cluster was recovered as this one, or each of its voters is known to have lost it. */
 function isSuperseded(record: FoundRecord, { pod, own, answers }: PodSituation): boolean {
-  if (record.copiedFrom !== null || relationTo(record, own) === 'recovered') return true;
+  if (record.copiedFrom !== null || relationTo(record, own) === 'successor') return true;
   const lost = answers
     .filter((answer) => answer.kind === 'none' || clusterIdIn(answer) === own.clusterId)
     .map(({ url }) => ordinalIn(pod, url));

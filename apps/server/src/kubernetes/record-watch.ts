@@ -2,9 +2,10 @@
  * Gathers the inputs of `checkPod` while a pod runs, and keeps the cluster record up to date while it leads. The last
  * answer of the API stays in force during an outage, so an outage changes no pod's readiness.
  */
-import { setTimeout } from 'node:timers/promises';
+
 import type { ClusterReport } from '@understudy/state-machine';
 import { JOINED_PODS, podUrls, type StatefulSetConfig } from '../config/pod-options.js';
+import type { Check } from '../identity/survey-loop.js';
 import type { Answer } from '../peers/discovery.js';
 import type { Logger } from '../telemetry/logger.js';
 import { isUpToDate, NOT_READ, type RecordReading, recordName } from './cluster-record.js';
@@ -30,10 +31,11 @@ export interface RecordWatchDeps {
   readonly onChecked: (problem: PodProblem | null) => void;
 }
 
-export class RecordWatch {
+export class RecordWatch implements Check {
+  readonly tickMs = TICK_MS;
   readonly #deps: RecordWatchDeps;
   readonly #pod: StatefulSetConfig;
-  readonly #abort = new AbortController();
+  #isStopped = false;
   #record: RecordReading = NOT_READ;
   #answers: readonly Answer[] = [];
   /** The cluster as it was when the two above were asked for, and the time of the answers. */
@@ -47,15 +49,13 @@ export class RecordWatch {
   /** Why the last write has failed; null if it has not. */
   #writeFailure: string | null = null;
 
-  /** It runs until `stop` is called. */
   constructor(deps: RecordWatchDeps, pod: StatefulSetConfig) {
     this.#deps = deps;
     this.#pod = pod;
-    void this.#run();
   }
 
   stop(): void {
-    this.#abort.abort();
+    this.#isStopped = true;
   }
 
   /** Null if the pod may be ready. */
@@ -65,15 +65,13 @@ export class RecordWatch {
     return isChecked ? null : 'it is not known yet whether this pod belongs to the cluster of its StatefulSet';
   }
 
-  async #run(): Promise<void> {
-    const { signal } = this.#abort;
-    while (await setTimeout(TICK_MS, true, { signal }).catch(() => false)) {
-      const own = this.#deps.cluster();
-      if (own !== null) await this.#check(own);
-    }
+  tick(): boolean {
+    return true;
   }
 
-  async #check(own: ClusterReport): Promise<void> {
+  async run(): Promise<void> {
+    const own = this.#deps.cluster();
+    if (own === null) return;
     const isDue = this.#isDue(own);
     if (isDue) await this.#ask(own);
     const check = (): PodProblem | null =>
@@ -81,7 +79,7 @@ export class RecordWatch {
     // Replacing the record of another cluster takes fresh answers.
     const mayWrite = isDue || (this.#writeFailure === null && isRecorded(this.#record, own));
     if (mayWrite && check() === null) await this.#write(own.clusterId);
-    if (this.#abort.signal.aborted) return;
+    if (this.#isStopped) return;
     if (own.leaderId !== '' || isRecorded(this.#record, own)) this.#checkedId = own.clusterId;
     this.#report(check());
   }

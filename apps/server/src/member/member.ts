@@ -84,8 +84,10 @@ export class Member {
   /** See `Environment`. */
   readonly isUnattended?: boolean | undefined;
   readonly repair: RepairView = { setAside: [], obstacle: '', hasHealthyPeer: false };
-  /** Set while this only voter sees another leader of its cluster. `isAhead`: that one has a higher revision. */
+  /** Set while this only voter sees another leader of its cluster. `isAhead`: the flags name it, and it has more voters. */
   secondLeader: { readonly detail: string; readonly isAhead: boolean } | null = null;
+  /** Set while this member's record has an address that it has left. */
+  addressChange?: string | undefined;
   /** Set while its StatefulSet keeps this pod from being ready. */
   podProblem: PodProblem | null = null;
   /** An alarm about the quota is being raised. */

@@ -1,16 +1,16 @@
 /**
- * Runs `decide` for a machine with generations, through all of its modes: before it serves a cluster, while it has no
+ * Runs `decideGeneration` for a machine with generations, through all of its modes: before it serves a cluster, while it has no
  * leader, and now and then while it leads. It keeps the clocks that the decision needs. The mode loop executes the result.
  */
 import { formatId, randomId } from '@understudy/state-machine';
 import type { Disk } from '@understudy/store';
-import { decide } from '../bootstrap/decide.js';
 import type { GenerationDecision, Renewal, RunningMachine, Yield } from '../bootstrap/decision.js';
-import { DEFAULT_LEASE_MS, SETTLE_MS } from '../bootstrap/generation.js';
+import { DEFAULT_LEASE_MS, decideGeneration, SETTLE_MS } from '../bootstrap/generation.js';
 import { type GenerationRecord, writeGenerationRecord } from '../bootstrap/generation-file.js';
 import { Census } from '../bootstrap/sources/census.js';
 import type { Config } from '../config/config.js';
 import type { GenerationOptions } from '../config/generation-options.js';
+import type { Check } from '../identity/survey-loop.js';
 import { type Answer, reportsIn } from '../peers/discovery.js';
 import { type GenerationReport, MAX_REPORTED, type ReplacedCluster } from '../peers/generation-report.js';
 import type { PeerPort } from '../peers/peer-port.js';
@@ -37,7 +37,7 @@ export interface GenerationWatchDeps {
   readonly execute: (change: Renewal | Yield) => void;
 }
 
-export class GenerationWatch {
+export class GenerationWatch implements Check {
   readonly #deps: GenerationWatchDeps;
   readonly #config: Config;
   readonly #options: GenerationOptions;
@@ -46,10 +46,8 @@ export class GenerationWatch {
   readonly #processId = formatId(randomId());
   readonly #peerUrl: string;
   #record: GenerationRecord;
-  #timer: NodeJS.Timeout | undefined;
   #writes: Promise<unknown> = Promise.resolve();
   #isStopped = false;
-  #isChecking = false;
   /** It has a leader again after an absence, and has not probed since. */
   #hasReturned = false;
   #isListed = false;
@@ -79,13 +77,11 @@ export class GenerationWatch {
     this.#record = record;
     this.#peerUrl = config.advertisePeerUrls[0] ?? '';
     this.#census = new Census(config, options.goneAfterMs, record.absentMs);
-    this.#schedule();
   }
 
   /** Resolves when nothing is written any more. */
   async stop(): Promise<void> {
     this.#isStopped = true;
-    clearTimeout(this.#timer);
     await this.#writes;
   }
 
@@ -172,32 +168,28 @@ export class GenerationWatch {
     };
   }
 
-  #schedule(): void {
-    this.#timer = setTimeout(() => this.#tick(), this.#servingSinceMs === null ? TICK_MS.starting : TICK_MS.serving);
+  get tickMs(): number {
+    return this.#servingSinceMs === null ? TICK_MS.starting : TICK_MS.serving;
   }
 
   /** Ticks go on during a probe, which may wait long for name servers. */
-  #tick(): void {
-    this.#schedule();
+  tick(): boolean {
     this.#longestGapMs = Math.max(this.#longestGapMs, performance.now() - this.#tickedAtMs);
     if (performance.now() - this.#tickedAtMs >= PAUSED_MS) this.#strandedAtMs = performance.now();
     this.#tickedAtMs = performance.now();
     const mode = this.#deps.mode();
-    if (mode === null) return;
+    if (mode === null) return false;
     void this.#contact.refresh(mode);
     const hasLeader = this.#contact.has(mode);
     if (hasLeader) this.#noteLeader(mode);
     if (hasLeader || this.#decision.kind !== 'serve') this.#strandedAtMs = performance.now();
-    if (this.#isChecking || !this.#isDue(mode, hasLeader)) return;
-    this.#isChecking = true;
-    this.#check(mode, hasLeader)
-      .catch((err: unknown) => this.#deps.logger.error({ err }, 'could not check the other copies'))
-      .finally(() => {
-        this.#isChecking = false;
-      });
+    return this.#isDue(mode, hasLeader);
   }
 
-  async #check(mode: ClusterMode, hadLeader: boolean): Promise<void> {
+  async run(): Promise<void> {
+    const mode = this.#deps.mode();
+    if (mode === null) return;
+    const hadLeader = this.#contact.has(mode);
     const clusterId = clusterIdOf(mode);
     this.#longestGapMs = 0;
     const machines = await this.#probe(hadLeader ? null : memberUrlsOf(mode));
@@ -213,7 +205,7 @@ export class GenerationWatch {
       nonce: formatId(randomId()),
     };
     this.#learn(clusterId, machines);
-    const decision = decide(this.#machine(hadLeader), { machines, reports: reportsIn(machines) }, input);
+    const decision = decideGeneration(this.#machine(hadLeader), { machines, reports: reportsIn(machines) }, input);
     this.#note(decision);
     if (decision.kind === 'renew' || decision.kind === 'yield') this.#deps.execute(decision);
     // A standby forwards renewals to a leader even if it is not registered there.

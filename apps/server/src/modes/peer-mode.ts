@@ -4,16 +4,21 @@
  */
 
 import { setTimeout } from 'node:timers/promises';
-import { explainDiskFull, sameUrls } from '@understudy/data-dir';
+import { explainDiskFull } from '@understudy/data-dir';
 import { ClusterService } from '@understudy/protocol';
 import { type ClusterReport, formatId } from '@understudy/state-machine';
-import type { CopyCheck } from '../bootstrap/copy-check.js';
 import { markWiped, wipedText } from '../bootstrap/wiped-mark.js';
 import type { Config } from '../config/config.js';
 import { LeaderCalls } from '../dispatch/leader-calls.js';
 import type { Environment } from '../environment.js';
 import type { ForwardingPort } from '../forwarding/forwarding-port.js';
+import type { SurveyLoop } from '../identity/survey-loop.js';
 import { deferred } from '../member/deferred.js';
+import { identityOptions } from '../member/identity/identity-options.js';
+import type { OwnAddress } from '../member/identity/own-address.js';
+import { isOnlyVoter } from '../member/identity/own-identity.js';
+import { RunningCheck } from '../member/identity/running-check.js';
+import type { Dials } from '../member/identity/sightings.js';
 import {
   type OpenMember,
   openMember,
@@ -23,14 +28,9 @@ import {
 } from '../member/open/open-member.js';
 import { Rejections } from '../member/open/rejections.js';
 import { saveIndexBeforeStop } from '../member/save-index.js';
-import { AddressWatch } from '../member/watchers/address-watch.js';
-import { watchForCopy } from '../member/watchers/copy-watch.js';
-import { IsolationWatch } from '../member/watchers/isolation-watch.js';
 import { bareReport } from '../peers/cluster-memory.js';
-import { surveyAddresses } from '../peers/discovery.js';
 import type { PeerPort } from '../peers/peer-port.js';
 import { type MemberRejection, rejectionByState } from '../peers/rejection.js';
-import { searchCluster } from '../standby/cluster-search.js';
 import type { Logger } from '../telemetry/logger.js';
 import { openTraces, type Traces } from '../telemetry/traces.js';
 import type { Mode, ModeEnd } from './mode.js';
@@ -41,6 +41,7 @@ export interface PeerModeDeps extends Pick<ServicesDeps, 'replicaSet' | 'rollout
   readonly logger: Logger;
   readonly peerPort: PeerPort;
   readonly clientPort: ForwardingPort;
+  readonly surveys: SurveyLoop;
 }
 
 /**
@@ -54,13 +55,13 @@ export async function openPeerMode(
 ): Promise<PeerMode | Exclude<StartedMember, { kind: 'member' }>> {
   const traces = config.tracing ? await openTraces(config.tracing, deps.logger) : null;
   const rejections = new Rejections();
-  const started = await openMember({ ...deps, onRejected: rejections.report }, config, context);
+  const started = await openMember({ ...deps, dials: dialsOf(deps), onRejected: rejections.report }, config, context);
   if (started.kind !== 'member') return started;
-  const { member, copyCheck } = started;
+  const { member, address } = started;
   try {
     // The node may have failed before there was a listener.
     if (member.node.failure !== null) throw member.node.failure;
-    const mode = new PeerMode({ ...deps, traces, copyCheck }, config, member, rejections);
+    const mode = new PeerMode({ ...deps, traces, address }, config, member, rejections);
     await mode.open();
     return mode;
   } catch (error) {
@@ -71,6 +72,10 @@ export async function openPeerMode(
   }
 }
 
+function dialsOf({ peerPort: { dial }, clientPort: { dialTls } }: PeerModeDeps): Dials {
+  return { peer: dial, client: dialTls === undefined ? dial : { ...dial, tls: dialTls } };
+}
+
 /** The cluster rejects this member; its disk has not failed. */
 export class MemberRejectedError extends Error {
   override readonly name = 'MemberRejectedError';
@@ -78,7 +83,7 @@ export class MemberRejectedError extends Error {
 
 interface RunningDeps extends PeerModeDeps {
   readonly traces: Traces | null;
-  readonly copyCheck: CopyCheck;
+  readonly address: OwnAddress;
 }
 
 /** Phases only follow in this order, and any may be skipped. */
@@ -96,9 +101,7 @@ export class PeerMode implements Mode {
   readonly member: OpenMember;
   readonly services: OpenServices;
   readonly #rejections: Rejections;
-  readonly #isolation: IsolationWatch;
-  readonly #addresses: AddressWatch | null;
-  readonly #stopCopyWatch: () => void;
+  readonly #identity: RunningCheck;
   #phase: Phase = 'running';
   #indexSaved: Promise<void> | undefined;
   /** The cluster as this member knew it when it learned of its removal. */
@@ -115,13 +118,8 @@ export class PeerMode implements Mode {
     const reopen = (whileClosed: () => Promise<void>): void => void this.#stop({ kind: 'damaged' }, false, whileClosed);
     this.services = openServices({ ...deps, opened: member, onRejected: rejections.report, reopen }, config);
     this.joined = this.services.joined;
-    this.#isolation = this.#watchIsolation();
-    this.#addresses = this.#mayHaveMoved ? this.#watchAddresses() : null;
-    this.#stopCopyWatch = watchForCopy({
-      ...deps,
-      member: this.services.member,
-      onCopy: (cluster, reason) => this.#setAside(cluster, reason),
-    });
+    this.#identity = this.#checkIdentity();
+    deps.surveys.add(this.#identity);
     member.node.on('fatal', (error) => void this.#fail(error));
     member.state.on('failure', (error) => void this.#fail(error));
     rejections.on('rejection', (why) => this.rejected(why));
@@ -156,31 +154,7 @@ export class PeerMode implements Mode {
     logger.info({ id: formatId(id), cluster: formatId(clusterId), client }, 'serving');
   }
 
-  #watchIsolation(): IsolationWatch {
-    const { logger, peerPort, clientPort } = this.#deps;
-    const { dial } = peerPort;
-    const { dialTls } = clientPort;
-    return new IsolationWatch(
-      {
-        member: this.member,
-        logger,
-        find: searchCluster(dial, dialTls === undefined ? dial : { ...dial, tls: dialTls }),
-        isLeaving: () => this.#phase === 'leaving',
-        onUnused: (cluster) => this.#setAside(cluster, `the other machines are cluster ${cluster.clusterId}`),
-      },
-      this.#config,
-    );
-  }
-
-  get #mayHaveMoved(): boolean {
-    const { bootstrap, statefulSet, advertisePeerUrls } = this.#config;
-    const stored = this.member.state.members.get(this.member.id)?.peerUrls ?? advertisePeerUrls;
-    // A member that was recovered after its removal has no peer URLs yet. A pod's follow from where it runs.
-    return Boolean(bootstrap || stored.length === 0 || (statefulSet && !sameUrls(stored, advertisePeerUrls)));
-  }
-
-  #watchAddresses(): AddressWatch {
-    const { logger, peerPort } = this.#deps;
+  #checkIdentity(): RunningCheck {
     const { member } = this;
     const { id, node } = member;
     const leaderCalls = new LeaderCalls(this.services.member);
@@ -189,8 +163,18 @@ export class PeerMode implements Mode {
       node.isLeader
         ? this.services.ladder.commands.update(id, peerUrls, { raw: null, timeoutMs })
         : leaderCalls.ask(node.leader, ClusterService.methods.memberUpdate, { id, peerUrls: [...peerUrls] }, timeoutMs);
-    const survey = () => surveyAddresses(this.#config.join, peerPort.dial);
-    return new AddressWatch({ member, logger, survey, updateUrls }, this.#config);
+    return new RunningCheck(
+      {
+        ...this.#deps,
+        member,
+        updateUrls,
+        status: this.services.member,
+        dials: () => dialsOf(this.#deps),
+        isLeaving: () => this.#phase === 'leaving',
+        standBy: (cluster, reason) => this.#setAside(cluster, reason),
+      },
+      identityOptions(this.#config),
+    );
   }
 
   /** Saves the index first, in full service: the clients of a single member have nowhere else to go. */
@@ -207,6 +191,9 @@ export class PeerMode implements Mode {
   }
 
   rejected(why: MemberRejection): void {
+    const { id, node, state } = this.member;
+    // Nobody else can have removed an only voter, so the answer comes from a fork, which the identity check reports.
+    if (why === 'removed' && node.isLeader && isOnlyVoter(id, state)) return;
     if (why === 'leaving' || why === 'removed') {
       // Read while the state is open and a leader is known: the standby mode starts with this report.
       this.#lastCluster ??= reportOf(this.member) ?? this.#bareReport;
@@ -268,9 +255,8 @@ export class PeerMode implements Mode {
   }
 
   #stopTasks(): void {
-    this.#isolation.stop();
-    this.#addresses?.stop();
-    this.#stopCopyWatch();
+    this.#identity.stop();
+    this.#deps.surveys.remove(this.#identity);
     this.services.stop();
   }
 

@@ -2,6 +2,7 @@
  * The process as a standby: it forwards clients to the cluster, has no log, and answers 404 on its peer port. The mode
  * ends when a committed configuration contains this machine as a member.
  */
+
 import { formerMemberIds, lockStandby, newStandbyInfo, readStandbyInfo, writeStandbyInfo } from '@understudy/data-dir';
 import type { ProbeSource } from '@understudy/rpc-server';
 import type { ClusterReport } from '@understudy/state-machine';
@@ -9,8 +10,12 @@ import { planJoin } from '../bootstrap/existing-cluster.js';
 import type { Config } from '../config/config.js';
 import type { Environment } from '../environment.js';
 import type { ForwardingPort } from '../forwarding/forwarding-port.js';
+import { readAddresses, writeAddresses } from '../identity/address-file.js';
+import { shareAddress } from '../identity/identity.js';
 import { standbyAnswer } from '../ladder/inspection/answers.js';
+import { identityOptions } from '../member/identity/identity-options.js';
 import { standbyMemory } from '../peers/cluster-memory.js';
+import { standbyMoveRefusal } from '../peers/identity-messages.js';
 import type { PeerPort } from '../peers/peer-port.js';
 import { searchCluster } from '../standby/cluster-search.js';
 import { watchVoter } from '../standby/leader-watch.js';
@@ -36,20 +41,33 @@ export async function openStandbyMode(
   config: Config,
   cluster: ClusterReport | null,
 ): Promise<StandbyMode> {
-  const unlock = await lockStandby(config.dataDir, deps.environment.disk);
+  const { disk } = deps.environment;
+  const known = cluster ?? (await readStandbyInfo(config.dataDir, disk))?.cluster ?? null;
+  const allowed = known && atThisAddress(known, (await readAddresses(config.dataDir, disk)).present, config);
+  const unlock = await lockStandby(config.dataDir, disk);
   try {
-    return new StandbyMode(deps, config, await openLoop(deps, config, cluster), unlock);
+    return new StandbyMode(deps, config, await openLoop(deps, config, allowed), unlock);
   } catch (error) {
     await unlock();
     throw error;
   }
 }
 
+/** A directory that was moved or copied forgets where its cluster is, unless the flags say so too. Throws ConfigError. */
+function atThisAddress(cluster: ClusterReport, lastUrls: readonly string[], config: Config): ClusterReport {
+  const { dataDir, peerUrls, namedUrls } = identityOptions(config);
+  if (lastUrls.length === 0 || shareAddress(lastUrls, peerUrls)) return cluster;
+  if (namedUrls.length === 0) throw standbyMoveRefusal(dataDir, cluster.clusterId, { from: lastUrls, to: peerUrls });
+  const isNamed = cluster.members.some((one) => shareAddress([...one.peerUrls, ...one.clientUrls], namedUrls));
+  return isNamed ? cluster : { ...cluster, members: [], leaderId: '', appliedIndex: 0 };
+}
+
 async function openLoop(deps: StandbyModeDeps, config: Config, cluster: ClusterReport | null): Promise<StandbyLoop> {
   const { disk } = deps.environment;
   const stored = await readStandbyInfo(config.dataDir, disk);
-  const info = stored === null ? newStandbyInfo(cluster) : { ...stored, cluster: cluster ?? stored.cluster };
+  const info = stored === null ? newStandbyInfo(cluster) : { ...stored, cluster };
   await writeStandbyInfo(config.dataDir, info, disk);
+  await writeAddresses(config.dataDir, { present: config.advertisePeerUrls, former: [] }, disk);
   const machine = standbyFromConfig(config, await formerMemberIds(config.dataDir, disk));
   const { dial } = deps.peerPort;
   return new StandbyLoop(

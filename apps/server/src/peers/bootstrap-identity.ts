@@ -11,7 +11,7 @@ import {
   hasOtherDirectory,
   type InitialDirectories,
   mergeInitialDirectories,
-} from './initial-directories.js';
+} from '../identity/initial-directories.js';
 
 export interface BootstrapIdentityDeps {
   readonly own: { readonly memberId: number; readonly directoryId: string };

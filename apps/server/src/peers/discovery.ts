@@ -4,12 +4,12 @@
  * first.
  */
 import type { ClusterReport, MemberView } from '@understudy/state-machine';
+import { asInitialDirectories } from '../identity/initial-directories.js';
 import { type Destination, destinationsOf, dialTo } from '../net/addresses.js';
 import { type Dial, SYSTEM_DIAL } from '../net/dial.js';
 import { causeOf, type Fetched, fetchAnswer, fetchJson } from '../net/fetch-json.js';
 import { type ClusterMemory, type Machine, machineInHeaders, memoryInHeaders } from './cluster-memory.js';
 import { CALLER_HEADER, GENERATION_HEADER, type GenerationReport, generationIn } from './generation-report.js';
-import { asInitialDirectories } from './initial-directories.js';
 import { askForSecret, SECRET_HEADER } from './secret-comparison.js';
 
 export const MEMBERS_PATH = '/members';
@@ -106,15 +106,7 @@ export async function findCluster(
   dial: Dial = SYSTEM_DIAL,
   timeoutMs = ASK_TIMEOUT_MS,
 ): Promise<ClusterReport[]> {
-  return followAnswers(await surveyAddresses(urls, dial, timeoutMs), dial, timeoutMs);
-}
-
-/** The reports in the answers. If none names a leader, also those of the members that the other answers point to. */
-export async function followAnswers(
-  answers: readonly Answer[],
-  dial: Dial,
-  timeoutMs = ASK_TIMEOUT_MS,
-): Promise<ClusterReport[]> {
+  const answers = await surveyAddresses(urls, dial, timeoutMs);
   return reportsIn([...answers, ...(await askReferred(answers, dial, timeoutMs))]);
 }
 

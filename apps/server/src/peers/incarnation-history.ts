@@ -3,11 +3,13 @@
  * they published in the replicated state; and on the leader, from what they acknowledged. A handshake must be recorded
  * only once its stream is open: a copy that is refused must not count against the original.
  */
+
 import type { RaftNode } from '@understudy/raft-node';
 import { formatId, type Incarnation, newerIncarnation } from '@understudy/state-machine';
-import type { PeerHello } from '@understudy/transport-ws';
+import type { LifeClaim, PeerHello } from '@understudy/transport-ws';
+import { compare } from '../identity/compare.js';
+import type { Acknowledged } from '../identity/identity.js';
 import type { Logger } from '../telemetry/logger.js';
-import { type Acknowledged, findRollback } from './rollback-check.js';
 
 export interface IncarnationHistoryDeps {
   /** The member's incarnation in the replicated state; null if there is none. */
@@ -83,6 +85,22 @@ export class IncarnationHistory {
     const history = this.#histories.get(memberId);
     return history?.directoryId === directoryId ? history : null;
   }
+}
+
+/** Describes what the directory behind a handshake lacks; null if nothing. */
+export function findRollback(
+  claim: LifeClaim & Incarnation,
+  { incarnation, acknowledged }: { incarnation: Incarnation | null; acknowledged: Acknowledged | null },
+): string | null {
+  // The member is known to be rolled back: it does not vote, and counts for nothing until it has refetched.
+  if (claim.voteLost) return null;
+  const opened = { term: claim.openedTerm, index: claim.recovering ? Number.POSITIVE_INFINITY : claim.openedIndex };
+  const { relation, reason } = compare(
+    { incarnation: incarnation ?? undefined, acknowledged: acknowledged ?? undefined },
+    // Earlier releases do not describe their log.
+    { incarnation: claim, opened: claim.lifeId === 0 ? undefined : opened },
+  );
+  return relation === 'older' ? reason : null;
 }
 
 /** What the member acknowledged to `node` in the current term; null if nothing, or if `node` does not lead. */

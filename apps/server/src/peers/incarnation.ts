@@ -1,8 +1,11 @@
 /** The incarnation of a member, as its handshakes describe it, and what to do if its directory is an older copy. */
+
 import { randomInt } from 'node:crypto';
 import { promisify } from 'node:util';
+import { type ClusterReport, formatId } from '@understudy/state-machine';
 import type { LifeClaim } from '@understudy/transport-ws';
-import type { WalLevel } from '@understudy/wal-level';
+import type { DirectoryIdentity, WalLevel } from '@understudy/wal-level';
+import { compare } from '../identity/compare.js';
 import type { Logger } from '../telemetry/logger.js';
 
 /** The limit of `randomInt`. */
@@ -18,6 +21,20 @@ export function newIncarnation(log: Pick<WalLevel, 'hardState' | 'lastIndex' | '
     recovering: recovering !== null,
     voteLost: recovering?.voteProven === false,
   };
+}
+
+/** What the directory lacks, by the reports of others before the member starts; null if nothing. */
+export function findRollbackInReports(
+  { clusterId, memberId, directoryId, bootCount }: Omit<DirectoryIdentity, 'formerClusterId'>,
+  reports: readonly ClusterReport[],
+): string | null {
+  // No report has the present incarnation yet, so it gets an id that is never drawn.
+  const own = { clusterId: formatId(clusterId), incarnation: { bootCount, lifeId: MAX_INCARNATION_ID } };
+  const comparisons = reports.map((report) => {
+    const record = report.members.find((one) => one.id === formatId(memberId) && one.directoryId === directoryId);
+    return compare({ clusterId: report.clusterId, incarnation: record?.life ?? undefined }, own);
+  });
+  return comparisons.find(({ relation }) => relation === 'older')?.reason ?? null;
 }
 
 /** The member stops voting, and counts for nothing until it has refetched. To be called before it sends any message. */

@@ -27,6 +27,8 @@ export class PeerPort {
   /** The URL under which the cluster knows this port; each answer names it. */
   advertisedUrl: string | undefined;
   generation: PeerPortDeps['generation'];
+  /** The last machine that has announced its peer URL, with the address from which it has called. */
+  caller: { readonly url: string; readonly address: string; readonly atMs: number } | null = null;
   /** This machine's cluster secrets, with which callers compare theirs. */
   readonly #secrets: readonly Uint8Array[];
   #servers: readonly Server[] = [];
@@ -56,6 +58,9 @@ export class PeerPort {
             this.advertisedUrl ? { peerUrl: this.advertisedUrl, memberId: this.#backend?.memberId } : null,
           secrets: () => this.#secrets,
           generation: (caller) => this.generation?.(caller),
+          onCaller: (url, address) => {
+            this.caller = { url, address, atMs: performance.now() };
+          },
           memory: () => this.#memory?.() ?? null,
           clusterReport: () => this.#backend?.clusterReport() ?? null,
           version: () => this.#backend?.version() ?? VERSION_REPORT.body,

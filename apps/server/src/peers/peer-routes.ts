@@ -47,6 +47,7 @@ export interface PeerPortDeps {
   readonly clusterReport: () => ClusterReport | null;
   /** Undefined without generations. */
   readonly generation?: (caller: string | undefined) => GenerationReport | undefined;
+  readonly onCaller?: (peerUrl: string, address: string) => void;
   /** The body of GET /version. */
   readonly version: () => object;
   /** Why a rollout must wait, for this machine; null if it need not. */
@@ -74,7 +75,9 @@ function route(deps: PeerPortDeps, request: IncomingMessage, response: ServerRes
   const machine = deps.machine();
   const headers = { ...(machine && machineHeaders(machine)), ...(memory && memoryHeaders(memory)) };
   for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
-  const generation = path === MEMBERS_PATH && deps.generation?.(peerUrlIn(request.headers[CALLER_HEADER]));
+  const caller = peerUrlIn(request.headers[CALLER_HEADER]);
+  if (caller !== undefined) deps.onCaller?.(caller, request.socket.remoteAddress?.replace(/^::ffff:/, '') ?? '');
+  const generation = path === MEMBERS_PATH && deps.generation?.(caller);
   if (generation) response.setHeader(GENERATION_HEADER, JSON.stringify(generation));
   const question = request.headers[SECRET_HEADER]?.toString();
   const isCertified = request.socket instanceof TLSSocket && request.socket.authorized;

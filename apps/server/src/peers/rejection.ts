@@ -1,6 +1,8 @@
 /** Why a cluster rejects a member, as its own state or another member tells it. Pure. */
+
 import { hasLeft, type Incarnation, type KnownMembership } from '@understudy/state-machine';
 import type { Refusal } from '@understudy/transport-ws';
+import { compare } from '../identity/compare.js';
 
 export type MemberRejection =
   /**
@@ -30,8 +32,6 @@ export function rejectionByPeer({ by, reason }: Refusal): MemberRejection | null
 /** Derives the rejection from the member's own state; null if that gives no reason. */
 export function rejectionByState(id: number, own: Incarnation, state: KnownMembership): MemberRejection | null {
   if (hasLeft(id, state)) return 'leaving';
-  const published = state.members.get(id)?.life ?? null;
-  // Another incarnation of this directory has published itself, with the same boot count or a higher one.
-  const isOvertaken = published !== null && published.lifeId !== own.lifeId && published.bootCount >= own.bootCount;
-  return isOvertaken ? 'rolled-back' : null;
+  const published = state.members.get(id)?.life ?? undefined;
+  return compare({ incarnation: published }, { incarnation: own }).relation === 'older' ? 'rolled-back' : null;
 }

@@ -4,23 +4,17 @@
  * join: it ends only when a committed configuration contains this machine as a member. It listens on no port, so that a
  * process can run many.
  */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import { newStandbyInfo, type StandbyInfo, sameUrls } from '@understudy/data-dir';
 import { backoffMs } from '@understudy/protocol/internal';
 import type { ClusterReport, MemberView } from '@understudy/state-machine';
 import type { Environment } from '../environment.js';
+import { OlderCopies, relationTo, reportsToFollow, withInitialDirectories } from '../identity/followed-cluster.js';
+import { initialDirectoriesIn } from '../identity/initial-directories.js';
 import { deferred } from '../member/deferred.js';
-import { initialDirectoriesIn } from '../peers/initial-directories.js';
-import {
-  explainOther,
-  hasGrownSince,
-  relationTo,
-  reportsToFollow,
-  soleVoterIndex,
-  withInitialDirectories,
-} from '../peers/own-cluster.js';
+import { explainOther, OLDER_COPY_FOUND } from '../peers/identity-messages.js';
 import type { Logger } from '../telemetry/logger.js';
-import { IMAGE_FOUND, ImageFilter } from './image-filter.js';
 import { VoterWatches } from './leader-watch.js';
 import { describeFailedSearch, describeOutage } from './outage.js';
 import { findOwnRecord } from './own-record.js';
@@ -101,7 +95,7 @@ export class StandbyLoop {
   readonly #deps: StandbyLoopDeps;
   readonly #machine: StandbyMachine;
   readonly #abort = new AbortController();
-  readonly #images = new ImageFilter();
+  readonly #olderCopies = new OlderCopies();
   readonly #waits: WaitLog;
   readonly #watches: VoterWatches;
   /** Aborted when a voter names another leader. */
@@ -276,7 +270,7 @@ export class StandbyLoop {
     }
     this.#untrusted = untrusted;
     this.#registered = true;
-    this.#images.registered();
+    this.#olderCopies.registered();
     this.#waits.over();
     this.#joined.resolve();
   }
@@ -285,7 +279,7 @@ export class StandbyLoop {
   #heard(cluster: ClusterReport, term: number): void {
     const known = this.#info.cluster;
     if (cluster.clusterId !== known?.clusterId || term <= this.#term) return;
-    if (hasGrownSince(known, soleVoterIndex(cluster))) return;
+    if (this.#olderCopies.includes(known, cluster)) return;
     this.#term = term;
     if (cluster.leaderId === known.leaderId) return;
     this.#beforeNews ??= known;
@@ -329,7 +323,7 @@ export class StandbyLoop {
     if (own === null) return reports;
     return reportsToFollow(
       own,
-      reports.filter((report) => !this.#images.isImage(own, report)),
+      reports.filter((report) => !this.#olderCopies.includes(own, report)),
     );
   }
 
@@ -364,7 +358,8 @@ export class StandbyLoop {
     this.#foreignUrls = others.flatMap(({ members }) => members.flatMap(({ clientUrls }) => clientUrls));
     if (others[0] !== undefined)
       this.#waits.say(explainOther(own, others[0], 'standby', this.#deps.advice?.otherCluster));
-    else if (!isLed && found.some((report) => this.#images.isImage(own, report))) this.#waits.say(IMAGE_FOUND);
+    else if (!isLed && found.some((report) => this.#olderCopies.includes(own, report)))
+      this.#waits.say(OLDER_COPY_FOUND);
   }
 
   #learn(latest: ClusterReport): void {

@@ -3,7 +3,7 @@ import assert from 'node:assert';
 import type { StandbyInfo } from '@understudy/data-dir';
 import { askUntilDecided, type RetryDeps } from '../bootstrap/decide-start.js';
 import type { MemberPlan, StartPlan } from '../bootstrap/decision.js';
-import { type AskMembers, type StoredIdentity, verifyRestart } from '../bootstrap/restart.js';
+import { type AskMembers, planRestart as planFromLog, type StoredIdentity } from '../bootstrap/restart.js';
 import { otherUrls } from '../bootstrap/sources/flags.js';
 import { completeConfig } from '../config/config.js';
 import type { PublicConfig } from '../config/public-config.js';
@@ -29,12 +29,12 @@ export async function planStart(
   return decision;
 }
 
-/** Plans a start with a log. `known` are the last known members. Throws ConfigError. */
+/** Plans a start with a log. `known` are the last known members. */
 export function planRestart(
   deps: StartPlanDeps,
   config: PublicConfig,
   stored: StoredIdentity,
   known: MemberPlan['contacts'] = [],
 ): Promise<MemberPlan> {
-  return verifyRestart((urls) => deps.ask(urls), completeConfig(config), stored, known);
+  return planFromLog((urls) => deps.ask(urls), completeConfig(config), stored, known);
 }

@@ -79,7 +79,16 @@ const KINDS = {
   ],
   recovering: ['warning', 'counts in no quorum until it has refetched its log', ''],
   'needs-approval': ['warning', 'is not activated', ''],
-  'second-leader': ['critical', 'is one of two leaders', ''],
+  'second-leader': [
+    'critical',
+    'is one of two leaders',
+    'Choose the side to keep, and stop the other. Then run "ctl recover" on its directory for an independent copy, or start it with an empty one and --join.',
+  ],
+  'address-changed': [
+    'warning',
+    'has a new address that the cluster has not recorded yet',
+    'Start the members with --join and their present addresses. Each updates its record once there is a leader.',
+  ],
   'other-cluster': ['critical', 'shares its StatefulSet with another cluster', ''],
   'voters-scaled-away': ['critical', 'has no quorum', ''],
   'low-memory': ['warning', 'will run out of memory if the state grows', ''],

@@ -2,7 +2,7 @@
  * Completes the configuration with the machines that SRV records or a discovery service name. As in etcd, only a first
  * start depends on either: a member that has data starts although both are gone.
  */
-import { isUnused, readStandbyInfo } from '@understudy/data-dir';
+import { isUnused } from '@understudy/data-dir';
 import type { Disk } from '@understudy/store';
 import type { Config } from '../../config/config.js';
 import type { Dial } from '../../net/dial.js';
@@ -29,8 +29,7 @@ export async function withDiscovered({ disk, dial, ...waiting }: DiscoveryDeps, 
   if (srv === null) return config;
   const deps = srvDeps(waiting, dial);
   if (await isUnused(dataDir, disk)) return { ...config, ...(await awaitSrvPeers(deps, config, srv)) };
-  // The machine goes on as one with `--join`. Its list has only itself, since its directory knows the others.
+  // The machine goes on as one with `--join`. Without records, its list has only itself.
   const known = { ...config, join: config.advertisePeerUrls, initialCluster: [] };
-  if ((await readStandbyInfo(dataDir, disk)) === null) return known;
   return { ...known, ...(await refreshSrvPeers(deps, config, srv)) };
 }

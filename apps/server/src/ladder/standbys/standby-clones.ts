@@ -2,8 +2,9 @@
  * Tells a clone of a standby from one that has moved. Both report a known registration with other peer URLs, but only
  * beside a clone does the holder of the registration still answer.
  */
-import { sameUrls } from '@understudy/data-dir';
+
 import type { MemberRecord, StandbyReportRecord } from '@understudy/state-machine';
+import { compare } from '../../identity/compare.js';
 import { deferred } from '../../member/deferred.js';
 import type { StandbyAdmission } from './standby-admission.js';
 import type { StandbyStream } from './standby-stream.js';
@@ -68,5 +69,6 @@ export class StandbyClones {
 
 /** Whether two different machines claim one registration. */
 function areRivals(one: Claim, other: Claim): boolean {
-  return one.registration === other.registration && !sameUrls(one.peerUrls, other.peerUrls);
+  const identityOf = ({ registration, peerUrls }: Claim) => ({ id: registration, process: peerUrls.toSorted().join() });
+  return compare(identityOf(one), identityOf(other)).relation === 'fork';
 }

@@ -21,6 +21,7 @@ export function ownProblems(member: Member): Problem[] {
   const shortage = member.isLearner ? member.memory.ownShortage() : null;
   if (shortage !== null) problems.push(problemOf('low-memory', self, shortage));
   if (member.secondLeader) problems.push(problemOf('second-leader', self, member.secondLeader.detail));
+  if (member.addressChange) problems.push(problemOf('address-changed', self, member.addressChange));
   if (member.podProblem) problems.push(problemOf(member.podProblem.code, self, member.podProblem.detail));
   if (member.isCorrupt) {
     const { obstacle } = member.repair;

@@ -11,17 +11,16 @@ import { type ClusterReport, formatId } from '@understudy/state-machine';
 import { WalError, WalLevel, type WalLevelDeps, type WalLevelOptions } from '@understudy/wal-level';
 import { decideStart } from '../../bootstrap/decide-start.js';
 import type { MemberPlan, StandbyPlan, Wait } from '../../bootstrap/decision.js';
-import { type AskMembers, type StoredIdentity, verifyRestart } from '../../bootstrap/restart.js';
+import { type AskMembers, planRestart, type StoredIdentity } from '../../bootstrap/restart.js';
 import { bootstrapFromBackup } from '../../bootstrap/sources/backup.js';
 import { otherUrls } from '../../bootstrap/sources/flags.js';
 import { refuseMarked } from '../../bootstrap/wiped-mark.js';
 import type { Config } from '../../config/config.js';
 import type { Environment } from '../../environment.js';
+import { relationTo } from '../../identity/followed-cluster.js';
 import { findCluster } from '../../peers/discovery.js';
-import { markVoteLost } from '../../peers/incarnation.js';
-import { relationTo } from '../../peers/own-cluster.js';
+import { findRollbackInReports, markVoteLost } from '../../peers/incarnation.js';
 import type { PeerPort } from '../../peers/peer-port.js';
-import { findRollbackInReports } from '../../peers/rollback-check.js';
 import type { DiskTimings } from '../../telemetry/disk-timings.js';
 import type { Logger } from '../../telemetry/logger.js';
 
@@ -130,10 +129,10 @@ async function reopenLog(
     const askOwnCluster: AskMembers = async (urls) => {
       // A second bootstrap has the same ids: nothing that it says is about this member.
       const found = await findCluster(urls, peerPort.dial);
-      reports = found.filter((report) => relationTo(own, report) !== 'other-bootstrap');
+      reports = found.filter((report) => relationTo(own, report) === 'same');
       return reports;
     };
-    const plan = await verifyRestart(askOwnCluster, config, log.identity, last?.members);
+    const plan = await planRestart(askOwnCluster, config, log.identity, last?.members);
     const unlisted = isUnlisted(log.identity, reports);
     // A member that was removed meanwhile may start, to have that confirmed and to stand by.
     if (!unlisted) await refuseMarked(config.dataDir, log.identity, disk);

@@ -1,4 +1,5 @@
 /** Opens a member: data directory, log, state, transport and node. */
+
 import {
   Ballast,
   type DataDirectory,
@@ -24,11 +25,12 @@ import {
 import type { Disk } from '@understudy/store';
 import type { WsTransport } from '@understudy/transport-ws';
 import type { WalLevel } from '@understudy/wal-level';
-import { CopyCheck } from '../../bootstrap/copy-check.js';
 import type { MemberPlan } from '../../bootstrap/decision.js';
 import type { Config } from '../../config/config.js';
 import type { Environment } from '../../environment.js';
+import { readAddresses } from '../../identity/address-file.js';
 import type { BootstrapIdentity } from '../../peers/bootstrap-identity.js';
+import { explainStandBy } from '../../peers/identity-messages.js';
 import { knownPeers } from '../../peers/known-peers.js';
 import type { PeerBackend, PeerPort } from '../../peers/peer-port.js';
 import { REGISTER_PATH } from '../../peers/peer-routes.js';
@@ -37,6 +39,10 @@ import { libraryLogger } from '../../telemetry/logger.js';
 import { PeerTimings } from '../../telemetry/peer-timings.js';
 import { versionReport } from '../../version.js';
 import { clusterVersion } from '../cluster-version.js';
+import { identityOptions } from '../identity/identity-options.js';
+import { OwnAddress } from '../identity/own-address.js';
+import type { Dials } from '../identity/sightings.js';
+import { StartCheck } from '../identity/start-check.js';
 import { MembershipWatch } from '../watchers/membership-watch.js';
 import { forceByFlag } from './force-by-flag.js';
 import { logBounds } from './log-bounds.js';
@@ -49,11 +55,12 @@ export type { StartContext } from './open-member-log.js';
 export interface OpenMemberDeps extends MemberTransportDeps {
   readonly peerPort: PeerPort;
   readonly environment: Environment;
+  readonly dials: Dials;
 }
 
 /** The outcome of opening. */
 export type StartedMember =
-  | { readonly kind: 'member'; readonly member: OpenMember; readonly copyCheck: CopyCheck }
+  | { readonly kind: 'member'; readonly member: OpenMember; readonly address: OwnAddress }
   /** There is no log, and this machine is not a member. `cluster` is null if no cluster answers yet. */
   | { readonly kind: 'standby'; readonly cluster: ClusterReport | null }
   /** There is no log, and this machine has to wait for others before a cluster is bootstrapped. */
@@ -122,10 +129,15 @@ const PROPOSAL_HEADROOM = 1.5;
 export async function openMember(deps: OpenMemberDeps, config: Config, context: StartContext): Promise<StartedMember> {
   const directory = await openDataDirectory(config.dataDir, deps.environment.disk);
   if (config.forceNewCluster) await forceByFlag(config, deps.logger);
+  const { environment, dials } = deps;
+  const options = identityOptions(config);
+  const address = new OwnAddress(environment.disk, options, await readAddresses(config.dataDir, environment.disk));
+  const check = new StartCheck({ disk: environment.disk, dials, address }, options);
+  await check.beforeOpen();
   const disk = new DiskTimings();
   const ballast = new Ballast(config.dataDir, config.ballastBytes, deps.logger, deps.environment.disk);
   try {
-    return await openParts(deps, config, context, { directory, disk, ballast });
+    return await openParts(deps, config, context, { directory, disk, ballast, address, check });
   } catch (error) {
     await ballast.stop();
     throw await explainDiskFull(error, config.dataDir, ballast);
@@ -134,7 +146,7 @@ export async function openMember(deps: OpenMemberDeps, config: Config, context: 
 
 type MemberNode = RaftNode<ApplyResult, object>;
 
-type Storage = Pick<MemberParts, 'directory' | 'disk' | 'ballast'>;
+type Storage = Pick<MemberParts, 'directory' | 'disk' | 'ballast' | 'address' | 'check'>;
 
 async function openParts(
   deps: OpenMemberDeps,
@@ -187,12 +199,14 @@ interface MemberParts extends Pick<OpenMember, 'states' | 'damageAtStart'> {
   readonly isUnlisted: boolean;
   readonly disk: DiskTimings;
   readonly directory: DataDirectory;
+  readonly address: OwnAddress;
+  readonly check: StartCheck;
   readonly ballast: Ballast;
 }
 
 async function startMember(deps: OpenMemberDeps, config: Config, parts: MemberParts): Promise<StartedMember> {
   const { logger, peerPort } = deps;
-  const { log, plan, state, disk, ballast } = parts;
+  const { log, plan, state, disk, ballast, address } = parts;
   const { memberId: id, clusterId, formerClusterId, directoryId } = log.identity;
   // Unless another member confirms the removal, those that stay may still need this vote: see `MemberRejection`.
   if (hasLeft(id, state) && parts.isUnlisted) {
@@ -202,13 +216,11 @@ async function startMember(deps: OpenMemberDeps, config: Config, parts: MemberPa
     await closeLog(log);
     return { kind: 'removed', cluster, memberId: id };
   }
-  const copyCheck = new CopyCheck({ log, state, founders: plan.founders, dial: peerPort.dial }, config);
-  const decision = await copyCheck.decideAtStart(parts.directory.member, deps.environment.disk);
-  if (decision.kind === 'refuse') throw decision.error;
-  if (decision.kind === 'standby') {
+  const original = await parts.check.beforeStart(log, state, plan);
+  if (original !== undefined) {
     await state.close();
     await closeLog(log);
-    return { kind: 'removed', cluster: decision.cluster, memberId: id, reason: decision.reason };
+    return { kind: 'removed', cluster: original.report, memberId: id, reason: explainStandBy(original) };
   }
   const recoveredClusterIds =
     formerClusterId === 0 ? [] : await readRecoveredClusters(parts.directory.member, deps.environment.disk);
@@ -247,7 +259,7 @@ async function startMember(deps: OpenMemberDeps, config: Config, parts: MemberPa
     deps.environment.disk,
   );
   const membership: MembershipWatch = new MembershipWatch(
-    { plan, node, state, knownFile, founding },
+    { plan, node, state, knownFile, founding, address },
     config.electionTimeoutMs,
   );
   const member: OpenMember = {
@@ -276,7 +288,7 @@ async function startMember(deps: OpenMemberDeps, config: Config, parts: MemberPa
     },
     setStandbyHandler: (handler) => peerPort.open(peerBackend(member, handler)),
   };
-  return { kind: 'member', member, copyCheck };
+  return { kind: 'member', member, address };
 }
 
 /** What the peer port serves for a member. `onStandby` accepts the connections on which standbys register. */

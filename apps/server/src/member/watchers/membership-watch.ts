@@ -2,14 +2,16 @@
  * Follows the membership in the replicated state, and updates the addresses of the transport, the file of known members
  * and the configuration on disk.
  */
+
 import { type KnownMembersFile, knownMembers } from '@understudy/data-dir';
 import type { RaftNode } from '@understudy/raft-node';
 import { type ApplyResult, hasLeft, type ReplicatedState } from '@understudy/state-machine';
 import type { MemberPlan } from '../../bootstrap/decision.js';
+import { initialDirectoriesAmong } from '../../identity/initial-directories.js';
 import type { BootstrapIdentity } from '../../peers/bootstrap-identity.js';
-import { initialDirectoriesAmong } from '../../peers/initial-directories.js';
 import { knownPeers } from '../../peers/known-peers.js';
 import { PeerAddresses } from '../../peers/peer-addresses.js';
+import type { OwnAddress } from '../identity/own-address.js';
 
 export interface MembershipWatchDeps {
   readonly plan: MemberPlan;
@@ -17,6 +19,7 @@ export interface MembershipWatchDeps {
   readonly state: Pick<ReplicatedState, 'on' | 'emit' | 'flush' | 'members' | 'confState' | 'durable'>;
   readonly knownFile: Pick<KnownMembersFile, 'keep'>;
   readonly founding: Pick<BootstrapIdentity, 'founders' | 'learn'>;
+  readonly address: Pick<OwnAddress, 'isNew' | 'on'>;
 }
 
 export class MembershipWatch {
@@ -35,6 +38,7 @@ export class MembershipWatch {
     this.#deps = deps;
     this.configIndex = state.durable.index;
     this.#peers = new PeerAddresses((all) => node.setPeerAddresses(all), lingerMs);
+    deps.address.on('admitted', () => this.#updatePeers());
     state.on('members', () => this.#membersChanged());
     node.on('conf-change', ({ index }) => {
       this.configIndex = index;
@@ -64,8 +68,9 @@ export class MembershipWatch {
   }
 
   #updatePeers(): void {
-    const { plan, state } = this.#deps;
-    const peers = new Map(knownPeers(plan, state).map((peer) => [peer.id, peer]));
+    const { plan, state, address } = this.#deps;
+    // The stored addresses of a copy lead to its original.
+    const peers = new Map(knownPeers(plan, state).map(({ id, urls }) => [id, { id, urls: address.isNew ? [] : urls }]));
     for (const { id, peerUrls } of this.#met) {
       const isReachable = (peers.get(id)?.urls.length ?? 0) > 0;
       if (!isReachable && !hasLeft(id, state)) peers.set(id, { id, urls: peerUrls });

@@ -1,6 +1,6 @@
 import type { ClusterReport } from '@understudy/state-machine';
 import { expect, it } from 'vitest';
-import { ImageFilter } from '../src/standby/image-filter.js';
+import { OlderCopies } from '../src/identity/followed-cluster.js';
 
 function report(host: string, appliedIndex: number, lifeId: number): ClusterReport {
   const urls = { peerUrls: ['http://original:2380'], clientUrls: [`http://${host}:2379`] };
@@ -9,10 +9,10 @@ function report(host: string, appliedIndex: number, lifeId: number): ClusterRepo
 }
 
 it('recognises an image that first answered with the address of the original, also after it has caught up', () => {
-  const filter = new ImageFilter();
+  const copies = new OlderCopies();
   const unpublished = report('original', 5, 1);
-  expect(filter.isImage(report('original', 30, 2), unpublished)).toBe(false);
-  expect(filter.isImage(unpublished, report('copy', 7, 3))).toBe(true);
-  expect(filter.isImage(unpublished, report('copy', 99, 3))).toBe(true);
-  expect(filter.isImage(unpublished, report('moved', 32, 4))).toBe(false);
+  expect(copies.includes(report('original', 30, 2), unpublished)).toBe(false);
+  expect(copies.includes(unpublished, report('copy', 7, 3))).toBe(true);
+  expect(copies.includes(unpublished, report('copy', 99, 3))).toBe(true);
+  expect(copies.includes(unpublished, report('moved', 32, 4))).toBe(false);
 });
