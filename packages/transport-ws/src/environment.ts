@@ -126,7 +126,9 @@ export class Environment {
     const { by, peer, reason } = refusal;
     if (reason === 'duplicate') return;
     const key = `refused/${peer}/${by}/${reason}`;
-    if (!this.reportToPeer(refusal) && this.#strangers.allows(key, 0)) {
+    // A removed member calls to have its removal confirmed, and is told to retry until that is durable.
+    const isExpected = reason === 'removed' || reason === 'busy';
+    if (!this.reportToPeer(refusal) && !isExpected && this.#strangers.allows(key, 0)) {
       this.logger?.warn('a stranger was refused', { code: 'stranger-refused', ...refusal });
     }
     if (this.#logLimit.allows(key, this.clock.now())) this.#onRefused?.(refusal);

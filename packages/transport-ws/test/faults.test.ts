@@ -63,6 +63,18 @@ test('a peer that is of another cluster, and keeps coming', async () => {
   expect(lines[0]).toMatchObject({ refusal: 'wrong-cluster' });
 });
 
+test.each([
+  ['removed', 0],
+  ['busy', 0],
+  ['unknown-member', 1],
+] as const)('a caller that is no peer, and is refused as %s, causes %i warnings', async (reason, count) => {
+  const { one, lines } = await talkative(1, { deps: { admit: () => ({ ok: false, reason }) } });
+  const two = await member(2, { options: { dialStaggerMs: 0 } });
+  two.transport.setPeers([one.address]);
+  await one.recorder.saw({ what: 'refused', reason });
+  expect(lines).toHaveLength(count);
+});
+
 test('an HTTP answer is logged with its status, and its connection is closed', async ({ onTestFinished }) => {
   const server = createServer((_request, response) => response.writeHead(503).flushHeaders()).listen(0, '127.0.0.1');
   onTestFinished(() => void server.close());
