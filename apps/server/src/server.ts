@@ -4,7 +4,6 @@
  */
 
 import {
-  archiveMember,
   Ballast,
   ConfigError,
   clearStandbyInfo,
@@ -22,6 +21,7 @@ import { withDiscovered } from './bootstrap/sources/discovered-cluster.js';
 import type { Config } from './config/config.js';
 import type { GenerationOptions } from './config/generation-options.js';
 import type { Environment } from './environment.js';
+import { SetAsideData } from './identity/set-aside-data.js';
 import { SurveyLoop } from './identity/survey-loop.js';
 import type { RecordWatch } from './kubernetes/record-watch.js';
 import { StatefulSet } from './kubernetes/stateful-set.js';
@@ -101,7 +101,8 @@ export class Server {
     const isWithheld = () => this.#generations?.isWithheld === true;
     const surveys = new SurveyLoop((err) => logger.error({ err }, 'could not check the other machines'));
     if (watch !== null) surveys.add(watch);
-    this.#modeDeps = { ...shared, surveys, replicaSet: this.replicaSet, rollout, ownCluster, isWithheld };
+    const setAside = new SetAsideData(config.dataDir, environment.disk);
+    this.#modeDeps = { ...shared, setAside, surveys, replicaSet: this.replicaSet, rollout, ownCluster, isWithheld };
   }
 
   get config(): Config {
@@ -131,6 +132,7 @@ export class Server {
       ports.peer.advertisedUrl = this.#config.advertisePeerUrls[0];
       ports.client.explainWait('starting');
       await makeDirectory(dataDir, dataDir, environment.disk);
+      await this.#modeDeps.setAside.refresh();
       if (generations !== undefined) await this.#watchGenerations(generations);
       const mode = await this.#openFromDisk({ activation: null, rolledBack: null });
       this.#begin(mode);
@@ -202,7 +204,7 @@ export class Server {
         this.#mode = null;
         if (modeEnd.kind === 'failed') throw modeEnd.error;
         if (hasLeft) {
-          await this.#setAside(memberId, modeEnd.cluster);
+          await this.#setAside(memberId, modeEnd.cluster, modeEnd.reason === undefined);
           end = { kind: 'stopped', reason: 'this member has left the cluster; its data is set aside', hasLeft };
           break;
         }
@@ -256,7 +258,7 @@ export class Server {
     const { plan, replaced } = change;
     logger.info({ replaced }, 'starting a new generation');
     if (plan === null) await this.#recover(memberId);
-    else if (memberId !== 0) await this.#setAside(memberId, bareReport(formatId(plan.clusterId)));
+    else if (memberId !== 0) await this.#setAside(memberId, bareReport(formatId(plan.clusterId)), false);
     return this.#openFromDisk({ activation: plan, rolledBack: null });
   }
 
@@ -294,15 +296,15 @@ export class Server {
   }
 
   /** The standby file is written first: after a crash before the log is archived there are both, and the log counts. */
-  async #setAside(memberId: number, cluster: ClusterReport | null) {
+  async #setAside(memberId: number, cluster: ClusterReport | null, wasRemoved: boolean) {
     const { dataDir } = this.#config;
     const { disk } = this.#deps.environment;
     await writeStandbyInfo(dataDir, newStandbyInfo(cluster), disk);
-    return archiveMember(dataDir, memberId, disk);
+    return this.#modeDeps.setAside.add(memberId, wasRemoved ? cluster : null);
   }
 
   async #standByAfter(memberId: number, cluster: ClusterReport | null, reason: string | undefined): Promise<Mode> {
-    const directory = await this.#setAside(memberId, cluster);
+    const directory = await this.#setAside(memberId, cluster, reason === undefined);
     const cause = reason ?? `member ${formatId(memberId)} was removed from the cluster`;
     const level = reason === undefined ? 'info' : 'warn';
     this.#deps.logger[level]({ directory }, `${cause}; its data is set aside, and this machine stands by`);

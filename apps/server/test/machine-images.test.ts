@@ -1,4 +1,4 @@
-import { cp, readdir, readFile } from 'node:fs/promises';
+import { cp, readdir, readFile, rm } from 'node:fs/promises';
 import { join as joinPath } from 'node:path';
 import { waitUntil } from '@understudy/testbed';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -66,7 +66,11 @@ describe('an image of an only voter', { timeout: 60_000 }, () => {
     await copy.server.joined;
     expect(copy.server.mode).toBe('standby');
     expect(copy.log).not.toContain('serving');
-    expect(await readdir(copy.dataDir)).toContainEqual(expect.stringMatching(/^removed-/));
+    const status = async () => JSON.stringify(await jsonCall(first.clientUrl, '/understudy/v1/cluster/status', {}));
+    const [, folder = ''] = /standby copy keeps data that .*? [KM]iB in ([\w-]+)/.exec(await status()) ?? [];
+    expect(await readdir(copy.dataDir)).toContain(folder);
+    await rm(joinPath(copy.dataDir, folder), { recursive: true });
+    await expect.poll(status).not.toContain('data-set-aside');
   });
 
   it('keeps its writes when the old host returns with more, and both are critical until one stops', async () => {

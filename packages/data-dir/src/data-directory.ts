@@ -160,19 +160,20 @@ export async function lockMember(path: string, disk: Disk = systemDisk): Promise
   return (await namesIn(wal, disk)).includes('log') ? disk.lockStore(store) : async () => undefined;
 }
 
-/**
- * Renames the data of the removed member `id`, which must be closed. Only after that rename is durable does it delete the
- * oldest archives beyond `ARCHIVES_KEPT`.
- */
-export async function archiveMember(path: string, id: number, disk: Disk = systemDisk): Promise<string> {
+/** Renames the data of the member `id`, which must be closed, to a new archive. Resolves with its path. */
+export async function setMemberAside(path: string, id: number, disk: Disk = systemDisk): Promise<string> {
   const earlier = await listArchives(path, disk);
   const number = Number(earlier.at(-1)?.number ?? 0) + 1;
   const name = `removed-${String(number).padStart(6, '0')}-${formatId(id)}`;
   await disk.rename(join(path, MEMBER), join(path, name));
-  for (const { name: old } of earlier.slice(0, Math.max(0, earlier.length + 1 - ARCHIVES_KEPT))) {
-    await disk.remove(join(path, old));
-  }
   return join(path, name);
+}
+
+/** @deprecated Use `setMemberAside`. This also deletes all but the newest two archives, whatever they contain. */
+export async function archiveMember(path: string, id: number, disk: Disk = systemDisk): Promise<string> {
+  const archive = await setMemberAside(path, id, disk);
+  for (const { name } of (await listArchives(path, disk)).slice(0, -ARCHIVES_KEPT)) await disk.remove(join(path, name));
+  return archive;
 }
 
 /** The member ids of the archives, each with 16 hexadecimal digits. This machine had them earlier. */

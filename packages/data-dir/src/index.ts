@@ -11,6 +11,7 @@ export {
   openDataDirectory,
   ownerOfArchive,
   refuseEtcdDirectory,
+  setMemberAside,
 } from './data-directory.js';
 export type { ForcedCluster } from './force-new-cluster.js';
 export {

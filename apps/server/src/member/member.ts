@@ -1,6 +1,7 @@
 /**
  * The parts that all services use: this member's node, its state and its limits, and the header of every answer.
  */
+
 import { AlarmType as StateAlarm } from '@understudy/mvcc';
 import { AlarmAction, AlarmType, etcdErrors, type ResponseHeader, RpcError, StatusCode } from '@understudy/protocol';
 import type { RaftNode } from '@understudy/raft-node';
@@ -18,6 +19,7 @@ import {
 } from '@understudy/state-machine';
 import { type Config, completeConfig } from '../config/config.js';
 import type { PublicConfig } from '../config/public-config.js';
+import type { KeptData } from '../identity/set-aside-data.js';
 import type { PodProblem } from '../kubernetes/pod-check.js';
 import type { Logger } from '../telemetry/logger.js';
 import { SLOW_READ_INDEX_MS } from '../telemetry/member-counts.js';
@@ -43,6 +45,8 @@ export interface MemberDeps extends MemoryBudgetDeps {
   readonly peerFaults?: Member['peerFaults'];
   /** Default: never. */
   readonly isWithheld?: Member['isWithheld'];
+  /** Default: none. */
+  readonly keptData?: Member['keptData'];
 }
 
 /** What the repair of the state has last found out. */
@@ -81,6 +85,8 @@ export class Member {
   readonly peerFaults: () => readonly { readonly memberId: number; readonly cause: string }[];
   /** Whether clients must not write or renew leases here now: see `Withhold`. */
   readonly isWithheld?: (() => boolean) | undefined;
+  /** The data of former memberships that the cluster may lack. */
+  readonly keptData?: (() => KeptData | null) | undefined;
   /** See `Environment`. */
   readonly isUnattended?: boolean | undefined;
   readonly repair: RepairView = { setAside: [], obstacle: '', hasHealthyPeer: false };
@@ -112,6 +118,7 @@ export class Member {
     this.unreachable = deps.unreachable;
     this.peerFaults = deps.peerFaults ?? (() => []);
     this.isWithheld = deps.isWithheld;
+    this.keptData = deps.keptData;
     this.isUnattended = deps.isUnattended;
   }
 

@@ -1,4 +1,5 @@
 /** Assembles a running member from its opened parts: installs the features, and connects them to the two ports. */
+
 import { DepartureService } from '@understudy/protocol';
 import {
   type ClientBackend,
@@ -18,6 +19,7 @@ import type { Environment } from '../environment.js';
 import type { ForwardingPort } from '../forwarding/forwarding-port.js';
 import { LearnerForwarding } from '../forwarding/learner-forwarding.js';
 import { encodeIdentity } from '../forwarding/member-identity.js';
+import type { SetAsideData } from '../identity/set-aside-data.js';
 import type { RepairHost } from '../integrity/repair-deps.js';
 import type { LeaveCall } from '../ladder/api/departure-service.js';
 import { startLadder } from '../ladder/install.js';
@@ -71,6 +73,7 @@ export interface ServicesDeps extends ProcessChecks, Pick<RepairHost, 'reopen'> 
   /** Null while tracing is off. */
   readonly traces: Traces | null;
   readonly replicaSet?: ReplicaSet | undefined;
+  readonly setAside: SetAsideData;
   /** See `Member`. */
   readonly isWithheld?: () => boolean;
   /** The cluster has rejected this member. */
@@ -144,7 +147,7 @@ function assemble(deps: ServicesDeps, config: Config, tasks: Tasks): OpenService
 }
 
 function newMember(
-  { opened, logger, environment, isWithheld }: ServicesDeps,
+  { opened, logger, environment, isWithheld, setAside }: ServicesDeps,
   config: Config,
   metrics: ServerMetrics,
   tasks: Tasks,
@@ -155,6 +158,7 @@ function newMember(
   return new Member({
     ...parts,
     isWithheld,
+    keptData: () => setAside.missingFrom({ clusterId: formatId(clusterId), founders: opened.founding.founders }),
     isUnattended: environment.isUnattended,
     memoryLimit: environment.memoryLimit,
     diskFull: () => ballast.missing || headroom.isLow,

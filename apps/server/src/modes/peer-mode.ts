@@ -36,7 +36,8 @@ import { openTraces, type Traces } from '../telemetry/traces.js';
 import type { Mode, ModeEnd } from './mode.js';
 import { type OpenServices, openServices, type ServicesDeps } from './open-services.js';
 
-export interface PeerModeDeps extends Pick<ServicesDeps, 'replicaSet' | 'rollout' | 'ownCluster' | 'isWithheld'> {
+export interface PeerModeDeps
+  extends Pick<ServicesDeps, 'replicaSet' | 'rollout' | 'ownCluster' | 'isWithheld' | 'setAside'> {
   readonly environment: Environment;
   readonly logger: Logger;
   readonly peerPort: PeerPort;

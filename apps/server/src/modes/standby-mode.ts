@@ -12,6 +12,7 @@ import type { Environment } from '../environment.js';
 import type { ForwardingPort } from '../forwarding/forwarding-port.js';
 import { readAddresses, writeAddresses } from '../identity/address-file.js';
 import { shareAddress } from '../identity/identity.js';
+import type { SetAsideData } from '../identity/set-aside-data.js';
 import { standbyAnswer } from '../ladder/inspection/answers.js';
 import { identityOptions } from '../member/identity/identity-options.js';
 import { standbyMemory } from '../peers/cluster-memory.js';
@@ -33,6 +34,7 @@ export interface StandbyModeDeps extends ProcessChecks {
   readonly logger: Logger;
   readonly peerPort: PeerPort;
   readonly clientPort: ForwardingPort;
+  readonly setAside: SetAsideData;
 }
 
 /** `cluster` is what a log or the flags led to; null if nothing is known. Throws if the disk cannot be used. */
@@ -70,11 +72,12 @@ async function openLoop(deps: StandbyModeDeps, config: Config, cluster: ClusterR
   await writeAddresses(config.dataDir, { present: config.advertisePeerUrls, former: [] }, disk);
   const machine = standbyFromConfig(config, await formerMemberIds(config.dataDir, disk));
   const { dial } = deps.peerPort;
-  return new StandbyLoop(
+  const keptData = () => loop.cluster && deps.setAside.missingFrom(loop.cluster);
+  const loop: StandbyLoop = new StandbyLoop(
     {
       logger: deps.logger,
       advice: deps.environment.standbyAdvice,
-      link: linkToLeader(machine, dial),
+      link: linkToLeader({ ...machine, keptData }, dial),
       find: searchCluster(dial, deps.clientPort.dialTls === undefined ? dial : deps.clientPort.dial),
       watch: watchVoter(dial),
       onLeaderChange: () => deps.clientPort.leaderChanged(),
@@ -83,6 +86,7 @@ async function openLoop(deps: StandbyModeDeps, config: Config, cluster: ClusterR
     machine,
     info,
   );
+  return loop;
 }
 
 export class StandbyMode implements Mode {

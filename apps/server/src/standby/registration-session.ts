@@ -72,6 +72,7 @@ export class RegistrationSession {
 
   #report(): StandbyReport {
     const { name, peerUrls, clientUrls, zone, standbyOnly, secret = null } = this.#machine;
+    const kept = this.#machine.keptData?.();
     const report: StandbyReport = {
       registration: this.#owner.registration,
       ...{ name, zone, standbyOnly, peerUrls: [...peerUrls], clientUrls: [...clientUrls] },
@@ -80,6 +81,7 @@ export class RegistrationSession {
       clusterId: Number.parseInt(this.#cluster.clusterId, 16),
       leaving: this.#owner.leaving === true,
       configIndex: this.#cluster.appliedIndex,
+      ...(kept && { keptFolders: kept.names.join(' '), keptBytes: kept.bytes }),
     };
     if (secret === null) return report;
     const challenge = this.#challenge;

@@ -12,6 +12,7 @@ import type { ClusterReport, MemberView } from '@understudy/state-machine';
 import type { Environment } from '../environment.js';
 import { OlderCopies, relationTo, reportsToFollow, withInitialDirectories } from '../identity/followed-cluster.js';
 import { initialDirectoriesIn } from '../identity/initial-directories.js';
+import type { KeptData } from '../identity/set-aside-data.js';
 import { deferred } from '../member/deferred.js';
 import { explainOther, OLDER_COPY_FOUND } from '../peers/identity-messages.js';
 import type { Logger } from '../telemetry/logger.js';
@@ -32,6 +33,8 @@ export interface StandbyMachine {
   readonly join: readonly string[];
   /** The cluster's secret, if it has it. */
   readonly secret?: Uint8Array | null;
+  /** The data of its former memberships that the cluster may lack. */
+  readonly keptData?: () => KeptData | null;
 }
 
 /** How a link to the leader ended. */

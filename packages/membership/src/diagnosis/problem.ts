@@ -138,6 +138,11 @@ const KINDS = {
     'A cutover was interrupted, so neither etcd nor this cluster accepts writes',
     'Run "ctl migrate cutover" again, or "ctl migrate abort".',
   ],
+  'data-set-aside': [
+    'info',
+    'keeps data that this cluster may lack',
+    'Read a copy of it with "ctl recover", or delete those folders from its data directory.',
+  ],
   'version-pending': ['info', '', ''],
   other: ['warning', '', ''],
 } satisfies Record<AlarmKind | MemberFault, Kind> & Record<string, Kind>;

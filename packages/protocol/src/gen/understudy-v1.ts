@@ -4563,6 +4563,10 @@ export interface StandbyReport {
   watch?: boolean | undefined;
   /** like `proof`, for each further secret that it has, concatenated */
   moreProofs?: Uint8Array | undefined;
+  /** data that it has set aside, and that the cluster may lack; separated by spaces */
+  keptFolders?: string | undefined;
+  /** the size of those folders */
+  keptBytes?: number | undefined;
 }
 
 export function sizeStandbyReport(m: StandbyReport): number {
@@ -4581,6 +4585,8 @@ export function sizeStandbyReport(m: StandbyReport): number {
   if (m.proof !== undefined) n += 1 + sizeOfLength(m.proof.length);
   if (m.watch !== undefined) n += 2;
   if (m.moreProofs !== undefined) n += 1 + sizeOfLength(m.moreProofs.length);
+  if (m.keptFolders !== undefined) n += 2 + sizeOfString(m.keptFolders);
+  if (m.keptBytes !== undefined) n += 2 + sizeOfUint64(m.keptBytes);
   return n;
 }
 
@@ -4641,6 +4647,14 @@ export function writeStandbyReport(m: StandbyReport, w: WireWriter): void {
     w.byte(122);
     w.bytes(m.moreProofs);
   }
+  if (m.keptFolders !== undefined) {
+    w.varint32(130);
+    w.string(m.keptFolders);
+  }
+  if (m.keptBytes !== undefined) {
+    w.varint32(136);
+    w.uint64(m.keptBytes);
+  }
 }
 
 export function readStandbyReport(r: WireReader, end: number): StandbyReport {
@@ -4658,6 +4672,8 @@ export function readStandbyReport(r: WireReader, end: number): StandbyReport {
   let proof: Uint8Array | undefined = undefined;
   let watch: boolean | undefined = undefined;
   let moreProofs: Uint8Array | undefined = undefined;
+  let keptFolders: string | undefined = undefined;
+  let keptBytes: number | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -4704,6 +4720,12 @@ export function readStandbyReport(r: WireReader, end: number): StandbyReport {
       case 122:
         moreProofs = r.bytes(end);
         break;
+      case 130:
+        keptFolders = r.string(end);
+        break;
+      case 136:
+        keptBytes = r.uint64(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.StandbyReport', StandbyReport.fields);
     }
@@ -4724,6 +4746,8 @@ export function readStandbyReport(r: WireReader, end: number): StandbyReport {
     proof,
     watch,
     moreProofs,
+    keptFolders,
+    keptBytes,
   };
 }
 
@@ -4744,6 +4768,8 @@ export const StandbyReport: MessageType<StandbyReport> = {
     describeField(12, 'proof', 'proof', 'proof', 'bytes', { oneof: '_proof' }),
     describeField(13, 'watch', 'watch', 'watch', 'bool', { oneof: '_watch' }),
     describeField(15, 'more_proofs', 'moreProofs', 'moreProofs', 'bytes', { oneof: '_more_proofs' }),
+    describeField(16, 'kept_folders', 'keptFolders', 'keptFolders', 'string', { oneof: '_kept_folders' }),
+    describeField(17, 'kept_bytes', 'keptBytes', 'keptBytes', 'uint64', { oneof: '_kept_bytes' }),
   ],
   create(init?: Partial<StandbyReport>): StandbyReport {
     return {
@@ -4761,6 +4787,8 @@ export const StandbyReport: MessageType<StandbyReport> = {
       proof: init?.proof,
       watch: init?.watch,
       moreProofs: init?.moreProofs,
+      keptFolders: init?.keptFolders,
+      keptBytes: init?.keptBytes,
     };
   },
   sizeOf: sizeStandbyReport,

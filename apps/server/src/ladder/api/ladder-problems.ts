@@ -24,6 +24,7 @@ export function visibleProblems(
     ...redundancyProblems(view, policy.policy),
     ...standbyProblems(view),
     ...approvalProblems(registrar),
+    ...registrar.problems(),
     ...version.explain().map((text) => problemOf('version-pending', null, text)),
   ]);
 }

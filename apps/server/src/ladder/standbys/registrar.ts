@@ -3,10 +3,11 @@
  * The register is replicated; the streams and the times of the last reports belong to this leader. A member that does
  * not lead answers with the leader's address, and ends the stream, unless the standby only watches for a new leader.
  */
-import type { Policy, StandbyPurpose, StandbyView } from '@understudy/membership';
+import type { Policy, Problem, StandbyPurpose, StandbyView } from '@understudy/membership';
 import type { StandbyInstruction, StandbyReport } from '@understudy/protocol';
 import type { TypedStreamHandler } from '@understudy/rpc-server';
 import { commands, formatId, type StandbyRecord, type StandbyReportRecord } from '@understudy/state-machine';
+import { keptDataProblem } from '../../member/health/problems.js';
 import type { Member } from '../../member/member.js';
 import { RegisterWriter } from './register-writer.js';
 import { type Admission, StandbyAdmission } from './standby-admission.js';
@@ -14,7 +15,7 @@ import { gathered, gatherMs, TurnQueue } from './standby-batches.js';
 import { CLONE_TEXT, StandbyClones } from './standby-clones.js';
 import { instructionFor } from './standby-instruction.js';
 import type { NewReservation, StandbyRegistry } from './standby-registry.js';
-import { reportOf, sameReport, validateReport } from './standby-report.js';
+import { keptDataIn, reportOf, sameReport, validateReport } from './standby-report.js';
 import { type InstructionSink, StandbyStream } from './standby-stream.js';
 import { explainDistrust } from './standby-trust.js';
 
@@ -98,6 +99,12 @@ export class Registrar implements StandbyRegistry {
     return this.#byRegistration.get(formatId(registrationId));
   }
 
+  /** What the connected standbys report about themselves. */
+  problems(): Problem[] {
+    const streams = [...this.#byRegistration.values()];
+    return streams.flatMap(({ report, keptData }) => (report && keptData ? keptDataProblem(report, keptData) : []));
+  }
+
   lostMembers(_nowMs?: number): ReadonlySet<number> {
     return this.#admission.lostMembers();
   }
@@ -140,6 +147,7 @@ export class Registrar implements StandbyRegistry {
       return;
     }
     const checked = validateReport(raw, clusterId, stream.report);
+    stream.keptData = keptDataIn(raw);
     const challenge = stream.examine(raw, this.#admission.trust.secrets);
     if (!checked.ok) this.#remove(stream, 'refused', checked.text);
     else if (challenge !== null) this.#send(stream, { challenge, nextCheckMs: 0 });

@@ -1,13 +1,16 @@
 /** Checks the report of a standby, since any process that reaches the peer port can send one. */
+
 import type { StandbyView } from '@understudy/membership';
 import type { StandbyReport } from '@understudy/protocol';
 import { formatId, type StandbyReportRecord } from '@understudy/state-machine';
+import type { KeptData } from '../../identity/set-aside-data.js';
 
 export type CheckedReport =
   | { readonly ok: true; readonly report: StandbyReportRecord }
   | { readonly ok: false; readonly text: string };
 
 const MAX_URLS = 8;
+const MAX_FOLDERS = 16;
 const MAX_CHARACTERS = 256;
 
 /** `earlier` is the last report on the same connection. */
@@ -22,6 +25,11 @@ export function validateReport(
   const { registration, name, peerUrls, clientUrls, zone, standbyOnly, minProtocol, maxProtocol } = raw;
   const protocol = { min: minProtocol, max: maxProtocol };
   return { ok: true, report: { registration, name, peerUrls, clientUrls, zone, standbyOnly, protocol } };
+}
+
+export function keptDataIn({ keptFolders = '', keptBytes = 0 }: StandbyReport): KeptData | null {
+  const names = keptFolders.split(' ', MAX_FOLDERS).filter((name) => /^[\w-]{1,64}$/.test(name));
+  return names.length === 0 ? null : { names, bytes: keptBytes };
 }
 
 /** The report that led to this view. */

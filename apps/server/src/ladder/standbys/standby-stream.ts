@@ -1,6 +1,8 @@
 /** The stream of one machine to this member, and what the machine has proved on it. */
+
 import type { StandbyInstruction, StandbyReport } from '@understudy/protocol';
 import type { StandbyReportRecord } from '@understudy/state-machine';
+import type { KeptData } from '../../identity/set-aside-data.js';
 import { newChallenge, provesAny, splitProofs } from '../../peers/secret-proof.js';
 import type { Evidence } from './standby-trust.js';
 
@@ -13,6 +15,8 @@ export class StandbyStream {
   readonly sink: InstructionSink;
   /** Null until a report was admitted. */
   report: StandbyReportRecord | null = null;
+  /** From the last report. It is not replicated. */
+  keptData: KeptData | null = null;
   /** The credentials that came with the last report. */
   evidence: Evidence = 'nothing';
   /** The last instruction for a registered standby; null before the first. */

@@ -1,7 +1,10 @@
 /** The problems that a member sees without asking another. Readiness, metrics and every status start from these. */
+
 import { type Problem, problemOf } from '@understudy/membership';
 import { AlarmType } from '@understudy/mvcc';
+import { binaryBytes } from '@understudy/protocol/internal';
 import type { ReplicatedState } from '@understudy/state-machine';
+import type { KeptData } from '../../identity/set-aside-data.js';
 import type { Member } from '../member.js';
 import { namedMember } from '../member-name.js';
 import { migrationProblems } from '../migration-status.js';
@@ -22,6 +25,8 @@ export function ownProblems(member: Member): Problem[] {
   if (shortage !== null) problems.push(problemOf('low-memory', self, shortage));
   if (member.secondLeader) problems.push(problemOf('second-leader', self, member.secondLeader.detail));
   if (member.addressChange) problems.push(problemOf('address-changed', self, member.addressChange));
+  const kept = member.keptData?.();
+  if (kept) problems.push(keptDataProblem(self, kept));
   if (member.podProblem) problems.push(problemOf(member.podProblem.code, self, member.podProblem.detail));
   if (member.isCorrupt) {
     const { obstacle } = member.repair;
@@ -29,6 +34,10 @@ export function ownProblems(member: Member): Problem[] {
     problems.push(obstacle === '' ? problemOf('repairing', self, detail) : problemOf('repair-blocked', self, obstacle));
   }
   return problems;
+}
+
+export function keptDataProblem(machine: Parameters<typeof problemOf>[1], { names, bytes }: KeptData): Problem {
+  return problemOf('data-set-aside', machine, `${binaryBytes(bytes)} in ${names.join(', ')}`);
 }
 
 /** The replicated alarms, which stop writes. `shortage` says whose memory is full, if that is the cause. */
