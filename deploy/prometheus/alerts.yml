@@ -117,7 +117,7 @@ groups:
           action: Run "ctl migrate cutover" again, or "ctl migrate abort".
 
       - alert: UnderstudyFailoverAtRisk
-        expr: max by (job, code) (understudy_problems{job=~"understudy.*", code=~"unfit|needs-approval|link-down|under-size|zone-majority"}) > 0
+        expr: max by (job, code) (understudy_problems{job=~"understudy.*", code=~"unfit|limits-cluster|needs-approval|link-down|under-size|zone-majority"}) > 0
         for: 10m
         labels: { severity: warning }
         annotations:

@@ -33,6 +33,7 @@ function verdictBecomes(state: string): Promise<string[]> {
 
 it('an unfit standby holds a rollout and gets no vote, until it is restarted with the right flags', async () => {
   const join = `--join=${leader.peerUrl}`;
+  await client.put('large', 'x'.repeat(900_000));
   const standby = await machines.start('s', join, '--quota-backend-bytes=1000000');
   expect(await verdictBecomes('unfit')).toEqual(['setting']);
   expect(await (standby.server as ListeningServer).whyNotReady()).toContain('--quota-backend-bytes');
@@ -45,6 +46,15 @@ it('an unfit standby holds a rollout and gets no vote, until it is restarted wit
   await standby.stop();
   await standby.start(join);
   await waitUntil('it votes', async () => (await client.call(LadderService.methods.clusterStatus, {})).voters === 2);
+});
+
+it('a standby with a lower quota lets a rollout go on, and takes the vote of the only voter', async () => {
+  const { server } = await machines.start('s', `--join=${leader.peerUrl}`, '--quota-backend-bytes=1000000');
+  await verdictBecomes('fit');
+  expect(await (server as ListeningServer).whyNotReady()).toBeNull();
+  const { problems } = await client.call(LadderService.methods.clusterStatus, {});
+  expect(problems?.items).toMatchObject([{ code: 'limits-cluster', machine: 's' }]);
+  expect(await (leader.server as ListeningServer).leave()).toEqual({ left: true });
 });
 
 it('a standby is fit, and lets a rollout go on, once it has been inspected', async () => {

@@ -8,7 +8,7 @@ import { reportEnd } from '../src/report-end.js';
 import { type Machine, Machines, QUICK_POLICY } from './machines.js';
 import { Replicas } from './replica-set.js';
 
-async function post({ clientUrl }: Machine, path: string, body: object = {}): Promise<string> {
+async function post({ clientUrl }: Pick<Machine, 'clientUrl'>, path: string, body: object = {}): Promise<string> {
   return (await fetch(`${clientUrl}/v3/${path}`, { method: 'POST', body: JSON.stringify(body) })).text();
 }
 
@@ -51,6 +51,10 @@ it('the last voter reports that it could not leave, and data that was set aside 
 it('the only voter of two replicas delays its restart until the other one is fit to vote', async () => {
   const replicas = await Replicas.found(2, { policy: { stabilizationTimeMs: 500, standbySyncIntervalMs: 500 } });
   onTestFinished(() => replicas.end());
+  await post({ clientUrl: replicas.clientUrls[0] ?? '' }, 'kv/put', {
+    key: btoa('key'),
+    value: btoa('x'.repeat(900_000)),
+  });
   replicas.wanted = 2;
   await (await replicas.start(1, { quotaBackendBytes: 1_000_000 })).joined;
   const ended = replicas.servers.get(0)?.ended;

@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import {
   type ClusterView,
+  checkLeave,
   checkPromote,
+  checkReplaceByStandby,
   checkRollout,
   type Inspection,
   type MachineProfile,
@@ -50,7 +52,11 @@ const VOTERS = votersWith({});
 const ONE_DOWN = votersWith({}, silentFor(60_000));
 const TOO_SMALL = inspected({ heapBytes: 8 * MIB });
 const CANNOT_GROW = inspected({ heapBytes: 100 * MIB });
+const OTHER_TOKENS = inspected({ tokenScheme: 'RS256' });
 const reservation = { token: 1, term: 7, purpose: 'failover', forMemberId: 3 } as const;
+
+const planOf = (members: MemberView[], standbys: StandbyView[] = []) =>
+  planned(members, { activeSize: 3 }, { stateSize, standbys });
 
 describe('the verdict on a standby', () => {
   const earlier = { inspection: { ...inspected({}, 'inbound 2').inspection, profile: null, isEarlierRelease: true } };
@@ -61,23 +67,28 @@ describe('the verdict on a standby', () => {
     ['that is about as small as the voters', CANNOT_GROW, 'fit', votersWith({ heapBytes: 110 * MIB })],
     ['that equals voters whose memory is full', TOO_SMALL, 'fit', votersWith({ heapBytes: 8 * MIB })],
     ['whose heap is too small', TOO_SMALL, 'unfit memory blocks'],
-    ['whose heap is too small for the quota', CANNOT_GROW, 'unfit memory limits'],
+    ['whose heap is too small for the quota', CANNOT_GROW, 'fit'],
+    ['whose heap has no margin', inspected({ heapBytes: 12 * MIB }), 'unfit memory blocks'],
+    [
+      'that equals voters without a margin',
+      inspected({ heapBytes: 11 * MIB }),
+      'fit',
+      votersWith({ heapBytes: 12 * MIB }),
+    ],
+    ['whose disk has no margin', inspected({ diskBytes: 130 * MIB }), 'unfit disk blocks'],
+    ['whose quota has no margin', inspected({ quotaBytes: 120 * MIB }), 'unfit setting blocks'],
+    ['that equals voters whose quota is full', inspected({ quotaBytes: MIB }), 'fit', votersWith({ quotaBytes: MIB })],
     ['whose container is too small', inspected({ totalBytes: 16 * MIB }), 'unfit memory blocks'],
     ['whose disk is too small', inspected({ diskBytes: 105 * MIB }), 'unfit disk blocks'],
-    ['whose disk is too small for the quota', inspected({ diskBytes: 1000 * MIB }), 'unfit disk limits'],
+    ['whose disk is too small for the quota', inspected({ diskBytes: 1000 * MIB }), 'fit'],
     ['that cannot write', inspected({ canWrite: false }), 'unfit disk blocks'],
     ['with a quota below the state', inspected({ quotaBytes: 50 * MIB }), 'unfit setting blocks'],
-    ['with a lower quota', inspected({ quotaBytes: 500 * MIB }), 'unfit setting limits'],
+    ['with a lower quota', inspected({ quotaBytes: 500 * MIB }), 'fit'],
     ['with higher limits', inspected({ quotaBytes: 4096 * MIB, maxTxnOps: 500 }), 'fit'],
-    ['with smaller requests', inspected({ maxRequestBytes: 1000 }), 'unfit setting limits'],
-    ['with rare heartbeats', inspected({ heartbeatIntervalMs: 900, electionTimeoutMs: 9000 }), 'unfit setting limits'],
-    ['with other tokens', inspected({ tokenScheme: 'RS256' }), 'unfit setting limits'],
-    [
-      'that shares a setting with one voter',
-      inspected({ maxTxnOps: 9 }),
-      'fit',
-      votersWith({}, inspected({ maxTxnOps: 9 })),
-    ],
+    ['with smaller requests', inspected({ maxRequestBytes: 1000 }), 'fit'],
+    ['with rare heartbeats', inspected({ heartbeatIntervalMs: 900, electionTimeoutMs: 9000 }), 'fit'],
+    ['with other tokens', OTHER_TOKENS, 'unfit setting limits'],
+    ['that shares a setting with one voter', OTHER_TOKENS, 'fit', votersWith({}, OTHER_TOKENS)],
     ['that can only verify tokens', inspected({ issuesTokens: false }), 'unfit setting limits'],
     ['whose certificate has expired', inspected({ certificateFault: 'has expired' }), 'unfit setting limits'],
     ['that lets any client in', inspected({ requiresClientCertificates: false }), 'unfit setting limits'],
@@ -106,7 +117,7 @@ describe('the verdict on a standby', () => {
     expect(problems).toHaveLength(6);
     expect(problems[0]).toMatchObject({
       code: 'unfit',
-      text: 'standby s10 is unfit to vote: it has 8.0 MiB of heap for the state, which takes 10.0 MiB',
+      text: 'standby s10 is unfit to vote: it has 8.0 MiB of heap for the state, and needs 12.5 MiB',
       remedy: 'Raise its --max-old-space-size.',
     });
   });
@@ -125,7 +136,7 @@ describe('after the loss of a voter', () => {
     planned([...ONE_DOWN, ...learners], { activeSize: 3, ...given }, { stateSize, standbys }).does;
 
   it('an unfit standby is passed over', () => {
-    expect(does([], [standby(8, CANNOT_GROW), standby(9, inspected())])).toEqual(['reserve 9 failover 3']);
+    expect(does([], [standby(8, OTHER_TOKENS), standby(9, inspected())])).toEqual(['reserve 9 failover 3']);
   });
 
   it('a reserved standby is activated only after its inspection', () => {
@@ -138,7 +149,7 @@ describe('after the loss of a voter', () => {
     const spare = [standby(9, inspected())];
     expect(does([learner(4, inspected())], spare)).toEqual(['swap 3 for 4']);
     expect(does([learner(4, { inspection: null })], spare)).toEqual([]);
-    expect(does([learner(4, CANNOT_GROW)], spare)).toEqual(['reserve 9 failover 3']);
+    expect(does([learner(4, OTHER_TOKENS)], spare)).toEqual(['reserve 9 failover 3']);
   });
 
   it('an unfit learner keeps its copy, unless it is in the way of a fit standby', () => {
@@ -150,23 +161,84 @@ describe('after the loss of a voter', () => {
   });
 });
 
-it('an operator may promote a learner that limits the cluster, but not one that would stop it', () => {
+it('an operator may promote a learner with other security settings, but not one that would stop the cluster', () => {
   const mayPromote = (given: Partial<MemberView>): boolean =>
     checkPromote(view([...VOTERS, learner(4, given)], { stateSize }), 4, policy()).ok;
-  expect([CANNOT_GROW, { inspection: null }, TOO_SMALL].map(mayPromote)).toEqual([true, true, false]);
-  expect(planned([...VOTERS, learner(4, { ...CANNOT_GROW, promotion: 'join' })], {}, { stateSize }).does).toEqual([
+  expect([OTHER_TOKENS, { inspection: null }, TOO_SMALL].map(mayPromote)).toEqual([true, true, false]);
+  expect(planned([...VOTERS, learner(4, { ...OTHER_TOKENS, promotion: 'join' })], {}, { stateSize }).does).toEqual([
     'promote 4',
   ]);
 });
 
-it('a voter whose own quota is nearly full gives its vote to a fit standby', () => {
-  const does = (quotaBytes: number): string[] =>
-    planned(
-      votersWith({}, inspected({ quotaBytes })),
-      { activeSize: 3 },
-      { stateSize, standbys: [standby(9, inspected())] },
-    ).does;
-  expect([does(150 * MIB), does(1000 * MIB)]).toEqual([['reserve 9 size 3'], []]);
+describe.each<Partial<MachineProfile>>([
+  { heapBytes: 100 * MIB },
+  { totalBytes: 100 * MIB },
+  { diskBytes: 1000 * MIB },
+  { quotaBytes: 500 * MIB },
+  { maxRequestBytes: 1000 },
+  { maxTxnOps: 9 },
+  { heartbeatIntervalMs: 900, electionTimeoutMs: 9000 },
+])('a machine that falls short of the voters with %o', (profile) => {
+  const small = inspected(profile);
+  const standbys = [standby(8, small)];
+  const leaving = { waitsUntilMs: NOW_MS + 15_000, stops: true };
+
+  it.each([
+    ['is down', ONE_DOWN, 'failover 3', 'swap 3 for 4'],
+    ['leaves', votersWith({}, { leaving }), 'drain 3', 'promote 4'],
+    ['is drained', votersWith({}, { draining: true }), 'drain 3', 'promote 4'],
+    ['is missing', VOTERS.slice(0, 2), 'size 0', 'promote 4'],
+  ])('takes the place of a voter that %s', (_, voters, purpose, promotion) => {
+    expect(planOf(voters, standbys)).toMatchObject({ does: [`reserve 8 ${purpose}`], alarms: [] });
+    expect(planOf([...voters, learner(4, small)]).does).toEqual([promotion]);
+  });
+
+  it('lets the only voter leave or be replaced, and a rollout continue', () => {
+    const cluster = view(VOTERS.slice(0, 1), { stateSize, standbys });
+    const one = policy({ activeSize: 1 });
+    expect(checkLeave(cluster, 1, one, NOW_MS).ok).toBe(true);
+    expect(checkReplaceByStandby(cluster, 1, one).ok).toBe(true);
+    expect(checkRollout(cluster, { memberId: 0, registrationId: 8, waitingIds: [] }, one, NOW_MS).ok).toBe(true);
+  });
+
+  it('comes after a larger one', () => {
+    expect(planOf(ONE_DOWN, [...standbys, standby(9, inspected())]).does).toEqual(['reserve 9 failover 3']);
+    expect(planOf([...ONE_DOWN, learner(4, small), learner(5, inspected())]).does).toEqual(['swap 3 for 5']);
+  });
+
+  it('gets no vote from a healthy voter for its zone', () => {
+    const voters = VOTERS.map((one) => ({ ...one, zone: one.id === 1 ? 'a' : 'b' }));
+    expect(planOf([...voters, learner(4, { ...small, zone: 'c' })]).does).toEqual([]);
+  });
+
+  it('is reported before and after it gets a vote', () => {
+    for (const cluster of [view(VOTERS, { stateSize, standbys }), view(votersWith({}, small), { stateSize })])
+      expect(redundancyProblems(cluster, policy())).toMatchObject([{ code: 'limits-cluster', severity: 'warning' }]);
+  });
+});
+
+it('the largest of the small standbys is reserved, even beside a small voter', () => {
+  const tiny = inspected({ heapBytes: 20 * MIB });
+  const standbys = [standby(8, tiny), standby(9, CANNOT_GROW)];
+  expect(planOf([voter(1, inspected()), voter(2, tiny)], standbys).does).toEqual(['reserve 9 size 0']);
+});
+
+it.each<[string, Partial<StandbyView>, string[]]>([
+  ['yields to a larger one', inspected(), ['release 8', 'reserve 9 failover 3']],
+  ['does not yield to its equal', CANNOT_GROW, ['activate 8 failover 3']],
+  ['does not wait for the inspection of another', { inspection: null }, ['activate 8 failover 3']],
+  ['does not yield to one that has failed', { ...inspected(), failedActivations: 1 }, ['activate 8 failover 3']],
+])('a small standby that is reserved %s', (_, other, does) => {
+  expect(planOf(ONE_DOWN, [standby(8, { ...CANNOT_GROW, reservation }), standby(9, other)]).does).toEqual(does);
+});
+
+it.each<[string, MemberView['origin'], number, string[]]>([
+  ['loses the vote that the automation gave it once that is half full', 'automation', 150, ['reserve 9 size 3']],
+  ['keeps its vote until then', 'automation', 1000, []],
+  ['keeps its vote while an operator raises a full quota, one voter at a time', 'operator', 100, []],
+])('a voter with a lower quota %s', (_, origin, mib, does) => {
+  const voters = votersWith({}, { ...inspected({ quotaBytes: mib * MIB }), origin });
+  expect(planOf(voters, [standby(9, inspected())]).does).toEqual(does);
 });
 
 it('the next candidates are the best two of each zone', () => {
@@ -195,7 +267,7 @@ describe('a rollout', () => {
     ['goes on after one that is not meant to vote', { ...TOO_SMALL, standbyOnly: true }, true],
     ['goes on after a replica that no vote depends on', { ...TOO_SMALL, ordinal: 4 }, true, { replicas }],
     ['waits for an inspection', { inspection: null }, false],
-    ['waits at an unfit standby', CANNOT_GROW, false],
+    ['waits at an unfit standby', TOO_SMALL, false],
     ['waits at one with another secret', { untrusted: 'another secret' }, false],
     ['waits at one that was drained', { drained: true }, false],
     ['waits at one that the leader does not know', { registrationId: 8 }, false],

@@ -93,6 +93,7 @@ const KINDS = {
   'voters-scaled-away': ['critical', 'has no quorum', ''],
   'low-memory': ['warning', 'will run out of memory if the state grows', ''],
   unfit: ['warning', 'is unfit to vote', ''],
+  'limits-cluster': ['warning', 'can vote, but limits the cluster as a voter', ''],
   'link-down': [
     'warning',
     'Two voters have no connection',

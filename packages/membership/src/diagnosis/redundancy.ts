@@ -1,4 +1,5 @@
 /** The problems that cost nothing now, and would show only when something else fails. */
+import { shortfallsOf } from '../fitness/shortfall.js';
 import { describeReasons, verdictOf } from '../fitness/verdict.js';
 import type { Policy } from '../policy/policy.js';
 import { quorumSize } from '../rules/quorum.js';
@@ -22,7 +23,7 @@ export function redundancyProblems(view: ClusterView, policy: Policy): Problem[]
     ...(policy.spreadBy === 'none' ? [] : zoneProblems(view, voters)),
     ...view.members
       .filter(({ answers, role }) => answers && role !== MemberRole.Reader)
-      .flatMap((member) => unfit(view, member)),
+      .flatMap((member) => fitnessProblems(view, member)),
     ...standbyProblems(view),
   ];
 }
@@ -42,21 +43,33 @@ function standbyProblems(view: ClusterView): Problem[] {
       ({ connected, untrusted, standbyOnly, drained }) =>
         connected && untrusted === undefined && !standbyOnly && !drained,
     )
-    .flatMap((standby) => unfit(view, standby));
-  const more = problems.length - MAX_NAMED_STANDBYS;
-  if (more <= 1) return problems;
-  const text = `${more} more standbys are unfit to vote: see "ctl standby list"`;
-  return [...problems.slice(0, MAX_NAMED_STANDBYS), { ...problemOf('unfit', null), text }];
+    .flatMap((standby) => fitnessProblems(view, standby));
+  return [
+    ...firstFew(problems, 'unfit', 'are unfit to vote: see "ctl standby list"'),
+    ...firstFew(problems, 'limits-cluster', 'would limit the cluster as voters'),
+  ];
 }
 
-function unfit(view: ClusterView, machine: MemberView | StandbyView): Problem[] {
-  const { state, reasons } = verdictOf(view, machine);
-  if (state !== 'unfit') return [];
+function firstFew(all: readonly Problem[], code: 'unfit' | 'limits-cluster', says: string): Problem[] {
+  const problems = all.filter((problem) => problem.code === code);
+  const more = problems.length - MAX_NAMED_STANDBYS;
+  if (more <= 1) return problems;
+  return [
+    ...problems.slice(0, MAX_NAMED_STANDBYS),
+    { ...problemOf(code, null), text: `${more} more standbys ${says}` },
+  ];
+}
+
+function fitnessProblems(view: ClusterView, machine: MemberView | StandbyView): Problem[] {
+  const verdict = verdictOf(view, machine);
+  const code = verdict.state === 'unfit' ? 'unfit' : 'limits-cluster';
+  const reasons = code === 'unfit' ? verdict.reasons : shortfallsOf(view, machine);
+  if (reasons.length === 0) return [];
   const subject =
     'id' in machine
       ? machine
       : { name: machine.name, registration: machine.registrationId.toString(16).padStart(16, '0') };
   return [
-    { ...problemOf('unfit', subject, describeReasons(reasons)), remedy: reasons.map(({ remedy }) => remedy).join(' ') },
+    { ...problemOf(code, subject, describeReasons(reasons)), remedy: reasons.map(({ remedy }) => remedy).join(' ') },
   ];
 }

@@ -7,8 +7,8 @@ export interface VerdictReason {
    */
   readonly code: string;
   /**
-   * `blocks`: it would fail as a voter now. `limits`: it would work now, but the cluster would be weaker than with its
-   * present voters, so only an operator may give it a vote. `unknown`: something could not be checked.
+   * `blocks`: it would fail as a voter now. `limits`: it would work now, but its security settings differ from the
+   * voters', so only an operator may give it a vote. `unknown`: something could not be checked.
    */
   readonly effect: 'blocks' | 'limits' | 'unknown';
   readonly text: string;

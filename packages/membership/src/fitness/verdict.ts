@@ -1,6 +1,7 @@
 /**
  * The one answer to "could this machine vote?". Activation, promotion, rollouts, what-if, the status and alerts all use
- * it. It does not say whether the machine is wanted, or has caught up. What was not checked is never called fit.
+ * it. It does not say whether the machine is wanted, has caught up, or is as large as the voters.
+ * What was not checked is never called fit.
  */
 import { type ClusterView, MemberRole, type MemberView, membersInRole } from '../view/cluster-view.js';
 import { describeFault } from '../view/fault.js';
@@ -37,14 +38,14 @@ export function verdictOf(view: ClusterView, machine: MemberView | StandbyView):
   return { state: all.length > 0 ? 'unverified' : 'fit', reasons: all, checkedAtMs };
 }
 
-/** The reasons of an inspection that keep a learner from a vote. One that an operator has chosen may limit the cluster. */
+/** The reasons of an inspection that keep a learner from a vote. One that an operator has chosen may have other settings. */
 export function promotionObstacles(view: ClusterView, learner: MemberView, isChosen: boolean): VerdictReason[] {
   return inspectionReasons(view, learner).filter(
     ({ effect }) => effect === 'blocks' || (effect === 'limits' && !isChosen),
   );
 }
 
-export function describeReasons(reasons: readonly VerdictReason[]): string {
+export function describeReasons(reasons: readonly Pick<VerdictReason, 'text'>[]): string {
   return reasons.map(({ text }) => text).join('; ');
 }
 
@@ -76,5 +77,5 @@ function inspectionReasons(view: ClusterView, machine: Machine): VerdictReason[]
   const { profile, isEarlierRelease } = inspection;
   if (profile === null) return [...links, isEarlierRelease ? EARLIER_RELEASE : NOT_CHECKED];
   const profiles = voters.flatMap((voter) => voter.inspection?.profile ?? []);
-  return [...capacityReasons(profile, profiles, stateSize), ...settingReasons(profile, profiles, stateSize), ...links];
+  return [...capacityReasons(profile, profiles, stateSize), ...settingReasons(profile, profiles), ...links];
 }

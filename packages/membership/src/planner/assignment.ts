@@ -2,6 +2,7 @@
  * Assigns learners to needs: each learner to at most one, in the order of the needs. A learner that is ready comes
  * before one that is still catching up. A learner that makes no progress or has fallen silent is not assigned.
  */
+import { shortfallRank } from '../fitness/shortfall.js';
 import { waitedForUntil } from '../rules/down-time.js';
 import { flappingUntil } from '../rules/flapping.js';
 import { lagOf, type MemberView } from '../view/cluster-view.js';
@@ -75,6 +76,7 @@ function rankFor(
   return [
     learner.replaces !== 0 && learner.replaces === need.forMemberId ? 0 : 1,
     readiness.get(learner.id) === undefined ? 0 : 1,
+    shortfallRank(view, learner),
     // A failover learner can do nothing else, so it goes first and the others stay free.
     learner.promotion === 'failover' ? 0 : 1,
     zones.votersIn(learner.zone),

@@ -3,6 +3,7 @@
  * needed; and, after an alarm, an operator's that never started or was silent for `removeDelayMs`. The quorum is not
  * affected.
  */
+import { shortfallRank } from '../fitness/shortfall.js';
 import { verdictOf } from '../fitness/verdict.js';
 import { formatAge, formatDuration } from '../policy/duration.js';
 import { describeDownTime, removalDueAt, stallDueAt } from '../rules/down-time.js';
@@ -73,7 +74,8 @@ function isFromSwapOrMove({ triggers }: MemberView): boolean {
 function isSpare({ view, policy }: Situation, member: MemberView): boolean {
   if (!isFromSwapOrMove(member) || !member.started || member.ordinal != null) return false;
   const hasZones = policy.spreadBy !== 'none' && view.members.some(({ zone }) => zone !== '');
-  return hasZones || (member.answers && (member.inspection === null || whyUnfit(view, member) !== undefined));
+  const isWeaker = shortfallRank(view, member) > 0 || whyUnfit(view, member) !== undefined;
+  return hasZones || (member.answers && (member.inspection === null || isWeaker));
 }
 
 /** It cannot vote, and a standby waits for its place among the learners. */

@@ -3,7 +3,7 @@
  * healthy one is removed only if the slack stays at what the wanted size gives. From three to one is one joint step, as
  * from one to three.
  */
-import { isUndersized } from '../fitness/undersized.js';
+import { isUndersized } from '../fitness/shortfall.js';
 import { flappingUntil } from '../rules/flapping.js';
 import { countsNow, cutOffFrom, toleranceOf } from '../rules/quorum.js';
 import { describeMember, lagOf, type MemberView } from '../view/cluster-view.js';

@@ -2,7 +2,7 @@
  * Whether a vote is better placed on another machine. Sets of voters are ordered by the number of undersized voters, then
  * by the pairs that may share a zone, then by their ordinals. Every move descends in that order, so moves end.
  */
-import { isUndersized } from '../fitness/undersized.js';
+import { isUndersized, isWeakest } from '../fitness/shortfall.js';
 import { verdictOf } from '../fitness/verdict.js';
 import { toleranceOf } from '../rules/quorum.js';
 import type { MemberView } from '../view/cluster-view.js';
@@ -39,7 +39,7 @@ export class Placement {
 
   /** What the vote would gain, in words; undefined if nothing. This is cheap enough to ask of every standby. */
   gainOn(machine: Machine): string | undefined {
-    if (this.isUndersized) return 'a machine with enough memory and disk space';
+    if (this.isUndersized) return 'a machine with more capacity';
     const { view, voters } = this.#situation;
     const sharing = this.sharingWith(machine);
     if (sharing !== this.#ownSharing) {
@@ -53,13 +53,14 @@ export class Placement {
     return isUnknown || ordinalRank(machine) < this.voter.ordinal ? 'a lower ordinal' : undefined;
   }
 
-  /** Compares the machine with the voters that stay: beside a small voter, an equally small machine seems fit. */
+  /** Compares the machine with the voters that stay: beside a small voter, an equally small machine seems large enough. */
   fits(machine: Machine): boolean {
     const { view, voters } = this.#situation;
     const { inspection } = machine;
     // No machine is activated or promoted while its inspection is awaited, which it is until it has started.
     if (inspection === null || ('started' in machine && !machine.started)) return true;
     if (verdictOf({ ...view, members: this.#others }, machine).state === 'unfit') return false;
+    if (isWeakest(view, machine, this.#others)) return false;
     const count = (set: readonly Machine[]): number => set.filter((one) => isUndersized(view, one, set)).length;
     const change = count([...this.#others, machine]) - count(voters);
     return this.isUndersized ? change < 0 && inspection?.profile != null : change <= 0;

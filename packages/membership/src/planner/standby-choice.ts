@@ -1,7 +1,8 @@
 /**
- * Chooses the standby to activate: it must be wanted, and not unfit. Fewer failed activations come first, then the zone,
- * then the ordinal, then the later release.
+ * Chooses the standby to activate: it must be wanted, and not unfit. Fewer failed activations come first, then the size,
+ * then the zone, then the ordinal, then the later release.
  */
+import { shortfallRank } from '../fitness/shortfall.js';
 import { verdictOf } from '../fitness/verdict.js';
 import type { ClusterView } from '../view/cluster-view.js';
 import { isScaledAway, ordinalRank } from '../view/replicas.js';
@@ -34,7 +35,10 @@ export function nextCandidates(view: ClusterView): StandbyView[] {
   const perZone = new Map<string, number>();
   const ranked = view.standbys
     .filter((standby) => whyIneligible({ view }, standby) === undefined)
-    .map((standby) => ({ standby, rank: [standby.failedActivations, ...rankInZone(standby)] }))
+    .map((standby) => ({
+      standby,
+      rank: [standby.failedActivations, shortfallRank(view, standby), ...rankInZone(standby)],
+    }))
     .sort((a, b) => compareRanks(a.rank, b.rank))
     .map(({ standby }) => {
       const place = perZone.get(standby.zone) ?? 0;
@@ -57,9 +61,14 @@ function rankInZone(standby: StandbyView): number[] {
  * Undefined if there is none. Giving one zone most of the voters weighs as much as one failed activation: a machine in
  * another zone gets a second try first.
  */
-export function bestStandby(free: Iterable<StandbyView>, zones: ZoneSpread): StandbyView | undefined {
+export function bestStandby(
+  view: ClusterView,
+  free: Iterable<StandbyView>,
+  zones: ZoneSpread,
+): StandbyView | undefined {
   const rank = (standby: StandbyView): number[] => [
     standby.failedActivations + (zones.isFull(standby.zone) ? 1 : 0),
+    shortfallRank(view, standby),
     zones.votersIn(standby.zone),
     ...rankInZone(standby),
   ];
@@ -69,6 +78,23 @@ export function bestStandby(free: Iterable<StandbyView>, zones: ZoneSpread): Sta
     if (best === undefined || compareRanks(own, best.rank) < 0) best = { standby, rank: own };
   }
   return best?.standby;
+}
+
+/** A free standby that is known to be larger than the reserved one, and is otherwise no worse; undefined if none is. */
+export function largerStandby(
+  view: ClusterView,
+  reserved: StandbyView,
+  free: Iterable<StandbyView>,
+  zones: ZoneSpread,
+): StandbyView | undefined {
+  const rank = shortfallRank(view, reserved);
+  if (rank === 0) return undefined;
+  const isBetter = (one: StandbyView): boolean =>
+    one.inspection?.profile != null &&
+    shortfallRank(view, one) < rank &&
+    one.failedActivations <= reserved.failedActivations &&
+    (one.zone === reserved.zone || !zones.isFull(one.zone));
+  return bestStandby(view, [...free].filter(isBetter), zones);
 }
 
 /** How many standbys there are, and why none can be activated, for an operator. */

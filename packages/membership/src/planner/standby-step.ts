@@ -12,7 +12,7 @@ import { type Assignment, countLearners } from './assignment.js';
 import type { Hold } from './hold.js';
 import type { Need } from './need.js';
 import { holdMember, type Situation } from './situation.js';
-import { bestStandby, describeIneligible, whyIneligible } from './standby-choice.js';
+import { bestStandby, describeIneligible, largerStandby, whyIneligible } from './standby-choice.js';
 import { act, type Candidate, type Step, stamp } from './step.js';
 import { ZoneSpread } from './zone-spread.js';
 
@@ -61,6 +61,7 @@ export function planStandbys(situation: Situation, assignments: readonly Assignm
     const chosen = kept.has(need)
       ? undefined
       : bestStandby(
+          situation.view,
           [...free].filter((one) => accepts(need, one)),
           zones,
         );
@@ -75,6 +76,14 @@ export function planStandbys(situation: Situation, assignments: readonly Assignm
       continue;
     }
     awaited.add(need.forMemberId);
+  }
+  // A new leader reserves the first standby that connects, before it knows the sizes.
+  for (const [need, one] of kept) {
+    const larger = need.movesTo === undefined ? largerStandby(situation.view, one.standby, free, zones) : undefined;
+    if (larger === undefined) continue;
+    kept.delete(need);
+    registry.push(release(situation, one), reserve(situation, need, larger));
+    break;
   }
   return { registry, step: activation(situation, kept, holds), unmet, awaited };
 }

@@ -97,6 +97,7 @@ function started({ peerUrls, zone }: MemberRecord, model: Model): Omit<ModelMemb
     name: standby?.name ?? NEW_MEMBER,
     zone: zone || (standby?.zone ?? ''),
     ordinal: standby?.ordinal ?? null,
+    inspection: standby?.inspection,
     started: true,
     protocol: { min: protocol, max: protocol },
     addedAtMs: nowMs,
