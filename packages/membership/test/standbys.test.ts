@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { standbyCheckIntervalMs } from '../src/index.js';
-import { learner, planned, policy, silentFor, standby, voter } from './views.js';
+import { learner, NOW_MS, planned, policy, silentFor, standby, voter } from './views.js';
 
 const PAIR = [voter(1), voter(2)];
 const RESERVED = { token: 5, term: 7, purpose: 'size', forMemberId: 0 } as const;
@@ -134,4 +134,17 @@ describe('standbys', () => {
     expect(standbyCheckIntervalMs(standby(9), 10_000, rules)).toBe(600_000);
     expect(standbyCheckIntervalMs(standby(9, { reservation: RESERVED }), 10_000, rules)).toBe(1_000);
   });
+});
+
+it('no-replacement waits for a usable standby that may still be looking for the leader', () => {
+  const members = [voter(1), voter(2), voter(3, silentFor(60_000))];
+  const after = (ms: number, standbyOnly = false) =>
+    planned(
+      members,
+      { activeSize: 3 },
+      { standbys: [standby(9, { connected: false, lastSeenMs: NOW_MS - ms, standbyOnly })] },
+    );
+  expect(after(4_000)).toMatchObject({ alarms: [], full: { nextCheckAtMs: NOW_MS + 6_000 } });
+  expect(after(10_000).alarms).toEqual(['raise no-replacement 3']);
+  expect(after(4_000, true).alarms).toEqual(['raise no-replacement 3']);
 });

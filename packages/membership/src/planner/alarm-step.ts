@@ -9,6 +9,7 @@ import { describeMember, findMember, isAutomations, MemberRole, type MemberView 
 import type { AlarmAction } from './action.js';
 import type { Need } from './need.js';
 import type { Situation } from './situation.js';
+import { reconnectDueAt, whyIneligible } from './standby-choice.js';
 import { stamp } from './step.js';
 
 const MEANING: Readonly<Record<AlarmKind, string>> = {
@@ -30,12 +31,14 @@ export function planAlarms(situation: Situation, unmet: readonly Need[]): AlarmA
     for (const alarm of alarmsOf(situation, member)) raise(alarm, member.id);
     if (member.fault != null) raise(member.fault === 'vote-lost' ? 'vote-lost' : 'cannot-write', member.id);
   }
+  const raised = new Set(situation.view.alarms.map(({ alarm, memberId }) => `${memberId} ${alarm}`));
   for (const { purpose, due, forMemberId } of unmet) {
     // For a flapping voter, the alarm `flapping` is enough, and one that leads is not down.
     const isFlapping = causes.has(`${forMemberId} flapping`) || forMemberId === situation.view.leaderId;
-    if (purpose === 'failover' && due && !isFlapping) raise('no-replacement', forMemberId);
+    if (purpose !== 'failover' || !due || isFlapping) continue;
+    if (raised.has(`${forMemberId} no-replacement`) || !isStandbyExpected(situation))
+      raise('no-replacement', forMemberId);
   }
-  const raised = new Set(situation.view.alarms.map(({ alarm, memberId }) => `${memberId} ${alarm}`));
   const missing = [...causes].filter(([key]) => !raised.has(key)).map(([, cause]) => ({ ...cause, raised: true }));
   const over = situation.view.alarms
     .filter(({ alarm, memberId }) => !causes.has(`${memberId} ${alarm}`))
@@ -43,6 +46,16 @@ export function planAlarms(situation: Situation, unmet: readonly Need[]): AlarmA
   return [...missing, ...over]
     .sort((a, b) => a.memberId - b.memberId || (a.alarm < b.alarm ? -1 : 1))
     .map((change) => ({ type: 'alarm', ...change, ...stamp(situation, describe(situation, change)) }));
+}
+
+/** A new leader has no connection to any standby at first. */
+function isStandbyExpected({ view, nowMs }: Situation): boolean {
+  return view.standbys.some(
+    (one) =>
+      !one.connected &&
+      nowMs < reconnectDueAt(view, one) &&
+      whyIneligible({ view }, { ...one, connected: true }) === undefined,
+  );
 }
 
 function alarmsOf({ policy, nowMs, view }: Situation, member: MemberView): AlarmKind[] {

@@ -7,6 +7,7 @@ import { flappingUntil, moveBackoffUntil } from '../rules/flapping.js';
 import type { MemberView } from '../view/cluster-view.js';
 import { leaveMoments } from './leave.js';
 import type { Situation } from './situation.js';
+import { reconnectDueAt } from './standby-choice.js';
 
 /** Null if only a change of the view can matter. */
 export function nextMoment(situation: Situation): number | null {
@@ -19,6 +20,8 @@ export function nextMoment(situation: Situation): number | null {
   for (const learner of situation.learners) consider(moveBackoffUntil(learner, nowMs));
   for (const { atMs } of view.removals) consider(atMs + policy.removalWindowMs);
   for (const { connected, lastSeenMs } of view.standbys) if (!connected) consider(lastSeenMs + policy.removeDelayMs);
+  if (situation.voters.some(({ answers }) => !answers))
+    for (const standby of view.standbys) if (!standby.connected) consider(reconnectDueAt(view, standby));
   for (const atMs of leaveMoments(situation)) consider(atMs);
   return nextMs === Number.POSITIVE_INFINITY ? null : nextMs;
 }

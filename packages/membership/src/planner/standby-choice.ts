@@ -21,6 +21,14 @@ const LABELS: Readonly<Record<string, string>> = {
 const CANDIDATES_PER_ZONE = 2;
 const MAX_CANDIDATES = 6;
 
+/** Covers the backoff of a standby that searched for a leader during an election. */
+const ELECTION_TIMEOUTS_TO_RECONNECT = 10;
+
+/** Until then, a missing connection does not show that the standby is down. */
+export function reconnectDueAt({ electionTimeoutMs }: ClusterView, { lastSeenMs }: StandbyView): number {
+  return lastSeenMs + ELECTION_TIMEOUTS_TO_RECONNECT * electionTimeoutMs;
+}
+
 /** Why a standby cannot be activated, in a few words; undefined if it can. */
 export function whyIneligible({ view }: Pick<Situation, 'view'>, standby: StandbyView): string | undefined {
   if (standby.standbyOnly) return 'standby-only';
