@@ -217,6 +217,16 @@ describe.each<Partial<MachineProfile>>([
   });
 });
 
+it('a voter that a smaller one has replaced stays a learner while it is down, and then gets its vote back', () => {
+  const withFormer = (state: Partial<MemberView>) =>
+    planOf([
+      ...votersWith({}, CANNOT_GROW),
+      learner(4, { ...inspected(), origin: 'automation', triggers: { join: false }, ...state }),
+    ]).does;
+  expect(withFormer(silentFor(60_000))).toEqual([]);
+  expect(withFormer({})).toEqual(['swap 3 for 4']);
+});
+
 it('the largest of the small standbys is reserved, even beside a small voter', () => {
   const tiny = inspected({ heapBytes: 20 * MIB });
   const standbys = [standby(8, tiny), standby(9, CANNOT_GROW)];

@@ -19,12 +19,12 @@ describe('a learner is removed', () => {
     [
       'the automation added it, and it never started',
       { ...OWN, started: false, ...silentFor(360_000) },
-      'never-started, counted | remove n4: it has not started for 6m',
+      'never-started | remove n4: it has not started for 6m',
     ],
     [
       'the automation added it, and it is stuck',
       { ...OWN, ...silentFor(360_000) },
-      'stalled, counted | remove n4: it has made no progress for 6m',
+      'stalled | remove n4: it has made no progress for 6m',
     ],
     ['the automation added it in vain', OWN, 'surplus, counted | remove n4: no voter is missing any more'],
     ['it is a replica that is not needed', { ordinal: 3 }, 'surplus | remove n4: no voter is missing any more'],
@@ -49,6 +49,32 @@ describe('a learner is removed', () => {
     expect(held).toMatchObject({ does: [], holds: ['4 removal-limit', '4 size'] });
     const asked = planned([...voters(3), learner(4, { draining: true })], THREE, { removals });
     expect(asked.does).toEqual(['remove 4 drained']);
+  });
+});
+
+describe('a replaced voter that stays down', () => {
+  const removals = [{ atMs: NOW_MS - 1_000, memberIds: [99] }];
+  const dead = (id: number, minutes: number, rest: Partial<MemberView> = {}): MemberView =>
+    learner(id, { ...OWN, triggers: { join: false }, ...silentFor(minutes * 60_000), ...rest });
+  const removalsOf = (learners: MemberView[], given: Partial<Policy> = {}) => {
+    const alarms = learners.map(({ id }) => ({ alarm: 'stalled', memberId: id }) as const);
+    const { full } = planned([...voters(3), ...learners], { ...THREE, ...given }, { removals, alarms });
+    return full.actions.filter(({ type }) => type === 'remove');
+  };
+
+  it.each([
+    ['once no voter is missing', dead(4, 1)],
+    ['after removeDelay if it has a zone', dead(4, 30, { zone: 'c' })],
+    ['after removeDelay if an operator added it', dead(4, 30, { origin: 'operator' })],
+  ])('is removed %s, beyond any limit but 0', (_, member) => {
+    expect(removalsOf([member])).toMatchObject([{ memberIds: [4], automatic: false }]);
+    expect(removalsOf([member], { maxAutoRemovals: 0 })).toEqual([]);
+  });
+
+  it('waits for its zone to return, until as many as there are voters have been replaced after it', () => {
+    const inZone = (...ages: number[]) => ages.map((minutes, at) => dead(4 + at, minutes, { zone: 'c' }));
+    expect(removalsOf(inZone(27, 28, 29))).toEqual([]);
+    expect(removalsOf(inZone(1, 2, 3, 4))).toMatchObject([{ memberIds: [7], automatic: false }]);
   });
 });
 

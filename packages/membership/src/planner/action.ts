@@ -42,7 +42,7 @@ export type RemovalCause =
   | 'left'
   /** Its replacement votes. */
   | 'replaced'
-  /** The automation's own learner made no progress for `learnerStallMs`. */
+  /** The automation's own learner made no progress for `learnerStallMs`, or is down and not needed. */
   | 'stalled'
   /** It was added and has never started. */
   | 'never-started'

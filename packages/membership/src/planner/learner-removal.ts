@@ -3,7 +3,7 @@
  * needed; and, after an alarm, an operator's that never started or was silent for `removeDelayMs`. The quorum is not
  * affected.
  */
-import { shortfallRank } from '../fitness/shortfall.js';
+import { isUndersized, shortfallRank } from '../fitness/shortfall.js';
 import { verdictOf } from '../fitness/verdict.js';
 import { formatAge, formatDuration } from '../policy/duration.js';
 import { describeDownTime, removalDueAt, stallDueAt } from '../rules/down-time.js';
@@ -71,11 +71,32 @@ function isFromSwapOrMove({ triggers }: MemberView): boolean {
  * Where votes move, such a learner stays, as an initial member would. Its removal would count against the limit that
  * repairs need, and may shut its process down.
  */
-function isSpare({ view, policy }: Situation, member: MemberView): boolean {
+function isSpare(situation: Situation, member: MemberView): boolean {
+  const { view, policy, voters } = situation;
   if (!isFromSwapOrMove(member) || !member.started || member.ordinal != null) return false;
+  if (isSuperseded(situation, member)) return false;
   const hasZones = policy.spreadBy !== 'none' && view.members.some(({ zone }) => zone !== '');
+  // A vote may move back to it, and only its history of outages can prevent that.
+  if (hasZones || voters.some((voter) => isUndersized(view, voter, voters))) return true;
   const isWeaker = shortfallRank(view, member) > 0 || whyUnfit(view, member) !== undefined;
-  return hasZones || (member.answers && (member.inspection === null || isWeaker));
+  return member.answers && (member.inspection === null || isWeaker);
+}
+
+/** It is down, and enough learners to fill every place have gone down since. The loss of a zone leaves fewer. */
+function isSuperseded({ learners, voters }: Situation, { track: { quietSinceMs } }: MemberView): boolean {
+  if (quietSinceMs === null) return false;
+  const later = learners.filter(
+    (one) => isFromSwapOrMove(one) && (one.track.quietSinceMs ?? quietSinceMs) > quietSinceMs,
+  );
+  return later.length >= voters.length;
+}
+
+/**
+ * A learner that is down is exempt from the limit, unless that is 0: each failover leaves one behind. A reader is not,
+ * since only an operator can add it again.
+ */
+function isLimited({ policy }: Situation, { answers, role }: MemberView): boolean {
+  return answers || role === MemberRole.Reader || policy.maxAutoRemovals === 0;
 }
 
 /** It cannot vote, and a standby waits for its place among the learners. */
@@ -92,17 +113,22 @@ function isReturnedReplica({ ordinal, promotion, role, answers }: MemberView): b
 function planOwn(situation: Situation, assignments: readonly Assignment[], member: MemberView): Step {
   const { policy, nowMs } = situation;
   const who = describeMember(member);
+  const counts = isLimited(situation, member);
   const stallMs = stallDueAt(member, policy);
   if (nowMs >= stallMs) {
     const since = formatAge(nowMs - stallMs + policy.learnerStallMs);
     if (!member.started) {
-      const counts = !isFromSwapOrMove(member) || policy.maxAutoRemovals === 0;
       return remove(situation, member, 'never-started', counts, `remove ${who}: it has not started for ${since}`);
     }
-    return remove(situation, member, 'stalled', true, `remove ${who}: it has made no progress for ${since}`);
+    return remove(situation, member, 'stalled', counts, `remove ${who}: it has made no progress for ${since}`);
   }
   const isAwaitedForMove = isFromSwapOrMove(member) && !member.started;
   if (!isAwaitedForMove && isSurplus(situation, assignments, member)) {
+    // The cause is not `surplus`: if it never voted, its activation has failed. A replica is expected back.
+    if (member.ordinal == null && !member.answers && !isHopeful(situation, member)) {
+      const text = `remove ${who}: it ${describeDownTime(member, nowMs)}, and no voter is missing`;
+      return remove(situation, member, 'stalled', counts, text);
+    }
     return remove(
       situation,
       member,
@@ -113,7 +139,7 @@ function planOwn(situation: Situation, assignments: readonly Assignment[], membe
   }
   const unfit = whyUnfit(situation.view, member);
   if (unfit !== undefined && blocksStandby(situation, assignments))
-    return remove(situation, member, 'stalled', true, `remove ${who}: it is unfit to vote: ${unfit}`);
+    return remove(situation, member, 'stalled', counts, `remove ${who}: it is unfit to vote: ${unfit}`);
   if (member.answers) return NOTHING;
   const limit = formatDuration(policy.learnerStallMs);
   const text = `${who} ${describeDownTime(member, nowMs)}; after ${limit} without progress, it is removed`;
@@ -161,7 +187,7 @@ function planOperators(situation: Situation, member: MemberView): Step {
     return hold(holdMember(member, 'silent-delay', `${who} ${silence}; it is removed next, after an alarm`));
   }
   const cause = member.started ? 'silent' : 'never-started';
-  return remove(situation, member, cause, true, `remove ${who}: it ${silence}`);
+  return remove(situation, member, cause, isLimited(situation, member), `remove ${who}: it ${silence}`);
 }
 
 function remove(situation: Situation, member: MemberView, cause: RemovalCause, automatic: boolean, text: string): Step {

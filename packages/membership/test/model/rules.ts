@@ -206,6 +206,8 @@ export const RULES: Readonly<Record<string, Rule>> = {
       if (action.cause === 'drained' || action.cause === 'replaced') return `${member.id} was not asked away`;
       if (member.origin === 'automation' && action.cause !== 'silent') {
         if (action.cause === 'surplus') continue;
+        const isDead = !member.answers && quietFor(member, nowMs) >= policy.failoverAfterMs;
+        if (isDead && votersOf(view).every(({ answers }) => answers)) continue;
         const still = nowMs - Math.max(member.track.progressAtMs, member.addedAtMs);
         if (still < policy.learnerStallMs) return `${member.id} is not stalled`;
         continue;
@@ -220,10 +222,9 @@ export const RULES: Readonly<Record<string, Rule>> = {
   'removes so many in a window': ({ view, policy, nowMs }, action) => {
     if (action.type !== 'remove') return false;
     const asked = action.cause === 'drained' || action.cause === 'replaced';
-    const isFailedMove =
-      action.cause === 'never-started' &&
-      removed(view, action).every(({ origin, triggers }) => origin === 'automation' && triggers.join === false);
-    const isExempt = isFailedMove || (action.cause === 'lost' && view.exemptsLost === true);
+    const isDeadLearner =
+      action.cause !== 'surplus' && removed(view, action).every(({ role, answers }) => role === 'learner' && !answers);
+    const isExempt = action.cause === 'lost' ? view.exemptsLost === true : isDeadLearner;
     const isFree = asked || (isExempt && policy.maxAutoRemovals > 0);
     if (isFree === action.automatic) return 'counts what it should not, or does not count what it should';
     const recent = view.removals.filter(({ atMs }) => atMs > nowMs - policy.removalWindowMs).length;
