@@ -102,6 +102,16 @@ describe('compaction', () => {
 });
 
 describe('the quota', () => {
+  it.each([
+    [2_000, /^Run "ctl alarm disarm"/],
+    [36_000, /^Run "ctl compact 2"/],
+  ])('has an alarm whose remedy fits a use of %i of 40000 bytes', async (bytes, remedy) => {
+    await begin('--quota-backend-bytes=40000');
+    await client.put('key', 'x'.repeat(bytes));
+    await expect(client.put('key', 'x'.repeat(40_000))).rejects.toThrow('space exceeded');
+    expect((await client.ladder.status()).problems?.items[0]?.remedy).toMatch(remedy);
+  });
+
   it('raises an alarm that refuses writes which need space and allows those that release some, until it is disarmed', async () => {
     await begin('--quota-backend-bytes=40000');
     const lease = await jsonCall(lone.clientUrl, '/v3/lease/grant', { TTL: '600' });

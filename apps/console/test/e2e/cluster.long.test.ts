@@ -164,7 +164,7 @@ describe.skipIf(lacks('chromium'))('the views of the cluster', { timeout: 300_00
       memberId,
       alarm: AlarmType.NOSPACE,
     });
-    await page.getByRole('region', { name: 'Problems' }).getByText('ctl compact').waitFor();
+    await page.getByRole('region', { name: 'Problems' }).getByText('ctl alarm disarm').waitFor();
     await inspect(page, 'alarm');
     await button('Clear NOSPACE').click();
     await confirm('Clear it and accept writes');

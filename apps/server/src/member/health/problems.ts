@@ -52,8 +52,9 @@ export function storeAlarms(state: ReplicatedState, shortage: string | null = nu
 }
 
 /** The warning that precedes NOSPACE. */
-export function quotaProblems({ state, config }: Member): Problem[] {
-  const share = state.mvcc.stats().bytes / config.quotaBackendBytes;
+export function quotaProblems(member: Member): Problem[] {
+  const { state } = member;
+  const share = quotaShare(member);
   if (share <= NEARLY_FULL || storeAlarms(state).some(({ code }) => code === 'NOSPACE')) return [];
   return [
     withRevision(problemOf('quota-nearly-full', null, `${Math.round(100 * share)}% of its quota is used`), state),
@@ -65,10 +66,26 @@ function withRevision(problem: Problem, { mvcc }: ReplicatedState): Problem {
   return { ...problem, remedy: problem.remedy.replace('REVISION', String(mvcc.revision)) };
 }
 
+/** NOSPACE outlasts its cause, and a needless compaction would discard history. Another member may still be full. */
+function withDisarmAdvice(alarm: Problem, member: Member): Problem {
+  const share = quotaShare(member);
+  if (alarm.code !== 'NOSPACE' || share > NEARLY_FULL || member.memory.shortage() !== null || member.diskFull())
+    return alarm;
+  const usage = `${member.config.name} uses only ${Math.round(100 * share)}% of its quota`;
+  return {
+    ...alarm,
+    remedy: `Run "ctl alarm disarm": ${usage}. If the alarm returns, check the quota and the disk of each member, or delete keys and compact.`,
+  };
+}
+
+function quotaShare({ state, config }: Member): number {
+  return state.mvcc.stats().bytes / config.quotaBackendBytes;
+}
+
 export function localProblems(member: Member): Problem[] {
   const { state } = member;
   return [
-    ...storeAlarms(state, member.memory.shortage()),
+    ...storeAlarms(state, member.memory.shortage()).map((alarm) => withDisarmAdvice(alarm, member)),
     ...ownProblems(member),
     ...migrationProblems(member),
     ...member.peerFaults().map(({ memberId, cause }) => problemOf('unreachable', namedMember(state, memberId), cause)),
