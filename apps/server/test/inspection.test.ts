@@ -42,6 +42,8 @@ it('an unfit standby holds a rollout and gets no vote, until it is restarted wit
   expect(steps.map(({ type }) => type)).toEqual(['now']);
   const { problems } = await client.call(LadderService.methods.clusterStatus, {});
   expect(problems?.items.map(({ code }) => code)).toEqual(['under-size', 'unfit']);
+  expect(problems?.items[0]?.remedy).toContain('Fix what keeps s from voting');
+  await standby.logs(/this machine is unfit to vote: .*Restart it with/);
 
   await standby.stop();
   await standby.start(join);

@@ -1,4 +1,5 @@
 /** The ladder: the automation, the registry of standbys, and the services for operators. */
+import type { Verdict } from '@understudy/membership';
 import { InspectionPeerService } from '@understudy/protocol';
 import type { FeatureContext } from '../dispatch/feature.js';
 import { LadderMetrics } from '../telemetry/ladder-metrics.js';
@@ -33,6 +34,7 @@ export function startLadder(
   const inspection = {
     ask: asker(member, leaderCalls, peerPort, answer),
     connectionOf: (registrationId: number) => standbys.registrar.connectionOf(registrationId),
+    onVerdict: (registrationId: number, verdict: Verdict) => standbys.registrar.setVerdict(registrationId, verdict),
   };
   const ladder = assembleLadder({ member, policy, standbys: standbys.registrar, metrics, replicaSet, inspection });
   for (const task of [ladder.version, ladder.executor, ladder.departures, standbys]) tasks.add(task);

@@ -53,6 +53,8 @@ export interface LinkOwner {
   onCluster(cluster: ClusterReport, syncIntervalMs: number, untrusted?: string): void;
   /** Called if the leader says that another machine has this registration. The connection then ends. */
   onDuplicate?(): void;
+  /** Called with the reason why the leader finds this machine unfit to vote; empty if it is fit. */
+  onVerdict?(unfit: string): void;
 }
 
 /** Opens a connection to the leader and resolves when it has ended. Never rejects. */
@@ -118,6 +120,7 @@ export class StandbyLoop {
   #wasRefused = false;
   /** Why the cluster does not trust this machine, as the leader last reported. */
   #untrusted: string | undefined;
+  #isUnfit = false;
   #syncedAtMs: number | null = null;
   #syncIntervalMs = DEFAULT_SYNC_INTERVAL_MS;
   #saves: Promise<void> = Promise.resolve();
@@ -229,6 +232,7 @@ export class StandbyLoop {
         onDuplicate: () => {
           isDuplicate = true;
         },
+        onVerdict: (unfit) => this.#logVerdict(unfit),
         onCluster: (latest, syncIntervalMs, untrusted) => {
           if (syncIntervalMs > 0) this.#syncIntervalMs = syncIntervalMs;
           this.#learn(latest);
@@ -276,6 +280,15 @@ export class StandbyLoop {
     this.#olderCopies.registered();
     this.#waits.over();
     this.#joined.resolve();
+  }
+
+  /** Logs only a change of the verdict, since the sizes in a reason change all the time. */
+  #logVerdict(unfit: string): void {
+    const isUnfit = unfit !== '';
+    if (isUnfit === this.#isUnfit) return;
+    this.#isUnfit = isUnfit;
+    if (isUnfit) this.#deps.logger.warn({ code: 'unfit' }, `this machine is unfit to vote: ${unfit}`);
+    else this.#deps.logger.info('this machine is fit to vote now');
   }
 
   /** A voter names its leader. Only a later term is news, since a voter may lag behind. */

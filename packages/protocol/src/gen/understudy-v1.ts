@@ -4827,6 +4827,8 @@ export interface StandbyInstruction {
   challenge?: Uint8Array | undefined;
   /** why the standby is not activated until it is approved */
   untrusted?: string | undefined;
+  /** why it could not vote, for its log; empty: it could; absent: unknown */
+  unfit?: string | undefined;
 }
 
 export function sizeStandbyInstruction(m: StandbyInstruction): number {
@@ -4843,6 +4845,7 @@ export function sizeStandbyInstruction(m: StandbyInstruction): number {
   if (m.configIndex !== 0) n += 1 + sizeOfUint64(m.configIndex);
   if (m.challenge !== undefined) n += 1 + sizeOfLength(m.challenge.length);
   if (m.untrusted !== undefined) n += 1 + sizeOfString(m.untrusted);
+  if (m.unfit !== undefined) n += 1 + sizeOfString(m.unfit);
   return n;
 }
 
@@ -4900,6 +4903,10 @@ export function writeStandbyInstruction(m: StandbyInstruction, w: WireWriter): v
     w.byte(98);
     w.string(m.untrusted);
   }
+  if (m.unfit !== undefined) {
+    w.byte(106);
+    w.string(m.unfit);
+  }
 }
 
 export function readStandbyInstruction(r: WireReader, end: number): StandbyInstruction {
@@ -4915,6 +4922,7 @@ export function readStandbyInstruction(r: WireReader, end: number): StandbyInstr
   let configIndex: number = 0;
   let challenge: Uint8Array | undefined = undefined;
   let untrusted: string | undefined = undefined;
+  let unfit: string | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -4955,6 +4963,9 @@ export function readStandbyInstruction(r: WireReader, end: number): StandbyInstr
       case 98:
         untrusted = r.string(end);
         break;
+      case 106:
+        unfit = r.string(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.StandbyInstruction', StandbyInstruction.fields);
     }
@@ -4973,6 +4984,7 @@ export function readStandbyInstruction(r: WireReader, end: number): StandbyInstr
     configIndex,
     challenge,
     untrusted,
+    unfit,
   };
 }
 
@@ -4991,6 +5003,7 @@ export const StandbyInstruction: MessageType<StandbyInstruction> = {
     describeField(10, 'config_index', 'configIndex', 'configIndex', 'uint64'),
     describeField(11, 'challenge', 'challenge', 'challenge', 'bytes', { oneof: '_challenge' }),
     describeField(12, 'untrusted', 'untrusted', 'untrusted', 'string', { oneof: '_untrusted' }),
+    describeField(13, 'unfit', 'unfit', 'unfit', 'string', { oneof: '_unfit' }),
   ],
   create(init?: Partial<StandbyInstruction>): StandbyInstruction {
     return {
@@ -5006,6 +5019,7 @@ export const StandbyInstruction: MessageType<StandbyInstruction> = {
       configIndex: init?.configIndex ?? 0,
       challenge: init?.challenge,
       untrusted: init?.untrusted,
+      unfit: init?.unfit,
     };
   },
   sizeOf: sizeStandbyInstruction,

@@ -17,7 +17,7 @@ export function visibleProblems(
 ): Problem[] {
   if (!member.node.isLeader) return localProblems(member);
   const view = executor.view();
-  return rankProblems([
+  const problems = rankProblems([
     ...localProblems(member),
     ...memberProblems(view, member.state),
     ...quotaProblems(member),
@@ -27,6 +27,18 @@ export function visibleProblems(
     ...registrar.problems(),
     ...version.explain().map((text) => problemOf('version-pending', null, text)),
   ]);
+  return withSpareAdvice(problems, view);
+}
+
+/** If a spare machine runs but cannot vote, another one with the same setup would not help. */
+function withSpareAdvice(problems: Problem[], { members }: ClusterView): Problem[] {
+  const isVoter = (memberId: number): boolean => members.some(({ id, role }) => id === memberId && role === 'voter');
+  const spare = problems.find(
+    ({ code, memberId }) => (code === 'unfit' || code === 'needs-approval') && !isVoter(memberId),
+  );
+  if (spare === undefined) return problems;
+  const remedy = `Fix what keeps ${spare.machine} from voting, so that it can fill the place.`;
+  return problems.map((one) => (one.code === 'no-replacement' || one.code === 'under-size' ? { ...one, remedy } : one));
 }
 
 function standbyProblems({ standbys }: ClusterView): Problem[] {

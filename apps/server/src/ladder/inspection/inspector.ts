@@ -10,6 +10,7 @@ import {
   type MemberView,
   nextCandidates,
   type StandbyView,
+  type Verdict,
   verdictOf,
 } from '@understudy/membership';
 import { formatId } from '@understudy/state-machine';
@@ -24,6 +25,8 @@ export interface InspectorDeps {
   readonly ask: Ask;
   /** An object that stands for the present connection of a standby; undefined if it has none. */
   readonly connectionOf: (registrationId: number) => object | undefined;
+  /** Called for each inspected standby whenever the checks advance. */
+  readonly onVerdict?: (registrationId: number, verdict: Verdict) => void;
 }
 
 /** The rounds between two probes. */
@@ -97,7 +100,9 @@ export class Inspector {
     const candidates = new Set<Machine>(nextCandidates(view));
     const due = [...working, ...view.standbys.filter(isInspected)].flatMap((machine) => {
       const findings = this.#findingsOf(view, machine);
-      const pace = this.#paceOf(view, machine, findings, candidates);
+      const verdict = verdictOf(view, machine);
+      if (!('id' in machine)) this.#deps.onVerdict?.(machine.registrationId, verdict);
+      const pace = this.#paceOf(machine, findings, candidates.has(machine) || verdict.state === 'unfit');
       const circumstances = circumstancesOf(machine, epoch);
       const atMs = findings.probeDueAtMs(circumstances, ROUNDS[pace] * this.#timing.roundMs, this.#timing);
       const isFree =
@@ -110,15 +115,10 @@ export class Inspector {
     for (const member of working) this.#poll(view, member, voters);
   }
 
-  #paceOf(
-    view: ClusterView,
-    machine: Machine,
-    findings: Findings,
-    candidates: ReadonlySet<Machine>,
-  ): keyof typeof ROUNDS {
+  #paceOf(machine: Machine, findings: Findings, isWatched: boolean): keyof typeof ROUNDS {
     if (this.#isUrgent(machine, findings)) return 'urgent';
     if ('id' in machine) return machine.role === 'voter' ? 'other' : 'candidate';
-    return candidates.has(machine) || verdictOf(view, machine).state === 'unfit' ? 'candidate' : 'other';
+    return isWatched ? 'candidate' : 'other';
   }
 
   /** A standby that is not reserved now; it may have become so since the view was made. */

@@ -3,7 +3,7 @@
  * The register is replicated; the streams and the times of the last reports belong to this leader. A member that does
  * not lead answers with the leader's address, and ends the stream, unless the standby only watches for a new leader.
  */
-import type { Policy, Problem, StandbyPurpose, StandbyView } from '@understudy/membership';
+import type { Policy, Problem, StandbyPurpose, StandbyView, Verdict } from '@understudy/membership';
 import type { StandbyInstruction, StandbyReport } from '@understudy/protocol';
 import type { TypedStreamHandler } from '@understudy/rpc-server';
 import { commands, formatId, type StandbyRecord, type StandbyReportRecord } from '@understudy/state-machine';
@@ -103,6 +103,13 @@ export class Registrar implements StandbyRegistry {
   problems(): Problem[] {
     const streams = [...this.#byRegistration.values()];
     return streams.flatMap(({ report, keptData }) => (report && keptData ? keptDataProblem(report, keptData) : []));
+  }
+
+  /** The standby gets it with its next instruction. */
+  setVerdict(registrationId: number, { state, reasons }: Verdict): void {
+    const stream = this.#byRegistration.get(formatId(registrationId));
+    if (stream === undefined || state === 'unverified') return;
+    stream.unfit = reasons.map(({ text, remedy }) => `${text}. ${remedy}`).join(' ');
   }
 
   lostMembers(_nowMs?: number): ReadonlySet<number> {
@@ -284,7 +291,7 @@ export class Registrar implements StandbyRegistry {
     const view = known === undefined ? undefined : this.#view(known, performance.now());
     const instruction = instructionFor(this.#member, this.#policy(), view);
     stream.told = { reserved: instruction.reserved, untrusted: instruction.untrusted };
-    stream.sink.send(instruction);
+    stream.sink.send({ ...instruction, unfit: stream.unfit });
   }
 
   #send(stream: StandbyStream, more: Partial<StandbyInstruction>): void {

@@ -12,6 +12,8 @@ export interface InstructionSink {
 }
 
 export class StandbyStream {
+  /** Why the machine could not vote; empty if it could, undefined until it has been inspected. */
+  unfit: string | undefined;
   readonly sink: InstructionSink;
   /** Null until a report was admitted. */
   report: StandbyReportRecord | null = null;
