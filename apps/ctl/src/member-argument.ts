@@ -4,6 +4,7 @@ import type { Member } from '@understudy/protocol';
 import { badArgs } from './exit-code.js';
 import { saturate } from './number-argument.js';
 import { hexId } from './output/byte-text.js';
+import { standbysNamed } from './standby-argument.js';
 
 /** The one argument of a command that takes a member. */
 export function memberWord(words: readonly string[]): string {
@@ -14,10 +15,14 @@ export function memberWord(words: readonly string[]): string {
 
 /**
  * An id counts before a name. An id that no member has is returned, for the server to refuse in etcd's words; one beyond
- * 2^53 saturates.
+ * 2^53 saturates. `standbyAdvice` ends the message if the name is that of a standby.
  * @throws CtlError if no member has this name, or several have
  */
-export async function memberIdOf(client: Client, word: string): Promise<number> {
+export async function memberIdOf(
+  client: Client,
+  word: string,
+  standbyAdvice = 'see "ctl standby list"',
+): Promise<number> {
   const id = parseMemberId(word);
   // As this tool prints it: scripts need no further call.
   if (id !== undefined && word.length === 16) return id;
@@ -30,8 +35,11 @@ export async function memberIdOf(client: Client, word: string): Promise<number> 
     );
   }
   const found = named[0] ?? id;
-  if (found === undefined) throw badArgs(unknownName(word, members));
-  return found;
+  if (found !== undefined) return found;
+  // This only improves the message. The call fails at etcd, and without a leader.
+  const standbys = await standbysNamed(client, word).catch(() => []);
+  if (standbys.length === 0) throw badArgs(unknownName(word, members));
+  throw badArgs(`${JSON.stringify(word)} is a standby, not a member; ${standbyAdvice}`);
 }
 
 /** Undefined if the word cannot be an id. */

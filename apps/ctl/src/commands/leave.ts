@@ -1,5 +1,5 @@
 // The command `leave`: a member hands over leadership and vote, and its process ends.
-import { type Client, ClientError } from '@understudy/client';
+import { ClientError } from '@understudy/client';
 import { parseDuration } from '@understudy/membership';
 import { LeaveResponse } from '@understudy/protocol';
 import type { Command } from 'commander';
@@ -27,7 +27,7 @@ export function addLeaveCommand(program: Command, context: RunContext): void {
     if (!word || more.length > 0) throw badArgs('leave command needs 1 argument: the name or id of a member');
     const timeoutMs = leaveWaitMs(wait);
     await withClient(context, command, async ({ client, printer }) => {
-      const id = await memberToLeave(client, word);
+      const id = await memberIdOf(client, word, 'it has no vote to hand over, so just stop it');
       const say = lineWriter(context.io.stderr);
       const onWait = (reason: string): void => say(`waiting: ${reason}`);
       const answer = await client.ladder.leave(id, { waitMs: timeoutMs, onWait }).catch((error: unknown) => {
@@ -45,16 +45,4 @@ export function leaveWaitMs(wait: string): number {
   const waitMs = Math.ceil(parseDuration(wait) ?? 0);
   if (waitMs >= 1 && waitMs <= MAX_WAIT_MS) return waitMs;
   throw badArgs(`--wait: ${JSON.stringify(wait)} is not a duration from 1ms to 24h; write 30s or 5m`);
-}
-
-/** A standby has no member id, and nothing to hand over. */
-async function memberToLeave(client: Client, word: string): Promise<number> {
-  try {
-    return await memberIdOf(client, word);
-  } catch (error) {
-    if (!(error instanceof CtlError)) throw error;
-    const { standbys } = await client.ladder.standbyList();
-    if (!standbys.some(({ name }) => name === word)) throw error;
-    throw badArgs(`${JSON.stringify(word)} is a standby and has no vote to hand over: just stop it`);
-  }
 }

@@ -21,6 +21,7 @@ import { hexId } from '../output/byte-text.js';
 import { joinEnvironment, type Newcomer } from '../output/join-environment.js';
 import { visible } from '../output/visible-text.js';
 import { type CommandScope, type RunContext, withClient } from '../run-context.js';
+import { successorNamed } from '../standby-argument.js';
 import { commandGroup } from './command-group.js';
 import { CONSISTENCY, type ConsistencyFlag, isSerializable } from './consistency-flag.js';
 
@@ -173,7 +174,8 @@ function addPromote(group: Command, context: RunContext): void {
   command.action(async (words: string[]) => {
     const word = memberWord(words);
     await withClient(context, command, async (scope) => {
-      const id = await memberIdOf(scope.client, word);
+      const advice = `to give it a vote, run "ctl member replace VOTER ${word}", or raise activeSize`;
+      const id = await memberIdOf(scope.client, word, advice);
       scope.printer.memberPromote(id, await promote(scope, id));
     });
   });
@@ -213,10 +215,10 @@ function addReplace(group: Command, context: RunContext): void {
     );
   command
     .argument('[words...]')
-    .usage('[options] <name or id> [new name]')
+    .usage('[options] <name or id> [new name or standby]')
     .option(...PEER_URLS)
     .option(...CLIENT_URLS)
-    .option('--zone <name>', 'peer URLs of the new machine');
+    .option('--zone <name>', 'the zone of the new machine');
   completeWith(command, 'member');
   command.action(async (words: string[], flags: PeerUrlFlags & { zone?: string }) => {
     const word = memberWord(words.slice(0, 1));
@@ -227,9 +229,11 @@ function addReplace(group: Command, context: RunContext): void {
     const newcomer = name === undefined ? undefined : newcomerOf(name, flags);
     await withClient(context, command, async ({ client, printer }) => {
       const id = await memberIdOf(client, word);
-      const answer = await client.call(ladder.memberReplace, { id, peerUrls, zone: flags.zone ?? '' });
+      const standby = name !== undefined && peerUrls.length === 0 ? await successorNamed(client, name) : undefined;
+      const successor = { peerUrls: standby?.peerUrls ?? peerUrls, zone: flags.zone ?? standby?.zone ?? '' };
+      const answer = await client.call(ladder.memberReplace, { id, ...successor });
       const lines = [done(id, 'is replaced in', answer.header)];
-      if (answer.member !== undefined && newcomer !== undefined) {
+      if (answer.member !== undefined && newcomer !== undefined && standby === undefined) {
         const added = { header: answer.header, member: asEtcds(answer.member), members: answer.members.map(asEtcds) };
         lines.push(done(answer.member.id, 'added to', answer.header), '', ...joinEnvironment(newcomer, added));
         warn(context, startNotes(newcomer, added));

@@ -1,5 +1,5 @@
 // --dry-run for every command that changes members: the leader plays the command forward, and nothing is changed.
-import { ClientError, type WhatIf } from '@understudy/client';
+import { type Client, ClientError, type WhatIf } from '@understudy/client';
 import { type Command, CommanderError } from 'commander';
 import { badArgs, CtlError, ExitCode } from '../exit-code.js';
 import { commandAt } from '../help.js';
@@ -7,6 +7,7 @@ import { urlList } from '../member-urls.js';
 import { timelineReport } from '../output/timeline-report.js';
 import { type RunContext, withClient } from '../run-context.js';
 import { policyWords } from '../setting-argument.js';
+import { successorNamed } from '../standby-argument.js';
 import { leaveWaitMs } from './leave.js';
 import { type AddFlags, roleWord } from './member.js';
 
@@ -33,14 +34,26 @@ const plain =
     return { command: { type } };
   };
 
-const SCENARIOS: Readonly<Record<string, Scenario>> = {
+/** A function if the cluster has to be asked first. */
+type Question = WhatIf | ((client: Client) => Promise<WhatIf>);
+
+function replacement(words: readonly string[], flags: Flags): Question {
+  const { command } = on('replace', 2)(words, flags);
+  const [, name] = words;
+  return async (client) => {
+    const standby = name !== undefined && flags.peerUrls === undefined ? await successorNamed(client, name) : undefined;
+    return { command: { ...command, type: 'replace', ...(standby && { peerUrls: standby.peerUrls }) } };
+  };
+}
+
+const SCENARIOS: Readonly<Record<string, (words: readonly string[], flags: Flags) => Question>> = {
   'member add': (words, flags) => {
     const { command } = on('add')(words, flags);
     return { command: { ...command, type: 'add', role: roleWord(flags), promote: flags.promote } };
   },
   'member promote': on('promote'),
   'member demote': on('demote'),
-  'member replace': on('replace', 2),
+  'member replace': replacement,
   'member remove': on('remove'),
   'member update': on('update'),
   'move-leader': on('move-leader'),
@@ -73,8 +86,9 @@ export function addPreviews(program: Command, context: RunContext): void {
 }
 
 /** @throws CtlError if the command of the scenario would be refused */
-export function printWhatIf(context: RunContext, command: Command, scenario: WhatIf): Promise<void> {
+export function printWhatIf(context: RunContext, command: Command, question: Question): Promise<void> {
   return withClient(context, command, async ({ client, printer }) => {
+    const scenario = typeof question === 'function' ? await question(client) : question;
     const answer = await client.ladder.whatIf(scenario).catch((error: unknown) => {
       if (!(error instanceof ClientError) || error.code !== 'UNIMPLEMENTED') throw error;
       throw new CtlError(ExitCode.badFeature, `${error.endpoint} runs an earlier release, which has no previews`);
