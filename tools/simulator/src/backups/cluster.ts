@@ -1,6 +1,9 @@
 /** One of the clusters that share a backup prefix: production, a drill or a clone. Each has its own network and history. */
+
 import type { MethodDescriptor } from '@understudy/protocol';
 import type { MemoryFiles } from '@understudy/store/testing';
+import { type Revisions, Writes } from '../guarantees/writes.js';
+import { DirectClient } from '../machines/direct-client.js';
 import type { Fleet } from '../machines/fleet.js';
 import type { Machine } from '../machines/machine.js';
 import type { History } from './history.js';
@@ -10,9 +13,9 @@ import type { StoreLink } from './store-link.js';
 export interface Image {
   readonly disks: readonly MemoryFiles[];
   readonly history: History;
+  /** The writes that the disks must have. Absent after a restore or recovery, by which the operator gives writes up. */
+  readonly acknowledged?: Revisions;
 }
-
-const TIMEOUT_MS = 1_000;
 
 export class Cluster {
   /** Its clients send nothing. */
@@ -20,13 +23,19 @@ export class Cluster {
   hasEnded = false;
   /** The backup writer in the last status. */
   writerId = 0;
+  readonly client: DirectClient;
+  readonly writes: Writes;
 
   constructor(
     readonly name: string,
     readonly fleet: Fleet,
     readonly history: History,
     readonly links: ReadonlyMap<Machine, StoreLink>,
-  ) {}
+    inherited: Revisions | undefined,
+  ) {
+    this.client = new DirectClient(fleet);
+    this.writes = new Writes(fleet, this.client, inherited, name);
+  }
 
   get machines(): readonly Machine[] {
     return this.fleet.machines;
@@ -40,24 +49,18 @@ export class Cluster {
   async call<Input extends object, Output extends object>(
     method: MethodDescriptor<Input, Output>,
     fields: Partial<Input> = {},
-    timeoutMs = TIMEOUT_MS,
+    timeoutMs?: number,
   ): Promise<Output | null> {
     const serving = this.machines.filter(({ serves }) => serves);
     if (serving.length === 0) return null;
-    const request = method.input.create(fields);
-    const call = { raw: method.input.encode(request), timeoutMs, commonName: 'root' };
-    const answer = this.fleet.random
-      .pick(serving)
-      .call(async ({ dispatcher }) => (await dispatcher.unary(method, request, call)) as Output);
-    // A machine without power never answers.
-    return Promise.race([answer.catch(() => null), this.fleet.pause(timeoutMs).then(() => null)]);
+    return this.client.call(this.fleet.random.pick(serving), method, fields, timeoutMs);
   }
 
   /** Takes a snapshot of all disks at the same instant. */
   takeImage(): Image {
     const disks = this.machines.map(({ files }) => files.clone());
     for (const disk of disks) disk.crash();
-    return { disks, history: this.history.fork() };
+    return { disks, history: this.history.fork(), acknowledged: this.writes.acknowledged };
   }
 
   start(): void {

@@ -2,7 +2,9 @@
  * A run of whole servers that make backups. Each round adds hazards, has one incident, and ends the hazards. The backups
  * must then become good again. All along, real restores are compared with the states that the clusters had.
  */
+
 import { MemoryFiles } from '@understudy/store/testing';
+import { expectTolerance } from '../guarantees/tolerance.js';
 import { onVirtualTime } from '../machines/virtual-globals.js';
 import { Random } from '../random.js';
 import type { RunResult } from '../run.js';
@@ -48,6 +50,7 @@ async function playRound(site: Site, auditor: Auditor, { at, hazards, incident, 
       undo();
     }
   };
+  for (const machine of site.production.machines) void site.production.writes.put(machine);
   for (const hazard of hazards) {
     undos.push(addHazard(site, hazard));
     await wait();
@@ -59,6 +62,9 @@ async function playRound(site: Site, auditor: Auditor, { at, hazards, incident, 
   await auditor.expectGood(site.production, 'backups-recover');
   await auditor.testPast(beganMs);
   await auditor.testRetention();
+  const { client, fleet, machines, writes } = site.production;
+  await writes.expectReadable(machines);
+  await expectTolerance(fleet, client, machines);
 }
 
 function resultOf({ clock, clusters, counted, faults, setup }: Site, broken: Violation | null): RunResult {

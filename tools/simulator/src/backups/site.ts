@@ -46,7 +46,11 @@ export class Site {
   }
 
   /** Starts a cluster and its clients. */
-  launch(role: 'production' | 'drill' | 'clone', { disks, history }: Image, schedule: Schedule = this.setup): Cluster {
+  launch(
+    role: 'production' | 'drill' | 'clone',
+    { acknowledged, disks, history }: Image,
+    schedule: Schedule = this.setup,
+  ): Cluster {
     const name = `${role}-${this.clusters.length + 1}`;
     const seed = this.random.word();
     const flags = [...this.setup.flags, ...backupFlags(schedule)];
@@ -54,7 +58,7 @@ export class Site {
     const machines = fleet.add(disks.length);
     for (const [at, machine] of machines.entries()) machine.wipe(disks[at]?.clone());
     const links = new Map(machines.map((machine) => [machine, this.connect(machine, `${name}/${machine.name}`)]));
-    const cluster = new Cluster(name, fleet, history.fork(), links);
+    const cluster = new Cluster(name, fleet, history.fork(), links, acknowledged);
     fleet.on('peer', ({ state }) => this.record(state, state.applied.index));
     this.clusters.push(cluster);
     this.tell(`${name} starts`);

@@ -1,6 +1,8 @@
 /** A status that promises nothing is never wrong. So a fleet without a fault must make every claim that it can. */
+
 import { quorumSize } from '@understudy/membership';
 import type { ClusterStatusResponse } from '@understudy/protocol';
+import { expectTolerance } from '../guarantees/tolerance.js';
 import { namesOf, type Site } from './site.js';
 
 /** A machine that has failed repeatedly is not promoted for a minute. */
@@ -8,6 +10,7 @@ const HEALTHY_WITHIN_MS = 180_000;
 
 /** The failure tolerance is full, and every machine is fit to vote. */
 export async function expectHealth(site: Site): Promise<void> {
+  await expectTolerance(site.fleet, site.client, site.inventory.machines);
   await site.expect('claims-made', HEALTHY_WITHIN_MS, async () => {
     const status = await site.status();
     if (status === null) return 'no leader answers';

@@ -3,13 +3,13 @@
  * claims must know of them, and then does what the claims call safe.
  */
 import { withFleet } from '../machines/fleet.js';
+import { METRICS_PORT } from '../machines/http-client.js';
 import type { Machine } from '../machines/machine.js';
 import { Random } from '../random.js';
 import type { RunResult } from '../run.js';
 import { Violation, violationOf } from '../violation.js';
 import { addHazard, removeHazards } from './hazards.js';
 import { expectHealth, expectZoneSpread } from './health.js';
-import { METRICS_PORT } from './http-client.js';
 import { STATE_BYTES } from './inventory.js';
 import type { ClaimsPlan, Round, TrialKind } from './plan.js';
 import { Site, type Trace } from './site.js';

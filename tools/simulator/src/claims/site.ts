@@ -7,14 +7,14 @@ import {
   ObserverService,
   type StandbyEntry,
 } from '@understudy/protocol';
+import { Writes } from '../guarantees/writes.js';
 import type { Fleet } from '../machines/fleet.js';
+import { HttpClient } from '../machines/http-client.js';
 import type { Machine } from '../machines/machine.js';
+import { expectWithin, type WhyNot } from '../machines/poll.js';
 import { Random } from '../random.js';
-import { Violation } from '../violation.js';
-import { HttpClient } from './http-client.js';
 import { Inventory } from './inventory.js';
 import type { ClaimsSetup } from './plan.js';
-import { Writes } from './writes.js';
 
 export const CLAIMS = [
   'failure-tolerance',
@@ -32,7 +32,6 @@ export type Claim = (typeof CLAIMS)[number];
 
 export type Trace = ((line: string) => void) | null;
 
-const POLL_MS = 1_000;
 /** Several elections, and requests that time out at machines which have not noticed the failure yet. */
 const SERVES_WITHIN_MS = 20_000;
 
@@ -54,7 +53,7 @@ export class Site {
   ) {
     this.client = new HttpClient(fleet);
     this.inventory = new Inventory(fleet, setup);
-    this.writes = new Writes(this.client);
+    this.writes = new Writes(fleet, this.client);
     this.random = Random.of(setup.seed, 'start');
   }
 
@@ -100,32 +99,18 @@ export class Site {
     this.injected(power ? 'kill' : 'power-cut', namesOf(machines));
   }
 
-  /** Repeats `whyNot` until it resolves with null. Resolves with its last answer. */
-  async poll(withinMs: number, whyNot: () => Promise<string | null>): Promise<string | null> {
-    const untilMs = this.fleet.clock.now + withinMs;
-    for (;;) {
-      const why = await whyNot();
-      if (why === null || this.fleet.clock.now >= untilMs) return why;
-      await this.fleet.run(POLL_MS);
-    }
-  }
-
-  /** The same, but the run fails if the time runs out. */
-  async expect(invariant: string, withinMs: number, whyNot: () => Promise<string | null>): Promise<void> {
-    const why = await this.poll(withinMs, whyNot);
-    if (why !== null) throw new Violation(invariant, `${why}, after ${withinMs} ms; ${this.fleet.describe()}`);
+  expect(invariant: string, withinMs: number, whyNot: WhyNot): Promise<void> {
+    return expectWithin(this.fleet, invariant, withinMs, whyNot);
   }
 
   /** The cluster takes a write, and has all that it has acknowledged. `promise` is why that is expected. */
   async expectService(invariant: string, promise: string): Promise<void> {
     const { writes } = this;
     await this.expect(invariant, SERVES_WITHIN_MS, async () => {
-      const expected = [...writes.acknowledged];
-      const keys = await this.atAny(async (machine) => ((await writes.put(machine)) ? writes.keysAt(machine) : null));
-      if (keys === null) return `${promise}, but no write succeeds`;
-      const lost = expected.filter(([key]) => !keys.has(key)).map(([key, name]) => `${key} at ${name}`);
-      if (lost.length === 0) return null;
-      throw new Violation('acknowledged-writes', `${promise}, but ${lost.length} writes are lost, first ${lost[0]}`);
+      const serving = await this.atAny(async (machine) =>
+        (await writes.put(machine)) && (await writes.verifyAt(machine)) ? machine : null,
+      );
+      return serving === null ? `${promise}, but no write succeeds` : null;
     });
   }
 

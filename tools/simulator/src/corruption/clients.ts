@@ -19,6 +19,7 @@ import {
   type WatchResponse,
   WatchService,
 } from '@understudy/protocol';
+import type { Writes } from '../guarantees/writes.js';
 import { HungUp, type Machine, type Peer } from '../machines/machine.js';
 import type { Random } from '../random.js';
 
@@ -42,6 +43,7 @@ export class Clients {
 
   constructor(
     private readonly random: Random,
+    private readonly writes: Writes,
     private readonly wrong: (text: string) => void,
   ) {}
 
@@ -70,6 +72,7 @@ export class Clients {
     if (answer === null) return false;
     const read = answer.responses.at(-1)?.responseRange?.kvs[0];
     if (answer.succeeded) {
+      this.writes.record(key.toString(), answer.header?.revision ?? 0);
       this.versions[n] = Math.max(this.versions[n] as number, version + 1);
       this.check(read, other, otherVersion);
     } else this.check(read, n, version + 1);

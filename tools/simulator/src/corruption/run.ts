@@ -2,8 +2,12 @@
  * A run of whole servers whose states are corrupted. Every record keeps one good copy, and nobody helps: no answer may be
  * wrong, and in the end all disks must be intact and equal.
  */
+
 import { verifyRecord } from '@understudy/mvcc';
 import { RangeRequest } from '@understudy/protocol';
+import { expectTolerance } from '../guarantees/tolerance.js';
+import { Writes } from '../guarantees/writes.js';
+import { DirectClient } from '../machines/direct-client.js';
 import { type Fleet, withFleet } from '../machines/fleet.js';
 import type { Machine, Peer } from '../machines/machine.js';
 import { Random } from '../random.js';
@@ -38,6 +42,7 @@ export async function runCorruption(plan: CorruptionPlan, trace: Trace = null): 
 
 class CorruptionRun {
   private readonly random: Random;
+  private readonly writes: Writes;
   private readonly clients: Clients;
   private readonly corrupter: Corrupter;
   private readonly faults = new Map<string, number>();
@@ -52,7 +57,8 @@ class CorruptionRun {
     private readonly trace: Trace,
   ) {
     this.random = Random.of(plan.setup.seed, 'clients');
-    this.clients = new Clients(this.random, (text) => this.fail('right-answers', text));
+    this.writes = new Writes(fleet, new DirectClient(fleet));
+    this.clients = new Clients(this.random, this.writes, (text) => this.fail('right-answers', text));
     this.corrupter = new Corrupter(fleet.add(plan.setup.voters));
   }
 
@@ -90,6 +96,8 @@ class CorruptionRun {
       if (this.steps % COMPACTION_STEPS === 0) void clients.compact(random.pick(machines));
     }
     await this.converge();
+    await this.writes.expectReadable(machines);
+    await expectTolerance(fleet, new DirectClient(fleet), machines);
   }
 
   private async converge(): Promise<void> {

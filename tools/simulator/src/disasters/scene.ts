@@ -1,4 +1,7 @@
 /** The steps of a disaster, and those of an operator who follows the manual afterwards. Each lets the time pass. */
+import { expectTolerance } from '../guarantees/tolerance.js';
+import { Writes } from '../guarantees/writes.js';
+import { DirectClient } from '../machines/direct-client.js';
 import { initialCluster } from '../machines/first-flags.js';
 import type { Fleet } from '../machines/fleet.js';
 import type { Machine } from '../machines/machine.js';
@@ -106,17 +109,17 @@ export class Scene {
     await this.answer(this.founders, 'put');
   }
 
-  /** These machines serve, and have all of these keys. */
+  /** These machines serve, and have all of these keys. The operator has given up any other write. */
   async serve(machines: readonly Machine[], keys: Answer['keys']): Promise<Identity> {
-    const answer = await this.read(machines);
-    const lost = [...keys].filter(([revision, key]) => answer.keys.get(revision) !== key);
-    if (lost.length === 0) return answer.identity;
-    throw new Violation('data-kept', `${answer.machine} lacks ${lost.length} of ${keys.size} keys, such as ${lost[0]}`);
+    const { identity } = await this.read(machines);
+    const kept = new Map([...keys].map(([revision, key]) => [key, revision]));
+    await new Writes(this.fleet, new DirectClient(this.fleet), kept).expectReadable(machines);
+    return identity;
   }
 
   /** Every machine that is not part of the cluster of these machines is emptied, removed if it is a member, and started with `--join`. */
   async regroup(machines: readonly Machine[]): Promise<void> {
-    const { identity } = await this.read(machines);
+    const { identity, keys } = await this.read(machines);
     const join = this.membersOf(identity).flatMap(({ config }) => config.advertisePeerUrls);
     const outside = this.outside(identity, this.fleet.machines);
     this.wipe(outside);
@@ -124,6 +127,8 @@ export class Scene {
     await this.until('their members are removed', () => this.removeMembers(identity, outside));
     await this.start(outside);
     await this.follow(identity, this.fleet.machines);
+    await this.serve(this.fleet.machines, keys);
+    await expectTolerance(this.fleet, new DirectClient(this.fleet), this.fleet.machines);
   }
 
   /** Waits until these machines are members or standbys of that cluster. */

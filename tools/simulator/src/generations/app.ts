@@ -1,7 +1,7 @@
 /** The app on a machine. It competes for one lock through its own server, and trusts its lease as a real client does. */
 import { Compare, KVService, LeaseService, PutRequest, RequestOp } from '@understudy/protocol';
-import type { HttpClient } from '../claims/http-client.js';
 import type { Fleet } from '../machines/fleet.js';
+import type { HttpClient } from '../machines/http-client.js';
 import type { Machine } from '../machines/machine.js';
 
 const KEY = Buffer.from('lock');

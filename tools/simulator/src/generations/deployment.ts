@@ -1,9 +1,9 @@
 /** The copies of an app behind one name, and the invariants that are checked while time passes. */
 import type { MemoryFiles } from '@understudy/store/testing';
-import { HttpClient } from '../claims/http-client.js';
-import { Writes } from '../claims/writes.js';
 import { recoverInPlace } from '../disasters/offline.js';
+import { Writes } from '../guarantees/writes.js';
 import type { Fleet } from '../machines/fleet.js';
+import { HttpClient } from '../machines/http-client.js';
 import type { Machine } from '../machines/machine.js';
 import { ofThisProcess } from '../machines/virtual-process.js';
 import { Random } from '../random.js';
@@ -30,7 +30,7 @@ export class Deployment {
   /** The name has hidden running machines for too long, so two clusters may serve until they meet. */
   maySplit = false;
   readonly counted = new Map<string, number>();
-  private readonly client: HttpClient;
+  readonly client: HttpClient;
   /** They use the system's disk, so virtual time stands still for them. */
   private readonly recoveries: { readonly machine: Machine; readonly done: () => void }[] = [];
 
@@ -41,7 +41,7 @@ export class Deployment {
   ) {
     this.random = Random.of(setup.seed, 'deployment');
     this.client = new HttpClient(fleet);
-    this.writes = new Writes(this.client);
+    this.writes = new Writes(fleet, this.client);
   }
 
   get machines(): Machine[] {

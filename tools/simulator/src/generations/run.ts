@@ -1,8 +1,9 @@
 /** A run of whole servers that are set up as `@understudy/embedded` does it, and must come back from every incident. */
+import { expectTolerance } from '../guarantees/tolerance.js';
 import { withFleet } from '../machines/fleet.js';
 import { Random } from '../random.js';
 import type { RunResult } from '../run.js';
-import { Violation, violationOf } from '../violation.js';
+import { violationOf } from '../violation.js';
 import { Deployment, type Trace } from './deployment.js';
 import { addAll, PLAYS } from './incidents.js';
 import type { GenerationsPlan } from './plan.js';
@@ -62,8 +63,7 @@ async function settle(site: Deployment): Promise<void> {
   await site.run(3_000);
   await site.expectReady();
   for (const machine of site.machines) await fleet.done(writes.put(machine));
-  const keys = await fleet.done(writes.keysAt(site.random.pick(site.voters)));
-  const missing = [...writes.acknowledged.keys()].filter((key) => !keys?.has(key));
-  if (missing.length > 0) throw new Violation('data-kept', `the cluster lacks ${missing}`);
+  await writes.expectReadable(site.machines);
+  await expectTolerance(fleet, site.client, site.machines);
   for (const app of site.apps) app.losses = [];
 }

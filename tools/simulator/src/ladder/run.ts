@@ -2,8 +2,13 @@
  * A random run for the ladder: machines fail, return, flap, lag, lose their disks and change zones, an operator sends
  * commands, and leaders crash in the middle of changes. Then nothing happens any more, and the open work must finish.
  */
+
 import type { Plan } from '@understudy/membership';
+import { expectTolerance } from '../guarantees/tolerance.js';
+import { Writes } from '../guarantees/writes.js';
 import { Injector } from '../lives/injector.js';
+import { usableMachines } from '../lives/unrest.js';
+import { DirectClient } from '../machines/direct-client.js';
 import { type Fleet, withFleet } from '../machines/fleet.js';
 import type { Machine } from '../machines/machine.js';
 import { Random } from '../random.js';
@@ -65,8 +70,12 @@ class LadderRun {
     while (fleet.machines.length < machines) fleet.add(1, { zone: random.pick(zones) });
     for (const machine of fleet.machines) machine.start();
     await checked.run(5_000);
+    const client = new DirectClient(fleet);
+    const writes = new Writes(fleet, client);
     this.crashesLeaders = true;
     for (let step = 0; step < STEPS; step++) {
+      if (fleet.leader !== null) void writes.put(fleet.leader);
+      for (const machine of fleet.machines) void writes.verifyAt(machine);
       for (let events = random.integer(1, 3); events > 0; events--) await this.event();
       await checked.run(random.pick([100, 500, 2_000, 2_000, 8_000, 8_000, 25_000]));
     }
@@ -79,6 +88,8 @@ class LadderRun {
       await checked.operator.setPolicy('paused=false', 'autoPromote=all', 'maxAutoRemovals=default', 'maxLearners=64');
       await checked.settle();
       await checked.finishCommands();
+      await writes.expectReadable(fleet.machines);
+      await expectTolerance(fleet, client, usableMachines(fleet));
     }
     return checked.checker.actions;
   }

@@ -3,9 +3,12 @@
  * recover: there is a leader, every member is up to date, all other machines are standbys, and every member accepts a
  * write.
  */
+
 import type { SnapshotMeta } from '@understudy/raft-core';
 import { FOUNDING } from '../checks/origin.js';
 import { Disaster } from '../disasters/disaster.js';
+import { expectTolerance } from '../guarantees/tolerance.js';
+import { DirectClient } from '../machines/direct-client.js';
 import { type Fleet, type FleetOptions, withFleet } from '../machines/fleet.js';
 import { Random } from '../random.js';
 import type { RunResult } from '../run.js';
@@ -26,7 +29,7 @@ import { lifeScheduleOf } from './schedule.js';
 import { ELECTION_TIMEOUT_MS, type LifeSetup, lifeSetupOf } from './setup.js';
 import { aimed } from './target.js';
 import { Traffic } from './traffic.js';
-import { unrestOf } from './unrest.js';
+import { unrestOf, usableMachines } from './unrest.js';
 import { Upgrader } from './upgrader.js';
 import { Watcher } from './watcher.js';
 
@@ -146,6 +149,7 @@ class Life {
     if (setup.age !== null) this.referee.count('old fleets');
     new HonestStatus(fleet, this.referee).start();
     this.traffic.start();
+    void this.traffic.writeLastingKeys();
     for (const watcher of this.watchers) watcher.start();
     void this.operator.removeUnproven();
     void this.operator.removeWiped();
@@ -160,6 +164,8 @@ class Life {
       this.upgrader.upgradeAll();
       this.tell(() => 'everything heals');
       await this.converge();
+      await this.traffic.writes.expectReadable(fleet.machines);
+      await expectTolerance(fleet, new DirectClient(fleet), usableMachines(fleet));
     } catch (error) {
       this.referee.checks.violation ??= violationOf(error as Error);
     }

@@ -2,8 +2,11 @@
  * Decides when clients ask, and whom. No request waits for an earlier one. Requests cost much of the time of a life, so
  * there are few, except in a rush and at the members that are most likely to give an old answer.
  */
+
 import type { ClientOutcome } from '../clients/request.js';
 import { keyName, type Step, Workload } from '../clients/workload.js';
+import { Writes } from '../guarantees/writes.js';
+import { DirectClient } from '../machines/direct-client.js';
 import type { Fleet } from '../machines/fleet.js';
 import type { Machine } from '../machines/machine.js';
 import { Random } from '../random.js';
@@ -20,8 +23,10 @@ const READ: Step = { kind: 'read', key: keyName(0), end: '' };
 const READ_BACK = 0.15;
 /** The share of a rush that goes to its machine. */
 const AIMED = 0.8;
+const LASTING_WRITE_EVERY_MS = 10_000;
 
 export class Traffic {
+  readonly writes: Writes;
   private readonly random: Random;
   private readonly workload: Workload;
   private readonly renewals: Renewals;
@@ -34,6 +39,7 @@ export class Traffic {
     private readonly setup: LifeSetup,
   ) {
     const { history, linearizable, moments, operations } = referee;
+    this.writes = new Writes(fleet, new DirectClient(fleet));
     this.renewals = new Renewals(fleet, referee);
     this.random = Random.of(setup.seed, 'traffic');
     this.workload = new Workload(this.random, {
@@ -52,6 +58,21 @@ export class Traffic {
       this.send(this.anyMember(), this.workload.next());
       if (!this.stopped) this.start();
     });
+  }
+
+  /** The workload deletes its keys, so `writes-readable` needs others. They go through the caller, for the reference. */
+  async writeLastingKeys(): Promise<void> {
+    const { caller, fleet, workload, writes } = this;
+    while (!this.stopped) {
+      const machine = this.anyMember();
+      if (machine !== null) {
+        const key = writes.newKey();
+        void writes.verifyAt(machine);
+        const outcome = await caller.ask(machine, workload.put(key, false), this.random.pick(DEADLINES_MS));
+        if (outcome.kind === 'done') writes.record(key, outcome.revision);
+      }
+      await fleet.pause(LASTING_WRITE_EVERY_MS);
+    }
   }
 
   stop(): void {

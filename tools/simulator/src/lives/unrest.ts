@@ -45,6 +45,11 @@ export function unrestOf(fleet: Fleet, losses: Losses): string | null {
   return state.version === NEWEST_CLUSTER_VERSION ? null : `the cluster is still at version ${state.version}`;
 }
 
+/** All machines but those that know no member's address, and so need an operator. */
+export function usableMachines(fleet: Fleet): Machine[] {
+  return fleet.machines.filter((machine) => machine === fleet.leader || findsAnybody(fleet, machine));
+}
+
 /** There is a member at an address that it knows. One that was removed while it was away does not count. */
 function findsAnybody(fleet: Fleet, machine: Machine): boolean {
   const { members } = fleet.leading.state;

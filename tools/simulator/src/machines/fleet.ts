@@ -9,6 +9,7 @@ import type { LeaderChange } from '@understudy/raft-node';
 import type { Config, ReplicaSet } from '@understudy/server';
 import { WsTransport } from '@understudy/server/testing';
 import { Random } from '../random.js';
+import type { Violation } from '../violation.js';
 import { VirtualClock } from '../virtual-clock.js';
 import { clientUrl, type Founding, firstConfig, peerUrl } from './first-flags.js';
 import { Machine, type Peer } from './machine.js';
@@ -164,6 +165,11 @@ export class Fleet extends EventEmitter<FleetEvents> {
   /** A machine has failed, which ends the run. */
   failed(machine: Machine, error: unknown): void {
     this.failure ??= new Error(`${machine.name} fails at ${this.clock.now} ms`, { cause: error });
+  }
+
+  /** A check in the background has found a violation, which ends the run. */
+  violated(violation: Violation): void {
+    this.failure ??= violation;
   }
 
   judge(): void {

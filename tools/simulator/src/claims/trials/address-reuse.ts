@@ -29,7 +29,7 @@ export async function testAddressReuse(site: Site): Promise<void> {
   const keys = await fleet.done(writes.keysAt(stranger));
   if (keys === null) throw new Violation('address-reuse', `the other cluster does not serve; ${fleet.describe()}`);
   if (keys.size > 0) {
-    const strays = [...keys].map((key) => `${key} at ${writes.acknowledged.get(key)}`).join(', ');
+    const strays = [...keys].join(', ');
     throw new Violation('address-reuse', `the cluster at the address of ${victim.name} got the writes ${strays}`);
   }
   stranger.wipe();

@@ -1,5 +1,7 @@
 /** "Ready": an orchestrator stops the next machine as soon as /readyz of the last one passes, and looks at nothing else. */
+
 import type { Machine } from '../../machines/machine.js';
+import { poll } from '../../machines/poll.js';
 import { Violation } from '../../violation.js';
 import { DEFECTS, type Defect } from '../plan.js';
 import { settleLinks } from '../settle.js';
@@ -65,7 +67,7 @@ function shutDown(site: Site, machine: Machine): Promise<void> {
 
 async function turnsReady(site: Site, machine: Machine, defect: Defect | null): Promise<boolean> {
   const mustPass = site.isCalm && defect === null;
-  const why = await site.poll(mustPass ? READY_WITHIN_MS : HELD_MS, async () => {
+  const why = await poll(site.fleet, mustPass ? READY_WITHIN_MS : HELD_MS, async () => {
     const { status, text } = await site.fleet.done(site.client.readyz(machine));
     return status === 200 ? null : text.replaceAll('\n', ' ');
   });

@@ -1,10 +1,11 @@
 /** A client on a host of its own. It uses the JSON gateway and the probes over the simulated network, and follows redirects. */
 import { type IncomingMessage, request } from 'node:http';
 import { fromJson, type MethodDescriptor, stringifyJson } from '@understudy/protocol';
-import type { Fleet } from '../machines/fleet.js';
-import type { Machine } from '../machines/machine.js';
-import type { ConnectOptions } from '../machines/net/net.js';
-import { VirtualProcess } from '../machines/virtual-process.js';
+import type { Client } from './client.js';
+import type { Fleet } from './fleet.js';
+import type { Machine } from './machine.js';
+import type { ConnectOptions } from './net/net.js';
+import { VirtualProcess } from './virtual-process.js';
 
 export const METRICS_PORT = 2381;
 
@@ -18,7 +19,7 @@ interface Answer {
   readonly text: string;
 }
 
-export class HttpClient {
+export class HttpClient implements Client {
   private readonly process = new VirtualProcess('client');
 
   constructor(private readonly fleet: Fleet) {}
