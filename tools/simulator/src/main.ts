@@ -3,6 +3,7 @@
  * and looks for them in the same way. Exit codes: 0 if everything held, 1 if an invariant broke or a mutant was not
  * found, 2 for a wrong command line, 130 after an interruption.
  */
+
 import { Command, type CommanderError, InvalidArgumentError, Option } from 'commander';
 import { backupPlanOf } from './backups/plan.js';
 import { runBackups } from './backups/run.js';
@@ -16,6 +17,8 @@ import { lifeOf, live } from './lives/life.js';
 import { huntAll } from './mutants/hunt.js';
 import { inLives } from './mutants/mutant.js';
 import { MUTANTS } from './mutants/mutants.js';
+import { operationsPlanOf } from './operations/plan.js';
+import { runOperations } from './operations/run.js';
 import { type Plan, plainPlanOf, planOf, run } from './run.js';
 import {
   BACKUP_CASES,
@@ -24,6 +27,7 @@ import {
   CORRUPTION_CASES,
   GENERATION_CASES,
   LIFE_CASES,
+  OPERATION_CASES,
 } from './runs/cases.js';
 import { Session, type SessionOptions } from './runs/session.js';
 import type { AnyPlan, Simulator } from './runs/simulator.js';
@@ -36,6 +40,7 @@ interface SimOptions extends SessionOptions {
   readonly claims: boolean;
   readonly backups: boolean;
   readonly generations: boolean;
+  readonly operations: boolean;
 }
 
 const USAGE_ERROR = 2;
@@ -86,6 +91,11 @@ const program = new Command('sim')
     new Option('--generations', 'the copies of an app, which lose their majority or split, and must come back as one')
       .default(false)
       .conflicts(['plain', 'lives', 'corruption', 'claims', 'backups']),
+  )
+  .addOption(
+    new Option('--operations', 'whole servers under ordinary operations, in which no guard may do harm')
+      .default(false)
+      .conflicts(['plain', 'lives', 'corruption', 'claims', 'backups', 'generations']),
   )
   .option('--plain', 'always three voters, 20 operations a second and ordinary limits: for measuring speed', false)
   .addHelpText('after', '\nA seed that breaks an invariant is shrunk, kept under cases/ and runs first from then on.')
@@ -171,6 +181,10 @@ function startKind(seed: number | undefined, options: SimOptions): Promise<numbe
   if (options.generations) {
     const simulator = { planOf: generationsPlanOf, run: runGenerations };
     return start(new Session('generations', simulator, GENERATION_CASES, options), seed, options);
+  }
+  if (options.operations) {
+    const simulator = { planOf: operationsPlanOf, run: runOperations };
+    return start(new Session('operations', simulator, OPERATION_CASES, options), seed, options);
   }
   if (!options.corruption)
     return start(new Session('clusters', clusters(options), CLUSTER_CASES, options), seed, options);

@@ -1,13 +1,21 @@
 /** Runs the stored cases and the seeds of one kind of run, from 1 on, until one of the limits is reached. */
 import { bundleWorker, SOUND } from '../src/mutants/build.js';
 import { campaignInThreads } from '../src/runs/campaign-in-threads.js';
-import { BACKUP_CASES, CLAIMS_CASES, CORRUPTION_CASES, GENERATION_CASES, loadCases } from '../src/runs/cases.js';
+import {
+  BACKUP_CASES,
+  CLAIMS_CASES,
+  CORRUPTION_CASES,
+  GENERATION_CASES,
+  loadCases,
+  OPERATION_CASES,
+} from '../src/runs/cases.js';
 
 const CASES = {
   backups: BACKUP_CASES,
   claims: CLAIMS_CASES,
   corruption: CORRUPTION_CASES,
   generations: GENERATION_CASES,
+  operations: OPERATION_CASES,
 };
 
 export async function campaignRuns(

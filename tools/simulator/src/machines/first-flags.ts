@@ -27,16 +27,21 @@ export function firstConfig(number: number, voters: number, founding: Founding, 
     'bootstrap-expect': [`--bootstrap-expect=${voters}`, join],
     'initial-cluster': [number <= voters ? `--initial-cluster=${initialCluster(voters)}` : join],
   };
+  return configAt(`m${number}`, `m${number}`, [...finding[founding], ...flags]);
+}
+
+/** Parses the command line of a machine with this name and address. */
+export function configAt(name: string, host: string, flags: readonly string[]): Config {
   const own = [
-    `--name=m${number}`,
-    `--initial-advertise-peer-urls=${peerUrl(number)}`,
-    `--advertise-client-urls=${clientUrl(number)}`,
+    `--name=${name}`,
+    `--initial-advertise-peer-urls=http://${host}:2380`,
+    `--advertise-client-urls=http://${host}:2379`,
     '--listen-peer-urls=http://0.0.0.0:2380',
     '--listen-client-urls=http://0.0.0.0:2379',
     `--data-dir=${DATA_DIR}`,
     '--ballast-bytes=0',
   ];
-  const parsed = parseCommandLine([...own, ...finding[founding], ...flags], {}, '0');
+  const parsed = parseCommandLine([...own, ...flags], {}, '0');
   if (parsed.kind !== 'run') throw new Error('the flags start nothing');
   return resolveConfig(parsed.flags, false);
 }

@@ -46,6 +46,8 @@ export class HungUp extends Error {
 }
 
 export class Machine {
+  /** Unique in the fleet. A machine that takes over a member's disk may run with that member's `--name`. */
+  readonly name: string;
   files = new MemoryFiles();
   readonly drive = new Drive();
   /** What its next process has for the state; by default far more than a run needs. */
@@ -95,10 +97,8 @@ export class Machine {
   constructor(
     private readonly fleet: Fleet,
     public config: Config,
-  ) {}
-
-  get name(): string {
-    return this.config.name;
+  ) {
+    this.name = config.name;
   }
 
   get running(): boolean {
@@ -217,6 +217,13 @@ export class Machine {
     this.standby = null;
   }
 
+  /** Kills the process. Its service manager restarts it after `downMs`, unless it is stopped or killed meanwhile. */
+  crash(downMs: number, { power = true } = {}): void {
+    this.kill({ power });
+    const { kills } = this;
+    this.fleet.clock.after(downMs, () => kills === this.kills && this.start());
+  }
+
   /** Ends the process; everything on the disk is lost, or replaced by these files. */
   wipe(files = new MemoryFiles()): void {
     this.kill();
@@ -323,11 +330,7 @@ export class Machine {
     }
     if (refuses) this.refusal = message;
     this.fleet.emit('ends', this, message);
-    this.happens(() => {
-      this.kill();
-      const { kills } = this;
-      this.fleet.clock.after(refuses ? RETRY_MS : RESTART_MS, () => kills === this.kills && this.start());
-    });
+    this.happens(() => this.crash(refuses ? RETRY_MS : RESTART_MS));
   }
 
   private stopped(): void {

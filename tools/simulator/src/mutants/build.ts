@@ -24,6 +24,7 @@ const WORKERS = {
   lives: fileURLToPath(new URL('../runs/life-worker.ts', import.meta.url)),
   backups: fileURLToPath(new URL('../runs/backups-worker.ts', import.meta.url)),
   generations: fileURLToPath(new URL('../runs/generations-worker.ts', import.meta.url)),
+  operations: fileURLToPath(new URL('../runs/operations-worker.ts', import.meta.url)),
   claims: fileURLToPath(new URL('../runs/claims-worker.ts', import.meta.url)),
   corruption: fileURLToPath(new URL('../runs/corruption-worker.ts', import.meta.url)),
 };

@@ -19,6 +19,7 @@ export const LIFE_CASES = join(CLUSTER_CASES, 'lives');
 export const CORRUPTION_CASES = join(CLUSTER_CASES, 'corruption');
 export const CLAIMS_CASES = join(CLUSTER_CASES, 'claims');
 export const GENERATION_CASES = join(CLUSTER_CASES, 'generations');
+export const OPERATION_CASES = join(CLUSTER_CASES, 'operations');
 export const BACKUP_CASES = join(CLUSTER_CASES, 'backups');
 
 export function loadCases<P extends AnyPlan = Plan>(folder = CLUSTER_CASES): Case<P>[] {
