@@ -58,9 +58,9 @@ const CLAIMS: readonly Omit<Mutant, 'runs'>[] = [
     mistake: 'an image of an only voter ignores its cluster, and elects itself',
     edits: [
       {
-        file: 'apps/server/src/bootstrap/sole-voter.ts',
-        find: 'const rivals = rivalsIn(own, answers);',
-        replace: 'const rivals: Rival[] = [];',
+        file: 'apps/server/src/identity/compare.ts',
+        find: 'const reason = whyForked(own, other);',
+        replace: 'const reason = own.history === undefined ? whyForked(own, other) : null;',
       },
     ],
   },

@@ -36,7 +36,7 @@ const WEAR: readonly Omit<Mutant, 'runs'>[] = [
   {
     name: 'standby-stays-behind',
     mistake: 'standbys do not follow a survivor that was made a new cluster',
-    edits: [{ file: `${SERVER}/peers/own-cluster.ts`, find: '? same : recovered;', replace: '? same : [];' }],
+    edits: [{ file: `${SERVER}/identity/followed-cluster.ts`, find: '? same : recovered;', replace: '? same : [];' }],
   },
   {
     name: 'renewal-without-quorum',
