@@ -1,4 +1,5 @@
 /** The known mistakes that the simulator must find: in the core, the runtime, the log, the state and the fleet. */
+
 import { BACKUP_MUTANTS } from './backup-mutants.js';
 import { CLAIMS_MUTANTS } from './claims-mutants.js';
 import { CORE_MUTANTS } from './core-mutants.js';
@@ -6,6 +7,7 @@ import { CORRUPTION_MUTANTS } from './corruption-mutants.js';
 import { FLEET_MUTANTS } from './fleet-mutants.js';
 import { GENERATION_MUTANTS } from './generation-mutants.js';
 import type { Mutant } from './mutant.js';
+import { OPERATION_MUTANTS } from './operation-mutants.js';
 import { RECOVERY_MUTANTS } from './recovery-mutants.js';
 import { RUNTIME_MUTANTS } from './runtime-mutants.js';
 import { STATE_MUTANTS } from './state-mutants.js';
@@ -22,4 +24,5 @@ export const MUTANTS: readonly Mutant[] = [
   ...CLAIMS_MUTANTS,
   ...BACKUP_MUTANTS,
   ...GENERATION_MUTANTS,
+  ...OPERATION_MUTANTS,
 ];

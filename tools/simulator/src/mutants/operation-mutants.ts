@@ -1,0 +1,82 @@
+/** Guards that do harm in an ordinary operation. */
+import type { Edit, Mutant } from './mutant.js';
+
+const SERVER = 'apps/server/src';
+const START_CHECK = `${SERVER}/member/identity/start-check.ts`;
+const RUNNING_CHECK = `${SERVER}/member/identity/running-check.ts`;
+
+/** An edit that makes a machine unfit if it has less of something than every voter. */
+function excludesLess(field: 'heapBytes' | 'quotaBytes'): Edit {
+  const find = 'return [...capacityReasons(';
+  const isLess = `profiles.length > 0 && profiles.every((voter) => profile.${field} < voter.${field})`;
+  return {
+    file: 'packages/membership/src/fitness/verdict.ts',
+    find,
+    replace: `if (${isLess}) return [reason('setting', 'limits', 'it is smaller')]; ${find}`,
+  };
+}
+
+const OPERATIONS: readonly Omit<Mutant, 'runs'>[] = [
+  {
+    name: 'copy-joins-original',
+    mistake: 'a copy becomes a standby of its original, which its flags do not name',
+    edits: [
+      { file: START_CHECK, find: "? 'invited' : 'uninvited'", replace: "? 'invited' : 'invited'" },
+      { file: START_CHECK, find: "isNamed && (action === 'stand-by'", replace: "(action === 'stand-by'" },
+      { file: START_CHECK, find: 'this.#options.mayJoin && ', replace: '' },
+      { file: `${SERVER}/modes/standby-mode.ts`, find: 'lastUrls.length === 0 ||', replace: 'true ||' },
+    ],
+  },
+  {
+    name: 'moved-voter-yields',
+    mistake: 'an only voter that has moved sets its writes aside when its old host runs again',
+    edits: [
+      {
+        file: RUNNING_CHECK,
+        find: "({ action }) => action === 'stand-by'",
+        replace: "({ relation }) => relation === 'original'",
+      },
+    ],
+  },
+  {
+    name: 'fork-not-reported',
+    mistake: 'two hosts serve diverged data, and the status does not say so',
+    edits: [{ file: RUNNING_CHECK, find: 'this.#reports.fork(own, fork);', replace: '' }],
+  },
+  {
+    name: 'smaller-machine-excluded',
+    mistake: 'a machine with less memory than the voters gets no vote, although it holds the state',
+    edits: [excludesLess('heapBytes')],
+  },
+  {
+    name: 'lower-quota-excluded',
+    mistake: 'a standby with a lower quota than the voters replaces no lost voter',
+    edits: [excludesLess('quotaBytes')],
+  },
+  {
+    name: 'stranger-stops-restart',
+    mistake: 'a member with a log refuses to start if only another cluster answers',
+    edits: [
+      { file: `${SERVER}/member/open/open-member-log.ts`, find: 'return reports;', replace: 'return found;' },
+      {
+        file: `${SERVER}/bootstrap/restart.ts`,
+        find: 'const contacts = ',
+        replace:
+          "if (report === undefined && reports.length > 0) throw Object.assign(new Error('a stranger answers'), { name: 'ConfigError' }); const contacts = ",
+      },
+    ],
+  },
+  {
+    name: 'renumbering-needs-bootstrap',
+    mistake: 'members find each other at new addresses only with `--bootstrap`',
+    edits: [
+      {
+        file: RUNNING_CHECK,
+        find: 'if (!this.#isStopped) this.#connect(',
+        replace: 'if (!this.#isStopped && this.#options.hasDynamicAddresses) this.#connect(',
+      },
+    ],
+  },
+];
+
+export const OPERATION_MUTANTS: readonly Mutant[] = OPERATIONS.map((mutant) => ({ ...mutant, runs: 'operations' }));
