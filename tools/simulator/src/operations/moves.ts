@@ -64,7 +64,8 @@ async function moveToNewHost(site: Site, old: Machine): Promise<Machine> {
     peerUrls: [...moved.config.advertisePeerUrls],
   });
   moved.start();
-  await site.expectService(moved);
+  // A standby that has not reached the new host yet cannot know that the old one is stale.
+  for (const machine of setup.voters === 1 ? inventory.machines : [moved]) await site.expectService(machine);
   return moved;
 }
 
