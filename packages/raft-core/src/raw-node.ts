@@ -139,8 +139,8 @@ export class RawNode {
 
   /**
    * Asks for the index of a linearizable read. The answer is in `Ready.readStates` with the same number, or never
-   * comes, if the leader changes or a message is lost; then ask again with a new number. Numbers must not repeat, also
-   * after a restart: begin at a random one.
+   * comes, if the leader changes or a message is lost; then ask again. A retry may keep its number, but a later read
+   * must never reuse one, even after a restart: begin at a random one.
    */
   readIndex(context: number): ReadIndexResult {
     return requestRead(this.raft, this.raft.id, context);

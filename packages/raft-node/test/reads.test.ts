@@ -105,3 +105,24 @@ describe('a read barrier', () => {
     expect(leader.core.status().pendingReads).toBe(0);
   });
 });
+
+describe('with a round trip that is longer than the retry interval', () => {
+  const distant = () => three({ latencyMs: 300, node: { electionTimeoutMs: 3_000 } });
+
+  test('a read takes the answer to its first attempt', () => {
+    const { cluster, leader, followers } = distant();
+    const reads = [cluster.read(leader.id), cluster.read(followers[0])];
+    cluster.time.run(650);
+    for (const read of reads) expect(read).toMatchObject({ done: true, error: null });
+  });
+
+  test('a read does not wait for the answers to earlier rounds', () => {
+    const { cluster, leader } = distant();
+    const reads = Array.from({ length: 20 }, () => {
+      cluster.time.run(1);
+      return cluster.read(leader.id);
+    });
+    cluster.time.run(750);
+    for (const read of reads) expect(read).toMatchObject({ done: true, error: null });
+  });
+});

@@ -36,7 +36,7 @@ export interface RaftNodeOptions {
   readonly leaderWaitMs?: number;
   /** Default 7,000. */
   readonly readTimeoutMs?: number;
-  /** A read request without an answer is sent again, with a new number, after this long, ms. Default 500. */
+  /** A read request without an answer is sent again after this long, ms; a late answer still counts. Default 500. */
   readonly readRetryMs?: number;
   /** Largest proposal, bytes. Default 2 MiB. With `maxAppendBytes` at most 16 MiB: they share a frame. */
   readonly maxProposalBytes?: number;

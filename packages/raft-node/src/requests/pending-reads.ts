@@ -2,7 +2,8 @@
  * Linearizable reads (dissertation, section 6.4). All waiting reads join one round, the leader confirms it, and they
  * are answered when the local state has reached the confirmed index. A read joins only a round that is not requested
  * yet: an index that was fixed before the read began may be older than a write that was acknowledged before it. For the
- * same reason a repeated request has a new number, and numbers never match those of an earlier process.
+ * same reason numbers never match those of an earlier process. A retry keeps the round's number: its readers are older
+ * than every attempt, so the answer to any attempt serves them.
  */
 import { RaftNodeError, type RaftNodeErrorCode } from '../contracts/errors.js';
 import { type TimerWheel, Waiter } from './timer-wheel.js';
@@ -27,8 +28,7 @@ export class PendingRead extends Waiter {
 /** Reads that are answered together. */
 interface Round {
   readers: PendingRead[];
-  /** The number it was asked with last. */
-  number: number;
+  readonly number: number;
   askedTicks: number;
 }
 
@@ -37,8 +37,11 @@ interface ConfirmedRound {
   readonly index: number;
 }
 
-/** Further readers wait for the next round, so that under load rounds become larger, not more. */
-const MAX_ROUNDS_ASKED = 4;
+/**
+ * Beyond this many unanswered rounds, one is opened per tick. So under load rounds become larger, not more, and on a long
+ * link no read waits for the round trip of an earlier one.
+ */
+const EAGER_ROUNDS = 4;
 
 export interface ReadLimits {
   readonly maxPendingReads: number;
@@ -49,14 +52,14 @@ export interface ReadLimits {
 export class PendingReads {
   // Readers of the round that is not requested yet.
   #waiting: PendingRead[] = [];
-  // At most MAX_ROUNDS_ASKED. No Map, for the reason in numbered-list.ts. Replaced and never changed, so that a loop may
-  // forget rounds.
+  // No Map, for the reason in numbered-list.ts. Replaced and never changed, so that a loop may forget rounds.
   #asked: readonly Round[] = [];
   // Rounds that wait for the state to catch up.
   #confirmed: ConfirmedRound[] = [];
   // Number of readers in all three.
   #count = 0;
   #lastNumber: number;
+  #openedInTick = false;
   // Ticks since a leader was known.
   #leaderlessTicks = Number.POSITIVE_INFINITY;
 
@@ -75,7 +78,7 @@ export class PendingReads {
 
   /** True when a round can be asked. */
   get due(): boolean {
-    return this.#waiting.length > 0 && this.#asked.length < MAX_ROUNDS_ASKED;
+    return this.#waiting.length > 0 && (this.#asked.length < EAGER_ROUNDS || !this.#openedInTick);
   }
 
   add(ticks: number, done: ReadDone): PendingRead | null {
@@ -95,6 +98,7 @@ export class PendingReads {
     const round: Round = { readers: this.#waiting, number: ++this.#lastNumber, askedTicks: 0 };
     this.#waiting = [];
     this.#asked = [...this.#asked, round];
+    this.#openedInTick = true;
     return round.number;
   }
 
@@ -115,8 +119,9 @@ export class PendingReads {
     for (const round of ready) this.#resolve(round.readers, applied);
   }
 
-  /** New numbers for the rounds that were asked `retryTicks` ago. */
+  /** The numbers of the rounds to retry: those that were asked `retryTicks` ago. */
   tick(): number[] {
+    this.#openedInTick = false;
     this.#leaderlessTicks = 0;
     const numbers: number[] = [];
     for (const round of this.#asked) {
@@ -135,7 +140,7 @@ export class PendingReads {
     }
   }
 
-  /** New numbers for all rounds: the leader that was asked is no longer the leader. */
+  /** The numbers of all rounds: the leader that was asked is no longer the leader. */
   leaderChanged(): number[] {
     this.#leaderlessTicks = 0;
     const numbers: number[] = [];
@@ -173,7 +178,6 @@ export class PendingReads {
       this.#forget(round);
       return;
     }
-    round.number = ++this.#lastNumber;
     round.askedTicks = 0;
     numbers.push(round.number);
   }
