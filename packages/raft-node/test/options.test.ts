@@ -27,3 +27,12 @@ test.each([
 test('the defaults pass their own checks', () => {
   expect(resolveOptions({ id: 2 ** 53 - 3 }).electionTimeoutMs).toBe(1_000);
 });
+
+test.each([
+  [500, 7_000, 5_000],
+  [1_000, 7_000, 5_000],
+  [10_000, 25_000, 23_000],
+])('requests outlast an election with a timeout of %i ms', (electionTimeoutMs, requestMs, peerCallTimeoutMs) => {
+  const expected = { proposalTimeoutMs: requestMs, readTimeoutMs: requestMs, peerCallTimeoutMs };
+  expect(resolveOptions({ id: 1, electionTimeoutMs })).toMatchObject(expected);
+});

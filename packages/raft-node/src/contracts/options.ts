@@ -27,14 +27,14 @@ export interface RaftNodeOptions {
   /** Silence after which a follower campaigns, ms. Default 1,000; at least 5 heartbeat intervals, 10 is usual. */
   readonly electionTimeoutMs?: number;
 
-  /** Default 7,000: etcd's 5 s and two election timeouts. After it a proposal's outcome is unknown. */
+  /** Default: etcd's 5 s and two election timeouts, at least 7,000. After it a proposal's outcome is unknown. */
   readonly proposalTimeoutMs?: number;
   /**
    * How long a proposal waits for a leader that accepts it, each time that it needs one, ms; then it is refused.
    * Reads wait until the leader has been gone for this long. Default: two election timeouts. 0: nothing waits.
    */
   readonly leaderWaitMs?: number;
-  /** Default 7,000. */
+  /** Default: 5 s and two election timeouts, at least 7,000. */
   readonly readTimeoutMs?: number;
   /** A read request without an answer is sent again after this long, ms; a late answer still counts. Default 500. */
   readonly readRetryMs?: number;
@@ -154,7 +154,7 @@ export interface RaftNodeOptions {
 
   /** Answers a peer's `callPeer`. Absent: such calls fail. */
   readonly onPeerCall?: (from: number, body: Uint8Array) => Promise<Uint8Array>;
-  /** Default 5,000. */
+  /** Default: 3 s and two election timeouts, at least 5,000. */
   readonly peerCallTimeoutMs?: number;
   /** Largest body of a call or of its answer, bytes. Default 1 MiB, at most 16 MiB. */
   readonly maxPeerCallBytes?: number;
@@ -185,6 +185,7 @@ const MIB = 1024 * KIB;
 
 export function resolveOptions(options: RaftNodeOptions): ResolvedOptions {
   const electionTimeoutMs = options.electionTimeoutMs ?? 1_000;
+  const failoverMs = 2 * Math.max(electionTimeoutMs, 1_000);
   const snapshotEntries = options.snapshotEntries ?? 10_000;
   const maxAppendBytes = options.maxAppendBytes ?? 512 * KIB;
   const learnerBytesPerSecond = options.learnerBytesPerSecond ?? 256 * MIB;
@@ -193,9 +194,9 @@ export function resolveOptions(options: RaftNodeOptions): ResolvedOptions {
     bootstrap: options.bootstrap ?? null,
     heartbeatIntervalMs: options.heartbeatIntervalMs ?? 100,
     electionTimeoutMs,
-    proposalTimeoutMs: options.proposalTimeoutMs ?? 7_000,
+    proposalTimeoutMs: options.proposalTimeoutMs ?? 5_000 + failoverMs,
     leaderWaitMs: options.leaderWaitMs ?? 2 * electionTimeoutMs,
-    readTimeoutMs: options.readTimeoutMs ?? 7_000,
+    readTimeoutMs: options.readTimeoutMs ?? 5_000 + failoverMs,
     readRetryMs: options.readRetryMs ?? 500,
     maxProposalBytes: options.maxProposalBytes ?? 2 * MIB,
     maxPendingProposals: options.maxPendingProposals ?? 16_384,
@@ -229,7 +230,7 @@ export function resolveOptions(options: RaftNodeOptions): ResolvedOptions {
     stalledLeaderHandover: options.stalledLeaderHandover ?? true,
     validateConfChange: options.validateConfChange ?? null,
     onPeerCall: options.onPeerCall ?? null,
-    peerCallTimeoutMs: options.peerCallTimeoutMs ?? 5_000,
+    peerCallTimeoutMs: options.peerCallTimeoutMs ?? 3_000 + failoverMs,
     maxPeerCallBytes: options.maxPeerCallBytes ?? MIB,
     maxPendingPeerCalls: options.maxPendingPeerCalls ?? 1_024,
     drainTimeoutMs: options.drainTimeoutMs ?? 2 * electionTimeoutMs,
