@@ -6,7 +6,8 @@ import { beginSession, handleSnapshotStatus, handleUnreachable } from './answers
 import type { ConfChange } from './conf-change.js';
 import type { ConfState } from './conf-state.js';
 import { handleDeadLeader, handleLeaderless, ownCampaign, resumeCampaign } from './election.js';
-import type { LogReader } from './log-reader.js';
+import type { Entry } from './entry.js';
+import type { LogReader, LogReadFailure } from './log-reader.js';
 import { restoreState } from './lost-state.js';
 import { applyConfChange } from './membership.js';
 import type { Message } from './message.js';
@@ -85,6 +86,15 @@ export class RawNode {
   /** 0 if no leadership transfer is running. */
   get leadTransferee(): number {
     return this.raft.leadTransferee;
+  }
+
+  /**
+   * The committed entries after `index`, durable here or not: at least one if there is any, limited to `maxBytes`. They
+   * are for inspection; apply only what a Ready hands out.
+   */
+  committedAfter(index: number, maxBytes: number): readonly Entry[] | LogReadFailure {
+    const { log } = this.raft;
+    return log.slice(index + 1, log.committed + 1, maxBytes);
   }
 
   /** Advances the time by one tick. */

@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { VirtualCluster } from '../src/testing/index.js';
 
 function three(options: ConstructorParameters<typeof VirtualCluster>[0] = {}) {
@@ -124,5 +124,52 @@ describe('with a round trip that is longer than the retry interval', () => {
     });
     cluster.time.run(750);
     for (const read of reads) expect(read).toMatchObject({ done: true, error: null });
+  });
+});
+
+describe('a commit barrier', () => {
+  test.each(['leader', 'follower'])('passes on a %s whose disk stalls, where a scan finds what is missing', (role) => {
+    const { cluster, leader, followers } = three();
+    cluster.time.run(50);
+    const member = role === 'leader' ? leader : cluster.member(followers[1]);
+    member.diskStalled = true;
+    for (const text of ['a', 'b']) cluster.settle(cluster.propose(followers[0], text));
+    const scan = (afterIndex: number): string[] => {
+      const found: string[] = [];
+      expect(member.core.scanUnapplied(afterIndex, (data) => found.push(Buffer.from(data).toString()))).toBe(true);
+      return found;
+    };
+    const passed = vi.fn();
+    member.core.commitBarrier(1_000, (error) => passed(error, scan(0)));
+    const read = cluster.read(member.id);
+    cluster.time.run(20);
+    expect(passed.mock.calls).toEqual([[null, ['a', 'b']]]);
+    expect(scan(member.core.applied + 1)).toEqual(['b']);
+    expect(read.done).toBe(false);
+    member.diskStalled = false;
+    expect(cluster.settle(read).error).toBeNull();
+    expect(scan(0)).toEqual([]);
+  });
+
+  test('waits on a follower that lacks acknowledged entries', () => {
+    const { cluster, leader, followers } = three();
+    const { core } = cluster.member(followers[0]);
+    cluster.partition([followers[0]], [leader.id, followers[1]]);
+    cluster.settle(cluster.propose(leader.id, 'missed'));
+    cluster.time.run(10);
+    cluster.heal();
+    const passed = vi.fn();
+    core.commitBarrier(1_000, (error) => passed(error, core.commit));
+    cluster.time.run(500);
+    expect(passed.mock.calls).toEqual([[null, leader.core.commit]]);
+  });
+
+  test('does not pass without a quorum', () => {
+    const { cluster, leader, followers } = three();
+    cluster.partition([leader.id], followers);
+    const done = vi.fn();
+    leader.core.commitBarrier(300, done);
+    cluster.time.run(500);
+    expect(done.mock.calls).toMatchObject([[{ code: 'timeout' }, 0]]);
   });
 });

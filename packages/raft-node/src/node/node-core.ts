@@ -4,7 +4,7 @@
  * asynchronous shell and the simulator use the same code. It never uses a timer, a promise or the system's clock. After
  * a broken invariant, a failed write or an exception in `apply` it fails once, and accepts no more input.
  */
-import { type ConfChange, type ConfState, isMember, type Message, StateType } from '@understudy/raft-core';
+import { type ConfChange, type ConfState, EntryType, isMember, type Message, StateType } from '@understudy/raft-core';
 import { RaftNodeError } from '../contracts/errors.js';
 import { type ResolvedOptions, toTicks } from '../contracts/options.js';
 import type { StagedSnapshot } from '../contracts/state-machine.js';
@@ -12,8 +12,9 @@ import type { Lane } from '../contracts/transport.js';
 import type { ConfChangeDone, TransferDone } from '../requests/leader-requests.js';
 import type { CallDone } from '../requests/peer-calls.js';
 import type { PendingProposal, ProposalDone } from '../requests/pending-proposals.js';
-import type { ReadDone } from '../requests/pending-reads.js';
+import type { ReadDone, ReadStage } from '../requests/pending-reads.js';
 import type { Waiter } from '../requests/timer-wheel.js';
+import { isProposal, proposalView } from '../wire/proposal-header.js';
 import { LeaderSilence } from './leader-silence.js';
 import { type ComponentHooks, createComponents, type NodeComponents, type NodeCoreDeps } from './node-components.js';
 import { QuorumConnectivity } from './quorum-connectivity.js';
@@ -106,6 +107,22 @@ export class NodeCore<Result, Local> {
     return this.#components.proposals.count;
   }
 
+  /** See `RaftNode.scanUnapplied`. */
+  scanUnapplied(afterIndex: number, visit: (data: Uint8Array, index: number) => void): boolean {
+    if (this.#halted) return false;
+    for (let scanned = Math.max(afterIndex, this.applied); scanned < this.commit; ) {
+      const entries = this.#components.raw.committedAfter(scanned, this.#options.applyTurnBytes);
+      if (typeof entries === 'string') return false;
+      for (const { type, data, index } of entries) {
+        if (type !== EntryType.Normal || data.length === 0) continue;
+        if (!isProposal(data)) return false;
+        visit(proposalView(data), index);
+      }
+      scanned += entries.length;
+    }
+    return true;
+  }
+
   // Requests. Each calls `done` once: immediately if it is refused (and then returns null), or later.
 
   propose(
@@ -127,12 +144,11 @@ export class NodeCore<Result, Local> {
   }
 
   readBarrier(timeoutMs: number, done: ReadDone): Waiter | null {
-    if (this.#refusal !== null) {
-      done(this.#refusal, 0);
-      return null;
-    }
-    this.#wake();
-    return this.#components.reads.add(this.#ticks(timeoutMs), done);
+    return this.#barrier('applied', timeoutMs, done);
+  }
+
+  commitBarrier(timeoutMs: number, done: ReadDone): Waiter | null {
+    return this.#barrier('committed', timeoutMs, done);
   }
 
   changeMembership(change: ConfChange, timeoutMs: number, done: ConfChangeDone): Waiter | null {
@@ -306,6 +322,15 @@ export class NodeCore<Result, Local> {
     return statusOf(this.#components, log, stateMachine.durable.index, this.#options.heartbeatIntervalMs);
   }
 
+  #barrier(stage: ReadStage, timeoutMs: number, done: ReadDone): Waiter | null {
+    if (this.#refusal !== null) {
+      done(this.#refusal, 0);
+      return null;
+    }
+    this.#wake();
+    return this.#components.reads.add(stage, this.#ticks(timeoutMs), done);
+  }
+
   #hooks(): ComponentHooks {
     const { effects } = this.#deps;
     return {
@@ -318,7 +343,7 @@ export class NodeCore<Result, Local> {
       },
       onApplied: (index, entries, bytes) => {
         this.#components.compaction.onApplied(entries, bytes);
-        this.#components.reads.appliedTo(index);
+        this.#components.reads.reached('applied', index);
         this.#components.requests.onApplied(index);
       },
       onConfApplied: (entry, change, refused, confState) => {
@@ -343,7 +368,7 @@ export class NodeCore<Result, Local> {
     proposals.snapshotInstalled();
     requests.onSnapshotInstalled();
     compaction.resume();
-    reads.appliedTo(index);
+    reads.reached('applied', index);
     effects.confChanged({ confState, index, change: null });
     effects.snapshotInstalled({ index, term, confState });
   }

@@ -206,6 +206,25 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
     });
   }
 
+  /**
+   * Like `readBarrier`, but does not wait for this member's disk. When it resolves, everything that was acknowledged
+   * anywhere before the call is either in the state or visible to `scanUnapplied`.
+   */
+  async commitBarrier(options: CallOptions = {}): Promise<void> {
+    const timeoutMs = options.timeoutMs ?? this.#options.readTimeoutMs;
+    checkTimeout(timeoutMs);
+    await request<number>(options.signal, (answer) => this.#core.commitBarrier(timeoutMs, answer));
+  }
+
+  /**
+   * Visits, in order, the commands after `afterIndex` that are committed but not fully applied here. Returns false if it
+   * stopped early, because the rest is not in memory or the member has stopped.
+   */
+  scanUnapplied(afterIndex: number, visit: (data: Uint8Array, index: number) => void): boolean {
+    checkCount('afterIndex', afterIndex);
+    return this.#core.scanUnapplied(afterIndex, visit);
+  }
+
   /** Leader only. Resolves with the configuration once the change is applied here. */
   changeMembership(change: ConfChange, options: CallOptions = {}): Promise<ConfState> {
     const timeoutMs = options.timeoutMs ?? this.#options.proposalTimeoutMs;

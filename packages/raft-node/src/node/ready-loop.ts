@@ -37,7 +37,7 @@ export class ReadyLoop<Result, Local> {
 
   /** True when there is more to do: another turn is needed. */
   run(): boolean {
-    const { applier, learners, proposals, raw, receiver, compaction } = this.components;
+    const { applier, learners, proposals, raw, reads, receiver, compaction } = this.components;
     const { outbox } = this.components.traffic;
     this.#submitProposals();
     this.#askReads();
@@ -48,6 +48,7 @@ export class ReadyLoop<Result, Local> {
       this.#takeReadys();
       outbox.flush();
     }
+    reads.reached('committed', raw.commitIndex);
     receiver.settle(raw.snapshotPending);
     if (this.#whenApplied !== null && applier.idle) {
       const callback = this.#whenApplied;

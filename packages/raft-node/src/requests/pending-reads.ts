@@ -10,11 +10,15 @@ import { type TimerWheel, Waiter } from './timer-wheel.js';
 
 export type ReadDone = (error: RaftNodeError | null, index: number) => void;
 
+/** The local index that must reach the confirmed one. */
+export type ReadStage = 'committed' | 'applied';
+
 export class PendingRead extends Waiter {
   ended = false;
 
   constructor(
     private readonly reads: PendingReads,
+    readonly stage: ReadStage,
     readonly done: ReadDone,
   ) {
     super();
@@ -43,6 +47,8 @@ interface ConfirmedRound {
  */
 const EAGER_ROUNDS = 4;
 
+const STAGES: readonly ReadStage[] = ['committed', 'applied'];
+
 export interface ReadLimits {
   readonly maxPendingReads: number;
   readonly retryTicks: number;
@@ -54,8 +60,8 @@ export class PendingReads {
   #waiting: PendingRead[] = [];
   // No Map, for the reason in numbered-list.ts. Replaced and never changed, so that a loop may forget rounds.
   #asked: readonly Round[] = [];
-  // Rounds that wait for the state to catch up.
-  #confirmed: ConfirmedRound[] = [];
+  // Rounds that wait for this member to catch up.
+  readonly #confirmed: Record<ReadStage, ConfirmedRound[]> = { committed: [], applied: [] };
   // Number of readers in all three.
   #count = 0;
   #lastNumber: number;
@@ -81,12 +87,12 @@ export class PendingReads {
     return this.#waiting.length > 0 && (this.#asked.length < EAGER_ROUNDS || !this.#openedInTick);
   }
 
-  add(ticks: number, done: ReadDone): PendingRead | null {
+  add(stage: ReadStage, ticks: number, done: ReadDone): PendingRead | null {
     if (this.#count >= this.limits.maxPendingReads) {
       done(new RaftNodeError('overloaded', `${this.#count} reads are waiting`), 0);
       return null;
     }
-    const read = new PendingRead(this, done);
+    const read = new PendingRead(this, stage, done);
     this.#waiting.push(read);
     this.#count++;
     this.wheel.add(read, ticks);
@@ -108,20 +114,22 @@ export class PendingReads {
     if (round === undefined) return;
     this.#forget(round);
     if (index <= applied) this.#resolve(round.readers, applied);
-    else this.#confirmed.push({ readers: round.readers, index });
+    else for (const stage of STAGES) this.#hold(round, stage, index);
   }
 
-  appliedTo(applied: number): void {
-    if (this.#confirmed.length === 0) return;
-    const ready = this.#confirmed.filter((round) => round.index <= applied);
+  reached(stage: ReadStage, index: number): void {
+    const rounds = this.#confirmed[stage];
+    if (rounds.length === 0) return;
+    const ready = rounds.filter((round) => round.index <= index);
     if (ready.length === 0) return;
-    this.#confirmed = this.#confirmed.filter((round) => round.index > applied);
-    for (const round of ready) this.#resolve(round.readers, applied);
+    this.#confirmed[stage] = rounds.filter((round) => round.index > index);
+    for (const round of ready) this.#resolve(round.readers, index);
   }
 
   /** The numbers of the rounds to retry: those that were asked `retryTicks` ago. */
   tick(): number[] {
     this.#openedInTick = false;
+    for (const stage of STAGES) this.#dropAbandoned(stage);
     this.#leaderlessTicks = 0;
     const numbers: number[] = [];
     for (const round of this.#asked) {
@@ -154,9 +162,9 @@ export class PendingReads {
   }
 
   refuseAll(code: RaftNodeErrorCode, why: string, cause?: unknown): void {
-    const rounds = [...this.#asked, ...this.#confirmed];
+    const rounds = [...this.#asked, ...this.#confirmed.committed, ...this.#confirmed.applied];
     this.#asked = [];
-    this.#confirmed = [];
+    for (const stage of STAGES) this.#confirmed[stage] = [];
     this.#refuseWaiting(code, why);
     for (const round of rounds) for (const read of round.readers) this.refuse(read, code, why, cause);
   }
@@ -182,14 +190,24 @@ export class PendingReads {
     numbers.push(round.number);
   }
 
+  #hold(round: Round, stage: ReadStage, index: number): void {
+    const readers = round.readers.filter((read) => read.stage === stage);
+    if (readers.length > 0) this.#confirmed[stage].push({ readers, index });
+  }
+
+  /** While the disk stalls, rounds whose readers have all timed out would accumulate. */
+  #dropAbandoned(stage: ReadStage): void {
+    this.#confirmed[stage] = this.#confirmed[stage].filter(({ readers }) => readers.some((read) => !read.ended));
+  }
+
   #forget(round: Round): void {
     this.#asked = this.#asked.filter((asked) => asked !== round);
   }
 
-  #resolve(readers: readonly PendingRead[], applied: number): void {
+  #resolve(readers: readonly PendingRead[], index: number): void {
     for (let i = 0; i < readers.length; i++) {
       const read = readers[i] as PendingRead;
-      if (this.#end(read)) read.done(null, applied);
+      if (this.#end(read)) read.done(null, index);
     }
   }
 
