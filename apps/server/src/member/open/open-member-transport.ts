@@ -67,6 +67,9 @@ export function openMemberTransport(
     mergeInitialDirectories(plan.founders ?? {}, initialDirectoriesAmong(state.members.list())),
   );
   const host = { plan, state, witness: history, founding };
+  const stalledAfterMs = Math.max(5 * electionTimeoutMs, 5000);
+  // A dial with TLS takes up to four round trips, and an election timeout has at least five.
+  const dialTimeoutMs = Math.max(electionTimeoutMs, 2000);
   const transport = new WsTransport(
     {
       identity: { clusterId, memberId, directoryId, bootCount, life: claim },
@@ -99,7 +102,10 @@ export function openMemberTransport(
     },
     {
       ...(environment.isUnattended && { faultAfterMs: APP_RESTART_MS }),
-      pingTimeoutMs: Math.max(5 * electionTimeoutMs, 5000),
+      pingTimeoutMs: stalledAfterMs,
+      backPressureTimeoutMs: stalledAfterMs,
+      connectTimeoutMs: dialTimeoutMs,
+      handshakeTimeoutMs: dialTimeoutMs,
       // Short enough to reconnect to a peer long before an election would be over.
       backoffMaxMs: Math.min(Math.max(Math.floor(electionTimeoutMs / 4), 50), 2000),
       // The peers of a member that restarts are in their backoff, so it does not wait for them to dial.
