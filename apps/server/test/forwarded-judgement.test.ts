@@ -49,7 +49,15 @@ beforeEach(async () => {
   const readBarrier = async (): Promise<void> => news();
   const metrics = { rpcs: new RpcCounts(() => ({ receivedBytes: 0, sentBytes: 0 })) };
   const replay = { over: true };
-  const member = { state, node, metrics, readBarrier, replay, config: {}, isLearner: false } as unknown as Member;
+  const member = {
+    state,
+    node,
+    metrics,
+    readBarrier,
+    replay,
+    config: { electionTimeoutMs: 1000 },
+    isLearner: false,
+  } as unknown as Member;
   const calls = new LeaderCalls(member);
   const table = new ServiceTableBuilder();
   access = new Access(member, null, 60_000);

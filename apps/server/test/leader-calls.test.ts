@@ -7,6 +7,7 @@ import type { Member } from '../src/member/member.js';
 
 const { leaseTimeToLive, leaseRevoke } = LeaseService.methods;
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+const config = { electionTimeoutMs: 1000 };
 const CALL = { raw: null, timeoutMs: 2000 };
 
 /** What LeaderCalls uses of a node; calls of a peer go straight to it. */
@@ -41,7 +42,7 @@ class FakeNode extends EventEmitter {
 function pair() {
   const peers = new Map<number, LeaderCalls>();
   const nodes = [new FakeNode(1, peers), new FakeNode(2, peers)] as const;
-  const [first, second] = nodes.map((node) => new LeaderCalls({ node } as unknown as Member));
+  const [first, second] = nodes.map((node) => new LeaderCalls({ node, config } as unknown as Member));
   peers.set(1, first as LeaderCalls).set(2, second as LeaderCalls);
   return { nodes, calls: [first, second] as [LeaderCalls, LeaderCalls], peers };
 }
@@ -63,11 +64,13 @@ describe('calls that only the leader can answer', () => {
   it('end early enough for the caller to get the error', async () => {
     const { nodes } = pair();
     const given: unknown[] = [];
-    const member = { node: nodes[1], readBarrier: async ({ timeoutMs }: typeof CALL) => given.push(timeoutMs) };
+    const member = { node: nodes[1], config, readBarrier: async ({ timeoutMs }: typeof CALL) => given.push(timeoutMs) };
     const calls = new LeaderCalls(member as unknown as Member);
     await calls.catchUp(CALL);
     await calls.catchUp({ raw: null, timeoutMs: undefined });
-    expect(given).toEqual([1600, 5000]);
+    member.config = { electionTimeoutMs: 10_000 };
+    await calls.catchUp({ raw: null, timeoutMs: undefined });
+    expect(given).toEqual([1600, 5000, 23_000]);
   });
 
   it('wait in line when there are very many, so that each is passed on once', async () => {
@@ -84,7 +87,8 @@ describe('calls that only the leader can answer', () => {
       return callPeer.call(nodes[1], to, body);
     };
     const ask = calls[1].add(leaseTimeToLive, () => answer('nobody else'), { idempotent: true });
-    const many = Array.from({ length: 30_000 }, () => ask(leaseTimeToLive.input.create({ id: 7n }), CALL));
+    const patient = { ...CALL, timeoutMs: undefined };
+    const many = Array.from({ length: 30_000 }, () => ask(leaseTimeToLive.input.create({ id: 7n }), patient));
     expect((await Promise.all(many)).every(({ id }) => id === 6n)).toBe(true);
     expect(most).toBeLessThan(1024);
     expect(nodes[1].called).toHaveLength(many.length);
@@ -111,6 +115,24 @@ describe('calls that only the leader can answer', () => {
     const waited = (await settled).slice(sent);
     expect(waited.map((one) => (one.status === 'fulfilled' ? one.value.id : one.reason))).toEqual(waited.map(() => 4n));
     expect(new Set(nodes[1].called)).toEqual(new Set([1]));
+  });
+
+  it('leave the queue when their caller cancels or times out', async () => {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const { nodes, calls } = pair();
+    for (const node of nodes) node.leader = 1;
+    calls[0].add(leaseRevoke, () => new Promise<never>(() => undefined));
+    const ask = calls[1].add(leaseRevoke, () => Promise.reject(new Error('not here')));
+    for (let i = 0; i < 200; i++) void ask({ id: 1n }, CALL);
+    const caller = new AbortController();
+    const codes: number[] = [];
+    for (const call of [CALL, { ...CALL, signal: caller.signal }])
+      ask({ id: 2n }, call).catch(({ code }) => codes.push(code));
+    caller.abort();
+    await vi.advanceTimersByTimeAsync(CALL.timeoutMs);
+    expect(codes).toEqual([StatusCode.CANCELLED, StatusCode.DEADLINE_EXCEEDED]);
+    expect(nodes[1].called).toHaveLength(200);
   });
 
   it('are answered by the leader, whichever member gets them', async () => {

@@ -16,6 +16,7 @@ import {
 import { type Call, toRpcError } from '@understudy/rpc-server';
 import { fromRaft, fromState } from '../member/errors.js';
 import type { Member } from '../member/member.js';
+import { CallSlots } from './call-slots.js';
 
 /** The format version of requests and answers. */
 const FORMAT_VERSION = 1;
@@ -25,24 +26,15 @@ const FAILED = 1;
 const FAILURE_HEADER_BYTES = 4;
 const RETRYABLE = 1;
 const NOT_APPLIED = 2;
-/** How long a call waits for a new leader, unless its caller's timeout is shorter. */
-const LEADER_WAIT_MS = 5000;
 /** The part of the caller's timeout that a call may wait: an error at the very end would reach the caller too late. */
 const WAITING_SHARE = 0.8;
 /** The event of a new leader may have come before the listener was added. */
 const RECHECK_MS = 100;
 
-function waitOf({ timeoutMs = Number.POSITIVE_INFINITY }: Call): number {
-  return Math.min(WAITING_SHARE * timeoutMs, LEADER_WAIT_MS);
+/** How long a call is retried, unless its caller's timeout is shorter. It outlasts an election. */
+export function leaderWaitMs({ config }: Pick<Member, 'config'>): number {
+  return Math.max(5000, 3000 + 2 * config.electionTimeoutMs);
 }
-
-/**
- * Calls that this member has forwarded and that have no answer yet; further ones are queued. A leader answers 1024 at a
- * time, of all members.
- */
-const MAX_PASSED_ON = 200;
-/** The longest queue; further calls are refused. */
-const MAX_IN_LINE = 500_000;
 
 type LeaderHandler = (request: object, call: Call) => Promise<object>;
 
@@ -58,9 +50,7 @@ export class LeaderCalls {
   readonly #served = new Map<MethodDescriptor, LeaderHandler>();
   /** All calls that wait for a new leader share this promise. */
   #news: Promise<void> | null = null;
-  #passedOn = 0;
-  /** The calls that wait for a slot, in order of arrival. */
-  readonly #line = new Set<() => void>();
+  readonly #slots = new CallSlots();
 
   constructor(member: Member) {
     this.#member = member;
@@ -95,7 +85,7 @@ export class LeaderCalls {
 
   /** Resolves once this member knows everything that was acknowledged before the call; waits for a leader if need be. */
   async catchUp(call: Call): Promise<void> {
-    const timeoutMs = waitOf(call);
+    const timeoutMs = this.#waitOf(call);
     await this.#withRetry(call, true, () => this.#member.readBarrier({ ...call, timeoutMs }));
   }
 
@@ -140,8 +130,12 @@ export class LeaderCalls {
     return method.output.encode(await handler(method.input.decode(raw), { raw, timeoutMs: undefined }));
   }
 
+  #waitOf({ timeoutMs = Number.POSITIVE_INFINITY }: Call): number {
+    return Math.min(WAITING_SHARE * timeoutMs, leaderWaitMs(this.#member));
+  }
+
   async #withRetry<T>(call: Call, idempotent: boolean, attempt: () => Promise<T>): Promise<T> {
-    const until = performance.now() + waitOf(call);
+    const until = performance.now() + this.#waitOf(call);
     for (;;) {
       try {
         return await attempt();
@@ -149,6 +143,7 @@ export class LeaderCalls {
         if (performance.now() >= until || !mayRetry(error, idempotent)) throw error;
       }
       await this.#nextLeaderChange();
+      if (call.signal?.aborted) throw RpcError.from(etcdErrors.canceled);
     }
   }
 
@@ -158,30 +153,12 @@ export class LeaderCalls {
     call: Call,
   ): Promise<O> {
     if (this.#member.node.leader === 0) throw RpcError.from(etcdErrors.noLeader);
-    if (this.#passedOn >= MAX_PASSED_ON) await this.#acquireSlot();
-    else this.#passedOn += 1;
+    await this.#slots.acquire(call);
     try {
       return await this.#passOn(method, request, call);
     } finally {
-      const [next] = this.#line;
-      if (next === undefined) {
-        this.#passedOn -= 1;
-      } else {
-        this.#line.delete(next);
-        next();
-      }
+      this.#slots.release();
     }
-  }
-
-  /**
-   * If many calls retried independently, they would all do so at the same time. So they share a few slots: when a call
-   * is done, the next one gets its slot.
-   */
-  #acquireSlot(): Promise<void> {
-    if (this.#line.size >= MAX_IN_LINE) throw RpcError.from(etcdErrors.tooManyRequests);
-    return new Promise((resolve) => {
-      this.#line.add(resolve);
-    });
   }
 
   async #passOn<I extends object, O extends object>(
