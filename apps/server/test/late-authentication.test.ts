@@ -105,6 +105,8 @@ beforeEach(async () => {
       isLeader: false,
       leader: 2,
       callPeer: () => Promise.reject(new Error()),
+      commitBarrier: async () => undefined,
+      scanUnapplied: () => false,
     }),
     metrics: {
       counts: new MemberCounts(),

@@ -10,7 +10,7 @@ import { createLogger } from '../src/telemetry/logger.js';
 import { openMemoryMvcc } from './memory-mvcc.js';
 
 const COMMIT_MS = 5;
-const CONFIG = { electionTimeoutMs: 1000, heartbeatIntervalMs: 100 };
+const CONFIG = { electionTimeoutMs: 1000, heartbeatIntervalMs: 100, maxRequestBytes: 1024 ** 2 };
 const ignore = (): void => undefined;
 const OBSERVERS = { counts: new ApplyCounts(), listener: { changed: ignore, granted: ignore } };
 
@@ -76,6 +76,14 @@ export class LeaseCluster {
         expiry.leadershipChanged();
       });
     }
+  }
+
+  /** For each lease its TTL, or null if the renewal cannot be confirmed yet. */
+  renew(ids: readonly bigint[]): (number | null)[] {
+    const { checkpoints } = this.leader;
+    const ttls = ids.map((id) => checkpoints.renew(id, performance.now()));
+    checkpoints.storeDue();
+    return ttls;
   }
 
   commit<Request extends object>(command: Command<Request>, request: Request): void {

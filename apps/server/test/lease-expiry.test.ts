@@ -61,9 +61,9 @@ it.each([300, 1700, 6000])('a lease lasts from its last renewal, if the leader c
   const cluster = await withLeases(10);
   for (let renewals = 0; renewals < 6; renewals++) {
     await rotate(cluster, ms, 9700);
-    const renewed = cluster.leader.checkpoints.renew(LEASE);
+    cluster.renew([LEASE]);
     await pass(20);
-    expect(await renewed).toMatchObject({ ok: true });
+    expect(cluster.renew([LEASE])).toEqual([10]);
     cluster.elect(0);
   }
 });
@@ -92,21 +92,20 @@ it('leases that are renewed cost no entry, also at a single change of the leader
   const cluster = await withLeases(30, 50);
   for (let round = 0; round < 12; round++) {
     await pass(10_000);
-    await Promise.all(leases(cluster).map((id) => cluster.leader.checkpoints.renew(id)));
+    cluster.renew(leases(cluster));
     if (round === 5) cluster.elect(1);
   }
   expect([leases(cluster).length, cluster.log.length]).toEqual([50, 50]);
 });
 
 it('renewals that clear checkpoints share their entries', async () => {
-  const cluster = await withLeases(30, 500);
+  const cluster = await withLeases(30, 2000);
   cluster.elect(1);
   await pass(100);
   const before = cluster.log.length;
-  const renewed = Promise.all(leases(cluster).map((id) => cluster.leader.checkpoints.renew(id)));
+  cluster.renew(leases(cluster));
   await pass(50);
-  await renewed;
-  expect(cluster.log.length - before).toBe(2);
+  expect(cluster.log.length - before).toBe(1);
   expect(cluster.leader.state.mvcc.lease(500n)?.remainingTtl).toBe(0);
 });
 
@@ -124,9 +123,9 @@ it('a new leader continues a long lease from its last checkpoint, which a renewa
   cluster.elect(1);
   expect(left(cluster)).toBeLessThanOrEqual(HOUR - 7 * 60 + 3);
   expect(left(cluster)).toBeGreaterThanOrEqual(HOUR - 7 * 60);
-  const renewed = cluster.leader.checkpoints.renew(LEASE);
+  expect(cluster.renew([LEASE])).toEqual([null]);
   await pass(50);
-  expect(await renewed).toMatchObject({ ok: true, ttl: HOUR });
+  expect(cluster.renew([LEASE])).toEqual([HOUR]);
   cluster.elect(2);
   expect(left(cluster)).toBeGreaterThanOrEqual(HOUR);
 });
@@ -135,7 +134,7 @@ it('a cluster of the first version gets no checkpoints, and its leases are renew
   const cluster = await withLeases(HOUR, 1, 1);
   cluster.elect(1);
   await pass(6 * MINUTE_MS);
-  expect(await cluster.leader.checkpoints.renew(LEASE)).toMatchObject({ ok: true, ttl: HOUR });
+  expect(cluster.renew([LEASE])).toEqual([HOUR]);
   expect(cluster.log).toHaveLength(1);
 });
 

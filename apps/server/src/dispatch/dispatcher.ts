@@ -46,7 +46,7 @@ export class Dispatcher implements RpcTarget {
   readonly #member: Member;
   readonly #table: ServiceTable;
   readonly #access: Access;
-  readonly #leaderCalls: Pick<LeaderCalls, 'has' | 'catchUp'> | null;
+  readonly #leaderCalls: Pick<LeaderCalls, 'has' | 'catchUp' | 'catchUpOnAccess'> | null;
   readonly #leaderRequired: LeaderRequired;
   readonly #migration: MigrationGate;
   /** Null if no call is forwarded. */
@@ -57,7 +57,7 @@ export class Dispatcher implements RpcTarget {
     member: Member,
     table: ServiceTable,
     access: Access,
-    leaderCalls: Pick<LeaderCalls, 'has' | 'catchUp'> | null = null,
+    leaderCalls: Pick<LeaderCalls, 'has' | 'catchUp' | 'catchUpOnAccess'> | null = null,
     forwarder: CallForwarder | null = null,
   ) {
     this.forwarder = forwarder;
@@ -201,7 +201,8 @@ export class Dispatcher implements RpcTarget {
     }
     this.#checkState(method);
     if (OPEN_TO_ALL.has(method.permission) || method.path === CHECKS_ITS_CALLER) return start();
-    const admitted = this.#leaderCalls?.has(method) === true ? this.#leaderCalls.catchUp(call) : Promise.resolve();
+    const admitted =
+      this.#leaderCalls?.has(method) === true ? this.#leaderCalls.catchUpOnAccess(call) : Promise.resolve();
     return new DeferredStream(sink, admitted.then(() => this.#access.demand(method, {}, call)).then(start));
   }
 

@@ -5,18 +5,12 @@
  * be applied twice.
  */
 import assert from 'node:assert';
-import {
-  etcdErrors,
-  findMethodById,
-  type MethodDescriptor,
-  RpcError,
-  StatusCode,
-  toStatusCode,
-} from '@understudy/protocol';
+import { etcdErrors, type MessageType, RpcError, StatusCode, toStatusCode } from '@understudy/protocol';
 import { type Call, toRpcError } from '@understudy/rpc-server';
 import { fromRaft, fromState } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import { CallSlots } from './call-slots.js';
+import { UnappliedCommands } from './unapplied-commands.js';
 
 /** The format version of requests and answers. */
 const FORMAT_VERSION = 1;
@@ -36,7 +30,18 @@ export function leaderWaitMs({ config }: Pick<Member, 'config'>): number {
   return Math.max(5000, 3000 + 2 * config.electionTimeoutMs);
 }
 
-type LeaderHandler = (request: object, call: Call) => Promise<object>;
+/** What a call between members needs of a method. */
+export interface PeerMethod<I extends object, O extends object> {
+  readonly id: number;
+  readonly path: string;
+  readonly input: Pick<MessageType<I>, 'encode' | 'decode'>;
+  readonly output: Pick<MessageType<O>, 'encode' | 'decode'>;
+}
+
+interface Registration {
+  readonly method: PeerMethod<object, object>;
+  handler(request: object, call: Call): Promise<object>;
+}
 
 export interface LeaderCallOptions {
   /** The call may be applied twice, so it is also retried if its outcome is unknown. */
@@ -44,34 +49,33 @@ export interface LeaderCallOptions {
 }
 
 export class LeaderCalls {
+  readonly unapplied: UnappliedCommands;
   readonly #member: Member;
-  readonly #handlers = new Map<MethodDescriptor, LeaderCallOptions & { readonly handler: LeaderHandler }>();
+  readonly #handlers = new Map<number, LeaderCallOptions & Registration>();
   /** The methods that a peer may call on any member. */
-  readonly #served = new Map<MethodDescriptor, LeaderHandler>();
+  readonly #served = new Map<number, Registration>();
   /** All calls that wait for a new leader share this promise. */
   #news: Promise<void> | null = null;
   readonly #slots = new CallSlots();
 
   constructor(member: Member) {
     this.#member = member;
+    this.unapplied = new UnappliedCommands(member.node);
   }
 
   /** Registers the leader's handler, and returns the method as any member can call it. */
   add<I extends object, O extends object>(
-    method: MethodDescriptor<I, O>,
+    method: PeerMethod<I, O>,
     handler: (request: I, call: Call) => Promise<O>,
     { idempotent }: LeaderCallOptions = { idempotent: false },
   ): (request: I, call: Call) => Promise<O> {
-    this.#handlers.set(method as unknown as MethodDescriptor, {
-      handler: handler as unknown as LeaderHandler,
-      idempotent,
-    });
+    this.#handlers.set(method.id, { method, handler, idempotent });
     return (request, call) => this.call(method, request, call);
   }
 
   /** Runs a method that was registered with `add`: here if this member leads, else on the leader. */
-  call<I extends object, O extends object>(method: MethodDescriptor<I, O>, request: I, call: Call): Promise<O> {
-    const added = this.#handlers.get(method as unknown as MethodDescriptor);
+  call<I extends object, O extends object>(method: PeerMethod<I, O>, request: I, call: Call): Promise<O> {
+    const added = this.#handlers.get(method.id);
     assert(added !== undefined, `${method.path} has no handler for the leader`);
     return this.#withRetry(call, added.idempotent, () =>
       this.#member.node.isLeader ? (added.handler(request, call) as Promise<O>) : this.#forward(method, request, call),
@@ -79,8 +83,8 @@ export class LeaderCalls {
   }
 
   /** The leader answers this method, whichever member gets it. */
-  has(method: MethodDescriptor): boolean {
-    return this.#handlers.has(method);
+  has(method: { readonly id: number }): boolean {
+    return this.#handlers.has(method.id);
   }
 
   /** Resolves once this member knows everything that was acknowledged before the call; waits for a leader if need be. */
@@ -89,15 +93,27 @@ export class LeaderCalls {
     await this.#withRetry(call, true, () => this.#member.readBarrier({ ...call, timeoutMs }));
   }
 
-  /** Registers a method that this member answers for its peers, in any role. */
-  serve<I extends object, O extends object>(method: MethodDescriptor<I, O>, handler: (request: I) => Promise<O>): void {
-    this.#served.set(method as unknown as MethodDescriptor, handler as unknown as LeaderHandler);
+  /** Like `catchUp`, but waits for this member's disk only if a change of access is among what it has not applied. */
+  async catchUpOnAccess(call: Call): Promise<void> {
+    const timeoutMs = this.#waitOf(call);
+    await this.#withRetry(call, true, async () => {
+      await this.#member.node.commitBarrier({ timeoutMs }).catch((error: unknown) => {
+        throw fromRaft(error);
+      });
+      if (!this.unapplied.refresh() || this.unapplied.mayChangeAccess)
+        await this.#member.readBarrier({ ...call, timeoutMs });
+    });
   }
 
-  /** Calls a method that all members `serve` on one of them. Throws RpcError. */
+  /** Registers a method that this member answers for its peers, in any role. */
+  serve<I extends object, O extends object>(method: PeerMethod<I, O>, handler: (request: I) => Promise<O>): void {
+    this.#served.set(method.id, { method, handler });
+  }
+
+  /** Calls a method on one member, without queueing or retries. Throws RpcError. */
   async ask<I extends object, O extends object>(
     peer: number,
-    method: MethodDescriptor<I, O>,
+    method: PeerMethod<I, O>,
     request: I,
     timeoutMs: number,
   ): Promise<O> {
@@ -120,11 +136,12 @@ export class LeaderCalls {
 
   async #run(body: Uint8Array): Promise<Uint8Array> {
     const known = body[0] === FORMAT_VERSION && body.length >= REQUEST_HEADER_BYTES;
-    const method = known ? findMethodById(((body[1] as number) << 8) | (body[2] as number)) : undefined;
-    if (method === undefined) throw RpcError.from(etcdErrors.notCapable);
-    const served = this.#served.get(method);
-    const handler = served ?? this.#handlers.get(method)?.handler;
-    if (handler === undefined) throw RpcError.from(etcdErrors.notCapable);
+    if (!known) throw RpcError.from(etcdErrors.notCapable);
+    const id = ((body[1] as number) << 8) | (body[2] as number);
+    const served = this.#served.get(id);
+    const registration = served ?? this.#handlers.get(id);
+    if (registration === undefined) throw RpcError.from(etcdErrors.notCapable);
+    const { method, handler } = registration;
     if (served === undefined && !this.#member.node.isLeader) throw RpcError.from(etcdErrors.notLeader);
     const raw = body.subarray(REQUEST_HEADER_BYTES);
     return method.output.encode(await handler(method.input.decode(raw), { raw, timeoutMs: undefined }));
@@ -147,11 +164,7 @@ export class LeaderCalls {
     }
   }
 
-  async #forward<I extends object, O extends object>(
-    method: MethodDescriptor<I, O>,
-    request: I,
-    call: Call,
-  ): Promise<O> {
+  async #forward<I extends object, O extends object>(method: PeerMethod<I, O>, request: I, call: Call): Promise<O> {
     if (this.#member.node.leader === 0) throw RpcError.from(etcdErrors.noLeader);
     await this.#slots.acquire(call);
     try {
@@ -161,11 +174,7 @@ export class LeaderCalls {
     }
   }
 
-  async #passOn<I extends object, O extends object>(
-    method: MethodDescriptor<I, O>,
-    request: I,
-    call: Call,
-  ): Promise<O> {
+  async #passOn<I extends object, O extends object>(method: PeerMethod<I, O>, request: I, call: Call): Promise<O> {
     const { node } = this.#member;
     // The leader may have changed while the call was in line.
     if (node.leader === 0 || node.isLeader) throw RpcError.from(etcdErrors.noLeader);
@@ -197,7 +206,7 @@ export class LeaderCalls {
 
 const WITHOUT_LEADER: ReadonlySet<string> = new Set([etcdErrors.noLeader.text, etcdErrors.notLeader.text]);
 
-function mayRetry(error: unknown, idempotent: boolean): boolean {
+export function mayRetry(error: unknown, idempotent: boolean): boolean {
   if (!(error instanceof RpcError)) return false;
   const untouched = error.outcome === 'not-applied' && WITHOUT_LEADER.has(error.text);
   return untouched || (idempotent && error.retryable && error.text !== etcdErrors.stopped.text);

@@ -1,6 +1,6 @@
 /** etcdserverpb.Lease. Leases and their keys are replicated; only the leader knows when a lease expires. */
 import { randomBytes } from 'node:crypto';
-import { AlarmType, type Mvcc } from '@understudy/mvcc';
+import type { Mvcc } from '@understudy/mvcc';
 import {
   etcdErrors,
   KVService,
@@ -22,17 +22,15 @@ import type { LeaderCalls } from '../dispatch/leader-calls.js';
 import { errorForReason } from '../member/errors.js';
 import { Leadership } from '../member/leadership.js';
 import type { Member } from '../member/member.js';
+import { FORWARDED_RENEWAL } from './forwarded-renewal.js';
 import type { LeaseCheckpoints } from './lease-checkpoints.js';
 import { listLeases } from './lease-list.js';
+import { renewBatch } from './renew-batch.js';
+import { RenewalQueue } from './renewal-queue.js';
 
 const RANGE = KVService.methods.range;
 const NO_END = new Uint8Array(0);
 const NO_SUCH_LEASE_TTL = -1;
-/** How often the state is checked for the revocation of an overdue lease. */
-const REVOCATION_POLL_MS = 50;
-/** How long a renewal waits for that revocation. */
-const REVOCATION_WAIT_MS = 5000;
-const NO_TIMEOUT: Call = { raw: null, timeoutMs: undefined };
 
 /** Methods that other services call as a client would. */
 export interface LeaseCalls {
@@ -44,15 +42,18 @@ export function addLeaseService(
   table: ServiceTableBuilder,
   member: Member,
   leader: LeaderCalls,
-  access: Pick<Access, 'check' | 'demand' | 'revision'>,
+  access: Pick<Access, 'catchUp' | 'check' | 'demand' | 'revision'>,
   checkpoints: LeaseCheckpoints,
 ): void {
   const { methods } = LeaseService;
   const idempotent = { idempotent: true };
   const leadership = new Leadership(member);
-  const keepAlive = leader.add(
-    methods.leaseKeepAlive,
-    (request, call) => renew({ member, leadership, checkpoints }, request, call),
+  const { unapplied } = leader;
+  const deps = { member, checkpoints, unapplied };
+  const renewals = new RenewalQueue(deps, leader);
+  leader.add(
+    FORWARDED_RENEWAL,
+    ({ id, batch }, { signal }) => (batch === undefined ? renewals.renew(id, signal) : renewBatch(deps, batch)),
     idempotent,
   );
   const timeToLive = leader.add(
@@ -76,9 +77,11 @@ export function addLeaseService(
   });
   table.addStream(methods.leaseKeepAlive, (sink, call) => {
     return new KeepAliveStream(sink, async (request, signal) => {
+      unapplied.refresh();
+      if (unapplied.mayForbidRenewal(request.id, call.identity?.user)) await access.catchUp(call);
       await access.demand(methods.leaseKeepAlive, request, call);
       if (member.isWithheld?.()) throw RpcError.from(etcdErrors.noLeader);
-      return keepAlive(request, { ...NO_TIMEOUT, signal });
+      return renewals.renew(request.id, signal);
     });
   });
 }
@@ -104,42 +107,6 @@ async function revoke(member: Member, request: LeaseRevokeRequest, call: Call): 
   return { header: member.header(result.revision) };
 }
 
-interface RenewalDeps {
-  readonly member: Member;
-  readonly leadership: Leadership;
-  readonly checkpoints: LeaseCheckpoints;
-}
-
-/**
- * The lease is renewed first and the leader confirmed then: a successor is elected later still, and gives the lease its
- * whole time again. A lease is gone only if this member has applied the revocation. If that does not happen, the errors
- * are ones that `LeaderCalls` does not retry.
- */
-async function renew(
-  { member, leadership, checkpoints }: RenewalDeps,
-  { id }: LeaseKeepAliveRequest,
-  { signal }: Call,
-): Promise<LeaseKeepAliveResponse> {
-  const until = performance.now() + REVOCATION_WAIT_MS;
-  for (;;) {
-    if (!member.state.mvcc.lessor.primary) throw RpcError.from(etcdErrors.notLeader);
-    const [renewed] = await Promise.all([checkpoints.renew(id), leadership.confirm()]);
-    const { mvcc } = member.state;
-    if (!mvcc.lessor.primary) continue;
-    // No error in etcd: the answer has no time left.
-    if (mvcc.lessor.remaining(id, performance.now()) === undefined) return { header: member.header(), id, ttl: 0 };
-    if (renewed.ok) {
-      member.metrics.counts.leasesRenewed += 1;
-      return { header: member.header(), id, ttl: renewed.ttl };
-    }
-    // The lease stays overdue until the alarm is disarmed.
-    if (mvcc.alarms.active(AlarmType.corrupt)) throw errorForReason('corrupt');
-    if (signal?.aborted) throw RpcError.from(etcdErrors.canceled);
-    if (performance.now() >= until) throw RpcError.from({ ...etcdErrors.timeout, retryable: false });
-    await new Promise((resolve) => setTimeout(resolve, REVOCATION_POLL_MS));
-  }
-}
-
 function remaining(member: Member, mvcc: Mvcc, { id, keys }: LeaseTimeToLiveRequest): LeaseTimeToLiveResponse {
   if (!mvcc.lessor.primary) throw RpcError.from(etcdErrors.notLeader);
   if (keys) member.memory.demandForKeysOf(id);
@@ -163,7 +130,7 @@ type KeepAlive = (request: LeaseKeepAliveRequest, signal: AbortSignal) => Promis
 class KeepAliveStream implements TypedStreamHandler<LeaseKeepAliveRequest> {
   readonly #sink: { send(message: LeaseKeepAliveResponse): boolean; end(error?: unknown): void };
   readonly #keepAlive: KeepAlive;
-  /** Aborted when the caller is gone. */
+  /** Aborted when the stream has ended. */
   readonly #gone = new AbortController();
   #answers: Promise<void> = Promise.resolve();
   #closed = false;
@@ -205,7 +172,7 @@ class KeepAliveStream implements TypedStreamHandler<LeaseKeepAliveRequest> {
 
   #finish(error: unknown): void {
     if (this.#closed) return;
-    this.#closed = true;
+    this.onClose();
     this.#sink.end(error);
   }
 }
