@@ -41,9 +41,7 @@ const WEAR: readonly Omit<Mutant, 'runs'>[] = [
   {
     name: 'renewal-without-quorum',
     mistake: 'a leader that wakes from a pause confirms the renewal of a lease that it no longer controls',
-    edits: [
-      { file: `${SERVER}/lease/lease-service.ts`, find: 'renew(id), leadership.confirm()]', replace: 'renew(id)]' },
-    ],
+    edits: [{ file: `${SERVER}/lease/renew-batch.ts`, find: 'await member.node.commitBarrier();', replace: '' }],
   },
   {
     name: 'lease-begins-with-each-leader',
