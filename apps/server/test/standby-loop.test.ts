@@ -7,7 +7,7 @@ it.each([
   ['none answers', 0],
   ['only one answers that knows no leader, as one that was removed while it was away', 1],
 ])(
-  'a standby asks members at peer URLs, then at client URLs, then the machines of its flags: %s',
+  'a starting standby asks the machines of its flags, then members at peer URLs, then at client URLs: %s',
   async (_, answers) => {
     const member = { id: '0000000000000007', name: 'n7', peerUrls: ['http://a:2380'], clientUrls: ['http://a:2379'] };
     const rest = { isLearner: false, directoryId: 'd', registration: '' };
@@ -33,6 +33,6 @@ it.each([
       newStandbyInfo(cluster),
     );
     expect(await loop.run()).toBeNull();
-    expect(asked).toEqual([['http://a:2380'], ['http://a:2379'], ['http://b:2379']]);
+    expect(asked).toEqual([['http://b:2379'], ['http://a:2380'], ['http://a:2379']]);
   },
 );

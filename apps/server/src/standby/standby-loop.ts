@@ -115,6 +115,7 @@ export class StandbyLoop {
   #foreignUrls: readonly string[] = [];
   #outage: string | null = null;
   #registered = false;
+  #hasRegistered = false;
   #leaving = false;
   /** The last connection to a leader ended without a registration. */
   #wasRefused = false;
@@ -277,6 +278,7 @@ export class StandbyLoop {
     }
     this.#untrusted = untrusted;
     this.#registered = true;
+    this.#hasRegistered = true;
     this.#olderCopies.registered();
     this.#waits.over();
     this.#joined.resolve();
@@ -306,19 +308,20 @@ export class StandbyLoop {
   /**
    * Asks the peer URLs of the known members first. If none of them knows a leader, their client URLs: a member that has
    * become a standby redirects to the present ones. If none knows one there, the machines that the flags name. A member that
-   * was removed while it was away may answer for ever, and never know a leader.
+   * was removed while it was away may answer for ever, and never know a leader. Until the first registration, the
+   * flags come first: the operator may have changed them because the remembered addresses are stale.
    */
   async #sync(): Promise<ClusterReport | null> {
     const known = this.#info.cluster?.members ?? [];
-    const candidates = [
-      known.flatMap(({ peerUrls }) => peerUrls),
-      known.flatMap(({ clientUrls }) => clientUrls),
-      this.#machine.join,
-    ];
+    const remembered = [known.flatMap(({ peerUrls }) => peerUrls), known.flatMap(({ clientUrls }) => clientUrls)];
+    const { join } = this.#machine;
+    const candidates = this.#hasRegistered ? [...remembered, join] : [join, ...remembered];
+    const isFinal = ({ clusterId, leaderId }: ClusterReport) =>
+      leaderId !== '' && clusterId === this.cluster?.clusterId;
     const failures = new Set<string>();
     let found: readonly ClusterReport[] = [];
     for (const urls of candidates) {
-      if (this.#ours(found).some(({ leaderId }) => leaderId !== '')) break;
+      if (this.#ours(found).some(isFinal)) break;
       found = [...found, ...(await this.#deps.find(urls, (cause) => failures.add(cause)))];
     }
     const best = newestReport(this.#ours(found));
