@@ -26,6 +26,8 @@ export interface StatePlace {
   readonly indexedRecords?: number;
   /** The cache of values grows up to this size while reads miss it. By default it stays at 4 MiB. */
   readonly maxCacheBytes?: number;
+  /** See the option `now` of `Mvcc`. */
+  readonly now?: () => number;
   readonly logger: Logger;
   /** See the option of `ReplicatedState.open`. */
   readonly selfRepair?: { readonly scrubIntervalMs: number };
@@ -113,10 +115,11 @@ function recoverFrom(log: WalLevel, { durable }: ReplicatedState, reason: string
 const VALUE_CACHE_BYTES = 4 * 1024 * 1024;
 
 /** As in etcd, the minimum time-to-live of a lease is one and a half election timeouts, rounded up to seconds. */
-function mvccOptions({ maxCacheBytes = 0 }: StatePlace, { electionTimeoutMs }: StateOptions): MvccOptions {
+function mvccOptions({ maxCacheBytes = 0, now }: StatePlace, { electionTimeoutMs }: StateOptions): MvccOptions {
   return {
     minLeaseTtl: Math.ceil((3 * electionTimeoutMs) / 2 / 1000),
     cacheBytes: VALUE_CACHE_BYTES,
     maxCacheBytes: Math.max(VALUE_CACHE_BYTES, maxCacheBytes),
+    now,
   };
 }

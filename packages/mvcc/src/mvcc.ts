@@ -1,7 +1,7 @@
 /**
  * The API of the state machine: keys with their revisions, leases and watches, stored under one prefix of a store.
  * Applying is synchronous and deterministic: the same calls in the same order give the same state on every member.
- * There are no clocks, timers or promises: time is an argument, `step` does background work, and `collectFlush` returns
+ * There are no timers or promises: time comes from the host, `step` does background work, and `collectFlush` returns
  * the writes to make durable.
  *
  * A request that may visit very many keys has several forms with the same result, so that a host can keep its turns
@@ -322,7 +322,7 @@ export class Mvcc {
     this.endApply();
     this.catchUp.step();
     this.compaction.step();
-    this.signalled = this.catchUp.ready || this.compaction.ready;
+    this.signalled = this.hub.hasDue || this.catchUp.ready || this.compaction.ready;
     return this.signalled;
   }
 
@@ -408,7 +408,8 @@ export class Mvcc {
   }
 
   private signal(): void {
-    if (this.signalled || !(this.catchUp.ready || this.catchUp.awaitsFlush || this.compaction.ready)) return;
+    const { hub, catchUp, compaction } = this;
+    if (this.signalled || !(hub.hasDue || catchUp.ready || catchUp.awaitsFlush || compaction.ready)) return;
     this.signalled = true;
     this.deps.onWork?.();
   }

@@ -31,6 +31,11 @@ export interface MvccOptions {
    * less remaining time get no checkpoint.
    */
   readonly checkpointIntervalMs?: number;
+  /**
+   * A monotonic clock in milliseconds. With it, a step also ends after a few milliseconds: any `start…` form may return a
+   * `LongChange`, and `endApply` may leave events to `step`. Results are the same. Default: only counts end a step.
+   */
+  readonly now?: (() => number) | undefined;
 }
 
 export interface ResolvedOptions {
@@ -43,6 +48,7 @@ export interface ResolvedOptions {
   readonly catchUpBytes: number;
   readonly openRecords: number;
   readonly checkpointIntervalMs: number;
+  readonly now?: (() => number) | undefined;
 }
 
 /** The largest time-to-live that etcd accepts, in seconds. */
@@ -61,6 +67,7 @@ export function resolveOptions(options: MvccOptions = {}): ResolvedOptions {
     catchUpBytes: integer('catchUpBytes', options.catchUpBytes ?? 1 << 20, 1, 2 ** 40),
     openRecords: integer('openRecords', options.openRecords ?? 1_024, 1, 100_000),
     checkpointIntervalMs: integer('checkpointIntervalMs', options.checkpointIntervalMs ?? 300_000, 1_000, 2 ** 40),
+    ...(options.now && { now: options.now }),
   };
 }
 

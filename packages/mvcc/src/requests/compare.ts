@@ -20,7 +20,7 @@ const NO_VERSION: KeyValue = {
 };
 
 export function holds(state: KvState, compare: Compare): boolean {
-  if (compare.rangeEnd.length > 0) return atOnce(holdsInSteps(state, compare, new Pace()));
+  if (compare.rangeEnd.length > 0) return atOnce(holdsInSteps(state, compare, new Pace(state.now)));
   const entry = state.index.get(keyOf(compare.key));
   return entry?.live === true ? holdsFor(state, compare, entry) : holdsForNone(compare);
 }

@@ -11,11 +11,13 @@ import { KeyCursor } from '../key-index/key-cursor.js';
 import type { KeyEntry } from '../key-index/key-entry.js';
 import { keyValueOf, valueBytesOf } from '../records/version-record.js';
 import type { KvState } from '../state/kv-state.js';
-import { asDamagedRecord, noSteps, Pace, STEP_KEYS, STEP_READS, type Steps } from '../state/long-change.js';
+import { asDamagedRecord, noSteps, Pace, STEP_KEYS, type Steps } from '../state/long-change.js';
 import { RangeCursor } from './range-cursor.js';
 import { type Candidate, readRevision, select } from './selection.js';
 
-const STEP_BYTES = 4 * 1024 * 1024;
+/** What a range reads between two checks of its pace. */
+const PIECE_KEYS = 16;
+const PIECE_BYTES = 256 * 1024;
 
 export interface RangeFound {
   readonly kvs: KeyValue[];
@@ -33,19 +35,17 @@ export function runRange(state: KvState, request: RangeRequest): RangeFound | Re
 }
 
 /** Like `runRange`, in steps, for a range that is not a single key. Its revision must have been checked. */
-export function* readKeys(state: KvState, request: RangeRequest): Steps<RangeFound> {
+export function* readKeys(state: KvState, request: RangeRequest, pace: Pace): Steps<RangeFound> {
   const revision = request.revision > 0 ? request.revision : state.visibleRevision;
   const cursor = new RangeCursor(state, request, revision, () => {});
   const kvs: KeyValue[] = [];
   try {
     while (!cursor.prepare(STEP_KEYS)) yield;
-    for (
-      let piece = cursor.next(STEP_READS, STEP_BYTES);
-      piece.length > 0;
-      piece = cursor.next(STEP_READS, STEP_BYTES)
-    ) {
+    for (;;) {
+      const piece = cursor.next(PIECE_KEYS, PIECE_BYTES);
+      if (piece.length === 0) break;
       for (const kv of piece) kvs.push(kv);
-      yield;
+      if (pace.isDue('read', PIECE_KEYS)) yield;
     }
     return { kvs, more: cursor.more, count: cursor.count };
   } finally {
@@ -124,7 +124,7 @@ export function* deleteRangeInSteps(
   request: DeleteRangeRequest,
   beforeEnd: () => Steps<void> = noSteps,
 ): Steps<Outcome<DeleteRangeResponse>> {
-  const deleted = yield* deleteKeys(state, request, new Pace());
+  const deleted = yield* deleteKeys(state, request, new Pace(state.now));
   yield* beforeEnd();
   return endDeletion(state, deleted);
 }

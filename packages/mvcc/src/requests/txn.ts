@@ -15,7 +15,7 @@ import {
   Pace,
   retrying,
   type Steps,
-  untilDamage,
+  untilPause,
 } from '../state/long-change.js';
 import { holds, holdsAt, holdsInSteps } from './compare.js';
 import {
@@ -122,7 +122,7 @@ export class Comparisons {
   ) {
     this.revision = state.revision;
     this.compacted = state.compacted;
-    const pace = new Pace();
+    const pace = new Pace(state.now);
     this.steps = decideInSteps(request, (compare) => holdsAt(state, compare, this.revision, pace));
     // The ranges of the chosen branch may name any revision that is not compacted yet.
     this.release = state.pins.pinRevision(this.compacted, released);
@@ -178,13 +178,13 @@ function* decideInSteps(request: TxnRequest, test: (compare: Compare) => Steps<b
 
 /** Runs the transaction, and ends its revision. */
 export function txnAtOnce(state: KvState, decision: Decision): Outcome<TxnResponse> {
-  return endTxn(state, decision, atOnce(runOps(state, decision, new Pace())));
+  return endTxn(state, decision, atOnce(runOps(state, decision, new Pace(state.now))));
 }
 
-/** Like `txnAtOnce`. If an operation meets a damaged record, earlier ones may have run: returns the remaining steps. */
-export function txnUntilDamage(state: KvState, decision: Decision): Outcome<TxnResponse> | Steps<Outcome<TxnResponse>> {
-  const ops = runOps(state, decision, new Pace());
-  const step = untilDamage(ops);
+/** Like `txnAtOnce`. If it meets a damaged record or runs out of time, it returns the remaining steps. */
+export function txnUntilPause(state: KvState, decision: Decision): Outcome<TxnResponse> | Steps<Outcome<TxnResponse>> {
+  const ops = runOps(state, decision, new Pace(state.now));
+  const step = untilPause(ops, state.now);
   return step.done === true ? endTxn(state, decision, step.value) : restOfTxn(state, decision, ops);
 }
 
@@ -198,7 +198,7 @@ export function* compareInSteps(
   request: TxnRequest,
   beforeEnd: () => Steps<void>,
 ): Steps<Outcome<TxnResponse>> {
-  const pace = new Pace();
+  const pace = new Pace(state.now);
   const decision = yield* decideInSteps(request, (compare) => retrying(() => holdsInSteps(state, compare, pace)));
   const reason = refusalOfDecision(state, decision);
   return reason === null ? yield* txnInSteps(state, decision, beforeEnd) : refuse(reason);
@@ -210,7 +210,7 @@ export function* txnInSteps(
   decision: Decision,
   beforeEnd: () => Steps<void>,
 ): Steps<Outcome<TxnResponse>> {
-  const responses = yield* runOps(state, decision, new Pace());
+  const responses = yield* runOps(state, decision, new Pace(state.now));
   yield* beforeEnd();
   return endTxn(state, decision, responses);
 }
@@ -235,7 +235,9 @@ function* runOps(state: KvState, decision: Decision, pace: Pace): Steps<Response
       } else if (requestRange !== undefined) {
         const isKey = requestRange.rangeEnd.length === 0;
         // The cast is sound: `refusalOfDecision` has checked the revision.
-        const found = isKey ? (runRange(state, requestRange) as RangeFound) : yield* readKeys(state, requestRange);
+        const found = isKey
+          ? (runRange(state, requestRange) as RangeFound)
+          : yield* readKeys(state, requestRange, pace);
         responses[i] = rangeAnswer(state, found);
       } else {
         // The cast is sound: the operation is a nested transaction, and `nested` has a decision for each.

@@ -1,6 +1,6 @@
 /**
  * The requests that change keys, from their check to their response. A `start…` form returns a `LongChange` if the
- * request visits very many keys; the other forms finish at once.
+ * request visits very many keys or runs out of time; the other forms finish at once.
  *
  * If `put` or a `start…` form throws MvccError `damaged-record`, it has changed nothing. A `start…` form that meets such a
  * record midway returns a `LongChange`, which can go on after a repair.
@@ -17,12 +17,12 @@ import {
   LongChange,
   type MaybeLong,
   type Steps,
-  untilDamage,
+  untilPause,
 } from '../state/long-change.js';
 import { hasLongComparisons, isLongDecision, keysInSpan } from './key-counts.js';
 import { deleteKey, deleteRangeInSteps, endDeletion, lacksLease, lacksPrevious, runPut } from './operations.js';
 import { checkAppliedTxn, checkDeleteRange, checkPut } from './request-check.js';
-import { compareInSteps, decideTxn, txnAtOnce, txnInSteps, txnUntilDamage } from './txn.js';
+import { compareInSteps, decideTxn, txnAtOnce, txnInSteps, txnUntilPause } from './txn.js';
 
 export interface LongChangeHooks {
   /** Sends the events of earlier requests, before a long change begins. */
@@ -66,7 +66,7 @@ export class Writes {
       return this.begin(deleteRangeInSteps(state, request, hooks.gatherEvents));
     assertNoLongChange(state);
     const steps = deleteRangeInSteps(state, request);
-    const step = untilDamage(steps);
+    const step = untilPause(steps, state.now);
     return step.done === true ? step.value : this.begin(steps);
   }
 
@@ -83,7 +83,7 @@ export class Writes {
     const decision = decideTxn(state, request);
     if ('ok' in decision) return decision;
     if (isLongDecision(state, decision)) return this.begin(txnInSteps(state, decision, hooks.gatherEvents));
-    const outcome = txnUntilDamage(state, decision);
+    const outcome = txnUntilPause(state, decision);
     return 'ok' in outcome ? outcome : this.begin(outcome);
   }
 

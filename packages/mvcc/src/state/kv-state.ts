@@ -2,6 +2,7 @@
  * The keys at all their revisions. Changes are made one by one and become a revision with `endRevision`; until then,
  * only reads at `visibleRevision` see them. Callers must have checked the request: nothing is refused here.
  */
+
 import { AuthState } from '../auth/auth-state.js';
 import { keyOf } from '../contracts/key-bytes.js';
 import type { KeyEntry } from '../key-index/key-entry.js';
@@ -16,6 +17,7 @@ import { ChangeCounts } from './change-counts.js';
 import { Pins } from './pins.js';
 import type { CacheSize } from './record-cache.js';
 import { type ReaderDeps, RecordReader } from './record-reader.js';
+import type { Clock } from './time-slice.js';
 import { UnflushedLog } from './unflushed-log.js';
 
 /** The revision of an empty state, as in etcd. */
@@ -45,9 +47,11 @@ export class KvState {
   readonly tables: ReadonlyMap<NamedKind, NamedTable<object>> = new Map([...this.auth.tables, this.alarms.table]);
   readonly log = new UnflushedLog(FIRST_REVISION);
   readonly reader: RecordReader;
+  readonly now: Clock;
 
-  constructor(deps: ReaderDeps, cacheSize: CacheSize) {
-    this.reader = new RecordReader(deps, this.log, this.index.table, cacheSize);
+  constructor(deps: ReaderDeps, options: CacheSize & { readonly now?: Clock }) {
+    this.now = options.now;
+    this.reader = new RecordReader(deps, this.log, this.index.table, options);
   }
 
   /** The newest revision that reads see. Within a transaction, this is the one that it makes. */

@@ -3,8 +3,10 @@
  * until the last step is done, readers see the revision before it, compaction waits, and nothing else may be applied or
  * flushed.
  */
+
 import { isDamagedRecord, MvccError } from '../contracts/mvcc-error.js';
 import type { KvState } from './kv-state.js';
+import { type Clock, READ_WORK, TimeSlice } from './time-slice.js';
 
 /** Changes of fewer keys are made in one step. */
 export const LONG_KEYS = 4000;
@@ -37,11 +39,17 @@ export function* retrying<Result>(start: () => Steps<Result>): Steps<Result> {
 /** Spreads work over steps that consists of many short parts, as a transaction does. */
 export class Pace {
   private keys = 0;
+  private readonly slice: TimeSlice;
 
-  /** Counts the visit of a key, or a read, which costs more. True if the step has done its share, and must end. */
-  isDue(work: 'visit' | 'read'): boolean {
-    this.keys += work === 'visit' ? 1 : STEP_KEYS / STEP_READS;
-    if (this.keys < STEP_KEYS) return false;
+  constructor(now: Clock) {
+    this.slice = new TimeSlice(now);
+  }
+
+  /** Counts visits of keys, or reads, which cost more. True if the step has done its share, and must end. */
+  isDue(work: 'visit' | 'read', count = 1): boolean {
+    this.keys += work === 'visit' ? count : (count * STEP_KEYS) / STEP_READS;
+    if (this.keys < STEP_KEYS && !this.slice.spend(work === 'visit' ? count : count * READ_WORK)) return false;
+    this.slice.restart();
     this.keys = 0;
     return true;
   }
@@ -53,14 +61,20 @@ export function* noSteps(): Steps<void> {
 
 /** Runs all steps. */
 export function atOnce<Result>(steps: Steps<Result>): Result {
-  const step = untilDamage(steps);
+  const step = untilPause(steps, undefined);
   if (step.done === true) return step.value;
   throw step.value;
 }
 
-/** Runs the steps up to the last one, or to one that meets a damaged record. */
-export function untilDamage<Result>(steps: Steps<Result>): IteratorResult<MvccError | undefined, Result> {
-  for (let step = steps.next(); ; step = steps.next()) if (step.done === true || step.value !== undefined) return step;
+/** Runs the steps up to the last one, to one that meets a damaged record, or until a slice of time is over. */
+export function untilPause<Result>(steps: Steps<Result>, now: Clock): IteratorResult<MvccError | undefined, Result> {
+  let slice: TimeSlice | undefined;
+  for (;;) {
+    const step = steps.next();
+    if (step.done === true || step.value !== undefined) return step;
+    slice ??= new TimeSlice(now);
+    if (slice.spend()) return step;
+  }
 }
 
 /** While a long change is in progress, only reads are allowed. */

@@ -2,15 +2,18 @@
  * Reads history for watchers that are behind, a limited number of records and bytes at a time, in whole revisions. For
  * a single key, the index gives its versions directly. For ranges, history is read in order, once for all watchers that
  * need the same revisions. The watchers take turns, and every fourth turn of a range goes to the range that is furthest
- * behind: so all meet, and history is not read once for each. The events of a large revision are gathered in several steps, and sent
- * in the last one.
+ * behind: so all meet, and history is not read once for each. Gathering and sending take as many steps as the
+ * clock demands.
  */
+
 import type { Store, StoreRecord } from '@understudy/store';
 import { keyOf } from '../contracts/key-bytes.js';
 import { type Damage, isDamagedRecord, MvccError } from '../contracts/mvcc-error.js';
 import { revisionRange } from '../records/record-key.js';
 import { faultOf, keyBytesOf, mainOf, subOf } from '../records/version-record.js';
 import { FIRST_REVISION, type KvState } from '../state/kv-state.js';
+import { READ_WORK, TimeSlice } from '../state/time-slice.js';
+import type { Segment } from '../state/unflushed-log.js';
 import type { UnreadCheck } from '../storage/unread-check.js';
 import { Change } from './change.js';
 import type { WatchHub } from './watch-hub.js';
@@ -30,23 +33,20 @@ export interface CatchUpDeps {
   readonly onCorruption: ((damage: Damage) => void) | undefined;
 }
 
-/** History that is gathered in several steps, for the watchers that are `reading`. */
-interface LongRead {
-  /** The revision that it ends with. */
-  readonly last: number;
-  readonly records: number;
-  /** Gathers the events of a record, and returns its size. */
-  readonly gather: (at: number) => number;
-  readonly unpin: () => void;
-  /** The next record. */
-  at: number;
+interface UnflushedRevision {
+  readonly main: number;
+  readonly segment: Segment;
+  readonly begin: number;
+  readonly end: number;
 }
 
 export class CatchUp {
   /** A read of the store is in progress, or waits for the check of what it would read. */
   private reading = false;
   private closed = false;
-  private long: LongRead | null = null;
+  /** The rest of the work for the watchers that are `reading`. */
+  private delivery: Generator<void, void> | null = null;
+  private readonly slice: TimeSlice;
   /** How often history was read for ranges. */
   private turns = 0;
   /** Records read in this step, plus one for each watcher that it served. */
@@ -58,11 +58,13 @@ export class CatchUp {
     private readonly prefix: number,
     private readonly maxRecords: number,
     private readonly maxBytes: number,
-  ) {}
+  ) {
+    this.slice = new TimeSlice(deps.state.now);
+  }
 
   get ready(): boolean {
     if (this.reading || this.closed) return false;
-    return this.long !== null || (this.deps.hub.behind.size > 0 && !this.awaitsFlush);
+    return this.delivery !== null || (this.deps.hub.behind.size > 0 && !this.awaitsFlush);
   }
 
   /** Copied records are found only in the store. */
@@ -77,13 +79,15 @@ export class CatchUp {
   step(): void {
     this.records = 0;
     this.bytes = 0;
+    this.slice.restart();
     while (!this.full && this.ready) {
-      if (this.long !== null) {
-        this.continueLong(this.long);
+      if (this.delivery !== null) {
+        this.continueDelivery();
         continue;
       }
       const watcher = this.deps.hub.behind.first as Watcher;
       this.records++;
+      this.slice.spend(READ_WORK);
       if (this.deps.hub.endIfCompacted(watcher)) continue;
       if (watcher.to === null) this.followKey(watcher);
       else this.followRanges(++this.turns % 4 === 0 ? this.earliest(watcher) : watcher.minRevision);
@@ -92,8 +96,7 @@ export class CatchUp {
 
   private followRanges(first: number): void {
     if (first < this.deps.state.log.first) this.followStore(first);
-    else if (this.isLong(this.recordsOf(first))) this.followLongRevision(first);
-    else this.advanceFrom(first, this.gatherMemory(first, first));
+    else this.beginDelivery(first, first - 1, [], this.takeUnflushed(first, true));
   }
 
   /** The lowest revision that a range from `watcher` on needs, and that can be read now. */
@@ -112,47 +115,65 @@ export class CatchUp {
     return records >= 2 * this.maxRecords;
   }
 
-  /** The number of records in an unflushed revision. */
-  private recordsOf(main: number): number {
-    const segment = this.deps.state.log.segmentOf(main);
-    return segment.startOf(main + 1) - segment.startOf(main);
+  /** Delivers the stored records from revision `first` to `lastStored`, and the revisions that follow in memory. */
+  private beginDelivery(
+    first: number,
+    lastStored: number,
+    stored: readonly Uint8Array[],
+    unflushed: readonly UnflushedRevision[],
+  ): void {
+    const last = lastStored + unflushed.length;
+    const records = unflushed.reduce((sum, { begin, end }) => sum + end - begin, stored.length);
+    this.deps.hub.beginReading(first, last, records);
+    this.delivery = this.deliver(first, last, this.gather(stored, unflushed), this.isLong(records));
+    this.continueDelivery();
   }
 
-  /** The revision may be flushed between two steps. So its records are found through the index. */
-  private followLongRevision(main: number): void {
+  private continueDelivery(): void {
+    if (this.delivery?.next().done) this.delivery = null;
+  }
+
+  /** Each `yield` ends a step. Short history was counted when it was selected. */
+  private *deliver(first: number, last: number, sizes: Iterable<number>, isLong: boolean): Generator<void, void> {
     const { hub, state } = this.deps;
-    const segment = state.log.segmentOf(main);
-    const begin = segment.startOf(main);
-    this.beginLong(main, main, this.recordsOf(main), (sub) => {
-      const at = begin + sub;
-      // The casts are sound: the lists of a segment run in parallel.
-      hub.gatherVersion(state.index.table.entry(segment.keyIds.at(at) as number), main, sub);
-      return segment.sizes.at(at) as number;
-    });
-  }
-
-  private beginLong(first: number, last: number, records: number, gather: LongRead['gather']): void {
-    this.deps.hub.beginReading(first, last);
     // Compaction must not remove the versions before they are read.
-    const unpin = this.deps.state.pins.pinRevision(first);
-    this.long = { last, records, gather, unpin, at: 0 };
+    const unpin = state.pins.pinRevision(first);
+    if (isLong) yield;
+    for (const size of sizes) {
+      // All its watchers may have been cancelled.
+      if (hub.reading.size === 0) break;
+      if (isLong) {
+        this.records++;
+        this.bytes += size;
+      }
+      if (this.slice.spend(READ_WORK + hub.reading.size) || (isLong && this.full)) yield;
+    }
+    unpin();
+    for (let watcher = hub.reading.first; watcher !== null; watcher = hub.reading.first) {
+      const work = READ_WORK + watcher.gathered.length;
+      hub.advance(watcher, last);
+      if (this.slice.spend(work)) yield;
+    }
   }
 
-  private continueLong(long: LongRead): void {
-    const { hub } = this.deps;
-    // All its watchers may have been cancelled.
-    while (long.at < long.records && hub.reading.size > 0) {
-      if (this.full) return;
-      this.records++;
-      this.bytes += long.gather(long.at++);
+  /** Gathers the events of one record after another, and yields its size. */
+  private *gather(stored: readonly Uint8Array[], unflushed: readonly UnflushedRevision[]): Generator<number, void> {
+    const { hub, state } = this.deps;
+    for (const record of stored) {
+      hub.gather(keyOf(keyBytesOf(record)), record, mainOf(record));
+      yield record.length;
     }
-    this.long = null;
-    long.unpin();
-    hub.endReading(long.last);
+    for (const { main, segment, begin, end } of unflushed) {
+      for (let at = begin; at < end; at++) {
+        // It may be flushed between two steps, so it is found through the index. The lists of a segment run in parallel.
+        hub.gatherVersion(state.index.table.entry(segment.keyIds.at(at) as number), main, at - begin);
+        yield segment.sizes.at(at) as number;
+      }
+    }
   }
 
   private get full(): boolean {
-    return this.records >= this.maxRecords || this.bytes >= this.maxBytes;
+    return this.records >= this.maxRecords || this.bytes >= this.maxBytes || this.slice.isOver;
   }
 
   private followKey(watcher: Watcher): void {
@@ -172,6 +193,7 @@ export class CatchUp {
         if (entry.liveAt(position) ? watcher.request.noPut : watcher.request.noDelete) continue;
         this.records++;
         this.bytes += entry.sizeAt(position);
+        this.slice.spend(READ_WORK);
         try {
           hub.gatherFor(watcher, new Change(state, watcher.from, state.reader.copy(entry, position)));
         } catch (error) {
@@ -180,26 +202,23 @@ export class CatchUp {
         if (!watcher.isReceiving) return;
       }
     }
-    hub.advance([watcher], last);
+    hub.advance(watcher, last);
   }
 
-  /**
-   * Reads unflushed history from revision `begin` on, for watchers that need nothing before `first`, until the limits
-   * of this step are reached, or a long revision. Returns the last revision read, or begin - 1 if there was none.
-   */
-  private gatherMemory(begin: number, first: number): number {
+  /** Selects unflushed revisions from `first` on, up to the limits of this step. A long revision is read alone. */
+  private takeUnflushed(first: number, atLeastOne: boolean): UnflushedRevision[] {
     const { hub, state } = this.deps;
-    let main = begin;
-    for (; main <= hub.notified && !this.full && !this.isLong(this.recordsOf(main)); main++) {
+    const taken: UnflushedRevision[] = [];
+    for (let main = first; main <= hub.notified; main++) {
       const segment = state.log.segmentOf(main);
-      const end = segment.startOf(main + 1);
-      for (let at = segment.startOf(main); at < end; at++) {
-        this.records++;
-        this.bytes += segment.sizes.at(at) as number;
-        hub.gatherUnflushed(hub.behind, segment, at, main, first);
-      }
+      const revision = { main, segment, begin: segment.startOf(main), end: segment.startOf(main + 1) };
+      if (this.full || this.isLong(revision.end - revision.begin))
+        return atLeastOne && main === first ? [revision] : taken;
+      taken.push(revision);
+      this.records += revision.end - revision.begin;
+      for (let at = revision.begin; at < revision.end; at++) this.bytes += segment.sizes.at(at) as number;
     }
-    return main - 1;
+    return taken;
   }
 
   /** Reads flushed history from revision `first` on, at least one whole revision. */
@@ -258,7 +277,8 @@ export class CatchUp {
       this.reading = false;
       this.records = found.length;
       this.bytes = bytes;
-      this.finish(found, first, last);
+      this.slice.restart();
+      this.finish(found.slice(0, count), first, last);
       this.deps.onReady();
     };
     read();
@@ -290,34 +310,10 @@ export class CatchUp {
    * boundary between the two does not split a batch.
    */
   private finish(found: readonly Uint8Array[], first: number, last: number): void {
-    const { hub, state } = this.deps;
-    if (this.isLong(found.length)) {
-      this.beginLong(first, last, found.length, (at) => {
-        const record = found[at] as Uint8Array;
-        const main = mainOf(record);
-        if (main <= last) hub.gather(hub.reading, keyOf(keyBytesOf(record)), record, main, first);
-        return record.length;
-      });
-      return;
-    }
-    for (const record of found) {
-      const main = mainOf(record);
-      if (main > last) break;
-      hub.gather(hub.behind, keyOf(keyBytesOf(record)), record, main, first);
-    }
+    const { state } = this.deps;
     // False after another flush, or if compaction has removed the next revisions meanwhile.
     const followsInMemory = last + 1 === state.log.first && last + 1 >= state.compacted;
-    this.advanceFrom(first, followsInMemory ? this.gatherMemory(last + 1, first) : last);
-  }
-
-  /** Advances all watchers that are behind and needed nothing before `first`: they have everything up to `last` now. */
-  private advanceFrom(first: number, last: number): void {
-    const { hub } = this.deps;
-    const served: Watcher[] = [];
-    for (const watcher of hub.behind.all()) {
-      if (watcher.minRevision >= first && watcher.minRevision <= last) served.push(watcher);
-    }
-    hub.advance(served, last);
+    this.beginDelivery(first, last, found, followsInMemory ? this.takeUnflushed(last + 1, false) : []);
   }
 }
 

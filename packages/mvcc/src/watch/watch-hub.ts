@@ -1,9 +1,13 @@
 /**
  * Delivers events to watchers. A watcher is synced (gets new events with each call of `notify`), behind (reads history)
- * or blocked (its receiver is slow, and it will read history when it resumes). So no events are buffered. A watcher that
+ * or blocked (its receiver is slow, and it will read history when it resumes). So no events wait for a receiver. A watcher that
  * would join the synced ones while the events of a long change are gathered waits, and reads them from history. Each watcher
  * gets every matching revision from its first one on, once, in order and never split, or an error if it is compacted.
+ *
+ * Applying never waits long for watchers. If gathering runs out of time, the watchers of the remaining changes fall behind.
+ * If sending does, the next `notify` goes on.
  */
+
 import { endOf, keyOf } from '../contracts/key-bytes.js';
 import type { Event } from '../contracts/key-value.js';
 import { isDamagedRecord } from '../contracts/mvcc-error.js';
@@ -11,20 +15,30 @@ import type { Outcome } from '../contracts/outcome.js';
 import type { KeyEntry } from '../key-index/key-entry.js';
 import type { KvState } from '../state/kv-state.js';
 import { STEP_READS, type Steps } from '../state/long-change.js';
+import { READ_WORK, TimeSlice } from '../state/time-slice.js';
 import type { Segment } from '../state/unflushed-log.js';
 import { Change } from './change.js';
 import { type Watch, Watcher, type WatchRequest, type WatchSink } from './watcher.js';
 import { WatcherGroup } from './watcher-group.js';
 
+/** The time for gathering, and again for sending. Falling behind costs more, so a usual batch must fit easily. */
+const NOTIFY_MS = 10;
+/** Limits the heap that the watchers of a large revision use together. */
+const MAX_GATHERED = 1_000_000;
+/** Watchers that share one read of history. */
+const MAX_READING = 2000;
+
 interface LongRevision {
   readonly main: number;
   /** Watchers with events of it. */
   readonly touched: Watcher[];
+  /** Events gathered for further watchers of the same change. */
+  copies: number;
 }
 
 export class WatchHub {
   readonly behind = new WatcherGroup();
-  /** Watchers that are behind, and get the history that is being read in several steps. None joins it later. */
+  /** Watchers that are behind, and get the history that is being read. None joins it later. */
   readonly reading = new WatcherGroup();
   private readonly synced = new WatcherGroup();
   private readonly blocked = new Set<Watcher>();
@@ -33,20 +47,27 @@ export class WatchHub {
   private readonly waiting = new Set<Watcher>();
   /** Synced watchers have received all events up to this revision. notified <= state.revision */
   notified: number;
-  /** Synced watchers with gathered events. Empty between calls. */
+  /** Synced watchers with gathered events, in the order in which they are sent. Some may have left since. */
   private touched: Watcher[] = [];
+  private readonly slice: TimeSlice;
   private readonly matched: Watcher[] = [];
   /** The revision that a long change will make, if its events are being gathered or are gathered. */
   private long: LongRevision | null = null;
 
   constructor(
     private readonly state: KvState,
-    /** Called when a watcher needs to read history. */
-    private readonly onBehind: () => void,
+    /** Called when a watcher needs to read history, or events are left to send. */
+    private readonly onWork: () => void,
     /** The host repairs damaged records. Otherwise their errors are thrown. */
     private readonly awaitsRepairs = false,
   ) {
     this.notified = state.revision;
+    this.slice = new TimeSlice(state.now, NOTIFY_MS);
+  }
+
+  /** Events are left for the next `notify`. */
+  get hasDue(): boolean {
+    return this.touched.length > 0;
   }
 
   get size(): number {
@@ -77,18 +98,32 @@ export class WatchHub {
     const { revision, log } = this.state;
     this.notified = revision;
     const longMain = this.endLong();
-    if (this.synced.size === 0) return;
+    if (this.synced.size === 0 && !this.hasDue) return;
+    this.slice.restart();
     for (let main = first; main <= revision; main++) {
       if (main === longMain) continue;
       const segment = log.segmentOf(main);
       const end = segment.startOf(main + 1);
-      for (let at = segment.startOf(main); at < end; at++) {
-        this.gatherUnflushed(this.synced, segment, at, main, 0);
-      }
+      for (let at = segment.startOf(main); at < end; at++) this.gatherNew(segment, at, main);
     }
-    const touched = this.touched;
+    this.sendDue();
+  }
+
+  private sendDue(): void {
+    const { touched, slice } = this;
+    if (touched.length === 0) return;
     this.touched = [];
-    for (const watcher of touched) this.offer(watcher, revision);
+    slice.restart();
+    for (const watcher of touched) {
+      if (watcher.status !== 'synced' || watcher.gathered.length === 0) continue;
+      if (slice.isOver) {
+        this.touched.push(watcher);
+        continue;
+      }
+      slice.spend(READ_WORK + watcher.gathered.length);
+      this.offer(watcher, this.notified);
+    }
+    if (this.hasDue) this.onWork();
   }
 
   /**
@@ -96,18 +131,23 @@ export class WatchHub {
    * `notify` after that sends them. `notify` must have been called before the change.
    */
   *gatherLong(): Steps<void> {
+    while (this.hasDue) {
+      this.sendDue();
+      yield;
+    }
     if (this.synced.size === 0) return;
     const main = this.state.revision + 1;
     const segment = this.state.log.segmentOf(main);
     let at = segment.startOf(main);
     // It may have changed nothing. Then the next change makes this revision.
     if (at === segment.length) return;
-    const long: LongRevision = { main, touched: [] };
+    const long: LongRevision = { main, touched: [], copies: 0 };
     this.long = long;
     while (at < segment.length) {
       yield;
       const end = Math.min(at + STEP_READS, segment.length);
-      while (at < end) this.gatherUnflushed(this.synced, segment, at++, main, 0);
+      this.slice.restart();
+      while (at < end) this.gatherNew(segment, at++, main);
       this.setAside(long);
     }
   }
@@ -128,26 +168,36 @@ export class WatchHub {
     return long.main;
   }
 
-  /**
-   * Gathers a change for the watchers of `group` that match it and need nothing before revision `first`. Events contain
-   * views of `record`: it must not be overwritten.
-   */
-  gather(group: WatcherGroup, key: string, record: Uint8Array, main: number, first: number): void {
-    group.collect(key, this.matched);
-    if (this.matched.length > 0) this.gatherForMatched(new Change(this.state, key, record), main, first);
-  }
-
-  /** Like `gather`, for a record that is not flushed. It is copied only if a watcher matches. */
-  gatherUnflushed(group: WatcherGroup, segment: Segment, position: number, main: number, first: number): void {
+  /** Gathers a change that was just made for the synced watchers. Its record is copied only if one matches. */
+  private gatherNew(segment: Segment, position: number, main: number): void {
+    const { matched, long } = this;
     const key = segment.key(position);
     if (key === null) return;
-    group.collect(key, this.matched);
-    if (this.matched.length === 0) return;
+    this.synced.collect(key, matched);
+    if (matched.length === 0) return;
+    if (long !== null) long.copies += matched.length - 1;
+    if (this.slice.spend(READ_WORK + matched.length) || (long !== null && long.copies > MAX_GATHERED)) {
+      for (const watcher of matched.splice(0)) if (watcher.minRevision <= main) this.rewind(watcher, main);
+      return;
+    }
     // The cast is sound: the key was read from this record.
-    this.gatherForMatched(new Change(this.state, key, Buffer.from(segment.view(position) as Uint8Array)), main, first);
+    this.gatherForMatched(new Change(this.state, key, Buffer.from(segment.view(position) as Uint8Array)), main);
   }
 
-  /** Gathers a change for the watchers that are `reading`. Its record is read only if one matches: it may be flushed by now. */
+  /** A synced watcher reads from history what was gathered for it, and everything from revision `first` on. */
+  private rewind(watcher: Watcher, first: number): void {
+    watcher.minRevision = watcher.gathered[0]?.kv.modRevision ?? Math.max(watcher.minRevision, first);
+    watcher.gathered = [];
+    this.place(watcher);
+  }
+
+  /** Gathers a change for the watchers that are `reading`. Events contain views of `record`: it must not be overwritten. */
+  gather(key: string, record: Uint8Array, main: number): void {
+    this.reading.collect(key, this.matched);
+    if (this.matched.length > 0) this.gatherForMatched(new Change(this.state, key, record), main);
+  }
+
+  /** Like `gather`. The record is read only if a watcher matches: it may be flushed by now. */
   gatherVersion(entry: KeyEntry, main: number, sub: number): void {
     const { key } = entry;
     this.reading.collect(key, this.matched);
@@ -155,15 +205,15 @@ export class WatchHub {
     let position = entry.countBefore(main);
     while (entry.subAt(position) < sub) position++;
     try {
-      this.gatherForMatched(new Change(this.state, key, this.state.reader.copy(entry, position)), main, 0);
+      this.gatherForMatched(new Change(this.state, key, this.state.reader.copy(entry, position)), main);
     } catch (error) {
       for (const watcher of this.matched.splice(0)) this.stall(watcher, error);
     }
   }
 
-  private gatherForMatched(change: Change, main: number, first: number): void {
+  private gatherForMatched(change: Change, main: number): void {
     for (const watcher of this.matched) {
-      if (watcher.minRevision >= first && watcher.minRevision <= main) this.gatherFor(watcher, change);
+      if (watcher.minRevision <= main) this.gatherFor(watcher, change);
     }
     this.matched.length = 0;
   }
@@ -206,39 +256,28 @@ export class WatchHub {
   /** Ends a watcher that cannot get its events up to and including `revision`. */
   private endUpTo(watcher: Watcher, revision: number): void {
     this.cancel(watcher);
-    watcher.gathered = [];
     watcher.sink.compacted(revision + 1);
   }
 
-  /** Before history from revision `first` to `last` is read in several steps, for all watchers that need nothing before it. */
-  beginReading(first: number, last: number): void {
-    for (const watcher of this.behind.all()) {
-      if (watcher.minRevision < first || watcher.minRevision > last) continue;
-      this.behind.remove(watcher);
-      this.reading.add(watcher);
+  /** Selects the watchers that get the history from revision `first` to `last`, which has so many records. */
+  beginReading(first: number, last: number, records: number): void {
+    const max = Math.min(MAX_READING, MAX_GATHERED / records);
+    let watcher = this.behind.first;
+    while (watcher !== null && this.reading.size < max) {
+      const { next, minRevision } = watcher;
+      if (minRevision >= first && minRevision <= last) {
+        this.behind.remove(watcher);
+        this.reading.add(watcher);
+      }
+      watcher = next;
     }
   }
 
-  /** Sends what was gathered for the watchers that are `reading`: everything up to revision `last`. */
-  endReading(last: number): void {
-    const watchers = this.reading.all();
-    for (const watcher of watchers) {
-      this.reading.remove(watcher);
-      this.behind.add(watcher);
-    }
-    this.advance(watchers, last);
-  }
-
-  /** Sends the gathered events to watchers that are behind. History is then read up to revision `last` for them. */
-  advance(watchers: readonly Watcher[], last: number): void {
-    for (const watcher of watchers) {
-      if (!watcher.isReceiving) continue;
-      if (watcher.gathered.length > 0) this.offer(watcher, last);
-      else watcher.minRevision = last + 1;
-      if (watcher.status !== 'behind') continue;
-      if (watcher.minRevision > this.notified) this.place(watcher);
-      else this.behind.moveToEnd(watcher);
-    }
+  /** Sends the gathered events to a watcher that is behind. History is then read up to revision `last` for it. */
+  advance(watcher: Watcher, last: number): void {
+    if (watcher.gathered.length > 0) this.offer(watcher, last);
+    else watcher.minRevision = last + 1;
+    if (watcher.status === 'behind') this.place(watcher);
   }
 
   /** Ends a watcher if its next revision is compacted. It must not be blocked. */
@@ -255,6 +294,7 @@ export class WatchHub {
 
   cancel(watcher: Watcher): void {
     this.leave(watcher);
+    watcher.gathered = [];
     watcher.status = 'ended';
   }
 
@@ -263,17 +303,14 @@ export class WatchHub {
     const first = this.notified + 1;
     this.notified = this.state.revision;
     if (this.synced.size === 0) return;
-    for (const watcher of this.synced.all()) {
-      watcher.minRevision = Math.max(watcher.minRevision, first);
-      this.place(watcher);
-    }
+    for (const watcher of this.synced.all()) this.rewind(watcher, first);
   }
 
   /** Moves all watchers to another hub with the same history. */
   moveTo(next: WatchHub): void {
     const { synced, waiting, behind, reading, blocked, stalled } = this;
     for (const watcher of [...synced.all(), ...waiting, ...behind.all(), ...reading.all(), ...blocked, ...stalled]) {
-      if (watcher.status === 'synced') watcher.minRevision = Math.max(watcher.minRevision, this.notified + 1);
+      if (watcher.status === 'synced') this.rewind(watcher, this.notified + 1);
       const { status } = watcher;
       this.leave(watcher);
       watcher.gathered = [];
@@ -298,7 +335,7 @@ export class WatchHub {
     }
     watcher.status = 'behind';
     this.behind.add(watcher);
-    this.onBehind();
+    this.onWork();
   }
 
   private leave(watcher: Watcher): void {

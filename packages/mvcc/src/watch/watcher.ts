@@ -64,7 +64,7 @@ export type WatcherStatus = 'synced' | 'waiting' | 'behind' | 'blocked' | 'stall
 
 export class Watcher implements Watch {
   status: WatcherStatus = 'synced';
-  /** Events for the next batch. Empty between calls of the hub. */
+  /** Events for the next batch. */
   gathered: Event[] = [];
   /** For `WatcherGroup`: its neighbours there, and its position among the watchers of the same single key. */
   group: WatcherGroup | null = null;
@@ -95,7 +95,8 @@ export class Watcher implements Watch {
 
   progress(): number | null {
     const { notified } = this.hub;
-    const isUpToDate = this.status === 'synced' || this.status === 'waiting';
+    const isDue = this.gathered.length > 0 && (this.gathered[0] as Event).kv.modRevision <= notified;
+    const isUpToDate = (this.status === 'synced' && !isDue) || this.status === 'waiting';
     return isUpToDate && notified >= this.request.startRevision ? notified : null;
   }
 

@@ -173,6 +173,7 @@ async function openParts(
       onFlush,
       logger: deps.logger,
       indexedRecords: INDEXED_RECORDS,
+      now: () => performance.now(),
       maxCacheBytes: Math.min(
         MAX_CACHE_BYTES,
         Math.floor((deps.environment.memoryLimit?.totalBytes ?? 0) * CACHE_SHARE),
