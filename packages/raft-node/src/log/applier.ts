@@ -54,9 +54,6 @@ const NULL_CHANGE: ConfChange = Object.freeze({
   context: new Uint8Array(0),
 });
 
-/** Entries between two looks at the clock. */
-const CLOCK_STRIDE = 64;
-
 export class Applier<Result, Local> {
   // Index of the last entry given to the state machine; applied <= last durable index of the log.
   applied: number;
@@ -143,9 +140,9 @@ export class Applier<Result, Local> {
         if (!this.#apply(entry)) break;
         this.#position++;
         bytes += entry.data.length;
-        if (++count % CLOCK_STRIDE === 0 && now() >= until) maxEntries = count;
+        count++;
         // A state cannot be flushed during a long entry, so the next one must not start in the same turn.
-        if (isLong) maxEntries = count;
+        if (isLong || now() >= until) maxEntries = count;
       }
       if (this.#position < entries.length) break;
       this.#queue.shift();
