@@ -8,6 +8,7 @@ import {
   SortOrder,
   TxnRequest,
 } from '@understudy/protocol';
+import { runTask } from '@understudy/protocol/internal';
 import { EMPTY_CONF_STATE } from '@understudy/raft-core';
 import { authChange, commands } from '@understudy/state-machine';
 import { beforeEach, describe, expect, it } from 'vitest';
@@ -123,7 +124,7 @@ describe('an answer that would not fit', () => {
     ],
   ])('ends a read of %s, and leaves nothing open', async (_name, request, memoryLimit) => {
     const member = { state: { mvcc }, memory: roomOf(mvcc, memoryLimit), header: () => ({}) } as unknown as Member;
-    await expect(readTxn(member, request)).rejects.toThrow(refused);
+    await expect(runTask({}, readTxn(member, request))).rejects.toThrow(refused);
     expect(mvcc.stats().readers).toBe(0);
   });
 

@@ -1,6 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type Mvcc, MvccError, type RangeRequest } from '@understudy/mvcc';
 import { KeyValue, PutRequest, RangeRequest as RangeMessage } from '@understudy/protocol';
+import { runTask } from '@understudy/protocol/internal';
 import { StreamedList } from '@understudy/rpc-server';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { readRange } from '../src/kv/range-list.js';
@@ -34,7 +35,7 @@ function putAll(): void {
 async function listOf(request: RangeRequest): Promise<StreamedList<KeyValue>> {
   const opened = mvcc.openRange(request);
   if (!opened.ok) throw new Error(opened.reason);
-  const list = await readRange({ state: { mvcc }, memory: roomOf(mvcc) } as never, opened.cursor);
+  const list = await runTask({}, readRange({ state: { mvcc }, memory: roomOf(mvcc) } as never, opened.cursor));
   if (!(list instanceof StreamedList)) throw new Error(`a list of ${list.length} was read at once`);
   return list;
 }
@@ -88,7 +89,7 @@ it.each([
 it('a short range is read at once', async () => {
   const opened = mvcc.openRange({ ...all, limit: 1500 });
   if (!opened.ok) throw new Error(opened.reason);
-  const kvs = await readRange({ state: { mvcc }, memory: roomOf(mvcc) } as never, opened.cursor);
+  const kvs = await runTask({}, readRange({ state: { mvcc }, memory: roomOf(mvcc) } as never, opened.cursor));
   expect(kvs).toHaveLength(1500);
   expect(mvcc.stats().readers).toBe(0);
 });

@@ -1,5 +1,6 @@
 import type { RangeCursor } from '@understudy/mvcc';
 import { PutRequest, RangeRequest, TxnRequest } from '@understudy/protocol';
+import { runTask } from '@understudy/protocol/internal';
 import { shareTurn } from '@understudy/rpc-server';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { readTxn } from '../src/kv/read-txn.js';
@@ -35,7 +36,9 @@ it('a transaction that fails leaves no range open, and no timer that keeps the s
     };
     return txn;
   };
-  await expect(readTxn(member, TxnRequest.create({ success: [all, all, all] }))).rejects.toThrow('the disk is gone');
+  await expect(runTask({}, readTxn(member, TxnRequest.create({ success: [all, all, all] })))).rejects.toThrow(
+    'the disk is gone',
+  );
   expect(mvcc.stats().readers).toBe(0);
   expect(vi.getTimerCount()).toBe(0);
 });
@@ -53,7 +56,7 @@ it('a transaction of many small reads does not wait behind another long answer f
     }
   };
   const ended = other();
-  const { responses } = await readTxn(member, TxnRequest.create({ success }));
+  const { responses } = await runTask({}, readTxn(member, TxnRequest.create({ success })));
   done = true;
   await ended;
   expect(responses).toHaveLength(success.length);

@@ -154,7 +154,7 @@ describe('a long answer', () => {
     setImmediate(() => {
       hasYielded = true;
     });
-    await writePieces({ write: () => true } as unknown as ServerResponse, pieces());
+    await writePieces({ write: () => true } as unknown as ServerResponse, pieces(), {});
     expect(made).toBeLessThan(most);
   });
 
@@ -165,7 +165,7 @@ describe('a long answer', () => {
       for (; made < many; made++) yield 'x'.repeat(100_000);
     }
     const server = createServer((_request, response) => {
-      void answerInPieces(response, 200, 'text/plain', pieces());
+      void answerInPieces(response, 200, 'text/plain', pieces(), {});
     }).listen(0, '127.0.0.1');
     try {
       const { port } = await new Promise<AddressInfo>((resolve) =>

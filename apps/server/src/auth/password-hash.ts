@@ -3,9 +3,11 @@
  * a thread of the pool that disk writes need too. Users that were restored from etcd keep their bcrypt hash until they
  * get a new password, so that an export can give it back.
  */
+
 import { createHmac, randomBytes, type ScryptOptions, scrypt, timingSafeEqual } from 'node:crypto';
 import { promisify } from 'node:util';
 import { etcdErrors, RpcError } from '@understudy/protocol';
+import { FairQueue } from '@understudy/protocol/internal';
 import { Bcrypt, isBcryptHash } from './bcrypt.js';
 
 /** scrypt's own parameters. */
@@ -40,8 +42,8 @@ export function hashCost(bcryptCost = DEFAULT_COST): HashCost {
 export class PasswordHash {
   readonly #cost: HashCost;
   #running = 0;
-  /** The waiting computations, in the order of their arrival. */
-  readonly #waiting = new Set<() => void>();
+  /** The waiting computations. User names take turns, so that one user's wrong password does not delay the others. */
+  readonly #waiting = new FairQueue<() => void>();
   /** The hash to compare with if there is no such user, so that the answer takes as long. */
   #nobody: Promise<string> | null = null;
   /**
@@ -62,7 +64,7 @@ export class PasswordHash {
   /** `scrypt$N$r$p$salt$hash`, the last two in base64. */
   async of(password: string, signal?: AbortSignal): Promise<string> {
     const salt = randomBytes(SALT_BYTES);
-    const hash = await this.#inTurn(signal, () => derive(password, salt, this.#cost, HASH_BYTES));
+    const hash = await this.#inTurn('', signal, () => derive(password, salt, this.#cost, HASH_BYTES));
     const { N, r, p } = this.#cost;
     return ['scrypt', N, r, p, salt.toString('base64'), hash.toString('base64')].join('$');
   }
@@ -79,7 +81,7 @@ export class PasswordHash {
     const earlier = this.#checks.get(login);
     if (earlier !== undefined) await earlier.catch(() => undefined);
     if (this.#proven.has(digest)) return true;
-    const check = this.#inTurn(signal, async () => {
+    const check = this.#inTurn(name, signal, async () => {
       if (this.#proven.has(digest)) return true;
       const matches = await (isScrypt ? scryptMatches(password, compared) : this.#bcrypt.matches(password, compared));
       const right = matches && stored !== undefined;
@@ -97,10 +99,10 @@ export class PasswordHash {
   }
 
   /** Throws an RpcError if too many wait, or if the caller has gone when its turn comes. */
-  async #inTurn<T>(signal: AbortSignal | undefined, work: () => Promise<T>): Promise<T> {
+  async #inTurn<T>(name: string, signal: AbortSignal | undefined, work: () => Promise<T>): Promise<T> {
     if (this.#running >= MAX_RUNNING) {
       if (this.#waiting.size >= MAX_WAITING) throw RpcError.from(etcdErrors.tooManyRequests);
-      await new Promise<void>((resolve) => this.#waiting.add(resolve));
+      await new Promise<void>((resolve) => this.#waiting.add(name, resolve));
     } else {
       this.#running += 1;
     }
@@ -108,13 +110,9 @@ export class PasswordHash {
       if (signal?.aborted === true) throw RpcError.from(etcdErrors.tooManyRequests);
       return await work();
     } finally {
-      const [next] = this.#waiting;
-      if (next === undefined) {
-        this.#running -= 1;
-      } else {
-        this.#waiting.delete(next);
-        next();
-      }
+      const next = this.#waiting.take();
+      if (next === undefined) this.#running -= 1;
+      else next();
     }
   }
 }

@@ -1,11 +1,10 @@
 /** A stream whose caller is not identified yet: meanwhile the client's messages wait, up to a limit. */
 import { etcdErrors, RpcError } from '@understudy/protocol';
-import { type StreamHandler, type StreamSink, shareTurn } from '@understudy/rpc-server';
+import { runInBackground } from '@understudy/protocol/internal';
+import type { StreamHandler, StreamSink } from '@understudy/rpc-server';
 
 /** Most clients send few messages before the first answer; one with many leases renews all of them at once. */
 const MAX_WAITING = 100_000;
-/** Messages that waited and are handled in one step. */
-const MESSAGES_A_STEP = 500;
 
 export class DeferredStream implements StreamHandler {
   readonly #sink: StreamSink;
@@ -52,13 +51,18 @@ export class DeferredStream implements StreamHandler {
     this.#handler = handler;
     // More may be added meanwhile.
     const waiting = this.#waiting ?? [];
-    for (let at = 0; at < waiting.length; at++) {
-      if (at > 0 && at % MESSAGES_A_STEP === 0) await shareTurn();
-      if (this.#over) return;
-      handler.onMessage(waiting[at] as object);
-    }
-    this.#waiting = null;
-    if (this.#halfClosed) handler.onHalfClose();
+    let at = 0;
+    // Not in a lane: they may be renewals.
+    await runInBackground(() => {
+      if (this.#over) return false;
+      if (at < waiting.length) {
+        handler.onMessage(waiting[at++] as object);
+        return true;
+      }
+      this.#waiting = null;
+      if (this.#halfClosed) handler.onHalfClose();
+      return false;
+    });
   }
 
   #fail(error: unknown): void {

@@ -1,4 +1,5 @@
 /** etcdserverpb.KV: put, range, delete, transactions, compaction. */
+
 import {
   checkDeleteRange,
   checkPut,
@@ -25,6 +26,7 @@ import {
   TxnRequest,
   type TxnResponse,
 } from '@understudy/protocol';
+import { runFirstStep, runTask, type Task } from '@understudy/protocol/internal';
 import type { Call, ServiceTableBuilder, Streamable } from '@understudy/rpc-server';
 import { commands, type Refusal } from '@understudy/state-machine';
 import { errorForReason, fromRaft } from '../member/errors.js';
@@ -92,7 +94,9 @@ async function range(member: Member, request: RangeRequest, call: Call): Promise
     counts.ranges += 1;
     // Ranges that may be long are read in pieces, at one revision.
     const one = request.rangeEnd.length === 0;
-    const answer = one ? readKey(member, request, bound) : await readKeys(member, request, bound);
+    const answer = await (one
+      ? runFirstStep(call, () => readKey(member, request, bound))
+      : runTask(call, readKeys(member, request, bound)));
     operations.ranged(true, beganMs, readMs);
     return answer;
   } catch (error) {
@@ -106,10 +110,10 @@ function readKey(member: Member, request: RangeRequest, bound: ReadBound): Range
   return { header: member.header(revision), kvs: [...kvs], more, count, ...bound };
 }
 
-async function readKeys(member: Member, request: RangeRequest, bound: ReadBound): Promise<Streamable<RangeResponse>> {
+function* readKeys(member: Member, request: RangeRequest, bound: ReadBound): Task<Streamable<RangeResponse>> {
   const { cursor } = succeeded(member.state.mvcc.openRange(request));
   const header = member.header();
-  const kvs = await readRange(member, cursor);
+  const kvs = yield* readRange(member, cursor);
   return { header, kvs, more: cursor.more, count: cursor.count, ...bound };
 }
 
@@ -120,14 +124,16 @@ async function deleteRange(member: Member, request: DeleteRangeRequest, call: Ca
 
 async function answerTxn(member: Member, request: TxnRequest, call: Call): Promise<Streamable<TxnResponse>> {
   if (!isReadOnlyTxn(request) || isShortTxn(request)) return txn(member, request, call);
-  return readTxn(member, request, await txnBound(member, request, call));
+  return runTask(call, readTxn(member, request, await txnBound(member, request, call)));
 }
 
 async function txn(member: Member, request: TxnRequest, call: Call): Promise<TxnResponse> {
   if (isReadOnlyTxn(request)) {
     const bound = await txnBound(member, request, call);
     // Comparisons use the present state.
-    return member.state.whenWhole((mvcc) => txnResponse(member, succeeded(mvcc.txn(request)), bound));
+    return runFirstStep(call, () =>
+      member.state.whenWhole((mvcc) => txnResponse(member, succeeded(mvcc.txn(request)), bound)),
+    );
   }
   return proposeTxn(member, request, call);
 }

@@ -4,17 +4,17 @@
  */
 import type { OpenTxn, Outcome } from '@understudy/mvcc';
 import type { TxnRequest } from '@understudy/protocol';
-import { shareTurn } from '@understudy/rpc-server';
+import type { Task } from '@understudy/protocol/internal';
 import type { Member } from '../member/member.js';
 
 /** The ranges of the chosen branches, as of the same revision. Close them all. */
-export async function openTxn(member: Pick<Member, 'state'>, request: TxnRequest): Promise<Outcome<OpenTxn>> {
+export function* openTxn(member: Pick<Member, 'state'>, request: TxnRequest): Task<Outcome<OpenTxn>> {
   const { mvcc } = member.state;
   const begun = mvcc.openComparisons(request);
   if (!begun.ok) return begun;
   const { comparisons } = begun;
   try {
-    while (!comparisons.step()) await shareTurn();
+    while (!comparisons.step()) yield;
     return mvcc.openTxn(request, comparisons);
   } finally {
     comparisons.close();

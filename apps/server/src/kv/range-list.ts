@@ -4,7 +4,8 @@
  */
 import { isDamagedRecord, type Memory, type Mvcc, type RangeCursor, type RangeRequest } from '@understudy/mvcc';
 import { KeyValue, sizeOfLength } from '@understudy/protocol';
-import { StreamedList, shareTurn } from '@understudy/rpc-server';
+import { forSlice, type Task } from '@understudy/protocol/internal';
+import { StreamedList } from '@understudy/rpc-server';
 import { errorForReason, fromState } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 
@@ -14,14 +15,10 @@ const SHORT_BYTES = 1024 * 1024;
 /** The most keys that are encoded at once. */
 const MAX_KEYS = 1000;
 const MAX_BYTES = 256 * 1024;
-/** One turn may contain two such reads, and the encoding of their results. */
-const READING_MS = 4;
 /** Keys read between two looks at the clock: a few, since one may take 10 ms if memory is collected meanwhile. */
 const KEYS_PER_STEP = 16;
-/** The same for a walk that puts keys in order: many short parts would take longer to merge. */
+/** The same for a walk that reads no values. If it sorts, shorter parts would take longer to merge. */
 const KEYS_A_PART = 100;
-/** The most keys visited in one step if they are not returned. */
-const KEYS_A_STEP = 2000;
 /** In an encoded KeyValue, a value that is not empty stands behind its tag. */
 const VALUE_TAG_BYTES = 1;
 /**
@@ -40,33 +37,26 @@ const READ_KEY_BYTES = 400;
 /** What the ranges of one answer keep in memory until it is sent. */
 type Held = { -readonly [Field in keyof Memory]: number };
 
-/**
- * Reads the keys of `cursor`, and closes it when they are read. `share` lets other work run in between. Throws an RpcError
- * if the answer would keep too much in memory.
- */
-export async function readRange(
+/** Reads the keys of `cursor`, and closes it. Throws an RpcError if the answer would keep too much in memory. */
+export function* readRange(
   member: Pick<Member, 'state' | 'memory'>,
   cursor: RangeCursor,
-  share: () => Promise<void> | undefined = shareTurn,
   held: Held = { heapBytes: 0, totalBytes: 0 },
-): Promise<readonly KeyValue[] | StreamedList<KeyValue>> {
+): Task<readonly KeyValue[] | StreamedList<KeyValue>> {
   let list: RangeList | null = null;
   try {
-    await prepare(member, cursor, share, held);
-    await share();
+    yield* prepare(member, cursor, held);
     const { count, request } = cursor;
     const wanted = request.limit > 0 ? Math.min(request.limit, count) : count;
-    const kvs = readSome(cursor, MAX_KEYS, MAX_BYTES);
-    let bytes = bytesOf(kvs);
-    hold(member, held, kvs.length * READ_KEY_BYTES, bytes);
-    if (kvs.length >= wanted) return kvs;
-    while (kvs.length < SHORT_KEYS && bytes < SHORT_BYTES) {
-      await share();
-      const piece = readSome(cursor, MAX_KEYS, MAX_BYTES);
-      if (piece.length === 0) return kvs;
+    const kvs: KeyValue[] = [];
+    for (let bytes = 0; kvs.length < SHORT_KEYS && bytes < SHORT_BYTES; ) {
+      const piece = cursor.next(KEYS_PER_STEP, MAX_BYTES);
+      const pieceBytes = bytesOf(piece);
       for (const kv of piece) kvs.push(kv);
-      bytes += bytesOf(piece);
-      hold(member, held, piece.length * READ_KEY_BYTES, bytesOf(piece));
+      bytes += pieceBytes;
+      hold(member, held, piece.length * READ_KEY_BYTES, pieceBytes);
+      if (piece.length === 0 || kvs.length >= wanted) return kvs;
+      yield;
     }
     list = new RangeList(member, cursor, kvs);
     return list;
@@ -76,20 +66,24 @@ export async function readRange(
 }
 
 /** Visits the keys that must be visited before the first is returned. */
-export async function prepare(
+export function* prepare(
   member: Pick<Member, 'memory'>,
   cursor: RangeCursor,
-  share: () => Promise<void> | undefined = shareTurn,
   held: Held = { heapBytes: 0, totalBytes: 0 },
-): Promise<void> {
+): Task<void> {
   const { ordered } = cursor;
   for (;;) {
     const { keys, valueBytes } = ordered;
-    const isDone = prepareSome(cursor);
+    const isDone = cursor.prepare(KEYS_A_PART);
     hold(member, held, (ordered.keys - keys) * ORDERED_KEY_BYTES, ordered.valueBytes - valueBytes);
     if (isDone) return;
-    await share();
+    yield;
   }
+}
+
+/** Passes over the next keys. `prepare` must be done. */
+export function* skip(cursor: RangeCursor, keys: number): Task<void> {
+  for (let left = keys; left > 0 && cursor.skip(Math.min(left, KEYS_A_PART)); left -= KEYS_A_PART) yield;
 }
 
 function hold({ memory }: Pick<Member, 'memory'>, held: Held, heapBytes: number, otherBytes: number): void {
@@ -98,47 +92,17 @@ function hold({ memory }: Pick<Member, 'memory'>, held: Held, heapBytes: number,
   memory.demandForAnswer(held);
 }
 
-/**
- * Yields between consecutive ranges, but only if some milliseconds have passed since it last did. Otherwise each range,
- * even of a single key, would wait behind a step of every other long answer.
- */
-export function shareForMany(): () => Promise<void> {
-  let untilMs = Number.NEGATIVE_INFINITY;
-  return async () => {
-    if (performance.now() < untilMs) return;
-    await shareTurn();
-    untilMs = performance.now() + READING_MS;
-  };
-}
-
-/** Reads the next keys, for a few milliseconds at most. An empty list is the end. `prepare` must be done. */
+/** Reads the next keys, for one slice of time at most. An empty list is the end. `prepare` must be done. */
 export function readSome(cursor: RangeCursor, maxKeys: number, maxBytes: number): KeyValue[] {
-  const wanted = Math.min(maxKeys, KEYS_PER_STEP);
-  const kvs = cursor.next(wanted, maxBytes);
-  if (kvs.length < wanted) return kvs;
-  const untilMs = performance.now() + READING_MS;
-  for (let bytes = bytesOf(kvs); kvs.length < maxKeys && bytes < maxBytes && performance.now() < untilMs; ) {
-    const more = cursor.next(Math.min(maxKeys - kvs.length, KEYS_PER_STEP), maxBytes - bytes);
-    if (more.length === 0) break;
-    for (const kv of more) kvs.push(kv);
-    bytes += bytesOf(more);
-  }
+  const kvs: KeyValue[] = [];
+  let bytes = 0;
+  forSlice(() => {
+    const piece = cursor.next(Math.min(maxKeys - kvs.length, KEYS_PER_STEP), maxBytes - bytes);
+    for (const kv of piece) kvs.push(kv);
+    bytes += bytesOf(piece);
+    return piece.length > 0 && kvs.length < maxKeys && bytes < maxBytes;
+  });
   return kvs;
-}
-
-/** Visits the next keys that must be visited before the first is returned. True if it is done. */
-function prepareSome(cursor: RangeCursor): boolean {
-  return !forSomeTime(KEYS_A_PART, () => !cursor.prepare(KEYS_A_PART));
-}
-
-/** Each call of `visit` visits `keys` keys, and may read them all from the disk. Returns false as soon as `visit` does. */
-function forSomeTime(keys: number, visit: () => boolean): boolean {
-  const untilMs = performance.now() + READING_MS;
-  for (let visited = 0; visited < KEYS_A_STEP; visited += keys) {
-    if (!visit()) return false;
-    if (performance.now() >= untilMs) break;
-  }
-  return true;
 }
 
 function bytesOf(kvs: readonly KeyValue[]): number {
@@ -219,7 +183,7 @@ class RangeList extends StreamedList<KeyValue> {
       this.#measured += 1;
       add(KeyValue.sizeOf(kv) + (valueBytes > 0 ? VALUE_TAG_BYTES + sizeOfLength(valueBytes) : 0));
     };
-    const more = forSomeTime(KEYS_PER_STEP, () => cursor.measure(KEYS_PER_STEP, visit));
+    const more = forSlice(() => cursor.measure(KEYS_PER_STEP, visit));
     if (!more) {
       cursor.rewind();
       this.#passed = 0;
@@ -264,12 +228,14 @@ class RangeList extends StreamedList<KeyValue> {
 
   /** Advances the cursor over the first `keys` keys. False if that takes another step. */
   #advance(cursor: RangeCursor, keys: number): boolean {
-    if (!prepareSome(cursor)) return false;
-    if (this.#passed >= keys) return true;
-    const steps = Math.min(keys - this.#passed, KEYS_A_STEP);
-    cursor.skip(steps);
-    this.#passed += steps;
-    return this.#passed >= keys;
+    return !forSlice(() => {
+      if (!cursor.prepare(KEYS_A_PART)) return true;
+      const steps = Math.min(keys - this.#passed, KEYS_A_PART);
+      if (steps <= 0) return false;
+      cursor.skip(steps);
+      this.#passed += steps;
+      return true;
+    });
   }
 
   /** Throws an RpcError if the revision was compacted between two reads. */

@@ -9,30 +9,35 @@ import {
   type RangeRequest,
   RangeResponse,
   type RangeStreamResponse,
+  type ResponseHeader,
   RpcError,
   StatusCode,
 } from '@understudy/protocol';
-import { type Call, type ServiceTableBuilder, shareTurn } from '@understudy/rpc-server';
+import { runStep, runTask, type Task } from '@understudy/protocol/internal';
+import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
 import type { Access } from '../auth/access.js';
 import { AnswerStream } from '../dispatch/answer-stream.js';
 import { isServedByLearner } from '../dispatch/learner-methods.js';
 import { refusesClients } from '../dispatch/learner-role.js';
 import { errorForReason } from '../member/errors.js';
 import type { Member } from '../member/member.js';
-import { prepare, readSome } from './range-list.js';
+import { prepare, readSome, skip } from './range-list.js';
 import { type ReadBound, readBound } from './read-bound.js';
 
 /** The first answer is small, so that the client has it soon; each has twice as many keys as the one before. */
 const FIRST_KEYS = 10;
 const MAX_KEYS = 10_000;
 const MAX_BYTES = 1024 * 1024;
-/** Keys passed over in one step. */
-const KEYS_A_STEP = 2000;
 /**
  * Compaction waits this long for a stream. Then it may continue between any two answers, and the stream fails if its revision
  * is compacted.
  */
 const HOLD_MS = 30_000;
+
+interface Opened {
+  readonly cursor: RangeCursor;
+  readonly header: ResponseHeader;
+}
 
 const { range, rangeStream } = KVService.methods;
 
@@ -42,7 +47,7 @@ export function addRangeStream(table: ServiceTableBuilder, member: Member, acces
     (sink, call) =>
       new AnswerStream(sink, async (request, stream) => {
         const bound = await admit(member, access, request, call);
-        await send(member, request, bound, stream, () => access.checkOngoing(range, request, call));
+        await send(member, request, call, bound, stream, () => access.checkOngoing(range, request, call));
       }),
   );
 }
@@ -66,20 +71,24 @@ async function admit(member: Member, access: Access, request: RangeRequest, call
 async function send(
   member: Member,
   request: RangeRequest,
+  call: Call,
   bound: ReadBound,
   stream: AnswerStream<RangeRequest, RangeStreamResponse>,
   check: () => void,
 ): Promise<void> {
   const holdUntilMs = performance.now() + HOLD_MS;
-  const header = member.header();
   const maxBytes = Math.min(MAX_BYTES, member.config.maxRequestBytes / 2);
-  let cursor = await openCursor(member, request);
+  let { cursor, header } = await runTask(call, openCursor(member, request));
   try {
     const { count, more, revision } = cursor;
     const total = request.countOnly ? 0 : Math.min(count, request.limit > 0 ? request.limit : count);
     let left = total;
     for (let keys = FIRST_KEYS; !stream.closed; keys = Math.min(2 * keys, MAX_KEYS)) {
-      const kvs = readSome(cursor, keys, maxBytes);
+      const kvs = await runStep(call, () => {
+        if (!cursor.hold()) throw errorForReason('compacted');
+        return readSome(cursor, keys, maxBytes);
+      });
+      if (stream.closed) return;
       const last = kvs.at(-1);
       left -= kvs.length;
       check();
@@ -89,47 +98,39 @@ async function send(
       }
       const hasCapacity = stream.send({ rangeResponse: RangeResponse.create({ kvs }) });
       if (performance.now() >= holdUntilMs) cursor.release();
-      if (hasCapacity) {
-        await shareTurn();
-      } else if (!(await stream.drained(HOLD_MS))) {
+      if (!hasCapacity && !(await stream.drained(HOLD_MS))) {
         // The client may take nothing for hours: the state behind the cursor is not kept in memory for it.
         cursor.close();
         await stream.drained();
-        cursor = await reopenCursor(member, { ...request, revision }, last.key, total - left);
+        cursor = await runTask(call, reopenCursor(member, { ...request, revision }, last.key, total - left));
       }
-      if (!cursor.hold()) throw errorForReason('compacted');
     }
   } finally {
     cursor.close();
   }
 }
 
-async function openCursor(member: Member, request: RangeRequest): Promise<RangeCursor> {
+/** With `skipped`, the cursor begins after so many keys. */
+function* openCursor(member: Member, request: RangeRequest, skipped = 0): Task<Opened> {
+  const header = member.header();
   const opened = member.state.mvcc.openRange(request);
   if (!opened.ok) throw errorForReason(opened.reason);
+  const { cursor } = opened;
   try {
-    await prepare(member, opened.cursor);
-    return opened.cursor;
+    yield* prepare(member, cursor);
+    yield* skip(cursor, skipped);
+    return { cursor, header };
   } catch (error) {
-    opened.cursor.close();
+    cursor.close();
     throw error;
   }
 }
 
 /** After `sent` keys, of which the last one was `last`. */
-async function reopenCursor(
-  member: Member,
-  request: RangeRequest,
-  last: Uint8Array,
-  sent: number,
-): Promise<RangeCursor> {
-  if (request.sortTarget === SortTarget.key) {
-    const limit = request.limit > 0 ? request.limit - sent : 0;
-    return openCursor(member, { ...request, key: Buffer.concat([last, Uint8Array.of(0)]), limit });
-  }
-  const cursor = await openCursor(member, request);
-  for (let left = sent; left > 0 && cursor.skip(Math.min(left, KEYS_A_STEP)); left -= KEYS_A_STEP) await shareTurn();
-  return cursor;
+function* reopenCursor(member: Member, request: RangeRequest, last: Uint8Array, sent: number): Task<RangeCursor> {
+  if (request.sortTarget !== SortTarget.key) return (yield* openCursor(member, request, sent)).cursor;
+  const limit = request.limit > 0 ? request.limit - sent : 0;
+  return (yield* openCursor(member, { ...request, key: Buffer.concat([last, Uint8Array.of(0)]), limit })).cursor;
 }
 
 /** As in etcd, a range that needs all keys before the first can be sent is not streamed. */

@@ -1,14 +1,16 @@
 /** Transactions that only read. Their ranges may be long: they are read in pieces, all as of the revision of the comparisons. */
+
 import type { OpenTxn, RangeCursor } from '@understudy/mvcc';
 import type { KeyValue, ResponseHeader, ResponseOp, TxnRequest, TxnResponse } from '@understudy/protocol';
+import type { Task } from '@understudy/protocol/internal';
 import { type Streamable, StreamedList } from '@understudy/rpc-server';
 import { errorForReason } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import { openTxn } from './open-txn.js';
-import { readRange, shareForMany } from './range-list.js';
+import { readRange } from './range-list.js';
 import type { ReadBound } from './read-bound.js';
 
-type Kvs = Awaited<ReturnType<typeof readRange>>;
+type Kvs = readonly KeyValue[] | StreamedList<KeyValue>;
 
 /** More than so many single keys may be long as well: values are large. */
 const FEW_KEYS = 8;
@@ -21,24 +23,19 @@ export function isShortTxn({ compare, success, failure }: TxnRequest): boolean {
 }
 
 /** The caller has already waited for the state that the transaction must see. */
-export async function readTxn(
-  member: Member,
-  request: TxnRequest,
-  bound: ReadBound = {},
-): Promise<Streamable<TxnResponse>> {
-  const opened = await openTxn(member, request);
+export function* readTxn(member: Member, request: TxnRequest, bound: ReadBound = {}): Task<Streamable<TxnResponse>> {
+  const opened = yield* openTxn(member, request);
   if (!opened.ok) throw errorForReason(opened.reason);
   const header = member.header(opened.revision);
   const lists: StreamedList<KeyValue>[] = [];
-  const share = shareForMany();
   const held = { heapBytes: 0, totalBytes: 0 };
-  const read = async (range: RangeCursor): Promise<Kvs> => {
-    const kvs = await readRange(member, range, share, held);
+  function* read(range: RangeCursor): Task<Kvs> {
+    const kvs = yield* readRange(member, range, held);
     if (kvs instanceof StreamedList) lists.push(kvs);
     return kvs;
-  };
+  }
   try {
-    return await readRanges(opened, header, bound, read);
+    return yield* readRanges(opened, header, bound, read);
   } catch (error) {
     closeRanges(opened);
     for (const list of lists) list.close();
@@ -46,18 +43,19 @@ export async function readTxn(
   }
 }
 
-async function readRanges(
+function* readRanges(
   txn: OpenTxn,
   header: ResponseHeader,
   bound: ReadBound,
-  read: (range: RangeCursor) => Promise<Kvs>,
-): Promise<Streamable<TxnResponse>> {
+  read: (range: RangeCursor) => Task<Kvs>,
+): Task<Streamable<TxnResponse>> {
   const responses: Streamable<ResponseOp>[] = [];
   for (const { range, txn: inner } of txn.responses) {
+    if (responses.length > 0) yield;
     if (inner !== undefined) {
-      responses.push({ responseTxn: await readRanges(inner, innerHeader(0), bound, read) });
+      responses.push({ responseTxn: yield* readRanges(inner, innerHeader(0), bound, read) });
     } else if (range !== undefined) {
-      const kvs = await read(range);
+      const kvs = yield* read(range);
       const { more, count } = range;
       responses.push({ responseRange: { header: innerHeader(txn.revision), kvs, more, count, ...bound } });
     }

@@ -1,19 +1,21 @@
 /**
- * Computes the hash of this member's keys at a revision, one part per turn, for clients and for comparisons between
+ * Computes the hash of this member's keys at a revision, in steps, for clients and for comparisons between
  * members.
  */
 import type { HashKVRequest, HashKVResponse } from '@understudy/protocol';
-import { nextTurn } from '@understudy/state-machine';
+import { runTask, type Task } from '@understudy/protocol/internal';
 import { errorForReason } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import { demandOpen } from '../member/migration-status.js';
 
-/** Keys hashed in one turn: about a millisecond. */
-const KEYS_A_TURN = 5000;
+const KEYS_PER_STEP = 500;
 
 /** Computes the hash for clients. The hash of a revision stays the same when that revision is compacted, as in etcd. */
 export function lastingHashKv(member: Member, { revision }: HashKVRequest): Promise<HashKVResponse> {
-  return finish(member, member.state.mvcc.openLastingHash(revision));
+  return runTask(
+    {},
+    hash(member, () => member.state.mvcc.openLastingHash(revision)),
+  );
 }
 
 /**
@@ -23,24 +25,28 @@ export function lastingHashKv(member: Member, { revision }: HashKVRequest): Prom
 export async function hashKv(member: Member, { revision }: HashKVRequest): Promise<HashKVResponse> {
   // Until then, two members may have different parts of one revision.
   demandOpen(member.state);
-  return finish(member, member.state.mvcc.openHash(revision));
+  return runTask(
+    {},
+    hash(member, () => member.state.mvcc.openHash(revision)),
+  );
 }
 
-async function finish(
+function* hash(
   member: Member,
-  opened: ReturnType<Member['state']['mvcc']['openLastingHash']>,
-): Promise<HashKVResponse> {
+  open: () => ReturnType<Member['state']['mvcc']['openLastingHash']>,
+): Task<HashKVResponse> {
+  const opened = open();
   if (!opened.ok) throw errorForReason(opened.reason);
   const header = member.header();
   const end = member.metrics.works.hashRevision.startTimer();
   try {
     for (;;) {
-      const found = opened.walk.step(KEYS_A_TURN);
+      const found = opened.walk.step(KEYS_PER_STEP);
       if (found !== null) {
         const { hash: sum, compactRevision, revision: hashRevision } = found;
         return { header, hash: sum, compactRevision, hashRevision };
       }
-      await nextTurn();
+      yield;
     }
   } finally {
     end();

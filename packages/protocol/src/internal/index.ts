@@ -3,8 +3,19 @@
 export { backoffMs } from './backoff.js';
 export { binaryBytes, quotaUsage } from './byte-sizes.js';
 export { type ClusterHealth, clusterHealth, type ProblemGroup, problemGroups } from './cluster-health.js';
+export { FairQueue } from './fair-queue.js';
 export { GrpcChannel } from './grpc-channel.js';
 export { type GrpcStream, unavailable } from './grpc-stream.js';
 export { logIn } from './log-in.js';
 export { type RawField, readFields } from './read-fields.js';
+export {
+  forSlice,
+  type Requester,
+  reserveTurn,
+  runFirstStep,
+  runInBackground,
+  runStep,
+  runTask,
+  type Task,
+} from './scheduler.js';
 export { withTimeout } from './with-timeout.js';

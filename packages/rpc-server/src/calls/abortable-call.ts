@@ -6,6 +6,7 @@ type Given = Omit<Call, 'signal' | 'identity'>;
 export class AbortableCall implements Call {
   readonly raw: Uint8Array | null;
   readonly timeoutMs: number | undefined;
+  readonly client: string | undefined;
   readonly token: string | undefined;
   readonly commonName: string | undefined;
   readonly forwardedBy: string | undefined;
@@ -19,6 +20,7 @@ export class AbortableCall implements Call {
   constructor(given: Given) {
     this.raw = given.raw;
     this.timeoutMs = given.timeoutMs;
+    this.client = given.client;
     this.token = given.token;
     this.commonName = given.commonName;
     this.forwardedBy = given.forwardedBy;

@@ -17,6 +17,8 @@ export interface Call {
   readonly raw: Uint8Array | null;
   /** How long the caller waits, in milliseconds; undefined for no limit. */
   readonly timeoutMs: number | undefined;
+  /** The address and port that the connection comes from; undefined for a call from within the process. */
+  readonly client?: string | undefined;
   /** The token that authenticates the caller; undefined if it sent none. */
   readonly token?: string | undefined;
   /** The common name of the client's certificate, if clients must have one: the user name, unless there is a token. */

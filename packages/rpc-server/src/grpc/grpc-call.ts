@@ -25,6 +25,7 @@ const DEADLINE_STEP_MS = 64;
 export abstract class GrpcCall implements Call, StreamListener {
   readonly method: MethodDescriptor;
   readonly timeoutMs: number | undefined;
+  readonly client: string;
   readonly token: string | undefined;
   readonly commonName: string | undefined;
   readonly forwardedBy: string | undefined;
@@ -52,6 +53,7 @@ export abstract class GrpcCall implements Call, StreamListener {
     this.stream = stream;
     this.method = head.method;
     this.timeoutMs = head.timeoutMs;
+    this.client = session.client;
     this.token = head.token;
     this.requireLeader = head.requireLeader;
     this.trace = head.trace;

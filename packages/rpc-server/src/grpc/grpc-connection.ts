@@ -26,7 +26,7 @@ export class GrpcConnection implements Http2Host {
   readonly server: GrpcServer;
   /** The name in the client's certificate, if the client had to show one. */
   readonly commonName: string | undefined;
-  readonly #client: string;
+  readonly client: string;
   readonly #connection: Http2Connection;
   readonly #keepAlive: KeepAlive;
   readonly #maxCalls: number;
@@ -42,7 +42,7 @@ export class GrpcConnection implements Http2Host {
 
   constructor(server: GrpcServer, socket: Duplex, options: Http2Options, commonName: string | undefined) {
     this.server = server;
-    this.#client = addressOf(socket);
+    this.client = addressOf(socket);
     this.commonName = commonName;
     this.#maxCalls = options.maxConcurrentStreams;
     this.#connection = new Http2Connection(socket, this, options);
@@ -114,7 +114,7 @@ export class GrpcConnection implements Http2Host {
     const path = headers[':path'] ?? '';
     if (headers[':method'] !== 'POST' || !isGrpcContentType(headers['content-type'])) {
       if (headers[':method'] === 'POST' && findMethodByPath(path) !== undefined) refuseMedia(stream);
-      else this.server.serveHttp(stream, headers);
+      else this.server.serveHttp(stream, headers, this.client);
       return;
     }
     const head = this.#refusal(headers) ?? readGrpcHeaders(path, headers);
@@ -141,7 +141,7 @@ export class GrpcConnection implements Http2Host {
   onClose(reason: string | null): void {
     this.#keepAlive.stop();
     this.server.forget(this);
-    if (reason !== null) this.server.abuseLog.log(this.#client, reason);
+    if (reason !== null) this.server.abuseLog.log(this.client, reason);
   }
 
   #refusal(headers: HeaderMap): ReturnType<GrpcServer['refuseOrigin']> {

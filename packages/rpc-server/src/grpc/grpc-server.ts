@@ -111,8 +111,8 @@ export class GrpcServer {
     };
   }
 
-  serveHttp(stream: Http2Stream, headers: HeaderMap): void {
-    serveHttpStream(stream, headers, this.#deps.onRequest);
+  serveHttp(stream: Http2Stream, headers: HeaderMap, client: string): void {
+    serveHttpStream(stream, headers, this.#deps.onRequest, client);
   }
 
   #sweep(): void {

@@ -1,7 +1,7 @@
 /** Sends long messages on the stream of a call: encoded in pieces, and no faster than the client takes them. */
 import { GRPC_PREFIX_BYTES, RpcError, StatusCode } from '@understudy/protocol';
 import type { AnswerPieces } from '../calls/answer-pieces.js';
-import { shareTurn } from '../calls/share-turn.js';
+import { scheduled } from '../calls/scheduled-pieces.js';
 import type { Http2Stream } from '../http2/http2-stream.js';
 import { HEADERS } from './grpc-answer.js';
 import type { GrpcConnection } from './grpc-connection.js';
@@ -34,7 +34,7 @@ export class LongMessageSender {
   async send(pieces: AnswerPieces, isOver: () => boolean): Promise<boolean> {
     let owed = 0;
     try {
-      for (const _ of pieces.measure()) await shareTurn();
+      for await (const _ of scheduled(this.#session, pieces.measure())) if (isOver()) break;
       if (isOver()) return false;
       const refusal = this.#session.refusalToKeep() ?? refusalOfLength(pieces.bytes);
       if (refusal !== null) throw refusal;
@@ -42,15 +42,13 @@ export class LongMessageSender {
       this.#session.owes(owed);
       if (!this.#stream.headersSent) this.#stream.sendHeaders(HEADERS);
       let hasRoom = this.#stream.sendData(grpcPrefix(pieces.bytes));
-      for (const piece of pieces.encoded()) {
+      for await (const piece of scheduled(this.#session, pieces.encoded())) {
+        if (isOver()) return false;
         hasRoom = this.#stream.sendData(piece);
         this.#session.sent(piece.length);
         if (!hasRoom) await this.#writable();
-        // Also then: a client that reads at once takes the next piece in the same turn.
-        await shareTurn();
-        if (isOver()) return false;
       }
-      return true;
+      return !isOver();
     } finally {
       this.#session.owes(-owed);
       pieces.close();

@@ -1,6 +1,7 @@
 /** Sends whole answers over HTTP. */
 import type { ServerResponse } from 'node:http';
-import { shareTurn } from '../calls/share-turn.js';
+import type { Requester } from '@understudy/protocol/internal';
+import { scheduled } from '../calls/scheduled-pieces.js';
 
 export function answerJson(response: ServerResponse, status: number, body: unknown): void {
   answer(response, status, 'application/json', JSON.stringify(body));
@@ -25,20 +26,23 @@ export async function answerInPieces(
   status: number,
   contentType: string,
   pieces: Iterable<string>,
+  requester: Requester,
 ): Promise<void> {
   if (response.headersSent || response.destroyed) return;
   response.writeHead(status, { 'content-type': contentType, 'x-content-type-options': 'nosniff' });
-  await writePieces(response, pieces);
+  await writePieces(response, pieces, requester);
   if (!response.destroyed) response.end();
 }
 
 /** Lets other work run in between, and creates pieces only as fast as the client reads them. */
-export async function writePieces(response: ServerResponse, pieces: Iterable<string>): Promise<void> {
-  for (const piece of pieces) {
-    if (!response.write(piece)) await writable(response);
-    // Needed even if the client reads at once: otherwise all pieces would be created in one turn.
-    await shareTurn();
+export async function writePieces(
+  response: ServerResponse,
+  pieces: Iterable<string>,
+  requester: Requester,
+): Promise<void> {
+  for await (const piece of scheduled(requester, pieces)) {
     if (response.destroyed) return;
+    if (!response.write(piece)) await writable(response);
   }
 }
 

@@ -1,14 +1,18 @@
 /** Reads the call's token, timeout and metadata from the headers of a JSON request, as grpc-gateway does. */
+
 import type { IncomingMessage } from 'node:http';
 import { parseGrpcTimeout, RpcError, StatusCode } from '@understudy/protocol';
 import type { Call } from '../calls/service-table.js';
 import { traceContextIn } from '../calls/trace-context.js';
+import { clientOf } from '../http2/http-stream.js';
 import { forwardedBy } from './forwarded.js';
 
 /** Throws an RpcError if the timeout is invalid. */
-export function jsonCall({ headers }: IncomingMessage): Call {
+export function jsonCall(request: IncomingMessage): Call {
+  const { headers } = request;
   return {
     raw: null,
+    client: clientOf(request),
     timeoutMs: timeoutOf(headers['grpc-timeout']),
     token: text(headers['grpc-metadata-token']) ?? headers.authorization,
     forwardedBy: forwardedBy(headers),

@@ -82,7 +82,7 @@ export class JsonGateway {
     }
     const pieces = new AnswerPieces(method.output, result);
     try {
-      await answerInPieces(response, 200, 'application/json', pieces.json());
+      await answerInPieces(response, 200, 'application/json', pieces.json(), call);
     } finally {
       pieces.close();
     }

@@ -3,6 +3,7 @@
  * gateway. While the client does not read answers, its requests are not read. The stream ends when the client
  * disconnects.
  */
+
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import {
   etcdErrors,
@@ -18,6 +19,7 @@ import { startDeadline } from '../calls/deadline-timer.js';
 import { toRpcError } from '../calls/errors.js';
 import { MessageOrder, type MessageSender } from '../calls/message-order.js';
 import type { Call, RpcTarget, StreamHandler, StreamSink } from '../calls/service-table.js';
+import { clientOf } from '../http2/http-stream.js';
 import { answerJson, writePieces } from './http-answer.js';
 import { readValues } from './http-request.js';
 import { jsonCall } from './json-call.js';
@@ -104,7 +106,9 @@ class JsonAnswers implements StreamSink, MessageSender {
 
   async sendLong(message: object): Promise<boolean> {
     try {
-      await writePieces(this.#response, lineOf(new AnswerPieces(this.#method.output, message)));
+      await writePieces(this.#response, lineOf(new AnswerPieces(this.#method.output, message)), {
+        client: clientOf(this.#request),
+      });
     } catch {
       // A part of the line is sent, so nothing can follow it.
       this.#response.destroy();

@@ -8,8 +8,9 @@ import type { WebSocket } from 'ws';
 import { AnswerPieces } from '../calls/answer-pieces.js';
 import { toRpcError } from '../calls/errors.js';
 import { MessageOrder, type MessageSender } from '../calls/message-order.js';
+import { scheduled } from '../calls/scheduled-pieces.js';
 import type { RpcTarget, StreamHandler, StreamSink } from '../calls/service-table.js';
-import { shareTurn } from '../calls/share-turn.js';
+import { clientOf } from '../http2/http-stream.js';
 import { decodeJson } from './json-bytes.js';
 import { jsonCall } from './json-call.js';
 
@@ -26,7 +27,7 @@ export function serveJsonSocket(
   socket: WebSocket,
 ): (error: unknown) => void {
   let handler: StreamHandler | null = null;
-  const answers = new SocketAnswers(method, socket, () => handler?.onDrain());
+  const answers = new SocketAnswers(method, socket, clientOf(request), () => handler?.onDrain());
   request.socket.setKeepAlive(true, KEEP_ALIVE_MS);
   // An error is followed by 'close', which is handled.
   socket.on('error', () => undefined);
@@ -47,6 +48,7 @@ export function serveJsonSocket(
 }
 
 class SocketAnswers implements StreamSink, MessageSender {
+  readonly client: string;
   readonly #method: MethodDescriptor;
   readonly #socket: WebSocket;
   readonly #onDrain: () => void;
@@ -55,7 +57,8 @@ class SocketAnswers implements StreamSink, MessageSender {
   /** Continues a long answer when the client has read what was sent of it, or is gone. */
   #goOn: (() => void) | null = null;
 
-  constructor(method: MethodDescriptor, socket: WebSocket, onDrain: () => void) {
+  constructor(method: MethodDescriptor, socket: WebSocket, client: string, onDrain: () => void) {
+    this.client = client;
     this.#method = method;
     this.#socket = socket;
     this.#onDrain = onDrain;
@@ -87,11 +90,10 @@ class SocketAnswers implements StreamSink, MessageSender {
   async sendLong(message: object): Promise<boolean> {
     try {
       this.#socket.send('{"result":', { fin: false });
-      for (const piece of new AnswerPieces(this.#method.output, message).json()) {
+      for await (const piece of scheduled(this, new AnswerPieces(this.#method.output, message).json())) {
+        if (!this.#open) return false;
         this.#socket.send(piece, { fin: false }, this.#sent);
         if (!this.#hasRoom) await this.#room();
-        await shareTurn();
-        if (!this.#open) return false;
       }
       this.#socket.send('}', this.#sent);
     } catch {

@@ -23,8 +23,8 @@ import { AnswerPieces, lengthIfShort } from '../calls/answer-pieces.js';
 import { encodedOnce } from '../calls/encoded-once.js';
 import { toRpcError } from '../calls/errors.js';
 import type { Logger } from '../calls/logger.js';
+import { scheduled } from '../calls/scheduled-pieces.js';
 import type { Call, RpcTarget, StreamHandler } from '../calls/service-table.js';
-import { shareTurn } from '../calls/share-turn.js';
 import { AbuseLog, addressOf } from './abuse-log.js';
 import { closeWith, rawHttpResponse } from './closing-response.js';
 import { forwardedBy } from './forwarded.js';
@@ -59,7 +59,7 @@ export interface WebSocketRpcServerDeps {
 }
 
 /** The same for all calls of a connection. */
-type Origin = Pick<Call, 'commonName' | 'forwardedBy'>;
+type Origin = Pick<Call, 'client' | 'commonName' | 'forwardedBy'>;
 
 interface Connection {
   readonly socket: WebSocket;
@@ -117,7 +117,7 @@ export class WebSocketRpcServer {
       return;
     }
     const client = addressOf(socket);
-    const from = { commonName, forwardedBy: forwardedBy(request.headers) };
+    const from = { client, commonName, forwardedBy: forwardedBy(request.headers) };
     this.#server.handleUpgrade(request, socket, head, (accepted) => this.#open(accepted, client, from));
   }
 
@@ -204,19 +204,18 @@ function closeReason(text: string): string {
 }
 
 /** The answer is one frame, but other work can run while it is encoded. */
-async function respondInPieces(call: ServerCall, pieces: AnswerPieces): Promise<void> {
+async function respondInPieces(call: ServerCall, pieces: AnswerPieces, from: Origin): Promise<void> {
   try {
-    for (const _ of pieces.measure()) await shareTurn();
+    for await (const _ of scheduled(from, pieces.measure())) if (call.done) return;
     const answer = call.reserve(pieces.bytes);
     if (answer === null) return;
     let at = 0;
-    for (const piece of pieces.encoded()) {
+    for await (const piece of scheduled(from, pieces.encoded())) {
+      if (call.done) return;
       answer.body.set(piece, at);
       at += piece.length;
-      await shareTurn();
-      if (call.done) return;
     }
-    call.respondReserved(answer);
+    if (!call.done) call.respondReserved(answer);
   } finally {
     pieces.close();
   }
@@ -239,6 +238,7 @@ class SessionHandler implements ServerHandler {
       raw,
       timeoutMs: timeoutMs === 0 ? undefined : timeoutMs,
       token,
+      client: this.#from.client,
       commonName: this.#from.commonName,
       forwardedBy: this.#from.forwardedBy,
       native: true,
@@ -255,7 +255,7 @@ class SessionHandler implements ServerHandler {
     try {
       const { output } = call.method;
       const bytes = lengthIfShort(output, answer);
-      if (bytes === null) await respondInPieces(call, new AnswerPieces(output, answer));
+      if (bytes === null) await respondInPieces(call, new AnswerPieces(output, answer), this.#from);
       else call.respond(answer, bytes);
     } catch (error) {
       if (!(error instanceof RpcError)) this.onDefect(error, call.method);

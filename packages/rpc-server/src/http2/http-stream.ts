@@ -2,8 +2,10 @@
  * Plain HTTP on an HTTP/2 stream, which clients may choose over TLS. Its request and response have those parts of
  * Node's that our handlers use, so that the same handlers serve JSON and probes over HTTP/1.1 and HTTP/2.
  */
+
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { Readable, Writable } from 'node:stream';
+import { addressOf } from '../http/abuse-log.js';
 import { encodeFields } from './hpack-encoder.js';
 import type { Http2Stream, StreamListener } from './http2-stream.js';
 import type { HeaderMap } from './request-headers.js';
@@ -15,8 +17,8 @@ const NOT_SENT: ReadonlySet<string> = new Set(['connection', 'keep-alive', 'tran
 /** Headers with characters that are not allowed are left out. */
 const BAD_VALUE = /[^\t\x20-\x7e\x80-\xff]/;
 
-export function serveHttpStream(stream: Http2Stream, headers: HeaderMap, handler: Handler): void {
-  const request = new HttpStreamRequest(stream, headers);
+export function serveHttpStream(stream: Http2Stream, headers: HeaderMap, handler: Handler, client = 'unknown'): void {
+  const request = new HttpStreamRequest(stream, headers, client);
   const response = new HttpStreamResponse(stream, headers[':method'] === 'HEAD');
   let started = false;
   // The handler starts with the body, and not before: an answer ends the stream, and the body would stay unchecked.
@@ -44,17 +46,24 @@ export function serveHttpStream(stream: Http2Stream, headers: HeaderMap, handler
   stream.listener = listener;
 }
 
+/** The address and port that a request comes from, over either version of HTTP. */
+export function clientOf(request: IncomingMessage): string {
+  return request instanceof HttpStreamRequest ? request.client : addressOf(request.socket);
+}
+
 class HttpStreamRequest extends Readable {
   readonly httpVersion = '2.0';
   readonly method: string;
   readonly url: string;
+  readonly client: string;
   readonly headers: Record<string, string>;
   /** True once the whole body has been received. */
   complete = false;
   readonly #stream: Http2Stream;
 
-  constructor(stream: Http2Stream, headers: HeaderMap) {
+  constructor(stream: Http2Stream, headers: HeaderMap, client: string) {
     super();
+    this.client = client;
     this.#stream = stream;
     this.method = headers[':method'] ?? 'GET';
     this.url = headers[':path'] ?? '/';

@@ -2,16 +2,19 @@
  * Writes the changes since the last flush, and the applied index, as one synced batch. A large batch is assembled in
  * pieces, over many turns of the event loop, and still written atomically. Flushes run one at a time.
  */
+
 import { promisify } from 'node:util';
 import { type FlushWalk, isDamagedRecord } from '@understudy/mvcc';
+import { runInBackground } from '@understudy/protocol/internal';
 import type { SnapshotMeta } from '@understudy/raft-core';
 import { type Store, StoreError, type StoreWrite } from '@understudy/store';
-import { nextTurn, writeBatch } from '../store/store-calls.js';
+import { writeBatch } from '../store/store-calls.js';
 import { APPLIED_KEY, encodeAppliedRecord } from './applied-record.js';
 import type { StateDatabase } from './state-database.js';
 
-/** Records that are collected, copied or released in one turn: a few milliseconds. */
-const RECORDS_A_TURN = 2000;
+const RECORDS_PER_STEP = 200;
+/** A flush of at most so many records is passed to the store in one call. */
+const SMALL_FLUSH_RECORDS = 2000;
 
 export interface Flushed {
   readonly durable: SnapshotMeta;
@@ -50,20 +53,21 @@ export async function flushDatabase(
       versions.rewind();
     }
   }
-  while (!mvcc.flushed(RECORDS_A_TURN)) await nextTurn();
+  await runInBackground(() => !mvcc.flushed(RECORDS_PER_STEP));
   return { durable: at, dropList: versions.dropList(), tookMs: performance.now() - beganMs };
 }
 
 async function write(store: Store, versions: FlushWalk, rest: () => readonly StoreWrite[]): Promise<void> {
-  const first = versions.next(RECORDS_A_TURN);
-  const second = versions.next(RECORDS_A_TURN);
-  if (second.length === 0) return writeBatch(store, first.concat(rest()), true);
+  const first = versions.next(SMALL_FLUSH_RECORDS);
+  let piece = versions.next(RECORDS_PER_STEP);
+  if (piece.length === 0) return writeBatch(store, first.concat(rest()), true);
   const batch = store.startBatch();
   batch.add(first);
-  for (let piece = second; piece.length > 0; piece = versions.next(RECORDS_A_TURN)) {
-    await nextTurn();
+  await runInBackground(() => {
     batch.add(piece);
-  }
+    piece = versions.next(RECORDS_PER_STEP);
+    return piece.length > 0;
+  });
   batch.add(rest());
   await promisify(batch.write).call(batch, { sync: true });
 }

@@ -121,8 +121,8 @@ export async function onVirtualTime<T>(clock: VirtualClock, random: Random, run:
     });
   };
   const replace = (owner: object, name: string, value: unknown): void => define(owner, name, { value, writable: true });
-  // Of `shareTurn`. A process that is killed in its turn would keep it, and long work everywhere would wait for ever.
-  define(globalThis, Symbol.for('understudy.turn'), valueOfEachProcess());
+  // The scheduler's lanes. A process that is killed in its turn would keep it, and long work everywhere would wait for ever.
+  define(globalThis, Symbol.for('understudy.scheduler'), valueOfEachProcess());
   for (const [name, value] of Object.entries(timersOn(clock))) replace(globalThis, name, value);
   replace(timersPromises, 'setTimeout', delayOn(clock));
   replace(timersPromises, 'setImmediate', () => delayOn(clock)(0));

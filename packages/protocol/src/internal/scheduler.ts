@@ -1,0 +1,121 @@
+/**
+ * Shares the event loop of a server. It runs work in steps and reads the clock after each, so no burst delays a heartbeat.
+ * Work for clients has two lanes, each with a few milliseconds per turn: one for the first step of a call, and one for
+ * the rest. So a small call never waits for large ones. Within a lane, connections take turns.
+ *
+ * The member's own work waits in no lane: each of its few tasks gets one slice per turn.
+ */
+import { etcdErrors } from '../errors/etcd-errors.js';
+import { RpcError } from '../errors/rpc-error.js';
+import { FairQueue } from './fair-queue.js';
+
+/** What one lane may use of a turn. A step that has begun is finished. */
+const LANE_MS = 4;
+const SLICE_MS = 2;
+/** A call that is done by then counts as small. */
+const FIRST_SLICE_MS = 0.1;
+
+/** Whom a step is run for. */
+export interface Requester {
+  /** Identifies the connection. All requesters without one share a turn. */
+  readonly client?: string | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Each `yield` ends a step, which should take well under a millisecond. */
+export type Task<Result> = Generator<undefined, Result>;
+
+class Lane {
+  readonly #waiting = new FairQueue<() => void>();
+  /** Reset only after it has reached the limit, so that light load needs no extra turns. */
+  #spentMs = 0;
+
+  run<Result>(client: string, step: () => Result): Result | Promise<Result> {
+    if (this.#spentMs < LANE_MS) return this.#measure(step);
+    return new Promise((resolve, reject) => {
+      this.#waiting.add(client, () => {
+        try {
+          resolve(this.#measure(step));
+        } catch (error) {
+          reject(error);
+        }
+      });
+    });
+  }
+
+  spend(ms: number): void {
+    const hadTime = this.#spentMs < LANE_MS;
+    this.#spentMs += ms;
+    if (hadTime && this.#spentMs >= LANE_MS) setImmediate(() => this.#resume());
+  }
+
+  #measure<Result>(step: () => Result): Result {
+    const beganMs = performance.now();
+    try {
+      return step();
+    } finally {
+      this.spend(performance.now() - beganMs);
+    }
+  }
+
+  #resume(): void {
+    this.#spentMs = 0;
+    while (this.#spentMs < LANE_MS && this.#waiting.size > 0) this.#waiting.take()?.();
+  }
+}
+
+/** A global, so that all copies of this module share it, and a simulator can give each of its processes its own. */
+const LANES = Symbol.for('understudy.scheduler');
+const ofProcess = globalThis as { [LANES]?: Record<'first' | 'rest', Lane> };
+
+function lanes(): Record<'first' | 'rest', Lane> {
+  ofProcess[LANES] ??= { first: new Lane(), rest: new Lane() };
+  return ofProcess[LANES];
+}
+
+/** Runs the first or only step of a call: at once, unless the lane has used its time. */
+export function runFirstStep<Result>({ client = '' }: Requester, step: () => Result): Result | Promise<Result> {
+  return lanes().first.run(client, step);
+}
+
+/** Runs a further step of a large call. */
+export function runStep<Result>({ client = '' }: Requester, step: () => Result): Result | Promise<Result> {
+  return lanes().rest.run(client, step);
+}
+
+/** For a step that the caller runs afterwards. It cannot be measured, so it is charged a whole turn. */
+export function reserveTurn(): Promise<void> | undefined {
+  const { rest } = lanes();
+  return rest.run('', () => void rest.spend(LANE_MS));
+}
+
+/** Runs a task to its end. If the requester has gone, an RpcError is thrown in the task, so that it can clean up. */
+export async function runTask<Result>(requester: Requester, task: Task<Result>): Promise<Result> {
+  let last = await runFirstStep(requester, () => advance(task, FIRST_SLICE_MS));
+  while (last.done !== true) {
+    last = await runStep(requester, () =>
+      requester.signal?.aborted ? task.throw(RpcError.from(etcdErrors.canceled)) : advance(task, SLICE_MS),
+    );
+  }
+  return last.value;
+}
+
+function advance<Result>(task: Task<Result>, forMs: number): IteratorResult<undefined, Result> {
+  const untilMs = performance.now() + forMs;
+  for (;;) {
+    const step = task.next();
+    if (step.done === true || performance.now() >= untilMs) return step;
+  }
+}
+
+/** Repeats `step` for one slice of time, while it returns true. Returns whether there is more to do. */
+export function forSlice(step: () => boolean): boolean {
+  const untilMs = performance.now() + SLICE_MS;
+  while (step()) if (performance.now() >= untilMs) return true;
+  return false;
+}
+
+/** Repeats a step of the member's own work while it returns true, for one slice in each turn. */
+export async function runInBackground(step: () => boolean): Promise<void> {
+  while (forSlice(step)) await new Promise((resolve) => setImmediate(resolve));
+}
