@@ -55,3 +55,18 @@ test('the leader sees for how long a member answers without acknowledging an ent
   cluster.time.run(300);
   expect(seen(sick.id)?.unacknowledgedMs).toBe(0);
 });
+
+test('a voter is behind only if the others have committed without it', () => {
+  const { cluster, leader, sick, well, seen } = three();
+  sick.diskStalled = true;
+  well.diskStalled = true;
+  cluster.propose(leader.id, 'second');
+  cluster.time.run(2000);
+  expect(seen(sick.id)?.behindMs).toBe(0);
+  expect(leader.core.status().uncommittedMs).toBeGreaterThan(1500);
+  well.diskStalled = false;
+  cluster.time.run(1000);
+  expect(seen(sick.id)?.behindMs).toBeGreaterThan(500);
+  expect(seen(sick.id)?.behindMs).toBeLessThanOrEqual(1000);
+  expect([seen(well.id)?.behindMs, leader.core.status().uncommittedMs]).toEqual([0, 0]);
+});

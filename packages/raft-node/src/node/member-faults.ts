@@ -1,9 +1,11 @@
 /**
  * Members that answer heartbeats but cannot do their work. A host reports the fault of its own member as a number, which
  * goes to the leader with each answer to a heartbeat. The leader also sees by itself that a member acknowledges no
- * entries. Neither changes what a vote or an acknowledgement counts for.
+ * entries, or falls behind. Neither changes what a vote or an acknowledgement counts for.
  */
+
 import { type Message, type RawNode, StateType } from '@understudy/raft-core';
+import type { CommitLag } from './commit-lag.js';
 
 interface Behind {
   readonly match: number;
@@ -21,6 +23,7 @@ export class MemberFaults {
   constructor(
     private readonly self: number,
     private readonly raw: RawNode,
+    readonly lag: CommitLag,
     private readonly onFaultEnded: (peer: number) => void,
   ) {}
 
@@ -44,7 +47,9 @@ export class MemberFaults {
 
   tick(isLive: (id: number) => boolean): void {
     if (this.raw.state !== StateType.Leader && this.#behind.size === 0) return;
-    const { progress, lastIndex } = this.raw.status();
+    const status = this.raw.status();
+    if (status.state === StateType.Leader) this.lag.tick(status, isLive);
+    const { progress, lastIndex } = status;
     const behind = new Map<number, Behind>();
     for (const { id, match, state } of progress) {
       if (match >= lastIndex || state === 'snapshot' || !isLive(id)) continue;

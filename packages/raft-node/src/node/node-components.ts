@@ -1,6 +1,7 @@
 /**
  * Creates the components of a member's decision logic, and connects them. Nothing is decided here.
  */
+
 import { type ConfChange, type ConfState, type Entry, type Message, RawNode } from '@understudy/raft-core';
 import { type ResolvedOptions, toTicks } from '../contracts/options.js';
 import type { RaftLog } from '../contracts/raft-log.js';
@@ -21,6 +22,7 @@ import { DelegatedSender } from '../snapshots/delegated-sender.js';
 import { SnapshotDelegation } from '../snapshots/snapshot-delegation.js';
 import { SnapshotReceiver } from '../snapshots/snapshot-receiver.js';
 import { SnapshotSender } from '../snapshots/snapshot-sender.js';
+import { CommitLag } from './commit-lag.js';
 import { MemberFaults } from './member-faults.js';
 import type { NodeEffects } from './node-effects.js';
 import { PeerTraffic } from './peer-traffic.js';
@@ -130,7 +132,9 @@ export function createComponents<Result, Local>(
     },
     start.applied,
   );
-  const faults = new MemberFaults(self, raw, (peer) => sender.faultEnded(peer));
+  const faults = new MemberFaults(self, raw, new CommitLag(toTicks(options, options.electionTimeoutMs)), (peer) =>
+    sender.faultEnded(peer),
+  );
   const traffic = new PeerTraffic(
     {
       self,

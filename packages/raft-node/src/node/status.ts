@@ -44,6 +44,10 @@ export interface PeerProgress {
    * it has all of them, or is being sent a snapshot.
    */
   readonly unacknowledgedMs?: number;
+  /** How long ago the oldest entry was committed that it has not stored, in whole heartbeat intervals. 0 for a learner. */
+  readonly behindMs?: number;
+  /** For how long it has answered, been over an election timeout behind, and come no closer. */
+  readonly notGainingMs?: number;
 }
 
 /** The lost entries of a recovering member, and its progress. */
@@ -77,6 +81,8 @@ export interface NodeCoreStatus {
   readonly committedInTerm: boolean;
   /** Empty except on the leader. Includes the leader itself. */
   readonly peers: readonly PeerProgress[];
+  /** On the leader, the age of the oldest entry that is not committed, in whole heartbeat intervals. */
+  readonly uncommittedMs?: number;
   /** Committed entries that are not applied yet. */
   readonly applyLag: number;
   /** The member to which leadership is being transferred; 0 for none. */
@@ -132,6 +138,7 @@ export function statusOf(
     confIndex: applier.confIndex,
     committedInTerm: status.committedInTerm,
     peers: status.progress.map((progress) => peerProgress(progress, status, components, intervalMs)),
+    uncommittedMs: components.faults.lag.uncommittedTicks(status.term, status.commit) * intervalMs,
     applyLag: status.commit - applier.applied,
     transferee: status.leadTransferee,
     pendingProposals: proposals.count,
@@ -174,5 +181,7 @@ function peerProgress(
     recovering,
     fault: faults.of(id),
     unacknowledgedMs: faults.unacknowledgedTicks(id) * intervalMs,
+    behindMs: isLearner ? 0 : faults.lag.behindTicks(status.term, match) * intervalMs,
+    notGainingMs: faults.lag.notGainingTicks(status.term, id) * intervalMs,
   };
 }
