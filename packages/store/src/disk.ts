@@ -14,6 +14,8 @@ export interface OpenFile {
    * a sync. Throws if it fails.
    */
   write(bytes: Uint8Array): void;
+  /** Like `write`, off the event loop: even a write to the page cache waits for a busy disk's journal. One at a time. */
+  writeAsync?(bytes: Uint8Array, done: Done): void;
   sync(done: Done): void;
   close(done: Done): void;
 }

@@ -2,24 +2,23 @@
  * Files for logs on the system's disk. With O_DSYNC, a write and its sync are one call. In a file that has its place on
  * the disk already, a write changes no metadata, so it takes half the time of an append.
  */
-import { close, constants, fdatasync, ftruncate, open, read, readSync, write, writeSync } from 'node:fs';
-import { open as openHandle, rm } from 'node:fs/promises';
+import { close, constants, fdatasync, ftruncate, open, read, readSync, write } from 'node:fs';
+import { type FileHandle, open as openHandle, rm } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import type { LogFile } from './disk.js';
 import type { Done } from './store.js';
 
 /**
- * A new file is written page by page: in the page cache, Linux keeps what is written at once in one piece, and then
+ * A new file is written in small pieces: in the page cache, Linux keeps what is written at once in one piece, and then
  * counts, and visits, the whole piece for every small write in it.
  */
-const PAGE = new Uint8Array(4096);
-/** The event loop is free after so many. */
-const PAGES_A_TURN = 32;
+const PIECE = new Uint8Array(16 * 1024);
+/** Written together, since each round takes a turn of the event loop. */
+const ROUND_BYTES = 8 * PIECE.length;
 /** So that little is left for the next sync of any other file. */
 const SYNCED_BYTES = 1024 * 1024;
 
 const openDescriptor = promisify(open);
-const nextTurn = promisify(setImmediate);
 
 /** Elsewhere, the flag has no effect or does not reach the disk. */
 const SYNCS_WRITES = process.platform === 'linux';
@@ -37,16 +36,22 @@ export async function allocateFile(path: string, length: number, mode: number): 
 async function writeZeros(path: string, length: number, mode: number): Promise<void> {
   const file = await openHandle(path, 'w', mode);
   try {
-    for (let at = 0; at < length; at += PAGE.length) {
-      writeSync(file.fd, PAGE, 0, Math.min(PAGE.length, length - at), at);
-      const written = at + PAGE.length;
-      if (written % SYNCED_BYTES === 0) await file.datasync();
-      else if (written % (PAGES_A_TURN * PAGE.length) === 0) await nextTurn();
+    for (let at = 0; at < length; ) {
+      const round: Promise<void>[] = [];
+      for (const end = Math.min(at + ROUND_BYTES, length); at < end; at += PIECE.length)
+        round.push(writePiece(file, at, Math.min(at + PIECE.length, length)));
+      await Promise.all(round);
+      if (at % SYNCED_BYTES === 0) await file.datasync();
     }
     await file.sync();
   } finally {
     await file.close();
   }
+}
+
+/** A nearly full disk takes a part, and reports the error only for the rest. */
+async function writePiece(file: FileHandle, from: number, to: number): Promise<void> {
+  for (let at = from; at < to; ) at += (await file.write(PIECE, 0, to - at, at)).bytesWritten;
 }
 
 export async function openLogFile(

@@ -1,5 +1,5 @@
 /** The disk of this machine: the system's files, and stores on LevelDB. */
-import { close as closeFile, fdatasync, open as openFile, writeSync } from 'node:fs';
+import { close as closeFile, fdatasync, open as openFile, write, writeSync } from 'node:fs';
 import { link, mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { promisify } from 'node:util';
@@ -62,11 +62,20 @@ function openFileAt(descriptor: number): OpenFile {
   return {
     write: (bytes) => {
       const written = writeSync(descriptor, bytes, 0, bytes.length, 0);
-      if (written !== bytes.length) throw new Error(`wrote ${written} of ${bytes.length} bytes`);
+      if (written !== bytes.length) throw shortWrite(written, bytes);
+    },
+    writeAsync: (bytes, done) => {
+      write(descriptor, bytes, 0, bytes.length, 0, (error, written) =>
+        done(error ?? (written === bytes.length ? null : shortWrite(written, bytes))),
+      );
     },
     sync: (done) => fdatasync(descriptor, done),
     close: (done) => closeFile(descriptor, (error) => done(error ?? null)),
   };
+}
+
+function shortWrite(written: number, { length }: Uint8Array): Error {
+  return new Error(`wrote ${written} of ${length} bytes`);
 }
 
 async function renameDurably(from: string, to: string): Promise<void> {

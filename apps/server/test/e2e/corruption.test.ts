@@ -22,8 +22,7 @@ afterEach(async () => {
 
 async function begin(...flags: string[]): Promise<{ odd: TestMember; others: TestMember[]; leader: TestMember }> {
   cluster = await TestCluster.start({ flags });
-  // The client leaves a member that is silent for two seconds, as on a busy disk. These writes may be applied twice.
-  client = new Client({ endpoints: cluster.endpoints }, { timeoutMs: 20_000, retry: 'at-least-once' });
+  client = new Client({ endpoints: cluster.endpoints }, { timeoutMs: 20_000 });
   for (let i = 0; i < 10; i++) await client.put(`key/${i}`, String(i));
   const leader = await cluster.leader();
   const odd = cluster.members.find((member) => member !== leader) as TestMember;

@@ -1,6 +1,6 @@
 /**
  * The high-water record in two files, one for each slot, so that the loss of one file does not take both. It is
- * overwritten in place in a file of fixed size: that takes a few microseconds, and must precede the acknowledgement.
+ * overwritten in place in a file of fixed size, which must precede the acknowledgement.
  * The sync follows later, or with each write.
  */
 import { type Disk, type Done, type OpenFile, systemDisk } from '@understudy/store';
@@ -80,19 +80,13 @@ export class HighWaterFile implements HighWaterDevice {
       );
       return;
     }
-    try {
-      open.file.write(bytes);
-    } catch (error) {
-      done(error as Error);
-      return;
-    }
-    open.dirty = true;
-    if (durable) {
-      this.#sync(done);
-      return;
-    }
-    this.#syncLater();
-    done(null);
+    overwrite(open.file, bytes, (error) => {
+      if (error !== null) return done(error);
+      open.dirty = true;
+      if (durable) return this.#sync(done);
+      this.#syncLater();
+      done(null);
+    });
   }
 
   close(done: Done): void {
@@ -147,4 +141,18 @@ export class HighWaterFile implements HighWaterDevice {
       });
     }
   }
+}
+
+function overwrite(file: OpenFile, bytes: Uint8Array, done: Done): void {
+  if (file.writeAsync !== undefined) {
+    file.writeAsync(bytes, done);
+    return;
+  }
+  let failure: Error | null = null;
+  try {
+    file.write(bytes);
+  } catch (error) {
+    failure = error as Error;
+  }
+  done(failure);
 }
