@@ -3,6 +3,7 @@
  * member that was removed; 1 after any error, and for a voter that could not hand over.
  * An unusable configuration is reported in one line on stderr.
  */
+
 import { ConfigError } from '@understudy/data-dir';
 import { type ParsedCommandLine, parseCommandLine } from './config/command-line.js';
 import { resolveFlags } from './config/config.js';
@@ -15,6 +16,7 @@ import type { StopListener } from './process/stop-signals.js';
 import { reportEnd } from './report-end.js';
 import { RemovedError } from './running-server.js';
 import { startServer } from './start-server.js';
+import { writeLogFilesInBackground } from './telemetry/log-file.js';
 import { createLogger } from './telemetry/logger.js';
 import { withSourceLines } from './telemetry/source-lines.js';
 import { VERSION_TEXT } from './version.js';
@@ -78,7 +80,8 @@ async function run(
     logger.info('ready to serve client requests');
     notifyReady(logger, process.env);
   });
-  return reportEnd(await server.ended, config.dataDir, logger);
+  const endBackgroundWrites = writeLogFilesInBackground();
+  return reportEnd(await server.ended.finally(endBackgroundWrites), config.dataDir, logger);
 }
 
 /** Resolves with the exit code. */

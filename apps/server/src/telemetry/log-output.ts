@@ -3,7 +3,9 @@
  * reader, and never exits because of a failed write: the newest lines are kept for a while, the others are dropped and
  * counted, and a line in their place says how many.
  */
+
 import { closeSync, constants, fstatSync, openSync, statSync, writeSync } from 'node:fs';
+import { logFileAt } from './log-file.js';
 
 /** What is kept for a reader that pauses. */
 const MAX_WAITING_BYTES = 256 * 1024;
@@ -127,7 +129,7 @@ export function openLogDestination(output: string): WriteBytes {
   const isStandard = output === 'stdout' || output === 'stderr';
   if (isStandard) standard[output] ??= openStandard(output);
   const descriptor = isStandard ? (standard[output] as number) : openPath(output);
-  return (bytes) => writeSync(descriptor, bytes);
+  return fstatSync(descriptor).isFile() ? logFileAt(descriptor) : (bytes) => writeSync(descriptor, bytes);
 }
 
 function openPath(path: string): number {

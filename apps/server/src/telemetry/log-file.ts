@@ -1,0 +1,90 @@
+/**
+ * A regular file as a destination of the log. A write to a file cannot be made non-blocking, and waits while its disk is
+ * busy. So while the program serves, lines are queued and written off the event loop. Before and after, they are written
+ * at once, in order with the program's other output.
+ */
+import { write, writeSync } from 'node:fs';
+
+const MAX_QUEUED_BYTES = 256 * 1024;
+/** Lets a write that is in progress land before the lines behind it. */
+const SETTLE_MS = 20;
+
+const files = new Map<number, LogFile>();
+let isInBackground = false;
+
+/** Lasts until the returned function is called, or the process exits. */
+export function writeLogFilesInBackground(): () => void {
+  const end = (): void => {
+    isInBackground = false;
+    process.off('exit', end);
+    for (const file of files.values()) file.drain();
+  };
+  isInBackground = true;
+  process.on('exit', end);
+  return end;
+}
+
+/** The returned function behaves like a non-blocking `writeSync`. */
+export function logFileAt(descriptor: number): (bytes: Uint8Array) => number {
+  const file = files.get(descriptor) ?? new LogFile(descriptor);
+  files.set(descriptor, file);
+  return (bytes) => (isInBackground ? file.add(bytes) : writeSync(descriptor, bytes));
+}
+
+class LogFile {
+  readonly #descriptor: number;
+  #queue: Uint8Array[] = [];
+  #queuedBytes = 0;
+  #isWriting = false;
+  /** Of the last write. Its bytes are queued again, and no more are taken until they are written. */
+  #failure: Error | null = null;
+
+  constructor(descriptor: number) {
+    this.#descriptor = descriptor;
+  }
+
+  add(bytes: Uint8Array): number {
+    const refusal = this.#failure ?? (this.#queuedBytes > MAX_QUEUED_BYTES ? busy() : null);
+    if (refusal === null) {
+      this.#queue.push(bytes);
+      this.#queuedBytes += bytes.length;
+    }
+    this.#writeQueue();
+    if (refusal !== null) throw refusal;
+    return bytes.length;
+  }
+
+  drain(): void {
+    if (this.#isWriting) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, SETTLE_MS);
+    try {
+      if (this.#queuedBytes > 0) writeSync(this.#descriptor, this.#take());
+    } catch {
+      // A failed write of the log never changes how the process ends.
+    }
+  }
+
+  #writeQueue(): void {
+    if (this.#isWriting || this.#queuedBytes === 0) return;
+    this.#isWriting = true;
+    const bytes = this.#take();
+    write(this.#descriptor, bytes, (error, written) => {
+      const rest = bytes.subarray(error === null ? written : 0);
+      this.#isWriting = false;
+      this.#failure = error;
+      this.#queue.unshift(rest);
+      this.#queuedBytes += rest.length;
+      if (error === null) this.#writeQueue();
+    });
+  }
+
+  #take(): Buffer {
+    const bytes = Buffer.concat(this.#queue);
+    this.#queue = [];
+    this.#queuedBytes = 0;
+    return bytes;
+  }
+}
+
+function busy(): Error {
+  return Object.assign(new Error('the disk is busy'), { code: 'EAGAIN' });
+}
