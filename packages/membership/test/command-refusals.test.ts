@@ -125,7 +125,10 @@ describe('promoting', () => {
     [{ role: 'reader' }, `not-learner: ${n(4)} is a reader; only learners can be promoted`],
     [DOWN, `silent: ${n(4)} has not answered within an election timeout`],
     [{ ...DOWN, fault: 'disk-failed' }, `silent: ${n(4)} cannot write: its disk fails`],
-    [{ ...DOWN, fault: 'not-acknowledging' }, `silent: ${n(4)} answers heartbeats, but acknowledges no entries`],
+    [
+      { ...DOWN, fault: 'not-acknowledging' },
+      `silent: ${n(4)} answers heartbeats, but acknowledges no entries in time`,
+    ],
     [{ recovering: true }, `recovering: ${n(4)} lost a part of its log and is fetching it again`],
     [{ replication: 'probe' }, `probing: it is not known yet where the log of ${n(4)} ends`],
     [sending(null), `${SENT}it is not known yet when it will be ready`],

@@ -25,6 +25,10 @@ it.each([
   expect(failureTolerance(view(voters(' '.repeat(count), ...broken)))).toBe(expected);
 });
 
+it('a slow voter does not count', () => {
+  expect(failureTolerance(view([voter(1), voter(2), voter(3, { slowByMs: 1500 })]))).toBe(0);
+});
+
 it('both halves of a joint configuration must survive', () => {
   expect(failureTolerance(view(voters('     '), { outgoingVoters: [1, 2, 3] }))).toBe(1);
 });

@@ -69,6 +69,7 @@ export function clusterView(
       started: record.directoryId !== '',
       answers: observation.answers,
       fault: observation.fault ?? null,
+      slowByMs: observation.slowByMs ?? 0,
       recovering: observation.recovering,
       replication: observation.replication,
       match: observation.match,
@@ -124,10 +125,12 @@ export function observeMembers(member: Member, status: RaftNodeStatus): Observat
     const found = isHere ? ownFault(member.node) : faultNow(peer, member);
     // A reader needs no vote.
     const fault = reader && found === 'vote-lost' ? null : found;
+    const behindMs = peer?.behindMs ?? 0;
     return {
       id,
       answers: isHere || (peer !== undefined && answersNow(peer, member) && fault === null),
       fault,
+      slowByMs: behindMs > member.config.electionTimeoutMs ? behindMs : 0,
       replication: isHere ? 'replicate' : (peer?.state ?? 'probe'),
       match: isHere ? status.lastIndex : (peer?.match ?? 0),
       snapshot: peer?.snapshot ?? null,

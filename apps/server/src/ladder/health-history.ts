@@ -33,13 +33,14 @@ export interface Observation extends MemberObservation {
   /** It lost entries, and counts in no quorum until it has them again. */
   readonly recovering: boolean;
   readonly fault?: MemberFault | null;
+  readonly slowByMs?: number;
 }
 
 export class HealthHistory {
   readonly #electionTimeoutMs: number;
   readonly #tracks = new Map<number, MemberHealth>();
   /** Why each member that answered did not count at the last observation. */
-  readonly #troubles = new Map<number, MemberFault | 'recovering'>();
+  readonly #troubles = new Map<number, MemberFault | 'recovering' | 'slow'>();
   /** The record in the log, on this process's clock. */
   readonly #saved = new Map<number, MemberHealth>();
   #toldAtMs = Number.NEGATIVE_INFINITY;
@@ -100,8 +101,8 @@ export class HealthHistory {
       ({ id, snapshot }) => (snapshot?.sentBytes ?? 0) > (this.#tracks.get(id)?.snapshotSentBytes ?? 0),
     );
     for (const observation of observations) {
-      const { id, silentMs, recovering, fault } = observation;
-      const trouble = fault ?? (recovering ? 'recovering' : undefined);
+      const { id, silentMs, recovering, fault, slowByMs } = observation;
+      const trouble = fault ?? (recovering ? 'recovering' : slowByMs ? 'slow' : undefined);
       const before = this.#tracks.get(id);
       // Only a leader gets answers, so an older one is from an earlier term, and does not date the outage.
       const heardMs = silentMs === null ? unheardMs : Math.min(silentMs, leadsForMs + 2 * this.#electionTimeoutMs);

@@ -72,6 +72,11 @@ const KINDS = {
   'disk-full': ['warning', describeFault('disk-full'), FIX_DISK],
   'disk-failed': ['warning', describeFault('disk-failed'), FIX_DISK],
   'not-acknowledging': ['warning', describeFault('not-acknowledging'), CHECK_MEMBER],
+  slow: [
+    'warning',
+    'is too far behind to count toward the failure tolerance',
+    'If this lasts, check its disk, its load and its network.',
+  ],
   'vote-lost': [
     'warning',
     describeFault('vote-lost'),

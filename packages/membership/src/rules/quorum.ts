@@ -19,9 +19,9 @@ export function countsNow(member: Pick<MemberView, 'answers' | 'recovering' | 'f
   return member.answers && !member.recovering && member.fault == null;
 }
 
-/** It counts, and writes would not wait for it: it is not being sent a snapshot. */
+/** It counts, and writes would not wait for it: it is neither slow nor being sent a snapshot. */
 export function isSound(member: MemberView): boolean {
-  return countsNow(member) && member.replication !== 'snapshot';
+  return countsNow(member) && member.replication !== 'snapshot' && !member.slowByMs;
 }
 
 /** Neither has reported that it lacks a connection to the other. */

@@ -11,7 +11,7 @@ export type MemberFault =
   | 'disk-full'
   /** Its disk refuses writes. */
   | 'disk-failed'
-  /** It answers heartbeats, but acknowledges no entries, and gives no reason. */
+  /** It answers heartbeats, but acknowledges no entries or stays far behind, and gives no reason. */
   | 'not-acknowledging'
   /** It cannot prove how it has voted, so it never votes again under its id. It is replaced like a `lost` member. */
   | 'vote-lost';
@@ -20,7 +20,7 @@ const MEANING: Readonly<Record<MemberFault, string>> = {
   'disk-stalled': 'cannot write: its disk hangs',
   'disk-full': 'cannot write: its disk is full',
   'disk-failed': 'cannot write: its disk fails',
-  'not-acknowledging': 'answers heartbeats, but acknowledges no entries',
+  'not-acknowledging': 'answers heartbeats, but acknowledges no entries in time',
   'vote-lost': 'never votes again: its data is an older copy, or the record of its votes is lost',
 };
 

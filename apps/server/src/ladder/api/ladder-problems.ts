@@ -48,11 +48,12 @@ function standbyProblems({ standbys }: ClusterView): Problem[] {
 
 function memberProblems({ members, alarms }: ClusterView, state: ReplicatedState): Problem[] {
   return [
-    ...members.flatMap(({ id, fault, answers, started, recovering }) => {
+    ...members.flatMap(({ id, fault, answers, started, recovering, slowByMs }) => {
       const machine = namedMember(state, id);
       if (fault != null) return problemOf(fault, machine);
       if (!answers) return started ? problemOf('unreachable', machine) : [];
-      return recovering ? problemOf('recovering', machine) : [];
+      if (recovering) return problemOf('recovering', machine);
+      return slowByMs ? problemOf('slow', machine, `it lacks entries from ${(slowByMs / 1000).toFixed(1)} s ago`) : [];
     }),
     ...alarms.map(({ alarm, memberId }) => problemOf(alarm, namedMember(state, memberId))),
   ];

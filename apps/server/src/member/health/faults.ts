@@ -33,9 +33,11 @@ export function diskFault(node: { readonly fault: number }): DiskFault | null {
 
 /**
  * What the member reports, or else what the leader sees of it: an earlier release reports nothing, and neither does a
- * member that gets heartbeats but no entries. A learner may get none for long, since its rate is limited.
+ * member that gets heartbeats but too few entries. A learner may get none for long, since its rate is limited.
  */
 export function peerFault(peer: PeerProgress, electionTimeoutMs: number): MemberFault | null {
-  const isStuck = !peer.isLearner && (peer.unacknowledgedMs ?? 0) > stallLimitMs(electionTimeoutMs);
+  const { isLearner, unacknowledgedMs = 0, behindMs = 0, notGainingMs = 0 } = peer;
+  const limitMs = stallLimitMs(electionTimeoutMs);
+  const isStuck = !isLearner && (unacknowledgedMs > limitMs || (behindMs > limitMs && notGainingMs > limitMs));
   return ownFault(peer) ?? (isStuck ? 'not-acknowledging' : null);
 }
