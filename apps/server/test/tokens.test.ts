@@ -208,3 +208,15 @@ describe('passwords', () => {
     expect(hashCost(20)).toMatchObject({ N: hashCost(10).N });
   });
 });
+
+it("one user's wrong passwords do not delay the login of another", async () => {
+  const passwords = new PasswordHash(CHEAP);
+  const hash = await passwords.of('right');
+  let refused = 0;
+  const storm = Array.from({ length: 100 }, (_, at) =>
+    passwords.matches(`${at}`, hash, undefined, 'app').then(() => refused++),
+  );
+  expect(await passwords.matches('right', hash, undefined, 'late')).toBe(true);
+  expect(refused).toBeLessThan(80);
+  await Promise.all(storm);
+});
