@@ -87,6 +87,7 @@ export class Server {
     this.replicaSet = deps.replicaSet ?? this.statefulSet ?? undefined;
     this.isOrchestrated = config.leaveOnStop || this.replicaSet !== undefined;
     this.#gate = new RolloutGate({
+      electionTimeoutMs: config.electionTimeoutMs,
       whyNotServing: () => this.#whyNotServing(),
       cluster: () => ports.client.cluster,
       memberId: () => this.#mode?.memberId ?? 0,

@@ -2,8 +2,10 @@
  * The leader's part in backups: it hears the reports of the members that have a place for them, and chooses the one that
  * makes them. All of this is in memory. A new leader learns it from the next reports.
  */
+
 import { type BackupReportRequest, BackupStatus } from '@understudy/protocol';
 import { commands, formatId, isLearner, randomId } from '@understudy/state-machine';
+import { peerTimeoutMs } from '../config/peer-timeout.js';
 import type { Member } from '../member/member.js';
 import type { BackupProgress } from './backup-progress.js';
 import { type Candidate, chooseWriter } from './choose-writer.js';
@@ -34,6 +36,7 @@ interface Heard extends Pick<Candidate, 'isReady' | 'failedAtMs'> {
 
 export class BackupCoordinator {
   readonly #member: Member;
+  readonly #reportTimeoutMs: number;
   readonly #progress: BackupProgress;
   /** The last report of each member. */
   readonly #heard = new Map<number, Heard>();
@@ -49,6 +52,7 @@ export class BackupCoordinator {
 
   constructor(member: Member, progress: BackupProgress) {
     this.#member = member;
+    this.#reportTimeoutMs = peerTimeoutMs(member.config, REPORT_TIMEOUT_MS);
     this.#progress = progress;
   }
 
@@ -88,7 +92,7 @@ export class BackupCoordinator {
     const [any] = this.#heard.values();
     const { location } = state.ladder.backups;
     const isUnconfigured = !this.#member.config.backup && this.#candidates(nowMs).length === 0;
-    if (isUnconfigured && location && nowMs - this.#since.atMs >= REPORT_TIMEOUT_MS) {
+    if (isUnconfigured && location && nowMs - this.#since.atMs >= this.#reportTimeoutMs) {
       const error = `the cluster has made backups to ${location.url}, but no running member has --backup-url`;
       return this.#progress.status({
         url: location.url,
@@ -100,7 +104,7 @@ export class BackupCoordinator {
     if (any === undefined || (isUnconfigured && location === null)) return BackupStatus.create();
     const writer = this.#heard.get(this.#writer);
     const { url, intervalMs, fullRunning } = (writer ?? any).status;
-    if (writer === undefined || nowMs - writer.atMs >= REPORT_TIMEOUT_MS) {
+    if (writer === undefined || nowMs - writer.atMs >= this.#reportTimeoutMs) {
       return this.#progress.status({ url, intervalMs, error: this.#whyNoWriter(nowMs) });
     }
     const memberName = state.members.get(this.#writer)?.name ?? '';
@@ -133,7 +137,7 @@ export class BackupCoordinator {
   /** Backups would otherwise move between two places whenever another member takes over. */
   #otherUrl(url: string, nowMs: number): string {
     for (const [id, { status, atMs }] of this.#heard) {
-      if (status.url === url || nowMs - atMs >= REPORT_TIMEOUT_MS) continue;
+      if (status.url === url || nowMs - atMs >= this.#reportTimeoutMs) continue;
       return `member ${this.#member.state.members.get(id)?.name} has another --backup-url, ${status.url}`;
     }
     return '';
@@ -149,7 +153,7 @@ export class BackupCoordinator {
   #candidates(nowMs: number): Candidate[] {
     const { id: own, state } = this.#member;
     return [...this.#heard]
-      .filter(([, { atMs }]) => nowMs - atMs < REPORT_TIMEOUT_MS)
+      .filter(([, { atMs }]) => nowMs - atMs < this.#reportTimeoutMs)
       .map(([id, { isReady, failedAtMs, status, report }]) => ({
         id,
         role: id === own ? 'leader' : isLearner(state.confState, id) ? 'learner' : 'follower',

@@ -19,6 +19,7 @@ import {
 import { withTimeout } from '@understudy/protocol/internal';
 import type { Call } from '@understudy/rpc-server';
 import type { BackupConfig } from '../config/backup-config.js';
+import { peerTimeoutMs } from '../config/peer-timeout.js';
 import type { Member } from '../member/member.js';
 import { repeat } from '../member/repeat.js';
 import { MAX_FAILURES, reportIntervalMs } from './backup-coordinator.js';
@@ -37,7 +38,7 @@ export interface BackupWorkerDeps {
   readonly askNow: (request: BackupNowRequest, call: Call) => Promise<BackupNowResponse>;
 }
 
-const REPORT_CALL: Call = { raw: null, timeoutMs: 1000 };
+const REPORT_TIMEOUT_MS = 1000;
 const LEADER_TIMEOUT_MS = 3000;
 /** At a shutdown: the limits for the whole final upload, for the writer's answer, and for each wait for the leader. */
 const FINAL_UPLOAD_MS = 5000;
@@ -81,7 +82,8 @@ export class BackupWorker {
     this.#config = config;
     this.#guard = deps.store.url.startsWith('file:') ? new StallGuard(deps.store) : null;
     this.#store = this.#guard?.store ?? deps.store;
-    const timeoutMs = (): number => (this.#phase === 'running' ? LEADER_TIMEOUT_MS : FINAL_LEADER_TIMEOUT_MS);
+    const timeoutMs = (): number =>
+      this.#phase === 'running' ? peerTimeoutMs(deps.member.config, LEADER_TIMEOUT_MS) : FINAL_LEADER_TIMEOUT_MS;
     this.#source = memberSource(deps.member, this.#lag, timeoutMs);
     const onWarning = (text: string): void => deps.member.logger.warn(text);
     const archive = { store: this.#store, keys: config.keys };
@@ -125,7 +127,10 @@ export class BackupWorker {
     this.#isReporting = true;
     const request = { ...own, status, hasChanges, corrupt: member.isCorrupt, fullError: this.#fullError };
     const askedAtMs = performance.now();
-    const answer = await report(request, REPORT_CALL).catch(() => undefined);
+    const answer = await report(request, {
+      raw: null,
+      timeoutMs: peerTimeoutMs(member.config, REPORT_TIMEOUT_MS),
+    }).catch(() => undefined);
     this.#isReporting = false;
     if (answer?.status === undefined || this.#phase !== 'running') return;
     this.#lag.hear(answer.appliedIndex ?? answer.status.index, askedAtMs, member.state.applied.index);

@@ -3,6 +3,7 @@
  * notice no change: between two modes it goes on, and a connection that was accepted for forwarding stays forwarded
  * until it ends. Once the machine votes, gRPC clients without a token are asked to reconnect.
  */
+
 import {
   answerProbe,
   type ClientBackend,
@@ -14,6 +15,7 @@ import {
 import type { ClusterReport } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
 import { hostGuard } from '../config/host-names.js';
+import { peerTimeoutMs } from '../config/peer-timeout.js';
 import type { Network } from '../environment.js';
 import { type Dial, dialTlsOf, verifiedBy } from '../net/dial.js';
 import type { StandbyLoop } from '../standby/standby-loop.js';
@@ -22,7 +24,7 @@ import { VERSION_REPORT } from '../version.js';
 import { clientTargets } from './client-target.js';
 import { StandbyBackend } from './standby-backend.js';
 import { TargetVerifier } from './target-verifier.js';
-import { UnreachableMembers } from './unreachable-members.js';
+import { LIVENESS_TIMEOUT_MS, UnreachableMembers } from './unreachable-members.js';
 
 /** A standby or a member, as far as forwarding needs it. */
 export interface ClusterSource {
@@ -55,6 +57,7 @@ export class ForwardingPort extends ClientPort {
   readonly verify: TargetVerifier['verify'];
   readonly #logger: Logger;
   readonly #network: Network;
+  #livenessMs = LIVENESS_TIMEOUT_MS;
   readonly #unreachable = new UnreachableMembers();
   #forwarder: StandbyBackend | null = null;
   #source: ClusterSource | null = null;
@@ -108,6 +111,7 @@ export class ForwardingPort extends ClientPort {
 
   /** From now on, `source` says where clients are forwarded to. */
   follow(config: Config, source: ClusterSource): void {
+    this.#livenessMs = peerTimeoutMs(config, LIVENESS_TIMEOUT_MS);
     this.#source = source;
     if (this.#forwarder !== null) return;
     const verified = verifiedBy(this.verify, this.dial);
@@ -137,7 +141,11 @@ export class ForwardingPort extends ClientPort {
   }
 
   leaderChanged(): void {
-    this.#unreachable.cutExcept(this.cluster?.leaderId === '' ? undefined : this.targets()[0], this.dial);
+    this.#unreachable.cutExcept(
+      this.cluster?.leaderId === '' ? undefined : this.targets()[0],
+      this.dial,
+      this.#livenessMs,
+    );
   }
 
   /** The member was removed: new connections are forwarded, and it keeps the open ones until `release`. */

@@ -2,6 +2,7 @@
  * Forwards the calls of a member that does not vote, but has clients: a learner that the automation made, and a removed
  * member that is about to stand by. Its own state may be far behind, so it would make a write wait for all of the log.
  */
+
 import { setTimeout } from 'node:timers/promises';
 import { readKnownMembers } from '@understudy/data-dir';
 import {
@@ -15,6 +16,7 @@ import {
 } from '@understudy/protocol';
 import type { Call, RpcTarget } from '@understudy/rpc-server';
 import { type ClusterReport, clusterReport, formatId, hasLeft } from '@understudy/state-machine';
+import { peerTimeoutMs } from '../config/peer-timeout.js';
 import { isNodeLocal } from '../dispatch/learner-methods.js';
 import { type CallForwarder, isMadeByAutomation } from '../dispatch/learner-role.js';
 import { withinDeadline } from '../dispatch/within-deadline.js';
@@ -195,7 +197,8 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
     this.#failedAtMs.clear();
     this.#askWhetherSwappedOut();
     this.#port.leaderChanged();
-    for (const open of this.#connections) if (open.url !== leaderUrl) open.closeIfUnresponsive(LIVENESS_TIMEOUT_MS);
+    const timeoutMs = peerTimeoutMs(this.#member.config, LIVENESS_TIMEOUT_MS);
+    for (const open of this.#connections) if (open.url !== leaderUrl) open.closeIfUnresponsive(timeoutMs);
   }
 
   /** A learner that restarts before it has its own record does not know who has added it, nor where clients go. */

@@ -26,10 +26,10 @@ export class UnreachableMembers {
   }
 
   /** Asks all members with open connections, except at this URL. */
-  cutExcept(leaderUrl: string | undefined, dial: Dial): void {
+  cutExcept(leaderUrl: string | undefined, dial: Dial, timeoutMs = LIVENESS_TIMEOUT_MS): void {
     for (const [origin, open] of this.#connections) {
       if (leaderUrl !== undefined && origin === new URL(leaderUrl).origin) continue;
-      void isUnreachable(origin, dial).then((unreachable) => {
+      void isUnreachable(origin, dial, timeoutMs).then((unreachable) => {
         if (unreachable) for (const connection of [...open]) connection.destroy();
       });
     }
@@ -37,7 +37,7 @@ export class UnreachableMembers {
 }
 
 /** A refusal is a sign of life: a member that stops takes no connection, and still answers its open calls. */
-function isUnreachable(origin: string, { tls, connect, lookup }: Dial): Promise<boolean> {
+function isUnreachable(origin: string, { tls, connect, lookup }: Dial, timeoutMs: number): Promise<boolean> {
   return new Promise((resolve) => {
     const end = (unreachable: boolean): void => {
       deadline.cancel();
@@ -45,7 +45,7 @@ function isUnreachable(origin: string, { tls, connect, lookup }: Dial): Promise<
       probe.destroy();
     };
     // If this process was blocked, the answer may have arrived already: the socket is read first.
-    const deadline = dialDeadline(LIVENESS_TIMEOUT_MS, () => setImmediate(end, true), lookup);
+    const deadline = dialDeadline(timeoutMs, () => setImmediate(end, true), lookup);
     const through = connect === undefined ? { agent: false } : { createConnection: connect };
     const options = { ...tls, ...through, lookup: deadline.lookup };
     const probe = (origin.startsWith('https:') ? requestHttps : requestHttp)(`${origin}/version`, options);

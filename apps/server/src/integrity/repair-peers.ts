@@ -1,6 +1,8 @@
 /** The other members as a repair sees them: which of them are healthy, and which states they can read records from. */
+
 import { MemberReport, ObserverService, ReportRequest } from '@understudy/protocol';
 import { formatId, type RepairPeer } from '@understudy/state-machine';
+import { peerTimeoutMs } from '../config/peer-timeout.js';
 import type { LeaderCalls } from '../dispatch/leader-calls.js';
 import type { Member } from '../member/member.js';
 import type { OpenMember } from '../member/open/open-member.js';
@@ -65,7 +67,7 @@ export class RepairPeers {
         id,
         ObserverService.methods.report,
         ReportRequest.create(),
-        REPORT_TIMEOUT_MS,
+        peerTimeoutMs(this.#member.config, REPORT_TIMEOUT_MS),
       );
       return report ?? null;
     } catch (error) {

@@ -2,12 +2,14 @@
  * How this process leaves its cluster: it polls the leader until its member is removed, or the timeout expires. It votes
  * and serves meanwhile. This also decides whether a shutdown begins with leaving.
  */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import { connectedGroup, formatDuration, quorumSize } from '@understudy/membership';
 import { etcdErrorName, RpcError, StatusCode } from '@understudy/protocol';
 import { withTimeout } from '@understudy/protocol/internal';
 import { hasLeft } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
+import { peerTimeoutMs } from '../config/peer-timeout.js';
 import { MAX_LEAVE_TIMEOUT_MS } from '../ladder/api/departure-service.js';
 import { RefusedChange } from '../ladder/member-commands.js';
 import { type ReplicaSet, replicasOf } from '../ladder/replica-set.js';
@@ -136,7 +138,7 @@ export class OwnDeparture {
       }
       // While the last number of replicas holds, a refusal by the API may be a passing fault.
       if (this.#deps.isSetStopping() && !this.#isScaledAway) return this.#stay('leave-refused', 'all replicas stop');
-      const answer = mode === 'changing' ? null : await ask(mode, leftMs);
+      const answer = mode === 'changing' ? null : await ask(mode, this.#deps.config(), leftMs);
       if (answer?.isFinal === true && !this.#mayLeaveLater(mode)) {
         const isLast = mode !== 'changing' && mode.member.state.confState.voters.every((id) => id === mode.memberId);
         return this.#stay(isLast ? 'last-voter' : 'leave-refused', answer.text);
@@ -171,10 +173,10 @@ interface Answer {
 }
 
 /** Resolves with null if there is nothing to report. Never rejects. */
-async function ask({ services, memberId, member }: PeerMode, leftMs: number): Promise<Answer | null> {
+async function ask({ services, memberId, member }: PeerMode, config: Config, leftMs: number): Promise<Answer | null> {
   // Its mode ends when another member confirms the removal.
   if (hasLeft(memberId, member.state)) return null;
-  const timeoutMs = Math.min(leftMs, ANSWER_TIMEOUT_MS);
+  const timeoutMs = Math.min(leftMs, peerTimeoutMs(config, ANSWER_TIMEOUT_MS));
   try {
     const asked = services.leave({ id: memberId, timeoutMs: leftMs, stops: true }, { raw: null, timeoutMs });
     const answer = await withTimeout(asked, timeoutMs);

@@ -1,9 +1,11 @@
 /** Delays the shutdown of a pod for as long as `decideStop` says, and `--leave-timeout` allows. It serves meanwhile. */
+
 import { setTimeout } from 'node:timers/promises';
 import { formatDuration } from '@understudy/membership';
 import { withTimeout } from '@understudy/protocol/internal';
 import { hasLeft } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
+import { peerTimeoutMs } from '../config/peer-timeout.js';
 import type { StatefulSet } from '../kubernetes/stateful-set.js';
 import { decideStop, type StopSituation } from '../kubernetes/stop-decision.js';
 import { ownFault } from '../member/health/faults.js';
@@ -36,7 +38,7 @@ export async function holdForQuorum(deps: QuorumHoldDeps, config: Config): Promi
   const limit = formatDuration(config.leaveTimeoutMs);
   let [ledAtMs, neededAtMs, logged] = [startMs, startMs, ''];
   for (; performance.now() < untilMs; await setTimeout(POLL_MS)) {
-    const objection = await withTimeout(deps.whyNoVoterMayStop(), ANSWER_TIMEOUT_MS);
+    const objection = await withTimeout(deps.whyNoVoterMayStop(), peerTimeoutMs(config, ANSWER_TIMEOUT_MS));
     const mode = deps.mode();
     const nowMs = performance.now();
     if (mode === null) return;

@@ -3,7 +3,9 @@
  * process is not ready until the leader has said that this is safe. From then on the gate stays open: clients go to
  * ready machines only, and the failure of one must not take the others away from them.
  */
+
 import { type ClusterReport, formatId } from '@understudy/state-machine';
+import { peerTimeoutMs } from '../config/peer-timeout.js';
 import type { Dial } from '../net/dial.js';
 import { fetchAnswer } from '../net/fetch-json.js';
 import { memoryInHeaders } from '../peers/cluster-memory.js';
@@ -20,6 +22,7 @@ export interface RolloutGateDeps {
   /** The other voters that this member has no connection to. */
   readonly unconnectedIds: () => readonly number[];
   readonly dial: () => Dial;
+  readonly electionTimeoutMs: number;
 }
 
 const ANSWER_TIMEOUT_MS = 1000;
@@ -57,9 +60,10 @@ export class RolloutGate {
   async #askLeader(query: readonly string[]): Promise<string | null> {
     const { cluster, dial } = this.#deps;
     const { members = [], leaderId } = cluster() ?? {};
+    const timeoutMs = peerTimeoutMs(this.#deps, ANSWER_TIMEOUT_MS);
     for (const url of members.find(({ id }) => id === leaderId)?.peerUrls ?? []) {
       const question = `${url}${ROLLOUT_PATH}?${query.join('&')}`;
-      const answer = await fetchAnswer(question, { timeoutMs: ANSWER_TIMEOUT_MS, dial: dial() }).catch(() => null);
+      const answer = await fetchAnswer(question, { timeoutMs, dial: dial() }).catch(() => null);
       const { waitsFor } = (answer?.json ?? {}) as { waitsFor?: unknown };
       if (waitsFor === null || typeof waitsFor === 'string') return waitsFor;
       // A leader of an earlier release does not know the question, and the rollout may be the one that replaces it.
