@@ -27,6 +27,9 @@ type Shape struct {
 	Watchers int
 	// The time between two compactions; 0 for none.
 	CompactSeconds float64
+	// Bystanders hold so many leases, through this member.
+	Leases        int
+	LeaseEndpoint string
 	// With these, the connections use TLS and authentication.
 	CaFile string
 	Token  string
@@ -58,6 +61,8 @@ func run(shape Shape) Result {
 		return ordinaryDay(shape)
 	case "fan-out":
 		return fanOut(shape)
+	case "bystanders":
+		return bystanders(shape)
 	case "failover":
 		return failover(shape)
 	case "first-read":
@@ -67,7 +72,7 @@ func run(shape Shape) Result {
 	return Result{}
 }
 
-// cue tells the bench that this is the moment to stop or start servers.
+// cue tells the bench that this is the moment to stop, start or slow down servers.
 func cue() {
 	fmt.Println("cue")
 }

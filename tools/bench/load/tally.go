@@ -15,6 +15,8 @@ type Result struct {
 	Seconds float64 `json:"seconds"`
 	P50Ms   float64 `json:"p50Ms"`
 	P99Ms   float64 `json:"p99Ms"`
+	// Of bystanders only.
+	LostLeases int `json:"lostLeases"`
 }
 
 // tally collects the outcomes of requests from any goroutine.
@@ -53,7 +55,13 @@ func (t *tally) result(took time.Duration) Result {
 	}
 	slices.Sort(t.latencies)
 	percentileMs := func(percent int) float64 { return t.latencies[count*percent/100].Seconds() * 1000 }
-	return Result{count, t.failures, took.Seconds(), percentileMs(50), percentileMs(99)}
+	return Result{
+		Answered: count,
+		Failures: t.failures,
+		Seconds:  took.Seconds(),
+		P50Ms:    percentileMs(50),
+		P99Ms:    percentileMs(99),
+	}
 }
 
 // await polls until done is true, or the timeout has passed.

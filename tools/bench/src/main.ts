@@ -38,6 +38,9 @@ import {
   smallGets,
   updates,
 } from './shapes.js';
+import { benchDistantFollower } from './slow/distant-follower.js';
+import { listFlood } from './slow/list-flood.js';
+import { benchSlowDisk } from './slow/slow-disk.js';
 import { benchStandbys } from './standbys.js';
 import { tableOf } from './table.js';
 
@@ -53,6 +56,9 @@ const COMPARED_UNDER_GO = [
   'restart',
   'failover',
   'nodes',
+  'slow-disk',
+  'distant',
+  'list-flood',
 ] as const;
 const NEED_GO = [...COMPARED_UNDER_GO, 'counts'] as const;
 const COMPARED = ['puts', ...COMPARED_UNDER_GO, 'idle', 'memory', 'learner'] as const;
@@ -82,6 +88,9 @@ Scenarios under etcd's Go client, each run on a new cluster (without Go, only pu
   restart     bytes written by 100,000 puts, and restarts right after them, after SIGTERM and after a kill
   failover    the pause of writes after the leader is killed, or falls silent
   nodes       how many Kubernetes nodes could renew their leases
+  slow-disk   bystanders' p99 and lost leases while the leader's syncs take 400 ms; needs Linux 5.19 and a C compiler
+  distant     the same while a follower is a round trip of 300 ms away; needs ss
+  list-flood  the same while one client keeps 1,000 lists in flight
   engines     puts and bytes written with --wal-engine level, to those with segments
   counts      system calls, wake-ups, handoffs, timers and peer messages for one request; needs perf, root and openssl
 Scenarios under a Node client:
@@ -184,6 +193,9 @@ const RUN: Readonly<Record<Scenario, (comparison: Comparison) => Promise<void>>>
   restart: besideEtcd(restartAfterStop, restartsAfterKill),
   failover: besideEtcd(failovers),
   nodes: besideEtcd(kubernetesNodes),
+  'slow-disk': (comparison) => benchSlowDisk(comparison, { ...pairs, sides: servers }),
+  distant: (comparison) => benchDistantFollower(comparison, { ...pairs, sides: servers }),
+  'list-flood': besideEtcd(listFlood),
   engines: (comparison) => {
     const sides = comparison.sides.map((name) => ({ name, flags: [`--wal-engine=${name}`] }));
     return inPairs(comparison, { ...pairs, sides }, [putsOfOne, putsOfMany, bytesWritten]);

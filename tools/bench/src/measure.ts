@@ -11,7 +11,17 @@ export type LoadClient = 'go' | 'native' | 'grpc';
 /** `../load/main.go` has the same fields, and chooses the operation. */
 export interface LoadShape {
   readonly client: LoadClient;
-  readonly op: 'put' | 'get' | 'list' | 'update' | 'renew' | 'day' | 'fan-out' | 'failover' | 'first-read';
+  readonly op:
+    | 'put'
+    | 'get'
+    | 'list'
+    | 'update'
+    | 'renew'
+    | 'day'
+    | 'fan-out'
+    | 'failover'
+    | 'first-read'
+    | 'bystanders';
   /** Each has one request in flight. */
   readonly clients?: number;
   /** The clients share them. They go to the members in turn, and the first to the leader. */
@@ -28,6 +38,9 @@ export interface LoadShape {
   readonly watchers?: number;
   /** The time between two compactions. Default: there are none. */
   readonly compactSeconds?: number;
+  /** Bystanders hold so many leases, through this member. */
+  readonly leases?: number;
+  readonly leaseEndpoint?: string;
   /** For a cluster with TLS, and with authentication. */
   readonly caFile?: string | undefined;
   readonly token?: string;
@@ -46,6 +59,8 @@ export interface LoadResult {
   readonly seconds: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
+  /** Of bystanders only. */
+  readonly lostLeases?: number;
 }
 
 export interface Measurement extends LoadResult {

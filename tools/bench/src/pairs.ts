@@ -18,6 +18,8 @@ export interface PairsOptions {
   /** Multiplies the requests, keys and seconds of each load. */
   readonly scale: number;
   readonly client: LoadClient;
+  /** Starts the cluster of a run. Default `TestCluster.start`. */
+  readonly start?: (options: TestClusterOptions) => Promise<TestCluster>;
 }
 
 export type Shape = Omit<LoadShape, 'client'>;
@@ -27,11 +29,12 @@ const AFTER_WARM_UP_MS = 300;
 
 /** The sides take turns at being first, so that neither always finds the disk busy with what the other has left. */
 export async function inPairs(comparison: Comparison, options: PairsOptions, works: readonly Work[]): Promise<void> {
+  const { start = TestCluster.start } = options;
   for (let pair = 1; pair <= options.runs; pair += 1) {
     for (const work of works) {
       for (const side of pair % 2 === 1 ? options.sides : options.sides.toReversed()) {
         print(`pair ${pair} of ${options.runs}, ${side.name}`);
-        const cluster = await TestCluster.start({ ...side, flags: [...QUIET, ...(side.flags ?? [])] });
+        const cluster = await start({ ...side, flags: [...QUIET, ...(side.flags ?? [])] });
         try {
           await work(new Run(comparison, cluster, side.name, options));
         } finally {
