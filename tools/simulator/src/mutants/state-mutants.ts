@@ -55,7 +55,7 @@ export const STATE_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: `${MVCC}/watch/watch-hub.ts`,
-        find: "if (watcher.status === 'synced') watcher.minRevision = Math.max(watcher.minRevision, this.notified + 1);",
+        find: "if (watcher.status === 'synced') this.rewind(watcher, this.notified + 1);",
         replace: "if (watcher.status === 'synced') watcher.minRevision = next.notified + 1;",
       },
     ],
