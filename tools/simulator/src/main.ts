@@ -28,9 +28,12 @@ import {
   GENERATION_CASES,
   LIFE_CASES,
   OPERATION_CASES,
+  SLOWNESS_CASES,
 } from './runs/cases.js';
 import { Session, type SessionOptions } from './runs/session.js';
 import type { AnyPlan, Simulator } from './runs/simulator.js';
+import { slownessPlanOf } from './slowness/plan.js';
+import { runSlowness } from './slowness/run.js';
 
 interface SimOptions extends SessionOptions {
   readonly seed?: number;
@@ -41,6 +44,7 @@ interface SimOptions extends SessionOptions {
   readonly backups: boolean;
   readonly generations: boolean;
   readonly operations: boolean;
+  readonly slowness: boolean;
 }
 
 const USAGE_ERROR = 2;
@@ -96,6 +100,11 @@ const program = new Command('sim')
     new Option('--operations', 'whole servers under ordinary operations, in which no guard may do harm')
       .default(false)
       .conflicts(['plain', 'lives', 'corruption', 'claims', 'backups', 'generations']),
+  )
+  .addOption(
+    new Option('--slowness', 'whole servers with slow disks and links, which must cost no lease and no read')
+      .default(false)
+      .conflicts(['plain', 'lives', 'corruption', 'claims', 'backups', 'generations', 'operations']),
   )
   .option('--plain', 'always three voters, 20 operations a second and ordinary limits: for measuring speed', false)
   .addHelpText('after', '\nA seed that breaks an invariant is shrunk, kept under cases/ and runs first from then on.')
@@ -185,6 +194,10 @@ function startKind(seed: number | undefined, options: SimOptions): Promise<numbe
   if (options.operations) {
     const simulator = { planOf: operationsPlanOf, run: runOperations };
     return start(new Session('operations', simulator, OPERATION_CASES, options), seed, options);
+  }
+  if (options.slowness) {
+    const simulator = { planOf: slownessPlanOf, run: runSlowness };
+    return start(new Session('slowness', simulator, SLOWNESS_CASES, options), seed, options);
   }
   if (!options.corruption)
     return start(new Session('clusters', clusters(options), CLUSTER_CASES, options), seed, options);

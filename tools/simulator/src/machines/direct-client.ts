@@ -7,13 +7,16 @@ import type { Machine } from './machine.js';
 const TIMEOUT_MS = 1_000;
 
 export class DirectClient implements Client {
-  constructor(private readonly fleet: Fleet) {}
+  constructor(
+    private readonly fleet: Fleet,
+    private readonly timeoutMs = TIMEOUT_MS,
+  ) {}
 
   call<Input extends object, Output extends object>(
     machine: Machine,
     method: MethodDescriptor<Input, Output>,
     fields: Partial<Input> = {},
-    timeoutMs = TIMEOUT_MS,
+    timeoutMs = this.timeoutMs,
   ): Promise<Output | null> {
     const request = method.input.create(fields);
     const call = { raw: method.input.encode(request), timeoutMs, commonName: 'root' };

@@ -25,6 +25,7 @@ const WORKERS = {
   backups: fileURLToPath(new URL('../runs/backups-worker.ts', import.meta.url)),
   generations: fileURLToPath(new URL('../runs/generations-worker.ts', import.meta.url)),
   operations: fileURLToPath(new URL('../runs/operations-worker.ts', import.meta.url)),
+  slowness: fileURLToPath(new URL('../runs/slowness-worker.ts', import.meta.url)),
   claims: fileURLToPath(new URL('../runs/claims-worker.ts', import.meta.url)),
   corruption: fileURLToPath(new URL('../runs/corruption-worker.ts', import.meta.url)),
 };

@@ -11,7 +11,15 @@ export interface Edit {
 }
 
 /** Runs of clusters, lives of fleets, or runs of whole servers that test one subject. */
-export type RunKind = 'clusters' | 'lives' | 'corruption' | 'claims' | 'backups' | 'generations' | 'operations';
+export type RunKind =
+  | 'clusters'
+  | 'lives'
+  | 'corruption'
+  | 'claims'
+  | 'backups'
+  | 'generations'
+  | 'operations'
+  | 'slowness';
 
 export interface Mutant {
   readonly name: string;

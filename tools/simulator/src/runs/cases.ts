@@ -20,6 +20,7 @@ export const CORRUPTION_CASES = join(CLUSTER_CASES, 'corruption');
 export const CLAIMS_CASES = join(CLUSTER_CASES, 'claims');
 export const GENERATION_CASES = join(CLUSTER_CASES, 'generations');
 export const OPERATION_CASES = join(CLUSTER_CASES, 'operations');
+export const SLOWNESS_CASES = join(CLUSTER_CASES, 'slowness');
 export const BACKUP_CASES = join(CLUSTER_CASES, 'backups');
 
 export function loadCases<P extends AnyPlan = Plan>(folder = CLUSTER_CASES): Case<P>[] {

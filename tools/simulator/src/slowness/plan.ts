@@ -1,0 +1,50 @@
+/** The plan of a slowness run: a cluster, and rounds in which disks or links are slow. Plain data. */
+import { Random } from '../random.js';
+
+export const SLOWDOWN_KINDS = [
+  'leader-disk',
+  'leader-disk-hangs',
+  'every-leader-disk',
+  'follower-disk',
+  'all-disks',
+  'short-stall',
+  'distant-voter',
+  'all-links',
+] as const;
+export type SlowdownKind = (typeof SLOWDOWN_KINDS)[number];
+
+export interface SlownessSetup {
+  readonly seed: number;
+  readonly voters: number;
+  /** Of the client that holds the most. */
+  readonly leases: number;
+  readonly putEveryMs: number;
+}
+
+export interface Round {
+  /** Its position in the original plan. Rounds run one after the other. */
+  readonly at: number;
+  readonly seed: number;
+  readonly kind: SlowdownKind;
+}
+
+export interface SlownessPlan {
+  readonly setup: SlownessSetup;
+  readonly faults: readonly Round[];
+}
+
+const ROUNDS = 3;
+
+export function slownessPlanOf(seed: number): SlownessPlan {
+  const random = Random.of(seed, 'slowness');
+  const setup = {
+    seed,
+    voters: random.pick([3, 3, 3, 5]),
+    leases: random.pick([50, 1_000]),
+    putEveryMs: random.pick([100, 250, 1_000]),
+  };
+  const kinds = random.shuffled([...SLOWDOWN_KINDS]).slice(0, ROUNDS);
+  // It comes last, since it uses up the handovers that the cluster allows itself in ten minutes.
+  kinds.sort((a, b) => Number(a === 'every-leader-disk') - Number(b === 'every-leader-disk'));
+  return { setup, faults: kinds.map((kind, at) => ({ at, seed: random.word(), kind })) };
+}
