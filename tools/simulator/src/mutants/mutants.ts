@@ -10,6 +10,7 @@ import type { Mutant } from './mutant.js';
 import { OPERATION_MUTANTS } from './operation-mutants.js';
 import { RECOVERY_MUTANTS } from './recovery-mutants.js';
 import { RUNTIME_MUTANTS } from './runtime-mutants.js';
+import { SLOWNESS_MUTANTS } from './slowness-mutants.js';
 import { STATE_MUTANTS } from './state-mutants.js';
 import { WEAR_MUTANTS } from './wear-mutants.js';
 
@@ -25,4 +26,5 @@ export const MUTANTS: readonly Mutant[] = [
   ...BACKUP_MUTANTS,
   ...GENERATION_MUTANTS,
   ...OPERATION_MUTANTS,
+  ...SLOWNESS_MUTANTS,
 ];

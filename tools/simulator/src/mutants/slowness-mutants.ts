@@ -1,0 +1,32 @@
+/** Mistakes that do no harm until a disk or a link is slow. */
+import type { Mutant } from './mutant.js';
+
+const LEASE = 'apps/server/src/lease';
+
+const SLOWNESS: readonly Omit<Mutant, 'runs'>[] = [
+  {
+    name: 'renewals-queue-behind-disk',
+    mistake: "renewals are forwarded one by one, and each waits for the leader's disk",
+    edits: [
+      { file: `${LEASE}/renew-batch.ts`, find: 'node.commitBarrier()', replace: 'node.readBarrier()' },
+      {
+        file: `${LEASE}/renewal-queue.ts`,
+        find: 'if (term === this.#unbatchedTerm)',
+        replace: 'if (!this.#deps.member.node.isLeader)',
+      },
+    ],
+  },
+  {
+    name: 'read-retry-discards-answer',
+    mistake: 'the retry of a read discards the answer to the earlier attempt',
+    edits: [
+      {
+        file: 'packages/raft-node/src/requests/pending-reads.ts',
+        find: 'round.askedTicks = 0;',
+        replace: 'round.askedTicks = 0; round.number = ++this.#lastNumber;',
+      },
+    ],
+  },
+];
+
+export const SLOWNESS_MUTANTS: readonly Mutant[] = SLOWNESS.map((mutant) => ({ ...mutant, runs: 'slowness' }));
