@@ -8,6 +8,7 @@ import {
   GENERATION_CASES,
   loadCases,
   OPERATION_CASES,
+  SLOWNESS_CASES,
 } from '../src/runs/cases.js';
 
 const CASES = {
@@ -16,6 +17,7 @@ const CASES = {
   corruption: CORRUPTION_CASES,
   generations: GENERATION_CASES,
   operations: OPERATION_CASES,
+  slowness: SLOWNESS_CASES,
 };
 
 export async function campaignRuns(
