@@ -1131,6 +1131,8 @@ export interface LadderMember {
   alarms?: string | undefined;
   /** absent for readers, and from earlier releases */
   verdict?: MachineVerdict | undefined;
+  /** only in the output of `ctl status`, which takes it from MemberReport */
+  performance?: MemberPerformance | undefined;
 }
 
 export function sizeLadderMember(m: LadderMember): number {
@@ -1166,6 +1168,7 @@ export function sizeLadderMember(m: LadderMember): number {
   if (m.fault !== undefined) n += 2 + sizeOfString(m.fault);
   if (m.alarms !== undefined) n += 2 + sizeOfString(m.alarms);
   if (m.verdict !== undefined) n += 2 + sizeOfLength(sizeMachineVerdict(m.verdict));
+  if (m.performance !== undefined) n += 2 + sizeOfLength(sizeMemberPerformance(m.performance));
   return n;
 }
 
@@ -1295,6 +1298,11 @@ export function writeLadderMember(m: LadderMember, w: WireWriter): void {
     w.varint32(sizeMachineVerdict(m.verdict));
     writeMachineVerdict(m.verdict, w);
   }
+  if (m.performance !== undefined) {
+    w.varint32(322);
+    w.varint32(sizeMemberPerformance(m.performance));
+    writeMemberPerformance(m.performance, w);
+  }
 }
 
 export function readLadderMember(r: WireReader, end: number): LadderMember {
@@ -1329,6 +1337,7 @@ export function readLadderMember(r: WireReader, end: number): LadderMember {
   let fault: string | undefined = undefined;
   let alarms: string | undefined = undefined;
   let verdict: MachineVerdict | undefined = undefined;
+  let performance: MemberPerformance | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -1426,6 +1435,9 @@ export function readLadderMember(r: WireReader, end: number): LadderMember {
       case 282:
         verdict = readMachineVerdict(r, r.nested(end));
         break;
+      case 322:
+        performance = readMemberPerformance(r, r.nested(end));
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.LadderMember', LadderMember.fields);
     }
@@ -1463,6 +1475,7 @@ export function readLadderMember(r: WireReader, end: number): LadderMember {
     fault,
     alarms,
     verdict,
+    performance,
   };
 }
 
@@ -1503,6 +1516,10 @@ export const LadderMember: MessageType<LadderMember> = {
       oneof: '_verdict',
       messageType: () => MachineVerdict,
     }),
+    describeField(40, 'performance', 'performance', 'performance', 'message', {
+      oneof: '_performance',
+      messageType: () => MemberPerformance,
+    }),
   ],
   create(init?: Partial<LadderMember>): LadderMember {
     return {
@@ -1537,6 +1554,7 @@ export const LadderMember: MessageType<LadderMember> = {
       fault: init?.fault,
       alarms: init?.alarms,
       verdict: init?.verdict,
+      performance: init?.performance,
     };
   },
   sizeOf: sizeLadderMember,
@@ -1553,6 +1571,298 @@ export const LadderMember: MessageType<LadderMember> = {
   decode(bytes: Uint8Array): LadderMember {
     const r = new WireReader(bytes);
     return readLadderMember(r, r.end);
+  },
+};
+
+/** What a member has measured in the last five to ten seconds. A time is at least 1, or 0 if it is unknown. */
+export interface MemberPerformance {
+  /** the longest sync of its log, a running one included */
+  syncUs: number;
+  /** of the last ping: to the leader, or from the leader to the nearest quorum */
+  roundTripUs: number;
+  /** the longest delay of its event loop */
+  loopLagUs: number;
+  /** with authentication enabled, only for the role root */
+  clients?: ClientLoadList | undefined;
+}
+
+export function sizeMemberPerformance(m: MemberPerformance): number {
+  let n = 0;
+  if (m.syncUs !== 0) n += 1 + sizeOfUint64(m.syncUs);
+  if (m.roundTripUs !== 0) n += 1 + sizeOfUint64(m.roundTripUs);
+  if (m.loopLagUs !== 0) n += 1 + sizeOfUint64(m.loopLagUs);
+  if (m.clients !== undefined) n += 1 + sizeOfLength(sizeClientLoadList(m.clients));
+  return n;
+}
+
+export function writeMemberPerformance(m: MemberPerformance, w: WireWriter): void {
+  if (m.syncUs !== 0) {
+    w.byte(8);
+    w.uint64(m.syncUs);
+  }
+  if (m.roundTripUs !== 0) {
+    w.byte(16);
+    w.uint64(m.roundTripUs);
+  }
+  if (m.loopLagUs !== 0) {
+    w.byte(24);
+    w.uint64(m.loopLagUs);
+  }
+  if (m.clients !== undefined) {
+    w.byte(34);
+    w.varint32(sizeClientLoadList(m.clients));
+    writeClientLoadList(m.clients, w);
+  }
+}
+
+export function readMemberPerformance(r: WireReader, end: number): MemberPerformance {
+  let syncUs: number = 0;
+  let roundTripUs: number = 0;
+  let loopLagUs: number = 0;
+  let clients: ClientLoadList | undefined = undefined;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 8:
+        syncUs = r.uint64(end);
+        break;
+      case 16:
+        roundTripUs = r.uint64(end);
+        break;
+      case 24:
+        loopLagUs = r.uint64(end);
+        break;
+      case 34:
+        clients = readClientLoadList(r, r.nested(end));
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.MemberPerformance', MemberPerformance.fields);
+    }
+  }
+
+  return { syncUs, roundTripUs, loopLagUs, clients };
+}
+
+export const MemberPerformance: MessageType<MemberPerformance> = {
+  typeName: 'understudy.v1.MemberPerformance',
+  fields: [
+    describeField(1, 'sync_us', 'syncUs', 'syncUs', 'uint64'),
+    describeField(2, 'round_trip_us', 'roundTripUs', 'roundTripUs', 'uint64'),
+    describeField(3, 'loop_lag_us', 'loopLagUs', 'loopLagUs', 'uint64'),
+    describeField(4, 'clients', 'clients', 'clients', 'message', {
+      oneof: '_clients',
+      messageType: () => ClientLoadList,
+    }),
+  ],
+  create(init?: Partial<MemberPerformance>): MemberPerformance {
+    return {
+      syncUs: init?.syncUs ?? 0,
+      roundTripUs: init?.roundTripUs ?? 0,
+      loopLagUs: init?.loopLagUs ?? 0,
+      clients: init?.clients,
+    };
+  },
+  sizeOf: sizeMemberPerformance,
+  encode(m: MemberPerformance): Uint8Array {
+    const w = beginMessage(sizeMemberPerformance(m));
+    writeMemberPerformance(m, w);
+    return w.take();
+  },
+  write: writeMemberPerformance,
+  encodeInto(m: MemberPerformance, w: WireWriter): void {
+    w.reserve(sizeMemberPerformance(m));
+    writeMemberPerformance(m, w);
+  },
+  decode(bytes: Uint8Array): MemberPerformance {
+    const r = new WireReader(bytes);
+    return readMemberPerformance(r, r.end);
+  },
+};
+
+export interface ClientLoadList {
+  /** the few with the highest busy_us, in that order */
+  items: ClientLoad[];
+}
+
+export function sizeClientLoadList(m: ClientLoadList): number {
+  let n = 0;
+  for (const item of m.items) n += 1 + sizeOfLength(sizeClientLoad(item));
+  return n;
+}
+
+export function writeClientLoadList(m: ClientLoadList, w: WireWriter): void {
+  for (const item of m.items) {
+    w.byte(10);
+    w.varint32(sizeClientLoad(item));
+    writeClientLoad(item, w);
+  }
+}
+
+export function readClientLoadList(r: WireReader, end: number): ClientLoadList {
+  const items: ClientLoad[] = [];
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        items.push(readClientLoad(r, r.nested(end)));
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.ClientLoadList', ClientLoadList.fields);
+    }
+  }
+
+  return { items };
+}
+
+export const ClientLoadList: MessageType<ClientLoadList> = {
+  typeName: 'understudy.v1.ClientLoadList',
+  fields: [describeField(1, 'items', 'items', 'items', 'message', { repeated: true, messageType: () => ClientLoad })],
+  create(init?: Partial<ClientLoadList>): ClientLoadList {
+    return { items: init?.items ?? [] };
+  },
+  sizeOf: sizeClientLoadList,
+  encode(m: ClientLoadList): Uint8Array {
+    const w = beginMessage(sizeClientLoadList(m));
+    writeClientLoadList(m, w);
+    return w.take();
+  },
+  write: writeClientLoadList,
+  encodeInto(m: ClientLoadList, w: WireWriter): void {
+    w.reserve(sizeClientLoadList(m));
+    writeClientLoadList(m, w);
+  },
+  decode(bytes: Uint8Array): ClientLoadList {
+    const r = new WireReader(bytes);
+    return readClientLoadList(r, r.end);
+  },
+};
+
+/** The calls that have ended on one connection, without watches, lease renewals and calls that wait by design. */
+export interface ClientLoad {
+  /** with its port */
+  address: string;
+  /** of its latest authenticated call */
+  user: string;
+  /** the time that the sums cover */
+  spanMs: number;
+  calls: number;
+  /** of requests and answers */
+  bytes: number;
+  /** the sum of the calls' durations, and of those of running lists */
+  busyUs: number;
+}
+
+export function sizeClientLoad(m: ClientLoad): number {
+  let n = 0;
+  if (m.address !== '') n += 1 + sizeOfString(m.address);
+  if (m.user !== '') n += 1 + sizeOfString(m.user);
+  if (m.spanMs !== 0) n += 1 + sizeOfUint64(m.spanMs);
+  if (m.calls !== 0) n += 1 + sizeOfUint64(m.calls);
+  if (m.bytes !== 0) n += 1 + sizeOfUint64(m.bytes);
+  if (m.busyUs !== 0) n += 1 + sizeOfUint64(m.busyUs);
+  return n;
+}
+
+export function writeClientLoad(m: ClientLoad, w: WireWriter): void {
+  if (m.address !== '') {
+    w.byte(10);
+    w.string(m.address);
+  }
+  if (m.user !== '') {
+    w.byte(18);
+    w.string(m.user);
+  }
+  if (m.spanMs !== 0) {
+    w.byte(24);
+    w.uint64(m.spanMs);
+  }
+  if (m.calls !== 0) {
+    w.byte(32);
+    w.uint64(m.calls);
+  }
+  if (m.bytes !== 0) {
+    w.byte(40);
+    w.uint64(m.bytes);
+  }
+  if (m.busyUs !== 0) {
+    w.byte(48);
+    w.uint64(m.busyUs);
+  }
+}
+
+export function readClientLoad(r: WireReader, end: number): ClientLoad {
+  let address: string = '';
+  let user: string = '';
+  let spanMs: number = 0;
+  let calls: number = 0;
+  let bytes: number = 0;
+  let busyUs: number = 0;
+
+  while (r.pos < end) {
+    const tag = r.tag(end);
+    switch (tag) {
+      case 10:
+        address = r.string(end);
+        break;
+      case 18:
+        user = r.string(end);
+        break;
+      case 24:
+        spanMs = r.uint64(end);
+        break;
+      case 32:
+        calls = r.uint64(end);
+        break;
+      case 40:
+        bytes = r.uint64(end);
+        break;
+      case 48:
+        busyUs = r.uint64(end);
+        break;
+      default:
+        r.unexpected(tag, end, 'understudy.v1.ClientLoad', ClientLoad.fields);
+    }
+  }
+
+  return { address, user, spanMs, calls, bytes, busyUs };
+}
+
+export const ClientLoad: MessageType<ClientLoad> = {
+  typeName: 'understudy.v1.ClientLoad',
+  fields: [
+    describeField(1, 'address', 'address', 'address', 'string'),
+    describeField(2, 'user', 'user', 'user', 'string'),
+    describeField(3, 'span_ms', 'spanMs', 'spanMs', 'uint64'),
+    describeField(4, 'calls', 'calls', 'calls', 'uint64'),
+    describeField(5, 'bytes', 'bytes', 'bytes', 'uint64'),
+    describeField(6, 'busy_us', 'busyUs', 'busyUs', 'uint64'),
+  ],
+  create(init?: Partial<ClientLoad>): ClientLoad {
+    return {
+      address: init?.address ?? '',
+      user: init?.user ?? '',
+      spanMs: init?.spanMs ?? 0,
+      calls: init?.calls ?? 0,
+      bytes: init?.bytes ?? 0,
+      busyUs: init?.busyUs ?? 0,
+    };
+  },
+  sizeOf: sizeClientLoad,
+  encode(m: ClientLoad): Uint8Array {
+    const w = beginMessage(sizeClientLoad(m));
+    writeClientLoad(m, w);
+    return w.take();
+  },
+  write: writeClientLoad,
+  encodeInto(m: ClientLoad, w: WireWriter): void {
+    w.reserve(sizeClientLoad(m));
+    writeClientLoad(m, w);
+  },
+  decode(bytes: Uint8Array): ClientLoad {
+    const r = new WireReader(bytes);
+    return readClientLoad(r, r.end);
   },
 };
 
@@ -5971,6 +6281,8 @@ export interface MemberReport {
   problems?: ProblemList | undefined;
   /** absent: unknown, as from an earlier release */
   integrity?: IntegrityReport | undefined;
+  /** absent: unknown, as from an earlier release */
+  performance?: MemberPerformance | undefined;
 }
 
 export function sizeMemberReport(m: MemberReport): number {
@@ -5990,6 +6302,7 @@ export function sizeMemberReport(m: MemberReport): number {
   if (m.logEnd !== undefined) n += 1 + sizeOfLength(sizeLogEnd(m.logEnd));
   if (m.problems !== undefined) n += 1 + sizeOfLength(sizeProblemList(m.problems));
   if (m.integrity !== undefined) n += 2 + sizeOfLength(sizeIntegrityReport(m.integrity));
+  if (m.performance !== undefined) n += 2 + sizeOfLength(sizeMemberPerformance(m.performance));
   return n;
 }
 
@@ -6057,6 +6370,11 @@ export function writeMemberReport(m: MemberReport, w: WireWriter): void {
     w.varint32(sizeIntegrityReport(m.integrity));
     writeIntegrityReport(m.integrity, w);
   }
+  if (m.performance !== undefined) {
+    w.varint32(170);
+    w.varint32(sizeMemberPerformance(m.performance));
+    writeMemberPerformance(m.performance, w);
+  }
 }
 
 export function readMemberReport(r: WireReader, end: number): MemberReport {
@@ -6075,6 +6393,7 @@ export function readMemberReport(r: WireReader, end: number): MemberReport {
   let logEnd: LogEnd | undefined = undefined;
   let problems: ProblemList | undefined = undefined;
   let integrity: IntegrityReport | undefined = undefined;
+  let performance: MemberPerformance | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -6124,6 +6443,9 @@ export function readMemberReport(r: WireReader, end: number): MemberReport {
       case 162:
         integrity = readIntegrityReport(r, r.nested(end));
         break;
+      case 170:
+        performance = readMemberPerformance(r, r.nested(end));
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.MemberReport', MemberReport.fields);
     }
@@ -6145,6 +6467,7 @@ export function readMemberReport(r: WireReader, end: number): MemberReport {
     logEnd,
     problems,
     integrity,
+    performance,
   };
 }
 
@@ -6172,6 +6495,10 @@ export const MemberReport: MessageType<MemberReport> = {
       oneof: '_integrity',
       messageType: () => IntegrityReport,
     }),
+    describeField(21, 'performance', 'performance', 'performance', 'message', {
+      oneof: '_performance',
+      messageType: () => MemberPerformance,
+    }),
   ],
   create(init?: Partial<MemberReport>): MemberReport {
     return {
@@ -6190,6 +6517,7 @@ export const MemberReport: MessageType<MemberReport> = {
       logEnd: init?.logEnd,
       problems: init?.problems,
       integrity: init?.integrity,
+      performance: init?.performance,
     };
   },
   sizeOf: sizeMemberReport,
