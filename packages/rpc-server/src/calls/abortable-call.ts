@@ -1,7 +1,7 @@
 /** A unary call from the client port. Its signal, which aborts when the caller is gone, is created when first read. */
 import type { Call, Caller } from './service-table.js';
 
-type Given = Omit<Call, 'signal' | 'identity'>;
+type Given = Omit<Call, 'signal' | 'identity' | 'arrivedMs'>;
 
 export class AbortableCall implements Call {
   readonly raw: Uint8Array | null;
@@ -14,6 +14,7 @@ export class AbortableCall implements Call {
   readonly requireLeader: boolean;
   readonly trace: Call['trace'];
   identity: Caller | null | undefined;
+  arrivedMs: number | undefined = undefined;
   #controller: AbortController | null = null;
   #gone = false;
 

@@ -47,6 +47,8 @@ export class AnswerPieces {
   bytes = 0;
   /** The part of `bytes` that is not in memory. */
   streamedBytes = 0;
+  /** The length of the pieces that `encoded` or `json` has returned so far. */
+  encodedBytes = 0;
   /** Bytes measured since others could last run. */
   #measuredBytes = 0;
 
@@ -65,13 +67,17 @@ export class AnswerPieces {
     let bytes = 0;
     for (const piece of joined(this.#encode(this.#type, this.#answer), (pieces) => Buffer.concat(pieces))) {
       bytes += piece.length;
+      this.encodedBytes = bytes;
       yield piece;
     }
     if (bytes !== this.bytes) throw new Error(`an answer was measured as ${this.bytes} bytes, and has ${bytes}`);
   }
 
-  json(): Generator<string, void> {
-    return joined(jsonOf(this.#type, this.#answer), (pieces) => pieces.join(''));
+  *json(): Generator<string, void> {
+    for (const piece of joined(jsonOf(this.#type, this.#answer), (pieces) => pieces.join(''))) {
+      this.encodedBytes += piece.length;
+      yield piece;
+    }
   }
 
   close(): void {

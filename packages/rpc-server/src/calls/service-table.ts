@@ -35,6 +35,8 @@ export interface Call {
   readonly signal?: AbortSignal | undefined;
   /** Set by the dispatcher. Null if the call has no credentials; undefined if authentication is off. */
   identity?: Caller | null | undefined;
+  /** Set by the dispatcher: when it got a unary call, by `performance.now()`. */
+  arrivedMs?: number | undefined;
 }
 
 export type UnaryHandler = (request: object, call: Call) => Promise<object>;
@@ -67,6 +69,11 @@ export interface RpcTarget {
   unary(method: MethodDescriptor, request: object, call: Call): Promise<object>;
   /** Throws an RpcError if the stream cannot be opened. */
   stream(method: MethodDescriptor, sink: StreamSink, call: Call): StreamHandler;
+  /**
+   * Called once after each `unary`: when the last piece of its answer is handed to the connection, or the call has failed
+   * or lost its caller. `answerBytes` is how much was encoded, in protobuf or as characters of JSON. Must not throw.
+   */
+  unaryEnded?(method: MethodDescriptor, request: object, call: Call, answerBytes: number): void;
 }
 
 export interface ServiceTable {

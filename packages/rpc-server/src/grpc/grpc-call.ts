@@ -33,6 +33,7 @@ export abstract class GrpcCall implements Call, StreamListener {
   readonly trace: Call['trace'];
   raw: Uint8Array | null = null;
   identity: Caller | null | undefined = undefined;
+  arrivedMs: number | undefined = undefined;
   /** When the call began, on the server's clock. */
   readonly startedTick: number;
 

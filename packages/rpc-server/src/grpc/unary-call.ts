@@ -27,8 +27,8 @@ export class UnaryCall extends GrpcCall {
     this.raw = payload;
     const request = this.method.input.decode(payload);
     this.session.server.target.unary(this.method, request, this).then(
-      (answer) => this.#respond(answer),
-      (error: unknown) => this.#refuse(error),
+      (answer) => this.#respond(request, answer),
+      (error: unknown) => this.#refuse(request, error),
     );
   }
 
@@ -43,44 +43,58 @@ export class UnaryCall extends GrpcCall {
     if (this.#asked && !this.#answered && this.stream.closed) this.session.detached(1);
   }
 
-  #respond(answer: object): void {
+  #respond(request: object, answer: object): void {
     this.#settle();
     const { output } = this.method;
     if (this.over) {
       closeLists(output, answer);
+      this.#ended(request, 0);
       return;
     }
     try {
       const bytes = lengthIfShort(output, answer);
       if (bytes === null) {
-        this.#respondInPieces(new AnswerPieces(output, answer)).catch((error: unknown) => this.#defect(error));
+        const pieces = new AnswerPieces(output, answer);
+        void this.#respondInPieces(request, pieces);
         return;
       }
-      const sent = this.stream.sendWhole(HEADERS, output, answer, bytes, OK_TRAILERS);
-      if (sent > 0) {
-        this.over = true;
-        this.session.sent(sent);
-        return;
-      }
-      const refusal = this.session.refusalToKeep();
-      if (refusal !== null) {
-        this.fail(refusal);
-        return;
-      }
-      const frame = encodeGrpcMessage(output, answer, bytes);
-      this.session.sent(frame.length);
-      this.stream.sendHeaders(HEADERS);
-      this.stream.sendData(frame);
-      this.finish(undefined);
+      this.#respondAtOnce(answer, bytes);
+      this.#ended(request, bytes);
     } catch (error) {
       this.#defect(error);
+      this.#ended(request, 0);
     }
   }
 
-  async #respondInPieces(pieces: AnswerPieces): Promise<void> {
+  #respondAtOnce(answer: object, bytes: number): void {
+    const { output } = this.method;
+    const sent = this.stream.sendWhole(HEADERS, output, answer, bytes, OK_TRAILERS);
+    if (sent > 0) {
+      this.over = true;
+      this.session.sent(sent);
+      return;
+    }
+    const refusal = this.session.refusalToKeep();
+    if (refusal !== null) {
+      this.fail(refusal);
+      return;
+    }
+    const frame = encodeGrpcMessage(output, answer, bytes);
+    this.session.sent(frame.length);
+    this.stream.sendHeaders(HEADERS);
+    this.stream.sendData(frame);
+    this.finish(undefined);
+  }
+
+  async #respondInPieces(request: object, pieces: AnswerPieces): Promise<void> {
     this.#long = new LongMessageSender(this.session, this.stream);
-    await this.#long.send(pieces, () => this.over);
-    if (!this.over) this.finish(undefined);
+    try {
+      await this.#long.send(pieces, () => this.over);
+      if (!this.over) this.finish(undefined);
+    } catch (error) {
+      this.#defect(error);
+    }
+    this.#ended(request, pieces.encodedBytes);
   }
 
   #defect(error: unknown): void {
@@ -88,9 +102,14 @@ export class UnaryCall extends GrpcCall {
     this.fail(error);
   }
 
-  #refuse(error: unknown): void {
+  #refuse(request: object, error: unknown): void {
     this.#settle();
     this.fail(error);
+    this.#ended(request, 0);
+  }
+
+  #ended(request: object, answerBytes: number): void {
+    this.session.server.target.unaryEnded?.(this.method, request, this, answerBytes);
   }
 
   #settle(): void {

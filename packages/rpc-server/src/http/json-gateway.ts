@@ -75,16 +75,20 @@ export class JsonGateway {
     const message = parseJson(method.input, text);
     const call = new AbortableCall(jsonCall(request));
     response.on('close', () => call.abandon());
-    const result = await this.#dispatcher.unary(method, message, call);
-    if (lengthIfShort(method.output, result) !== null) {
-      answer(response, 200, 'application/json', stringifyJson(method.output, result));
-      return;
-    }
-    const pieces = new AnswerPieces(method.output, result);
+    let whole = '';
+    let pieces: AnswerPieces | undefined;
     try {
-      await answerInPieces(response, 200, 'application/json', pieces.json(), call);
+      const result = await this.#dispatcher.unary(method, message, call);
+      if (lengthIfShort(method.output, result) === null) {
+        pieces = new AnswerPieces(method.output, result);
+        await answerInPieces(response, 200, 'application/json', pieces.json(), call);
+      } else {
+        whole = stringifyJson(method.output, result);
+        answer(response, 200, 'application/json', whole);
+      }
     } finally {
-      pieces.close();
+      pieces?.close();
+      this.#dispatcher.unaryEnded?.(method, message, call, pieces?.encodedBytes ?? whole.length);
     }
   }
 }

@@ -245,22 +245,33 @@ class SessionHandler implements ServerHandler {
       requireLeader,
     });
     call.onCancel = () => given.abandon();
-    this.#dispatcher.unary(method, method.input.decode(raw), given).then(
-      (answer) => this.#respond(call, answer),
-      (error: unknown) => call.fail(toRpcError(error)),
+    const request = method.input.decode(raw);
+    this.#dispatcher.unary(method, request, given).then(
+      (answer) => this.#respond(call, request, given, answer),
+      (error: unknown) => {
+        call.fail(toRpcError(error));
+        this.#dispatcher.unaryEnded?.(method, request, given, 0);
+      },
     );
   }
 
-  async #respond(call: ServerCall, answer: object): Promise<void> {
+  async #respond(call: ServerCall, request: object, given: Call, answer: object): Promise<void> {
+    let bytes: number | null = null;
     try {
       const { output } = call.method;
-      const bytes = lengthIfShort(output, answer);
-      if (bytes === null) await respondInPieces(call, new AnswerPieces(output, answer), this.#from);
-      else call.respond(answer, bytes);
+      bytes = lengthIfShort(output, answer);
+      if (bytes === null) {
+        const pieces = new AnswerPieces(output, answer);
+        await respondInPieces(call, pieces, this.#from);
+        bytes = pieces.encodedBytes;
+      } else {
+        call.respond(answer, bytes);
+      }
     } catch (error) {
       if (!(error instanceof RpcError)) this.onDefect(error, call.method);
       call.fail(toRpcError(error));
     }
+    this.#dispatcher.unaryEnded?.(call.method, request, given, bytes ?? 0);
   }
 
   open(method: MethodDescriptor, stream: ServerStream): void {
