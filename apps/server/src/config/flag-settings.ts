@@ -6,6 +6,8 @@ export interface FlagSettings {
   readonly stopDelayMs: number;
   readonly metrics: 'basic' | 'extensive';
   readonly logLevel: 'debug' | 'info' | 'warn' | 'error' | 'fatal' | 'silent';
+  readonly warningUnaryRequestDurationMs: number;
+  readonly warningApplyDurationMs: number;
   readonly initialClusterState: 'new' | 'existing';
   readonly awaitMigration: boolean;
   readonly forceNewCluster: boolean;
@@ -46,6 +48,8 @@ export type DefaultedOption =
   | 'metrics'
   | 'logLevel'
   | 'logOutputs'
+  | 'warningUnaryRequestDurationMs'
+  | 'warningApplyDurationMs'
   | 'initialClusterState'
   | 'initialClusterToken'
   | 'awaitMigration'

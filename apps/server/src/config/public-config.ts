@@ -133,6 +133,10 @@ export interface PublicConfig {
   readonly metrics?: 'basic' | 'extensive';
   /** Null while tracing is off. */
   readonly tracing?: TracingConfig | null;
+  /** A call that takes longer is logged as slow; default 300. */
+  readonly warningUnaryRequestDurationMs?: number;
+  /** A read of keys that takes longer is logged as slow too; default 100. */
+  readonly warningApplyDurationMs?: number;
   readonly logLevel: LogLevel;
   readonly logFormat: 'json' | 'pretty';
   /** `stderr`, `stdout`, or absolute paths of files. */

@@ -38,6 +38,10 @@ export interface ServerOptions {
   readonly logFormat?: 'json' | 'console' | 'pretty';
   /** stderr, stdout or files. Default: ["stderr"]. */
   readonly logOutputs?: readonly string[];
+  /** A call that takes longer is logged as slow, unless it waits by design. From 1 to 86400000. Default: 300. */
+  readonly warningUnaryRequestDurationMs?: number;
+  /** A range or read-only transaction that takes longer is logged as slow too. From 1 to 86400000. Default: 100. */
+  readonly warningApplyDurationMs?: number;
   /** Initial members for bootstrapping, each as NAME=PEER_URL. Default: only this member. */
   readonly initialCluster?: readonly string[];
   /** "new" for a bootstrap, "existing" to join a cluster that has added this member. Default: "new". */

@@ -80,6 +80,7 @@ export class Dispatcher implements RpcTarget {
     const { rpcs } = this.#member.metrics;
     const beganMs = rpcs.now();
     const arrivedMs = beganMs || performance.now();
+    call.arrivedMs = arrivedMs;
     try {
       const handler = this.#table.unary.get(method);
       if (handler === undefined) throw unimplemented(method);

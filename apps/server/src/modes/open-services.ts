@@ -15,6 +15,7 @@ import type { Config } from '../config/config.js';
 import { hostGuard } from '../config/host-names.js';
 import { Dispatcher } from '../dispatch/dispatcher.js';
 import { LeaderCalls } from '../dispatch/leader-calls.js';
+import { MeasuredCalls } from '../dispatch/measured-calls.js';
 import type { Environment } from '../environment.js';
 import type { ForwardingPort } from '../forwarding/forwarding-port.js';
 import { LearnerForwarding } from '../forwarding/learner-forwarding.js';
@@ -123,7 +124,7 @@ function assemble(deps: ServicesDeps, config: Config, tasks: Tasks): OpenService
   const own = openProbes(member, rollout && (() => forwarder.isServed()));
   const probes = withProcessChecks(own.probes, deps);
   const dispatcher = new Dispatcher(member, withCommandEvents(table, member, events), access, leaderCalls, forwarder);
-  const target = deps.traces?.around(dispatcher) ?? dispatcher;
+  const target = new MeasuredCalls(deps.traces?.around(dispatcher) ?? dispatcher, member);
   const guard = hostGuard(config, clientPort.machineUrls);
   const identity = (): string => encodeIdentity(opened);
   const backend = rpcBackend(

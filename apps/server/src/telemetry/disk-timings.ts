@@ -1,11 +1,14 @@
 /** Metrics of the disk: latencies of the log's syncs and the state's flushes, with etcd's names, and whether it works. */
 import { Gauge, Registry } from 'prom-client';
 import { DurationHistogram, type Durations } from './durations.js';
+import { RecentPeak } from './recent.js';
 
 export class DiskTimings {
   readonly registry = new Registry();
   readonly #walSync: Durations;
   readonly #stateFlush: Durations;
+  readonly #recentSyncs = new RecentPeak();
+  #syncedAtMs = 0;
   /** Bytes written to the log since the start. */
   walBytes = 0;
   /** The number of state flushes since the start. */
@@ -41,6 +44,17 @@ export class DiskTimings {
   walSynced(durationMs: number, bytes: number): void {
     this.walBytes += bytes;
     this.#walSync.observe(durationMs);
+    this.#syncedAtMs = performance.now();
+    this.#recentSyncs.observe(durationMs, this.#syncedAtMs);
+  }
+
+  /** The longest recent sync of the log, if any. `appendAgeMs` is the age of its oldest unfinished append, or 0. */
+  recentSyncMs(appendAgeMs: number): number | undefined {
+    const nowMs = performance.now();
+    const endedMs = this.#recentSyncs.read(nowMs);
+    // The append may have waited for the sync before its own.
+    const runningMs = Math.min(appendAgeMs, nowMs - this.#syncedAtMs);
+    return runningMs > (endedMs ?? 0) ? runningMs : endedMs;
   }
 
   stateFlushed(durationMs: number): void {

@@ -6,6 +6,7 @@ export const SLOW_READ_INDEX_MS = 500;
 export class MemberCounts {
   /** Range requests answered, without those in transactions. */
   ranges = 0;
+  slowCalls = 0;
   slowReadIndexes = 0;
   failedReadIndexes = 0;
   /** Heartbeats that it sent late as the leader, because its event loop was held up. */

@@ -50,6 +50,7 @@ export class MemberMetrics {
       'Heartbeats sent late as the leader.',
       () => counts.lateHeartbeats,
     );
+    this.#scraped.counter('understudy_slow_calls_total', 'Slow calls, logged or not.', () => counts.slowCalls);
     this.#scraped.counter('etcd_mvcc_range_total', 'Ranges answered, outside transactions.', () => counts.ranges);
     this.#scraped.counter('etcd_debugging_mvcc_range_total', 'As etcd_mvcc_range_total.', () => counts.ranges);
     this.#scraped.counter('etcd_server_health_success', 'Successful /health checks.', () => counts.healthSuccesses);

@@ -3,6 +3,7 @@
  * Values that the server has anyway are read at each scrape, and cost nothing otherwise.
  */
 import { Counter, Registry } from 'prom-client';
+import { ClientLoads } from './client-loads.js';
 import type { DiskTimings } from './disk-timings.js';
 import type { EventLoopLag } from './event-loop-lag.js';
 import { MemberCounts } from './member-counts.js';
@@ -47,6 +48,7 @@ export class ServerMetrics {
   readonly works: MemberMetrics;
   readonly operations = new OperationTimings();
   readonly probes = new ProbeCounts();
+  readonly clients = new ClientLoads();
 
   constructor(
     source: () => MetricsSource,
@@ -76,6 +78,7 @@ export class ServerMetrics {
       this.works.registry,
       this.operations.registry,
       this.probes.registry,
+      this.clients.registry,
       stateRegistry(member),
       peerRegistry(
         () => member().memberId,

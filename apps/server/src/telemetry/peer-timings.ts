@@ -27,8 +27,11 @@ export class PeerTimings {
     registers: this.#registers,
   });
   readonly #snapshots = { out: this.#snapshotMetrics('out'), in: this.#snapshotMetrics('in') };
+  /** By peer. Pings are rare, so the transport's smoothed value follows a change only after minutes. */
+  readonly lastRoundTripMs = new Map<number, number>();
 
   roundTrip(peer: number, durationMs: number): void {
+    this.lastRoundTripMs.set(peer, durationMs);
     this.#roundTrips.observe({ To: formatId(peer) }, durationMs / 1000);
   }
 

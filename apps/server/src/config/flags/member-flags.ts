@@ -105,5 +105,23 @@ export const MEMBER_FLAGS: FlagGroup = {
       indirect: true,
       help: 'stderr, stdout or files',
     },
+    {
+      name: 'warning-unary-request-duration',
+      kind: 'duration',
+      value: 'duration',
+      range: [1, 86_400_000],
+      default: 300,
+      lenient: { zero: 'default' },
+      help: 'a call that takes longer is logged as slow, unless it waits by design',
+    },
+    {
+      name: 'warning-apply-duration',
+      kind: 'duration',
+      value: 'duration',
+      range: [1, 86_400_000],
+      default: 100,
+      lenient: { zero: 'default' },
+      help: 'a range or read-only transaction that takes longer is logged as slow too',
+    },
   ],
 };

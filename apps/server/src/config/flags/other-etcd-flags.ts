@@ -22,7 +22,6 @@ export interface OtherEtcdFlag {
 
 const PROXY = "etcd's v2 proxy is not supported; a standby forwards to the cluster, see --join";
 const BOLT = 'the state is not kept in bbolt';
-const SLOW = 'see understudy_event_loop_lag_seconds in /metrics';
 const PINGS = 'a peer connection is closed when its pings time out, see --election-timeout';
 const V2_STAGES = ['not-yet', 'write-only', 'write-only-skip-check', 'write-only-drop-data', 'gone'];
 const COMPACTION = 'a compaction always runs in small steps';
@@ -117,13 +116,6 @@ export const OTHER_ETCD_FLAGS: readonly OtherEtcdFlag[] = [
     refusal: COMPACTION,
     harmless: true,
   },
-  {
-    name: 'warning-apply-duration',
-    accepted: ['100ms'],
-    refusal: SLOW,
-    harmless: true,
-  },
-  { name: 'warning-unary-request-duration', accepted: ['300ms'], refusal: SLOW, harmless: true },
   { name: 'enable-grpc-gateway', accepted: ['true'], refusal: 'the JSON gateway is always enabled', harmless: true },
   { name: 'memory-mlock', accepted: ['false'], refusal: 'memory is not locked; turn swapping off', harmless: true },
   { name: 'socket-reuse-port', accepted: ['false'], refusal: 'SO_REUSEPORT is not supported', harmless: true },
