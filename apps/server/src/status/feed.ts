@@ -11,9 +11,11 @@ import { repeat } from '../member/repeat.js';
 import { diagnosed } from './state/condition.js';
 import type { LeaderState } from './state/leader-state.js';
 import { type LocalStateDeps, localState } from './state/local-state.js';
+import type { OwnTimings } from './state/own-timings.js';
 
 export interface FeedDeps extends LocalStateDeps {
   readonly leaderState: LeaderState;
+  readonly timings: OwnTimings;
 }
 
 export interface Issue {
@@ -30,6 +32,12 @@ const INTERVAL_MS = 1000;
 const PAUSE_MS = 50;
 /** How long the first issue waits for the reports of members, if the leader has answered. */
 const FIRST_REPORTS_MS = 150;
+/** How long each issue waits for them, if no leader has answered. */
+const LEADERLESS_REPORTS_MS = 1000;
+/** Both waits grow with the distance of the farthest member, by at most this. */
+const MAX_DISTANCE_MS = 2500;
+/** Clients give up a silent stream. So while a refresh waits, an issue of this age is repeated, with its new age. */
+const REPEAT_MS = 1500;
 const LISTEN_MS = 250;
 
 export class Feed {
@@ -38,6 +46,7 @@ export class Feed {
   #endRefreshes: (() => void) | null = null;
   /** Null while nobody observes. */
   #issue: Issue | null = null;
+  #issuedAtMs = 0;
   #version = 0;
   #next = deferred<Issue>();
   /** Counts the runs of refreshes. A new leader begins a new run, since the last may wait for a dead one. */
@@ -66,7 +75,10 @@ export class Feed {
   join(): () => void {
     this.#readers += 1;
     if (this.#readers === 1) {
-      this.#endRefreshes = repeat(this.#deps.member, INTERVAL_MS, () => this.#poke());
+      this.#endRefreshes = repeat(this.#deps.member, INTERVAL_MS, () => {
+        this.#repeatIfLate();
+        this.#poke();
+      });
       this.#poke();
     }
     return () => {
@@ -98,6 +110,13 @@ export class Feed {
     this.#appliedIndex = node.appliedIndex;
   }
 
+  #repeatIfLate(): void {
+    const state = this.#issue?.whole.state;
+    const lateMs = Math.round(performance.now() - this.#issuedAtMs);
+    if (state === undefined || !this.#running || lateMs < REPEAT_MS) return;
+    this.#send({ ...state, timeMs: Date.now(), ageMs: state.ageMs + lateMs, reports: this.#deps.reports.list() });
+  }
+
   #poke(): void {
     this.#outdated = true;
     if (this.#running || this.#readers === 0) return;
@@ -120,12 +139,13 @@ export class Feed {
   }
 
   async #ask(): Promise<ClusterState | null> {
-    const { leaderState, reports } = this.#deps;
+    const { leaderState, reports, timings } = this.#deps;
     const round = reports.ask();
     const confirmed = await leaderState.fetch();
+    const distanceMs = Math.min(2 * timings.longestRoundTripMs(), MAX_DISTANCE_MS);
     // Without a leader, the reports say who is there.
-    if (confirmed === null) await round;
-    else if (this.#issue === null) await withTimeout(round, FIRST_REPORTS_MS);
+    if (confirmed === null) await withTimeout(round, LEADERLESS_REPORTS_MS + distanceMs);
+    else if (this.#issue === null) await withTimeout(round, FIRST_REPORTS_MS + distanceMs);
     return confirmed;
   }
 
@@ -136,7 +156,11 @@ export class Feed {
     const known = confirmed ?? localState(this.#deps, this.#lastConfirmed);
     const ageMs = Math.round(performance.now() - this.#heardAtMs);
     const own = { servedBy: member.id, timeMs: Date.now(), ageMs, reports: reports.list() };
-    const state = diagnosed({ ...known, ...own, migration: migrationStatus(member.state) });
+    this.#send(diagnosed({ ...known, ...own, migration: migrationStatus(member.state) }));
+  }
+
+  #send(state: ClusterState): void {
+    const { member, reports } = this.#deps;
     const added = member.state.ladder.events.after(this.#lastEvent);
     const events = added.length === 0 ? this.#events : member.state.ladder.events.after(0);
     const series = reports.series();
@@ -145,6 +169,7 @@ export class Feed {
     this.#events = events;
     this.#series = series;
     this.#issue = { version: ++this.#version, update, whole };
+    this.#issuedAtMs = performance.now();
     this.#next.resolve(this.#issue);
     this.#next = deferred();
   }

@@ -7,11 +7,14 @@ import { addHealthService } from './health-service.js';
 import { addMemberView } from './member-view.js';
 import { addObserver } from './observer.js';
 import { whyNotReady } from './readiness.js';
+import { OwnTimings } from './state/own-timings.js';
 
 export function installStatus(context: FeatureContext & LadderContext & { readonly events: EventRecorder }): void {
   const { table, member, access, ladder, events, opened } = context;
   addMemberView(table, member, access);
   addHealthService(table, () => whyNotReady(member));
-  addObserver(table, { ...context, files: opened.files });
+  const timings = new OwnTimings(opened);
+  member.metrics.include(timings.registry);
+  addObserver(table, { ...context, timings, files: opened.files });
   recordLeaderEvents(member, ladder, events);
 }

@@ -14,14 +14,16 @@ import {
 import type { Call } from '@understudy/rpc-server';
 import { type AuthDeps, checkPassword } from '../auth/auth-service.js';
 import type { AnswerStream } from '../dispatch/answer-stream.js';
+import { maySeeClients, observationWithoutClients } from './client-visibility.js';
 import type { Feed } from './feed.js';
+import { quorumTimeoutMs } from './quorum-timeout.js';
 
 export interface ObserveStreamDeps extends AuthDeps {
   readonly feed: Feed;
 }
 
 /** How long this member waits for newer users, if it has a leader. */
-const CATCH_UP_MS = 2000;
+const MIN_CATCH_UP_MS = 2000;
 
 export async function serveObserver(
   deps: ObserveStreamDeps,
@@ -40,7 +42,8 @@ export async function serveObserver(
       if (stream.closed) return;
       await login.demand(update.state?.authRevision);
       // A stream that has missed an update begins again.
-      const hasCapacity = stream.send(sent > 0 && version === sent + 1 ? update : whole);
+      const message = sent > 0 && version === sent + 1 ? update : whole;
+      const hasCapacity = stream.send(maySeeClients(member, login.user) ? message : observationWithoutClients(message));
       sent = version;
       if (!hasCapacity) await stream.drained();
     }
@@ -60,6 +63,11 @@ class Login {
     this.#deps = deps;
     this.#request = request;
     this.#call = call;
+  }
+
+  /** Undefined unless it was authenticated. */
+  get user(): string | undefined {
+    return this.#provenAt === null ? this.#call.identity?.user : this.#request.user;
   }
 
   /** Throws an RpcError unless the caller is a user, or none is needed. */
@@ -82,7 +90,7 @@ class Login {
   async #catchUp(): Promise<boolean> {
     const { member, access } = this.#deps;
     if (member.node.leader === 0) return false;
-    return access.catchUp({ timeoutMs: CATCH_UP_MS }).then(
+    return access.catchUp({ timeoutMs: quorumTimeoutMs(member, MIN_CATCH_UP_MS) }).then(
       () => true,
       () => false,
     );

@@ -13,6 +13,7 @@ import { AnswerStream } from '../dispatch/answer-stream.js';
 import type { LeaderCalls } from '../dispatch/leader-calls.js';
 import type { Ladder } from '../ladder/ladder.js';
 import { Leadership } from '../member/leadership.js';
+import { maySeeClients, reportWithoutClients } from './client-visibility.js';
 import { Feed } from './feed.js';
 import { serveObserver } from './observe-stream.js';
 import { LeaderState } from './state/leader-state.js';
@@ -39,7 +40,11 @@ export function addObserver(table: ServiceTableBuilder, deps: ObserverDeps): voi
     report: await own.take(),
     samples: samplesAfterMs === undefined ? [] : sampler.after(samplesAfterMs),
   });
-  table.add(methods.report, report);
+  table.add(methods.report, async (request, call) => {
+    const answer = await report(request);
+    if (maySeeClients(member, call.identity?.user)) return answer;
+    return { ...answer, report: answer.report && reportWithoutClients(answer.report) };
+  });
   leaderCalls.serve(methods.report, report);
 
   const feed = new Feed({ ...deps, leaderState, reports: new MemberReports(member, leaderCalls, report) });

@@ -9,8 +9,9 @@ import { refusesClients } from '../dispatch/learner-role.js';
 import { ownProblems, storeAlarms } from '../member/health/problems.js';
 import type { Member } from '../member/member.js';
 import { MigrationGate } from '../migration/migration-gate.js';
+import { quorumTimeoutMs } from './quorum-timeout.js';
 
-const READ_TIMEOUT_MS = 1000;
+const MIN_READ_TIMEOUT_MS = 1000;
 
 /** The problems that fail the check of the disk, by code, with the reason that a probe gets. */
 const DISK_REASONS: Readonly<Record<string, string>> = {
@@ -55,7 +56,7 @@ function whyNoWrite(member: Member): string | null {
 async function whyNoRead(member: Member): Promise<string | null> {
   if (member.secondLeader?.isAhead) return `SECOND LEADER: ${member.secondLeader.detail}`;
   try {
-    await member.readBarrier({ raw: null, timeoutMs: READ_TIMEOUT_MS });
+    await member.readBarrier({ raw: null, timeoutMs: quorumTimeoutMs(member, MIN_READ_TIMEOUT_MS) });
     return awaitsRoot(member) ? 'AUTHENTICATION NOT ENABLED YET' : null;
   } catch (error) {
     return `QGET ERROR:${toRpcError(error).text}`;
@@ -86,7 +87,7 @@ export function readyChecks(member: Member, isServedByVoter?: () => Promise<bool
 export async function whyNoReader(member: Member): Promise<string | null> {
   if (!member.isReader) return 'NOT A READER';
   try {
-    new MigrationGate(member).check(KVService.methods.range, { raw: null, timeoutMs: READ_TIMEOUT_MS });
+    new MigrationGate(member).check(KVService.methods.range, { raw: null, timeoutMs: undefined });
     await member.staleness.check();
   } catch (error) {
     return toRpcError(error).text;

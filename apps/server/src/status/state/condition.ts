@@ -1,13 +1,11 @@
 /** Completes a state: all its problems, its condition in a word and in a sentence, and advice without a leader. Pure. */
 import { type Problem, problemOf, rankProblems, recoveryAdvice } from '@understudy/membership';
 import { type BackupStatus, type ClusterState, ClusterStatusResponse } from '@understudy/protocol';
+import { REPORT_FRESH_MS } from '@understudy/protocol/internal';
 import { nameOf } from '../../member/member-name.js';
 import { problemFields } from './alarms.js';
 
 type Diagnosis = Pick<ClusterState, 'condition' | 'summary' | 'advice'>;
-
-/** A member whose report is older has stopped answering, and its problems are unknown. */
-const FRESH_MS = 5000;
 
 export function diagnosed(known: ClusterState): ClusterState {
   const state = { ...known, ...problemFields(allProblems(known)) };
@@ -18,7 +16,7 @@ export function diagnosed(known: ClusterState): ClusterState {
 function allProblems({ problems, reports, backup }: ClusterState): Problem[] {
   return rankProblems([
     ...(problems?.items ?? []),
-    ...reports.flatMap((report) => (report.ageMs < FRESH_MS ? (report.problems?.items ?? []) : [])),
+    ...reports.flatMap((report) => (report.ageMs < REPORT_FRESH_MS ? (report.problems?.items ?? []) : [])),
     ...(backup === undefined ? [] : backupProblems(backup)),
   ]);
 }

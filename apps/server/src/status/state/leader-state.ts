@@ -21,6 +21,7 @@ import type { LeaderCalls } from '../../dispatch/leader-calls.js';
 import { storeAlarms } from '../../member/health/problems.js';
 import type { Member } from '../../member/member.js';
 import { memberName } from '../../member/member-name.js';
+import { quorumTimeoutMs } from '../quorum-timeout.js';
 import { memberAlarms, problemFields } from './alarms.js';
 import { isOfEarlierRelease } from './member-reports.js';
 
@@ -31,14 +32,16 @@ export interface LeaderStateDeps {
   readonly table: ServiceTable;
 }
 
-const ANSWER_MS = 1500;
+const MIN_ANSWER_MS = 1500;
 export const MAX_STANDBYS = 200;
 
 export class LeaderState {
   readonly #deps: LeaderStateDeps;
+  readonly #answerMs: number;
 
   constructor(deps: LeaderStateDeps) {
     this.#deps = deps;
+    this.#answerMs = quorumTimeoutMs(deps.member, MIN_ANSWER_MS);
   }
 
   /** Null if there is no leader, or it has not answered in time. */
@@ -46,7 +49,7 @@ export class LeaderState {
     const { node } = this.#deps.member;
     if (node.leader === 0) return null;
     const state = node.isLeader ? this.assemble() : this.#askLeader();
-    return withTimeout(state, ANSWER_MS, () => null).catch(() => null);
+    return withTimeout(state, this.#answerMs, () => null).catch(() => null);
   }
 
   /** Rejects if no leader answers. */
@@ -85,7 +88,12 @@ export class LeaderState {
     const { member, leaderCalls } = this.#deps;
     const request = { samplesAfterMs: undefined, withState: true };
     try {
-      const { state } = await leaderCalls.ask(member.node.leader, ObserverService.methods.report, request, ANSWER_MS);
+      const { state } = await leaderCalls.ask(
+        member.node.leader,
+        ObserverService.methods.report,
+        request,
+        this.#answerMs,
+      );
       if (state?.status === undefined) return null;
       if (state.problems !== undefined) return state;
       const { problems, ...status } = this.#typed(state.status);
@@ -93,7 +101,7 @@ export class LeaderState {
     } catch (error) {
       if (!isOfEarlierRelease(error)) return null;
       // Its methods are forwarded one by one. It does not tell which users it has, so this member must have them all.
-      await member.readBarrier({ raw: null, timeoutMs: ANSWER_MS });
+      await member.readBarrier({ raw: null, timeoutMs: this.#answerMs });
       return this.assemble();
     }
   }
@@ -113,7 +121,7 @@ export class LeaderState {
 
   #call<I extends object, O extends object>(method: MethodDescriptor<I, O, 'unary'>): Promise<O> {
     const handler = this.#deps.table.unary.get(method as unknown as MethodDescriptor);
-    return handler?.(method.input.create(), { raw: null, timeoutMs: ANSWER_MS }) as Promise<O>;
+    return handler?.(method.input.create(), { raw: null, timeoutMs: this.#answerMs }) as Promise<O>;
   }
 }
 

@@ -17,7 +17,7 @@ import type { LeaderCalls } from '../../dispatch/leader-calls.js';
 import type { Member } from '../../member/member.js';
 import { SAMPLES_KEPT } from './sampler.js';
 
-const ANSWER_MS = 1000;
+const MIN_ANSWER_MS = 1000;
 /** Each member is asked at most so often: a little less than the interval of the feed. */
 const AGAIN_MS = 800;
 /** The most members whose series are sent, so that a message stays small. */
@@ -88,11 +88,12 @@ export class MemberReports {
   async #ask(id: number, contact: Contact, withSamples: boolean): Promise<void> {
     const samplesAfterMs = withSamples ? (contact.samples.at(-1)?.timeMs ?? 0) : undefined;
     const request = { samplesAfterMs, withState: false };
+    const timeoutMs = Math.max(MIN_ANSWER_MS, this.#member.config.electionTimeoutMs);
     contact.askedAtMs = performance.now();
     try {
       const { report, samples } = await (id === this.#member.id
         ? this.#own(request)
-        : this.#peers.ask(id, ObserverService.methods.report, request, ANSWER_MS));
+        : this.#peers.ask(id, ObserverService.methods.report, request, timeoutMs));
       contact.report = report;
       contact.samples = withSamples ? [...contact.samples, ...samples].slice(-SAMPLES_KEPT) : [];
       contact.answers = true;

@@ -8,10 +8,12 @@ import type { Member } from '../../member/member.js';
 import type { OpenMember } from '../../member/open/open-member.js';
 import { stateSizes } from '../../member/state-sizes.js';
 import { SERVER_VERSION } from '../../version.js';
+import type { OwnTimings } from './own-timings.js';
 
 export interface OwnReportDeps {
   readonly member: Member;
   readonly files: OpenMember['files'];
+  readonly timings: OwnTimings;
 }
 
 const MEASURE_EVERY_MS = 5000;
@@ -36,7 +38,7 @@ export class OwnReport {
 
   async take(): Promise<MemberReport> {
     if (performance.now() >= this.#measureAtMs) await withTimeout(this.#measure(), DISK_WAIT_MS);
-    const { id, node, state, config } = this.#deps.member;
+    const { id, node, state, config, metrics } = this.#deps.member;
     const { onDisk, inUse } = stateSizes(state);
     const { lastIndex, applied } = node.status();
     return {
@@ -52,6 +54,7 @@ export class OwnReport {
       lastIndex,
       logEnd: logEndOf(this.#deps.member),
       integrity: integrityOf(this.#deps.member),
+      performance: { ...this.#deps.timings.read(), clients: { items: metrics.clients.heaviest(performance.now()) } },
       appliedIndex: applied,
       ageMs: 0,
       problems: { items: ownProblems(this.#deps.member) },

@@ -1,0 +1,25 @@
+/** Clients' addresses and user names are for administrators, while the rest of the status is for every user. */
+import type { MemberReport, Observation } from '@understudy/protocol';
+import type { Member } from '../member/member.js';
+
+/** Streams share one frozen message, which is encoded once. */
+const redacted = new WeakMap<Observation, Observation>();
+
+/** `user` has been authenticated. */
+export function maySeeClients({ state }: Member, user: string | undefined): boolean {
+  const { auth } = state.mvcc;
+  return !auth.enabled || (user !== undefined && auth.isRoot(user));
+}
+
+export function reportWithoutClients(report: MemberReport): MemberReport {
+  return { ...report, performance: report.performance && { ...report.performance, clients: undefined } };
+}
+
+export function observationWithoutClients(observation: Observation): Observation {
+  const { state } = observation;
+  const result =
+    redacted.get(observation) ??
+    Object.freeze({ ...observation, state: state && { ...state, reports: state.reports.map(reportWithoutClients) } });
+  redacted.set(observation, result);
+  return result;
+}
