@@ -11,7 +11,7 @@ import {
   LadderService,
   PlannedAction,
 } from '@understudy/protocol';
-import { FRESH_MS } from './output/status/observed.js';
+import { REPORT_FRESH_MS } from '@understudy/protocol/internal';
 
 /** The screen can do without the answers of these calls. */
 const BRIEFLY = { timeoutMs: 1000 };
@@ -34,7 +34,7 @@ export async function leaderState(
     client.call(BackupService.methods.status, {}, BRIEFLY).catch(() => undefined),
     status.problems === undefined ? fromEarlierRelease(client, status) : status,
   ]);
-  const fresh = observed?.reports.filter(({ ageMs }) => ageMs < FRESH_MS) ?? [];
+  const fresh = observed?.reports.filter(({ ageMs }) => ageMs < REPORT_FRESH_MS) ?? [];
   const reported = fresh.flatMap(({ problems }) => problems?.items ?? []);
   const problems = { items: rankProblems([...(typed.problems?.items ?? []), ...reported]) };
   return ClusterState.create({

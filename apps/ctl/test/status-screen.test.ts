@@ -1,4 +1,4 @@
-import type { Client } from '@understudy/client';
+import type { Client, ClusterPicture } from '@understudy/client';
 import { problemOf } from '@understudy/membership';
 import {
   AlarmType,
@@ -6,6 +6,8 @@ import {
   ClusterStatusResponse,
   Decision,
   LadderMember,
+  MemberPerformance,
+  MemberReport,
   PlanHold,
   StandbyEntry,
 } from '@understudy/protocol';
@@ -106,4 +108,31 @@ it('announces no failover for a voter whose place no standby can take', () => {
   expect(screenOf({ members: [member(1, { isLeader: true })], holds })).toMatch(
     /NEXT\n +there is no standby for n2\n +n3 may be replaced$/,
   );
+});
+
+it('shows fresh timings and the three heaviest clients, within its width', () => {
+  const client = (load: number, user = 'app') => ({
+    address: `10.1.0.${load}:5000`,
+    user,
+    spanMs: 5000,
+    calls: 100,
+    bytes: 10_240,
+    busyUs: load * 5e6,
+  });
+  const status = ClusterStatusResponse.create({ members: [member(1), member(2), member(3)] });
+  const reports = [
+    { id: 1, performance: { syncUs: 400_000, roundTripUs: 1, clients: { items: [client(3), client(1)] } } },
+    { id: 2, performance: { loopLagUs: 1500, clients: { items: [client(4), client(2, '\x1b[2J'.repeat(25))] } } },
+    { id: 3, ageMs: 9000, performance: { syncUs: 1, clients: { items: [client(9)] } } },
+  ].map((report) => MemberReport.create({ ...report, performance: MemberPerformance.create(report.performance) }));
+  const state = ClusterState.create({ confirmed: true, status, reports });
+  const picture = { state, events: [], series: [] } as unknown as ClusterPicture;
+  const { lines, answer, tables } = ledReport({ answer: status, state, picture }, 100, 0);
+  const screen = lines.join('\n');
+  expect(screen).toMatch(/n1 +400ms +0.0ms +unknown\n +n2 +unknown +unknown +1.5ms\n +n3( +unknown){3}\n/);
+  expect(screen).toMatch(/10.1.0.4:5000 +app +n2 +20\/s +2 KiB\/s +4.0/);
+  expect(screen.match(/10\.1\.0\.\d/g)).toEqual(['10.1.0.4', '10.1.0.3', '10.1.0.2']);
+  expect(lines.filter((line) => line.length > 100 || /\p{Cc}/u.test(line))).toEqual([]);
+  expect(answer.members.map(({ performance }) => performance?.syncUs)).toEqual([400_000, 0, undefined]);
+  expect(tables).toHaveLength(3);
 });

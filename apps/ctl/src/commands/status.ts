@@ -17,10 +17,8 @@ const { methods } = LadderService;
 
 /** How long the leader has before the members are asked too. */
 const HEAD_START_MS = 500;
-/** For what the screen can do without. */
-const EXTRA_MS = 1000;
-/** A member without a leader first waits for the others. */
-const LOCAL_PICTURE_MS = 2000;
+/** The screen can do without a picture. Its member first waits for the leader, and for distant members. */
+const PICTURE_MS = 3500;
 
 export function addStatusCommand(program: Command, context: RunContext): void {
   const command = program
@@ -32,12 +30,14 @@ export function addStatusCommand(program: Command, context: RunContext): void {
     const columns = Math.min(context.io.columns ?? PAGE_COLUMNS, PAGE_COLUMNS);
     await withClient(context, command, async (scope) => {
       const observing = scope.client.ladder.picture().catch(() => undefined);
+      const beganMs = performance.now();
       const seen = await look(scope);
       if ('surveyed' in seen) {
-        scope.printer.report(leaderlessReport(seen.surveyed, columns, await withTimeout(observing, LOCAL_PICTURE_MS)));
+        scope.printer.report(leaderlessReport(seen.surveyed, columns, await withTimeout(observing, PICTURE_MS)));
         return;
       }
-      const picture = await withTimeout(observing, EXTRA_MS);
+      // What has delayed the leader's answer delays the picture too.
+      const picture = await withTimeout(observing, Math.max(PICTURE_MS, performance.now() - beganMs));
       const state = await leaderState(scope.client, seen, picture?.state);
       scope.printer.report(ledReport({ answer: seen, state, picture }, columns, Date.now()));
     });

@@ -6,6 +6,7 @@ import { type ClusterState, ClusterStatusResponse, type LadderMember } from '@un
 import { hexId } from '../byte-text.js';
 import type { Report } from '../report.js';
 import { lastKnown, recentEvents, resourceTable } from './observed.js';
+import { performanceSections, withPerformance } from './performance.js';
 import {
   answerCount,
   endpointOf,
@@ -30,6 +31,7 @@ export function leaderlessReport(
     return [member.name || '-', member.role, stateOf(member), lag, endpointOf(member), hexId(member.id)];
   });
   const machines = { titles: ['NAME', 'ROLE', 'STATE', 'LAG', 'ENDPOINT', 'ID'], rows };
+  const measured = performanceSections(picture);
   const lines = screen(
     [
       // A leader that the members still follow may only be out of reach from here.
@@ -40,12 +42,19 @@ export function leaderlessReport(
       ['LAST KNOWN', lastKnown(picture)],
       ['RECENT', recentEvents(picture).map((text) => withNames(text, state))],
       ['RESOURCES', resourceTable(picture)],
+      ...measured,
     ],
     columns,
   );
   // Scripts take a leader in the answer for one that has answered.
-  const answer = { ...status, leader: 0, members, problems, explain: problems?.items.map(({ text }) => text) ?? [] };
-  return { type: ClusterStatusResponse, answer, lines, tables: [machines] };
+  const answer = {
+    ...status,
+    leader: 0,
+    members: withPerformance(members, picture),
+    problems,
+    explain: problems?.items.map(({ text }) => text) ?? [],
+  };
+  return { type: ClusterStatusResponse, answer, lines, tables: [machines, ...measured.map(([, table]) => table)] };
 }
 
 function summary(status: ClusterStatusResponse): string[] {

@@ -13,6 +13,7 @@ import { backupLines } from '../backup-status.js';
 import { commandWord, hexId } from '../byte-text.js';
 import type { Report, Table } from '../report.js';
 import { migrationLines, recentEvents, resourceTable } from './observed.js';
+import { performanceSections, withPerformance } from './performance.js';
 import {
   age,
   answerCount,
@@ -48,6 +49,7 @@ export function ledReport(view: LeaderView, columns: number, nowMs: number): Rep
   // A cluster of an earlier version has no events.
   const recent =
     events.length > 0 ? events : answer.decisions.slice(-MAX_DECISIONS).map((decision) => pastAction(decision, nowMs));
+  const measured = performanceSections(view.picture);
   const lines = screen(
     [
       ['CLUSTER', [plain(healthLine({ ...state, status })), ...summary(status), ...migrationLines(view.picture)]],
@@ -59,10 +61,16 @@ export function ledReport(view: LeaderView, columns: number, nowMs: number): Rep
       ['NEXT', nextSteps(status).map(plain)],
       ['RECENT', recent.map(plain)],
       ['RESOURCES', resourceTable(view.picture)],
+      ...measured,
     ],
     columns,
   );
-  return { type: ClusterStatusResponse, answer: { ...answer, problems }, lines, tables: [machines] };
+  return {
+    type: ClusterStatusResponse,
+    answer: { ...answer, members: withPerformance(answer.members, view.picture), problems },
+    lines,
+    tables: [machines, ...measured.map(([, table]) => table)],
+  };
 }
 
 function summary(status: ClusterStatusResponse): string[] {

@@ -1,24 +1,22 @@
 // The sections of `status` that come from one member's picture of the cluster. An earlier release has none.
 import type { ClusterPicture } from '@understudy/client';
 import type { MemberReport, MemberSample } from '@understudy/protocol';
-import { binaryBytes, quotaUsage } from '@understudy/protocol/internal';
+import { binaryBytes, quotaUsage, REPORT_FRESH_MS } from '@understudy/protocol/internal';
 import { eventText } from '../event-reports.js';
 import type { Table } from '../report.js';
-import { age, inLadderOrder, nameOf } from './screen.js';
+import { age, inLadderOrder, nameOf, short } from './screen.js';
 
 /** More would not fit on a screen. */
 const MAX_EVENTS = 5;
 const MAX_STANDBYS = 6;
 /** Rates are of the last ten seconds. */
 const LAST_SAMPLES = 5;
-/** A member whose report is older has stopped answering. */
-export const FRESH_MS = 5000;
 
 export function resourceTable(picture: ClusterPicture | undefined): Table | [] {
   if (picture === undefined) return [];
   const { state, series } = picture;
   const rows = [...(state.status?.members ?? [])].sort(inLadderOrder).flatMap((member) => {
-    const report = state.reports.find(({ id, ageMs }) => id === member.id && ageMs < FRESH_MS);
+    const report = state.reports.find(({ id, ageMs }) => id === member.id && ageMs < REPORT_FRESH_MS);
     if (report === undefined) return [];
     const { version, startedMs, freeBytes } = report;
     const samples = series.find(({ id }) => id === member.id)?.samples.slice(-LAST_SAMPLES) ?? [];
@@ -54,7 +52,6 @@ function load(samples: readonly MemberSample[], of: (sample: MemberSample) => [c
   const count = sum((sample) => of(sample)[0]);
   if (count === 0) return '-';
   const meanMs = sum((sample) => of(sample)[0] * of(sample)[1]) / count / 1000;
-  const short = (value: number): string => value.toFixed(value < 10 ? 1 : 0);
   return `${short((1000 * count) / sum(({ spanMs }) => spanMs))}/s, ${short(meanMs)}ms`;
 }
 

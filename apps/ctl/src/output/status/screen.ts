@@ -87,6 +87,11 @@ export function answerCount(answering: number, voters: number): string {
   return `${answering} of ${voters} ${voters === 1 ? 'voter' : 'voters'} ${answering === 1 ? 'answers' : 'answer'}`;
 }
 
+/** With one decimal below 10, and none from there. */
+export function short(value: number): string {
+  return value.toFixed(value < 10 ? 1 : 0);
+}
+
 /** In its largest unit, of which there are at least two. */
 export function age(ms: number): string {
   const seconds = Math.max(1, Math.round(ms / 1000));
