@@ -6,6 +6,7 @@ import { hexId } from '../ui/format.js';
 import { Page } from '../ui/layout.js';
 import { BackupCard } from './backup-card.js';
 import { Charts } from './charts.js';
+import { ClientsTable } from './clients-table.js';
 import { ClusterCommands } from './cluster-commands.js';
 import { RecentEvents } from './events.js';
 import { LadderStage } from './ladder-stage.js';
@@ -25,6 +26,7 @@ export function ClusterView() {
       <LadderStage state={state} isOld={now.lost !== undefined} aside={<Charts />} below={<RecentEvents />} />
       <MembersTable state={state} />
       <BackupCard state={state} />
+      <ClientsTable state={state} />
     </Page>
   );
 }

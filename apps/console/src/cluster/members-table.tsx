@@ -1,5 +1,6 @@
-// The members side by side: release, disk, and how long each has had its role.
+// The members side by side: release, disk, how long each has had its role, and timings.
 import type { ClusterState, MemberReport } from '@understudy/protocol';
+import { performanceOf } from '@understudy/protocol/internal';
 import { bytes, duration } from '../ui/format.js';
 import { Badge, Card } from '../ui/layout.js';
 import { type Column, Table } from '../ui/table.js';
@@ -13,6 +14,14 @@ export function MembersTable({ state }: { readonly state: ClusterState }) {
       const report = state.reports.find(({ id }) => id === member?.id);
       // The last report of an unreachable member is old.
       return report === undefined || !member?.answers ? '–' : cell(report);
+    },
+  });
+  const timing = (title: string, field: 'syncUs' | 'roundTripUs' | 'loopLagUs'): Column<Machine> => ({
+    title,
+    numeric: true,
+    cell: ({ member }) => {
+      const us = member && performanceOf(state, member.id)?.[field];
+      return us ? duration(us / 1000) : 'unknown';
     },
   });
   return (
@@ -33,6 +42,9 @@ export function MembersTable({ state }: { readonly state: ClusterState }) {
           reported('Free disk', ({ freeBytes }) => (freeBytes === undefined ? '–' : bytes(freeBytes))),
           reported('Verified', (report) => verified(report, state.timeMs)),
           reported('In this role for', ({ roleSinceMs }) => duration(Math.max(0, state.timeMs - roleSinceMs))),
+          timing('Sync', 'syncUs'),
+          timing('Round trip', 'roundTripUs'),
+          timing('Loop lag', 'loopLagUs'),
         ]}
       />
     </Card>

@@ -30,6 +30,16 @@ describe.skipIf(lacks('chromium'))('the console in Chromium', () => {
     expect(await findingsOf(page)).toEqual([]);
   });
 
+  it('shows the timings of the members, and the heaviest clients', async () => {
+    await fetch(`${first.clientUrl}/v3/kv/put`, { method: 'POST', body: '{"key":"YQ=="}' });
+    const rows = (name: string) => page.getByRole('table', { name }).getByRole('row');
+    await rows('Heaviest clients').filter({ hasText: '127.0.0.1:' }).first().waitFor();
+    await rows('Members')
+      .filter({ hasText: /([\d.]+ m?s){4}$/ })
+      .nth(2)
+      .waitFor();
+  });
+
   it('loads at most 150 kB, all from its own machine', async () => {
     const loaded = await page.evaluate(() =>
       (performance.getEntries() as PerformanceResourceTiming[])
