@@ -4,11 +4,13 @@
  * forwarded twice. During a change of leader a call waits, as in etcd, if certainly nothing was applied, or if it may
  * be applied twice.
  */
+
 import assert from 'node:assert';
 import { etcdErrors, type MessageType, RpcError, StatusCode, toStatusCode } from '@understudy/protocol';
 import { type Call, toRpcError } from '@understudy/rpc-server';
 import { fromRaft, fromState } from '../member/errors.js';
 import type { Member } from '../member/member.js';
+import { ACCESS_STATUS, AccessBarrier } from './access-barrier.js';
 import { CallSlots } from './call-slots.js';
 import { UnappliedCommands } from './unapplied-commands.js';
 
@@ -56,11 +58,15 @@ export class LeaderCalls {
   readonly #served = new Map<number, Registration>();
   /** All calls that wait for a new leader share this promise. */
   #news: Promise<void> | null = null;
+  readonly #access: AccessBarrier;
   readonly #slots = new CallSlots();
 
   constructor(member: Member) {
     this.#member = member;
     this.unapplied = new UnappliedCommands(member.node);
+    const askLeader = (timeoutMs: number) => this.ask(member.node.leader, ACCESS_STATUS, {}, timeoutMs);
+    this.#access = new AccessBarrier(member, this.unapplied, askLeader);
+    this.serve(ACCESS_STATUS, () => this.#access.status(leaderWaitMs(member)));
   }
 
   /** Registers the leader's handler, and returns the method as any member can call it. */
@@ -96,13 +102,7 @@ export class LeaderCalls {
   /** Like `catchUp`, but waits for this member's disk only if a change of access is among what it has not applied. */
   async catchUpOnAccess(call: Call): Promise<void> {
     const timeoutMs = this.#waitOf(call);
-    await this.#withRetry(call, true, async () => {
-      await this.#member.node.commitBarrier({ timeoutMs }).catch((error: unknown) => {
-        throw fromRaft(error);
-      });
-      if (!this.unapplied.refresh() || this.unapplied.mayChangeAccess)
-        await this.#member.readBarrier({ ...call, timeoutMs });
-    });
+    await this.#withRetry(call, true, () => this.#access.wait(call, timeoutMs));
   }
 
   /** Registers a method that this member answers for its peers, in any role. */
