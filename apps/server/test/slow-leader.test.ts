@@ -48,12 +48,12 @@ test('time without writes neither counts nor clears the leader', () => {
 
 test('leadership does not go back to the predecessor', () => {
   const leader = new SlowLeader(1000);
-  leader.follows(2);
+  leader.follows(2, 0);
   expect(handover(() => SLOW, leader)?.to).toEqual([3]);
 });
 
-test('a member hands over once in ten minutes', () => {
+test('leadership does not go in a circle within ten minutes', () => {
   const leader = new SlowLeader(1000);
-  leader.handedOver(0);
-  expect(handover(() => SLOW, leader)?.second).toBe(600);
+  for (const id of [2, 3]) leader.follows(id, 0);
+  expect(handover(() => SLOW, leader)?.second).toBe(604);
 });

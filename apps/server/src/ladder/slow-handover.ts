@@ -33,12 +33,11 @@ export function handOverWhenSlow(member: Member, executor: LadderExecutor, polic
     } catch (error) {
       executor.decisions.add({ ...decision, outcome: 'failed', detail: (error as Error).message });
     }
-    if (!node.isLeader) slowLeader.handedOver(performance.now());
   }
 
   node.on('tick', () => {
     if (!node.isLeader) {
-      if (node.leader !== 0) slowLeader.follows(node.leader);
+      if (node.leader !== 0) slowLeader.follows(node.leader, performance.now());
       return;
     }
     const finding = slowLeader.observe(node.status(), performance.now());

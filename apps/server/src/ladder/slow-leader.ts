@@ -10,7 +10,7 @@ const SLOW_PERIODS = 5;
 const MIN_LAG = 0.2;
 /** Equal disks that sync out of step are up to one sync apart, and a commit takes at least one. */
 const SLOWER_BY = 2;
-/** If the slowness moves with the role, further handovers would only go in a circle. */
+/** A former leader is passed over for so long: if the slowness moves with the role, leadership would go in a circle. */
 const QUIET_MS = 600_000;
 
 export type PaceSample = Pick<RaftNodeStatus, 'id' | 'term' | 'commit' | 'uncommittedMs' | 'loopLagMs'> & {
@@ -37,20 +37,15 @@ export class SlowLeader {
   readonly #electionTimeoutMs: number;
   #period: Period | null = null;
   #streak: { readonly periods: number; readonly fasterIds: readonly number[] } | null = null;
-  #handedOverAtMs = Number.NEGATIVE_INFINITY;
-  #predecessorId = 0;
-  #leadsSinceMs = 0;
+  /** When each other member was last seen to lead. */
+  readonly #ledAtMs = new Map<number, number>();
 
   constructor(electionTimeoutMs: number) {
     this.#electionTimeoutMs = electionTimeoutMs;
   }
 
-  follows(leaderId: number): void {
-    this.#predecessorId = leaderId;
-  }
-
-  handedOver(nowMs: number): void {
-    this.#handedOverAtMs = nowMs;
+  follows(leaderId: number, nowMs: number): void {
+    this.#ledAtMs.set(leaderId, nowMs);
   }
 
   /** To be called at every tick of the leader. Returns a finding if it should hand over now. */
@@ -58,7 +53,6 @@ export class SlowLeader {
     if (this.#period?.term !== sample.term) {
       this.#period = newPeriod(sample, nowMs);
       this.#streak = null;
-      this.#leadsSinceMs = nowMs;
     }
     const period = this.#period;
     period.uncommittedMs = Math.max(period.uncommittedMs, sample.uncommittedMs ?? 0);
@@ -77,12 +71,12 @@ export class SlowLeader {
     const explainedMs = period.uncommittedMs + 2 * period.loopLagMs;
     const isFaster = (id: number): boolean =>
       behindMs > SLOWER_BY * (explainedMs + (period.behindMs.get(id) ?? Number.POSITIVE_INFINITY)) &&
-      (id !== this.#predecessorId || nowMs - this.#leadsSinceMs >= QUIET_MS);
+      nowMs - (this.#ledAtMs.get(id) ?? Number.NEGATIVE_INFINITY) >= QUIET_MS;
     const fasterIds = (this.#streak?.fasterIds ?? [...period.behindMs.keys()]).filter(isFaster);
     const isSlow = fasterIds.length > 0 && behindMs >= MIN_LAG * this.#electionTimeoutMs;
     const periods = isSlow ? (this.#streak?.periods ?? 0) + 1 : 0;
     this.#streak = isSlow && periods < SLOW_PERIODS ? { periods, fasterIds } : null;
-    return periods === SLOW_PERIODS && nowMs - this.#handedOverAtMs >= QUIET_MS ? { behindMs, fasterIds } : null;
+    return periods === SLOW_PERIODS ? { behindMs, fasterIds } : null;
   }
 }
 
