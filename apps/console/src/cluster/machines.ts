@@ -104,6 +104,7 @@ function memberHealth(member: LadderMember, confirmed: boolean): Health {
     return { tone: 'accent', text, progress: Math.min(1, snapshotSent / snapshotSize) };
   }
   if (member.recovering) return { tone: 'warn', text: 'recovering' };
+  if (member.slow) return { tone: 'warn', text: `slow, lag ${count(lag)}` };
   if (member.draining) return { tone: 'warn', text: `draining, lag ${count(lag)}` };
   if (member.isLeader) return { tone: 'good', text: `index ${count(member.match)}` };
   if (lag === 0) return { tone: 'good', text: 'in sync' };

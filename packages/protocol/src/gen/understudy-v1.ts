@@ -1133,6 +1133,8 @@ export interface LadderMember {
   verdict?: MachineVerdict | undefined;
   /** only in the output of `ctl status`, which takes it from MemberReport */
   performance?: MemberPerformance | undefined;
+  /** a voter that is more than an election timeout behind */
+  slow?: boolean | undefined;
 }
 
 export function sizeLadderMember(m: LadderMember): number {
@@ -1169,6 +1171,7 @@ export function sizeLadderMember(m: LadderMember): number {
   if (m.alarms !== undefined) n += 2 + sizeOfString(m.alarms);
   if (m.verdict !== undefined) n += 2 + sizeOfLength(sizeMachineVerdict(m.verdict));
   if (m.performance !== undefined) n += 2 + sizeOfLength(sizeMemberPerformance(m.performance));
+  if (m.slow !== undefined) n += 3;
   return n;
 }
 
@@ -1303,6 +1306,10 @@ export function writeLadderMember(m: LadderMember, w: WireWriter): void {
     w.varint32(sizeMemberPerformance(m.performance));
     writeMemberPerformance(m.performance, w);
   }
+  if (m.slow !== undefined) {
+    w.varint32(328);
+    w.bool(m.slow);
+  }
 }
 
 export function readLadderMember(r: WireReader, end: number): LadderMember {
@@ -1338,6 +1345,7 @@ export function readLadderMember(r: WireReader, end: number): LadderMember {
   let alarms: string | undefined = undefined;
   let verdict: MachineVerdict | undefined = undefined;
   let performance: MemberPerformance | undefined = undefined;
+  let slow: boolean | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -1438,6 +1446,9 @@ export function readLadderMember(r: WireReader, end: number): LadderMember {
       case 322:
         performance = readMemberPerformance(r, r.nested(end));
         break;
+      case 328:
+        slow = r.bool(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.LadderMember', LadderMember.fields);
     }
@@ -1476,6 +1487,7 @@ export function readLadderMember(r: WireReader, end: number): LadderMember {
     alarms,
     verdict,
     performance,
+    slow,
   };
 }
 
@@ -1520,6 +1532,7 @@ export const LadderMember: MessageType<LadderMember> = {
       oneof: '_performance',
       messageType: () => MemberPerformance,
     }),
+    describeField(41, 'slow', 'slow', 'slow', 'bool', { oneof: '_slow' }),
   ],
   create(init?: Partial<LadderMember>): LadderMember {
     return {
@@ -1555,6 +1568,7 @@ export const LadderMember: MessageType<LadderMember> = {
       alarms: init?.alarms,
       verdict: init?.verdict,
       performance: init?.performance,
+      slow: init?.slow,
     };
   },
   sizeOf: sizeLadderMember,

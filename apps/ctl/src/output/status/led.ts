@@ -134,6 +134,7 @@ function condition(member: LadderMember): string {
   }
   if (!answers) return started ? `unreachable for ${age(silentMs)}` : 'not started';
   if (recovering) return 'recovering';
+  if (member.slow) return 'slow';
   return member.isLeader || closeMs > 0 || lag === 0 ? 'in sync' : 'catching up';
 }
 

@@ -31,6 +31,7 @@ export function memberMessage(view: ClusterView, member: MemberView, record: Mem
     snapshotSent: snapshot?.sentBytes ?? 0,
     snapshotSize: snapshot?.totalBytes ?? 0,
     silentMs: since(track.silentSinceMs),
+    ...(member.slowByMs ? { slow: true } : {}),
     closeMs: since(track.closeSinceMs),
     lastRoundMs: Math.round(track.lastRoundMs ?? 0),
     zone: member.zone,
