@@ -1,6 +1,8 @@
 /** Reads the path and the body of an HTTP request; the body whole or value by value, with limits on size and time. */
+
 import type { IncomingMessage } from 'node:http';
 import { etcdErrors, RpcError, StatusCode } from '@understudy/protocol';
+import { addressOf } from './abuse-log.js';
 import { decodeJson, JsonDecoder } from './json-bytes.js';
 import { JsonValues } from './json-values.js';
 
@@ -75,4 +77,9 @@ export function readValues(request: IncomingMessage, maxBytes: number, reader: V
     const rest = values.rest() + decoder.end();
     if (rest === '' || reader.onValue(rest)) reader.onEnd();
   });
+}
+
+/** The address and port that a request comes from. One over HTTP/2 has no socket, and names them itself. */
+export function clientOf(request: IncomingMessage & { readonly clientAddress?: string }): string {
+  return request.clientAddress ?? addressOf(request.socket);
 }

@@ -4,8 +4,8 @@ import type { IncomingMessage } from 'node:http';
 import { parseGrpcTimeout, RpcError, StatusCode } from '@understudy/protocol';
 import type { Call } from '../calls/service-table.js';
 import { traceContextIn } from '../calls/trace-context.js';
-import { clientOf } from '../http2/http-stream.js';
 import { forwardedBy } from './forwarded.js';
+import { clientOf } from './http-request.js';
 
 /** Throws an RpcError if the timeout is invalid. */
 export function jsonCall(request: IncomingMessage): Call {

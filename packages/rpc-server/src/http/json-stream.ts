@@ -19,9 +19,8 @@ import { startDeadline } from '../calls/deadline-timer.js';
 import { toRpcError } from '../calls/errors.js';
 import { MessageOrder, type MessageSender } from '../calls/message-order.js';
 import type { Call, RpcTarget, StreamHandler, StreamSink } from '../calls/service-table.js';
-import { clientOf } from '../http2/http-stream.js';
 import { answerJson, writePieces } from './http-answer.js';
-import { readValues } from './http-request.js';
+import { clientOf, readValues } from './http-request.js';
 import { jsonCall } from './json-call.js';
 
 /** Returns a function that ends the stream with an error; null if it has ended already. */

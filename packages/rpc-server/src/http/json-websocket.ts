@@ -10,7 +10,7 @@ import { toRpcError } from '../calls/errors.js';
 import { MessageOrder, type MessageSender } from '../calls/message-order.js';
 import { scheduled } from '../calls/scheduled-pieces.js';
 import type { RpcTarget, StreamHandler, StreamSink } from '../calls/service-table.js';
-import { clientOf } from '../http2/http-stream.js';
+import { clientOf } from './http-request.js';
 import { decodeJson } from './json-bytes.js';
 import { jsonCall } from './json-call.js';
 

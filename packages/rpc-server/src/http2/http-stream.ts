@@ -5,7 +5,6 @@
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { Readable, Writable } from 'node:stream';
-import { addressOf } from '../http/abuse-log.js';
 import { encodeFields } from './hpack-encoder.js';
 import type { Http2Stream, StreamListener } from './http2-stream.js';
 import type { HeaderMap } from './request-headers.js';
@@ -46,16 +45,11 @@ export function serveHttpStream(stream: Http2Stream, headers: HeaderMap, handler
   stream.listener = listener;
 }
 
-/** The address and port that a request comes from, over either version of HTTP. */
-export function clientOf(request: IncomingMessage): string {
-  return request instanceof HttpStreamRequest ? request.client : addressOf(request.socket);
-}
-
 class HttpStreamRequest extends Readable {
   readonly httpVersion = '2.0';
   readonly method: string;
   readonly url: string;
-  readonly client: string;
+  readonly clientAddress: string;
   readonly headers: Record<string, string>;
   /** True once the whole body has been received. */
   complete = false;
@@ -63,7 +57,7 @@ class HttpStreamRequest extends Readable {
 
   constructor(stream: Http2Stream, headers: HeaderMap, client: string) {
     super();
-    this.client = client;
+    this.clientAddress = client;
     this.#stream = stream;
     this.method = headers[':method'] ?? 'GET';
     this.url = headers[':path'] ?? '/';
