@@ -125,6 +125,18 @@ specify(
 );
 
 specify(
+  'replacement',
+  ['refuse', 'refuse', 'refuse', 'report', 'connect'],
+  [
+    [
+      'a cluster that was recovered on the machine of another member',
+      { ...VOTER, lastPeerUrls: answer(['b@b']).members?.[0]?.peerUrls ?? [] },
+      answer(['b@b'], { clusterId: 'new', formerClusterIds: ['ours'] }),
+    ],
+  ],
+);
+
+specify(
   'foreign',
   ['ignore', 'ignore', 'ignore', 'report', 'report'],
   [

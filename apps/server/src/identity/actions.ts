@@ -34,5 +34,6 @@ export const ACTIONS: Readonly<Record<Relation, Readonly<Record<Situation, Actio
   'cannot-tell': { uninvited: 'refuse', invited: 'refuse',   restarting: 'ignore',  running: 'report',  standby: 'report' },
   older:         { uninvited: 'ignore', invited: 'ignore',   restarting: 'ignore',  running: 'ignore',  standby: 'report' },
   successor:     { uninvited: 'ignore', invited: 'ignore',   restarting: 'ignore',  running: 'report',  standby: 'connect' },
+  replacement:   { uninvited: 'refuse', invited: 'refuse',   restarting: 'refuse',  running: 'report',  standby: 'connect' },
   foreign:       { uninvited: 'ignore', invited: 'ignore',   restarting: 'ignore',  running: 'report',  standby: 'report' },
 };

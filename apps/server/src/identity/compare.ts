@@ -18,6 +18,8 @@ export type Relation =
   | 'original'
   /** An operator has recovered its cluster from this one. */
   | 'successor'
+  /** A successor in the place of another member, so it is no copy for a test. */
+  | 'replacement'
   /** Part of another cluster. */
   | 'foreign'
   /** The evidence fits both a fork and an older copy. */
@@ -42,8 +44,10 @@ export function compare(own: Identity, other: Identity): Comparison {
 function compareClusters(own: Identity, other: Identity): Comparison | null {
   const { clusterId, initialDirectories = {} } = own;
   if (clusterId !== undefined && other.clusterId !== undefined && clusterId !== other.clusterId) {
-    const relation = other.formerClusterIds?.includes(clusterId) ? 'successor' : 'foreign';
-    return { relation, reason: `it belongs to cluster ${other.clusterId}` };
+    const reason = `it belongs to cluster ${other.clusterId}`;
+    if (!other.formerClusterIds?.includes(clusterId)) return { relation: 'foreign', reason };
+    const isInPlace = other.members?.some(({ peerUrls }) => shareAddress(peerUrls, own.lastPeerUrls ?? []));
+    return { relation: isInPlace ? 'replacement' : 'successor', reason };
   }
   if (areDifferentBootstraps(initialDirectories, other.initialDirectories ?? {})) return OTHER_BOOTSTRAP;
   // This reveals a second bootstrap even before that one has committed any directory.

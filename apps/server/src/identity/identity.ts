@@ -25,6 +25,8 @@ export interface Identity {
   /** Empty if it has no leader. */
   readonly leaderId?: string;
   readonly members?: readonly MemberView[];
+  /** Where the other members of its cluster were when it stopped. Set only at a restart. */
+  readonly lastPeerUrls?: readonly string[];
   readonly appliedIndex?: number | undefined;
   /** Known only to an only voter itself. */
   readonly history?: History | undefined;

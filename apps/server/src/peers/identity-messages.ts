@@ -61,6 +61,11 @@ export function moveRefusal(directory: Directory, memberId: string, move: Move, 
   );
 }
 
+export function replacedRefusal(dataDir: string, own: OwnCluster, report: ClusterReport): ConfigError {
+  const finding = describeOther(own, report);
+  return ConfigError.forFlag('data-dir', `${dataDir}: ${finding}; ${JOIN_ADVICE}`, { finding });
+}
+
 export function standbyMoveRefusal(dataDir: string, clusterId: string, move: Move): ConfigError {
   return refusal(
     `${describeMove(dataDir, move)}. It is from a standby of cluster ${clusterId}, and the configuration names no cluster`,

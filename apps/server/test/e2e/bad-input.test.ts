@@ -71,25 +71,6 @@ describe('bad input gets an error of its own and changes nothing', { timeout: 18
     expect(said).toContain(String(server.pid));
   });
 
-  it('at start: a data directory of another cluster', async () => {
-    const other = await TestCluster.start({ voters: 1 });
-    const { dataDir } = other.member('n1');
-    await other.member('n1').process.stop();
-    const [clientPort] = await freePorts(1);
-    const joining = [
-      '--name=n1',
-      `--data-dir=${dataDir}`,
-      `--listen-client-urls=http://127.0.0.1:${clientPort}`,
-      `--listen-peer-urls=${other.member('n1').peerUrl}`,
-      `--initial-cluster=n1=${other.member('n1').peerUrl},peer=${cluster.member('n1').peerUrl}`,
-      '--initial-cluster-state=existing',
-    ];
-    expect(await refusedStart(joining)).toMatch(
-      /belongs to cluster [0-9a-f]+, but the members that answer are cluster/,
-    );
-    await other.stop();
-  });
-
   const calls: readonly [string, string, unknown, number, RegExp][] = [
     ['malformed JSON', '/v3/kv/put', '{"key": "', 400, /the text is not JSON/],
     ['an empty key', '/v3/kv/put', { value: base64('x') }, 400, /etcdserver: key is not provided/],

@@ -39,7 +39,7 @@ it('a copy that is started while the original runs is refused and stops, and the
 
   copy.process.start();
   expect(await copy.process.exited()).toMatchObject({ code: 1 });
-  expect(copy.process.output).toMatch(/another process runs on a copy of the data directory \S+copy/);
+  expect(copy.process.output).toMatch(/\S+copy belongs to .* it runs as the same member, so one of the two is a copy/);
 
   await client.put('after', 'y');
   await expectEventually('the original has what was written since', () => holds(original, 'after', 'y'));

@@ -2,9 +2,10 @@
  * The identity check of a member's start. Most starts ask nobody, since handshakes keep copies out. Two kinds do: that
  * of a directory at a new address, and that of an only voter, which needs no handshake to lead.
  */
+import { join } from 'node:path';
 import { dataDirectoryOf, type KnownMembers, knownMembers, readKnownMembers } from '@understudy/data-dir';
 import type { ReplicatedState } from '@understudy/state-machine';
-import type { Disk } from '@understudy/store';
+import type { Disk, StoreError } from '@understudy/store';
 import { readLogIdentity, type WalLevel } from '@understudy/wal-level';
 import type { MemberPlan } from '../../bootstrap/decision.js';
 import type { Situation } from '../../identity/actions.js';
@@ -46,7 +47,8 @@ export class StartCheck {
     const known = identity && (await readKnownMembers(member, disk));
     if (identity === null || known === null) return;
     address.listedAs(ownUrlsIn(known));
-    if (address.lastUrls.length === 0) return;
+    // A directory that a running member uses is no copy, and opening the log says who has it.
+    if (address.lastUrls.length === 0 || (await isLocked(wal, disk))) return;
     await this.#check(ownIdentity(identity, known.founders), known, []);
   }
 
@@ -109,6 +111,16 @@ export class StartCheck {
 export function standbyUrls({ standbys }: Pick<ReplicatedState, 'standbys'>): string[] {
   const trusted = standbys.list().filter(({ untrusted }) => untrusted !== true);
   return trusted.slice(0, MAX_STANDBYS).flatMap(({ peerUrls }) => peerUrls);
+}
+
+async function isLocked(wal: string, disk: Disk): Promise<boolean> {
+  try {
+    const release = await disk.lockStore(join(wal, 'log'));
+    await release();
+    return false;
+  } catch (error) {
+    return (error as StoreError).code === 'locked';
+  }
 }
 
 function ownUrlsIn({ self, members }: KnownMembers): readonly string[] {
