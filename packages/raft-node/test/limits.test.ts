@@ -107,8 +107,8 @@ test('a turn applies as many commands as fit into applyTurnBytes', async () => {
   expect(await longestTurn({ applyTurnBytes: 10_500, applyTurnMs: 10_000 }, 1_000)).toBe(10);
 });
 
-test('a turn ends after applyTurnMs, when it next reads the clock: every 64 commands', async () => {
-  expect(await longestTurn({ applyTurnMs: 100 }, 1)).toBe(128);
+test('a turn ends after applyTurnMs', async () => {
+  expect(await longestTurn({ applyTurnMs: 100 }, 1)).toBe(100);
 });
 
 test('a turn that ends after applyTurnMs counts only its own bytes towards flushBytes', async () => {

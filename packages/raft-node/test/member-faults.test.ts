@@ -70,3 +70,15 @@ test('a voter is behind only if the others have committed without it', () => {
   expect(seen(sick.id)?.behindMs).toBeLessThanOrEqual(1000);
   expect([seen(well.id)?.behindMs, leader.core.status().uncommittedMs]).toEqual([0, 0]);
 });
+
+test('the leader stays if all disks stall, and its own recovers last', () => {
+  const { cluster, leader, sick, well } = three();
+  for (const member of [leader, sick, well]) member.diskStalled = true;
+  cluster.propose(leader.id, 'second');
+  cluster.time.run(2000);
+  for (const member of [sick, well]) member.diskStalled = false;
+  cluster.time.run(500);
+  leader.diskStalled = false;
+  cluster.time.run(500);
+  expect(well.core.status().leader).toBe(leader.id);
+});

@@ -204,6 +204,7 @@ export class NodeCore<Result, Local> {
         delegatedSender,
         delegation,
         compaction,
+        faults,
         wheel,
         writer,
       } = this.#components;
@@ -225,9 +226,10 @@ export class NodeCore<Result, Local> {
       learners.tick();
       delegation.tick();
       delegatedSender.tick();
-      this.#components.faults.tick((id) => this.#components.traffic.isLive(id));
+      faults.tick((id) => this.#components.traffic.isLive(id));
       const age = writer.oldestAge(wheel.now);
-      if (age > 0) raw.reportSlowDisk(age);
+      // A write has stalled only if a quorum has had its entries for most of that time. Else all disks are slow or busy.
+      if (age > 0 && 2 * faults.lag.behindTicks(raw.term, this.#deps.log.lastIndex()) > age) raw.reportSlowDisk(age);
     });
   }
 
