@@ -3,11 +3,13 @@
  * the alarms of the store. Every member follows the last two in its tables, so a new leader repeats none. Only a
  * leader hears from standbys, so each new one reports those that it misses.
  */
+
 import { describeFault, type MemberView, type StandbyView } from '@understudy/membership';
 import type { ReplicatedState } from '@understudy/state-machine';
 import type { Decision } from '../../ladder/decision-log.js';
 import type { Ladder } from '../../ladder/ladder.js';
 import { describeStandbys, RECONNECT_MS, unreachableStandbys } from '../../ladder/standbys/standby-outages.js';
+import { ownFault } from '../../member/health/faults.js';
 import { storeAlarms } from '../../member/health/problems.js';
 import type { Member } from '../../member/member.js';
 import { nameById } from '../../member/member-name.js';
@@ -26,8 +28,9 @@ export function recordLeaderEvents(member: Member, { executor }: Ladder, recorde
   followElections(member, recorder);
   const silences = followOutages(state, () => (node.isLeader ? executor.view().members : []));
   state.on('ladder', () => record(silences()));
+  const stalls = followOwnStalls(member);
   const alarms = followAlarms(state);
-  repeat(member, Math.max(ALARM_CHECK_MS, member.config.heartbeatIntervalMs), () => record(alarms()));
+  repeat(member, Math.max(ALARM_CHECK_MS, member.config.heartbeatIntervalMs), () => record([...alarms(), ...stalls()]));
   const standbys = followStandbys();
   repeat(member, RECONNECT_MS, () => {
     const seen = node.isLeader && state.standbys.size > 0 ? executor.view().standbys : [];
@@ -82,6 +85,18 @@ function followOutages(state: ReplicatedState, seen: () => readonly MemberView[]
       }),
       ...risen.map((id) => event(id, 'answers', 'answers again')),
     ];
+  };
+}
+
+/** A leader stays with a hung disk only if the others hang too. Then the events must not name those alone. */
+function followOwnStalls({ node, config }: Member): () => NewEvent[] {
+  let wasStalled = false;
+  return () => {
+    const isStalled = node.isLeader && ownFault(node) === 'disk-stalled';
+    if (isStalled === wasStalled) return [];
+    wasStalled = isStalled;
+    const text = `${config.name} ${isStalled ? describeFault('disk-stalled') : 'writes again'}`;
+    return [{ kind: 'health', type: isStalled ? 'silent' : 'answers', text }];
   };
 }
 
