@@ -130,7 +130,7 @@ async function reopenLog(
       // A second bootstrap has the same ids: nothing that it says is about this member.
       const found = await findCluster(urls, peerPort.dial);
       reports = found.filter((report) => relationTo(own, report) === 'same');
-      return reports;
+      return found.filter((report) => relationTo(own, report) !== 'foreign');
     };
     const plan = await planRestart(askOwnCluster, config, log.identity, last?.members);
     const unlisted = isUnlisted(log.identity, reports);
