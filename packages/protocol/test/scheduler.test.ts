@@ -48,8 +48,13 @@ test.each([
 
 test('a large call does not wait for all calls of another connection', async () => {
   const flood = burst(500, () => runTask({ client: 'careless' }, work(20, 0.5)));
-  expect(await runTask({ client: 'other' }, work(20, 0.5))).toBeLessThan(100);
+  expect(await runTask({ client: 'other' }, work(20, 0.5))).toBeLessThan(200);
   await flood;
+});
+
+test('the first calls of a flood end long before the last', async () => {
+  const [first] = await burst(500, () => runTask({ client: 'careless' }, work(100, 0.125)));
+  expect(first).toBeLessThan(nowMs / 10);
 });
 
 test('a small call does not wait for the large calls of many connections', async () => {

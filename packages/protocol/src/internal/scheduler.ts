@@ -1,6 +1,6 @@
 /**
  * Shares the event loop of a server. It runs work in steps and reads the clock after each, so no burst delays a heartbeat.
- * Work for clients has two lanes, each with a few milliseconds per turn: one for the first step of a call, and one for
+ * Work for clients has two lanes, each with a share of every turn: one for the first step of a call, and one for
  * the rest. So a small call never waits for large ones. Within a lane, connections take turns.
  *
  * The member's own work waits in no lane: each of its few tasks gets one slice per turn.
@@ -9,11 +9,16 @@ import { etcdErrors } from '../errors/etcd-errors.js';
 import { RpcError } from '../errors/rpc-error.js';
 import { FairQueue } from './fair-queue.js';
 
-/** What one lane may use of a turn. A step that has begun is finished. */
-const LANE_MS = 4;
-const SLICE_MS = 2;
+/** What the lanes may use of a turn. A step that has begun is finished. A write takes several turns, and pays in each. */
+const FIRST_LANE_MS = 4;
+const REST_LANE_MS = 1;
+const SLICE_MS = 1;
+/** Longer, since a flush has to keep up with the writes. */
+const BACKGROUND_SLICE_MS = 4;
 /** A call that is done by then counts as small. */
 const FIRST_SLICE_MS = 0.1;
+/** Further large calls of a connection wait, so that a flood is not all half done, and in memory, at once. */
+const LARGE_CALLS = 8;
 
 /** Whom a step is run for. */
 export interface Requester {
@@ -29,9 +34,14 @@ class Lane {
   readonly #waiting = new FairQueue<() => void>();
   /** Reset only after it has reached the limit, so that light load needs no extra turns. */
   #spentMs = 0;
+  readonly #limitMs: number;
+
+  constructor(limitMs: number) {
+    this.#limitMs = limitMs;
+  }
 
   run<Result>(client: string, step: () => Result): Result | Promise<Result> {
-    if (this.#spentMs < LANE_MS) return this.#measure(step);
+    if (this.#spentMs < this.#limitMs) return this.#measure(step);
     return new Promise((resolve, reject) => {
       this.#waiting.add(client, () => {
         try {
@@ -44,9 +54,9 @@ class Lane {
   }
 
   spend(ms: number): void {
-    const hadTime = this.#spentMs < LANE_MS;
+    const hadTime = this.#spentMs < this.#limitMs;
     this.#spentMs += ms;
-    if (hadTime && this.#spentMs >= LANE_MS) setImmediate(() => this.#resume());
+    if (hadTime && this.#spentMs >= this.#limitMs) setImmediate(() => this.#resume());
   }
 
   #measure<Result>(step: () => Result): Result {
@@ -60,16 +70,41 @@ class Lane {
 
   #resume(): void {
     this.#spentMs = 0;
-    while (this.#spentMs < LANE_MS && this.#waiting.size > 0) this.#waiting.take()?.();
+    while (this.#spentMs < this.#limitMs && this.#waiting.size > 0) this.#waiting.take()?.();
   }
+}
+
+/** Admits the large calls of each connection in the order of their arrival. */
+class Admission {
+  readonly #clients = new Map<string, { running: number; readonly waiting: Set<() => void> }>();
+
+  async enter(client: string): Promise<() => void> {
+    const calls = this.#clients.get(client) ?? { running: 0, waiting: new Set() };
+    this.#clients.set(client, calls);
+    if (calls.running < LARGE_CALLS) calls.running += 1;
+    else await new Promise<void>((resolve) => calls.waiting.add(resolve));
+    return () => {
+      const [next] = calls.waiting;
+      if (next !== undefined) {
+        calls.waiting.delete(next);
+        next();
+      } else if (--calls.running === 0) this.#clients.delete(client);
+    };
+  }
+}
+
+interface Lanes {
+  readonly first: Lane;
+  readonly rest: Lane;
+  readonly admission: Admission;
 }
 
 /** A global, so that all copies of this module share it, and a simulator can give each of its processes its own. */
 const LANES = Symbol.for('understudy.scheduler');
-const ofProcess = globalThis as { [LANES]?: Record<'first' | 'rest', Lane> };
+const ofProcess = globalThis as { [LANES]?: Lanes };
 
-function lanes(): Record<'first' | 'rest', Lane> {
-  ofProcess[LANES] ??= { first: new Lane(), rest: new Lane() };
+function lanes(): Lanes {
+  ofProcess[LANES] ??= { first: new Lane(FIRST_LANE_MS), rest: new Lane(REST_LANE_MS), admission: new Admission() };
   return ofProcess[LANES];
 }
 
@@ -86,18 +121,24 @@ export function runStep<Result>({ client = '' }: Requester, step: () => Result):
 /** For a step that the caller runs afterwards. It cannot be measured, so it is charged a whole turn. */
 export function reserveTurn(): Promise<void> | undefined {
   const { rest } = lanes();
-  return rest.run('', () => void rest.spend(LANE_MS));
+  return rest.run('', () => void rest.spend(REST_LANE_MS));
 }
 
 /** Runs a task to its end. If the requester has gone, an RpcError is thrown in the task, so that it can clean up. */
 export async function runTask<Result>(requester: Requester, task: Task<Result>): Promise<Result> {
   let last = await runFirstStep(requester, () => advance(task, FIRST_SLICE_MS));
-  while (last.done !== true) {
-    last = await runStep(requester, () =>
-      requester.signal?.aborted ? task.throw(RpcError.from(etcdErrors.canceled)) : advance(task, SLICE_MS),
-    );
+  if (last.done === true) return last.value;
+  const leave = await lanes().admission.enter(requester.client ?? '');
+  try {
+    while (last.done !== true) {
+      last = await runStep(requester, () =>
+        requester.signal?.aborted ? task.throw(RpcError.from(etcdErrors.canceled)) : advance(task, SLICE_MS),
+      );
+    }
+    return last.value;
+  } finally {
+    leave();
   }
-  return last.value;
 }
 
 function advance<Result>(task: Task<Result>, forMs: number): IteratorResult<undefined, Result> {
@@ -109,13 +150,13 @@ function advance<Result>(task: Task<Result>, forMs: number): IteratorResult<unde
 }
 
 /** Repeats `step` for one slice of time, while it returns true. Returns whether there is more to do. */
-export function forSlice(step: () => boolean): boolean {
-  const untilMs = performance.now() + SLICE_MS;
+export function forSlice(step: () => boolean, forMs = SLICE_MS): boolean {
+  const untilMs = performance.now() + forMs;
   while (step()) if (performance.now() >= untilMs) return true;
   return false;
 }
 
 /** Repeats a step of the member's own work while it returns true, for one slice in each turn. */
 export async function runInBackground(step: () => boolean): Promise<void> {
-  while (forSlice(step)) await new Promise((resolve) => setImmediate(resolve));
+  while (forSlice(step, BACKGROUND_SLICE_MS)) await new Promise((resolve) => setImmediate(resolve));
 }
