@@ -12,9 +12,9 @@ import { FairQueue } from './fair-queue.js';
 /** What the lanes may use of a turn. A step that has begun is finished. A write takes several turns, and pays in each. */
 const FIRST_LANE_MS = 4;
 const REST_LANE_MS = 1;
-const SLICE_MS = 1;
-/** Longer, since a flush has to keep up with the writes. */
-const BACKGROUND_SLICE_MS = 4;
+const SLICE_MS = 4;
+/** A signal is costly to create, so only a call that has run this long checks it. */
+const CANCEL_AFTER_MS = 100;
 /** A call that is done by then counts as small. */
 const FIRST_SLICE_MS = 0.1;
 /** Further large calls of a connection wait, so that a flood is not all half done, and in memory, at once. */
@@ -128,11 +128,13 @@ export function reserveTurn(): Promise<void> | undefined {
 export async function runTask<Result>(requester: Requester, task: Task<Result>): Promise<Result> {
   let last = await runFirstStep(requester, () => advance(task, FIRST_SLICE_MS));
   if (last.done === true) return last.value;
+  const cancelFromMs = performance.now() + CANCEL_AFTER_MS;
+  const hasGone = () => performance.now() >= cancelFromMs && requester.signal?.aborted;
   const leave = await lanes().admission.enter(requester.client ?? '');
   try {
     while (last.done !== true) {
       last = await runStep(requester, () =>
-        requester.signal?.aborted ? task.throw(RpcError.from(etcdErrors.canceled)) : advance(task, SLICE_MS),
+        hasGone() ? task.throw(RpcError.from(etcdErrors.canceled)) : advance(task, REST_LANE_MS),
       );
     }
     return last.value;
@@ -150,13 +152,13 @@ function advance<Result>(task: Task<Result>, forMs: number): IteratorResult<unde
 }
 
 /** Repeats `step` for one slice of time, while it returns true. Returns whether there is more to do. */
-export function forSlice(step: () => boolean, forMs = SLICE_MS): boolean {
-  const untilMs = performance.now() + forMs;
+export function forSlice(step: () => boolean): boolean {
+  const untilMs = performance.now() + SLICE_MS;
   while (step()) if (performance.now() >= untilMs) return true;
   return false;
 }
 
 /** Repeats a step of the member's own work while it returns true, for one slice in each turn. */
 export async function runInBackground(step: () => boolean): Promise<void> {
-  while (forSlice(step, BACKGROUND_SLICE_MS)) await new Promise((resolve) => setImmediate(resolve));
+  while (forSlice(step)) await new Promise((resolve) => setImmediate(resolve));
 }
