@@ -52,6 +52,14 @@ it.each<[string, (all: Three, own: Machine) => string[]]>([
   await expect.poll(() => listedAt(moved[0])).toEqual(urlsOf(moved));
 });
 
+it('both sides report it if the old hosts of all voters boot after a move', { tags: ['slow'] }, async () => {
+  const moved = (await Promise.all(members.map(copyOf))) as Three;
+  await startAll(moved, () => [listOf(moved)]);
+  await expect.poll(() => listedAt(moved[0])).toEqual(urlsOf(moved));
+  await startAll(members, () => [listOf(members)]);
+  for (const [first] of [moved, members]) await first.logs(/the cluster also runs at/);
+});
+
 it('a copy of a stopped voter is refused until an operator gives the member its address', async () => {
   const [a, b, c] = members;
   const copy = await copyOf(c);

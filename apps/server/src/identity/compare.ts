@@ -123,15 +123,18 @@ function missingEntries({ acknowledged }: Identity, { opened }: Identity): strin
   return `it acknowledged entries up to index ${required}, but its log opened with ${opened.index} as the last one`;
 }
 
-/** A follower may lag behind, but an only voter would elect itself with what it has. */
+/** A follower may lag behind, but an only voter, or a copy of all voters, would elect a leader with what it has. */
 function missingHistory(known: Identity, other: Identity): string | null {
   const { voterIds = [], appliedIndex = Number.POSITIVE_INFINITY } = other;
-  if (voterIds.length !== 1 || appliedIndex >= (known.appliedIndex ?? 0)) return null;
-  if (known.voterIds?.length !== 1) return 'its data is from a time when it was the only voter';
+  if (voterIds.length === 0 || appliedIndex >= (known.appliedIndex ?? 0)) return null;
+  if (voterIds.length === 1 && known.voterIds?.length !== 1)
+    return 'its data is from a time when it was the only voter';
   if (other.members === undefined) return null;
-  const urlsIn = ({ members }: Identity) => members?.find(({ id }) => id === voterIds[0])?.clientUrls ?? [];
+  const urlsIn = ({ members }: Identity, voterId: string) =>
+    members?.find(({ id }) => id === voterId)?.clientUrls ?? [];
   // At its known address, a voter that is behind replays its log, or was restored there on purpose.
-  return sameUrls(urlsIn(known), urlsIn(other)) ? null : 'it has a new address, and lacks entries that were seen';
+  const isInPlace = voterIds.some((id) => sameUrls(urlsIn(known, id), urlsIn(other, id)));
+  return isInPlace ? null : 'it has a new address, and lacks entries that were seen';
 }
 
 function ordinal(count: number): string {

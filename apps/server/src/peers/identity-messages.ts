@@ -9,7 +9,7 @@ const CHOICE_ADVICE =
   'if the address is outdated, start the other members of this cluster. Otherwise decide which of the two has the data to keep, and start the machines of the other with empty data directories and --join; if the one that you keep has no quorum, run "understudyctl recover" on its member first';
 
 export const OLDER_COPY_FOUND =
-  'the only voter that answers runs on an older copy of the data, and gets no clients; if the original is gone for good, restart this machine with an empty data directory';
+  'the cluster that answers runs on an older copy of the data, and gets no clients; if the original is gone for good, restart this machine with an empty data directory';
 
 /** Explains what the reported cluster is to a machine that does not belong to it, and what to do. */
 export function explainOther(

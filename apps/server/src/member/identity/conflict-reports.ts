@@ -48,8 +48,10 @@ export class ConflictReports {
 
   fork(own: OwnIdentity, fork: Finding | undefined): void {
     const { status, logger } = this.#deps;
-    // With several voters, handshakes keep a copy out. A fork that was found earlier remains one if voters are added.
-    if (fork === undefined || (own.history === undefined && status.secondLeader === null)) {
+    // With several voters, handshakes keep a copy out, unless it has a quorum of its own. A fork that was found earlier
+    // remains one if voters are added.
+    const areBothLed = this.#aloneSinceMs === null && fork?.report.leaderId !== '';
+    if (fork === undefined || (own.history === undefined && !areBothLed && status.secondLeader === null)) {
       status.secondLeader = null;
       return;
     }

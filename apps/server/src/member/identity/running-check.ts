@@ -1,6 +1,6 @@
 /**
- * The identity check of a running member. It asks the other machines while it has no leader, misses a member, or is the
- * only voter. It connects to members that have moved, and reports forks and other clusters.
+ * The identity check of a running member. It asks the other machines while it has no leader, misses a member, has moved,
+ * or is the only voter. It connects to members that have moved, and reports forks and other clusters.
  */
 import type { ClusterReport } from '@understudy/state-machine';
 import { contactsIn } from '../../bootstrap/existing-cluster.js';
@@ -74,11 +74,22 @@ export class RunningCheck implements Check {
     return node.isLeader && isOnlyVoter(id, state);
   }
 
+  /** Its former host may boot again, or another machine has announced a fork. An orchestrator's old addresses are gone. */
+  get #mayHaveTwin(): boolean {
+    return !this.#options.hasDynamicAddresses && (this.#deps.address.formerUrls.length > 0 || this.#caller !== null);
+  }
+
+  get #caller(): PeerPort['caller'] {
+    const { caller } = this.#deps.peerPort;
+    return caller === null || this.#timeoutsSince(caller.atMs) > TIMEOUTS.quiet ? null : caller;
+  }
+
   get #isSurveyDue(): boolean {
     const { id, node, state, transport } = this.#deps.member;
     const waited = this.#timeoutsSince(this.#askedAtMs);
     if (this.#isAlone) return waited >= 0.5;
     if (this.#leadsAlone || this.#deps.status.secondLeader !== null) return waited >= TIMEOUTS.onlyVoter;
+    if (this.#mayHaveTwin) return waited >= TIMEOUTS.missingMember;
     // Followers need no other member than the leader.
     const isMissing = (other: { id: number }): boolean =>
       other.id !== id && !transport.peerDetails(other.id)?.connected;
@@ -130,14 +141,15 @@ export class RunningCheck implements Check {
     const peerUrls = members.flatMap((record) => record.peerUrls);
     // A member that has become a standby of an earlier release points to the cluster only on its client port.
     if (this.#isAlone) return [...peerUrls, ...members.flatMap((one) => (one.id === member.id ? [] : one.clientUrls))];
-    if (!this.#leadsAlone && status.secondLeader === null) return [];
-    return [...peerUrls, ...standbyUrls(member.state), ...address.formerUrls, ...(await this.#callerUrls())];
+    const twinUrls = [...address.formerUrls, ...(await this.#callerUrls())];
+    if (!this.#leadsAlone && status.secondLeader === null) return this.#mayHaveTwin ? twinUrls : [];
+    return [...peerUrls, ...standbyUrls(member.state), ...twinUrls];
   }
 
   /** Callers are not authenticated, so one can make this member ask only the host from which it has called. */
   async #callerUrls(): Promise<string[]> {
-    const { caller } = this.#deps.peerPort;
-    if (caller === null || this.#timeoutsSince(caller.atMs) > TIMEOUTS.quiet) return [];
+    const caller = this.#caller;
+    if (caller === null) return [];
     const destinations = await destinationsOf(caller.url, this.#deps.dials().peer).catch(() => []);
     const isCaller = destinations.some(({ url, address }) => (address?.address ?? hostOf(url)) === caller.address);
     return isCaller ? [caller.url] : [];
