@@ -57,7 +57,11 @@ const OPERATIONS: readonly Omit<Mutant, 'runs'>[] = [
     name: 'stranger-stops-restart',
     mistake: 'a member with a log refuses to start if only another cluster answers',
     edits: [
-      { file: `${SERVER}/member/open/open-member-log.ts`, find: 'return reports;', replace: 'return found;' },
+      {
+        file: `${SERVER}/member/open/open-member-log.ts`,
+        find: "relationTo(own, report) !== 'foreign'",
+        replace: 'true',
+      },
       {
         file: `${SERVER}/bootstrap/restart.ts`,
         find: 'const contacts = ',
