@@ -36,3 +36,37 @@ it.each([
     expect(asked).toEqual([['http://b:2379'], ['http://a:2380'], ['http://a:2379']]);
   },
 );
+
+it.each([
+  ['a member, on a new host', '7', 'b', 'new'],
+  ['a member, under a new id', '8', 'a', 'new'],
+  ['a machine that had left', '8', 'b', 'old'],
+])(
+  'a standby whose voters are down, and whose flags name a cluster recovered from %s',
+  async (_, id, host, followed) => {
+    const rest = { name: 'n', clientUrls: [], isLearner: false, directoryId: 'd', registration: '' };
+    const members = [{ ...rest, id: '7', peerUrls: ['http://a:2380'] }];
+    const own = { clusterId: 'old', members, leaderId: '', appliedIndex: 1 };
+    const recovered = {
+      ...own,
+      clusterId: 'new',
+      formerClusterId: 'old',
+      members: [{ ...rest, id, peerUrls: [`http://${host}:2380`] }],
+    };
+    const machine = { peerUrls: [], formerIds: [], join: ['http://b:2379'] } as unknown as StandbyMachine;
+    let searches = 0;
+    const find = async () => {
+      if (++searches > 3) loop.stop();
+      return [recovered];
+    };
+    const logger = createLogger('s', 'silent', 'json');
+    const link = () => Promise.reject(new Error('nobody leads'));
+    const loop: StandbyLoop = new StandbyLoop(
+      { logger, link, find, save: async () => undefined },
+      machine,
+      newStandbyInfo(own),
+    );
+    await loop.run();
+    expect(loop.cluster?.clusterId).toBe(followed);
+  },
+);

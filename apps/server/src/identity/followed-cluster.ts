@@ -2,7 +2,7 @@
 import type { ClusterReport } from '@understudy/state-machine';
 import { ACTIONS } from './actions.js';
 import { compare, type Relation } from './compare.js';
-import { clusterIn, identityIn } from './identity.js';
+import { clusterIn, identityIn, shareAddress } from './identity.js';
 import { initialDirectoriesIn, mergeInitialDirectories } from './initial-directories.js';
 
 export type OwnCluster = Pick<ClusterReport, 'clusterId' | 'founders'>;
@@ -20,6 +20,15 @@ export function reportsToFollow(own: OwnCluster, reports: readonly ClusterReport
   return recovered.length === 0 || same.some(({ leaderId }) => leaderId !== '') ? same : recovered;
 }
 
+/** A cluster that was recovered from a member that had left is likely a copy for a test, which stale flags still name. */
+export function sharesMember(known: ClusterReport, { members }: ClusterReport): boolean {
+  // A standby that has moved knows no members.
+  if (known.members.length === 0) return true;
+  return known.members.some((one) =>
+    members.some(({ id, peerUrls }) => id === one.id || shareAddress(peerUrls, one.peerUrls)),
+  );
+}
+
 /** Whether the report lacks an initial member's directory, and so may come from another, very recent bootstrap. */
 function isBehind({ founders = {} }: OwnCluster, { members }: ClusterReport): boolean {
   return members.some(({ id, directoryId }) => directoryId === '' && id in founders);
@@ -31,7 +40,7 @@ export function withInitialDirectories(known: ClusterReport | null, latest: Clus
   return { ...latest, founders: mergeInitialDirectories(kept, initialDirectoriesIn(latest)) };
 }
 
-/** Remembers the only voters that `compare` has found to be older copies, since their index catches up in time. */
+/** Remembers the voters that `compare` has found to be older copies, since their index catches up in time. */
 export class OlderCopies {
   readonly #incarnations = new Set<number | undefined>();
   /** Until a copy has published its address, its report passes, and replaces the known one with a lower index. */

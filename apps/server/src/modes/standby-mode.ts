@@ -83,7 +83,10 @@ async function openLoop(deps: StandbyModeDeps, config: Config, cluster: ClusterR
       onLeaderChange: () => deps.clientPort.leaderChanged(),
       save: (changed) => writeStandbyInfo(config.dataDir, changed, disk),
     },
-    machine,
+    {
+      ...machine,
+      hasDynamicAddresses: identityOptions(config).hasDynamicAddresses || config.generations !== undefined,
+    },
     info,
   );
   return loop;

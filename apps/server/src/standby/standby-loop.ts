@@ -10,7 +10,13 @@ import { newStandbyInfo, type StandbyInfo, sameUrls } from '@understudy/data-dir
 import { backoffMs } from '@understudy/protocol/internal';
 import type { ClusterReport, MemberView } from '@understudy/state-machine';
 import type { Environment } from '../environment.js';
-import { OlderCopies, relationTo, reportsToFollow, withInitialDirectories } from '../identity/followed-cluster.js';
+import {
+  OlderCopies,
+  relationTo,
+  reportsToFollow,
+  sharesMember,
+  withInitialDirectories,
+} from '../identity/followed-cluster.js';
 import { initialDirectoriesIn } from '../identity/initial-directories.js';
 import type { KeptData } from '../identity/set-aside-data.js';
 import { deferred } from '../member/deferred.js';
@@ -31,6 +37,8 @@ export interface StandbyMachine {
   readonly formerIds: readonly string[];
   /** More URLs at which to look for the cluster if no known member answers. */
   readonly join: readonly string[];
+  /** `join` leads to an orchestrator's present machines, so it is never stale. */
+  readonly hasDynamicAddresses?: boolean;
   /** The cluster's secret, if it has it. */
   readonly secret?: Uint8Array | null;
   /** The data of its former memberships that the cluster may lack. */
@@ -340,9 +348,11 @@ export class StandbyLoop {
   #ours(reports: readonly ClusterReport[]): readonly ClusterReport[] {
     const own = this.#info.cluster;
     if (own === null) return reports;
+    const isRelated = (report: ClusterReport): boolean =>
+      report.clusterId === own.clusterId || this.#machine.hasDynamicAddresses === true || sharesMember(own, report);
     return reportsToFollow(
       own,
-      reports.filter((report) => !this.#olderCopies.includes(own, report)),
+      reports.filter((report) => isRelated(report) && !this.#olderCopies.includes(own, report)),
     );
   }
 
