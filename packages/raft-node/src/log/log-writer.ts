@@ -30,6 +30,9 @@ export class LogWriter {
   // The hard state of the last write; decides whether the next one must be synced.
   #term: number;
   #vote: number;
+  // Whether a write has completed since the last tick, and the tick after which one last did.
+  #hasProgressed = false;
+  #progressedAt = 0;
 
   constructor(
     private readonly log: RaftLog,
@@ -44,9 +47,11 @@ export class LogWriter {
     return this.#head === null;
   }
 
-  /** Ticks since the oldest write that is not durable was submitted; 0 when there is none. */
-  oldestAge(now: number): number {
-    return this.#head === null ? 0 : now - this.#head.submittedAt;
+  /** Ticks for which a write has waited and none has completed; 0 when there is none. To be called at every tick. */
+  stalledTicks(now: number): number {
+    if (this.#hasProgressed) this.#progressedAt = now - 1;
+    this.#hasProgressed = false;
+    return this.#head === null ? 0 : now - Math.max(this.#head.submittedAt, this.#progressedAt);
   }
 
   append(message: Message, now: number): void {
@@ -108,6 +113,7 @@ export class LogWriter {
     while (this.#head?.durable) {
       const done = this.#head;
       this.#head = done.next;
+      this.#hasProgressed = true;
       // Otherwise one job in the old generation of the heap would keep all later ones, until a full collection.
       done.next = null;
       if (this.#head === null) this.#tail = null;

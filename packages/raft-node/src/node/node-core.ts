@@ -227,10 +227,19 @@ export class NodeCore<Result, Local> {
       delegation.tick();
       delegatedSender.tick();
       faults.tick((id) => this.#components.traffic.isLive(id));
-      const age = writer.oldestAge(wheel.now);
-      // A write has stalled only if a quorum has had its entries for most of that time. Else all disks are slow or busy.
-      if (age > 0 && 2 * faults.lag.behindTicks(raw.term, this.#deps.log.lastIndex()) > age) raw.reportSlowDisk(age);
+      this.#handOverIfStalled(writer.stalledTicks(wheel.now));
     });
+  }
+
+  /** A write has stalled only if a quorum has had its entries for most of that time. Otherwise all disks are slow. */
+  #handOverIfStalled(ticks: number): void {
+    const { raw, faults } = this.#components;
+    if (ticks === 0 || 2 * faults.lag.behindTicks(raw.term, this.#deps.log.lastIndex()) <= ticks) return;
+    const { leadTransferee } = raw.status();
+    raw.reportSlowDisk(ticks);
+    if (raw.status().leadTransferee === leadTransferee) return;
+    const cause = new Error(`no write to the log has completed for ${ticks * this.#options.heartbeatIntervalMs} ms`);
+    this.#deps.effects.warn('the disk of this leader stalls, so it hands over', cause);
   }
 
   frameReceived(from: number, frame: Uint8Array): void {
