@@ -33,3 +33,26 @@ test('the time of a snapshot is not held against a voter', () => {
 test('a later term starts without lag', () => {
   expect(after(200, () => 0).lag.behindTicks(2, 0)).toBe(0);
 });
+
+test('the peak of a voter with long syncs does not fall with each of them', () => {
+  const { behind, lag } = after(200, (tick) => Math.max(0, tick - (tick % 40) - 40));
+  expect([behind, lag.peakTicks(1, 2)]).toEqual([39, 78]);
+});
+
+test.each([
+  [[30], 0, 0],
+  [[30, 30], 0, 29],
+  [[30, 30, 0], 0, 0],
+  [[30, 30], 600, 0],
+])('after rare writes that were stored %j ticks late, and %i idle ticks, the peak is %i', (delays, idle, peak) => {
+  const lag = new CommitLag(10);
+  const pass = (ticks: number, commit: number, match: number) => {
+    const status = { term: 1, commit, lastIndex: commit, progress: [{ id: 2, match }] } as unknown as Status;
+    for (let tick = 0; tick < ticks; tick++) lag.tick(status, () => true);
+  };
+  for (const [at, delay] of delays.entries()) {
+    pass(delay, at + 1, at);
+    pass(100 + idle, at + 1, at + 1);
+  }
+  expect(lag.peakTicks(1, 2)).toBe(peak);
+});

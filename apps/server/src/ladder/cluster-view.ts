@@ -125,7 +125,7 @@ export function observeMembers(member: Member, status: RaftNodeStatus): Observat
     const found = isHere ? ownFault(member.node) : faultNow(peer, member);
     // A reader needs no vote.
     const fault = reader && found === 'vote-lost' ? null : found;
-    const behindMs = peer?.behindMs ?? 0;
+    const behindMs = peer?.peakBehindMs ?? 0;
     return {
       id,
       answers: isHere || (peer !== undefined && answersNow(peer, member) && fault === null),

@@ -72,7 +72,7 @@ export interface MemberView {
   readonly answers: boolean;
   /** Why it cannot do its work although its process answers; null or missing if it can, or if it is silent. */
   readonly fault?: MemberFault | null;
-  /** How long ago the oldest entry was committed that this voter lacks, if that is over an election timeout; else 0 or missing. */
+  /** How long after their commit this voter has lately stored entries, if that is over an election timeout; else 0 or missing. */
   readonly slowByMs?: number;
   /** It lost a part of its log. Until it has refetched it, it does not vote and its match does not count. */
   readonly recovering: boolean;

@@ -6,6 +6,8 @@ import type { Status } from '@understudy/raft-core';
 
 /** Beyond this, the older samples are thinned out. */
 const MAX_SAMPLES = 1024;
+/** For so many election timeouts without writes, a voter that was late twice in a row is still taken for late. */
+const HELD_TIMEOUTS = 60;
 
 /** When a growing index reached its values. */
 class IndexHistory {
@@ -25,11 +27,41 @@ class IndexHistory {
   }
 }
 
+/** The lag of one voter rises and falls with its syncs, and is 0 between rare writes. This keeps it steady. */
+class PeakLag {
+  #match = 0;
+  // Since it last stored entries and was then within an election timeout.
+  #peak = 0;
+  // The peak before that.
+  #previous = 0;
+  // Until this tick, `previous` still counts.
+  #heldUntil = 0;
+
+  constructor(private readonly electionTicks: number) {}
+
+  observe(lag: number, match: number, tick: number): void {
+    if (match !== this.#match && lag <= this.electionTicks) {
+      const wasLateTwice = Math.min(this.#peak, this.#previous) > this.electionTicks;
+      this.#heldUntil = wasLateTwice ? tick + HELD_TIMEOUTS * this.electionTicks : 0;
+      this.#previous = this.#peak;
+      this.#peak = 0;
+    }
+    this.#match = match;
+    this.#peak = Math.max(this.#peak, lag);
+  }
+
+  at(tick: number): number {
+    return Math.max(this.#peak, tick < this.#heldUntil ? this.#previous : 0);
+  }
+}
+
 export class CommitLag {
   #now = 0;
   #term = 0;
   #commits = new IndexHistory();
   #appends = new IndexHistory();
+  // Of the voters that answer.
+  #peaks: ReadonlyMap<number, PeakLag> = new Map();
   // For each voter that answers and is over an election timeout behind: its smallest backlog since then, and when.
   #closest: ReadonlyMap<number, { readonly backlog: number; readonly tick: number }> = new Map();
 
@@ -43,19 +75,29 @@ export class CommitLag {
     this.#commits.record(commit, tick, Math.min(...voters.map(({ match }) => match)));
     this.#appends.record(lastIndex, tick, commit);
     const closest = new Map<number, { backlog: number; tick: number }>();
+    const peaks = new Map<number, PeakLag>();
     for (const { id, match, state, recovering } of voters) {
       const lag = this.behindTicks(term, match);
-      if (lag <= this.electionTicks || state === 'snapshot' || recovering || !isLive(id)) continue;
+      if (state === 'snapshot' || recovering || !isLive(id)) continue;
+      const peak = this.#peaks.get(id) ?? new PeakLag(this.electionTicks);
+      peak.observe(lag, match, tick);
+      peaks.set(id, peak);
+      if (lag <= this.electionTicks) continue;
       const before = this.#closest.get(id);
       // In entries: while it works through one burst, the age of that burst still grows.
       const backlog = commit - match;
       closest.set(id, before !== undefined && before.backlog <= backlog ? before : { backlog, tick });
     }
     this.#closest = closest;
+    this.#peaks = peaks;
   }
 
   behindTicks(term: number, match: number): number {
     return this.#since(term, this.#commits.passedAt(match));
+  }
+
+  peakTicks(term: number, id: number): number {
+    return term === this.#term ? (this.#peaks.get(id)?.at(this.#now) ?? 0) : 0;
   }
 
   notGainingTicks(term: number, id: number): number {
@@ -75,5 +117,6 @@ export class CommitLag {
     this.#commits = new IndexHistory();
     this.#appends = new IndexHistory();
     this.#closest = new Map();
+    this.#peaks = new Map();
   }
 }

@@ -46,6 +46,8 @@ export interface PeerProgress {
   readonly unacknowledgedMs?: number;
   /** How long ago the oldest entry was committed that it has not stored, in whole heartbeat intervals. 0 for a learner. */
   readonly behindMs?: number;
+  /** The highest `behindMs` since it last kept up. If it was late twice in a row, that outlasts a pause between writes. */
+  readonly peakBehindMs?: number;
   /** For how long it has answered, been over an election timeout behind, and come no closer. */
   readonly notGainingMs?: number;
 }
@@ -182,6 +184,7 @@ function peerProgress(
     fault: faults.of(id),
     unacknowledgedMs: faults.unacknowledgedTicks(id) * intervalMs,
     behindMs: isLearner ? 0 : faults.lag.behindTicks(status.term, match) * intervalMs,
+    peakBehindMs: faults.lag.peakTicks(status.term, id) * intervalMs,
     notGainingMs: faults.lag.notGainingTicks(status.term, id) * intervalMs,
   };
 }

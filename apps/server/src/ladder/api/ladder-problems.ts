@@ -53,7 +53,7 @@ function memberProblems({ members, alarms }: ClusterView, state: ReplicatedState
       if (fault != null) return problemOf(fault, machine);
       if (!answers) return started ? problemOf('unreachable', machine) : [];
       if (recovering) return problemOf('recovering', machine);
-      return slowByMs ? problemOf('slow', machine, `it lacks entries from ${(slowByMs / 1000).toFixed(1)} s ago`) : [];
+      return slowByMs ? problemOf('slow', machine, `its lag has reached ${(slowByMs / 1000).toFixed(1)} s`) : [];
     }),
     ...alarms.map(({ alarm, memberId }) => problemOf(alarm, namedMember(state, memberId))),
   ];

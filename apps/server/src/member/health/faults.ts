@@ -36,8 +36,8 @@ export function diskFault(node: { readonly fault: number }): DiskFault | null {
  * member that gets heartbeats but too few entries. A learner may get none for long, since its rate is limited.
  */
 export function peerFault(peer: PeerProgress, electionTimeoutMs: number): MemberFault | null {
-  const { isLearner, unacknowledgedMs = 0, behindMs = 0, notGainingMs = 0 } = peer;
+  const { isLearner, unacknowledgedMs = 0, peakBehindMs = 0, notGainingMs = 0 } = peer;
   const limitMs = stallLimitMs(electionTimeoutMs);
-  const isStuck = !isLearner && (unacknowledgedMs > limitMs || (behindMs > limitMs && notGainingMs > limitMs));
+  const isStuck = !isLearner && (unacknowledgedMs > limitMs || (peakBehindMs > limitMs && notGainingMs > limitMs));
   return ownFault(peer) ?? (isStuck ? 'not-acknowledging' : null);
 }
