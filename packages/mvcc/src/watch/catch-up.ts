@@ -16,7 +16,7 @@ import { READ_WORK, TimeSlice } from '../state/time-slice.js';
 import type { Segment } from '../state/unflushed-log.js';
 import type { UnreadCheck } from '../storage/unread-check.js';
 import { Change } from './change.js';
-import type { WatchHub } from './watch-hub.js';
+import { MAX_GATHERED, type WatchHub } from './watch-hub.js';
 import type { Watcher } from './watcher.js';
 
 export interface CatchUpDeps {
@@ -124,8 +124,9 @@ export class CatchUp {
   ): void {
     const last = lastStored + unflushed.length;
     const records = unflushed.reduce((sum, { begin, end }) => sum + end - begin, stored.length);
-    this.deps.hub.beginReading(first, last, records);
-    this.delivery = this.deliver(first, last, this.gather(stored, unflushed), this.isLong(records));
+    const isLong = this.isLong(records);
+    this.deps.hub.beginReading(first, last, isLong ? MAX_GATHERED / records : Number.POSITIVE_INFINITY);
+    this.delivery = this.deliver(first, last, this.gather(stored, unflushed), isLong);
     this.continueDelivery();
   }
 
@@ -146,14 +147,15 @@ export class CatchUp {
         this.records++;
         this.bytes += size;
       }
-      if (this.slice.spend(READ_WORK + hub.reading.size) || (isLong && this.full)) yield;
+      if (this.slice.spend(READ_WORK + hub.behind.size) || (isLong && this.full)) yield;
     }
     unpin();
-    for (let watcher = hub.reading.first; watcher !== null; watcher = hub.reading.first) {
+    for (const watcher of hub.reading) {
       const work = READ_WORK + watcher.gathered.length;
       hub.advance(watcher, last);
       if (this.slice.spend(work)) yield;
     }
+    hub.reading.clear();
   }
 
   /** Gathers the events of one record after another, and yields its size. */

@@ -24,9 +24,7 @@ import { WatcherGroup } from './watcher-group.js';
 /** The time for gathering, and again for sending. Falling behind costs more, so a usual batch must fit easily. */
 const NOTIFY_MS = 10;
 /** Limits the heap that the watchers of a large revision use together. */
-const MAX_GATHERED = 1_000_000;
-/** Watchers that share one read of history. */
-const MAX_READING = 2000;
+export const MAX_GATHERED = 1_000_000;
 
 interface LongRevision {
   readonly main: number;
@@ -38,8 +36,8 @@ interface LongRevision {
 
 export class WatchHub {
   readonly behind = new WatcherGroup();
-  /** Watchers that are behind, and get the history that is being read. None joins it later. */
-  readonly reading = new WatcherGroup();
+  /** Those of them that get the history that is being read. None joins it later. */
+  readonly reading = new Set<Watcher>();
   private readonly synced = new WatcherGroup();
   private readonly blocked = new Set<Watcher>();
   private readonly stalled = new Set<Watcher>();
@@ -75,7 +73,7 @@ export class WatchHub {
   }
 
   get behindSize(): number {
-    return this.behind.size + this.reading.size + this.stalled.size;
+    return this.behind.size + this.stalled.size;
   }
 
   get blockedSize(): number {
@@ -193,14 +191,14 @@ export class WatchHub {
 
   /** Gathers a change for the watchers that are `reading`. Events contain views of `record`: it must not be overwritten. */
   gather(key: string, record: Uint8Array, main: number): void {
-    this.reading.collect(key, this.matched);
+    this.matchReading(key);
     if (this.matched.length > 0) this.gatherForMatched(new Change(this.state, key, record), main);
   }
 
   /** Like `gather`. The record is read only if a watcher matches: it may be flushed by now. */
   gatherVersion(entry: KeyEntry, main: number, sub: number): void {
     const { key } = entry;
-    this.reading.collect(key, this.matched);
+    this.matchReading(key);
     if (this.matched.length === 0) return;
     let position = entry.countBefore(main);
     while (entry.subAt(position) < sub) position++;
@@ -209,6 +207,15 @@ export class WatchHub {
     } catch (error) {
       for (const watcher of this.matched.splice(0)) this.stall(watcher, error);
     }
+  }
+
+  private matchReading(key: string): void {
+    const { matched, reading, behind } = this;
+    behind.collect(key, matched);
+    if (reading.size === behind.size) return;
+    let kept = 0;
+    for (const watcher of matched) if (reading.has(watcher)) matched[kept++] = watcher;
+    matched.length = kept;
   }
 
   private gatherForMatched(change: Change, main: number): void {
@@ -259,17 +266,10 @@ export class WatchHub {
     watcher.sink.compacted(revision + 1);
   }
 
-  /** Selects the watchers that get the history from revision `first` to `last`, which has so many records. */
-  beginReading(first: number, last: number, records: number): void {
-    const max = Math.min(MAX_READING, MAX_GATHERED / records);
-    let watcher = this.behind.first;
-    while (watcher !== null && this.reading.size < max) {
-      const { next, minRevision } = watcher;
-      if (minRevision >= first && minRevision <= last) {
-        this.behind.remove(watcher);
-        this.reading.add(watcher);
-      }
-      watcher = next;
+  /** Selects at most `max` watchers that get the history from revision `first` to `last`. */
+  beginReading(first: number, last: number, max: number): void {
+    for (let watcher = this.behind.first; watcher !== null && this.reading.size < max; watcher = watcher.next) {
+      if (watcher.minRevision >= first && watcher.minRevision <= last) this.reading.add(watcher);
     }
   }
 
@@ -277,7 +277,9 @@ export class WatchHub {
   advance(watcher: Watcher, last: number): void {
     if (watcher.gathered.length > 0) this.offer(watcher, last);
     else watcher.minRevision = last + 1;
-    if (watcher.status === 'behind') this.place(watcher);
+    if (watcher.status !== 'behind') return;
+    if (watcher.minRevision > this.notified) this.place(watcher);
+    else this.behind.moveToEnd(watcher);
   }
 
   /** Ends a watcher if its next revision is compacted. It must not be blocked. */
@@ -308,8 +310,8 @@ export class WatchHub {
 
   /** Moves all watchers to another hub with the same history. */
   moveTo(next: WatchHub): void {
-    const { synced, waiting, behind, reading, blocked, stalled } = this;
-    for (const watcher of [...synced.all(), ...waiting, ...behind.all(), ...reading.all(), ...blocked, ...stalled]) {
+    const { synced, waiting, behind, blocked, stalled } = this;
+    for (const watcher of [...synced.all(), ...waiting, ...behind.all(), ...blocked, ...stalled]) {
       if (watcher.status === 'synced') this.rewind(watcher, this.notified + 1);
       const { status } = watcher;
       this.leave(watcher);
@@ -339,6 +341,7 @@ export class WatchHub {
   }
 
   private leave(watcher: Watcher): void {
+    this.reading.delete(watcher);
     if (watcher.status === 'waiting') this.waiting.delete(watcher);
     else if (watcher.status === 'blocked') this.blocked.delete(watcher);
     else if (watcher.status === 'stalled') this.stalled.delete(watcher);

@@ -19,6 +19,12 @@ export class WatcherGroup {
     return all;
   }
 
+  /** Moves the watcher after all others. */
+  moveToEnd(watcher: Watcher): void {
+    this.unlink(watcher);
+    this.link(watcher);
+  }
+
   add(watcher: Watcher): void {
     this.link(watcher);
     if (watcher.to !== null) {
