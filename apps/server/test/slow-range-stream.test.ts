@@ -17,11 +17,11 @@ function openStream(mvcc: Mvcc, sink: object): TypedStreamHandler<RangeRequest> 
     config: { maxRequestBytes: 20_000 },
     metrics: { counts: { ranges: 0 } },
   };
-  type Opener = (sink: object) => TypedStreamHandler<RangeRequest>;
+  type Opener = (sink: object, call: object) => TypedStreamHandler<RangeRequest>;
   const openers: Opener[] = [];
   const table = { addStream: (_method: object, opener: Opener) => openers.push(opener) };
   addRangeStream(table as never, member as never, { demand: () => undefined, checkOngoing: () => undefined } as never);
-  return (openers[0] as Opener)(sink);
+  return (openers[0] as Opener)(sink, {});
 }
 
 it('a client that takes a stream slowly, but is never idle, does not delay compaction for long', async () => {

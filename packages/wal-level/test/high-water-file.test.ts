@@ -37,12 +37,9 @@ async function openFile() {
   return { scheduler, path, file };
 }
 
-test('a write is in its slot at once, and one sync follows within the lag for all of them', async () => {
+test('a write is in its slot when it is done, and one sync follows within the lag for all of them', async () => {
   const { scheduler, path, file } = await openFile();
   for (const slot of [0, 1] as const) await completed((done) => file.write(slot, bytes, false, done));
-  let done = 0;
-  for (const slot of [0, 1] as const) file.write(slot, bytes, false, () => done++);
-  expect(done).toBe(2);
   for (const slot of [0, 1] as const) {
     const content = await readFile(highWaterPath(path, slot));
     expect([...content.subarray(0, 3)]).toEqual([1, 2, 3]);
@@ -50,7 +47,7 @@ test('a write is in its slot at once, and one sync follows within the lag for al
   }
   expect(scheduler.tasks.map(({ delayMs }) => delayMs)).toEqual([100]);
   scheduler.tasks[0]?.run();
-  file.write(0, bytes, false, () => {});
+  await completed((done) => file.write(0, bytes, false, done));
   expect(scheduler.tasks.length).toBe(2);
   await completed((closed) => file.close(closed));
   expect(scheduler.tasks[1]?.cancelled).toBe(true);
