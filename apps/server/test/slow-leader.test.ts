@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { SlowLeader } from '../src/ladder/slow-leader.js';
 
 interface Second {
-  /** Of members 1 to 3. Member 1 leads. */
+  /** The lags of members 1 to 3. Member 1 leads. */
   readonly behind: readonly number[];
   readonly uncommittedMs?: number;
   readonly loopLagMs?: number;

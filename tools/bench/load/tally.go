@@ -15,7 +15,7 @@ type Result struct {
 	Seconds float64 `json:"seconds"`
 	P50Ms   float64 `json:"p50Ms"`
 	P99Ms   float64 `json:"p99Ms"`
-	// Of bystanders only.
+	// Counted only in a run with bystanders.
 	LostLeases int `json:"lostLeases"`
 }
 

@@ -59,7 +59,7 @@ export interface LoadResult {
   readonly seconds: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
-  /** Of bystanders only. */
+  /** Counted only in a run with bystanders. */
   readonly lostLeases?: number;
 }
 

@@ -36,7 +36,7 @@ class LogFile {
   #queue: Uint8Array[] = [];
   #queuedBytes = 0;
   #isWriting = false;
-  /** Of the last write. Its bytes are queued again, and no more are taken until they are written. */
+  /** The error of the last write. Its bytes are queued again, and no more are taken until they are written. */
   #failure: Error | null = null;
 
   constructor(descriptor: number) {

@@ -16,7 +16,7 @@ export type SlowdownKind = (typeof SLOWDOWN_KINDS)[number];
 export interface SlownessSetup {
   readonly seed: number;
   readonly voters: number;
-  /** Of the client that holds the most. */
+  /** The leases of the client that holds the most. */
   readonly leases: number;
   readonly putEveryMs: number;
 }
