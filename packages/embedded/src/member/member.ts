@@ -21,6 +21,8 @@ import { errorForApp, STANDBY_ADVICE } from './server-errors.js';
 import { serverLogger } from './server-logger.js';
 import { sharedPort } from './shared-port.js';
 
+const NEVER_SLOW_MS = 86_400_000;
+
 /** A copy that is gone rarely returns, and the data is small: so the ladder acts sooner than it does for servers. */
 const POLICY: NonNullable<ServerOptions['policy']> = {
   activeSize: 3,
@@ -79,6 +81,9 @@ export class Member {
       ...joining(options, apps),
       name: own.address,
       maxClusterVersion: CLUSTER_VERSION,
+      // The app is the only client, and sees for itself how long its calls take.
+      warningUnaryRequestDurationMs: NEVER_SLOW_MS,
+      warningApplyDurationMs: NEVER_SLOW_MS,
       ...(options.dir === undefined ? { dataDir: folder.dataDir, ballastBytes: 0 } : { dataDir: options.dir }),
       // A redirect would lead to the port between the copies.
       standbyMode: 'forward',
