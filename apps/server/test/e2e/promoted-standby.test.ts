@@ -4,7 +4,7 @@ import { Client } from '@understudy/client';
 import { encodeGrpcMessage, WatchCreateRequest, WatchRequest } from '@understudy/protocol';
 import { TestCluster, waitUntil } from '@understudy/testbed';
 import { expect, it, onTestFinished } from 'vitest';
-import { setPolicy } from './ladder-status.js';
+import { ladderStatus, setPolicy } from './ladder-status.js';
 
 async function watch(session: ClientHttp2Session, metadata = {}): Promise<ClientHttp2Stream> {
   const stream = session.request({
@@ -38,6 +38,8 @@ it('a standby that has become a voter asks its gRPC clients without a token to r
 
   await setPolicy(client, { activeSize: '3', stabilizationTime: '1s' });
   await waitUntil('the standby votes', async () => {
+    // Until it has applied its own record, it does not know that it is a learner.
+    if ((await ladderStatus(client)).voters < 3) return false;
     const { isLearner, isRedirected, appliedIndex } = await cluster.status(standby);
     return !isLearner && !isRedirected && appliedIndex > 0;
   });
