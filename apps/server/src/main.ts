@@ -18,7 +18,7 @@ import { RemovedError } from './running-server.js';
 import { startServer } from './start-server.js';
 import { writeLogFilesInBackground } from './telemetry/log-file.js';
 import { createLogger } from './telemetry/logger.js';
-import { withSourceLines } from './telemetry/source-lines.js';
+import { readSourceMapsInBackground, withSourceLines } from './telemetry/source-lines.js';
 import { VERSION_TEXT } from './version.js';
 
 export interface Launcher {
@@ -80,8 +80,17 @@ async function run(
     logger.info('ready to serve client requests');
     notifyReady(logger, process.env);
   });
-  const endBackgroundWrites = writeLogFilesInBackground();
-  return reportEnd(await server.ended.finally(endBackgroundWrites), config.dataDir, logger);
+  return reportEnd(await withoutBlockingLog(server.ended), config.dataDir, logger);
+}
+
+/** Keeps the log off the event loop until `ended` settles, or the process crashes. */
+function withoutBlockingLog<End>(ended: Promise<End>): Promise<End> {
+  const ends = [writeLogFilesInBackground(), readSourceMapsInBackground()];
+  const end = (): void => {
+    for (const one of ends) one();
+  };
+  process.prependListener('uncaughtExceptionMonitor', end);
+  return ended.finally(end);
 }
 
 /** Resolves with the exit code. */

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { withSourceLines } from '../src/telemetry/source-lines.js';
+import { readSourceMapsInBackground, withSourceLines } from '../src/telemetry/source-lines.js';
 
 let folder: string;
 let map: string;
@@ -36,6 +36,12 @@ it('a trace names files and lines of the sources, and keeps its other frames', (
     expect.stringMatching(/outer \(outer\.ts:3\)$/),
   ]);
   expect(others).toEqual(stack.split('\n').slice(3));
+});
+
+it('a serving member does not wait for the map', async ({ onTestFinished }) => {
+  onTestFinished(readSourceMapsInBackground());
+  expect(withSourceLines(stack, folder)).toBe(stack);
+  await expect.poll(() => withSourceLines(stack, folder)).toContain('inner.ts:602');
 });
 
 it.each([

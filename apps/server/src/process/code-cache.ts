@@ -93,11 +93,8 @@ function loadCode(cache: string, source: Source): Script | null {
 
 /** Writes in place: if two processes write at once, or one is killed, the checksum is wrong, and a later start writes it again. */
 function writeCode(cache: string, source: Source, code: Buffer): void {
-  try {
-    fs.writeFileSync(cache, Buffer.concat([headerOf(source, code), code]));
-  } catch {
-    // The disk is full or read-only.
-  }
+  // An error means that the disk is full or read-only.
+  fs.writeFile(cache, Buffer.concat([headerOf(source, code), code]), () => undefined);
 }
 
 function headerOf(source: Source, code: Buffer): Buffer {
