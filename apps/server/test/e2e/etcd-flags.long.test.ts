@@ -38,7 +38,8 @@ describe.skipIf(lacks('go'))('etcd 3.7', { timeout: 900_000 }, () => {
   it('has every flag of ours that is not said to be our own, but for those of its older versions', () => {
     const older = ['initial-corrupt-check', 'compact-hash-check-enabled', 'config-file'];
     const names = FLAGS.filter(({ name, own }) => own !== true && !defaults.has(name)).map(({ name }) => name);
-    expect(names.sort()).toEqual(older.sort());
+    // It was released with an ETCD_ variable, which it would lose as a flag of our own.
+    expect(names.sort()).toEqual([...older, 'scrub-interval'].sort());
   });
 
   it('may be given each of its defaults', () => {
