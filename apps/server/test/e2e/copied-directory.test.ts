@@ -153,7 +153,10 @@ it('a disk that is reverted while its member runs is detected by the leader from
   // Marking the directory with the cluster version renames files.
   await waitUntil('the directory is marked', () => victim.process.output.includes('the cluster has a new version'));
   const older = join(cluster.directory, 'older');
-  await cp(victim.dataDir, older, { recursive: true });
+  // A disk snapshot is of one moment. A copy that spans a write would count as damaged instead.
+  const pid = victim.process.pid as number;
+  process.kill(pid, 'SIGSTOP');
+  await cp(victim.dataDir, older, { recursive: true }).finally(() => process.kill(pid, 'SIGCONT'));
   const load = new WriteLoad(client, 4);
   await load.more(200);
   await load.stop();
