@@ -9,6 +9,8 @@ import type { ClaimsSetup, Defect } from './plan.js';
 /** The least size of the state. A small machine has less than that. */
 export const STATE_BYTES = 32 * 1024;
 
+/** Too little for one key. A machine that can hold the present state is fit. */
+const SMALL_HEAP_BYTES = 16;
 const GIB = 2 ** 30;
 const SECRET = Buffer.from('the secret of this fleet');
 const OTHER_SECRET = Buffer.from('the secret of another fleet');
@@ -89,7 +91,7 @@ export class Inventory {
 
   /** Machines without a defect differ too, but each has enough for the quota. */
   private equip(machine: Machine, defect: Defect | null): void {
-    const heapBytes = defect === 'small-memory' ? 1024 : this.random.pick([1, 2, 8]) * GIB;
+    const heapBytes = defect === 'small-memory' ? SMALL_HEAP_BYTES : this.random.pick([1, 2, 8]) * GIB;
     const settings: Partial<Config> = {
       clusterSecret: defect === 'other-secret' ? OTHER_SECRET : SECRET,
       quotaBackendBytes: defect === 'small-quota' ? STATE_BYTES / 2 : 2 * GIB,
