@@ -119,6 +119,12 @@ export class LogOutput {
 
 const { O_APPEND, O_CREAT, O_NOCTTY = 0, O_NONBLOCK = 0, O_RDWR, O_WRONLY } = constants;
 
+/**
+ * Without `bigint`, the result of a synchronous `stat` stays in a buffer that `realpathSync` reads. If it describes a pipe
+ * or a socket, Node stops resolving symbolic links, and later imports load linked packages twice.
+ */
+const STAT = { bigint: true } as const;
+
 /** Descriptors that all loggers of the process share. */
 const standard: { stdout?: number; stderr?: number } = {};
 /** The log files by device and inode. They stay open, since a server may still log after its shutdown. */
@@ -129,14 +135,14 @@ export function openLogDestination(output: string): WriteBytes {
   const isStandard = output === 'stdout' || output === 'stderr';
   if (isStandard) standard[output] ??= openStandard(output);
   const descriptor = isStandard ? (standard[output] as number) : openPath(output);
-  return fstatSync(descriptor).isFile() ? logFileAt(descriptor) : (bytes) => writeSync(descriptor, bytes);
+  return fstatSync(descriptor, STAT).isFile() ? logFileAt(descriptor) : (bytes) => writeSync(descriptor, bytes);
 }
 
 function openPath(path: string): number {
   // A named pipe cannot be opened for writing alone before its reader is there.
-  const access = statSync(path, { throwIfNoEntry: false })?.isFIFO() ? O_RDWR : O_WRONLY;
+  const access = statSync(path, { ...STAT, throwIfNoEntry: false })?.isFIFO() ? O_RDWR : O_WRONLY;
   const opened = openSync(path, access | O_APPEND | O_CREAT | O_NONBLOCK | O_NOCTTY, 0o600);
-  const { dev, ino } = fstatSync(opened, { bigint: true });
+  const { dev, ino } = fstatSync(opened, STAT);
   const descriptor = files.get(`${dev}:${ino}`) ?? opened;
   if (descriptor === opened) files.set(`${dev}:${ino}`, opened);
   else closeSync(opened);
@@ -150,7 +156,7 @@ function openPath(path: string): number {
 function openStandard(name: 'stdout' | 'stderr'): number {
   const descriptor = name === 'stdout' ? 1 : 2;
   try {
-    const kind = fstatSync(descriptor);
+    const kind = fstatSync(descriptor, STAT);
     if (kind.isFile()) return descriptor;
     return openSync(`/proc/self/fd/${descriptor}`, O_WRONLY | O_NONBLOCK | O_NOCTTY);
   } catch {

@@ -41,18 +41,12 @@ async function isValid(certFile: string, keyFile: string): Promise<boolean> {
   }
 }
 
-/** Loaded only if they are needed, since that takes a while. */
-let libraries: ReturnType<typeof loadLibraries> | undefined;
-
-/** In turn: the second registers its types with the first. */
-async function loadLibraries() {
-  const { AsnConvert, OctetString } = await import('@peculiar/asn1-schema');
-  return { AsnConvert, OctetString, x509: await import('@peculiar/asn1-x509') };
-}
-
 async function makeCertificate({ hosts, validityYears }: SelfSigned): Promise<{ cert: string; key: string }> {
-  libraries ??= loadLibraries();
-  const { AsnConvert, OctetString, x509 } = await libraries;
+  // Loaded only if it is needed, since that takes a while.
+  const [{ AsnConvert, OctetString }, x509] = await Promise.all([
+    import('@peculiar/asn1-schema'),
+    import('@peculiar/asn1-x509'),
+  ]);
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const extension = (extnID: string, value: object, critical = false): InstanceType<typeof x509.Extension> =>
     new x509.Extension({ extnID, critical, extnValue: new OctetString(AsnConvert.serialize(value)) });
