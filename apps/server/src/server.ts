@@ -5,22 +5,19 @@
 
 import {
   Ballast,
-  ConfigError,
   clearStandbyInfo,
   DiskFullError,
   explainDiskFull,
   makeDirectory,
   newStandbyInfo,
-  recoverSurvivor,
   writeStandbyInfo,
 } from '@understudy/data-dir';
 import { type ClusterReport, formatId } from '@understudy/state-machine';
-import type { Renewal, Yield } from './bootstrap/decision.js';
-import { readGenerationRecord } from './bootstrap/generation-file.js';
 import { withDiscovered } from './bootstrap/sources/discovered-cluster.js';
 import type { Config } from './config/config.js';
-import type { GenerationOptions } from './config/generation-options.js';
 import type { Environment } from './environment.js';
+import { type ClusterChange, Generations } from './generations/generations.js';
+import type { GenerationOptions } from './generations/options.js';
 import { SetAsideData } from './identity/set-aside-data.js';
 import { SurveyLoop } from './identity/survey-loop.js';
 import type { RecordWatch } from './kubernetes/record-watch.js';
@@ -30,7 +27,6 @@ import { deferred } from './member/deferred.js';
 import { unconnectedVoters } from './member/health/peer-faults.js';
 import type { StartContext } from './member/open/open-member.js';
 import { type BootstrapMode, openBootstrapMode } from './modes/bootstrap-mode.js';
-import { GenerationWatch } from './modes/generation-watch.js';
 import type { ModeEnd } from './modes/mode.js';
 import { openPeerMode, type PeerMode, type PeerModeDeps } from './modes/peer-mode.js';
 import { watchRecord } from './modes/pod-readiness.js';
@@ -52,6 +48,7 @@ interface LoopDeps {
   /** They are bound already, and are closed when the loop ends. */
   readonly ports: Ports;
   readonly replicaSet: ReplicaSet | undefined;
+  readonly generations: GenerationOptions | undefined;
   readonly onMode: ((mode: object) => void) | undefined;
 }
 
@@ -70,9 +67,7 @@ export class Server {
   /** Set at the end: whether the machine was a member then. */
   #endedAs: 'ended' | 'none' | null = null;
   #stopping = false;
-  #generations: GenerationWatch | null = null;
-  /** What the present mode is being closed for. */
-  #change: Renewal | Yield | null = null;
+  #generations: Generations | null = null;
   readonly #joined = deferred<void>();
   readonly joined = this.#joined.promise;
   readonly #end = deferred<ServerEnd>();
@@ -126,8 +121,8 @@ export class Server {
 
   /** Opens the first mode. If that fails, only the ports are left open. */
   async start(): Promise<void> {
-    const { ports, environment } = this.#deps;
-    const { dataDir, generations } = this.#config;
+    const { ports, environment, generations } = this.#deps;
+    const { dataDir } = this.#config;
     try {
       await this.#discover();
       ports.peer.advertisedUrl = this.#config.advertisePeerUrls[0];
@@ -152,7 +147,7 @@ export class Server {
 
   async whyNotReady(): Promise<string | null> {
     const why = (await this.#whyNotServing()) ?? this.#recordWatch?.whyNotReady() ?? (await this.#gate.whyClosed());
-    return this.#generations?.obstacle ?? why ?? this.#generations?.whyNotReady() ?? null;
+    return this.#generations?.whyNotReady(why) ?? why;
   }
 
   whyNoVoterMayStop(): Promise<string | null> {
@@ -160,20 +155,8 @@ export class Server {
   }
 
   async #watchGenerations(options: GenerationOptions): Promise<void> {
-    const { logger, environment, ports } = this.#deps;
-    const { disk } = environment;
-    const mode = () => (this.#mode?.kind === 'bootstrap' || this.#change !== null ? null : this.#mode);
-    const execute = (change: Renewal | Yield): void => {
-      this.#change = change;
-      if (this.#mode?.kind === 'peer') this.#mode.close();
-      else this.#mode?.stop();
-    };
-    const record = await readGenerationRecord(this.#config.dataDir, disk);
-    const deps = { logger, disk, peerPort: ports.peer, mode, execute };
-    const watch = new GenerationWatch(deps, this.#config, options, record);
-    this.#generations = watch;
-    this.#modeDeps.surveys.add(watch);
-    ports.peer.generation = (caller) => watch.answer(caller);
+    const mode = () => (this.#mode?.kind === 'bootstrap' ? null : this.#mode);
+    this.#generations = await Generations.start({ ...this.#modeDeps, mode }, this.#config, options);
   }
 
   async #stopWatching(): Promise<void> {
@@ -228,17 +211,14 @@ export class Server {
     this.#mode = mode;
     void mode.joined.then(this.#joined.resolve);
     if (mode.kind === 'bootstrap') return;
-    this.#generations?.begins(mode);
+    this.#generations?.modeBegins(mode);
     this.#deps.onMode?.(mode);
   }
 
   /** Null if the process is to end. */
   async #openNext(end: ModeEnd, memberId: number): Promise<Mode | null> {
-    const change = this.#change;
-    this.#change = null;
-    // If the mode has ended for a reason of its own, the decision is outdated.
-    if (change !== null && (end.kind === 'closed' || end.kind === 'stopped'))
-      return this.#changeCluster(change, memberId);
+    const change = await this.#generations?.modeEnded(end, memberId);
+    if (change) return this.#changeCluster(change, memberId);
     if (end.kind === 'activated') return this.#openFromDisk({ activation: end.plan, rolledBack: null });
     if (end.kind === 'damaged' || end.kind === 'exists')
       return this.#openFromDisk({ activation: null, rolledBack: null });
@@ -248,31 +228,15 @@ export class Server {
   }
 
   /** Each step is atomic. After a crash between two, the machine is still in its former cluster, and decides again. */
-  async #changeCluster(change: Renewal | Yield, memberId: number): Promise<Mode> {
-    const { logger, environment } = this.#deps;
-    await this.#generations?.leaveCluster(change, memberId !== 0);
+  async #changeCluster(change: ClusterChange, memberId: number): Promise<Mode> {
     if (change.kind === 'yield') {
       if (memberId !== 0) return this.#standByAfter(memberId, change.cluster, change.reason);
-      await writeStandbyInfo(this.#config.dataDir, newStandbyInfo(change.cluster), environment.disk);
+      await writeStandbyInfo(this.#config.dataDir, newStandbyInfo(change.cluster), this.#deps.environment.disk);
       return openStandbyMode(this.#modeDeps, this.#config, change.cluster);
     }
-    const { plan, replaced } = change;
-    logger.info({ replaced }, 'starting a new generation');
-    if (plan === null) await this.#recover(memberId);
-    else if (memberId !== 0) await this.#setAside(memberId, bareReport(formatId(plan.clusterId)), false);
+    const { plan } = change;
+    if (plan !== null && memberId !== 0) await this.#setAside(memberId, bareReport(formatId(plan.clusterId)), false);
     return this.#openFromDisk({ activation: plan, rolledBack: null });
-  }
-
-  /** If the data is unusable, it stays as it is, and the next best machine is nominated. */
-  async #recover(memberId: number): Promise<void> {
-    const { dataDir, generations } = this.#config;
-    try {
-      await (generations?.recover ?? recoverSurvivor)(dataDir);
-    } catch (err) {
-      if (!(err instanceof ConfigError)) throw err;
-      this.#deps.logger.error({ err }, 'no new generation can start from the data of this copy');
-      this.#generations?.markUnusable(memberId);
-    }
   }
 
   /** Peer mode if there is a log, or if one is to be created; else standby mode. */

@@ -6,10 +6,10 @@ import { checkOptions } from './config/check-options.js';
 import { type Config, resolveOptions } from './config/config.js';
 import { configWarnings } from './config/config-warnings.js';
 import { findOwnHost } from './config/discovered-hosts.js';
-import type { GenerationOptions } from './config/generation-options.js';
 import { namingOptions } from './config/option-names.js';
 import type { ServerOptions } from './config/server-options.js';
 import type { Environment } from './environment.js';
+import type { GenerationOptions } from './generations/options.js';
 import { faultOfReplicaSet, type ReplicaSet } from './ladder/replica-set.js';
 import { createLogger, type Logger } from './telemetry/logger.js';
 

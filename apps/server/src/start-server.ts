@@ -2,10 +2,10 @@
 import { ConfigError, refuseEtcdDirectory } from '@understudy/data-dir';
 import { type HttpRoute, PortError } from '@understudy/rpc-server';
 import { type Config, completeConfig } from './config/config.js';
-import type { GenerationOptions } from './config/generation-options.js';
 import { withOptionNames } from './config/option-names.js';
 import type { PublicConfig } from './config/public-config.js';
 import { type Environment, systemEnvironment } from './environment.js';
+import type { GenerationOptions } from './generations/options.js';
 import { confineToNamespace, refuseCopy } from './kubernetes/namespace.js';
 import { checkCertificateName } from './kubernetes/pod-certificate.js';
 import type { ReplicaSet } from './ladder/replica-set.js';
@@ -53,7 +53,7 @@ export async function startServer(first: StartOptions | ServerDeps, given?: Publ
 
 /** If it fails, nothing is left open. */
 async function openServer(deps: ServerDeps, given: Config): Promise<ListeningServer> {
-  const { logger, environment: unconfined = systemEnvironment, routes, replicaSet, onMode } = deps;
+  const { logger, environment: unconfined = systemEnvironment, routes, replicaSet, generations, onMode } = deps;
   const { statefulSet: pod, peerTls } = given;
   const environment = pod ? confineToNamespace(unconfined, pod) : unconfined;
   let ports: Ports | undefined;
@@ -63,8 +63,8 @@ async function openServer(deps: ServerDeps, given: Config): Promise<ListeningSer
     await refuseEtcdDirectory(given.dataDir, environment.disk);
     if (pod) await refuseCopy(environment, pod, given.dataDir);
     if (pod && peerTls?.trustedCaFile) await checkCertificateName(logger, pod, peerTls.certFile);
-    const config = { ...(await ports.listen()), generations: deps.generations };
-    const server = new Server({ logger, environment, ports, replicaSet, onMode }, config);
+    const config = { ...(await ports.listen()), embedded: generations && { autoRecover: generations.isAutomatic } };
+    const server = new Server({ logger, environment, ports, replicaSet, generations, onMode }, config);
     await server.start();
     return publicFace(server, new Shutdown(server, logger));
   } catch (error) {

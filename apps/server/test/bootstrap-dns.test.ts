@@ -88,9 +88,8 @@ describe('machines behind a name', () => {
     expect(machines.bootstrapped).toEqual([[urlOf(1)]]);
   });
 
-  describe('with generations', () => {
-    const generations = { isAutomatic: true, goneAfterMs: 30_000, isRequested: () => false };
-    const config = { ...CONFIG, generations: { ...generations, leases: () => new Map(), onChange: () => undefined } };
+  describe('for the copies of an app', () => {
+    const config = { ...CONFIG, embedded: { autoRecover: true } };
 
     it('do not wait for a replaced one that cannot have bootstrapped', async () => {
       const machines = new Machines(3, undefined, config);

@@ -187,6 +187,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
       'integrity',
       'console',
       'modes',
+      'generations',
       'testing',
     ],
     shared: ['environment', 'version'],

@@ -52,7 +52,7 @@ function decideByCluster(disk: DiskState, answers: Answers | null, options: Deci
       followPods(method.pod, registration, answers, options) ?? bootstrapByStatefulSet(method.pod, answers, options)
     );
   }
-  const reports = options.generations ? ofOneCluster(answers.reports, registration) : answers.reports;
+  const reports = options.embedded ? ofOneCluster(answers.reports, registration) : answers.reports;
   const existing = followReports(registration, reports, options) ?? followMemory(answers.machines);
   return existing ?? bootstrapByDns(registration, answers.machines, options);
 }

@@ -2,12 +2,10 @@
 import { ConfigError, type StandbyInfo } from '@understudy/data-dir';
 import type { ClusterReport, MemberRecord } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
-import type { GenerationOptions } from '../config/generation-options.js';
 import type { InitialDirectories } from '../identity/initial-directories.js';
 import type { RecordReading } from '../kubernetes/cluster-record.js';
 import type { Reading } from '../kubernetes/stateful-set.js';
 import type { Answer } from '../peers/discovery.js';
-import type { GenerationReport, ReplacedCluster } from '../peers/generation-report.js';
 import type { KnownAtStart } from '../peers/known-peers.js';
 
 /** What the data directory holds. */
@@ -94,63 +92,6 @@ export interface Wait {
 export interface Refusal {
   readonly kind: 'refuse';
   readonly error: ConfigError;
-}
-
-/** A member or standby with generations, as it is when the answers have come. */
-export interface RunningMachine {
-  readonly report: GenerationReport;
-  readonly hasLeader: boolean;
-  /** Its data directory last served at another address. */
-  readonly hasMoved: boolean;
-  /** For how much longer one of its clients may rely on a lease. */
-  readonly leasesLeftMs: number;
-  /** For how long every decision has had `isLost`. */
-  readonly lostForMs: number;
-  /** For how long its cluster has had a leader that this machine does not follow. */
-  readonly strandedForMs: number;
-}
-
-export interface GenerationInput
-  extends Pick<GenerationOptions, 'isAutomatic' | 'goneAfterMs'>,
-    Pick<DecisionOptions, 'nonce'> {
-  /** A new generation needs this many machines. */
-  readonly expect: number;
-}
-
-export type GenerationDecision = { readonly kind: 'serve' } | Stalled | Withhold | Yield | Renewal;
-
-/** The cluster has no leader. Keep the vote, and probe again. */
-export interface Stalled {
-  readonly kind: 'stalled';
-  readonly reason: string;
-  /** It can never have one again. */
-  readonly isLost?: boolean;
-  readonly nominee?: string;
-}
-
-/** Refuse writes and lease renewals, and probe again. */
-export interface Withhold {
-  readonly kind: 'withhold';
-  readonly reason: string;
-}
-
-/** Set the data aside, and stand by for another cluster. */
-export interface Yield {
-  readonly kind: 'yield';
-  readonly cluster: ClusterReport;
-  /** The member at which that cluster was found. */
-  readonly peerUrl: string;
-  /** Announced from then on, so that the rest of the former cluster follows. */
-  readonly replaced: readonly ReplacedCluster[];
-  readonly reason: string;
-}
-
-/** Start the next generation, as its only voter. */
-export interface Renewal {
-  readonly kind: 'renew';
-  readonly replaced: readonly ReplacedCluster[];
-  /** The empty cluster to bootstrap; null if this machine's data is recovered instead. */
-  readonly plan: MemberPlan | null;
 }
 
 export function waitFor(reason: string): Wait {

@@ -59,7 +59,7 @@ export function bootstrapByDns(
   if (unanswered !== null) return unanswered;
   const candidates = candidatesIn(machines);
   const isOwn = (answer: Answer): boolean => answer.kind === 'none' && answer.registration === registration;
-  if (options.generations && !machines.some((answer) => isOwn(answer) && !answer.isIndirect)) {
+  if (options.embedded && !machines.some((answer) => isOwn(answer) && !answer.isIndirect)) {
     return waitFor(
       `no copy knows a cluster, and ${options.join.join(', ')} does not list the address of this copy, ${options.advertisePeerUrls.join()}. peers must list each copy, as a headless Service does, and not a load balancer; if a listed address is translated to this copy alone, set host to it`,
     );

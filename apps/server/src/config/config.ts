@@ -12,7 +12,6 @@ import { discoveryFlags } from './discovery-flags.js';
 import { CombinationError } from './flag-errors.js';
 import { optionsOfFlags } from './flag-options.js';
 import type { FlagSettings } from './flag-settings.js';
-import type { GenerationOptions } from './generation-options.js';
 import { autoCompaction } from './history-flags.js';
 import { initialCluster } from './initial-cluster.js';
 import { logFlags } from './log-flags.js';
@@ -28,7 +27,8 @@ import { urlFlags, urlsOf } from './url-flags.js';
 
 /** The configuration inside the server. Every default is already applied. */
 export interface Config extends Required<PublicConfig>, FlagSettings {
-  readonly generations?: GenerationOptions | undefined;
+  /** Set for a copy of an app. Copies settle conflicts between their clusters while they run, and not at their start. */
+  readonly embedded?: { readonly autoRecover: boolean } | undefined;
 }
 
 /** Fills in what a program's configuration omits. It is called where one enters the package. */

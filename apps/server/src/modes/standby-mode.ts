@@ -83,10 +83,7 @@ async function openLoop(deps: StandbyModeDeps, config: Config, cluster: ClusterR
       onLeaderChange: () => deps.clientPort.leaderChanged(),
       save: (changed) => writeStandbyInfo(config.dataDir, changed, disk),
     },
-    {
-      ...machine,
-      hasDynamicAddresses: identityOptions(config).hasDynamicAddresses || config.generations !== undefined,
-    },
+    { ...machine, hasDynamicAddresses: identityOptions(config).hasDynamicAddresses },
     info,
   );
   return loop;

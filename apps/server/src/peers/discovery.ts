@@ -3,16 +3,18 @@
  * and on every standby. The request is GET /members on the peer port. For a client URL, the peer URLs are looked up
  * first.
  */
+import type { IncomingHttpHeaders } from 'node:http';
 import type { ClusterReport, MemberView } from '@understudy/state-machine';
 import { asInitialDirectories } from '../identity/initial-directories.js';
 import { type Destination, destinationsOf, dialTo } from '../net/addresses.js';
 import { type Dial, SYSTEM_DIAL } from '../net/dial.js';
 import { causeOf, type Fetched, fetchAnswer, fetchJson } from '../net/fetch-json.js';
 import { type ClusterMemory, type Machine, machineInHeaders, memoryInHeaders } from './cluster-memory.js';
-import { CALLER_HEADER, GENERATION_HEADER, type GenerationReport, generationIn } from './generation-report.js';
 import { askForSecret, SECRET_HEADER } from './secret-comparison.js';
 
 export const MEMBERS_PATH = '/members';
+/** A machine sends its peer URL in order to be found, even if no name lists it. */
+export const CALLER_HEADER = 'understudy-caller';
 /** This path is on the client port of every server with etcd's JSON gateway; a standby redirects it to a member. */
 const MEMBER_LIST_PATH = '/v3/cluster/member/list';
 const ASK_TIMEOUT_MS = 2000;
@@ -27,11 +29,7 @@ export type Answer = {
   readonly machine?: Machine | undefined;
   /** One of the two machines has a cluster secret, and they share none: see `Dial.secrets`. */
   readonly secretDiffers?: boolean | undefined;
-  readonly generation?: GenerationReport | undefined;
-  /** The names of `--join` do not list this address. */
-  readonly isUnlisted?: boolean;
-  /** The name could not be looked up. */
-  readonly isUnresolved?: boolean;
+  readonly headers?: IncomingHttpHeaders;
   /** This machine has reached itself at an address that is not its own, such as a load balancer's. */
   readonly isIndirect?: boolean;
 } & (
@@ -57,7 +55,7 @@ export function survey(
       (fetched) => ({
         ...answerIn(url, fetched),
         machine: machineInHeaders(fetched.headers),
-        generation: generationIn(fetched.headers[GENERATION_HEADER]),
+        headers: fetched.headers,
         secretDiffers: question?.isMismatch(fetched.headers[SECRET_HEADER]?.toString()),
       }),
       (error: Error) => ({ url, kind: 'silent', cause: causeOf(error, timeoutMs) }),

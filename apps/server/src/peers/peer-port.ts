@@ -26,7 +26,7 @@ export interface PeerBackend {
 export class PeerPort {
   /** The URL under which the cluster knows this port; each answer names it. */
   advertisedUrl: string | undefined;
-  generation: PeerPortDeps['generation'];
+  moreHeaders: PeerPortDeps['moreHeaders'];
   /** The last machine that has announced its peer URL, with the address from which it has called. */
   caller: { readonly url: string; readonly address: string; readonly atMs: number } | null = null;
   /** This machine's cluster secrets, with which callers compare theirs. */
@@ -57,7 +57,7 @@ export class PeerPort {
           machine: () =>
             this.advertisedUrl ? { peerUrl: this.advertisedUrl, memberId: this.#backend?.memberId } : null,
           secrets: () => this.#secrets,
-          generation: (caller) => this.generation?.(caller),
+          moreHeaders: (caller) => this.moreHeaders?.(caller),
           onCaller: (url, address) => {
             this.caller = { url, address, atMs: performance.now() };
           },

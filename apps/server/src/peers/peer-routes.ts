@@ -17,8 +17,7 @@ import {
 } from '@understudy/rpc-server';
 import type { ClusterReport } from '@understudy/state-machine';
 import { type ClusterMemory, type Machine, machineHeaders, memoryHeaders, peerUrlIn } from './cluster-memory.js';
-import { MEMBERS_PATH } from './discovery.js';
-import { CALLER_HEADER, GENERATION_HEADER, type GenerationReport } from './generation-report.js';
+import { CALLER_HEADER, MEMBERS_PATH } from './discovery.js';
 import { answerForSecret, SECRET_HEADER } from './secret-comparison.js';
 
 /** A standby opens its WebSocket to the leader here. */
@@ -45,8 +44,8 @@ export interface PeerPortDeps {
   readonly memory: () => ClusterMemory | null;
   /** Null until this member knows a cluster. */
   readonly clusterReport: () => ClusterReport | null;
-  /** Undefined without generations. */
-  readonly generation?: (caller: string | undefined) => GenerationReport | undefined;
+  /** More headers for the answer to GET /members. */
+  readonly moreHeaders?: (caller: string | undefined) => Readonly<Record<string, string>> | undefined;
   readonly onCaller?: (peerUrl: string, address: string) => void;
   /** The body of GET /version. */
   readonly version: () => object;
@@ -73,12 +72,14 @@ function route(deps: PeerPortDeps, request: IncomingMessage, response: ServerRes
   const path = pathOf(request);
   const memory = deps.memory();
   const machine = deps.machine();
-  const headers = { ...(machine && machineHeaders(machine)), ...(memory && memoryHeaders(memory)) };
-  for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
   const caller = peerUrlIn(request.headers[CALLER_HEADER]);
   if (caller !== undefined) deps.onCaller?.(caller, request.socket.remoteAddress?.replace(/^::ffff:/, '') ?? '');
-  const generation = path === MEMBERS_PATH && deps.generation?.(caller);
-  if (generation) response.setHeader(GENERATION_HEADER, JSON.stringify(generation));
+  const headers = {
+    ...(machine && machineHeaders(machine)),
+    ...(memory && memoryHeaders(memory)),
+    ...(path === MEMBERS_PATH && deps.moreHeaders?.(caller)),
+  };
+  for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
   const question = request.headers[SECRET_HEADER]?.toString();
   const isCertified = request.socket instanceof TLSSocket && request.socket.authorized;
   if (question !== undefined && !isCertified)

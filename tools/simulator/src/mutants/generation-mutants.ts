@@ -7,8 +7,8 @@ const GENERATIONS: readonly Omit<Mutant, 'runs'>[] = [
     mistake: 'a listed machine that does not answer counts as gone',
     edits: [
       {
-        file: 'apps/server/src/bootstrap/generation.ts',
-        find: 'if (unanswered !== null) return unanswered;',
+        file: 'apps/server/src/generations/lost-cluster.ts',
+        find: 'whyUnanswered(sightings) ?? ',
         replace: '',
       },
     ],
@@ -16,41 +16,65 @@ const GENERATIONS: readonly Omit<Mutant, 'runs'>[] = [
   {
     name: 'unlisted-is-gone',
     mistake: 'a machine counts as gone as soon as the name drops it',
-    edits: [{ file: 'apps/server/src/bootstrap/generation.ts', find: 'ms < goneAfterMs', replace: 'ms < 0' }],
+    edits: [{ file: 'apps/server/src/generations/lost-cluster.ts', find: 'ms < goneAfterMs', replace: 'ms < 0' }],
   },
   {
     name: 'idle-copy-is-awaited',
     mistake: 'each copy that an orchestrator replaces puts off the next generation',
-    edits: [{ file: 'apps/server/src/bootstrap/sources/census.ts', find: 'this.#idle.has(url)', replace: 'false' }],
+    edits: [{ file: 'apps/server/src/generations/census.ts', find: 'idle.has(url)', replace: 'false' }],
   },
   {
     name: 'generation-before-leases-end',
     mistake: 'a generation starts while old leases are valid',
-    edits: [{ file: 'apps/server/src/bootstrap/generation.ts', find: 'own.leasesLeftMs > 0', replace: 'false' }],
+    edits: [{ file: 'apps/server/src/generations/lost-cluster.ts', find: 'leasesLeftMs > 0', replace: 'false' }],
   },
   {
     name: 'generation-without-agreement',
     mistake: 'the best survivor does not wait to be nominated',
-    edits: [{ file: 'apps/server/src/bootstrap/generation.ts', find: '!isNominated || ', replace: '' }],
+    edits: [{ file: 'apps/server/src/generations/lost-cluster.ts', find: '!isNominated || ', replace: '' }],
   },
   {
     name: 'generation-ignores-data',
     mistake: 'any machine starts the generation, whatever its log',
-    edits: [{ file: 'apps/server/src/bootstrap/generation.ts', find: 'machine.member?.logEnd ?? {}', replace: '{}' }],
+    edits: [
+      { file: 'apps/server/src/generations/lost-cluster.ts', find: 'machine.member?.logEnd ?? {}', replace: '{}' },
+    ],
   },
   {
     name: 'generation-without-request',
     mistake: 'a generation starts although that is turned off',
-    edits: [{ file: 'apps/server/src/bootstrap/generation.ts', find: 'if (!mayGiveUp)', replace: 'if (false)' }],
+    edits: [
+      {
+        file: 'apps/server/src/generations/lost-cluster.ts',
+        find: 'if (!isAutomatic && !isRequested)',
+        replace: 'if (false)',
+      },
+    ],
   },
   {
     name: 'old-generation-wins',
-    mistake: 'voters that return do not know that their cluster was replaced',
+    mistake: 'voters that return claim to have kept their quorum',
+    edits: [{ file: 'apps/server/src/generations/tenure.ts', find: 'isUnbroken ? own', replace: 'true ? own' }],
+  },
+  {
+    name: 'successor-always-wins',
+    mistake: 'a cluster that has kept its quorum yields to its successor',
     edits: [
       {
-        file: 'apps/server/src/bootstrap/rival-clusters.ts',
-        find: 'claims(one, other) && !claims(other, one)',
-        replace: 'false',
+        file: 'apps/server/src/generations/rivals.ts',
+        find: 'seniority(quorumSinceMs), isSuccessor',
+        replace: 'isSuccessor, seniority(quorumSinceMs)',
+      },
+    ],
+  },
+  {
+    name: 'generation-of-minority',
+    mistake: 'a minority of the copies starts a generation',
+    edits: [
+      {
+        file: 'apps/server/src/generations/lost-cluster.ts',
+        find: 'countOf(all) >= quorumSize(total)',
+        replace: 'true',
       },
     ],
   },
@@ -58,17 +82,18 @@ const GENERATIONS: readonly Omit<Mutant, 'runs'>[] = [
     name: 'rivals-both-serve',
     mistake: 'clusters that have met keep serving',
     edits: [
-      {
-        file: 'apps/server/src/bootstrap/rival-clusters.ts',
-        find: 'if (rival === undefined) return null;',
-        replace: 'return null;',
-      },
+      { file: 'apps/server/src/generations/rivals.ts', find: 'return awaitRequest(first);', replace: 'return null;' },
     ],
+  },
+  {
+    name: 'withheld-accepts-writes',
+    mistake: 'a cluster that has to yield still accepts writes',
+    edits: [{ file: 'apps/server/src/dispatch/dispatcher.ts', find: 'this.#member.isWithheld?.()', replace: 'false' }],
   },
   {
     name: 'clone-serves-unchecked',
     mistake: 'an only voter at a new address serves before all machines have answered',
-    edits: [{ file: 'apps/server/src/bootstrap/generation.ts', find: 'checkMoved(own, answers) ?? ', replace: '' }],
+    edits: [{ file: 'apps/server/src/generations/decide.ts', find: 'checkMoved(situation)', replace: 'null' }],
   },
   {
     name: 'bootstrap-through-balancer',
@@ -80,7 +105,7 @@ const GENERATIONS: readonly Omit<Mutant, 'runs'>[] = [
   {
     name: 'yielded-holder-ready',
     mistake: 'a machine is ready while it holds a lock of the cluster that it has left',
-    edits: [{ file: 'apps/server/src/modes/generation-watch.ts', find: 'endMs > performance.now()', replace: 'false' }],
+    edits: [{ file: 'apps/server/src/generations/state.ts', find: 'endMs > nowMs', replace: 'false' }],
   },
 ];
 

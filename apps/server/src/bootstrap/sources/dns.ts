@@ -3,7 +3,7 @@
  * still asked after it has left DNS; `bootstrapByDns` relies on that.
  *
  * The copies of an app may be replaced at new addresses for as long as they are not ready, and each would then wait for
- * its predecessor. So with generations, one that is unlisted and unreachable counts only if it may have bootstrapped.
+ * its predecessor. So a copy that is unlisted and unreachable counts only if it may have bootstrapped.
  */
 import { isIP } from 'node:net';
 import type { Config } from '../../config/config.js';
@@ -55,7 +55,7 @@ export class DnsSource {
     );
     const listedUrls = new Set(listed.map(describe));
     const counts = ({ kind, url }: Answer): boolean =>
-      !this.#config.generations || kind !== 'silent' || listedUrls.has(url) || this.#agreedTo.has(url);
+      !this.#config.embedded || kind !== 'silent' || listedUrls.has(url) || this.#agreedTo.has(url);
     const counted = [...failures, ...answers.filter(counts)];
     this.#noteLowest(counted);
     return counted.sort((one, other) => (one.url < other.url ? -1 : 1));
@@ -98,9 +98,9 @@ export async function markIfIndirect(
   { lookUp }: DnsSourceDeps,
   destination: Destination,
   { machine }: Answer,
-  { advertisePeerUrls: [own = ''], generations }: Config,
+  { advertisePeerUrls: [own = ''], embedded }: Config,
 ): Promise<Pick<Answer, 'isIndirect'>> {
-  if (!generations || machine?.peerUrl !== own) return {};
+  if (!embedded || machine?.peerUrl !== own) return {};
   const url = addressUrl(destination);
   if ((await lookUp(own).catch(() => [])).map(addressUrl).includes(url)) return {};
   // Machines on loopback have all local addresses in common.

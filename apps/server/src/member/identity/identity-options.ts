@@ -10,13 +10,12 @@ export interface IdentityOptions {
   readonly mayJoin: boolean;
   /** An orchestrator assigns the addresses, and a name server lists them. */
   readonly hasDynamicAddresses: boolean;
-  /** Set if generations settle conflicts between the named machines. */
-  readonly generations: { readonly isAutomatic: boolean } | undefined;
+  readonly embedded: Config['embedded'];
   readonly electionTimeoutMs: number;
 }
 
 export function identityOptions(config: Config): IdentityOptions {
-  const { dataDir, advertisePeerUrls: peerUrls, join, generations, electionTimeoutMs } = config;
+  const { dataDir, advertisePeerUrls: peerUrls, join, embedded, electionTimeoutMs } = config;
   // An outdated entry for this member names no other machine.
   const listed = config.initialCluster.flatMap((member) => (member.name === config.name ? [] : member.peerUrls));
   const ownUrls = [...peerUrls, ...config.advertiseClientUrls];
@@ -26,7 +25,7 @@ export function identityOptions(config: Config): IdentityOptions {
     namedUrls: (join.length > 0 ? join : listed).filter((url) => !ownUrls.includes(url)),
     mayJoin: join.length > 0,
     hasDynamicAddresses: Boolean(config.statefulSet ?? config.bootstrap),
-    generations,
+    embedded,
     electionTimeoutMs,
   };
 }

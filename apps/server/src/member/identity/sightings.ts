@@ -69,11 +69,11 @@ export function evaluate(own: Identity, sighting: Sighting, situation: Situation
   const other = identityIn(sighting.report, sighting.machine);
   const finding = { ...sighting, ...compare(own, other) };
   const action = ACTIONS[finding.relation][situation];
-  const isConflict = finding.relation === 'fork' || finding.relation === 'original';
-  if (!options.generations || !sighting.isNamed || !isConflict || action === 'stand-by') return { ...finding, action };
-  // Generations settle a conflict themselves, except that of an image with the cluster that has grown from it.
-  if (finding.relation === 'fork' || other.voterIds?.length === 1) return { ...finding, action: 'ignore' };
-  return { ...finding, action: options.generations.isAutomatic ? 'stand-by' : action };
+  const isConflict = ['fork', 'original', 'replacement'].includes(finding.relation);
+  if (!options.embedded || !sighting.isNamed || !isConflict || action === 'stand-by') return { ...finding, action };
+  // The copies of an app settle a conflict themselves, except that of an image with the cluster that has grown from it.
+  if (finding.relation !== 'original' || other.voterIds?.length === 1) return { ...finding, action: 'ignore' };
+  return { ...finding, action: options.embedded.autoRecover ? 'stand-by' : action };
 }
 
 /** Whether this member may join the cluster of that one at its new address. */

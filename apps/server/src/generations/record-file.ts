@@ -1,17 +1,10 @@
-/** What a machine with generations keeps across restarts and modes. Earlier releases ignore the file. */
+/** The file with a machine's `GenerationRecord`. */
 import { join } from 'node:path';
 import { readText, writeDurably } from '@understudy/state-machine';
 import type { Disk } from '@understudy/store';
-import type { GenerationReport } from '../peers/generation-report.js';
+import { type GenerationRecord, NO_RECORD } from './state.js';
 
 const FILE = 'generation.json';
-
-export interface GenerationRecord extends Pick<GenerationReport, 'replaced' | 'absentMs'> {
-  /** The cluster that the machine last served, or else first knew, and its address then. */
-  readonly last: { readonly clusterId: string; readonly peerUrl: string } | null;
-}
-
-const NO_RECORD: GenerationRecord = { replaced: [], absentMs: {}, last: null };
 
 /** A damaged file counts as missing: the other machines have the same facts. */
 export async function readGenerationRecord(dataDir: string, disk: Disk): Promise<GenerationRecord> {

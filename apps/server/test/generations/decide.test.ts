@@ -1,23 +1,12 @@
 /** The specification of `decide` for a running machine. This one is `a`; the voters of cluster `old` are a, b and c. */
 import { describe, expect, it } from 'vitest';
-import type { GenerationInput, RunningMachine } from '../src/bootstrap/decision.js';
-import { decideGeneration } from '../src/bootstrap/generation.js';
-import type { Answer } from '../src/peers/discovery.js';
-import { type GenerationReport, generationIn, type MemberPosition } from '../src/peers/generation-report.js';
+import { decide } from '../../src/generations/decide.js';
+import type { Situation } from '../../src/generations/decision.js';
+import { machinesIn } from '../../src/generations/machines.js';
+import { type GenerationReport, generationIn } from '../../src/generations/report.js';
+import type { Answer } from '../../src/peers/discovery.js';
+import { leader, type More, sightingOf, since, standby, urlOf, voter } from './reports.js';
 
-type More = Partial<GenerationReport>;
-
-const urlOf = (host: string): string => `http://${host}.test:1`;
-const standby = (host: string, more: More = {}): GenerationReport => ({
-  ...{ processId: host, peerUrl: urlOf(host), names: ['app'], clusterId: 'old', member: null, replaced: [] },
-  ...{ servingSinceMs: 1, isListed: true, isRequested: false, nominee: 'a', isIdle: false, absentMs: {}, ...more },
-});
-const POSITION = { leaderId: '', voterSets: [[...'abc']], canVote: true, appliedIndex: 9, revision: 5 };
-const voter = (host: string, position: Partial<MemberPosition> = {}, more: More = {}) =>
-  standby(host, { member: { ...POSITION, id: host, logEnd: { term: 2, index: 9 }, ...position }, ...more });
-/** The only voter of a cluster that has its name. */
-const leader = (host: string, more: More = {}, position: Partial<MemberPosition> = {}) =>
-  voter(host, { leaderId: host, voterSets: [[host]], ...position }, { clusterId: host, ...more });
 const clone = (host: string, more: More = {}, revision = 5) =>
   leader(host, { clusterId: 'old', ...more }, { id: 'x', leaderId: 'x', voterSets: [['x']], revision });
 const down = (host: string): Answer => ({ url: urlOf(host), kind: 'silent', cause: 'refused' });
@@ -38,10 +27,11 @@ const released = (host: string, leaderId = ''): Answer => {
 const [A, B, C] = [voter('a'), standby('b'), standby('c')];
 const SUCCEEDS: More = { replaced: [{ clusterId: 'old', cause: 'majority-lost', lost: 'everything' }] };
 const NEWCOMER: More = { servingSinceMs: null };
+const ASKS: More = { isRequested: true };
 const MANUAL = { isAutomatic: false };
 
-const RECOVERS = { kind: 'renew', plan: null, replaced: [{ clusterId: 'old', lost: 'recent-changes' }] };
-const STARTS_EMPTY = { kind: 'renew', plan: { kind: 'bootstrap' }, replaced: [{ lost: 'everything' }] };
+const RECOVERS = { kind: 'renew', keepsData: true, replaced: [{ clusterId: 'old', lost: 'recent-changes' }] };
+const STARTS_EMPTY = { kind: 'renew', keepsData: false, replaced: [{ lost: 'everything' }] };
 const SERVES = { kind: 'serve' };
 const waits = (reason: RegExp) => ({ kind: 'stalled', reason: expect.stringMatching(reason) });
 const nominates = (nominee: string) => ({ kind: 'stalled', nominee });
@@ -49,29 +39,17 @@ const withholds = (reason: RegExp) => ({ kind: 'withhold', reason: expect.string
 const yieldsTo = (clusterId: string) => ({ kind: 'yield', cluster: { clusterId } });
 
 type Machines = [own: GenerationReport, ...others: (GenerationReport | Answer)[]];
-type Row = [
-  claim: string,
-  machines: Machines,
-  decision: object,
-  differences?: Partial<RunningMachine & GenerationInput>,
-];
+type Row = [claim: string, machines: Machines, decision: object, differences?: Partial<Situation>];
 
 function table(rows: Row[]): void {
   it.for(rows)('%s', ([, [report, ...others], decision, differences]) => {
-    const machines = [report, ...others].map(
-      (one): Answer =>
-        'kind' in one ? one : { url: one.peerUrl, kind: 'unsure', cause: '', machine: one, generation: one },
-    );
-    const own = {
-      report,
-      hasLeader: Boolean(report.member?.leaderId),
-      hasMoved: false,
-      leasesLeftMs: 0,
-      strandedForMs: 0,
-      lostForMs: 3000,
+    const sightings = [report, ...others].map(sightingOf);
+    const situation: Situation = {
+      ...{ own: report, all: machinesIn(report, sightings), sightings, hasLeader: Boolean(report.member?.leaderId) },
+      ...{ hasMoved: false, needsRequest: false, leasesLeftMs: 0, strandedForMs: 0, lostForMs: 3000 },
+      ...{ isAutomatic: true, goneAfterMs: 30_000, expectedCopies: undefined, ...differences },
     };
-    const input = { isAutomatic: true, goneAfterMs: 30_000, expect: 1, nonce: '1'.repeat(16), ...differences };
-    expect(decideGeneration({ ...own, ...differences }, { machines, reports: [] }, input)).toMatchObject(decision);
+    expect(decide(situation)).toMatchObject(decision);
   });
 }
 
@@ -85,7 +63,17 @@ describe('without a leader', () => {
     ['after that time it is', [absent(30_000), B], RECOVERS],
     ['a starting machine may have data', [A, B, standby('c', { clusterId: null })], waits(/starting/)],
     ['a load balancer hides machines', [voter('a', {}, { isListed: false })], waits(/load balancer/)],
-    ['the expected copies must answer', [A, B], waits(/2 of the 3/), { expect: 3 }],
+    ['a minority of the expected copies waits', [A, B], waits(/needs 3 of the 4 .*expected/), { expectedCopies: 4 }],
+    ['also on request', [voter('a', {}, ASKS)], waits(/lower expectedCopies/), { expectedCopies: 3 }],
+    ['a majority of them is enough', [A, standby('b', { copies: 9 })], RECOVERS, { expectedCopies: 3 }],
+    ['without that option, the last number counts', [A, standby('b', { copies: 5 })], waits(/3 of the 5 .*last had/)],
+    ['a request overrides that number', [voter('a', {}, { copies: 5, ...ASKS })], RECOVERS],
+    ['a copy with two addresses counts once', [A, B, B], waits(/only 2/), { expectedCopies: 5 }],
+    [
+      'an election does not make way for a successor',
+      [voter('a', {}, since(1)), voter('b'), leader('d', { ...SUCCEEDS, ...since(2) })],
+      waits(/electing/),
+    ],
     ['a majority with data elects a leader', [A, voter('b'), C], waits(/electing/)],
     ['clones of one voter are no majority', [A, voter('b', { id: 'a' })], RECOVERS],
     ['a voter with a damaged log does not count', [A, voter('b', { canVote: false })], RECOVERS],
@@ -119,25 +107,51 @@ describe('without a leader', () => {
 });
 
 describe('with a leader', () => {
-  const THREE = { voterSets: [[...'axy']] };
+  const old = (host: string, more: More) => leader(host, { clusterId: 'old', ...more });
+  const NEW = { ...SUCCEEDS, ...since(2) };
+  const RETURNED = { ...NEWCOMER, ...since(null, 1) };
+  const WAITS = withholds(/recover\(\) here/);
   table([
     ['one cluster serves', [leader('a'), down('b')], SERVES],
-    ['the younger of two yields', [leader('a', { servingSinceMs: 2 }), leader('b')], yieldsTo('b')],
-    ['the older waits for that', [leader('a'), leader('b', { servingSinceMs: 2 })], withholds(/second cluster/)],
-    ['more voters win', [leader('a', { servingSinceMs: 2 }, THREE), leader('b')], withholds(/second cluster/)],
+    ['a cluster that has kept its quorum serves beside its successor', [old('a', since(1)), leader('b', NEW)], SERVES],
+    ['whoever asks', [old('a', { ...since(1), ...ASKS }), leader('b', { ...NEW, ...ASKS })], SERVES],
+    ['so does a copy that has just joined it', [standby('a', NEWCOMER), old('c', since(1)), leader('b', NEW)], SERVES],
+    ['the successor rejoins it', [leader('a', NEW), old('b', since(1))], yieldsTo('old')],
+    ['or waits for a request', [leader('a', NEW), old('b', since(1))], WAITS, MANUAL],
+    ['also during an election there', [leader('a', NEW), voter('b', {}, since(1)), voter('c')], WAITS, MANUAL],
+    ['on which it rejoins', [leader('a', { ...NEW, ...ASKS }), old('b', since(1))], yieldsTo('old'), MANUAL],
+    ['a successor serves beside voters that were down', [leader('a', NEW), old('b', RETURNED)], SERVES],
+    ['even if they have served since', [leader('a', NEW), old('b', since(3, 1))], SERVES],
+    ['those voters join it', [old('a', RETURNED), leader('b', NEW)], yieldsTo('b'), MANUAL],
+    ['their later writes need another request', [old('a', since(3, 1)), leader('b', NEW)], WAITS, MANUAL],
     [
-      'an empty cluster yields unasked',
-      [leader('a', {}, { ...THREE, revision: 1 }), leader('b')],
+      'a cluster that was bootstrapped beside a working one yields',
+      [leader('a', since(2)), leader('b', since(1))],
       yieldsTo('b'),
+    ],
+    ['one that was only down keeps its data', [old('a', RETURNED), leader('b', since(2))], WAITS],
+    [
+      'an unused cluster makes way for it',
+      [leader('a', since(2), { revision: 1 }), old('b', RETURNED)],
+      yieldsTo('old'),
       MANUAL,
     ],
-    ['one with data does not', [leader('a'), leader('b')], withholds(/recover\(\)/), MANUAL],
-    ['the side that asks is kept', [leader('a', {}, THREE), leader('b', { isRequested: true })], yieldsTo('b'), MANUAL],
-    ['a successor never yields', [leader('a', SUCCEEDS), voter('b', { leaderId: 'b' })], withholds(/second/)],
+    [
+      'of two that return together, neither serves before one has yielded',
+      [old('a', RETURNED), leader('b', since(null, 2))],
+      withholds(/has to yield/),
+    ],
+    [
+      'a release that cannot yield stops the other cluster',
+      [leader('a', NEW), released('b', 'b')],
+      withholds(/earlier release/),
+    ],
     ['a newcomer interrupts nobody', [leader('a'), leader('b', NEWCOMER)], SERVES],
     ['a new clone yields unasked', [clone('a', NEWCOMER), clone('b')], yieldsTo('old'), MANUAL],
     ['a clone that has served does not', [clone('a'), clone('b')], withholds(/recover\(\)/), MANUAL],
-    ['the clone with more writes stays', [clone('a', NEWCOMER, 6), clone('b')], withholds(/second/)],
+    ['a clone in service stays, whatever the revisions', [clone('a'), clone('b', NEWCOMER, 6)], SERVES],
+    ['a clone with more writes keeps them', [clone('a', NEWCOMER, 6), clone('b')], WAITS],
+    ['also when the other has caught up', [clone('a', NEWCOMER), clone('b')], WAITS, { needsRequest: true }],
     ['a moved only voter waits for all', [clone('a', NEWCOMER), down('b')], withholds(/clone/), { hasMoved: true }],
     ['at its own address it does not', [clone('a', NEWCOMER), down('b')], SERVES],
   ]);

@@ -1,9 +1,10 @@
 /** Where a running mode stands in its cluster, as the rules for generations need it. */
 import { formatId } from '@understudy/state-machine';
 import { logEndOf } from '../member/log-end.js';
-import type { MemberPosition } from '../peers/generation-report.js';
-import type { PeerMode } from './peer-mode.js';
-import type { StandbyMode } from './standby-mode.js';
+import type { PeerMode } from '../modes/peer-mode.js';
+import type { StandbyMode } from '../modes/standby-mode.js';
+import type { MemberPosition } from './report.js';
+import type { Position } from './state.js';
 
 export type ClusterMode = PeerMode | StandbyMode;
 
@@ -11,15 +12,26 @@ export function clusterIdOf(mode: ClusterMode): string {
   return mode.kind === 'peer' ? formatId(mode.member.clusterId) : (mode.loop.cluster?.clusterId ?? '');
 }
 
-export function memberUrlsOf(mode: ClusterMode): string[] {
+export function positionOf(mode: ClusterMode, hasLeader: boolean): Position {
   const members = mode.kind === 'peer' ? mode.member.state.members.list() : (mode.loop.cluster?.members ?? []);
-  return members.flatMap(({ peerUrls }) => peerUrls);
+  const leaderId = mode.kind === 'peer' ? mode.member.node.leader : mode.loop.cluster?.leaderId;
+  return {
+    clusterId: clusterIdOf(mode),
+    hasLeader,
+    member: mode.kind === 'peer' ? memberPosition(mode, hasLeader) : null,
+    memberUrls: members.flatMap(({ peerUrls }) => peerUrls),
+    leaderUrls: members.find(({ id }) => id === leaderId)?.peerUrls ?? [],
+    voters:
+      mode.kind === 'peer'
+        ? mode.member.state.confState.voters.length
+        : (mode.loop.cluster?.members.filter(({ isLearner }) => !isLearner).length ?? 0),
+  };
 }
 
-export function positionOf(mode: PeerMode, hasLeader: boolean, isRecoverable: boolean): MemberPosition {
+function memberPosition(mode: PeerMode, hasLeader: boolean): MemberPosition {
   const { id, node, state, log } = mode.member;
   const { voters, votersOutgoing } = state.confState;
-  const end = isRecoverable && voters.length > 0 ? logEndOf(mode.services.member) : undefined;
+  const end = voters.length > 0 ? logEndOf(mode.services.member) : undefined;
   return {
     id: formatId(id),
     leaderId: hasLeader ? formatId(node.leader) : '',

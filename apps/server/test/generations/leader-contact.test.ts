@@ -1,6 +1,6 @@
 import { EMPTY_CONF_STATE } from '@understudy/raft-core';
 import { expect, it, vi } from 'vitest';
-import { LeaderContact } from '../src/modes/leader-contact.js';
+import { LeaderContact } from '../../src/generations/leader-contact.js';
 
 it.each([
   ['a learner confirms its leader by a read', [1], 1],

@@ -1,11 +1,27 @@
 /** What a machine with generations says about itself, in a header of its answer to GET /members. Ids are hexadecimal. */
-import type { GenerationChange } from '../config/generation-options.js';
+import type { Answer } from '../peers/discovery.js';
+import type { GenerationChange } from './options.js';
 
 export const GENERATION_HEADER = 'understudy-generation';
-/** A machine that cannot serve sends its peer URL, so that it is found even if the name does not list it. */
-export const CALLER_HEADER = 'understudy-caller';
 /** The most entries of each list in a report, since headers are limited in size. */
 export const MAX_REPORTED = 16;
+
+/** One answer of a probe. */
+export type Sighting = Answer & {
+  readonly generation?: GenerationReport | undefined;
+  /** The names of `join` do not list this address. */
+  readonly isUnlisted?: boolean;
+  /** The name could not be looked up. */
+  readonly isUnresolved?: boolean;
+};
+
+/** For how long a cluster has worked, in wall-clock times on which its machines agree. */
+export interface Tenure {
+  /** When it first served; null if that is unknown. */
+  readonly createdAtMs: number | null;
+  /** Since when it has kept its quorum; null if it has not served since it lost it. */
+  readonly quorumSinceMs: number | null;
+}
 
 export interface ReplacedCluster extends Pick<GenerationChange, 'cause' | 'lost'> {
   readonly clusterId: string;
@@ -24,6 +40,10 @@ export interface GenerationReport {
   readonly replaced: readonly ReplacedCluster[];
   /** The wall-clock time at which this process began to serve its cluster; null if it has not yet. */
   readonly servingSinceMs: number | null;
+  /** Earlier releases report neither of these two. */
+  readonly tenure?: Tenure;
+  /** How many copies its cluster had when it last worked; 0 if that is unknown. */
+  readonly copies?: number;
   /** The names list an address of its own. */
   readonly isListed: boolean;
   readonly isRequested: boolean;
@@ -53,10 +73,11 @@ export function generationIn(header: unknown): GenerationReport | undefined {
   if (typeof header !== 'string') return undefined;
   try {
     const report = JSON.parse(header) as GenerationReport;
-    const { processId, names, replaced, member, absentMs } = report;
+    const { processId, names, replaced, member, absentMs, copies = 0, tenure } = report;
+    const numbers = [...Object.values(absentMs), copies, tenure?.createdAtMs ?? 0, tenure?.quorumSinceMs ?? 0];
     const texts = [processId, ...names, ...replaced.map(({ clusterId }) => clusterId)];
     const isMember = member === null || member.voterSets.every(Array.isArray);
-    const isValid = texts.every((text) => typeof text === 'string') && Object.values(absentMs).every(Number.isFinite);
+    const isValid = texts.every((text) => typeof text === 'string') && numbers.every(Number.isFinite);
     return isValid && isMember ? report : undefined;
   } catch {
     return undefined;

@@ -1,4 +1,4 @@
-/** What a program passes to let a cluster with `bootstrap` replace itself: see `bootstrap/generation.ts`. */
+/** What a program passes to let a cluster with `bootstrap` replace itself: see `step.ts`. */
 
 /** This machine has begun to serve another cluster than before. Ids are hexadecimal. */
 export interface GenerationChange {

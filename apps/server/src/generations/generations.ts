@@ -1,0 +1,213 @@
+/** All that the server knows of generations. It turns timers, probes and modes into events for `step`, and executes the effects. */
+import { ConfigError, recoverSurvivor } from '@understudy/data-dir';
+import { formatId, randomId } from '@understudy/state-machine';
+import type { MemberPlan } from '../bootstrap/decision.js';
+import { planBootstrap } from '../bootstrap/new-cluster.js';
+import type { Config } from '../config/config.js';
+import type { Environment } from '../environment.js';
+import type { SurveyLoop } from '../identity/survey-loop.js';
+import type { ModeEnd } from '../modes/mode.js';
+import type { PeerPort } from '../peers/peer-port.js';
+import type { Logger } from '../telemetry/logger.js';
+import type { Renewal, Yield } from './decision.js';
+import { LeaderContact } from './leader-contact.js';
+import type { GenerationOptions } from './options.js';
+import { type ClusterMode, clusterIdOf, positionOf } from './position.js';
+import { probe } from './probe.js';
+import { readGenerationRecord, writeGenerationRecord } from './record-file.js';
+import { GENERATION_HEADER, MAX_REPORTED } from './report.js';
+import {
+  initialState,
+  isProbeDue,
+  isWithheld,
+  type Moment,
+  obstacleIn,
+  recordOf,
+  reportOf,
+  type State,
+  warningIn,
+  whyNotReady,
+} from './state.js';
+import { type Effect, type Occurrence, step } from './step.js';
+
+const TICK_MS = { serving: 500, starting: 50 } as const;
+
+interface GenerationsDeps {
+  readonly logger: Logger;
+  readonly environment: Pick<Environment, 'disk'>;
+  readonly peerPort: Pick<PeerPort, 'dial' | 'moreHeaders'>;
+  readonly surveys: SurveyLoop;
+  /** Null while the machine has no cluster, or changes its mode. */
+  readonly mode: () => ClusterMode | null;
+}
+
+/** Stand by for another cluster; or open the data directory again, with a `plan` as a new, empty cluster. */
+export type ClusterChange = Yield | { readonly kind: 'reopen'; readonly plan: MemberPlan | null };
+
+export class Generations {
+  readonly #deps: GenerationsDeps;
+  readonly #config: Config;
+  readonly #options: GenerationOptions;
+  readonly #contact = new LeaderContact();
+  #state: State;
+  /** What the present mode is being closed for. */
+  #change: Renewal | Yield | null = null;
+  #writes: Promise<unknown> = Promise.resolve();
+  #isStopped = false;
+
+  private constructor(deps: GenerationsDeps, config: Config, options: GenerationOptions, state: State) {
+    this.#deps = deps;
+    this.#config = config;
+    this.#options = options;
+    this.#state = state;
+  }
+
+  static async start(deps: GenerationsDeps, config: Config, options: GenerationOptions): Promise<Generations> {
+    const settings = {
+      isAutomatic: options.isAutomatic,
+      goneAfterMs: options.goneAfterMs,
+      expectedCopies: config.bootstrap?.expect,
+      processId: formatId(randomId()),
+      peerUrl: config.advertisePeerUrls[0] ?? '',
+      names: config.join,
+    };
+    const record = await readGenerationRecord(config.dataDir, deps.environment.disk);
+    const started = new Generations(deps, config, options, initialState(settings, record, performance.now()));
+    deps.peerPort.moreHeaders = (caller) => started.#answer(caller);
+    deps.surveys.add({
+      get tickMs() {
+        return started.#state.serving === null ? TICK_MS.starting : TICK_MS.serving;
+      },
+      tick: () => started.#tick(),
+      run: () => started.#probe(),
+    });
+    return started;
+  }
+
+  /** Resolves when nothing is written any more. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    await this.#writes;
+  }
+
+  /** Whether clients must not write or renew leases here. */
+  get isWithheld(): boolean {
+    const mode = this.#mode;
+    return isWithheld(this.#state, mode && clusterIdOf(mode), performance.now());
+  }
+
+  /** `serverReason` is what the rest of the server waits for. A probe may know the cause of that. */
+  whyNotReady(serverReason: string | null): string | null {
+    return obstacleIn(this.#state.decision) ?? serverReason ?? whyNotReady(this.#state, this.#moment());
+  }
+
+  /** To be called before a member can publish its present address. */
+  modeBegins(mode: ClusterMode): void {
+    const storedUrl = mode.kind === 'peer' ? mode.member.state.members.get(mode.memberId)?.peerUrls[0] : undefined;
+    this.#step({ kind: 'mode-began', storedUrl });
+  }
+
+  /** Resolves with what the mode was closed for, once that is durable; with null if it has ended for a reason of its own. */
+  async modeEnded(end: ModeEnd, memberId: number): Promise<ClusterChange | null> {
+    const change = this.#change;
+    this.#change = null;
+    if (change === null || (end.kind !== 'closed' && end.kind !== 'stopped')) return null;
+    this.#step({ kind: 'left', change, wasMember: memberId !== 0 });
+    await this.#save();
+    if (change.kind === 'yield') return change;
+    this.#deps.logger.info({ replaced: change.replaced }, 'starting a new generation');
+    if (!change.keepsData)
+      return { kind: 'reopen', plan: planBootstrap([this.#state.settings.peerUrl], [], formatId(randomId())) };
+    await this.#recover(memberId);
+    return { kind: 'reopen', plan: null };
+  }
+
+  get #mode(): ClusterMode | null {
+    return this.#change === null ? this.#deps.mode() : null;
+  }
+
+  #moment(): Moment {
+    const mode = this.#mode;
+    return {
+      nowMs: performance.now(),
+      wallMs: Date.now(),
+      position: mode && positionOf(mode, this.#contact.has(mode)),
+      leases: this.#options.leases(),
+      isRequested: this.#options.isRequested(),
+    };
+  }
+
+  #step(occurrence: Occurrence, moment = this.#moment()): void {
+    if (this.#isStopped) return;
+    const { state, effects } = step(this.#state, { ...occurrence, ...moment });
+    this.#state = state;
+    for (const effect of effects) this.#execute(effect);
+  }
+
+  #execute(effect: Effect): void {
+    const { logger } = this.#deps;
+    if (effect.kind === 'save')
+      this.#save().catch((err) => logger.warn({ err }, 'could not write the generation file'));
+    else if (effect.kind === 'warn') logger.warn({ code: effect.code }, effect.text);
+    else if (effect.kind === 'notify') this.#options.onChange(effect.change);
+    else this.#closeModeFor(effect);
+  }
+
+  #closeModeFor(change: Renewal | Yield): void {
+    const mode = this.#mode;
+    this.#change = change;
+    if (mode?.kind === 'peer') mode.close();
+    else mode?.stop();
+  }
+
+  #tick(): boolean {
+    const mode = this.#mode;
+    if (mode !== null) void this.#contact.refresh(mode);
+    const moment = this.#moment();
+    this.#step({ kind: 'tick' }, moment);
+    return isProbeDue(this.#state, moment);
+  }
+
+  async #probe(): Promise<void> {
+    const moment = this.#moment();
+    if (moment.position === null) return;
+    this.#step({ kind: 'probe-began' }, moment);
+    const { hasLeader, leaderUrls, memberUrls } = moment.position;
+    const { census, decision, needsRecount, serving, settings } = this.#state;
+    const { dial } = this.#deps.peerPort;
+    // A machine that is called probes too.
+    const calls = needsRecount || warningIn(decision) !== null;
+    const sightings = await probe(calls ? { ...dial, caller: settings.peerUrl } : dial, this.#config, {
+      knownUrls: [...census.urls, ...(hasLeader ? leaderUrls : memberUrls)],
+      followsAnswers: !hasLeader,
+      // After a quick restart, no other cluster can have taken precedence.
+      isHurried: serving === null && Boolean(reportOf(this.#state, moment).tenure?.quorumSinceMs),
+    });
+    this.#step({ kind: 'probe-ended', sightings });
+  }
+
+  #answer(caller: string | undefined): Record<string, string> {
+    if (caller !== undefined) this.#step({ kind: 'called', peerUrl: caller });
+    const report = reportOf(this.#state, this.#moment());
+    const absentMs = Object.fromEntries(Object.entries(report.absentMs).slice(0, MAX_REPORTED));
+    return { [GENERATION_HEADER]: JSON.stringify({ ...report, absentMs, names: report.names.slice(0, MAX_REPORTED) }) };
+  }
+
+  /** If the data is unusable, it stays as it is, and the next best machine is nominated. */
+  async #recover(memberId: number): Promise<void> {
+    try {
+      await (this.#options.recover ?? recoverSurvivor)(this.#config.dataDir);
+    } catch (err) {
+      if (!(err instanceof ConfigError)) throw err;
+      this.#deps.logger.error({ err }, 'no new generation can start from the data of this copy');
+      this.#step({ kind: 'recovery-failed', memberId: formatId(memberId) });
+    }
+  }
+
+  #save(): Promise<void> {
+    const { disk } = this.#deps.environment;
+    const written = this.#writes.then(() => writeGenerationRecord(this.#config.dataDir, recordOf(this.#state), disk));
+    this.#writes = written.catch(() => undefined);
+    return written;
+  }
+}
