@@ -100,12 +100,40 @@ export class Deployment {
     if (this.random.chance(0.5)) {
       this.remove(machine);
       this.add();
-      return;
-    }
+    } else this.restartEmpty(machine);
+  }
+
+  restartEmpty(machine: Machine): void {
     const { config } = machine;
     machine.wipe();
     machine.config = config;
     machine.start();
+  }
+
+  /** The name servers list only running machines, as Docker's do. */
+  listRunning(): void {
+    this.answer = () => this.machines.filter(({ running }) => running).map(({ hostName }) => hostName);
+  }
+
+  /** Cuts these machines off, with name servers that list only what the asking machine can reach. Returns the others. */
+  hide(side: readonly Machine[]): Machine[] {
+    const sideOf = (isInside: boolean) => this.machines.filter((machine) => side.includes(machine) === isInside);
+    this.cutOff(side);
+    this.answer = (asker) => sideOf(side.includes(asker)).map(({ hostName }) => hostName);
+    return sideOf(false);
+  }
+
+  heal(): void {
+    this.fleet.net.heal();
+    this.unlisted.clear();
+    this.answer = null;
+  }
+
+  /** Those of the machines that acknowledge a write, which may be lost later. */
+  async writable(machines: readonly Machine[]): Promise<Machine[]> {
+    const writes = new Writes(this.fleet, this.client, new Map(), 'trial');
+    const accepted = await this.fleet.done(Promise.all(machines.map((machine) => writes.put(machine))));
+    return machines.filter((_, at) => accepted[at]);
   }
 
   cutOff(side: readonly Machine[]): void {

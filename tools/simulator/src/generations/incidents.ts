@@ -10,6 +10,8 @@ const BALANCER = '198.51.100.250';
 const LAG_MS = 3_000;
 /** Two clusters behind one name have noticed each other by then. */
 const MEET_MS = 12_000;
+const WRITE_MS = 500;
+const HANDOVER_MS = 25_000;
 /** How long the name lags behind a copy that was replaced. */
 const NAME_LAG_MS = 2_000;
 /** The lock has most likely been with a standby by then. */
@@ -90,19 +92,65 @@ export const PLAYS: Readonly<Record<Incident, (site: Deployment) => Promise<void
 
   async 'voters-return'(site) {
     const hidden = site.voters.slice(0, 2);
+    for (const machine of hidden) machine.kill();
+    site.listRunning();
+    const spares = hidden.map(() => site.add());
     const rest = site.machines.filter((machine) => !hidden.includes(machine));
-    const wereDown = site.random.chance(0.5);
-    site.maySplit = !wereDown;
-    site.cutOff(hidden);
-    for (const machine of hidden) {
-      site.unlisted.add(machine);
-      if (wereDown) machine.kill();
-    }
     await site.run(LAG_MS);
     await recover(site, rest);
     site.writes.keepOnly(new Set());
     await site.fleet.done(site.writes.put(site.random.pick(rest)));
     for (const machine of hidden) machine.start();
+    await expectUndisturbed(site, rest);
+    await retire(site, spares);
+  },
+
+  /** The other side is a majority of the copies, and takes the quorum for gone. */
+  async 'quorum-hidden'(site) {
+    const quorum = site.voters.slice(0, 2);
+    const spares = quorum.map(() => site.add());
+    await site.expectReady();
+    site.maySplit = true;
+    const rest = site.hide(quorum);
+    await site.run(LAG_MS);
+    await recover(site, rest);
+    await site.writable(rest);
+    await rejoin(site, quorum, rest);
+    await retire(site, spares);
+  },
+
+  async 'minority-hidden'(site) {
+    // The copies count each other within this time.
+    await site.run(MEET_MS);
+    const [voter] = site.voters as [Machine];
+    const candidates = site.random.shuffled([voter, ...site.machines.filter(({ peer }) => peer === null)]);
+    const rest = site.hide(candidates.slice(0, 1 + site.random.below(Math.floor(site.machines.length / 2))));
+    await site.run(2 * recoveryMs(site));
+    await expectUndisturbed(site, rest);
+  },
+
+  /** An empty copy that sees only itself bootstraps a cluster. */
+  async 'restart-while-hidden'(site) {
+    const alone = site.random.pick(site.machines);
+    site.maySplit = true;
+    const rest = site.hide([alone]);
+    site.restartEmpty(alone);
+    await site.expectReady([alone]);
+    await site.writable([alone]);
+    await site.run(MEET_MS);
+    await rejoin(site, rest, [alone]);
+  },
+
+  /** All but the last hand over. The first starts long before the others. */
+  async 'restart-in-turn'(site) {
+    site.listRunning();
+    const order = site.random.shuffled(site.machines);
+    for (const machine of order.slice(0, -1)) await leave(site, machine);
+    order.at(-1)?.kill();
+    for (const machine of order) {
+      machine.start();
+      await site.run(machine === order[0] ? recoveryMs(site) : 1_000);
+    }
   },
 
   async 'split-start'(site) {
@@ -112,9 +160,11 @@ export const PLAYS: Readonly<Record<Incident, (site: Deployment) => Promise<void
     for (const machine of addAll(site)) await site.expectReady([machine]);
     site.answer = null;
     await site.run(MEET_MS);
-    const serving = leadersAmong(site.machines).filter(({ peer }) => !peer?.member.isWithheld?.());
+    const serving = await site.writable(leadersAmong(site.machines));
     if (serving.length > 1) throw new Violation('one-generation', `${serving.length} clusters have met, and serve`);
-    await request(site, site.machines);
+    for (const app of site.apps) app.isRequesting = !site.setup.isAutomatic;
+    await site.expectReady();
+    for (const app of site.apps) app.isRequesting = false;
   },
 
   async image(site) {
@@ -156,6 +206,59 @@ async function lose(site: Deployment, victims: readonly Machine[]): Promise<void
   throw new Violation('loss-reported', `${misled.machine.name} was told "${misled.losses}", not "${expected}"`);
 }
 
+/** `mistaken` have started a cluster while `kept` had their quorum. */
+async function rejoin(site: Deployment, kept: Machine[], mistaken: Machine[]): Promise<void> {
+  // A quick restart does not interrupt the quorum.
+  if (site.setup.goneAfterMs > 2 * MEET_MS && site.random.chance(0.5)) {
+    for (const machine of kept) machine.kill();
+    for (const machine of kept) machine.start();
+    await site.run(2 * MEET_MS);
+  }
+  const apps = site.apps.filter(({ machine }) => mistaken.includes(machine));
+  for (const app of apps) app.losses = [];
+  await expectUndisturbed(site, kept);
+  if (!site.setup.isAutomatic) {
+    const [stray] = await site.writable(leadersAmong(mistaken));
+    if (stray !== undefined) throw new Violation('one-generation', `${stray.name} accepts writes in a second cluster`);
+    if (leadersAmong(mistaken).length === 0) throw new Violation('only-on-request', 'the second cluster has yielded');
+  }
+  await request(site, site.machines, site.random.pick(apps));
+  const untold = apps.find(({ losses }) => losses.length === 0);
+  if (untold !== undefined)
+    throw new Violation('loss-reported', `${untold.machine.name} has rejoined without an event`);
+}
+
+/** Heals the network and the name. The leader of these machines must accept every write meanwhile. */
+async function expectUndisturbed(site: Deployment, machines: readonly Machine[]): Promise<void> {
+  await site.run(LAG_MS);
+  site.heal();
+  for (let passedMs = 0; passedMs < MEET_MS; passedMs += WRITE_MS) {
+    const [leader] = leadersAmong(machines);
+    if (leader === undefined || !(await site.fleet.done(site.writes.put(leader)))) {
+      throw new Violation(
+        'quorum-serves',
+        `the side that has kept its quorum refuses a write; ${site.fleet.describe()}`,
+      );
+    }
+    await site.run(WRITE_MS);
+  }
+}
+
+async function retire(site: Deployment, spares: readonly Machine[]): Promise<void> {
+  for (const machine of spares) {
+    await site.expectReady();
+    await leave(site, machine);
+    site.remove(machine);
+  }
+  await site.run(MEET_MS);
+}
+
+async function leave(site: Deployment, machine: Machine): Promise<void> {
+  machine.leave();
+  for (let passedMs = 0; machine.running && passedMs < HANDOVER_MS; passedMs += WRITE_MS) await site.run(WRITE_MS);
+  machine.kill();
+}
+
 async function recover(site: Deployment, machines: Machine[]): Promise<void> {
   if (!site.setup.isAutomatic) {
     await site.run(recoveryMs(site));
@@ -165,8 +268,8 @@ async function recover(site: Deployment, machines: Machine[]): Promise<void> {
   await request(site, machines);
 }
 
-async function request(site: Deployment, machines: Machine[]): Promise<void> {
-  const app = site.random.pick(site.apps.filter(({ machine }) => machines.includes(machine)));
+async function request(site: Deployment, machines: Machine[], caller?: App): Promise<void> {
+  const app = caller ?? site.random.pick(site.apps.filter(({ machine }) => machines.includes(machine)));
   app.isRequesting = !site.setup.isAutomatic;
   await site.expectReady(machines);
   app.isRequesting = false;

@@ -54,9 +54,7 @@ async function play(site: Deployment, rounds: GenerationsPlan['faults'], faults:
 
 async function settle(site: Deployment): Promise<void> {
   const { fleet, writes } = site;
-  fleet.net.heal();
-  site.unlisted.clear();
-  site.answer = null;
+  site.heal();
   await site.expectReady();
   // Among ready copies there is one holder, whatever happened before.
   site.maySplit = false;

@@ -191,6 +191,12 @@ export class Machine {
     else this.happens(() => void server.stop());
   }
 
+  /** Hands over, and stops if that succeeds. */
+  leave(): void {
+    this.stopping = true;
+    this.happens(() => void this.server?.leave());
+  }
+
   /** Ends the process at once. Without power, unsynced data is lost, and no connection is closed. */
   kill({ power = true } = {}): void {
     const { process } = this;
