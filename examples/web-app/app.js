@@ -4,10 +4,19 @@ import { hostname } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { join } from '@understudy/embedded';
 
-const { PEERS, CLUSTER_SECRET, CLUSTER_PORT, CLIENT_URL, PORT = '3000', NAME = hostname() } = process.env;
+const {
+  PEERS,
+  EXPECTED_COPIES = '3',
+  CLUSTER_SECRET,
+  CLUSTER_PORT,
+  CLIENT_URL,
+  PORT = '3000',
+  NAME = hostname(),
+} = process.env;
 
 const cluster = await join({
   peers: PEERS,
+  expectedCopies: Number(EXPECTED_COPIES),
   secret: CLUSTER_SECRET,
   port: CLUSTER_PORT ? Number(CLUSTER_PORT) : undefined,
   clientUrl: CLIENT_URL,

@@ -9,6 +9,7 @@ services:
     environment:
       # The name of a service has the address of each of its containers.
       PEERS: dns:app
+      EXPECTED_COPIES: 3
       CLUSTER_SECRET: ${CLUSTER_SECRET:?all copies need the same secret}
     # Only the app's own port is published; the one between the copies stays in the network.
     ports: ["127.0.0.1:3001-3009:3000"]

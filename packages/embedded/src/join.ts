@@ -12,6 +12,7 @@ import { memberProgram } from './link/member-program.js';
 export async function join(options: JoinOptions): Promise<Cluster> {
   const resolved = resolveOptions(options);
   const program = memberProgram();
+  if (resolved.warning !== null) resolved.logger.warn({ code: 'no-expected-copies' }, resolved.warning);
   const { Cluster } = await import('./cluster.js');
   return Cluster.start(program, resolved);
 }

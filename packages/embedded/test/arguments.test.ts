@@ -106,3 +106,12 @@ describe('a schedule', () => {
     expect(() => new Schedule(expression, zone)).toThrow(text);
   });
 });
+
+it.for([
+  [{ peers: 'dns:app' }, true],
+  [{ peers: ['a', ' dns:app'] }, true],
+  [{ peers: 'dns:app', expectedCopies: 1 }, false],
+  [{ peers: 'a, dns:7000' }, false],
+] as const)('whether %j gets a warning about expectedCopies: %s', ([options, warns]) => {
+  expect(resolveOptions({ ...options, secret: 'the secret of this test' }).warning !== null).toBe(warns);
+});

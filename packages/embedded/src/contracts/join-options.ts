@@ -22,7 +22,10 @@ export interface JoinOptions {
   readonly port?: number | undefined;
   /** The name or address at which the others reach this copy. Default: its own among `peers`. */
   readonly host?: string | undefined;
-  /** A new cluster is founded only when `peers` leads to this many copies. Default 1. */
+  /**
+   * The least number of copies that the app runs, up to 9. The first cluster needs all of them, and a new generation a
+   * majority. Without it, an empty copy that sees only itself bootstraps a cluster, so set it with every `dns:` name.
+   */
   readonly expectedCopies?: number | undefined;
   /**
    * Whether the copies start a new generation by themselves if most voters are gone, and whether one of two clusters
@@ -61,6 +64,7 @@ export interface ResolvedOptions {
   readonly member: MemberOptions;
   readonly timeoutMs: number;
   readonly logger: ClusterLogger;
+  readonly warning: string | null;
 }
 
 export const DEFAULT_GONE_AFTER_MS = 30_000;
@@ -69,6 +73,9 @@ const MAX_PORT = 65_535;
 /** Whoever sees one handshake can try secrets against it at leisure. */
 const MIN_SECRET_CHARACTERS = 16;
 const HOST_AND_PORT = /^([\w.-]+|\[[\da-f:.]+\])(?::(\d+))?$/i;
+const DNS_PREFIX = /^dns:(?!\d+$)/;
+const NO_EXPECTED_COPIES =
+  'peers has a dns: name, but expectedCopies is not set: an empty copy that sees only itself will start a second cluster. Set expectedCopies to the number of replicas';
 const NAMES = [
   'peers',
   'secret',
@@ -117,7 +124,8 @@ export function resolveOptions(options: JoinOptions = { peers: undefined }): Res
     dir: dir === undefined ? undefined : resolve(dir),
     ...{ port, expectedCopies, clientUrl, autoRecover, goneAfterMs },
   };
-  return { member, timeoutMs, logger: resolveLogger(options.logger) };
+  const warning = expectedCopies === undefined && named.some(({ isDns }) => isDns) ? NO_EXPECTED_COPIES : null;
+  return { member, timeoutMs, logger: resolveLogger(options.logger), warning };
 }
 
 /** Whether the member's temporary folder has data that other copies may depend on. */
@@ -125,19 +133,20 @@ export function hasTemporaryShare({ peers, dir }: MemberOptions): boolean {
   return peers.length > 0 && dir === undefined;
 }
 
-function parsePeers(peers: JoinOptions['peers']): { host: string; port: number | undefined }[] {
+function parsePeers(peers: JoinOptions['peers']): { host: string; port: number | undefined; isDns: boolean }[] {
   if (peers === 'alone') return [];
   const list = typeof peers === 'string' ? peers.split(',') : peers;
   if (peers === '' || !Array.isArray(list) || list.length === 0) {
     throw wrong('peers', peers, "'dns:NAME', a list of host:port, or 'alone'");
   }
   return list.map((peer: unknown) => {
-    const text = typeof peer === 'string' ? peer.trim().replace(/^dns:(?!\d+$)/, '') : '';
+    const entry = typeof peer === 'string' ? peer.trim() : '';
+    const text = entry.replace(DNS_PREFIX, '');
     const [, host, port] = HOST_AND_PORT.exec(text) ?? [];
     if (host === undefined || port === '0' || !URL.canParse(`http://${text}`)) {
       throw wrong('an entry of peers', peer, "'dns:NAME', host or host:port");
     }
-    return { host: host.toLowerCase(), port: port === undefined ? undefined : Number(port) };
+    return { host: host.toLowerCase(), port: port === undefined ? undefined : Number(port), isDns: text !== entry };
   });
 }
 

@@ -31,6 +31,11 @@ export class MemberFolder {
     return join(this.path, 'data');
   }
 
+  /** Where temporary data is set aside if it cannot be opened. */
+  get damagedDir(): string {
+    return `${this.dataDir}.damaged`;
+  }
+
   /** Makes it if it is missing. Others can guess the path, so a folder that is there must be this user's alone. */
   ensure(): void {
     try {

@@ -2,6 +2,7 @@
  * Runs one server for the apps that are attached: one, or the workers of a `node:cluster`. It starts with the first and
  * ends with the last. Without `dir`, it hands over first, and deletes its data only if that has succeeded.
  */
+
 import { existsSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -13,6 +14,7 @@ import type { MemberFolder } from '../link/member-folder.js';
 import { type AppMessage, onMessage, send } from '../link/messages.js';
 import type { Apps } from './generations.js';
 import type { Member } from './member.js';
+import { keepOnlyMemory } from './predecessor.js';
 
 /** An app waits for the end; or the app is dead, and its successor needs the port. */
 type End = 'asked' | 'orphaned';
@@ -195,8 +197,9 @@ export class MemberProcess {
 
   #exit(hasHandedOver: boolean): void {
     // If no server was started here, the folder may have the data of an earlier member.
-    const isNeeded = this.#options === undefined ? !this.#isFirst : hasTemporaryShare(this.#options) && !hasHandedOver;
+    const isNeeded = this.#options === undefined ? !this.#isFirst : hasTemporaryShare(this.#options);
     if (!isNeeded) this.#folder.remove();
+    else if (hasHandedOver) keepOnlyMemory(this.#folder);
     process.exit(0);
   }
 }

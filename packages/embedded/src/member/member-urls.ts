@@ -2,14 +2,20 @@
  * Where the member listens, and at which address the other copies know it. A name may list a copy only some time after
  * its start. Until then its address is provisional, and each of the server's look-ups checks it.
  */
+
 import { createSocket } from 'node:dgram';
 import type { LookupAddress } from 'node:dns';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { isIP, isIPv6, type LookupFunction, SocketAddress } from 'node:net';
 import { networkInterfaces } from 'node:os';
+import { join } from 'node:path';
 import { type Environment, type ServerOptions, systemEnvironment } from '@understudy/server';
 import { isWildcard, type MemberOptions } from '../contracts/join-options.js';
 import type { MemberFolder } from '../link/member-folder.js';
 import { guessAddress, isLoopback, listedAddresses, type ResolvedPeer, routeTargets } from './own-host.js';
+
+/** Has the address of the last member in the folder. */
+const HOST_FILE = 'host';
 
 const systemLookup = systemEnvironment.network.lookup as LookupFunction;
 
@@ -33,11 +39,11 @@ type NamedPeer = ResolvedPeer & { readonly host: string };
 export async function memberUrls(folder: MemberFolder, options: MemberOptions): Promise<MemberUrls> {
   const { port, clientUrl } = options;
   const given = options.peers.length === 0 ? '127.0.0.1' : options.host;
-  const resolving = given === undefined ? options.peers : [];
-  const peers = await Promise.all(resolving.map(async (peer) => ({ ...peer, addresses: await resolve(peer.host) })));
-  const choice: Choice = given === undefined ? await choose(peers, port) : { hosts: [bare(given)], basis: 'certain' };
+  const hostFile = join(folder.path, HOST_FILE);
+  const { peers, choice } = await firstChoice(options, given, hostFile);
   const [host] = choice.hosts;
   if (host === undefined) throw new Error('host: this machine has no network address, and peers names none of its');
+  if (choice.basis === 'certain' && !isLoopback(host)) writeFileSync(hostFile, host);
   const address = `${bracketed(host)}:${port}`;
   // A name, or an address that is translated on its way here, may lead to any interface.
   const isExact = ownAddresses().includes(host) && peers.every((peer) => isIP(bare(peer.host)) !== 0);
@@ -51,8 +57,28 @@ export async function memberUrls(folder: MemberFolder, options: MemberOptions): 
   const network = { ...systemEnvironment.network };
   const outdated = new Promise<void>((onOutdated) => {
     network.lookup = checkingLookup({ host, port, basis: choice.basis, peers }, onOutdated);
-  });
+  }).then(() => rmSync(hostFile, { force: true }));
   return { address, urls, network, outdated };
+}
+
+/** A member that restarts does not wait for the name servers: its last address is provisional until they answer. */
+async function firstChoice(
+  options: MemberOptions,
+  given: string | undefined,
+  hostFile: string,
+): Promise<{ peers: readonly NamedPeer[]; choice: Choice }> {
+  if (given !== undefined) return { peers: [], choice: { hosts: [bare(given)], basis: 'certain' } };
+  const last = existsSync(hostFile) ? readFileSync(hostFile, 'utf8') : '';
+  if (ownAddresses().includes(last) && options.peers.every(({ host }) => isIP(bare(host)) === 0)) {
+    return {
+      peers: options.peers.map((peer) => ({ ...peer, addresses: [] })),
+      choice: { hosts: [last], basis: 'route' },
+    };
+  }
+  const peers = await Promise.all(
+    options.peers.map(async (peer) => ({ ...peer, addresses: await resolve(peer.host) })),
+  );
+  return { peers, choice: await choose(peers, options.port) };
 }
 
 /** Withholds an answer that shows `host` to be wrong, so that no cluster is bootstrapped with that address. */

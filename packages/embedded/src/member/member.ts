@@ -103,7 +103,7 @@ export class Member {
       const { finding } = (error.cause ?? {}) as ConfigError;
       if (finding === undefined || !hasTemporaryShare(options)) throw error;
       logger.warn({}, `${finding}; this copy starts without its temporary data`);
-      setAside(folder.dataDir);
+      setAside(folder);
       return start();
     });
     return new Member(server, options, own, logger);
@@ -171,9 +171,9 @@ function joining(options: MemberOptions, apps: Apps): StartOptions {
 }
 
 /** Every later start would find the same damage. The last such folder is kept until the member has handed over. */
-function setAside(dataDir: string): void {
-  rmSync(`${dataDir}.damaged`, { recursive: true, force: true });
-  renameSync(dataDir, `${dataDir}.damaged`);
+function setAside({ dataDir, damagedDir }: MemberFolder): void {
+  rmSync(damagedDir, { recursive: true, force: true });
+  renameSync(dataDir, damagedDir);
 }
 
 async function startWhenFree(inherit: () => Promise<boolean>, options: StartOptions): Promise<ListeningServer> {

@@ -1,5 +1,6 @@
 // Five copies under load and faults, for SOAK_SECONDS; at least for one of each fault. They begin as the last release,
 // and are upgraded, partly rolled back and upgraded again. Nothing but a restart of ended copies helps them recover.
+
 import { appendFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -7,12 +8,16 @@ import { pathToFileURL } from 'node:url';
 import { lacksReleases, reportLack, seededRandom, waitUntil } from '@understudy/testbed';
 import { expect, it, onTestFinished } from 'vitest';
 import { obstacle } from '../../../../apps/ctl/test/e2e/machines.js';
-import { type Copy, Fleet } from './fleet.js';
+import { type Copy, Fleet, RECOVERY_MS } from './fleet.js';
 import { install } from './installed.js';
+import { journalTime } from './journal.js';
 import { releasedPackage } from './released-package.js';
 
 const random = seededRandom();
 const RUN_MS = Number(process.env['SOAK_SECONDS'] ?? 180) * 1000;
+/** The first with generations. */
+const RELEASE = { version: 5, commit: 'c6022d32' };
+const LONGER_THAN_GONE_MS = 50_000;
 const BETWEEN_FAULTS_MS = 3000;
 
 const noMachines = await obstacle();
@@ -86,10 +91,33 @@ async function twoVoters(fleet: Fleet): Promise<Copy[]> {
     .slice(0, 2);
 }
 
+async function hideMinority(fleet: Fleet): Promise<void> {
+  const voters = await fleet.voters();
+  const standbys = [...fleet.copies].filter(({ machine }) => !voters.includes(`10.0.0.${machine}`));
+  await fleet.hide(standbys, () => sleep(LONGER_THAN_GONE_MS));
+}
+
+/** The three other copies start a generation, and have to give it up. */
+async function hideQuorum(fleet: Fleet): Promise<void> {
+  const { journal } = fleet;
+  const kept = journal.all('updated').at(-1)?.generation;
+  const known = journal.generations().length;
+  const from = journalTime();
+  await fleet.hide(await twoVoters(fleet), async () => {
+    await waitUntil('there is a second cluster', () => journal.generations().length > known, RECOVERY_MS);
+    await fleet.working();
+  });
+  const hasRejoined = ({ name }: Copy): boolean => journal.last('updated', name)?.generation === kept;
+  await waitUntil('all copies are in the cluster that kept its quorum', () => [...fleet.copies].every(hasRejoined));
+  await fleet.working();
+  journal.splits.push({ from, to: journalTime() });
+}
+
 /** Only these may start a new generation. */
 const OUTAGES: Readonly<Record<string, Fault>> = {
   'restart all at once': (fleet) => restart(fleet, fleet.copies, 'SIGTERM'),
   'lose two voters': async (fleet) => restart(fleet, await twoVoters(fleet), 'SIGKILL'),
+  'hide the quorum': hideQuorum,
   'kill all at once': (fleet) => restart(fleet, fleet.copies, 'SIGKILL'),
   'lose two voters and their addresses': async (fleet) => {
     const lost = await twoVoters(fleet);
@@ -118,7 +146,7 @@ function victims(fleet: Fleet): [Copy, Copy, ...Copy[]] {
 }
 
 it.skipIf(cannotRun)('five copies keep their promises', { timeout: RUN_MS + 1_200_000 }, async () => {
-  const released = pathToFileURL(join(await releasedPackage(), 'dist/index.js')).href;
+  const released = pathToFileURL(join(await releasedPackage(RELEASE), 'dist/index.js')).href;
   const folder = await install();
   console.log(`the journal is in ${folder}, which stays if the test fails`);
   const fleet = await Fleet.create(folder);
@@ -127,7 +155,7 @@ it.skipIf(cannotRun)('five copies keep their promises', { timeout: RUN_MS + 1_20
   const made: Record<string, number> = {};
   const make = async (name: string, fault: Fault): Promise<void> => {
     const [copy, other] = victims(fleet);
-    const entry = { event: 'fault', at: Number(process.hrtime.bigint()) / 1e6, name, copies: [copy.name, other.name] };
+    const entry = { event: 'fault', at: journalTime(), name, copies: [copy.name, other.name] };
     appendFileSync(join(folder, 'journal'), `${JSON.stringify(entry)}\n`);
     made[name] = (made[name] ?? 0) + 1;
     const generations = journal.generations();
@@ -151,6 +179,7 @@ it.skipIf(cannotRun)('five copies keep their promises', { timeout: RUN_MS + 1_20
   await make('upgrade three copies', deploying('start first', 3));
   await makeFaults(0.3);
   await make('deploy', deploying('stop first', 5));
+  await make('hide two standbys', hideMinority);
   for (let n = 0; n < outages.length || performance.now() - startedAt < 0.8 * RUN_MS; n += 1) {
     await make(...(outages[n % outages.length] as [string, Fault]));
     await makeFault();

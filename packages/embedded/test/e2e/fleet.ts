@@ -1,4 +1,4 @@
-// Five copies without `dir`, each on a machine of its own, which find each other by a name in a shared hosts file.
+// Five copies without `dir`, each on a machine of its own, which find each other by a name in their hosts files.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -6,13 +6,13 @@ import { join } from 'node:path';
 import { waitUntil } from '@understudy/testbed';
 import { Machines } from '../../../../apps/ctl/test/e2e/machines.js';
 import { run } from './installed.js';
-import { Journal } from './journal.js';
+import { Journal, journalTime } from './journal.js';
 
 const MACHINES = 10;
-const OPTIONS = JSON.stringify({ peers: 'dns:app.internal', secret: 'the secret of this test' });
+const OPTIONS = JSON.stringify({ peers: 'dns:app.internal', expectedCopies: 5, secret: 'the secret of this test' });
 const ENV = { ...process.env, PATH: `${process.env['PATH']}:/usr/sbin:/sbin` };
 /** Longer than a new generation takes if the name has dropped the lost voters. */
-const RECOVERY_MS = 150_000;
+export const RECOVERY_MS = 150_000;
 
 export interface Copy {
   readonly name: string;
@@ -29,6 +29,7 @@ export class Fleet {
   readonly #machines: Machines;
   readonly #folder: string;
   #started = 0;
+  #hidden: readonly number[] = [];
 
   private constructor(machines: Machines, folder: string) {
     this.#machines = machines;
@@ -39,9 +40,9 @@ export class Fleet {
   /** `folder` has the installed package. */
   static async create(folder: string): Promise<Fleet> {
     const fleet = new Fleet(await Machines.create(MACHINES), folder);
-    writeFileSync(join(folder, 'hosts'), '');
     for (let machine = 1; machine <= MACHINES; machine++) {
-      await fleet.#run(machine, 'mount', '--bind', join(folder, 'hosts'), '/etc/hosts');
+      writeFileSync(fleet.#hostsFile(machine), '');
+      await fleet.#run(machine, 'mount', '--bind', fleet.#hostsFile(machine), '/etc/hosts');
     }
     return fleet;
   }
@@ -91,6 +92,17 @@ export class Fleet {
     await this.#run(0, 'sh', '-ec', [island, ...moves].join(';'));
   }
 
+  /** Cuts these copies off until `during` has resolved. Meanwhile the name lists only the copies that a machine can reach. */
+  async hide(copies: readonly Copy[], during: () => Promise<unknown>): Promise<void> {
+    await this.connect(copies, 'island');
+    this.#hidden = copies.map(({ machine }) => machine);
+    this.#publish();
+    await during();
+    await this.connect(copies, 'hub');
+    this.#hidden = [];
+    this.#publish();
+  }
+
   async ready(...copies: readonly Copy[]): Promise<void> {
     for (const { name } of copies)
       await waitUntil(`${name} is ready`, () => this.journal.last('status', name)?.ready ?? false);
@@ -98,7 +110,7 @@ export class Fleet {
 
   /** Resolves when each copy is ready, and has made an update from now on. */
   async working(): Promise<void> {
-    const nowMs = Number(process.hrtime.bigint()) / 1e6;
+    const nowMs = journalTime();
     for (const { name } of this.copies) {
       await waitUntil(
         `${name} makes updates`,
@@ -124,10 +136,19 @@ export class Fleet {
     this.#machines.close();
   }
 
-  /** In place and at one size, since the machines have this very file mounted. */
+  /** In place and at one size, since the machines have these very files mounted. */
   #publish(): void {
-    const lines = [...this.copies].map(({ machine }) => `10.0.0.${machine} app.internal\n`);
-    writeFileSync(join(this.#folder, 'hosts'), lines.join('').padEnd(1000, '\n'), { flag: 'r+' });
+    for (let asker = 1; asker <= MACHINES; asker++) {
+      const listed = [...this.copies].filter(
+        ({ machine }) => this.#hidden.includes(machine) === this.#hidden.includes(asker),
+      );
+      const lines = listed.map(({ machine }) => `10.0.0.${machine} app.internal\n`);
+      writeFileSync(this.#hostsFile(asker), lines.join('').padEnd(1000, '\n'), { flag: 'r+' });
+    }
+  }
+
+  #hostsFile(machine: number): string {
+    return join(this.#folder, `hosts-${machine}`);
   }
 
   #run(machine: number, ...command: readonly string[]): Promise<unknown> {

@@ -119,15 +119,15 @@ it('damaged temporary data does not prevent a start', LONG, async () => {
 
 it('after two clusters have met, leaders and locks have higher tokens than either gave out', LONG, async () => {
   const [one, two] = ports.map((port) => `127.0.0.1:${port}`) as [string, string];
-  const builder = await start(1, { peers: two });
-  await builder.whenReady();
-  await builder.leave();
   const senior = await start(0, { peers: one });
   const terms: number[] = [];
   senior.lead('outbox', ({ token }) => terms.push(token), { ttlSeconds: 120 });
   const tokenOf = (copy: Cluster) => copy.lock('account', ({ token }) => token, { ttlSeconds: 120 });
   await waitUntil('it leads', () => terms.length === 1);
   await tokenOf(senior);
+  const builder = await start(1, { peers: two });
+  await builder.whenReady();
+  await builder.leave();
 
   const pid = senior.status().pid as number;
   process.kill(pid, 'SIGSTOP');

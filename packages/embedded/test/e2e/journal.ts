@@ -18,7 +18,11 @@ interface Fields {
 
 type Entry<Event extends keyof Fields> = Fields[Event] & { event: Event; copy: string; at: number };
 
+export const journalTime = (): number => Number(process.hrtime.bigint()) / 1e6;
+
 export class Journal {
+  /** The times with two clusters. Their tokens are not ordered, but later ones must be above all of them. */
+  readonly splits: { from: number; to: number }[] = [];
   readonly #descriptor: number;
   readonly #entries = new Map<string, unknown[]>();
   readonly #buffer = Buffer.alloc(65_536);
@@ -71,12 +75,15 @@ export class Journal {
   /** Across generations. If two holds had overlapped, a lower token would follow a higher one. */
   #tokenFaults(what: string): string[] {
     const holds = this.all('held').filter((hold) => hold.what === what);
+    let highest = { token: 0, copy: '' };
     return holds
       .sort((a, b) => a.at - b.at)
-      .flatMap(({ token, copy }, index) => {
-        const before = holds[index - 1];
-        const isFine = before === undefined || token > before.token || (token === before.token && copy === before.copy);
-        return isFine ? [] : `${what}: ${copy} had ${token} after ${before.copy} had ${before.token}`;
+      .flatMap(({ token, copy, at }) => {
+        const before = highest;
+        if (token > before.token) highest = { token, copy };
+        const isFine = token > before.token || (token === before.token && copy === before.copy);
+        const isSplit = this.splits.some(({ from, to }) => from <= at && at <= to);
+        return isFine || isSplit ? [] : `${what}: ${copy} had ${token} after ${before.copy} had ${before.token}`;
       });
   }
 

@@ -1,12 +1,12 @@
-// This package as the last release has it.
+// This package as an earlier release has it.
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { RELEASES, type Release, releasedServer } from '@understudy/testbed';
 import { ROOT, run } from './installed.js';
 
 /** Resolves with its folder, in which it is built once. */
-export async function releasedPackage(): Promise<string> {
-  const cwd = join(await releasedServer(RELEASES.at(-1) as Release), '../../../..');
+export async function releasedPackage(release = RELEASES.at(-1) as Release): Promise<string> {
+  const cwd = join(await releasedServer(release), '../../../..');
   const built = join(cwd, 'embedded-built');
   if (!existsSync(built)) {
     const libraries = ['--filter-prod=@understudy/embedded...', '--filter-prod=!@understudy/server'];
