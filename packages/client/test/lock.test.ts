@@ -1,6 +1,6 @@
 import { etcdError } from '@understudy/protocol';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { Client } from '../src/index.js';
+import { Client, ClientError, type Keyspace } from '../src/index.js';
 import { eventually } from './eventually.js';
 import { FakeCluster } from './fake/fake-cluster.js';
 
@@ -336,4 +336,78 @@ describe('observe', () => {
     }
     expect(seen).toEqual(['one again', 'two', 'three']);
   });
+});
+
+const queued = (count: number, prefix = 'l/'): Promise<void> =>
+  eventually(async () => (await other.getAll(prefix)).count === count, `${count} are in the queue`);
+
+describe('callers that share a lease', () => {
+  it.each(['lock', 'campaign'])('take turns with rising tokens, across namespaces and clients: %s', async (call) => {
+    const { id: lease } = await client.lease.grant(600);
+    const take = (keys: Keyspace, name: string) =>
+      call === 'lock' ? keys.lock(name, { lease }) : keys.election.campaign(name, 'same', { lease });
+    const first = await take(client, 'a/l');
+    const owners = [first];
+    const turns = [take(client, 'a/l'), take(client.namespace('a/'), 'l'), take(other, 'a/l')].map(async (taken) => {
+      await using owner = await taken;
+      expect(owners.filter((each) => each.held())).toEqual([]);
+      expect(owner.fencingToken).toBeGreaterThan(owners.at(-1)!.fencingToken);
+      owners.push(owner);
+      await other.get('k');
+    });
+    await Promise.all([...turns, queued(4, 'a/l/').then(() => first[Symbol.asyncDispose]())]);
+  });
+
+  it('wait behind the key that an etcd client has under that lease, and leave it alone', async () => {
+    const { id: lease } = await client.lease.grant(600);
+    const key = `l/${lease.toString(16)}`;
+    await other.put(key, '', { lease });
+    await expect(client.lock('l', { lease, signal: AbortSignal.timeout(100) })).rejects.toThrow('aborted');
+    expect((await other.get(key)).kv?.version).toBe(1);
+  });
+
+  it('do not take the holder for their own unanswered tryLock', async () => {
+    const { id: lease } = await client.lease.grant(600);
+    await other.lock('l', { lease });
+    const member = cluster.member(0);
+    member.intercept = ({ name }) => {
+      if (name === 'Txn' && member.countOf('Txn') === 2) member.disconnect();
+      return false;
+    };
+    await expect(client.tryLock('l', { lease })).rejects.toMatchObject({ outcome: 'unknown' });
+  });
+
+  it('are not blocked by a release that failed', async () => {
+    const { id: lease } = await client.lease.grant(600);
+    const first = await client.lock('l', { lease });
+    const outage = new ClientError('UNAVAILABLE', 'no leader', { outcome: 'not-applied', retryable: true });
+    vi.spyOn(client, 'txn').mockRejectedValueOnce(outage);
+    await expect(first.release()).rejects.toBe(outage);
+    expect((await client.lock('l', { lease })).fencingToken).toBeGreaterThan(first.fencingToken);
+  });
+});
+
+it('a signal that times out gives CANCELLED before the queue is joined too', async () => {
+  cluster.member(0).intercept = ({ name }) => name === 'LeaseGrant';
+  await expect(client.lock('l', { signal: AbortSignal.timeout(1) })).rejects.toMatchObject({ code: 'CANCELLED' });
+});
+
+it.each([false, true])('close gives up leaderships, locks and waits; finish: %s', async (finish) => {
+  const { id: lease } = await client.lease.grant(600);
+  await client.election.campaign('l/a', 'me', { ttl: 600 });
+  await client.lock('l/b', { lease });
+  const waiting = client.lock('l/b', { lease }).catch((error: unknown) => error);
+  await queued(3);
+  await Promise.all([client.close({ finish }), client.close({ finish })]);
+  expect(await waiting).toMatchObject({ code: 'CANCELLED' });
+  await queued(0);
+});
+
+it('release frees a lock that a recovered cluster has kept', async () => {
+  const lock = await client.lock('l', { ttl: 600 });
+  cluster.id += 1;
+  cluster.member(0).disconnect();
+  await aborted(lock.lostSignal);
+  await lock.release();
+  expect((await other.getAll('l/')).count).toBe(0);
 });

@@ -12,7 +12,7 @@ import { backoffMs } from '@understudy/protocol/internal';
 import { parseEndpoint } from '../connections/endpoint.js';
 import type { EndpointPool } from '../connections/endpoint-pool.js';
 import type { EndpointState } from '../connections/endpoint-state.js';
-import { choice, type Names, text, wrong } from '../contracts/arguments.js';
+import { checkSignal, choice, type Names, text } from '../contracts/arguments.js';
 import { CALL_OPTIONS, type CallOptions, optionsOf } from '../contracts/call-options.js';
 import {
   abortedError,
@@ -68,6 +68,8 @@ export class Dispatcher implements CallOwner {
   // called when no call is pending
   private idle: (() => void) | undefined = undefined;
   private closed = false;
+  // set by `close`, for all its callers
+  private closing: Promise<void> | undefined = undefined;
 
   constructor({ pool, random }: DispatcherDeps, options: ResolvedClientOptions) {
     this.pool = pool;
@@ -142,10 +144,7 @@ export class Dispatcher implements CallOwner {
   /** @throws ClientError if the options are wrong or the call cannot be accepted */
   private check({ timeoutMs, retry, endpoint, signal }: CallOptions): void {
     if (this.closed || this.finished !== undefined) throw closedError();
-    if (signal !== undefined) {
-      if (typeof signal?.addEventListener !== 'function') throw wrong('signal', signal, 'an AbortSignal');
-      if (signal.aborted) throw abortedError(signal, 'not-applied', undefined);
-    }
+    checkSignal(signal);
     if (timeoutMs !== undefined) checkNumber('timeoutMs', timeoutMs, 1, MAX_TIMEOUT_MS);
     if (retry !== undefined) choice('retry', retry, RETRY_MODES);
     if (endpoint === undefined) return;
@@ -384,11 +383,20 @@ export class Dispatcher implements CallOwner {
     return this.finished;
   }
 
-  /** Fails all pending calls. */
-  close(): void {
-    this.closed = true;
+  /** Fails all pending calls. Only those that `lastCalls` makes synchronously are still sent, until it resolves. */
+  close(lastCalls: () => Promise<void>): Promise<void> {
+    this.closing ??= this.closeAfter(lastCalls);
+    return this.closing;
+  }
+
+  private async closeAfter(lastCalls: () => Promise<void>): Promise<void> {
     this.failWhere(() => true, closedError());
     this.streams.refuse(closedError());
+    this.finished = undefined;
+    const answered = lastCalls();
+    this.closed = true;
+    await answered;
+    this.failWhere(() => true, closedError());
     this.deadlines.stop();
   }
 }

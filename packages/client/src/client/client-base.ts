@@ -145,7 +145,7 @@ export abstract class ClientBase extends Keyspace implements AsyncDisposable {
     if (usable.length > 0) this.setEndpoints(usable);
   }
 
-  /** Ends watches and keep-alives, fails pending calls with CANCELLED, and closes all connections. */
+  /** Ends watches and keep-alives, fails pending calls with CANCELLED, releases locks and leaderships, and disconnects. */
   close(): Promise<void>;
   /** With `finish`, it waits for pending calls first. */
   close(options?: CloseOptions): Promise<void>;
@@ -157,7 +157,8 @@ export abstract class ClientBase extends Keyspace implements AsyncDisposable {
     observers.close();
     await Promise.all([lockLeases, ...watchers, ...keepers].map((each) => each.close()));
     if (flag('finish', options?.finish)) await dispatcher.finish();
-    dispatcher.close();
+    // Locks go last, since the calls that `finish` waits for may rely on them.
+    await dispatcher.close(() => lockLeases.releaseAll());
     pool.close();
   }
 

@@ -3,7 +3,7 @@
 import { ClusterService, MaintenanceService, type ResponseHeader, type StatusResponse } from '@understudy/protocol';
 import type { ClientError } from '../contracts/client-error.js';
 import { otherCluster, rolledBack } from '../contracts/cluster-change.js';
-import { inBackground } from '../runtime/timers.js';
+import { sleepInBackground } from '../runtime/timers.js';
 import { takesTraffic } from './balancer.js';
 import type { Connection } from './connection.js';
 import type { EndpointState } from './endpoint-state.js';
@@ -58,7 +58,7 @@ export class ClusterIdentity {
   /** While an endpoint leads to another cluster: changes to that one once the client's own is unreachable or leaderless. */
   async changeWhenLost(state: EndpointState, connection: Connection): Promise<void> {
     const isRelevant = (): boolean => state.connection === connection && this.deps.states().includes(state);
-    for (let leaderless = 0; isRelevant(); await pause()) {
+    for (let leaderless = 0; isRelevant(); await sleepInBackground(RECHECK_MS)) {
       const candidates = this.candidatesBesides(state);
       if (candidates.length === 0 || leaderless === LEADERLESS_CHECKS) return this.changeTo(connection);
       const [theirs, ...ours] = await Promise.all([state, ...candidates].map((each) => this.status(each.connection)));
@@ -76,7 +76,8 @@ export class ClusterIdentity {
     const status = await this.status(connection);
     if (status?.header === undefined || status.header.revision >= seen || status.isLearner) return;
     const revision = status.leader === 0 ? undefined : await this.committedRevision(connection);
-    if (revision === undefined) void pause().then(() => this.checkRevision(connection, seen, signal));
+    if (revision === undefined)
+      void sleepInBackground(RECHECK_MS).then(() => this.checkRevision(connection, seen, signal));
     else if (revision < seen && !signal.aborted) {
       this.endHistory(rolledBack(connection.endpoint.name, connection.clusterId, seen, revision));
     }
@@ -119,8 +120,4 @@ export class ClusterIdentity {
     if (connection?.isOpen !== true) return undefined;
     return await connection.ask(MaintenanceService.methods.status, {}, this.timeoutMs).catch(() => undefined);
   }
-}
-
-function pause(): Promise<void> {
-  return new Promise((resolve) => void inBackground(setTimeout(resolve, RECHECK_MS)));
 }

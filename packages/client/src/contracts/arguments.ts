@@ -1,7 +1,7 @@
 // Checks the arguments of callers before anything is sent. Plain JavaScript has no compiler that refuses a number in
 // place of a text, or a misspelt option that would be ignored. Each check returns the value, or throws INVALID_ARGUMENT
 // with the argument's name.
-import { invalidArgument } from './client-error.js';
+import { abortedError, invalidArgument } from './client-error.js';
 
 /** Names of options; `satisfies` ensures that the list is complete. */
 export type Names<T> = Readonly<Record<keyof T, true>>;
@@ -43,6 +43,18 @@ export function leaseId(value: bigint | number): bigint {
 export function text(name: string, value: string): string {
   if (typeof value === 'string') return value;
   throw wrong(name, value, 'a text');
+}
+
+export function callable<T>(name: string, value: T): T {
+  if (typeof value === 'function') return value;
+  throw wrong(name, value, 'a function');
+}
+
+/** Also throws if the signal is aborted already. */
+export function checkSignal(signal: AbortSignal | undefined): void {
+  if (signal === undefined) return;
+  if (typeof signal?.addEventListener !== 'function') throw wrong('signal', signal, 'an AbortSignal');
+  if (signal.aborted) throw abortedError(signal, 'not-applied', undefined);
 }
 
 export function wrong(name: string, value: unknown, expected: string): Error {

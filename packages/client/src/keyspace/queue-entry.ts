@@ -1,24 +1,27 @@
 // An entry in the queue for a lock or an election: a key under the name, held by a lease. The entry with the lowest
 // create revision is the owner. The layout is etcd's, so locks and elections of other clients share the queue. Every
 // step may be repeated safely, so a broken connection loses none.
-import { known, leaseId, type Names, text, wrong } from '../contracts/arguments.js';
+import { checkSignal, known, leaseId, type Names, text } from '../contracts/arguments.js';
 import { abortedError, ClientError } from '../contracts/client-error.js';
 import type { LeaseId } from '../kv/kv-requests.js';
 import { compare, op, type TxnSpec } from '../kv/txn.js';
 import type { Ops, TxnResultOf } from '../kv/txn-types.js';
 import { type LockLease, LockLeases } from '../leases/lock-leases.js';
 import { ENDED, linkSignals, onAbort } from '../runtime/abort-signals.js';
-import { after } from '../runtime/time-limit.js';
+import { compareBytes, encodeText } from '../runtime/bytes.js';
+import { after, atMost } from '../runtime/time-limit.js';
+import { sleepInBackground } from '../runtime/timers.js';
+import { recycleSuffix, takeSuffix } from './key-suffixes.js';
 import type { Keyspace } from './keyspace.js';
-import { takeSlot } from './queue-slots.js';
 import { type Ahead, QueueView } from './queue-view.js';
+import { Slots } from './slots.js';
 import { Tenure } from './tenure.js';
 
 /** Options of locks and elections. */
 export interface OwnershipOptions {
   /** Seconds until an owner that died loses its place. Default 10. */
   readonly ttl?: number | undefined;
-  /** A lease that the caller keeps alive and ends. Default: a lease of its own. */
+  /** A lease that the caller keeps alive and ends. Callers that share one still take turns. Default: a lease of its own. */
   readonly lease?: LeaseId | undefined;
   /** Ends the wait with `CANCELLED`, and leaves the queue. A lock or leadership that is already held is kept. */
   readonly signal?: AbortSignal | undefined;
@@ -29,6 +32,10 @@ const OWNERSHIP_OPTIONS: Names<OwnershipOptions> = { ttl: true, lease: true, sig
 const DEFAULT_TTL = 10;
 /** An aborted wait ends after this time at the latest, also if the cluster cannot be reached to leave the queue. */
 const LEAVE_MS = 500;
+const DELETE_AGAIN_MS = 500;
+
+/** Entries have leases to renew, so without a limit the work to drain a queue would grow with the square of its length. */
+const slots = new Slots(128);
 
 /** Every step of an entry may be repeated: a second time it changes nothing. */
 const TWICE_IS_ONCE = { retry: 'at-least-once' } as const;
@@ -43,7 +50,7 @@ interface Campaign {
 type Acquire<T> = (entry: QueueEntry, signal: AbortSignal) => Promise<T>;
 
 export class QueueEntry {
-  /** `name/lease`. */
+  /** `name/lease`, with a suffix if the lease is the caller's. No other entry has this key. */
   readonly key: string;
   readonly lease: bigint;
   /** The revision that created the key; greater than that of every earlier owner. */
@@ -55,16 +62,24 @@ export class QueueEntry {
   private readonly ownLease: LockLease | undefined;
   private readonly tenure: Tenure;
   private readonly view: QueueView;
+  private readonly suffix: string;
+  // set while the entry leaves, and once it has left
+  private left: Promise<void> | undefined = undefined;
 
   private constructor(keyspace: Keyspace, name: string, lease: bigint | LockLease) {
     this.keyspace = keyspace;
     this.prefix = `${name}/`;
     this.lease = typeof lease === 'bigint' ? lease : lease.id;
     this.ownLease = typeof lease === 'bigint' ? undefined : lease;
-    this.key = `${this.prefix}${BigInt.asUintN(64, this.lease).toString(16)}`;
+    this.suffix = this.ownLease === undefined ? takeSuffix() : '';
+    this.key = `${this.prefix}${BigInt.asUintN(64, this.lease).toString(16)}${this.suffix}`;
     this.tenure = new Tenure(keyspace, this.lease, this.ownLease);
     this.view = QueueView.open(keyspace, this.prefix);
-    this.tenure.onEnd(() => this.view.close());
+    this.tenure.onEnd(() => {
+      this.view.close();
+      const leases = LockLeases.of(keyspace.lease);
+      if (leases.closed.aborted) leases.releaseAtClose(() => this.remove());
+    });
   }
 
   /** Aborted when the place may be lost: the lease or the key is gone, or the client is closed and cannot find out. */
@@ -88,9 +103,10 @@ export class QueueEntry {
     options: OwnershipOptions,
     campaign?: Campaign,
   ): Promise<QueueEntry> {
-    checkRequest(name, options);
-    const freeSlot = options.lease === undefined ? await takeSlot(keyspace, name, options.signal) : () => {};
+    let freeSlot = (): void => {};
     try {
+      checkRequest(name, options);
+      freeSlot = (await slots.take(keyspace, name, options.signal)).free;
       const held = await QueueEntry.withLease(keyspace, name, options, (entry, signal) =>
         entry.acquire(campaign, signal),
       );
@@ -98,7 +114,7 @@ export class QueueEntry {
       return held;
     } catch (error) {
       freeSlot();
-      throw error;
+      throw asCancelled(error as ClientError, options.signal);
     }
   }
 
@@ -108,8 +124,12 @@ export class QueueEntry {
     name: string,
     options: OwnershipOptions,
   ): Promise<QueueEntry | undefined> {
-    checkRequest(name, options);
-    return await QueueEntry.withLease(keyspace, name, options, (entry, signal) => entry.acquireIfFree(signal));
+    try {
+      checkRequest(name, options);
+      return await QueueEntry.withLease(keyspace, name, options, (entry, signal) => entry.acquireIfFree(signal));
+    } catch (error) {
+      throw asCancelled(error as ClientError, options.signal);
+    }
   }
 
   private static async withLease<T>(
@@ -141,7 +161,7 @@ export class QueueEntry {
       return await acquire(this, (link ?? tenure).signal);
     } catch (error) {
       const { isLost } = tenure;
-      await this.leaveSoon();
+      await atMost(LEAVE_MS, this.leave());
       throw isLost ? this.gone(true) : error;
     } finally {
       link?.unlink();
@@ -186,9 +206,7 @@ export class QueueEntry {
     const { succeeded, header, responses } = await this.enter(txn, signal);
     const { count, kvs } = responses[0].result;
     this.createRevision = succeeded ? header.revision : (kvs[0]?.createRevision ?? 0);
-    if (succeeded) return this.view.joined(this, count === 0);
-    if (kvs[0]?.text() !== value) await this.write(value, { signal });
-    return undefined;
+    return succeeded ? this.view.joined(this, count === 0) : undefined;
   }
 
   private async acquireIfFree(signal: AbortSignal): Promise<QueueEntry | undefined> {
@@ -213,7 +231,7 @@ export class QueueEntry {
       limit: 1,
       signal,
     });
-    if (kvs[0]?.lease === this.lease) {
+    if (kvs[0] !== undefined && compareBytes(kvs[0].key, encodeText(this.key)) === 0) {
       this.createRevision = kvs[0].createRevision;
       return await this.hold(header.revision, signal);
     }
@@ -275,43 +293,60 @@ export class QueueEntry {
   }
 
   /** @throws ClientError NOT_FOUND if the place is lost; nothing was written */
-  async write(value: string, options: { readonly signal?: AbortSignal | undefined } = {}): Promise<number> {
+  async write(value: string): Promise<number> {
     const { key, lease, createRevision } = this;
     const { succeeded, header } = await this.keyspace.txn(
       { compare: [compare.createRevision(key, '=', createRevision)], success: [op.put(key, value, { lease })] },
-      { ...options, ...TWICE_IS_ONCE },
+      TWICE_IS_ONCE,
     );
     if (!succeeded) throw this.gone();
     return header.revision;
   }
 
-  /** Leaves the queue, and revokes the lease if this entry created it. */
-  async leave(): Promise<void> {
-    const { key, createRevision, ownLease, tenure } = this;
-    tenure.end();
-    if (tenure.isLost) return;
+  /** Leaves the queue, and revokes the lease if this entry created it. Calls share one attempt, unless that has failed. */
+  leave(): Promise<void> {
+    this.tenure.end();
+    this.left ??= (this.tenure.isLost ? this.removeLost() : this.remove()).catch((error: unknown) => {
+      this.left = undefined;
+      throw error;
+    });
+    return this.left;
+  }
+
+  private async remove(): Promise<void> {
+    const { ownLease } = this;
     try {
-      // The create revision is unknown if the wait ended early.
-      const own =
-        createRevision > 0 ? compare.createRevision(key, '=', createRevision) : compare.lease(key, '=', this.lease);
-      if (ownLease !== undefined) await LockLeases.of(this.keyspace.lease).revoke(ownLease);
-      else await this.keyspace.txn({ compare: [own], success: [op.delete(key)] }, TWICE_IS_ONCE);
+      await (ownLease === undefined ? this.deleteKey() : LockLeases.of(this.keyspace.lease).revoke(ownLease));
     } catch (error) {
       // The lease has already ended.
       if (!(error instanceof ClientError) || error.code !== 'NOT_FOUND') throw error;
     }
   }
 
-  // If this takes longer, the entry still leaves the queue, at the latest when its lease ends.
-  private leaveSoon(): Promise<void> {
-    return new Promise((resolve) => {
-      const timer = setTimeout(resolve, LEAVE_MS);
-      const left = (): void => {
-        clearTimeout(timer);
-        resolve();
-      };
-      this.leave().then(left, left);
-    });
+  // The key of a lost place may still exist, as in a recovered cluster. Its lease id may be another's there, so that is
+  // not revoked. After any other loss the cluster is probably unreachable, and not worth a long wait.
+  private removeLost(): Promise<void> {
+    const deleted = this.deleteKey().catch(() => {});
+    const reason: ClientError = this.lostSignal.reason;
+    return reason.clusterChange === undefined ? atMost(LEAVE_MS, deleted) : deleted;
+  }
+
+  private async deleteKey(): Promise<void> {
+    const { key, createRevision, ownLease } = this;
+    // The create revision is unknown if the wait ended early.
+    const hasJoined = createRevision > 0;
+    const own = hasJoined ? compare.createRevision(key, '=', createRevision) : compare.lease(key, '=', this.lease);
+    try {
+      const { succeeded } = await this.keyspace.txn({ compare: [own], success: [op.delete(key)] }, TWICE_IS_ONCE);
+      const isSettled = succeeded && hasJoined && !this.request.repeated && !this.tenure.isLost;
+      if (isSettled && ownLease === undefined) recycleSuffix(this.suffix);
+    } catch (error) {
+      // The caller's lease may never end, and until then the key would block the queue.
+      if (ownLease === undefined && (error as ClientError).retryable) {
+        void sleepInBackground(DELETE_AGAIN_MS).then(() => void this.deleteKey().catch(() => {}));
+      }
+      throw error;
+    }
   }
 
   /** While it waits, an entry with its own lease can simply be made again. */
@@ -329,9 +364,14 @@ export class QueueEntry {
 function checkRequest(name: string, options: OwnershipOptions): void {
   const { signal } = known(options, OWNERSHIP_OPTIONS);
   text('name', name);
-  if (signal === undefined) return;
-  if (typeof signal?.addEventListener !== 'function') throw wrong('signal', signal, 'an AbortSignal');
-  if (signal.aborted) throw abortedError(signal, 'not-applied', undefined);
+  checkSignal(signal);
+}
+
+/** A call reports a signal that timed out as DEADLINE_EXCEEDED. A wait ends with CANCELLED, whatever step it was in. */
+function asCancelled(error: ClientError, signal: AbortSignal | undefined): ClientError {
+  const { code, cause, outcome } = error;
+  if (code !== 'DEADLINE_EXCEEDED' || signal?.aborted !== true || cause !== signal.reason) return error;
+  return new ClientError('CANCELLED', 'the wait was aborted', { outcome, cause });
 }
 
 /** Settles with the promise, or resolves when the signal is aborted. */

@@ -2,6 +2,7 @@
 // request nor a former owner can touch the next. While a client takes locks in quick succession, each revocation shares
 // its quorum round with the grant for the next lock. A spare lease is never renewed.
 import { closedError } from '../contracts/client-error.js';
+import { atMost } from '../runtime/time-limit.js';
 import type { Leases } from './leases.js';
 
 export interface LockLease {
@@ -19,6 +20,7 @@ export interface LockLease {
 const FRESH = 1 / 10;
 const MAX_SPARES = 64;
 const CLOSE_MS = 250;
+const RELEASE_MS = 1000;
 /** If a grant is retried, the first lease has no keys and expires. */
 const RETRY = { retry: 'at-least-once' } as const;
 
@@ -32,6 +34,7 @@ export class LockLeases {
   private readonly leases: Leases;
   private readonly history: () => AbortSignal;
   private readonly closing = new AbortController();
+  private readonly releases: (() => Promise<void>)[] = [];
   private spares: LockLease[] = [];
   // callers that wait for a grant: a later one with a spare lease would overtake them
   private waiting = 0;
@@ -98,6 +101,16 @@ export class LockLeases {
   async close(): Promise<void> {
     this.closing.abort(closedError());
     await Promise.all(this.spares.map((spare) => this.discard(spare, CLOSE_MS)));
+  }
+
+  /** For an entry that was still in its queue when `closed` was aborted. */
+  releaseAtClose(release: () => Promise<void>): void {
+    this.releases.push(release);
+  }
+
+  /** What is not released in time ends with its lease. */
+  releaseAll(): Promise<void> {
+    return atMost(RELEASE_MS, Promise.allSettled(this.releases.splice(0).map((release) => release())));
   }
 
   private needsSpare({ grantedTtl }: LockLease): boolean {

@@ -48,3 +48,15 @@ export function after(ms: number, task: () => void): () => void {
   wait(ms);
   return () => clearTimeout(timer);
 }
+
+/** Resolves when the work has settled, or the time is over. The work continues, and its failure is ignored. */
+export function atMost(ms: number, work: Promise<unknown>): Promise<void> {
+  return new Promise((resolve) => {
+    const cancel = after(ms, resolve);
+    const end = (): void => {
+      cancel();
+      resolve();
+    };
+    work.then(end, end);
+  });
+}

@@ -9,3 +9,8 @@ export function inBackground<T extends { unref?: () => unknown }>(timer: T): T {
   timer.unref?.();
   return timer;
 }
+
+/** A wait that does not keep the process alive. */
+export function sleepInBackground(ms: number): Promise<void> {
+  return new Promise((resolve) => void inBackground(setTimeout(resolve, ms)));
+}
