@@ -187,7 +187,8 @@ export class Dispatcher implements CallOwner {
     return spec.toReader !== undefined && state?.role === 'learner' && this.pool.readers.hasFallback;
   }
 
-  private blameReader({ spec, state }: Call, hint: FailureHint): void {
+  private blameMember({ spec, state }: Call, hint: FailureHint): void {
+    if (spec.pinned === undefined) this.pool.search.start();
     if (spec.toReader !== undefined && state?.role === 'learner') this.pool.readers.failed(state, spec.toReader, hint);
   }
 
@@ -291,7 +292,7 @@ export class Dispatcher implements CallOwner {
     const failure = this.judge(call, error);
     // Whatever a reader's error is, a voter has the last word: the reader may be behind, or corrupt.
     const fallsBack = this.canFallBack(call);
-    if (failure.transient || error.code === StatusCode.DEADLINE_EXCEEDED) this.blameReader(call, failure.hint);
+    if (failure.transient || error.code === StatusCode.DEADLINE_EXCEEDED) this.blameMember(call, failure.hint);
     call.avoid = state;
     call.state = undefined;
     call.connection = undefined;
@@ -334,7 +335,7 @@ export class Dispatcher implements CallOwner {
   expired(call: Call): void {
     if (call.settled) return;
     const { spec, state, lastError } = call;
-    this.blameReader(call, 'none');
+    this.blameMember(call, 'none');
     this.giveUp(call);
     // The server's error explains more than the timeout. A server without a leader holds each attempt for a while.
     const awaitsLeader =

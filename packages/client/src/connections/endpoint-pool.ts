@@ -10,7 +10,7 @@ import {
 } from '@understudy/protocol';
 import { backoffMs } from '@understudy/protocol/internal';
 import type { ClientError } from '../contracts/client-error.js';
-import type { ResolvedClientOptions } from '../contracts/client-options.js';
+import { MAX_TIMEOUT_MS, type ResolvedClientOptions } from '../contracts/client-options.js';
 import { classifyWithToken, type FailureHint } from '../contracts/retry-policy.js';
 import type { TlsOptions } from '../contracts/tls-options.js';
 import { emitEvent } from '../runtime/emit-event.js';
@@ -21,6 +21,7 @@ import type { ConnectionWatch } from './connection-watch.js';
 import { type Endpoint, offeredEndpoint, parseEndpoint } from './endpoint.js';
 import { EndpointState, type MemberIdentity, type ReadKind } from './endpoint-state.js';
 import { LeaderTracker } from './leader-tracker.js';
+import { MemberSearch } from './member-search.js';
 import type { Platform } from './platform.js';
 import { type ListedReader, Readers } from './readers.js';
 
@@ -65,6 +66,7 @@ export class EndpointPool {
   readonly identity: ClusterIdentity;
   readonly tracker: LeaderTracker;
   readonly readers: Readers;
+  readonly search: MemberSearch;
   private readonly deps: EndpointPoolDeps;
   private readonly options: ResolvedClientOptions;
   private states: EndpointState[];
@@ -94,6 +96,19 @@ export class EndpointPool {
         onRefused: (voter, error) => this.applyHint(classifyWithToken(error, this.hasCredentials).hint, voter),
       },
       options,
+    );
+    this.search = new MemberSearch(
+      {
+        states: () => this.configured,
+        connect: (state, settled) => this.connect(state, settled, settled),
+        replace: (state, connection) => this.replace(state, connection),
+        onServing: (state, status) => {
+          // It was promoted, or the refusal came from the member that it has replaced.
+          if (state.role === 'learner') this.tracker.learn(state, status);
+          deps.onChange();
+        },
+      },
+      options.dialTimeoutMs,
     );
     // Clients that start at the same time begin with different endpoints.
     this.turn = Math.floor(deps.random() * this.states.length);
@@ -133,6 +148,8 @@ export class EndpointPool {
     const pick = pickEndpoint(this.states, { preferLeader, avoid: avoidIndex, turn: this.turn, nowMs });
     if (!preferLeader) this.turn += 1;
     if (pick.action === 'send') return withRoom(this.states[pick.index] as EndpointState);
+    // Learners get no calls, so no refusal would start the search.
+    if (this.states.some(({ open, role }) => open && role === 'learner')) this.search.start();
     if (pick.action === 'dial') {
       this.turn += 1;
       this.dial(this.states[pick.index] as EndpointState);
@@ -251,6 +268,7 @@ export class EndpointPool {
 
   /** Updates what is known of a member or of the leader after a failure. */
   applyHint(hint: FailureHint, state: EndpointState): void {
+    if (hint === 'leader-lost' || hint === 'not-a-voter') this.search.start();
     if (hint === 'leader-lost') this.tracker.forget();
     else if (hint === 'bad-token') this.renewToken(state);
     else if (hint === 'not-a-voter' && state.role !== 'foreign') {
@@ -295,6 +313,7 @@ export class EndpointPool {
     clearTimeout(this.wakeTimer);
     this.tracker.close();
     this.readers.close();
+    this.search.close();
     for (const state of [...this.states, ...this.extras.values()]) {
       state.cancelTimer();
       state.connection?.close('the client was closed');
@@ -305,19 +324,34 @@ export class EndpointPool {
   // ---- connections ----
 
   private dial(state: EndpointState): void {
-    state.cancelTimer();
-    state.dialling = true;
-    state.refuses.clear();
-    state.isSuspended = false;
+    const connection: Connection = this.connect(state, () => void this.admit(state, connection));
+    state.begin(connection);
+  }
+
+  private connect(state: EndpointState, opened: () => void, closed?: () => void): Connection {
     const { tls, openSocket } = this.deps;
     const events = {
-      opened: () => void this.admit(state, connection),
+      opened,
       room: () => this.deps.onChange(),
       goaway: () => this.retire(state, connection, 'the server is stopping'),
-      closed: (reason: CloseReason) => this.lost(state, connection, reason),
+      closed: (reason: CloseReason) => {
+        this.lost(state, connection, reason);
+        closed?.();
+      },
     };
-    const connection = new Connection({ endpoint: state.endpoint, tls, openSocket, events }, this.options);
-    state.connection = connection;
+    const connection: Connection = new Connection({ endpoint: state.endpoint, tls, openSocket, events }, this.options);
+    return connection;
+  }
+
+  private replace(state: EndpointState, connection: Connection): void {
+    const former = state.connection as Connection;
+    const reason = 'the member has no leader or no vote, and the endpoint leads to another one';
+    this.retire(state, former, reason);
+    // Each call in flight keeps its own timeout.
+    former.closeAfterCalls(reason, MAX_TIMEOUT_MS);
+    state.role = 'unknown';
+    state.begin(connection);
+    void this.admit(state, connection);
   }
 
   // Prepares an open connection for use: it gets the token and the member's role. No call uses it before.

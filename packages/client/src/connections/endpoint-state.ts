@@ -42,6 +42,15 @@ export class EndpointState implements Candidate {
     this.index = index;
   }
 
+  /** Takes a new connection, which is not in use yet. */
+  begin(connection: Connection): void {
+    this.cancelTimer();
+    this.connection = connection;
+    this.dialling = true;
+    this.refuses.clear();
+    this.isSuspended = false;
+  }
+
   /** Schedules a task, and cancels the one scheduled before: to dial again, or to ask for the role again. */
   after(delayMs: number, task: () => void): void {
     clearTimeout(this.timer);

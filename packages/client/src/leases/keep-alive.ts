@@ -77,7 +77,11 @@ async function renewBy(
   for (let failures = 0; !signal.aborted; ) {
     attempts.begin();
     const result = await attempts.next(patienceMs);
-    if (result === undefined) continue;
+    if (result === undefined) {
+      // A member without a leader holds a renewal for longer than a short lease can wait.
+      if (!signal.aborted) pool.search.start();
+      continue;
+    }
     if ('answer' in result) {
       // A leader that was frozen may report a lease as expired that its successor has renewed, so a second member must
       // agree.

@@ -24,6 +24,8 @@ export class FakeMember {
   readonly id: number;
   readonly name: string;
   isLearner = false;
+  /** It has no leader, whatever the others have. */
+  isCutOff = false;
   /** A learner that serves linearizable reads. */
   isReader = false;
   /** A standby: it answers the handshake with HTTP 307 to this place. */

@@ -78,7 +78,7 @@ export class FakeServices implements ServerHandler {
 
   private requireVoter(): void {
     if (this.member.isLearner) throw etcdError('notSupportedForLearner');
-    if (this.cluster.leader === undefined) throw etcdError('noLeader');
+    if (this.cluster.leader === undefined || this.member.isCutOff) throw etcdError('noLeader');
   }
 
   private voting(handler: (bytes: Uint8Array) => object): (bytes: Uint8Array) => object {
@@ -203,7 +203,7 @@ export class FakeServices implements ServerHandler {
             header: this.header(),
             version: '3.4.0',
             dbSize: 20480,
-            leader: fake.leader?.id ?? 0,
+            leader: this.member.isCutOff ? 0 : (fake.leader?.id ?? 0),
             raftIndex: fake.store.revision + 3,
             raftTerm: fake.term,
             raftAppliedIndex: fake.store.revision + 3,
