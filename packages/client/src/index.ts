@@ -87,7 +87,7 @@ export type { SnapshotOptions, SnapshotProgress } from './admin/snapshot-downloa
 export type { ClientDeps, CloseOptions, CompactOptions } from './client/client-base.js';
 export { votingEndpoints } from './client/voting-endpoints.js';
 export type { ConnectionEventMap, ConnectionWatch } from './connections/connection-watch.js';
-export type { Credentials } from './connections/endpoint-pool.js';
+export type { Credentials } from './connections/credentials.js';
 export type { CallOptions } from './contracts/call-options.js';
 export {
   ClientError,

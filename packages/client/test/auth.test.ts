@@ -1,5 +1,5 @@
 import { AuthenticateResponse, etcdErrors } from '@understudy/protocol';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Client } from '../src/index.js';
 import { FakeCluster } from './fake/fake-cluster.js';
 
@@ -66,5 +66,24 @@ describe('a client with a user', () => {
     });
     expect(cluster.member(0).calls).toEqual(['Authenticate']);
     await client.close();
+  });
+});
+
+describe('a credentials function', () => {
+  it('is called again after it has thrown', async () => {
+    const credentials = vi.fn(async () => ({ user: 'root', password: 'secret' })).mockRejectedValueOnce('sealed');
+    await using client = new Client({ endpoints: cluster.endpoints, credentials }, { timeoutMs: 60_000 });
+    const reasons: string[] = [];
+    client.connections.on('failed', (_, { message }) => reasons.push(message));
+    await client.put('a', '');
+    expect(reasons.join()).toContain('the credentials function failed: sealed');
+  });
+
+  it('ends a watch if its password has never worked', async () => {
+    await using client = new Client({
+      endpoints: cluster.endpoints,
+      credentials: () => ({ user: 'u', password: 'p' }),
+    });
+    await expect(client.watch('a').started).rejects.toThrow('authentication failed');
   });
 });

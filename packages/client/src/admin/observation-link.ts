@@ -2,6 +2,7 @@
 // after a login, which needs a quorum and a voter.
 import { type ClusterState, Observation, ObserverService, RpcError, StatusCode } from '@understudy/protocol';
 import { Connection, type ConnectionOptions } from '../connections/connection.js';
+import { currentCredentials } from '../connections/credentials.js';
 import type { Endpoint } from '../connections/endpoint.js';
 import type { EndpointPoolDeps } from '../connections/endpoint-pool.js';
 import { ClientError, serverError } from '../contracts/client-error.js';
@@ -36,7 +37,7 @@ export class ObservationLink {
         tls: deps.tls,
         openSocket: deps.openSocket,
         events: {
-          opened: () => this.begin(deps),
+          opened: () => void this.begin(deps),
           room: () => {},
           goaway: () => this.end(new Error(`${endpoint.name} is stopping`)),
           closed: ({ error, redirect }) => this.end(error, redirect),
@@ -56,17 +57,18 @@ export class ObservationLink {
     this.connection.close();
   }
 
-  private begin({ auth, token, pinnedId }: LinkDeps): void {
+  private async begin({ auth, token, pinnedId }: LinkDeps): Promise<void> {
     const { session, clusterId } = this.connection;
     this.expectWithin(FIRST_SILENCE_MS);
     try {
       if (pinnedId !== undefined && clusterId !== pinnedId) throw otherCluster(this.endpoint.name, pinnedId, clusterId);
+      const login = auth && (await currentCredentials(auth, FIRST_SILENCE_MS));
       if (token !== undefined) session.setToken(token);
       const stream = session.openStream(ObserverService.methods.observe, {
         message: (payload) => this.received(payload),
         end: (error) => this.end(error ?? new Error(`${this.endpoint.name} ended the stream`)),
       });
-      stream.send({ user: auth?.user ?? '', password: auth?.password ?? '' });
+      stream.send({ user: login?.user ?? '', password: login?.password ?? '' });
       stream.halfClose();
     } catch (error) {
       this.end(error as Error);

@@ -156,7 +156,7 @@ class Observer implements LinkEvents {
     if (this.isRival(link)) return;
     // During an upgrade, another member may have the method.
     const isUnknown = this.candidates().every(({ url }) => this.failures.get(url)?.error.code === 'UNIMPLEMENTED');
-    const final = REFUSED_LOGINS.has(etcdErrorName(error.message)) || isUnknown ? error : this.clusterChange();
+    const final = this.isRefusedForGood(error) || isUnknown ? error : this.clusterChange();
     if (final !== undefined) {
       this.close(final);
       return;
@@ -176,6 +176,12 @@ class Observer implements LinkEvents {
     this.current = undefined;
     this.stopSearching();
     this.wake?.();
+  }
+
+  private isRefusedForGood({ message }: ClientError): boolean {
+    const name = etcdErrorName(message);
+    const mayGetNewPassword = typeof this.deps.auth === 'function' && this.picture !== undefined;
+    return mayGetNewPassword ? name === 'permissionDenied' : REFUSED_LOGINS.has(name);
   }
 
   /** Set if another cluster answers, and the pinned one at no endpoint: after a recovery, most of them stay dead. */

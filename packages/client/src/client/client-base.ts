@@ -7,10 +7,11 @@ import { Maintenance } from '../admin/maintenance.js';
 import { Observers } from '../admin/observers.js';
 import { Dispatcher } from '../calls/dispatcher.js';
 import { ConnectionWatch } from '../connections/connection-watch.js';
+import type { Credentials } from '../connections/credentials.js';
 import { type Endpoint, offeredEndpoint, parseEndpoint } from '../connections/endpoint.js';
-import { type Credentials, EndpointPool } from '../connections/endpoint-pool.js';
+import { EndpointPool } from '../connections/endpoint-pool.js';
 import type { Platform } from '../connections/platform.js';
-import { flag, known, type Names, text, wrong } from '../contracts/arguments.js';
+import { callable, flag, known, type Names, text, wrong } from '../contracts/arguments.js';
 import { CALL_OPTIONS, type CallOptions, NO_OPTIONS } from '../contracts/call-options.js';
 import { invalidArgument } from '../contracts/client-error.js';
 import { type ClientOptions, type ResolvedClientOptions, resolveOptions } from '../contracts/client-options.js';
@@ -29,6 +30,8 @@ export interface ClientDeps {
   /** For `https` endpoints. */
   readonly tls?: TlsOptions | undefined;
   readonly auth?: Credentials | undefined;
+  /** In place of `auth`: called before each login, so that watches and locks outlast a change of the password. */
+  readonly credentials?: (() => Credentials | Promise<Credentials>) | undefined;
   /** In place of `auth`: a token from `auth.logIn`, or one that was issued elsewhere, such as a JWT. It is never renewed. */
   readonly token?: string | undefined;
   /**
@@ -64,7 +67,15 @@ interface Core extends KeyspaceDeps {
 
 const { methods } = KVService;
 const CLOSE: Names<CloseOptions> = { finish: true };
-const DEPS: Names<ClientDeps> = { endpoints: true, tls: true, auth: true, token: true, clusterId: true, random: true };
+const DEPS: Names<ClientDeps> = {
+  endpoints: true,
+  tls: true,
+  auth: true,
+  credentials: true,
+  token: true,
+  clusterId: true,
+  random: true,
+};
 
 /** The keyspace of all keys, and the connections to the members. `Client` is this class on a given platform. */
 export abstract class ClientBase extends Keyspace implements AsyncDisposable {
@@ -179,9 +190,13 @@ export abstract class ClientBase extends Keyspace implements AsyncDisposable {
 
 function assemble(
   platform: Platform,
-  { endpoints, tls, auth, token, clusterId, random = Math.random }: ClientDeps,
+  { endpoints, tls, auth: fixed, credentials, token, clusterId, random = Math.random }: ClientDeps,
   options: ResolvedClientOptions,
 ): Core {
+  if (credentials !== undefined && (fixed ?? token) !== undefined) {
+    throw invalidArgument('credentials excludes auth and token');
+  }
+  const auth = credentials === undefined ? fixed : callable('credentials', credentials);
   if (token !== undefined && auth !== undefined) throw invalidArgument('auth and token exclude each other');
   const pinnedId = clusterId === undefined ? undefined : parseClusterId(clusterId);
   const connections = new ConnectionWatch();

@@ -18,6 +18,7 @@ import { pickEndpoint, takesTraffic } from './balancer.js';
 import { ClusterIdentity } from './cluster-identity.js';
 import { type CloseReason, Connection } from './connection.js';
 import type { ConnectionWatch } from './connection-watch.js';
+import { type CredentialsSource, currentCredentials } from './credentials.js';
 import { type Endpoint, offeredEndpoint, parseEndpoint } from './endpoint.js';
 import { EndpointState, type MemberIdentity, type ReadKind } from './endpoint-state.js';
 import { LeaderTracker } from './leader-tracker.js';
@@ -25,16 +26,10 @@ import { MemberSearch } from './member-search.js';
 import type { Platform } from './platform.js';
 import { type ListedReader, Readers } from './readers.js';
 
-/** A user and its password. */
-export interface Credentials {
-  readonly user: string;
-  readonly password: string;
-}
-
 export interface EndpointPoolDeps {
   readonly endpoints: readonly Endpoint[];
   readonly tls: TlsOptions | undefined;
-  readonly auth: Credentials | undefined;
+  readonly auth: CredentialsSource | undefined;
   readonly token: string | undefined;
   /** The only cluster that may get requests; undefined for any. */
   readonly pinnedId: number | undefined;
@@ -59,6 +54,8 @@ const MAX_ENDPOINTS = 64;
 // member is detected by its silence earlier.
 const LOGIN_MS = 60_000;
 const REFUSED_CREDENTIALS: ReadonlySet<string | undefined> = new Set(['authFailed', 'noPasswordUser', 'userNotFound']);
+// Users and roles may change several times in a row, and each change invalidates earlier tokens.
+const EXTRA_TOKEN_RENEWALS = 4;
 // In the background, when no call waits, a dead endpoint is dialled this many times less often.
 const IDLE_BACKOFF_FACTOR = 8;
 
@@ -77,6 +74,7 @@ export class EndpointPool {
   private turn: number;
   private wakeTimer: NodeJS.Timeout | undefined = undefined;
   private wakeAtMs = Number.POSITIVE_INFINITY;
+  private wasAdmitted = false;
   private closed = false;
 
   constructor(deps: EndpointPoolDeps, options: ResolvedClientOptions) {
@@ -259,6 +257,11 @@ export class EndpointPool {
     return this.deps.auth !== undefined;
   }
 
+  /** Whether a stream may get another token after so many were refused in a row. Each connection has its own. */
+  canRenewToken(refusals: number): boolean {
+    return this.hasCredentials && refusals < this.states.length + EXTRA_TOKEN_RENEWALS;
+  }
+
   /** Reads the header of an answer. */
   observe(header: ResponseHeader): void {
     if (header.clusterId !== this.identity.id) return;
@@ -371,10 +374,13 @@ export class EndpointPool {
     } catch (error) {
       const { message } = error as Error;
       connection.close(`${state.endpoint.name}: ${message}`);
+      // A function that has worked before may learn of a new password a little later than the server.
+      if (typeof auth === 'function' && this.wasAdmitted) return;
       if (error instanceof RpcError && REFUSED_CREDENTIALS.has(etcdErrorName(message))) this.deps.onRefused(error);
       return;
     }
     if (state.connection !== connection || !connection.isOpen) return;
+    this.wasAdmitted = true;
     state.dialling = false;
     state.open = true;
     state.failures = 0;
@@ -426,8 +432,13 @@ export class EndpointPool {
   }
 
   // Undefined if authentication is off, and at a plain learner, which logs nobody in but still tells its status.
-  private async logIn(state: EndpointState, connection: Connection, auth: Credentials): Promise<string | undefined> {
-    const request = { name: auth.user, password: auth.password };
+  private async logIn(
+    state: EndpointState,
+    connection: Connection,
+    auth: CredentialsSource,
+  ): Promise<string | undefined> {
+    const { user, password } = await currentCredentials(auth, this.options.timeoutMs);
+    const request = { name: user, password };
     try {
       return (await connection.ask(AuthService.methods.authenticate, request, LOGIN_MS)).token;
     } catch (error) {

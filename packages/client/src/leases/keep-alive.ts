@@ -72,7 +72,7 @@ async function renewBy(
   signal: AbortSignal,
 ): Promise<Renewal | undefined> {
   const backoff = { baseMs: options.backoffBaseMs, maxMs: options.backoffMaxMs };
-  let canRenewToken = pool.hasCredentials;
+  let refusedTokens = 0;
   let doubted = false;
   for (let failures = 0; !signal.aborted; ) {
     attempts.begin();
@@ -92,9 +92,9 @@ async function renewBy(
     }
     const { state, error } = result;
     if (state === undefined || error === undefined) continue;
-    const { transient, hint } = classifyWithToken(error, canRenewToken);
+    const { transient, hint } = classifyWithToken(error, pool.canRenewToken(refusedTokens));
     if (!transient) throw serverError(error, state.endpoint.name);
-    if (hint === 'bad-token') canRenewToken = false;
+    if (hint === 'bad-token') refusedTokens += 1;
     pool.applyHint(hint, state);
     failures += 1;
     // No pause after the first failure: another member may be connected.

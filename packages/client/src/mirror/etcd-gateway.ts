@@ -15,7 +15,7 @@ import {
   stringifyJson,
   toStatusCode,
 } from '@understudy/protocol';
-import type { Credentials } from '../connections/endpoint-pool.js';
+import type { Credentials } from '../connections/credentials.js';
 import { known, type Names } from '../contracts/arguments.js';
 import type { CallOptions } from '../contracts/call-options.js';
 import { ClientError, serverError } from '../contracts/client-error.js';

@@ -46,9 +46,6 @@ export interface WatchStreamEvents {
   failed(error: ClientError): void;
 }
 
-// Users and roles may change several times in a row, and each change invalidates earlier tokens.
-const MAX_RENEWALS = 5;
-
 export class WatchStream implements WatchSink {
   /** The revision of the next event; 0 until the server begins to watch. Never decreases. */
   nextRevision: number;
@@ -232,7 +229,7 @@ export class WatchStream implements WatchSink {
   private judge(status: RpcStatus): void {
     const { pool } = this.deps;
     const { state } = this;
-    const { transient, hint } = classifyWithToken(status, pool.hasCredentials && this.renewals < MAX_RENEWALS);
+    const { transient, hint } = classifyWithToken(status, pool.canRenewToken(this.renewals));
     const isAtReader = this.readerTurn !== undefined && state?.role === 'learner';
     if (isAtReader && transient) {
       pool.readers.failed(state, 'watch', hint);

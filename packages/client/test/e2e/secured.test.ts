@@ -1,4 +1,5 @@
 // Users and TLS, against a real server that requires both.
+import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -56,6 +57,25 @@ describe('users and roles', { timeout: START_MS }, () => {
     await expect(alice.put('own/x', '9')).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
     expect((await root.auth.roleGet('own')).perm).toHaveLength(1);
     await alice.close();
+  });
+
+  it('a changed password ends no watch, lock or wait if a function supplies it, even late', async () => {
+    await root.auth.userAdd('bob', { password: 'old' });
+    await root.auth.userGrantRole('bob', 'root');
+    let password = 'old';
+    const credentials = async () => ({ user: 'bob', password });
+    await using bob = new Client({ endpoints: cluster.endpoints, credentials }, { timeoutMs: 60_000 });
+    const watcher = bob.watch('rotated');
+    const [lock] = await Promise.all([bob.lock('l', { ttl: 600 }), watcher.started]);
+    const next = bob.lock('l', { ttl: 600 });
+    await waitUntil('the second caller waits', async () => (await root.getAll('l/')).count === 2);
+    await Promise.all([once(bob.connections, 'failed'), root.auth.userChangePassword('bob', 'new')]);
+    password = 'new';
+    await root.put('rotated', 'yes');
+    expect((await watcher.updates().next()).value?.events[0]?.kv.text()).toBe('yes');
+    await bob.lease.keepAliveOnce(lock.lease);
+    expect(lock.held()).toBe(true);
+    await Promise.all([lock.release(), next, bob.ladder.picture()]);
   });
 
   it('a changed password ends what the old one opened, and calls without a user are refused', async () => {
