@@ -113,6 +113,7 @@ export type {
   OwnershipOptions as ClaimOptions,
   OwnershipOptions,
 } from './keyspace/queue-entry.js';
+export type { UpdateOptions, Updater } from './keyspace/update.js';
 export { type Bytes, type KeyRange, prefixEnd, toWireRange, type WireRange } from './kv/key-range.js';
 export { KeyValue, type KeyValueJson } from './kv/key-value.js';
 export type { DeleteFields, LeaseId, PutFields, RangeFields, ReadFields } from './kv/kv-requests.js';
@@ -139,4 +140,5 @@ export {
 } from './mirror/mirror.js';
 export type { Difference } from './mirror/mirror-compare.js';
 export { Client } from './node/client.js';
+export type { LiveView, LiveViewEvents, ViewOptions } from './watch/live-view.js';
 export type { WatchEvent, Watcher, WatchOptions, WatchUpdate } from './watch/watcher.js';

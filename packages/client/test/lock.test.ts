@@ -411,3 +411,27 @@ it('release frees a lock that a recovered cluster has kept', async () => {
   await lock.release();
   expect((await other.getAll('l/')).count).toBe(0);
 });
+
+describe('withLock', () => {
+  it('holds the lock during its callback, and releases it also after an error', async () => {
+    const error = new Error('declined');
+    await expect(client.withLock('l', () => Promise.reject(error))).rejects.toBe(error);
+    expect(await client.withLock('l', async (lock) => [await other.tryLock('l'), lock.held()])).toEqual([
+      undefined,
+      true,
+    ]);
+    await queued(0);
+  });
+
+  it('gives the result of its callback although the release fails', async () => {
+    expect(await client.withLock('l', () => client.close().then(() => 'done'))).toBe('done');
+  });
+
+  it('joins the queue again if it loses its place during the wait', async () => {
+    await other.lock('l');
+    const result = client.withLock('l', () => 'had');
+    await queued(2);
+    await other.delete({ prefix: 'l/' });
+    expect(await result).toBe('had');
+  });
+});

@@ -1,8 +1,9 @@
 // The keys under a prefix, and what is built on keys: watches, locks and elections. A client is the keyspace of all
 // keys. `namespace` returns the keyspace of a prefix, whose keys are given without the prefix.
 import { KVService, type RequestOp } from '@understudy/protocol';
-import type { Names } from '../contracts/arguments.js';
+import { callable, type Names } from '../contracts/arguments.js';
 import { CALL_OPTIONS, type CallOptions, NO_OPTIONS, optionsOf } from '../contracts/call-options.js';
+import type { ClientError } from '../contracts/client-error.js';
 import { withCode } from '../contracts/cluster-change.js';
 import { KeyPrefix } from '../kv/key-prefix.js';
 import { type Bytes, type KeyRange, toBytes } from '../kv/key-range.js';
@@ -32,12 +33,15 @@ import { readPages } from '../kv/pages.js';
 import { TxnBuilder, type TxnSpec, txnRequest } from '../kv/txn.js';
 import type { TxnResultOf } from '../kv/txn-types.js';
 import type { Leases } from '../leases/leases.js';
+import { LockLeases } from '../leases/lock-leases.js';
 import { joinBytes } from '../runtime/bytes.js';
+import { LiveView, type LiveViewDeps, type ViewOptions } from '../watch/live-view.js';
 import type { WatchStreamDeps } from '../watch/watch-stream.js';
 import { Watcher, type WatchOptions } from '../watch/watcher.js';
 import { Elections } from './election.js';
 import { Lock } from './lock.js';
 import { type OwnershipOptions, QueueEntry } from './queue-entry.js';
+import { type UpdateOptions, type Updater, update } from './update.js';
 
 export interface PutOptions extends PutFields, CallOptions {}
 
@@ -202,6 +206,24 @@ export class Keyspace {
     return await this.deps.dispatcher.call(methods.txn, request, optionsOf(options, CALL_OPTIONS), finish);
   }
 
+  /**
+   * Stores what `change` makes of the key, atomically, and resolves with the key as it is then. If another writer was
+   * faster, `change` is called again, so it must have no other effect. The key keeps its lease.
+   * @throws ClientError, with `outcome: 'unknown'` if the change may have been applied (once); or what `change` throws
+   */
+  update(key: Bytes, change: Updater, options: UpdateOptions = {}): Promise<KeyValue | undefined> {
+    return update(this, key, change, options);
+  }
+
+  /** Reads a key or a range, and keeps it up to date in memory. @throws ClientError if the first read fails */
+  view(keys: Bytes | KeyRange, options: ViewOptions = {}): Promise<LiveView> {
+    const { deps, prefix } = this;
+    const { closed } = LockLeases.of(this.lease);
+    const watch: LiveViewDeps['watch'] = (from, onConnection) =>
+      new Watcher({ ...deps, prefix, onConnection, onEnd: () => {} }, keys, from);
+    return LiveView.open({ keyspace: this, watch, closed, timeoutMs: deps.options.timeoutMs }, keys, options);
+  }
+
   /** Watches keys from now on, or from `startRevision`. Iterate over the watcher to get the events. */
   watch(keys: Bytes | KeyRange, options: WatchOptions = {}): Watcher {
     const { watchers } = this.deps;
@@ -218,6 +240,22 @@ export class Keyspace {
    */
   async lock(name: string, options: OwnershipOptions = {}): Promise<Lock> {
     return new Lock(await QueueEntry.take(this, name, options));
+  }
+
+  /**
+   * Waits for the lock, and calls `work` once, as `Lock.run` does. If the lock's own lease ends during the wait, it joins
+   * the queue again. Locks are not reentrant.
+   * @throws ClientError like `lock`; or what `work` throws
+   */
+  async withLock<T>(name: string, work: (lock: Lock) => T, options: OwnershipOptions = {}): Promise<Awaited<T>> {
+    callable('work', work);
+    for (;;) {
+      const lock = await this.lock(name, options).catch((error: ClientError) => {
+        if (error.code !== 'NOT_FOUND' || !error.retryable) throw error;
+        return undefined;
+      });
+      if (lock !== undefined) return await lock.run(work);
+    }
   }
 
   /** Like `lock`, but does not wait: undefined if another client holds the lock or waits for it. */

@@ -27,7 +27,7 @@ export interface WatchStreamDeps {
   readonly dispatcher: Dispatcher;
   readonly pool: EndpointPool;
   readonly random: () => number;
-  readonly options: Pick<ResolvedClientOptions, 'backoffBaseMs' | 'backoffMaxMs' | 'streamWindowBytes'>;
+  readonly options: Pick<ResolvedClientOptions, 'backoffBaseMs' | 'backoffMaxMs' | 'streamWindowBytes' | 'timeoutMs'>;
 }
 
 export interface WatchStreamUpdate {
@@ -41,6 +41,8 @@ export interface WatchStreamUpdate {
 export interface WatchStreamEvents {
   /** Called each time a server begins to watch. */
   created(header: ResponseHeader): void;
+  /** No server watches until the next `created`. */
+  interrupted(): void;
   update(update: WatchStreamUpdate): void;
   /** The watch ended for good. */
   failed(error: ClientError): void;
@@ -256,6 +258,7 @@ export class WatchStream implements WatchSink {
     // The first attempt is immediate: another member may be connected.
     const waitMs = backoffMs(this.failures - 1, { baseMs, maxMs }, this.deps.random());
     this.retryTimer = setTimeout(() => void this.open(this.state), waitMs);
+    this.events.interrupted();
   }
 
   private fail(error: ClientError): void {

@@ -61,6 +61,8 @@ interface QueuedUpdate extends WatchUpdate {
 export interface WatcherDeps extends WatchStreamDeps {
   readonly prefix: KeyPrefix;
   readonly onEnd: (watcher: Watcher) => void;
+  /** Called when a server begins to watch, and when the watch has lost its server. */
+  readonly onConnection?: (connected: boolean) => void;
 }
 
 /** Can be iterated once, by events or by `updates()`; leaving the loop closes it. */
@@ -111,7 +113,11 @@ export class Watcher implements AsyncIterable<WatchEvent>, AsyncDisposable {
     // A caller that does not await the start gets the error from the iteration.
     this.started.catch(() => {});
     this.stream = new WatchStream(deps, request, options.endpoint, {
-      created: begun,
+      created: (header) => {
+        begun(header);
+        deps.onConnection?.(true);
+      },
+      interrupted: () => deps.onConnection?.(false),
       update: (update) => this.enqueue(update, options.progress ?? false),
       failed: (error) => this.finish(error),
     });
