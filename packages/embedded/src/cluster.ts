@@ -113,7 +113,7 @@ export class Cluster implements AsyncDisposable {
       if (clusterId === formerClusterId) tokens.leaveClone();
       // The other copies do not know this one's tokens, and those of an earlier release do not raise the epoch at all.
       void tokens.settle();
-      for (const value of this.#values.values()) void value.readAgain();
+      for (const value of this.#values.values()) value.readAgain();
     });
   }
 

@@ -1,7 +1,7 @@
 /** Runs a callback while a lock of the client is held. Leaders are built on it too. */
 import type { ClientError, Lock } from '@understudy/client';
 import { ClusterError } from '../contracts/cluster-error.js';
-import { atMost, type Context, linkTo } from './context.js';
+import { type Context, linkTo } from './context.js';
 import type { Lease, LeasePool } from './lease-pool.js';
 import type { Tokens } from './tokens.js';
 
@@ -34,8 +34,6 @@ export interface RunOptions extends LockOptions {
 export class LockBusy extends Error {}
 
 const DEFAULT_TTL_SECONDS = 10;
-/** The caller waits so long for the release, which then goes on in the background. */
-const RELEASE_MS = 1000;
 
 interface Taken {
   readonly lock: Lock;
@@ -64,11 +62,16 @@ export class Locks {
         stop.abort(new ClusterError('lost', `a second cluster has given out higher tokens than that of ${what}`));
       });
       try {
-        wait.signal.throwIfAborted();
-        return await work(holdOf(taken, what, stop));
+        return await taken.lock.run(async () => {
+          try {
+            wait.signal.throwIfAborted();
+            return await work(holdOf(taken, what, stop));
+          } finally {
+            unlisten();
+          }
+        });
       } finally {
-        unlisten();
-        await atMost(RELEASE_MS, this.#release(taken));
+        await this.#returnLease(taken);
       }
     } finally {
       wait.unlink();
@@ -111,15 +114,12 @@ export class Locks {
     throw new LockBusy();
   }
 
-  async #release({ lock, lease }: Taken): Promise<void> {
-    const wasHeld = lock.held();
-    const isReleased = await lock.release().then(
-      () => wasHeld,
-      () => false,
-    );
+  async #returnLease({ lock, lease }: Taken): Promise<void> {
+    const drop = (): Promise<void> => this.#leases.drop(lease);
     // The first attempt of a repeated request may still arrive, and would hold the lock for as long as the lease lives.
-    if (isReleased && !lock.request.repeated) this.#leases.putBack(lease);
-    else await this.#leases.drop(lease);
+    if (lock.lostSignal.aborted || lock.request.repeated) await drop();
+    // This joins the release that `run` has begun.
+    else void lock.release().then(() => this.#leases.putBack(lease), drop);
   }
 }
 

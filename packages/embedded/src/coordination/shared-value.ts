@@ -1,10 +1,9 @@
-/** A value that each copy keeps in memory, follows by a watch, and changes by compare-and-swap. */
-import { randomUUID } from 'node:crypto';
+/** A JSON value that each copy keeps in memory: the client's `view` follows it, and its `update` changes it. */
 import { isPromise } from 'node:util/types';
-import { type ClientError, compare, type KeyValue, op } from '@understudy/client';
+import type { ClientError, KeyValue, LiveView } from '@understudy/client';
 import { checkFunction } from '../contracts/arguments.js';
 import { ClusterError } from '../contracts/cluster-error.js';
-import { type Context, keyOf, type LinkedController, linkTo, pause, REPEATABLE, RETRY_MS } from './context.js';
+import { type Context, keyOf, type LinkedController, linkTo, pause, RETRY_MS } from './context.js';
 import { decodeFrozen, encode } from './json.js';
 import { outsideLocks } from './named-locks.js';
 
@@ -26,9 +25,6 @@ export interface SharedValue<T> {
 
 /** After this time without a majority, the first read takes the member's own data. */
 const FIRST_READ_MS = 2000;
-/** The longest pause after a lost race. */
-const MAX_BACKOFF_MS = 50;
-const ANSWER_MS = 10_000;
 
 export class WatchedValue<T> implements SharedValue<T> {
   readonly #context: Context;
@@ -46,10 +42,7 @@ export class WatchedValue<T> implements SharedValue<T> {
   #revision = 0;
   /** The client's `clusterSignal` when `#revision` was read. */
   #history: AbortSignal;
-  /** The updates of this process take turns, so that they do not race each other. */
-  #updates: Promise<unknown> = Promise.resolve();
-  /** Of the last update that could not read. Those that waited behind it fail too, or their timeouts would add up. */
-  #failure: ClusterError | undefined;
+  #view: LiveView | undefined;
 
   /** `initial` is JSON. */
   constructor(context: Context, name: string, initial: string) {
@@ -66,7 +59,7 @@ export class WatchedValue<T> implements SharedValue<T> {
 
   /** Resolves when the value was read. */
   open(): Promise<this> {
-    this.#opened ??= this.#readFirst();
+    this.#opened ??= this.#follow().then(() => this);
     return this.#opened;
   }
 
@@ -78,32 +71,38 @@ export class WatchedValue<T> implements SharedValue<T> {
   }
 
   /** For a change that the client cannot see: clones of one directory share their cluster id and their revisions. */
-  async readAgain(): Promise<void> {
-    const { signal } = this.#closed;
-    while (!signal.aborted && !(await this.#tryRead())) await pause(RETRY_MS, signal);
+  readAgain(): void {
+    // It fails only when the value is closed.
+    this.#follow().catch(() => undefined);
   }
 
-  async #tryRead(): Promise<boolean> {
-    const read = await this.#context.keys.get(this.#key, { signal: this.#closed.signal }).catch(() => undefined);
-    if (read !== undefined) this.#learn(read.kv, read.header.revision);
-    return read !== undefined;
+  async #follow(): Promise<void> {
+    const view = await this.#openView();
+    void this.#view?.close();
+    this.#view = view;
+    const learn = (): void => this.#learn(view.get(this.#key), view.revision);
+    // A new cluster may lack an update of this process that the view never saw, and so does not report as a change.
+    view.on('change', learn).on('connected', learn);
+    learn();
   }
 
-  async #readFirst(): Promise<this> {
+  async #openView(): Promise<LiveView> {
     const { keys, logger, explain } = this.#context;
     const { signal } = this.#closed;
     const options = { timeoutMs: FIRST_READ_MS, signal };
     for (let attempt = 1; ; attempt += 1) {
+      const history = keys.clusterSignal;
+      const isFirst = this.#view === undefined;
       try {
-        const { kv, header } = await keys
-          .get(this.#key, options)
-          .catch(() => keys.get(this.#key, { ...options, consistency: 'serializable' }));
-        this.#learn(kv, header.revision);
-        void this.#follow();
-        return this;
+        const view = await keys.view(this.#key, options).catch((error: unknown) => {
+          if (!isFirst) throw error;
+          return keys.view(this.#key, { ...options, consistency: 'serializable' });
+        });
+        if (!history.aborted) return view;
+        await view.close();
       } catch (error) {
         signal.throwIfAborted();
-        if (attempt === 1) logger.warn({}, explain(`${this.#what} cannot be read yet`, error).message);
+        if (isFirst && attempt === 1) logger.warn({}, explain(`${this.#what} cannot be read yet`, error).message);
         await pause(RETRY_MS, signal);
       }
     }
@@ -117,13 +116,7 @@ export class WatchedValue<T> implements SharedValue<T> {
     checkFunction('the argument of update', change);
     // Callbacks may still store their state while `leave` waits for them.
     if (!this.#context.leaving.aborted) this.#closed.signal.throwIfAborted();
-    const earlier = this.#failure;
-    const updated = this.#updates.then(() => {
-      if (this.#failure !== earlier) throw this.#failure;
-      return this.#update(change);
-    });
-    this.#updates = updated.catch(() => undefined);
-    return this.#context.track(updated);
+    return this.#context.track(this.#update(change));
   }
 
   async set(value: T): Promise<T> {
@@ -142,26 +135,7 @@ export class WatchedValue<T> implements SharedValue<T> {
     return `the value ${JSON.stringify(this.#name)}`;
   }
 
-  async #follow(): Promise<void> {
-    const { keys } = this.#context;
-    const { signal } = this.#closed;
-    while (!signal.aborted) {
-      const history = this.#history;
-      try {
-        history.throwIfAborted();
-        for await (const { type, kv } of keys.watch(this.#key, { startRevision: this.#revision + 1, signal })) {
-          history.throwIfAborted();
-          this.#learn(type === 'put' ? kv : undefined, kv.modRevision);
-        }
-      } catch {
-        // The next events are compacted, or a new generation has begun.
-        await this.#tryRead();
-      }
-      await pause(RETRY_MS, signal);
-    }
-  }
-
-  #learn(stored: Pick<KeyValue, 'text'> | undefined, revision: number): void {
+  #learn(stored: KeyValue | undefined, revision: number): void {
     if (this.#history.aborted) this.#history = this.#context.keys.clusterSignal;
     else if (revision < this.#revision) return;
     this.#revision = revision;
@@ -184,70 +158,43 @@ export class WatchedValue<T> implements SharedValue<T> {
   }
 
   async #update(change: (old: T) => T): Promise<T> {
-    for (let lost = 0; ; lost += 1) {
-      const { kv, header } = await this.#context.keys.get(this.#key).catch((error: unknown) => {
-        this.#failure = this.#context.explain(`${this.#what} was not changed`, error);
-        throw this.#failure;
-      });
-      this.#learn(kv, header.revision);
-      // If the watch has brought a later value meanwhile, the swap fails.
-      const text = encode(`the new state of ${this.#what}`, this.#changedBy(change));
-      const revision = await this.#swap(kv?.modRevision ?? 0, header.revision, text);
-      if (revision !== null) {
-        this.#learn({ text: () => text }, revision);
-        return decodeFrozen(text);
-      }
-      await pause(Math.random() * Math.min(MAX_BACKOFF_MS, 2 ** lost), this.#context.leaving);
-    }
-  }
-
-  #changedBy(change: (old: T) => T): T {
-    const next = change(JSON.parse(this.#text) as T);
-    if (!isPromise(next)) return next;
-    // Nobody else has this promise, so its rejection would end the app.
-    next.catch(() => undefined);
-    const text = `the function that updates ${this.#what} has returned a promise; it must be synchronous`;
-    throw new ClusterError('invalid-argument', text);
-  }
-
-  /** Resolves with the revision of the change; null if it was not made, since the value or the generation had changed. */
-  async #swap(modRevision: number, readAt: number, text: string): Promise<number | null> {
     const { keys, explain } = this.#context;
-    // In another generation, the same revision may be that of another value.
-    const signal = this.#history;
-    const writer = randomUUID();
-    const txn = {
-      compare: [compare.modRevision(this.#key, '=', modRevision)],
-      success: [op.put(this.#key, text), op.put(this.#writerKey, writer)],
-      failure: [op.get(this.#writerKey)],
-    } as const;
+    // What `change` throws is passed on as it is.
+    let isChanging = false;
+    const updater = (old: KeyValue | undefined): string => {
+      if (old !== undefined) this.#learn(old, old.modRevision);
+      isChanging = true;
+      const text = encode(`the new state of ${this.#what}`, this.#changedBy(change, this.#decode(old)));
+      isChanging = false;
+      return text;
+    };
     try {
-      const { succeeded, header } = await keys.txn(txn, { signal });
-      return succeeded ? header.revision : null;
+      const stored = (await keys.update(this.#key, updater, { markerKey: this.#writerKey })) as KeyValue;
+      this.#learn(stored, stored.modRevision);
+      return decodeFrozen(stored.text());
     } catch (error) {
-      const { outcome } = error as ClientError;
-      if (outcome !== 'unknown' && signal.aborted) return null;
-      if (outcome !== 'unknown') throw explain(`${this.#what} was not changed`, error);
-    }
-    try {
-      // The comparison holds for one of the attempts at most. If it fails now, the history tells whether one was made.
-      const result = await keys.txn(txn, { ...REPEATABLE, signal });
-      if (result.succeeded) return result.header.revision;
-      return await this.#revisionOf(writer, readAt, result.responses[0].result.kvs[0]?.modRevision ?? 0);
-    } catch (error) {
+      if (isChanging) throw error;
+      if ((error as ClientError).outcome !== 'unknown') throw explain(`${this.#what} was not changed`, error);
       const { message } = explain(`${this.#what} may or may not have been changed`, error);
       throw new ClusterError('outcome-unknown', message, error);
     }
   }
 
-  /** Of the update of `writer`, if it is one of those after `after` and up to `last`. */
-  async #revisionOf(writer: string, after: number, last: number): Promise<number | null> {
-    if (last <= after) return null;
-    const options = { startRevision: after + 1, signal: AbortSignal.timeout(ANSWER_MS) };
-    for await (const { kv } of this.#context.keys.watch(this.#writerKey, options)) {
-      if (kv.text() === writer) return kv.modRevision;
-      if (kv.modRevision >= last) return null;
+  /** The last valid value stands in for one that is not JSON. */
+  #decode(stored: KeyValue | undefined): T {
+    try {
+      return JSON.parse(stored?.text() ?? this.#initial) as T;
+    } catch {
+      return JSON.parse(this.#text) as T;
     }
-    throw new Error('the history of its changes did not arrive');
+  }
+
+  #changedBy(change: (old: T) => T, old: T): T {
+    const next = change(old);
+    if (!isPromise(next)) return next;
+    // Nobody else has this promise, so its rejection would end the app.
+    next.catch(() => undefined);
+    const text = `the function that updates ${this.#what} has returned a promise; it must be synchronous`;
+    throw new ClusterError('invalid-argument', text);
   }
 }

@@ -90,9 +90,9 @@ describe('a lock', () => {
 
   it('may be requested by the listener of a value that its callback changes', async () => {
     // A watch that is ahead of the update's answer would call the listener from elsewhere.
-    const watch = vi.spyOn(Object.getPrototypeOf(keys) as Keyspace, 'watch');
-    onTestFinished(() => watch.mockRestore());
-    watch.mockReturnValueOnce(keys.watch('unchanged'));
+    const unchanged = keys.view('unchanged');
+    const view = vi.spyOn(Object.getPrototypeOf(keys) as Keyspace, 'view').mockReturnValueOnce(unchanged);
+    onTestFinished(() => view.mockRestore());
     const value = await cluster.value('guarded', 0);
     const heard = new Promise((resolve) => value.onChange(() => resolve(cluster.lock('guard', () => 'had'))));
     expect(await Promise.all([heard, cluster.lock('guard', () => value.set(1))])).toEqual(['had', 1]);
