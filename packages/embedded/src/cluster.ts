@@ -35,8 +35,9 @@ import {
 import { encode } from './coordination/json.js';
 import { type Leader, type LeadOptions, lead } from './coordination/leader.js';
 import { LeasePool } from './coordination/lease-pool.js';
+import { outsideLocks } from './coordination/lock-scopes.js';
 import { type Hold, type LockOptions, Locks } from './coordination/locks.js';
-import { NamedLocks, outsideLocks, type TryLockResult } from './coordination/named-locks.js';
+import { NamedLocks, type TryLockResult } from './coordination/named-locks.js';
 import { type SharedValue, WatchedValue } from './coordination/shared-value.js';
 import { Tokens } from './coordination/tokens.js';
 import { MemberLink } from './link/member-link.js';
@@ -178,7 +179,7 @@ export class Cluster implements AsyncDisposable {
 
   /**
    * Waits for the lock, calls `work`, and releases the lock when that has settled. The callers of one process are served
-   * in order. A callback that asks for its own lock gets `invalid-argument`.
+   * in order. A request that has waited a whole TTL behind the callback that started it gets `invalid-argument`.
    *
    * @throws ClusterError `unavailable`, `stopped` or `invalid-argument`; the reason of the signal; or what `work` throws
    */

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Keyspace } from '@understudy/client';
 import { ClusterError } from '../contracts/cluster-error.js';
 import type { ClusterLogger } from '../contracts/logger.js';
+import { onAbort } from './on-abort.js';
 
 export interface Context {
   /** The keys of this package. */
@@ -56,10 +57,8 @@ export function atMost(ms: number, work: Promise<unknown>): Promise<void> {
 /** Rejects with the reason of the signal; the work continues. */
 export function unlessAborted<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
   return new Promise((resolve, reject) => {
-    const abort = (): void => reject(signal?.reason);
-    if (signal?.aborted) abort();
-    signal?.addEventListener('abort', abort);
-    void work.then(resolve, reject).then(() => signal?.removeEventListener('abort', abort));
+    const unlisten = onAbort(signal, () => reject(signal?.reason));
+    void work.then(resolve, reject).then(unlisten);
   });
 }
 
@@ -74,13 +73,9 @@ export interface LinkedController extends AbortController {
 /** Is aborted with any of the sources. Unlike with `AbortSignal.any`, a source that lives long does not keep it. */
 export function linkTo(...sources: readonly (AbortSignal | undefined)[]): LinkedController {
   const controller = new AbortController();
-  const follow = ({ target }: Event): void => controller.abort((target as AbortSignal).reason);
-  for (const source of sources) {
-    if (source?.aborted) controller.abort(source.reason);
-    source?.addEventListener('abort', follow);
-  }
+  const links = sources.map((source) => onAbort(source, () => controller.abort(source?.reason)));
   const unlink = (): void => {
-    for (const source of sources) source?.removeEventListener('abort', follow);
+    for (const unlisten of links) unlisten();
   };
   return Object.assign(controller, { unlink });
 }

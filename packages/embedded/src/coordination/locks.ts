@@ -33,7 +33,7 @@ export interface RunOptions extends LockOptions {
 
 export class LockBusy extends Error {}
 
-const DEFAULT_TTL_SECONDS = 10;
+export const DEFAULT_TTL_SECONDS = 10;
 
 interface Taken {
   readonly lock: Lock;

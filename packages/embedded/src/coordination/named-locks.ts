@@ -1,25 +1,11 @@
 /** The app's locks. Callers queue in this process, and only the first of each name has a place in the cluster's queue. */
-import { AsyncLocalStorage } from 'node:async_hooks';
 import { ClusterError } from '../contracts/cluster-error.js';
-import { keyOf } from './context.js';
-import { type Hold, LockBusy, type LockOptions, type Locks, type RunOptions } from './locks.js';
+import { keyOf, linkTo } from './context.js';
+import { currentScopes, endScope, isActive, runInScope, type Scope } from './lock-scopes.js';
+import { DEFAULT_TTL_SECONDS, type Hold, LockBusy, type LockOptions, type Locks, type RunOptions } from './locks.js';
 import { Turns } from './turns.js';
 
 export type TryLockResult<T> = { readonly acquired: true; readonly result: T } | { readonly acquired: false };
-
-interface Scope {
-  readonly owner: NamedLocks;
-  readonly name: string;
-  /** Work that the callback has started keeps the scope after the callback has settled. */
-  isActive: boolean;
-}
-
-const scopes = new AsyncLocalStorage<readonly Scope[]>();
-
-/** For background work: no lock waits for it, so its requests are not nested. */
-export function outsideLocks<T>(start: () => T): T {
-  return scopes.getStore() === undefined ? start() : scopes.run([], start);
-}
 
 export class NamedLocks {
   readonly #locks: Locks;
@@ -32,30 +18,22 @@ export class NamedLocks {
 
   async run<T>(name: string, work: (hold: Hold) => T, options: RunOptions): Promise<Awaited<T>> {
     const what = `the lock ${JSON.stringify(name)}`;
-    const outer = scopes.getStore()?.filter(({ isActive }) => isActive) ?? [];
-    if (outer.some((scope) => scope.owner === this && scope.name === name)) {
-      throw new ClusterError(
-        'invalid-argument',
-        `${what} was requested inside its own callback; locks are not reentrant`,
-      );
-    }
-    await this.#turns.take(name, options.signal);
+    const { ttlSeconds = DEFAULT_TTL_SECONDS, signal } = options;
+    const scope: Scope = { owner: this, name, ttlSeconds };
+    const outer = currentScopes();
+    const holder = outer.find((each) => each.owner === this && each.name === name);
+    await (holder === undefined ? this.#turns.take(name, signal) : this.#waitBehind(holder, what, ttlSeconds, signal));
 
-    const scope: Scope = { owner: this, name, isActive: true };
     let hasTurn = true;
     const passTurn = (): void => {
       if (hasTurn) this.#turns.pass(name);
       hasTurn = false;
-      scope.isActive = false;
+      endScope(scope);
     };
-    const inScope = async (hold: Hold): Promise<Awaited<T>> => {
+    const inScope = (hold: Hold): Promise<Awaited<T>> => {
       // A callback that has lost its lock blocks nobody.
       hold.signal.addEventListener('abort', passTurn);
-      try {
-        return await scopes.run([...outer, scope], work, hold);
-      } finally {
-        scope.isActive = false;
-      }
+      return runInScope(scope, outer, () => work(hold));
     };
     // Otherwise the timeouts of the waiters would add up.
     const onUnavailable = (error: ClusterError): void => this.#turns.rejectWaiters(name, error);
@@ -63,6 +41,24 @@ export class NamedLocks {
       return await this.#locks.run(keyOf('locks', name), what, inScope, { ...options, onUnavailable });
     } finally {
       passTurn();
+    }
+  }
+
+  /** If the holder awaits this request, neither can ever finish. Only the time that passes hints at that. */
+  async #waitBehind(holder: Scope, what: string, ttlSeconds: number, signal: AbortSignal | undefined): Promise<void> {
+    const seconds = Math.max(ttlSeconds, holder.ttlSeconds);
+    const text = `${what} was requested inside its own callback; locks are not reentrant (waited ${seconds} s)`;
+    // Made here, so that its stack shows the request.
+    const deadlock = new ClusterError('invalid-argument', text);
+    const wait = linkTo(signal);
+    const timer = setTimeout(() => {
+      if (isActive(holder)) wait.abort(deadlock);
+    }, seconds * 1000);
+    try {
+      await this.#turns.take(holder.name, wait.signal);
+    } finally {
+      clearTimeout(timer);
+      wait.unlink();
     }
   }
 

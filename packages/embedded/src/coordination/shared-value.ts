@@ -5,7 +5,7 @@ import { checkFunction } from '../contracts/arguments.js';
 import { ClusterError } from '../contracts/cluster-error.js';
 import { type Context, keyOf, type LinkedController, linkTo, pause, RETRY_MS } from './context.js';
 import { decodeFrozen, encode } from './json.js';
-import { outsideLocks } from './named-locks.js';
+import { outsideLocks } from './lock-scopes.js';
 
 export interface SharedValue<T> {
   /** From memory, and frozen. It may be stale, has this process's own changes, and goes back only if the cluster loses data. */

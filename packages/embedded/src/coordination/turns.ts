@@ -1,4 +1,5 @@
 /** The callers of this process take turns for each key, in the order in which they asked. */
+import { onAbort } from './on-abort.js';
 
 interface Waiter {
   resolve(): void;
@@ -21,15 +22,14 @@ export class Turns {
       this.#waiting.set(key, new Set());
       return;
     }
-    let giveUp = (): void => undefined;
+    let unlisten = (): void => undefined;
     await new Promise<void>((resolve, reject) => {
       const waiter = { resolve, reject };
       queue.add(waiter);
-      giveUp = () => {
+      unlisten = onAbort(signal, () => {
         if (queue.delete(waiter)) reject(signal?.reason);
-      };
-      signal?.addEventListener('abort', giveUp);
-    }).finally(() => signal?.removeEventListener('abort', giveUp));
+      });
+    }).finally(() => unlisten());
   }
 
   pass(key: string): void {

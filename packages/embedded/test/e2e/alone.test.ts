@@ -81,11 +81,9 @@ describe('a lock', () => {
     expect(spies.map(({ mock }) => mock.calls.length)).toEqual([200, 0]);
   });
 
-  it('refuses a nested request, but not one from work that outlives the callback', async () => {
-    const take = (): Promise<string> => cluster.lock('nested', () => 'had');
-    await expect(cluster.lock('nested', () => cluster.lock('between', take))).rejects.toThrow('not reentrant');
-    const { later } = await cluster.lock('nested', () => ({ later: sleep(0).then(take) }));
-    expect(await later).toBe('had');
+  it('queues a request that its callback starts and does not await', async () => {
+    const { next } = await cluster.lock('nested', () => ({ next: cluster.lock('nested', () => 'had') }));
+    expect(await next).toBe('had');
   });
 
   it('may be requested by the listener of a value that its callback changes', async () => {
