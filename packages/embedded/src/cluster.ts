@@ -80,6 +80,8 @@ export class Cluster implements AsyncDisposable {
   readonly #draining = new AbortController();
   readonly #leaving = new AbortController();
   readonly #recoverMs: number;
+  /** Changes of the cluster whose tokens may still be above those of the present one. */
+  #unsettled = 0;
   #left: Promise<void> | undefined;
 
   /** For `join`. */
@@ -113,7 +115,7 @@ export class Cluster implements AsyncDisposable {
     link.on('generation', ({ clusterId, formerClusterId }) => {
       if (clusterId === formerClusterId) tokens.leaveClone();
       // The other copies do not know this one's tokens, and those of an earlier release do not raise the epoch at all.
-      void tokens.settle();
+      void this.#settle(tokens);
       for (const value of this.#values.values()) value.readAgain();
     });
   }
@@ -126,7 +128,9 @@ export class Cluster implements AsyncDisposable {
   /** From memory. */
   status(): ClusterStatus {
     const { status } = this.#link;
-    return this.#draining.signal.aborted ? { ...status, ready: false, reason: 'this copy leaves' } : status;
+    if (this.#draining.signal.aborted) return { ...status, ready: false, reason: 'this copy leaves' };
+    if (!status.ready || this.#unsettled === 0) return status;
+    return { ...status, ready: false, reason: 'this copy is raising the tokens above those of its former cluster' };
   }
 
   /** Resolves when `ready` is true. @throws ClusterError `stopped`, or the reason of the signal */
@@ -278,6 +282,14 @@ export class Cluster implements AsyncDisposable {
     await this.#leases.close();
     await this.client.close();
     await this.#link.leave(forGood);
+  }
+
+  async #settle(tokens: Tokens): Promise<void> {
+    this.#unsettled += 1;
+    await tokens.settle();
+    this.#unsettled -= 1;
+    // Wakes `whenReady`.
+    this.#link.emit('status');
   }
 
   async #hasMajority(signal: AbortSignal): Promise<boolean> {

@@ -22,6 +22,11 @@ const VALIDITY_KEY = 'epoch-raise';
 /** Tokens stay behind the clock as long as the cluster makes fewer revisions than this. */
 const REVISIONS_PER_MS = 1000;
 
+/** Above the tokens that any cluster has given out so far, if the clocks agree. */
+export function clockToken(): number {
+  return Date.now() * REVISIONS_PER_MS;
+}
+
 /** The tokens of later requests are above `floor`. @throws ClientError */
 export async function currentEpoch(context: Context, floor: number, signal: AbortSignal): Promise<Epoch> {
   const { keys } = context;
@@ -37,7 +42,7 @@ export async function currentEpoch(context: Context, floor: number, signal: Abor
     const isUsable = isSameCluster && base + revision >= floor;
     if (isUsable && last?.raftTerm === raftTerm) return { base, clusterId, raftTerm };
     const mustStay = isUsable && (await olderCopyTakesLocks(context, signal));
-    const next = mustStay ? base : Math.max(base, floor, Date.now() * REVISIONS_PER_MS - revision);
+    const next = mustStay ? base : Math.max(base, floor, clockToken() - revision);
     await keys.txn(
       {
         compare: [compare.modRevision(EPOCH_KEY, '=', epoch?.modRevision ?? 0)],

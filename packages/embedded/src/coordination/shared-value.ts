@@ -70,6 +70,13 @@ export class WatchedValue<T> implements SharedValue<T> {
     this.#closed.unlink();
   }
 
+  /** The latest value, which `current` may lag behind. @throws ClientError */
+  async read(): Promise<T> {
+    const { kv, header } = await this.#context.keys.get(this.#key, { signal: this.#closed.signal });
+    this.#learn(kv, header.revision);
+    return this.#current;
+  }
+
   /** For a change that the client cannot see: clones of one directory share their cluster id and their revisions. */
   readAgain(): void {
     // It fails only when the value is closed.

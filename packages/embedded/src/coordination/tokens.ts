@@ -2,9 +2,10 @@
  * Keeps tokens above those of other clusters. A cluster that has yielded may have had a later epoch than the one that
  * stays, and a database that has seen its tokens would refuse all further writes. So a copy that changes its cluster
  * publishes its highest token there as the floor: the epoch rises above it, and holds with lower tokens are aborted.
+ * The copy that had the highest token may be gone, so a copy that comes from a later epoch publishes the clock.
  */
 import { type Context, pause, RETRY_MS } from './context.js';
-import { currentEpoch, type Epoch } from './epoch.js';
+import { clockToken, currentEpoch, type Epoch } from './epoch.js';
 import { WatchedValue } from './shared-value.js';
 
 export class Tokens {
@@ -14,6 +15,7 @@ export class Tokens {
   readonly #highest = new Map<number, number>();
   /** The highest token from a cluster that this process has left; 0 once it is published. */
   #unpublished = 0;
+  #lastEpoch: Epoch | undefined;
   #epochRead: Promise<Epoch> | undefined;
 
   constructor(context: Context) {
@@ -35,6 +37,8 @@ export class Tokens {
   /** Raises the floor and the epoch as soon as the cluster works, even if this process takes no more locks. */
   async settle(): Promise<void> {
     const { leaving } = this.#context;
+    // A read that began earlier may be answered by the former cluster.
+    await this.#epochRead?.catch(() => undefined);
     while (!leaving.aborted && !(await this.epoch().catch(() => undefined))) await pause(RETRY_MS, leaving);
   }
 
@@ -58,14 +62,20 @@ export class Tokens {
   /** Clones of one directory have the same cluster id, so an epoch does not show a change between them. */
   leaveClone(): void {
     this.#retire(() => true);
+    this.#floor.readAgain();
   }
 
   async #readEpoch(): Promise<Epoch> {
+    // Only a floor that this cluster stores may raise its epoch: other copies keep using the old one until they see it.
     for (;;) {
-      const epoch = await currentEpoch(this.#context, this.#floor.current, this.#context.leaving);
+      const floor = await this.#floor.read();
+      const epoch = await currentEpoch(this.#context, floor, this.#context.leaving);
       // It fails only when this copy leaves.
       this.#floor.open().catch(() => undefined);
-      this.#retire((clusterId) => clusterId !== epoch.clusterId);
+      const hasGoneBack = epoch.base < (this.#lastEpoch?.base ?? 0);
+      this.#retire((clusterId) => hasGoneBack || clusterId !== epoch.clusterId);
+      if (hasGoneBack) this.#unpublished = Math.max(this.#unpublished, clockToken());
+      this.#lastEpoch = epoch;
       const highest = this.#unpublished;
       if (highest === 0) return epoch;
       await this.#floor.update((floor) => Math.max(floor, highest));

@@ -1,9 +1,11 @@
 import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { ClientError, type Keyspace } from '@understudy/client';
+import { Client, ClientError, type Keyspace } from '@understudy/client';
 import { waitUntil } from '@understudy/testbed';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { type Cluster, type JoinOptions, join } from '../../src/index.js';
+import { Tokens } from '../../src/coordination/tokens.js';
+import { type Cluster, ClusterError, type JoinOptions, join } from '../../src/index.js';
+import { recordingLogger } from './observations.js';
 
 async function start(options: Partial<JoinOptions> = {}): Promise<Cluster> {
   const cluster = await join({ ...options, peers: 'alone' });
@@ -32,6 +34,42 @@ it('tokens rise after a restore from a backup of a running member', async () => 
   for (let n = 0; n < 10; n += 1) last = await tokenOf(first);
   await first.leave();
   expect(await tokenOf(await start({ dir: `${root}/backup` }))).toBeGreaterThan(last);
+});
+
+it.each([
+  ['its own, from a fast clock', 1e12],
+  ['those of a copy that is gone', undefined],
+])('a copy that returns to an older cluster raises all tokens there above %s', async (_, ownRevision) => {
+  const [older, newer] = await Promise.all([start(), start()]);
+  const terms: number[] = [];
+  older.lead('chief', ({ token }) => terms.push(token), { ttlSeconds: 120 });
+  await waitUntil('the older cluster has a leader', () => terms.length === 1);
+  await using client = new Client({ endpoints: older.client.endpoints }, { timeoutMs: 60_000 });
+  const left = new AbortController();
+  onTestFinished(() => left.abort());
+  const tokens = new Tokens({
+    keys: client.namespace('embedded/'),
+    logger: recordingLogger(),
+    timeoutMs: 60_000,
+    draining: left.signal,
+    leaving: left.signal,
+    track: (work) => work,
+    explain: (what, error) => new ClusterError('unavailable', what, error),
+  });
+  const moveTo = (cluster: Cluster): Promise<void> => {
+    client.setEndpoints(cluster.client.endpoints);
+    return tokens.settle();
+  };
+  await tokens.settle();
+  await moveTo(newer);
+  const highest = ownRevision === undefined ? await tokenOf(newer) : tokens.issue(await tokens.epoch(), ownRevision)!;
+  expect(await tokenOf(older)).toBeLessThan(highest);
+
+  await moveTo(older);
+  const { kv: floor } = await older.client.get('embedded/tokens/values/token-floor');
+  expect(floor?.json() ?? 0).toBeGreaterThanOrEqual(highest);
+  await waitUntil('the leader begins again', () => terms.length > 1);
+  expect(Math.min(terms[1]!, await tokenOf(older))).toBeGreaterThan(highest);
 });
 
 describe('in a new term', () => {
