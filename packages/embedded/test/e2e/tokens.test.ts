@@ -5,6 +5,7 @@ import { waitUntil } from '@understudy/testbed';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Tokens } from '../../src/coordination/tokens.js';
 import { type Cluster, ClusterError, type JoinOptions, join } from '../../src/index.js';
+import { MemberLink } from '../../src/link/member-link.js';
 import { recordingLogger } from './observations.js';
 
 async function start(options: Partial<JoinOptions> = {}): Promise<Cluster> {
@@ -70,6 +71,23 @@ it.each([
   expect(floor?.json() ?? 0).toBeGreaterThanOrEqual(highest);
   await waitUntil('the leader begins again', () => terms.length > 1);
   expect(Math.min(terms[1]!, await tokenOf(older))).toBeGreaterThan(highest);
+});
+
+it('a copy that has changed its cluster is ready only once the tokens are raised', async () => {
+  const started = vi.spyOn(MemberLink.prototype, 'start');
+  onTestFinished(() => started.mockRestore());
+  const cluster = await start();
+  const event = {
+    cause: 'clusters-met',
+    lost: 'everything',
+    clusterId: 'a',
+    formerClusterId: 'b',
+    message: '',
+  } as const;
+  (started.mock.contexts[0] as MemberLink).emit('generation', event);
+  expect(cluster.ready).toBe(false);
+  await cluster.whenReady();
+  expect((await cluster.client.get('embedded/epoch')).kv).toBeDefined();
 });
 
 describe('in a new term', () => {
