@@ -83,6 +83,9 @@ it('a member that is only slow keeps its connection', async () => {
   const checks = first.countOf('Status');
   const { connections } = balancer;
   first.intercept = ({ name }) => name === 'Range';
-  while (first.countOf('Status') < checks + 2) await client.get('k', { timeoutMs: 50 }).catch(() => {});
+  await eventually(async () => {
+    await client.get('k', { timeoutMs: 50 }).catch(() => {});
+    return first.countOf('Status') >= checks + 2;
+  }, 'the member was checked twice');
   expect(balancer.connections).toBe(connections);
 });
