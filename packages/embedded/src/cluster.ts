@@ -112,7 +112,8 @@ export class Cluster implements AsyncDisposable {
     this.#namedLocks = new NamedLocks(this.#locks, this.#leaving.signal);
     this.runCoordinator = runCoordinator(this.#context);
     this.#recoverMs = (member.goneAfterMs ?? DEFAULT_GONE_AFTER_MS) + RECOVER_MS;
-    link.on('generation', ({ clusterId, formerClusterId }) => {
+    link.on('generation', ({ cause, clusterId, formerClusterId }) => {
+      if (cause === 'clusters-met') tokens.leaveRival();
       if (clusterId === formerClusterId) tokens.leaveClone();
       // The other copies do not know this one's tokens, and those of an earlier release do not raise the epoch at all.
       void this.#settle(tokens);

@@ -21,6 +21,8 @@ export interface Tenure {
   readonly createdAtMs: number | null;
   /** Since when it has kept its quorum; null if it has not served since it lost it. */
   readonly quorumSinceMs: number | null;
+  /** Its last restart since then. `toMs` is null until it serves again. */
+  readonly restart?: { readonly fromMs: number; readonly toMs: number | null } | undefined;
 }
 
 export interface ReplacedCluster extends Pick<GenerationChange, 'cause' | 'lost'> {

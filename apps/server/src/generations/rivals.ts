@@ -8,7 +8,7 @@ import type { Identity } from '../identity/identity.js';
 import { type Decision, type Situation, type Withhold, yieldTo } from './decision.js';
 import { claimOn, clusterOf, hasLeader, hasQuorum, hasReplaced, isPassive, type Machines } from './machines.js';
 import type { GenerationReport } from './report.js';
-import { reportedBy, tenureOf } from './tenure.js';
+import { quorumSinceBeside, reportedBy, tenureOf } from './tenure.js';
 
 /** The revision of a store that was never written to. */
 const EMPTY_REVISION = 1;
@@ -22,7 +22,7 @@ export function checkRivals(situation: Situation, isLed: boolean): Decision | nu
   const rivals = all.filter((other) => other.clusterId !== own.clusterId && works(other, all));
   const winners = rivals.filter((other) => precedes(rankOfCluster(other, own, all), rankOfCluster(own, other, all)));
   const [first] = winners;
-  if (first === undefined) return prevail(rivals, hasKeptQuorum(own, all));
+  if (first === undefined) return awaitSuccessor(own, all) ?? prevail(rivals, hasKeptQuorum(own, all));
   for (const winner of winners.filter(hasLeader)) {
     // Such a standby gives up nothing, and does not speak for its cluster.
     if (own.member === null && !(isLed && hasServed(own))) return yieldTo(winner);
@@ -53,9 +53,10 @@ function mayGiveUp({ own, all, isAutomatic }: Situation, winner: GenerationRepor
   if (isEmpty(own, all) || clusterOf(own, all).some(({ isRequested }) => isRequested)) return true;
   const claim = claimOn(winner, own, all);
   // The request that replaced this cluster does not cover what it has acknowledged since.
-  if (claim !== undefined) return isAutomatic || claim.cause === 'clusters-met' || !hasKeptQuorum(own, all);
+  if (claim !== undefined)
+    return isAutomatic || claim.cause === 'clusters-met' || quorumSinceBeside(own, winner, all) === null;
   const { createdAtMs } = tenureOf(own, all);
-  const { quorumSinceMs } = tenureOf(winner, all);
+  const quorumSinceMs = quorumSinceBeside(winner, own, all);
   return isAutomatic && createdAtMs !== null && quorumSinceMs !== null && quorumSinceMs <= createdAtMs;
 }
 
@@ -64,6 +65,16 @@ function prevail([rival]: Machines, isInService: boolean): Decision | null {
   if (rival === undefined) return null;
   const text = `peers leads to a second cluster, at ${rival.peerUrl}, which has to yield; its status says what it waits for`;
   return isInService ? { kind: 'serve', warning: text } : { kind: 'withhold', reason: text };
+}
+
+/** The voters of a later generation may still be starting. If they are gone, its other copies join this cluster. */
+function awaitSuccessor(own: GenerationReport, all: Machines): Withhold | null {
+  const witness = all.find((other) => hasReplaced(other, own, all));
+  if (witness === undefined || hasKeptQuorum(own, all)) return null;
+  return {
+    kind: 'withhold',
+    reason: `its cluster was replaced by that of ${witness.peerUrl}, whose status says what it waits for`,
+  };
 }
 
 function awaitRequest(winner: GenerationReport): Withhold {
@@ -85,10 +96,15 @@ function works(machine: GenerationReport, all: Machines): boolean {
 }
 
 function rankOfCluster(one: GenerationReport, other: GenerationReport, all: Machines): Rank {
-  const { createdAtMs, quorumSinceMs } = tenureOf(one, all);
+  const { createdAtMs } = tenureOf(one, all);
+  const quorumSinceMs = quorumSinceBeside(one, other, all);
   const isSuccessor = hasReplaced(one, other, all);
   const isUnused =
-    isEmpty(one, all) && !isSuccessor && hasLeader(other) && !isEmpty(other, all) && !hasKeptQuorum(other, all);
+    isEmpty(one, all) &&
+    !isSuccessor &&
+    hasLeader(other) &&
+    !isEmpty(other, all) &&
+    quorumSinceBeside(other, one, all) === null;
   const cannotYield =
     clusterOf(one, all).every((machine) => machine.member === null || isPassive(machine)) && hasLeader(one);
   return [cannotYield, !isUnused, seniority(quorumSinceMs), isSuccessor, seniority(createdAtMs), one.clusterId ?? ''];

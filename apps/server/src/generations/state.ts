@@ -2,7 +2,7 @@
 import { type Census, EMPTY_CENSUS } from './census.js';
 import { type Decision, type Policy, SETTLE_MS } from './decision.js';
 import type { GenerationReport, MemberPosition } from './report.js';
-import { type OwnTenure, tenureAt } from './tenure.js';
+import { afterRestart, type OwnTenure, tenureAt } from './tenure.js';
 
 /** The pause between two probes. It grows with the number of machines, since each asks all. */
 const PAUSE_MS = { unsettled: 400, leading: 5000, perMachine: 50 } as const;
@@ -80,8 +80,7 @@ export function initialState(settings: Settings, record: GenerationRecord, nowMs
     replaced,
     copies,
     last,
-    // At another address, the directory may be a clone of one that still serves.
-    tenure: last?.peerUrl === settings.peerUrl ? tenure : tenure && { ...tenure, quorumSinceMs: null },
+    tenure: tenure && afterRestart(tenure, last?.peerUrl !== settings.peerUrl),
     census: { ...EMPTY_CENSUS, absentMs },
     decision: { kind: 'serve' },
     serving: null,

@@ -232,10 +232,11 @@ function serve(state: State, { position: { clusterId }, wallMs }: Placed, { own,
   // A successor is later than the cluster that it replaces, even if this machine's clock is behind.
   const formerTimes = [state.tenure, ...all.map(({ tenure }) => tenure)].map((tenure) => tenure?.quorumSinceMs ?? 0);
   const quorumSinceMs = known.quorumSinceMs ?? Math.max(wallMs, Math.max(...formerTimes) + 1);
+  const restart = known.restart && { ...known.restart, toMs: known.restart.toMs ?? wallMs };
   return {
     ...state,
     serving: state.serving ?? { clusterId, sinceMs: wallMs },
-    tenure: { createdAtMs: known.createdAtMs ?? quorumSinceMs, quorumSinceMs, clusterId, ledAtMs: wallMs },
+    tenure: { createdAtMs: known.createdAtMs ?? quorumSinceMs, quorumSinceMs, restart, clusterId, ledAtMs: wallMs },
     last: { clusterId, peerUrl: state.settings.peerUrl },
     needsCheck: false,
     hasYielded: false,

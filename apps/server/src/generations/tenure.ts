@@ -17,10 +17,16 @@ export function maxOutageMs({ goneAfterMs }: Policy): number {
   return Math.max(goneAfterMs, DEFAULT_LEASE_MS);
 }
 
+/** At another address, the directory may be a clone of one that still serves. */
+export function afterRestart(stored: OwnTenure, hasMoved: boolean): OwnTenure {
+  const restart = stored.restart?.toMs === null ? stored.restart : { fromMs: stored.ledAtMs, toMs: null };
+  return { ...stored, restart, quorumSinceMs: hasMoved ? null : stored.quorumSinceMs };
+}
+
 export function tenureAt(own: OwnTenure | null, clusterId: string | null, wallMs: number, policy: Policy): Tenure {
   if (own === null || own.clusterId !== clusterId) return { createdAtMs: null, quorumSinceMs: null };
   const isUnbroken = Math.abs(wallMs - own.ledAtMs) <= maxOutageMs(policy);
-  return { createdAtMs: own.createdAtMs, quorumSinceMs: isUnbroken ? own.quorumSinceMs : null };
+  return { createdAtMs: own.createdAtMs, quorumSinceMs: isUnbroken ? own.quorumSinceMs : null, restart: own.restart };
 }
 
 /** The tenure of this machine's cluster. Other standbys are no witnesses, since they notice the loss of a leader late. */
@@ -29,6 +35,27 @@ export function tenureOf(machine: GenerationReport, all: Machines): Tenure {
   return {
     createdAtMs: earliest(tenures.map(({ createdAtMs }) => createdAtMs)),
     quorumSinceMs: earliest(tenures.map(({ quorumSinceMs }) => quorumSinceMs)),
+    restart: commonRestart(tenures.filter(({ quorumSinceMs }) => quorumSinceMs !== null)),
+  };
+}
+
+/** Even a quick restart is an interruption for a cluster that began to serve during it. */
+export function quorumSinceBeside(one: GenerationReport, other: GenerationReport, all: Machines): number | null {
+  const { quorumSinceMs, restart } = tenureOf(one, all);
+  const otherMs = tenureOf(other, all).quorumSinceMs;
+  if (restart === undefined || otherMs === null) return quorumSinceMs;
+  return restart.fromMs < otherMs && otherMs < (restart.toMs ?? Number.POSITIVE_INFINITY)
+    ? restart.toMs
+    : quorumSinceMs;
+}
+
+/** The time for which all of them were down. */
+function commonRestart(tenures: readonly Tenure[]): Tenure['restart'] {
+  const restarts = tenures.flatMap(({ restart }) => restart ?? []);
+  if (restarts.length === 0 || restarts.length < tenures.length) return undefined;
+  return {
+    fromMs: Math.max(...restarts.map(({ fromMs }) => fromMs)),
+    toMs: earliest(restarts.map(({ toMs }) => toMs)),
   };
 }
 

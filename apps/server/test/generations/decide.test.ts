@@ -146,6 +146,11 @@ describe('with a leader', () => {
       [leader('a', NEW), released('b', 'b')],
       withholds(/earlier release/),
     ],
+    [
+      'replaced data waits for the voters of its successor',
+      [old('a', RETURNED), standby('b', { clusterId: 'new', ...SUCCEEDS, ...since(null, 2) })],
+      withholds(/was replaced/),
+    ],
     ['a newcomer interrupts nobody', [leader('a'), leader('b', NEWCOMER)], SERVES],
     ['a new clone yields unasked', [clone('a', NEWCOMER), clone('b')], yieldsTo('old'), MANUAL],
     ['a clone that has served does not', [clone('a'), clone('b')], withholds(/recover\(\)/), MANUAL],

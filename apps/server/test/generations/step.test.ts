@@ -141,6 +141,15 @@ it('keeps its precedence through a quick restart', () => {
   expect(a.isWithheld).toBe(false);
 });
 
+it.for([0, 5000])('but not over a cluster that started meanwhile, and is found after %d ms', (hiddenMs) => {
+  const a = serving();
+  a.restart(20_000);
+  const other = leader('d', since(a.nowMs - 10_000));
+  a.run(hiddenMs);
+  expect(a.run(5000, other)).toBeUndefined();
+  expect(whyNotReady(a.state, a.moment)).toContain('recover() here');
+});
+
 it.for(['restart', 'pause'])('loses it in a long %s', (outage) => {
   const a = serving();
   a.nowMs += 60_000;

@@ -59,6 +59,11 @@ export class Tokens {
     return this.#floor.onChange(check);
   }
 
+  /** For a process that got no token from the cluster that its member has left. An earlier process may have. */
+  leaveRival(): void {
+    if (this.#highest.size === 0) this.#unpublished = Math.max(this.#unpublished, clockToken());
+  }
+
   /** Clones of one directory have the same cluster id, so an epoch does not show a change between them. */
   leaveClone(): void {
     this.#retire(() => true);
