@@ -63,7 +63,9 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
     this.#port = deps.clientPort;
     this.#bootstrap = deps.founding;
     this.#search = searchCluster(deps.peerPort.dial);
-    this.#reported = this.#port.cluster;
+    // The previous mode may have been in another cluster, whose indexes say nothing about this one.
+    const previous = this.#port.cluster;
+    this.#reported = previous?.clusterId === formatId(member.clusterId) ? previous : null;
     this.#port.follow(config, this);
     node.on('leader-change', () => this.#leaderChanged());
     node.on('tick', (lateMs) => {
