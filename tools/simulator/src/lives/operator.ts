@@ -167,6 +167,11 @@ export class Operator {
     this.promises.disturbed();
     machine.kill();
     fleet.move(machine, hostName);
+    // A standby at a new address refuses to start unless its flags name another machine.
+    if (id === 0 && machine.config.join.length === 0 && machine.config.initialCluster.length <= 1) {
+      const join = fleet.machines.flatMap((other) => (other === machine ? [] : other.config.advertisePeerUrls));
+      machine.config = { ...machine.config, join, initialCluster: [] };
+    }
     await fleet.pause(downMs);
     this.promises.disturbed();
     machine.start();
