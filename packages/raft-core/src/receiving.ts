@@ -36,7 +36,8 @@ export function handleAppend(raft: Raft, message: Message): void {
 export function handleHeartbeat(raft: Raft, message: Message): void {
   // A recovering member may have less than the leader has recorded, until its new session begins.
   const known = raft.options.replicationSessions ? Math.min(message.commit, raft.log.lastIndex()) : message.commit;
-  raft.log.commitTo(known);
+  // It may also have entries back that were overwritten. One of the leader's term proves that the logs match up to there.
+  if (raft.recovery === null || raft.log.term(known) === raft.term) raft.log.commitTo(known);
   const answer = raft.answer(MessageType.HeartbeatResp, message);
   answer.context = message.context;
   raft.send(answer);

@@ -24,7 +24,7 @@ export function planRecovery(evidence: Pick<LogEvidence, 'state' | 'highWater'>,
   const voteProven = promise !== null && earlier?.voteProven !== false && acknowledged?.voteLost !== true;
   return {
     counter: Math.max(state.counter, acknowledged?.counter ?? 0),
-    hardState: { term, vote, commit: Math.min(state.hardState.commit, last.index) },
+    hardState: { term, vote, commit: provenCommit(state, last) },
     anchor: state.anchor,
     last,
     // The snapshot and the install that these refer to may be lost too.
@@ -32,6 +32,14 @@ export function planRecovery(evidence: Pick<LogEvidence, 'state' | 'highWater'>,
     installIndex: 0,
     recovery: { highWaterIndex, highWaterTerm, voteProven },
   };
+}
+
+/**
+ * If the lost write had overwritten entries, those are back, with a valid chain. The commit index does not refer to them.
+ * An entry with the term of the log's last one was never overwritten, nor was any before it (Raft's log matching).
+ */
+function provenCommit({ hardState, anchor, last }: LogState, intact: LogPoint): number {
+  return Math.min(hardState.commit, intact.term === last.term ? intact.index : anchor.index);
 }
 
 type PromiseMade = Pick<HardState, 'term' | 'vote'>;
