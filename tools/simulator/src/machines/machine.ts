@@ -194,7 +194,7 @@ export class Machine {
   /** Hands over, and stops if that succeeds. */
   leave(): void {
     this.stopping = true;
-    this.happens(() => void this.server?.leave());
+    this.happens(() => void (this.server as ListeningServer | null)?.leave());
   }
 
   /** Ends the process at once. Without power, unsynced data is lost, and no connection is closed. */
