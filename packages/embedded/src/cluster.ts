@@ -161,8 +161,8 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * While this call waits, all copies act as with `autoRecover`, which may lose data. Of two clusters, that of this copy is
-   * kept. Resolves when this copy is ready. A cluster that can still have a majority is never replaced.
+   * While this call waits, the copies may start a new generation, which may lose data. If the cluster of this copy waits
+   * beside another that takes precedence, it gives up its data and joins that one. Resolves when this copy is ready.
    *
    * @throws ClusterError `unavailable`, which says what is missing, or `stopped`; or the reason of the signal
    */

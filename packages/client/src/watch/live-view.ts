@@ -15,7 +15,7 @@ import { atMost, sleep } from '../runtime/time-limit.js';
 import type { WatchEvent, Watcher, WatchOptions } from './watcher.js';
 
 export interface ViewOptions {
-  /** Of the first read. With `serializable`, the view opens without a quorum, and connects later. Default `linearizable`. */
+  /** Consistency of the first read. With `serializable`, the view opens without a quorum. Default `linearizable`. */
   readonly consistency?: ReadFields['consistency'];
   /** Milliseconds for each request while the view opens. Default: the client's `timeoutMs`. */
   readonly timeoutMs?: number | undefined;
