@@ -22,8 +22,8 @@ const TIERS: Readonly<Record<string, Tier>> = {
   full: { include: LONG },
   quick: { include: EVERY, exclude: [LONG, ...SLOW_FILES] },
   // The long tests that show most in a few minutes: every kind of simulated fault, the Raft core under chaos, and on real
-  // processes a power cut and the replacement of every voter.
-  'ci-long': { include: '{coverage,safety,power-cut,replace-all}.long.test.ts' },
+  // processes a power cut, the replacement of every voter, and pods that lose their volumes or their quorum.
+  'ci-long': { include: '{coverage,safety,power-cut,replace-all,pod-operations}.long.test.ts' },
   mutation: { include: EVERY, exclude: [LONG, '**/e2e/**'], forMutants: true },
 };
 

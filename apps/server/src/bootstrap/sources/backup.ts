@@ -25,7 +25,9 @@ export async function bootstrapFromBackup(plan: MemberPlan, config: Config, logg
       '--initial-cluster has several members, and each would restore by itself. Bootstrap the cluster with one, and let the others --join; or run "ctl backup restore" on each',
     );
   }
-  const restore = await openNewest(backup, dataDir, logger);
+  if (plan.restoreReason !== undefined) logger.warn(plan.restoreReason);
+  const isRequired = backup.restore === 'always' || plan.restoreReason !== undefined;
+  const restore = await openNewest(backup, isRequired, dataDir, logger);
   if (restore === null) return false;
   const { timeline, revision, raisedRevision, timeMs, keys, warnings } = restore;
   const policy = initialPolicy(restore.policy, config.policySettings, plan.bootstrap.length);
@@ -62,7 +64,8 @@ async function checkDirectory(path: string): Promise<void> {
 
 /** Null if there is none, and the cluster may start empty. A store that fails is never taken for an empty one. */
 async function openNewest(
-  { url, keys, restore, timeline }: RestoreSource,
+  { url, keys, timeline }: RestoreSource,
+  isRequired: boolean,
   dataDir: string,
   logger: Logger,
 ): Promise<Restore | null> {
@@ -84,7 +87,7 @@ async function openNewest(
         cause,
       });
     }
-    if (cause.code !== 'not-found' || restore === 'always' || timeline !== undefined) {
+    if (cause.code !== 'not-found' || isRequired || timeline !== undefined) {
       throw ConfigError.forFlag('backup-restore', cause.message, { cause });
     }
     logger.warn(`${cause.message}; the cluster starts empty`);

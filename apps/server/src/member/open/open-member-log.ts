@@ -86,18 +86,11 @@ export async function openMemberLog(
     const decision = await decideStart({ disk: environment.disk, dial: peerPort.dial, logger }, config, activation);
     if (decision.kind === 'standby' || decision.kind === 'wait') return decision;
     if (decision.kind === 'reopen') return await reopenLog(deps, config, place, rolledBack);
-    if (await restoreIfWanted(decision, config, logger)) return await reopenLog(deps, config, place, null);
+    if (await bootstrapFromBackup(decision, config, logger)) return await reopenLog(deps, config, place, null);
     return await createLog(deps, config, place, decision);
   } catch (error) {
     throw explainLog(error, config);
   }
-}
-
-/** True if the directory was filled from a backup. */
-function restoreIfWanted(plan: MemberPlan, config: Config, logger: Logger): Promise<boolean> {
-  if (plan.restoreReason === undefined || !config.backup) return bootstrapFromBackup(plan, config, logger);
-  logger.warn(plan.restoreReason);
-  return bootstrapFromBackup(plan, { ...config, backup: { ...config.backup, restore: 'always' } }, logger);
 }
 
 /** Even a standby has the folder: it shows that a log can be created, and offline commands find it empty, not missing. */
