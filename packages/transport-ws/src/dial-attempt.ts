@@ -31,6 +31,9 @@ export class UnexpectedResponse extends Error {
   }
 }
 
+/** Not a `Refusal`: owners act on those, and nothing shows that a member has answered. */
+export class WrongSecret extends Error {}
+
 export class DialAttempt {
   readonly #env: Environment;
   readonly #peer: number;
@@ -115,17 +118,18 @@ export class DialAttempt {
   }
 
   #greet(ws: WebSocket, socket: Duplex): void {
-    const opening = new PendingHandshake(ws, socket, this.#env.options.handshakeTimeoutMs, {
+    const opening = new PendingHandshake(ws, socket, 'dialler', this.#env.options, {
       message: (bytes) => this.#onAnswer(opening, bytes),
       failed: (failure, detail) => {
         if (failure === 'protocol-error') {
           this.#env.warn(`garbage/${this.#peer}`, 'peer broke the handshake', { peer: this.#peer, detail });
         }
-        this.#failedUrl(new Error(detail));
+        if (failure === 'wrong-secret') this.#env.wrongSecret(this.#url, detail);
+        this.#failedUrl(failure === 'wrong-secret' ? new WrongSecret(detail) : new Error(detail));
       },
     });
     this.#opening = opening;
-    ws.send(encodeGreeting('hello', ownGreeting(this.#env, this.#peer, this.#stream, null)));
+    opening.send(encodeGreeting('hello', ownGreeting(this.#env, this.#peer, this.#stream, null)));
   }
 
   #onAnswer(opening: PendingHandshake, bytes: Buffer): void {
@@ -158,12 +162,12 @@ export class DialAttempt {
         ? objectionTo(this.#env, greeting, hello)
         : ({ reason: 'wrong-member', configIndex: 0 } as const);
     if (rejection !== null) {
-      opening.ws.send(encodeRefusal(rejection.reason, rejection.configIndex));
+      opening.send(encodeRefusal(rejection.reason, rejection.configIndex));
       opening.close(CloseCode.refused, rejection.reason);
       this.#refused(rejection.reason, 'us', rejection.configIndex);
       return;
     }
-    opening.ws.send(encodeConfirm());
+    opening.send(encodeConfirm());
     opening.release();
     this.#finish({
       kind: 'confirmed',

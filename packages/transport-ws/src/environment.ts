@@ -122,6 +122,14 @@ export class Environment {
     if (this.#logLimit.allows(key, this.clock.now())) this.logger?.warn(message, fields);
   }
 
+  /** Reported also without a logger, since no callback tells the owner. */
+  wrongSecret(address: string, detail: string): void {
+    const code = 'wrong-secret';
+    if (!this.#logLimit.allows(`${code}/${address}`, this.clock.now())) return;
+    if (this.logger === undefined) process.emitWarning(`no connection with ${address}: ${detail}`, { code });
+    else this.logger.warn(detail, { code, address });
+  }
+
   refused(refusal: Refusal): void {
     const { by, peer, reason } = refusal;
     if (reason === 'duplicate') return;

@@ -31,12 +31,13 @@ export class HandshakeResponder {
     this.#env = env;
     this.#handlers = handlers;
     this.#from = from;
-    this.#opening = new PendingHandshake(ws, socket, env.options.handshakeTimeoutMs, {
+    this.#opening = new PendingHandshake(ws, socket, 'responder', env.options, {
       message: (bytes) => this.#onMessage(bytes),
       failed: (failure, detail) => {
         if (failure === 'protocol-error') {
           env.warn(`garbage/${this.#from}`, 'a connection broke the handshake', { from: this.#from, detail });
         }
+        if (failure === 'wrong-secret') env.wrongSecret(from, detail);
         this.#fail();
       },
     });
@@ -73,7 +74,7 @@ export class HandshakeResponder {
     const hello = helloOf(greeting, chooseProtocol(greeting.protocolMin, greeting.protocolMax), 'peer');
     const rejection = objectionTo(this.#env, greeting, hello) ?? this.#handlers.claim(hello, this);
     if (rejection !== null) {
-      this.#opening.ws.send(encodeRefusal(rejection.reason, rejection.configIndex));
+      this.#opening.send(encodeRefusal(rejection.reason, rejection.configIndex));
       this.#env.refused({
         peer: greeting.from,
         reason: rejection.reason,
@@ -84,9 +85,7 @@ export class HandshakeResponder {
       return;
     }
     this.#hello = hello;
-    this.#opening.ws.send(
-      encodeGreeting('accept', ownGreeting(this.#env, hello.memberId, hello.stream, hello.protocol)),
-    );
+    this.#opening.send(encodeGreeting('accept', ownGreeting(this.#env, hello.memberId, hello.stream, hello.protocol)));
   }
 
   #onConfirm(hello: PeerHello): void {

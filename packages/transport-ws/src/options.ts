@@ -21,6 +21,12 @@ export interface WsTransportOptions {
   readonly path?: string;
   readonly tls?: TlsOptions;
   /**
+   * A stream opens only after both sides have proved that they have this secret, which is never sent. Choose 32 random
+   * bytes, the same on all members; a string counts as its UTF-8. It encrypts nothing: that needs TLS. An empty or
+   * undefined value is an error, so that an unset environment variable cannot turn the check off.
+   */
+  readonly secret?: string | Uint8Array;
+  /**
    * The time limit of a dial (TCP, TLS and upgrade together). Choose more than a round trip and less than an election
    * timeout.
    */
@@ -75,11 +81,12 @@ export interface WsTransportOptions {
   readonly logIntervalMs?: number;
 }
 
-export type ResolvedOptions = Required<Omit<WsTransportOptions, 'tls'>> & { readonly tls: TlsOptions };
+export type ResolvedOptions = Required<Omit<WsTransportOptions, 'secret'>> & { readonly secret: Uint8Array | null };
 
 const DEFAULTS: ResolvedOptions = {
   path: '/understudy/peer',
   tls: {},
+  secret: null,
   connectTimeoutMs: 2_000,
   handshakeTimeoutMs: 2_000,
   dialStaggerMs: 50,
@@ -167,7 +174,12 @@ export function resolveOptions(options: WsTransportOptions): ResolvedOptions {
   if ((resolved.tls.cert === undefined) !== (resolved.tls.key === undefined)) {
     throw invalid('tls.cert and tls.key go together');
   }
-  return resolved;
+  return 'secret' in options ? { ...resolved, secret: secretBytes(options.secret) } : resolved;
+}
+
+function secretBytes(secret: unknown): Uint8Array {
+  if ((typeof secret === 'string' || secret instanceof Uint8Array) && secret.length > 0) return Buffer.from(secret);
+  throw invalid('secret must be a string or bytes, and not empty; leave the option out to run without one');
 }
 
 export function invalid(message: string): TransportError {

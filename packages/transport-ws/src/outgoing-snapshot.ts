@@ -5,7 +5,7 @@
 import type { RawData } from 'ws';
 import type { Channel } from './channel.js';
 import type { PeerCounters } from './counters.js';
-import { DialAttempt } from './dial-attempt.js';
+import { DialAttempt, WrongSecret } from './dial-attempt.js';
 import { type Environment, ignore } from './environment.js';
 import { TransportError } from './errors.js';
 import { KeepAlive } from './keep-alive.js';
@@ -106,6 +106,9 @@ export class OutgoingSnapshot {
                 refusal: reason,
               }),
             );
+          } else if (result.error instanceof WrongSecret) {
+            const message = `snapshot to ${this.peer} was refused: ${result.error.message}`;
+            reject(new TransportError('refused', message, { refusal: 'wrong-secret' }));
           } else {
             reject(new TransportError('unreachable', `no url of ${this.peer} answers`, { cause: result.error }));
           }

@@ -2,7 +2,7 @@
 import type { DisconnectCause, Lane, PeerStatus, TransportHandlers } from '@understudy/raft-node';
 import { newCounters, type PeerCounters } from './counters.js';
 import { CrashDetector } from './crash-detector.js';
-import { type DialResult, UnexpectedResponse } from './dial-attempt.js';
+import { type DialResult, UnexpectedResponse, WrongSecret } from './dial-attempt.js';
 import { isDown } from './dial-plan.js';
 import { DuplicateMemberWatch, type DuplicateVerdict, isCopy } from './duplicate-member-watch.js';
 import type { Environment } from './environment.js';
@@ -109,7 +109,8 @@ export class Peer implements LinkOwner {
       this.counters.failedDials += 1;
       this.#refusedDials = result.gone ? this.#refusedDials + 1 : 0;
       const { error } = result;
-      this.#failed(causeOf(error), false, error instanceof UnexpectedResponse ? { httpStatus: error.httpStatus } : {});
+      const fields = error instanceof UnexpectedResponse ? { httpStatus: error.httpStatus } : {};
+      this.#failed(causeOf(error), error instanceof WrongSecret, fields);
       if (result.gone && this.#crashDetector.foundNobody()) this.#handlers.onPeerDead(this.id);
     }
   }

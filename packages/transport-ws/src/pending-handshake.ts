@@ -1,14 +1,18 @@
 /**
  * A WebSocket between its upgrade and the end of its handshake. The other side is not identified yet, so it may send
  * few bytes, for a short time, and binary messages only. A failure is reported once; after `release` the socket has
- * another owner.
+ * another owner. With a secret, messages are signed and verified here: the owner never sees one that is not proven.
  */
 import type { Duplex } from 'node:stream';
 import type { RawData, WebSocket } from 'ws';
+import { type HandshakeRole, HandshakeSigner, isChallenge, newChallenge } from './handshake-signer.js';
+import type { ResolvedOptions } from './options.js';
 import { CloseCode, MAX_HANDSHAKE_BYTES } from './protocol.js';
 import { closeSocket, isProtocolError } from './socket.js';
 
-export type HandshakeFailure = 'closed' | 'timeout' | 'protocol-error';
+export type HandshakeFailure = 'closed' | 'timeout' | 'protocol-error' | 'wrong-secret';
+
+const WRONG_SECRET = 'the two sides do not have the same secret';
 
 export interface PendingHandshakeHandlers {
   message(bytes: Buffer): void;
@@ -20,10 +24,22 @@ export class PendingHandshake {
   readonly socket: Duplex;
   readonly #handlers: PendingHandshakeHandlers;
   readonly #timer: NodeJS.Timeout;
+  readonly #role: HandshakeRole;
+  /** Set while the peer's challenge is awaited. Until it arrives, nothing can be signed. */
+  #challenged: { readonly secret: Uint8Array; readonly challenge: Buffer; readonly unsent: Buffer[] } | null = null;
+  #signer: HandshakeSigner | null = null;
   #bytes = 0;
   #over = false;
 
-  constructor(ws: WebSocket, socket: Duplex, timeoutMs: number, handlers: PendingHandshakeHandlers) {
+  constructor(
+    ws: WebSocket,
+    socket: Duplex,
+    role: HandshakeRole,
+    options: ResolvedOptions,
+    handlers: PendingHandshakeHandlers,
+  ) {
+    const { handshakeTimeoutMs: timeoutMs, secret } = options;
+    this.#role = role;
     this.ws = ws;
     this.socket = socket;
     this.#handlers = handlers;
@@ -35,6 +51,15 @@ export class PendingHandshake {
     ws.on('close', this.#onClose);
     ws.on('error', this.#onError);
     socket.on('data', this.#onData);
+    if (secret !== null) {
+      this.#challenged = { secret, challenge: newChallenge(), unsent: [] };
+      ws.send(this.#challenged.challenge);
+    }
+  }
+
+  send(message: Buffer): void {
+    if (this.#challenged !== null) this.#challenged.unsent.push(message);
+    else this.ws.send(this.#signer?.sign(message) ?? message);
   }
 
   /** The handshake is over: removes the listeners. The caller must attach its own in the same turn. */
@@ -64,14 +89,36 @@ export class PendingHandshake {
     this.#handlers.failed(failure, detail);
   }
 
+  #receive(bytes: Buffer): void {
+    // A challenge comes first if there is a secret, and never otherwise.
+    if (isChallenge(bytes) !== (this.#challenged !== null)) {
+      this.#wrongSecret();
+    } else if (this.#challenged !== null) {
+      const { secret, challenge, unsent } = this.#challenged;
+      this.#signer = new HandshakeSigner(secret, this.#role, challenge, bytes);
+      this.#challenged = null;
+      for (const message of unsent) this.send(message);
+    } else {
+      const message = this.#signer === null ? bytes : this.#signer.verify(bytes);
+      if (message === null) this.#wrongSecret();
+      else this.#handlers.message(message);
+    }
+  }
+
+  #wrongSecret(): void {
+    this.close(CloseCode.wrongSecret, WRONG_SECRET);
+    this.#fail('wrong-secret', WRONG_SECRET);
+  }
+
   readonly #onMessage = (data: RawData, isBinary: boolean): void => {
     if (!isBinary) this.protocolError('text message in the handshake');
-    else this.#handlers.message(data as Buffer);
+    else this.#receive(data as Buffer);
   };
 
-  readonly #onClose = (): void => {
+  readonly #onClose = (code: number): void => {
     this.release();
-    this.#fail('closed', 'closed during the handshake');
+    if (code === CloseCode.wrongSecret) this.#fail('wrong-secret', WRONG_SECRET);
+    else this.#fail('closed', 'closed during the handshake');
   };
 
   readonly #onError = (error: Error): void => {

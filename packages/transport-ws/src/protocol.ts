@@ -21,6 +21,7 @@ export const MessageKind = {
   accept: 0x02,
   confirm: 0x03,
   refuse: 0x04,
+  challenge: 0x05,
   frames: 0x10,
   snapshotHeader: 0x20,
   snapshotChunk: 0x21,
@@ -86,6 +87,7 @@ export const CloseCode = {
   protocolError: 4004,
   handshakeTimeout: 4005,
   snapshotAborted: 4006,
+  wrongSecret: 4007,
 } as const;
 export type CloseCode = (typeof CloseCode)[keyof typeof CloseCode];
 
