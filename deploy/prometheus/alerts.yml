@@ -11,7 +11,7 @@ groups:
           summary: "{{ $labels.job }} has no leader that Prometheus can reach."
           action: >-
             Run "ctl status", which also works without a quorum, and start or reconnect the voters that it misses.
-            If most voters are lost for ever, recover from a survivor with "ctl recover".
+            If most voters are lost for ever, recover from a survivor with "ctl recover --bump-revision 1000000000".
 
       - alert: UnderstudyAllTargetsGone
         # A Pending or deleted pod is no target, so it has no "up" of 0.

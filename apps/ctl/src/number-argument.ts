@@ -1,5 +1,5 @@
 // Parses ids and numbers in arguments: hexadecimal ids and decimal numbers.
-import { CtlError, ExitCode } from './exit-code.js';
+import { badArgs, CtlError, ExitCode } from './exit-code.js';
 
 const MAX_INT64 = (1n << 63n) - 1n;
 
@@ -39,5 +39,14 @@ export function integerFlag(flag: string): (text: string) => number {
       );
     }
     return saturate(parsed.value);
+  };
+}
+
+/** Parses a flag whose value is an integer with a lower limit. */
+export function atLeast(least: number, flag: string): (text: string) => number {
+  return (text) => {
+    const value = integerFlag(flag)(text);
+    if (value < least) throw badArgs(`--${flag} is ${value}; it must be at least ${least}`);
+    return value;
   };
 }

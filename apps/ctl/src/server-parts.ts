@@ -2,10 +2,7 @@
 export {
   checkRestore,
   findStoppedMember,
-  inspectSalvage,
-  inspectSurvivor,
   ownerOfArchive,
-  recoverSurvivor,
   restoreSnapshot,
-  salvageSurvivor,
 } from '@understudy/data-dir';
+export { inspectRecovery, recover } from '@understudy/data-dir/internal';

@@ -9,6 +9,7 @@ import type { Losses } from '@understudy/state-machine';
 import { makeScratchDirectory } from '@understudy/store';
 import { inspectLog, WalLevel } from '@understudy/wal-level';
 import { copyMember, offerArchives, restoreArchive } from './archived-member.js';
+import { bumpRevision } from './bump-revision.js';
 import { ConfigError } from './config-error.js';
 import { type DataDirectory, dataDirectoryOf, findStoppedMember, ownerOfArchive, partsOf } from './data-directory.js';
 import { type ForcedCluster, forceNewCluster, isRemovedAtEnd, newClusterId } from './force-new-cluster.js';
@@ -29,20 +30,30 @@ export interface Survivor extends ForcedCluster {
   readonly salvage?: Losses & { readonly originals: string };
 }
 
+export interface RecoveryOptions {
+  readonly mode: RecoveryMode;
+  /** Added to the revision; if it is not 0, the history is compacted. Default 0. */
+  readonly bumpRevision?: number | undefined;
+}
+
 /**
  * Reports the result that `recoverSurvivor` would have, except the new ids. The directory is only read.
  * Needs space for a copy in the system's temporary directory. Rejects with ConfigError, or WalError `locked`, `io`.
  */
-export function inspectSurvivor(dataDir: string): Promise<Survivor> {
-  return inspect(dataDir, 'exact');
+export async function inspectSurvivor(dataDir: string): Promise<Survivor> {
+  return (await inspectRecovery(dataDir, { mode: 'exact' })).survivor;
 }
 
 /** Like `inspectSurvivor`, for `salvageSurvivor`. */
-export function inspectSalvage(dataDir: string): Promise<Survivor> {
-  return inspect(dataDir, 'salvage');
+export async function inspectSalvage(dataDir: string): Promise<Survivor> {
+  return (await inspectRecovery(dataDir, { mode: 'salvage' })).survivor;
 }
 
-async function inspect(dataDir: string, mode: RecoveryMode): Promise<Survivor> {
+/** Like `inspectSurvivor`, for `recover`. The survivor's own revision is the one before the bump. */
+export async function inspectRecovery(
+  dataDir: string,
+  { mode, bumpRevision: bump = 0 }: RecoveryOptions,
+): Promise<{ survivor: Survivor; raisedRevision: number }> {
   const owner = ownerOfArchive(dataDir);
   const { member, wal } = owner === null ? await findStoppedMember(dataDir) : partsOf(dataDir);
   if (owner === null) await offerArchives(dataDir);
@@ -55,12 +66,12 @@ async function inspect(dataDir: string, mode: RecoveryMode): Promise<Survivor> {
   try {
     const copy = dataDirectoryOf(scratch.path);
     await copyMember(member, copy.member);
-    const { forced, revision, losses } = await withSurvivor(copy, mode, async (log, opened) => {
+    const { forced, revision, raisedRevision, losses } = await withSurvivor(copy, mode, async (log, opened) => {
       const outcome = await forceNewCluster(log, opened.state);
-      return { forced: outcome, ...(await replay(log, opened)) };
+      return { forced: outcome, ...(await replay(log, opened, bump)) };
     });
     const { damage, acknowledged, recovery } = report;
-    return {
+    const survivor = {
       ...forced,
       memberId: report.identity?.memberId ?? forced.memberId,
       revision,
@@ -68,6 +79,7 @@ async function inspect(dataDir: string, mode: RecoveryMode): Promise<Survivor> {
       damage: damage === null ? null : `${damage.what} ${damage.where}: ${damage.detail}`,
       acknowledgedIndex: Math.max(forced.lastIndex, acknowledged?.lastIndex ?? 0, recovery?.highWaterIndex ?? 0),
     };
+    return { survivor, raisedRevision };
   } finally {
     await scratch.remove();
   }
@@ -78,15 +90,16 @@ async function inspect(dataDir: string, mode: RecoveryMode): Promise<Survivor> {
  * repaired, StoreError `locked`, WalError `io`.
  */
 export function recoverSurvivor(dataDir: string): Promise<ForcedCluster> {
-  return recover(dataDir, 'exact');
+  return recover(dataDir, { mode: 'exact' });
 }
 
 /** Like `recoverSurvivor`, but keeps the intact records of a state that cannot be repaired, and gives up the others. */
 export function salvageSurvivor(dataDir: string): Promise<ForcedCluster> {
-  return recover(dataDir, 'salvage');
+  return recover(dataDir, { mode: 'salvage' });
 }
 
-function recover(dataDir: string, mode: RecoveryMode): Promise<ForcedCluster> {
+/** `recoverSurvivor` or `salvageSurvivor`, with options. */
+export function recover(dataDir: string, { mode, bumpRevision: bump = 0 }: RecoveryOptions): Promise<ForcedCluster> {
   const change = (copy: DataDirectory): Promise<ForcedCluster> =>
     withSurvivor(copy, mode, async (log, opened) => {
       const { state } = opened;
@@ -95,7 +108,7 @@ function recover(dataDir: string, mode: RecoveryMode): Promise<ForcedCluster> {
       const alone = { id: forced.memberId, peerUrls: own?.peerUrls ?? [], voter: true };
       await writeKnownMembers(copy.member, { self: forced.memberId, members: [alone] });
       await addRecoveredCluster(copy.member, forced.clusterId);
-      if (opened.salvaged !== null || own === undefined) await replay(log, opened);
+      if (opened.salvaged !== null || own === undefined || bump > 0) await replay(log, opened, bump);
       else await state.close().then(() => promisify(log.close).call(log));
       return forced;
     });
@@ -138,11 +151,12 @@ const NO_PEERS: Transport = {
   stop: () => Promise.resolve(),
 };
 
-/** Runs the member without a network until it has applied everything, and finishes a salvage. Closes log and state. */
+/** Runs the member without a network until it has applied everything, then salvages and bumps. Closes log and state. */
 async function replay(
   log: WalLevel,
   { state, salvaged }: SurvivorState,
-): Promise<{ revision: number; losses: Losses | undefined }> {
+  bump: number,
+): Promise<{ revision: number; raisedRevision: number; losses: Losses | undefined }> {
   const id = log.identity.memberId;
   const node = await RaftNode.start({ log, transport: NO_PEERS, stateMachine: state }, { id });
   try {
@@ -155,7 +169,9 @@ async function replay(
     });
     await node.readBarrier({ timeoutMs: REPLAY_TIMEOUT_MS });
     const losses = await salvaged?.finish(state);
-    return { revision: state.mvcc.revision, losses };
+    const { revision } = state.mvcc;
+    await bumpRevision(log, state, bump);
+    return { revision, raisedRevision: state.mvcc.revision, losses };
   } finally {
     await node.stop();
   }

@@ -8,7 +8,7 @@ import { lateVoterWarning } from '../backups/late-voter.js';
 import { parseTime, timeText } from '../backups/time-argument.js';
 import { badArgs } from '../exit-code.js';
 import { type Io, lineWriter } from '../io.js';
-import { integerFlag } from '../number-argument.js';
+import { atLeast } from '../number-argument.js';
 import type { RunContext } from '../run-context.js';
 import { progressOf } from '../snapshots/progress.js';
 import { counted } from '../snapshots/summary.js';
@@ -54,14 +54,6 @@ export function addBackupRestore(group: Command, { io }: RunContext): void {
     await restore(command, io, flags);
     warnOfClusterOfOne(command, io, 'the backup');
   });
-}
-
-function atLeast(least: number, flag: string): (text: string) => number {
-  return (text) => {
-    const value = integerFlag(flag)(text);
-    if (value < least) throw badArgs(`--${flag} is ${value}; it must be at least ${least}`);
-    return value;
-  };
 }
 
 function restore(command: Command, io: Io, flags: RestoreFlags): Promise<void> {

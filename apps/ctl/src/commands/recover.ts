@@ -8,11 +8,19 @@ import { compareWithBackups } from '../backups/compare-survivor.js';
 import { CtlError, ExitCode } from '../exit-code.js';
 import { resolveGlobalFlags } from '../global-flags.js';
 import { type Io, lineWriter } from '../io.js';
+import { atLeast } from '../number-argument.js';
 import { hexId } from '../output/byte-text.js';
 import { salvageLines } from '../output/salvage-lines.js';
 import type { RunContext } from '../run-context.js';
 
 const WORD = 'recover';
+
+interface RecoverFlags {
+  yes?: boolean;
+  dryRun?: boolean;
+  salvage?: boolean;
+  bumpRevision?: number;
+}
 
 export function addRecoverCommand(program: Command, context: RunContext): void {
   program
@@ -21,35 +29,36 @@ export function addRecoverCommand(program: Command, context: RunContext): void {
     .argument('<data-dir>', 'the --data-dir of a member that does not run, or a folder removed-… in it')
     .option('--yes', 'do not ask')
     .option('--dry-run', 'only list what would be kept and lost')
+    .option(
+      '--bump-revision <count>',
+      'raise the revision by this, and mark it compacted, so that no lost revision is issued again; 1000000000 is recommended (default: 0, which keeps revision and history)',
+      atLeast(0, 'bump-revision'),
+    )
     .option('--salvage', 'if the state is damaged, keep its intact records and list the lost keys')
     .option('--backup-url <url>', 'check whether these backups are newer than the survivor; or UNDERSTUDY_BACKUP_URL')
-    .action(
-      async (dataDir: string, flags: { yes?: boolean; dryRun?: boolean; salvage?: boolean }, command: Command) => {
-        const line = lineWriter(context.io.stdout);
-        // Imported only here: it is a whole server, which no other command needs.
-        const parts = await import('../server-parts.js');
-        const [inspect, recover] =
-          flags.salvage === true
-            ? [parts.inspectSalvage, parts.salvageSurvivor]
-            : [parts.inspectSurvivor, parts.recoverSurvivor];
-        const survivor = await reached(() => inspect(dataDir));
-        if (flags.dryRun === true && resolveGlobalFlags(command, context.io.env).writeOut === 'json') {
-          return line(survivorJson(survivor));
-        }
-        for (const text of survivorLines(survivor)) line(text);
-        for (const text of await compareWithBackups(command, context.io, survivor)) line(text);
-        if (flags.dryRun === true) return;
-        if (flags.yes !== true && !(await confirmed(context.io))) {
-          throw new CtlError(ExitCode.error, 'nothing was changed');
-        }
-        const { clusterId, memberId } = await reached(() => recover(dataDir));
-        line(
-          `done: ${parts.ownerOfArchive(dataDir) ?? dataDir} is cluster ${hexId(clusterId)} now, of member ${hexId(memberId)} alone`,
-        );
-        line('start it with its flags as they were, then add new members with empty directories');
-        line('standbys follow it if they know its address; any other machine needs an empty directory and --join');
-      },
-    );
+    .action(async (dataDir: string, flags: RecoverFlags, command: Command) => {
+      const line = lineWriter(context.io.stdout);
+      // Imported only here: it is a whole server, which no other command needs.
+      const parts = await import('../server-parts.js');
+      const options = { mode: flags.salvage ? 'salvage' : 'exact', bumpRevision: flags.bumpRevision } as const;
+      const { survivor, raisedRevision } = await reached(() => parts.inspectRecovery(dataDir, options));
+      if (flags.dryRun === true && resolveGlobalFlags(command, context.io.env).writeOut === 'json') {
+        return line(survivorJson(survivor));
+      }
+      for (const text of survivorLines(survivor)) line(text);
+      line(revisionLine(survivor, raisedRevision, flags));
+      for (const text of await compareWithBackups(command, context.io, survivor)) line(text);
+      if (flags.dryRun === true) return;
+      if (flags.yes !== true && !(await confirmed(context.io))) {
+        throw new CtlError(ExitCode.error, 'nothing was changed');
+      }
+      const { clusterId, memberId } = await reached(() => parts.recover(dataDir, options));
+      line(
+        `done: ${parts.ownerOfArchive(dataDir) ?? dataDir} is cluster ${hexId(clusterId)} now, of member ${hexId(memberId)} alone`,
+      );
+      line('start it with its flags as they were, then add new members with empty directories');
+      line('standbys follow it if they know its address; any other machine needs an empty directory and --join');
+    });
 }
 
 /** What a script needs to compare survivors. */
@@ -83,6 +92,14 @@ export function survivorLines(survivor: Survivor): string[] {
   lines.push(`removed: ${removed.length === 0 ? 'nobody' : removed.map(hexId).join(', ')}`);
   lines.push('the other members must never run again: they would continue as the old cluster');
   return survivor.salvage ? lines.concat(salvageLines(survivor.salvage)) : lines;
+}
+
+function revisionLine({ revision }: Survivor, raisedRevision: number, { bumpRevision }: RecoverFlags): string {
+  if (raisedRevision > revision) {
+    return `revision: raised to ${raisedRevision} and marked as compacted, so that clients read again`;
+  }
+  if (bumpRevision !== undefined) return `revision: stays at ${revision}`;
+  return `revision: lost ones after ${revision} are ISSUED AGAIN, so fencing tokens may repeat and open watches may miss writes; to prevent that, add --bump-revision 1000000000`;
 }
 
 async function confirmed(io: Io): Promise<boolean> {

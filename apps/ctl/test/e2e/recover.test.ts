@@ -90,3 +90,20 @@ it('does the same by --force-new-cluster, once', async () => {
     await survivor.process.end('SIGKILL');
   }
 }, 180_000);
+
+it('raises the revision for the survivor and for members that join it, and ends earlier watches', async () => {
+  const survivor = cluster.member('n2');
+  const recover = (bump: number) => capture(['recover', survivor.dataDir, '--yes', `--bump-revision=${bump}`]);
+  expect(await recover(2 ** 52)).toMatchObject({ code: 1, stderr: expect.stringContaining('cannot be raised') });
+  expect((await recover(1000)).stdout).toContain('revision: raised to 1021 ');
+  await start(survivor);
+  expect((await ask(survivor, 'watch', 'key/', '--prefix', '--rev=30')).stderr).toContain('compacted');
+  await ask(survivor, 'put', 'token', 'new');
+  const reader = await cluster.prepareMember('n4');
+  await ask(survivor, 'member', 'add', 'n4', '--learner', `--peer-urls=${reader.peerUrl}`);
+  reader.process.start([`--initial-cluster=n2=${survivor.peerUrl},n4=${reader.peerUrl}`]);
+  for (const member of [survivor, reader]) {
+    const token = async () => (await ask(member, 'get', 'token', '--consistency=s', '-w=json')).stdout;
+    await expect.poll(token).toContain('"mod_revision":1022');
+  }
+}, 180_000);

@@ -6,7 +6,7 @@ import { type OwnCluster, relationTo } from '../identity/followed-cluster.js';
 const JOIN_ADVICE = 'to let this machine join them, stop it and start it with an empty data directory and --join';
 /** This machine may have the only copy of the data. */
 const CHOICE_ADVICE =
-  'if the address is outdated, start the other members of this cluster. Otherwise decide which of the two has the data to keep, and start the machines of the other with empty data directories and --join; if the one that you keep has no quorum, run "understudyctl recover" on its member first';
+  'if the address is outdated, start the other members of this cluster. Otherwise decide which of the two has the data to keep, and start the machines of the other with empty data directories and --join; if the one that you keep has no quorum, run "understudyctl recover --bump-revision 1000000000" on its member first';
 
 export const OLDER_COPY_FOUND =
   'the cluster that answers runs on an older copy of the data, and gets no clients; if the original is gone for good, restart this machine with an empty data directory';

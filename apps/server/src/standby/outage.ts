@@ -6,7 +6,8 @@ export function describeOutage(members: readonly MemberView[], advice?: string):
   const voters = members.filter(({ isLearner }) => !isLearner).map(({ name, id }) => name || id);
   if (voters.length === 0) return null;
   const [noun, pronoun] = voters.length === 1 ? ['voter', 'it'] : ['voters', 'them'];
-  const remedy = advice ?? `start ${pronoun}, or see "understudyctl recover DATA-DIR --dry-run"`;
+  const remedy =
+    advice ?? `start ${pronoun}, or see "understudyctl recover DATA-DIR --dry-run --bump-revision 1000000000"`;
   return `this standby waits for the unreachable ${noun} ${voters.sort().join(', ')}; ${remedy}`;
 }
 

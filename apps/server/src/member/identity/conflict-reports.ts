@@ -13,7 +13,7 @@ const PATIENT_TIMEOUTS = 10;
 const NOBODY_LEADS =
   'this member finds no leader among the machines that it knows. If they were replaced while it was away, start it with --join=URL of a present member, in place of --initial-cluster or --bootstrap-expect. If most voters have lost their data, "understudyctl status" says how to recover';
 const NO_MAJORITY =
-  'this member finds no leader among the machines that it knows. More than half of the voters must run, with their data: scale up again if they were scaled away. Only if that data is lost for ever, run "understudyctl recover" on a member that has its own';
+  'this member finds no leader among the machines that it knows. More than half of the voters must run, with their data: scale up again if they were scaled away. Only if that data is lost for ever, run "understudyctl recover --bump-revision 1000000000" on a member that has its own';
 const TWO_CLUSTERS =
   'the machines of --join are two clusters, which share no data; keep one, and start the machines of the other with empty data directories';
 const NOT_ADMITTED =

@@ -1,0 +1,29 @@
+/**
+ * Raises the revision of a recovered member above those that the lost members may have issued, and marks it compacted.
+ * So no fencing token repeats, and a watch from an earlier revision fails instead of skipping writes.
+ */
+import { promisify } from 'node:util';
+import type { ReplicatedState } from '@understudy/state-machine';
+import type { WalLevel } from '@understudy/wal-level';
+import { ConfigError } from './config-error.js';
+
+/** Half of all safe integers. The other half is left for later writes. */
+const MAX_REVISION = 2 ** 52;
+
+/** Only for a cluster of one that has applied its whole log and serves nobody. Rejects with ConfigError. */
+export async function bumpRevision(log: WalLevel, state: ReplicatedState, by: number): Promise<void> {
+  const { ladder, mvcc } = state;
+  // Until a migration ends, etcd issues the revisions, and the copy must continue at the next one.
+  if (by === 0 || ladder.migration.isClosed) return;
+  const [from, to] = [mvcc.revision, mvcc.revision + by];
+  if (to > MAX_REVISION) {
+    throw ConfigError.forFlag('bump-revision', `the revision is ${from}, and cannot be raised above ${MAX_REVISION}`);
+  }
+  const flush = promisify(state.flush).bind(state);
+  await flush();
+  mvcc.copy.raiseRevision(to);
+  mvcc.compact(to);
+  await flush();
+  // No entry has this change, so neither a new member nor a repair may build a state from the log.
+  await promisify(log.compact).call(log, state.durable.index);
+}
