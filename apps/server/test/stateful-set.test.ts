@@ -132,6 +132,22 @@ describe.skipIf(lacks('openssl'))('the replicas', () => {
     expect(api.requests.length - before).toBeLessThanOrEqual(2);
   });
 
+  it.each([401, 403])('count as deleted after status %i only if it lasts', async (status) => {
+    const { api, set } = await open();
+    set.stop();
+    const after = async (seconds: number, fault: number | null) => {
+      const nowMs = performance.now() + seconds * 1000;
+      vi.spyOn(performance, 'now').mockReturnValue(nowMs);
+      api.fault = fault;
+      await set.read();
+      return [set.isStopping, (await set.record.read()).kind];
+    };
+    for (const fault of [status, status, 503, status, status])
+      expect(await after(10, fault)).toEqual([false, 'unknown']);
+    expect(await after(10, status)).toEqual([true, status === 403 ? 'forbidden' : 'unknown']);
+    expect(await after(1, null)).toEqual([false, 'absent']);
+  });
+
   it('are unknown soon after the last answer, and the log says once why', async () => {
     const { directory, api, set, log } = await open();
     const faults = { 401: /token/, 403: /Role in namespace shop.*"get".*"db"/, 404: /shop has no StatefulSet db/ };

@@ -4,6 +4,7 @@
  */
 import type { StatefulSetConfig } from '../config/pod-options.js';
 import type { ApiAnswer, KubernetesApi, Patch } from './api.js';
+import { Denial } from './denial.js';
 
 export interface ClusterRecord {
   readonly clusterId: string;
@@ -60,6 +61,7 @@ export function isUpToDate(reading: RecordReading, record: ClusterRecord): boole
 export class RecordStore {
   readonly #api: KubernetesApi;
   readonly #pod: StatefulSetConfig;
+  readonly #denial = new Denial();
 
   constructor(api: KubernetesApi, pod: StatefulSetConfig) {
     this.#api = api;
@@ -68,9 +70,9 @@ export class RecordStore {
 
   /** Never rejects. */
   read(): Promise<RecordReading> {
-    return this.#api
-      .request('configmaps', recordName(this.#pod))
-      .then(readingIn)
+    return this.#denial
+      .observe(this.#api.request('configmaps', recordName(this.#pod)))
+      .then((answer) => readingIn(answer, this.#denial))
       .catch((error: Error) => ({ kind: 'unknown', cause: error.message }));
   }
 
@@ -108,9 +110,9 @@ function patchOf(pod: StatefulSetConfig, namespace: string, record: ClusterRecor
   };
 }
 
-function readingIn({ status, json, namespace: own }: ApiAnswer): RecordReading {
+function readingIn({ status, json, namespace: own }: ApiAnswer, denial: Denial): RecordReading {
   if (status === 404) return { kind: 'absent' };
-  if (status === 403) return { kind: 'forbidden' };
+  if (status === 403 && denial.isLasting) return { kind: 'forbidden' };
   if (status !== 200) return { kind: 'unknown', cause: `the API answers with status ${status}` };
   const { metadata, data } = (json ?? {}) as ConfigMap;
   const version = metadata?.resourceVersion ?? '';

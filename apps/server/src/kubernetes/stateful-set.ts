@@ -9,6 +9,7 @@ import type { Environment } from '../environment.js';
 import type { Logger } from '../telemetry/logger.js';
 import { API_TIMEOUT_MS, KubernetesApi } from './api.js';
 import { RecordStore } from './cluster-record.js';
+import { Denial } from './denial.js';
 
 export interface Scale {
   /** `spec.replicas` */
@@ -32,15 +33,13 @@ const FRESH_MS = 2 * (INTERVAL_MS + API_TIMEOUT_MS);
 /** A voter that is scaled away must not miss that because of one failed request. */
 const REFRESH = { withinMs: API_TIMEOUT_MS, pauseMs: 250 } as const;
 
-/** Asking again at once would give the same answer. */
-const REFUSALS: ReadonlySet<number> = new Set([401, 403, 404]);
-
 export class StatefulSet {
   readonly maxVoters: number;
   readonly pod: StatefulSetConfig;
   readonly record: RecordStore;
   readonly #api: KubernetesApi;
   readonly #logger: Logger;
+  readonly #denial = new Denial();
   readonly #abort = new AbortController();
   /** `askedAtMs` is on the clock of `performance.now()`. */
   #last: { readonly scale: Scale; readonly askedAtMs: number } | null = null;
@@ -67,7 +66,7 @@ export class StatefulSet {
     return last === null || performance.now() - last.askedAtMs > FRESH_MS ? null : last.scale;
   }
 
-  /** It is being deleted, or the API refuses to show it, as after the release with its Role was uninstalled. */
+  /** It is being deleted, or the API keeps refusing to show it, as after the release with its Role was uninstalled. */
   get isDeleted(): boolean {
     return this.#isDeleted;
   }
@@ -129,9 +128,9 @@ export class StatefulSet {
 
   async #ask(): Promise<Reading> {
     const { name } = this.pod;
-    const { status, json, namespace } = await this.#api.request('statefulsets', name);
+    const { status, json, namespace } = await this.#denial.observe(this.#api.request('statefulsets', name));
     const object = (json ?? {}) as ApiObject;
-    this.#isDeleted = REFUSALS.has(status) || object.metadata?.deletionTimestamp !== undefined;
+    this.#isDeleted = status === 404 || this.#denial.isLasting || object.metadata?.deletionTimestamp !== undefined;
     return status === 200 ? scaleIn(object) : refusalOf(status, name, namespace);
   }
 }
