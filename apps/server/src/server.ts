@@ -241,7 +241,9 @@ export class Server {
 
   /** Peer mode if there is a log, or if one is to be created; else standby mode. */
   async #openFromDisk(context: StartContext): Promise<Mode> {
-    const opened = await openPeerMode(this.#modeDeps, this.#config, context);
+    const isBootstrap = context.activation?.isFounding === true;
+    const config = (await this.statefulSet?.storageDefaults.applyTo(this.#config, { isBootstrap })) ?? this.#config;
+    const opened = await openPeerMode(this.#modeDeps, config, context);
     switch (opened.kind) {
       case 'peer':
         await clearStandbyInfo(this.#config.dataDir, this.#deps.environment.disk);

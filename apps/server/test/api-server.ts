@@ -58,7 +58,12 @@ export class ApiServer {
     const [path] = url.split('?');
     if (path === `/apis/apps/v1/namespaces/${this.#namespace}/statefulsets/db`) {
       const { replicas, pods = replicas, whenDeleted } = this;
-      const spec = { replicas, podManagementPolicy: 'Parallel', persistentVolumeClaimRetentionPolicy: { whenDeleted } };
+      const spec = {
+        replicas,
+        selector: { matchLabels: { app: 'db' } },
+        podManagementPolicy: 'Parallel',
+        persistentVolumeClaimRetentionPolicy: { whenDeleted },
+      };
       return [200, { metadata: { uid: 'uid-of-db' }, spec, status: { replicas: pods } }];
     }
     if (!this.allowsRecord || path !== `/api/v1/namespaces/${this.#namespace}/configmaps/db-cluster`) return [403];
@@ -69,9 +74,16 @@ export class ApiServer {
   #patch(type: string | undefined, { metadata, data }: ConfigMap): Answer {
     const before = this.record;
     if (before === undefined && type !== 'application/apply-patch+yaml') return [404];
-    if (before?.metadata.resourceVersion !== metadata.resourceVersion) return [409];
+    const conflicts =
+      metadata.resourceVersion === undefined
+        ? Object.entries(data).some(([name, value]) => (before?.data[name] ?? value) !== value)
+        : before?.metadata.resourceVersion !== metadata.resourceVersion;
+    if (conflicts) return [409];
     this.#version += 1;
-    this.record = { metadata: { ...metadata, resourceVersion: String(this.#version) }, data };
+    this.record = {
+      metadata: { ...before?.metadata, ...metadata, resourceVersion: String(this.#version) },
+      data: { ...before?.data, ...data },
+    };
     return [before === undefined ? 201 : 200, this.record];
   }
 

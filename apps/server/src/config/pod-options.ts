@@ -11,6 +11,7 @@ import { systemNames } from '../net/dns/names.js';
 import { withDefaults } from './defaults.js';
 import { CombinationError, conflictError } from './flag-errors.js';
 import { CLIENT_PORT, PEER_PORT } from './flags/member-flags.js';
+import type { AutoCompaction } from './public-config.js';
 import type { ServerOptions } from './server-options.js';
 import { urlsOf } from './url-flags.js';
 
@@ -26,6 +27,8 @@ export interface StatefulSetConfig {
   readonly apiUrl: string;
   /** The folder with `token`, `ca.crt` and `namespace`. */
   readonly accountDir: string;
+  /** Settings for a store that began with them. Those that another option overrides are left out. */
+  readonly storageDefaults?: { readonly autoCompaction?: AutoCompaction; readonly quotaBackendBytes?: number };
 }
 
 /** What the kubelet gives a pod. */
@@ -78,6 +81,7 @@ export function podOptions(
     maxVoters: checkedVoters(statefulsetVoters),
     apiUrl: apiUrlIn(facts.env),
     accountDir: statefulsetAccountDir,
+    ...storageDefaultsIn(given),
   };
   const options: ServerOptions = {
     ...given,
@@ -105,6 +109,18 @@ export function ordinalIn({ name, peerUrl }: StatefulSetConfig, url: string): nu
   return set === name && peerUrl.replace(/^[^.]+\.|:\d+$/g, '') === domain ? Number(ordinal) : null;
 }
 
+function storageDefaultsIn(given: ServerOptions): Pick<StatefulSetConfig, 'storageDefaults'> {
+  const { statefulsetAutoCompactionRetentionMs: retentionMs = 0, statefulsetQuotaBackendBytes: bytes = 0 } = given;
+  if (retentionMs === 0 && bytes === 0) return {};
+  const setsCompaction = given.autoCompactionRetention !== undefined || given.autoCompactionMode !== undefined;
+  return {
+    storageDefaults: {
+      ...(retentionMs > 0 && !setsCompaction && { autoCompaction: { mode: 'periodic', retentionMs } }),
+      ...(bytes > 0 && given.quotaBackendBytes === undefined && { quotaBackendBytes: bytes }),
+    },
+  };
+}
+
 function refuseConflicts(given: ServerOptions): void {
   const conflicts: readonly (readonly [flag: string, actual: unknown, onlyValue?: string])[] = [
     ['join', given.join],
@@ -129,6 +145,8 @@ function refusePodFlags(given: ServerOptions): void {
     'statefulset-domain': given.statefulsetDomain,
     'statefulset-voters': given.statefulsetVoters,
     'statefulset-account-dir': given.statefulsetAccountDir,
+    'statefulset-auto-compaction-retention': given.statefulsetAutoCompactionRetentionMs,
+    'statefulset-quota-backend-bytes': given.statefulsetQuotaBackendBytes,
   };
   for (const [flag, value] of Object.entries(values)) {
     if (value !== undefined) throw ConfigError.forFlag(flag, 'needs --statefulset');

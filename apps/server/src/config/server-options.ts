@@ -86,6 +86,13 @@ export interface ServerOptions {
    */
   readonly statefulsetAccountDir?: string;
   /**
+   * Default of autoCompactionRetention for a store that began with a StatefulSet default; older data keeps its
+   * history.
+   */
+  readonly statefulsetAutoCompactionRetentionMs?: number;
+  /** Default of quotaBackendBytes for a store that began with a StatefulSet default; older data keeps its quota. */
+  readonly statefulsetQuotaBackendBytes?: number;
+  /**
    * At the first start, find the peers by DNS, in place of join: the SRV records _etcd-server._tcp and
    * _etcd-server-ssl._tcp of this domain.
    */

@@ -1,10 +1,19 @@
 /**
  * The cluster record: a ConfigMap that says which cluster the volumes of a StatefulSet hold, also while no pod runs. The
- * leader creates it, and it has no labels, so that neither Helm nor a GitOps tool resets or prunes it.
+ * pods create it, so that neither Helm nor a GitOps tool resets it.
  */
+import { parseBoolean } from '../config/flags/flag.js';
 import type { StatefulSetConfig } from '../config/pod-options.js';
 import type { ApiAnswer, KubernetesApi, Patch } from './api.js';
 import { Denial } from './denial.js';
+
+/** Argo CD may take an object with the label `app.kubernetes.io/instance` for one that was removed from its manifests. */
+const ANNOTATIONS = {
+  'argocd.argoproj.io/sync-options': 'Prune=false,Delete=false',
+  'argocd.argoproj.io/compare-options': 'IgnoreExtraneous',
+} as const;
+
+export type Labels = Readonly<Record<string, string>>;
 
 export interface ClusterRecord {
   readonly clusterId: string;
@@ -13,12 +22,16 @@ export interface ClusterRecord {
   readonly failureTolerance: number;
   /** The uid of the StatefulSet, if the record is to be deleted with it, as the volumes are. */
   readonly ownerUid: string | undefined;
+  /** Those of the volume claims, so that one selector finds all that is left of a store. */
+  readonly labels?: Labels | undefined;
+  /** Whether the store uses its `StorageDefaults`. It outlasts a recovery and a restore. */
+  readonly storageDefaults?: boolean | undefined;
 }
 
 export type RecordReading =
   | FoundRecord
   /** With `version`, the ConfigMap exists and names no cluster. */
-  | { readonly kind: 'absent'; readonly version?: string }
+  | { readonly kind: 'absent'; readonly version?: string; readonly storageDefaults?: boolean | undefined }
   /** The Role has no rule for it. Such pods work without a record. */
   | { readonly kind: 'forbidden' }
   | { readonly kind: 'unknown'; readonly cause: string };
@@ -32,7 +45,11 @@ export interface FoundRecord extends ClusterRecord {
 }
 
 interface ConfigMap {
-  readonly metadata?: { readonly resourceVersion?: string; readonly ownerReferences?: readonly { uid: string }[] };
+  readonly metadata?: {
+    readonly resourceVersion?: string;
+    readonly labels?: Labels;
+    readonly ownerReferences?: readonly { uid: string }[];
+  };
   readonly data?: Readonly<Record<string, string>>;
 }
 
@@ -54,7 +71,9 @@ export function isUpToDate(reading: RecordReading, record: ClusterRecord): boole
     reading.clusterId === record.clusterId &&
     reading.voters.join() === record.voters.join() &&
     reading.failureTolerance === record.failureTolerance &&
-    reading.ownerUid === record.ownerUid
+    reading.ownerUid === record.ownerUid &&
+    reading.storageDefaults === record.storageDefaults &&
+    Object.entries(record.labels ?? {}).every(([name, value]) => reading.labels?.[name] === value)
   );
 }
 
@@ -81,11 +100,24 @@ export class RecordStore {
    * first. Rejects with a message for the operator.
    */
   async write(record: ClusterRecord, version: string | undefined): Promise<boolean> {
-    const patch = patchOf(this.#pod, await this.#api.namespace(), record, version);
+    return this.#patch(patchOf(this.#pod, await this.#api.namespace(), record, version));
+  }
+
+  /** Sets `storageDefaults` alone, unless it has a value. Rejects with a message for the operator. */
+  async markStorageDefaults(): Promise<void> {
+    const metadata = { name: recordName(this.#pod) };
+    const body = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { storageDefaults: 'true' } };
+    await this.#patch({ type: 'apply-patch+yaml', fieldManager: 'understudy', body });
+  }
+
+  async #patch(patch: Patch): Promise<boolean> {
     const { status } = await this.#api.request('configmaps', recordName(this.#pod), patch);
     if (status === 200 || status === 201) return true;
     if (status === 404 || status === 409) return false;
-    const advice = status === 403 ? '; the service account needs the verbs "create" and "patch" on it' : '';
+    const advice =
+      status === 403
+        ? '; the service account needs the verbs "create" and "patch" on it, and "delete" to change its owner'
+        : '';
     throw new Error(`the API answers with status ${status}${advice}`);
   }
 }
@@ -95,7 +127,7 @@ export class RecordStore {
  * second of two clusters that both found no record gets a conflict.
  */
 function patchOf(pod: StatefulSetConfig, namespace: string, record: ClusterRecord, version: string | undefined): Patch {
-  const { clusterId, voters, failureTolerance, ownerUid: uid } = record;
+  const { clusterId, voters, failureTolerance, ownerUid: uid, labels, storageDefaults } = record;
   const ownerReferences =
     uid === undefined ? [] : [{ apiVersion: 'apps/v1', kind: 'StatefulSet', name: pod.name, uid }];
   return {
@@ -104,8 +136,14 @@ function patchOf(pod: StatefulSetConfig, namespace: string, record: ClusterRecor
     body: {
       apiVersion: 'v1',
       kind: 'ConfigMap',
-      metadata: { name: recordName(pod), resourceVersion: version, ownerReferences },
-      data: { clusterId, namespace, voters: voters.join(), failureTolerance: String(failureTolerance) },
+      metadata: { name: recordName(pod), resourceVersion: version, ownerReferences, labels, annotations: ANNOTATIONS },
+      data: {
+        clusterId,
+        namespace,
+        voters: voters.join(),
+        failureTolerance: String(failureTolerance),
+        storageDefaults: storageDefaults?.toString(),
+      },
     },
   };
 }
@@ -117,7 +155,8 @@ function readingIn({ status, json, namespace: own }: ApiAnswer, denial: Denial):
   const { metadata, data } = (json ?? {}) as ConfigMap;
   const version = metadata?.resourceVersion ?? '';
   const { clusterId = '', namespace = own, voters = '', failureTolerance } = data ?? {};
-  if (clusterId === '') return { kind: 'absent', version };
+  const storageDefaults = parseBoolean(data?.['storageDefaults'] ?? '') ?? undefined;
+  if (clusterId === '') return { kind: 'absent', version, storageDefaults };
   return {
     kind: 'found',
     version,
@@ -126,5 +165,7 @@ function readingIn({ status, json, namespace: own }: ApiAnswer, denial: Denial):
     voters: /^\d{1,4}(,\d{1,4})*$/.test(voters) ? voters.split(',').map(Number) : [],
     failureTolerance: Number(failureTolerance),
     ownerUid: metadata?.ownerReferences?.[0]?.uid,
+    labels: metadata?.labels,
+    storageDefaults,
   };
 }

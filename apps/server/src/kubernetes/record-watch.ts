@@ -120,7 +120,15 @@ export class RecordWatch implements Check {
     if (known.kind === 'forbidden' || known.kind === 'unknown' || set.isDeleted) return;
     const [own, failureTolerance, scale] = [this.#deps.cluster(), this.#deps.failureTolerance(), set.scale];
     if (own?.clusterId !== clusterId || failureTolerance === null || scale === null) return;
-    const record = { clusterId, voters: votingPods(this.#pod, own), failureTolerance, ownerUid: scale.volumeOwnerUid };
+    const { areInUse } = set.storageDefaults;
+    const record = {
+      clusterId,
+      voters: votingPods(this.#pod, own),
+      failureTolerance,
+      ownerUid: scale.volumeOwnerUid,
+      labels: scale.volumeLabels,
+      storageDefaults: areInUse || (known.storageDefaults ?? areInUse),
+    };
     if (isUpToDate(known, record)) return;
     const name = `ConfigMap ${recordName(this.#pod)}`;
     try {

@@ -8,8 +8,9 @@ import { ordinalIn, type StatefulSetConfig } from '../config/pod-options.js';
 import type { Environment } from '../environment.js';
 import type { Logger } from '../telemetry/logger.js';
 import { API_TIMEOUT_MS, KubernetesApi } from './api.js';
-import { RecordStore } from './cluster-record.js';
+import { type Labels, RecordStore } from './cluster-record.js';
 import { Denial } from './denial.js';
+import { StorageDefaults } from './storage-defaults.js';
 
 export interface Scale {
   /** `spec.replicas` */
@@ -22,6 +23,8 @@ export interface Scale {
   readonly isParallel: boolean;
   /** The uid of the StatefulSet, if its volumes are deleted with it. */
   readonly volumeOwnerUid?: string | undefined;
+  /** `spec.selector.matchLabels`, which Kubernetes puts on the volume claims. */
+  readonly volumeLabels?: Labels | undefined;
 }
 
 /** The scale, or in words why it is not known. */
@@ -37,6 +40,7 @@ export class StatefulSet {
   readonly maxVoters: number;
   readonly pod: StatefulSetConfig;
   readonly record: RecordStore;
+  readonly storageDefaults: StorageDefaults;
   readonly #api: KubernetesApi;
   readonly #logger: Logger;
   readonly #denial = new Denial();
@@ -52,6 +56,11 @@ export class StatefulSet {
     this.#logger = deps.logger;
     this.pod = config;
     this.record = new RecordStore(this.#api, config);
+    this.storageDefaults = new StorageDefaults({
+      disk: deps.environment.disk,
+      logger: deps.logger,
+      record: this.record,
+    });
     this.maxVoters = config.maxVoters;
     void this.#follow();
   }
@@ -152,6 +161,7 @@ interface ApiObject {
   readonly metadata?: { readonly generation?: number; readonly uid?: string; readonly deletionTimestamp?: string };
   readonly spec?: {
     replicas?: number;
+    selector?: { matchLabels?: Labels };
     podManagementPolicy?: string;
     ordinals?: { start?: number };
     persistentVolumeClaimRetentionPolicy?: { whenDeleted?: string };
@@ -170,5 +180,6 @@ function scaleIn({ metadata, spec, status }: ApiObject): Reading {
     isObserved: (status?.observedGeneration ?? Infinity) >= (metadata?.generation ?? 0),
     isParallel: spec?.podManagementPolicy !== 'OrderedReady',
     volumeOwnerUid: spec?.persistentVolumeClaimRetentionPolicy?.whenDeleted === 'Delete' ? metadata?.uid : undefined,
+    volumeLabels: spec?.selector?.matchLabels,
   };
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { recoverSurvivor } from '@understudy/data-dir';
 import { waitUntil } from '@understudy/testbed';
 import { describe, expect, it } from 'vitest';
-import { lacksNamespaces } from './named-site.js';
+import { lacksNamespaces, type NamedServer } from './named-site.js';
 import { OTHER_DOMAIN, OTHER_NAMESPACE, openSet } from './pod-set.js';
 
 async function install(replicas: number, ...flags: string[]) {
@@ -49,7 +49,7 @@ describe.skipIf(lacksNamespaces())('the cluster record', { timeout: 240_000 }, (
     await Promise.all([0, 1].map((ordinal) => pod(ordinal).waitsFor(/Decide which has the data/)));
   });
 
-  it('is not needed for a restart, is written again, and is owned as the volumes are', async () => {
+  it('is not needed for a restart, is written again, and is owned and labelled as the volumes are', async () => {
     const { api, startAll, ready, recorded, shutDown } = await install(1);
     await shutDown(1);
     Object.assign(api, { fault: 'silent', record: undefined, whenDeleted: 'Delete' });
@@ -58,6 +58,7 @@ describe.skipIf(lacksNamespaces())('the cluster record', { timeout: 240_000 }, (
     api.fault = null;
     await recorded({ namespace: 'shop' });
     expect(api.record?.metadata.ownerReferences).toMatchObject([{ kind: 'StatefulSet', uid: 'uid-of-db' }]);
+    expect(api.record?.metadata).toMatchObject({ labels: { app: 'db' } });
   });
 
   it('lets only a backup replace lost volumes', async () => {
@@ -77,6 +78,29 @@ describe.skipIf(lacksNamespaces())('the cluster record', { timeout: 240_000 }, (
     await ready(0);
     await waitUntil('the record is taken over', () => api.record?.data['clusterId'] !== before);
     expect(await valueAt(0)).toBe('value');
+  });
+});
+
+describe.skipIf(lacksNamespaces())('the storage defaults', { timeout: 240_000 }, () => {
+  const DEFAULTS = ['--statefulset-auto-compaction-retention=1s', '--statefulset-quota-backend-bytes=50000000'];
+  const quotaOf = async ({ metricsUrl }: NamedServer): Promise<number> =>
+    Number(/^etcd_server_quota_backend_bytes (.+)/m.exec(await (await fetch(`${metricsUrl}/metrics`)).text())?.[1]);
+
+  it('apply to all pods of a new store, and return to a record that was deleted', async () => {
+    const { api, pod, recorded } = await install(3, ...DEFAULTS);
+    for (const ordinal of [0, 1, 2]) expect(await quotaOf(pod(ordinal))).toBe(50_000_000);
+    api.record = undefined;
+    await recorded({ storageDefaults: 'true' });
+  });
+
+  it('do not apply to a store that began without them', async () => {
+    const { api, flags, pod, startAll, recorded, shutDown } = await install(1);
+    await shutDown(1);
+    api.record = undefined;
+    flags.push(...DEFAULTS);
+    await startAll(0);
+    await recorded({ storageDefaults: 'false' });
+    expect(await quotaOf(pod(0))).toBe(2 ** 31);
   });
 });
 

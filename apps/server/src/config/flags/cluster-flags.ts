@@ -97,6 +97,22 @@ export const CLUSTER_FLAGS: FlagGroup = {
       help: 'service account directory, with the files token, ca.crt and namespace',
     },
     {
+      name: 'statefulset-auto-compaction-retention',
+      own: true,
+      kind: 'duration',
+      value: 'duration',
+      indirect: true,
+      help: 'default of --auto-compaction-retention for a store that began with a StatefulSet default; older data keeps its history',
+    },
+    {
+      name: 'statefulset-quota-backend-bytes',
+      own: true,
+      kind: 'count',
+      value: 'bytes',
+      indirect: true,
+      help: 'default of --quota-backend-bytes for a store that began with a StatefulSet default; older data keeps its quota',
+    },
+    {
       name: 'discovery-srv',
       kind: 'text',
       value: 'domain',
