@@ -112,7 +112,7 @@ test('an upload that the cluster could not record is continued after a restart',
   expect((await listBackups(archive)).chains).toMatchObject([{ timeline: { number: 1 }, lastRevision: 3 }]);
 });
 
-test('a drill never locks out production, and a restore asks until production has outlived it', async () => {
+test('a drill never locks out production, and a restore asks however the drill ended', async () => {
   vi.useFakeTimers({ toFake: ['Date'], now: 1000 });
   const { archive, cluster, writer } = await production();
   const drill = await newCluster({ ownerId: 'b'.repeat(16), restoredFrom: 'a'.repeat(16) });
@@ -128,25 +128,27 @@ test('a drill never locks out production, and a restore asks until production ha
   vi.setSystemTime(4000);
   cluster.put('b', '');
   await writer.changesNow();
-  expect(await restored(archive)).toMatchObject({ keys: 2, warnings: [expect.stringMatching(/^timeline 2 /)] });
+  await expect(restored(archive)).rejects.toMatchObject({ reason: 'branches' });
 });
 
 test.each([
-  { sign: 'had more writes', writes: 3, stoppedAtMs: 3000 },
-  { sign: 'ran for hours', writes: 0, stoppedAtMs: 7_200_000 },
-])('a replaced cluster that was left on does not win over a stopped one that $sign', async (given) => {
-  vi.useFakeTimers({ toFake: ['Date'], now: 1000 });
-  const { archive, cluster: replaced, writer } = await production();
-  const successor = await newCluster({ ownerId: 'b'.repeat(16), restoredFrom: 'a'.repeat(16) });
-  vi.setSystemTime(2000);
-  const successorWriter = await successor.backUp(archive);
-  for (let count = 0; count < given.writes; count++) successor.put('real', '');
-  vi.setSystemTime(given.stoppedAtMs);
-  await successorWriter.finish();
-  vi.setSystemTime(given.stoppedAtMs + 1000);
-  replaced.put('stray', '');
+  ['an older state warns', 1, [expect.stringMatching(/^timeline 1 .* has writes that timeline 2 lacks/)]],
+  ['the newest state does not warn', 2, []],
+])('the restore of a cluster that was raised from %s', async (_, from, warnings) => {
+  const { archive, cluster, writer } = await production();
+  cluster.put('a', '');
   await writer.changesNow();
-  await expect(restored(archive)).rejects.toMatchObject({ reason: 'branches' });
+  const successor = Object.assign(await newCluster({ clusterId: 'd'.repeat(16) }), { bump: { from, to: 100 } });
+  successor.apply((mvcc) => [mvcc.copy.raiseRevision(100), mvcc.compact(100)]);
+  await successor.backUp(archive);
+  expect(await restored(archive)).toMatchObject({ revision: 100, warnings });
+});
+
+test('a restore from a store that the cluster may have left warns', async () => {
+  const { archive, writer } = await production();
+  expect((await restored(archive)).warnings).toEqual([]);
+  await writer.finish();
+  expect((await restored(archive)).warnings).toEqual([expect.stringContaining('another backup URL')]);
 });
 
 describe('a store that has lost', () => {

@@ -23,6 +23,8 @@ export async function bumpRevision(log: WalLevel, state: ReplicatedState, by: nu
   await flush();
   mvcc.copy.raiseRevision(to);
   mvcc.compact(to);
+  // Without an owner, the cluster's version may not allow this row.
+  if (ladder.backups.ownerId !== null) ladder.setBackups({ ...ladder.backups, bump: { from, to } });
   await flush();
   // No entry has this change, so neither a new member nor a repair may build a state from the log.
   await promisify(log.compact).call(log, state.durable.index);

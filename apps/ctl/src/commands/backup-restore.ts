@@ -68,7 +68,8 @@ function restore(command: Command, io: Io, flags: RestoreFlags): Promise<void> {
       const mustAgree = flags.bumpRevision === undefined && member.initialCluster?.includes(',');
       const chains = mustAgree ? (await listBackups(archive, io.interrupted)).chains : [];
       const notes = [...warnings(state, flags), ...lateVoterWarning(chains, state, Date.now())];
-      const inherited = { policy: state.policy, restoredFrom: state.timeline.ownerId };
+      const bump = { from: state.revision, to: state.raisedRevision };
+      const inherited = { policy: state.policy, restoredFrom: state.timeline.ownerId, bump };
       const restored = await restoreSnapshot(withProgress(io, state), { ...member, inherited });
       for (const line of [restoredLine(restored, member.dataDir), ...summary(state)]) lineWriter(io.stdout)(line);
       for (const line of notes) lineWriter(io.stderr)(`Warning: ${line}`);

@@ -40,6 +40,9 @@ export function memberSource(member: Member, lag: Lag, timeoutMs: () => number):
     get ledger() {
       return member.supports(commands.recordBackups) ? ledger : null;
     },
+    get bump() {
+      return state.ladder.backups.bump;
+    },
     get isLagging() {
       return lag.isLagging(state.applied.index, performance.now());
     },

@@ -10,6 +10,12 @@ export interface Caveats {
   readonly unordered?: true;
 }
 
+/** A restore or recovery raised the revision without any write. */
+export interface RevisionBump {
+  readonly from: number;
+  readonly to: number;
+}
+
 /** What an object says about its origin, in its first record and, for changes, its last. */
 export interface Provenance {
   /** The digest of the history at the revision that changes follow. */
@@ -20,6 +26,8 @@ export interface Provenance {
   readonly settings?: string;
   /** The random id of the process that wrote it, if its cluster records such ids. */
   readonly writer?: string | undefined;
+  /** Only in a full backup: the last bump of its cluster. */
+  readonly bump?: RevisionBump | undefined;
   /** The changes follow a full backup that was still being uploaded. */
   readonly provisional?: true;
   /** No leader confirmed that the writer had every write. */

@@ -1,5 +1,6 @@
 /** What a backup writer needs from the member on which it runs. */
 import type { Mvcc } from '@understudy/mvcc';
+import type { RevisionBump } from '../format/notes.js';
 import type { Policy } from '../format/records.js';
 import type { BackupLedger } from './ledger.js';
 
@@ -15,6 +16,8 @@ export interface BackupSource {
   readonly policy: Policy | null;
   /** Without one, the store alone says where the backups continue, and an emptied store is filled again. */
   readonly ledger?: BackupLedger | null;
+  /** The last one, if any. With it, a restore can warn of writes that only the previous timeline has. */
+  readonly bump?: RevisionBump | undefined;
   /** True while it may apply changes noticeably later than the cluster commits them. Default false. */
   readonly isLagging?: boolean;
   /** Resolves when the state has everything that was acknowledged before the call. */

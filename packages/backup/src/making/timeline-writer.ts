@@ -109,7 +109,7 @@ export class TimelineWriter {
       const digest = (known && (await digestAt(source, recent, known, revision))) ?? randomDigest();
       const own: Head = { backup: full, full, digest, settings, changesBytes: 0, hasOtherKey: false };
       const writer = new RecordWriter();
-      writer.provenance({ end: digest, settings, writer: source.ledger?.writerId });
+      writer.provenance({ end: digest, settings, writer: source.ledger?.writerId, bump: source.bump });
       writer.policy(policy);
       // The next changes must be able to follow this backup as well as the head.
       this.#base = null;

@@ -17,7 +17,8 @@ export interface RestoreTarget {
 }
 
 export interface ChosenChain extends ListedTimeline {
-  readonly warnings: readonly string[];
+  /** The timeline before it that also has the target. */
+  readonly previous: ListedTimeline | undefined;
   /** The full backup is first. The target is within the last one, or is its end. */
   readonly chain: readonly Backup[];
 }
@@ -46,10 +47,10 @@ export function chooseChain(
   );
   const branch = candidates.length === 0 ? null : chooseBranch(candidates);
   if (branch !== null) {
-    const { chosen, warnings } = branch;
+    const { chosen, previous } = branch;
     const end =
       revision === undefined ? linkAtTime(chosen, usable(chosen), timeMs) : linkWith(usable(chosen), revision);
-    if (end !== undefined) return { ...chosen, warnings, chain: chainTo(end) };
+    if (end !== undefined) return { ...chosen, previous, chain: chainTo(end) };
   }
   if (revision !== undefined) {
     const searched = branch === null ? timelines : [branch.chosen];

@@ -5,9 +5,12 @@ import { type Archive, checkKeys } from '../archive/archive.js';
 import { type ListedTimeline, readCatalog } from '../archive/catalog.js';
 import { BackupError } from '../backup-error.js';
 import type { Backup, Timeline } from '../format/names.js';
+import type { RevisionBump } from '../format/notes.js';
 import { type Policy, readRecords } from '../format/records.js';
+import { skippedWritesWarning } from './choose-branch.js';
 import { type ChosenChain, chooseChain, type RestoreTarget } from './choose-chain.js';
 import { HistoryCheck, overlap } from './history-check.js';
+import { isoTime } from './iso-time.js';
 import { Replay } from './replay.js';
 import { Spool } from './spool.js';
 import { survey } from './survey.js';
@@ -122,7 +125,7 @@ async function fetchChain(
   listed: readonly ListedTimeline[],
   spool: Spool,
   options: RestoreOptions,
-): Promise<ChosenChain & { fork: string | null }> {
+): Promise<ChosenChain & { fork: string | null; warnings: string[] }> {
   const faults = new Map<string, BackupError>();
   for (;;) {
     const chosen = chooseAround(store.url, listed, options, faults);
@@ -137,8 +140,34 @@ async function fetchChain(
     const warnings = [...faults.values()].map(({ message }) => `${message}; other backups were used in its place`);
     const plain = keys.length === 0 ? undefined : chosen.chain.find(({ name }) => spool.unencrypted.has(name));
     if (plain !== undefined) warnings.push(`${plain.name} is not encrypted, so the key does not prove who wrote it`);
-    return { ...chosen, fork, warnings: [...chosen.warnings, ...warnings] };
+    return { ...chosen, fork, warnings: [...(await timelineWarnings(chosen, spool, options)), ...warnings] };
   }
+}
+
+/** Where writes may be that the chosen timeline lacks. */
+async function timelineWarnings(
+  chosen: ChosenChain,
+  spool: Spool,
+  { revision, timeMs, signal }: RestoreOptions,
+): Promise<string[]> {
+  const { timeline, chain, previous, heartbeat, lastAliveMs } = chosen;
+  const warnings = previous
+    ? skippedWritesWarning(chosen, previous, await bumpIn(chain[0] as Backup, spool, signal))
+    : [];
+  // A cluster cannot mark the store that it has left: a test copy with its own URL would mark production's.
+  if ((revision ?? timeMs) === undefined && heartbeat?.isFinal && heartbeat.timeMs === lastAliveMs) {
+    warnings.push(
+      `timeline ${timeline.number} ends with a shutdown at ${isoTime(lastAliveMs)}; if the cluster was restarted with another backup URL, its newer backups are there`,
+    );
+  }
+  return warnings;
+}
+
+async function bumpIn(full: Backup, spool: Spool, signal: AbortSignal | undefined): Promise<RevisionBump | undefined> {
+  for await (const [first] of readRecords(full.name, spool.content(full, signal))) {
+    return first?.kind === 'provenance' ? first.provenance.bump : undefined;
+  }
+  return undefined;
 }
 
 /** `broken` is a backup that the next in the chain does not continue. `fork` describes a rival of the chain's end. */

@@ -28,6 +28,8 @@ export interface Inheritance {
   readonly policy: Readonly<Record<string, unknown>> | null;
   /** The owner of the backups. The cluster may go on under their prefix. */
   readonly restoredFrom: string;
+  /** The revision of the restored state, and the raised one that the snapshot has. */
+  readonly bump?: { readonly from: number; readonly to: number };
 }
 
 /** The content of the database other than keys. */
@@ -83,10 +85,10 @@ async function fill<First extends FirstState>(
   return { status, revision, first };
 }
 
-function rowsOf({ policy, restoredFrom }: Inheritance): StoreWrite[] {
+function rowsOf({ policy, restoredFrom, bump }: Inheritance): StoreWrite[] {
   const ladder = new LadderTable();
   ladder.raiseVersion(BACKUPS_SINCE);
-  ladder.setBackups({ ownerId: null, restoredFrom });
+  ladder.setBackups({ ownerId: null, restoredFrom, ...(bump && { bump }) });
   if (policy !== null) ladder.setPolicy({ version: null, set: policy, reset: [] });
   return ladder.takeWrites();
 }

@@ -33,7 +33,11 @@ export async function bootstrapFromBackup(plan: MemberPlan, config: Config, logg
   const policy = initialPolicy(restore.policy, config.policySettings, plan.bootstrap.length);
   try {
     for (const warning of warnings) logger.warn(warning);
-    await restoreFounder(restore.snapshot(), dataDir, own, { policy, restoredFrom: timeline.ownerId });
+    await restoreFounder(restore.snapshot(), dataDir, own, {
+      policy,
+      restoredFrom: timeline.ownerId,
+      bump: { from: revision, to: raisedRevision },
+    });
   } finally {
     await restore.close();
   }
