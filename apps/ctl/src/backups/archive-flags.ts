@@ -10,9 +10,9 @@ export function addArchiveFlags(command: Command): Command {
   return command
     .option(
       '--backup-url <url>',
-      'file:///DIRECTORY or s3://BUCKET/PREFIX, as for the server; or UNDERSTUDY_BACKUP_URL',
+      'file:///DIRECTORY or s3://BUCKET/PREFIX, as for the server; or UNDERSTUDYCTL_BACKUP_URL',
     )
-    .option('--backup-key-file <file>', 'the keys of encrypted backups; or UNDERSTUDY_BACKUP_KEY_FILE');
+    .option('--backup-key-file <file>', 'the keys of encrypted backups; or UNDERSTUDYCTL_BACKUP_KEY_FILE');
 }
 
 export function backupUrlOf(command: Command, io: Io): string | undefined {

@@ -20,6 +20,6 @@ export function lateVoterWarning(
   if (raised <= before.lastRevision || (isOfNewest && nowMs - first.full.timeMs > RECENT_MS)) return [];
   const [source, restored] = isOfNewest ? [before.timeline, before.lastRevision] : [timeline, revision];
   return [
-    `cluster ${first.timeline.clusterId} was restored from these backups and has started timeline ${first.timeline.number}. This directory belongs to another new cluster. To make it a voter of that one, delete it and repeat the other voters' command with --timeline ${source.number} --bump-revision ${raised - restored}`,
+    `this directory belongs to a new cluster, which replaces the restored cluster ${first.timeline.clusterId} of timeline ${first.timeline.number}. If that one is lost or given up, there is nothing to do. Only if it still runs and this is one of its voters, delete the directory and repeat the other voters' command with --timeline ${source.number} --bump-revision ${raised - restored}`,
   ];
 }

@@ -35,7 +35,10 @@ export function addRecoverCommand(program: Command, context: RunContext): void {
       atLeast(0, 'bump-revision'),
     )
     .option('--salvage', 'if the state is damaged, keep its intact records and list the lost keys')
-    .option('--backup-url <url>', 'check whether these backups are newer than the survivor; or UNDERSTUDY_BACKUP_URL')
+    .option(
+      '--backup-url <url>',
+      'check whether these backups are newer than the survivor; or UNDERSTUDYCTL_BACKUP_URL',
+    )
     .action(async (dataDir: string, flags: RecoverFlags, command: Command) => {
       const line = lineWriter(context.io.stdout);
       // Imported only here: it is a whole server, which no other command needs.
