@@ -200,3 +200,12 @@ describe('a store that has lost', () => {
     expect(await keysOf()).toEqual(['a']);
   });
 });
+
+test('verify needs the key of the current timeline, but only warns without that of a replaced one', async () => {
+  const before = await newArchive([Buffer.alloc(32, 1)]);
+  const after = { ...before, keys: [Buffer.alloc(32, 2)] };
+  await (await newCluster()).backUp(before);
+  await (await newCluster({ clusterId: 'd'.repeat(16) })).backUp(after);
+  expect(await verifyBackups(after)).toMatchObject({ faults: [], warnings: [expect.stringMatching(/^timeline 1,/)] });
+  expect((await verifyBackups(before)).faults).not.toEqual([]);
+});

@@ -117,7 +117,7 @@ function verify(command: Command, { io }: RunContext): Promise<void> {
   const isJson = wantsJson(command, io);
   return withArchive(command, io, async (archive, { verifyBackups }) => {
     const verified = await verifyBackups(archive, { onProgress: progressOf(io, 'Verifying'), signal: io.interrupted });
-    const { backups, bytes, newest, faults } = verified;
+    const { backups, bytes, newest, faults, warnings = [] } = verified;
     const state =
       newest && `revision ${newest.revision} of timeline ${newest.timeline}, as of ${timeText(newest.timeMs)}`;
     const lines = [
@@ -126,6 +126,7 @@ function verify(command: Command, { io }: RunContext): Promise<void> {
       ...(state === null ? [] : [`The newest state that can be restored is ${state}`]),
     ];
     for (const line of isJson ? [JSON.stringify(verified)] : lines) lineWriter(io.stdout)(line);
+    for (const warning of warnings) lineWriter(io.stderr)(`Warning: ${warning}`);
     if (faults.length > 0)
       throw new CtlError(ExitCode.error, `${archive.store.url} has ${counted(faults.length, 'fault')}`);
     if (newest === null) throw new CtlError(ExitCode.error, `${archive.store.url} has no backup`);

@@ -1,10 +1,11 @@
 /** Reads every backup under a prefix as a restore would, and writes nothing. */
 import { type Archive, checkKeys, isFaultOfObject } from '../archive/archive.js';
-import { lostTail, readCatalog } from '../archive/catalog.js';
+import { type ListedTimeline, lostTail, readCatalog } from '../archive/catalog.js';
 import { cutOff, linksOf } from '../archive/chains.js';
 import { unseal } from '../format/envelope.js';
 import type { Backup, Point } from '../format/names.js';
 import { readRecords } from '../format/records.js';
+import { isReplacedBy } from './choose-branch.js';
 import { HistoryCheck, overlap } from './history-check.js';
 import { Replay } from './replay.js';
 import { withRetries } from './with-retries.js';
@@ -22,6 +23,8 @@ export interface Verified {
   readonly newest: (Point & { readonly timeline: number }) | null;
   /** One for each backup that is damaged or cannot be decrypted, for each gap, and wherever two histories meet. */
   readonly faults: readonly string[];
+  /** One for each replaced timeline whose key is not given. Its last chain outlasts the retention, and so a rotated key. */
+  readonly warnings?: readonly string[];
 }
 
 const READS_AT_ONCE = 8;
@@ -35,6 +38,8 @@ export async function verifyBackups(archive: Archive, { onProgress, signal }: Ve
   const totalBytes = sizeOf(all);
   const faults: string[] = [];
   const good = new Set<Backup>();
+  const replaced = replacedTimelines(catalog);
+  const keyless = new Map<ListedTimeline, string>();
   let doneBytes = 0;
   const verify = async (backup: Backup): Promise<void> => {
     try {
@@ -42,8 +47,10 @@ export async function verifyBackups(archive: Archive, { onProgress, signal }: Ve
       good.add(backup);
     } catch (error) {
       if (!isFaultOfObject(error)) throw error;
+      const former = error.code === 'no-key' && replaced.find(({ backups }) => backups.includes(backup));
+      if (former) keyless.set(former, error.message);
       // Retention may have deleted it meanwhile. If it is needed, there is a gap.
-      if (error.code !== 'not-found') faults.push(error.message);
+      else if (error.code !== 'not-found') faults.push(error.message);
     }
     doneBytes += backup.bytes;
     onProgress?.(doneBytes, totalBytes);
@@ -53,14 +60,22 @@ export async function verifyBackups(archive: Archive, { onProgress, signal }: Ve
   const changes = all.filter(({ kind }) => kind === 'changes');
   while (changes.length > 0) await Promise.all(changes.splice(0, READS_AT_ONCE).map(verify));
   let newest: Verified['newest'] = null;
-  for (const listed of catalog) {
+  for (const listed of catalog.filter((each) => !keyless.has(each))) {
     const usable = listed.backups.filter((backup) => good.has(backup));
     const { last, found } = checkChains(usable, history);
     faults.push(...found, ...[lostTail(listed) ?? []].flat());
     const timeline = listed.timeline.number;
     if (last !== undefined) newest = { timeline, index: last.index, revision: last.revision, timeMs: last.timeMs };
   }
-  return { backups: good.size, bytes: sizeOf([...good]), newest, faults };
+  const warnings = [...keyless].map(
+    ([{ timeline }, why]) => `timeline ${timeline.number}, which a later one has replaced, is not verified: ${why}`,
+  );
+  return { backups: good.size, bytes: sizeOf([...good]), newest, faults, ...(warnings.length > 0 && { warnings }) };
+}
+
+function replacedTimelines(catalog: readonly ListedTimeline[]): ListedTimeline[] {
+  const newest = catalog.findLast(({ backups }) => backups.length > 0);
+  return catalog.filter((each) => newest !== undefined && isReplacedBy(each, newest));
 }
 
 /** Finds gaps and conflicts among the intact backups of a timeline, and the end of the last chain that has neither. */
