@@ -209,3 +209,28 @@ test('verify needs the key of the current timeline, but only warns without that 
   expect(await verifyBackups(after)).toMatchObject({ faults: [], warnings: [expect.stringMatching(/^timeline 1,/)] });
   expect((await verifyBackups(before)).faults).not.toEqual([]);
 });
+
+test('backups move to another server with the same URL, but an emptied one stays missing', async () => {
+  const emptyServer = async (endpoint: string) => ({
+    store: Object.assign((await newArchive()).store, { url: 's3://bucket', endpoint }),
+  });
+  const cluster = await newCluster();
+  await (await cluster.backUp(await emptyServer(''))).close();
+  const moved = await cluster.backUp(await emptyServer('http://new'));
+  expect(moved.events[0]).toMatchObject({ kind: 'full' });
+  await moved.close();
+  await expect(cluster.backUp(await emptyServer('http://new'))).rejects.toMatchObject({ reason: 'missing' });
+});
+
+test('an unrelated cluster starts the next timeline only with a permission for that prefix', async () => {
+  const { archive } = await production();
+  const stranger = await newCluster({ ownerId: 'b'.repeat(16) });
+  const allow = (url: string) => stranger.ledger.move({ url, clusterId: 'c'.repeat(16), timeline: 0, head: null });
+  await allow('file:///elsewhere');
+  const writer = stranger.maker(archive);
+  writer.setDuty('make');
+  await expect(writer.changesNow()).rejects.toMatchObject({ code: 'other-cluster' });
+  await allow(archive.store.url);
+  await writer.changesNow();
+  expect(stranger.ledger.location?.timeline).toBe(2);
+});

@@ -35,7 +35,11 @@ export function addBackupCommands(program: Command, context: RunContext): void {
     '--changes-only',
     'upload only the changes since the last backup',
   );
-  add('reset', 'make the cluster forget backups that are lost or turned off; deletes nothing', reset);
+  add(
+    'reset',
+    'forget backups that are lost or turned off, or continue after those of a replaced cluster; deletes nothing',
+    reset,
+  );
   addArchiveFlags(add('list', 'the revisions and times that can be restored', list));
   addArchiveFlags(add('verify', 'read every backup as a restore would, and look for gaps', verify));
   addBackupRestore(group, context);
@@ -76,7 +80,7 @@ function reset(command: Command, context: RunContext): Promise<void> {
     const line =
       answer.url === ''
         ? 'The cluster remembers no backups.'
-        : `The cluster no longer expects backups at ${visible(answer.url)}. Members with --backup-url continue with what the store has, or start anew.`;
+        : `The cluster's record of ${visible(answer.url)} is reset. Members with --backup-url continue their timeline there, or start the next one.`;
     printer.report({
       type: BackupResetResponse,
       answer,

@@ -108,7 +108,7 @@ export class BackupCoordinator {
       return this.#progress.status({ url, intervalMs, error: this.#whyNoWriter(nowMs) });
     }
     const memberName = state.members.get(this.#writer)?.name ?? '';
-    const error = this.#failure.error || this.#fullFailure.error || this.#otherUrl(url, nowMs);
+    const error = this.#failure.error || this.#fullFailure.error || this.#otherUrl(writer, nowMs);
     const problem = this.#failure.error === '' ? undefined : this.#failure.problem;
     return this.#progress.status({ url, intervalMs, fullRunning, memberId: this.#writer, memberName, error, problem });
   }
@@ -135,10 +135,15 @@ export class BackupCoordinator {
   }
 
   /** Backups would otherwise move between two places whenever another member takes over. */
-  #otherUrl(url: string, nowMs: number): string {
-    for (const [id, { status, atMs }] of this.#heard) {
-      if (status.url === url || nowMs - atMs >= this.#reportTimeoutMs) continue;
-      return `member ${this.#member.state.members.get(id)?.name} has another --backup-url, ${status.url}`;
+  #otherUrl(writer: Heard, nowMs: number): string {
+    for (const [id, { status, report, atMs }] of this.#heard) {
+      if (nowMs - atMs >= this.#reportTimeoutMs) continue;
+      const name = this.#member.state.members.get(id)?.name;
+      if (status.url !== writer.status.url) return `member ${name} has another --backup-url, ${status.url}`;
+      // Earlier releases report no endpoint.
+      if (report.endpoint === undefined || writer.report.endpoint === undefined) continue;
+      if (report.endpoint !== writer.report.endpoint)
+        return `member ${name} has another endpoint in --backup-url, ${report.endpoint || 'the default one'}`;
     }
     return '';
   }

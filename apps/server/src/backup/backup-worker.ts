@@ -125,7 +125,8 @@ export class BackupWorker {
     const status = this.status();
     const hasChanges = this.#writer.hasChangesAfter(status);
     this.#isReporting = true;
-    const request = { ...own, status, hasChanges, corrupt: member.isCorrupt, fullError: this.#fullError };
+    const { endpoint } = this.#store;
+    const request = { ...own, status, endpoint, hasChanges, corrupt: member.isCorrupt, fullError: this.#fullError };
     const askedAtMs = performance.now();
     const answer = await report(request, {
       raw: null,

@@ -7,13 +7,13 @@ import {
   BackupService,
   type BackupStatus,
 } from '@understudy/protocol';
-import { commands } from '@understudy/state-machine';
 import type { FeatureContext } from '../dispatch/feature.js';
 import { askWriter } from './ask-writer.js';
 import { BackupCoordinator } from './backup-coordinator.js';
 import { backupMetrics } from './backup-metrics.js';
 import { BackupProgress } from './backup-progress.js';
 import { BackupWorker } from './backup-worker.js';
+import { resetBackups } from './reset-backups.js';
 
 /** The longest that a full backup on request may take. */
 const NOW_TIMEOUT_MS = 3_600_000;
@@ -69,12 +69,8 @@ export function installBackups({ table, member, leaderCalls: calls, tasks, envir
     idempotent: true,
   });
   table.add(methods.reset, async (_request, call) => {
-    await member.readBarrier(call);
-    const url = member.state.ladder.backups.location?.url ?? '';
-    if (url !== '') {
-      await member.propose(commands.recordBackups, { kind: 'move', location: null }, call);
-      member.logger.warn({ url }, 'an operator has reset the record of the backups');
-    }
+    const { status: known = status() } = await askStatus({}, call);
+    const url = await resetBackups(member, known, call);
     return { header: member.header(), url };
   });
   table.add(methods.status, askStatus);

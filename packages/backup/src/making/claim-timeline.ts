@@ -1,6 +1,7 @@
 /**
- * Starts timelines. A prefix is shared only by clusters that descend from each other, and each writes a timeline of its
- * own. This needs no conditional writes, which many servers lack: a claim counts if a later listing shows no rival.
+ * Starts timelines. A prefix is shared only by clusters that descend from each other, or on an operator's command,
+ * and each writes a timeline of its own. This needs no conditional writes, which many servers lack: a
+ * claim counts if a later listing shows no rival.
  */
 import { type Archive, listMarkers, UNKNOWN_ID } from '../archive/archive.js';
 import { BackupError } from '../backup-error.js';
@@ -11,22 +12,30 @@ import type { Owner } from './backup-source.js';
 
 const OTHER_PREFIX = 'give this cluster a prefix of its own';
 
+/** Throws BackupError `other-cluster` if there are timelines, and the cluster descends from none. */
+export function refuseUnrelated(
+  { store }: Archive,
+  { ownerId, clusterId, restoredFrom }: Owner,
+  timelines: readonly Timeline[],
+): void {
+  const newest = timelines.at(-1);
+  // After a forced new cluster, the data has the same owner, and the cluster another id.
+  if (newest === undefined || timelines.some((each) => [ownerId, restoredFrom, UNKNOWN_ID].includes(each.ownerId)))
+    return;
+  const whose = newest.clusterId === clusterId ? 'an earlier cluster with this id' : `cluster ${newest.clusterId}`;
+  const text = `${store.url} has the backups of ${whose}; restore from them, or ${OTHER_PREFIX}. If this cluster replaces that one, run "ctl backup reset" to start the next timeline`;
+  throw new BackupError('other-cluster', text);
+}
+
 /** Starts the timeline after `timelines`, which are ascending. Throws BackupError `other-cluster`. */
 export async function claimTimeline(
   archive: Archive,
-  { ownerId, clusterId, restoredFrom }: Owner,
+  { ownerId, clusterId }: Owner,
   timelines: readonly Timeline[],
   signal: AbortSignal,
 ): Promise<Timeline> {
   const { store } = archive;
-  const newest = timelines.at(-1);
-  // After a forced new cluster, the data has the same owner, and the cluster another id.
-  if (newest !== undefined && !timelines.some((each) => [ownerId, restoredFrom, UNKNOWN_ID].includes(each.ownerId))) {
-    const whose = newest.clusterId === clusterId ? 'an earlier cluster with this id' : `cluster ${newest.clusterId}`;
-    const text = `${store.url} has the backups of ${whose}; restore from them, or ${OTHER_PREFIX}`;
-    throw new BackupError('other-cluster', text);
-  }
-  const timeline = { number: (newest?.number ?? 0) + 1, ownerId, clusterId };
+  const timeline = { number: (timelines.at(-1)?.number ?? 0) + 1, ownerId, clusterId };
   await putMarker(archive, timelineName(timeline), signal);
   // Of two clusters that claim one number, at least one sees the other here, and withdraws.
   const rival = rivalOf(timeline, await listMarkers(archive, signal));

@@ -11,9 +11,15 @@ export interface KnownHead extends HistoryPoint {
   readonly fullName: string;
 }
 
+/** The `timeline` of a location that has none yet. */
+export const NEXT_TIMELINE = 0;
+
 export interface BackupLocation {
   readonly url: string;
+  /** The store's endpoint; absent if it has none, or if it is unknown. */
+  readonly endpoint?: string;
   readonly clusterId: string;
+  /** 0 if an operator allows the cluster to start the next timeline, whoever owns the others. */
   readonly timeline: number;
   /** The last good backup; null until there is one. */
   readonly head: KnownHead | null;

@@ -6,9 +6,9 @@ import { listMarkers, listTimeline, listTimelines } from '../archive/archive.js'
 import { BackupError, hasCode } from '../backup-error.js';
 import { type Backup, type Timeline, timelineName } from '../format/names.js';
 import type { Owner } from './backup-source.js';
-import { claimTimeline, isOwn, putMarker } from './claim-timeline.js';
+import { claimTimeline, isOwn, putMarker, refuseUnrelated } from './claim-timeline.js';
 import { findHead, type Head, type WriterDeps } from './find-head.js';
-import type { BackupLocation, KnownHead } from './ledger.js';
+import { type BackupLocation, type KnownHead, NEXT_TIMELINE } from './ledger.js';
 
 export interface Position {
   readonly timeline: Timeline;
@@ -20,8 +20,9 @@ export interface Position {
   readonly newestTimeline: number;
 }
 
-/** `remembered` is in this store. Throws BackupError, with the reason `missing` if the store has nothing of it. */
+/** `remembered` has this store's URL. Throws BackupError, with the reason `missing` if the store has nothing of it. */
 export async function locate(deps: WriterDeps, remembered: BackupLocation | null): Promise<Position> {
+  if (remembered?.timeline === NEXT_TIMELINE) return locate(deps, null);
   const { archive, source, signal } = deps;
   const { store } = archive;
   const owner = await source.owner();
@@ -46,6 +47,8 @@ export async function locate(deps: WriterDeps, remembered: BackupLocation | null
   // Newer objects prove nothing: they may have been written just as a mount vanished.
   const hasKnownBackup = backups.some(({ name }) => name === known?.name || name === known?.fullName);
   if (isRecorded && !hasMarker && !hasKnownBackup) {
+    // The endpoint counts only here, since one server may have several names.
+    if ((remembered.endpoint ?? store.endpoint) !== store.endpoint) return locate(deps, null);
     const upTo = known === null ? '' : `, up to revision ${known.revision}`;
     const text = `${store.url} does not have this cluster's backups (timeline ${number}${upTo}); check the mount or the bucket`;
     throw new BackupError('not-found', text, { reason: 'missing' });
@@ -64,7 +67,8 @@ export async function locate(deps: WriterDeps, remembered: BackupLocation | null
 }
 
 export function locationOf({ archive }: WriterDeps, { clusterId, number }: Timeline): BackupLocation {
-  return { url: archive.store.url, clusterId, timeline: number, head: null };
+  const { url, endpoint } = archive.store;
+  return { url, ...(endpoint !== undefined && { endpoint }), clusterId, timeline: number, head: null };
 }
 
 /**
@@ -99,6 +103,9 @@ async function startTimeline(
   const { archive, source, signal, onWarning } = deps;
   // A member that is cut off must not move the backups of its cluster.
   await source.catchUp();
+  const location = source.ledger?.location;
+  const isAllowed = location?.url === archive.store.url && location.timeline === NEXT_TIMELINE;
+  if (!isAllowed) refuseUnrelated(archive, owner, timelines);
   const timeline = await claimTimeline(archive, owner, timelines, signal);
   if (warning !== null) onWarning(warning);
   await source.ledger?.move(locationOf(deps, timeline));

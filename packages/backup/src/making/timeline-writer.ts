@@ -53,6 +53,8 @@ export class TimelineWriter {
     this.#seen = new Set(backups.map(({ name }) => name));
     this.#isAttached = true;
     if (head !== null || !remembered?.head || remembered.timeline !== timeline.number) return null;
+    // Nothing is lost if the backups have just moved to another server.
+    if (this.#deps.source.ledger?.location?.head === null) return null;
     const text = `the chain to revision ${remembered.head.revision} at ${remembered.url} has a missing or damaged backup; a full backup follows`;
     return new BackupError('damaged', text);
   }
@@ -127,7 +129,8 @@ export class TimelineWriter {
   async record(head: Head): Promise<void> {
     const { ledger } = this.#deps.source;
     const recorded = ledger?.location?.head;
-    if (!ledger || (recorded?.name === head.backup.name && recorded.fullName === head.full.name)) return;
+    const hasHead = recorded?.name === head.backup.name && recorded.fullName === head.full.name;
+    if (!ledger || (hasHead && ledger.location?.endpoint === this.#deps.archive.store.endpoint)) return;
     const location = { ...locationOf(this.#deps, this.timeline as Timeline), head: knownOf(head) };
     // The cluster may have got its ledger since `attach`.
     await (ledger.location === null ? ledger.move(location) : ledger.advance(location));

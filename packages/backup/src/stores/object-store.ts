@@ -13,6 +13,8 @@ export interface StoredObject {
 export interface ObjectStore {
   /** For messages. It contains no secret. */
   readonly url: string;
+  /** The server, if the same `url` can exist on several; empty for the default one. It contains no secret. */
+  readonly endpoint?: string;
   /** Prepares a location for its first use. Never call it for one that should have backups: it may hide a missing mount. */
   create?(): Promise<void>;
   /** Replaces the object, durably. It must appear whole or not at all. */

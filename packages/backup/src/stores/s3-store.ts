@@ -28,6 +28,7 @@ const HASH_STEP_BYTES = 256 * 1024;
 
 export class S3Store implements ObjectStore {
   readonly url: string;
+  readonly endpoint: string;
   readonly #place: S3Place;
   readonly #connection: S3Connection;
 
@@ -35,6 +36,8 @@ export class S3Store implements ObjectStore {
     this.#place = place;
     this.#connection = new S3Connection(place);
     this.url = `s3://${place.bucket}/${place.prefix}`.slice(0, -1);
+    const server = place.endpoint && new URL(place.endpoint);
+    this.endpoint = server ? `${server.origin}${server.pathname}`.replace(/\/$/, '') : '';
   }
 
   async put(name: string, chunks: AsyncIterable<Uint8Array>, signal?: AbortSignal): Promise<void> {

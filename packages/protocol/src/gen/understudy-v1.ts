@@ -10010,7 +10010,7 @@ export const BackupResetRequest: MessageType<BackupResetRequest> = {
 
 export interface BackupResetResponse {
   header: ResponseHeader | undefined;
-  /** Where the forgotten backups were; empty if the cluster remembered none. */
+  /** The location that was reset; empty if the cluster remembered none, and no member has one. */
   url: string;
 }
 
@@ -10095,6 +10095,8 @@ export interface BackupReportRequest {
   corrupt?: boolean | undefined;
   /** Why its last full backup failed, if none has succeeded since. */
   fullError?: string | undefined;
+  /** The server of its store, if that has one; empty for the default server. */
+  endpoint?: string | undefined;
 }
 
 export function sizeBackupReportRequest(m: BackupReportRequest): number {
@@ -10107,6 +10109,7 @@ export function sizeBackupReportRequest(m: BackupReportRequest): number {
   if (m.hasChanges) n += 2;
   if (m.corrupt !== undefined) n += 2;
   if (m.fullError !== undefined) n += 1 + sizeOfString(m.fullError);
+  if (m.endpoint !== undefined) n += 1 + sizeOfString(m.endpoint);
   return n;
 }
 
@@ -10144,6 +10147,10 @@ export function writeBackupReportRequest(m: BackupReportRequest, w: WireWriter):
     w.byte(66);
     w.string(m.fullError);
   }
+  if (m.endpoint !== undefined) {
+    w.byte(74);
+    w.string(m.endpoint);
+  }
 }
 
 export function readBackupReportRequest(r: WireReader, end: number): BackupReportRequest {
@@ -10155,6 +10162,7 @@ export function readBackupReportRequest(r: WireReader, end: number): BackupRepor
   let hasChanges: boolean = false;
   let corrupt: boolean | undefined = undefined;
   let fullError: string | undefined = undefined;
+  let endpoint: string | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -10183,12 +10191,15 @@ export function readBackupReportRequest(r: WireReader, end: number): BackupRepor
       case 66:
         fullError = r.string(end);
         break;
+      case 74:
+        endpoint = r.string(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.BackupReportRequest', BackupReportRequest.fields);
     }
   }
 
-  return { memberId, appliedIndex, making, failures, status, hasChanges, corrupt, fullError };
+  return { memberId, appliedIndex, making, failures, status, hasChanges, corrupt, fullError, endpoint };
 }
 
 export const BackupReportRequest: MessageType<BackupReportRequest> = {
@@ -10202,6 +10213,7 @@ export const BackupReportRequest: MessageType<BackupReportRequest> = {
     describeField(6, 'has_changes', 'hasChanges', 'hasChanges', 'bool'),
     describeField(7, 'corrupt', 'corrupt', 'corrupt', 'bool', { oneof: '_corrupt' }),
     describeField(8, 'full_error', 'fullError', 'fullError', 'string', { oneof: '_full_error' }),
+    describeField(9, 'endpoint', 'endpoint', 'endpoint', 'string', { oneof: '_endpoint' }),
   ],
   create(init?: Partial<BackupReportRequest>): BackupReportRequest {
     return {
@@ -10213,6 +10225,7 @@ export const BackupReportRequest: MessageType<BackupReportRequest> = {
       hasChanges: init?.hasChanges ?? false,
       corrupt: init?.corrupt,
       fullError: init?.fullError,
+      endpoint: init?.endpoint,
     };
   },
   sizeOf: sizeBackupReportRequest,

@@ -15,7 +15,10 @@ export interface BackupsRow {
 
 export interface BackupLocation {
   readonly url: string;
+  /** The store's endpoint; absent if it has none, or if it is unknown. */
+  readonly endpoint?: string;
   readonly clusterId: string;
+  /** 0 if an operator allows the cluster to start the next timeline, whoever owns the others. */
   readonly timeline: number;
   /** The last good backup; null until there is one. `@understudy/backup` defines the fields. */
   readonly head: {
