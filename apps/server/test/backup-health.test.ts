@@ -8,7 +8,7 @@ beforeEach(() => void vi.useFakeTimers({ toFake: ['performance'] }));
 afterEach(() => void vi.useRealTimers());
 
 it('progress follows a lower timeline and a clock that was set back, and then becomes late', () => {
-  const progress = new BackupProgress();
+  const progress = new BackupProgress(() => '');
   const good = { timeline: 2, index: 5, revision: 5, lastGoodMs: 9000, lastFullMs: 1, ageMs: 0 };
   progress.learn(good);
   vi.advanceTimersByTime(7000);

@@ -49,7 +49,7 @@ export function BackupCard({ state: { backup: status, confirmed } }: { readonly 
           ['Its revision', lastGoodMs !== 0 && count(revision)],
           ['Last full backup', fullRunning ? 'is running' : lastFull],
           ['Changes every', duration(intervalMs)],
-          ['Backup writer', memberName],
+          ['Backup writer', status.waiting ?? memberName],
           ['Stored at', url],
         ]}
       />

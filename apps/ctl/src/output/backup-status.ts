@@ -14,6 +14,7 @@ const ADVICE: Readonly<Record<string, readonly string[]>> = {
 export function backupLines(status: BackupStatus | undefined): string[] {
   if (status?.enabled !== true) return [];
   const { url, memberName, revision, lastGoodMs, ageMs, intervalMs, fullRunning, error } = status;
+  if (status.waiting && error === '') return [`Not started: ${status.waiting}. They will go to ${url}.`];
   const age = formatDuration(Math.round(ageMs / 1000) * 1000);
   const late = ageMs > LATE_INTERVALS * Math.max(intervalMs, 1000) ? 'LATE: ' : '';
   const last =

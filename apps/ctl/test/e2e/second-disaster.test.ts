@@ -53,3 +53,24 @@ it('a cluster that does not descend from its backups continues them by the comma
   await replace(own, '--backup-restore=always');
   expect(await value()).toBe('after');
 });
+
+it('backups that wait for a migration are neither failing nor late', async () => {
+  const { own, ctl, replace, clientUrl } = await loneServer();
+  await replace(own, '--await-migration');
+  await expect.poll(() => ctl('backup', 'status')).toMatch(/^Not started: .* migration/);
+  const metrics = await (await fetch(`${clientUrl}/metrics`)).text();
+  expect(metrics.match(/^understudy_backup_(failing|age_seconds) 0$/gm)).toHaveLength(2);
+});
+
+it('backups that wait for an initial member begin after the command in the status', async () => {
+  const { own } = await loneServer();
+  const cluster = await TestCluster.prepare({ flags: [own, '--backup-interval=200ms'] });
+  onTestFinished(() => cluster.stop());
+  for (const name of ['n1', 'n2']) cluster.member(name).process.start();
+  const ctl = async (...words: string[]) =>
+    (await capture([`--endpoints=${cluster.member('n1').clientUrl}`, ...words])).stdout;
+  await expect.poll(() => ctl('backup', 'status')).toContain(`${cluster.member('n3').peerUrl} has started`);
+  const [, id = ''] = /"ctl member remove (\w+)"/.exec(await ctl('backup', 'status')) ?? [];
+  await expect.poll(() => ctl('member', 'remove', id)).toContain('removed');
+  await expect.poll(() => ctl('backup', 'status')).toContain('The last good backup');
+});

@@ -21,10 +21,10 @@ export async function askWriter<T>(status: () => BackupStatus, ask: (writer: num
 
 async function chosenWriter(status: () => BackupStatus): Promise<number> {
   for (let waitedMs = 0; ; waitedMs += CHECK_MS) {
-    const { enabled, memberId, error } = status();
+    const { enabled, memberId, error, waiting } = status();
     if (memberId !== 0) return memberId;
     if (waitedMs >= CHOICE_MS) {
-      const why = enabled ? error || 'no backup writer is chosen yet' : 'no member has --backup-url';
+      const why = enabled ? error || waiting || 'no backup writer is chosen yet' : 'no member has --backup-url';
       const text = `understudy: no backups are made: ${why}`;
       throw new RpcError(StatusCode.FAILED_PRECONDITION, text, { outcome: 'not-applied' });
     }

@@ -4,7 +4,7 @@
  */
 
 import { type BackupReportRequest, BackupStatus } from '@understudy/protocol';
-import { commands, formatId, isLearner, randomId } from '@understudy/state-machine';
+import { commands, formatId, isLearner, randomId, versionsOf } from '@understudy/state-machine';
 import { peerTimeoutMs } from '../config/peer-timeout.js';
 import type { Member } from '../member/member.js';
 import type { BackupProgress } from './backup-progress.js';
@@ -126,12 +126,14 @@ export class BackupCoordinator {
   }
 
   #whyNoWriter(nowMs: number): string {
-    const { version } = this.#member.state;
-    if (!this.#member.supports(commands.nameBackupOwner)) {
-      return `backups need cluster version ${commands.nameBackupOwner.since}, and the cluster has ${version}`;
+    if (this.#member.supports(commands.nameBackupOwner)) {
+      return this.#candidates(nowMs).length === 0 ? 'no member that has --backup-url answers' : '';
     }
-    if (this.#candidates(nowMs).length === 0) return 'no member that has --backup-url answers';
-    return whyNoBackups(this.#member);
+    const { version, members } = this.#member.state;
+    const need = `backups need cluster version ${commands.nameBackupOwner.since}, and the cluster has ${version}`;
+    const absent = members.list().find((record) => versionsOf(record) === null);
+    if (absent === undefined) return need;
+    return `${need} until the member at ${absent.peerUrls.join(', ')} has started; start it, or run "ctl member remove ${formatId(absent.id)}"`;
   }
 
   /** Backups would otherwise move between two places whenever another member takes over. */

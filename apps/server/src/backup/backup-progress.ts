@@ -6,10 +6,18 @@ type Good = Pick<BackupStatus, 'timeline' | 'index' | 'revision' | 'lastGoodMs' 
 /** Backups are late after so many intervals, each counted as a second at least. */
 const LATE_INTERVALS = 6;
 
+const NO_BACKUP: Good = { timeline: 0, index: 0, revision: 0, lastGoodMs: 0, lastFullMs: 0 };
+
 export class BackupProgress {
-  #good: Good = { timeline: 0, index: 0, revision: 0, lastGoodMs: 0, lastFullMs: 0 };
+  readonly #whyWaiting: () => string;
+  #good = NO_BACKUP;
   /** The time of the last good backup, or of the start. It is monotonic, so members' clocks need not agree. */
   #goodAtMs = performance.now();
+
+  /** `whyWaiting` is empty while backups are due. */
+  constructor(whyWaiting: () => string) {
+    this.#whyWaiting = whyWaiting;
+  }
 
   /** Keeps the newer of the two. Timelines do not order them, since each prefix counts its own; nor do wall clocks. */
   learn({ timeline, index, revision, lastGoodMs, lastFullMs, ageMs }: Good & { readonly ageMs: number }): void {
@@ -24,6 +32,12 @@ export class BackupProgress {
 
   /** Without a `problem` in `rest`, it follows from the error and the age. */
   status(rest: Partial<BackupStatus>): BackupStatus {
+    const waiting = this.#whyWaiting();
+    if (waiting !== '') {
+      // The wait for the first backup begins afterwards.
+      [this.#good, this.#goodAtMs] = [NO_BACKUP, performance.now()];
+      return BackupStatus.create({ ...rest, enabled: true, waiting });
+    }
     const ageMs = Math.round(performance.now() - this.#goodAtMs);
     const status = BackupStatus.create({ ...rest, ...this.#good, enabled: true, ageMs });
     if (status.error !== '') return { ...status, problem: status.problem ?? 'backup-failing' };

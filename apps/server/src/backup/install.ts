@@ -13,6 +13,7 @@ import { BackupCoordinator } from './backup-coordinator.js';
 import { backupMetrics } from './backup-metrics.js';
 import { BackupProgress } from './backup-progress.js';
 import { BackupWorker } from './backup-worker.js';
+import { whyNoBackups } from './member-source.js';
 import { resetBackups } from './reset-backups.js';
 
 /** The longest that a full backup on request may take. */
@@ -22,7 +23,7 @@ export function installBackups({ table, member, leaderCalls: calls, tasks, envir
   const { backup } = member.config;
   const { methods } = BackupService;
   const { methods: peer } = BackupPeerService;
-  const progress = new BackupProgress();
+  const progress = new BackupProgress(() => whyNoBackups(member));
   const coordinator = new BackupCoordinator(member, progress);
   const report = calls.add(peer.report, async (request) => ({
     status: coordinator.hear(request),

@@ -9484,6 +9484,8 @@ export interface BackupStatus {
   index: number;
   /** Absent if all is well; else backup-failing, backup-late, backup-missing or backup-unconfigured. */
   problem?: string | undefined;
+  /** Why no backups are due yet, as during a migration from etcd. It is no problem, and the age stays 0. */
+  waiting?: string | undefined;
 }
 
 export function sizeBackupStatus(m: BackupStatus): number {
@@ -9502,6 +9504,7 @@ export function sizeBackupStatus(m: BackupStatus): number {
   if (m.error !== '') n += 1 + sizeOfString(m.error);
   if (m.index !== 0) n += 1 + sizeOfUint64(m.index);
   if (m.problem !== undefined) n += 1 + sizeOfString(m.problem);
+  if (m.waiting !== undefined) n += 1 + sizeOfString(m.waiting);
   return n;
 }
 
@@ -9562,6 +9565,10 @@ export function writeBackupStatus(m: BackupStatus, w: WireWriter): void {
     w.byte(114);
     w.string(m.problem);
   }
+  if (m.waiting !== undefined) {
+    w.byte(122);
+    w.string(m.waiting);
+  }
 }
 
 export function readBackupStatus(r: WireReader, end: number): BackupStatus {
@@ -9579,6 +9586,7 @@ export function readBackupStatus(r: WireReader, end: number): BackupStatus {
   let error: string = '';
   let index: number = 0;
   let problem: string | undefined = undefined;
+  let waiting: string | undefined = undefined;
 
   while (r.pos < end) {
     const tag = r.tag(end);
@@ -9625,6 +9633,9 @@ export function readBackupStatus(r: WireReader, end: number): BackupStatus {
       case 114:
         problem = r.string(end);
         break;
+      case 122:
+        waiting = r.string(end);
+        break;
       default:
         r.unexpected(tag, end, 'understudy.v1.BackupStatus', BackupStatus.fields);
     }
@@ -9645,6 +9656,7 @@ export function readBackupStatus(r: WireReader, end: number): BackupStatus {
     error,
     index,
     problem,
+    waiting,
   };
 }
 
@@ -9665,6 +9677,7 @@ export const BackupStatus: MessageType<BackupStatus> = {
     describeField(12, 'error', 'error', 'error', 'string'),
     describeField(13, 'index', 'index', 'index', 'uint64'),
     describeField(14, 'problem', 'problem', 'problem', 'string', { oneof: '_problem' }),
+    describeField(15, 'waiting', 'waiting', 'waiting', 'string', { oneof: '_waiting' }),
   ],
   create(init?: Partial<BackupStatus>): BackupStatus {
     return {
@@ -9682,6 +9695,7 @@ export const BackupStatus: MessageType<BackupStatus> = {
       error: init?.error ?? '',
       index: init?.index ?? 0,
       problem: init?.problem,
+      waiting: init?.waiting,
     };
   },
   sizeOf: sizeBackupStatus,
