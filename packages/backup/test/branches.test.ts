@@ -2,6 +2,7 @@ import { cp, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { listBackups, verifyBackups } from '../src/index.js';
+import { findSeedUse, recordSeedUse } from '../src/making/seed.js';
 import { cloneOf, newCluster } from './ledger.js';
 import { newArchive, restored, TestMember } from './member.js';
 
@@ -233,4 +234,19 @@ test('an unrelated cluster starts the next timeline only with a permission for t
   await allow(archive.store.url);
   await writer.changesNow();
   expect(stranger.ledger.location?.timeline).toBe(2);
+});
+
+test('a timeline is an unused seed beside a drill or a recovery, until a cluster has started from it', async () => {
+  const { archive, writer } = await production();
+  const seed = { store: archive.store, timeline: 1 };
+  const restore = async (id: string) =>
+    (await newCluster({ ownerId: id.repeat(16), restoredFrom: 'a'.repeat(16) })).backUp(archive);
+  await restore('b');
+  await writer.changesNow();
+  await (await newCluster({ clusterId: 'd'.repeat(16) })).backUp(archive);
+  await recordSeedUse(archive, seed);
+  expect(await findSeedUse(archive, seed)).toEqual({ kind: 'unused' });
+  await restore('e');
+  expect(await findSeedUse(archive, seed)).toEqual({ kind: 'used' });
+  expect(await findSeedUse(archive, { ...seed, timeline: 2 })).toMatchObject({ kind: 'unknown' });
 });

@@ -74,3 +74,27 @@ it('backups that wait for an initial member begin after the command in the statu
   await expect.poll(() => ctl('member', 'remove', id)).toContain('removed');
   await expect.poll(() => ctl('backup', 'status')).toContain('The last good backup');
 });
+
+it.each(['url', 'timeline'])('--backup-restore-%s is used once, and refused if that is unknown', async (kind) => {
+  const { folder, own, replace, refusal, backUp, value } = await loneServer();
+  const seedUrl = `file://${folder}/seed`;
+  await replace(kind === 'url' ? `--backup-url=${seedUrl}` : own);
+  const flags = [own, '--backup-restore=if-any', `--backup-restore-${kind}=${kind === 'url' ? seedUrl : 1}`];
+  for (const week of ['first', 'second', 'third']) {
+    await backUp(week);
+    await replace(...flags);
+    expect(await value()).toBe(week);
+    rmSync(join(folder, 'seed'), { recursive: true, force: true });
+  }
+  rmSync(join(folder, 'own/seeds'), { recursive: true });
+  expect(await refusal(...flags)).toContain('has backups that may be newer');
+});
+
+it('if-any does not start empty under a prefix that has lost its backups', async () => {
+  const { folder, own, replace, refusal, backUp } = await loneServer();
+  await replace(own);
+  await backUp('lost');
+  await replace();
+  rmSync(join(folder, 'own/000001'), { recursive: true });
+  expect(await refusal(own, '--backup-restore=if-any')).toContain('a cluster has used this prefix');
+});

@@ -57,6 +57,8 @@ export interface MemberPlan extends KnownAtStart {
   readonly isFounding?: boolean;
   /** Why the new cluster must come from a backup, if it must not start empty. */
   readonly restoreReason?: string;
+  /** The cluster that it then replaces. */
+  readonly lostClusterId?: string;
 }
 
 /** Start as a standby. */

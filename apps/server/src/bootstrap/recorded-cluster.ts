@@ -62,6 +62,7 @@ export function checkRecord(
   if (backup && backup.restore !== 'never' && record.voters.length > 0) {
     return {
       ...plan,
+      lostClusterId: record.clusterId,
       restoreReason: `cluster ${record.clusterId} has lost its volumes, and only a backup replaces it. ${giveUp}`,
     };
   }

@@ -73,7 +73,10 @@ describe.skipIf(lacksNamespaces())('the cluster record', { timeout: 240_000 }, (
     flags.splice(-1, 1, store('none'));
     await start(0).logs(/only a backup replaces it.*--backup-restore/s);
     await waitUntil('the pod exits', () => !pod(0).process.running);
-    flags.splice(-1, 1, store('backups'));
+    flags.push(`--backup-restore-url=file://${site.directory}`);
+    await start(0).logs(/neither .* has a backup of the lost cluster/);
+    await waitUntil('the pod exits', () => !pod(0).process.running);
+    flags.splice(-1, 1, `--backup-restore-url=file://${join(site.directory, 'backups')}`);
     start(0);
     await ready(0);
     await waitUntil('the record is taken over', () => api.record?.data['clusterId'] !== before);

@@ -40,6 +40,7 @@ export interface Heartbeat extends Point {
 }
 
 export const TIMELINES = 'timelines';
+export const SEEDS = 'seeds';
 
 const TIMELINE_NAME = /^timelines\/(\d{6})-([\da-f]{16})-([\da-f]{16})$/;
 const BACKUP_NAME = /^\d{6}\/(full|changes)\/(\d{16})-(\d{1,16})-(\d{1,16})-(\d{1,16})-(\d{1,15})$/;
@@ -54,6 +55,11 @@ export function timelineName({ number, ownerId, clusterId }: Timeline): string {
 export function parseTimeline({ name }: StoredObject): Timeline | null {
   const [, number, ownerId = '', clusterId = ''] = TIMELINE_NAME.exec(name) ?? [];
   return number === undefined ? null : { number: Number(number), ownerId, clusterId };
+}
+
+/** `digest` identifies the seed, and `timeline` is the first that can descend from it. */
+export function seedName(digest: string, timeline: number): string {
+  return `${SEEDS}/${digest}-${padded(timeline, 6)}`;
 }
 
 export function folderOf(timeline: number, kind: Backup['kind']): string {

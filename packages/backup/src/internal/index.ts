@@ -1,2 +1,5 @@
 /** For Understudy's own packages. It may change in any release. */
+
+export { listTimelines } from '../archive/archive.js';
 export { NEXT_TIMELINE } from '../making/ledger.js';
+export { findSeedUse, isSamePlace, recordSeedUse } from '../making/seed.js';

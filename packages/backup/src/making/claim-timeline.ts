@@ -46,7 +46,7 @@ export async function claimTimeline(
 }
 
 /** Writes an object whose name is all that matters. It is not encrypted. */
-export function putMarker({ store }: Archive, name: string, signal: AbortSignal): Promise<void> {
+export function putMarker({ store }: Archive, name: string, signal?: AbortSignal): Promise<void> {
   async function* content(): AsyncGenerator<Uint8Array> {
     const writer = new RecordWriter();
     writer.time(Date.now());

@@ -1,6 +1,8 @@
 /** Tells a backup directory that was never used from one whose volume is not mounted. Neither has anything to list. */
 import { lstat, readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { dirname, join, relative, sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { BackupError, type ObjectStore } from '@understudy/backup';
 
 export type BackupDirectory =
   /** Listing it shows what it has, or why it cannot be read. */
@@ -12,6 +14,19 @@ export type BackupDirectory =
   | { readonly kind: 'unmounted'; readonly mountPoint: string };
 
 const MOUNT_TABLES = { configured: '/etc/fstab', active: '/proc/self/mounts' };
+
+/** True for a directory that is yet to be created. Throws BackupError `unavailable` if its volume may be missing. */
+export async function isNewDirectory({ url }: ObjectStore): Promise<boolean> {
+  if (!url.startsWith('file:')) return false;
+  const path = fileURLToPath(url);
+  const directory = await inspectBackupDirectory(path);
+  if (directory.kind === 'listable' || directory.kind === 'new') return directory.kind === 'new';
+  const text =
+    directory.kind === 'unmounted'
+      ? `/etc/fstab has a volume at ${directory.mountPoint}, which is not mounted; mount it`
+      : 'the directory does not exist, and its volume may not be mounted; mount it, or create the directory if there are no backups yet';
+  throw new BackupError('unavailable', `cannot look for backups in ${path}: ${text}`);
+}
 
 /** `path` is absolute. */
 export async function inspectBackupDirectory(path: string, tables = MOUNT_TABLES): Promise<BackupDirectory> {

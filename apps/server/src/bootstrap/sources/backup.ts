@@ -1,17 +1,32 @@
 /** `--backup-restore`: a machine that is about to bootstrap a cluster takes the state from the newest backup. */
-import { fileURLToPath } from 'node:url';
-import { BackupError, openRestore, openStore, type Policy, type Restore } from '@understudy/backup';
+import { type Archive, BackupError, openRestore, openStore, type Policy, type Restore } from '@understudy/backup';
+import { listTimelines, recordSeedUse } from '@understudy/backup/internal';
 import { ConfigError, restoreFounder } from '@understudy/data-dir';
 import type { RestoreSource } from '../../config/backup-config.js';
 import type { Config } from '../../config/config.js';
+import type { Environment } from '../../environment.js';
 import type { Logger } from '../../telemetry/logger.js';
 import type { MemberPlan } from '../decision.js';
-import { inspectBackupDirectory } from './backup-directory.js';
+import { type BackupChoice, type Backups, chooseBackups } from './backup-choice.js';
+import { isNewDirectory } from './backup-directory.js';
 
 const PROGRESS_BYTES = 256 * 1024 * 1024;
 
+interface RestoreDeps {
+  readonly logger: Logger;
+  readonly environment: Pick<Environment, 'openBackupStore'>;
+}
+
+type RestoreConfig = Pick<Config, 'backup' | 'dataDir' | 'policySettings' | 'restoreSource'>;
+type RestorePlan = Pick<MemberPlan, 'bootstrap' | 'founders' | 'lostClusterId' | 'memberId' | 'restoreReason'>;
+
 /** True if the data directory now has the only member of the new cluster; false if the plan is to be followed. */
-export async function bootstrapFromBackup(plan: MemberPlan, config: Config, logger: Logger): Promise<boolean> {
+export async function bootstrapFromBackup(
+  deps: RestoreDeps,
+  config: RestoreConfig,
+  plan: RestorePlan,
+): Promise<boolean> {
+  const { logger } = deps;
   const { dataDir } = config;
   const backup = config.restoreSource ?? config.backup;
   const own = plan.bootstrap.find(({ id }) => id === plan.memberId);
@@ -26,8 +41,7 @@ export async function bootstrapFromBackup(plan: MemberPlan, config: Config, logg
     );
   }
   if (plan.restoreReason !== undefined) logger.warn(plan.restoreReason);
-  const isRequired = backup.restore === 'always' || plan.restoreReason !== undefined;
-  const restore = await openNewest(backup, isRequired, dataDir, logger);
+  const restore = await openSource(deps, config, plan, backup);
   if (restore === null) return false;
   const { timeline, revision, raisedRevision, timeMs, keys, warnings } = restore;
   const policy = initialPolicy(restore.policy, config.policySettings, plan.bootstrap.length);
@@ -54,49 +68,80 @@ export function initialPolicy(restored: Policy | null, fromFlags: Policy, voters
   return voters === 1 ? restored : { ...(restored ?? fromFlags), activeSize: voters };
 }
 
-/** Throws BackupError: `not-found` for a directory that is yet to be created, `unavailable` if its volume may be missing. */
-async function checkDirectory(path: string): Promise<void> {
-  const directory = await inspectBackupDirectory(path);
-  if (directory.kind === 'listable') return;
-  if (directory.kind === 'new') throw new BackupError('not-found', `${path} does not exist, so it has no backup`);
-  const text =
-    directory.kind === 'unmounted'
-      ? `/etc/fstab has a volume at ${directory.mountPoint}, which is not mounted; mount it`
-      : 'the directory does not exist, and its volume may not be mounted; mount it, or create the directory if there are no backups yet';
-  throw new BackupError('unavailable', `cannot look for backups in ${path}: ${text}`);
+/** Null if the cluster starts empty. */
+async function openSource(
+  { logger, environment: { openBackupStore = openStore } }: RestoreDeps,
+  { backup, dataDir }: RestoreConfig,
+  plan: RestorePlan,
+  { url, keys, restore: when, timeline }: RestoreSource,
+): Promise<Restore | null> {
+  const named = { store: openBackupStore(url), keys, timeline };
+  const own = backup && { store: openBackupStore(backup.url), keys: backup.keys };
+  try {
+    const choice = await chooseBackups(named, own, plan.lostClusterId);
+    if (choice.kind === 'used-seed')
+      logger.warn(
+        '--backup-restore-url and --backup-restore-timeline are ignored: a cluster has started from them before, and has its own backups',
+      );
+    const isRequired = when === 'always' || timeline !== undefined || plan.restoreReason !== undefined;
+    const restore = await openChosen(choice, isRequired, dataDir, logger);
+    if (choice.kind === 'new-seed') await recordSeed(choice.own, named, logger);
+    return restore;
+  } catch (cause) {
+    throw cause instanceof BackupError ? ConfigError.forFlag('backup-restore', cause.message, { cause }) : cause;
+  } finally {
+    named.store.close();
+    own?.store.close();
+  }
 }
 
-/** Null if there is none, and the cluster may start empty. A store that fails is never taken for an empty one. */
-async function openNewest(
-  { url, keys, timeline }: RestoreSource,
+/** Null only if no cluster has ever used the prefix. A store that fails is never taken for an empty one. */
+async function openChosen(
+  { kind, from }: BackupChoice,
   isRequired: boolean,
   dataDir: string,
   logger: Logger,
 ): Promise<Restore | null> {
-  const store = openStore(url);
+  const { store, timeline } = from;
+  logger.info({ url: store.url }, 'looking for the newest backup, to bootstrap the cluster from it');
+  const isNew = await isNewDirectory(store);
+  if (isNew || (await listTimelines(from)).length === 0) {
+    const text = `${store.url} ${isNew ? 'does not exist, so it ' : ''}has no backup`;
+    if (isRequired) throw new BackupError('not-found', text);
+    logger.warn(`${text}; the cluster starts empty`);
+    return null;
+  }
+  try {
+    return await openRestore(from, { timeline, temporaryFolder: dataDir, onProgress: progressLog(logger) });
+  } catch (cause) {
+    if (!(cause instanceof BackupError)) throw cause;
+    const refuse = (advice: string) => ConfigError.forFlag('backup-restore', `${cause.message}; ${advice}`, { cause });
+    if (cause.reason === 'branches') {
+      throw refuse(
+        `choose one with ${kind === 'used-seed' ? '"ctl backup restore --timeline"' : '--backup-restore-timeline'}`,
+      );
+    }
+    if (cause.code !== 'not-found' || timeline !== undefined) throw cause;
+    throw refuse(
+      'a cluster has used this prefix, so its backups may be lost. To start empty, remove the restore flags',
+    );
+  }
+}
+
+/** A failure need not stop the restore: without the record, the next bootstrap refuses. */
+function recordSeed(own: Archive, seed: Backups, logger: Logger): Promise<void> {
+  return recordSeedUse(own, seed).catch(({ message }: Error) =>
+    logger.warn(
+      `could not record this restore: ${message}. Remove --backup-restore-url and --backup-restore-timeline, or the next restore will refuse them`,
+    ),
+  );
+}
+
+function progressLog(logger: Logger): (bytes: number, totalBytes: number) => void {
   let shownAt = 0;
-  const onProgress = (bytes: number, totalBytes: number): void => {
+  return (bytes, totalBytes) => {
     if (bytes - shownAt < PROGRESS_BYTES) return;
     shownAt = bytes;
     logger.info({ bytes, totalBytes }, 'downloading backups');
   };
-  logger.info({ url: store.url }, 'looking for the newest backup, to bootstrap the cluster from it');
-  try {
-    if (store.url.startsWith('file:')) await checkDirectory(fileURLToPath(store.url));
-    return await openRestore({ store, keys }, { timeline, temporaryFolder: dataDir, onProgress });
-  } catch (cause) {
-    if (!(cause instanceof BackupError)) throw cause;
-    if (cause.reason === 'branches') {
-      throw ConfigError.forFlag('backup-restore', `${cause.message}; choose one with --backup-restore-timeline`, {
-        cause,
-      });
-    }
-    if (cause.code !== 'not-found' || isRequired || timeline !== undefined) {
-      throw ConfigError.forFlag('backup-restore', cause.message, { cause });
-    }
-    logger.warn(`${cause.message}; the cluster starts empty`);
-    return null;
-  } finally {
-    store.close();
-  }
 }

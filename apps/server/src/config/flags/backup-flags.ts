@@ -66,7 +66,7 @@ export const BACKUP_FLAGS: FlagGroup = {
       value: 'url',
       own: true,
       indirect: true,
-      help: 'where --backup-restore reads, if not from --backup-url; nothing is written there',
+      help: 'where --backup-restore reads, if not from --backup-url; it is used once, and nothing is written there',
     },
     {
       name: 'backup-restore-timeline',
@@ -75,7 +75,7 @@ export const BACKUP_FLAGS: FlagGroup = {
       own: true,
       range: [1, 999_999],
       indirect: true,
-      help: 'the timeline that --backup-restore reads; needed if several clusters made backups under the prefix at the same time',
+      help: 'the timeline that --backup-restore reads, once; needed if several clusters made backups under the prefix at the same time',
     },
   ],
 };

@@ -86,7 +86,7 @@ export async function openMemberLog(
     const decision = await decideStart({ disk: environment.disk, dial: peerPort.dial, logger }, config, activation);
     if (decision.kind === 'standby' || decision.kind === 'wait') return decision;
     if (decision.kind === 'reopen') return await reopenLog(deps, config, place, rolledBack);
-    if (await bootstrapFromBackup(decision, config, logger)) return await reopenLog(deps, config, place, null);
+    if (await bootstrapFromBackup(deps, config, decision)) return await reopenLog(deps, config, place, null);
     return await createLog(deps, config, place, decision);
   } catch (error) {
     throw explainLog(error, config);
