@@ -22,7 +22,7 @@ resources:
   limits: { memory: 1Gi }
 
 persistence:
-  # The quota is a quarter of it, at most 2 GiB. docs/kubernetes.md says how to enlarge volumes.
+  # The quota of a new store is a quarter of it, at most 2 GiB. docs/kubernetes.md says how to enlarge volumes.
   size: 8Gi
   # Default: that of the Kubernetes cluster. It cannot change after the installation.
   storageClass: ""
@@ -87,7 +87,7 @@ ipv6: false
 # The policy of a new cluster; later, "ctl policy set" changes it. A pod that restarts keeps its vote for failoverAfter.
 policy:
   failoverAfter: 60s
-# More flags of the server, without dashes: { log-level: debug }. They override the chart's auto-compaction-retention (1h)
+# More flags of the server, without dashes: { log-level: debug }. They override a new store's auto-compaction-retention (1h)
 # and quota-backend-bytes.
 flags: {}
 # A new cluster refuses clients until "ctl migrate cutover" opens it.
@@ -112,6 +112,7 @@ podMonitor:
 
 serviceAccount:
   annotations: {}
+# On OpenShift, set runAsUser, runAsGroup and fsGroup to null.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 65532

@@ -16,6 +16,8 @@ const podOf = (objects: Manifest[]) => setOf(objects).spec.template;
 const containerOf = (objects: Manifest[]) => podOf(objects).spec.containers[0];
 const storageFlags = (objects: Manifest[]) =>
   containerOf(objects).args.filter((arg: string) => /compaction|quota/.test(arg));
+const storageDefaults = (objects: Manifest[]) =>
+  containerOf(objects).env.flatMap(({ name, value }: Manifest) => (name.includes('_STATEFULSET_') ? value : []));
 const object = (kind: string, name: string, rest = {}) => ({ apiVersion: 'v1', kind, metadata: { name }, ...rest });
 const afterUninstall = (objects: Manifest[]) => [
   ...objects.filter(({ metadata }) => metadata.annotations?.['helm.sh/resource-policy'] === 'keep'),
@@ -61,10 +63,9 @@ describe.skipIf(lacks('helm'))('the chart', { tags: ['slow'] }, () => {
 
   it('has no workload but the StatefulSet, no hook, and leaves the cluster record to the leader', async () => {
     const objects = await install();
-    const kinds = 'ConfigMap PodDisruptionBudget Role RoleBinding Secret Service ServiceAccount StatefulSet';
+    const kinds = 'PodDisruptionBudget Role RoleBinding Secret Service ServiceAccount StatefulSet';
     expect([...new Set(objects.map(({ kind }) => kind))].sort().join(' ')).toBe(kinds);
     expect(JSON.stringify(objects)).not.toMatch(/helm\.sh\/hook|lifecycle|initContainers/);
-    expect(named(allOf(objects, 'ConfigMap'), 'understudy-cluster')).toBeUndefined();
   });
 
   it('has the same pods for any number of replicas, and in any namespace', async () => {
@@ -89,23 +90,24 @@ describe.skipIf(lacks('helm'))('the chart', { tags: ['slow'] }, () => {
   });
 
   it.each([
-    ['1Gi', 2 ** 28],
+    ['100Mi', 2 ** 24],
+    ['5Gi', 5 * 2 ** 28],
     ['1Ti', 2 ** 31],
-  ])('compacts, and gives a volume of %s a quota of %i, also after a reinstallation', async (size, bytes) => {
-    const installed = afterUninstall(await install());
-    const objects = await install(`persistence.size=${size}`, { installed });
-    expect(storageFlags(objects)).toEqual(['--auto-compaction-retention=1h', `--quota-backend-bytes=${bytes}`]);
+  ])('offers a new store of %s compaction and a quota of %i, with and without lookup', async (size, bytes) => {
+    const objects = await render(`persistence.size=${size}`);
+    expect([storageFlags(objects), storageDefaults(objects)]).toEqual([[], ['1h', String(bytes)]]);
+    expect(podOf(await install(`persistence.size=${size}`))).toEqual(podOf(objects));
   });
 
-  it('prefers flags and variables to its defaults, and prints numbers in full', async () => {
+  it('prints numbers in full', async () => {
     const flags = ['--set-json=flags.auto-compaction-retention=1000000'];
-    const objects = await install('extraEnv[0].name=ETCD_QUOTA_BACKEND_BYTES', { flags });
+    const objects = await install('', { flags });
     expect(storageFlags(objects)).toEqual(['--auto-compaction-retention=1000000']);
   });
 
   it('omits a flag or a policy setting that is null, but not one that is 0', async () => {
     const objects = await install('flags.quota-backend-bytes=null,flags.auto-compaction-retention=0,policy.typo=null');
-    expect(storageFlags(objects)).toEqual([`--quota-backend-bytes=${2 ** 31}`, '--auto-compaction-retention=0']);
+    expect(storageFlags(objects)).toEqual(['--auto-compaction-retention=0']);
     expect(containerOf(objects).args).toContain('--policy=failoverAfter=60s');
   });
 
@@ -128,7 +130,6 @@ describe.skipIf(lacks('helm'))('the chart', { tags: ['slow'] }, () => {
     ['voters=4', 'voters'],
     ['resources.limits.memory=256Mi', 'a pod needs 512Mi or more'],
     ['resources.limits.memory=null', 'memory'],
-    ['persistence.size=100Mi', 'a pod needs 200Mi or more'],
     ['replicas=0,persistence.whenScaled=Delete', 'would delete all data'],
     ['tls.enabled=false,tls.clientCertificates=true', 'need tls.enabled'],
     ['auth.enabled=false,auth.resetPassword=true', 'needs auth.enabled'],
@@ -151,12 +152,10 @@ describe.skipIf(lacks('helm'))('the chart', { tags: ['slow'] }, () => {
   });
 
   describe('without lookup', () => {
-    it('asks for a name or a quota that it would have to guess', async () => {
-      const chart = parentOf(CHART, ['locks']);
-      await expect(render('', { chart })).rejects.toThrow('needs nameOverride');
+    it('refuses two aliases that would be one store', async () => {
+      const chart = parentOf(CHART, ['locks', 'config']);
+      await expect(render('', { chart })).rejects.toThrow('two stores of this release are called understudy');
       await render('locks.nameOverride=locks', { chart });
-      await expect(render('persistence.size=1Gi')).rejects.toThrow(/needs flags.quota-backend-bytes.* 268435456;/);
-      await render('persistence.size=1Gi,flags.quota-backend-bytes=268435456');
     });
 
     it('renders the same objects each time, and no secret', async () => {
@@ -241,6 +240,26 @@ describe.skipIf(lacks('helm'))('the chart', { tags: ['slow'] }, () => {
     });
   });
 
+  describe.skipIf(lacksReleases())('over a release of the chart 0.1.0', () => {
+    let released: string;
+    beforeAll(async () => {
+      await unpackRelease({ version: 5, commit: 'c6022d32' }, join(directory, '0.1.0'));
+      released = join(directory, '0.1.0/deploy/helm/understudy');
+    });
+
+    it.each([
+      ['persistence.size=1Gi', []],
+      ['flags.auto-compaction-retention=5h,extraEnv[0].name=ETCD_QUOTA_BACKEND_BYTES', []],
+      ['persistence.size=5Gi', [object('PersistentVolumeClaim', 'data-understudy-0')]],
+    ])('keeps the defaults that it chose for %s, also after a reinstallation', async (settings, older) => {
+      const before = await render(settings, { chart: released, installed: older });
+      const upgraded = await render(settings, { installed: before });
+      for (const after of [upgraded, await render(settings, { installed: afterUninstall(upgraded) })]) {
+        expect([storageFlags(after), storageDefaults(after)]).toEqual([storageFlags(before), []]);
+      }
+    });
+  });
+
   describe.skipIf(lacksReleases())('over a release of the first chart', () => {
     let released: string;
     beforeAll(async () => {
@@ -287,6 +306,8 @@ describe.skipIf(lacks('helm'))('the chart', { tags: ['slow'] }, () => {
       const [locks, more] = allOf(after, 'StatefulSet');
       expect(immutableFields(locks)).toEqual(immutableFields(setOf(installed)));
       expect(more.metadata.name).toBe('shop-more');
+      const offline = await render('', { release: 'shop', chart: parentOf(CHART, ['locks']) });
+      expect(immutableFields(setOf(offline))).toEqual(immutableFields(setOf(installed)));
     });
 
     it('finds the store of an alias without its StatefulSet and generated secrets, or asks', async () => {
@@ -295,13 +316,11 @@ describe.skipIf(lacks('helm'))('the chart', { tags: ['slow'] }, () => {
       const nameWith = async (installed: Manifest[], more = '') =>
         setOf(await render(values + more, { ...options, installed })).metadata.name;
       const before = await install(values, { release: 'shop', chart: parentOf(released, ['locks']) });
-      const after = await render(values, { ...options, installed: before });
       const claim = object('PersistentVolumeClaim', 'data-shop-understudy-0');
       expect(await nameWith(allOf(before, 'Service'))).toBe('shop-understudy');
-      expect(await nameWith(afterUninstall(after))).toBe('shop-understudy');
       await expect(nameWith([claim])).rejects.toThrow('set nameOverride=understudy');
       expect(await nameWith([claim], ',locks.nameOverride=understudy')).toBe('shop-understudy');
-      expect(await nameWith([claim, ...afterUninstall(await install(values, options))])).toBe('shop-locks');
+      expect(await nameWith([claim, object('PersistentVolumeClaim', 'data-shop-locks-0')])).toBe('shop-locks');
     });
   });
 });

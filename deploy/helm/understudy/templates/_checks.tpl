@@ -29,19 +29,15 @@
 {{- if and (regexMatch "^[0-9]" (include "understudy.name" .)) (not (include "understudy.installed" . | fromJson)) -}}
 {{- fail (printf "the Service %s must begin with a letter; set fullnameOverride" (include "understudy.name" .)) -}}
 {{- end -}}
-{{- if not (include "understudy.hasLookup" .) -}}
-{{- include "understudy.checkOffline" . -}}
-{{- end -}}
+{{- include "understudy.claimName" . -}}
 {{- end -}}
 
-{{/* Without lookup, the chart cannot tell a first installation from a later one, and must destroy nothing in either. */}}
-{{- define "understudy.checkOffline" -}}
-{{- if and (ne .Chart.Name "understudy") (not .Values.nameOverride) (not .Values.fullnameOverride) -}}
-{{- fail (printf "without lookup (helm template, Argo CD), the alias %s needs nameOverride, since another name would mean empty volumes. For a new store, set it to %s; for an existing one, to its pods' label app.kubernetes.io/name" .Chart.Name (include "understudy.alias" .)) -}}
+{{/* Refuses two stores with one name, as of two aliases without lookup. Only .Release is shared by all subcharts. */}}
+{{- define "understudy.claimName" -}}
+{{- $name := include "understudy.name" . -}}
+{{- $key := print "understudy/" $name -}}
+{{- if ne (dig $key .Template.BasePath .Release) .Template.BasePath -}}
+{{- fail (printf "two stores of this release are called %s. Set nameOverride for each: for a new store, to its alias; for an existing one, to its pods' label app.kubernetes.io/name" $name) -}}
 {{- end -}}
-{{- with include "understudy.defaultQuota" . -}}
-{{- if lt (int64 .) 2147483648 -}}
-{{- fail (printf "without lookup (helm template, Argo CD), persistence.size=%s needs flags.quota-backend-bytes, since existing data may exceed the quota that fits. For a new store, set it to %s; for an existing one, to its current quota (the server's default is 2147483648)" $.Values.persistence.size .) -}}
-{{- end -}}
-{{- end -}}
+{{- $_ := set .Release $key .Template.BasePath -}}
 {{- end -}}

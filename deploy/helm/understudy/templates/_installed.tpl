@@ -53,18 +53,9 @@ while volumes are enlarged, and after an uninstall.
 {{- end -}}
 
 {{/*
-Whose defaults apply to compaction and quota: "chart" or "server". Existing data keeps the ones that it began with, since
-the chart's would delete its history, and may be less than its size.
+Whose defaults for compaction and quota the chart 0.1.0 has chosen for this store: "chart" or "server". If it is empty, the
+pods decide, since only they know whether the store is new.
 */}}
-{{- define "understudy.storageDefaults" -}}
-{{- $name := include "understudy.name" . -}}
-{{- $exists := or (include "understudy.installed" . | fromJson) (include "understudy.record" . | fromJson) -}}
-{{- range until (int .Values.voters) -}}
-  {{- $exists = or $exists (lookup "v1" "PersistentVolumeClaim" $.Release.Namespace (printf "data-%s-%d" $name .)) -}}
-{{- end -}}
-{{- if or $exists (and .Release.IsUpgrade (not (include "understudy.hasLookup" .))) -}}
-  {{- lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-defaults" $name) | dig "data" "storage" "server" -}}
-{{- else -}}
-  chart
-{{- end -}}
+{{- define "understudy.pinnedDefaults" -}}
+{{- lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-defaults" (include "understudy.name" .)) | dig "data" "storage" "" -}}
 {{- end -}}

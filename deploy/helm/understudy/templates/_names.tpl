@@ -20,7 +20,7 @@
   {{- $aliased := include "understudy.nameOf" (list . $alias) -}}
   {{- $labels := include "understudy.storeLabels" (list . $plain) | fromJson -}}
   {{- if and (not $labels) (ne $plain $aliased) (lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-0" $plain)) -}}
-    {{- if not (include "understudy.storeLabels" (list . $aliased) | fromJson) -}}
+    {{- if not (or (include "understudy.storeLabels" (list . $aliased) | fromJson) (lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-0" $aliased))) -}}
       {{- fail (printf "the claim data-%s-0 may belong to the alias %s. To continue with its data, set nameOverride=understudy; for a new store, nameOverride=%s" $plain .Chart.Name $alias) -}}
     {{- end -}}
   {{- end -}}

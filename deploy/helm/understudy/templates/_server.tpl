@@ -42,13 +42,13 @@ namespace: a copy in another namespace must not reach the original.
 {{- if .Values.awaitMigration }}
 - --await-migration
 {{- end }}
-{{- if eq (include "understudy.storageDefaults" .) "chart" }}
+{{- if eq (include "understudy.pinnedDefaults" .) "chart" }}
 {{- if not (include "understudy.isSet" (list . "auto-compaction")) }}
 - --auto-compaction-retention=1h
 {{- end }}
+{{- if not (include "understudy.isSet" (list . "quota-backend-bytes")) }}
+- --quota-backend-bytes={{ include "understudy.quotaBytes" . }}
 {{- end }}
-{{- with include "understudy.defaultQuota" . }}
-- --quota-backend-bytes={{ . }}
 {{- end }}
 {{- if .Values.backup.url }}
 - --backup-interval={{ .Values.backup.interval }}
@@ -105,6 +105,13 @@ namespace: a copy in another namespace must not reach the original.
 {{- /* On the volume, the compiled code outlasts the pod, whose next start is faster. */}}
 - name: NODE_COMPILE_CACHE
   value: /var/lib/understudy/cache
+{{- if not (include "understudy.pinnedDefaults" .) }}
+{{- /* Variables, since an older image would refuse the flags. */}}
+- name: UNDERSTUDY_STATEFULSET_AUTO_COMPACTION_RETENTION
+  value: 1h
+- name: UNDERSTUDY_STATEFULSET_QUOTA_BACKEND_BYTES
+  value: {{ include "understudy.quotaBytes" . | quote }}
+{{- end }}
 {{- /* With the following, "kubectl exec POD -- ctl" needs no flags. */}}
 - name: UNDERSTUDYCTL_ENDPOINTS
 {{- if .Values.tls.existingSecret }}

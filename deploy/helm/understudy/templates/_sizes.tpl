@@ -9,20 +9,10 @@
 {{- include "understudy.MiB" .Values.resources.limits.memory -}}
 {{- end -}}
 
-{{/* A volume needs three times the quota and 100 MiB (docs/sizing.md). At most the server's default of 2 GiB. */}}
+{{/* A volume needs three times the quota and 100 MiB (docs/sizing.md). From 16 MiB to the server's default of 2 GiB. */}}
 {{- define "understudy.quotaBytes" -}}
 {{- $volume := include "understudy.MiB" .Values.persistence.size | int -}}
-{{- if lt $volume 200 -}}
-  {{- fail (printf "persistence.size is %s, and a pod needs 200Mi or more" .Values.persistence.size) -}}
-{{- end -}}
-{{- min 2048 (div $volume 4) (div (sub $volume 100) 3) | mul 1048576 -}}
-{{- end -}}
-
-{{/* The quota that the chart sets; empty if the values or the server's default decide. */}}
-{{- define "understudy.defaultQuota" -}}
-{{- if and (eq (include "understudy.storageDefaults" .) "chart") (not (include "understudy.isSet" (list . "quota-backend-bytes"))) -}}
-  {{- include "understudy.quotaBytes" . -}}
-{{- end -}}
+{{- min 2048 (div $volume 4) (div (sub $volume 100) 3) | max 16 | mul 1048576 -}}
 {{- end -}}
 
 {{/* The memory request is lowered to the limit, so that the limit can be set alone. */}}

@@ -18,7 +18,8 @@ metadata:
   labels: {{- include "understudy.labels" . | nindent 4 }}
 rules:
   - { apiGroups: [apps], resources: [statefulsets], resourceNames: [{{ $name }}], verbs: [get] }
-  - { apiGroups: [""], resources: [configmaps], resourceNames: [{{ include "understudy.recordName" . }}], verbs: [get, create, patch] }
+  # OpenShift requires "delete" to change the record's owner.
+  - { apiGroups: [""], resources: [configmaps], resourceNames: [{{ include "understudy.recordName" . }}], verbs: [get, create, patch, delete] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -100,7 +100,8 @@ export class ControlPlane {
       ...[`--token-auth-file=${this.#at('tokens.csv')}`, '--authorization-mode=RBAC', `--feature-gates=${FEATURES}`],
       ...[`--service-account-key-file=${key}`, `--service-account-signing-key-file=${key}`],
       ...['--service-account-issuer=https://kubernetes.default.svc', `--service-cluster-ip-range=${SERVICE_RANGE}`],
-      '--enable-admission-plugins=PodTopologyLabels',
+      // OpenShift enables the second one.
+      '--enable-admission-plugins=PodTopologyLabels,OwnerReferencesPermissionEnforcement',
     ]);
     await waitUntil('the API server is ready', () => this.api.call('GET', '/readyz'), START_MS, 500);
   }

@@ -130,6 +130,11 @@ export class Release {
     return this.lab.plane.api.call('GET', `/apis/apps/v1/namespaces/${this.namespace}/statefulsets/understudy`);
   }
 
+  /** A field of the cluster record. */
+  recorded(field: string): Promise<string> {
+    return this.shell(`kubectl get configmap understudy-cluster -o jsonpath={.data.${field}}`);
+  }
+
   async secret(name: string, key: string): Promise<string> {
     return secretText(await this.lab.plane.api.call<KeyedObject>('GET', pathOf('secrets', this.namespace, name)), key);
   }

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:tls';
 import { Authority } from '@understudy/testbed';
-import { blocksOf, follow } from '../follow-manual.js';
+import { follow, syncWithoutLookup } from '../follow-manual.js';
 import { CHART, type Release } from '../release.js';
 import type { Scenario } from './scenario.js';
 
@@ -57,15 +57,13 @@ export const MANUAL_SCENARIOS: readonly Scenario[] = [
     name: 'page-gitops',
     async run(trial) {
       const { release } = trial;
-      const render = `helm template understudy ${CHART}`;
-      const sync = () => release.shell(`${render} -f - <<'END' | kubectl apply -f -\n${blocksOf('GitOps', 'yaml')}END`);
-      const record = () => release.shell('kubectl get configmap understudy-cluster -o jsonpath={.data.clusterId}');
+      const sync = () => syncWithoutLookup(release, CHART);
       await follow(release, 'GitOps');
       await sync();
       await trial.startWriter();
-      const clusterId = await record();
+      const clusterId = await release.recorded('clusterId');
       await trial.step('second sync', sync);
-      assert.equal(await record(), clusterId);
+      assert.equal(await release.recorded('clusterId'), clusterId);
       assert.equal(release.tenant.everLived.length, 3, 'a sync restarts no pod');
     },
   },

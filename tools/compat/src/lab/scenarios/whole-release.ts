@@ -1,8 +1,9 @@
 /** Scaling to zero, upgrades in bad conditions, copies, and the upgrade from the last release. */
 import { strict as assert } from 'node:assert';
-import { follow } from '../follow-manual.js';
+import { follow, syncWithoutLookup } from '../follow-manual.js';
 import { RELEASED_TAG } from '../lab.js';
 import { CLUSTER_DOMAINS } from '../network.js';
+import { CHART } from '../release.js';
 import * as releaseSteps from '../release-steps.js';
 import * as steps from '../steps.js';
 import type { Scenario } from './scenario.js';
@@ -15,11 +16,27 @@ export const WHOLE_RELEASE_SCENARIOS: readonly Scenario[] = [
       const { release } = trial;
       await release.shell(`helm install understudy ${release.lab.released?.chart} --set image.tag=${RELEASED_TAG}`);
       await trial.startWriter();
+      const storageFlags = () => String(release.pods[0]?.spec.containers[0].args).match(/(compaction|quota)[^,]*/g);
+      const before = storageFlags();
       await trial.step('upgrade of chart and server', () => follow(release, 'Upgrade'));
-      const hasRecord = () => release.shell('kubectl get configmap understudy-cluster').then(Boolean);
-      await release.until('the cluster record exists', hasRecord);
-      assert.doesNotMatch(String(release.pods[0]?.spec.containers[0].args), /auto-compaction/);
+      await release.until('the cluster record exists', () => release.recorded('clusterId').then(Boolean));
+      assert.deepEqual(storageFlags(), before);
+      assert.notEqual(await release.recorded('storageDefaults'), 'true');
       await steps.loseVolume(trial, 0);
+    },
+  },
+  {
+    name: 'sync-from-release',
+    usesReleased: true,
+    async run(trial) {
+      const { release } = trial;
+      await follow(release, 'GitOps');
+      await syncWithoutLookup(release, `${release.lab.released?.chart} --set image.tag=${RELEASED_TAG}`);
+      await trial.startWriter();
+      const compacts = String(release.pods[0]?.spec.containers[0].args).includes('auto-compaction');
+      await trial.step('upgrade of chart and server', () => syncWithoutLookup(release, CHART));
+      const isKept = async () => (await release.recorded('storageDefaults')) === String(compacts);
+      await release.until('the store has kept its defaults', isKept);
     },
   },
   {
