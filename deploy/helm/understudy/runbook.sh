@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Disaster recovery for a release of this chart: docs/kubernetes.md. Each command verifies before it deletes, and stops at
-# the first error. After an error or an interrupt, run it again.
+# Disaster recovery for a release of this chart: docs/kubernetes.md. Each command checks what it needs before it stops a
+# pod, verifies before it deletes, and stops at the first error. After an error or an interrupt, run it again.
 # shellcheck disable=SC2016 # The $ in single quotes is jq's.
 set -euo pipefail
 
@@ -14,11 +14,12 @@ commands:
   erase     delete all volumes, and start a new cluster
 
 options:
-  --yes                 delete without asking
-  -n, --namespace NAME  default: that of kubectl's context
-  --survivor ORDINAL    recover this pod's volume, without comparing it with the others
-  --snapshot FILE       restore this local file, of Understudy or of etcd
-  --replicas COUNT      how many pods to start afterwards; default: as many as before
+  --yes                  delete without asking
+  -n, --namespace NAME   default: that of kubectl's context
+  --survivor ORDINAL     recover this pod's volume, without comparing it with the others
+  --snapshot FILE        restore this local file, of Understudy or of etcd
+  --replicas COUNT       how many pods to start afterwards; default: as many as before
+  --attach-timeout TIME  how long recover waits for a volume that no running pod has; default: 1m
 
 Flags after -- go to "ctl recover" or "ctl backup|snapshot restore", such as --salvage or --to-time.
 Needs kubectl and jq.
@@ -27,6 +28,8 @@ END
 
 readonly VOLUME=/var/lib/understudy
 readonly DATA=$VOLUME/data TIMEOUT=10m
+# As in a restore from backups. Otherwise, revisions that clients have seen would be issued again.
+readonly BUMP=--bump-revision=1000000000
 
 fail() {
   echo "error: $1" >&2
@@ -48,6 +51,28 @@ confirm() {
   local answer
   read -r -p "Type \"$name\" to continue: " answer || true
   [ "$answer" = "$name" ] || fail 'nothing was deleted; add --yes to continue without a question'
+}
+
+# Each argument is what "kubectl auth can-i" takes.
+check_permissions() {
+  local request missing=''
+  for request in "$@"; do
+    # shellcheck disable=SC2086 # It has several words.
+    kube auth can-i --quiet $request || missing+=", $request"
+  done
+  [ -z "$missing" ] || fail "you lack these permissions: ${missing#, }"
+}
+
+# Kubernetes never confirms that a pod on a dead node has stopped. Without access to nodes, only an overdue pod shows that.
+check_pods_can_stop() {
+  local nodes stuck
+  nodes=$(kube get nodes --output=json 2>/dev/null |
+    jq '[.items[] | select(any(.status.conditions[]?; .type == "Ready" and .status == "Unknown")).metadata.name]') || nodes='[]'
+  stuck=$(numbered pods "$name" | jq --raw-output --argjson nodes "$nodes" '
+    select((.spec.nodeName | IN($nodes[])) or (.metadata.deletionTimestamp | . != null and . < (now - 60 | todate)))
+    | "\(.metadata.name) (\(.spec.nodeName))"')
+  [ -z "$stuck" ] ||
+    fail "these pods cannot be stopped: $(xargs <<<"$stuck"). Bring their nodes back, or power them off and run \"kubectl delete node\""
 }
 
 stop_pods() {
@@ -81,10 +106,18 @@ resume_automation() {
     echo 'warning: if the automation was paused, the other pods wait until root runs "ctl resume"'
 }
 
+# Data that is recovered or restored keeps its defaults for compaction and quota.
+clear_record() {
+  local record
+  record=$(kube get configmap "$name-cluster" --ignore-not-found --output=name)
+  [ -z "$record" ] ||
+    kube patch "$record" --type=merge --patch='{"data": {"clusterId": null, "voters": null, "failureTolerance": null}}'
+}
+
 # $1 is the ordinal of the pod that has the data, if there is one.
 start_pods() {
   # Last, since the record keeps empty pods from bootstrapping if a run is interrupted.
-  kube delete configmap "$name-cluster" --ignore-not-found
+  if [ -n "${1:-}" ]; then clear_record; else kube delete configmap "$name-cluster" --ignore-not-found; fi
   kube scale statefulset "$name" --replicas="$replicas"
   stopped=false
   kube annotate statefulset "$name" understudy/replicas- >/dev/null
@@ -93,7 +126,7 @@ start_pods() {
 }
 
 # Starts an idle pod with the release's image, user, secrets and tolerations, on the claim $1 or on an empty directory.
-# It lacks the labels that Services select.
+# It lacks the labels that Services select. $2 is how long to wait for it, and $3 what to advise if it does not start.
 open_pod() {
   close_pod
   echo "Starting the pod $name-runbook${1:+ on $1}"
@@ -107,13 +140,40 @@ open_pod() {
     | .spec.volumes += [{name: "data"} + if $claim == "" then {emptyDir: {}} else {persistentVolumeClaim: {claimName: $claim}} end]
     | .spec.containers[0] |= del(.args, .ports, .startupProbe, .livenessProbe, .readinessProbe)
     | .spec.containers[0].command = ["node", "-e", "process.on(`SIGTERM`, () => process.exit()); setTimeout(() => {}, 864e5)"]
-  ' | kube create --filename=- >/dev/null
-  kube wait "pod/$name-runbook" --for=condition=Ready --timeout=$TIMEOUT >/dev/null ||
-    fail "the pod has not started; \"kubectl events --for pod/$name-runbook\" says why"
+  ' | kube create --filename=- >/dev/null ||
+    fail "the pod was refused. If a quota allows no further pod, scale $name to 0, and add --replicas=$replicas"
+  kube wait "pod/$name-runbook" --for=condition=Ready --timeout="${2:-$TIMEOUT}" >/dev/null ||
+    fail "the pod has not started; \"kubectl events --for pod/$name-runbook\" says why${3:+. $3}"
 }
 close_pod() { kube delete pod "$name-runbook" --ignore-not-found --timeout=$TIMEOUT >/dev/null; }
 in_pod() { kube exec "$name-runbook" --container=understudy -- "$@"; }
 ctl() { in_pod ctl "$@" ${ctl_flags[@]+"${ctl_flags[@]}"}; }
+
+# A claim outlives its disk. Unless its pod runs, only another pod can show that the volume still attaches.
+check_volumes_attach() {
+  local running claim unused='' advice
+  running=$(numbered pods "$name" | jq --raw-output 'select(.status.phase == "Running") | "data-" + .metadata.name')
+  for claim in $1; do grep -qxF "$claim" <<<"$running" || unused+=" $claim"; done
+  if [ -z "$unused" ]; then return; fi
+  advice='If a volume is lost, choose another with --survivor ORDINAL; "ctl status" in a running pod names the most recent log'
+  echo "No running pod has the claims:$unused. $advice"
+  for claim in $unused; do open_pod "$claim" "$attach_timeout" "$advice. If it is only slow, raise --attach-timeout"; done
+}
+
+# Checks the flags for "ctl recover" against the release's image, and adds $BUMP if the image has it.
+choose_recover_flags() {
+  local help flag
+  open_pod ''
+  help=$(in_pod ctl recover --help && in_pod ctl --help)
+  for flag in ${ctl_flags[@]+"${ctl_flags[@]}"}; do
+    [[ $flag != --* || $help == *" ${flag%%=*}"[\ ,]* ]] || fail "\"ctl recover\" of this image has no flag ${flag%%=*}" 2
+  done
+  if [[ $help != *--bump-revision* ]]; then
+    echo 'warning: this image cannot raise the revision, so lost revisions are issued again. Upgrade it first, or restart all clients afterwards'
+  elif [[ ${ctl_flags[*]-} != *--bump-revision* ]]; then
+    ctl_flags+=("$BUMP")
+  fi
+}
 
 # Sets $survivor. A volume that cannot be read stops the comparison, since it may have the most recent log.
 choose_survivor() {
@@ -135,14 +195,20 @@ choose_survivor() {
 }
 
 recover() {
+  local needed others
+  check_permissions {get,patch}" configmap/$name-cluster"
   if [ -n "$survivor" ]; then
-    kube get pvc "data-$name-$survivor" >/dev/null
+    needed=data-$name-$survivor
+    kube get pvc "$needed" >/dev/null
   elif [ "$(field '.status.readyReplicas // 0')" != 0 ]; then
     fail "$name has ready pods, so it has a quorum; to recover anyway, choose a volume with --survivor"
+  else
+    needed=$(claims)
   fi
+  choose_recover_flags
+  check_volumes_attach "$needed"
   stop_pods
   if [ -z "$survivor" ]; then choose_survivor; fi
-  local others
   others=$(claims "data-$name-$survivor")
   echo "Pod $survivor is the survivor"
   open_pod "data-$name-$survivor"
@@ -170,8 +236,7 @@ restore_to() {
     kube exec --stdin "$name-runbook" --container=understudy -- \
       node -e "process.stdin.pipe(fs.createWriteStream('/tmp/snapshot'))" <"$snapshot"
     source=(snapshot restore /tmp/snapshot)
-    # As in a restore from backups. Otherwise, clients that know later revisions would miss the rollback.
-    if [[ ${ctl_flags[*]-} != *--bump-revision* ]]; then source+=(--bump-revision=1000000000 --mark-compacted); fi
+    if [[ ${ctl_flags[*]-} != *--bump-revision* ]]; then source+=("$BUMP" --mark-compacted); fi
   fi
   ctl "${source[@]}" --data-dir=$DATA --name="$name-0" --initial-cluster="$name-0=$url" --initial-advertise-peer-urls="$url" \
     --initial-cluster-token="$name-$(date +%s)-$RANDOM"
@@ -193,6 +258,7 @@ ask_for_backup_url() {
 }
 
 restore() {
+  check_permissions {get,patch}" configmap/$name-cluster" 'create pvc'
   echo 'Verifying with a trial restore'
   restore_to ''
   delete_all_claims
@@ -206,6 +272,7 @@ restore() {
 }
 
 erase() {
+  check_permissions "delete configmap/$name-cluster"
   [ "$(field 'any(.spec.template.spec.containers[0].args[]; test("^--backup-restore=(always|if-any)"))')" = false ] ||
     fail 'the new cluster would start from a backup; set backup.restore=never first'
   delete_all_claims
@@ -218,17 +285,18 @@ clean_up() {
   if $stopped; then echo "$name is left at 0 of $replicas replicas; fix the error, and run this command again" >&2; fi
 }
 
-yes=false stopped=false namespace='' survivor='' snapshot='' replicas='' words=() ctl_flags=()
+yes=false stopped=false namespace='' survivor='' snapshot='' replicas='' attach_timeout=1m words=() ctl_flags=()
 while [ $# -gt 0 ]; do
   case $1 in
   -h | --help) usage && exit ;;
   --) ctl_flags=("${@:2}") && break ;;
   --yes) yes=true ;;
-  --namespace=* | --survivor=* | --snapshot=* | --replicas=*) set -- "${1%%=*}" "${1#*=}" "${@:2}" && continue ;;
+  --namespace=* | --survivor=* | --snapshot=* | --replicas=* | --attach-timeout=*) set -- "${1%%=*}" "${1#*=}" "${@:2}" && continue ;;
   -n | --namespace) namespace=${2:?$1 needs a value} && shift ;;
   --survivor) survivor=${2:?$1 needs a value} && shift ;;
   --snapshot) snapshot=${2:?$1 needs a value} && shift ;;
   --replicas) replicas=${2:?$1 needs a value} && shift ;;
+  --attach-timeout) attach_timeout=${2:?$1 needs a value} && shift ;;
   -*) fail "unknown option $1; see --help" 2 ;;
   *) words+=("$1") ;;
   esac
@@ -239,6 +307,7 @@ action=${words[0]} name=${words[1]}
 [[ $action =~ ^(recover|restore|erase)$ ]] || fail "unknown command $action; see --help" 2
 [[ -z $survivor || ($action = recover && $survivor =~ ^[0-9]+$) ]] || fail '--survivor needs the command recover, and an ordinal' 2
 [[ -z $snapshot || ($action = restore && -f $snapshot) ]] || fail '--snapshot needs the command restore, and a file' 2
+[[ $attach_timeout =~ ^[1-9][0-9]*[smh]$ ]] || fail '--attach-timeout needs a time such as 90s or 5m' 2
 # With these flags, ctl would succeed without writing the data that replaces the deleted claims.
 for flag in ${ctl_flags[@]+"${ctl_flags[@]}"}; do
   [[ $action != erase && ! $flag =~ ^(-h|--help|--dry-run|--data-dir) ]] || fail "$action cannot pass $flag to ctl" 2
@@ -254,6 +323,8 @@ replicas=${replicas:-$(field '(.spec.replicas | select(. > 0)) // .metadata.anno
 [[ $replicas =~ ^[1-9][0-9]*$ ]] || fail 'set --replicas to the number of pods to start, 1 or more' 2
 
 echo "StatefulSet $name in the namespace $namespace"
+check_permissions "patch statefulset/$name" "patch statefulset/$name --subresource=scale" 'delete pods' 'delete pvc'
+check_pods_can_stop
 trap clean_up EXIT
 case $action in
 recover) recover ;;

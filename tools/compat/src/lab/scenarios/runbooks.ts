@@ -2,7 +2,7 @@
 import { strict as assert } from 'node:assert';
 import { follow } from '../follow-manual.js';
 import { isReady } from '../kube-objects.js';
-import type { Release } from '../release.js';
+import { CHART, type Release } from '../release.js';
 import { deleteClaims, holding, killPods } from '../steps.js';
 import type { Scenario } from './scenario.js';
 
@@ -15,6 +15,10 @@ async function loseVolumes(release: Release, ordinals: number[]): Promise<void> 
   await deleteClaims(release, ordinals);
   await killPods(release, ordinals);
   await release.until('no pod is ready', () => !release.pods.some(isReady));
+}
+
+async function revisionOf(release: Release): Promise<number> {
+  return JSON.parse(await release.ctl('get key -w json')).header.revision;
 }
 
 export const RUNBOOK_SCENARIOS: readonly Scenario[] = [
@@ -57,6 +61,33 @@ export const RUNBOOK_SCENARIOS: readonly Scenario[] = [
     },
   },
   {
+    name: 'page-recover-beside-lost-disks',
+    expected: NEW_CLUSTER,
+    async run(trial) {
+      const { release } = trial;
+      const runbook = (flags: string) =>
+        release.shell(`${CHART}/runbook.sh recover understudy --yes --attach-timeout=5s ${flags}`);
+      await trial.install();
+      await trial.writer.stop();
+      const recover = async (): Promise<void> => {
+        for (const ordinal of [0, 1]) {
+          // The lab cannot mount a file, so a pod with this claim stays Pending.
+          const folder = await release.volumeFolder(ordinal);
+          await release.shell(`mv ${folder} ${folder}.lost && touch ${folder}`);
+        }
+        await killPods(release, [0, 1]);
+        await release.until('no pod is ready', () => !release.pods.some(isReady));
+        await assert.rejects(runbook(''), /choose another with --survivor/);
+        await assert.rejects(runbook('--survivor=1'), /choose another with --survivor/);
+        await assert.rejects(runbook('--survivor=2 -- --salvag'), /has no flag/);
+        assert.equal((await release.statefulSet()).spec.replicas, 3, 'a refusal stops no pod');
+        await runbook('--survivor=2');
+      };
+      await trial.step('two disks lost, and their claims are left', recover, DISASTER);
+      assert.ok((await revisionOf(release)) > 1e9, 'lost revisions are issued again');
+    },
+  },
+  {
     name: 'page-restore',
     expected: NEW_CLUSTER,
     async run(trial) {
@@ -71,6 +102,7 @@ export const RUNBOOK_SCENARIOS: readonly Scenario[] = [
       await release.ctl('pause');
       await release.ctl('backup now');
       await trial.step('all volumes lost', () => loseVolumes(release, [0, 1, 2]).then(restore), DISASTER);
+      assert.equal(await release.recorded('storageDefaults'), 'true');
       await release.shell(`kubectl get pvc ${others.join(' ')}`);
       await release.ctl('backup now');
     },
@@ -85,11 +117,10 @@ export const RUNBOOK_SCENARIOS: readonly Scenario[] = [
       await release.ctl('snapshot save /var/lib/understudy/snapshot.db');
       await release.shell(`mv ${await release.volumeFolder(0)}/snapshot.db .`);
       await release.ctl('del "" --prefix');
-      const revision = async (): Promise<number> => JSON.parse(await release.ctl('get key -w json')).header.revision;
       const restore = async (): Promise<void> => {
-        const before = await revision();
+        const before = await revisionOf(release);
         await follow(release, 'Start from a snapshot file');
-        assert.ok((await revision()) > before, 'the revision has gone back, so watches miss the restore');
+        assert.ok((await revisionOf(release)) > before, 'the revision has gone back, so watches miss the restore');
       };
       await trial.step('all keys deleted', restore, DISASTER);
     },
