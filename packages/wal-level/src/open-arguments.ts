@@ -5,6 +5,7 @@ import type { WalEngine } from './contracts/log-home.js';
 import type { LogOptions } from './contracts/options.js';
 import { WalError } from './contracts/wal-error.js';
 import type { MemberIdentity } from './records/identity.js';
+import type { AppliedEntry } from './records/log-state.js';
 
 /** The directory of a log, and callbacks. */
 export interface WalLevelDeps {
@@ -48,16 +49,25 @@ export interface WalLevelOptions extends LogOptions {
   readonly engine?: WalEngine;
   /** Moves an existing log to `engine`, if the disk has room for a copy. Default false. */
   readonly convert?: boolean;
+  /**
+   * Index and term of the last entry in the durable state of the state machine. Damage up to it is treated as a
+   * compaction. The log is read twice with it, so give it after an opening has failed with `damaged`.
+   */
+  readonly applied?: AppliedEntry | undefined;
   /** Options of the LevelDB in the directory. By default it has no compression, and 1 MiB of cache. */
   readonly level?: LevelStoreOptions;
 }
 
 /** Throws WalError `invalid-argument`, naming the field. */
 export function checkArguments(deps: Partial<WalLevelDeps & WalDatabaseDeps>, options: WalLevelOptions): void {
-  const { identity, engine } = options;
+  const { identity, engine, applied } = options;
   for (const field of ['memberId', 'clusterId'] as const) {
     if (identity === undefined || (Number.isSafeInteger(identity[field]) && identity[field] > 0)) continue;
     refuse(`identity.${field} is ${identity[field]}; it must be an integer from 1 to 2^53 - 1`);
+  }
+  for (const field of ['index', 'term'] as const) {
+    if (applied === undefined || (Number.isSafeInteger(applied[field]) && applied[field] >= 0)) continue;
+    refuse(`applied.${field} is ${applied[field]}; it must be an integer from 0 to 2^53 - 1`);
   }
   if (engine !== undefined && engine !== 'level' && engine !== 'segments') {
     refuse(`engine is ${JSON.stringify(engine)}; it must be "level" or "segments"`);

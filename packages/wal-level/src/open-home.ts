@@ -20,7 +20,7 @@ export function openHome(deps: Clocked<WalLevelDeps | WalDatabaseDeps>, options:
   return hasDatabase(deps) ? inDatabase(deps) : inDirectory(deps, options);
 }
 
-function hasDatabase(deps: WalLevelDeps | WalDatabaseDeps): deps is WalDatabaseDeps {
+export function hasDatabase(deps: WalLevelDeps | WalDatabaseDeps): deps is WalDatabaseDeps {
   return 'db' in deps && deps.db !== undefined;
 }
 

@@ -4,17 +4,18 @@
  */
 import { randomBytes } from 'node:crypto';
 import { promisify } from 'node:util';
-import type { Done } from '@understudy/store';
+import { type Done, systemDisk } from '@understudy/store';
 import { type HighWaterDevice, systemScheduler } from './contracts/high-water-device.js';
 import type { WalEngine, Witnesses } from './contracts/log-home.js';
 import { resolveLogOptions } from './contracts/options.js';
 import { toWalError, WalError } from './contracts/wal-error.js';
 import { FIRST_RAISED_FORMAT, NEWEST_FORMAT } from './directory/identity-file.js';
+import { rebuildLog } from './directory/rebuild-log.js';
 import { readSystemBootId } from './directory/system-boot-id.js';
 import { type LoadDeps, type LoadedLog, type LoadOptions, loadLog } from './log/load.js';
 import { StoreLog, type StoreLogDeps, type StoreLogOptions } from './log/store-log.js';
 import { checkArguments, type WalDatabaseDeps, type WalLevelDeps, type WalLevelOptions } from './open-arguments.js';
-import { openHome } from './open-home.js';
+import { hasDatabase, openHome } from './open-home.js';
 import { STATE_KEY } from './records/keys.js';
 
 interface Home {
@@ -60,6 +61,22 @@ export class WalLevel extends StoreLog {
    * `invalid-argument`; `closed` if `db` is. A damaged log is left unchanged.
    */
   static async open(deps: WalLevelDeps | WalDatabaseDeps, options: WalLevelOptions = {}): Promise<WalLevel> {
+    const { applied, recover = false } = options;
+    if (applied === undefined || hasDatabase(deps) || deps.store !== undefined) return WalLevel.#open(deps, options);
+    try {
+      return await WalLevel.#open(deps, { ...options, recover: false });
+    } catch (error) {
+      if (!(error instanceof WalError) || error.code !== 'damaged') throw error;
+      const { directory, disk = systemDisk } = deps;
+      const isRebuilt = await rebuildLog(disk, { directory, applied, recover }).catch((cause: unknown) => {
+        throw toWalError(cause, `rebuild ${directory}`);
+      });
+      if (!isRebuilt && !recover) throw error;
+      return WalLevel.#open(deps, options);
+    }
+  }
+
+  static async #open(deps: WalLevelDeps | WalDatabaseDeps, options: WalLevelOptions): Promise<WalLevel> {
     const log = resolveLogOptions(options);
     checkArguments(deps, options);
     const name = deps.directory ?? 'the log in a database';
@@ -80,6 +97,7 @@ export class WalLevel extends StoreLog {
         expected: options.identity ?? null,
         newDirectoryId: randomBytes(16).toString('hex'),
         systemBootId,
+        applied: options.applied,
         storeFault: records.describeFault,
         ...(records.damage === null ? {} : { damage: records.damage }),
       };

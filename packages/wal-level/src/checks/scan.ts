@@ -6,11 +6,12 @@ import type { Entry, SnapshotMeta } from '@understudy/raft-core';
 import type { InstallIntent } from '@understudy/raft-node';
 import type { StoreCursor, StoreRecord } from '@understudy/store';
 import type { LogStore } from '../contracts/log-store.js';
+import { toWalError } from '../contracts/wal-error.js';
 import type { Damage, DamagePlace } from '../records/damage.js';
 import type { HighWaterRead } from '../records/high-water.js';
 import { ENTRIES_END, entryKey, INSTALL_KEY, indexOfKey, SNAPSHOT_KEY, STATE_KEY } from '../records/keys.js';
 import { decodeState, type LogPoint } from '../records/log-state.js';
-import { describeFault, type RecordRead } from '../records/record.js';
+import { describeFault, type EntryRead, type RecordRead, readEntry } from '../records/record.js';
 import { decodeInstall, decodeSnapshot } from '../records/snapshot-record.js';
 import { type LogEvidence, LogInspector, type Verdict } from './inspect.js';
 
@@ -33,7 +34,7 @@ export interface LogScan {
 }
 
 export interface ScanDeps {
-  readonly store: LogStore;
+  readonly store: Pick<LogStore, 'getSync' | 'cursor'>;
   readonly highWater: HighWaterRead;
   readonly systemBootId: string;
   /** Called with every entry that passes, in order; only the end of the scan shows whether the log may keep it. */
@@ -161,10 +162,21 @@ class LogScanner {
 }
 
 export function readRecord<T>(
-  store: LogStore,
+  store: Pick<LogStore, 'getSync'>,
   key: Uint8Array,
   decode: (bytes: Uint8Array) => RecordRead<T>,
 ): RecordRead<T> | null {
   const bytes = store.getSync(key);
   return bytes === undefined ? null : decode(bytes);
+}
+
+/** Null if the record is missing or damaged. */
+export function readIntactEntry(store: LogStore, index: number): EntryRead | null {
+  try {
+    const read = readRecord(store, entryKey(index), (bytes) => readEntry(index, bytes));
+    return read?.ok ? read.value : null;
+  } catch (error) {
+    if (toWalError(error, `read entry ${index}`).code === 'damaged') return null;
+    throw error;
+  }
 }

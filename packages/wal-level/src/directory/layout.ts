@@ -10,3 +10,5 @@ export const STORE_DIRECTORY = 'log';
 export const HIGH_WATER_FILES = 'high-water';
 export const IDENTITY_FILE = 'identity';
 export const OPENED_BY_NOTE = 'opened-by';
+/** A copy of the intact records of a damaged LevelDB, until it takes its place. */
+export const REBUILT_STORE_DIRECTORY = 'log.new';

@@ -18,7 +18,8 @@ import {
   systemDisk,
 } from '@understudy/store';
 import { planRecovery } from '../checks/recovery.js';
-import { type LogScan, readRecord, scanLog } from '../checks/scan.js';
+import { type LogScan, readRecord } from '../checks/scan.js';
+import { scanApplied } from '../checks/scan-applied.js';
 import { systemScheduler } from '../contracts/high-water-device.js';
 import type { LogStore } from '../contracts/log-store.js';
 import { toWalError, WalError } from '../contracts/wal-error.js';
@@ -26,12 +27,20 @@ import { type Damage, withLogFault } from '../records/damage.js';
 import { type HighWater, type HighWaterRead, readHighWater } from '../records/high-water.js';
 import { type DirectoryIdentity, decodeIdentity, type IdentityCopy, judgeIdentity } from '../records/identity.js';
 import { IDENTITY_KEY } from '../records/keys.js';
-import { type LogState, NEW_LOG_STATE, type StoredRecovery } from '../records/log-state.js';
+import { type AppliedEntry, type LogState, NEW_LOG_STATE, type StoredRecovery } from '../records/log-state.js';
 import { listSegments, readSegments } from '../segments/open-segments.js';
+import { isRebuildPending, keepLevelLogs } from './damaged-level.js';
 import { readHighWaterFiles } from './high-water-file.js';
 import { readIdentityFile } from './identity-file.js';
-import { HIGH_WATER_FILES, OPENED_BY_NOTE, SEGMENTS_DIRECTORY, STORE_DIRECTORY } from './layout.js';
+import {
+  HIGH_WATER_FILES,
+  OPENED_BY_NOTE,
+  REBUILT_STORE_DIRECTORY,
+  SEGMENTS_DIRECTORY,
+  STORE_DIRECTORY,
+} from './layout.js';
 import { describeHolder } from './opened-by.js';
+import { rebuildLog } from './rebuild-log.js';
 import { readSystemBootId } from './system-boot-id.js';
 import { hasLog, segmentsInstead } from './which-engine.js';
 
@@ -69,6 +78,8 @@ export interface LoggedEntry {
 export interface InspectLogOptions {
   /** Called with every entry that passes its checks, in order. */
   readonly onEntry?: (entry: LoggedEntry) => void;
+  /** As for `WalLevel.open`: the report is about the log that is left once damage up to this entry is compacted. */
+  readonly applied?: AppliedEntry | undefined;
 }
 
 /**
@@ -81,13 +92,20 @@ export async function inspectLog(directory: string, options: InspectLogOptions =
   } catch (cause) {
     throw new WalError('io', `${directory} cannot be read: ${(cause as Error).message}`, { cause });
   }
-  const source = join(directory, STORE_DIRECTORY);
+  const isPending = await isRebuildPending(systemDisk, directory).catch((error: unknown) => {
+    throw toWalError(error, `inspect ${directory}`);
+  });
+  const source = join(directory, isPending ? REBUILT_STORE_DIRECTORY : STORE_DIRECTORY);
   const release = await lockIfAny(directory, source);
   const scratch = await makeScratchDirectory('understudy-inspect');
   try {
     const copy = join(scratch.path, STORE_DIRECTORY);
     await copyStore(source, copy);
-    return await inspectCopy(directory, { source, copy }, options.onEntry ?? (() => undefined));
+    const { applied } = options;
+    if (applied !== undefined && (await inspectCopy(directory, { source, copy }, { applied })).damage !== null) {
+      await rebuildLog(systemDisk, { directory, applied, recover: true, scratch: scratch.path });
+    }
+    return await inspectCopy(directory, { source, copy }, options);
   } catch (error) {
     throw toWalError(error, `inspect ${directory}`);
   } finally {
@@ -101,17 +119,13 @@ interface StorePlaces {
   readonly copy: string;
 }
 
-async function inspectCopy(
-  directory: string,
-  places: StorePlaces,
-  onEntry: (entry: LoggedEntry) => void,
-): Promise<LogReport> {
+async function inspectCopy(directory: string, places: StorePlaces, options: InspectLogOptions): Promise<LogReport> {
   const highWater = readHighWater(await readHighWaterFiles(join(directory, HIGH_WATER_FILES)));
   const { copy: identityFile } = await readIdentityFile(systemDisk, directory);
   const { store: opened, describeFault } = await openRecords(directory, places);
   if ('what' in opened) return reportOf({ highWater, scan: null, damage: opened, identityFile, record: null });
   try {
-    const scan = await scanned(opened, highWater, onEntry);
+    const scan = await scanned(opened, highWater, options);
     const record = readRecord(opened, IDENTITY_KEY, decodeIdentity);
     const damage = scan.verdict.kind === 'damaged' ? withLogFault(scan.verdict.damage, describeFault()) : null;
     return reportOf({ highWater, scan, damage, identityFile, record });
@@ -128,6 +142,7 @@ async function openRecords(
   const folder = join(directory, SEGMENTS_DIRECTORY);
   const hasSegments = (await listSegments(systemDisk, folder)).length > 0;
   const fault = await findLogFault(places.copy);
+  if (fault !== null) await keepLevelLogs(systemDisk, places.copy);
   const level = await openCopy(places);
   const read = () => readSegments({ disk: systemDisk, defer: systemScheduler.defer }, folder);
   if ('what' in level && !hasSegments) return { store: level, describeFault: () => fault };
@@ -199,11 +214,11 @@ function lostWhole({ bootCount }: DirectoryIdentity): Damage {
 async function scanned(
   store: LogStore,
   highWater: HighWaterRead,
-  onEntry: (entry: LoggedEntry) => void,
+  { onEntry, applied }: InspectLogOptions,
 ): Promise<LogScan> {
   const systemBootId = await readSystemBootId();
-  const deps = { store, highWater, systemBootId, onEntry: (entry: Entry) => onEntry(loggedEntry(entry)) };
-  return (await promisify(scanLog)(deps)) as LogScan;
+  const deps = { store, highWater, systemBootId, onEntry: (entry: Entry) => onEntry?.(loggedEntry(entry)) };
+  return (await promisify(scanApplied)(deps, applied)) as LogScan;
 }
 
 function loggedEntry({ index, term, type, data }: Entry): LoggedEntry {

@@ -12,7 +12,14 @@ import type { Damage } from '../records/damage.js';
 import type { IdentityCopy } from '../records/identity.js';
 import { MARK_BYTES } from '../segments/frame.js';
 import { listSegments, openSegments } from '../segments/open-segments.js';
-import { IDENTITY_FILE, OPENED_BY_NOTE, SEGMENTS_DIRECTORY, STORE_DIRECTORY } from './layout.js';
+import { dropKeptLogs, isRebuildPending, keepLevelLogs, setAside } from './damaged-level.js';
+import {
+  IDENTITY_FILE,
+  OPENED_BY_NOTE,
+  REBUILT_STORE_DIRECTORY,
+  SEGMENTS_DIRECTORY,
+  STORE_DIRECTORY,
+} from './layout.js';
 import { type MoveDeps, type MoveOptions, moveToLevel, moveToSegments, removeSegments } from './move-records.js';
 import { describeHolder } from './opened-by.js';
 import { hasLog, hasWholeLog, isOnlyLock, leaveOnlyLock, segmentsInstead } from './which-engine.js';
@@ -80,6 +87,7 @@ async function settle(
 ): Promise<LogStore | null> {
   const target = options.convert ? options.engine : null;
   if (segments === null) {
+    await dropKeptLogs(deps.disk, join(options.directory, STORE_DIRECTORY));
     // Segments beside a whole log are left of a move. After damage to the LevelDB, they would be taken for the log.
     if (target === 'level' || hasWholeLog(deps.level)) await removeSegments(deps.disk, options.directory);
     return target === 'segments' ? moveToSegments(deps, options) : null;
@@ -117,7 +125,9 @@ async function openLevel(disk: Disk, options: OpenRecordsOptions, segments: stri
   const level = { compression: false, cacheBytes: LEVEL_CACHE_BYTES, ...options.level };
   try {
     const isLockOnly = await hasSegments(disk, segments);
+    if (await isRebuildPending(disk, directory)) await disk.rename(join(directory, REBUILT_STORE_DIRECTORY), path);
     const fault = await disk.findStoreFault(path);
+    if (fault !== null && !isLockOnly) await keepLevelLogs(disk, path);
     return await disk.openStore(path, level).then(
       (store) => ({ store, damage: null, fault }),
       async (error: unknown) => {
@@ -128,7 +138,9 @@ async function openLevel(disk: Disk, options: OpenRecordsOptions, segments: stri
           const detail = `the file ${IDENTITY_FILE} is ${found}, and the log with the other copy cannot be opened`;
           throw new WalError('identity-lost', `${directory}: ${detail}: ${damage.detail}`, { cause: error });
         }
-        await setAside(disk, path);
+        // The files were read without the lock: another process may have just changed them.
+        const release = await disk.lockStore(path);
+        await setAside(disk, path).finally(release);
         return { store: await disk.openStore(path, level), damage: isLockOnly ? null : damage, fault };
       },
     );
@@ -138,20 +150,5 @@ async function openLevel(disk: Disk, options: OpenRecordsOptions, segments: stri
       throw new WalError('locked', `${directory} is open in ${holder}`, { cause: error });
     }
     throw toWalError(error, `open ${path}`);
-  }
-}
-
-/**
- * Renames a damaged store for later analysis, and deletes the one kept before. The store must hold only the lock, or the
- * caller must have allowed recovery and the identity file must be intact.
- */
-async function setAside(disk: Disk, path: string): Promise<void> {
-  // The files were read without the lock: another process may have just changed them.
-  const release = await disk.lockStore(path);
-  try {
-    await disk.remove(`${path}.damaged`);
-    await disk.rename(path, `${path}.damaged`);
-  } finally {
-    await release();
   }
 }

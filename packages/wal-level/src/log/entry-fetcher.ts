@@ -19,8 +19,8 @@ export interface EntryFetcherOptions {
   readonly name: string;
   /** A run that filled the whole cache would evict what other readers are about to read. */
   readonly maxRunBytes: number;
-  /** Whether a batch is being written: the store may then show parts of the log that are not durable yet. */
-  readonly isWriting: () => boolean;
+  /** Whether the batch that is being written replaces entries: the store may show that before it is durable. */
+  readonly isReplacing: () => boolean;
 }
 
 export class EntryFetcher {
@@ -56,7 +56,7 @@ export class EntryFetcher {
       return;
     }
     // The entries were replaced or deleted meanwhile. They are not kept, and the reader's next call returns the reason.
-    const moved = epoch !== index.epoch || lo < index.firstIndex || this.#options.isWriting();
+    const moved = epoch !== index.epoch || lo < index.firstIndex || this.#options.isReplacing();
     if (outcome.kind === 'damaged') {
       done(moved ? null : damagedError(this.#options.name, outcome.damage));
       return;

@@ -1,12 +1,13 @@
 /** Reads older entries from the store, and checks each record and its link to the previous one. */
 import { type Entry, entrySize } from '@understudy/raft-core';
 import type { StoreCursor } from '@understudy/store';
+import { readIntactEntry } from '../checks/scan.js';
 import type { LogStore } from '../contracts/log-store.js';
-import { RollingChain } from '../records/chain.js';
+import { chainAfterSnapshot, RollingChain } from '../records/chain.js';
 import type { Damage } from '../records/damage.js';
 import { entryKey, indexOfKey } from '../records/keys.js';
-import type { LogPoint } from '../records/log-state.js';
-import { describeFault, type RecordFault, readEntry } from '../records/record.js';
+import { type LogPoint, pointOf } from '../records/log-state.js';
+import { chainBefore, describeFault, type RecordFault, readEntry } from '../records/record.js';
 
 const STEP_RECORDS = 256;
 
@@ -21,8 +22,18 @@ export function readPoint(store: LogStore, index: number): LogPoint | Damage {
   if (bytes === undefined) return { what: 'missing', where: 'entry', index, detail: 'the record is gone' };
   const read = readEntry(index, bytes);
   if (!read.ok) return unreadable(index, read.reason);
-  const { entry, chainHi, chainLo } = read.value;
-  return { index, term: entry.term, chain: { hi: chainHi, lo: chainLo } };
+  return pointOf(read.value);
+}
+
+/**
+ * The point of a committed entry, whose record may be damaged: the next record has its chain too. If that is damaged as
+ * well, any chain will do, since no intact record follows from it.
+ */
+export function committedPoint(store: LogStore, index: number, term: number): LogPoint {
+  const own = readIntactEntry(store, index);
+  if (own !== null) return pointOf(own);
+  const next = readIntactEntry(store, index + 1);
+  return { index, term, chain: next === null ? chainAfterSnapshot(index, term) : chainBefore(next) };
 }
 
 /** Entries of [lo, hi), at least one, up to about `maxBytes`. */

@@ -7,7 +7,8 @@ import type { InstallIntent, RaftLog } from '@understudy/raft-node';
 import type { StoreWrite } from '@understudy/store';
 import type { Verdict } from '../checks/inspect.js';
 import { planRecovery } from '../checks/recovery.js';
-import { type Leftovers, type LogScan, readRecord, scanLog } from '../checks/scan.js';
+import { type Leftovers, type LogScan, readRecord } from '../checks/scan.js';
+import { type AppliedScan, scanApplied, unusedKeys } from '../checks/scan-applied.js';
 import type { HighWaterDevice } from '../contracts/high-water-device.js';
 import { clearDurably, type LogStore } from '../contracts/log-store.js';
 import type { ResolvedLogOptions } from '../contracts/options.js';
@@ -25,8 +26,8 @@ import {
   judgeIdentity,
   type MemberIdentity,
 } from '../records/identity.js';
-import { ENTRIES_END, entryKey, IDENTITY_KEY, INSTALL_KEY, SNAPSHOT_KEY, STATE_KEY } from '../records/keys.js';
-import { encodeState, type LogState, NEW_LOG_STATE } from '../records/log-state.js';
+import { ENTRIES_END, entryKey, IDENTITY_KEY, STATE_KEY } from '../records/keys.js';
+import { type AppliedEntry, encodeState, type LogState, NEW_LOG_STATE } from '../records/log-state.js';
 
 export interface LoadDeps {
   readonly store: LogStore;
@@ -46,6 +47,8 @@ export interface LoadOptions {
   readonly damage?: Damage;
   /** A fault in the store's files, or a function that looks for one; reported with the damage that is found. */
   readonly storeFault?: string | (() => string | null);
+  /** See `WalLevelOptions`. */
+  readonly applied?: AppliedEntry | undefined;
 }
 
 export interface LoadedLog {
@@ -105,7 +108,7 @@ class LogLoader {
         this.#sizes.add(entry);
       },
     };
-    scanLog(deps, (error, scan) => {
+    scanApplied(deps, this.#options.applied, (error, scan) => {
       this.#guarded(() => {
         if (scan === null) throw error;
         this.#judge(scan);
@@ -113,8 +116,8 @@ class LogLoader {
     });
   }
 
-  #judge(scan: LogScan): void {
-    const { verdict } = scan;
+  #judge(scan: AppliedScan): void {
+    const { verdict, compacted } = scan;
     // Checked before the damage: for a directory of another member, this is the error to report.
     const { identity, restored } = this.#judgeIdentity(verdict);
     const found = this.#damageOf(verdict, identity);
@@ -126,6 +129,7 @@ class LogLoader {
     const state = newClusterId === null ? judged : { ...judged, recovery: null };
     this.#tail.truncateFrom(state.last.index + 1);
     this.#terms.truncateFrom(state.last.index + 1);
+    this.#tail.dropThrough(state.anchor.index);
     const log: LoadedLog = {
       verdict: verdict.kind === 'damaged' || damage !== null ? 'recovering' : verdict.kind,
       state: { ...state, counter: state.counter + 1 },
@@ -141,6 +145,7 @@ class LogLoader {
       nextSlot: this.#highWater.kind === 'read' && this.#highWater.slot === 0 ? 1 : 0,
     };
     if (damage !== null) this.#cut(log);
+    else if (compacted !== undefined) this.#beginBoot(log, compacted.highestIndex, unusedKeys(state));
     else this.#beginBoot(log, verdict.kind === 'torn-tail-dropped' ? verdict.droppedThrough : state.last.index, []);
   }
 
@@ -176,21 +181,17 @@ class LogLoader {
     clearDurably(this.#store, { gte: entryKey(log.state.last.index + 1), lt: ENTRIES_END }, (error) => {
       this.#guarded(() => {
         if (error !== null) throw error;
-        const forgotten: StoreWrite[] = [
-          { type: 'del', key: SNAPSHOT_KEY },
-          { type: 'del', key: INSTALL_KEY },
-        ];
-        this.#beginBoot(log, log.state.last.index, forgotten);
+        this.#beginBoot(log, log.state.last.index, unusedKeys(log.state));
       });
     });
   }
 
   /** The first batch of this boot. It also deletes the remains of a torn batch. */
-  #beginBoot(log: LoadedLog, droppedThrough: number, also: readonly StoreWrite[]): void {
+  #beginBoot(log: LoadedLog, droppedThrough: number, deleted: readonly Uint8Array[]): void {
     const writes: StoreWrite[] = [
       { type: 'put', key: IDENTITY_KEY, value: encodeIdentity(log.identity) },
       { type: 'put', key: STATE_KEY, value: encodeState(log.state) },
-      ...also,
+      ...deleted.map((key) => ({ type: 'del' as const, key })),
     ];
     for (let index = log.state.last.index + 1; index <= droppedThrough; index++) {
       writes.push({ type: 'del', key: entryKey(index) });

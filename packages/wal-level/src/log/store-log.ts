@@ -23,7 +23,7 @@ import { MAX_HASH_BYTES } from '../records/snapshot-record.js';
 import { BatchEncoder, type EncodedBatch } from './batch-encoder.js';
 import { BatchPlan } from './batch-plan.js';
 import { EntryFetcher } from './entry-fetcher.js';
-import { readPoint } from './entry-reader.js';
+import { committedPoint, readPoint } from './entry-reader.js';
 import { highWaterOf, type LoadedLog } from './load.js';
 import { LogIndex } from './log-index.js';
 import { Reclaimer } from './reclaimer.js';
@@ -99,7 +99,7 @@ export class StoreLog implements RaftLog {
     this.#index = new LogIndex(options.log, loaded);
     this.#fetcher = new EntryFetcher(
       { store: deps.store, scheduler: deps.scheduler, index: this.#index, counts: this.#counts },
-      { name: options.name, maxRunBytes: options.log.readCacheBytes / 4, isWriting: () => this.#inFlight !== null },
+      { name: options.name, maxRunBytes: options.log.readCacheBytes / 4, isReplacing: () => this.#isReplacing() },
     );
     this.#queue = new WriteQueue(options.log.maxBatchBytes);
     this.#queuedLastIndex = this.#index.lastIndex;
@@ -321,7 +321,7 @@ export class StoreLog implements RaftLog {
   #write(plan: BatchPlan): void {
     let batch: EncodedBatch;
     try {
-      batch = this.#encoder.encode(plan, this.#index.state, (index) => this.#pointAt(index));
+      batch = this.#encoder.encode(plan, this.#index.state, (index) => this.#pointAt(index, plan));
     } catch (error) {
       this.#fail(error);
       return;
@@ -376,10 +376,20 @@ export class StoreLog implements RaftLog {
     else this.#closeWhenIdle();
   }
 
-  #pointAt(index: number): LogPoint {
-    const { anchor, last } = this.#index.state;
+  #isReplacing(): boolean {
+    return (this.#inFlight ?? []).some(({ work }) => {
+      if (work.kind !== 'write') return false;
+      const { snapshot, entries } = work.write;
+      return snapshot !== null || entries.some(({ index }) => index <= this.lastIndex());
+    });
+  }
+
+  #pointAt(index: number, { compactThrough }: BatchPlan): LogPoint {
+    const { anchor, last, hardState } = this.#index.state;
     if (index === last.index) return last;
     if (index === anchor.index) return anchor;
+    const isCommitted = index <= Math.max(hardState.commit, compactThrough);
+    if (isCommitted) return committedPoint(this.#store, index, Number(this.term(index)));
     const point = readPoint(this.#store, index);
     if ('what' in point) throw damagedError(this.#options.name, point);
     return point;

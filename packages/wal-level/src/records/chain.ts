@@ -25,6 +25,22 @@ export function chainAfterSnapshot(index: number, term: number): Chain {
   return chain.value();
 }
 
+/**
+ * The chain that `extend` turns into `after` with the same arguments. Each step is one to one, so a log can begin after
+ * an entry whose own record is lost. The factors are the inverses, modulo 2^32, of those in `extend`.
+ */
+export function rewindChain(after: Chain, ...link: Parameters<RollingChain['extend']>): Chain {
+  const [type, length, index, term, dataCrc] = link;
+  const halves = (value: number): number[] => [value % 0x1_0000_0000, Math.floor(value / 0x1_0000_0000)];
+  let hi = undoAvalanche(after.hi) - after.lo;
+  let lo = undoAvalanche(after.lo) - hi;
+  for (const word of [type, length, ...halves(index), ...halves(term), dataCrc].reverse()) {
+    hi = (Math.imul((hi >>> 15) | (hi << 17), 0x7ed1b41d) ^ lo) - word;
+    lo = Math.imul((lo >>> 13) | (lo << 19), 0xa5cb9243) ^ word;
+  }
+  return { hi: hi >>> 0, lo: lo >>> 0 };
+}
+
 export class RollingChain {
   // Signed 32-bit numbers during the calculation.
   #hi: number;
@@ -87,4 +103,10 @@ function avalanche(word: number): number {
   mixed ^= mixed >>> 15;
   mixed = Math.imul(mixed, 0x846ca68b);
   return mixed ^ (mixed >>> 16);
+}
+
+function undoAvalanche(mixed: number): number {
+  let word = Math.imul(mixed ^ (mixed >>> 16), 0x43021123);
+  word = Math.imul(word ^ (word >>> 15) ^ (word >>> 30), 0x1d69e2a5);
+  return word ^ (word >>> 16);
 }

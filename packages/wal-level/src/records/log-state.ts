@@ -6,7 +6,7 @@ import type { HardState } from '@understudy/raft-core';
 import type { LogRecovery } from '@understudy/raft-node';
 import { CHAIN_START, type Chain } from './chain.js';
 import { NOT_A_NUMBER, readNumber, readU32, writeNumber, writeU32 } from './fields.js';
-import { frameRecord, RecordKind, type RecordRead, unframeRecord } from './record.js';
+import { type EntryRead, frameRecord, RecordKind, type RecordRead, unframeRecord } from './record.js';
 import { smallBytes } from './small-bytes.js';
 
 /** A position in the log, and the chain up to and including it. */
@@ -15,6 +15,13 @@ export interface LogPoint {
   readonly term: number;
   readonly chain: Chain;
 }
+
+export function pointOf({ entry, chainHi, chainLo }: EntryRead): LogPoint {
+  return { index: entry.index, term: entry.term, chain: { hi: chainHi, lo: chainLo } };
+}
+
+/** The last entry that the durable state of the log's state machine contains. */
+export type AppliedEntry = Pick<LogPoint, 'index' | 'term'>;
 
 /** raft-node's `LogRecovery` without its text. */
 export type StoredRecovery = Omit<LogRecovery, 'reason'>;

@@ -5,7 +5,7 @@
  */
 import type { Entry, EntryType } from '@understudy/raft-core';
 import { crc32c } from '@understudy/store';
-import type { RollingChain } from './chain.js';
+import { type Chain, type RollingChain, rewindChain } from './chain.js';
 import { NOT_A_NUMBER, readNumber, readU32, writeNumber, writeU32 } from './fields.js';
 import { smallBytes } from './small-bytes.js';
 
@@ -78,6 +78,11 @@ export function readEntry(index: number, bytes: Uint8Array): RecordRead<EntryRea
   // An unknown entry type is not damage: the member stops when it has to apply it.
   const entry: Entry = { term, index, type: bytes[2] as EntryType, data: bytes.subarray(ENTRY_HEADER_BYTES) };
   return { ok: true, value: { entry, dataCrc, chainHi: readU32(bytes, 28), chainLo: readU32(bytes, 24) } };
+}
+
+/** The chain of the entry that this one was appended to. */
+export function chainBefore({ entry, dataCrc, chainHi, chainLo }: EntryRead): Chain {
+  return rewindChain({ hi: chainHi, lo: chainLo }, entry.type, entry.data.length, entry.index, entry.term, dataCrc);
 }
 
 /** Encodes a record of any other kind with this body. */
