@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { VirtualCluster } from '../src/testing/index.js';
 
 function three(options: ConstructorParameters<typeof VirtualCluster>[0] = {}) {
@@ -123,6 +123,19 @@ test('entries that are not in memory are fetched, for applying and for a peer th
   cluster.time.run(2_000);
   expect(back.machine.list.length).toBe(61);
   expect(back.snapshotsInstalled).toBe(0);
+});
+
+test('a leader that cannot read an applied entry stays, and sends a snapshot instead', () => {
+  const { cluster, leader, followers } = three({ cachedEntries: 5 });
+  cluster.crash(followers[0]);
+  const fetch = vi.spyOn(leader.log, 'fetch');
+  fetch.mockImplementation((_lo, _hi, _maxBytes, done) =>
+    cluster.time.after(1, () => done(new Error('a wrong checksum'))),
+  );
+  for (let i = 0; i < 60; i++) cluster.settle(cluster.propose(leader.id, `${i}`));
+  const back = cluster.start(followers[0]);
+  cluster.time.run(4_000);
+  expect([cluster.leader?.id, back.machine.list.length, back.snapshotsInstalled]).toEqual([leader.id, 61, 1]);
 });
 
 test('a disk that stalls longer than an election timeout makes the leader hand over', () => {

@@ -66,7 +66,10 @@ export interface RaftLog {
   lastIndex(): number;
   term(index: number): number | 'compacted' | 'unavailable';
   entries(lo: number, hi: number, maxBytes: number): readonly Entry[] | LogReadFailure;
-  /** Brings [lo, hi) (up to `maxBytes`) from disk into memory, so that the next `entries` call finds it. */
+  /**
+   * Brings [lo, hi) (up to `maxBytes`) from disk into memory, so that the next `entries` call finds it. After an error,
+   * the log is compacted through `lo` if that entry is applied; otherwise the member stops.
+   */
   fetch(lo: number, hi: number, maxBytes: number, done: (error: Error | null) => void): void;
   /**
    * Queues one write. Writes become durable in order; everything queued while a sync runs goes into the next batch.

@@ -14,6 +14,8 @@ export interface CoreLogReaderDeps {
   readonly confState: ConfState;
   readonly snapshot: (to: number) => Snapshot | 'unavailable';
   readonly fetched: () => void;
+  /** Compacts the log through `index`, if the state contains that entry. */
+  readonly discard: (index: number, cause: Error, done: (isDiscarded: boolean) => void) => void;
   readonly fail: (error: Error) => void;
 }
 
@@ -53,9 +55,14 @@ export class CoreLogReader implements LogReader {
     if (this.#fetching.has(lo) || this.#fetching.size >= MAX_FETCHES) return;
     this.#fetching.add(lo);
     this.deps.log.fetch(lo, hi, maxBytes, (error) => {
-      this.#fetching.delete(lo);
-      if (error === null) this.deps.fetched();
-      else this.deps.fail(error);
+      if (error === null) this.#fetched(lo);
+      // The core then finds the entry compacted, and sends a snapshot to the peer that needs it.
+      else this.deps.discard(lo, error, (isDiscarded) => (isDiscarded ? this.#fetched(lo) : this.deps.fail(error)));
     });
+  }
+
+  #fetched(lo: number): void {
+    this.#fetching.delete(lo);
+    this.deps.fetched();
   }
 }

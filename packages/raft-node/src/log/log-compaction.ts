@@ -91,6 +91,14 @@ export class LogCompaction {
     this.#compactTo(Math.min(this.deps.stateMachine.durable.index - keepEntries, this.deps.heldFrom()), done);
   }
 
+  /** Compacts through `index`, even if peers need it. False unless the durable state contains it, at least after a flush. */
+  discard(index: number, done: (isDiscarded: boolean) => void): void {
+    const isDurable = (): boolean => index <= this.deps.stateMachine.durable.index;
+    const compact = (): void => this.#compactTo(index, (error) => done(error === null));
+    if (isDurable()) compact();
+    else this.flush((error) => (error === null && isDurable() ? compact() : done(false)));
+  }
+
   /** Calls back once no flush runs; none begins until `resume`. */
   suspend(callback: () => void): void {
     this.#suspended = true;

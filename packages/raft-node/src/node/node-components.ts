@@ -111,6 +111,10 @@ export function createComponents<Result, Local>(
     confState: start.applied.confState,
     snapshot: (to) => sender.offer(to),
     fetched: () => hooks.input(() => raw.entriesFetched()),
+    discard: (index, cause, done) => {
+      effects.warn(`the log cannot be read from entry ${index} on; it is compacted if that entry is applied`, cause);
+      compaction.discard(index, done);
+    },
     fail: (error) => hooks.fail('reading the log failed', error),
   });
   const raw = new RawNode({ storage, random }, coreOptions(options, start));
