@@ -307,6 +307,14 @@ export class Mvcc {
   }
 
   /**
+   * Call it before `retryWatches` if a check of all records has found nothing to repair. A watch that waits at the same
+   * revision as at the last call ends as if that were compacted.
+   */
+  endStalledWatches(): void {
+    this.hub.endStalled();
+  }
+
+  /**
    * Moves every watch to another state of the same cluster, as after an installed snapshot. Do not use this one any
    * more.
    */

@@ -36,6 +36,18 @@ describe('a copy of another history', () => {
     expect([again.revision, all(again), again.hashKv(0)]).toEqual([FAR + 2, expected, mvcc.hashKv(0)]);
   });
 
+  it('is watched from a compacted revision that lacks some of its changes', async () => {
+    const { mvcc, store } = await fresh();
+    add(mvcc, true, put('a', 7, { sub: 1 }), put('b', 7, { sub: 3 }));
+    ok(mvcc.compact(7));
+    add(mvcc, false, put('c', 8));
+    const again = await open(store, await flush(mvcc, store), { onFailure: () => undefined });
+    const sink = new Recorder();
+    ok(again.watch(watchOf('a', 'z', { startRevision: 7 }), sink));
+    drain(again);
+    await expect.poll(() => sink.received).toEqual(['put a=a@7@7', 'put b=b@7@7', 'put c=c@8@8']);
+  });
+
   it.each([
     [put('a', 6), /version 1 since revision 6, and the next is 2 since 5/],
     [put('b', 6, { version: 2 }), /the next is 1 since 6/],

@@ -137,6 +137,7 @@ describe('a refused transaction changes nothing', () => {
 
   test.each([
     ['lease-not-found', [opPut('b'), opPut('c', '', { lease: 1n })]],
+    ['lease-not-found', [opPut('c', '', { lease: 1n, ignoreValue: true })]],
     ['key-not-found', [opPut('b'), opPut('c', '', { ignoreValue: true })]],
     ['key-not-found', [opPut('b'), opPut('c', '', { ignoreLease: true, ignoreValue: true })]],
     ['future-revision', [opPut('b'), opRange('a', '', { revision: 5 })]],

@@ -36,6 +36,11 @@ export interface MvccOptions {
    * `LongChange`, and `endApply` may leave events to `step`. Results are the same. Default: only counts end a step.
    */
   readonly now?: (() => number) | undefined;
+  /**
+   * A write is applied although a value that only its response needs is damaged: a previous version, or one in a range of
+   * `startTxn`. The response then has `isIncomplete`, and must not be passed on. Default false: the write fails or waits.
+   */
+  readonly omitDamagedValues?: boolean;
 }
 
 export interface ResolvedOptions {
@@ -49,6 +54,7 @@ export interface ResolvedOptions {
   readonly openRecords: number;
   readonly checkpointIntervalMs: number;
   readonly now?: (() => number) | undefined;
+  readonly omitDamagedValues?: boolean;
 }
 
 /** The largest time-to-live that etcd accepts, in seconds. */
@@ -68,6 +74,7 @@ export function resolveOptions(options: MvccOptions = {}): ResolvedOptions {
     openRecords: integer('openRecords', options.openRecords ?? 1_024, 1, 100_000),
     checkpointIntervalMs: integer('checkpointIntervalMs', options.checkpointIntervalMs ?? 300_000, 1_000, 2 ** 40),
     ...(options.now && { now: options.now }),
+    ...(options.omitDamagedValues && { omitDamagedValues: true }),
   };
 }
 

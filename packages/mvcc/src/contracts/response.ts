@@ -17,6 +17,11 @@ interface Response {
   readonly revision: number;
 }
 
+interface WriteResponse extends Response {
+  /** The request was applied, but values are missing here: see the option `omitDamagedValues`. Only at the top level. */
+  readonly isIncomplete?: true;
+}
+
 export interface RangeResponse extends Response {
   readonly kvs: KeyValue[];
   /** The limit was reached, and there are more keys. */
@@ -25,11 +30,11 @@ export interface RangeResponse extends Response {
   readonly count: number;
 }
 
-export interface PutResponse extends Response {
+export interface PutResponse extends WriteResponse {
   readonly prevKv: KeyValue | undefined;
 }
 
-export interface DeleteRangeResponse extends Response {
+export interface DeleteRangeResponse extends WriteResponse {
   readonly deleted: number;
   /** Empty if the request did not ask for them. */
   readonly prevKvs: KeyValue[];
@@ -43,7 +48,7 @@ export interface ResponseOp {
   readonly responseTxn?: TxnResponse | undefined;
 }
 
-export interface TxnResponse extends Response {
+export interface TxnResponse extends WriteResponse {
   readonly succeeded: boolean;
   readonly responses: ResponseOp[];
 }

@@ -12,6 +12,7 @@ import type { KeyEntry } from '../key-index/key-entry.js';
 import { keyValueOf, valueBytesOf } from '../records/version-record.js';
 import type { KvState } from '../state/kv-state.js';
 import { asDamagedRecord, noSteps, Pace, STEP_KEYS, type Steps } from '../state/long-change.js';
+import { Omissions } from './omissions.js';
 import { RangeCursor } from './range-cursor.js';
 import { type Candidate, readRevision, select } from './selection.js';
 
@@ -63,7 +64,7 @@ export function lacksPrevious(state: KvState, request: PutRequest): boolean {
 }
 
 /** Returns the previous version if the request asks for it. */
-export function runPut(state: KvState, request: PutRequest): KeyValue | undefined {
+export function runPut(state: KvState, request: PutRequest, omissions: Omissions): KeyValue | undefined {
   let value = request.value;
   let lease = request.lease === 0n ? null : (state.leases.get(request.lease) ?? null);
   let prevKv: KeyValue | undefined;
@@ -71,11 +72,8 @@ export function runPut(state: KvState, request: PutRequest): KeyValue | undefine
     const entry = liveEntry(state, request.key);
     if (entry !== undefined) {
       if (request.ignoreLease) lease = entry.lease;
-      if (request.ignoreValue || request.prevKv) {
-        const record = state.reader.copy(entry, entry.newest);
-        if (request.ignoreValue) value = valueBytesOf(record);
-        if (request.prevKv) prevKv = keyValueOf(record, false);
-      }
+      if (request.ignoreValue) value = valueBytesOf(state.reader.copy(entry, entry.newest));
+      if (request.prevKv) prevKv = previousOf(state, entry, omissions);
     }
   }
   state.put(request.key, value, lease);
@@ -88,26 +86,31 @@ export interface Deleted {
 }
 
 /** For a single key. */
-export function deleteKey(state: KvState, request: DeleteRangeRequest): Deleted {
-  const prevKvs: KeyValue[] = [];
+export function deleteKey(state: KvState, request: DeleteRangeRequest, omissions: Omissions): Deleted {
   const entry = liveEntry(state, request.key);
-  if (entry === undefined) return { deleted: 0, prevKvs };
-  if (request.prevKv) prevKvs.push(keyValueOf(state.reader.copy(entry, entry.newest), false));
+  if (entry === undefined) return { deleted: 0, prevKvs: [] };
+  const prevKv = request.prevKv ? previousOf(state, entry, omissions) : undefined;
   state.delete(entry);
-  return { deleted: 1, prevKvs };
+  return { deleted: 1, prevKvs: prevKv === undefined ? [] : [prevKv] };
 }
 
 /** For a range that is not a single key. */
-export function* deleteKeys(state: KvState, request: DeleteRangeRequest, pace: Pace): Steps<Deleted> {
+export function* deleteKeys(
+  state: KvState,
+  request: DeleteRangeRequest,
+  pace: Pace,
+  omissions: Omissions,
+): Steps<Deleted> {
   const prevKvs: KeyValue[] = [];
   let deleted = 0;
   // Valid for all steps, since deletions do not add keys to the index or remove them from it.
   const cursor = new KeyCursor(state.index, keyOf(request.key), endOf(request.rangeEnd));
   for (let entry = cursor.nextLive(); entry !== null; entry = cursor.nextLive()) {
     if (pace.isDue(request.prevKv ? 'read' : 'visit')) yield;
-    while (request.prevKv && prevKvs.length === deleted) {
+    while (request.prevKv && !omissions.any && prevKvs.length === deleted) {
       try {
-        prevKvs.push(keyValueOf(state.reader.copy(entry, entry.newest), false));
+        const prevKv = previousOf(state, entry, omissions);
+        if (prevKv !== undefined) prevKvs.push(prevKv);
       } catch (error) {
         yield asDamagedRecord(error);
       }
@@ -124,14 +127,24 @@ export function* deleteRangeInSteps(
   request: DeleteRangeRequest,
   beforeEnd: () => Steps<void> = noSteps,
 ): Steps<Outcome<DeleteRangeResponse>> {
-  const deleted = yield* deleteKeys(state, request, new Pace(state.now));
+  const omissions = new Omissions(state.omitDamagedValues);
+  const deleted = yield* deleteKeys(state, request, new Pace(state.now), omissions);
   yield* beforeEnd();
-  return endDeletion(state, deleted);
+  return omissions.mark(endDeletion(state, deleted));
 }
 
 /** Ends the revision of the deletion. */
 export function endDeletion(state: KvState, { deleted, prevKvs }: Deleted): Outcome<DeleteRangeResponse> {
   return { ok: true, header: undefined, revision: state.endRevision(), deleted, prevKvs };
+}
+
+function previousOf(state: KvState, entry: KeyEntry, omissions: Omissions): KeyValue | undefined {
+  try {
+    return keyValueOf(state.reader.copy(entry, entry.newest), false);
+  } catch (error) {
+    omissions.add(error);
+    return undefined;
+  }
 }
 
 function liveEntry(state: KvState, key: Uint8Array): KeyEntry | undefined {

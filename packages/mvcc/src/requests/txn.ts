@@ -5,7 +5,7 @@
  */
 import type { KeyValue } from '../contracts/key-value.js';
 import { type Outcome, type Reason, type Refusal, refuse } from '../contracts/outcome.js';
-import type { Compare, RequestOp, TxnRequest } from '../contracts/request.js';
+import type { Compare, RangeRequest, RequestOp, TxnRequest } from '../contracts/request.js';
 import { innerHeader, type ResponseOp, type TxnResponse } from '../contracts/response.js';
 import type { KvState } from '../state/kv-state.js';
 import {
@@ -18,6 +18,7 @@ import {
   untilPause,
 } from '../state/long-change.js';
 import { holds, holdsAt, holdsInSteps } from './compare.js';
+import { Omissions } from './omissions.js';
 import {
   type Deleted,
   deleteKey,
@@ -83,8 +84,8 @@ function refusalOfDecision(state: KvState, decision: Decision, readable: Readabl
 function putRefusal(state: KvState, op: RequestOp): Reason | null {
   const request = op.requestPut;
   if (request === undefined) return null;
-  if (lacksPrevious(state, request)) return 'key-not-found';
-  return lacksLease(state, request) ? 'lease-not-found' : null;
+  if (lacksLease(state, request)) return 'lease-not-found';
+  return lacksPrevious(state, request) ? 'key-not-found' : null;
 }
 
 function rangeRefusal({ revision, compacted }: ReadableRevisions, op: RequestOp): Reason | null {
@@ -178,18 +179,26 @@ function* decideInSteps(request: TxnRequest, test: (compare: Compare) => Steps<b
 
 /** Runs the transaction, and ends its revision. */
 export function txnAtOnce(state: KvState, decision: Decision): Outcome<TxnResponse> {
-  return endTxn(state, decision, atOnce(runOps(state, decision, new Pace(state.now))));
+  return endTxn(state, decision, atOnce(runOps(state, decision, new Pace(state.now), new Omissions(false))));
 }
 
 /** Like `txnAtOnce`. If it meets a damaged record or runs out of time, it returns the remaining steps. */
 export function txnUntilPause(state: KvState, decision: Decision): Outcome<TxnResponse> | Steps<Outcome<TxnResponse>> {
-  const ops = runOps(state, decision, new Pace(state.now));
+  const omissions = new Omissions(state.omitDamagedValues);
+  const ops = runOps(state, decision, new Pace(state.now), omissions);
   const step = untilPause(ops, state.now);
-  return step.done === true ? endTxn(state, decision, step.value) : restOfTxn(state, decision, ops);
+  return step.done === true
+    ? omissions.mark(endTxn(state, decision, step.value))
+    : restOfTxn(state, decision, ops, omissions);
 }
 
-function* restOfTxn(state: KvState, decision: Decision, ops: Steps<ResponseOp[]>): Steps<Outcome<TxnResponse>> {
-  return endTxn(state, decision, yield* ops);
+function* restOfTxn(
+  state: KvState,
+  decision: Decision,
+  ops: Steps<ResponseOp[]>,
+  omissions: Omissions,
+): Steps<Outcome<TxnResponse>> {
+  return omissions.mark(endTxn(state, decision, yield* ops));
 }
 
 /** Like `decide` and `txnInSteps`, for a transaction that compares very many keys. */
@@ -210,16 +219,17 @@ export function* txnInSteps(
   decision: Decision,
   beforeEnd: () => Steps<void>,
 ): Steps<Outcome<TxnResponse>> {
-  const responses = yield* runOps(state, decision, new Pace(state.now));
+  const omissions = new Omissions(state.omitDamagedValues);
+  const responses = yield* runOps(state, decision, new Pace(state.now), omissions);
   yield* beforeEnd();
-  return endTxn(state, decision, responses);
+  return omissions.mark(endTxn(state, decision, responses));
 }
 
 function endTxn(state: KvState, { succeeded }: Decision, responses: ResponseOp[]): Outcome<TxnResponse> {
   return { ok: true, header: undefined, revision: state.endRevision(), succeeded, responses };
 }
 
-function* runOps(state: KvState, decision: Decision, pace: Pace): Steps<ResponseOp[]> {
+function* runOps(state: KvState, decision: Decision, pace: Pace, omissions: Omissions): Steps<ResponseOp[]> {
   const responses = new Array<ResponseOp>(decision.ops.length);
   let next = 0;
   for (let i = 0; i < responses.length; i++) {
@@ -227,22 +237,19 @@ function* runOps(state: KvState, decision: Decision, pace: Pace): Steps<Response
     const { requestPut, requestDeleteRange, requestRange } = decision.ops[i] as RequestOp;
     try {
       if (requestPut !== undefined) {
-        responses[i] = putAnswer(state, runPut(state, requestPut));
+        responses[i] = putAnswer(state, runPut(state, requestPut, omissions));
       } else if (requestDeleteRange !== undefined) {
         const isKey = requestDeleteRange.rangeEnd.length === 0;
-        const found = isKey ? deleteKey(state, requestDeleteRange) : yield* deleteKeys(state, requestDeleteRange, pace);
+        const found = isKey
+          ? deleteKey(state, requestDeleteRange, omissions)
+          : yield* deleteKeys(state, requestDeleteRange, pace, omissions);
         responses[i] = deleteAnswer(state, found);
       } else if (requestRange !== undefined) {
-        const isKey = requestRange.rangeEnd.length === 0;
-        // The cast is sound: `refusalOfDecision` has checked the revision.
-        const found = isKey
-          ? (runRange(state, requestRange) as RangeFound)
-          : yield* readKeys(state, requestRange, pace);
-        responses[i] = rangeAnswer(state, found);
+        responses[i] = rangeAnswer(state, yield* readRange(state, requestRange, pace, omissions));
       } else {
         // The cast is sound: the operation is a nested transaction, and `nested` has a decision for each.
         const nested = decision.nested[next++] as Decision;
-        responses[i] = txnAnswer(nested, yield* runOps(state, nested, pace));
+        responses[i] = txnAnswer(nested, yield* runOps(state, nested, pace, omissions));
       }
     } catch (error) {
       // An operation reads before it changes anything, so it can be retried.
@@ -251,6 +258,18 @@ function* runOps(state: KvState, decision: Decision, pace: Pace): Steps<Response
     }
   }
   return responses;
+}
+
+function* readRange(state: KvState, request: RangeRequest, pace: Pace, omissions: Omissions): Steps<RangeFound> {
+  try {
+    // The cast is sound: `refusalOfDecision` has checked the revision.
+    return request.rangeEnd.length === 0
+      ? (runRange(state, request) as RangeFound)
+      : yield* readKeys(state, request, pace);
+  } catch (error) {
+    omissions.add(error);
+    return { kvs: [], more: false, count: 0 };
+  }
 }
 
 function putAnswer(state: KvState, prevKv: KeyValue | undefined): ResponseOp {

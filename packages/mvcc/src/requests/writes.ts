@@ -20,6 +20,7 @@ import {
   untilPause,
 } from '../state/long-change.js';
 import { hasLongComparisons, isLongDecision, keysInSpan } from './key-counts.js';
+import { Omissions } from './omissions.js';
 import { deleteKey, deleteRangeInSteps, endDeletion, lacksLease, lacksPrevious, runPut } from './operations.js';
 import { checkAppliedTxn, checkDeleteRange, checkPut } from './request-check.js';
 import { compareInSteps, decideTxn, txnAtOnce, txnInSteps, txnUntilPause } from './txn.js';
@@ -46,8 +47,9 @@ export class Writes {
     if (reason !== null) return refuse(reason);
     if (lacksLease(state, request)) return refuse('lease-not-found');
     if (lacksPrevious(state, request)) return refuse('key-not-found');
-    const prevKv = runPut(state, request);
-    return { ok: true, header: undefined, revision: state.endRevision(), prevKv };
+    const omissions = new Omissions(state.omitDamagedValues);
+    const prevKv = runPut(state, request, omissions);
+    return omissions.mark({ ok: true, header: undefined, revision: state.endRevision(), prevKv });
   }
 
   deleteRange(request: DeleteRangeRequest): Outcome<DeleteRangeResponse> {
@@ -55,8 +57,9 @@ export class Writes {
     assertNoLongChange(state);
     const reason = checkDeleteRange(request);
     if (reason !== null) return refuse(reason);
-    if (request.rangeEnd.length === 0) return endDeletion(state, deleteKey(state, request));
-    return atOnce(deleteRangeInSteps(state, request));
+    if (request.rangeEnd.length > 0) return atOnce(deleteRangeInSteps(state, request));
+    const omissions = new Omissions(state.omitDamagedValues);
+    return omissions.mark(endDeletion(state, deleteKey(state, request, omissions)));
   }
 
   startDeleteRange(request: DeleteRangeRequest): MaybeLong<Outcome<DeleteRangeResponse>> {

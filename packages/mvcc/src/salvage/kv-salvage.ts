@@ -1,7 +1,7 @@
 /**
  * Makes a state that opens from the records of a damaged one, of which no other copy exists. Only the newest version of
  * each key is kept. If that is lost, a placeholder takes its place, with its revisions and a marker as value: so no older
- * value returns, and the log replays with the results that it had.
+ * value returns. It lacks the value and the lease, so the log may replay with other results than it had.
  *
  * Call `addIndex`, then `add` for every record, then `keep` for every intact one again, and last `finish`.
  */

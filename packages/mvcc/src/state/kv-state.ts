@@ -5,6 +5,7 @@
 
 import { AuthState } from '../auth/auth-state.js';
 import { keyOf } from '../contracts/key-bytes.js';
+import type { MvccOptions } from '../contracts/options.js';
 import type { KeyEntry } from '../key-index/key-entry.js';
 import { KeyTree } from '../key-index/key-tree.js';
 import { type Lease, LeaseTable } from '../key-index/lease-table.js';
@@ -48,8 +49,10 @@ export class KvState {
   readonly log = new UnflushedLog(FIRST_REVISION);
   readonly reader: RecordReader;
   readonly now: Clock;
+  readonly omitDamagedValues: boolean;
 
-  constructor(deps: ReaderDeps, options: CacheSize & { readonly now?: Clock }) {
+  constructor(deps: ReaderDeps, options: CacheSize & Pick<MvccOptions, 'now' | 'omitDamagedValues'>) {
+    this.omitDamagedValues = options.omitDamagedValues ?? false;
     this.now = options.now;
     this.reader = new RecordReader(deps, this.log, this.index.table, options);
   }

@@ -235,9 +235,7 @@ export class CatchUp {
       return;
     }
     const flushed = this.deps.state.log.first - 1;
-    const begin = [Math.max(first, FIRST_REVISION + 1)];
-    // If a restore has raised the revision, the compacted revision has no versions.
-    if (first === this.deps.state.compacted) begin.push(first + 1);
+    const begin = { first: Math.max(first, FIRST_REVISION + 1), compacted: this.deps.state.compacted };
     const cursor = this.deps.store.cursor(revisionRange(this.prefix, first, flushed));
     const unpin = this.deps.state.pins.pinRevision(first);
     const close = (): void => {
@@ -320,13 +318,13 @@ export class CatchUp {
 }
 
 /**
- * Appends records to `found`, which must begin at one of the revisions in `begin`. Returns their fault, if they
- * have one.
+ * Appends records to `found`, which must begin at revision `first`. Returns their fault, if they have one. The compacted
+ * revision may lack any of its versions: etcd drops its deletions, and one that a restore has raised never had any.
  */
 function append(
   found: Uint8Array[],
   records: readonly StoreRecord[],
-  begin: readonly number[],
+  { first, compacted }: { readonly first: number; readonly compacted: number },
   areVerified: boolean,
 ): string | null {
   let previous = found[found.length - 1];
@@ -334,10 +332,13 @@ function append(
     if (!areVerified && faultOf(value) !== null) return 'a version in the store is not what was written';
     const main = mainOf(value);
     const sub = subOf(value);
+    const current = previous === undefined ? first : mainOf(previous);
+    const nextSub = previous === undefined ? 0 : subOf(previous) + 1;
+    const mayLack = current === compacted;
     const follows =
-      previous === undefined
-        ? begin.includes(main) && sub === 0
-        : (main === mainOf(previous) && sub === subOf(previous) + 1) || (main === mainOf(previous) + 1 && sub === 0);
+      main === current
+        ? sub === nextSub || (mayLack && sub > nextSub)
+        : main === current + 1 && sub === 0 && (mayLack || nextSub > 0);
     if (!follows) return `history has a gap before version ${main}.${sub}`;
     found.push(value);
     previous = value;

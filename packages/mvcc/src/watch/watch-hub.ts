@@ -41,6 +41,8 @@ export class WatchHub {
   private readonly synced = new WatcherGroup();
   private readonly blocked = new Set<Watcher>();
   private readonly stalled = new Set<Watcher>();
+  /** The revision at which a watcher was last stalled although the store was intact. */
+  private readonly unexplained = new WeakMap<Watcher, number>();
   /** Watchers whose next revision is that of `long`. Empty if there is none. */
   private readonly waiting = new Set<Watcher>();
   /** Synced watchers have received all events up to this revision. notified <= state.revision */
@@ -258,6 +260,14 @@ export class WatchHub {
 
   retryStalled(): void {
     for (const watcher of this.stalled) this.place(watcher);
+  }
+
+  /** Each gets one retry, since it may have read a view of the store from before a repair. */
+  endStalled(): void {
+    for (const watcher of this.stalled) {
+      if (this.unexplained.get(watcher) === watcher.minRevision) this.endUpTo(watcher, watcher.minRevision);
+      else this.unexplained.set(watcher, watcher.minRevision);
+    }
   }
 
   /** Ends a watcher that cannot get its events up to and including `revision`. */
