@@ -362,6 +362,8 @@ export class ReplicatedState extends EventEmitter<ReplicatedStateEvents> impleme
     await this.#integrity.saveProgress();
     await this.#index?.end();
     await this.#closeReceived();
+    // A cleaner of `*.log` files may have deleted LevelDB's log, whose records are then in memory only.
+    if (this.#deps.selfRepair !== undefined) await emptyStoreLog(this.#database.store).catch(() => undefined);
     await closeStore(this.#database.store);
   }
 

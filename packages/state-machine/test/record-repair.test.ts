@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { truncate } from 'node:fs/promises';
+import { rm, truncate } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { CompareResult, CompareTarget, verifyRecord } from '@understudy/mvcc';
 import {
@@ -9,6 +9,7 @@ import {
   DeleteRangeRequest,
   PutRequest,
   RangeRequest,
+  type RequestOp,
   TxnRequest,
 } from '@understudy/protocol';
 import type { StateSnapshot } from '@understudy/raft-node';
@@ -158,6 +159,36 @@ describe('an entry that needs a corrupt version waits, and then has the result o
   });
 });
 
+describe('with omitDamagedValues, a corrupt version that only the response needs delays nothing', () => {
+  const deletion = (span: Partial<DeleteRangeRequest>) => DeleteRangeRequest.create({ ...span, prevKv: true });
+  const txn = (op: RequestOp) => (on: Replica) =>
+    on.apply(commands.txn, TxnRequest.create({ success: [op, { requestPut: put(200) }] }));
+  const read = { requestRange: RangeRequest.create({ key: keyOf(10) }) };
+  it.each<[string, (on: Replica) => Promise<unknown>]>([
+    ['a put', (on) => on.apply(commands.put, put(10, { prevKv: true }))],
+    ['a deletion', (on) => on.apply(commands.deleteRange, deletion({ key: keyOf(10) }))],
+    ['a deletion of a range', (on) => on.apply(commands.deleteRange, deletion(ALL))],
+    ['a list in a transaction', txn({ requestRange: RangeRequest.create(ALL) })],
+    ['a read in a nested transaction', txn({ requestTxn: TxnRequest.create({ success: [read] }) })],
+  ])('%s', async (_name, change) => {
+    const [own, peer] = [await replica(20), await replica(20)];
+    await own.restart({ mvccOptions: { omitDamagedValues: true } });
+    await own.corrupt(10);
+    expect(await change(own)).toMatchObject({ ok: true, isIncomplete: true });
+    await change(peer);
+    expect(own.state.mvcc.hashKv(0)).toEqual(peer.state.mvcc.hashKv(0));
+    expect(await own.apply(commands.put, put(12, { prevKv: true }))).not.toHaveProperty('isIncomplete');
+  });
+});
+
+it('a state whose LevelDB log was deleted is complete after a clean stop', async () => {
+  const own = await replica(0);
+  await own.fill(0, 10);
+  for (const log of await own.files('.log')) await rm(log);
+  await own.restart();
+  expect(own.read(9)).toEqual(contentOf(9));
+});
+
 describe('a watch', () => {
   const revisionsOf = (events: { kv: { modRevision: number } }[]) => events.map(({ kv }) => kv.modRevision);
 
@@ -170,6 +201,16 @@ describe('a watch', () => {
     own.repairFrom(peer);
     await until(() => expect(revisionsOf(all)).toEqual([102, 103, 104]));
     expect(Buffer.from(all[1]?.prevKv?.value ?? [])).toEqual(contentOf(10));
+  });
+
+  it('ends if its history has a gap that no scrub explains', async () => {
+    const own = await replica(2);
+    own.state.mvcc.copy.raiseRevision(10);
+    await own.fill(2, 4);
+    await own.flush();
+    const request = { ...ALL, startRevision: 3, prevKv: false, noPut: false, noDelete: false };
+    expect(await new Promise((compacted) => own.state.mvcc.watch(request, { events: () => true, compacted }))).toBe(4);
+    await own.healthy();
   });
 
   it('gets all of a corrupt history', async () => {

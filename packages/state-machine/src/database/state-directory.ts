@@ -162,6 +162,13 @@ export class StateDirectory {
   }
 }
 
+/** The paths of all databases, and of the one that CURRENT names if it exists. Changes no file. */
+export async function findDatabases(disk: Disk, root: string): Promise<{ all: string[]; current: string | undefined }> {
+  const named = (await readText(join(root, CURRENT_FILE), disk))?.trim();
+  const all = (await stateDirectories(disk, root)).map((name) => join(root, name));
+  return { all, current: all.find((path) => basename(path) === named) };
+}
+
 async function stateDirectories(disk: Disk, root: string): Promise<string[]> {
   return (await disk.list(root)).filter((name) => DIRECTORY_NAME.test(name));
 }

@@ -75,8 +75,15 @@ export class SelfRepair {
   }
 
   #search(detail: string): void {
-    const { findings, spawn } = this.#context;
-    spawn(this.scrubber.verify().then(findings.beginWork(detail)));
+    const { database, findings, spawn } = this.#context;
+    const endWork = findings.beginWork(detail);
+    const { failedChecks } = findings;
+    const searched = (): void => {
+      // Such a watch would start one search after the other.
+      if (findings.failedChecks === failedChecks) database.mvcc.endStalledWatches();
+      endWork();
+    };
+    spawn(this.scrubber.verify().then(searched));
   }
 
   #afterAttempt(): void {

@@ -14,6 +14,7 @@ import { MVCC_PREFIX, StateDamageError, type StateDatabase } from '../database/s
 import type { StateDirectory } from '../database/state-directory.js';
 import { FIRST_KEY } from '../database/store-keys.js';
 import { DamagedState } from './damaged-state.js';
+import { doubtfulKeys, type KeySpan } from './doubtful-keys.js';
 import { type Survey, surveyState } from './survey.js';
 import { writeDatabase } from './write-database.js';
 
@@ -21,6 +22,8 @@ import { writeDatabase } from './write-database.js';
 export interface Losses {
   /** These keys are deleted. */
   readonly keys: Readonly<KvSalvage['lostKeys']>;
+  /** Replayed entries may have written these keys otherwise than they did before. Set if `commandsAfter` was given. */
+  readonly doubtful?: readonly KeySpan[];
   readonly records: KvSalvage['lostRecords'];
   /** At least so many more records are lost or surplus: their keys may be missing, older, or back after a deletion. */
   readonly unaccounted: number;
@@ -38,6 +41,8 @@ interface SalvageSource {
   readonly memberId: number;
   /** The first and the last entry of the log. */
   readonly log: { readonly firstIndex: number; readonly lastIndex: number; readonly lastTerm: number };
+  /** The data of the commands in the log after `index`. */
+  readonly commandsAfter?: (index: number) => AsyncIterable<Uint8Array>;
 }
 
 export interface Salvaged {
@@ -48,7 +53,7 @@ export interface Salvaged {
 }
 
 /** Salvages the most recent of the damaged states. Rejects with StateDamageError if too little of it is left. */
-export async function salvageState({ directory, memberId, log }: SalvageSource): Promise<Salvaged> {
+export async function salvageState({ directory, memberId, log, commandsAfter }: SalvageSource): Promise<Salvaged> {
   const surveys: Survey[] = [];
   for (const path of directory.damaged) surveys.push(await surveyState(directory.disk, path));
   const [survey] = surveys
@@ -65,6 +70,7 @@ export async function salvageState({ directory, memberId, log }: SalvageSource):
   const marker = randomBytes(16);
   const source = await DamagedState.open(directory.disk, survey.path);
   const path = await writeDatabase(directory, recordsOf(source, survey, at, marker)).finally(source.close);
+  const doubtful = commandsAfter && (await doubtfulKeys(commandsAfter(at.index)));
   const finish: Salvaged['finish'] = async (state) => {
     const { mvcc } = state;
     const keys = kv.lostKeys.filter(({ key }) => {
@@ -79,6 +85,7 @@ export async function salvageState({ directory, memberId, log }: SalvageSource):
     await promisify(state.flush).call(state);
     return {
       keys,
+      ...(doubtful && { doubtful }),
       records: kv.lostRecords,
       unaccounted: kv.unaccounted(applied?.recordsSum?.records),
       intactRevision: kv.revision,
