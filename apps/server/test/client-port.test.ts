@@ -53,6 +53,17 @@ const watchCount = async (): Promise<number> => {
   return Number(/^etcd_debugging_mvcc_watcher_total (\d+)/m.exec(text)?.[1]);
 };
 
+it('a port without a member answers a call of the JSON gateway with a JSON error', async () => {
+  const port = new ClientPort(VERSION_REPORT);
+  onTestFinished(() => port.close());
+  const waiting = `http://127.0.0.1:${(await freePorts(1))[0]}`;
+  await port.listen([waiting], [], new HostGuard({ ownHosts: [], extraHosts: [], origins: [] }), null);
+  expect(await jsonCall(waiting, '/v3/kv/range', {})).toMatchObject({
+    status: 503,
+    body: { code: 14, message: 'starting' },
+  });
+});
+
 describe('connections of the client port', () => {
   it('a request that is sent byte by byte is served, and so are many on one connection', async () => {
     const { socket, received, closed } = dial(url);

@@ -14,6 +14,7 @@ import type { HostGuard } from '../http/host-guard.js';
 import { answerText } from '../http/http-answer.js';
 import { createHttpServer } from '../http/http-server.js';
 import { bindUrls, type Listen, listenOnSystem } from '../http/listeners.js';
+import { answerUnavailable } from '../http/unavailable.js';
 import { Http2Forwarding } from '../proxy/forward-http2.js';
 import type { DialTls, TlsCertificates } from '../tls/tls-certificates.js';
 import { awaitFirstRequest } from './first-request.js';
@@ -243,6 +244,7 @@ export class ClientPort {
       return;
     }
     request.resume();
-    if (!answerProbe(this.#starting, request, response)) answerText(response, 503, this.#waitsFor);
+    if (!answerProbe(this.#starting, request, response))
+      answerUnavailable(request, response, this.#waitsFor, 'not-applied');
   }
 }

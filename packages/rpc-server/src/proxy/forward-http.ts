@@ -4,7 +4,7 @@
  */
 import { type ClientRequest, type IncomingMessage, request as requestHttp, type ServerResponse } from 'node:http';
 import { FORWARDED_HEADER } from '../http/forwarded.js';
-import { answerText } from '../http/http-answer.js';
+import { answerUnavailable } from '../http/unavailable.js';
 import type { DialTls } from '../tls/tls-certificates.js';
 import { agentFor } from './member-agent.js';
 import { type ForwardOptions, markOf, whyNotForwarded } from './member-socket.js';
@@ -57,7 +57,7 @@ export function forwardRequest(
   const dial = (target: URL, end: DialEnd): ClientRequest => passOn(request, response, target, tls, options, end);
   const dialling = dialStaggered(targets, dial, () => {
     request.resume();
-    answerText(response, 503, whyNotForwarded(options));
+    answerUnavailable(request, response, whyNotForwarded(options), 'not-applied');
   });
   response.on('close', dialling.destroy);
 }
@@ -97,7 +97,8 @@ function passOn(
     }
     request.resume();
     if (response.headersSent) response.destroy();
-    else answerText(response, 503, `the member at ${target.host} does not answer: ${error.message}`);
+    else
+      answerUnavailable(request, response, `the member at ${target.host} does not answer: ${error.message}`, 'unknown');
   });
   return onward;
 }
