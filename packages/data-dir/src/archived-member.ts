@@ -3,7 +3,7 @@ import { constants } from 'node:fs';
 import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { formatId } from '@understudy/state-machine';
-import { inspectLog } from '@understudy/wal-level';
+import { checkLog } from './check-log.js';
 import { ConfigError } from './config-error.js';
 import {
   archivePaths,
@@ -29,9 +29,9 @@ export async function offerArchives(dataDir: string): Promise<void> {
 }
 
 async function describeArchive(path: string): Promise<string> {
-  const report = await inspectLog(partsOf(path).wal).catch((error: Error) => error);
-  if (report instanceof Error) return `${path} (${report.message})`;
-  const { identity, lastIndex } = report;
+  const checked = await checkLog(path).catch((error: Error) => error);
+  if (checked instanceof Error) return `${path} (${checked.message})`;
+  const { identity, lastIndex } = checked.report;
   return `${path} (cluster ${identity === null ? 'unknown' : formatId(identity.clusterId)}, last index ${lastIndex})`;
 }
 

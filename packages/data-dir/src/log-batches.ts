@@ -1,5 +1,6 @@
 import { promisify } from 'node:util';
-import type { Entry } from '@understudy/raft-core';
+import { type Entry, EntryType } from '@understudy/raft-core';
+import { isProposal, proposalView } from '@understudy/raft-node/internal';
 import type { WalLevel } from '@understudy/wal-level';
 
 const READ_BYTES = 4 * 1024 * 1024;
@@ -15,5 +16,12 @@ export async function* batchesAfter(log: WalLevel, index: number): AsyncGenerato
     if (typeof entries === 'string') throw new Error(`entry ${next} is ${entries}`);
     yield entries;
     next += entries.length;
+  }
+}
+
+/** The data that the state machine gets from the entries after `index`. */
+export async function* commandsAfter(log: WalLevel, index: number): AsyncGenerator<Uint8Array> {
+  for await (const entries of batchesAfter(log, index)) {
+    for (const { type, data } of entries) if (type === EntryType.Normal && isProposal(data)) yield proposalView(data);
   }
 }

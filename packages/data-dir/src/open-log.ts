@@ -1,7 +1,13 @@
-/** Opens the log of a directory that has one. A damaged log is opened to recover if there are peers to recover from. */
+/**
+ * Opens the log of a directory that has one. Damage to entries that the state contains is compacted. After other damage,
+ * the log is opened to recover if there are peers to recover from.
+ */
 import type { ClusterReport } from '@understudy/state-machine';
+import { readAppliedEntry } from '@understudy/state-machine/internal';
+import { systemDisk } from '@understudy/store';
 import { WalError, WalLevel, type WalLevelDeps, type WalLevelOptions } from '@understudy/wal-level';
 import { canRecoverFromPeers, damagedLogError, identityLostError } from './damage.js';
+import { partsOf } from './data-directory.js';
 import type { ClusterFlags } from './initial-cluster.js';
 import { type KnownMembers, readKnownMembers } from './known-members.js';
 import type { Logger } from './logger.js';
@@ -26,25 +32,31 @@ export async function openExistingLog(
   config: MemberFlags,
   options: WalLevelOptions,
 ): Promise<WalLevel> {
-  try {
-    return await WalLevel.open(deps.wal, options);
-  } catch (error) {
-    if (!(error instanceof WalError)) throw error;
-    if (error.code === 'identity-lost') throw identityLostError(config.dataDir, error.message);
-    if (error.code !== 'damaged') throw error;
-    const known = await findKnownMembers(deps, config);
-    if (!canRecoverFromPeers(known)) throw damagedLogError(config.dataDir, error.message);
-    deps.logger.error(
-      { damage: error.message },
-      'the log is damaged: this member refetches the lost entries from its peers',
+  const open = (more: WalLevelOptions): Promise<WalLevel> =>
+    WalLevel.open(deps.wal, { ...options, ...more }).catch((error: WalError) => {
+      throw error.code === 'identity-lost' ? identityLostError(config.dataDir, error.message) : error;
+    });
+  const found = await open({}).catch(asDamage);
+  if (found instanceof WalLevel) return found;
+  const damage = found.message;
+  const applied = await readAppliedEntry(deps.wal.disk ?? systemDisk, partsOf(deps.memberDirectory).state);
+  const compacted = await open({ applied }).catch(asDamage);
+  if (compacted instanceof WalLevel) {
+    deps.logger.warn(
+      { damage, firstIndex: compacted.firstIndex() },
+      'the log was damaged, and is repaired without loss; check the disk',
     );
+    return compacted;
   }
-  try {
-    return await WalLevel.open(deps.wal, { ...options, recover: true });
-  } catch (error) {
-    if ((error as { code?: string }).code !== 'identity-lost') throw error;
-    throw identityLostError(config.dataDir, (error as Error).message);
-  }
+  if (!canRecoverFromPeers(await findKnownMembers(deps, config))) throw damagedLogError(config.dataDir, damage);
+  deps.logger.error({ damage }, 'the log is damaged: this member refetches the lost entries from its peers');
+  return open({ applied, recover: true });
+}
+
+/** Throws any other error. */
+function asDamage(error: unknown): WalError {
+  if (error instanceof WalError && error.code === 'damaged') return error;
+  throw error;
 }
 
 /** The members from the file; else from the report of a machine in the flags; else from the flags themselves. */

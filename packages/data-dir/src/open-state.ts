@@ -28,6 +28,8 @@ export interface StatePlace {
   readonly maxCacheBytes?: number;
   /** See the option `now` of `Mvcc`. */
   readonly now?: () => number;
+  /** See the option of `Mvcc`. */
+  readonly omitDamagedValues?: boolean;
   readonly logger: Logger;
   /** See the option of `ReplicatedState.open`. */
   readonly selfRepair?: { readonly scrubIntervalMs: number };
@@ -115,11 +117,15 @@ function recoverFrom(log: WalLevel, { durable }: ReplicatedState, reason: string
 const VALUE_CACHE_BYTES = 4 * 1024 * 1024;
 
 /** As in etcd, the minimum time-to-live of a lease is one and a half election timeouts, rounded up to seconds. */
-function mvccOptions({ maxCacheBytes = 0, now }: StatePlace, { electionTimeoutMs }: StateOptions): MvccOptions {
+function mvccOptions(
+  { maxCacheBytes = 0, now, omitDamagedValues = false }: StatePlace,
+  { electionTimeoutMs }: StateOptions,
+): MvccOptions {
   return {
     minLeaseTtl: Math.ceil((3 * electionTimeoutMs) / 2 / 1000),
     cacheBytes: VALUE_CACHE_BYTES,
     maxCacheBytes: Math.max(VALUE_CACHE_BYTES, maxCacheBytes),
     now,
+    omitDamagedValues,
   };
 }

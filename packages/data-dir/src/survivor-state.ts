@@ -15,6 +15,7 @@ import {
 import type { WalLevel } from '@understudy/wal-level';
 import { ConfigError } from './config-error.js';
 import type { DataDirectory } from './data-directory.js';
+import { commandsAfter } from './log-batches.js';
 import { copyDisk } from './replace-member.js';
 import { keepFaultyLogs } from './store-logs.js';
 
@@ -69,7 +70,12 @@ function salvage(directory: StateDirectory, log: WalLevel): Promise<Salvaged> {
     lastIndex: log.lastIndex(),
     lastTerm: Number(log.term(log.lastIndex())),
   };
-  return salvageState({ directory, memberId: log.identity.memberId, log: ends }).catch((cause: Error) => {
+  return salvageState({
+    directory,
+    memberId: log.identity.memberId,
+    log: ends,
+    commandsAfter: (index) => commandsAfter(log, index),
+  }).catch((cause: Error) => {
     throw cause.name === 'StateDamageError'
       ? new ConfigError(`the state cannot be salvaged: ${cause.message}. Restore a backup`)
       : cause;

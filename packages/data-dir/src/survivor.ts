@@ -6,10 +6,12 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { RaftNode, type Transport } from '@understudy/raft-node';
 import type { Losses } from '@understudy/state-machine';
-import { makeScratchDirectory } from '@understudy/store';
-import { inspectLog, WalLevel } from '@understudy/wal-level';
+import { readAppliedEntry } from '@understudy/state-machine/internal';
+import { makeScratchDirectory, systemDisk } from '@understudy/store';
+import { WalLevel } from '@understudy/wal-level';
 import { copyMember, offerArchives, restoreArchive } from './archived-member.js';
 import { bumpRevision } from './bump-revision.js';
+import { checkLog } from './check-log.js';
 import { ConfigError } from './config-error.js';
 import { type DataDirectory, dataDirectoryOf, findStoppedMember, ownerOfArchive, partsOf } from './data-directory.js';
 import { type ForcedCluster, forceNewCluster, isRemovedAtEnd, newClusterId } from './force-new-cluster.js';
@@ -55,9 +57,9 @@ export async function inspectRecovery(
   { mode, bumpRevision: bump = 0 }: RecoveryOptions,
 ): Promise<{ survivor: Survivor; raisedRevision: number }> {
   const owner = ownerOfArchive(dataDir);
-  const { member, wal } = owner === null ? await findStoppedMember(dataDir) : partsOf(dataDir);
+  const { member } = owner === null ? await findStoppedMember(dataDir) : partsOf(dataDir);
   if (owner === null) await offerArchives(dataDir);
-  const report = await inspectLog(wal);
+  const { report } = await checkLog(member);
   if (report.verdict === 'new') throw new ConfigError(`${dataDir} has no log of a member`);
   if (report.identityFault !== null) {
     throw new ConfigError(`it is not known which member the log in ${dataDir} is of: ${report.identityFault}`);
@@ -122,7 +124,8 @@ async function withSurvivor<T>(
   mode: RecoveryMode,
   work: (log: WalLevel, opened: SurvivorState) => Promise<T>,
 ): Promise<T> {
-  let log = await WalLevel.open({ directory: directory.wal }, { recover: true, newClusterId: newClusterId() });
+  const applied = await readAppliedEntry(systemDisk, directory.state);
+  let log = await WalLevel.open({ directory: directory.wal }, { applied, recover: true, newClusterId: newClusterId() });
   try {
     const opened = await openSurvivorState(directory, log, mode);
     try {

@@ -1,9 +1,10 @@
 // Prints the findings in a log, for people and for programs, and what to do about them.
+import type { CheckedLog } from '@understudy/data-dir/internal';
 import type { Damage, LogReport } from '@understudy/wal-level';
 import { hexId } from '../output/byte-text.js';
 
 /** The verdict is the second line. */
-export function reportLines(directory: string, report: LogReport): string[] {
+export function reportLines(directory: string, report: CheckedLog['report']): string[] {
   const { identity, firstIndex, lastIndex, hardState, acknowledged, recovery, snapshot } = report;
   const lines = [directory, verdictLine(report)];
   if (identity !== null) {
@@ -47,10 +48,11 @@ export function reportJson(report: LogReport): object {
   };
 }
 
-function verdictLine({ verdict, damage, identityFault }: LogReport): string {
+function verdictLine({ verdict, damage, identityFault, harmlessDamage }: CheckedLog['report']): string {
   if (damage !== null) return `damaged: ${damageText(damage)}`;
   if (identityFault !== null) return `damaged: it is not known which member the log is of: ${identityFault}`;
   if (verdict === 'new') return 'no log is there';
+  if (harmlessDamage) return `usable: the next start repairs this without loss: ${damageText(harmlessDamage)}`;
   if (verdict === 'torn-tail-dropped') return 'healthy: its last batch is torn and was never acknowledged';
   return 'healthy';
 }

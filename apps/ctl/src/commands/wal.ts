@@ -1,4 +1,5 @@
 // wal verify, dump and convert: check, print and convert the log of a stopped member. They refuse a running member.
+import type { CheckedLog } from '@understudy/data-dir/internal';
 import type { LoggedEntry, LogReport, WalEngine } from '@understudy/wal-level';
 import { type Command, Option } from 'commander';
 import { CtlError, ExitCode } from '../exit-code.js';
@@ -70,13 +71,13 @@ function addConvert(group: Command, context: RunContext): void {
     .argument('<data-dir>', 'the --data-dir of the member')
     .addOption(new Option('--to <engine>', 'the engine').choices(Object.keys(ENGINE_NAMES)).default('segments'));
   command.action(async (dataDir: string, { to }: { readonly to: WalEngine }) => {
-    const { wal, report } = await inspect(dataDir);
+    const { wal, report, applied } = await inspect(dataDir);
     if (!healthy(report)) {
       const [, verdict = ''] = reportLines(wal, report);
       throw new CtlError(ExitCode.error, `${verdict}; nothing was converted`);
     }
     const { WalLevel } = await import('@understudy/wal-level');
-    const log = await WalLevel.open({ directory: wal }, { engine: to, convert: true });
+    const log = await WalLevel.open({ directory: wal }, { engine: to, convert: true, applied });
     await log[Symbol.asyncDispose]();
     if (log.engine !== to) {
       throw new CtlError(
@@ -102,19 +103,20 @@ function healthy(report: LogReport): boolean {
   return report.damage === null && report.identityFault === null && report.verdict !== 'new';
 }
 
-interface Inspected {
+interface Inspected extends CheckedLog {
   /** The directory of the log. */
   readonly wal: string;
-  readonly report: LogReport;
 }
 
 async function inspect(dataDir: string, onEntry?: (entry: LoggedEntry) => void): Promise<Inspected> {
   // Imported only here: a server and a database, which few commands need.
-  const { findStoppedMember } = await import('../server-parts.js');
+  const { checkLog, findStoppedMember } = await import('../server-parts.js');
   const { inspectLog } = await import('@understudy/wal-level');
   try {
-    const { wal } = await findStoppedMember(dataDir);
-    return { wal, report: await inspectLog(wal, onEntry === undefined ? {} : { onEntry }) };
+    const { member, wal } = await findStoppedMember(dataDir);
+    const checked = await checkLog(member);
+    if (onEntry !== undefined) await inspectLog(wal, { onEntry, applied: checked.applied });
+    return { wal, ...checked };
   } catch (cause) {
     const { code, message } = cause as { code?: string; message: string };
     throw new CtlError(code === 'io' ? ExitCode.io : ExitCode.error, message, { cause });

@@ -4,6 +4,7 @@ import { quoted } from './byte-text.js';
 
 export function salvageLines(salvage: NonNullable<Survivor['salvage']>): string[] {
   const { keys, records, unaccounted, replayedEntries, areTablesInDoubt, isAuthEnabled, originals } = salvage;
+  const { doubtful = [] } = salvage;
   const count =
     unaccounted > 0 || replayedEntries === null ? `UNKNOWN, of which ${keys.length} can be named` : keys.length;
   const lines = [
@@ -21,8 +22,12 @@ export function salvageLines(salvage: NonNullable<Survivor['salvage']>): string[
       `lost records without a name: at least ${unaccounted}; their keys may be missing, have an older value, or be back after a deletion`,
     replayedEntries === null &&
       `lost: all writes after revision ${salvage.intactRevision}, since the log does not continue from there`,
-    (replayedEntries ?? 0) > 0 &&
-      `entries applied again: ${replayedEntries}; one that compares a lost value may have another result`,
+    (replayedEntries ?? 0) > 0 && `entries applied again: ${replayedEntries}`,
+    doubtful.length > 0 &&
+      'their conditional writes may have other results than were acknowledged; check these keys afterwards:',
+    ...doubtful.map(({ key, rangeEnd }) =>
+      rangeEnd.length === 0 ? `doubtful key: ${quoted(key)}` : `doubtful range: ${quoted(key)} to ${quoted(rangeEnd)}`,
+    ),
     areTablesInDoubt && 'the records of members, policy and standbys cannot be verified: check them afterwards',
     'lost: all history; the revision is raised and compacted, so watchers have to list again',
     `authentication is ${isAuthEnabled ? 'enabled' : 'DISABLED'} afterwards`,

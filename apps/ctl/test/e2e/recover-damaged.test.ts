@@ -1,5 +1,5 @@
 // A quorum is lost for ever, and the log of the survivor is damaged: what is intact of it is brought back, without gaps.
-import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { TestCluster, type TestMember } from '@understudy/testbed';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -29,8 +29,9 @@ afterAll(() => cluster?.stop());
 
 const number = (i: number): string => String(i).padStart(3, '0');
 
-/** Flips a bit of a value in the middle of the log, which was acknowledged. */
+/** Flips a bit of a value in the middle of the log, which was acknowledged. The state is deleted, since it may have it. */
 async function damage({ dataDir }: TestMember): Promise<void> {
+  await rm(join(dataDir, 'member', 'state'), { recursive: true });
   const directory = join(dataDir, 'member', 'wal', 'segments');
   for (const name of await readdir(directory)) {
     const path = join(directory, name);

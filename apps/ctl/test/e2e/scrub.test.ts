@@ -3,7 +3,14 @@ import { open, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Client } from '@understudy/client';
 import { dataDirectoryOf } from '@understudy/data-dir';
-import { IntegrityPeerService, StateReadRequest } from '@understudy/protocol';
+import {
+  IntegrityPeerService,
+  KVService,
+  PutRequest,
+  RangeRequest,
+  StateReadRequest,
+  TxnRequest,
+} from '@understudy/protocol';
 import { TestCluster, type TestMember, waitUntil } from '@understudy/testbed';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { capture } from '../capture.js';
@@ -107,6 +114,14 @@ describe('members with corrupt records', { timeout: 180_000 }, () => {
     for (const endpoint of cluster.endpoints) expect((await fetch(`${endpoint}/readyz`)).status).toBe(200);
   });
 
+  it('apply a write whose response needs that record, and fail only the response', async () => {
+    const requestPut = PutRequest.create({ key: Buffer.from('other'), value: Buffer.from('written') });
+    const requestRange = RangeRequest.create({ key: Buffer.from('key/100') });
+    const txn = client.call(KVService.methods.txn, TxnRequest.create({ success: [{ requestRange }, { requestPut }] }));
+    await expect(txn).rejects.toThrow('the request was applied');
+    for (const endpoint of cluster.endpoints) expect((await client.get('other', { endpoint })).kv?.version).toBe(1);
+  });
+
   it('say why a write waits, also if nobody can log in meanwhile', async () => {
     await logs(cluster.member('n1'), 'key/100');
     for (const command of ['user add root:r', 'user grant-role root root', 'auth enable']) {
@@ -134,6 +149,7 @@ describe('members with corrupt records', { timeout: 180_000 }, () => {
     });
     const { code, stdout, stderr } = await ctl('recover', survivor.dataDir, '--yes', '--salvage');
     expect([code, stderr, stdout.match(/^lost key: \S+/gm)]).toEqual([0, '', ['lost key: "key/100"']]);
+    expect(stdout).toContain('doubtful key: "key/100"');
     survivor.process.start();
     await survivor.process.answers(`${survivor.clientUrl}/readyz`);
     const at = [`--endpoints=${survivor.clientUrl}`, '--user=root:r'];

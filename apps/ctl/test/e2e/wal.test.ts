@@ -55,6 +55,8 @@ it('print entries, from one index to another, with their data', async () => {
 });
 
 it('name the record that is damaged, what is intact and what to do, with exit code 1', async () => {
+  // The state may contain the entry.
+  rmSync(join(dataDir, 'member', 'state'), { recursive: true });
   const log = join(dataDir, 'member', 'wal', 'segments');
   const name = readdirSync(log).find((file) => file.endsWith('.segment')) as string;
   const whole = readFileSync(join(log, name));

@@ -23,6 +23,8 @@ import {
   type RangeResponse,
   type ResponseOp,
   RpcError,
+  type RpcStatus,
+  StatusCode,
   TxnRequest,
   type TxnResponse,
 } from '@understudy/protocol';
@@ -37,6 +39,14 @@ import { isShortTxn, readTxn } from './read-txn.js';
 
 /** How often a call that waits for a physical compaction checks it. */
 const COMPACTION_POLL_MS = 10;
+
+/** The outcome counts as unknown, so that no client takes the write for refused. */
+const INCOMPLETE_RESPONSE: RpcStatus = {
+  code: StatusCode.UNAVAILABLE,
+  text: 'understudy: the request was applied, but its response needs a record that is corrupt on this member',
+  retryable: true,
+  outcome: 'unknown',
+};
 
 type Succeeded<O> = Extract<O, { readonly ok: true }>;
 
@@ -200,6 +210,7 @@ function accept(reason: Reason | null): void {
 
 function succeeded<O extends Outcome<object> | Refusal>(outcome: O): Succeeded<O> {
   if (!outcome.ok) throw errorForReason(outcome.reason);
+  if ('isIncomplete' in outcome) throw RpcError.from(INCOMPLETE_RESPONSE);
   return outcome as Succeeded<O>;
 }
 

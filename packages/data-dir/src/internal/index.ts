@@ -1,2 +1,4 @@
 /** For Understudy's own packages. It may change in any release. */
+
+export { type CheckedLog, checkLog } from '../check-log.js';
 export { inspectRecovery, recover } from '../survivor.js';

@@ -166,6 +166,7 @@ async function openParts(
       directory,
       states,
       selfRepair: { scrubIntervalMs: config.scrubIntervalMs },
+      omitDamagedValues: true,
       onDamage: (damage: string) => {
         damageAtStart = damage;
       },
