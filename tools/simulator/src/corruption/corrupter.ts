@@ -2,8 +2,9 @@
 import type { StoreRecord } from '@understudy/store';
 import type { Machine } from '../machines/machine.js';
 import type { Random } from '../random.js';
+import { LogCorrupter } from './log-corrupter.js';
 import type { CorruptionKind } from './plan.js';
-import { isVersion, StateOnDisk } from './state-on-disk.js';
+import { isAppliedRecord, isVersion, StateOnDisk } from './state-on-disk.js';
 
 const SECTOR_BYTES = 512;
 const BLOCK_RECORDS = 8;
@@ -16,11 +17,13 @@ interface Harm {
 export class Corrupter {
   /** The records of each machine at its first corruption. Those that were deleted since can come back. */
   private readonly earlier = new Map<Machine, readonly StoreRecord[]>();
+  private readonly logs = new LogCorrupter();
 
   constructor(private readonly machines: readonly Machine[]) {}
 
   /** False if there was nothing that could be corrupted. */
   corrupt(machine: Machine, kind: CorruptionKind, random: Random): boolean {
+    if (kind === 'flip-log-write' || kind === 'lose-log-write') return this.logs.corrupt(machine, kind, random);
     const state = StateOnDisk.current(machine.files);
     if (state === null) return false;
     if (!this.earlier.has(machine)) this.earlier.set(machine, state.medium.view());
@@ -33,6 +36,7 @@ export class Corrupter {
       return own === undefined || others.some((other) => Buffer.from(other.intact(key) ?? []).equals(own));
     };
     if (harm === null || !harm.victims.every(hasCopy)) return false;
+    if (this.logs.needsAppliedRecord(machine) && harm.victims.some(isAppliedRecord)) return false;
     harm.apply();
     return true;
   }

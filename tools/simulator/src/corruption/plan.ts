@@ -1,7 +1,7 @@
-/** The plan of a corruption run: a few voters whose states are corrupted while they run, restart and are cut off. */
+/** The plan of a corruption run: a few voters whose states and logs are corrupted while they run, restart and are cut off. */
 import { Random } from '../random.js';
 
-export const CORRUPTIONS = [
+const STATE_CORRUPTIONS = [
   'flip-value',
   'zero-sector',
   'truncate-file',
@@ -12,6 +12,9 @@ export const CORRUPTIONS = [
   'lose-small-record',
   'refuse-writes',
 ] as const;
+const LOG_CORRUPTIONS = ['flip-log-write', 'lose-log-write'] as const;
+export const CORRUPTIONS = [...STATE_CORRUPTIONS, ...LOG_CORRUPTIONS];
+export type LogCorruptionKind = (typeof LOG_CORRUPTIONS)[number];
 export type CorruptionKind = (typeof CORRUPTIONS)[number];
 
 const OUTAGES = ['kill', 'power-cut', 'stop', 'isolate'] as const;
@@ -40,9 +43,17 @@ export function corruptionPlanOf(seed: number): CorruptionPlan {
   for (let at = 0; at < FAULTS_MS; at += random.integer(50, 4_000)) {
     const target = random.chance(0.3) ? 'all' : random.below(setup.voters);
     const draw = random.unit();
-    if (draw < 0.7) faults.push({ at, target, kind: random.pick(CORRUPTIONS), seed: random.word() });
+    if (draw < 0.7) faults.push({ at, target, kind: random.pick(STATE_CORRUPTIONS), seed: random.word() });
     else if (draw < 0.85) faults.push({ at, target, kind: random.pick(['export', 'defragment'] as const) });
     else faults.push({ at, target, kind: random.pick(OUTAGES), ms: random.integer(100, 8_000) });
   }
-  return { setup, faults };
+  return { setup, faults: withLogFaults(faults, Random.of(seed, 'log corruption')) };
+}
+
+/** The log is compacted within seconds, so most of its faults come just before an outage. */
+function withLogFaults(faults: readonly CorruptionFault[], random: Random): CorruptionFault[] {
+  return faults.flatMap((fault) => {
+    if (!random.chance('ms' in fault ? 0.6 : 0.1)) return fault;
+    return [{ at: fault.at, target: fault.target, kind: random.pick(LOG_CORRUPTIONS), seed: random.word() }, fault];
+  });
 }

@@ -1,5 +1,5 @@
 /**
- * A run of whole servers whose states are corrupted. Every record keeps one good copy, and nobody helps: no answer may be
+ * A run of whole servers whose disks are corrupted. Every record keeps one good copy, and nobody helps: no answer may be
  * wrong, and in the end all disks must be intact and equal.
  */
 
@@ -185,6 +185,7 @@ class CorruptionRun {
       add(this.counted, what, count);
       this.tell(`${name}: ${what}: ${count}`);
     };
+    if (peer.log.verdict === 'recovering') this.fail('log-kept', `${name} has given up entries that were intact`);
     if (peer.member.isStateLost) note('starts without a state');
     peer.state.on('installed', () => note('snapshots installed'));
     peer.state.integrity.on('corrupt', ({ detail }) => this.tell(`${name} finds: ${detail}`));

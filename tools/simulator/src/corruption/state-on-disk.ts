@@ -18,6 +18,10 @@ export function isVersion({ key }: StoreRecord): boolean {
   return key[0] === MVCC_PREFIX && key[1] === VERSION_KIND;
 }
 
+export function isAppliedRecord({ key }: StoreRecord): boolean {
+  return key[0] === APPLIED_KEY[0];
+}
+
 export class StateOnDisk {
   /** The state in use; null while it is being made. */
   static current(files: MemoryFiles): StateOnDisk | null {

@@ -54,6 +54,17 @@ const CORRUPTION: readonly Omit<Mutant, 'runs'>[] = [
     ],
   },
   {
+    name: 'applied-damage-cuts-log',
+    mistake: 'a start gives up all entries after a damaged one that the state contains',
+    edits: [
+      {
+        file: 'packages/wal-level/src/checks/scan-applied.ts',
+        find: 'if (applied === undefined) {',
+        replace: 'if (true) {',
+      },
+    ],
+  },
+  {
     name: 'compaction-waits-for-all',
     mistake: 'compaction waits for a moment without any reader',
     edits: [
