@@ -251,6 +251,9 @@ importers:
       '@understudy/backup':
         specifier: workspace:*
         version: link:../../packages/backup
+      '@understudy/cluster':
+        specifier: workspace:*
+        version: link:../../packages/cluster
       '@understudy/data-dir':
         specifier: workspace:*
         version: link:../../packages/data-dir
@@ -396,8 +399,42 @@ importers:
         specifier: 3.3.0
         version: 3.3.0
 
+  packages/cluster:
+    dependencies:
+      '@understudy/membership':
+        specifier: workspace:*
+        version: link:../membership
+      '@understudy/raft-core':
+        specifier: workspace:*
+        version: link:../raft-core
+      '@understudy/raft-node':
+        specifier: workspace:*
+        version: link:../raft-node
+      '@understudy/store':
+        specifier: workspace:*
+        version: link:../store
+      '@understudy/transport-ws':
+        specifier: workspace:*
+        version: link:../transport-ws
+      '@understudy/wal-level':
+        specifier: workspace:*
+        version: link:../wal-level
+      ws:
+        specifier: 'catalog:'
+        version: 8.23.0
+    devDependencies:
+      '@types/ws':
+        specifier: 'catalog:'
+        version: 8.18.2
+      '@understudy/testbed':
+        specifier: workspace:*
+        version: link:../../tools/testbed
+
   packages/data-dir:
     dependencies:
+      '@understudy/cluster':
+        specifier: workspace:*
+        version: link:../cluster
       '@understudy/mvcc':
         specifier: workspace:*
         version: link:../mvcc
@@ -542,6 +579,9 @@ importers:
 
   packages/state-machine:
     dependencies:
+      '@understudy/cluster':
+        specifier: workspace:*
+        version: link:../cluster
       '@understudy/mvcc':
         specifier: workspace:*
         version: link:../mvcc

@@ -1,3 +1,4 @@
+export type { ReplicaSet } from '@understudy/cluster/internal';
 export {
   ConfigError,
   type DataDirectory,
@@ -24,7 +25,6 @@ export {
 export type { PublicConfig as Config } from './config/public-config.js';
 export type { ServerOptions } from './config/server-options.js';
 export { type Environment, systemEnvironment } from './environment.js';
-export type { ReplicaSet } from './ladder/replica-set.js';
 export type { LeaveResult } from './modes/own-departure.js';
 export { type ListeningServer, RemovedError, type RunningServer, type ServerEnd } from './running-server.js';
 export type { ServerLogger, StartOptions } from './start-options.js';

@@ -1,6 +1,7 @@
 /** The last log line and the exit code of the program. Only an unexpected error is logged with its stack. */
+
+import { MemberRejectedError } from '@understudy/cluster/internal';
 import { ConfigError, DiskFullError } from '@understudy/data-dir';
-import { MemberRejectedError } from './modes/peer-mode.js';
 import type { ServerEnd } from './running-server.js';
 import type { Logger } from './telemetry/logger.js';
 

@@ -1,44 +1,43 @@
-/**
- * The mode loop of one process. A peer that is removed becomes a standby, and a standby that is activated becomes a
- * peer, without a restart.
- */
+/** Connects the server's ports, modes and watchers to the mode loop of `@understudy/cluster`. */
 
 import {
-  Ballast,
-  clearStandbyInfo,
-  DiskFullError,
-  explainDiskFull,
-  makeDirectory,
-  newStandbyInfo,
-  writeStandbyInfo,
-} from '@understudy/data-dir';
+  type BootstrapMode,
+  deferred,
+  type LoopEnd,
+  ModeLoop,
+  type NoMember,
+  type ReplicaSet,
+  SetAsideData,
+  type StartContext,
+  SurveyLoop,
+  unconnectedVoters,
+} from '@understudy/cluster/internal';
+import { Ballast, ConfigError, DiskFullError, explainDiskFull, makeDirectory } from '@understudy/data-dir';
 import { type ClusterReport, formatId } from '@understudy/state-machine';
 import { withDiscovered } from './bootstrap/sources/discovered-cluster.js';
 import type { Config } from './config/config.js';
 import type { Environment } from './environment.js';
-import { type ClusterChange, Generations } from './generations/generations.js';
+import { Generations } from './generations/generations.js';
 import type { GenerationOptions } from './generations/options.js';
-import { SetAsideData } from './identity/set-aside-data.js';
-import { SurveyLoop } from './identity/survey-loop.js';
 import type { RecordWatch } from './kubernetes/record-watch.js';
 import { StatefulSet } from './kubernetes/stateful-set.js';
-import type { ReplicaSet } from './ladder/replica-set.js';
-import { deferred } from './member/deferred.js';
-import { unconnectedVoters } from './member/health/peer-faults.js';
-import type { StartContext } from './member/open/open-member.js';
-import { type BootstrapMode, openBootstrapMode } from './modes/bootstrap-mode.js';
-import type { ModeEnd } from './modes/mode.js';
+import { openBootstrapMode } from './modes/bootstrap-mode.js';
 import { openPeerMode, type PeerMode, type PeerModeDeps } from './modes/peer-mode.js';
 import { watchRecord } from './modes/pod-readiness.js';
 import type { Ports } from './modes/ports.js';
 import { RolloutGate } from './modes/rollout-gate.js';
 import { openStandbyMode, type StandbyMode } from './modes/standby-mode.js';
-import { bareReport } from './peers/cluster-memory.js';
 import { RemovedError, type ServerEnd } from './running-server.js';
 import { whyNotReady } from './status/readiness.js';
 import type { Logger } from './telemetry/logger.js';
 
 const NO_LEADER = 'there is no leader: more than half of the voters must run and reach each other';
+
+const ENDS = {
+  stopped: { kind: 'stopped', reason: 'stopped' },
+  removed: { kind: 'stopped', reason: 'this member was removed from the cluster' },
+  left: { kind: 'stopped', reason: 'this member has left the cluster; its data is set aside', hasLeft: true },
+} as const;
 
 type Mode = PeerMode | StandbyMode | BootstrapMode;
 
@@ -63,10 +62,9 @@ export class Server {
   readonly #gate: RolloutGate;
   /** Discovery adds the addresses that it finds. */
   #config: Config;
-  #mode: Mode | null = null;
+  readonly #loop: ModeLoop<PeerMode, StandbyMode>;
   /** Set at the end: whether the machine was a member then. */
   #endedAs: 'ended' | 'none' | null = null;
-  #stopping = false;
   #generations: Generations | null = null;
   readonly #joined = deferred<void>();
   readonly joined = this.#joined.promise;
@@ -85,13 +83,13 @@ export class Server {
       electionTimeoutMs: config.electionTimeoutMs,
       whyNotServing: () => this.#whyNotServing(),
       cluster: () => ports.client.cluster,
-      memberId: () => this.#mode?.memberId ?? 0,
-      registration: () => (this.#mode?.kind === 'standby' ? this.#mode.loop.registration : null),
-      unconnectedIds: () => (this.#mode?.kind === 'peer' ? unconnectedVoters(this.#mode.member) : []),
+      memberId: () => this.mode?.memberId ?? 0,
+      registration: () => (this.mode?.kind === 'standby' ? this.mode.loop.registration : null),
+      unconnectedIds: () => (this.mode?.kind === 'peer' ? unconnectedVoters(this.mode.member) : []),
       dial: () => ports.peer.dial,
     });
     const rollout = this.isOrchestrated ? () => this.#gate.whyClosed() : undefined;
-    const watch = this.statefulSet && watchRecord({ ...shared, mode: () => this.#mode }, this.statefulSet);
+    const watch = this.statefulSet && watchRecord({ ...shared, mode: () => this.mode }, this.statefulSet);
     const ownCluster = watch === null ? undefined : async () => watch.whyNotReady();
     this.#recordWatch = watch;
     const isWithheld = () => this.#generations?.isWithheld === true;
@@ -99,6 +97,17 @@ export class Server {
     if (watch !== null) surveys.add(watch);
     const setAside = new SetAsideData(config.dataDir, environment.disk);
     this.#modeDeps = { ...shared, setAside, surveys, replicaSet: this.replicaSet, rollout, ownCluster, isWithheld };
+    this.#loop = new ModeLoop<PeerMode, StandbyMode>(
+      { logger, setAside, disk: environment.disk, options: config },
+      {
+        endsOnRemoval: config.onRemoval === 'exit',
+        openMember: (context) => this.#openMember(context),
+        openStandby: (cluster, wasMember) => this.#openStandby(cluster, wasMember),
+        openBootstrap: () => openBootstrapMode({ ...this.#modeDeps, statefulSet: this.statefulSet }, this.#config),
+        onBegin: (mode) => this.#begin(mode),
+        changeAfter: (end, memberId) => this.#generations?.modeEnded(end, memberId),
+      },
+    );
   }
 
   get config(): Config {
@@ -107,16 +116,16 @@ export class Server {
 
   /** Null between two modes, and after the end. */
   get mode(): Mode | null {
-    return this.#mode;
+    return this.#loop.mode;
   }
 
   /** What the process would have to give up to leave its cluster. */
   get membership(): PeerMode | StandbyMode | 'none' | 'changing' | 'ended' {
-    return this.#endedAs ?? (this.#mode?.kind === 'bootstrap' ? 'none' : (this.#mode ?? 'changing'));
+    return this.#endedAs ?? (this.mode?.kind === 'bootstrap' ? 'none' : (this.mode ?? 'changing'));
   }
 
   get isStopping(): boolean {
-    return this.#stopping;
+    return this.#loop.isStopping;
   }
 
   /** Opens the first mode. If that fails, only the ports are left open. */
@@ -128,11 +137,9 @@ export class Server {
       ports.peer.advertisedUrl = this.#config.advertisePeerUrls[0];
       ports.client.explainWait('starting');
       await makeDirectory(dataDir, dataDir, environment.disk);
-      await this.#modeDeps.setAside.refresh();
       if (generations !== undefined) await this.#watchGenerations(generations);
-      const mode = await this.#openFromDisk({ activation: null, rolledBack: null });
-      this.#begin(mode);
-      void this.#run(mode);
+      await this.#loop.start();
+      void this.#loop.ended.then((end) => this.#finish(end));
     } catch (error) {
       await this.#stopWatching();
       throw error;
@@ -140,8 +147,7 @@ export class Server {
   }
 
   async stop(): Promise<void> {
-    this.#stopping = true;
-    this.#mode?.stop();
+    this.#loop.stop();
     await this.ended;
   }
 
@@ -155,7 +161,7 @@ export class Server {
   }
 
   async #watchGenerations(options: GenerationOptions): Promise<void> {
-    const mode = () => (this.#mode?.kind === 'bootstrap' ? null : this.#mode);
+    const mode = () => (this.mode?.kind === 'bootstrap' ? null : this.mode);
     this.#generations = await Generations.start({ ...this.#modeDeps, mode }, this.#config, options);
   }
 
@@ -167,116 +173,43 @@ export class Server {
   }
 
   async #whyNotServing(): Promise<string | null> {
-    const mode = this.#mode;
-    if (this.#stopping || this.#endedAs !== null) return 'stopping';
+    const mode = this.mode;
+    if (this.#loop.isStopping || this.#endedAs !== null) return 'stopping';
     if (mode?.kind !== 'peer')
       return mode?.kind === 'standby' ? mode.probes.notReady() : this.#deps.ports.client.waitsFor;
     const { member } = mode.services;
     return member.node.leader === 0 ? NO_LEADER : whyNotReady(member);
   }
 
-  async #run(first: Mode): Promise<void> {
-    let mode: Mode | null = first;
-    let end: ServerEnd = { kind: 'stopped', reason: 'stopped' };
-    let isMember = false;
-    try {
-      while (mode !== null) {
-        const modeEnd: ModeEnd = await mode.ended;
-        const memberId: number = mode.memberId;
-        const hasLeft = modeEnd.kind === 'removed' && mode.kind === 'peer' && mode.services.isAskedToLeave();
-        isMember = mode.kind === 'peer' && modeEnd.kind !== 'removed';
-        this.#mode = null;
-        if (modeEnd.kind === 'failed') throw modeEnd.error;
-        if (hasLeft) {
-          await this.#setAside(memberId, modeEnd.cluster, modeEnd.reason === undefined);
-          end = { kind: 'stopped', reason: 'this member has left the cluster; its data is set aside', hasLeft };
-          break;
-        }
-        if (modeEnd.kind === 'removed') end = { kind: 'stopped', reason: 'this member was removed from the cluster' };
-        mode = this.#stopping ? null : await this.#openNext(modeEnd, memberId);
-        if (mode !== null) this.#begin(mode);
-        // `stop` may have been called between the two modes, when there was none to stop.
-        if (this.#stopping) mode?.stop();
-      }
-    } catch (error) {
-      end = { kind: 'failed', error: await explainFailure(error, this.#config.dataDir, this.#deps) };
-    }
-    this.#endedAs = isMember ? 'ended' : 'none';
+  async #finish(loopEnd: LoopEnd): Promise<void> {
+    this.#endedAs = this.#loop.wasMember ? 'ended' : 'none';
+    const end: ServerEnd =
+      loopEnd.kind === 'failed'
+        ? { kind: 'failed', error: await explainFailure(loopEnd.error, this.#config.dataDir, this.#deps) }
+        : ENDS[loopEnd.kind];
     await this.#stopWatching();
     await this.#deps.ports.close();
     this.#end.resolve(end);
   }
 
   #begin(mode: Mode): void {
-    this.#mode = mode;
     void mode.joined.then(this.#joined.resolve);
     if (mode.kind === 'bootstrap') return;
     this.#generations?.modeBegins(mode);
     this.#deps.onMode?.(mode);
   }
 
-  /** Null if the process is to end. */
-  async #openNext(end: ModeEnd, memberId: number): Promise<Mode | null> {
-    const change = await this.#generations?.modeEnded(end, memberId);
-    if (change) return this.#changeCluster(change, memberId);
-    if (end.kind === 'activated') return this.#openFromDisk({ activation: end.plan, rolledBack: null });
-    if (end.kind === 'damaged' || end.kind === 'exists')
-      return this.#openFromDisk({ activation: null, rolledBack: null });
-    if (end.kind === 'rolled-back') return this.#openFromDisk({ activation: null, rolledBack: end.forgotten });
-    if (end.kind !== 'removed' || (this.#config.onRemoval === 'exit' && end.reason === undefined)) return null;
-    return this.#standByAfter(memberId, end.cluster, end.reason);
+  async #openMember(context: StartContext): Promise<PeerMode | NoMember> {
+    const opened = await openPeerMode(this.#modeDeps, this.#config, context);
+    if (opened.kind !== 'removed' || opened.reason !== undefined || this.#config.onRemoval !== 'exit') return opened;
+    throw new RemovedError(
+      `member ${formatId(opened.memberId)} was removed from the cluster; add it again as a new member, with an empty --data-dir`,
+    );
   }
 
-  /** Each step is atomic. After a crash between two, the machine is still in its former cluster, and decides again. */
-  async #changeCluster(change: ClusterChange, memberId: number): Promise<Mode> {
-    if (change.kind === 'yield') {
-      if (memberId !== 0) return this.#standByAfter(memberId, change.cluster, change.reason);
-      await writeStandbyInfo(this.#config.dataDir, newStandbyInfo(change.cluster), this.#deps.environment.disk);
-      return openStandbyMode(this.#modeDeps, this.#config, change.cluster);
-    }
-    const { plan } = change;
-    if (plan !== null && memberId !== 0) await this.#setAside(memberId, bareReport(formatId(plan.clusterId)), false);
-    return this.#openFromDisk({ activation: plan, rolledBack: null });
-  }
-
-  /** Peer mode if there is a log, or if one is to be created; else standby mode. */
-  async #openFromDisk(context: StartContext): Promise<Mode> {
-    const isBootstrap = context.activation?.isFounding === true;
-    const config = (await this.statefulSet?.storageDefaults.applyTo(this.#config, { isBootstrap })) ?? this.#config;
-    const opened = await openPeerMode(this.#modeDeps, config, context);
-    switch (opened.kind) {
-      case 'peer':
-        await clearStandbyInfo(this.#config.dataDir, this.#deps.environment.disk);
-        return opened;
-      case 'standby':
-        return openStandbyMode(this.#modeDeps, this.#config, opened.cluster);
-      case 'wait':
-        return openBootstrapMode({ ...this.#modeDeps, statefulSet: this.statefulSet }, this.#config);
-      case 'removed':
-        if (this.#config.onRemoval === 'exit' && opened.reason === undefined) {
-          throw new RemovedError(
-            `member ${formatId(opened.memberId)} was removed from the cluster; add it again as a new member, with an empty --data-dir`,
-          );
-        }
-        return this.#standByAfter(opened.memberId, opened.cluster, opened.reason);
-    }
-  }
-
-  /** The standby file is written first: after a crash before the log is archived there are both, and the log counts. */
-  async #setAside(memberId: number, cluster: ClusterReport | null, wasRemoved: boolean) {
-    const { dataDir } = this.#config;
-    const { disk } = this.#deps.environment;
-    await writeStandbyInfo(dataDir, newStandbyInfo(cluster), disk);
-    return this.#modeDeps.setAside.add(memberId, wasRemoved ? cluster : null);
-  }
-
-  async #standByAfter(memberId: number, cluster: ClusterReport | null, reason: string | undefined): Promise<Mode> {
-    const directory = await this.#setAside(memberId, cluster, reason === undefined);
-    const cause = reason ?? `member ${formatId(memberId)} was removed from the cluster`;
-    const level = reason === undefined ? 'info' : 'warn';
-    this.#deps.logger[level]({ directory }, `${cause}; its data is set aside, and this machine stands by`);
+  async #openStandby(cluster: ClusterReport | null, wasMember: boolean): Promise<StandbyMode> {
     // The SRV records may have changed since the start, and a standby may know no other address.
-    await this.#discover();
+    if (wasMember) await this.#discover();
     return openStandbyMode(this.#modeDeps, this.#config, cluster);
   }
 
@@ -297,5 +230,5 @@ export async function explainFailure(
   { logger, environment }: Pick<LoopDeps, 'logger' | 'environment'>,
 ): Promise<unknown> {
   if (error instanceof DiskFullError) return error;
-  return explainDiskFull(error, dataDir, new Ballast(dataDir, 0, logger, environment.disk));
+  return explainDiskFull(ConfigError.from(error), dataDir, new Ballast(dataDir, 0, logger, environment.disk));
 }

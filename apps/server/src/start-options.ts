@@ -1,4 +1,6 @@
 /** What a program passes to `startServer`. It does for options what `main.ts` does for flags. */
+
+import { faultOfReplicaSet, type ReplicaSet } from '@understudy/cluster/internal';
 import { ConfigError } from '@understudy/data-dir';
 import type { HttpRoute } from '@understudy/rpc-server';
 import pino from 'pino';
@@ -10,7 +12,6 @@ import { namingOptions } from './config/option-names.js';
 import type { ServerOptions } from './config/server-options.js';
 import type { Environment } from './environment.js';
 import type { GenerationOptions } from './generations/options.js';
-import { faultOfReplicaSet, type ReplicaSet } from './ladder/replica-set.js';
 import { createLogger, type Logger } from './telemetry/logger.js';
 
 const LEVELS = ['debug', 'info', 'warn', 'error'] as const;

@@ -1,4 +1,6 @@
 /** Starts a server. Its ports are bound first, so that no data is touched if one is in use. */
+
+import type { ReplicaSet } from '@understudy/cluster/internal';
 import { ConfigError, refuseEtcdDirectory } from '@understudy/data-dir';
 import { type HttpRoute, PortError } from '@understudy/rpc-server';
 import { type Config, completeConfig } from './config/config.js';
@@ -8,7 +10,6 @@ import { type Environment, systemEnvironment } from './environment.js';
 import type { GenerationOptions } from './generations/options.js';
 import { confineToNamespace, refuseCopy } from './kubernetes/namespace.js';
 import { checkCertificateName } from './kubernetes/pod-certificate.js';
-import type { ReplicaSet } from './ladder/replica-set.js';
 import { Ports } from './modes/ports.js';
 import { Shutdown } from './modes/shutdown.js';
 import type { ListeningServer, RunningServer } from './running-server.js';

@@ -2,11 +2,20 @@
  * The specification of `decide`. Each row is a claim, what the machine finds, and what it does. Machines are letters or
  * pod names; this one is `a` or `db-0` unless the row says otherwise, and its disk is empty.
  */
+
+import {
+  type Answer,
+  type Decision,
+  type DiskState,
+  type MemberPlan,
+  reportsIn,
+  type Wait,
+} from '@understudy/cluster/internal';
 import { clusterFromFlags } from '@understudy/data-dir';
 import { type ClusterReport, formatId, type MemberRecord, type MemberView } from '@understudy/state-machine';
 import { describe, expect, it } from 'vitest';
 import { decide } from '../src/bootstrap/decide.js';
-import type { Answers, Decision, DiskState, MemberPlan, Wait } from '../src/bootstrap/decision.js';
+import type { Answers } from '../src/bootstrap/decision.js';
 import { WipedError } from '../src/bootstrap/wiped-mark.js';
 import { type Config, resolveOptions } from '../src/config/config.js';
 import { NO_HOSTS } from '../src/config/discovered-hosts.js';
@@ -14,7 +23,6 @@ import type { ServerOptions } from '../src/config/server-options.js';
 import type { FoundRecord } from '../src/kubernetes/cluster-record.js';
 import { ifOwnAnswer } from '../src/kubernetes/pod-survey.js';
 import type { Scale } from '../src/kubernetes/stateful-set.js';
-import { type Answer, reportsIn } from '../src/peers/discovery.js';
 
 const urlOf = (host: string): string => `http://${host}.test:1`;
 const registrationOf = (host: string): string => host.slice(-1).repeat(16);

@@ -1,4 +1,6 @@
 /** `--bootstrap`, with machines that are only `decide` and its source. Whole servers are in `e2e/join-by-name.long.test.ts`. */
+
+import type { Answer } from '@understudy/cluster/internal';
 import { formatId } from '@understudy/state-machine';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { decide } from '../src/bootstrap/decide.js';
@@ -6,7 +8,6 @@ import { DnsSource } from '../src/bootstrap/sources/dns.js';
 import { type Config, resolveOptions } from '../src/config/config.js';
 import { NO_HOSTS } from '../src/config/discovered-hosts.js';
 import type { ServerOptions } from '../src/config/server-options.js';
-import type { Answer } from '../src/peers/discovery.js';
 
 const NAME = 'http://app.test:1';
 const urlOf = (n: number): string => `http://10.0.0.${n}:1`;

@@ -1,10 +1,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { answerForSecret, askForSecret } from '@understudy/cluster/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { clusterSecret, secretsIn } from '../src/config/cluster-secret.js';
 import { secretWarnings } from '../src/config/config-warnings.js';
-import { answerForSecret, askForSecret } from '../src/peers/secret-comparison.js';
 
 const HEADER = '# understudy cluster secrets';
 const A = 'a'.repeat(64);

@@ -1,3 +1,4 @@
+import { Alarms, type ExecuteActionDeps, executeAction } from '@understudy/cluster/internal';
 import type { Action, CheckResult } from '@understudy/membership';
 import { type ConfChange, ConfChangeType } from '@understudy/raft-core';
 import {
@@ -10,8 +11,6 @@ import {
   StandbyTable,
 } from '@understudy/state-machine';
 import { describe, expect, it } from 'vitest';
-import { Alarms } from '../src/ladder/alarms.js';
-import { type ExecuteActionDeps, executeAction } from '../src/ladder/execute-action.js';
 
 const AT = { term: 3, configIndex: 9, text: 'a text' };
 const STANDBY: StandbyReportRecord = {

@@ -2,6 +2,7 @@ import { EventEmitter } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { MemberCommands } from '@understudy/cluster/internal';
 import type { Caller } from '@understudy/mvcc';
 import {
   AlarmAction,
@@ -34,7 +35,6 @@ import { hashOfToken, newSecret, tokenOf } from '../src/auth/simple-tokens.js';
 import { Dispatcher } from '../src/dispatch/dispatcher.js';
 import { LeaderCalls } from '../src/dispatch/leader-calls.js';
 import { addClusterService } from '../src/ladder/api/cluster-service.js';
-import type { MemberCommands } from '../src/ladder/member-commands.js';
 import { LeaseCheckpoints } from '../src/lease/lease-checkpoints.js';
 import { addLeaseService } from '../src/lease/lease-service.js';
 import { errorForReason } from '../src/member/errors.js';

@@ -1,10 +1,11 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { libraryLogger } from '@understudy/cluster/internal';
 import { afterAll, describe, expect, it } from 'vitest';
 import { parseCommandLine } from '../src/config/command-line.js';
 import { type Config, resolveFlags } from '../src/config/config.js';
-import { createLogger, libraryLogger } from '../src/telemetry/logger.js';
+import { createLogger } from '../src/telemetry/logger.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'logger-'));
 afterAll(() => rmSync(directory, { recursive: true }));

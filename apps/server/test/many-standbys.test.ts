@@ -1,9 +1,9 @@
 import { setImmediate } from 'node:timers/promises';
+import { Registrar } from '@understudy/cluster/internal';
 import { StandbyReport } from '@understudy/protocol';
 import { formatId } from '@understudy/state-machine';
 import { waitUntil } from '@understudy/testbed';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { Registrar } from '../src/ladder/standbys/registrar.js';
 import { type LoneServer, startLoneServer } from './lone-server.js';
 
 const STANDBYS = 2000;

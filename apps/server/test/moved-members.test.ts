@@ -1,6 +1,6 @@
 import { cp } from 'node:fs/promises';
+import { askCluster } from '@understudy/cluster/internal';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { askCluster } from '../src/peers/discovery.js';
 import { jsonCall } from './json-call.js';
 import { type Machine, Machines } from './machines.js';
 

@@ -1,4 +1,6 @@
 /** Whether a pod may be ready, may stop, and may dial a name. The pod is `db-0` of cluster `a`. */
+
+import type { Answer } from '@understudy/cluster/internal';
 import { type ClusterReport, newMemberRecord } from '@understudy/state-machine';
 import { describe, expect, it } from 'vitest';
 import { type Network, systemEnvironment } from '../src/environment.js';
@@ -6,7 +8,6 @@ import { type FoundRecord, NOT_READ } from '../src/kubernetes/cluster-record.js'
 import { confineToNamespace } from '../src/kubernetes/namespace.js';
 import { checkPod, type PodSituation } from '../src/kubernetes/pod-check.js';
 import { decideStop, type StopSituation } from '../src/kubernetes/stop-decision.js';
-import type { Answer } from '../src/peers/discovery.js';
 
 const urlOf = (ordinal: number): string => `http://db-${ordinal}.peers.shop.svc.test:1`;
 const pod = { name: 'db', ordinal: 0, peerUrl: urlOf(0), maxVoters: 3, apiUrl: '', accountDir: '' };

@@ -1,7 +1,9 @@
+import { linkToLeader } from '@understudy/cluster/internal';
 import { formatId } from '@understudy/state-machine';
 import { freePorts } from '@understudy/testbed';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { linkToLeader } from '../src/standby/registration-link.js';
+import { SYSTEM_DIAL } from '../src/net/dial.js';
+import { connectByRpc } from '../src/standby/registration-link.js';
 import { type LoneServer, startLoneServer } from './lone-server.js';
 
 const MACHINE = {
@@ -23,7 +25,7 @@ function follow(peerUrls: readonly string[]): ReturnType<ReturnType<typeof linkT
   const cluster = { clusterId: formatId(0), leaderId, appliedIndex: 0, members: [{ ...leader, peerUrls }] };
   const registered = new AbortController();
   const owner = { registration: formatId(7), onCluster: () => registered.abort() };
-  return linkToLeader(MACHINE)(cluster, owner, registered.signal);
+  return linkToLeader(MACHINE, connectByRpc(SYSTEM_DIAL))(cluster, owner, registered.signal);
 }
 
 it('a standby registers by the second peer URL of the leader if it cannot reach the first', async () => {

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { connect } from 'node:http2';
+import { askCluster, identityIn } from '@understudy/cluster/internal';
 import { encodeGrpcMessage, KVService, PutRequest, SUBPROTOCOL } from '@understudy/protocol';
 import type { ClusterReport } from '@understudy/state-machine';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
@@ -8,9 +9,7 @@ import { WebSocket } from 'ws';
 import { findMismatch } from '../src/forwarding/member-identity.js';
 import { TargetVerifier } from '../src/forwarding/target-verifier.js';
 import { VoterConnection } from '../src/forwarding/voter-connection.js';
-import { identityIn } from '../src/identity/identity.js';
 import { SYSTEM_DIAL } from '../src/net/dial.js';
-import { askCluster } from '../src/peers/discovery.js';
 import { createLogger } from '../src/telemetry/logger.js';
 import { type Machine, Machines } from './machines.js';
 

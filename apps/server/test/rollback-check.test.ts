@@ -1,9 +1,12 @@
+import {
+  type Acknowledged,
+  findRollback,
+  findRollbackInReports,
+  IncarnationHistory,
+} from '@understudy/cluster/internal';
 import { type ClusterReport, formatId, type Incarnation } from '@understudy/state-machine';
 import type { LifeClaim, PeerHello } from '@understudy/transport-ws';
 import { describe, expect, it } from 'vitest';
-import type { Acknowledged } from '../src/identity/identity.js';
-import { findRollbackInReports } from '../src/peers/incarnation.js';
-import { findRollback, IncarnationHistory } from '../src/peers/incarnation-history.js';
 import type { Logger } from '../src/telemetry/logger.js';
 
 type Claim = LifeClaim & { readonly bootCount: number };

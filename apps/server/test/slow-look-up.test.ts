@@ -3,13 +3,13 @@
 import { once } from 'node:events';
 import { connect as connectHttp2 } from 'node:http2';
 import type { LookupFunction } from 'node:net';
+import { askCluster } from '@understudy/cluster/internal';
 import { SUBPROTOCOL } from '@understudy/protocol';
 import { ClientPort, HostGuard } from '@understudy/rpc-server';
 import { freePorts } from '@understudy/testbed';
 import { expect, it, onTestFinished } from 'vitest';
 import { WebSocket } from 'ws';
 import { StandbyBackend } from '../src/forwarding/standby-backend.js';
-import { askCluster } from '../src/peers/discovery.js';
 import { VERSION_REPORT } from '../src/version.js';
 import { startLoneServer } from './lone-server.js';
 

@@ -1,8 +1,8 @@
 import { EventEmitter } from 'node:events';
+import { StandbyAdmission } from '@understudy/cluster/internal';
 import type { Policy } from '@understudy/membership';
 import { MemberTable, newMemberRecord, StandbyTable } from '@understudy/state-machine';
 import { afterEach, expect, it, vi } from 'vitest';
-import { StandbyAdmission } from '../src/ladder/standbys/standby-admission.js';
 import type { Member } from '../src/member/member.js';
 
 afterEach(() => void vi.restoreAllMocks());

@@ -1,6 +1,7 @@
 import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { findOwnRecord } from '@understudy/cluster/internal';
 import {
   archiveMember,
   clearStandbyInfo,
@@ -12,7 +13,6 @@ import {
 import type { ClusterReport, MemberView } from '@understudy/state-machine';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { clientTargets } from '../src/forwarding/client-target.js';
-import { findOwnRecord } from '../src/standby/own-record.js';
 
 function member(number: number, more: Partial<MemberView> = {}): MemberView {
   return {

@@ -1,6 +1,6 @@
+import { StandbyLoop, type StandbyMachine } from '@understudy/cluster/internal';
 import { newStandbyInfo } from '@understudy/data-dir';
 import { expect, it } from 'vitest';
-import { StandbyLoop, type StandbyMachine } from '../src/standby/standby-loop.js';
 import { createLogger } from '../src/telemetry/logger.js';
 
 it.each([

@@ -1,7 +1,6 @@
+import { proofOf, StandbyStream } from '@understudy/cluster/internal';
 import { StandbyReport } from '@understudy/protocol';
 import { expect, it } from 'vitest';
-import { StandbyStream } from '../src/ladder/standbys/standby-stream.js';
-import { proofOf } from '../src/peers/secret-proof.js';
 
 const SECRET = Buffer.from('a secret that is long enough');
 const REPORT = StandbyReport.create({ registration: '00000000000000aa', peerUrls: ['http://s:2380'], clusterId: 7 });

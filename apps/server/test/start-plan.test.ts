@@ -1,6 +1,7 @@
 /** The released `planStart` and `planRestart`. The rules of a first start are in `bootstrap-decision.test.ts`. */
 import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { askCluster, type MemberPlan, type StoredIdentity } from '@understudy/cluster/internal';
 import {
   bootstrapClusterId,
   bootstrapMemberId,
@@ -9,11 +10,8 @@ import {
   type MemberView,
 } from '@understudy/state-machine';
 import { afterEach, describe, expect, it } from 'vitest';
-import type { MemberPlan } from '../src/bootstrap/decision.js';
-import type { StoredIdentity } from '../src/bootstrap/restart.js';
 import { parseCommandLine } from '../src/config/command-line.js';
 import { type Config, resolveFlags } from '../src/config/config.js';
-import { askCluster } from '../src/peers/discovery.js';
 import { planRestart, planStart } from '../src/testing/released-plans.js';
 
 const URLS = { n1: 'http://a:1', n2: 'http://b:1', n3: 'http://c:1' };

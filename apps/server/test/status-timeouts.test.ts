@@ -1,7 +1,7 @@
 import { Client } from '@understudy/client';
+import { deferred } from '@understudy/cluster/internal';
 import { afterAll, afterEach, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import type { LeaderCalls } from '../src/dispatch/leader-calls.js';
-import { deferred } from '../src/member/deferred.js';
 import type { Member } from '../src/member/member.js';
 import { LeaderState } from '../src/status/state/leader-state.js';
 import { MemberReports } from '../src/status/state/member-reports.js';

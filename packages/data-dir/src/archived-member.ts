@@ -2,21 +2,19 @@
 import { constants } from 'node:fs';
 import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { formatId } from '@understudy/state-machine';
-import { checkLog } from './check-log.js';
-import { ConfigError } from './config-error.js';
 import {
   archivePaths,
   commitCopy,
   copyPath,
   type DataDirectory,
-  findStoppedMember,
-  hasMemberData,
-  installCopy,
+  finishTree,
   partsOf,
-} from './data-directory.js';
-import { finishTree } from './replace-member.js';
-import { lockStandby, STANDBY_LOCK } from './standby-lock.js';
+  STANDBY_LOCK,
+} from '@understudy/cluster/internal';
+import { formatId } from '@understudy/state-machine';
+import { checkLog } from './check-log.js';
+import { ConfigError } from './config-error.js';
+import { findStoppedMember, hasMemberData, installCopy, lockStandby } from './data-directory.js';
 
 /** Throws ConfigError if the directory has archives only. They may be of any age, so the operator has to name one. */
 export async function offerArchives(dataDir: string): Promise<void> {

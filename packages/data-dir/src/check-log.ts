@@ -1,8 +1,9 @@
 /** Checks the log of a stopped member as its next start would, which takes the state into account. Changes nothing. */
+
+import { partsOf } from '@understudy/cluster/internal';
 import { readAppliedEntry } from '@understudy/state-machine/internal';
 import { systemDisk } from '@understudy/store';
 import { type Damage, type InspectLogOptions, inspectLog, type LogReport } from '@understudy/wal-level';
-import { partsOf } from './data-directory.js';
 
 export interface CheckedLog {
   /** `harmlessDamage` is what the next start repairs without loss. The other fields describe the log after that. */

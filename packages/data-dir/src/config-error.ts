@@ -1,3 +1,5 @@
+import { ClusterError, DirectoryError } from '@understudy/cluster/internal';
+
 interface ConfigErrorOptions extends ErrorOptions {
   readonly code?: string | undefined;
   readonly option?: string | undefined;
@@ -25,6 +27,19 @@ export class ConfigError extends Error {
     this.finding = options?.finding;
   }
 
+  /** Converts an error of `@understudy/cluster` that a flag has caused. Any other is returned as it is. */
+  static from<Other>(error: Other): Other | ConfigError {
+    if (!(error instanceof ClusterError)) return error;
+    if (error.code === 'several-clusters') return ConfigError.forFlag('join', error.message);
+    if (!(error instanceof DirectoryError)) return error;
+    const { code, finding, cause } = error;
+    return ConfigError.forFlag('data-dir', error.message, {
+      code: code === 'in-use' ? code : 'invalid',
+      finding,
+      cause,
+    });
+  }
+
   /** `flag` is a name without the leading dashes. */
   static forFlag(
     flag: string,
@@ -33,4 +48,10 @@ export class ConfigError extends Error {
   ): ConfigError {
     return new ConfigError(`--${flag}: ${detail}`, { ...options, option: flag, detail });
   }
+}
+
+export function withConfigErrors<Args extends unknown[], Result>(
+  work: (...args: Args) => Promise<Result>,
+): (...args: Args) => Promise<Result> {
+  return (...args) => work(...args).catch((error: unknown) => Promise.reject(ConfigError.from(error)));
 }

@@ -1,21 +1,6 @@
-/**
- * Decides what a start does about damage. A log is recovered from the other voters if they are a quorum, and a state from
- * any other member. Otherwise the member refuses to start, with an error that describes the damage and what to do. Pure.
- */
+/** The errors for damage that a start cannot repair: each describes it, and says what to do. */
+
 import { ConfigError } from './config-error.js';
-import type { KnownMembers } from './known-members.js';
-
-/** Whether the other voters are a quorum, and so can confirm a commit index without this member. */
-export function canRecoverFromPeers({ self, members }: KnownMembers): boolean {
-  const voters = members.filter(({ voter }) => voter);
-  const others = voters.filter(({ id }) => id !== self).length;
-  return others >= Math.floor(voters.length / 2) + 1;
-}
-
-/** A state has only committed entries, so one other member is enough to repair it, even a learner. */
-export function hasPeers({ self, members }: KnownMembers): boolean {
-  return members.some(({ id }) => id !== self);
-}
 
 /** The error for a damaged log, if there is no quorum to refetch it from. */
 export function damagedLogError(dataDir: string, damage: string): ConfigError {

@@ -1,4 +1,5 @@
 /** The first members of a cluster, from `--initial-cluster`, and their ids. */
+import { sameUrls } from '@understudy/cluster/internal';
 import { bootstrapClusterId, bootstrapMemberId, type MemberRecord, newMemberRecord } from '@understudy/state-machine';
 import { ConfigError } from './config-error.js';
 import { parseInitialCluster } from './peer-urls.js';
@@ -74,8 +75,4 @@ export function clusterFromFlags({
     clusterToken,
   );
   return { clusterId, members };
-}
-
-export function sameUrls(a: readonly string[], b: readonly string[]): boolean {
-  return a.length === b.length && a.every((url) => b.includes(url));
 }

@@ -2,14 +2,13 @@
  * Opens the log of a directory that has one. Damage to entries that the state contains is compacted. After other damage,
  * the log is opened to recover if there are peers to recover from.
  */
+import { type KnownMembers, openOrRepairLog, partsOf, readKnownMembers } from '@understudy/cluster/internal';
 import type { ClusterReport } from '@understudy/state-machine';
 import { readAppliedEntry } from '@understudy/state-machine/internal';
 import { systemDisk } from '@understudy/store';
-import { WalError, WalLevel, type WalLevelDeps, type WalLevelOptions } from '@understudy/wal-level';
-import { canRecoverFromPeers, damagedLogError, identityLostError } from './damage.js';
-import { partsOf } from './data-directory.js';
+import { type WalError, WalLevel, type WalLevelDeps, type WalLevelOptions } from '@understudy/wal-level';
+import { damagedLogError, identityLostError } from './damage.js';
 import type { ClusterFlags } from './initial-cluster.js';
-import { type KnownMembers, readKnownMembers } from './known-members.js';
 import type { Logger } from './logger.js';
 
 export interface OpenExistingLogDeps {
@@ -36,27 +35,13 @@ export async function openExistingLog(
     WalLevel.open(deps.wal, { ...options, ...more }).catch((error: WalError) => {
       throw error.code === 'identity-lost' ? identityLostError(config.dataDir, error.message) : error;
     });
-  const found = await open({}).catch(asDamage);
-  if (found instanceof WalLevel) return found;
-  const damage = found.message;
-  const applied = await readAppliedEntry(deps.wal.disk ?? systemDisk, partsOf(deps.memberDirectory).state);
-  const compacted = await open({ applied }).catch(asDamage);
-  if (compacted instanceof WalLevel) {
-    deps.logger.warn(
-      { damage, firstIndex: compacted.firstIndex() },
-      'the log was damaged, and is repaired without loss; check the disk',
-    );
-    return compacted;
-  }
-  if (!canRecoverFromPeers(await findKnownMembers(deps, config))) throw damagedLogError(config.dataDir, damage);
-  deps.logger.error({ damage }, 'the log is damaged: this member refetches the lost entries from its peers');
-  return open({ applied, recover: true });
-}
-
-/** Throws any other error. */
-function asDamage(error: unknown): WalError {
-  if (error instanceof WalError && error.code === 'damaged') return error;
-  throw error;
+  return openOrRepairLog({
+    open,
+    logger: deps.logger,
+    readApplied: () => readAppliedEntry(deps.wal.disk ?? systemDisk, partsOf(deps.memberDirectory).state),
+    findKnown: () => findKnownMembers(deps, config),
+    refuse: (damage) => damagedLogError(config.dataDir, damage),
+  });
 }
 
 /** The members from the file; else from the report of a machine in the flags; else from the flags themselves. */

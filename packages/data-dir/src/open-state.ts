@@ -5,15 +5,18 @@
  */
 
 import { relative } from 'node:path';
-import { promisify } from 'node:util';
+import {
+  type DataDirectory,
+  hasPeers,
+  type KnownMembers,
+  matchLogAndState,
+  refetchLog,
+} from '@understudy/cluster/internal';
 import type { MvccOptions } from '@understudy/mvcc';
 import { ReplicatedState, StateDirectory } from '@understudy/state-machine';
 import { type Disk, systemDisk } from '@understudy/store';
 import type { WalLevel } from '@understudy/wal-level';
-import { canRecoverFromPeers, damagedLogError, damagedStateError, hasPeers } from './damage.js';
-import type { DataDirectory } from './data-directory.js';
-import type { KnownMembers } from './known-members.js';
-import { matchLogAndState } from './log-and-state.js';
+import { damagedLogError, damagedStateError } from './damage.js';
 import type { Logger } from './logger.js';
 import { dropKeptLogs, keepFaultyLogs } from './store-logs.js';
 
@@ -87,12 +90,8 @@ export async function openState(
     if (agreement.kind !== 'state-behind') await dropKeptLogs(states);
     if (agreement.kind === 'agree') return state;
     if (agreement.kind === 'log-behind') {
-      if (!canRecoverFromPeers(known)) throw damagedLogError(config.dataDir, agreement.damage);
-      place.logger.error(
-        { damage: agreement.damage },
-        'the log is behind its state: this member refetches the lost entries from its peers',
-      );
-      await recoverFrom(log, state, agreement.damage);
+      const refuse = (damage: string): Error => damagedLogError(config.dataDir, damage);
+      await refetchLog({ logger: place.logger, refuse }, context, state.durable, agreement.damage);
       return state;
     }
     reportOrRefuse(agreement.damage);
@@ -105,12 +104,6 @@ export async function openState(
   await state.close();
   await states.startOver();
   return open();
-}
-
-/** The log may be an older copy, without the member's latest votes: so `voteProven` is false. */
-function recoverFrom(log: WalLevel, { durable }: ReplicatedState, reason: string): Promise<void> {
-  const recovery = { reason, highWaterIndex: durable.index, highWaterTerm: durable.term, voteProven: false };
-  return promisify(log.beginRecovery).call(log, recovery);
 }
 
 /** The first size of the cache of flushed values. */

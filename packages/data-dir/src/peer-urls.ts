@@ -1,7 +1,6 @@
 /** Parses lists of URLs and `--initial-cluster`, in etcd's format. */
+import { canonicalUrl } from '@understudy/cluster/internal';
 import { ConfigError } from './config-error.js';
-
-const DEFAULT_PORTS: Readonly<Record<string, string>> = { 'http:': '80', 'https:': '443' };
 
 /** What a flag takes beside http(s)://host:port. */
 export interface ExtraUrls {
@@ -50,11 +49,6 @@ function parseUrl(text: string, flag: string, { anyPort = false, sockets = false
     throw ConfigError.forFlag(flag, `"${text}" has port 0; other machines need the actual port`);
   }
   return canonicalUrl(url);
-}
-
-/** The form in which URLs are stored and compared: always with the port, even if it is the default. */
-export function canonicalUrl({ protocol, hostname, port }: URL): string {
-  return `${protocol}//${hostname}:${port === '' ? DEFAULT_PORTS[protocol] : port}`;
 }
 
 /**

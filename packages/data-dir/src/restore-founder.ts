@@ -1,7 +1,9 @@
 /** Gives a machine that is about to found a cluster alone the state of a snapshot, instead of an empty one. */
+
+import { commitCopy, copyPath, partsOf } from '@understudy/cluster/internal';
 import { type Inheritance, type MemberRecord, randomId } from '@understudy/state-machine';
 import { ConfigError } from './config-error.js';
-import { commitCopy, copyPath, hasMemberData, installCopy, makeDirectory, partsOf } from './data-directory.js';
+import { hasMemberData, installCopy, makeDirectory } from './data-directory.js';
 import { buildMember } from './restore-snapshot.js';
 
 /**

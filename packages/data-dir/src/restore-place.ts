@@ -6,11 +6,10 @@
 import { randomBytes } from 'node:crypto';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { type DataDirectory, dataDirectoryOf, finishTree } from '@understudy/cluster/internal';
 import { renameDurably } from '@understudy/state-machine';
 import { lockLevel } from '@understudy/store';
 import { ConfigError } from './config-error.js';
-import { type DataDirectory, dataDirectoryOf } from './data-directory.js';
-import { finishTree } from './replace-member.js';
 
 export interface RestorePlace {
   /** Where the member is built. */

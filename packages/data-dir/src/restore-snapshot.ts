@@ -6,6 +6,7 @@
  */
 import { resolve } from 'node:path';
 import { promisify } from 'node:util';
+import type { DataDirectory } from '@understudy/cluster/internal';
 import type { SnapshotStatus } from '@understudy/mvcc';
 import { EMPTY_CONF_STATE, type SnapshotMeta } from '@understudy/raft-core';
 import {
@@ -19,7 +20,6 @@ import {
 } from '@understudy/state-machine';
 import { WalLevel } from '@understudy/wal-level';
 import { ConfigError } from './config-error.js';
-import type { DataDirectory } from './data-directory.js';
 import {
   type ClusterFlags,
   clusterFromFlags,

@@ -3,6 +3,7 @@
  * rebuilt from the log or reassembled, which loses nothing. Only a salvage accepts a loss.
  */
 import { basename, join } from 'node:path';
+import { copyDisk, type DataDirectory } from '@understudy/cluster/internal';
 import type { SnapshotMeta } from '@understudy/raft-core';
 import {
   openDamagedState,
@@ -14,9 +15,7 @@ import {
 } from '@understudy/state-machine';
 import type { WalLevel } from '@understudy/wal-level';
 import { ConfigError } from './config-error.js';
-import type { DataDirectory } from './data-directory.js';
-import { commandsAfter } from './log-batches.js';
-import { copyDisk } from './replace-member.js';
+import { commandsAfter } from './logged-commands.js';
 import { keepFaultyLogs } from './store-logs.js';
 
 /** The folder of a member in which a salvage keeps the damaged states. Nothing deletes it. */

@@ -2,8 +2,21 @@
  * Makes the directory of a surviving member a new cluster of one, while no process runs on it. Or reports what that
  * would keep and lose, by trying it on a copy. In place of a data directory, each function takes one of its archives.
  */
+
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import {
+  type DataDirectory,
+  dataDirectoryOf,
+  type ForcedCluster,
+  forceNewCluster,
+  isRemovedAtEnd,
+  newClusterId,
+  ownerOfArchive,
+  partsOf,
+  recordRecovery,
+  withNewMemberId,
+} from '@understudy/cluster/internal';
 import { RaftNode, type Transport } from '@understudy/raft-node';
 import type { Losses } from '@understudy/state-machine';
 import { readAppliedEntry } from '@understudy/state-machine/internal';
@@ -13,12 +26,7 @@ import { copyMember, offerArchives, restoreArchive } from './archived-member.js'
 import { bumpRevision } from './bump-revision.js';
 import { checkLog } from './check-log.js';
 import { ConfigError } from './config-error.js';
-import { type DataDirectory, dataDirectoryOf, findStoppedMember, ownerOfArchive, partsOf } from './data-directory.js';
-import { type ForcedCluster, forceNewCluster, isRemovedAtEnd, newClusterId } from './force-new-cluster.js';
-import { writeKnownMembers } from './known-members.js';
-import { withNewMemberId } from './new-member-id.js';
-import { addRecoveredCluster } from './recovered-clusters.js';
-import { replaceMember } from './replace-member.js';
+import { findStoppedMember, replaceMember } from './data-directory.js';
 import { ORIGINALS, openSurvivorState, type RecoveryMode, type SurvivorState } from './survivor-state.js';
 
 export interface Survivor extends ForcedCluster {
@@ -107,9 +115,7 @@ export function recover(dataDir: string, { mode, bumpRevision: bump = 0 }: Recov
       const { state } = opened;
       const forced = await forceNewCluster(log, state);
       const own = state.members.get(forced.memberId);
-      const alone = { id: forced.memberId, peerUrls: own?.peerUrls ?? [], voter: true };
-      await writeKnownMembers(copy.member, { self: forced.memberId, members: [alone] });
-      await addRecoveredCluster(copy.member, forced.clusterId);
+      await recordRecovery(copy.member, forced, own?.peerUrls ?? []);
       if (opened.salvaged !== null || own === undefined || bump > 0) await replay(log, opened, bump);
       else await state.close().then(() => promisify(log.close).call(log));
       return forced;

@@ -1,8 +1,9 @@
 /** A kept LevelDB log may hold the last copy of records that the opened state lacks. */
+
+import { dataDirectoryOf } from '@understudy/cluster/internal';
 import { StateDirectory } from '@understudy/state-machine';
 import type { WalLevel } from '@understudy/wal-level';
 import { expect, it } from 'vitest';
-import { dataDirectoryOf } from '../src/data-directory.js';
 import { openState } from '../src/open-state.js';
 import { addFiles, directoryWith, filesIn } from './files.js';
 

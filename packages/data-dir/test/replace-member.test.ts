@@ -1,16 +1,10 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import { join } from 'node:path';
+import { type DataDirectory, replaceMember } from '@understudy/cluster/internal';
 import { closeStore } from '@understudy/state-machine';
 import { type Disk, systemDisk } from '@understudy/store';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import {
-  type DataDirectory,
-  finishReplacement,
-  installCopy,
-  lockMember,
-  openDataDirectory,
-} from '../src/data-directory.js';
-import { replaceMember } from '../src/replace-member.js';
+import { finishReplacement, installCopy, lockMember, openDataDirectory } from '../src/data-directory.js';
 import { addFiles, directoryWith, filesIn } from './files.js';
 
 const OLD = { 'member/data': 'old' };

@@ -3,13 +3,13 @@ import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { readRecoveredClusters } from '@understudy/cluster/internal';
 import { ConfChangeTransition, ConfChangeType, EntryType, encodeConfChange } from '@understudy/raft-core';
 import { formatId, ReplicatedState, StateDirectory } from '@understudy/state-machine';
 import { systemDisk } from '@understudy/store';
 import { WalLevel } from '@understudy/wal-level';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { openDataDirectory } from '../src/data-directory.js';
-import { readRecoveredClusters } from '../src/recovered-clusters.js';
 import { restoreSnapshot } from '../src/restore-snapshot.js';
 import { inspectSurvivor, recoverSurvivor } from '../src/survivor.js';
 import { smallSnapshot } from './small-snapshot.js';

@@ -4,6 +4,7 @@
  * synced batch. One flush or install runs at a time.
  */
 import { EventEmitter } from 'node:events';
+import { applyChange, type MemberTable, refuseChange, type StandbyTable } from '@understudy/cluster/internal';
 import { isDamagedRecord, LongChange, type Mvcc, type MvccOptions, type UnreadCheck } from '@understudy/mvcc';
 import type { ConfChange, ConfState, SnapshotMeta } from '@understudy/raft-core';
 import {
@@ -37,10 +38,7 @@ import { impliedVersion } from './records/cluster-version.js';
 import type { TokenGrant } from './records/token-grant.js';
 import { type Finding, findingOf } from './store/finding.js';
 import { closeStore, emptyStoreLog, nextTurn, reclaimSpace } from './store/store-calls.js';
-import { applyChange, refuseChange } from './tables/conf-changes.js';
 import type { LadderTable } from './tables/ladder-table.js';
-import type { MemberTable } from './tables/member-table.js';
-import type { StandbyTable } from './tables/standby-table.js';
 
 interface ReplicatedStateEvents {
   /** The table of members, or the roles, may have changed. Emitted after the turn that applied the change. */

@@ -1,3 +1,4 @@
+import { applyChange } from '@understudy/cluster/internal';
 import { ConfChangeTransition, ConfChangeType, EMPTY_CONF_STATE } from '@understudy/raft-core';
 import { expect, it } from 'vitest';
 import {
@@ -8,7 +9,6 @@ import {
   newMemberRecord,
   StandbyTable,
 } from '../src/index.js';
-import { applyChange } from '../src/tables/conf-changes.js';
 
 it.each([
   [4, 'new', { drained: true, failedActivations: 1 }],

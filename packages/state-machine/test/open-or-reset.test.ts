@@ -1,6 +1,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { encodeConfChangeContext, newMemberRecord } from '@understudy/cluster/internal';
 import { PutRequest } from '@understudy/protocol';
 import { ConfChangeTransition, ConfChangeType, EMPTY_CONF_STATE } from '@understudy/raft-core';
 import { openLevelStore, type StoreRecord } from '@understudy/store';
@@ -9,8 +10,6 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { encodeCommand } from '../src/commands/entry.js';
 import { commands } from '../src/commands/table.js';
 import { StateDirectory } from '../src/database/state-directory.js';
-import { encodeConfChangeContext } from '../src/records/conf-change-context.js';
-import { newMemberRecord } from '../src/records/member-record.js';
 import { ReplicatedState } from '../src/replicated-state.js';
 
 let root: string;

@@ -2,6 +2,15 @@ import { randomBytes } from 'node:crypto';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import {
+  encodeConfChangeContext,
+  encodeLadderCommand,
+  encodeMemberRecord,
+  newMemberRecord,
+  type SetDrain,
+  type SetPolicy,
+  type SetSilences,
+} from '@understudy/cluster/internal';
 import { PutRequest, RangeRequest } from '@understudy/protocol';
 import { ConfChangeTransition, ConfChangeType, type ConfState, EMPTY_CONF_STATE } from '@understudy/raft-core';
 import type { StateSnapshot } from '@understudy/raft-node';
@@ -10,15 +19,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { encodeCommand } from '../src/commands/entry.js';
 import { commands } from '../src/commands/table.js';
 import { StateDirectory } from '../src/database/state-directory.js';
-import { encodeConfChangeContext } from '../src/records/conf-change-context.js';
-import {
-  encodeLadderCommand,
-  type SetDrain,
-  type SetPolicy,
-  type SetSilences,
-} from '../src/records/ladder-requests.js';
 import { encodeExpiry } from '../src/records/lease-expiry.js';
-import { encodeMemberRecord, newMemberRecord } from '../src/records/member-record.js';
 import { ReplicatedState } from '../src/replicated-state.js';
 
 const VOTER_1: ConfState = { ...EMPTY_CONF_STATE, voters: [1] };

@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { truncate } from 'node:fs/promises';
+import { newMemberRecord } from '@understudy/cluster/internal';
 import { CompareResult, CompareTarget } from '@understudy/mvcc';
 import { Compare, DeleteRangeRequest, PutRequest, TxnRequest } from '@understudy/protocol';
 import { expect, it } from 'vitest';
 import { commands } from '../src/commands/table.js';
-import { newMemberRecord } from '../src/records/member-record.js';
 import { salvageState } from '../src/salvage/salvage.js';
 import { writeBatch } from '../src/store/store-calls.js';
 import { contentOf, keyOf, type Replica, replica, storeKeyOf, until } from './replicas.js';

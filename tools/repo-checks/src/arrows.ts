@@ -53,7 +53,11 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
     folders: ['records', 'contracts', 'checks', 'memory', 'log', 'segments', 'directory', 'database', 'testing'],
   },
   'packages/transport-ws': { imports: ['raft-core', 'raft-node'], testImports: ['testbed'] },
-  'packages/mvcc': {
+  'packages/cluster': {
+imports: ['membership', 'raft-core', 'raft-node', 'store', 'transport-ws', 'wal-level'], testImports: ['testbed'],
+folders: ['records', 'runtime', 'tables', 'directory', 'net', 'identity', 'peers', 'bootstrap', 'member', 'registry', 'ladder', 'standby', 'modes', 'state', 'channel', 'replica', 'testing', 'internal'],
+},
+'packages/mvcc': {
     imports: ['store'],
     testImports: ['raft-node'],
     folders: [
@@ -74,12 +78,12 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
     ],
   },
   'packages/state-machine': {
-    imports: ['mvcc', 'protocol', 'raft-core', 'raft-node', 'store'],
+    imports: ['cluster', 'mvcc', 'protocol', 'raft-core', 'raft-node', 'store'],
     testImports: ['testbed'],
     folders: ['records', 'tables', 'commands', 'store', 'database', 'integrity', 'salvage'],
   },
   'packages/data-dir': {
-    imports: ['mvcc', 'raft-core', 'raft-node', 'state-machine', 'store', 'wal-level'],
+    imports: ['cluster', 'mvcc', 'raft-core', 'raft-node', 'state-machine', 'store', 'wal-level'],
     testImports: ['testbed'],
   },
   'packages/etcd-data': {
@@ -146,9 +150,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
   },
   'apps/server': {
     imports: [
-      'backup',
-      'data-dir',
-      'membership',
+      'backup', 'cluster', 'data-dir', 'membership',
       'mvcc',
       'protocol',
       'raft-core',
@@ -166,7 +168,6 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
       'config',
       'telemetry',
       'process',
-      'identity',
       'peers',
       'kubernetes',
       'bootstrap',

@@ -2,6 +2,8 @@
  * Sets up the user root from `--initial-root-password-file`. Every step goes through the log and is skipped if the state
  * already has it, so all members agree, and any voter continues where another one has stopped.
  */
+
+import { repeat } from '@understudy/cluster/internal';
 import type { AuthState, Caller } from '@understudy/mvcc';
 import {
   AuthService,
@@ -13,7 +15,6 @@ import {
 import { authChange, commands } from '@understudy/state-machine';
 import { errorForReason } from '../member/errors.js';
 import type { Member } from '../member/member.js';
-import { repeat } from '../member/repeat.js';
 import type { AuthDeps } from './auth-service.js';
 import type { PasswordHash } from './password-hash.js';
 

@@ -7,6 +7,7 @@ import {
   type BackupTask,
   type ObjectStore,
 } from '@understudy/backup';
+import { repeat } from '@understudy/cluster/internal';
 import {
   type BackupNowRequest,
   type BackupNowResponse,
@@ -21,7 +22,6 @@ import type { Call } from '@understudy/rpc-server';
 import type { BackupConfig } from '../config/backup-config.js';
 import { peerTimeoutMs } from '../config/peer-timeout.js';
 import type { Member } from '../member/member.js';
-import { repeat } from '../member/repeat.js';
 import { MAX_FAILURES, reportIntervalMs } from './backup-coordinator.js';
 import type { BackupProgress } from './backup-progress.js';
 import { Lag } from './lag.js';

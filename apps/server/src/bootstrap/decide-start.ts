@@ -1,13 +1,22 @@
 /** Runs `decide` at a start: probes as often as it asks for, and throws its refusal. */
 import { setTimeout } from 'node:timers/promises';
+import {
+  type Ask,
+  type Decision,
+  type Dial,
+  type DiskState,
+  hasLog,
+  type MemberPlan,
+  type Refusal,
+  readDiskState,
+} from '@understudy/cluster/internal';
 import { formatId, randomId } from '@understudy/state-machine';
 import type { Disk } from '@understudy/store';
 import type { Config } from '../config/config.js';
-import type { Dial } from '../net/dial.js';
 import type { Logger } from '../telemetry/logger.js';
 import { decide } from './decide.js';
-import type { Ask, Decision, DecisionOptions, DiskState, MemberPlan, Refusal } from './decision.js';
-import { createProbe, hasLog, type Probe, readDiskState } from './probe.js';
+import type { DecisionOptions } from './decision.js';
+import { createProbe, type Probe } from './probe.js';
 import { markWiped, WipedError } from './wiped-mark.js';
 
 const RETRY_MS = 1000;

@@ -1,50 +1,48 @@
 /**
- * Bootstrap, join, wait or stand by? A wrong answer splits a cluster, so it is given in one place, by a pure function,
- * before the log is opened. `test/bootstrap-decision.test.ts` has the table of cases.
- *
- * The order of evidence is: this machine's disk, the reports of members, the memory of standbys, and only then the
- * flags. `existing-cluster.ts` has the rules for a cluster that some machine knows, `new-cluster.ts` those for the rest.
- * Pods also consult the cluster record, by the rules of `recorded-cluster.ts`.
+ * Chooses the rules of the bootstrap decision by the flags: `--initial-cluster`, a list, DNS or a StatefulSet.
+ * `test/bootstrap-decision.test.ts` has the table of cases. Pure.
  */
-import { ConfigError, clusterFromFlags, refuseOtherPlace } from '@understudy/data-dir';
+
+import {
+  ASK,
+  type Decision,
+  type DiskState,
+  type DiskWithoutLog,
+  decideByList,
+  decideRole,
+  followMemory,
+  followReports,
+  joinOrStandBy,
+  type Refusal,
+  remainStandby,
+  reportsIn,
+  waitFor,
+} from '@understudy/cluster/internal';
+import { ConfigError, refuseOtherPlace } from '@understudy/data-dir';
 import { type ClusterReport, formatId } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
-import { reportsIn } from '../peers/discovery.js';
-import {
-  type Answers,
-  type Ask,
-  type Decision,
-  type DecisionOptions,
-  type DiskState,
-  type Refusal,
-  refuseFlag,
-  waitFor,
-} from './decision.js';
-import { followMemory, followReports, joinAsAdded, joinOrStandBy, startAsInitialMember } from './existing-cluster.js';
-import { bootstrapByDns, bootstrapByList, bootstrapByStatefulSet, waitForList } from './new-cluster.js';
-import { refuseOtherSecret } from './other-secret.js';
+import { type Answers, type DecisionOptions, refuseFlag } from './decision.js';
+import { bootstrapOptions, joinAsAdded, startAsInitialMember } from './initial-cluster.js';
+import { bootstrapByDns, bootstrapByStatefulSet } from './new-cluster.js';
 import { followPods } from './recorded-cluster.js';
 import { methodOf } from './sources/flags.js';
 
-const ASK: Ask = { kind: 'ask', reason: null };
-
 /** `answers` is null until the other machines have been probed. */
 export function decide(disk: DiskState, answers: Answers | null, options: DecisionOptions): Decision {
-  const decision = decideByCluster(disk, answers, options);
-  if (disk.hasLog || answers === null) return decision;
-  return refuseOtherSecret(decision, disk.standby?.registration ?? '', answers, options) ?? decision;
+  const decision = decideRole(disk, answers, bootstrapOptions(options), (empty) =>
+    decideByMethod(empty, answers, options),
+  );
+  return decision.kind === 'refuse' ? { kind: 'refuse', error: ConfigError.from(decision.error) } : decision;
 }
 
-function decideByCluster(disk: DiskState, answers: Answers | null, options: DecisionOptions): Decision {
-  if (disk.hasLog) return { kind: 'reopen' };
+function decideByMethod(disk: DiskWithoutLog, answers: Answers | null, options: DecisionOptions): Decision {
   const { standby } = disk;
-  if (standby?.cluster) return { kind: 'standby', cluster: standby.cluster };
-
   const method = methodOf(disk, options);
   if (method.kind === 'flags') return standby === null ? decideByFlags(answers, options) : remainStandby(answers);
 
   const registration = standby?.registration ?? '';
-  if (method.kind === 'list') return answers === null ? ASK : decideByList(registration, answers, options);
+  if (method.kind === 'list')
+    return answers === null ? ASK : decideByList(registration, answers, bootstrapOptions(options));
 
   if (answers === null) return waitFor('the other machines have not been asked yet');
   if (method.kind === 'stateful-set') {
@@ -53,7 +51,7 @@ function decideByCluster(disk: DiskState, answers: Answers | null, options: Deci
     );
   }
   const reports = options.embedded ? ofOneCluster(answers.reports, registration) : answers.reports;
-  const existing = followReports(registration, reports, options) ?? followMemory(answers.machines);
+  const existing = followReports(registration, reports, bootstrapOptions(options)) ?? followMemory(answers.machines);
   return existing ?? bootstrapByDns(registration, answers.machines, options);
 }
 
@@ -64,13 +62,8 @@ function ofOneCluster(reports: readonly ClusterReport[], registration: string): 
   return reports.filter(({ clusterId }) => clusterId === chosen?.clusterId);
 }
 
-/** A standby that has not met its cluster yet. Its own loop finds out whether it has become a member. */
-function remainStandby(answers: Answers | null): Decision {
-  return answers === null ? ASK : { kind: 'standby', cluster: answers.reports[0] ?? null };
-}
-
 /** As in etcd, unreachable machines do not stop the bootstrap of `--initial-cluster`. */
-function decideByFlags(answers: Answers | null, config: Config): Decision {
+function decideByFlags(answers: Answers | null, config: DecisionOptions): Decision {
   const misplaced = refuseIfMisplaced(config);
   if (misplaced !== null) return misplaced;
   if (answers === null) return ASK;
@@ -78,23 +71,10 @@ function decideByFlags(answers: Answers | null, config: Config): Decision {
   return decision.kind === 'bootstrap' ? (refuseIfRemembered(decision.clusterId, answers) ?? decision) : decision;
 }
 
-function findPlace(answers: Answers, config: Config): Decision {
-  if (config.join.length > 0) return joinOrStandBy(answers.reports, config);
+function findPlace(answers: Answers, config: DecisionOptions): Decision {
+  if (config.join.length > 0) return joinOrStandBy(answers.reports, bootstrapOptions(config));
   if (config.initialClusterState === 'existing') return joinAsAdded(answers, config);
   return startAsInitialMember(answers.reports, config);
-}
-
-function decideByList(registration: string, answers: Answers, options: DecisionOptions): Decision {
-  const { machines, reports } = answers;
-  const reported = followReports(registration, reports, options);
-  if (reported !== null && !isUnprovenBootstrap(reported, answers, options)) return reported;
-  return followMemory(machines) ?? waitForList(machines, options) ?? reported ?? bootstrapByList(machines, options);
-}
-
-/** An earlier release bootstraps without waiting, with ids from the flags. It may have done so for the second time. */
-function isUnprovenBootstrap(decision: Decision, { reports }: Answers, config: Config): boolean {
-  const hasIdsFromFlags = 'clusterId' in decision && decision.clusterId === clusterFromFlags(config).clusterId;
-  return hasIdsFromFlags && reports.every(({ leaderId }) => leaderId === '');
 }
 
 /** `--initial-cluster` must list this machine by its name, with the URLs that it advertises. */

@@ -1,32 +1,12 @@
-/** The inputs and the outcomes of `decide`. */
-import { ConfigError, type StandbyInfo } from '@understudy/data-dir';
-import type { ClusterReport, MemberRecord } from '@understudy/state-machine';
+/** What the server adds to the inputs and the outcomes of the bootstrap decision. */
+
+import type { ProbeResult, Refusal } from '@understudy/cluster/internal';
+import { ConfigError } from '@understudy/data-dir';
 import type { Config } from '../config/config.js';
-import type { InitialDirectories } from '../identity/initial-directories.js';
 import type { RecordReading } from '../kubernetes/cluster-record.js';
 import type { Reading } from '../kubernetes/stateful-set.js';
-import type { Answer } from '../peers/discovery.js';
-import type { KnownAtStart } from '../peers/known-peers.js';
 
-/** What the data directory holds. */
-export type DiskState = { readonly hasLog: true } | DiskWithoutLog;
-
-interface DiskWithoutLog {
-  readonly hasLog: false;
-  /** The standby file. A machine that waits to bootstrap has one too, for its registration. */
-  readonly standby: StandbyInfo | null;
-  /** The directory has never belonged to a cluster: it remembers none, and has no data of a removed member. */
-  readonly isUnused: boolean;
-}
-
-/** The result of one probe. */
-export interface Answers {
-  /** One answer for each machine that was asked, including those that were unreachable. */
-  readonly machines: readonly Answer[];
-  /** The answers of further machines to which the probe was referred. */
-  readonly referred?: readonly Answer[];
-  /** The reports of the members among both. */
-  readonly reports: readonly ClusterReport[];
+export interface Answers extends ProbeResult {
   /** What Kubernetes' API says about the StatefulSet. Only pod 0 asks, and only if no pod knows a cluster. */
   readonly scale?: Reading;
   /** What it says about the cluster record. Each empty pod asks. */
@@ -38,66 +18,6 @@ export interface Answers {
 export interface DecisionOptions extends Config {
   /** 16 random hexadecimal digits. If this machine bootstraps a cluster with random ids, they derive from it. */
   readonly nonce: string;
-}
-
-export type Decision = StartPlan | Reopen | Ask | Wait | Refusal;
-
-export type StartPlan = MemberPlan | StandbyPlan;
-
-/** Start as a member. */
-export interface MemberPlan extends KnownAtStart {
-  /** `bootstrap` writes the first entries of the log, `join` receives them, and `restart` has them already. */
-  readonly kind: 'restart' | 'bootstrap' | 'join';
-  readonly clusterId: number;
-  /** The initial members, in the same order on all of them, if they are to be written to an empty log. */
-  readonly bootstrap: readonly MemberRecord[];
-  /** The directory ids of the initial members, if the cluster exists already. */
-  readonly founders?: InitialDirectories;
-  /** This machine has decided on the new cluster; the other initial members take their places in it. */
-  readonly isFounding?: boolean;
-  /** Why the new cluster must come from a backup, if it must not start empty. */
-  readonly restoreReason?: string;
-  /** The cluster that it then replaces. */
-  readonly lostClusterId?: string;
-}
-
-/** Start as a standby. */
-export interface StandbyPlan {
-  readonly kind: 'standby';
-  /** Null if no member answers yet. */
-  readonly cluster: ClusterReport | null;
-}
-
-/** Open the existing log, and restart as the member that it names. */
-interface Reopen {
-  readonly kind: 'reopen';
-}
-
-/** Probe the other machines and decide again, before the start completes. */
-export interface Ask {
-  readonly kind: 'ask';
-  /** Why the last answers were not enough. Null before the first probe. */
-  readonly reason: string | null;
-}
-
-/** Keep probing without a time limit, and tell the other machines meanwhile that this one never had a cluster. */
-export interface Wait {
-  readonly kind: 'wait';
-  readonly reason: string;
-  /** The reason without the details that change from one probe to the next. */
-  readonly topic: string;
-  /** The digest of the machines that this one sees. It replaces the one that the others were told before. */
-  readonly view?: string;
-}
-
-/** Fail the start. */
-export interface Refusal {
-  readonly kind: 'refuse';
-  readonly error: ConfigError;
-}
-
-export function waitFor(reason: string): Wait {
-  return { kind: 'wait', reason, topic: reason };
 }
 
 export function refuseFlag(flag: string, detail: string, finding?: string): Refusal {

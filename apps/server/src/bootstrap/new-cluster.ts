@@ -1,46 +1,27 @@
-/**
- * The rules of `decide` for a new cluster with random ids, once no answer knows a cluster. Each machine that counts must
- * have answered that it never had one: an unreachable machine may have all the data. Then exactly one machine
- * bootstraps, and the other initial members join when it reports them. Pure.
- */
+/** The rules of `decide` for a new cluster whose initial members come from DNS or from a StatefulSet. Pure. */
+
 import { createHash } from 'node:crypto';
+import {
+  type Answer,
+  type MemberPlan,
+  machinesAt,
+  planBootstrap,
+  type Wait,
+  waitFor,
+  waitForAll,
+  waitForBootstrapBy,
+} from '@understudy/cluster/internal';
 import { INITIAL_VOTERS } from '../config/bootstrap-flags.js';
-import type { Config } from '../config/config.js';
 import { podUrls, type StatefulSetConfig } from '../config/pod-options.js';
 import { NOT_READ } from '../kubernetes/cluster-record.js';
-import type { Answer } from '../peers/discovery.js';
-import { type Answers, type DecisionOptions, type MemberPlan, type Wait, waitFor } from './decision.js';
-import { type InitialMachine, initialMembers } from './initial-members.js';
+import type { Answers, DecisionOptions } from './decision.js';
 import { checkRecord } from './recorded-cluster.js';
-import { initialUrls } from './sources/flags.js';
 
 /** A machine behind a DNS name that waits to bootstrap. */
 interface Candidate {
   readonly registration: string;
   readonly peerUrl: string;
   readonly view: string | undefined;
-}
-
-/**
- * Null if enough of the list has answered. The voters may have moved to any machine of it, so initial members that are
- * no majority of the list also wait for the rest.
- */
-export function waitForList(machines: readonly Answer[], config: Config): Wait | null {
-  const isMajority = 2 * config.initialCluster.length > new Set(config.join).size;
-  const isNeeded = ({ kind, url }: Answer): boolean =>
-    kind !== 'silent' || !isMajority || initialUrls(config).includes(url);
-  return waitForAll(machines.filter(isNeeded));
-}
-
-/** The waiting initial member with the lowest URL bootstraps: the lists of the machines may have different orders. */
-export function bootstrapByList(machines: readonly Answer[], options: DecisionOptions): MemberPlan | Wait {
-  const { advertisePeerUrls, nonce } = options;
-  const others = machinesAt(initialUrls(options), machines);
-  const waiting = others.filter(({ registration }) => registration !== '').flatMap(({ peerUrls }) => peerUrls);
-  const [first = ''] = [...advertisePeerUrls, ...waiting].sort();
-  return advertisePeerUrls.includes(first)
-    ? planBootstrap(advertisePeerUrls, others, nonce)
-    : waitForBootstrapBy(first);
 }
 
 /**
@@ -142,42 +123,7 @@ export function bootstrapByStatefulSet(
   return checkRecord(plan, { pod, replicas, record }, options);
 }
 
-/** Null if each of the machines has said whether it had a cluster. */
-function waitForAll(machines: readonly Answer[]): Wait | null {
-  const missing = machines.filter((answer) => 'cause' in answer);
-  if (missing.length === 0) return null;
-  const causes = missing.map(({ url, cause }) => `${url} (${cause})`);
-  return {
-    kind: 'wait',
-    reason: `a cluster is bootstrapped only when these machines have answered that they never had one: ${causes.join(', ')}`,
-    topic: missing.map(({ url, kind }) => `${url} ${kind}`).join(),
-  };
-}
-
-function waitForBootstrapBy(peerUrl: string): Wait {
-  return waitFor(`all machines have answered, and ${peerUrl} bootstraps the cluster`);
-}
-
 /** Two voters survive no more failures than one. */
 function votersAmong(machines: number): number {
   return machines < INITIAL_VOTERS ? 1 : INITIAL_VOTERS;
-}
-
-function machinesAt(urls: readonly string[], machines: readonly Answer[]): InitialMachine[] {
-  return machines.flatMap((answer) =>
-    answer.kind === 'none' && urls.includes(answer.url)
-      ? [{ peerUrls: [answer.url], registration: answer.registration }]
-      : [],
-  );
-}
-
-/** Plans a cluster whose voters are this machine, at `peerUrls`, and `others`. */
-export function planBootstrap(
-  peerUrls: readonly string[],
-  others: readonly InitialMachine[],
-  nonce: string,
-): MemberPlan {
-  const { clusterId, members } = initialMembers([{ peerUrls, registration: nonce }, ...others]);
-  const [memberId = 0] = members.filter(({ registration }) => registration === nonce).map(({ id }) => id);
-  return { kind: 'bootstrap', memberId, clusterId, bootstrap: members, contacts: members, isFounding: true };
 }

@@ -2,27 +2,36 @@
  * The rules of `decide` for an empty pod and the cluster record. The pods that run cannot speak for volumes that are
  * scaled away, and may have the volumes of a cluster that was given up. Pure.
  */
+
+import {
+  type Decision,
+  followMemory,
+  followReports,
+  type MemberPlan,
+  reportsToFollow,
+  type Wait,
+  waitFor,
+} from '@understudy/cluster/internal';
 import type { Config } from '../config/config.js';
 import type { StatefulSetConfig } from '../config/pod-options.js';
-import { reportsToFollow } from '../identity/followed-cluster.js';
 import { deleteCommand, NOT_READ, type RecordReading, recordName } from '../kubernetes/cluster-record.js';
 import { scaleAdvice } from '../kubernetes/pod-check.js';
 import { clusterIdIn } from '../kubernetes/pod-survey.js';
-import { type Answers, type Decision, type MemberPlan, type Wait, waitFor } from './decision.js';
-import { followMemory, followReports } from './existing-cluster.js';
+import type { Answers, DecisionOptions } from './decision.js';
+import { bootstrapOptions } from './initial-cluster.js';
 
 /** Null if no pod knows a cluster. */
 export function followPods(
   pod: StatefulSetConfig,
   registration: string,
   { machines, reports, record = NOT_READ }: Answers,
-  config: Config,
+  options: DecisionOptions,
 ): Decision | null {
   const ids = [...new Set(machines.flatMap((answer) => clusterIdIn(answer) ?? []))].sort();
   if (ids.length === 0) return null;
   if (record.kind === 'found' && record.copiedFrom === null) {
     return (
-      followReports(registration, reportsToFollow(record, reports), config) ??
+      followReports(registration, reportsToFollow(record, reports), bootstrapOptions(options)) ??
       followMemory(machines.filter((answer) => clusterIdIn(answer) === record.clusterId)) ??
       waitFor(
         `ConfigMap ${recordName(pod)} names cluster ${record.clusterId}, but the pods that answer belong to ${ids.join(' and ')}; their logs say what to do`,
@@ -37,7 +46,7 @@ export function followPods(
     );
   }
   const chosen = reports.filter(({ clusterId }) => candidates.has(clusterId));
-  return followReports(registration, chosen, config) ?? followMemory(machines);
+  return followReports(registration, chosen, bootstrapOptions(options)) ?? followMemory(machines);
 }
 
 /** Each of the `replicas` pods has answered that it is empty. `plan` stands only if the record allows it. */

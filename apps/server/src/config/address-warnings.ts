@@ -3,7 +3,8 @@
  * make almost any of them right.
  */
 import { isIP, isIPv6 } from 'node:net';
-import { hostOf, isLocalOnly, isLoopback, isOfThisMachine, isWildcard, withHost } from '../net/address-kinds.js';
+import { hostOf, isWildcard, withHost } from '@understudy/cluster/internal';
+import { isLocalOnly, isLoopback, isOfThisMachine } from '../net/address-kinds.js';
 import { systemNames } from '../net/dns/names.js';
 import type { Config } from './config.js';
 

@@ -1,8 +1,8 @@
 /** Whether the machines of `--join` bootstrap a cluster among themselves, without a list of initial members. */
 import { isIP } from 'node:net';
+import { hostOf } from '@understudy/cluster/internal';
 import { ConfigError, canonicalUrl } from '@understudy/data-dir';
 import type { PolicySettings } from '@understudy/membership';
-import { hostOf } from '../net/address-kinds.js';
 import { conflictError } from './flag-errors.js';
 import type { ServerOptions } from './server-options.js';
 import { urlsOf } from './url-flags.js';

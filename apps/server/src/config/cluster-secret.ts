@@ -2,13 +2,13 @@
  * `--cluster-secret-file`: the secrets with which a new machine proves that it belongs to the cluster. Any content is one
  * secret, line breaks included, so a list of secrets needs a header: a line of a PEM file must never count as a secret.
  */
+import { MAX_LISTED_SECRETS } from '@understudy/cluster/internal';
 import { ConfigError } from '@understudy/data-dir';
 import { decodeText, readSecretFile } from '@understudy/text-files';
 
 /** A captured proof allows an offline brute-force attack, so the secret must be long. */
 const MIN_BYTES = 16;
 const MAX_BYTES = 4096;
-export const MAX_LISTED_SECRETS = 8;
 
 export const LIST_HEADER = '# understudy cluster secrets';
 /** Marks a line that encodes a whole file, for a secret that is binary or has several lines. */

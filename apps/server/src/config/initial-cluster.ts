@@ -9,7 +9,7 @@ import { conflictError } from './flag-errors.js';
 import type { MachineRole } from './public-config.js';
 import type { ServerOptions } from './server-options.js';
 
-export interface LocalMember {
+export interface OwnFlags {
   readonly name: string;
   readonly advertisePeerUrls: readonly string[];
   readonly advertiseClientUrls: readonly string[];
@@ -19,7 +19,7 @@ export interface LocalMember {
   readonly role: MachineRole;
 }
 
-export function initialCluster(options: ServerOptions, own: LocalMember): readonly InitialMember[] {
+export function initialCluster(options: ServerOptions, own: OwnFlags): readonly InitialMember[] {
   const text = options.initialCluster?.join(',');
   const expect = options.bootstrapExpect ?? (own.discovered.length > 0 ? own.discovered.length : undefined);
   if (options.discoverySrv !== undefined) {
@@ -43,7 +43,7 @@ export function initialCluster(options: ServerOptions, own: LocalMember): readon
 }
 
 /** The result is the same on every machine. The names are not known yet: the members publish them later. */
-export function expectedMembers(expect: number, own: Omit<LocalMember, 'discovered'>): InitialMember[] {
+export function expectedMembers(expect: number, own: Omit<OwnFlags, 'discovered'>): InitialMember[] {
   const { join, advertisePeerUrls, advertiseClientUrls } = own;
   checkedExpect(expect);
   const urls = [...new Set(join)];

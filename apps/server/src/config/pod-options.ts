@@ -5,8 +5,8 @@
 import type { LookupAddress } from 'node:dns';
 import { isIPv6 } from 'node:net';
 import { hostname } from 'node:os';
+import { withHost } from '@understudy/cluster/internal';
 import { ConfigError } from '@understudy/data-dir';
-import { withHost } from '../net/address-kinds.js';
 import { systemNames } from '../net/dns/names.js';
 import { withDefaults } from './defaults.js';
 import { CombinationError, conflictError } from './flag-errors.js';

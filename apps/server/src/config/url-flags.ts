@@ -1,6 +1,8 @@
 /** The URLs that a server listens on, and those that it advertises to the cluster. */
+
+import { isWildcard, withHost } from '@understudy/cluster/internal';
 import { ConfigError, type ExtraUrls, parseUrls } from '@understudy/data-dir';
-import { isLocalOnly, isLoopback, isOfThisMachine, isWildcard, withHost } from '../net/address-kinds.js';
+import { isLocalOnly, isLoopback, isOfThisMachine } from '../net/address-kinds.js';
 import type { Config } from './config.js';
 import { CLIENT_PORT, PEER_PORT } from './flags/member-flags.js';
 import type { ServerOptions } from './server-options.js';

@@ -4,6 +4,7 @@
  * until it ends. Once the machine votes, gRPC clients without a token are asked to reconnect.
  */
 
+import type { Dial, StandbyLoop } from '@understudy/cluster/internal';
 import {
   answerProbe,
   type ClientBackend,
@@ -17,8 +18,7 @@ import type { Config } from '../config/config.js';
 import { hostGuard } from '../config/host-names.js';
 import { peerTimeoutMs } from '../config/peer-timeout.js';
 import type { Network } from '../environment.js';
-import { type Dial, dialTlsOf, verifiedBy } from '../net/dial.js';
-import type { StandbyLoop } from '../standby/standby-loop.js';
+import { dialTlsOf, verifiedBy } from '../net/dial.js';
 import type { Logger } from '../telemetry/logger.js';
 import { VERSION_REPORT } from '../version.js';
 import { clientTargets } from './client-target.js';

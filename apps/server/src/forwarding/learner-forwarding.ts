@@ -4,6 +4,7 @@
  */
 
 import { setTimeout } from 'node:timers/promises';
+import { type Find, relationTo, searchCluster } from '@understudy/cluster/internal';
 import { readKnownMembers } from '@understudy/data-dir';
 import {
   type HealthCheckResponse,
@@ -20,12 +21,9 @@ import { peerTimeoutMs } from '../config/peer-timeout.js';
 import { isNodeLocal } from '../dispatch/learner-methods.js';
 import { type CallForwarder, isMadeByAutomation } from '../dispatch/learner-role.js';
 import { withinDeadline } from '../dispatch/within-deadline.js';
-import { relationTo } from '../identity/followed-cluster.js';
 import type { Member } from '../member/member.js';
 import type { OpenMember } from '../member/open/open-member.js';
 import type { PeerPort } from '../peers/peer-port.js';
-import { searchCluster } from '../standby/cluster-search.js';
-import type { Find } from '../standby/standby-loop.js';
 import type { ClusterSource, ForwardingPort } from './forwarding-port.js';
 import { LIVENESS_TIMEOUT_MS } from './unreachable-members.js';
 import { VoterConnection } from './voter-connection.js';

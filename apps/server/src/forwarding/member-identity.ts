@@ -3,10 +3,14 @@
  * only TLS protects against a machine that lies. Pure.
  */
 
+import {
+  asInitialDirectories,
+  compare,
+  type Identity,
+  type InitialDirectories,
+  identityIn,
+} from '@understudy/cluster/internal';
 import { type ClusterReport, formatId, type MemberView } from '@understudy/state-machine';
-import { compare } from '../identity/compare.js';
-import { type Identity, identityIn } from '../identity/identity.js';
-import { asInitialDirectories, type InitialDirectories } from '../identity/initial-directories.js';
 import type { OpenMember } from '../member/open/open-member.js';
 
 /** The JSON of the header. */

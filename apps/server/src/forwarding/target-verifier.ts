@@ -1,9 +1,7 @@
 /** Verifies each connection on which calls are to be forwarded, and each target of a redirect. */
 
+import { type Dial, type Identity, identityIn, survey } from '@understudy/cluster/internal';
 import type { ClusterReport, MemberView } from '@understudy/state-machine';
-import { type Identity, identityIn } from '../identity/identity.js';
-import type { Dial } from '../net/dial.js';
-import { survey } from '../peers/discovery.js';
 import type { Logger } from '../telemetry/logger.js';
 import { decodeIdentity, findMismatch, membersAt } from './member-identity.js';
 

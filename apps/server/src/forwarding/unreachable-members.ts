@@ -4,8 +4,8 @@
  */
 import { request as requestHttp } from 'node:http';
 import { request as requestHttps } from 'node:https';
+import type { Dial } from '@understudy/cluster/internal';
 import { dialDeadline, type ForwardOptions } from '@understudy/rpc-server';
-import type { Dial } from '../net/dial.js';
 
 /** How long a former leader has to show that it is still there. */
 export const LIVENESS_TIMEOUT_MS = 700;

@@ -2,6 +2,8 @@
  * A connection on which a learner forwards the calls of many clients to the client port of a voter. Each call has its
  * caller's token, and is marked as forwarded, so the voter does not take this machine's certificate for the caller's.
  */
+
+import type { Dial } from '@understudy/cluster/internal';
 import type { ClientStream, MethodDescriptor } from '@understudy/protocol';
 import {
   type Call,
@@ -11,7 +13,6 @@ import {
   type StreamHandler,
   type StreamSink,
 } from '@understudy/rpc-server';
-import type { Dial } from '../net/dial.js';
 import { RpcSocket } from '../net/rpc-socket.js';
 
 /** An answer is one frame, however large the range. */

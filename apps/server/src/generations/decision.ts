@@ -1,6 +1,7 @@
 /** The input and the outcomes of `decide`. */
+
+import { bareReport } from '@understudy/cluster/internal';
 import type { ClusterReport } from '@understudy/state-machine';
-import { bareReport } from '../peers/cluster-memory.js';
 import type { GenerationOptions } from './options.js';
 import type { GenerationReport, ReplacedCluster, Sighting } from './report.js';
 

@@ -1,12 +1,9 @@
 /** All that the server knows of generations. It turns timers, probes and modes into events for `step`, and executes the effects. */
+import { type ClusterChange, type ModeEnd, planBootstrap, type SurveyLoop } from '@understudy/cluster/internal';
 import { ConfigError, recoverSurvivor } from '@understudy/data-dir';
 import { formatId, randomId } from '@understudy/state-machine';
-import type { MemberPlan } from '../bootstrap/decision.js';
-import { planBootstrap } from '../bootstrap/new-cluster.js';
 import type { Config } from '../config/config.js';
 import type { Environment } from '../environment.js';
-import type { SurveyLoop } from '../identity/survey-loop.js';
-import type { ModeEnd } from '../modes/mode.js';
 import type { PeerPort } from '../peers/peer-port.js';
 import type { Logger } from '../telemetry/logger.js';
 import type { Renewal, Yield } from './decision.js';
@@ -40,9 +37,6 @@ interface GenerationsDeps {
   /** Null while the machine has no cluster, or changes its mode. */
   readonly mode: () => ClusterMode | null;
 }
-
-/** Stand by for another cluster; or open the data directory again, with a `plan` as a new, empty cluster. */
-export type ClusterChange = Yield | { readonly kind: 'reopen'; readonly plan: MemberPlan | null };
 
 export class Generations {
   readonly #deps: GenerationsDeps;

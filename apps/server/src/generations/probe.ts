@@ -1,10 +1,9 @@
 /** Asks every machine that may belong to a cluster: those that the names list, and those that are known otherwise. */
+
+import { type Answer, addressUrl, type Dial, survey } from '@understudy/cluster/internal';
 import { withTimeout } from '@understudy/protocol/internal';
 import { dnsSourceDeps, lookUpAll, markIfIndirect } from '../bootstrap/sources/dns.js';
 import type { Config } from '../config/config.js';
-import { addressUrl } from '../net/addresses.js';
-import type { Dial } from '../net/dial.js';
-import { type Answer, survey } from '../peers/discovery.js';
 import { memberUrlsIn } from './census.js';
 import { GENERATION_HEADER, generationIn, type Sighting } from './report.js';
 

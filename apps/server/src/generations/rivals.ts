@@ -3,8 +3,7 @@
  * has kept it, goes on serving. The other stops. It gives up its data only if it is known to be a mistake or to have been
  * replaced, or on request. Both sides compute the same order. Pure.
  */
-import { compare } from '../identity/compare.js';
-import type { Identity } from '../identity/identity.js';
+import { compare, type Identity } from '@understudy/cluster/internal';
 import { type Decision, type Situation, type Withhold, yieldTo } from './decision.js';
 import { claimOn, clusterOf, hasLeader, hasQuorum, hasReplaced, isPassive, type Machines } from './machines.js';
 import type { GenerationReport } from './report.js';

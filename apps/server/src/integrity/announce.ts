@@ -1,7 +1,8 @@
 /** Writes a log line and a cluster event when corruption is found, wherever that was, and when it is repaired. */
+
+import { repeat } from '@understudy/cluster/internal';
 import type { Corruption } from '@understudy/state-machine';
 import type { Member } from '../member/member.js';
-import { repeat } from '../member/repeat.js';
 import { EventRecorder } from '../status/events/event-recorder.js';
 import type { RepairHost } from './repair-deps.js';
 

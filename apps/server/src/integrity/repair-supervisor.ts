@@ -2,8 +2,9 @@
  * While this member is corrupt, gathers the facts for `nextStep`, carries out its decision, and says what the repair waits
  * for. It reports no fault to the leader: the log is intact, so the member votes as usual and is not replaced.
  */
+
+import { repeat } from '@understudy/cluster/internal';
 import { backoffMs } from '@understudy/protocol/internal';
-import { repeat } from '../member/repeat.js';
 import { discardSetAside } from './discard-set-aside.js';
 import { nextStep, type Situation, type Step } from './next-step.js';
 import { reassemble } from './reassembly.js';

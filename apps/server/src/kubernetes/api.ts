@@ -3,10 +3,10 @@
  * request, since the kubelet replaces them.
  */
 import { join } from 'node:path';
+import { causeOf, fetchAnswer } from '@understudy/cluster/internal';
 import { readText } from '@understudy/state-machine';
 import type { StatefulSetConfig } from '../config/pod-options.js';
 import type { Environment } from '../environment.js';
-import { causeOf, fetchAnswer } from '../net/fetch-json.js';
 
 export const API_TIMEOUT_MS = 5000;
 

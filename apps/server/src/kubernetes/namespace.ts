@@ -4,11 +4,11 @@
  */
 import dns from 'node:dns';
 import type { LookupFunction } from 'node:net';
+import { hostOf } from '@understudy/cluster/internal';
 import { ConfigError, dataDirectoryOf, readKnownMembers, readStandbyInfo } from '@understudy/data-dir';
 import type { Disk } from '@understudy/store';
 import { ordinalIn, type StatefulSetConfig } from '../config/pod-options.js';
 import type { Environment } from '../environment.js';
-import { hostOf } from '../net/address-kinds.js';
 import { KubernetesApi } from './api.js';
 
 /** SET-ORDINAL.SERVICE.NAMESPACE.svc, with or without a cluster domain. */

@@ -1,8 +1,8 @@
 /** A certificate is issued for a namespace and a cluster domain, while a pod takes both from where it runs. */
 import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
+import { hostOf } from '@understudy/cluster/internal';
 import type { StatefulSetConfig } from '../config/pod-options.js';
-import { hostOf } from '../net/address-kinds.js';
 import type { Logger } from '../telemetry/logger.js';
 
 /** Only logs, since a corrected certificate is used without a restart. The peer port reports one that cannot be read. */

@@ -2,11 +2,11 @@
  * May this pod be ready? One Service must never lead to two clusters. The cluster record says which one serves; without
  * a record that applies, none does while another has a leader. Pure.
  */
+
+import { type Answer, relationTo } from '@understudy/cluster/internal';
 import { quorumSize } from '@understudy/membership';
 import type { ClusterReport } from '@understudy/state-machine';
 import { ordinalIn, type StatefulSetConfig } from '../config/pod-options.js';
-import { relationTo } from '../identity/followed-cluster.js';
-import type { Answer } from '../peers/discovery.js';
 import { deleteCommand, type FoundRecord, type RecordReading, recordName } from './cluster-record.js';
 import { clusterIdIn, replicasFor } from './pod-survey.js';
 import type { Scale } from './stateful-set.js';

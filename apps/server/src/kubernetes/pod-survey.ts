@@ -1,7 +1,7 @@
 /** Asks the other pods of the StatefulSet which cluster they belong to. */
+
+import { type Answer, type Dial, survey } from '@understudy/cluster/internal';
 import type { StatefulSetConfig } from '../config/pod-options.js';
-import type { Dial } from '../net/dial.js';
-import { type Answer, survey } from '../peers/discovery.js';
 
 /** One answer for each of `urls` but this pod's own. Never rejects. */
 export async function surveyPods(pod: StatefulSetConfig, urls: readonly string[], dial: Dial): Promise<Answer[]> {

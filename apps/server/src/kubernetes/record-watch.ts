@@ -3,10 +3,9 @@
  * answer of the API stays in force during an outage, so an outage changes no pod's readiness.
  */
 
+import type { Answer, Check } from '@understudy/cluster/internal';
 import type { ClusterReport } from '@understudy/state-machine';
 import { JOINED_PODS, podUrls, type StatefulSetConfig } from '../config/pod-options.js';
-import type { Check } from '../identity/survey-loop.js';
-import type { Answer } from '../peers/discovery.js';
 import type { Logger } from '../telemetry/logger.js';
 import { isUpToDate, NOT_READ, type RecordReading, recordName } from './cluster-record.js';
 import { checkPod, isRecorded, type PodProblem, votingPods } from './pod-check.js';

@@ -1,4 +1,6 @@
 /** The ladder: the automation, the registry of standbys, and the services for operators. */
+
+import { CurrentPolicy, type ReplicaSet } from '@understudy/cluster/internal';
 import type { Verdict } from '@understudy/membership';
 import { InspectionPeerService } from '@understudy/protocol';
 import type { FeatureContext } from '../dispatch/feature.js';
@@ -9,12 +11,10 @@ import { addClusterService } from './api/cluster-service.js';
 import { addDepartureService } from './api/departure-service.js';
 import { visibleProblems } from './api/ladder-problems.js';
 import { addLadderService } from './api/ladder-service.js';
-import { CurrentPolicy } from './current-policy.js';
 import { memberAnswer, type Ports } from './inspection/answers.js';
 import { asker } from './inspection/questions.js';
 import { assembleLadder, type Ladder } from './ladder.js';
-import type { ReplicaSet } from './replica-set.js';
-import { type OpenRegistrar, openRegistrar } from './standbys/standby-registration.js';
+import { type OpenRegistrar, openRegistrar } from './standby-registration.js';
 
 export interface LadderContext {
   readonly ladder: Ladder;

@@ -1,35 +1,29 @@
-/** The parts of one member's automation: the policy, the leader's executor, an operator's commands, the version. */
+/** The automation of membership, with what the server adds: inspection, answers to rollouts, and the cluster version. */
 
-import type { CurrentPolicy } from './current-policy.js';
-import { Departures } from './departures.js';
-import { type ExecutorDeps, LadderExecutor } from './executor.js';
-import { MemberCommands } from './member-commands.js';
-import { PolicyChanges } from './policy-changes.js';
+import { type Automation, type ExecutorDeps, startAutomation } from '@understudy/cluster/internal';
+import type { Call } from '@understudy/rpc-server';
+import type { Member } from '../member/member.js';
+import { Inspector, type InspectorDeps } from './inspection/inspector.js';
 import { RolloutAnswers } from './rollout-answers.js';
-import { handOverWhenSlow } from './slow-handover.js';
 import { VersionRaiser } from './version-raiser.js';
 
-export interface Ladder {
-  readonly policy: CurrentPolicy;
-  readonly changes: PolicyChanges;
-  readonly executor: LadderExecutor;
-  readonly commands: MemberCommands;
-  readonly departures: Departures;
+export interface Ladder extends Automation<Call, Inspector> {
   readonly rollout: RolloutAnswers;
   readonly version: VersionRaiser;
 }
 
-export function assembleLadder(deps: ExecutorDeps): Ladder {
-  const { member, policy, replicaSet } = deps;
-  const executor = new LadderExecutor(deps);
-  handOverWhenSlow(member, executor, policy);
+interface LadderDeps extends Omit<ExecutorDeps<Inspector>, 'newInspector'> {
+  readonly member: Member;
+  readonly inspection?: Omit<InspectorDeps, 'member'>;
+}
+
+export function assembleLadder(deps: LadderDeps): Ladder {
+  const { member, policy, inspection } = deps;
+  const newInspector = inspection && ((onNews: () => void) => new Inspector({ ...inspection, member }, onNews));
+  const automation = startAutomation({ ...deps, newInspector });
   return {
-    policy,
-    changes: new PolicyChanges(member, policy, replicaSet),
-    executor,
-    commands: new MemberCommands({ member, policy, executor }),
-    departures: new Departures(member, policy, executor),
-    rollout: new RolloutAnswers(member, policy, executor),
+    ...automation,
+    rollout: new RolloutAnswers(member, policy, automation.executor),
     version: new VersionRaiser(member),
   };
 }

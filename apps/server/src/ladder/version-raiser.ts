@@ -2,11 +2,12 @@
  * The leader raises the version of the cluster once every member has run the new release for a while. That rules out a
  * downgrade, so it never happens while a member is unreachable: that member may be downgrading.
  */
+
+import { repeat } from '@understudy/cluster/internal';
 import { formatDuration } from '@understudy/membership';
 import { commands, commonVersion, NEWEST_CLUSTER_VERSION, versionsOf } from '@understudy/state-machine';
 import { PROTOCOL_MAX } from '@understudy/transport-ws';
 import type { Member } from '../member/member.js';
-import { repeat } from '../member/repeat.js';
 
 const CHECK_INTERVAL_MS = 1000;
 /** A member that answers for so many checks in a row has had the time to publish that it went back. */

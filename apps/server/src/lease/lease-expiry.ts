@@ -3,10 +3,11 @@
  * since its checkpoint, and an election timeout more, so that none expires earlier than its holder expects. Every member
  * counts the time since the checkpoints, but only while there is a leader: without one, no holder can renew.
  */
+
+import { repeatWithTime } from '@understudy/cluster/internal';
 import { AlarmType } from '@understudy/mvcc';
 import { commands } from '@understudy/state-machine';
 import type { Member } from '../member/member.js';
-import { repeatWithTime } from '../member/repeat.js';
 import type { LeaseCheckpoints } from './lease-checkpoints.js';
 
 const CHECK_INTERVAL_MS = 100;

@@ -2,8 +2,9 @@
  * Gives the space of compacted history back before the volume is full. LevelDB keeps deleted data until its levels have
  * reached their fixed sizes, which may be some 200 MiB however small the state is. With much free space, nothing is done.
  */
+
+import { repeat } from '@understudy/cluster/internal';
 import type { Member } from '../member/member.js';
-import { repeat } from '../member/repeat.js';
 
 const CHECK_INTERVAL_MS = 250;
 const MIN_UNUSED_BYTES = 16 * 1024 * 1024;

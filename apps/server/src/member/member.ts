@@ -2,6 +2,17 @@
  * The parts that all services use: this member's node, its state and its limits, and the header of every answer.
  */
 
+import {
+  ClusterError,
+  type KeptData,
+  type LocalMember,
+  type MemberRecord,
+  type ProtocolRange,
+  type TableCommandName,
+  type TableOutcome,
+  type TableRequest,
+  type TimeLimit,
+} from '@understudy/cluster/internal';
 import { AlarmType as StateAlarm } from '@understudy/mvcc';
 import { AlarmAction, AlarmType, etcdErrors, type ResponseHeader, RpcError, StatusCode } from '@understudy/protocol';
 import type { RaftNode } from '@understudy/raft-node';
@@ -17,13 +28,15 @@ import {
   type Refusal,
   type ReplicatedState,
 } from '@understudy/state-machine';
+import { ADVICE } from '../config/advice.js';
+import { secretsIn } from '../config/cluster-secret.js';
 import { type Config, completeConfig } from '../config/config.js';
 import type { PublicConfig } from '../config/public-config.js';
-import type { KeptData } from '../identity/set-aside-data.js';
 import type { PodProblem } from '../kubernetes/pod-check.js';
 import type { Logger } from '../telemetry/logger.js';
 import { SLOW_READ_INDEX_MS } from '../telemetry/member-counts.js';
 import type { ServerMetrics } from '../telemetry/metrics.js';
+import { publishedProtocol } from './cluster-version.js';
 import { fromRaft } from './errors.js';
 import { LogReplay } from './log-replay.js';
 import { MemoryBudget, type MemoryBudgetDeps } from './memory-budget.js';
@@ -67,7 +80,8 @@ type ProposalCall = Pick<Call, 'timeoutMs' | 'identity'> & { readonly leaderTerm
 /** Options for proposals that no client made. */
 const NO_CALL = { timeoutMs: undefined } as const;
 
-export class Member {
+export class Member implements LocalMember {
+  readonly advice = ADVICE;
   readonly id: number;
   readonly clusterId: number;
   readonly config: Config;
@@ -120,6 +134,14 @@ export class Member {
     this.isWithheld = deps.isWithheld;
     this.keptData = deps.keptData;
     this.isUnattended = deps.isUnattended;
+  }
+
+  get secrets(): readonly Uint8Array[] {
+    return secretsIn(this.config.clusterSecret);
+  }
+
+  get requiresAuthentication(): boolean {
+    return this.config.clusterSecret !== null || this.state.mvcc.auth.enabled;
   }
 
   get isLearner(): boolean {
@@ -202,6 +224,27 @@ export class Member {
     const bytes = bytesNeeded(command, request);
     if (bytes === 0 || this.hasSpace(bytes)) return this.#replicate(command, request, call, raw);
     return this.demandSpace(bytes).then(() => this.#replicate(command, request, call, raw));
+  }
+
+  changeTable<Name extends TableCommandName>(
+    name: Name,
+    request: TableRequest<Name>,
+    limit?: TimeLimit,
+  ): Promise<TableOutcome> {
+    // The cast is sound: each of these commands takes the request of the same name.
+    return this.propose(commands[name] as Command<object, TableOutcome>, request, limit);
+  }
+
+  protocolRange(known: MemberRecord, directoryVersion = 2): ProtocolRange {
+    return publishedProtocol(known, this.state.members.list(), {
+      min: directoryVersion,
+      max: this.config.maxClusterVersion,
+    });
+  }
+
+  convertError(error: unknown): RpcError {
+    const isUnknown = error instanceof ClusterError && error.code === 'unknown-member';
+    return isUnknown ? RpcError.from(etcdErrors.memberNotFound) : fromRaft(error);
   }
 
   #tooNew({ since }: Pick<Command, 'since'>): RpcError {

@@ -1,9 +1,10 @@
 /** Migration from etcd: its service, and the task that makes `--await-migration` hold for members without the flag. */
+
+import { repeat } from '@understudy/cluster/internal';
 import type { ServiceTableBuilder } from '@understudy/rpc-server';
 import { commands } from '@understudy/state-machine';
 import type { Member } from '../member/member.js';
 import { EMPTY_REVISION, isClosed } from '../member/migration-status.js';
-import { repeat } from '../member/repeat.js';
 import type { Task, Tasks } from '../member/tasks/tasks.js';
 import { addMigrationService } from './migration-service.js';
 

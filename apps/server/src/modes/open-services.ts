@@ -1,5 +1,12 @@
 /** Assembles a running member from its opened parts: installs the features, and connects them to the two ports. */
 
+import {
+  followOwnMark,
+  type MemberRejection,
+  peerFaults,
+  type ReplicaSet,
+  type SetAsideData,
+} from '@understudy/cluster/internal';
 import { DepartureService } from '@understudy/protocol';
 import {
   type ClientBackend,
@@ -20,21 +27,16 @@ import type { Environment } from '../environment.js';
 import type { ForwardingPort } from '../forwarding/forwarding-port.js';
 import { LearnerForwarding } from '../forwarding/learner-forwarding.js';
 import { encodeIdentity } from '../forwarding/member-identity.js';
-import type { SetAsideData } from '../identity/set-aside-data.js';
 import type { RepairHost } from '../integrity/repair-deps.js';
 import type { LeaveCall } from '../ladder/api/departure-service.js';
 import { startLadder } from '../ladder/install.js';
 import type { Ladder } from '../ladder/ladder.js';
-import { followOwnMark } from '../ladder/leave-mark.js';
-import type { ReplicaSet } from '../ladder/replica-set.js';
 import { DiskHeadroom } from '../member/health/disk-headroom.js';
-import { peerFaults } from '../member/health/peer-faults.js';
 import { Member } from '../member/member.js';
 import { type OpenMember, peerBackend } from '../member/open/open-member.js';
 import { Tasks } from '../member/tasks/tasks.js';
 import { startUpkeep } from '../member/tasks/upkeep.js';
 import type { PeerPort } from '../peers/peer-port.js';
-import type { MemberRejection } from '../peers/rejection.js';
 import { withCommandEvents } from '../status/events/command-events.js';
 import { EventRecorder } from '../status/events/event-recorder.js';
 import { type MemberProbes, openProbes } from '../status/member-probes.js';

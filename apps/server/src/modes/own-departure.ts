@@ -4,6 +4,13 @@
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
+import {
+  RefusedChange,
+  type ReplicaSet,
+  replicasOf,
+  unconnectedVoters,
+  unregister,
+} from '@understudy/cluster/internal';
 import { connectedGroup, formatDuration, quorumSize } from '@understudy/membership';
 import { etcdErrorName, RpcError, StatusCode } from '@understudy/protocol';
 import { withTimeout } from '@understudy/protocol/internal';
@@ -11,9 +18,6 @@ import { hasLeft } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
 import { peerTimeoutMs } from '../config/peer-timeout.js';
 import { MAX_LEAVE_TIMEOUT_MS } from '../ladder/api/departure-service.js';
-import { RefusedChange } from '../ladder/member-commands.js';
-import { type ReplicaSet, replicasOf } from '../ladder/replica-set.js';
-import { unconnectedVoters } from '../member/health/peer-faults.js';
 import type { Logger } from '../telemetry/logger.js';
 import type { PeerMode } from './peer-mode.js';
 import type { StandbyMode } from './standby-mode.js';
@@ -129,7 +133,7 @@ export class OwnDeparture {
       if (mode === 'none') return { left: true };
       if (mode === 'ended') return { left: false, reason: 'the server has ended' };
       if (mode !== 'changing' && mode.kind === 'standby') {
-        if (await unregister(mode, leftMs)) return { left: true };
+        if (await unregister(mode, Math.min(leftMs, ANSWER_TIMEOUT_MS))) return { left: true };
         continue;
       }
       if (leftMs <= 0) {
@@ -156,14 +160,6 @@ export class OwnDeparture {
     this.#deps.logger.warn({ code }, `this member has not left the cluster: ${reason}`);
     return { left: false, reason };
   }
-}
-
-/** Unregisters a standby. Returns false if it was activated meanwhile, and has to leave as a member. */
-async function unregister({ loop, ended }: StandbyMode, leftMs: number): Promise<boolean> {
-  if (!loop.registered) return true;
-  loop.leave();
-  const end = await withTimeout(ended, Math.min(leftMs, ANSWER_TIMEOUT_MS));
-  return end?.kind !== 'activated';
 }
 
 interface Answer {

@@ -1,14 +1,14 @@
 /** Connects the check of a pod's cluster to whatever mode the process is in. */
+
+import { type BootstrapMode, bareReport } from '@understudy/cluster/internal';
 import { failureTolerance } from '@understudy/membership';
 import { type ClusterReport, formatId } from '@understudy/state-machine';
 import { surveyPods } from '../kubernetes/pod-survey.js';
 import { RecordWatch } from '../kubernetes/record-watch.js';
 import type { StatefulSet } from '../kubernetes/stateful-set.js';
 import { reportOf } from '../member/open/open-member.js';
-import { bareReport } from '../peers/cluster-memory.js';
 import type { PeerPort } from '../peers/peer-port.js';
 import type { Logger } from '../telemetry/logger.js';
-import type { BootstrapMode } from './bootstrap-mode.js';
 import type { PeerMode } from './peer-mode.js';
 import type { StandbyMode } from './standby-mode.js';
 

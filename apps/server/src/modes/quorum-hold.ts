@@ -1,6 +1,7 @@
 /** Delays the shutdown of a pod for as long as `decideStop` says, and `--leave-timeout` allows. It serves meanwhile. */
 
 import { setTimeout } from 'node:timers/promises';
+import { ownFault, unconnectedVoters } from '@understudy/cluster/internal';
 import { formatDuration } from '@understudy/membership';
 import { withTimeout } from '@understudy/protocol/internal';
 import { hasLeft } from '@understudy/state-machine';
@@ -8,8 +9,6 @@ import type { Config } from '../config/config.js';
 import { peerTimeoutMs } from '../config/peer-timeout.js';
 import type { StatefulSet } from '../kubernetes/stateful-set.js';
 import { decideStop, type StopSituation } from '../kubernetes/stop-decision.js';
-import { ownFault } from '../member/health/faults.js';
-import { unconnectedVoters } from '../member/health/peer-faults.js';
 import type { Logger } from '../telemetry/logger.js';
 import type { PeerMode } from './peer-mode.js';
 

@@ -4,11 +4,9 @@
  * ready machines only, and the failure of one must not take the others away from them.
  */
 
+import { type Dial, fetchAnswer, memoryInHeaders } from '@understudy/cluster/internal';
 import { type ClusterReport, formatId } from '@understudy/state-machine';
 import { peerTimeoutMs } from '../config/peer-timeout.js';
-import type { Dial } from '../net/dial.js';
-import { fetchAnswer } from '../net/fetch-json.js';
-import { memoryInHeaders } from '../peers/cluster-memory.js';
 import { ROLLOUT_PATH } from '../peers/peer-routes.js';
 
 export interface RolloutGateDeps {

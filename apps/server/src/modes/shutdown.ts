@@ -1,8 +1,8 @@
 /** How a server shuts down: it waits for load balancers, then leaves its cluster or waits for the quorum if it must. */
 import { setTimeout } from 'node:timers/promises';
+import type { ReplicaSet } from '@understudy/cluster/internal';
 import type { Config } from '../config/config.js';
 import type { StatefulSet } from '../kubernetes/stateful-set.js';
-import type { ReplicaSet } from '../ladder/replica-set.js';
 import type { Logger } from '../telemetry/logger.js';
 import { type LeaveResult, OwnDeparture, type OwnDepartureDeps } from './own-departure.js';
 import { holdForQuorum } from './quorum-hold.js';

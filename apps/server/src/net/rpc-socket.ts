@@ -1,9 +1,10 @@
 /** One connection of native RPC from this machine to a member: a WebSocket, and the session on it. It is dialled once. */
 import type { Socket } from 'node:net';
+import type { Dial } from '@understudy/cluster/internal';
 import { ClientSession, SUBPROTOCOL } from '@understudy/protocol';
 import { connectVerified, dialDeadline, type ForwardOptions } from '@understudy/rpc-server';
 import { type ClientOptions, WebSocket } from 'ws';
-import { type Dial, verifiedBy } from './dial.js';
+import { verifiedBy } from './dial.js';
 
 const DIAL_TIMEOUT_MS = 2000;
 const SEND_OPTIONS = { binary: true, compress: false } as const;

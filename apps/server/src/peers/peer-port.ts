@@ -1,6 +1,8 @@
 /** The peer port: bound before anything else, it answers once there is a member behind it; on a standby, with 404. */
+
 import type { Server as HttpServer } from 'node:http';
 import type { Server } from 'node:net';
+import { type ClusterMemory, type Dial, type EndpointMember, PeerEndpoint } from '@understudy/cluster/internal';
 import {
   bindUrls,
   closeWith,
@@ -8,39 +10,27 @@ import {
   rawHttpResponse,
   type TlsCertificates,
 } from '@understudy/rpc-server';
-import type { ClusterReport } from '@understudy/state-machine';
 import type { Network } from '../environment.js';
-import { type Dial, dialTlsOf } from '../net/dial.js';
+import { dialTlsOf } from '../net/dial.js';
+import { locatePeers } from '../net/locate-peers.js';
 import { VERSION_REPORT } from '../version.js';
-import type { ClusterMemory } from './cluster-memory.js';
 import { createPeerServer, type PeerPortDeps } from './peer-routes.js';
 
-export interface PeerBackend {
-  readonly memberId: string;
-  readonly clusterReport: () => ClusterReport | null;
+export interface PeerBackend extends EndpointMember {
   readonly version: PeerPortDeps['version'];
   readonly onUpgrade: PeerPortDeps['onUpgrade'];
   readonly rollout?: PeerPortDeps['rollout'];
 }
 
-export class PeerPort {
-  /** The URL under which the cluster knows this port; each answer names it. */
-  advertisedUrl: string | undefined;
+export class PeerPort extends PeerEndpoint<PeerBackend> {
   moreHeaders: PeerPortDeps['moreHeaders'];
-  /** The last machine that has announced its peer URL, with the address from which it has called. */
-  caller: { readonly url: string; readonly address: string; readonly atMs: number } | null = null;
-  /** This machine's cluster secrets, with which callers compare theirs. */
-  readonly #secrets: readonly Uint8Array[];
   #servers: readonly Server[] = [];
   #tls: TlsCertificates | null = null;
-  /** At most one of the two is set. */
-  #backend: PeerBackend | null = null;
-  #memory: (() => ClusterMemory) | null = null;
   #inspect: PeerPortDeps['inspect'] | undefined;
   readonly #network: Network;
 
   constructor(network: Network, secrets: readonly Uint8Array[]) {
-    this.#secrets = secrets;
+    super(secrets);
     this.#network = network;
   }
 
@@ -54,21 +44,14 @@ export class PeerPort {
     const createServer = (secure: boolean): Server =>
       createPeerServer(
         {
-          machine: () =>
-            this.advertisedUrl ? { peerUrl: this.advertisedUrl, memberId: this.#backend?.memberId } : null,
-          secrets: () => this.#secrets,
+          endpoint: this,
           moreHeaders: (caller) => this.moreHeaders?.(caller),
-          onCaller: (url, address) => {
-            this.caller = { url, address, atMs: performance.now() };
-          },
-          memory: () => this.#memory?.() ?? null,
-          clusterReport: () => this.#backend?.clusterReport() ?? null,
-          version: () => this.#backend?.version() ?? VERSION_REPORT.body,
-          rollout: (...question) => (this.#backend?.rollout ?? (() => 'the leader is changing'))(...question),
-          inspect: (request) => (this.#memory === null ? undefined : this.#inspect?.(request)),
+          version: () => this.backend?.version() ?? VERSION_REPORT.body,
+          rollout: (...question) => (this.backend?.rollout ?? (() => 'the leader is changing'))(...question),
+          inspect: (request) => (this.isStandingBy ? this.#inspect?.(request) : undefined),
           onUpgrade: (request, socket, head) => {
-            if (this.#backend !== null) this.#backend.onUpgrade(request, socket, head);
-            else if (this.#memory !== null) closeWith(socket, rawHttpResponse('404 Not Found', 'not found'));
+            if (this.backend !== null) this.backend.onUpgrade(request, socket, head);
+            else if (this.isStandingBy) closeWith(socket, rawHttpResponse('404 Not Found', 'not found'));
             else closeWith(socket, rawHttpResponse('503 Service Unavailable', 'starting'));
           },
         },
@@ -86,25 +69,18 @@ export class PeerPort {
 
   /** The options for dialling peers. */
   get dial(): Dial {
-    return { tls: dialTlsOf(this.#tls), connect: this.#network.connect, lookup: this.#network.lookup };
-  }
-
-  open(backend: PeerBackend): void {
-    this.#backend = backend;
-    this.#memory = null;
+    return {
+      tls: dialTlsOf(this.#tls),
+      connect: this.#network.connect,
+      lookup: this.#network.lookup,
+      locate: locatePeers,
+    };
   }
 
   /** From now on all requests but those for `inspect` are answered with 404. */
-  standBy(memory: () => ClusterMemory, inspect?: PeerPortDeps['inspect']): void {
+  override standBy(memory: () => ClusterMemory, inspect?: PeerPortDeps['inspect']): void {
     this.#inspect = inspect;
-    this.#backend = null;
-    this.#memory = memory;
-  }
-
-  /** Detaches the member; the port stays bound. */
-  release(): void {
-    this.#backend = null;
-    this.#memory = null;
+    super.standBy(memory);
   }
 
   close(): void {

@@ -3,8 +3,9 @@
  * over HTTP. Everything else is answered with 404; in standby mode, all but GET /inspect, with headers that say what the machine
  * remembers.
  */
+
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
-import { TLSSocket } from 'node:tls';
+import { CALLER_HEADER, MEMBERS_PATH, type PeerEndpoint, peerUrlIn } from '@understudy/cluster/internal';
 import { type InspectRequest, InspectResponse, toJson } from '@understudy/protocol';
 import {
   answerJson,
@@ -15,10 +16,6 @@ import {
   type TlsCertificates,
   type UpgradeListener,
 } from '@understudy/rpc-server';
-import type { ClusterReport } from '@understudy/state-machine';
-import { type ClusterMemory, type Machine, machineHeaders, memoryHeaders, peerUrlIn } from './cluster-memory.js';
-import { CALLER_HEADER, MEMBERS_PATH } from './discovery.js';
-import { answerForSecret, SECRET_HEADER } from './secret-comparison.js';
 
 /** A standby opens its WebSocket to the leader here. */
 export const REGISTER_PATH = '/standby';
@@ -37,16 +34,9 @@ interface RolloutCaller {
 }
 
 export interface PeerPortDeps {
-  /** Null until the ports are bound. */
-  readonly machine: () => Machine | null;
-  readonly secrets: () => readonly Uint8Array[];
-  /** Null unless this process is a standby now, or waits to bootstrap a cluster. */
-  readonly memory: () => ClusterMemory | null;
-  /** Null until this member knows a cluster. */
-  readonly clusterReport: () => ClusterReport | null;
+  readonly endpoint: PeerEndpoint;
   /** More headers for the answer to GET /members. */
   readonly moreHeaders?: (caller: string | undefined) => Readonly<Record<string, string>> | undefined;
-  readonly onCaller?: (peerUrl: string, address: string) => void;
   /** The body of GET /version. */
   readonly version: () => object;
   /** Why a rollout must wait, for this machine; null if it need not. */
@@ -70,20 +60,10 @@ export function createPeerServer(deps: PeerPortDeps, tls: TlsCertificates | null
 
 function route(deps: PeerPortDeps, request: IncomingMessage, response: ServerResponse): void {
   const path = pathOf(request);
-  const memory = deps.memory();
-  const machine = deps.machine();
-  const caller = peerUrlIn(request.headers[CALLER_HEADER]);
-  if (caller !== undefined) deps.onCaller?.(caller, request.socket.remoteAddress?.replace(/^::ffff:/, '') ?? '');
-  const headers = {
-    ...(machine && machineHeaders(machine)),
-    ...(memory && memoryHeaders(memory)),
-    ...(path === MEMBERS_PATH && deps.moreHeaders?.(caller)),
-  };
-  for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
-  const question = request.headers[SECRET_HEADER]?.toString();
-  const isCertified = request.socket instanceof TLSSocket && request.socket.authorized;
-  if (question !== undefined && !isCertified)
-    response.setHeader(SECRET_HEADER, answerForSecret(deps.secrets(), question));
+  const { endpoint } = deps;
+  endpoint.greet(request, response);
+  const more = path === MEMBERS_PATH ? deps.moreHeaders?.(peerUrlIn(request.headers[CALLER_HEADER])) : undefined;
+  for (const [name, value] of Object.entries(more ?? {})) response.setHeader(name, value);
   const query = new URLSearchParams(request.url?.split('?', 2)[1]);
   const ids = (name: string): number[] => query.getAll(name).map((id) => Number.parseInt(id, 16) || 0);
   const inspected = request.method === 'GET' && path === INSPECT_PATH ? deps.inspect({ dial: ids('dial') }) : undefined;
@@ -91,10 +71,10 @@ function route(deps: PeerPortDeps, request: IncomingMessage, response: ServerRes
     inspected
       .then((answer) => answerJson(response, 200, toJson(InspectResponse, answer)))
       .catch((error: Error) => answerText(response, 500, error.message));
-  } else if (memory !== null) {
+  } else if (endpoint.isStandingBy) {
     answerText(response, 404, 'not found');
   } else if (request.method === 'GET' && path === MEMBERS_PATH) {
-    const report = deps.clusterReport();
+    const report = endpoint.backend?.clusterReport() ?? null;
     if (report === null) answerText(response, 503, 'this member does not know its cluster yet');
     else answerJson(response, 200, report);
   } else if (request.method === 'GET' && path === ROLLOUT_PATH && deps.rollout !== undefined) {

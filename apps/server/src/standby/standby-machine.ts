@@ -1,6 +1,7 @@
 /** Describes a standby from its flags: what it reports to the leader, and where it looks for its cluster. */
+
+import type { StandbyMachine } from '@understudy/cluster/internal';
 import type { PublicConfig } from '../config/public-config.js';
-import type { StandbyMachine } from './standby-loop.js';
 
 /** `formerIds` are the ids that the machine had as a member. */
 export function standbyFromConfig(config: PublicConfig, formerIds: readonly string[]): StandbyMachine {

@@ -1,10 +1,11 @@
 /** The standby's own probes and metrics, on --listen-metrics-urls: its client port redirects to the cluster. */
+
+import type { StandbyLoop } from '@understudy/cluster/internal';
 import type { ProbeSource } from '@understudy/rpc-server';
 import { Registry } from 'prom-client';
 import { EventLoopLag } from '../telemetry/event-loop-lag.js';
 import { usualFigures } from '../telemetry/process-metrics.js';
 import { VERSION_REPORT } from '../version.js';
-import type { StandbyLoop } from './standby-loop.js';
 
 export function standbyProbes(loop: StandbyLoop, certificates: Registry): ProbeSource {
   const lag = EventLoopLag.sampled();

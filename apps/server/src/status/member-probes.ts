@@ -1,7 +1,8 @@
 /** What /livez, /readyz, /health, /version and /metrics say of a member. */
+
+import { diskFault } from '@understudy/cluster/internal';
 import type { ProbeSource } from '@understudy/rpc-server';
 import { clusterVersion } from '../member/cluster-version.js';
-import { diskFault } from '../member/health/faults.js';
 import type { Member } from '../member/member.js';
 import { versionReport } from '../version.js';
 import { notReady, readyChecks, whyNoReader } from './readiness.js';

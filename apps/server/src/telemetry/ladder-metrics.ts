@@ -1,14 +1,6 @@
 /** Metrics of the automatic membership: actions, actions held back, alarms, and failures that can be survived. */
+import type { PlanStats } from '@understudy/cluster/internal';
 import { Counter, Gauge, Registry } from 'prom-client';
-
-/** Statistics of the last plan; only a leader has one. */
-export interface PlanStats {
-  readonly slack: number;
-  /** Counts by reason. */
-  readonly holds: ReadonlyMap<string, number>;
-  /** Counts by kind. */
-  readonly alarms: ReadonlyMap<string, number>;
-}
 
 export class LadderMetrics {
   readonly registry = new Registry();
@@ -64,10 +56,4 @@ export class LadderMetrics {
   planned(stats: PlanStats | null): void {
     this.#plan = stats;
   }
-}
-
-export function countBy<T>(items: readonly T[], key: (item: T) => string): Map<string, number> {
-  const counts = new Map<string, number>();
-  for (const item of items) counts.set(key(item), (counts.get(key(item)) ?? 0) + 1);
-  return counts;
 }

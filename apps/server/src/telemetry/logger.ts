@@ -1,6 +1,5 @@
 /** The process's log: JSON lines with etcd's names of fields, or short coloured lines for people. */
 import { ConfigError } from '@understudy/data-dir';
-import { formatId } from '@understudy/state-machine';
 import pino from 'pino';
 import type { LogLevel } from '../config/public-config.js';
 import { LogOutput, openLogDestination, type WriteBytes } from './log-output.js';
@@ -75,33 +74,4 @@ function errorFields(error: Error): pino.SerializedError {
   const fields = pino.stdSerializers.err(error);
   if (error instanceof Error) fields.stack = withSourceLines(fields.stack);
   return fields;
-}
-
-type Fields = Readonly<Record<string, unknown>>;
-type LibraryLogger = Record<'debug' | 'info' | 'warn' | 'error', (message: string, fields?: Fields) => void>;
-
-/** Log fields of the libraries that contain a member id. */
-const ID_FIELDS: ReadonlySet<string> = new Set(['leader', 'peer', 'to', 'from', 'member', 'id', 'target']);
-
-/** Indexed by raft-core's `StateType`. */
-const ROLES: readonly string[] = ['follower', 'candidate', 'leader', 'pre-candidate'];
-
-/** Adapts the log calls of raft-node and the transport: message first, then fields, with member ids as numbers. */
-export function libraryLogger(logger: Logger): LibraryLogger {
-  const at =
-    (level: keyof LibraryLogger) =>
-    (message: string, fields: Fields = {}): void =>
-      logger[level](
-        Object.fromEntries(Object.entries(fields).map(([name, value]) => printable(level, name, value))),
-        message,
-      );
-  return { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error') };
-}
-
-function printable(level: keyof LibraryLogger, name: string, value: unknown): [name: string, value: unknown] {
-  // As in etcd, only a line of the level `error` has a stack.
-  if (value instanceof Error) return level === 'error' ? ['err', value] : [name, value.message];
-  if (typeof value !== 'number') return [name, value];
-  if (name === 'state') return [name, ROLES[value] ?? value];
-  return [name, ID_FIELDS.has(name) ? formatId(value) : value];
 }

@@ -1,8 +1,8 @@
 /** What the cluster has in reserve: machines, as the leader sees them, and memory for the state. */
+import { countBy } from '@understudy/cluster/internal';
 import { type ClusterView, failureTolerance, MemberRole, type StandbyView, verdictOf } from '@understudy/membership';
 import type { Memory } from '@understudy/mvcc';
 import type { Registry } from 'prom-client';
-import { countBy } from './ladder-metrics.js';
 import { type Row, Scraped } from './scraped.js';
 
 /** The parts of a member that are read at a scrape. */

@@ -2,12 +2,17 @@
  * Runs many standbys in one process, with the loop and connections of real ones, to measure their cost for the leader.
  * They have no ports and no files, so they are registered as standby-only and never activated.
  */
+
+import {
+  linkToLeader,
+  StandbyLoop,
+  type StandbyMachine,
+  searchCluster,
+  watchVoter,
+} from '@understudy/cluster/internal';
 import { formatId, randomId } from '@understudy/state-machine';
 import { SYSTEM_DIAL } from '../net/dial.js';
-import { searchCluster } from '../standby/cluster-search.js';
-import { watchVoter } from '../standby/leader-watch.js';
-import { linkToLeader } from '../standby/registration-link.js';
-import { StandbyLoop, type StandbyMachine } from '../standby/standby-loop.js';
+import { connectByRpc } from '../standby/registration-link.js';
 import type { Logger } from '../telemetry/logger.js';
 
 export interface HostedStandbysOptions {
@@ -32,9 +37,9 @@ export function hostStandbys(
     return new StandbyLoop(
       {
         logger: deps.logger,
-        link: linkToLeader(machine),
+        link: linkToLeader(machine, connectByRpc(SYSTEM_DIAL)),
         find: searchCluster(SYSTEM_DIAL),
-        watch: watchVoter(),
+        watch: watchVoter(connectByRpc(SYSTEM_DIAL)),
         save: async () => undefined,
       },
       machine,

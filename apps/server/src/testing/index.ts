@@ -1,4 +1,26 @@
 /** For the simulator, which starts whole servers on virtual time, and for tests of single parts. */
+
+export type { MemberPlan, StoredIdentity } from '@understudy/cluster/internal';
+export {
+  type Activation,
+  acknowledgedTo,
+  admit,
+  IncarnationHistory,
+  type Link,
+  type MemberRejection,
+  newIncarnation,
+  PeerAddresses,
+  PublishLoop,
+  planJoin,
+  Registrar,
+  RegistrationSession /** @deprecated Use `RegistrationSession`. */,
+  RegistrationSession as RegistrationTalk,
+  type ReportStream,
+  rejectionByPeer,
+  rejectionByState,
+  StandbyLoop,
+  type StandbyMachine,
+} from '@understudy/cluster/internal';
 export { newStandbyInfo, type StandbyInfo } from '@understudy/data-dir';
 export {
   type ClusterReport,
@@ -17,9 +39,6 @@ export {
   type Tables,
 } from '@understudy/state-machine';
 export { WsTransport } from '@understudy/transport-ws';
-export type { MemberPlan } from '../bootstrap/decision.js';
-export { planJoin } from '../bootstrap/existing-cluster.js';
-export type { StoredIdentity } from '../bootstrap/restart.js';
 export {
   isServedByLearner,
   /** @deprecated Use `isServedByLearner`. */
@@ -27,25 +46,11 @@ export {
 } from '../dispatch/learner-methods.js';
 export { clientTargets } from '../forwarding/client-target.js';
 export type { Ladder } from '../ladder/ladder.js';
-export { Registrar } from '../ladder/standbys/registrar.js';
 export { Member } from '../member/member.js';
 export type { OpenMember } from '../member/open/open-member.js';
-export { PublishLoop } from '../member/tasks/publish-loop.js';
 export type { OpenServices } from '../modes/open-services.js';
 export type { PeerMode } from '../modes/peer-mode.js';
 export type { StandbyMode } from '../modes/standby-mode.js';
-export { admit } from '../peers/admission.js';
-export { newIncarnation } from '../peers/incarnation.js';
-export { acknowledgedTo, IncarnationHistory } from '../peers/incarnation-history.js';
-export { PeerAddresses } from '../peers/peer-addresses.js';
-export { type MemberRejection, rejectionByPeer, rejectionByState } from '../peers/rejection.js';
-export {
-  RegistrationSession,
-  /** @deprecated Use `RegistrationSession`. */
-  RegistrationSession as RegistrationTalk,
-  type ReportStream,
-} from '../standby/registration-session.js';
-export { type Activation, type Link, StandbyLoop, type StandbyMachine } from '../standby/standby-loop.js';
 export {
   standbyFromConfig,
   /** @deprecated Use `standbyFromConfig`. */

@@ -1,12 +1,19 @@
 /** The released entry points to the bootstrap decision. */
+
 import assert from 'node:assert';
-import type { StandbyInfo } from '@understudy/data-dir';
+import {
+  type AskMembers,
+  type MemberPlan,
+  planRestart as planFromLog,
+  type StartPlan,
+  type StoredIdentity,
+} from '@understudy/cluster/internal';
+import { ConfigError, type StandbyInfo } from '@understudy/data-dir';
 import { askUntilDecided, type RetryDeps } from '../bootstrap/decide-start.js';
-import type { MemberPlan, StartPlan } from '../bootstrap/decision.js';
-import { type AskMembers, planRestart as planFromLog, type StoredIdentity } from '../bootstrap/restart.js';
 import { otherUrls } from '../bootstrap/sources/flags.js';
 import { completeConfig } from '../config/config.js';
 import type { PublicConfig } from '../config/public-config.js';
+import { identityOptions } from '../member/identity-options.js';
 
 export interface StartPlanDeps extends RetryDeps {
   readonly ask: AskMembers;
@@ -36,5 +43,7 @@ export function planRestart(
   stored: StoredIdentity,
   known: MemberPlan['contacts'] = [],
 ): Promise<MemberPlan> {
-  return planFromLog((urls) => deps.ask(urls), completeConfig(config), stored, known);
+  return planFromLog((urls) => deps.ask(urls), identityOptions(completeConfig(config)), stored, known).catch(
+    (error: unknown) => Promise.reject(ConfigError.from(error)),
+  );
 }

@@ -1,13 +1,16 @@
 /** Released signatures of functions that the server itself calls with other arguments. */
+
+import {
+  CurrentPolicy,
+  knownPeers as peersOf,
+  type ReplicaSet,
+  type StandbyRegistry,
+} from '@understudy/cluster/internal';
 import { type ConfChange, type ConfState, EMPTY_CONF_STATE } from '@understudy/raft-core';
 import type { PeerAddress } from '@understudy/raft-node';
 import { applyChange as applyToTables, type KnownMembership, type Tables } from '@understudy/state-machine';
-import { CurrentPolicy } from '../ladder/current-policy.js';
 import { assembleLadder, type Ladder } from '../ladder/ladder.js';
-import type { ReplicaSet } from '../ladder/replica-set.js';
-import type { StandbyRegistry } from '../ladder/standbys/standby-registry.js';
 import type { Member } from '../member/member.js';
-import { knownPeers as peersOf } from '../peers/known-peers.js';
 import type { LadderMetrics } from '../telemetry/ladder-metrics.js';
 
 /** `confState` is the configuration that the change led to. Without it, a removal takes effect at once. */

@@ -1,10 +1,11 @@
 /** The specification of `decide` for a running machine. This one is `a`; the voters of cluster `old` are a, b and c. */
+
+import type { Answer } from '@understudy/cluster/internal';
 import { describe, expect, it } from 'vitest';
 import { decide } from '../../src/generations/decide.js';
 import type { Situation } from '../../src/generations/decision.js';
 import { machinesIn } from '../../src/generations/machines.js';
 import { type GenerationReport, generationIn } from '../../src/generations/report.js';
-import type { Answer } from '../../src/peers/discovery.js';
 import { leader, type More, sightingOf, since, standby, urlOf, voter } from './reports.js';
 
 const clone = (host: string, more: More = {}, revision = 5) =>

@@ -1,6 +1,7 @@
 /** The commands by which a cluster remembers its backups. */
+
+import { readVersioned, withVersion } from '@understudy/cluster/internal';
 import type { BackupLocation, BackupsRow } from '../records/backups-row.js';
-import { readVersioned, withVersion } from '../records/versioned-json.js';
 import { command } from './command.js';
 
 export const BACKUPS_SINCE = 4;

@@ -5,7 +5,7 @@
 import type { AuthReason, LongChange, Mvcc } from '@understudy/mvcc';
 import type { MethodPermission } from '@understudy/protocol';
 import type { TokenGrant } from '../records/token-grant.js';
-import type { Tables } from '../tables/conf-changes.js';
+import type { Tables } from '../tables/tables.js';
 import type { ApplyCounts } from './apply-counts.js';
 
 export interface Command<Request extends object = object, Result extends object = object> {

@@ -3,15 +3,23 @@ import { strict as assert } from 'node:assert';
 import { changeAuth, grantToken } from './access.js';
 import { changeAlarms, raiseAlarm } from './alarms.js';
 import { nameBackupOwner, recordBackups } from './backups.js';
+import {
+  forgetStandbys,
+  publishMember,
+  registerStandbys,
+  releaseStandby,
+  reserveStandby,
+  setDrain,
+  setLeave,
+  setPolicy,
+  setSilences,
+} from './cluster.js';
 import type { Command } from './command.js';
 import { recordEvents } from './events.js';
 import { compact, compactByPolicy, deleteRange, put, txn } from './keys.js';
-import { setDrain, setLeave, setPolicy, setSilences } from './ladder.js';
 import { checkpointLeases, expireLease, leaseGrant, leaseRevoke } from './leases.js';
-import { publishMember } from './members.js';
 import { setMemoryLimit } from './memory.js';
 import { awaitMigration, migrate } from './migration.js';
-import { forgetStandbys, registerStandbys, releaseStandby, reserveStandby } from './standbys.js';
 import { raiseVersion } from './version.js';
 
 export const commands = {

@@ -2,8 +2,9 @@
  * The command that raises the version of the cluster. It is never refused: a member of an earlier release stops at the
  * entry whatever its result, so the way back ends when it is committed.
  */
+
+import { ladderCodec, type RaiseVersion } from '@understudy/cluster/internal';
 import { NEWEST_CLUSTER_VERSION } from '../records/cluster-version.js';
-import { ladderCodec, type RaiseVersion } from '../records/ladder-requests.js';
 import { tableCommand } from './command.js';
 import { UnknownCommandError } from './unknown-command-error.js';
 

@@ -3,10 +3,11 @@
  * with the state, and contains a checksum over all records, so that a lost or foreign record is detected at the next
  * open.
  */
+
+import { readVersioned, withVersion } from '@understudy/cluster/internal';
 import type { RecordsSum } from '@understudy/mvcc';
 import type { SnapshotMeta } from '@understudy/raft-core';
 import { crc32c } from '@understudy/store';
-import { readVersioned, withVersion } from '../records/versioned-json.js';
 import type { TableSum } from '../tables/table-sum.js';
 
 export const APPLIED_KEY = new Uint8Array([0x01]);

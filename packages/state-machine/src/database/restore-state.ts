@@ -2,14 +2,14 @@
  * Fills an empty state database from a snapshot file, for the first members of a new cluster. The keys are those of the
  * file; the members are new.
  */
+
+import { type MemberRecord, MemberTable } from '@understudy/cluster/internal';
 import { raiseRevision, readSnapshot, type SnapshotStatus } from '@understudy/mvcc';
 import type { SnapshotMeta } from '@understudy/raft-core';
 import { openLevelStore, type Store, type StoreWrite } from '@understudy/store';
 import { BACKUPS_SINCE } from '../commands/backups.js';
-import type { MemberRecord } from '../records/member-record.js';
 import { closeStore, writeBatch } from '../store/store-calls.js';
 import { LadderTable } from '../tables/ladder-table.js';
-import { MemberTable } from '../tables/member-table.js';
 import { RunningTableSum } from '../tables/table-sum.js';
 import { APPLIED_KEY, encodeAppliedRecord } from './applied-record.js';
 import { MVCC_PREFIX, openStateDatabase } from './state-database.js';

@@ -3,15 +3,23 @@
  * record. Opening a damaged database throws an error that describes the damage; nothing is repaired.
  */
 import { promisify } from 'node:util';
+import {
+  LADDER_PREFIX,
+  LADDER_TABLE_END,
+  MEMBER_PREFIX,
+  MEMBER_TABLE_END,
+  MemberTable,
+  STANDBY_PREFIX,
+  STANDBY_TABLE_END,
+  StandbyTable,
+} from '@understudy/cluster/internal';
 import { Mvcc, type MvccDeps, type MvccOptions, type SavedIndex } from '@understudy/mvcc';
 import { EMPTY_CONF_STATE, type SnapshotMeta } from '@understudy/raft-core';
 import { type Disk, type Store, type StoreRecord, systemDisk } from '@understudy/store';
 import { closeStore, nextRecords } from '../store/store-calls.js';
 import { ValueFiles } from '../store/value-files.js';
 import { ValueStore } from '../store/value-store.js';
-import { LADDER_PREFIX, LADDER_TABLE_END, LadderTable } from '../tables/ladder-table.js';
-import { MEMBER_PREFIX, MEMBER_TABLE_END, MemberTable } from '../tables/member-table.js';
-import { STANDBY_PREFIX, STANDBY_TABLE_END, StandbyTable } from '../tables/standby-table.js';
+import { LadderTable } from '../tables/ladder-table.js';
 import { EMPTY_TABLE_SUM, RunningTableSum } from '../tables/table-sum.js';
 import { APPLIED_KEY, type AppliedRecord, decodeAppliedRecord } from './applied-record.js';
 

@@ -8,8 +8,9 @@
  * 4. Leaving, the ring of events, backups, the move from etcd, and value files.
  * 5. Members fetch records from each other to repair corruption. The state records where the backups are.
  */
+
+import type { MemberRecord, MemberVersions } from '@understudy/cluster/internal';
 import { CHECKPOINTS_SINCE } from './lease-checkpoints.js';
-import type { MemberRecord, MemberVersions } from './member-record.js';
 
 /** The type is not a literal, so that comparisons with any version compile against every release. */
 export const NEWEST_CLUSTER_VERSION: number = 5;

@@ -1,5 +1,5 @@
 /** Something that an operator may want to look up later: a decision, an election, an alarm, a command. */
-import { readVersioned, withVersion } from './versioned-json.js';
+import { readVersioned, withVersion } from '@understudy/cluster/internal';
 
 export const EVENT_VERSION = 1;
 

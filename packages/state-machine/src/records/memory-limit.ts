@@ -1,6 +1,7 @@
 /** The memory that a member has for the state, as it is in the log and in the ladder table. */
+
+import { readVersioned, withVersion } from '@understudy/cluster/internal';
 import type { Memory } from '@understudy/mvcc';
-import { readVersioned, withVersion } from './versioned-json.js';
 
 const COMMAND_VERSION = 1;
 

@@ -1,5 +1,5 @@
 /** The grant of a token to an authenticated user, as encoded in the log: with the hash of the token, never the token. */
-import { readVersioned, withVersion } from './versioned-json.js';
+import { readVersioned, withVersion } from '@understudy/cluster/internal';
 
 export interface TokenGrant {
   readonly user: string;

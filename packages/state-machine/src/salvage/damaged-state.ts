@@ -1,4 +1,6 @@
 /** Reads the records of a state database that cannot be opened. It changes no file. */
+
+import { MEMBER_PREFIX, STANDBY_TABLE_END } from '@understudy/cluster/internal';
 import { verifyRecord } from '@understudy/mvcc';
 import {
   compareBytes,
@@ -14,8 +16,6 @@ import { isVersionKey, keyAfter } from '../database/store-keys.js';
 import type { RecordSource } from '../integrity/contracts.js';
 import { decodePointer } from '../store/pointer.js';
 import { closeStore, nextRecords } from '../store/store-calls.js';
-import { MEMBER_PREFIX } from '../tables/member-table.js';
-import { STANDBY_TABLE_END } from '../tables/standby-table.js';
 import { ValueReader } from './value-reader.js';
 
 const PAGE_BYTES = 1024 * 1024;

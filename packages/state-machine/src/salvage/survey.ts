@@ -1,13 +1,13 @@
 /** The first pass of a salvage: what a damaged state still has, and what is known of the rest. */
+
+import { LADDER_TABLE_END, MEMBER_TABLE_END, MemberTable, StandbyTable } from '@understudy/cluster/internal';
 import { KvSalvage } from '@understudy/mvcc';
 import { compareBytes, type Disk, type StoreRecord } from '@understudy/store';
 import { APPLIED_KEY, type AppliedRecord, decodeAppliedRecord } from '../database/applied-record.js';
 import { IndexFolder } from '../database/index-folder.js';
 import { MVCC_PREFIX } from '../database/state-database.js';
 import { FIRST_KEY, META_KEY } from '../database/store-keys.js';
-import { LADDER_TABLE_END, LadderTable } from '../tables/ladder-table.js';
-import { MEMBER_TABLE_END, MemberTable } from '../tables/member-table.js';
-import { StandbyTable } from '../tables/standby-table.js';
+import { LadderTable } from '../tables/ladder-table.js';
 import { RunningTableSum } from '../tables/table-sum.js';
 import { DamagedState, type FoundRecord } from './damaged-state.js';
 

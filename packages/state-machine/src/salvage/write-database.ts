@@ -1,10 +1,12 @@
 /** Writes a new state database from records in any order, and verifies it by opening it. */
+
+import { LADDER_PREFIX } from '@understudy/cluster/internal';
 import type { StoreRecord, StoreWrite } from '@understudy/store';
 import { openStateDatabase, openStateStore, VALUE_FILES_SINCE } from '../database/state-database.js';
 import type { StateDirectory } from '../database/state-directory.js';
 import { closeStore, writeBatch } from '../store/store-calls.js';
 import type { ValueStore } from '../store/value-store.js';
-import { LADDER_PREFIX, LadderTable } from '../tables/ladder-table.js';
+import { LadderTable } from '../tables/ladder-table.js';
 
 const BATCH_BYTES = 2 * 1024 * 1024;
 const BATCH_RECORDS = 4096;

@@ -2,9 +2,10 @@
  * The last events of the cluster, as rows of the ladder table. Each event has a row of its own, and takes that of the
  * oldest when the ring is full. So a flush writes only what is new, and nothing is ever deleted.
  */
+
+import { withVersion } from '@understudy/cluster/internal';
 import type { StoreWrite } from '@understudy/store';
 import { EVENT_VERSION, type EventRecord } from '../records/event-record.js';
-import { withVersion } from '../records/versioned-json.js';
 
 /** The second byte of the keys; the place in the ring follows. */
 export const EVENT_ROWS = 10;

@@ -1,163 +1,28 @@
-/**
- * The replicated table of the ladder, the automation of membership: its policy, the members to be replaced, how long
- * members have been silent, past removals, and the version of the cluster. Changes make no revision and no watch event.
- */
+/** The table of the ladder, with the rows that the server keeps in it: events, migration, memory limits and backups. */
+import {
+  type AutomaticRemoval,
+  AutomationTable,
+  LADDER_PREFIX,
+  type LadderOutcome,
+  ladderRow,
+  ladderRowContent,
+  type MemberTable,
+} from '@understudy/cluster/internal';
 import type { StoreRecord, StoreWrite } from '@understudy/store';
 import type { BackupsRow } from '../records/backups-row.js';
-import type { LeaveMark, SetDrain, SetLeave, SetPolicy, SetSilences, Silence } from '../records/ladder-requests.js';
-import type { MemberRecord } from '../records/member-record.js';
 import type { MemoryLimit } from '../records/memory-limit.js';
-import { readVersioned, withVersion } from '../records/versioned-json.js';
 import { EVENT_ROWS, EventRing } from './event-ring.js';
-import type { MemberTable } from './member-table.js';
 import { MigrationRows } from './migration-rows.js';
 
-/** The first byte of this table's keys in the state database. */
-export const LADDER_PREFIX = 0x04;
-/** Exclusive. */
-export const LADDER_TABLE_END = 0x05;
+const ROWS = { memoryLimits: 16, backups: 24 } as const;
 
-const ROW_VERSION = 1;
-const ROWS = {
-  policy: 1,
-  draining: 2,
-  silences: 3,
-  removals: 4,
-  version: 5,
-  leaves: 6,
-  memoryLimits: 16,
-  backups: 24,
-} as const;
-/** Far more removals than the policy allows in any time window. */
-const REMOVALS_KEPT = 64;
-type Row = keyof typeof ROWS;
-
-export type LadderOutcome =
-  | { readonly ok: true }
-  | { readonly ok: false; readonly reason: 'other-version' | 'unknown-member' | 'stale-term' };
-
-const DONE: LadderOutcome = { ok: true };
-
-/** A change by which the automation removed members. */
-export interface AutomaticRemoval {
-  /** Milliseconds since 1970, by the clock of the leader that removed them. */
-  readonly atMs: number;
-  readonly memberIds: readonly number[];
-}
-
-interface PolicyRow {
-  /** How often it was changed; 0 for never. */
-  readonly version: number;
-  /** The version at which `activeSize` was last set or reset; 0 for never. */
-  readonly sizeVersion: number;
-  /** The fields that are set. The others have their defaults. */
-  readonly fields: Readonly<Record<string, unknown>>;
-}
-
-export class LadderTable {
+export class LadderTable extends AutomationTable {
   readonly events = new EventRing(LADDER_PREFIX);
   readonly migration = new MigrationRows();
-  #policy: PolicyRow = { version: 0, sizeVersion: 0, fields: {} };
-  /** Ids of members. Each is in the table of members. */
-  #draining: ReadonlySet<number> = new Set();
-  /** By id. Each is in the table of members. */
-  #leaves: ReadonlyMap<number, LeaveMark> = new Map();
-  #silences: readonly Silence[] = [];
-  /** Oldest first. */
-  #removals: readonly AutomaticRemoval[] = [];
-  /** 0 until it is raised to 3: earlier releases do not know the row. */
-  #version = 0;
   #memoryLimits: readonly MemoryLimit[] = [];
   #backups: BackupsRow = { ownerId: null, restoredFrom: null };
   /** Rows that differ from the database. */
-  #dirty = new Set<Row>();
-  #commands = 0;
-
-  /** Counts commands on policy or drains since the process started. A plan made at a lower count is outdated. */
-  get commands(): number {
-    return this.#commands;
-  }
-
-  /** The version to which the cluster was raised; 0 if it never was. */
-  get version(): number {
-    return this.#version;
-  }
-
-  /** It never falls. */
-  raiseVersion(version: number): void {
-    this.#version = Math.max(this.#version, version);
-    this.#dirty.add('version');
-  }
-
-  get policyVersion(): number {
-    return this.#policy.version;
-  }
-
-  get policyFields(): Readonly<Record<string, unknown>> {
-    return this.#policy.fields;
-  }
-
-  isDraining(id: number): boolean {
-    return this.#draining.has(id);
-  }
-
-  leaveOf(id: number): LeaveMark | undefined {
-    return this.#leaves.get(id);
-  }
-
-  /** As last reported by a leader. */
-  get silences(): readonly Silence[] {
-    return this.#silences;
-  }
-
-  get removals(): readonly AutomaticRemoval[] {
-    return this.#removals;
-  }
-
-  /** Whether an operator made it a voter after `activeSize` was set. */
-  isPinned({ pinnedAtVersion }: MemberRecord): boolean {
-    return pinnedAtVersion !== null && pinnedAtVersion >= this.#policy.sizeVersion;
-  }
-
-  setPolicy({ version, set, reset }: SetPolicy): LadderOutcome {
-    if (version !== null && version !== this.#policy.version) return { ok: false, reason: 'other-version' };
-    const fields: Record<string, unknown> = { ...this.#policy.fields, ...set };
-    for (const name of reset) delete fields[name];
-    const next = this.#policy.version + 1;
-    const sized = 'activeSize' in set || reset.includes('activeSize');
-    this.#policy = { version: next, sizeVersion: sized ? next : this.#policy.sizeVersion, fields };
-    this.#commands += 1;
-    this.#dirty.add('policy');
-    return DONE;
-  }
-
-  setDrain({ id, draining }: SetDrain, members: MemberTable): LadderOutcome {
-    if (members.get(id) === undefined) return { ok: false, reason: 'unknown-member' };
-    const marked = new Set(this.#draining);
-    if (draining) marked.add(id);
-    else marked.delete(id);
-    this.#draining = marked;
-    this.#commands += 1;
-    this.#dirty.add('draining');
-    return DONE;
-  }
-
-  setLeave({ id, mark }: SetLeave, members: MemberTable): LadderOutcome {
-    if (members.get(id) === undefined) return { ok: false, reason: 'unknown-member' };
-    const others = [...this.#leaves].filter(([other]) => other !== id);
-    this.#leaves = new Map(mark === null ? others : [...others, [id, mark]]);
-    this.#commands += 1;
-    this.#dirty.add('leaves');
-    return DONE;
-  }
-
-  /** `entryTerm` is the term of the log entry. */
-  setSilences({ term, silences }: SetSilences, entryTerm: number, members: MemberTable): LadderOutcome {
-    if (term !== entryTerm) return { ok: false, reason: 'stale-term' };
-    this.#silences = silences.filter(({ id }) => members.get(id) !== undefined);
-    this.#dirty.add('silences');
-    return DONE;
-  }
+  readonly #dirty = new Set<keyof typeof ROWS>();
 
   /** The limits of the members that have published one. Each change makes a new list. */
   get memoryLimits(): readonly MemoryLimit[] {
@@ -168,7 +33,7 @@ export class LadderTable {
     if (members.get(limit.memberId) === undefined) return { ok: false, reason: 'unknown-member' };
     this.#memoryLimits = [...this.#memoryLimits.filter(({ memberId }) => memberId !== limit.memberId), limit];
     this.#dirty.add('memoryLimits');
-    return DONE;
+    return { ok: true };
   }
 
   get backups(): BackupsRow {
@@ -180,84 +45,39 @@ export class LadderTable {
     this.#dirty.add('backups');
   }
 
-  recordRemoval(removal: AutomaticRemoval): void {
-    this.#removals = [...this.#removals, removal].slice(-REMOVALS_KEPT);
-    this.#dirty.add('removals');
-  }
-
   /** @deprecated Use `recordRemoval`. */
   noteRemoval(removal: AutomaticRemoval): void {
     this.recordRemoval(removal);
   }
 
-  /** Removes marks and silences of former members. */
-  membersChanged(members: MemberTable): void {
-    const stays = (id: number): boolean => members.get(id) !== undefined;
-    if (![...this.#draining].every(stays)) {
-      this.#draining = new Set([...this.#draining].filter(stays));
-      this.#dirty.add('draining');
-    }
-    if (![...this.#leaves.keys()].every(stays)) {
-      this.#leaves = new Map([...this.#leaves].filter(([id]) => stays(id)));
-      this.#dirty.add('leaves');
-    }
-    if (!this.#memoryLimits.every(({ memberId }) => stays(memberId))) {
-      this.#memoryLimits = this.#memoryLimits.filter(({ memberId }) => stays(memberId));
-      this.#dirty.add('memoryLimits');
-    }
-    if (!this.#silences.every(({ id }) => stays(id))) {
-      this.#silences = this.#silences.filter(({ id }) => stays(id));
-      this.#dirty.add('silences');
-    }
+  override membersChanged(members: MemberTable): void {
+    super.membersChanged(members);
+    const limits = this.#memoryLimits.filter(({ memberId }) => members.get(memberId) !== undefined);
+    if (limits.length === this.#memoryLimits.length) return;
+    this.#memoryLimits = limits;
+    this.#dirty.add('memoryLimits');
   }
 
-  /** See `copyTables`. The values can be shared, since every change replaces them. */
+  /** See `copyTables`. */
   copy(): LadderTable {
     const copy = new LadderTable();
-    copy.#policy = this.#policy;
-    copy.#draining = this.#draining;
-    copy.#leaves = this.#leaves;
-    copy.#silences = this.#silences;
-    copy.#removals = this.#removals;
-    copy.#version = this.#version;
+    this.copyTo(copy);
     copy.#memoryLimits = this.#memoryLimits;
     copy.#backups = this.#backups;
     return copy;
   }
 
-  /** Rows changed since the last call, for the next flush. */
-  takeWrites(): StoreWrite[] {
-    const writes = [...this.#dirty].map((row): StoreWrite => {
-      const key = new Uint8Array([LADDER_PREFIX, ROWS[row]]);
-      return { type: 'put', key, value: withVersion(ROW_VERSION, this.#valueOf(row)) };
-    });
-    this.#dirty = new Set();
-    return writes.concat(this.events.takeWrites(), this.migration.takeWrites(LADDER_PREFIX));
+  override takeWrites(): StoreWrite[] {
+    const writes = [...this.#dirty].map((row) => ladderRow(ROWS[row], this[row]));
+    this.#dirty.clear();
+    return super.takeWrites().concat(writes, this.events.takeWrites(), this.migration.takeWrites(LADDER_PREFIX));
   }
 
-  /** Loads a row from the database. */
-  load({ key, value }: StoreRecord): void {
+  override load({ key, value }: StoreRecord): void {
     if (this.migration.load({ key, value })) return;
-    const content = readVersioned(value, ROW_VERSION, 'row of the ladder table');
-    if (key[1] === ROWS.policy) this.#policy = content as PolicyRow;
-    else if (key[1] === ROWS.draining) this.#draining = new Set(content as number[]);
-    else if (key[1] === ROWS.leaves) this.#leaves = new Map(content as [number, LeaveMark][]);
-    else if (key[1] === ROWS.silences) this.#silences = content as Silence[];
-    else if (key[1] === ROWS.removals) this.#removals = content as AutomaticRemoval[];
-    else if (key[1] === ROWS.backups) this.#backups = content as BackupsRow;
-    else if (key[1] === ROWS.version) this.#version = content as number;
-    else if (key[1] === ROWS.memoryLimits) this.#memoryLimits = content as MemoryLimit[];
-    else if (key[1] === EVENT_ROWS) this.events.load(content);
-    else throw new Error(`the ladder table has no row ${key[1]}`);
-  }
-
-  #valueOf(row: Row): unknown {
-    if (row === 'policy') return this.#policy;
-    if (row === 'backups') return this.#backups;
-    if (row === 'version') return this.#version;
-    if (row === 'memoryLimits') return this.#memoryLimits;
-    if (row === 'leaves') return [...this.#leaves];
-    if (row === 'removals') return this.#removals;
-    return row === 'draining' ? [...this.#draining] : this.#silences;
+    if (key[1] === ROWS.backups) this.#backups = ladderRowContent(value) as BackupsRow;
+    else if (key[1] === ROWS.memoryLimits) this.#memoryLimits = ladderRowContent(value) as MemoryLimit[];
+    else if (key[1] === EVENT_ROWS) this.events.load(ladderRowContent(value));
+    else super.load({ key, value });
   }
 }

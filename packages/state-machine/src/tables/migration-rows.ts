@@ -1,8 +1,9 @@
 /** The rows of the ladder table for a migration from etcd: whether one is awaited, its progress, its proof and etcd's users. */
+
+import { readVersioned, withVersion } from '@understudy/cluster/internal';
 import { MigratedUsers, MigrationProof } from '@understudy/protocol';
 import type { StoreRecord, StoreWrite } from '@understudy/store';
 import type { MigrationRecord } from '../records/migration-record.js';
-import { readVersioned, withVersion } from '../records/versioned-json.js';
 
 const ROW_VERSION = 1;
 const RECORD_ROW = 17;

@@ -38,9 +38,7 @@ const CLAIMS: readonly Omit<Mutant, 'runs'>[] = [
   {
     name: 'secret-needs-authentication',
     mistake: 'the cluster secret is checked only while authentication is enabled',
-    edits: [
-      { file: 'apps/server/src/ladder/standbys/standby-trust.ts', find: 'this.secrets.length > 0 || ', replace: '' },
-    ],
+    edits: [{ file: 'apps/server/src/member/member.ts', find: 'this.config.clusterSecret !== null || ', replace: '' }],
   },
   {
     name: 'forward-by-address',
@@ -58,7 +56,7 @@ const CLAIMS: readonly Omit<Mutant, 'runs'>[] = [
     mistake: 'an image of an only voter ignores its cluster, and elects itself',
     edits: [
       {
-        file: 'apps/server/src/identity/compare.ts',
+        file: 'packages/cluster/src/identity/compare.ts',
         find: 'const reason = whyForked(own, other);',
         replace: 'const reason = own.history === undefined ? whyForked(own, other) : null;',
       },

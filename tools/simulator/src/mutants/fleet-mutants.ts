@@ -1,8 +1,6 @@
 /** Mistakes in how machines become members, find each other, and leave. Lives of fleets must find them. */
 import type { Mutant } from './mutant.js';
 
-const SERVER = 'apps/server/src';
-const STATE = 'packages/state-machine/src';
 const TRANSPORT = 'packages/transport-ws/src';
 
 const FLEET: readonly Omit<Mutant, 'runs'>[] = [
@@ -11,7 +9,7 @@ const FLEET: readonly Omit<Mutant, 'runs'>[] = [
     mistake: 'a voter that was away refuses whoever its own state does not know, though they are all that is left',
     edits: [
       {
-        file: `${SERVER}/peers/admission.ts`,
+        file: 'packages/cluster/src/peers/admission.ts',
         find: 'if (!isKnown && !isAhead(hello, host)) return',
         replace: 'if (!isKnown) return',
       },
@@ -22,17 +20,17 @@ const FLEET: readonly Omit<Mutant, 'runs'>[] = [
     mistake: 'a voter that a joint step takes out goes when the step begins, not when it is over',
     edits: [
       {
-        file: `${STATE}/tables/member-changes.ts`,
+        file: 'packages/cluster/src/tables/member-changes.ts',
         find: 'table.removeLeft(votersOutgoing);',
         replace: 'table.removeLeft(votersOutgoing.slice(0, 0));',
       },
       {
-        file: `${STATE}/tables/has-left.ts`,
+        file: 'packages/cluster/src/tables/has-left.ts',
         find: 'members.wasRemoved(id) && !isMember(confState, id)',
         replace: 'members.wasRemoved(id) && (isMember(confState, id) || true)',
       },
       {
-        file: `${SERVER}/peers/rejection.ts`,
+        file: 'packages/cluster/src/peers/rejection.ts',
         find: "if (hasLeft(id, state)) return 'leaving';",
         replace: "if (hasLeft(id, state)) return 'removed';",
       },
@@ -65,7 +63,7 @@ const FLEET: readonly Omit<Mutant, 'runs'>[] = [
     mistake: 'a member that was removed while it was away is never notified',
     edits: [
       {
-        file: `${SERVER}/peers/rejection.ts`,
+        file: 'packages/cluster/src/peers/rejection.ts',
         find: "reason === 'removed' || reason === 'directory-in-use'",
         replace: "reason === 'directory-in-use'",
       },
@@ -76,7 +74,7 @@ const FLEET: readonly Omit<Mutant, 'runs'>[] = [
     mistake: 'a standby that finds its cluster does not look whether it is a member by now',
     edits: [
       {
-        file: `${SERVER}/standby/standby-loop.ts`,
+        file: 'packages/cluster/src/standby/standby-loop.ts',
         find: 'if (cluster !== null && member !== null) {',
         replace: 'if (cluster !== null && member !== null && cluster.leaderId === member.id) {',
       },

@@ -1,9 +1,8 @@
 /** Guards that do harm in an ordinary operation. */
 import type { Edit, Mutant } from './mutant.js';
 
-const SERVER = 'apps/server/src';
-const START_CHECK = `${SERVER}/member/identity/start-check.ts`;
-const RUNNING_CHECK = `${SERVER}/member/identity/running-check.ts`;
+const START_CHECK = 'packages/cluster/src/member/identity/start-check.ts';
+const RUNNING_CHECK = 'packages/cluster/src/member/identity/running-check.ts';
 
 /** An edit that makes a machine unfit if it has less of something than every voter. */
 function excludesLess(field: 'heapBytes' | 'quotaBytes'): Edit {
@@ -24,7 +23,7 @@ const OPERATIONS: readonly Omit<Mutant, 'runs'>[] = [
       { file: START_CHECK, find: "? 'invited' : 'uninvited'", replace: "? 'invited' : 'invited'" },
       { file: START_CHECK, find: "isNamed && (action === 'stand-by'", replace: "(action === 'stand-by'" },
       { file: START_CHECK, find: 'this.#options.mayJoin && ', replace: '' },
-      { file: `${SERVER}/modes/standby-mode.ts`, find: 'lastUrls.length === 0 ||', replace: 'true ||' },
+      { file: 'packages/cluster/src/modes/standby.ts', find: 'lastUrls.length === 0 ||', replace: 'true ||' },
     ],
   },
   {
@@ -58,12 +57,12 @@ const OPERATIONS: readonly Omit<Mutant, 'runs'>[] = [
     mistake: 'a member with a log refuses to start if only another cluster answers',
     edits: [
       {
-        file: `${SERVER}/member/open/open-member-log.ts`,
+        file: 'packages/cluster/src/member/member-log.ts',
         find: "relationTo(own, report) !== 'foreign'",
         replace: 'true',
       },
       {
-        file: `${SERVER}/bootstrap/restart.ts`,
+        file: 'packages/cluster/src/bootstrap/restart.ts',
         find: 'const contacts = ',
         replace:
           "if (report === undefined && reports.length > 0) throw Object.assign(new Error('a stranger answers'), { name: 'ConfigError' }); const contacts = ",

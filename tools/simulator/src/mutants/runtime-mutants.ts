@@ -205,7 +205,7 @@ export const RUNTIME_MUTANTS: readonly Mutant[] = [
     serverEdits: [
       CUT_AT_DAMAGE,
       {
-        file: 'packages/data-dir/src/log-and-state.ts',
+        file: 'packages/cluster/src/directory/log-and-state.ts',
         find: "if (index <= log.lastIndex() || log.recovering !== null) return { kind: 'agree' };",
         replace: "if (index >= 0) return { kind: 'agree' };",
       },

@@ -11,7 +11,7 @@ const WEAR: readonly Omit<Mutant, 'runs'>[] = [
     mistake: 'machines that have all lost their disks bootstrap an empty cluster with the id of the former one',
     edits: [
       {
-        file: `${SERVER}/bootstrap/initial-members.ts`,
+        file: 'packages/cluster/src/bootstrap/initial-members.ts',
         find: '.map(({ peerUrls, registration }) => `',
         replace: ".map(({ peerUrls, seat: registration = '' }) => `",
       },
@@ -31,12 +31,18 @@ const WEAR: readonly Omit<Mutant, 'runs'>[] = [
   {
     name: 'wiped-takes-its-seat',
     mistake: 'a wiped machine with `--join` wants to be its former member, and ends at every start',
-    edits: [{ file: `${SERVER}/bootstrap/existing-cluster.ts`, find: '!isVacant(own)', replace: '!own' }],
+    edits: [{ file: 'packages/cluster/src/bootstrap/existing-cluster.ts', find: '!isVacant(own)', replace: '!own' }],
   },
   {
     name: 'standby-stays-behind',
     mistake: 'standbys do not follow a survivor that was made a new cluster',
-    edits: [{ file: `${SERVER}/identity/followed-cluster.ts`, find: '? same : recovered;', replace: '? same : [];' }],
+    edits: [
+      {
+        file: 'packages/cluster/src/identity/followed-cluster.ts',
+        find: '? same : recovered;',
+        replace: '? same : [];',
+      },
+    ],
   },
   {
     name: 'renewal-without-quorum',
@@ -53,7 +59,7 @@ const WEAR: readonly Omit<Mutant, 'runs'>[] = [
     mistake: 'a voter whose disk hangs counts as healthy, since it answers heartbeats',
     edits: [
       {
-        file: `${SERVER}/ladder/cluster-view.ts`,
+        file: 'packages/cluster/src/ladder/cluster-view.ts',
         find: "reader && found === 'vote-lost' ? null : found",
         replace: "found === 'disk-stalled' || found === 'not-acknowledging' ? null : found",
       },
@@ -64,7 +70,7 @@ const WEAR: readonly Omit<Mutant, 'runs'>[] = [
     mistake: 'a voter whose disk is full counts as healthy until it stops',
     edits: [
       {
-        file: `${SERVER}/ladder/cluster-view.ts`,
+        file: 'packages/cluster/src/ladder/cluster-view.ts',
         find: "reader && found === 'vote-lost' ? null : found",
         replace: "found === 'disk-full' ? null : found",
       },
@@ -78,7 +84,9 @@ const WEAR: readonly Omit<Mutant, 'runs'>[] = [
   {
     name: 'version-not-stored',
     mistake: 'a member that restarts has forgotten that the version of the cluster was raised',
-    edits: [{ file: `${STATE}/tables/ladder-table.ts`, find: "this.#dirty.add('version');", replace: '' }],
+    edits: [
+      { file: 'packages/cluster/src/tables/automation-table.ts', find: "this.#dirty.add('version');", replace: '' },
+    ],
   },
   {
     name: 'segment-in-32-bits',

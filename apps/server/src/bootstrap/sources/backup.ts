@@ -1,12 +1,12 @@
 /** `--backup-restore`: a machine that is about to bootstrap a cluster takes the state from the newest backup. */
 import { type Archive, BackupError, openRestore, openStore, type Policy, type Restore } from '@understudy/backup';
 import { listTimelines, recordSeedUse } from '@understudy/backup/internal';
+import type { MemberPlan } from '@understudy/cluster/internal';
 import { ConfigError, restoreFounder } from '@understudy/data-dir';
 import type { RestoreSource } from '../../config/backup-config.js';
 import type { Config } from '../../config/config.js';
 import type { Environment } from '../../environment.js';
 import type { Logger } from '../../telemetry/logger.js';
-import type { MemberPlan } from '../decision.js';
 import { type BackupChoice, type Backups, chooseBackups } from './backup-choice.js';
 import { isNewDirectory } from './backup-directory.js';
 

@@ -2,10 +2,11 @@
  * Completes the configuration with the machines that SRV records or a discovery service name. As in etcd, only a first
  * start depends on either: a member that has data starts although both are gone.
  */
+
+import type { Dial } from '@understudy/cluster/internal';
 import { isUnused } from '@understudy/data-dir';
 import type { Disk } from '@understudy/store';
 import type { Config } from '../../config/config.js';
-import type { Dial } from '../../net/dial.js';
 import { discoverMembers } from './discovery.js';
 import { awaitSrvPeers, refreshSrvPeers, srvDeps } from './srv.js';
 import type { WaitingDeps } from './waiting.js';

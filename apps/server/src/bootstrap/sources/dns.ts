@@ -6,11 +6,19 @@
  * its predecessor. So a copy that is unlisted and unreachable counts only if it may have bootstrapped.
  */
 import { isIP } from 'node:net';
+import {
+  type Answer,
+  addressUrl,
+  type Destination,
+  type Dial,
+  describe,
+  destinationsOf,
+  dialTo,
+  hostOf,
+  survey,
+} from '@understudy/cluster/internal';
 import type { Config } from '../../config/config.js';
-import { hostOf, isLoopback, isOfThisMachine } from '../../net/address-kinds.js';
-import { addressUrl, type Destination, describe, destinationsOf, dialTo } from '../../net/addresses.js';
-import type { Dial } from '../../net/dial.js';
-import { type Answer, survey } from '../../peers/discovery.js';
+import { isLoopback, isOfThisMachine } from '../../net/address-kinds.js';
 
 /** A machine that has left DNS and is unreachable for so long is gone. */
 const FORGET_AFTER_MS = 30_000;

@@ -1,7 +1,8 @@
 /** What the flags say about the other machines, and about the way to bootstrap. Pure. */
+
+import type { DiskState } from '@understudy/cluster/internal';
 import type { Config } from '../../config/config.js';
 import type { StatefulSetConfig } from '../../config/pod-options.js';
-import type { DiskState } from '../decision.js';
 
 /** Selects both the machines to probe and the rules for their answers. */
 export type Method =

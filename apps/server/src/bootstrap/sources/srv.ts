@@ -3,16 +3,15 @@
  * are compared after resolving. A machine then takes the URL of its record, which all machines spell alike. A record
  * whose name does not resolve is never left out: machines would bootstrap clusters from different lists.
  */
+
+import { askCluster, type Dial, hostOf } from '@understudy/cluster/internal';
 import { ConfigError, sameUrls } from '@understudy/data-dir';
 import { withTimeout } from '@understudy/protocol/internal';
 import type { ClusterReport } from '@understudy/state-machine';
 import type { Config } from '../../config/config.js';
 import { expectedMembers } from '../../config/initial-cluster.js';
 import { lookUpPeers, type SrvAnswer, type SrvConfig, whyNoPeers } from '../../config/srv-discovery.js';
-import { hostOf } from '../../net/address-kinds.js';
-import type { Dial } from '../../net/dial.js';
 import { systemNames } from '../../net/dns/names.js';
-import { askCluster } from '../../peers/discovery.js';
 import { Waiting, type WaitingDeps } from './waiting.js';
 
 export interface SrvDeps extends WaitingDeps {

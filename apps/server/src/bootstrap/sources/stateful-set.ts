@@ -1,12 +1,10 @@
 /** `--statefulset`: asks the other pods. A pod needs Kubernetes' API to bootstrap a cluster, but never to join one. */
+
+import { type Dial, destinationsOf, hostOf, reportsIn, withHost } from '@understudy/cluster/internal';
 import { podUrls, type StatefulSetConfig } from '../../config/pod-options.js';
 import { NOT_READ } from '../../kubernetes/cluster-record.js';
 import { surveyPods } from '../../kubernetes/pod-survey.js';
 import type { StatefulSet } from '../../kubernetes/stateful-set.js';
-import { hostOf, withHost } from '../../net/address-kinds.js';
-import { destinationsOf } from '../../net/addresses.js';
-import type { Dial } from '../../net/dial.js';
-import { reportsIn } from '../../peers/discovery.js';
 import type { Answers } from '../decision.js';
 
 /** Pod 0 asks at least so many names, whatever `replicas` is. */

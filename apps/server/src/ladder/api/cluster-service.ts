@@ -4,6 +4,7 @@
  * `--new-member=voter` it votes at once, as in etcd.
  */
 import { once } from 'node:events';
+import { type MemberCommands, RefusedChange } from '@understudy/cluster/internal';
 import { canonicalUrl } from '@understudy/data-dir';
 import type { RefusalReason } from '@understudy/membership';
 import {
@@ -22,7 +23,6 @@ import { isLearner } from '@understudy/state-machine';
 import type { LeaderCalls } from '../../dispatch/leader-calls.js';
 import { Leadership } from '../../member/leadership.js';
 import type { Member } from '../../member/member.js';
-import { type MemberCommands, RefusedChange } from '../member-commands.js';
 
 interface MembersAnswer {
   readonly header: MemberListResponse['header'];

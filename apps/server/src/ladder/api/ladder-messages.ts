@@ -1,16 +1,25 @@
 /** Converts the planner's data to the messages of `understudy.v1`. */
-import type { Action, ClusterView, Hold, MemberView, Plan, PromoteTriggers, StandbyView } from '@understudy/membership';
-import { verdictOf } from '@understudy/membership';
-import type { MachineVerdict } from '@understudy/protocol';
+
+import type { LoggedDecision } from '@understudy/cluster/internal';
+import {
+  type Action,
+  type ClusterView,
+  type Hold,
+  type MemberView,
+  type Plan,
+  type PromoteTriggers,
+  type StandbyView,
+  verdictOf,
+} from '@understudy/membership';
 import {
   Decision as DecisionMessage,
   LadderMember,
+  type MachineVerdict,
   type PlanHold,
   PlannedAction,
   StandbyEntry,
 } from '@understudy/protocol';
 import { formatId, type MemberRecord } from '@understudy/state-machine';
-import type { Decision } from '../decision-log.js';
 
 export function memberMessage(view: ClusterView, member: MemberView, record: MemberRecord, hold: string): LadderMember {
   const { track, snapshot, protocol } = member;
@@ -98,7 +107,7 @@ export function holdMessage(hold: Hold, nowMs: number): PlanHold {
   return { memberId, reason, text, waitMs, registration: registrationId === 0 ? '' : formatId(registrationId) };
 }
 
-export function decisionMessage(decision: Decision): DecisionMessage {
+export function decisionMessage(decision: LoggedDecision): DecisionMessage {
   return DecisionMessage.create(decision);
 }
 

@@ -1,8 +1,9 @@
 /** The policy methods of understudy.v1.Ladder: read it, change it (all fields or none), pause and resume. */
+
+import { type CurrentPolicy, settingsAsText } from '@understudy/cluster/internal';
 import { LadderService, type PolicySetRequest, type PolicySetting, RpcError, StatusCode } from '@understudy/protocol';
 import type { Call } from '@understudy/rpc-server';
 import type { Member } from '../../member/member.js';
-import { type CurrentPolicy, settingsAsText } from '../current-policy.js';
 import type { Ladder } from '../ladder.js';
 import type { AddLadderMethod } from './ladder-service.js';
 

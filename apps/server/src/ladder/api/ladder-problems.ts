@@ -1,12 +1,12 @@
 /** The problems that only a leader sees: those of other members, of standbys, and of the cluster version. */
+
+import { namedMember, type Registrar } from '@understudy/cluster/internal';
 import { type ClusterView, type Problem, problemOf, rankProblems, redundancyProblems } from '@understudy/membership';
 import type { ReplicatedState } from '@understudy/state-machine';
-import { localProblems, quotaProblems } from '../../member/health/problems.js';
+import { keptDataProblem, localProblems, quotaProblems } from '../../member/health/problems.js';
 import type { Member } from '../../member/member.js';
-import { namedMember } from '../../member/member-name.js';
 import type { Ladder } from '../ladder.js';
-import type { Registrar } from '../standbys/registrar.js';
-import { describeStandbys, unreachableStandbys } from '../standbys/standby-outages.js';
+import { describeStandbys, unreachableStandbys } from '../standby-outages.js';
 import { approvalProblems } from './standbys.js';
 
 /** The local problems of this member and, if it leads, those of the cluster. */
@@ -24,7 +24,7 @@ export function visibleProblems(
     ...redundancyProblems(view, policy.policy),
     ...standbyProblems(view),
     ...approvalProblems(registrar),
-    ...registrar.problems(),
+    ...registrar.keptData().map(({ standby, kept }) => keptDataProblem(standby, kept)),
     ...version.explain().map((text) => problemOf('version-pending', null, text)),
   ]);
   return withSpareAdvice(problems, view);

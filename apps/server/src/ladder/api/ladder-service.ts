@@ -2,6 +2,8 @@
  * understudy.v1.Ladder: the leader's view, its plan and its past decisions, and an operator's commands. Refusals have
  * etcd's codes and our own texts, which name the reason.
  */
+
+import { RefusedChange, type Registrar } from '@understudy/cluster/internal';
 import {
   type ClusterView,
   failureTolerance,
@@ -32,8 +34,6 @@ import type { LeaderCalls } from '../../dispatch/leader-calls.js';
 import { Leadership } from '../../member/leadership.js';
 import type { Member } from '../../member/member.js';
 import type { Ladder } from '../ladder.js';
-import { RefusedChange } from '../member-commands.js';
-import type { Registrar } from '../standbys/registrar.js';
 import { canonicalPeerUrls, STATUS_BY_REASON } from './cluster-service.js';
 import {
   actionMessage,

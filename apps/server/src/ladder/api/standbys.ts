@@ -1,10 +1,11 @@
 /** The methods about standbys on the client port: their list, their approval, and where a new machine registers. */
+
+import type { Registrar } from '@understudy/cluster/internal';
 import { type ClusterView, type Problem, problemOf, type StandbyView } from '@understudy/membership';
 import { LadderService, RpcError, StandbyService, StatusCode, type StatusResponse } from '@understudy/protocol';
 import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
 import { formatId } from '@understudy/state-machine';
 import type { Member } from '../../member/member.js';
-import type { Registrar } from '../standbys/registrar.js';
 import { standbyMessage } from './ladder-messages.js';
 import type { AddLadderMethod } from './ladder-service.js';
 

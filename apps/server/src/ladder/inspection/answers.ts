@@ -3,6 +3,7 @@
  * a caller cannot aim them at an address.
  */
 import { createHash } from 'node:crypto';
+import { DiskProbe, unconnectedVoters } from '@understudy/cluster/internal';
 import type { Memory } from '@understudy/mvcc';
 import type { InspectedProfile, InspectRequest, InspectResponse } from '@understudy/protocol';
 import { withTimeout } from '@understudy/protocol/internal';
@@ -11,8 +12,6 @@ import { type ClusterReport, formatId } from '@understudy/state-machine';
 import { checkedKeys } from '../../auth/jwt-keys.js';
 import type { Config } from '../../config/config.js';
 import type { Environment } from '../../environment.js';
-import { DiskProbe } from '../../member/health/disk-probe.js';
-import { unconnectedVoters } from '../../member/health/peer-faults.js';
 import type { Member } from '../../member/member.js';
 import type { OpenMember } from '../../member/open/open-member.js';
 import type { PeerPort } from '../../peers/peer-port.js';

@@ -1,9 +1,15 @@
 /** Opens a new connection to another machine's peer port, and checks that the expected machine answers there. */
+
+import {
+  causeOf,
+  type Dial,
+  type Fetched,
+  fetchAnswer,
+  machineInHeaders,
+  memoryInHeaders,
+} from '@understudy/cluster/internal';
 import type { InspectedDial } from '@understudy/protocol';
 import { formatId } from '@understudy/state-machine';
-import type { Dial } from '../../net/dial.js';
-import { causeOf, type Fetched, fetchAnswer } from '../../net/fetch-json.js';
-import { machineInHeaders, memoryInHeaders } from '../../peers/cluster-memory.js';
 
 export interface Target {
   readonly kind: 'member' | 'standby';

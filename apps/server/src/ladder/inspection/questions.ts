@@ -1,9 +1,10 @@
 /** How the leader asks a machine for its profile, and has it dial others. */
+
+import { protocolOf } from '@understudy/cluster/internal';
 import type { MemberView, StandbyView } from '@understudy/membership';
 import { fromJson, InspectionPeerService, InspectResponse } from '@understudy/protocol';
 import { formatId } from '@understudy/state-machine';
 import type { LeaderCalls } from '../../dispatch/leader-calls.js';
-import { protocolOf } from '../../member/cluster-version.js';
 import type { Member } from '../../member/member.js';
 import type { PeerPort } from '../../peers/peer-port.js';
 import { INSPECT_PATH } from '../../peers/peer-routes.js';

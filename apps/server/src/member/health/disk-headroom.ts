@@ -2,8 +2,9 @@
  * Detects that the free space is down to what deleting, compacting and defragmenting need, so that puts can be refused
  * before the disk is full. A state with many small values needs more for that than the ballast provides.
  */
+
+import { repeat } from '@understudy/cluster/internal';
 import type { Member } from '../member.js';
-import { repeat } from '../repeat.js';
 
 const CHECK_INTERVAL_MS = 250;
 /** Puts resume only with this much more, since the free space varies while tables are merged. */

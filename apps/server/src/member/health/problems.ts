@@ -1,14 +1,12 @@
 /** The problems that a member sees without asking another. Readiness, metrics and every status start from these. */
 
+import { type KeptData, namedMember, ownFault } from '@understudy/cluster/internal';
 import { type Problem, problemOf } from '@understudy/membership';
 import { AlarmType } from '@understudy/mvcc';
 import { binaryBytes } from '@understudy/protocol/internal';
 import type { ReplicatedState } from '@understudy/state-machine';
-import type { KeptData } from '../../identity/set-aside-data.js';
 import type { Member } from '../member.js';
-import { namedMember } from '../member-name.js';
 import { migrationProblems } from '../migration-status.js';
-import { ownFault } from './faults.js';
 
 /** The share of the quota at which the alert UnderstudyQuotaNearlyFull fires too. */
 const NEARLY_FULL = 0.8;

@@ -1,106 +1,65 @@
 /** Opens a member: data directory, log, state, transport and node. */
 
 import {
-  Ballast,
-  type DataDirectory,
-  explainDiskFull,
-  KnownMembersFile,
-  openDataDirectory,
-  openState,
-  readRecoveredClusters,
-} from '@understudy/data-dir';
-import { RaftNode } from '@understudy/raft-node';
+  type ClusterMember,
+  closeLog,
+  type MemberHost,
+  memberReport,
+  type NoMember,
+  type OpenedLog,
+  type OwnAddress,
+  StartCheck,
+  type StartContext,
+  startMember,
+  type TransportHost,
+} from '@understudy/cluster/internal';
+import { Ballast, type DataDirectory, explainDiskFull, openDataDirectory, openState } from '@understudy/data-dir';
+import type { RaftNode } from '@understudy/raft-node';
 import { closeWith, pathOf, rawHttpResponse } from '@understudy/rpc-server';
 import {
   type ApplyResult,
   type ClusterReport,
-  clusterReport,
-  encodeConfChangeContext,
   formatId,
   hasLeft,
-  type Incarnation,
   type ReplicatedState,
   StateDirectory,
 } from '@understudy/state-machine';
 import type { Disk } from '@understudy/store';
-import type { WsTransport } from '@understudy/transport-ws';
-import type { WalLevel } from '@understudy/wal-level';
-import type { MemberPlan } from '../../bootstrap/decision.js';
 import type { Config } from '../../config/config.js';
 import type { Environment } from '../../environment.js';
-import { readAddresses } from '../../identity/address-file.js';
-import type { BootstrapIdentity } from '../../peers/bootstrap-identity.js';
-import { explainStandBy } from '../../peers/identity-messages.js';
-import { knownPeers } from '../../peers/known-peers.js';
 import type { PeerBackend, PeerPort } from '../../peers/peer-port.js';
 import { REGISTER_PATH } from '../../peers/peer-routes.js';
 import { DiskTimings } from '../../telemetry/disk-timings.js';
-import { libraryLogger } from '../../telemetry/logger.js';
+import type { Logger } from '../../telemetry/logger.js';
 import { PeerTimings } from '../../telemetry/peer-timings.js';
 import { versionReport } from '../../version.js';
 import { clusterVersion } from '../cluster-version.js';
-import { identityOptions } from '../identity/identity-options.js';
-import { OwnAddress } from '../identity/own-address.js';
-import type { Dials } from '../identity/sightings.js';
-import { StartCheck } from '../identity/start-check.js';
-import { MembershipWatch } from '../watchers/membership-watch.js';
 import { forceByFlag } from './force-by-flag.js';
 import { logBounds } from './log-bounds.js';
-import { closeLog, openMemberLog, type StartContext } from './open-member-log.js';
-import { type MemberTransportDeps, openMemberTransport } from './open-member-transport.js';
+import { openMemberLog, type ServerMachine } from './open-member-log.js';
 import { checkRestoredAlone } from './restored-alone.js';
 
-export type { StartContext } from './open-member-log.js';
-
-export interface OpenMemberDeps extends MemberTransportDeps {
+export interface OpenMemberDeps extends Pick<TransportHost, 'onRejected'> {
+  readonly machine: ServerMachine;
+  readonly logger: Logger;
   readonly peerPort: PeerPort;
   readonly environment: Environment;
-  readonly dials: Dials;
 }
 
 /** The outcome of opening. */
 export type StartedMember =
   | { readonly kind: 'member'; readonly member: OpenMember; readonly address: OwnAddress }
-  /** There is no log, and this machine is not a member. `cluster` is null if no cluster answers yet. */
-  | { readonly kind: 'standby'; readonly cluster: ClusterReport | null }
-  /** There is no log, and this machine has to wait for others before a cluster is bootstrapped. */
-  | { readonly kind: 'wait' }
-  /** Both its own state and another member say that it was removed; or, with `reason`, it runs on a copy. */
-  | {
-      readonly kind: 'removed';
-      readonly cluster: ClusterReport | null;
-      readonly memberId: number;
-      readonly reason?: string | undefined;
-    };
+  | NoMember;
 
-export interface OpenMember {
-  readonly id: number;
-  readonly clusterId: number;
-  /** See `ClusterReport`. */
-  readonly recoveredClusterIds?: readonly string[];
-  readonly directoryId: string;
-  /** The incarnation of this run. */
-  readonly life: Incarnation;
-  readonly founding: BootstrapIdentity;
-  readonly node: MemberNode;
-  readonly state: ReplicatedState;
-  readonly log: WalLevel;
-  readonly transport: WsTransport;
+export interface OpenMember extends ClusterMember<ReplicatedState, MemberNode> {
   readonly disk: DiskTimings;
   readonly peerTimings: PeerTimings;
   readonly ballast: Ballast;
-  readonly knownFile: KnownMembersFile;
   /** The location of other files of the member. */
   readonly files: { readonly disk: Disk; readonly folder: string };
   readonly states: StateDirectory;
   /** Why this start could not use the state on disk; null if it could. */
   readonly damageAtStart: string | null;
-  /** The other members, also while there is no state that lists them. */
-  peerIds(): number[];
-  /** Connects a removed member to those that are members by now. */
-  meet(contacts: MemberPlan['contacts']): void;
-  /** Also dials these members at these URLs, until the next call. */
-  foundAt(urls: ReadonlyMap<number, string>): void;
   /** `handler` answers calls that other members send to the leader. They fail until it is set. */
   setPeerCallHandler(handler: PeerCallHandler): void;
   /** @deprecated The server opens the peer port itself. This opens it again, with another handler for standbys. */
@@ -108,6 +67,9 @@ export interface OpenMember {
 }
 
 type PeerCallHandler = (body: Uint8Array) => Promise<Uint8Array>;
+
+/** A peer that restarts with its app is reported as unreachable only after this time. */
+const APP_RESTART_MS = 60_000;
 
 /** A smaller state is read in about 50 ms. */
 const INDEXED_RECORDS = 10_000;
@@ -129,15 +91,11 @@ const PROPOSAL_HEADROOM = 1.5;
 export async function openMember(deps: OpenMemberDeps, config: Config, context: StartContext): Promise<StartedMember> {
   const directory = await openDataDirectory(config.dataDir, deps.environment.disk);
   if (config.forceNewCluster) await forceByFlag(config, deps.logger);
-  const { environment, dials } = deps;
-  const options = identityOptions(config);
-  const address = new OwnAddress(environment.disk, options, await readAddresses(config.dataDir, environment.disk));
-  const check = new StartCheck({ disk: environment.disk, dials, address }, options);
-  await check.beforeOpen();
+  const check = await StartCheck.begin(deps.machine);
   const disk = new DiskTimings();
   const ballast = new Ballast(config.dataDir, config.ballastBytes, deps.logger, deps.environment.disk);
   try {
-    return await openParts(deps, config, context, { directory, disk, ballast, address, check });
+    return await openParts(deps, config, context, { directory, disk, ballast, check });
   } catch (error) {
     await ballast.stop();
     throw await explainDiskFull(error, config.dataDir, ballast);
@@ -146,7 +104,7 @@ export async function openMember(deps: OpenMemberDeps, config: Config, context: 
 
 type MemberNode = RaftNode<ApplyResult, object>;
 
-type Storage = Pick<MemberParts, 'directory' | 'disk' | 'ballast' | 'address' | 'check'>;
+type Storage = Pick<MemberParts, 'directory' | 'disk' | 'ballast' | 'check'>;
 
 async function openParts(
   deps: OpenMemberDeps,
@@ -155,9 +113,9 @@ async function openParts(
   storage: Storage,
 ): Promise<StartedMember> {
   const { directory, disk } = storage;
-  const opened = await openMemberLog(directory, disk, config, deps, context);
+  const opened = await openMemberLog(directory, disk, config, deps.machine, context);
   if ('kind' in opened) return opened;
-  const { log, plan, known, isUnlisted } = opened;
+  const { log, known } = opened;
   try {
     const onFlush = (durationMs: number): void => disk.stateFlushed(durationMs);
     const states = await StateDirectory.open(directory.state, deps.environment.disk);
@@ -183,7 +141,7 @@ async function openParts(
     const state = await openState(place, config, { log, known });
     try {
       checkRestoredAlone({ log, state }, config, deps.logger);
-      return await startMember(deps, config, { log, plan, state, states, damageAtStart, isUnlisted, ...storage });
+      return await startNode(deps, config, { ...opened, state, states, damageAtStart, ...storage });
     } catch (error) {
       await state.close();
       throw error;
@@ -194,103 +152,60 @@ async function openParts(
   }
 }
 
-interface MemberParts extends Pick<OpenMember, 'states' | 'damageAtStart'> {
-  readonly log: WalLevel;
-  readonly plan: MemberPlan;
-  readonly state: ReplicatedState;
-  readonly isUnlisted: boolean;
-  readonly disk: DiskTimings;
+interface MemberParts extends OpenedLog, Pick<OpenMember, 'state' | 'states' | 'damageAtStart' | 'disk' | 'ballast'> {
   readonly directory: DataDirectory;
-  readonly address: OwnAddress;
   readonly check: StartCheck;
-  readonly ballast: Ballast;
 }
 
-async function startMember(deps: OpenMemberDeps, config: Config, parts: MemberParts): Promise<StartedMember> {
-  const { logger, peerPort } = deps;
-  const { log, plan, state, disk, ballast, address } = parts;
-  const { memberId: id, clusterId, formerClusterId, directoryId } = log.identity;
-  // Unless another member confirms the removal, those that stay may still need this vote: see `MemberRejection`.
-  if (hasLeft(id, state) && parts.isUnlisted) {
-    const report = clusterReport(clusterId, state, 0);
-    const cluster = report && { ...report, founders: plan.founders ?? {} };
-    await state.close();
-    await closeLog(log);
-    return { kind: 'removed', cluster, memberId: id };
-  }
-  const original = await parts.check.beforeStart(log, state, plan);
-  if (original !== undefined) {
-    await state.close();
-    await closeLog(log);
-    return { kind: 'removed', cluster: original.report, memberId: id, reason: explainStandBy(original) };
-  }
-  const recoveredClusterIds =
-    formerClusterId === 0 ? [] : await readRecoveredClusters(parts.directory.member, deps.environment.disk);
+async function startNode(deps: OpenMemberDeps, config: Config, parts: MemberParts): Promise<StartedMember> {
+  const { machine, environment, peerPort, onRejected } = deps;
+  const { state, states, damageAtStart, disk, ballast } = parts;
+  const files = { disk: environment.disk, folder: parts.directory.member };
   const peerTimings = new PeerTimings();
-  const { transport, incarnation, founding } = openMemberTransport(deps, config, {
-    ...parts,
-    peerTimings,
-    node: () => node,
-    configIndex: () => membership.configIndex,
-  });
   let answerPeerCall: PeerCallHandler = () => Promise.reject(new Error('this member is still starting'));
-  const node: MemberNode = await RaftNode.start<ApplyResult, object>(
-    { log, transport, stateMachine: state, logger: libraryLogger(logger) },
-    {
-      id,
-      ...(plan.bootstrap.length === 0 ? {} : { bootstrap: { members: bootstrapMembers(plan) } }),
-      heartbeatIntervalMs: config.heartbeatIntervalMs,
-      electionTimeoutMs: config.electionTimeoutMs,
-      earlyFailover: config.earlyFailover,
-      maxProposalBytes: Math.ceil(config.maxRequestBytes * PROPOSAL_HEADROOM),
-      snapshotEntries: config.snapshotCount,
-      applyKeepsData: false,
-      flushEntries: Math.min(FLUSH_ENTRIES, config.snapshotCount),
-      flushBytes: FLUSH_BYTES,
-      keepEntries: config.catchUpEntries,
-      ...logBounds(config, deps.environment.disk, parts.directory.member),
-      learnerSource: config.learnerSource,
-      learnerBytesPerSecond: config.learnerBytesPerSecond,
-      validateConfChange: (change) => state.refuseConfChange(change),
-      onPeerCall: (_from, body) => answerPeerCall(body),
+  const host: MemberHost = {
+    onRejected,
+    requiresAuthentication: () => state.mvcc.auth.enabled || config.clusterSecret !== null,
+    observers: {
+      onRoundTrip: (peer, durationMs) => peerTimings.roundTrip(peer, durationMs),
+      onSnapshotEnded: (ended) => peerTimings.snapshotEnded(ended),
     },
-  );
-  const knownFile = new KnownMembersFile(
-    parts.directory.member,
-    (error) => logger.warn({ err: error }, 'could not write the file of known members'),
-    deps.environment.disk,
-  );
-  const membership: MembershipWatch = new MembershipWatch(
-    { plan, node, state, knownFile, founding, address },
-    config.electionTimeoutMs,
-  );
+    transportOptions: environment.isUnattended ? { faultAfterMs: APP_RESTART_MS } : {},
+    nodeOptions: { ...nodeOptions(config, files), onPeerCall: (_from, body) => answerPeerCall(body) },
+  };
+  const started = await startMember<ReplicatedState, ApplyResult, object>(machine, host, parts);
+  if ('kind' in started) return started;
   const member: OpenMember = {
-    id,
-    clusterId,
-    recoveredClusterIds,
-    directoryId,
-    life: incarnation,
-    founding,
-    node,
-    state,
-    log,
-    transport,
+    ...started,
     disk,
     peerTimings,
     ballast,
-    knownFile,
-    files: { disk: deps.environment.disk, folder: parts.directory.member },
-    states: parts.states,
-    damageAtStart: parts.damageAtStart,
-    peerIds: () => knownPeers(plan, state).flatMap((peer) => (peer.id === id ? [] : peer.id)),
-    meet: (contacts) => membership.meet(contacts),
-    foundAt: (urls) => membership.foundAt(urls),
+    files,
+    states,
+    damageAtStart,
     setPeerCallHandler: (handler) => {
       answerPeerCall = handler;
     },
     setStandbyHandler: (handler) => peerPort.open(peerBackend(member, handler)),
   };
-  return { kind: 'member', member, address };
+  return { kind: 'member', member, address: parts.check.address };
+}
+
+function nodeOptions(config: Config, { disk, folder }: OpenMember['files']): MemberHost['nodeOptions'] {
+  return {
+    heartbeatIntervalMs: config.heartbeatIntervalMs,
+    electionTimeoutMs: config.electionTimeoutMs,
+    earlyFailover: config.earlyFailover,
+    maxProposalBytes: Math.ceil(config.maxRequestBytes * PROPOSAL_HEADROOM),
+    snapshotEntries: config.snapshotCount,
+    applyKeepsData: false,
+    flushEntries: Math.min(FLUSH_ENTRIES, config.snapshotCount),
+    flushBytes: FLUSH_BYTES,
+    keepEntries: config.catchUpEntries,
+    ...logBounds(config, disk, folder),
+    learnerSource: config.learnerSource,
+    learnerBytesPerSecond: config.learnerBytesPerSecond,
+  };
 }
 
 /** What the peer port serves for a member. `onStandby` accepts the connections on which standbys register. */
@@ -309,13 +224,7 @@ export function peerBackend(member: OpenMember, onStandby: PeerBackend['onUpgrad
 }
 
 /** Null until a configuration is applied. */
-export function reportOf({ log, state, node, founding, recoveredClusterIds = [] }: OpenMember): ClusterReport | null {
-  const { clusterId, formerClusterId } = log.identity;
-  const report = clusterReport(clusterId, state, node.leader);
-  const former = formerClusterId === 0 ? {} : { formerClusterId: formatId(formerClusterId), recoveredClusterIds };
-  return report === null ? null : { ...report, founders: founding.founders, revision: state.mvcc.revision, ...former };
-}
-
-function bootstrapMembers(plan: MemberPlan): { id: number; context: Uint8Array }[] {
-  return plan.bootstrap.map((record) => ({ id: record.id, context: encodeConfChangeContext({ members: [record] }) }));
+export function reportOf(member: OpenMember): ClusterReport | null {
+  const report = memberReport(member);
+  return report && { ...report, revision: member.state.mvcc.revision };
 }

@@ -1,7 +1,8 @@
 /** Once the cluster has raised its version, each member marks its data directory, so that earlier releases stop at it. */
+
+import { repeat } from '@understudy/cluster/internal';
 import type { WalLevel } from '@understudy/wal-level';
 import type { Member } from '../member.js';
-import { repeat } from '../repeat.js';
 
 const RETRY_MS = 10_000;
 

@@ -1,5 +1,5 @@
 /** The background tasks of a member. They stop together, before its node does. */
-import { repeat, type TickSource } from '../repeat.js';
+import { repeat, type TickSource } from '@understudy/cluster/internal';
 
 export interface Task {
   stop(): void;

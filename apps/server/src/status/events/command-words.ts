@@ -2,6 +2,8 @@
  * Which calls are recorded as commands, and in what words: those of `ctl`. Any user reads events, so they never have a
  * password, and nothing about users and roles but who gave the command.
  */
+
+import { nameById } from '@understudy/cluster/internal';
 import {
   AddedRole,
   AlarmAction,
@@ -16,7 +18,6 @@ import {
   MigrationService,
 } from '@understudy/protocol';
 import type { Member } from '../../member/member.js';
-import { nameById } from '../../member/member-name.js';
 
 export interface CommandWords {
   readonly type: string;

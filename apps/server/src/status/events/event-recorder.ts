@@ -2,9 +2,10 @@
  * Writes this member's events to the replicated ring. Without a leader, or before the cluster has the version for it,
  * the latest ones wait here. Nothing else is ever written, so an idle cluster gets no entry from this.
  */
+
+import { repeat } from '@understudy/cluster/internal';
 import { commands, type EventRecord, formatId } from '@understudy/state-machine';
 import type { Member } from '../../member/member.js';
-import { repeat } from '../../member/repeat.js';
 
 export type NewEvent = Pick<EventRecord, 'kind' | 'type' | 'text'> &
   Partial<Pick<EventRecord, 'outcome' | 'detail' | 'user' | 'term'>>;

@@ -4,16 +4,13 @@
  * leader hears from standbys, so each new one reports those that it misses.
  */
 
+import { type LoggedDecision, nameById, ownFault, repeat } from '@understudy/cluster/internal';
 import { describeFault, type MemberView, type StandbyView } from '@understudy/membership';
 import type { ReplicatedState } from '@understudy/state-machine';
-import type { Decision } from '../../ladder/decision-log.js';
 import type { Ladder } from '../../ladder/ladder.js';
-import { describeStandbys, RECONNECT_MS, unreachableStandbys } from '../../ladder/standbys/standby-outages.js';
-import { ownFault } from '../../member/health/faults.js';
+import { describeStandbys, RECONNECT_MS, unreachableStandbys } from '../../ladder/standby-outages.js';
 import { storeAlarms } from '../../member/health/problems.js';
 import type { Member } from '../../member/member.js';
-import { nameById } from '../../member/member-name.js';
-import { repeat } from '../../member/repeat.js';
 import type { EventRecorder, NewEvent } from './event-recorder.js';
 
 const ALARM_CHECK_MS = 250;
@@ -38,7 +35,7 @@ export function recordLeaderEvents(member: Member, { executor }: Ladder, recorde
   });
 }
 
-function decisionEvent({ type, text, outcome, detail, term, alarm }: Decision): NewEvent {
+function decisionEvent({ type, text, outcome, detail, term, alarm }: LoggedDecision): NewEvent {
   if (alarm === undefined || outcome !== 'done') return { kind: 'decision', type, text, outcome, detail, term };
   return { kind: 'alarm', type: alarm.alarm, text, outcome: alarm.raised ? 'raised' : 'cleared', term };
 }

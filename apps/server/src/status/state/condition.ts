@@ -1,8 +1,9 @@
 /** Completes a state: all its problems, its condition in a word and in a sentence, and advice without a leader. Pure. */
+
+import { nameOf } from '@understudy/cluster/internal';
 import { type Problem, problemOf, rankProblems, recoveryAdvice } from '@understudy/membership';
 import { type BackupStatus, type ClusterState, ClusterStatusResponse } from '@understudy/protocol';
 import { REPORT_FRESH_MS } from '@understudy/protocol/internal';
-import { nameOf } from '../../member/member-name.js';
 import { problemFields } from './alarms.js';
 
 type Diagnosis = Pick<ClusterState, 'condition' | 'summary' | 'advice'>;

@@ -2,6 +2,8 @@
  * The state of the cluster as its leader sees it. It is put together from the answers of the leader's own methods, so it
  * says what these say, and a quorum has confirmed it. Other members fetch it with one call.
  */
+
+import { memberName } from '@understudy/cluster/internal';
 import { parseEarlierStatus, problemOf, rankProblems } from '@understudy/membership';
 import {
   BackupService,
@@ -20,7 +22,6 @@ import type { Access } from '../../auth/access.js';
 import type { LeaderCalls } from '../../dispatch/leader-calls.js';
 import { storeAlarms } from '../../member/health/problems.js';
 import type { Member } from '../../member/member.js';
-import { memberName } from '../../member/member-name.js';
 import { quorumTimeoutMs } from '../quorum-timeout.js';
 import { memberAlarms, problemFields } from './alarms.js';
 import { isOfEarlierRelease } from './member-reports.js';

@@ -1,5 +1,6 @@
 /** The state of the cluster if no leader answers: the tables of this member, and who answers it. */
 
+import { memberName } from '@understudy/cluster/internal';
 import { problemOf, quorumSize } from '@understudy/membership';
 import { ClusterState, ClusterStatusResponse, LadderMember, StandbyEntry } from '@understudy/protocol';
 import { isLearner, type MemberRecord, type StandbyRecord } from '@understudy/state-machine';
@@ -8,7 +9,6 @@ import { policySettings } from '../../ladder/api/ladder-policy.js';
 import type { Ladder } from '../../ladder/ladder.js';
 import { localProblems } from '../../member/health/problems.js';
 import type { Member } from '../../member/member.js';
-import { memberName } from '../../member/member-name.js';
 import { MAX_STANDBYS } from './leader-state.js';
 import type { MemberReports } from './member-reports.js';
 

@@ -1,7 +1,8 @@
 /** The last ten minutes of this member: its clients' requests, their durations, and its lag. */
+
+import { repeat } from '@understudy/cluster/internal';
 import type { MemberSample } from '@understudy/protocol';
 import type { Member } from '../../member/member.js';
-import { repeat } from '../../member/repeat.js';
 
 const STEP_MS = 2000;
 export const SAMPLES_KEPT = 300;

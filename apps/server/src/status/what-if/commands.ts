@@ -4,6 +4,15 @@
  */
 
 import {
+  addition,
+  demotion,
+  type NewMember,
+  promotionToVoter,
+  recordOf,
+  removal,
+  urlUpdate,
+} from '@understudy/cluster/internal';
+import {
   type CheckOptions,
   type CheckResult,
   checkAddMember,
@@ -21,15 +30,6 @@ import type { WhatIfCommand } from '@understudy/protocol';
 import { canonicalPeerUrls } from '../../ladder/api/cluster-service.js';
 import { DEFAULT_LEAVE_MS } from '../../ladder/api/departure-service.js';
 import { invalid, promotionOf } from '../../ladder/api/ladder-service.js';
-import {
-  addition,
-  demotion,
-  type NewMember,
-  promotionToVoter,
-  removal,
-  urlUpdate,
-} from '../../ladder/operator-change.js';
-import { recordOf } from '../../ladder/planned-change.js';
 import { isMember, labelOf, machineNamed, quoted } from './machines.js';
 import { type Model, type ModelMember, withLeader, withMembers, withStandby } from './model.js';
 import { NEW_MEMBER, standbyAt, withChange, withTables } from './table-changes.js';

@@ -1,6 +1,7 @@
 /** The machines of a model that a request names. Throws an RpcError that says what there is. */
+
+import { listed } from '@understudy/cluster/internal';
 import { RpcError, StatusCode } from '@understudy/protocol';
-import { listed } from '../../member/member-name.js';
 import type { Model, ModelMember, ModelStandby } from './model.js';
 
 export type Machine = ModelMember | ModelStandby;

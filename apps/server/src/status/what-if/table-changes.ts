@@ -2,6 +2,8 @@
  * Applies real changes to a copy of a model's tables, with the code that applies the log, and reads the result back.
  * Only the machines are modelled: a new member starts at once, and a removed one may register as a standby.
  */
+
+import { roleOf } from '@understudy/cluster/internal';
 import { MEMBER_DEFAULTS, type Policy, type Reservation, trackMember } from '@understudy/membership';
 import { StatusCode } from '@understudy/protocol';
 import { type ConfChange, isJoint, LEAVE_JOINT, nextConfState } from '@understudy/raft-core';
@@ -14,7 +16,6 @@ import {
   type StandbyRecord,
   type Tables,
 } from '@understudy/state-machine';
-import { roleOf } from '../../ladder/cluster-view.js';
 import { refusal } from './machines.js';
 import type { Model, ModelMember, ModelStandby } from './model.js';
 

@@ -1,11 +1,12 @@
 /** Answers a what-if on the leader: its present view becomes a model, on which the request is played. Changes nothing. */
+
+import { memberName } from '@understudy/cluster/internal';
 import { formatDuration, verdictOf } from '@understudy/membership';
 import { type WhatIfRequest, WhatIfResponse } from '@understudy/protocol';
 import { holdMessage } from '../../ladder/api/ladder-messages.js';
 import { invalid } from '../../ladder/api/ladder-service.js';
 import type { Ladder } from '../../ladder/ladder.js';
 import type { Member } from '../../member/member.js';
-import { memberName } from '../../member/member-name.js';
 import { tryCommand } from './commands.js';
 import { labelOf, machineNamed, machinesIn } from './machines.js';
 import { type Model, modelOf } from './model.js';

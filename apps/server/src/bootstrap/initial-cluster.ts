@@ -1,0 +1,109 @@
+/** The rules of `decide` for `--initial-cluster`, from which the ids of a cluster follow. Pure. */
+
+import {
+  type BootstrapOptions,
+  type Decision,
+  initialDirectoriesIn,
+  type MemberPlan,
+  ownEntries,
+  planJoin,
+  type Refusal,
+  refuseIfTwoClusters,
+} from '@understudy/cluster/internal';
+import { clusterFromFlags, sameUrls } from '@understudy/data-dir';
+import { type ClusterReport, formatId, type MemberRecord, type MemberView } from '@understudy/state-machine';
+import { ADVICE } from '../config/advice.js';
+import type { Config } from '../config/config.js';
+import { type Answers, type DecisionOptions, refuse, refuseFlag } from './decision.js';
+import { initialUrls, otherUrls } from './sources/flags.js';
+import { WipedError } from './wiped-mark.js';
+
+/** How often a joining member asks while there is no answer. */
+const JOIN_ATTEMPTS = 10;
+/** How often it asks while those that answer do not list it: they may lag behind the member that added it. */
+const UNKNOWN_ATTEMPTS = 3;
+
+/** `--initial-cluster-state=existing`: this machine is the member that `member add` has made for its URLs. */
+export function joinAsAdded(answers: Answers, config: Config): Decision {
+  const refusal = refuseIfTwoClusters(answers.reports);
+  if (refusal !== null) return refuseFlag('initial-cluster', refusal.error.message);
+  const [listed] = ownEntries(answers.reports, config.advertisePeerUrls);
+  return listed === undefined ? retryJoin(answers, config) : joinAs(listed.own, listed.report, config);
+}
+
+function joinAs(own: MemberView, report: ClusterReport, config: Config): Decision {
+  const plan = planJoin(Number.parseInt(own.id, 16), report);
+  return refuseIfWiped(plan.clusterId, [own], config) ?? plan;
+}
+
+function retryJoin({ reports: [report], attempts }: Answers, config: Config): Decision {
+  const { total, answered } = attempts ?? { total: 1, answered: 1 };
+  if (total < JOIN_ATTEMPTS && answered < UNKNOWN_ATTEMPTS) {
+    const reason =
+      report === undefined
+        ? `no member of --initial-cluster answers yet, attempt ${total} of ${JOIN_ATTEMPTS}`
+        : `cluster ${report.clusterId} does not know this member yet, attempt ${answered} of ${UNKNOWN_ATTEMPTS}`;
+    return { kind: 'ask', reason };
+  }
+  const own = config.advertisePeerUrls.join(',');
+  if (report === undefined) {
+    return refuseFlag(
+      'initial-cluster',
+      `none of ${otherUrls(config).join(', ') || 'the other members'} answers; a joining member needs one`,
+    );
+  }
+  return refuse(
+    `cluster ${report.clusterId} has no member with peer URLs ${own}; run "member add ${config.name} --peer-urls=${own}" first`,
+  );
+}
+
+/** `--initial-cluster`: all ids follow from the flags, and the members that answer must agree with them. */
+export function startAsInitialMember(reports: readonly ClusterReport[], config: Config): Decision {
+  const { clusterId, members } = clusterFromFlags(config);
+  // The cast is sound: an initial cluster always contains this member.
+  const own = members.find(({ peerUrls }) => sameUrls(peerUrls, config.advertisePeerUrls)) as MemberRecord;
+  const other = reports.find((report) => report.clusterId !== formatId(clusterId));
+  if (other !== undefined) {
+    return refuseFlag(
+      'initial-cluster',
+      `its members are cluster ${other.clusterId} already, not ${formatId(clusterId)}; if they were restored from a snapshot, restore the same file here. Else run "member add" there and start with --initial-cluster-state=existing`,
+    );
+  }
+  const known = reports.flatMap((report) => report.members.filter((member) => member.id === formatId(own.id)));
+  const [report] = reports;
+  if (report !== undefined && known.length === 0) {
+    if (config.onRemoval === 'standby') return { kind: 'standby', cluster: report };
+    return refuse(`member ${formatId(own.id)} was removed from the cluster; add it again as a new member`);
+  }
+  // All members create the same bootstrap entries. One that starts late creates them too, and then catches up.
+  const plan: MemberPlan = {
+    kind: 'bootstrap',
+    memberId: own.id,
+    clusterId,
+    bootstrap: members,
+    contacts: members.map(({ id, peerUrls }) => ({ id, peerUrls })),
+    founders: report === undefined ? {} : initialDirectoriesIn(report),
+  };
+  return refuseIfWiped(clusterId, known, config) ?? plan;
+}
+
+/** A member that has lost its data directory has lost its votes and acknowledgements: it must not vote again. */
+function refuseIfWiped(clusterId: number, known: readonly MemberView[], { dataDir }: Config): Refusal | null {
+  const started = known.find(({ directoryId }) => directoryId !== '');
+  if (started === undefined) return null;
+  return { kind: 'refuse', error: new WipedError(dataDir, { clusterId, memberId: Number.parseInt(started.id, 16) }) };
+}
+
+export function bootstrapOptions(options: DecisionOptions): BootstrapOptions {
+  const { advertisePeerUrls: peerUrls, initialCluster, join, nonce } = options;
+  const start = (report: ClusterReport): Decision => startAsInitialMember([report], options);
+  return {
+    peerUrls,
+    nonce,
+    advice: ADVICE,
+    initialUrls: initialUrls(options),
+    // The voters may have moved to any machine of the list, so only a majority of it can speak for the rest.
+    needsInitialOnly: 2 * initialCluster.length > new Set(join).size,
+    ...(initialCluster.length > 0 && { fixedCluster: { ...clusterFromFlags(options), start } }),
+  };
+}

@@ -1,0 +1,23 @@
+/** What the identity checks need to know of the configuration. */
+import type { IdentityOptions } from '@understudy/cluster/internal';
+import { otherUrls } from '../bootstrap/sources/flags.js';
+import { ADVICE } from '../config/advice.js';
+import type { Config } from '../config/config.js';
+
+export function identityOptions(config: Config): IdentityOptions {
+  const { dataDir, advertisePeerUrls: peerUrls, join, embedded, electionTimeoutMs } = config;
+  // An outdated entry for this member names no other machine.
+  const listed = config.initialCluster.flatMap((member) => (member.name === config.name ? [] : member.peerUrls));
+  const ownUrls = [...peerUrls, ...config.advertiseClientUrls];
+  return {
+    dataDir,
+    peerUrls,
+    namedUrls: (join.length > 0 ? join : listed).filter((url) => !ownUrls.includes(url)),
+    mayJoin: join.length > 0,
+    hasDynamicAddresses: Boolean(config.statefulSet ?? config.bootstrap),
+    arbiter: embedded,
+    advice: ADVICE,
+    restartUrls: join.length > 0 ? null : otherUrls(config),
+    electionTimeoutMs,
+  };
+}

@@ -1,0 +1,63 @@
+/**
+ * The rules for a new cluster with random ids, once no answer knows a cluster. Each machine that counts must
+ * have answered that it never had one: an unreachable machine may have all the data. Then exactly one machine
+ * bootstraps, and the other initial members join when it reports them. Pure.
+ */
+
+import type { Answer } from '../peers/discovery.js';
+import { type BootstrapOptions, type MemberPlan, type Wait, waitFor } from './decision.js';
+import { type InitialMachine, initialMembers } from './initial-members.js';
+
+/** Null if enough of the list has answered. */
+export function waitForList(
+  machines: readonly Answer[],
+  { needsInitialOnly, initialUrls }: BootstrapOptions,
+): Wait | null {
+  return waitForAll(
+    machines.filter(({ kind, url }) => kind !== 'silent' || !needsInitialOnly || initialUrls.includes(url)),
+  );
+}
+
+/** The waiting initial member with the lowest URL bootstraps: the lists of the machines may have different orders. */
+export function bootstrapByList(machines: readonly Answer[], options: BootstrapOptions): MemberPlan | Wait {
+  const { peerUrls: ownUrls, initialUrls, nonce } = options;
+  const others = machinesAt(initialUrls, machines);
+  const waiting = others.filter(({ registration }) => registration !== '').flatMap(({ peerUrls }) => peerUrls);
+  const [first = ''] = [...ownUrls, ...waiting].sort();
+  return ownUrls.includes(first) ? planBootstrap(ownUrls, others, nonce) : waitForBootstrapBy(first);
+}
+
+/** Null if each of the machines has said whether it had a cluster. */
+export function waitForAll(machines: readonly Answer[]): Wait | null {
+  const missing = machines.filter((answer) => 'cause' in answer);
+  if (missing.length === 0) return null;
+  const causes = missing.map(({ url, cause }) => `${url} (${cause})`);
+  return {
+    kind: 'wait',
+    reason: `a cluster is bootstrapped only when these machines have answered that they never had one: ${causes.join(', ')}`,
+    topic: missing.map(({ url, kind }) => `${url} ${kind}`).join(),
+  };
+}
+
+export function waitForBootstrapBy(peerUrl: string): Wait {
+  return waitFor(`all machines have answered, and ${peerUrl} bootstraps the cluster`);
+}
+
+export function machinesAt(urls: readonly string[], machines: readonly Answer[]): InitialMachine[] {
+  return machines.flatMap((answer) =>
+    answer.kind === 'none' && urls.includes(answer.url)
+      ? [{ peerUrls: [answer.url], registration: answer.registration }]
+      : [],
+  );
+}
+
+/** Plans a cluster whose voters are this machine, at `peerUrls`, and `others`. */
+export function planBootstrap(
+  peerUrls: readonly string[],
+  others: readonly InitialMachine[],
+  nonce: string,
+): MemberPlan {
+  const { clusterId, members } = initialMembers([{ peerUrls, registration: nonce }, ...others]);
+  const [memberId = 0] = members.filter(({ registration }) => registration === nonce).map(({ id }) => id);
+  return { kind: 'bootstrap', memberId, clusterId, bootstrap: members, contacts: members, isFounding: true };
+}

@@ -1,0 +1,227 @@
+// The parts from which Understudy's server is built. They are not for users, and may change in any release.
+
+export { decideByList, decideRole, remainStandby } from '../bootstrap/decide.js';
+export {
+  ASK,
+  type Ask,
+  type BootstrapOptions,
+  type Decision,
+  type DiskState,
+  type DiskWithoutLog,
+  type MemberPlan,
+  type ProbeResult,
+  type Refusal,
+  type StandbyPlan,
+  type StartPlan,
+  type Wait,
+  waitFor,
+} from '../bootstrap/decision.js';
+export {
+  followMemory,
+  followReports,
+  joinOrStandBy,
+  ownEntries,
+  planJoin,
+  refuseIfTwoClusters,
+} from '../bootstrap/existing-cluster.js';
+export { machinesAt, planBootstrap, waitForAll, waitForBootstrapBy } from '../bootstrap/new-cluster.js';
+export { hasLog, probeMachines, readDiskState } from '../bootstrap/probe.js';
+export { type AskMembers, planRestart, type StoredIdentity } from '../bootstrap/restart.js';
+export { hasPeers, openOrRepairLog, refetchLog } from '../directory/damage.js';
+export {
+  archivePaths,
+  commitCopy,
+  copyPath,
+  type DataDirectory,
+  dataDirectoryOf,
+  finishReplacement,
+  formerMemberIds,
+  hasMemberData,
+  installCopy,
+  isUnused,
+  listArchives,
+  lockMember,
+  makeDirectory,
+  namesIn,
+  ownerOfArchive,
+  partsOf,
+  setMemberAside,
+} from '../directory/data-directory.js';
+export { readText, renameDurably, writeDurably } from '../directory/durable-file.js';
+export { type ForcedCluster, forceNewCluster, isRemovedAtEnd, newClusterId } from '../directory/force-new-cluster.js';
+export {
+  type KnownMembers,
+  KnownMembersFile,
+  knownMembers,
+  readKnownMembers,
+  writeKnownMembers,
+} from '../directory/known-members.js';
+export { matchLogAndState } from '../directory/log-and-state.js';
+export { batchesAfter } from '../directory/log-batches.js';
+export { withNewMemberId } from '../directory/new-member-id.js';
+export { readRecoveredClusters, recordRecovery } from '../directory/recovered-clusters.js';
+export { copyDisk, finishTree, replaceMember } from '../directory/replace-member.js';
+export {
+  clearStandbyInfo,
+  newStandbyInfo,
+  readStandbyInfo,
+  type StandbyInfo,
+  writeStandbyInfo,
+} from '../directory/standby-info.js';
+export { lockStandby, STANDBY_LOCK } from '../directory/standby-lock.js';
+export { compare } from '../identity/compare.js';
+export { relationTo, reportsToFollow } from '../identity/followed-cluster.js';
+export { type Acknowledged, type Identity, identityIn } from '../identity/identity.js';
+export {
+  asInitialDirectories,
+  type InitialDirectories,
+  initialDirectoriesIn,
+} from '../identity/initial-directories.js';
+export { type KeptData, SetAsideData } from '../identity/set-aside-data.js';
+export { type Check, SurveyLoop } from '../identity/survey-loop.js';
+export { Alarms } from '../ladder/alarms.js';
+export { type Automation, startAutomation } from '../ladder/automation.js';
+export { roleOf } from '../ladder/cluster-view.js';
+export { CurrentPolicy, definedSettings, faultOfPolicy, settingsAsText } from '../ladder/current-policy.js';
+export type { LoggedDecision, PlanStats } from '../ladder/decision-log.js';
+export { Departures } from '../ladder/departures.js';
+export { type ExecuteActionDeps, executeAction } from '../ladder/execute-action.js';
+export { countBy, type ExecutorDeps, LadderExecutor } from '../ladder/executor.js';
+export { followOwnMark } from '../ladder/leave-mark.js';
+export { MemberCommands, RefusedChange } from '../ladder/member-commands.js';
+export { addition, demotion, type NewMember, promotionToVoter, removal, urlUpdate } from '../ladder/operator-change.js';
+export { plannedChange, recordOf } from '../ladder/planned-change.js';
+export { faultOfReplicaSet, type ReplicaSet, replicasOf } from '../ladder/replica-set.js';
+export { DiskProbe } from '../member/health/disk-probe.js';
+export { diskFault, ownFault } from '../member/health/faults.js';
+export { OwnHealth, type WatchedStorage } from '../member/health/own-health.js';
+export { peerFaults, unconnectedVoters } from '../member/health/peer-faults.js';
+export { OwnAddress } from '../member/identity/own-address.js';
+export { StartCheck } from '../member/identity/start-check.js';
+export type { Dials, IdentityOptions, LocalMachine } from '../member/local-machine.js';
+export type { LocalMember, TimeLimit } from '../member/local-member.js';
+export { closeLog, createLog, type OpenedLog, resumeLog, type StartContext } from '../member/member-log.js';
+export { listed, memberName, nameById, namedMember, nameOf } from '../member/member-name.js';
+export type { TransportHost } from '../member/member-transport.js';
+export { PublishLoop, publishMember } from '../member/publish-loop.js';
+export {
+  type ClusterMember,
+  type MemberHost,
+  memberReport,
+  type NoMember,
+  startMember,
+} from '../member/start-member.js';
+export { BootstrapMode, waitToBootstrap } from '../modes/bootstrap-mode.js';
+export { type LifecycleHost, MemberLifecycle, MemberRejectedError } from '../modes/member-lifecycle.js';
+export type { Mode, ModeEnd } from '../modes/mode.js';
+export { type ClusterChange, type LoopEnd, ModeLoop } from '../modes/mode-loop.js';
+export { openStandby, type Standby, type StandbyHost, unregister } from '../modes/standby.js';
+export { addressUrl, type Destination, describe, destinationsOf, dialTo } from '../net/addresses.js';
+export type { Dial } from '../net/dial.js';
+export { causeOf, type Fetched, fetchAnswer, fetchJson } from '../net/fetch-json.js';
+export { canonicalUrl, hostOf, isWildcard, sameUrls, withHost } from '../net/urls.js';
+export { admit } from '../peers/admission.js';
+export {
+  bareReport,
+  type ClusterMemory,
+  machineInHeaders,
+  memoryHeaders,
+  memoryInHeaders,
+  peerUrlIn,
+  standbyMemory,
+} from '../peers/cluster-memory.js';
+export {
+  type Answer,
+  askCluster,
+  CALLER_HEADER,
+  findCluster,
+  MEMBERS_PATH,
+  reportsIn,
+  survey,
+} from '../peers/discovery.js';
+export { findRollbackInReports, newIncarnation } from '../peers/incarnation.js';
+export { acknowledgedTo, findRollback, IncarnationHistory } from '../peers/incarnation-history.js';
+export { knownPeers } from '../peers/known-peers.js';
+export { PeerAddresses } from '../peers/peer-addresses.js';
+export { type EndpointMember, PeerEndpoint } from '../peers/peer-endpoint.js';
+export { type MemberRejection, Rejections, rejectionByPeer, rejectionByState } from '../peers/rejection.js';
+export { answerForSecret, askForSecret } from '../peers/secret-comparison.js';
+export { MAX_LISTED_SECRETS, proofOf } from '../peers/secret-proof.js';
+export {
+  type ConfChangeContext,
+  decodeConfChangeContext,
+  encodeConfChangeContext,
+} from '../records/conf-change-context.js';
+export {
+  encodeLadderCommand,
+  type LeaveMark,
+  ladderCodec,
+  type RaiseVersion,
+  type SetDrain,
+  type SetLeave,
+  type SetPolicy,
+  type SetSilences,
+  type Silence,
+} from '../records/ladder-requests.js';
+export { bootstrapClusterId, bootstrapMemberId, formatId, randomId } from '../records/member-id.js';
+export {
+  encodeMemberRecord,
+  type Incarnation,
+  type MemberPromotion,
+  type MemberRecord,
+  type MemberTriggers,
+  type MemberVersions,
+  newerIncarnation,
+  newMemberRecord,
+  type ProtocolRange,
+} from '../records/member-record.js';
+export { type ClusterReport, isLearner, type MemberView } from '../records/member-view.js';
+export type {
+  ForgetStandbys,
+  RegisterStandbys,
+  ReleaseStandby,
+  ReserveStandby,
+  StandbyCommand,
+  StandbyRecord,
+  StandbyReportRecord,
+} from '../records/standby-record.js';
+export { readVersioned, withVersion } from '../records/versioned-json.js';
+export { Registrar } from '../registry/registrar.js';
+export { StandbyAdmission } from '../registry/standby-admission.js';
+export type { StandbyRegistry } from '../registry/standby-registry.js';
+export { StandbyStream } from '../registry/standby-stream.js';
+export type { Advice } from '../runtime/advice.js';
+export { deferred } from '../runtime/deferred.js';
+export { ClusterError, DirectoryError } from '../runtime/errors.js';
+export { libraryLogger } from '../runtime/logger.js';
+export { repeat, repeatWithTime, type TickSource } from '../runtime/repeat.js';
+export { searchCluster } from '../standby/cluster-search.js';
+export { watchVoter } from '../standby/leader-watch.js';
+export { findOwnRecord } from '../standby/own-record.js';
+export { type ConnectToMember, linkToLeader } from '../standby/registration-link.js';
+export { RegistrationSession } from '../standby/registration-session.js';
+export type { ReportStream } from '../standby/report-exchange.js';
+export { type Activation, type Find, type Link, StandbyLoop, type StandbyMachine } from '../standby/standby-loop.js';
+export {
+  type AutomaticRemoval,
+  AutomationTable,
+  LADDER_PREFIX,
+  LADDER_TABLE_END,
+  type LadderOutcome,
+  ladderRow,
+  ladderRowContent,
+} from '../tables/automation-table.js';
+export { clusterReport } from '../tables/cluster-report.js';
+export { applyChange, refuseChange } from '../tables/conf-changes.js';
+export { hasLeft, type KnownMembership } from '../tables/has-left.js';
+export { protocolOf } from '../tables/member-state.js';
+export { MEMBER_PREFIX, MEMBER_TABLE_END, MemberTable } from '../tables/member-table.js';
+export { STANDBY_PREFIX, STANDBY_TABLE_END, type StandbyOutcome, StandbyTable } from '../tables/standby-table.js';
+export {
+  type PublishOutcome,
+  type TableCommand,
+  type TableCommandName,
+  type TableOutcome,
+  type TableRequest,
+  tableCommands,
+} from '../tables/table-commands.js';

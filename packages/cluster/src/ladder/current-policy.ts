@@ -1,0 +1,114 @@
+/**
+ * The policy in force: the replicated settings; if there are none, those of this member's options; and defaults for the
+ * rest. The defaults follow from this member's own options, so each leader uses its own.
+ */
+
+import {
+  formatPolicySettings,
+  type Policy,
+  type PolicyBasis,
+  type PolicyResult,
+  type PolicySettings,
+  parsePolicySettings,
+  resolvePolicy,
+} from '@understudy/membership';
+import type { MemberSettings } from '../member/local-member.js';
+import type { Logger } from '../runtime/logger.js';
+import type { AutomationTable } from '../tables/automation-table.js';
+
+export interface CurrentPolicyDeps {
+  /** It moves to another table when a snapshot is installed. */
+  readonly state: { readonly ladder: AutomationTable };
+  readonly config: Pick<MemberSettings, 'snapshotCount' | 'catchUpEntries' | 'policySettings'>;
+  readonly logger: Logger;
+}
+
+export type PolicyPreview =
+  | { readonly ok: true; readonly settings: PolicySettings; readonly policy: Policy }
+  | { readonly ok: false; readonly text: string };
+
+export class CurrentPolicy {
+  readonly #deps: CurrentPolicyDeps;
+  readonly #basis: PolicyBasis;
+  /** The settings in the options; proposed if the cluster has none yet. The name is released. */
+  readonly fromFlags: PolicySettings;
+  #resolved: { readonly table: AutomationTable; readonly version: number; readonly policy: Policy } | null = null;
+
+  constructor(deps: CurrentPolicyDeps) {
+    const { config } = deps;
+    this.#deps = deps;
+    this.#basis = { snapshotCount: config.snapshotCount, catchUpEntries: config.catchUpEntries };
+    this.fromFlags = config.policySettings;
+  }
+
+  get version(): number {
+    return this.#deps.state.ladder.policyVersion;
+  }
+
+  /** The replicated settings. */
+  get settings(): PolicySettings {
+    const { ladder } = this.#deps.state;
+    return ladder.policyVersion === 0 ? this.fromFlags : (ladder.policyFields as PolicySettings);
+  }
+
+  get policy(): Policy {
+    const { ladder: table } = this.#deps.state;
+    const version = table.policyVersion;
+    if (this.#resolved?.table !== table || this.#resolved.version !== version) {
+      this.#resolved = { table, version, policy: this.#resolveSet(this.settings) };
+    }
+    return this.#resolved.policy;
+  }
+
+  /** The policy of a cluster without any settings. */
+  get defaults(): Policy {
+    return this.#resolveSet({});
+  }
+
+  /** The policy with these words (`name=value`) put over it. */
+  tried(words: readonly string[]): PolicyPreview {
+    const parsed = parsePolicySettings(words, this.settings);
+    if (!parsed.ok) return parsed;
+    const result = this.resolve(parsed.settings);
+    return result.ok ? { ok: true, settings: parsed.settings, policy: result.policy } : result;
+  }
+
+  /** The policy that these settings give at this member. */
+  resolve(settings: PolicySettings): PolicyResult {
+    return resolvePolicy(settings, this.#basis);
+  }
+
+  /**
+   * Settings that were valid with another leader's options may be invalid with those of this member; then this member's
+   * default applies.
+   */
+  #resolveSet(settings: PolicySettings): Policy {
+    const result = this.resolve(settings);
+    if (result.ok) return result.policy;
+    const { [result.field as keyof Policy]: refused, ...rest } = settings;
+    if (refused === undefined) throw new Error(`membership policy: ${result.text}`);
+    this.#deps.logger.warn({ field: result.field, text: result.text }, 'a policy setting is invalid for this member');
+    return this.#resolveSet(rest);
+  }
+}
+
+/** Name and value of every setting, as written. */
+export function settingsAsText(settings: PolicySettings): [name: string, value: string][] {
+  return formatPolicySettings(settings).map((word) => {
+    const cut = word.indexOf('=');
+    return [word.slice(0, cut), word.slice(cut + 1)];
+  });
+}
+
+/** Why these settings cannot be used; null if they can. */
+export function faultOfPolicy(given: PolicySettings, basis: PolicyBasis): string | null {
+  const result = resolvePolicy(given, basis);
+  if (!result.ok) return result.text;
+  const known = Object.keys(result.policy).filter((name) => name !== 'activeSizeBy');
+  const unknown = Object.keys(definedSettings(given)).find((name) => !known.includes(name));
+  return unknown === undefined ? null : `${JSON.stringify(unknown)} is not one of ${known.join(', ')}`;
+}
+
+export function definedSettings(given: PolicySettings): PolicySettings {
+  return Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined && value !== null));
+}

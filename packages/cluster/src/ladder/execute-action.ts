@@ -1,0 +1,166 @@
+/**
+ * Executes one planned action. The leader proposes it only if a quorum has just confirmed its leadership, if term and
+ * configuration are still those of the plan, if no operator has given a command since, and if the learners to promote
+ * are still in sync. All of this is checked in the turn that proposes.
+ */
+import { setTimeout } from 'node:timers/promises';
+import { type Action, type CheckResult, quorumSize } from '@understudy/membership';
+import type { PeerProgress } from '@understudy/raft-node';
+import type { LocalMember } from '../member/local-member.js';
+import type { StandbyRegistry } from '../registry/standby-registry.js';
+import type { Alarms } from './alarms.js';
+import type { Outcome } from './decision-log.js';
+import { SYSTEM_ID_AND_CLOCK } from './id-and-clock.js';
+import { ActionDropped, plannedChange } from './planned-change.js';
+
+export interface ExecuteActionDeps {
+  readonly member: LocalMember;
+  readonly alarms: Alarms;
+  readonly standbys: StandbyRegistry;
+  /** `AutomationTable.commands` when the action was planned. */
+  readonly commands: number;
+  /** Validates a learner as it is now: the log may have grown by any amount since the plan. */
+  readonly checkPromote?: (id: number) => CheckResult;
+}
+
+export interface ActionResult {
+  readonly outcome: Outcome;
+  /** The action was dropped without an error: a new plan may be made at once. */
+  readonly moved: boolean;
+  readonly detail: string;
+  /** The index of the resulting configuration; 0 if it did not change. */
+  readonly configIndex: number;
+}
+
+/** Never rejects. */
+export async function executeAction(deps: ExecuteActionDeps, action: Action): Promise<ActionResult> {
+  const { node, config } = deps.member;
+  try {
+    // Asks a quorum: a leader that was cut off notices it here.
+    await node.readBarrier({ timeoutMs: config.electionTimeoutMs });
+  } catch (error) {
+    return notDone('dropped', `no quorum answers: ${(error as Error).message}`);
+  }
+  if (action.type === 'remove') await untilFollowing(deps.member, action.memberIds);
+  if (action.type === 'remove' && action.cause === 'left' && !(await othersAnswer(deps.member, action.memberIds))) {
+    return notDone('dropped', 'too few of the voters that would be left have just answered');
+  }
+  const moved = whatMoved(deps, action);
+  if (moved !== null) return notDone('dropped', moved, true);
+  try {
+    const configIndex = await run(deps, action);
+    return { outcome: 'done', moved: false, detail: '', configIndex };
+  } catch (error) {
+    const { code, outcome } = error as { code?: string; outcome?: 'not-applied' | 'unknown' };
+    // An operator's change came first; the next plan takes it into account.
+    if (code === 'conf-change-pending') return notDone('dropped', (error as Error).message, true);
+    return notDone(outcome === 'not-applied' ? 'refused' : 'failed', (error as Error).message);
+  }
+}
+
+function notDone(outcome: Outcome, detail: string, moved = false): ActionResult {
+  return { outcome, moved, detail, configIndex: 0 };
+}
+
+/**
+ * A removed member learns of its removal through its log, and then answers the requests that it forwarded. So it should
+ * follow the log closely before it is removed. The leader does not wait for a member that does not answer, or does not
+ * catch up soon.
+ */
+async function untilFollowing({ node, config }: LocalMember, ids: readonly number[]): Promise<void> {
+  const { electionTimeoutMs, heartbeatIntervalMs } = config;
+  const untilMs = performance.now() + electionTimeoutMs;
+  const { lastIndex } = node.status();
+  const isBehind = ({ id, answeredMs, state, match }: PeerProgress): boolean => {
+    const answers = answeredMs !== null && answeredMs <= electionTimeoutMs;
+    return ids.includes(id) && answers && (state !== 'replicate' || match < lastIndex);
+  };
+  while (node.status().peers.some(isBehind) && performance.now() < untilMs) await setTimeout(heartbeatIntervalMs);
+}
+
+/**
+ * A voter that leaves may reduce the failure tolerance to zero. The plan counts a voter that failed within the last
+ * election timeout, so the voters that are left must be a quorum by answers that come after it.
+ */
+async function othersAnswer({ node, config, id }: LocalMember, leavingIds: readonly number[]): Promise<boolean> {
+  const { electionTimeoutMs, heartbeatIntervalMs } = config;
+  const { voters } = node.status().confState;
+  const rest = voters.filter((voter) => !leavingIds.includes(voter));
+  if (rest.length === voters.length) return true;
+  // The time since a member's last answer is counted in ticks.
+  for (let waitedMs = 0; waitedMs <= electionTimeoutMs; waitedMs += heartbeatIntervalMs) {
+    const fresh = node
+      .status()
+      .peers.filter(({ answeredMs }) => (answeredMs ?? Infinity) + heartbeatIntervalMs < waitedMs);
+    const answering = rest.filter((voter) => voter === id || fresh.some((peer) => peer.id === voter));
+    if (answering.length >= quorumSize(rest.length)) return true;
+    await setTimeout(heartbeatIntervalMs);
+  }
+  return false;
+}
+
+function whatMoved({ member, standbys, commands, checkPromote }: ExecuteActionDeps, action: Action): string | null {
+  const { term, configIndex } = action;
+  const { node, state } = member;
+  const status = node.status();
+  if (!node.isLeader) return 'this member is no longer the leader';
+  if (status.term !== term) return `planned in term ${term}, and it is term ${status.term}`;
+  if (status.confIndex !== configIndex) {
+    return `planned for the configuration of index ${configIndex}, and it is that of ${status.confIndex}`;
+  }
+  if (state.ladder.commands !== commands) return 'an operator has changed the policy or a drain since it was planned';
+  if (action.type === 'activate') {
+    const standby = standbys.views(performance.now()).find((one) => one.registrationId === action.registrationId);
+    if (standby?.untrusted !== undefined) return 'the standby is not trusted';
+  }
+  for (const id of promotedBy(action)) {
+    const check = checkPromote?.(id);
+    if (check?.ok === false) return check.text;
+  }
+  return null;
+}
+
+function promotedBy(action: Action): readonly number[] {
+  if (action.type === 'swap') return [action.promoteId];
+  return action.type === 'promote' ? action.memberIds : [];
+}
+
+async function run(deps: ExecuteActionDeps, action: Action): Promise<number> {
+  const { member, alarms } = deps;
+  const { node } = member;
+  switch (action.type) {
+    case 'promote':
+    case 'swap':
+    case 'remove':
+    case 'activate':
+      await node.changeMembership(plannedChange(action, member.state, SYSTEM_ID_AND_CLOCK));
+      return node.status().confIndex;
+    case 'reserve': {
+      const { registrationId, purpose, forMemberId, term } = action;
+      await deps.standbys.reserve({ registrationId, token: SYSTEM_ID_AND_CLOCK.newId(), term, purpose, forMemberId });
+      return 0;
+    }
+    case 'release':
+      await deps.standbys.release(action.registrationId, action.token);
+      return 0;
+    case 'forget':
+      await deps.standbys.forget(action.registrationIds);
+      return 0;
+    case 'transfer-leadership':
+      await node.transferLeadership(action.toId);
+      return 0;
+    case 'alarm':
+      alarms.set({ alarm: action.alarm, memberId: action.memberId }, action.raised);
+      return 0;
+    case 'fix-active-size':
+      await setActiveSize(member, action.size);
+      return 0;
+  }
+}
+
+async function setActiveSize(member: LocalMember, size: number): Promise<void> {
+  const { policyVersion } = member.state.ladder;
+  const set = { activeSize: size, activeSizeBy: 'automation' };
+  const outcome = await member.changeTable('setPolicy', { version: policyVersion, set, reset: [] });
+  if (!outcome.ok) throw new ActionDropped(`the policy has changed since: ${outcome.reason}`);
+}

@@ -1,0 +1,156 @@
+/**
+ * The health of all members, from observation to observation. A new leader continues from the record that its
+ * predecessor wrote to the log. Changes are written to the log again, but so rarely that the cost does not matter.
+ */
+import {
+  isTrackNews,
+  type MemberFault,
+  type MemberHealth,
+  type MemberObservation,
+  restoreTrack,
+  saveTrack,
+  type TrackContext,
+  trackMember,
+} from '@understudy/membership';
+import type { Silence } from '../records/ladder-requests.js';
+
+/** Ages need no update, but if the leader fails, what it has not written to the log is lost. */
+const TELL_AGAIN_MS = 60_000;
+const TELL_AT_MOST_MS = 2_000;
+/**
+ * A part of the election timeout: how long a new leader waits for the first answers, which take no longer than a round
+ * trip.
+ */
+const SETTLING = 0.2;
+
+/** Fields that are times: a change counts only if one is set or cleared. */
+const MOMENTS = ['answersSinceMs', 'quietSinceMs', 'silentSinceMs', 'closeSinceMs', 'lastRoundMs'] as const;
+
+export interface Observation extends MemberObservation {
+  readonly id: number;
+  /** The time since the member last answered; null if it never answered this leader. */
+  readonly silentMs: number | null;
+  /** It lost entries, and counts in no quorum until it has them again. */
+  readonly recovering: boolean;
+  readonly fault?: MemberFault | null;
+  readonly slowByMs?: number;
+}
+
+export class HealthHistory {
+  readonly #electionTimeoutMs: number;
+  readonly #tracks = new Map<number, MemberHealth>();
+  /** Why each member that answered did not count at the last observation. */
+  readonly #troubles = new Map<number, MemberFault | 'recovering' | 'slow'>();
+  /** The record in the log, on this process's clock. */
+  readonly #saved = new Map<number, MemberHealth>();
+  #toldAtMs = Number.NEGATIVE_INFINITY;
+  #begunAtMs = Number.NEGATIVE_INFINITY;
+  #looked = false;
+  #restored: readonly Silence[] = [];
+
+  constructor(electionTimeoutMs: number) {
+    this.#electionTimeoutMs = electionTimeoutMs;
+  }
+
+  get(id: number): MemberHealth | undefined {
+    return this.#tracks.get(id);
+  }
+
+  /** This member begins to lead: its earlier observations are outdated, and the members have not had time to answer. */
+  restart(nowMs: number): void {
+    this.#begunAtMs = nowMs;
+    this.#looked = false;
+    this.#tracks.clear();
+    this.#toldAtMs = Number.NEGATIVE_INFINITY;
+    for (const [id, track] of this.#saved) this.#tracks.set(id, track);
+  }
+
+  /**
+   * Reads the recorded outages from the log. The same record again is ignored, since its ages belong to the earlier
+   * time.
+   */
+  restore(silences: readonly Silence[], appliedAtMs: number): void {
+    if (silences === this.#restored) return;
+    this.#restored = silences;
+    this.#saved.clear();
+    for (const { id, ...record } of silences) this.#saved.set(id, restoreTrack(record, appliedAtMs));
+  }
+
+  /**
+   * True after the first observation as the leader: until then, a member without an answer does not count as
+   * unreachable.
+   */
+  get looked(): boolean {
+    return this.#looked;
+  }
+
+  /**
+   * Adds one observation of all members. Returns true if one of them has changed in a way that a plan may depend on.
+   * Does nothing too soon after `restart`; a member that has not answered at the first observation was unreachable from
+   * the beginning.
+   */
+  look(observations: readonly Observation[], context: TrackContext, nowMs: number): boolean {
+    const leadsForMs = nowMs - this.#begunAtMs;
+    if (leadsForMs < SETTLING * this.#electionTimeoutMs) return false;
+    const unheardMs = this.#looked || !Number.isFinite(leadsForMs) ? null : leadsForMs;
+    this.#looked = true;
+    let changed = observations.length !== this.#tracks.size;
+    const seen = new Set(observations.map(({ id }) => id));
+    for (const id of this.#tracks.keys()) if (!seen.has(id)) this.#tracks.delete(id);
+    const isFeeding = observations.some(
+      ({ id, snapshot }) => (snapshot?.sentBytes ?? 0) > (this.#tracks.get(id)?.snapshotSentBytes ?? 0),
+    );
+    for (const observation of observations) {
+      const { id, silentMs, recovering, fault, slowByMs } = observation;
+      const trouble = fault ?? (recovering ? 'recovering' : slowByMs ? 'slow' : undefined);
+      const before = this.#tracks.get(id);
+      // Only a leader gets answers, so an older one is from an earlier term, and does not date the outage.
+      const heardMs = silentMs === null ? unheardMs : Math.min(silentMs, leadsForMs + 2 * this.#electionTimeoutMs);
+      const after = sinceHeard(trackMember(before, observation, context, nowMs), heardMs, nowMs);
+      changed ||= before === undefined || this.#differ(before, after) || this.#troubles.get(id) !== trouble;
+      if (trouble === undefined) this.#troubles.delete(id);
+      else this.#troubles.set(id, trouble);
+      // Snapshots are sent in turn, and a member that waits for its own has not stalled.
+      const isQueued = isFeeding && observation.answers && observation.replication === 'probe';
+      this.#tracks.set(id, isQueued ? { ...after, progressAtMs: nowMs } : after);
+    }
+    return changed;
+  }
+
+  /** The record to write to the log now; null if there is none, or if it is too early. */
+  news(nowMs: number): Silence[] | null {
+    if (nowMs - this.#toldAtMs < TELL_AT_MOST_MS) return null;
+    const due = nowMs - this.#toldAtMs >= TELL_AGAIN_MS;
+    let news = [...this.#saved.keys()].some((id) => !this.#tracks.has(id));
+    for (const [id, track] of this.#tracks) {
+      news ||= isTrackNews(this.#saved.get(id), track) || (due && track.silentSinceMs !== null);
+    }
+    if (!news) return null;
+    this.#toldAtMs = nowMs;
+    const worth = [...this.#tracks].filter(([, track]) => track.silentSinceMs !== null || track.falls.length > 0);
+    return worth.map(([id, track]) => ({ id, ...saveTrack(track, nowMs) }));
+  }
+
+  /** Whether more than time has changed; of how long things took, only which side of the limit they are counts. */
+  #differ(before: MemberHealth, after: MemberHealth): boolean {
+    const isSlow = ({ lastRoundMs }: MemberHealth): boolean => (lastRoundMs ?? 0) > this.#electionTimeoutMs;
+    return (
+      MOMENTS.some((name) => (before[name] === null) !== (after[name] === null)) ||
+      before.catchUp.replication !== after.catchUp.replication ||
+      isSlow(before) !== isSlow(after)
+    );
+  }
+}
+
+/**
+ * An outage that this observation found began with the member's last message. The first observation of a leader may
+ * find one too, of a member that sent a message just before and none since: that is an outage, but does not count as
+ * flapping.
+ */
+function sinceHeard(track: MemberHealth, silentMs: number | null, nowMs: number): MemberHealth {
+  if (track.quietSinceMs !== nowMs || silentMs === null) return track;
+  const heardAtMs = nowMs - silentMs;
+  const silentSinceMs = track.silentSinceMs === nowMs ? heardAtMs : track.silentSinceMs;
+  const falls = track.falls.at(-1) === nowMs ? track.falls.with(-1, heardAtMs) : track.falls;
+  return { ...track, quietSinceMs: heardAtMs, silentSinceMs, falls };
+}

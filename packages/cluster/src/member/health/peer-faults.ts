@@ -1,0 +1,26 @@
+/** The members that this one cannot connect to, with causes that an operator has to fix on one of the two machines. */
+import type { ClusterMember } from '../start-member.js';
+
+export interface UnreachableMember {
+  readonly memberId: number;
+  /** Empty if the member has not started yet. */
+  readonly name: string;
+  /** The cause, as text for an operator. */
+  readonly cause: string;
+}
+
+export function peerFaults({ state, transport }: Pick<ClusterMember, 'state' | 'transport'>): UnreachableMember[] {
+  return state.members.list().flatMap(({ id, name }) => {
+    const fault = transport.peerDetails(id)?.fault ?? null;
+    return fault === null ? [] : [{ memberId: id, name, cause: fault.cause }];
+  });
+}
+
+/** The ids of the other voters that have no connection to this member now, whatever the cause. */
+export function unconnectedVoters({
+  id,
+  state,
+  transport,
+}: Pick<ClusterMember, 'id' | 'state' | 'transport'>): number[] {
+  return state.confState.voters.filter((voter) => voter !== id && transport.peerStatus(voter)?.connected !== true);
+}

@@ -1,0 +1,202 @@
+/**
+ * The identity check of a running member. It asks the other machines while it has no leader, misses a member, has moved,
+ * or is the only voter. It connects to members that have moved, and reports forks and other clusters.
+ */
+
+import { contactsIn } from '../../bootstrap/existing-cluster.js';
+import { shareAddress } from '../../identity/identity.js';
+import type { Check } from '../../identity/survey-loop.js';
+import { destinationsOf } from '../../net/addresses.js';
+import { hostOf } from '../../net/urls.js';
+import { explainStandBy } from '../../peers/identity-messages.js';
+import type { PeerEndpoint } from '../../peers/peer-endpoint.js';
+import type { ClusterReport } from '../../records/member-view.js';
+import type { Dials, IdentityOptions } from '../local-machine.js';
+import { AddressPublisher, type AddressPublisherDeps } from './address-publisher.js';
+import { ConflictReports, type ConflictReportsDeps } from './conflict-reports.js';
+import { historyOf, isOnlyVoter, type OwnIdentity, ownIdentity } from './own-identity.js';
+import { evaluate, type Finding, invites, lookAround } from './sightings.js';
+import { standbyUrls } from './start-check.js';
+
+/** The time between two surveys, in election timeouts. A member without a leader asks after each. */
+const TIMEOUTS = { onlyVoter: 3, missingMember: 5, quiet: 30 } as const;
+
+export interface RunningCheckDeps extends AddressPublisherDeps, ConflictReportsDeps {
+  readonly dials: () => Dials;
+  readonly endpoint: Pick<PeerEndpoint, 'caller'>;
+  /** Its own state says that it was removed. */
+  readonly isLeaving: () => boolean;
+  readonly standBy: (cluster: ClusterReport, reason: string) => void;
+}
+
+export class RunningCheck implements Check {
+  readonly tickMs: number;
+  readonly #deps: RunningCheckDeps;
+  readonly #options: IdentityOptions;
+  readonly #publisher: AddressPublisher;
+  readonly #reports: ConflictReports;
+  #askedAtMs = performance.now();
+  #isStopped = false;
+
+  constructor(deps: RunningCheckDeps, options: IdentityOptions) {
+    this.#deps = deps;
+    this.#options = options;
+    this.#publisher = new AddressPublisher(deps, options);
+    this.#reports = new ConflictReports(deps, options);
+    this.tickMs = options.electionTimeoutMs;
+  }
+
+  /** The answers to a pending survey are dropped. */
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  tick(): boolean {
+    const outdatedUrls = this.#publisher.outdatedUrls();
+    this.#reports.update(this.#isAlone, outdatedUrls);
+    return this.#isSurveyDue || outdatedUrls !== null || this.#deps.address.isNew;
+  }
+
+  async run(): Promise<void> {
+    const { member, address } = this.#deps;
+    if (member.node.leader !== 0) {
+      if (address.isNew) await address.admit();
+      await this.#publisher.publish();
+    }
+    if (this.#isSurveyDue) await this.#survey();
+  }
+
+  get #isAlone(): boolean {
+    return this.#deps.member.node.leader === 0 || this.#deps.isLeaving();
+  }
+
+  get #leadsAlone(): boolean {
+    const { id, node, state } = this.#deps.member;
+    return node.isLeader && isOnlyVoter(id, state);
+  }
+
+  /** Its former host may boot again, or another machine has announced a fork. An orchestrator's old addresses are gone. */
+  get #mayHaveTwin(): boolean {
+    return !this.#options.hasDynamicAddresses && (this.#deps.address.formerUrls.length > 0 || this.#caller !== null);
+  }
+
+  get #caller(): PeerEndpoint['caller'] {
+    const { caller } = this.#deps.endpoint;
+    return caller === null || this.#timeoutsSince(caller.atMs) > TIMEOUTS.quiet ? null : caller;
+  }
+
+  get #isSurveyDue(): boolean {
+    const { id, node, state, transport } = this.#deps.member;
+    const waited = this.#timeoutsSince(this.#askedAtMs);
+    if (this.#isAlone) return waited >= 0.5;
+    if (this.#leadsAlone || this.#deps.status.secondLeader !== null) return waited >= TIMEOUTS.onlyVoter;
+    if (this.#mayHaveTwin) return waited >= TIMEOUTS.missingMember;
+    // Followers need no other member than the leader.
+    const isMissing = (other: { id: number }): boolean =>
+      other.id !== id && !transport.peerDetails(other.id)?.connected;
+    if (node.isLeader && state.members.list().some(isMissing)) return waited >= TIMEOUTS.missingMember;
+    return this.#options.hasDynamicAddresses && waited >= TIMEOUTS.quiet;
+  }
+
+  #timeoutsSince(timeMs: number): number {
+    return (performance.now() - timeMs) / this.#options.electionTimeoutMs;
+  }
+
+  async #survey(): Promise<void> {
+    const { member, address, status, dials } = this.#deps;
+    const basis = ownIdentity(member.log.identity, member.founding.founders);
+    const { peer, client } = dials();
+    // The other side of a fork may know of no second machine, so it is told where to ask.
+    const caller = status.secondLeader === null ? undefined : this.#options.peerUrls[0];
+    const announced = { peer: caller === undefined ? peer : { ...peer, caller }, client };
+    const { sightings, ownUrls } = await lookAround(announced, this.#options, basis, await this.#knownUrls());
+    this.#askedAtMs = performance.now();
+    const own = sightings.length > 0 && this.#leadsAlone ? await this.#withHistory(basis) : basis;
+    if (own === null || this.#isStopped) return;
+    address.answersAt(ownUrls);
+    const findings = sightings.map((sighting) => evaluate(own, sighting, 'running', this.#options));
+    await this.#act(own, findings);
+  }
+
+  async #act(own: OwnIdentity, findings: readonly Finding[]): Promise<void> {
+    const { address, standBy } = this.#deps;
+    const original = findings.find(({ action }) => action === 'stand-by');
+    if (original !== undefined) return standBy(original.report, explainStandBy(original));
+    const ours = findings.filter(({ action }) => action === 'connect');
+    const reported = findings.filter(({ action }) => action === 'report');
+    const strangers = reported.filter(({ relation }) => relation === 'foreign' || relation === 'successor');
+    const fork = reported.find((finding) => !strangers.includes(finding));
+    const working = strangers.find((stranger) => stranger.isNamed && hasLeader(stranger));
+    if (working !== undefined && this.#options.mayJoin && this.#neverHadLeader && !ours.some(hasLeader))
+      return standBy(working.report, `the other machines are cluster ${working.report.clusterId}`);
+    this.#reports.fork(own, fork);
+    this.#reports.strangers(own, strangers, ours.some(hasLeader));
+    if (address.isNew && fork !== undefined) return;
+    if (address.isNew && ours.some((one) => invites(own, one, this.#options))) await address.admit();
+    if (!this.#isStopped) this.#connect(own, ours);
+  }
+
+  async #knownUrls(): Promise<string[]> {
+    const { member, address, status } = this.#deps;
+    const members = member.state.members.list();
+    const peerUrls = members.flatMap((record) => record.peerUrls);
+    // A member that has become a standby of an earlier release points to the cluster only on its client port.
+    if (this.#isAlone) return [...peerUrls, ...members.flatMap((one) => (one.id === member.id ? [] : one.clientUrls))];
+    const twinUrls = [...address.formerUrls, ...(await this.#callerUrls())];
+    if (!this.#leadsAlone && status.secondLeader === null) return this.#mayHaveTwin ? twinUrls : [];
+    return [...peerUrls, ...standbyUrls(member.state), ...twinUrls];
+  }
+
+  /** Callers are not authenticated, so one can make this member ask only the host from which it has called. */
+  async #callerUrls(): Promise<string[]> {
+    const caller = this.#caller;
+    if (caller === null) return [];
+    const destinations = await destinationsOf(caller.url, this.#deps.dials().peer).catch(() => []);
+    const isCaller = destinations.some(({ url, address }) => (address?.address ?? hostOf(url)) === caller.address);
+    return isCaller ? [caller.url] : [];
+  }
+
+  /** Null if this member could not confirm that it still leads alone. */
+  async #withHistory(own: OwnIdentity): Promise<OwnIdentity | null> {
+    const { node, state } = this.#deps.member;
+    // A learner may have applied its promotion before this member has.
+    const index = await node.readBarrier({ timeoutMs: this.#options.electionTimeoutMs }).catch(() => null);
+    if (index === null || this.#isStopped || !this.#leadsAlone) return null;
+    const origin = { peerUrls: [...this.#options.peerUrls, ...this.#deps.address.formerUrls], lastIndex: 0 };
+    return { ...own, history: historyOf(state, node.status().confIndex, origin) };
+  }
+
+  /** Lets the transport dial members where they are now. The handshake decides whether it has reached them. */
+  #connect(own: OwnIdentity, ours: readonly Finding[]): void {
+    const { member, address } = this.#deps;
+    const allowed = ours.filter(({ isNamed }) => isNamed || (this.#isAlone && !address.isNew));
+    const reports = address.isNew || !this.#isAlone ? [] : allowed.map(({ report }) => report);
+    reports.sort((one, other) => other.appliedIndex - one.appliedIndex);
+    const newest = reports.find(({ leaderId }) => leaderId !== '');
+    const urls = new Map(newest?.members.map(({ id, peerUrls }) => [id, peerUrls[0]]));
+    const recordOf = (id: string) => member.state.members.get(Number.parseInt(id, 16));
+    for (const { machine, url } of allowed) {
+      if (machine?.memberId === undefined) continue;
+      urls.set(machine.memberId, recordOf(machine.memberId)?.peerUrls.includes(url) ? url : machine.peerUrl);
+    }
+    const found = new Map<number, string>();
+    // Any machine could claim the id of a member that has no directory yet.
+    for (const [id, url] of urls) if (url && recordOf(id)?.directoryId) found.set(Number.parseInt(id, 16), url);
+    member.foundAt(found);
+    // Members that were added meanwhile do not dial this one if they have another address for it, or have removed it.
+    const unaware = reports.filter(
+      ({ members }) => !members.some(({ id, peerUrls }) => id === own.id && shareAddress(peerUrls, address.move.to)),
+    );
+    if (unaware.length > 0) member.meet(unaware.flatMap(contactsIn));
+  }
+
+  /** The first entries are of term 1; every leader has a higher one. A restored log begins after entry 1. */
+  get #neverHadLeader(): boolean {
+    const { log } = this.#deps.member;
+    return this.#isAlone && log.recovering === null && log.firstIndex() === 1 && log.term(log.lastIndex()) === 1;
+  }
+}
+
+function hasLeader({ report }: Finding): boolean {
+  return report.leaderId !== '';
+}

@@ -1,0 +1,82 @@
+/** Asks the machines that a member knows of, compares it with each that answers, and looks up the action. */
+
+import { ACTIONS, type Action, type Situation } from '../../identity/actions.js';
+import { type Comparison, compare } from '../../identity/compare.js';
+import { type Identity, identityIn, shareAddress } from '../../identity/identity.js';
+import { askMachine, hasCurrentAddresses, type MemberAnswer } from '../../peers/ask-machine.js';
+import { someDestinations } from '../../peers/discovery.js';
+import { withTimeout } from '../../runtime/waiting.js';
+import type { Dials, IdentityOptions } from '../local-machine.js';
+import type { OwnIdentity } from './own-identity.js';
+
+/** A survey waits no longer for name servers and unreachable machines. */
+const TIMEOUT_MS = 5000;
+
+export type Sighting = MemberAnswer & {
+  /** The configuration leads to this member. */
+  readonly isNamed: boolean;
+};
+
+export interface Survey {
+  readonly sightings: readonly Sighting[];
+  /** The URLs at which this process has answered itself, as behind a port mapping. */
+  readonly ownUrls: readonly string[];
+}
+
+export type Finding = Sighting & Comparison & { readonly action: Action };
+
+/** Asks at the named URLs and at `knownUrls`, and then wherever the answers list this member. Never rejects. */
+export async function lookAround(
+  dials: Dials,
+  { peerUrls, namedUrls }: IdentityOptions,
+  own: OwnIdentity,
+  knownUrls: readonly string[],
+): Promise<Survey> {
+  const sightings: Sighting[] = [];
+  const ownUrls: string[] = [];
+  const asked = new Set(peerUrls);
+  const ask = async (url: string): Promise<void> => {
+    if (asked.has(url)) return;
+    asked.add(url);
+    const destinations = await someDestinations(url, dials.peer);
+    if (typeof destinations === 'string') return;
+    await Promise.all(
+      destinations.map(async (destination) => {
+        for (const answer of await askMachine(destination, dials.peer, dials.client)) {
+          if (peerUrls.includes(answer.machine?.peerUrl ?? '')) ownUrls.push(answer.url);
+          else if (answer.kind === 'member') sightings.push({ ...answer, isNamed: namedUrls.includes(url) });
+        }
+      }),
+    );
+  };
+  const askAll = async (): Promise<void> => {
+    await Promise.all([...namedUrls, ...knownUrls].map(ask));
+    await Promise.all(sightings.flatMap((sighting) => listedUrls(own, sighting)).map(ask));
+  };
+  await withTimeout(askAll(), TIMEOUT_MS);
+  // One member may answer both at a named URL and at a known one.
+  const named = sightings.flatMap(({ isNamed, machine, url }) => (isNamed ? (machine?.peerUrl ?? url) : []));
+  const isNamed = ({ machine, url }: Sighting): boolean => named.includes(machine?.peerUrl ?? url);
+  return { sightings: sightings.map((one) => ({ ...one, isNamed: isNamed(one) })), ownUrls: [...ownUrls] };
+}
+
+export function evaluate(own: Identity, sighting: Sighting, situation: Situation, options: IdentityOptions): Finding {
+  const other = identityIn(sighting.report, sighting.machine);
+  const finding = { ...sighting, ...compare(own, other) };
+  const action = ACTIONS[finding.relation][situation];
+  const isConflict = ['fork', 'original', 'replacement'].includes(finding.relation);
+  if (!options.arbiter || !sighting.isNamed || !isConflict || action === 'stand-by') return { ...finding, action };
+  // The host settles a conflict itself, except that of an image with the cluster that has grown from it.
+  if (finding.relation !== 'original' || other.voterIds?.length === 1) return { ...finding, action: 'ignore' };
+  return { ...finding, action: options.arbiter.autoRecover ? 'stand-by' : action };
+}
+
+/** Whether this member may join the cluster of that one at its new address. */
+export function invites(own: OwnIdentity, sighting: Sighting, { peerUrls }: IdentityOptions): boolean {
+  return (sighting.isNamed && hasCurrentAddresses(sighting)) || shareAddress(listedUrls(own, sighting), peerUrls);
+}
+
+/** Where the other machine's cluster has this member. */
+function listedUrls(own: OwnIdentity, { report }: Sighting): readonly string[] {
+  return report.clusterId === own.clusterId ? (report.members.find(({ id }) => id === own.id)?.peerUrls ?? []) : [];
+}

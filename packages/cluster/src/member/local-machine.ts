@@ -1,0 +1,38 @@
+/** This process in its cluster: what all of its modes share. */
+
+import type { Disk } from '@understudy/store';
+import type { RestartOptions } from '../bootstrap/restart.js';
+import type { SetAsideData } from '../identity/set-aside-data.js';
+import type { SurveyLoop } from '../identity/survey-loop.js';
+import type { Dial } from '../net/dial.js';
+import type { PeerEndpoint } from '../peers/peer-endpoint.js';
+import type { Logger } from '../runtime/logger.js';
+
+export interface IdentityOptions extends RestartOptions {
+  readonly peerUrls: readonly string[];
+  /** The other machines that the configuration names, by peer URLs or client URLs. */
+  readonly namedUrls: readonly string[];
+  /** It names them as a cluster to join, not as the initial members of a new one. */
+  readonly mayJoin: boolean;
+  /** An orchestrator assigns the addresses, and a name server lists them. */
+  readonly hasDynamicAddresses: boolean;
+  /** Set if the host settles conflicts between clusters while they run. With `autoRecover`, it may give up data for that. */
+  readonly arbiter?: { readonly autoRecover: boolean } | undefined;
+  readonly electionTimeoutMs: number;
+}
+
+export interface Dials {
+  readonly peer: Dial;
+  readonly client: Dial;
+}
+
+export interface LocalMachine {
+  readonly options: IdentityOptions;
+  readonly logger: Logger;
+  readonly disk: Disk;
+  readonly endpoint: Omit<PeerEndpoint, 'open'>;
+  /** A function, since certificates may be reloaded. */
+  readonly dials: () => Dials;
+  readonly setAside: SetAsideData;
+  readonly surveys: SurveyLoop;
+}

@@ -1,0 +1,116 @@
+/** Opens a member's transport: the handshake that it sends, the streams that it admits, and how it handles refusals. */
+
+import type { RaftNode } from '@understudy/raft-node';
+import { WsTransport, type WsTransportDeps, type WsTransportOptions } from '@understudy/transport-ws';
+import type { WalLevel } from '@understudy/wal-level';
+import type { MemberPlan } from '../bootstrap/decision.js';
+import { initialDirectoriesAmong, mergeInitialDirectories } from '../identity/initial-directories.js';
+import { admit } from '../peers/admission.js';
+import { BootstrapIdentity } from '../peers/bootstrap-identity.js';
+import { newIncarnation } from '../peers/incarnation.js';
+import { acknowledgedTo, IncarnationHistory } from '../peers/incarnation-history.js';
+import { type MemberRejection, rejectionByPeer } from '../peers/rejection.js';
+import { formatId } from '../records/member-id.js';
+import type { Incarnation } from '../records/member-record.js';
+import { libraryLogger } from '../runtime/logger.js';
+import { hasLeft } from '../tables/has-left.js';
+import type { MemberState } from '../tables/member-state.js';
+import type { LocalMachine } from './local-machine.js';
+
+/** Most refusals end as soon as one of the two members has caught up. */
+const REFUSED_RETRY_MS = 1000;
+
+const OTHER_BOOTSTRAP =
+  'a member with another store is refused: this cluster was bootstrapped or restored twice, with the same ids. Keep the machines of one of the two, and start the others with empty data directories';
+
+export interface TransportHost {
+  /** See `LocalMember`. */
+  readonly requiresAuthentication: () => boolean;
+  readonly observers?: Pick<WsTransportDeps, 'onRoundTrip' | 'onSnapshotEnded'>;
+  readonly transportOptions?: WsTransportOptions;
+  /** Another member refused a stream for a permanent reason, which may not be in the log here yet. */
+  readonly onRejected: (why: MemberRejection) => void;
+}
+
+export interface TransportSource {
+  readonly log: WalLevel;
+  readonly plan: MemberPlan;
+  readonly state: MemberState;
+  /** Called for handshakes only, as is `configIndex`. There are none until the transport has been given peers. */
+  readonly node: () => Pick<RaftNode, 'isLeader' | 'leader' | 'status'>;
+  /** The index of the current configuration. */
+  readonly configIndex: () => number;
+}
+
+/** To be called before raft-node writes to the log: handshakes contain its last index and term at its opening. */
+export function openMemberTransport(
+  { logger, dials, options: { electionTimeoutMs } }: LocalMachine,
+  { requiresAuthentication, observers, transportOptions, onRejected }: TransportHost,
+  { log, plan, state, node, configIndex }: TransportSource,
+): { readonly transport: WsTransport; readonly incarnation: Incarnation; readonly founding: BootstrapIdentity } {
+  const { memberId, clusterId, directoryId, bootCount } = log.identity;
+  const { connect, lookup, tls } = dials().peer;
+  const claim = newIncarnation(log);
+  const history = new IncarnationHistory({
+    logger,
+    published: (member) => state.members.get(member)?.life ?? null,
+    acknowledged: (member) => acknowledgedTo(node(), member),
+  });
+  const founding = new BootstrapIdentity(
+    {
+      own: log.identity,
+      hasLeft: (member) => hasLeft(member, state),
+      onWiped: () => onRejected('other-directory'),
+      onOtherBootstrap: (member) => logger.error({ code: 'other-cluster', member: formatId(member) }, OTHER_BOOTSTRAP),
+    },
+    mergeInitialDirectories(plan.founders ?? {}, initialDirectoriesAmong(state.members.list())),
+  );
+  const host = { plan, state, witness: history, founding };
+  const stalledAfterMs = Math.max(5 * electionTimeoutMs, 5000);
+  // A dial with TLS takes up to four round trips, and an election timeout has at least five.
+  const dialTimeoutMs = Math.max(electionTimeoutMs, 2000);
+  const transport = new WsTransport(
+    {
+      identity: { clusterId, memberId, directoryId, bootCount, life: claim },
+      configIndex,
+      founding: () => founding.text,
+      admit: (hello) =>
+        admit(
+          {
+            ...host,
+            configIndex: configIndex(),
+            leader: node().leader,
+            usersOn: requiresAuthentication(),
+          },
+          hello,
+        ),
+      onGreeted: (hello) => {
+        history.greeted(hello);
+        founding.greeted(hello);
+      },
+      onParted: (hello) => history.parted(hello),
+      ...observers,
+      onRefused: (refusal) => {
+        const why = rejectionByPeer(refusal);
+        if (why !== null) onRejected(why);
+      },
+      logger: libraryLogger(logger),
+      ...(connect === undefined ? {} : { connect }),
+      ...(lookup === undefined ? {} : { lookup }),
+    },
+    {
+      ...transportOptions,
+      pingTimeoutMs: stalledAfterMs,
+      backPressureTimeoutMs: stalledAfterMs,
+      connectTimeoutMs: dialTimeoutMs,
+      handshakeTimeoutMs: dialTimeoutMs,
+      // Short enough to reconnect to a peer long before an election would be over.
+      backoffMaxMs: Math.min(Math.max(Math.floor(electionTimeoutMs / 4), 50), 2000),
+      // The peers of a member that restarts are in their backoff, so it does not wait for them to dial.
+      dialStaggerMs: 0,
+      refusedRetryMs: REFUSED_RETRY_MS,
+      ...(tls === undefined ? {} : { tls }),
+    },
+  );
+  return { transport, founding, incarnation: { bootCount, lifeId: claim.lifeId } };
+}

@@ -1,0 +1,114 @@
+/**
+ * The process while `decide` says to wait: it probes the other machines until there is another decision. It has no log
+ * and is not ready. Its peer port answers 404, and says that it never had a cluster.
+ */
+
+import assert from 'node:assert';
+import { setTimeout } from 'node:timers/promises';
+import type { Decision, DiskState, StartPlan } from '../bootstrap/decision.js';
+import { newStandbyInfo, readStandbyInfo, writeStandbyInfo } from '../directory/standby-info.js';
+import { lockStandby } from '../directory/standby-lock.js';
+import type { LocalMachine } from '../member/local-machine.js';
+import { unlessAborted } from '../runtime/waiting.js';
+import type { ModeEnd } from './mode.js';
+
+/** Machines that are started together need about this long. A reason that lasts longer is logged, once. */
+const PATIENCE_MS = 2000;
+
+export interface BootstrapHost {
+  /** Returns a function that probes the other machines, and decides. It never rejects. */
+  readonly newDecider: (disk: DiskState) => () => Promise<Decision>;
+  /** The pause between two probes. */
+  readonly intervalMs: number;
+  readonly onWait: (reason: string) => void;
+  readonly onEnd?: () => void;
+}
+
+/** Throws if the disk cannot be used. */
+export async function waitToBootstrap(machine: LocalMachine, host: BootstrapHost): Promise<BootstrapMode> {
+  const { disk, options } = machine;
+  const unlock = await lockStandby(options.dataDir, disk);
+  try {
+    // The registration is durable before it is announced: after a crash, this machine must find the member that was made for it.
+    const info = (await readStandbyInfo(options.dataDir, disk)) ?? newStandbyInfo(null);
+    await writeStandbyInfo(options.dataDir, info, disk);
+    return new BootstrapMode(machine, host, info.registration, unlock);
+  } catch (error) {
+    await unlock();
+    throw error;
+  }
+}
+
+export class BootstrapMode {
+  readonly kind = 'bootstrap';
+  readonly memberId = 0;
+  /** Never resolves: the next mode joins the cluster. */
+  readonly joined = new Promise<void>(() => undefined);
+  readonly ended: Promise<ModeEnd>;
+  readonly #machine: LocalMachine;
+  readonly #host: BootstrapHost;
+  readonly #registration: string;
+  readonly #abort = new AbortController();
+  /** The latest `Wait.view`, which the peer port tells the other machines. */
+  #view: string | undefined;
+
+  constructor(machine: LocalMachine, host: BootstrapHost, registration: string, unlock: () => Promise<void>) {
+    this.#machine = machine;
+    this.#host = host;
+    this.#registration = registration;
+    machine.endpoint.standBy(() => ({ kind: 'none', registration, view: this.#view }));
+    machine.logger.info(
+      { machines: machine.options.namedUrls },
+      'asking the other machines whether there is a cluster',
+    );
+    this.ended = this.#run()
+      .catch((error: unknown): ModeEnd => ({ kind: 'failed', error }))
+      // If this fails, the lock is released when the process exits.
+      .finally(() => unlock().catch(() => undefined));
+  }
+
+  stop(): void {
+    this.#abort.abort();
+  }
+
+  async #run(): Promise<ModeEnd> {
+    const { disk, endpoint, options } = this.#machine;
+    const plan = await this.#wait().finally(() => {
+      endpoint.release();
+      this.#host.onEnd?.();
+    });
+    if (plan === null) return { kind: 'stopped' };
+    if (plan.kind !== 'standby') return { kind: 'activated', plan };
+    const info = { registration: this.#registration, cluster: plan.cluster };
+    await writeStandbyInfo(options.dataDir, info, disk);
+    return { kind: 'exists' };
+  }
+
+  /** Null if the mode is stopped. */
+  async #wait(): Promise<StartPlan | null> {
+    const { signal } = this.#abort;
+    const { newDecider, intervalMs, onWait } = this.#host;
+    const standby = { registration: this.#registration, cluster: null };
+    const decide = newDecider({ hasLog: false, standby, isUnused: true });
+    let wait = { topic: '', sinceMs: 0 };
+    const logged = new Set<string>();
+    while (true) {
+      // A stop does not wait for name servers or machines that are unreachable.
+      const decision = await unlessAborted(decide(), signal);
+      if (decision === null) return null;
+      if (decision.kind === 'refuse') throw decision.error;
+      assert(decision.kind !== 'ask' && decision.kind !== 'reopen', `a waiting machine cannot ${decision.kind}`);
+      if (decision.kind !== 'wait') return decision;
+      const { reason, topic, view } = decision;
+      this.#view = view ?? this.#view;
+      onWait(`waiting: ${reason}`);
+      if (topic !== wait.topic) wait = { topic, sinceMs: performance.now() };
+      if (performance.now() - wait.sinceMs >= PATIENCE_MS && !logged.has(topic)) {
+        logged.add(topic);
+        this.#machine.logger.warn(`waiting: ${reason}`);
+      }
+      await setTimeout(intervalMs, undefined, { signal }).catch(() => undefined);
+      if (signal.aborted) return null;
+    }
+  }
+}

@@ -1,0 +1,42 @@
+/**
+ * The mode of a process: a peer, which keeps the log, or a standby, which forwards clients to the cluster. The process
+ * changes between them without a restart; its ports stay bound.
+ */
+
+import type { MemberPlan } from '../bootstrap/decision.js';
+import type { ClusterReport } from '../records/member-view.js';
+
+/** Why a mode has ended. */
+export type ModeEnd =
+  | { readonly kind: 'stopped' }
+  /** The outcome of a write or an apply is unknown: the next start continues from what is on disk. */
+  | { readonly kind: 'failed'; readonly error: unknown }
+  /** The peer was removed from the cluster. `cluster` is what it knew last; null if it knew nothing. */
+  | {
+      readonly kind: 'removed';
+      readonly cluster: ClusterReport | null;
+      /** Set if it was not removed, but its data directory has no place in the cluster. */
+      readonly reason?: string;
+    }
+  /** The peer's data directory is an older copy of itself. It must be opened again as such. */
+  | { readonly kind: 'rolled-back'; readonly forgotten: string }
+  /** The peer's state on disk was marked as damaged, or replaced. The member must be opened again. */
+  | { readonly kind: 'damaged' }
+  /** A machine that waited to bootstrap has learned that the cluster exists, and the standby file says so. */
+  | { readonly kind: 'exists' }
+  /** The mode was closed so that the machine can change its cluster. */
+  | { readonly kind: 'closed' }
+  /** A standby, or a machine that waited to bootstrap, is to start as a member. */
+  | { readonly kind: 'activated'; readonly plan: MemberPlan };
+
+export interface Mode {
+  readonly kind: 'peer' | 'standby';
+  /** 0 on a standby. */
+  readonly memberId: number;
+  /** Resolves when there is a leader that knows this machine as it is now. Never rejects. */
+  readonly joined: Promise<void>;
+  /** Resolves when everything but the ports is closed; never rejects. */
+  readonly ended: Promise<ModeEnd>;
+  /** Finishes the open requests and then ends the mode; wait for `ended`. */
+  stop(): void;
+}

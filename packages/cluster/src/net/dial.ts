@@ -1,0 +1,28 @@
+/** How this machine connects to others. */
+import type { LookupFunction } from 'node:net';
+import type { ConnectionOptions } from 'node:tls';
+import type { Connect } from '@understudy/transport-ws';
+
+export interface DialTls extends Pick<ConnectionOptions, 'minVersion' | 'maxVersion'> {
+  readonly cert: string;
+  readonly key: string;
+  readonly ca?: string;
+  readonly allowPartialTrustChain?: boolean;
+}
+
+export interface Dial {
+  /** The TLS options for https; if undefined, Node's default CAs are trusted and no client certificate is sent. */
+  readonly tls: DialTls | undefined;
+  /** Undefined for the system's network. */
+  readonly connect: Connect | undefined;
+  /** Undefined for `dns.lookup`. Its time does not count towards the timeout of a dial. */
+  readonly lookup?: LookupFunction | undefined;
+  /** This machine's cluster secrets, if `survey` is to compare them with those of the machines that it asks. */
+  readonly secrets?: readonly Uint8Array[];
+  /** This machine's peer URL, if the machines that `survey` asks are to ask it in turn. */
+  readonly caller?: string;
+  /** For a host with client ports: the peer URLs that the one at `url` names. Never rejects. */
+  readonly locate?: (url: string, dial: Dial, timeoutMs: number) => Promise<string[]>;
+}
+
+export const PLAIN_DIAL: Dial = { tls: undefined, connect: undefined };

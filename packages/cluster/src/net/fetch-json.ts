@@ -1,0 +1,108 @@
+/** One HTTP request to another machine, answered in JSON, with limits on bytes, time and redirects. */
+
+import dns from 'node:dns';
+import { type IncomingHttpHeaders, type IncomingMessage, request as requestHttp } from 'node:http';
+import { request as requestHttps } from 'node:https';
+import type { LookupFunction } from 'node:net';
+import type { Dial, DialTls } from './dial.js';
+
+const MAX_ANSWER_BYTES = 4 * 1024 * 1024;
+
+export interface FetchOptions {
+  /** The timeout, which excludes the DNS lookup. */
+  readonly timeoutMs: number;
+  readonly dial: Pick<Dial, 'connect' | 'lookup'> & { readonly tls: Partial<DialTls> | undefined };
+  /** Default: POST with a body, else GET. */
+  readonly method?: string;
+  readonly body?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  /** The most redirects to follow; 0 by default. */
+  readonly redirects?: number;
+}
+
+export interface Fetched {
+  readonly status: number;
+  readonly headers: IncomingHttpHeaders;
+  /** Null unless the status is 200 and the body is within the limit. */
+  readonly json: unknown;
+}
+
+/** Null if there is no usable answer: no connection, not JSON over HTTP, too large, too late. Never rejects. */
+export async function fetchJson(url: string, options: FetchOptions): Promise<unknown> {
+  return (await fetchAnswer(url, options).catch(() => null))?.json ?? null;
+}
+
+/** Rejects if there is no answer in time, or if it has status 200 and is not JSON. */
+export async function fetchAnswer(url: string, options: FetchOptions): Promise<Fetched> {
+  const late = new AbortController();
+  const startTimer = () => setTimeout(() => late.abort(), options.timeoutMs);
+  let timer = startTimer();
+  const lookup: LookupFunction = (host, hints, done) => {
+    clearTimeout(timer);
+    (options.dial.lookup ?? dns.lookup)(host, hints, (...answer) => {
+      timer = startTimer();
+      done(...answer);
+    });
+  };
+  try {
+    return await ask(new URL(url), { ...options, dial: { ...options.dial, lookup } }, late.signal);
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+async function ask(url: URL, options: FetchOptions, signal: AbortSignal): Promise<Fetched> {
+  const response = await send(url, options, signal);
+  const { statusCode: status = 0, headers } = response;
+  const redirectsLeft = options.redirects ?? 0;
+  if (status >= 300 && status < 400 && headers.location !== undefined && redirectsLeft > 0) {
+    response.resume();
+    return ask(new URL(headers.location, url), { ...options, redirects: redirectsLeft - 1 }, signal);
+  }
+  if (status !== 200) {
+    response.resume();
+    return { status, headers, json: null };
+  }
+  const body = await readBounded(response);
+  return { status, headers, json: body === null ? null : JSON.parse(body) };
+}
+
+function send(
+  url: URL,
+  { body, method = body === undefined ? 'GET' : 'POST', headers = {}, dial: { connect, lookup, tls } }: FetchOptions,
+  signal: AbortSignal,
+): Promise<IncomingMessage> {
+  return new Promise((resolve, reject) => {
+    const options = {
+      method,
+      headers,
+      signal,
+      lookup,
+      ...(connect === undefined ? { agent: false } : { createConnection: connect }),
+    };
+    const request =
+      url.protocol === 'https:'
+        ? requestHttps(url, { ...options, ...tls }, resolve)
+        : requestHttp(url, options, resolve);
+    request.on('error', reject);
+    request.end(body);
+  });
+}
+
+/** Null if the body is longer than any cluster's members need. */
+async function readBounded(response: IncomingMessage): Promise<string | null> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of response as AsyncIterable<Buffer>) {
+    bytes += chunk.length;
+    if (bytes > MAX_ANSWER_BYTES) return null;
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks).toString('utf8');
+}
+
+/** Describes why `fetchAnswer` failed. */
+export function causeOf(error: Error, timeoutMs: number): string {
+  if (error instanceof AggregateError) return causeOf(error.errors[0], timeoutMs);
+  return error.name === 'AbortError' ? `no answer within ${timeoutMs} ms` : error.message;
+}

@@ -1,0 +1,50 @@
+/** The stream of one machine to this member, and what the machine has proved on it. */
+
+import type { KeptData } from '../identity/set-aside-data.js';
+import { newChallenge, provesAny, splitProofs } from '../peers/secret-proof.js';
+import type { StandbyInstruction, StandbyReport } from '../records/standby-messages.js';
+import type { StandbyReportRecord } from '../records/standby-record.js';
+import type { Evidence } from './standby-trust.js';
+
+export interface InstructionSink {
+  send(message: StandbyInstruction): boolean;
+  end(error?: unknown): void;
+}
+
+export class StandbyStream {
+  /** Why the machine could not vote; empty if it could, undefined until it has been inspected. */
+  unfit: string | undefined;
+  readonly sink: InstructionSink;
+  /** Null until a report was admitted. */
+  report: StandbyReportRecord | null = null;
+  /** From the last report. It is not replicated. */
+  keptData: KeptData | null = null;
+  /** The credentials that came with the last report. */
+  evidence: Evidence = 'nothing';
+  /** The last instruction for a registered standby; null before the first. */
+  told: Pick<StandbyInstruction, 'reserved' | 'untrusted'> | null = null;
+  readonly #certified: boolean;
+  #challenge: Uint8Array | null = null;
+
+  /** `certified`: the connection has a checked peer certificate. */
+  constructor(sink: InstructionSink, certified: boolean) {
+    this.sink = sink;
+    this.#certified = certified;
+  }
+
+  /** Sets `evidence` and returns null, or returns the challenge that the machine must answer first. */
+  examine(report: StandbyReport, secrets: readonly Uint8Array[]): Uint8Array | null {
+    const { proof } = report;
+    if (this.#certified) this.evidence = 'certificate';
+    else if (proof === undefined) this.evidence = 'nothing';
+    else if (secrets.length === 0) this.evidence = 'unchecked-secret';
+    else if (this.#challenge === null) {
+      this.#challenge = newChallenge();
+      return this.#challenge;
+    } else {
+      const proofs = [proof, ...splitProofs(report.moreProofs)];
+      this.evidence = provesAny(proofs, secrets, this.#challenge, report) ? 'secret' : 'other-secret';
+    }
+    return null;
+  }
+}

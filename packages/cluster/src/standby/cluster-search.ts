@@ -1,0 +1,57 @@
+/**
+ * Asks machines for their cluster, by peer URLs or client URLs, and does not wait for unreachable ones if another has
+ * answered.
+ */
+
+import type { Destination } from '../net/addresses.js';
+import type { Dial } from '../net/dial.js';
+import { askMachine, hasCurrentAddresses } from '../peers/ask-machine.js';
+import { type Answer, reportsIn, someDestinations } from '../peers/discovery.js';
+import type { ClusterReport } from '../records/member-view.js';
+import type { Find } from './standby-loop.js';
+
+/** After a report that names a leader, others may still come for so long: they may be newer. */
+const GRACE_MS = 200;
+
+/** `clientDial` is for client ports, which may have other certificates than peer ports. */
+export function searchCluster(peerDial: Dial, clientDial: Dial = peerDial): Find {
+  const askOne = async (destination: Destination, onFailure: (cause: string) => void): Promise<ClusterReport[]> => {
+    const { url } = destination;
+    const answers = await askMachine(destination, peerDial, clientDial);
+    const usable = answers.filter((answer) => answer.kind === 'member' && hasCurrentAddresses(answer));
+    for (const failed of answers.filter((answer) => !usable.includes(answer)))
+      onFailure(`${failed.url}${failed.url === url ? '' : `, which ${url} names`}: ${causeIn(failed)}`);
+    return reportsIn(usable);
+  };
+  const askName = async (url: string, onFailure: (cause: string) => void): Promise<ClusterReport[]> => {
+    const found = await someDestinations(url, peerDial);
+    if (typeof found !== 'string') return gather(found.map((destination) => askOne(destination, onFailure)));
+    onFailure(`${url}: ${found}`);
+    return [];
+  };
+  return (urls, onFailure = () => undefined) => gather(urls.map((url) => askName(url, onFailure)));
+}
+
+function causeIn(answer: Answer): string {
+  if ('cause' in answer) return answer.cause;
+  if (answer.kind === 'member') return 'it has a new address, and no leader yet';
+  return answer.kind === 'remembers'
+    ? 'it is not a member, and the members that it knows do not answer'
+    : 'it has no cluster';
+}
+
+function gather(asked: readonly Promise<ClusterReport[]>[]): Promise<ClusterReport[]> {
+  return new Promise((resolve) => {
+    const reports: ClusterReport[] = [];
+    let grace: NodeJS.Timeout | undefined;
+    const finish = (): void => {
+      clearTimeout(grace);
+      resolve([...reports]);
+    };
+    const take = (answered: readonly ClusterReport[]): void => {
+      reports.push(...answered);
+      if (answered.some(({ leaderId }) => leaderId !== '')) grace ??= setTimeout(finish, GRACE_MS);
+    };
+    void Promise.all(asked.map((one) => one.then(take))).then(finish);
+  });
+}

@@ -1,0 +1,26 @@
+/** What this package needs of the replicated state of a member. The host stores the tables beside its own data. */
+
+import type { ConfState, SnapshotMeta } from '@understudy/raft-core';
+import type { StateMachine } from '@understudy/raft-node';
+import type { ClusterTables } from './conf-changes.js';
+
+export interface MemberState extends ClusterTables, Pick<StateMachine, 'durable' | 'flush'> {
+  /** Index, term and configuration of the last applied entry. */
+  readonly applied: SnapshotMeta;
+  readonly confState: ConfState;
+  /** The cluster version, which says what members may propose, send and store. */
+  readonly version: number;
+  /** A table may have changed. Emitted after the turn that applied the change. */
+  on(event: keyof ClusterTables, listener: () => void): unknown;
+  /** The state on disk has failed, so the member must stop. */
+  on(event: 'failure', listener: (error: Error) => void): unknown;
+  emit(event: 'failure', error: Error): unknown;
+}
+
+/** The newest peer protocol of the release that brought each version of the cluster. */
+const PROTOCOLS = [1, 3, 4, 5, 6] as const;
+
+/** The peer protocol that a machine must support to become a member of a cluster of this version. */
+export function protocolOf(version: number): number {
+  return PROTOCOLS[version - 1] as number;
+}
