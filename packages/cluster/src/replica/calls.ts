@@ -1,0 +1,156 @@
+/** Takes a user's call to where it is answered, in whatever role the machine has, and retries it while that is safe. */
+
+import { setTimeout } from 'node:timers/promises';
+import { CallChannel } from '../channel/call-channel.js';
+import { toClusterError } from '../channel/to-cluster-error.js';
+import { memberReport } from '../member/start-member.js';
+import type { BootstrapMode } from '../modes/bootstrap-mode.js';
+import type { ClusterReport } from '../records/member-view.js';
+import { ClusterError, invalidArgument } from '../runtime/errors.js';
+import { backoffMs, unlessAborted } from '../runtime/waiting.js';
+import { encodeEntry, USER_COMMAND } from '../state/cluster-state-machine.js';
+import type { ReplicaState } from '../state/contracts.js';
+import type { LeaderRequest } from './leader-requests.js';
+import type { ReplicaMember, ReplicaRequest } from './member-mode.js';
+import { MAX_COMMAND_BYTES } from './open-member.js';
+import { checkedInteger, type ReplicaConfig } from './options.js';
+import type { CallOptions } from './replica.js';
+import type { ReplicaStandby } from './standby-mode.js';
+
+const RETRY = { baseMs: 10, maxMs: 100 };
+/** These may be sent again even if their outcome is unknown. */
+const IDEMPOTENT: readonly ReplicaRequest['kind'][] = ['list', 'explain', 'promote', 'leave'];
+
+export interface CallsDeps<State extends ReplicaState> {
+  readonly mode: () => ReplicaMember<State> | ReplicaStandby | BootstrapMode | null;
+  readonly waitsFor: () => string | null;
+  /** Why no call is accepted any more; null while the replica runs. */
+  readonly endError: () => ClusterError | null;
+}
+
+export class Calls<State extends ReplicaState> {
+  readonly #deps: CallsDeps<State>;
+  readonly #config: ReplicaConfig;
+  readonly #defaultTimeoutMs: number;
+  #channel: CallChannel<ReplicaRequest> | null = null;
+
+  constructor(deps: CallsDeps<State>, config: ReplicaConfig) {
+    this.#deps = deps;
+    this.#config = config;
+    this.#defaultTimeoutMs = 5000 + 2 * config.electionTimeoutMs;
+  }
+
+  async propose(command: Uint8Array, options?: CallOptions): Promise<unknown> {
+    if (!(command instanceof Uint8Array)) throw invalidArgument('command', 'must be a Uint8Array');
+    if (command.length > MAX_COMMAND_BYTES)
+      throw new ClusterError('too-large', `the command has ${command.length} bytes, and may have ${MAX_COMMAND_BYTES}`);
+    const entry = encodeEntry(USER_COMMAND, command);
+    return await this.retry(options, false, (timeoutMs) => {
+      const mode = this.#deps.mode();
+      if (mode?.kind === 'peer' && mode.isServing) return mode.member.node.propose(entry, { timeoutMs });
+      return this.#toLeader({ kind: 'propose' }, entry, timeoutMs);
+    });
+  }
+
+  async read<Value>(query: (state: State) => Value, options?: CallOptions): Promise<Value> {
+    if (typeof query !== 'function') throw invalidArgument('query', 'must be a function');
+    const outcome = await this.retry(options, true, async (timeoutMs) => {
+      const mode = this.#deps.mode();
+      if (mode?.kind === 'standby' && mode.loop.cluster?.members.length) throw standbyError(mode.loop.cluster);
+      if (mode?.kind !== 'peer' || !mode.isServing) throw this.#unavailable();
+      await mode.member.node.readBarrier({ timeoutMs });
+      const { readable } = mode.member.state;
+      if (readable === null) throw new ClusterError('unavailable', 'the state is being replaced');
+      // The query's own error must be neither converted nor retried.
+      try {
+        return { value: query(readable) };
+      } catch (error) {
+        return { error };
+      }
+    });
+    if ('error' in outcome) throw outcome.error;
+    return outcome.value;
+  }
+
+  ask<Answer>(request: LeaderRequest, options?: CallOptions): Promise<Answer> {
+    return this.retry(
+      options,
+      IDEMPOTENT.includes(request.kind),
+      (timeoutMs) => this.#toLeader(request, undefined, timeoutMs) as Promise<Answer>,
+    );
+  }
+
+  /** Repeats `attempt` while it fails with `unavailable`, unless it may have taken effect. It gets the time that is left. */
+  async retry<Value>(
+    options: CallOptions | undefined,
+    isIdempotent: boolean,
+    attempt: (timeoutMs: number) => Promise<Value>,
+  ): Promise<Value> {
+    const signal = options?.signal;
+    let leftMs = checkedInteger('timeoutMs', options?.timeoutMs ?? this.#defaultTimeoutMs, 1);
+    const untilMs = performance.now() + leftMs;
+    let outcome: ClusterError['outcome'] = 'not-applied';
+    for (let failures = 1; ; failures += 1) {
+      const ended = this.#deps.endError();
+      if (ended !== null) throw new ClusterError(ended.code, ended.message, { cause: ended.cause, outcome });
+      if (signal?.aborted) throw abortError(signal, outcome);
+      try {
+        return await (signal === undefined ? attempt(leftMs) : abortable(attempt(leftMs), signal));
+      } catch (cause) {
+        const error = toClusterError(cause);
+        if (error.outcome === 'unknown') outcome = 'unknown';
+        const mayRetry = error.code === 'unavailable' && (isIdempotent || outcome === 'not-applied');
+        if (mayRetry) await setTimeout(backoffMs(failures, RETRY));
+        leftMs = Math.ceil(untilMs - performance.now());
+        if (mayRetry && leftMs > RETRY.maxMs) continue;
+        throw error.outcome === outcome ? error : new ClusterError(error.code, error.message, { cause, outcome });
+      }
+    }
+  }
+
+  /** Calls that were sent may still be answered. */
+  close(): void {
+    this.#channel?.retire();
+  }
+
+  #toLeader(request: ReplicaRequest, entry: Uint8Array | undefined, timeoutMs: number): Promise<unknown> {
+    const mode = this.#deps.mode();
+    if (mode?.kind === 'peer' && mode.member.node.isLeader) return mode.answer(request, entry, timeoutMs);
+    // Only a registration shows that the leader belongs to this standby's cluster, and not to a copy of it.
+    const cluster =
+      mode?.kind === 'peer'
+        ? memberReport(mode.member)
+        : mode?.kind === 'standby' && mode.loop.registered
+          ? mode.loop.cluster
+          : null;
+    const url = cluster?.members.find(({ id }) => id === cluster.leaderId)?.peerUrls[0];
+    if (cluster === null || url === undefined) throw this.#unavailable();
+    if (this.#channel?.url !== url || this.#channel.isClosed) {
+      this.#channel?.retire();
+      this.#channel = new CallChannel(url, this.#config.secret, this.#config.dial);
+    }
+    return this.#channel.call({ clusterId: cluster.clusterId, request, timeoutMs }, entry);
+  }
+
+  #unavailable(): ClusterError {
+    return new ClusterError('unavailable', this.#deps.waitsFor() ?? 'the leader is changing');
+  }
+}
+
+function standbyError({ members }: ClusterReport): ClusterError {
+  const voters = members.flatMap(({ isLearner, peerUrls }) => (isLearner ? [] : peerUrls)).sort();
+  return new ClusterError('standby', `a standby has no state; read on a voter: ${voters.join(', ')}`, { voters });
+}
+
+async function abortable<Value>(work: Promise<Value>, signal: AbortSignal): Promise<Value> {
+  const done = await unlessAborted(
+    work.then((value) => ({ value })),
+    signal,
+  );
+  if (done === null) throw abortError(signal, 'unknown');
+  return done.value;
+}
+
+function abortError({ reason }: AbortSignal, outcome: ClusterError['outcome']): ClusterError {
+  return new ClusterError('aborted', 'the call was aborted', { cause: reason, outcome });
+}

@@ -1,0 +1,55 @@
+/** The bootstrap decision for a replica, which finds the other machines by `peers`. */
+
+import { decideByList, decideRole, remainStandby } from '../bootstrap/decide.js';
+import {
+  ASK,
+  type BootstrapOptions,
+  type Decision,
+  type DiskState,
+  type ProbeResult,
+  type Refusal,
+} from '../bootstrap/decision.js';
+import { joinOrStandBy } from '../bootstrap/existing-cluster.js';
+import { probeMachines } from '../bootstrap/probe.js';
+import { formatId, randomId } from '../records/member-id.js';
+import { DEFAULT_ADVICE } from '../runtime/advice.js';
+import { ClusterError } from '../runtime/errors.js';
+import { DEFAULT_VOTERS, type ReplicaConfig } from './options.js';
+
+/** Returns a function that probes the peers, unless the directory knows its cluster, and decides. */
+export function newDecider(
+  { url, peers, secret, dial, policySettings }: ReplicaConfig,
+  disk: DiskState,
+): () => Promise<Decision> {
+  const { activeSize } = policySettings;
+  const options: BootstrapOptions = {
+    peerUrls: [url],
+    initialUrls: peers.slice(0, typeof activeSize === 'number' ? activeSize : DEFAULT_VOTERS),
+    needsInitialOnly: false,
+    nonce: formatId(randomId()),
+    advice: DEFAULT_ADVICE,
+  };
+  return async () => {
+    const byDisk = decideRole(disk, null, options, () => ASK);
+    if (byDisk.kind !== 'ask') return byDisk;
+    const answers = await probeMachines(
+      peers.filter((peer) => peer !== url),
+      { ...dial, secrets: [secret] },
+    );
+    return decideRole(disk, answers, options, ({ standby, isUnused }) => {
+      const refusal = refuseWrongSecret(answers);
+      if (refusal !== null) return refusal;
+      if (isUnused && options.initialUrls.includes(url))
+        return decideByList(standby?.registration ?? '', answers, options);
+      return standby === null ? joinOrStandBy(answers.reports, options) : remainStandby(answers);
+    });
+  };
+}
+
+/** One member with another secret may be the one that is wrong. */
+function refuseWrongSecret({ machines, referred = [] }: ProbeResult): Refusal | null {
+  const members = [...machines, ...referred].filter(({ kind }) => kind === 'member');
+  if (members.length === 0 || !members.every(({ secretDiffers }) => secretDiffers)) return null;
+  const urls = members.map(({ url }) => url).join(', ');
+  return { kind: 'refuse', error: new ClusterError('wrong-secret', `the cluster at ${urls} has a different secret`) };
+}

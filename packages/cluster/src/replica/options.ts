@@ -1,0 +1,207 @@
+/** The options of a replica, with their defaults and checks. */
+
+import { resolve } from 'node:path';
+import { createSecureContext } from 'node:tls';
+import { inspect } from 'node:util';
+import type { PolicyBasis, PolicySettings } from '@understudy/membership';
+import { definedSettings, faultOfPolicy } from '../ladder/current-policy.js';
+import type { MemberSettings } from '../member/local-member.js';
+import type { Dial, DialTls } from '../net/dial.js';
+import { canonicalUrl, hostOf, isWildcard } from '../net/urls.js';
+import { invalidArgument } from '../runtime/errors.js';
+import type { Logger } from '../runtime/logger.js';
+import type { ReplicaState, StateFactory } from '../state/contracts.js';
+
+/** Gets the fields of a line and its text; an error is in the field `err`. A pino logger fits, and so does `console`. */
+export type ReplicaLogger = Readonly<
+  Record<'debug' | 'info' | 'warn' | 'error', (fields: object, text: string) => void>
+>;
+
+/** Certificates and key in PEM. */
+export interface ReplicaTls {
+  /** This machine's certificate, valid for the host of its `url`. */
+  readonly cert: string | Uint8Array;
+  readonly key: string | Uint8Array;
+  /** The CA of the other machines. Default: those that Node trusts. */
+  readonly ca?: string | Uint8Array;
+}
+
+export interface ReplicaOptions<State extends ReplicaState = ReplicaState> {
+  /** Where this machine keeps its log and its state. It is created if it does not exist. */
+  readonly directory: string;
+  /** The URL at which the other machines reach this one: `http://HOST:PORT`, or `https:` with `tls`. */
+  readonly url: string;
+  /**
+   * The URLs of some machines of the cluster. To bootstrap one, give its first machines the same list, with their own
+   * URLs: once all have answered that they never had a cluster, the first `activeSize` in sorted order become voters. A
+   * machine that is not in its own list only joins.
+   */
+  readonly peers: readonly string[];
+  /** The same on all machines; at least 16 bytes. White space around a string is ignored. It is never sent. */
+  readonly secret: string | Uint8Array;
+  readonly state: StateFactory<State>;
+  /** The policy of a new cluster; `setPolicy` changes it later. `activeSize`, the number of voters, is 3 by default. */
+  readonly policy?: PolicySettings;
+  /** For messages. Default: the host and port of `url`. */
+  readonly name?: string;
+  /** Machines of one zone may fail together, so the leader spreads the voters over zones. */
+  readonly zone?: string;
+  /** The address to bind, if it is not that of `url`, as behind a port mapping. */
+  readonly listen?: { readonly host?: string; readonly port?: number };
+  /** Encrypts all connections. Without it, they are only authenticated. */
+  readonly tls?: ReplicaTls;
+  /** Default 100. At least the round trip between two machines. */
+  readonly heartbeatIntervalMs?: number;
+  /** The silence after which a leader is replaced. Default: ten heartbeat intervals; at least five. */
+  readonly electionTimeoutMs?: number;
+  /** The log is compacted after this many entries, and keeps half as many. Default 10,000. */
+  readonly snapshotEntries?: number;
+  /** Default: warnings and errors go to standard error. */
+  readonly logger?: ReplicaLogger;
+}
+
+export interface ReplicaConfig<State extends ReplicaState = ReplicaState> extends MemberSettings {
+  readonly url: string;
+  /** Sorted. */
+  readonly peers: readonly string[];
+  readonly secret: Uint8Array;
+  readonly state: StateFactory<State>;
+  readonly listen: { readonly host: string; readonly port: number };
+  readonly dial: Dial;
+  readonly logger: Logger;
+}
+
+export const DEFAULT_VOTERS = 3;
+/** As a time, it is over eleven days, and fits a timer. */
+export const MAX_INTEGER = 1_000_000_000;
+const MIN_SECRET_BYTES = 16;
+const MAX_LABEL_CHARACTERS = 100;
+
+/** Throws `invalid-argument`. */
+export function resolveOptions<State extends ReplicaState>(options: ReplicaOptions<State>): ReplicaConfig<State> {
+  const storage = resolveStorage(options);
+  const {
+    directory: _directory,
+    state: _state,
+    url: ownUrl,
+    peers,
+    secret,
+    policy = {},
+    name,
+    zone = '',
+    listen,
+    tls,
+    heartbeatIntervalMs = 100,
+    electionTimeoutMs = 10 * heartbeatIntervalMs,
+    snapshotEntries = 10_000,
+    logger,
+    ...others
+  } = options;
+  for (const unknown of Object.keys(others)) throw invalidArgument(unknown, 'there is no such option');
+  const url = checkedUrl('url', ownUrl);
+  if (!Array.isArray(peers) || peers.length === 0)
+    throw invalidArgument('peers', 'must be an array of at least one URL');
+  const basis = {
+    snapshotCount: checkedInteger('snapshotEntries', snapshotEntries, 10),
+    catchUpEntries: Math.floor(snapshotEntries / 2),
+  };
+  const label = name === undefined ? new URL(url).host : checkedLabel('name', name);
+  return {
+    ...storage,
+    ...basis,
+    url,
+    peers: [...new Set(peers.map((peer) => checkedUrl('peers', peer)))].sort(),
+    secret: checkedSecret(secret),
+    policySettings: { activeSize: DEFAULT_VOTERS, ...checkedPolicy(policy, basis) },
+    name: label,
+    zone: checkedLabel('zone', zone),
+    listen: { host: listen?.host ?? hostOf(url), port: listen?.port ?? Number(url.split(':').at(-1)) },
+    dial: { tls: checkedTls(tls, url), connect: undefined },
+    heartbeatIntervalMs: checkedInteger('heartbeatIntervalMs', heartbeatIntervalMs, 1),
+    electionTimeoutMs: checkedInteger('electionTimeoutMs', electionTimeoutMs, 5 * heartbeatIntervalMs),
+    logger: checkedLogger(logger ?? defaultLogger(label)),
+    advertiseClientUrls: [],
+    strictReconfigCheck: true,
+  };
+}
+
+export function resolveStorage<State extends ReplicaState>(
+  options: Pick<ReplicaOptions<State>, 'directory' | 'state'>,
+): Pick<ReplicaConfig<State>, 'dataDir' | 'state'> {
+  if (typeof options?.directory !== 'string' || options.directory === '')
+    throw invalidArgument('directory', 'must be a path');
+  if (typeof options.state !== 'function')
+    throw invalidArgument('state', 'must be a function that returns a new state');
+  return { dataDir: resolve(options.directory), state: options.state };
+}
+
+/** Returns the form in which URLs are stored and compared. */
+export function checkedUrl(name: string, text: string): string {
+  const url = URL.canParse(text) ? new URL(text) : null;
+  if (url === null || !/^https?:$/.test(url.protocol) || url.href !== `${url.origin}/`)
+    throw invalidArgument(name, `${JSON.stringify(text)} is not of the form http://HOST:PORT`);
+  if (url.port === '0' || isWildcard(url.href))
+    throw invalidArgument(name, `no other machine can dial ${url.origin}; the address to bind is the option listen`);
+  return canonicalUrl(url);
+}
+
+export function checkedInteger(name: string, value: number, min: number): number {
+  if (Number.isInteger(value) && value >= min && value <= MAX_INTEGER) return value;
+  throw invalidArgument(name, `must be an integer from ${min} to ${MAX_INTEGER}, not ${String(value)}`);
+}
+
+export function checkedPolicy(policy: PolicySettings, basis: PolicyBasis): PolicySettings {
+  const fault = typeof policy === 'object' && policy !== null ? faultOfPolicy(policy, basis) : 'must be an object';
+  if (fault !== null) throw invalidArgument('policy', fault);
+  return definedSettings(policy);
+}
+
+function checkedSecret(secret: string | Uint8Array): Uint8Array {
+  const bytes = typeof secret === 'string' ? Buffer.from(secret.trim()) : secret;
+  if (bytes instanceof Uint8Array && bytes.length >= MIN_SECRET_BYTES) return Buffer.from(bytes);
+  throw invalidArgument('secret', `needs at least ${MIN_SECRET_BYTES} bytes; make one with "openssl rand -base64 32"`);
+}
+
+function checkedLabel(name: string, text: string): string {
+  if (typeof text === 'string' && text.length <= MAX_LABEL_CHARACTERS && !/\p{Cc}/u.test(text)) return text;
+  throw invalidArgument(name, `must be one line of at most ${MAX_LABEL_CHARACTERS} characters`);
+}
+
+function checkedTls(tls: ReplicaTls | undefined, url: string): DialTls | undefined {
+  if (url.startsWith('https:') !== (tls !== undefined))
+    throw invalidArgument('tls', 'must be given with an https url, and only then');
+  if (tls === undefined) return undefined;
+  const text = (pem: string | Uint8Array): string => Buffer.from(pem).toString();
+  try {
+    const pems = { cert: text(tls.cert), key: text(tls.key), ...(tls.ca !== undefined && { ca: text(tls.ca) }) };
+    createSecureContext(pems);
+    return pems;
+  } catch (error) {
+    throw invalidArgument('tls', `needs a certificate and its key in PEM: ${(error as Error).message}`);
+  }
+}
+
+function defaultLogger(name: string): ReplicaLogger {
+  const ignore = (): void => undefined;
+  const write = (fields: object, text: string): void => {
+    const details =
+      Object.keys(fields).length === 0 ? '' : ` ${inspect(fields, { breakLength: Number.POSITIVE_INFINITY })}`;
+    process.stderr.write(`replica ${name}: ${text}${details}\n`);
+  };
+  return { debug: ignore, info: ignore, warn: write, error: write };
+}
+
+function checkedLogger(logger: ReplicaLogger): Logger {
+  const at = (level: keyof Logger) => {
+    if (typeof logger[level] !== 'function') throw invalidArgument('logger', `has no method ${level}`);
+    return (first: object | string, text = ''): void => {
+      try {
+        if (typeof first === 'string') logger[level]({}, first);
+        else logger[level](first, text);
+      } catch {
+        // A line may be logged in the middle of a step of Raft, which must not be cut short.
+      }
+    };
+  };
+  return { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error') };
+}

@@ -1,0 +1,69 @@
+/** The one port of a replica. It stays bound while the machine changes its role. */
+import { once } from 'node:events';
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { createServer as createTlsServer } from 'node:https';
+import type { Upgrade } from '../channel/channel.js';
+import { MEMBERS_PATH } from '../peers/discovery.js';
+import { type EndpointMember, PeerEndpoint } from '../peers/peer-endpoint.js';
+import { ClusterError } from '../runtime/errors.js';
+import type { ReplicaConfig } from './options.js';
+
+interface PortMember extends EndpointMember {
+  /** Returns false if the path is unknown. */
+  onUpgrade(upgrade: Upgrade): boolean;
+}
+
+const TIMEOUTS = { headersTimeout: 10_000, requestTimeout: 10_000 } as const;
+
+export class ReplicaPort extends PeerEndpoint<PortMember> {
+  readonly #config: ReplicaConfig;
+  readonly #server: Server;
+
+  constructor(config: ReplicaConfig) {
+    super([config.secret]);
+    const { tls } = config.dial;
+    this.#config = config;
+    this.advertisedUrl = config.url;
+    this.#server = tls === undefined ? createServer(TIMEOUTS) : createTlsServer({ ...TIMEOUTS, ...tls });
+    this.#server.on('request', (request, response) => this.#answer(request, response));
+    this.#server.on('upgrade', (...upgrade) => this.#upgrade(upgrade));
+  }
+
+  async listen(): Promise<void> {
+    const { listen, logger } = this.#config;
+    try {
+      await once(this.#server.listen(listen), 'listening');
+    } catch (cause) {
+      const { code, message } = cause as NodeJS.ErrnoException;
+      throw new ClusterError(
+        code === 'EADDRINUSE' ? 'in-use' : 'invalid-argument',
+        `cannot listen on ${listen.host}, port ${listen.port}: ${message}`,
+        { cause },
+      );
+    }
+    this.#server.on('error', (err) => logger.warn({ err }, 'could not accept a connection'));
+  }
+
+  close(): void {
+    this.release();
+    this.#server.close();
+    this.#server.closeAllConnections();
+  }
+
+  #answer(request: IncomingMessage, response: ServerResponse): void {
+    request.resume();
+    this.greet(request, response);
+    const report = this.backend?.clusterReport();
+    if (request.url !== MEMBERS_PATH || this.isStandingBy) response.writeHead(404).end();
+    else if (report) response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(report));
+    else response.writeHead(503).end();
+  }
+
+  #upgrade(upgrade: Upgrade): void {
+    if (this.backend?.onUpgrade(upgrade)) return;
+    const [, socket] = upgrade;
+    const status = this.backend === null && !this.isStandingBy ? '503 Service Unavailable' : '404 Not Found';
+    socket.on('error', () => socket.destroy());
+    socket.end(`HTTP/1.1 ${status}\r\nconnection: close\r\ncontent-length: 0\r\n\r\n`, () => socket.destroy());
+  }
+}

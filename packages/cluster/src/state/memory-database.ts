@@ -1,0 +1,73 @@
+/**
+ * Stores a `MemoryState` in one file. Numbers are little-endian.
+ *
+ *   crc32c of the rest u32 | length of the checkpoint u32 | checkpoint | state
+ */
+
+import { copyFile, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { crc32c, systemDisk } from '@understudy/store';
+import type { DatabaseState, LoggedCommand, MemoryState } from './contracts.js';
+
+const LENGTH_AT = 4;
+const HEADER_BYTES = 8;
+
+export class MemoryDatabase implements DatabaseState {
+  readonly #state: MemoryState;
+  readonly #file: string;
+  #checkpoint: Uint8Array | null = null;
+
+  private constructor(state: MemoryState, file: string) {
+    this.#state = state;
+    this.#file = file;
+  }
+
+  /** A damaged file counts as an empty state, and a copy of it is kept. */
+  static async open(state: MemoryState, directory: string): Promise<MemoryDatabase> {
+    const file = join(directory, 'memory');
+    const database = new MemoryDatabase(state, file);
+    const image = await systemDisk.read(file);
+    if (image !== null && !database.#load(Buffer.from(image))) await copyFile(file, `${file}.damaged`);
+    return database;
+  }
+
+  apply(command: LoggedCommand): unknown {
+    return this.#state.apply(command);
+  }
+
+  async commit(checkpoint: Uint8Array): Promise<void> {
+    const state = this.#state.serialize();
+    if (!(state instanceof Uint8Array)) throw new TypeError(`serialize must return bytes, not ${typeof state}`);
+    const image = Buffer.concat([Buffer.alloc(HEADER_BYTES), checkpoint, state]);
+    image.writeUInt32LE(checkpoint.length, LENGTH_AT);
+    image.writeUInt32LE(crc32c(image.subarray(LENGTH_AT)));
+    await systemDisk.write(this.#file, image, { sync: true });
+    this.#checkpoint = checkpoint;
+  }
+
+  checkpoint(): Uint8Array | null {
+    return this.#checkpoint;
+  }
+
+  backup(file: string): Promise<void> {
+    return copyFile(this.#file, file);
+  }
+
+  async install(file: string): Promise<void> {
+    if (!this.#load(await readFile(file))) throw new Error(`the snapshot ${file} is damaged`);
+    await systemDisk.rename(file, this.#file);
+  }
+
+  close(): void {
+    // No file stays open.
+  }
+
+  /** Returns false if the image is damaged. */
+  #load(image: Buffer): boolean {
+    if (image.length < HEADER_BYTES || image.readUInt32LE() !== crc32c(image.subarray(LENGTH_AT))) return false;
+    const end = HEADER_BYTES + image.readUInt32LE(LENGTH_AT);
+    this.#state.restore(image.subarray(end));
+    this.#checkpoint = Buffer.from(image.subarray(HEADER_BYTES, end));
+    return true;
+  }
+}

@@ -1,0 +1,1 @@
+export type { DatabaseState } from '../state/contracts.js';

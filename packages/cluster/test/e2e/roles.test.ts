@@ -1,0 +1,103 @@
+import { cp } from 'node:fs/promises';
+import { expect, it } from 'vitest';
+import { recoverReplica } from '../../src/index.js';
+import { type Machine, machines, PATIENCE, startAll } from '../machines.js';
+
+it('a standby forwards proposals, refuses reads, and replaces a lost voter from a snapshot', async () => {
+  const [a, b, c, d] = await machines(3);
+  await startAll([a, b, c, d]);
+  expect([await b.add('one'), await d.add('two')]).toEqual([1, 2]);
+  await expect(d.words()).rejects.toMatchObject({
+    code: 'standby',
+    outcome: 'not-applied',
+    voters: [a.url, b.url, c.url],
+  });
+  expect((await d.replica.members.list()).map(({ role }) => role)).toEqual(['voter', 'voter', 'voter', 'standby']);
+  await d.fill();
+  await a.replica.stop();
+  await d.becomes('voter');
+  expect(d.log).toContain('snapshot installed');
+  expect(await d.words()).toEqual(await b.words());
+  expect((await d.replica.explain()).decisions.join()).toContain(new URL(d.url).host);
+});
+
+it('a wiped voter returns as a new member, and all survive a restart with a longer list', async () => {
+  const [a, b, c, d, e] = await machines(3);
+  await startAll([a, b, c]);
+  await a.add('kept');
+  await a.wipe();
+  await a.start();
+  expect(a.replica.status().role).toBe('standby');
+  await a.becomes('voter');
+  const all = [a, b, c, d, e];
+  await Promise.all([a, b, c].map(({ replica }) => replica.stop()));
+  await startAll(all, { peers: all.map(({ url }) => url) });
+  expect(await e.add('new')).toBe(2);
+  expect(await a.words()).toEqual(['kept', 'new']);
+});
+
+it('an operator adds a learner, promotes it, and removes the leader, which stands by', async () => {
+  const [a, b, c, d] = await machines(3);
+  await startAll([a, b, c, d]);
+  await a.add('one');
+  await d.replica.members.addLearner(`${d.url}/`);
+  await d.becomes('learner');
+  expect(await d.words()).toEqual(['one']);
+  await expect(b.replica.members.addLearner(d.url)).rejects.toMatchObject({ code: 'refused', outcome: 'not-applied' });
+  await b.replica.setPolicy({ paused: true });
+  await b.replica.members.promote(d.url);
+  await d.becomes('voter');
+  const leader = [a, b, c, d].find(({ replica }) => replica.status().isLeader) as Machine;
+  await leader.replica.members.remove(leader.url);
+  await leader.becomes('standby');
+  expect(await leader.add('two')).toBe(2);
+  await expect(d.replica.members.promote(leader.url)).rejects.toMatchObject({ code: 'unknown-member' });
+});
+
+it('the last machine cannot leave; with a standby, it hands over its data and ends', async () => {
+  const [a, b, c] = await machines(1);
+  await startAll([a], { policy: { ...a.options.policy, activeSize: 1 } });
+  await a.add('one');
+  await expect(a.replica.leave()).rejects.toMatchObject({ code: 'refused' });
+  await startAll([b, c]);
+  await c.replica.leave();
+  await a.replica.leave();
+  await a.replica.ended;
+  expect(await b.words()).toEqual(['one']);
+  expect(await b.replica.members.list()).toMatchObject([{ url: b.url, role: 'voter', isLeader: true }]);
+});
+
+it('a survivor is recovered, its standby follows it, and a former voter is refused', async () => {
+  const [a, b, c, d] = await machines(3);
+  await startAll([a, b, c, d]);
+  await a.add('one');
+  await expect(recoverReplica(a.options)).rejects.toMatchObject({ code: 'in-use' });
+  await expect(recoverReplica(d.options)).rejects.toMatchObject({ code: 'unusable-directory' });
+  await Promise.all([a, b, c].map(({ replica }) => replica.stop()));
+  await recoverReplica(a.options);
+  await startAll([a]);
+  expect(await d.add('two')).toBe(2);
+  await expect(b.start()).rejects.toMatchObject({
+    code: 'unusable-directory',
+    message: expect.stringContaining('was recovered'),
+  });
+});
+
+it('the copy of a running member is refused, but a member may move', async () => {
+  const [a, b, c, d] = await machines(3);
+  await startAll([a, b, c], { policy: {} });
+  await c.add('one');
+  await c.replica.stop();
+  await cp(c.directory, d.directory, { recursive: true });
+  await startAll([c]);
+  await expect(d.start()).rejects.toMatchObject({
+    code: 'unusable-directory',
+    message: expect.stringContaining('is a copy'),
+  });
+  await c.replica.stop();
+  await d.start({ directory: c.directory });
+  await expect
+    .poll(() => a.replica.members.list(), PATIENCE)
+    .toContainEqual(expect.objectContaining({ url: d.url, role: 'voter' }));
+  expect(await d.words()).toEqual(['one']);
+});
