@@ -7,8 +7,8 @@ import {
   type DiskState,
   hasLog,
   type MemberPlan,
-  type Refusal,
   readDiskState,
+  type StartRefusal,
 } from '@understudy/cluster/internal';
 import { formatId, randomId } from '@understudy/state-machine';
 import type { Disk } from '@understudy/store';
@@ -21,7 +21,7 @@ import { markWiped, WipedError } from './wiped-mark.js';
 
 const RETRY_MS = 1000;
 
-type StartDecision = Exclude<Decision, Ask | Refusal>;
+type StartDecision = Exclude<Decision, Ask | StartRefusal>;
 
 export interface StartDeps {
   readonly disk: Disk;

@@ -7,8 +7,8 @@ import {
   type MemberPlan,
   ownEntries,
   planJoin,
-  type Refusal,
   refuseIfTwoClusters,
+  type StartRefusal,
 } from '@understudy/cluster/internal';
 import { clusterFromFlags, sameUrls } from '@understudy/data-dir';
 import { type ClusterReport, formatId, type MemberRecord, type MemberView } from '@understudy/state-machine';
@@ -88,7 +88,7 @@ export function startAsInitialMember(reports: readonly ClusterReport[], config: 
 }
 
 /** A member that has lost its data directory has lost its votes and acknowledgements: it must not vote again. */
-function refuseIfWiped(clusterId: number, known: readonly MemberView[], { dataDir }: Config): Refusal | null {
+function refuseIfWiped(clusterId: number, known: readonly MemberView[], { dataDir }: Config): StartRefusal | null {
   const started = known.find(({ directoryId }) => directoryId !== '');
   if (started === undefined) return null;
   return { kind: 'refuse', error: new WipedError(dataDir, { clusterId, memberId: Number.parseInt(started.id, 16) }) };

@@ -47,7 +47,7 @@ export interface BootstrapOptions {
   };
 }
 
-export type Decision = StartPlan | Reopen | Ask | Wait | Refusal;
+export type Decision = StartPlan | Reopen | Ask | Wait | StartRefusal;
 
 export type StartPlan = MemberPlan | StandbyPlan;
 
@@ -64,8 +64,8 @@ export interface MemberPlan extends KnownAtStart {
   readonly isFounding?: boolean;
   /** Why the new cluster must come from a backup, if it must not start empty. */
   readonly restoreReason?: string;
-/** The cluster that it then replaces. */
-readonly lostClusterId?: string;
+  /** The cluster that it then replaces. */
+  readonly lostClusterId?: string;
 }
 
 /** Start as a standby. */
@@ -98,7 +98,7 @@ export interface Wait {
 }
 
 /** Fail the start. */
-export interface Refusal {
+export interface StartRefusal {
   readonly kind: 'refuse';
   readonly error: Error;
 }

@@ -10,7 +10,7 @@ import type { Answer } from '../peers/discovery.js';
 import { formatId } from '../records/member-id.js';
 import type { ClusterReport, MemberView } from '../records/member-view.js';
 import { ClusterError } from '../runtime/errors.js';
-import type { BootstrapOptions, Decision, MemberPlan, Refusal, StandbyPlan } from './decision.js';
+import type { BootstrapOptions, Decision, MemberPlan, StandbyPlan, StartRefusal } from './decision.js';
 import { initialMembersIn } from './initial-members.js';
 
 /** Null if no member answers. `registration` is what this machine has told the others; empty if nothing yet. */
@@ -84,7 +84,7 @@ export function ownEntries(reports: readonly ClusterReport[], ownUrls: readonly 
   );
 }
 
-export function refuseIfTwoClusters(reports: readonly ClusterReport[]): Refusal | null {
+export function refuseIfTwoClusters(reports: readonly ClusterReport[]): StartRefusal | null {
   const [first] = reports;
   const other = reports.find(({ clusterId }) => clusterId !== first?.clusterId);
   if (first === undefined || other === undefined) return null;

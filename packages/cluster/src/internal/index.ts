@@ -10,9 +10,9 @@ export {
   type DiskWithoutLog,
   type MemberPlan,
   type ProbeResult,
-  type Refusal,
   type StandbyPlan,
   type StartPlan,
+  type StartRefusal,
   type Wait,
   waitFor,
 } from '../bootstrap/decision.js';
@@ -116,7 +116,7 @@ export { type LifecycleHost, MemberLifecycle, MemberRejectedError } from '../mod
 export type { Mode, ModeEnd } from '../modes/mode.js';
 export { type ClusterChange, type LoopEnd, ModeLoop } from '../modes/mode-loop.js';
 export { openStandby, type Standby, type StandbyHost, unregister } from '../modes/standby.js';
-export { addressUrl, type Destination, describe, destinationsOf, dialTo } from '../net/addresses.js';
+export { addressUrl, type Destination, describeDestination, destinationsOf, dialTo } from '../net/addresses.js';
 export type { Dial } from '../net/dial.js';
 export { causeOf, type Fetched, fetchAnswer, fetchJson } from '../net/fetch-json.js';
 export { canonicalUrl, hostOf, isWildcard, sameUrls, withHost } from '../net/urls.js';

@@ -47,7 +47,7 @@ export function addressUrl({ url, address }: Destination): string {
 }
 
 /** Formats a destination for messages. */
-export function describe({ url, address }: Destination): string {
+export function describeDestination({ url, address }: Destination): string {
   return address === null ? url : `${url} at ${address.address}`;
 }
 

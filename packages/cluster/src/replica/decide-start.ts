@@ -7,7 +7,7 @@ import {
   type Decision,
   type DiskState,
   type ProbeResult,
-  type Refusal,
+  type StartRefusal,
 } from '../bootstrap/decision.js';
 import { joinOrStandBy } from '../bootstrap/existing-cluster.js';
 import { probeMachines } from '../bootstrap/probe.js';
@@ -47,7 +47,7 @@ export function newDecider(
 }
 
 /** One member with another secret may be the one that is wrong. */
-function refuseWrongSecret({ machines, referred = [] }: ProbeResult): Refusal | null {
+function refuseWrongSecret({ machines, referred = [] }: ProbeResult): StartRefusal | null {
   const members = [...machines, ...referred].filter(({ kind }) => kind === 'member');
   if (members.length === 0 || !members.every(({ secretDiffers }) => secretDiffers)) return null;
   const urls = members.map(({ url }) => url).join(', ');

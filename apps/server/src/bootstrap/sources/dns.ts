@@ -11,7 +11,7 @@ import {
   addressUrl,
   type Destination,
   type Dial,
-  describe,
+  describeDestination,
   destinationsOf,
   dialTo,
   hostOf,
@@ -53,7 +53,7 @@ export class DnsSource {
     const { listed, failures } = await lookUpAll(this.#deps, this.#config);
     const sinceMs = performance.now() - FORGET_AFTER_MS;
     const recent = [...this.#seen.values()].filter(({ atMs }) => atMs > sinceMs).map(({ destination }) => destination);
-    const all = new Map([...listed, ...recent].map((one) => [describe(one), one]));
+    const all = new Map([...listed, ...recent].map((one) => [describeDestination(one), one]));
     const answers = await Promise.all(
       [...all].map(async ([url, destination]): Promise<Answer> => {
         const answer = await this.#deps.ask(destination);
@@ -61,7 +61,7 @@ export class DnsSource {
         return { ...answer, url, ...(await markIfIndirect(this.#deps, destination, answer, this.#config)) };
       }),
     );
-    const listedUrls = new Set(listed.map(describe));
+    const listedUrls = new Set(listed.map(describeDestination));
     const counts = ({ kind, url }: Answer): boolean =>
       !this.#config.embedded || kind !== 'silent' || listedUrls.has(url) || this.#agreedTo.has(url);
     const counted = [...failures, ...answers.filter(counts)];
