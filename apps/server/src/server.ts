@@ -200,7 +200,9 @@ export class Server {
   }
 
   async #openMember(context: StartContext): Promise<PeerMode | NoMember> {
-    const opened = await openPeerMode(this.#modeDeps, this.#config, context);
+    const isBootstrap = context.activation?.isFounding === true;
+    const config = (await this.statefulSet?.storageDefaults.applyTo(this.#config, { isBootstrap })) ?? this.#config;
+    const opened = await openPeerMode(this.#modeDeps, config, context);
     if (opened.kind !== 'removed' || opened.reason !== undefined || this.#config.onRemoval !== 'exit') return opened;
     throw new RemovedError(
       `member ${formatId(opened.memberId)} was removed from the cluster; add it again as a new member, with an empty --data-dir`,

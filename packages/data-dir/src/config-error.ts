@@ -32,11 +32,11 @@ export class ConfigError extends Error {
     if (!(error instanceof ClusterError)) return error;
     if (error.code === 'several-clusters') return ConfigError.forFlag('join', error.message);
     if (!(error instanceof DirectoryError)) return error;
-    const { code, finding, cause } = error;
-    return ConfigError.forFlag('data-dir', error.message, {
+    const { code, message, finding, cause, mustJoin } = error;
+    return ConfigError.forFlag('data-dir', mustJoin ? `${message}, with --join` : message, {
       code: code === 'in-use' ? code : 'invalid',
       finding,
-      cause,
+      ...(cause !== undefined && { cause }),
     });
   }
 

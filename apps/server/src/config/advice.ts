@@ -4,7 +4,7 @@ import type { Advice } from '@understudy/cluster/internal';
 export const ADVICE: Advice = {
   join: 'to let this machine join them, stop it and start it with an empty data directory and --join',
   chooseCluster:
-    'if the address is outdated, start the other members of this cluster. Otherwise decide which of the two has the data to keep, and start the machines of the other with empty data directories and --join; if the one that you keep has no quorum, run "understudyctl recover" on its member first',
+    'if the address is outdated, start the other members of this cluster. Otherwise decide which of the two has the data to keep, and start the machines of the other with empty data directories and --join; if the one that you keep has no quorum, run "understudyctl recover --bump-revision 1000000000" on its member first',
   twoClusters:
     'the machines of --join are two clusters, which share no data; keep one, and start the machines of the other with empty data directories',
   copy: (url, wasRecovered) => {
@@ -20,9 +20,9 @@ export const ADVICE: Advice = {
     'it connects only to machines that its flags name, and has no leader. If the member has moved, give --join the present addresses of the others. For an independent copy, run "understudyctl recover" on the directory',
   noLeader: (hasDynamicAddresses) =>
     hasDynamicAddresses
-      ? 'More than half of the voters must run, with their data: scale up again if they were scaled away. Only if that data is lost for ever, run "understudyctl recover" on a member that has its own'
+      ? 'More than half of the voters must run, with their data: scale up again if they were scaled away. Only if that data is lost for ever, run "understudyctl recover --bump-revision 1000000000" on a member that has its own'
       : 'If they were replaced while it was away, start it with --join=URL of a present member, in place of --initial-cluster or --bootstrap-expect. If most voters have lost their data, "understudyctl status" says how to recover',
-  recovery: '"understudyctl recover DATA-DIR --dry-run"',
+  recovery: '"understudyctl recover DATA-DIR --dry-run --bump-revision 1000000000"',
   secret: '--cluster-secret-file',
   untrusted: (registration) => `give all machines one secret, or run "ctl standby approve ${registration}" as root`,
   resume: '"ctl resume"',

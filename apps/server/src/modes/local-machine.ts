@@ -30,6 +30,6 @@ export function localMachine(deps: MachineDeps, config: Config): ServerMachine {
   };
 }
 
-function dialsOf({ peerPort: { dial }, clientPort: { dialTls } }: MachineDeps): Dials {
-  return { peer: dial, client: dialTls === undefined ? dial : { ...dial, tls: dialTls } };
+function dialsOf({ peerPort: { dial }, clientPort }: MachineDeps): Dials {
+  return { peer: dial, client: clientPort.dialTls === undefined ? dial : clientPort.dial };
 }

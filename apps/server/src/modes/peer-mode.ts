@@ -96,6 +96,7 @@ export class PeerMode implements Mode {
       onLeaving: () => void this.#stopServing(),
       close: (end, closeMember) => this.#close(end, closeMember),
       abort: (error) => this.#abort(error),
+      release: () => this.#release(),
       refuseWiped: config.join.length === 0 ? () => this.#refuseWiped() : undefined,
     });
     this.ended = this.#lifecycle.ended;
@@ -197,7 +198,6 @@ export class PeerMode implements Mode {
     if (exits) this.#deps.clientPort.drain();
     if (lastSteps !== null) await lastSteps;
     await closeMember();
-    await this.#release();
     // The next mode does not wait for the collector.
     const lastSpans = this.#deps.traces?.close();
     if (exits && lastSpans !== undefined) await lastSpans;
@@ -209,7 +209,6 @@ export class PeerMode implements Mode {
     const explained = await explainDiskFull(error, this.#config.dataDir, this.member.ballast);
     // Let the calls that failed with it be answered first.
     await new Promise((resolve) => setImmediate(resolve));
-    void this.#release();
     void this.#deps.traces?.close();
     return explained;
   }

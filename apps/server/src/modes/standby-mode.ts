@@ -15,7 +15,6 @@ import {
 import type { ProbeSource } from '@understudy/rpc-server';
 import type { ClusterReport } from '@understudy/state-machine';
 import { ADVICE } from '../config/advice.js';
-import { secretsIn } from '../config/cluster-secret.js';
 import type { Config } from '../config/config.js';
 import { standbyAnswer } from '../ladder/inspection/answers.js';
 import { connectByRpc } from '../standby/registration-link.js';
@@ -34,10 +33,11 @@ export async function openStandbyMode(
   cluster: ClusterReport | null,
 ): Promise<StandbyMode> {
   const host: StandbyHost = {
-    description: { ...standbyFromConfig(config, []), secrets: secretsIn(config.clusterSecret) },
+    description: standbyFromConfig(config, []),
     connect: connectByRpc(deps.peerPort.dial),
     advice: { recovery: ADVICE.recovery, otherCluster: ADVICE.join, ...deps.environment.standbyAdvice },
     onLeaderChange: () => deps.clientPort.leaderChanged(),
+    onEnd: () => deps.clientPort.release(),
   };
   return new StandbyMode(deps, config, await openStandby(localMachine(deps, config), host, cluster));
 }
@@ -63,7 +63,7 @@ export class StandbyMode implements Mode {
       { registration: loop.registration, cluster: loop.cluster?.clusterId, client: config.listenClientUrls },
       'standing by',
     );
-    this.ended = run().finally(() => deps.clientPort.release());
+    this.ended = run();
   }
 
   stop(): void {

@@ -1,6 +1,7 @@
 /** Describes a standby from its flags: what it reports to the leader, and where it looks for its cluster. */
 
 import type { StandbyMachine } from '@understudy/cluster/internal';
+import { secretsIn } from '../config/cluster-secret.js';
 import type { PublicConfig } from '../config/public-config.js';
 
 /** `formerIds` are the ids that the machine had as a member. */
@@ -13,6 +14,7 @@ export function standbyFromConfig(config: PublicConfig, formerIds: readonly stri
     standbyOnly: config.role === 'standby-only',
     formerIds,
     secret: config.clusterSecret ?? null,
+    ...(config.clusterSecret && { secrets: secretsIn(config.clusterSecret) }),
     join: [...config.join, ...config.initialCluster.flatMap(({ peerUrls }) => [...peerUrls])].filter(
       (url) => !config.advertisePeerUrls.includes(url) && !config.advertiseClientUrls.includes(url),
     ),

@@ -13,7 +13,8 @@ export {
   PublishLoop,
   planJoin,
   Registrar,
-  RegistrationSession /** @deprecated Use `RegistrationSession`. */,
+  RegistrationSession,
+  /** @deprecated Use `RegistrationSession`. */
   RegistrationSession as RegistrationTalk,
   type ReportStream,
   rejectionByPeer,

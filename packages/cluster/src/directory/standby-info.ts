@@ -37,9 +37,7 @@ export async function readStandbyInfo(directory: string, disk: Disk = systemDisk
     // Reported below, like other invalid content.
   }
   const finding = `${join(directory, STANDBY_FILE)} cannot be read`;
-  throw new DirectoryError(`${finding}; remove it to let this machine register anew`, {
-    finding,
-  });
+  throw new DirectoryError(`${finding}; remove it to let this machine register anew`, { finding, mustJoin: true });
 }
 
 export function writeStandbyInfo(directory: string, info: StandbyInfo, disk: Disk = systemDisk): Promise<void> {

@@ -28,11 +28,15 @@ export interface OpenedLog {
   readonly isUnlisted: boolean;
 }
 
-/** Throws DirectoryError; the caller then closes the log. */
+/**
+ * `checkListed` may reject the start before the log is changed; it is skipped if the member is unlisted. Throws
+ * DirectoryError; the caller then closes the log.
+ */
 export async function resumeLog(
   { options, disk, logger, dials }: LocalMachine,
   log: WalLevel,
   rolledBack: string | null,
+  checkListed?: () => Promise<void>,
 ): Promise<OpenedLog> {
   const last = await readKnownMembers(dataDirectoryOf(options.dataDir).member, disk);
   const own = { clusterId: formatId(log.identity.clusterId), founders: last?.founders ?? {} };
@@ -44,6 +48,8 @@ export async function resumeLog(
     return found.filter((report) => relationTo(own, report) !== 'foreign');
   };
   const plan = await planRestart(askOwnCluster, options, log.identity, last?.members);
+  const unlisted = isUnlisted(log.identity, reports);
+  if (!unlisted) await checkListed?.();
   const forgotten = rolledBack ?? findRollbackInReports(log.identity, reports);
   if (forgotten !== null) await markVoteLost(log, logger, forgotten);
   const known = last ?? contactsOf(plan);
@@ -51,7 +57,7 @@ export async function resumeLog(
   // A crash may have come between the creation of the log and its first entries.
   const bootstrap = log.recovering === null ? (last?.bootstrap ?? []) : [];
   const resumed = { ...plan, contacts, bootstrap, founders: own.founders };
-  return { log, known, isUnlisted: isUnlisted(log.identity, reports), plan: resumed };
+  return { log, known, isUnlisted: unlisted, plan: resumed };
 }
 
 export async function createLog(

@@ -22,6 +22,8 @@ export interface LifecycleHost extends Pick<RunningCheckDeps, 'member' | 'addres
   close(end: ModeEnd, closeMember: () => Promise<void>): Promise<void>;
   /** Stops the host's tasks after a failure. Resolves with the error to report; never rejects. */
   abort(error: unknown): Promise<unknown>;
+  /** Detaches the host's ports at once, and resolves when its own writes to the directory have ended. */
+  release?(): Promise<void>;
   /** If set, a member that its cluster knows with another directory fails with this error, instead of standing by. */
   readonly refuseWiped?: (() => Promise<Error>) | undefined;
 }
@@ -171,8 +173,8 @@ export class MemberLifecycle {
     await this.#member.node.stop().catch(() => undefined);
   }
 
-  #release(): Promise<void> {
+  async #release(): Promise<void> {
     this.#machine.endpoint.release();
-    return this.#member.knownFile.close();
+    await Promise.all([this.#host.release?.(), this.#member.knownFile.close()]);
   }
 }

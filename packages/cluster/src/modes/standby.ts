@@ -20,6 +20,8 @@ export interface StandbyHost extends Pick<StandbyLoopDeps, 'advice' | 'onLeaderC
   /** What the machine reports about itself. */
   readonly description: Omit<StandbyMachine, 'formerIds'>;
   readonly connect: ConnectToMember;
+  /** Called when the loop has ended, before the wait for the disk to release the lock. */
+  readonly onEnd?: () => void;
 }
 
 export interface Standby {
@@ -41,7 +43,7 @@ export async function openStandby(
   try {
     const loop = await openLoop(machine, host, allowed);
     // If this fails, the lock is released when the process exits.
-    return { loop, run: () => run(machine, loop).finally(() => unlock().catch(() => undefined)) };
+    return { loop, run: () => run(machine, host, loop).finally(() => unlock().catch(() => undefined)) };
   } catch (error) {
     await unlock();
     throw error;
@@ -80,7 +82,7 @@ async function openLoop(
   return loop;
 }
 
-async function run({ logger, endpoint }: LocalMachine, loop: StandbyLoop): Promise<ModeEnd> {
+async function run({ logger, endpoint }: LocalMachine, host: StandbyHost, loop: StandbyLoop): Promise<ModeEnd> {
   try {
     const activation = await loop.run();
     if (activation === null) return { kind: 'stopped' };
@@ -90,6 +92,7 @@ async function run({ logger, endpoint }: LocalMachine, loop: StandbyLoop): Promi
   } catch (error) {
     return { kind: 'failed', error };
   } finally {
+    host.onEnd?.();
     endpoint.release();
   }
 }

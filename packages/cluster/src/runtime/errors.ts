@@ -48,13 +48,22 @@ export class ClusterError extends Error {
   }
 }
 
+interface DirectoryDetails extends ErrorOptions {
+  readonly code?: 'in-use';
+  readonly finding?: string;
+  readonly mustJoin?: boolean;
+}
+
 export class DirectoryError extends ClusterError {
   /** Why the stored data cannot be used, without the advice. */
   readonly finding: string | undefined;
+  /** The advice makes the machine forget its cluster, so its next start must name one. */
+  readonly mustJoin: boolean;
 
-  constructor(message: string, details: ErrorOptions & { readonly code?: 'in-use'; readonly finding?: string } = {}) {
+  constructor(message: string, details: DirectoryDetails = {}) {
     super(details.code ?? 'unusable-directory', message, details);
     this.finding = details.finding;
+    this.mustJoin = details.mustJoin ?? false;
   }
 }
 

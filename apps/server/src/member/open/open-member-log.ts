@@ -97,10 +97,8 @@ async function reopenLog(
     );
   }
   try {
-    const opened = await resumeLog(machine, log, rolledBack);
     // A member that was removed meanwhile may start, to have that confirmed and to stand by.
-    if (!opened.isUnlisted) await refuseMarked(config.dataDir, log.identity, disk);
-    return opened;
+    return await resumeLog(machine, log, rolledBack, () => refuseMarked(config.dataDir, log.identity, disk));
   } catch (error) {
     await closeLog(log);
     throw error;
