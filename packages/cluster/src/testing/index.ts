@@ -1,1 +1,2 @@
-export type { DatabaseState } from '../state/contracts.js';
+export { type DatabaseCase, databaseCases } from './database-cases.js';
+export type { DatabaseHarness } from './tested-database.js';
