@@ -5,6 +5,7 @@ test('what the status calls a good backup restores the state of the cluster', { 
   const limits = { maxSeeds: 2, maxSimulatedMs: Number.POSITIVE_INFINITY, threads: 1 };
   const { violations, tally } = await campaignRuns('backups', limits);
   expect(violations).toEqual([]);
+  expect(tally.counted.get('restores after disaster 3')).toBeGreaterThan(0);
   expect(tally.counted.get('good backups confirmed')).toBeGreaterThan(20);
   expect(tally.counted.get('restores by revision: exact')).toBeGreaterThan(15);
   expect(tally.counted.get('restores by time: exact')).toBeGreaterThan(5);

@@ -40,6 +40,7 @@ export {
   type Tables,
 } from '@understudy/state-machine';
 export { WsTransport } from '@understudy/transport-ws';
+export { bootstrapFromBackup } from '../bootstrap/sources/backup.js';
 export {
   isServedByLearner,
   /** @deprecated Use `isServedByLearner`. */

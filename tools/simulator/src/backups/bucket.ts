@@ -6,15 +6,17 @@ import type { VirtualClock } from '../virtual-clock.js';
 export const BACKUP_URL = 'file:///backups';
 
 export class Bucket implements ObjectStore {
-  readonly url = BACKUP_URL;
-  /** By name, in the order in which they were written. */
-  readonly objects = new Map<string, { readonly content: Buffer; readonly atMs: number }>();
   /** No object can be replaced or deleted. */
   isLocked = false;
   /** False for a missing directory. */
   exists = true;
 
-  constructor(private readonly clock: VirtualClock) {}
+  constructor(
+    private readonly clock: VirtualClock,
+    readonly url = BACKUP_URL,
+    /** By name, in the order in which they were written. */
+    readonly objects = new Map<string, { readonly content: Buffer; readonly atMs: number }>(),
+  ) {}
 
   async create(): Promise<void> {
     this.exists = true;

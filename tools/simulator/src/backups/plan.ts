@@ -43,6 +43,8 @@ export interface BackupSetup {
   readonly fullIntervalMs: number;
   readonly retentionMs: number;
   readonly isEncrypted: boolean;
+  /** The flag `--backup-restore-…` that production gets for the disasters after the last round. */
+  readonly restoreBy: 'url' | 'timeline';
   readonly flags: readonly string[];
 }
 
@@ -74,6 +76,7 @@ function drawSetup(seed: number, random: Random): BackupSetup {
     fullIntervalMs: random.pick([8_000, 20_000, HOUR_MS]),
     retentionMs: random.pick([30_000, HOUR_MS]),
     isEncrypted: random.chance(0.3),
+    restoreBy: seed % 2 === 0 ? 'url' : 'timeline',
     flags: [
       // Fewer heartbeats make a run cheaper.
       '--heartbeat-interval=200',

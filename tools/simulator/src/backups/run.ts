@@ -15,6 +15,7 @@ import { addHazard } from './hazards.js';
 import { History } from './history.js';
 import { PLAYS } from './incidents.js';
 import type { BackupPlan, Round } from './plan.js';
+import { repeatDisasters } from './repeated-disasters.js';
 import { withScratchFiles } from './scratch-files.js';
 import { Site, type Trace } from './site.js';
 
@@ -36,6 +37,7 @@ async function play(site: Site, rounds: readonly Round[]): Promise<void> {
   const disks = Array.from({ length: site.setup.voters }, () => new MemoryFiles());
   await auditor.expectGood(site.launch('production', { disks, history: new History() }), 'backups-recover');
   for (const round of rounds) await playRound(site, auditor, round);
+  await repeatDisasters(site, auditor);
 }
 
 async function playRound(site: Site, auditor: Auditor, { at, hazards, incident, seed }: Round): Promise<void> {

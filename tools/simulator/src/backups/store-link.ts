@@ -19,7 +19,7 @@ const SHARES: Readonly<Record<LinkFault, number>> = {
   'late-puts': 0.5,
 };
 /** The longest delays in one direction. */
-const DELAY_MS = { usual: 10, slow: 1_500, late: 15_000 };
+export const DELAY_MS = { usual: 10, slow: 1_500, late: 15_000 };
 
 export class StoreLink implements ObjectStore {
   readonly url = BACKUP_URL;

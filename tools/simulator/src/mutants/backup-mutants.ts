@@ -51,6 +51,17 @@ const BACKUPS: readonly Omit<Mutant, 'runs'>[] = [
       },
     ],
   },
+  {
+    name: 'seed-restored-again',
+    mistake: "every disaster restores the source that the flags name, and not the cluster's own backups",
+    edits: [
+      {
+        file: 'apps/server/src/bootstrap/sources/backup-choice.ts',
+        find: 'await findSeedUse(own, named)',
+        replace: 'null',
+      },
+    ],
+  },
 ];
 
 export const BACKUP_MUTANTS: readonly Mutant[] = BACKUPS.map((mutant) => ({ ...mutant, runs: 'backups' }));
