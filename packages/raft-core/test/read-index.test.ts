@@ -1,5 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { EMPTY_CONF_STATE, Message, MessageType, StateType } from '../src/index.js';
+import {
+  ConfChangeTransition,
+  ConfChangeType,
+  EMPTY_CONF_STATE,
+  Message,
+  MessageType,
+  StateType,
+} from '../src/index.js';
 import { bytes, Network } from './network.js';
 
 const heartbeats = (network: Network): Message[] =>
@@ -299,6 +306,23 @@ describe('with readTerms', () => {
   it('the read of a follower among four needs a round, and so does that of a learner', () => {
     expect(read(led([1, 2, 3, 4]), 2)).toEqual({ indexes: [11], hadRound: true });
     expect(read(led([1, 2, 3], [4]), 4)).toEqual({ indexes: [11], hadRound: true });
+  });
+
+  it.each([
+    ['outgoing', [1, 2, 3, 4, 5], ConfChangeType.RemoveNode],
+    ['incoming', [1, 2, 3], ConfChangeType.AddNode],
+  ])('the read of a follower in a joint configuration needs a quorum of the %s voters', (_half, voters, type) => {
+    const network = led(voters, type === ConfChangeType.AddNode ? [4, 5] : []);
+    const changes = [4, 5].map((nodeId) => ({ type, nodeId }));
+    network
+      .get(1)
+      .node.proposeConfChange({ transition: ConfChangeTransition.JointExplicit, changes, context: bytes('') });
+    network.settle();
+    network.isolate(3, 4, 5);
+    expect(read(network, 2).indexes).toEqual([]);
+    network.heal();
+    network.tick(1, [1]);
+    expect(network.get(2).readStates).toEqual([{ index: 12, context: 5 }]);
   });
 
   it('a recovering follower does not confirm the leader', () => {
