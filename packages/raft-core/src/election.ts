@@ -3,6 +3,7 @@
  * with an active leader ignore candidates), 3.10 (transfer).
  */
 import { Campaign } from './campaign.js';
+import { addCommitHint } from './commit-hint.js';
 import { isConfChange } from './conf-change-codec.js';
 import { Message, MessageType } from './message.js';
 import type { Raft } from './raft.js';
@@ -70,6 +71,7 @@ export function handleVoteRequest(raft: Raft, message: Message): void {
   // A granted pre-vote carries the requested term, a refusal carries ours. Learners vote too if asked: the candidate
   // may know of a promotion that has not reached them yet.
   const answer = new Message(responseType(type), from, raft.id, granted ? term : raft.term);
+  if (!granted) addCommitHint(raft, message, answer);
   answer.reject = !granted;
   raft.sendAfterAppend(answer);
   if (!granted) return;

@@ -49,6 +49,7 @@ export class Message {
   /** Term of the entry at `index`. Prop, ReadIndex: the term in which it was forwarded; 0 if not stamped. */
   logTerm = 0;
   index = 0;
+  /** In a vote response of a non-voter: a committed entry, whose term is `logTerm`. */
   commit = 0;
   /** Vote of the hard state; only in StorageAppend. */
   vote = 0;

@@ -3,6 +3,7 @@
  */
 import { handleAppendResponse, handleHeartbeatResponse, isAnswer, noteRecovery } from './answers.js';
 import { Campaign } from './campaign.js';
+import { takeCommitHint } from './commit-hint.js';
 import { handleVoteRequest, handleVoteResponse, ignoresCandidate, startCampaign } from './election.js';
 import { handleSnapshotRequest } from './lost-state.js';
 import { checksProposalTerms, LOCAL_APPEND_THREAD, LOCAL_APPLY_THREAD, type Message, MessageType } from './message.js';
@@ -35,6 +36,7 @@ export function stepFromOutside(raft: Raft, message: Message): StepResult {
 
 export function step(raft: Raft, message: Message): StepResult {
   const { term, type } = message;
+  if (type === MessageType.VoteResp || type === MessageType.PreVoteResp) takeCommitHint(raft, message);
   if (term !== 0 && term !== raft.term) {
     if (term < raft.term) {
       handleOldTerm(raft, message);
