@@ -28,6 +28,7 @@ function setup() {
         events.push(`install ${message.index}`);
         finishInstall = done;
       },
+      onCommitSynced: () => {},
       onLogFailure: (error) => events.push(`failed ${error.message}`),
     },
   );
@@ -147,7 +148,7 @@ test('finished messages never reach the old generation of the heap, though the n
       finishBefore();
     },
   };
-  const sink = { onDurable: () => {}, onInstall: () => {}, onLogFailure: () => {} };
+  const sink = { onDurable: () => {}, onInstall: () => {}, onCommitSynced: () => {}, onLogFailure: () => {} };
   const writer = new LogWriter(log as unknown as RaftLog, { term: 1, vote: 1, commit: 0 }, sink);
   const append = (): void => {
     const message = new Message(MessageType.StorageAppend, LOCAL_APPEND_THREAD, 1, 0);

@@ -30,6 +30,8 @@ export interface ApplierDeps<Result, Local> {
   readonly log: RaftLog;
   readonly stateMachine: StateMachine<Result, Local>;
   readonly proposals: PendingProposals<Result, Local>;
+  /** See `LogWriter.ensureCommitSynced`. */
+  readonly ensureCommitSynced: (index: number) => boolean;
   readonly applyConfChange: (change: ConfChange) => ConfState;
   readonly validateConfChange: ((change: ConfChange, confState: ConfState) => string | null) | null;
   /** Milliseconds, monotonic: only for the time budget. */
@@ -69,6 +71,8 @@ export class Applier<Result, Local> {
   #position = 0;
   // The entry at `position` is being applied in steps, one a turn.
   #long: LongApply<Result> | null = null;
+  // The entry at `position` is a configuration change whose commit is not durable yet.
+  #awaitsSync = false;
   // The index of the last call of `appliedTo`. reportedIndex <= applied
   #reportedIndex: number;
   // Callers that get their results after the next call of `appliedTo`.
@@ -92,9 +96,9 @@ export class Applier<Result, Local> {
     return this.#queue.length === 0;
   }
 
-  /** There are entries to apply, and the first of them does not wait for the host. */
+  /** There are entries to apply, and the first of them does not wait for the host or the log. */
   get hasWork(): boolean {
-    return !this.idle && this.#long?.isWaiting !== true;
+    return !this.idle && !this.#awaitsSync && this.#long?.isWaiting !== true;
   }
 
   get queued(): number {
@@ -169,6 +173,9 @@ export class Applier<Result, Local> {
   /** False if the entry needs another turn. */
   #apply(entry: Entry): boolean {
     assert(entry.index === this.applied + 1, `entry ${entry.index} is to be applied after ${this.applied}`);
+    // Once a removal is applied, that voter may be switched off: a restart must not need it to learn of the commit.
+    this.#awaitsSync = entry.type !== EntryType.Normal && !this.deps.ensureCommitSynced(entry.index);
+    if (this.#awaitsSync) return false;
     if (entry.term !== this.appliedTerm && this.#long === null) this.sink.onTermApplied(entry.term);
     switch (entry.type) {
       case EntryType.Normal:

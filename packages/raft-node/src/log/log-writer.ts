@@ -18,6 +18,8 @@ export interface LogWriterSink {
   onDurable(message: Message): void;
   /** A snapshot is to be installed, ending with `write`; call `done` when that is durable. */
   onInstall(message: Message, write: LogWrite, done: () => void): void;
+  /** A sync that `ensureCommitSynced` began is done. */
+  onCommitSynced(): void;
   onLogFailure(error: Error): void;
 }
 
@@ -30,6 +32,10 @@ export class LogWriter {
   // The hard state of the last write; decides whether the next one must be synced.
   #term: number;
   #vote: number;
+  #commit: number;
+  // A commit index that is known to survive a crash. syncedCommit <= commit
+  #syncedCommit: number;
+  #isSyncingCommit = false;
   // Whether a write has completed since the last tick, and the tick after which one last did.
   #hasProgressed = false;
   #progressedAt = 0;
@@ -41,6 +47,8 @@ export class LogWriter {
   ) {
     this.#term = hardState.term;
     this.#vote = hardState.vote;
+    this.#commit = hardState.commit;
+    this.#syncedCommit = hardState.commit;
   }
 
   get idle(): boolean {
@@ -61,6 +69,24 @@ export class LogWriter {
     this.#tail = job;
     this.#waiting ??= job;
     this.#submitWaiting();
+  }
+
+  /**
+   * Whether a restart would know that `index` is committed; if not, begins a sync. Only for an entry that is being
+   * applied, since no install runs then.
+   */
+  ensureCommitSynced(index: number): boolean {
+    if (index <= this.#syncedCommit) return true;
+    if (this.#isSyncingCommit) return false;
+    this.#isSyncingCommit = true;
+    const hardState = { term: this.#term, vote: this.#vote, commit: this.#commit };
+    this.log.append({ hardState, entries: NO_ENTRIES, snapshot: null, mustSync: true }, (error) => {
+      if (error !== null) return this.sink.onLogFailure(error);
+      this.#isSyncingCommit = false;
+      this.#syncedCommit = hardState.commit;
+      this.sink.onCommitSynced();
+    });
+    return false;
   }
 
   #submit(job: AppendJob): void {
@@ -90,6 +116,7 @@ export class LogWriter {
     const { term, vote, commit, snapshot } = message;
     const hasHardState = term !== 0 || vote !== 0 || commit !== 0;
     const moved = hasHardState && (term !== this.#term || vote !== this.#vote);
+    if (hasHardState) this.#commit = commit;
     if (moved) {
       this.#term = term;
       this.#vote = vote;

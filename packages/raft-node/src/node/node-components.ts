@@ -123,6 +123,7 @@ export function createComponents<Result, Local>(
       log,
       stateMachine,
       proposals,
+      ensureCommitSynced: (index) => writer.ensureCommitSynced(index),
       applyConfChange: (change) => raw.applyConfChange(change),
       validateConfChange: options.validateConfChange,
       now: deps.now,
@@ -178,6 +179,7 @@ export function createComponents<Result, Local>(
   const writer = new LogWriter(log, start.hardState, {
     onDurable: (message) => hooks.onStorageDone(message),
     onInstall: (message, write, done) => receiver.install(message, write, done),
+    onCommitSynced: () => hooks.wake(),
     onLogFailure: (error) => hooks.fail('writing the log failed', error),
   });
   const requests: LeaderRequests = new LeaderRequests({

@@ -225,7 +225,11 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
     return this.#core.scanUnapplied(afterIndex, visit);
   }
 
-  /** Leader only. Resolves with the configuration once the change is applied here. */
+  /**
+   * Leader only. Resolves with the configuration once the change is durable and applied here. If it takes the votes of
+   * half of the voters or more, this leader's among them, leadership goes to a voter that stays, if there is one, and
+   * the call rejects with `not-leader`.
+   */
   changeMembership(change: ConfChange, options: CallOptions = {}): Promise<ConfState> {
     const timeoutMs = options.timeoutMs ?? this.#options.proposalTimeoutMs;
     return request<ConfState>(options.signal, (answer) => {

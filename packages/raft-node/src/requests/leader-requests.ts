@@ -13,7 +13,7 @@ import {
   StateType,
 } from '@understudy/raft-core';
 import { RaftNodeError, type RaftNodeErrorCode } from '../contracts/errors.js';
-import { checkConfChange } from './membership-check.js';
+import { checkConfChange, requiredSuccessors } from './membership-check.js';
 import { type TimerWheel, Waiter } from './timer-wheel.js';
 import { type Liveness, transferTarget } from './transfer-target.js';
 
@@ -100,6 +100,8 @@ export class LeaderRequests {
     const recovers = (id: number): boolean => progress.some((peer) => peer.id === id && peer.recovering);
     const problem = checkConfChange(change, confState, recovers);
     if (problem !== null) return refuse('invalid-change', problem);
+    const successors = requiredSuccessors(change, confState, this.deps.self);
+    if (successors.length > 0) return this.#handOver(successors, ticks, refuse);
     const result = raw.proposeConfChange(change);
     if (!result.ok) return refuse(REFUSAL_CODES[result.reason], `the change was refused: ${result.reason}`);
     const leaving = change.changes.flatMap(({ type, nodeId }) => (type === ConfChangeType.RemoveNode ? [nodeId] : []));
@@ -107,6 +109,22 @@ export class LeaderRequests {
     this.#change = pending;
     this.deps.wheel.add(pending, ticks);
     return pending;
+  }
+
+  #handOver(
+    successors: readonly number[],
+    ticks: number,
+    refuse: (code: RaftNodeErrorCode, why: string) => null,
+  ): Waiter | null {
+    const why = 'a voter that stays must make this change';
+    const status = this.deps.raw.status();
+    const progress = status.progress.filter(({ id }) => successors.includes(id));
+    const target = transferTarget({ ...status, progress }, 'any', this.deps);
+    if (typeof target === 'string') return refuse('invalid-target', `${why}: ${target}`);
+    return this.transferLeadership(target, ticks, (error, leader) => {
+      if (error === null) refuse('not-leader', `${why}: the leader is now ${leader}`);
+      else refuse(error.code, `${why}: ${error.message}`);
+    });
   }
 
   /**

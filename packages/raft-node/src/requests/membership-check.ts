@@ -55,3 +55,18 @@ export function checkConfChange(change: ConfChange, conf: ConfState, recovers: (
   }
   return voters.size === 0 ? 'it would leave no voters' : null;
 }
+
+/**
+ * The voters of which one must propose this change in place of `leader`; empty if the leader does. A leader that gives
+ * up its vote may be the only one to learn of the commit. Unless those who stay are a majority of the old voters, they
+ * could then elect nobody once it is switched off.
+ */
+export function requiredSuccessors(change: ConfChange, conf: ConfState, leader: number): readonly number[] {
+  const losesVote = (id: number): boolean =>
+    !conf.voters.includes(id) ||
+    change.changes.some(({ type, nodeId }) => nodeId === id && type !== ConfChangeType.UpdateNode);
+  if (!losesVote(leader)) return [];
+  const old = conf.votersOutgoing.length > 0 ? conf.votersOutgoing : conf.voters;
+  const staying = old.filter((id) => !losesVote(id));
+  return 2 * staying.length > old.length ? [] : staying;
+}
