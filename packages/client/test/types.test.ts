@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { expect, it } from 'vitest';
+import { expect, expectTypeOf, it } from 'vitest';
+import type { OpResult } from '../src/index.js';
 
 const read = (file: string): string => readFileSync(new URL(`../src/${file}.ts`, import.meta.url), 'utf8');
 
@@ -17,4 +18,8 @@ it('every message that a call answers with can be named by a program that has on
   const missing = answers.filter((name) => name.endsWith('Response') && !exported.includes(name));
   expect(missing).toEqual([]);
   expect(answers.length).toBeGreaterThan(30);
+});
+
+it('the result of an operation fits the fields of a logger', () => {
+  expectTypeOf<OpResult>().toExtend<Record<string, unknown>>();
 });

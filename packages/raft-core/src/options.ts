@@ -109,13 +109,13 @@ export interface RaftOptions {
   readonly stalledLeaderHandover?: boolean;
 }
 
-/** `readTerms` and `quietCommits` are missing unless they are on, so a program may build this without them. */
+/** A program may build this without `readTerms` and `quietCommits`, which are then off. */
 export type ResolvedRaftOptions = Required<Omit<RaftOptions, 'readTerms' | 'quietCommits'>> & RaftOptions;
 
 /** Fills in defaults and checks ranges and relations. Throws `RaftError` (`invalid-option`) that names the field. */
-export function resolveOptions(options: RaftOptions): ResolvedRaftOptions {
+export function resolveOptions(options: RaftOptions): Required<RaftOptions> {
   const maxAppendBytes = options.maxAppendBytes ?? 1_048_576;
-  const resolved: ResolvedRaftOptions = {
+  const resolved: Required<RaftOptions> = {
     id: options.id,
     electionTicks: options.electionTicks ?? 10,
     heartbeatTicks: options.heartbeatTicks ?? 1,
@@ -137,8 +137,8 @@ export function resolveOptions(options: RaftOptions): ResolvedRaftOptions {
     requireOwnTermCommit: options.requireOwnTermCommit ?? false,
     replicationSessions: options.replicationSessions ?? false,
     proposalTerms: options.proposalTerms ?? false,
-    ...(options.readTerms && { readTerms: true }),
-    ...(options.quietCommits && { quietCommits: true }),
+    readTerms: options.readTerms ?? false,
+    quietCommits: options.quietCommits ?? false,
     recovering: options.recovering ?? null,
     stateLost: options.stateLost ?? false,
     crashFailover: options.crashFailover ?? false,

@@ -15,11 +15,12 @@ const refusal = (options: Partial<RaftOptions>): string => {
 
 describe('options', () => {
   it('have defaults, and everything that changes the protocol is off', () => {
-    const resolved = resolveOptions({ id: 3 });
+    const resolved: Required<RaftOptions> = resolveOptions({ id: 3 });
     expect(resolved).toMatchObject({
       electionTicks: 10,
       heartbeatTicks: 1,
       readOnly: 'safe',
+      readTerms: false,
       maxInflightBytes: NO_LIMIT,
     });
     expect(Object.values(resolved).filter((value) => value === true)).toEqual([]);

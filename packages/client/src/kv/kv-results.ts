@@ -52,12 +52,13 @@ interface Results {
 /**
  * The result of one kind of operation. `Unexpected` is `any` for a kind that the types of a transaction's operations do
  * not include. Its result then has all fields, so that in a union it hides no field of the expected kinds. With
- * `in out`, the compiler compares only the type arguments, so both forms are assignable to each other.
+ * `in out`, the compiler compares only the type arguments, so both forms are assignable to each other. Not an
+ * interface, which would not fit a `Record<string, unknown>`.
  */
-export interface ResultOfKind<Kind extends keyof Results, in out Unexpected = unknown> {
+export type ResultOfKind<Kind extends keyof Results, in out Unexpected = unknown> = {
   readonly type: Kind;
   readonly result: 0 extends 1 & Unexpected ? RangeResult & PutResult & DeleteResult & TxnResult : Results[Kind];
-}
+};
 
 /** The result of one operation of a transaction. */
 export type OpResult = ResultOfKind<'range'> | ResultOfKind<'put'> | ResultOfKind<'delete'> | ResultOfKind<'txn'>;
