@@ -7,6 +7,8 @@ export { type FrameSink, type RefusalReason, readFrame } from '../wire/frame.js'
 export { ListDisk, ListMachine, type ListSnapshot } from './list-machine.js';
 export { MemoryDisk, MemoryLog, type MemoryLogOptions } from './memory-log.js';
 export { MemoryHub, type MemoryHubOptions } from './memory-transport.js';
+export type { StateMachineHarness } from './state-machine-replica.js';
+export { type StateMachineCase, stateMachineCases } from './state-machine-suite.js';
 export type { TransportCluster, TransportHarness } from './transport-members.js';
 export { type TransportCase, transportCases } from './transport-suite.js';
 export { type Outcome, VirtualCluster, type VirtualClusterOptions, VirtualMember } from './virtual-cluster.js';
