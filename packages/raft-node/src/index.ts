@@ -1,3 +1,4 @@
+export { ConfChangeTransition, ConfChangeType } from '@understudy/raft-core';
 export { type Clock, systemClock } from './contracts/clock.js';
 export { RaftNodeError, type RaftNodeErrorCode } from './contracts/errors.js';
 export type { Logger } from './contracts/logger.js';

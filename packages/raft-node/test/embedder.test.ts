@@ -1,8 +1,8 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { EMPTY_CONF_STATE } from '@understudy/raft-core';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { EMPTY_CONF_STATE, StateType } from '@understudy/raft-core';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { StateMachine } from '../src/contracts/state-machine.js';
 import { type FileState, FileStateMachine, RaftNode, type RaftNodeOptions } from '../src/index.js';
 import { GuardedStateMachine } from '../src/log/guarded-state-machine.js';
@@ -29,9 +29,10 @@ async function start(
     },
     ...faults,
   };
+  const log = new MemoryLog(new MemoryDisk(), { defer });
   const node: RaftNode<number> = await RaftNode.start(
     {
-      log: new MemoryLog(new MemoryDisk(), { defer }),
+      log,
       transport: hub.transport(options.id ?? 1),
       stateMachine: await FileStateMachine.open(state as FileState<number>, { directory }),
     },
@@ -41,7 +42,7 @@ async function start(
     await node.stop().catch(() => undefined);
     await rm(directory, { recursive: true, force: true });
   });
-  return { node, state };
+  return { node, state, log };
 }
 
 const boom = (): never => {
@@ -94,7 +95,7 @@ describe('whatever the embedder throws or gives', () => {
   });
 
   test('an apply that returns a promise stops the member with that reason', async () => {
-    const { node } = await start({ apply: async () => boom() });
+    const { node } = await start({ apply: () => Promise.reject(new Error('boom')) });
     await expect(node.propose(Buffer.from('a'))).rejects.toMatchObject({ code: 'failed', outcome: 'unknown' });
     expect(node.failure?.message).toContain('apply gave a promise');
     await node.stop();
@@ -180,4 +181,51 @@ test('what apply keeps of its data does not keep the frame that it came in', asy
   const frame = new Uint8Array(1024 * 1024);
   const data = proposalData(frame.subarray(100, 200));
   expect([data.length, data.buffer.byteLength]).toEqual([82, 82]);
+});
+
+test('an async apply is refused before anything is written', async () => {
+  const apply = async () => 0;
+  const refusal = { code: 'invalid-options', message: expect.stringContaining('apply is async') };
+  await expect(
+    FileStateMachine.open({ apply, serialize: boom, restore: boom }, { directory: '' }),
+  ).rejects.toMatchObject(refusal);
+  const log = new MemoryLog(new MemoryDisk(), { defer });
+  const stateMachine = Object.assign(new ListMachine(new ListDisk(), defer), { apply });
+  const deps = { log, stateMachine, transport: new MemoryHub({ defer }).transport(1) };
+  await expect(RaftNode.start(deps, { id: 1, bootstrap: { members: [{ id: 1 }] } })).rejects.toMatchObject(refusal);
+  expect(log.lastIndex()).toBe(0);
+});
+
+test('a state machine that overwrites its commands and contexts does not change the log', async () => {
+  const { node, log } = await start(
+    {
+      apply: ({ data }: { data: Uint8Array }) => data.fill(0),
+      onConfChange: ({ context }: { context: Uint8Array }) => context.fill(0),
+    },
+    { bootstrap: { members: [{ id: 1, context: Buffer.from('context') }] } },
+  );
+  await node.propose(Buffer.from('command'));
+  expect(Buffer.concat(log.disk.entries.map(({ data }) => data)).toString()).toMatch(/context.*command/s);
+});
+
+test.each([
+  ['failed', (node: RaftNode<number>) => node.propose(Buffer.from('a')).catch(() => {})],
+  ['stopped', (node: RaftNode<number>) => node.stop()],
+])('a leader that has %s says that it no longer leads', async (_, end) => {
+  const { node } = await start({ apply: boom });
+  await vi.waitUntil(() => node.isLeader);
+  const leaders: number[] = [];
+  node.on('leader-change', ({ leader }) => leaders.push(leader)).on('fatal', () => {});
+  await end(node);
+  expect([node.isLeader, node.leader, leaders]).toEqual([false, 0, [0]]);
+  expect(node.status()).toMatchObject({ leader: 0, state: StateType.Follower, peers: [] });
+});
+
+test('a failure is a process warning unless there is a listener', async () => {
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  const [heard, unheard] = [await start({ apply: boom }), await start({ apply: boom })];
+  heard.node.on('fatal', () => {});
+  await Promise.allSettled([heard, unheard].map(({ node }) => node.propose(Buffer.from('a'))));
+  expect(warn.mock.calls).toEqual([[unheard.node.failure]]);
 });

@@ -66,8 +66,8 @@ export interface RaftNodeOptions {
   /** Time spent applying in one turn, ms. Default 20; well below `heartbeatIntervalMs`. */
   readonly applyTurnMs?: number;
   /**
-   * Whether `apply` keeps views of a command's data. If so, a command that arrived with many others is copied, so that it
-   * does not hold them all in memory. Default true; false saves the copy.
+   * Whether `apply` may keep or change a command's data, which is then a copy. Default true. False saves the copy: the
+   * bytes are the log's own, and must only be read.
    */
   readonly applyKeepsData?: boolean;
 

@@ -9,7 +9,7 @@ import type { ConfChange, ConfState, SnapshotMeta } from '@understudy/raft-core'
 export interface Command<Local> {
   readonly index: number;
   readonly term: number;
-  /** The bytes that were proposed. */
+  /** The bytes that were proposed: a copy that `apply` may keep and change, unless `applyKeepsData` is false. */
   readonly data: Uint8Array;
   /**
    * The proposer's own data, on the member that proposed the command, so that nothing is decoded twice; elsewhere
@@ -27,7 +27,7 @@ export class LongApply<Result> {
   /** Set it while the steps wait for something else: they then cause no turns, and run at least once a tick. */
   isWaiting?: boolean;
 
-  /** `step` gives null as long as there is more to do. A throw stops the process. */
+  /** `step` gives null as long as there is more to do. A throw fails the node: see its event `fatal`. */
   constructor(readonly step: () => { readonly result: Result } | null) {}
 }
 
@@ -59,7 +59,7 @@ export interface StateMachine<Result = unknown, Local = unknown> {
    * durable.index <= applied, and the log is never compacted past it.
    */
   readonly durable: SnapshotMeta;
-  /** Must not throw for an invalid command: return a result that says so. A throw stops the process. */
+  /** Must not throw for an invalid command: return a result that says so. A throw fails the node. */
   apply(command: Command<Local>): Result | LongApply<Result>;
   /**
    * A committed configuration change, which the core has already applied. Also called for a change that the host's

@@ -38,6 +38,8 @@ export interface TransportHandlers {
   onDisconnected(peer: number, lane: Lane, cause: DisconnectCause): void;
   /** The peer closed all lanes and a new connection failed: its process is gone. */
   onPeerDead(peer: number): void;
+  /** This member cannot take part, for example since its peers refuse it for good. The node fails with this cause. */
+  onFatal?(error: Error): void;
 }
 
 /** `sent` means queued on an open stream; the frame may still be lost. */

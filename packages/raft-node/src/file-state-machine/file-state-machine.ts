@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { type ConfChange, type ConfState, EMPTY_CONF_STATE, type SnapshotMeta } from '@understudy/raft-core';
 import { RaftNodeError } from '../contracts/errors.js';
 import type { Command, StagedSnapshot, StateMachine, StateSnapshot } from '../contracts/state-machine.js';
+import { checkSynchronous } from '../contracts/synchronous.js';
 import { decodeImage, encodeImage, moveImage, openImage, type StateImage, writeImage } from './state-image.js';
 
 /**
@@ -73,12 +74,14 @@ export class FileStateMachine<Result, Local = unknown> implements StateMachine<R
 
   /**
    * Restores the state from its file, if there is one. A damaged file is renamed to `state.damaged`, and the node
-   * rebuilds the state; see `damage`. Rejects with `damaged` if the file has another version.
+   * rebuilds the state; see `damage`. Rejects with `damaged` if the file has another version, and with
+   * `invalid-options` if `apply` or `serialize` is async.
    */
   static async open<Result, Local = unknown>(
     state: FileState<Result, Local>,
     options: FileStateMachineOptions,
   ): Promise<FileStateMachine<Result, Local>> {
+    checkSynchronous(state, ['apply', 'serialize']);
     await mkdir(options.directory, { recursive: true });
     const { image, damage } = await openImage(statePath(options));
     if (image !== null) state.restore(image.state);

@@ -225,7 +225,8 @@ export class Applier<Result, Local> {
 
   #applyConfChange(entry: Entry): void {
     const { validateConfChange, applyConfChange, stateMachine } = this.deps;
-    const change = decodeConfChange(entry);
+    // The host may keep and change the context.
+    const change = decodeConfChange({ ...entry, data: new Uint8Array(entry.data) });
     // Leaving a joint configuration is never refused: its members were accepted when it was entered.
     const leaves = change.changes.length === 0;
     const refused = leaves || validateConfChange === null ? null : validateConfChange(change, this.confState);

@@ -5,6 +5,7 @@
 import type { ConfChange, ConfState, SnapshotMeta } from '@understudy/raft-core';
 import { RaftNodeError } from '../contracts/errors.js';
 import type { Command, LongApply, StagedSnapshot, StateMachine, StateSnapshot } from '../contracts/state-machine.js';
+import { checkSynchronous } from '../contracts/synchronous.js';
 
 type Done<T> = (error: Error | null, value: T | null) => void;
 
@@ -12,7 +13,9 @@ export class GuardedStateMachine<Result, Local> implements StateMachine<Result, 
   /** Flushes that have begun and not ended. */
   flushes = 0;
 
-  constructor(private readonly machine: StateMachine<Result, Local>) {}
+  constructor(private readonly machine: StateMachine<Result, Local>) {
+    checkSynchronous(machine, ['apply']);
+  }
 
   get durable(): SnapshotMeta {
     return this.machine.durable;

@@ -14,7 +14,7 @@ import type { CallDone } from '../requests/peer-calls.js';
 import type { PendingProposal, ProposalDone } from '../requests/pending-proposals.js';
 import type { ReadDone, ReadStage } from '../requests/pending-reads.js';
 import type { Waiter } from '../requests/timer-wheel.js';
-import { isProposal, proposalView } from '../wire/proposal-header.js';
+import { isProposal, proposalData, proposalView } from '../wire/proposal-header.js';
 import { LeaderSilence } from './leader-silence.js';
 import { type ComponentHooks, createComponents, type NodeComponents, type NodeCoreDeps } from './node-components.js';
 import { QuorumConnectivity } from './quorum-connectivity.js';
@@ -51,15 +51,15 @@ export class NodeCore<Result, Local> {
   }
 
   get leader(): number {
-    return this.#components.raw.lead;
+    return this.#halted ? 0 : this.#components.raw.lead;
   }
 
   get isLeader(): boolean {
-    return this.#components.raw.state === StateType.Leader;
+    return this.state === StateType.Leader;
   }
 
   get state(): StateType {
-    return this.#components.raw.state;
+    return this.#halted ? StateType.Follower : this.#components.raw.state;
   }
 
   get term(): number {
@@ -116,7 +116,7 @@ export class NodeCore<Result, Local> {
       for (const { type, data, index } of entries) {
         if (type !== EntryType.Normal || data.length === 0) continue;
         if (!isProposal(data)) return false;
-        visit(proposalView(data), index);
+        visit(this.#options.applyKeepsData ? proposalData(data) : proposalView(data), index);
       }
       scanned += entries.length;
     }
@@ -271,6 +271,10 @@ export class NodeCore<Result, Local> {
     this.#input(() => this.#components.raw.reportDisconnected(peer));
   }
 
+  transportFailed(cause: Error): void {
+    this.#fail(`member ${this.#options.id} cannot take part`, cause);
+  }
+
   /** Throws a RaftNodeError to refuse it; else stage it, then call `snapshotStaged` or `stagingFailed`. */
   snapshotOffered(from: number, header: Uint8Array): Message {
     if (this.#refusal !== null) throw this.#refusal;
@@ -330,7 +334,8 @@ export class NodeCore<Result, Local> {
 
   status(): NodeCoreStatus {
     const { log, stateMachine } = this.#deps;
-    return statusOf(this.#components, log, stateMachine.durable.index, this.#options.heartbeatIntervalMs);
+    const status = statusOf(this.#components, log, stateMachine.durable.index, this.#options.heartbeatIntervalMs);
+    return this.#halted ? { ...status, leader: 0, state: this.state, peers: [], transferee: 0 } : status;
   }
 
   #barrier(stage: ReadStage, timeoutMs: number, done: ReadDone): Waiter | null {

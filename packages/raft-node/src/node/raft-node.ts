@@ -47,7 +47,10 @@ export interface RaftNodeEvents {
    * that a held-up event loop has missed. Periodic work that follows it wakes an idle process no further.
    */
   tick: [lateMs: number];
-  /** The outcome of a write or an apply is unknown; nothing more is accepted. The process should exit. */
+  /**
+   * The log, the state machine or the transport has failed; nothing more is accepted. The process should exit. With
+   * neither a listener nor a logger, the error becomes a process warning.
+   */
   fatal: [RaftNodeError];
 }
 
@@ -88,6 +91,8 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
   readonly #clock: Clock;
   readonly #core: NodeCore<Result, Local>;
   readonly #ticker: Ticker;
+  // The last `leader-change` named this member.
+  #announcedLeading = false;
   #stopped: Promise<void> | null = null;
 
   /**
@@ -135,6 +140,7 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
     return this.#options.id;
   }
 
+  /** False once the node has failed or stopped. */
   get isLeader(): boolean {
     return this.#core.isLeader;
   }
@@ -312,6 +318,7 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
       onConnected: (peer, lane) => core.peerConnected(peer, lane),
       onDisconnected: (peer, lane) => core.peerDisconnected(peer, lane),
       onPeerDead: (peer) => core.peerDead(peer),
+      onFatal: (error) => core.transportFailed(error),
     });
     this.#ticker.start();
     core.turn();
@@ -343,7 +350,7 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
       // Events are emitted after the turn, so a listener can neither disturb it nor be called during it.
       leaderChanged: (change) => {
         logger?.info('leader changed', { ...change });
-        queueMicrotask(() => this.emit('leader-change', change));
+        this.#announce(change);
       },
       confChanged: (change) => queueMicrotask(() => this.emit('conf-change', change)),
       snapshotInstalled: (meta) => {
@@ -358,9 +365,22 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
       failed: (error) => {
         logger?.error('the member has failed', { error });
         this.#ticker.stop();
-        queueMicrotask(() => this.emit('fatal', error));
+        queueMicrotask(() => {
+          if (!this.emit('fatal', error) && logger === undefined) process.emitWarning(error);
+        });
+        this.#announceEnd();
       },
     };
+  }
+
+  #announce(change: LeaderChange): void {
+    this.#announcedLeading = change.leader === this.id;
+    queueMicrotask(() => this.emit('leader-change', change));
+  }
+
+  /** Work that began with this member's leadership must learn that it is over. */
+  #announceEnd(): void {
+    if (this.#announcedLeading) this.#announce({ leader: 0, term: this.term, state: this.#core.state });
   }
 
   #callHandler(): CallHandler | null {
@@ -405,6 +425,9 @@ export class RaftNode<Result = unknown, Local = unknown> extends EventEmitter<Ra
     await new Promise<void>((resolve) => this.#core.flush(() => resolve()));
     this.#core.halt();
     this.#ticker.stop();
+    this.#announceEnd();
+    // Listeners run while the state is still open.
+    await Promise.resolve();
     const closed = await Promise.allSettled([
       (async () => transport.stop())(),
       stateMachine.close(),

@@ -5,7 +5,7 @@
  * leader. Their number and size are limited.
  */
 import { RaftNodeError, type RaftNodeErrorCode } from '../contracts/errors.js';
-import { PROPOSAL_HEADER_BYTES, ProposalHeader, proposalData } from '../wire/proposal-header.js';
+import { PROPOSAL_HEADER_BYTES, ProposalHeader, proposalView } from '../wire/proposal-header.js';
 import { NumberedList } from './numbered-list.js';
 import { type TimerWheel, Waiter } from './timer-wheel.js';
 
@@ -229,7 +229,7 @@ export class PendingProposals<Result, Local> {
       this.#bySequence.delete(proposal.sequence);
       proposal.sequence = this.#bySequence.next;
       // The log may still use the bytes of the attempt before.
-      proposal.payload = this.header.encode(proposal.sequence, proposalData(proposal.payload));
+      proposal.payload = this.header.encode(proposal.sequence, proposalView(proposal.payload));
       proposal.term = 0;
       this.#bySequence.push(proposal);
       this.wheel.remove(proposal);

@@ -9,8 +9,6 @@
 
 export const PROPOSAL_HEADER_BYTES = 18;
 const VERSION = 1;
-/** A frame below this is cheaper to keep than to copy from; pooled buffers are. */
-const MAX_KEPT_BYTES = 16 * 1024;
 const PROPOSER_AT = 1;
 const RUN_AT = 8;
 const SEQUENCE_AT = 12;
@@ -56,15 +54,9 @@ export function isProposal(payload: Uint8Array): boolean {
   return payload.length >= PROPOSAL_HEADER_BYTES && payload[0] === VERSION;
 }
 
-/**
- * The data of a proposal: a view of the payload, or a copy if the payload came with many others, since a view keeps the
- * whole frame in memory.
- */
+/** A copy of the data of a proposal: it shares no memory with the log, or with the frame that it came in. */
 export function proposalData(payload: Uint8Array): Uint8Array {
-  if (payload.buffer.byteLength - payload.length > MAX_KEPT_BYTES) {
-    return new Uint8Array(payload.subarray(PROPOSAL_HEADER_BYTES));
-  }
-  return proposalView(payload);
+  return proposalView(payload).slice();
 }
 
 /** The data of a proposal, never copied. */
