@@ -1,11 +1,11 @@
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { FileStateMachine, RaftNode } from '@understudy/raft-node';
-import { WsTransport } from '@understudy/transport-ws';
+import { PinnedTransport } from '@understudy/transport-ws';
 import { WalLevel } from '@understudy/wal-level';
 
-/** A counter that survives the loss of any minority of its members. Member i listens on the i-th of `urls`. */
-export async function startCounter(id: number, urls: readonly string[], directory: string) {
+/** Member i listens on the i-th of `urls`; a removed member's is ''. `joins` is for one that is added later. */
+export async function startCounter(id: number, urls: readonly string[], directory: string, joins = false) {
   let count = 0;
   const stateMachine = await FileStateMachine.open(
     {
@@ -16,13 +16,17 @@ export async function startCounter(id: number, urls: readonly string[], director
     { directory: join(directory, 'state') },
   );
   const log = await WalLevel.open({ directory: join(directory, 'log') }, { identity: { memberId: id, clusterId: 1 } });
-  const transport = new WsTransport({ identity: log.identity, admit: () => ({ ok: true }) });
+  const members = urls.flatMap((url, position) => (url === '' ? [] : { id: position + 1, urls: [url] }));
+  const origin = joins ? {} : { bootstrap: { members } };
+  const transport = new PinnedTransport({ log }, { file: join(directory, 'peers'), ...origin });
   const server = createServer();
   server.on('upgrade', (request, socket, head) => transport.handleUpgrade(request, socket, head) || socket.destroy());
   await new Promise<void>((resolve) => server.listen(Number(new URL(urls[id - 1] ?? '').port), '127.0.0.1', resolve));
 
-  const members = urls.map((url, position) => ({ id: position + 1, urls: [url] }));
-  const node = await RaftNode.start({ log, transport, stateMachine }, { id, bootstrap: { members } });
+  const node = await RaftNode.start({ log, transport, stateMachine }, { id, ...origin });
+  node.on('fatal', (error) => {
+    throw error; // ends the process
+  });
   node.setPeerAddresses(members);
   return {
     node,

@@ -61,7 +61,7 @@ test('the program of the README prints what its comments say, and ends', async (
   }
 }, 30_000);
 
-test.each(['counter.ts', 'count.ts'])('the README shows %s as it is', async (name) => {
+test.each(['counter.ts', 'count.ts', 'replace.ts'])('the README shows %s as it is', async (name) => {
   const [readme, example] = await Promise.all(
     ['README.md', `examples/${name}`].map((path) => readFile(join(import.meta.dirname, '..', path), 'utf8')),
   );

@@ -8,6 +8,7 @@ import type { DuplicateVerdict } from './duplicate-member-watch.js';
 import type { Identity, PeerHello, Refusal, Verdict } from './identity.js';
 import { LogLimit } from './log-limit.js';
 import type { ResolvedOptions } from './options.js';
+import { PROCESS_WARNINGS } from './process-warnings.js';
 import { SharedInterval } from './shared-interval.js';
 
 export interface Clock {
@@ -37,8 +38,8 @@ export interface WsTransportDeps {
   /** The index of the configuration in force here, sent in the hello. If absent, peers do not get it. */
   readonly configIndex?: () => number;
   /**
-   * A text of at most 2 KiB for the peer's `admit`, which tells two clusters with the same id apart. It is sent only
-   * together with `configIndex`.
+   * A text of at most 2 KiB for the peer's `admit`, which tells two clusters with the same id apart. Without
+   * `configIndex`, it is sent with the index 0.
    */
   readonly founding?: () => string;
   /** A stream with this member has opened; its hello replaces earlier ones. Must not throw. */
@@ -93,7 +94,7 @@ export class Environment {
   constructor(deps: WsTransportDeps, options: ResolvedOptions) {
     this.identity = deps.identity;
     this.admit = deps.admit;
-    this.configIndex = deps.configIndex ?? (() => undefined);
+    this.configIndex = deps.configIndex ?? (() => (deps.founding === undefined ? undefined : 0));
     this.founding = deps.founding ?? (() => undefined);
     this.greeted = deps.onGreeted ?? ignore;
     this.parted = deps.onParted ?? ignore;
@@ -126,8 +127,7 @@ export class Environment {
   wrongSecret(address: string, detail: string): void {
     const code = 'wrong-secret';
     if (!this.#logLimit.allows(`${code}/${address}`, this.clock.now())) return;
-    if (this.logger === undefined) process.emitWarning(`no connection with ${address}: ${detail}`, { code });
-    else this.logger.warn(detail, { code, address });
+    (this.logger ?? PROCESS_WARNINGS).warn(detail, { code, address });
   }
 
   refused(refusal: Refusal): void {
@@ -137,7 +137,7 @@ export class Environment {
     // A removed member calls to have its removal confirmed, and is told to retry until that is durable.
     const isExpected = reason === 'removed' || reason === 'busy';
     if (!this.reportToPeer(refusal) && !isExpected && this.#strangers.allows(key, 0)) {
-      this.logger?.warn('a stranger was refused', { code: 'stranger-refused', ...refusal });
+      (this.logger ?? PROCESS_WARNINGS).warn('a stranger was refused', { code: 'stranger-refused', ...refusal });
     }
     if (this.#logLimit.allows(key, this.clock.now())) this.#onRefused?.(refusal);
   }

@@ -1,4 +1,4 @@
-import { afterEach, expect, test } from 'vitest';
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { decodeHandshake, encodeConfirm, encodeGreeting, type Greeting } from '../src/handshake-codec.js';
 import { UNKNOWN_LIFE } from '../src/identity.js';
 import type { PeerHello, Verdict } from '../src/index.js';
@@ -304,4 +304,16 @@ test('a newer stream of the same peer takes the place of the old one', async () 
   expect(await old.closed()).toBe(4002);
   expect(one.transport.peerDetails(2)?.control.hello?.bootCount).toBe(2);
   expect(one.recorder.seen.map((seen) => seen.what)).toEqual(['connected', 'disconnected', 'connected']);
+});
+
+test('the text of founding() is sent also without configIndex()', async () => {
+  const [one] = await pair({}, { deps: { founding: () => 'abc' } });
+  expect(one.transport.peerDetails(2)?.control.hello).toMatchObject({ founding: 'abc', configIndex: 0 });
+});
+
+test('without a logger, the refusal of a caller that is no peer is a process warning', async () => {
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  await refusalOf({ from: 9 });
+  expect(warn).toHaveBeenCalledWith(expect.anything(), { detail: expect.stringContaining('unknown-member') });
 });

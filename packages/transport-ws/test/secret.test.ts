@@ -56,7 +56,9 @@ test('without a logger, a wrong secret is a process warning', async () => {
   onTestFinished(() => warn.mockRestore());
   introduce(await member(1, { options: { secret } }), await member(2));
   await eventually(() => warn.mock.calls.length > 0, 5_000);
-  expect(warn).toHaveBeenCalledWith(expect.stringContaining('secret'), { code: 'wrong-secret' });
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining('secret'), {
+    detail: expect.stringContaining('wrong-secret'),
+  });
 });
 
 test('a signed hello is valid on its own connection only', async () => {

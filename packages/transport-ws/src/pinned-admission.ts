@@ -1,0 +1,116 @@
+/**
+ * Admission without a member table. Each member durably pins the directory with which it first sees a peer, and a new
+ * directory gets no stream until every peer has pinned it. A majority would not do: empty directories can be one. So
+ * once a directory has voted or acknowledged, no other can do so under its id while one of those peers remembers.
+ */
+import type { RaftLog } from '@understudy/raft-node';
+import { TransportError } from './errors.js';
+import type { Identity, PeerHello, Refusal, Verdict } from './identity.js';
+import { bootstrapsDiffer, directoriesDiffer, type PeerPins, parsePins, pinOf } from './peer-pins.js';
+import { readPinFile, type StoredPins, writePinFile } from './pin-file.js';
+
+const CONFLICTS = {
+  wiped: 'knows this member id with another data directory. Remove the id, and join under a new one',
+  'wrong-cluster':
+    'has another bootstrap list or cluster id. To join its cluster, start on an empty directory without bootstrap',
+};
+
+type Conflict = keyof typeof CONFLICTS;
+
+export class PinnedAdmission {
+  /** The ids of the other members. */
+  peers: readonly number[] = [];
+  onFatal: (error: Error) => void = () => {};
+  readonly #self: number;
+  readonly #file: string;
+  /** The peers whose hello had this member's pin. */
+  readonly #pinnedBy = new Set<number>();
+  /** As on disk. */
+  #pins: StoredPins;
+  #hasFailed = false;
+
+  /** `initial` is empty for a member that joins. */
+  constructor(
+    log: Pick<RaftLog, 'lastIndex'> & { readonly identity: Identity },
+    file: string,
+    initial: readonly number[],
+  ) {
+    const { memberId, directoryId } = log.identity;
+    this.#self = memberId;
+    this.#file = file;
+    const fresh = { initial, directories: { [memberId]: pinOf(directoryId) }, accepted: initial.length === 1 };
+    const stored = readPinFile(file) ?? fresh;
+    if (stored.directories[memberId] !== pinOf(directoryId)) throw conflictError(file, 'wiped');
+    // As for the node, the bootstrap list counts only while the log is empty.
+    this.#pins = log.lastIndex() === 0 ? { ...fresh, directories: stored.directories } : stored;
+    if (this.#pins !== stored || stored === fresh) writePinFile(file, this.#pins);
+  }
+
+  /** For the hello. The pins of former members are left out, so that it does not grow with each replacement. */
+  get text(): string {
+    const { initial, directories } = this.#pins;
+    const current = [this.#self, ...this.peers].map((id) => [id, directories[id]]);
+    return JSON.stringify({ initial, directories: Object.fromEntries(current) });
+  }
+
+  /** The members that have yet to pin this one. */
+  get awaited(): readonly number[] {
+    const { accepted, initial } = this.#pins;
+    if (accepted || this.#hasFailed) return [];
+    const needed = new Set([...this.peers, ...(initial.includes(this.#self) ? initial : [])]);
+    return [...needed].filter((id) => id !== this.#self && !this.#pinnedBy.has(id));
+  }
+
+  admit({ memberId: peer, directoryId, founding = '' }: PeerHello): Verdict {
+    const theirs = parsePins(founding);
+    if (theirs === null || bootstrapsDiffer(this.#pins, theirs)) {
+      this.#conflict(peer, 'wrong-cluster');
+      return { ok: false, reason: 'wrong-cluster' };
+    }
+    if (directoriesDiffer(this.#pins, theirs, peer)) return { ok: false, reason: 'wiped' };
+    if (directoriesDiffer(this.#pins, theirs, this.#self)) {
+      this.#conflict(peer, 'wiped');
+      return { ok: false, reason: 'busy' };
+    }
+    if (!this.peers.includes(peer)) return { ok: false, reason: 'unknown-member' };
+    try {
+      if (!this.#hasFailed) this.#meet(peer, pinOf(directoryId), theirs);
+    } catch (error) {
+      this.#fail(error as Error);
+    }
+    return this.#pins.accepted && !this.#hasFailed ? { ok: true } : { ok: false, reason: 'busy' };
+  }
+
+  refused({ by, peer, reason }: Refusal): void {
+    if (by === 'peer' && (reason === 'wiped' || reason === 'wrong-cluster')) this.#conflict(peer, reason);
+  }
+
+  #meet(peer: number, pin: string, theirs: PeerPins): void {
+    const { initial, directories, accepted } = this.#pins;
+    if (initial.length === 0 && theirs.initial.length > 0) this.#save({ initial: theirs.initial });
+    if (!(peer in directories)) this.#save({ directories: { ...directories, [peer]: pin } });
+    if (this.#self in theirs.directories) this.#pinnedBy.add(peer);
+    if (!accepted && this.awaited.length === 0) this.#save({ accepted: true });
+  }
+
+  #save(change: Partial<StoredPins>): void {
+    const pins = { ...this.#pins, ...change };
+    writePinFile(this.#file, pins);
+    this.#pins = pins;
+  }
+
+  /** Only a newcomer stops, and only on the word of one of its peers. */
+  #conflict(peer: number, conflict: Conflict): void {
+    if (!this.#pins.accepted && this.peers.includes(peer)) this.#fail(conflictError(`member ${peer}`, conflict));
+  }
+
+  #fail(error: Error): void {
+    if (this.#hasFailed) return;
+    this.#hasFailed = true;
+    this.onFatal(error);
+  }
+}
+
+function conflictError(witness: string, refusal: Conflict): TransportError {
+  return new TransportError('refused', `${witness} ${CONFLICTS[refusal]}`, { refusal });
+}
