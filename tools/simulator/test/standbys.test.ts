@@ -130,7 +130,7 @@ test('a voter is lost: a standby is reserved, activated at failoverAfter, learns
     await fleet.until('it is activated', 20 * SECOND_MS, () => fleet.learners.includes(chosen));
     expect(sinceMs()).toBeGreaterThan(15 * SECOND_MS - 200);
     expect(sinceMs()).toBeLessThan(16 * SECOND_MS);
-    await fleet.until('it votes', 20 * SECOND_MS, () => fleet.voters.includes(chosen));
+    await fleet.until('the swap is complete', 20 * SECOND_MS, () => !fleet.voters.includes(lost));
     // The stabilization time, and what it takes to start.
     expect(sinceMs()).toBeLessThan(28 * SECOND_MS);
     expect(fleet.voters).toEqual([...names(1, 3).filter((name) => name !== lost), chosen]);
