@@ -47,7 +47,7 @@ export class Calls<State extends ReplicaState> {
     const entry = encodeEntry(USER_COMMAND, command);
     return await this.retry(options, false, (timeoutMs) => {
       const mode = this.#deps.mode();
-      if (mode?.kind === 'peer' && mode.isServing) return mode.member.node.propose(entry, { timeoutMs });
+      if (mode?.kind === 'peer' && mode.isCurrent) return mode.member.node.propose(entry, { timeoutMs });
       return this.#toLeader({ kind: 'propose' }, entry, timeoutMs);
     });
   }

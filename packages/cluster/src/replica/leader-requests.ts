@@ -1,16 +1,23 @@
 /** The requests that only the leader can answer. */
 
-import { type ClusterView, failureTolerance, type StandbyView } from '@understudy/membership';
+import {
+  type ClusterView,
+  failureTolerance,
+  formatPolicySettings,
+  type PolicySettings,
+  type StandbyView,
+} from '@understudy/membership';
 import type { Automation } from '../ladder/automation.js';
 import type { LadderExecutor } from '../ladder/executor.js';
 import type { LocalMember, TimeLimit } from '../member/local-member.js';
 import { ClusterError, invalidArgument, unknownMember } from '../runtime/errors.js';
+import { checkedPolicy } from './options.js';
 import type { Explanation, MachineInfo } from './replica.js';
 
 export type LeaderRequest =
   | { readonly kind: 'list' | 'explain' }
   | { readonly kind: 'add-learner' | 'promote' | 'remove'; readonly url: string }
-  | { readonly kind: 'set-policy'; readonly words: readonly string[] }
+  | { readonly kind: 'set-policy'; readonly settings: PolicySettings }
   | { readonly kind: 'leave'; readonly id: number; readonly withinMs: number };
 
 export async function answerAsLeader(
@@ -19,7 +26,7 @@ export async function answerAsLeader(
   request: LeaderRequest,
   limit: TimeLimit,
 ): Promise<unknown> {
-  const { executor, commands, changes, departures } = automation;
+  const { executor, commands, changes, departures, policy } = automation;
   await confirmLeadership(member, limit);
   switch (request.kind) {
     case 'list':
@@ -35,7 +42,9 @@ export async function answerAsLeader(
     case 'remove':
       return commands.remove(idAt(member, request.url), limit);
     case 'set-policy': {
-      const change = await changes.setPolicy(request.words, null, limit);
+      const { activeSizeBy: _by, ...present } = policy.settings;
+      checkedPolicy({ ...present, ...request.settings }, member.config);
+      const change = await changes.setPolicy(formatPolicySettings(request.settings), null, limit);
       if (!change.ok) throw invalidArgument('policy', change.text);
       return undefined;
     }

@@ -108,12 +108,18 @@ export class ReplicaMember<State extends ReplicaState> implements MemberMode {
       clusterReport: () => (hasLeft(id, state) ? null : memberReport(member)),
       onUpgrade: (upgrade) => this.#upgrade(upgrade),
     });
+    if (machine.options.namedUrls.length === 0) warnWhenGrown(local);
     this.#lifecycle.begin();
   }
 
   /** False once the member stops, or knows of its removal. */
   get isServing(): boolean {
     return this.#lifecycle.phase === 'running' && !this.#identity.secondLeader?.isAhead;
+  }
+
+  /** A member that is still catching up would not apply its own proposal in time. */
+  get isCurrent(): boolean {
+    return this.#hasJoined && this.isServing;
   }
 
   status(): ReplicaStatus {
@@ -198,6 +204,19 @@ export class ReplicaMember<State extends ReplicaState> implements MemberMode {
     for (const channel of this.#channels) channel.close('the member has stopped');
     return end;
   }
+}
+
+/** With an empty directory, this machine would ask nobody, and bootstrap a second cluster. */
+function warnWhenGrown({ state, logger }: LocalMember): void {
+  let hasWarned = false;
+  state.on('members', () => {
+    if (hasWarned || state.members.list().length < 2) return;
+    hasWarned = true;
+    logger.warn(
+      { code: 'no-other-peer' },
+      'the cluster has other members, but peers lists only this machine. Add one of them, or this machine bootstraps a second cluster if it loses its directory',
+    );
+  });
 }
 
 function localMember(

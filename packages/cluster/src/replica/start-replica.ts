@@ -1,10 +1,11 @@
 /** Connects a replica's port, its modes and its calls. */
 
-import { formatPolicySettings, type PolicySettings } from '@understudy/membership';
+import type { PolicySettings } from '@understudy/membership';
 import { systemDisk } from '@understudy/store';
 import { toClusterError } from '../channel/to-cluster-error.js';
 import { SetAsideData } from '../identity/set-aside-data.js';
 import { SurveyLoop } from '../identity/survey-loop.js';
+import { definedSettings } from '../ladder/current-policy.js';
 import { type BootstrapHost, waitToBootstrap } from '../modes/bootstrap-mode.js';
 import { ModeLoop } from '../modes/mode-loop.js';
 import { unregister } from '../modes/standby.js';
@@ -15,14 +16,7 @@ import { Calls } from './calls.js';
 import { newDecider } from './decide-start.js';
 import type { ReplicaMachine, ReplicaMember } from './member-mode.js';
 import { openReplicaMember } from './open-member.js';
-import {
-  checkedPolicy,
-  checkedUrl,
-  MAX_INTEGER,
-  type ReplicaConfig,
-  type ReplicaOptions,
-  resolveOptions,
-} from './options.js';
+import { checkedUrl, MAX_INTEGER, type ReplicaConfig, type ReplicaOptions, resolveOptions } from './options.js';
 import type { CallOptions, Explanation, Members, Replica, ReplicaStatus } from './replica.js';
 import { ReplicaPort } from './replica-port.js';
 import { openReplicaStandby, type ReplicaStandby } from './standby-mode.js';
@@ -123,8 +117,7 @@ class RunningReplica<State extends ReplicaState> implements Replica<State> {
   }
 
   async setPolicy(settings: PolicySettings, options?: CallOptions): Promise<void> {
-    const words = formatPolicySettings(checkedPolicy(settings, this.#machine.config));
-    await this.#calls.ask({ kind: 'set-policy', words }, options);
+    await this.#calls.ask({ kind: 'set-policy', settings: definedSettings({ ...settings }) }, options);
   }
 
   async leave(options?: CallOptions): Promise<void> {

@@ -82,6 +82,16 @@ it('a bad call changes nothing, and the error of a query reaches its caller', as
   await expect(a.add('late')).rejects.toMatchObject({ code: 'stopped', outcome: 'not-applied' });
 });
 
+it('a change of the policy is checked together with the settings that stay', async () => {
+  const [a] = await machines(1);
+  await startAll([a]);
+  const hour = 3_600_000;
+  for (const settings of [{ failoverAfterMs: hour }, { activeSize: -1 }, { pause: true }, {}])
+    await expect(a.replica.setPolicy(settings)).rejects.toMatchObject({ code: 'invalid-argument' });
+  await a.replica.setPolicy({ removeDelayMs: 2 * hour });
+  await a.replica.setPolicy({ failoverAfterMs: hour });
+});
+
 it('a throw in apply ends the replica, and its half-made change is not stored', async () => {
   const [a] = await machines(1);
   class Faulty extends Words {

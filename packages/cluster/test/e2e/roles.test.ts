@@ -1,4 +1,6 @@
-import { cp } from 'node:fs/promises';
+import { cp, readFile } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { Authority } from '@understudy/testbed';
 import { expect, it } from 'vitest';
 import { recoverReplica } from '../../src/index.js';
 import { type Machine, machines, PATIENCE, startAll } from '../machines.js';
@@ -63,6 +65,7 @@ it('the last machine cannot leave; with a standby, it hands over its data and en
   await c.replica.leave();
   await a.replica.leave();
   await a.replica.ended;
+  expect(a.log).toContainEqual(expect.stringContaining('peers lists only this machine'));
   expect(await b.words()).toEqual(['one']);
   expect(await b.replica.members.list()).toMatchObject([{ url: b.url, role: 'voter', isLeader: true }]);
 });
@@ -100,4 +103,14 @@ it('the copy of a running member is refused, but a member may move', async () =>
     .poll(() => a.replica.members.list(), PATIENCE)
     .toContainEqual(expect.objectContaining({ url: d.url, role: 'voter' }));
   expect(await d.words()).toEqual(['one']);
+});
+
+it('members, standbys and their calls work over TLS', async () => {
+  const [a, b, c] = await machines(2, 'https');
+  const ca = new Authority(dirname(a.directory));
+  const { certFile, keyFile } = ca.sign('replica');
+  const tls = { cert: await readFile(certFile), key: await readFile(keyFile), ca: await readFile(ca.caFile) };
+  await startAll([a, b, c], { tls, policy: { activeSize: 2 } });
+  expect(await c.add('one')).toBe(1);
+  expect(await b.words()).toEqual(['one']);
 });
