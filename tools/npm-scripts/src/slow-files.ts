@@ -4,6 +4,7 @@
 
 export const SLOW_FILES: readonly string[] = [
   'apps/ctl/test/e2e/backup.test.ts',
+  'apps/ctl/test/e2e/second-disaster.test.ts',
   'apps/ctl/test/e2e/recover-damaged.test.ts',
   'apps/ctl/test/e2e/recover.test.ts',
   'apps/ctl/test/e2e/scrub.test.ts',

@@ -1,7 +1,7 @@
 /**
  * Starts timelines. A prefix is shared only by clusters that descend from each other, or on an operator's command,
- * and each writes a timeline of its own. This needs no conditional writes, which many servers lack: a
- * claim counts if a later listing shows no rival.
+ * and each writes a timeline of its own. This needs no conditional writes, which many servers lack: a claim counts if
+ * a later listing shows no rival.
  */
 import { type Archive, listMarkers, UNKNOWN_ID } from '../archive/archive.js';
 import { BackupError } from '../backup-error.js';
