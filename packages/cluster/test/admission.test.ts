@@ -1,15 +1,15 @@
 import { EMPTY_CONF_STATE } from '@understudy/raft-core';
 import type { PeerHello, RefusalReason } from '@understudy/transport-ws';
 import { describe, expect, it } from 'vitest';
-import { admit, type Host } from '../src/peers/admission.js';
+import { type AdmittingMember, admit } from '../src/peers/admission.js';
 import { rejectionByPeer, rejectionByState } from '../src/peers/rejection.js';
 import { newMemberRecord } from '../src/records/member-record.js';
 import { MemberTable } from '../src/tables/member-table.js';
 
-const NO_LIFE = { lifeId: 0, openedTerm: 0, openedIndex: 0, recovering: false, voteLost: false };
+const NO_INCARNATION = { lifeId: 0, openedTerm: 0, openedIndex: 0, recovering: false, voteLost: false };
 
 /** Member 1, which has applied 10 entries: 1 and 2 are members, 3 was removed. */
-function host(change: Partial<Host> = {}): Host {
+function member(change: Partial<AdmittingMember> = {}): AdmittingMember {
   const members = new MemberTable();
   for (const id of [1, 2, 3])
     members.put(newMemberRecord({ id, peerUrls: [`http://m${id}:1`], directoryId: `d${id}` }));
@@ -27,22 +27,22 @@ function host(change: Partial<Host> = {}): Host {
 
 function hello(memberId: number, configIndex: number | undefined, directoryId = `d${memberId}`): PeerHello {
   const stream = { stream: 'control', protocol: 1, dialledBy: 'peer' } as const;
-  return { memberId, configIndex, directoryId, bootCount: 1, life: NO_LIFE, ...stream };
+  return { memberId, configIndex, directoryId, bootCount: 1, life: NO_INCARNATION, ...stream };
 }
 
 const UNKNOWN = { ok: false, reason: 'unknown-member' };
 
 describe('a stream', () => {
   it('is granted to members, and refused to a caller that was removed, has another directory or is rolled back', () => {
-    expect(admit(host(), hello(2, 0))).toEqual({ ok: true });
-    expect(admit(host(), hello(3, 99))).toEqual({ ok: false, reason: 'removed' });
-    expect(admit(host(), hello(2, 99, 'other'))).toEqual({ ok: false, reason: 'wiped' });
-    const suspicious = host({ witness: { admits: () => false } });
+    expect(admit(member(), hello(2, 0))).toEqual({ ok: true });
+    expect(admit(member(), hello(3, 99))).toEqual({ ok: false, reason: 'removed' });
+    expect(admit(member(), hello(2, 99, 'other'))).toEqual({ ok: false, reason: 'wiped' });
+    const suspicious = member({ witness: { admits: () => false } });
     for (const id of [2, 4]) expect(admit(suspicious, hello(id, 99))).toEqual({ ok: false, reason: 'rolled-back' });
   });
 
-  it('from a member that has never started is refused while users are on, unless this one is as new', () => {
-    const guarded = host({ usersOn: true });
+  it('from a member that has never started is refused while authentication is required, unless the receiver is new too', () => {
+    const guarded = member({ usersOn: true });
     const forget = (id: number): void =>
       (guarded.state.members as MemberTable).put(newMemberRecord({ id, peerUrls: [`http://m${id}:1`] }));
     forget(2);
@@ -54,36 +54,36 @@ describe('a stream', () => {
 
   it('is refused with `removed` only by members that stay and have the removal on disk', () => {
     const busy = { ok: false, reason: 'busy' };
-    expect(admit(host({ configIndex: 9 }), hello(3, 0))).toEqual(busy);
-    expect(admit(host({ plan: { memberId: 3, contacts: [] } }), hello(3, 0))).toEqual(busy);
-    expect(admit(host(), hello(3, 0))).toEqual({ ok: false, reason: 'removed' });
+    expect(admit(member({ configIndex: 9 }), hello(3, 0))).toEqual(busy);
+    expect(admit(member({ plan: { memberId: 3, contacts: [] } }), hello(3, 0))).toEqual(busy);
+    expect(admit(member(), hello(3, 0))).toEqual({ ok: false, reason: 'removed' });
   });
 
   it('is granted to an unknown caller only if its configuration is later than what this member has applied', () => {
-    expect(admit(host(), hello(4, 10))).toEqual(UNKNOWN);
-    expect(admit(host(), hello(4, 11))).toEqual({ ok: true, guest: true });
+    expect(admit(member(), hello(4, 10))).toEqual(UNKNOWN);
+    expect(admit(member(), hello(4, 11))).toEqual({ ok: true, guest: true });
   });
 
   it('is granted to an unknown caller that sends no configuration index only while this member has no leader', () => {
-    expect(admit(host(), hello(4, undefined))).toEqual(UNKNOWN);
-    expect(admit(host({ leader: 0 }), hello(4, undefined))).toEqual({ ok: true, guest: true });
+    expect(admit(member(), hello(4, undefined))).toEqual(UNKNOWN);
+    expect(admit(member({ leader: 0 }), hello(4, undefined))).toEqual({ ok: true, guest: true });
   });
 });
 
 describe('a member is rejected', () => {
   it('if another one refuses it for a permanent reason', () => {
-    const told = (reason: RefusalReason, by: 'peer' | 'us' = 'peer') =>
+    const rejection = (reason: RefusalReason, by: 'peer' | 'us' = 'peer') =>
       rejectionByPeer({ peer: 2, reason, by, configIndex: 0 });
-    expect([told('removed'), told('wiped'), told('rolled-back')]).toEqual([
+    expect([rejection('removed'), rejection('wiped'), rejection('rolled-back')]).toEqual([
       'removed',
       'other-directory',
       'rolled-back',
     ]);
-    expect([told('unknown-member'), told('busy'), told('removed', 'us')]).toEqual([null, null, null]);
+    expect([rejection('unknown-member'), rejection('busy'), rejection('removed', 'us')]).toEqual([null, null, null]);
   });
 
   it('if its own state has it removed, or has a later incarnation of its directory', () => {
-    const { state } = host();
+    const { state } = member();
     const life = { bootCount: 4, lifeId: 7 };
     expect([1, 3].map((id) => rejectionByState(id, life, state))).toEqual([null, 'leaving']);
     const members = new MemberTable();

@@ -8,7 +8,7 @@ import type { ClusterReport } from '../src/records/member-view.js';
 
 const directory = (letter: string): string => letter.repeat(32);
 /** The directories of members 1, 2, …; a dash for one that is not known. */
-const founders = (letters: string): InitialDirectories =>
+const directories = (letters: string): InitialDirectories =>
   Object.fromEntries(
     [...letters].flatMap((letter, at) => (letter === '-' ? [] : [[formatId(at + 1), directory(letter)]])),
   );
@@ -16,48 +16,51 @@ const founders = (letters: string): InitialDirectories =>
 function memberOf(memberId: number, letter: string, known: string, removed: readonly number[] = []) {
   const own = { memberId, directoryId: directory(letter) };
   const deps = { own, hasLeft: (id: number) => removed.includes(id), onWiped: vi.fn(), onOtherBootstrap: vi.fn() };
-  const founding = new BootstrapIdentity(deps, founders(known));
-  return { ...deps, founding, hello: { ...own, founding: founding.text } };
+  const bootstrap = new BootstrapIdentity(deps, directories(known));
+  return { ...deps, bootstrap, hello: { ...own, founding: bootstrap.text } };
 }
 
-describe('two foundings with the same ids', () => {
+describe('two bootstraps with the same ids', () => {
   const survivor = () => memberOf(3, 'c', 'abc');
 
-  it('the one on new disks learns that, whichever side calls', () => {
+  it('the member on a new disk learns that it was wiped, whichever side calls', () => {
     const wiped = memberOf(1, 'd', 'de-');
     const old = survivor();
-    expect(old.founding.objection(wiped.hello)).toBe('wiped');
-    expect(wiped.founding.objection(old.hello)).toBe('wrong-cluster');
+    expect(old.bootstrap.objection(wiped.hello)).toBe('wiped');
+    expect(wiped.bootstrap.objection(old.hello)).toBe('wrong-cluster');
     expect([wiped.onWiped.mock.calls.length, old.onWiped.mock.calls.length]).toEqual([1, 0]);
   });
 
   it('a member that was added to the second one is refused too, and reported once', () => {
     const old = survivor();
     const { hello } = memberOf(9, 'f', 'de-');
-    expect([old.founding.objection(hello), old.founding.objection(hello)]).toEqual(['wrong-cluster', 'wrong-cluster']);
+    expect([old.bootstrap.objection(hello), old.bootstrap.objection(hello)]).toEqual([
+      'wrong-cluster',
+      'wrong-cluster',
+    ]);
     expect(old.onOtherBootstrap.mock.calls).toEqual([[9]]);
   });
 
   it('neither stops the other if all machines were in both, or if the second has removed the survivor', () => {
     for (const second of [memberOf(1, 'd', 'def'), memberOf(1, 'd', 'de-', [3])]) {
-      expect(second.founding.objection(survivor().hello)).toBe('wrong-cluster');
+      expect(second.bootstrap.objection(survivor().hello)).toBe('wrong-cluster');
       expect(second.onWiped).not.toHaveBeenCalled();
     }
-    expect(survivor().founding.objection(memberOf(1, 'd', 'def').hello)).toBe('wrong-cluster');
+    expect(survivor().bootstrap.objection(memberOf(1, 'd', 'def').hello)).toBe('wrong-cluster');
   });
 
   it('a wiped member of an earlier release is known by its directory', () => {
-    expect(survivor().founding.objection({ memberId: 1, directoryId: directory('d') })).toBe('wiped');
+    expect(survivor().bootstrap.objection({ memberId: 1, directoryId: directory('d') })).toBe('wiped');
   });
 });
 
-it('members of one founding admit each other, and add up what they know', () => {
+it('members of one bootstrap admit each other, and merge the initial directories that they know', () => {
   const [one, other] = [memberOf(1, 'a', 'ab-'), memberOf(9, 'f', '-bc')];
-  expect(one.founding.objection(other.hello)).toBeNull();
-  one.founding.greeted(other.hello);
-  one.founding.greeted({ ...other.hello, founding: '{"x":1' });
-  one.founding.greeted({ ...other.hello, founding: '{"0000000000000004":4}' });
-  expect(one.founding.founders).toEqual(founders('abc'));
+  expect(one.bootstrap.objection(other.hello)).toBeNull();
+  one.bootstrap.greeted(other.hello);
+  one.bootstrap.greeted({ ...other.hello, founding: '{"x":1' });
+  one.bootstrap.greeted({ ...other.hello, founding: '{"0000000000000004":4}' });
+  expect(one.bootstrap.founders).toEqual(directories('abc'));
 });
 
 describe('a standby', () => {
@@ -65,14 +68,14 @@ describe('a standby', () => {
     ...bareReport(formatId(id)),
     ...more,
   });
-  const own = report(7, { founders: founders('abc') });
+  const own = report(7, { founders: directories('abc') });
 
-  it('does not follow another founding, also after messages that name no founders', () => {
+  it('does not follow another bootstrap, also after messages without initial directories', () => {
     const later = withInitialDirectories(own, report(7, { appliedIndex: 9 }));
-    expect(reportsToFollow(later, [report(7, { founders: founders('d') }), report(8, {}), own])).toEqual([own]);
+    expect(reportsToFollow(later, [report(7, { founders: directories('d') }), report(8, {}), own])).toEqual([own]);
   });
 
-  it('does not follow a report that lacks a directory that it knows: that founding may be another one', () => {
+  it('does not follow a report that lacks a directory that it knows: it may be from another bootstrap', () => {
     const unstarted = { id: formatId(1), name: '', peerUrls: [], clientUrls: [], isLearner: false, registration: '' };
     expect(reportsToFollow(own, [report(7, { members: [{ ...unstarted, directoryId: '' }] })])).toEqual([]);
   });
@@ -89,7 +92,7 @@ describe('a standby', () => {
     expect(reportsToFollow(own, [again])).toEqual([again]);
   });
 
-  it('says in headers what it remembers; without them, nothing is known', () => {
+  it('sends the cluster that it remembers in headers; missing headers mean unknown', () => {
     const memory = { kind: 'remembers', clusterId: own.clusterId, peerUrls: ['http://a:1', 'unix:///ä,&b'] } as const;
     expect(memoryInHeaders(memoryHeaders(memory))).toEqual(memory);
     expect(memoryInHeaders({})).toBeNull();

@@ -61,20 +61,23 @@ it.each([
   ['log', true, 6000],
   ['state', false, 8000],
   ['state', true, 13_000],
-] as const)('a hung disk of the %s is found, and so is its return (under load: %s)', async (name, busy, withinMs) => {
-  const { watch, run, ...folders } = watched();
-  folders.log.busy = busy;
-  expect(await run(10_000)).toEqual([]);
-  folders[name].writeMs = Number.POSITIVE_INFINITY;
-  expect(await run(withinMs)).toEqual([name]);
-  await run(60_000);
-  expect(watch.finding).toEqual({ fault: 'disk-stalled', folder: name });
-  folders[name].writeMs = 0;
-  await run(1000);
-  expect(watch.finding).toBeNull();
-});
+] as const)(
+  'a hung disk of the %s is detected, and so is its recovery (under load: %s)',
+  async (name, busy, withinMs) => {
+    const { watch, run, ...folders } = watched();
+    folders.log.busy = busy;
+    expect(await run(10_000)).toEqual([]);
+    folders[name].writeMs = Number.POSITIVE_INFINITY;
+    expect(await run(withinMs)).toEqual([name]);
+    await run(60_000);
+    expect(watch.finding).toEqual({ fault: 'disk-stalled', folder: name });
+    folders[name].writeMs = 0;
+    await run(1000);
+    expect(watch.finding).toBeNull();
+  },
+);
 
-it('a slow disk that is always busy does not hang', async () => {
+it('a slow disk that is always busy does not count as hung', async () => {
   const { log, state, run } = watched();
   Object.assign(log, { busy: true, writeMs: 4000 });
   Object.assign(state, { busy: true, writeMs: 9000 });
@@ -109,7 +112,7 @@ it.each([
   expect(probe.fault).toBe(fault);
 });
 
-it('a disk that others have filled is full until it has room to spare', async () => {
+it('a disk that others have filled counts as full until twice the minimum is free', async () => {
   let free = 0;
   const probe = new DiskProbe({ ...systemDisk, freeBytes: async () => free }, '/state');
   const found = [];

@@ -1,7 +1,7 @@
 /** The specification of the identity check: what another machine is, and what follows in each situation. */
 
 import { describe, expect, it } from 'vitest';
-import { ACTIONS, type Action, type Situation } from '../src/identity/actions.js';
+import { ACTIONS, type IdentityAction, type Situation } from '../src/identity/actions.js';
 import { compare, type Relation } from '../src/identity/compare.js';
 import { type Identity, identityIn } from '../src/identity/identity.js';
 import type { MemberView } from '../src/records/member-view.js';
@@ -38,12 +38,16 @@ const ONLY_VOTER: Identity = {
 };
 
 const standbyOf = (...voters: string[]) => answer(voters, { id: undefined });
-const run = (bootCount: number, lifeId: number): Identity => ({ incarnation: { bootCount, lifeId } });
+const incarnation = (bootCount: number, lifeId: number): Identity => ({ incarnation: { bootCount, lifeId } });
 const BEHIND = { appliedIndex: 9 };
 const SITUATIONS: Situation[] = ['uninvited', 'invited', 'restarting', 'running', 'standby'];
 
 /** `actions` are in the order of `SITUATIONS`. */
-function specify(relation: Relation, actions: Action[], cases: [string, own: Identity, other: Identity][]): void {
+function specify(
+  relation: Relation,
+  actions: IdentityAction[],
+  cases: [string, own: Identity, other: Identity][],
+): void {
   describe(`${relation}:`, () => {
     it.each(cases)('%s', (_, own, other) => expect(compare(own, other).relation).toBe(relation));
     it(SITUATIONS.map((situation, at) => `${situation} → ${actions[at]}`).join(', '), () => {
@@ -62,7 +66,7 @@ specify(
     ['an only voter that replays its log', standbyOf('self@home'), answer(['self@home'], BEHIND)],
     ['an only voter that has moved', standbyOf('self@home'), answer(['self@new'])],
     ['a cluster that has shrunk to one voter', standbyOf('self@home', 'b@b'), answer(['self@home'])],
-    ['a member that has restarted', run(4, 1), run(5, 2)],
+    ['a member that has restarted', incarnation(4, 1), incarnation(5, 2)],
   ],
 );
 
@@ -103,8 +107,8 @@ specify(
     ['removed voters without a leader', ONLY_VOTER, answer(['removed@b', 'self@home'], { leaderId: '' })],
     ['an image from before the cluster grew', standbyOf('self@home', 'b@b'), answer(['self@home'], BEHIND)],
     ['an only voter at a new address that lacks entries', standbyOf('self@home'), answer(['self@new'], BEHIND)],
-    ['a directory that was opened less often than is known', run(5, 1), run(4, 2)],
-    ['a second run with the same boot count', run(5, 1), run(5, 2)],
+    ['a directory that was opened less often than is known', incarnation(5, 1), incarnation(4, 2)],
+    ['a second incarnation with the same boot count', incarnation(5, 1), incarnation(5, 2)],
     [
       'a log without acknowledged entries',
       { acknowledged: { term: 2, match: 9, commit: 9 } },
@@ -144,7 +148,7 @@ specify(
     ['another cluster', VOTER, answer(['self@home'], { clusterId: 'other' })],
     ['a second bootstrap with the same ids', VOTER, answer(['b@b'], { initialDirectories: { self: 'new' } })],
     [
-      'one that has committed nothing yet',
+      'a second bootstrap that has committed nothing yet',
       VOTER,
       answer(['self@home'], { initialDirectories: {}, directoryId: 'new' }),
     ],

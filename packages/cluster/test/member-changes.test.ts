@@ -65,10 +65,10 @@ describe('member changes', () => {
       context: encodeConfChangeContext({ members: [] }),
     };
     const ids = (table: MemberTable): number[] => table.list().map(({ id }) => id);
-    const standing = (members: MemberTable, confState: ConfState): boolean[] =>
+    const haveLeft = (members: MemberTable, confState: ConfState): boolean[] =>
       [1, 2, 3].map((id) => hasLeft(id, { members, confState }));
 
-    function inTheMidst(): MemberTable {
+    function inJointConfiguration(): MemberTable {
       const table = tableOfOne();
       table.put(record(2, 'http://b:1'));
       table.put(record(3, 'http://c:1'));
@@ -77,17 +77,17 @@ describe('member changes', () => {
     }
 
     it('are members until the cluster leaves that configuration', () => {
-      const table = inTheMidst();
-      expect([ids(table), standing(table, joint)]).toEqual([
+      const table = inJointConfiguration();
+      expect([ids(table), haveLeft(table, joint)]).toEqual([
         [1, 2, 3],
         [false, false, false],
       ]);
       applyMemberChanges(LEAVE_JOINT, table, left);
-      expect([ids(table), standing(table, left)]).toEqual([[1], [false, true, true]]);
+      expect([ids(table), haveLeft(table, left)]).toEqual([[1], [false, true, true]]);
     });
 
     it('are still members after a restart or a snapshot, with the record that they published last', () => {
-      const table = inTheMidst();
+      const table = inJointConfiguration();
       const rows = rowsOf(table);
       table.put({ ...record(3, 'http://c:1'), name: 'n3' });
       const again = loaded(new Map([...rows, ...rowsOf(table)]));
@@ -97,11 +97,11 @@ describe('member changes', () => {
       expect(ids(loaded(new Map([...rows, ...rowsOf(again)])))).toEqual([1]);
     });
 
-    it('have not left even if an older version has marked them as removed', () => {
+    it('have not left even if an earlier release has marked them as removed', () => {
       const table = tableOfOne();
       for (const id of [2, 3]) table.remove(id);
-      expect(standing(table, joint)).toEqual([false, false, false]);
-      expect(standing(table, left)).toEqual([false, true, true]);
+      expect(haveLeft(table, joint)).toEqual([false, false, false]);
+      expect(haveLeft(table, left)).toEqual([false, true, true]);
     });
   });
 
@@ -127,7 +127,7 @@ describe('member changes', () => {
     expect(table.takeWrites()).toEqual([]);
   });
 
-  it('make one standby one member only, and replace the fields about the role at a promotion', () => {
+  it('never make two members of one standby, and replace the fields about the role at a promotion', () => {
     const table = tableOfOne();
     const learner = { ...record(2, 'http://b:1'), registration: 'r2', promotion: 'failover' as const };
     applyMemberChanges(change(ConfChangeType.AddLearnerNode, 2, [learner]), table, EMPTY_CONF_STATE);

@@ -15,10 +15,10 @@ function watched() {
   const state = Object.assign(new EventEmitter(), { members, confState: EMPTY_CONF_STATE, durable, flush });
   const node = Object.assign(new EventEmitter(), { setPeerAddresses: vi.fn() });
   const knownFile = { keep: vi.fn() };
-  const founding = { founders: {}, learn: vi.fn() };
+  const bootstrap = { founders: {}, learn: vi.fn() };
   const address = Object.assign(new EventEmitter(), { isNew: false });
   const watch = new MembershipWatch(
-    { plan, node, state, knownFile, founding, address } as unknown as MembershipWatchDeps,
+    { plan, node, state, knownFile, bootstrap, address } as unknown as MembershipWatchDeps,
     1000,
   );
   return { watch, members, state, node, knownFile };
@@ -51,7 +51,7 @@ it('passes changes of the members to the transport and to the file of known memb
   expect(knownFile.keep.mock.lastCall).toMatchObject([{ members: [{ id: 1 }, { id: 2 }] }]);
 });
 
-it('connects to members that were found by a search, although its own state still lists this one', () => {
+it('connects to members that were found by a search, even if its own state does not list them', () => {
   const { watch, node } = watched();
   watch.meet([{ id: 7, peerUrls: ['http://g:1'] }]);
   expect(node.setPeerAddresses.mock.lastCall?.[0]).toContainEqual({ id: 7, urls: ['http://g:1'] });

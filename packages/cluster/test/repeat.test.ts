@@ -7,7 +7,7 @@ beforeEach(() => {
 });
 afterEach(() => vi.useRealTimers());
 
-it('work is done at the tick nearest after its interval, until it is ended', () => {
+it('work runs at the first tick after each interval, until it is cancelled', () => {
   const node = new EventEmitter();
   const doneAt: number[] = [];
   const begun = performance.now();

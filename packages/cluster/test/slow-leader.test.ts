@@ -42,7 +42,7 @@ test('a leader that stays slow hands over after five election timeouts, to a vot
   expect(handover((second) => (second === 2 ? { behind: [400, 300, 0] } : SLOW))).toEqual({ second: 5, to: [3] });
 });
 
-test('time without writes neither counts nor clears the leader', () => {
+test('time without writes neither extends nor ends a series of slow periods', () => {
   expect(handover((second) => (second % 10 === 1 ? SLOW : { ...FAST, isIdle: true }))?.second).toBe(41);
 });
 

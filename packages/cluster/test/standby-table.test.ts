@@ -39,7 +39,7 @@ function change(type: ConfChangeType, nodeId: number, context: ConfChangeContext
   };
 }
 
-describe('the register of standbys', () => {
+describe('the registry of standbys', () => {
   it('contains the last report of each standby, and is loaded from its rows', () => {
     const table = tableOf(report(1), report(2));
     table.register({ standbys: [report(1, { zone: 'east' })] }, members);
@@ -120,7 +120,7 @@ describe('an activation', () => {
     expect(table.refuseActivation(only, 7)).toMatch(/never to be a member/);
   });
 
-  it('removes the machine from the register, also if an operator added it by its peer URLs', () => {
+  it('removes the machine from the registry, also if an operator added it by its peer URLs', () => {
     const table = tableOf(report(1), report(2));
     recordStandbyChanges(activating(7), new MemberTable(), table, 4);
     const byHand = newMemberRecord({ id: 10, peerUrls: report(2).peerUrls });

@@ -6,7 +6,7 @@ function leader() {
   return { clock, wiped: new WipedMembers({ now: () => clock.ticks, silence: () => clock.ticks - clock.answeredAt }) };
 }
 
-it('a claim counts while the member is silent and the machine repeats it', () => {
+it('a claim that a member was wiped counts while the member is unreachable and the machine repeats it', () => {
   const { clock, wiped } = leader();
   expect(wiped.claim(2, 'a')).toBe(true);
   clock.ticks += 40;

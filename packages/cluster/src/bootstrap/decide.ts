@@ -18,8 +18,8 @@ import { bootstrapByList, waitForList } from './new-cluster.js';
 import { refuseOtherSecret } from './other-secret.js';
 
 /**
- * `answers` is null until the other machines have been probed. `byMethod` decides for a directory that knows no cluster,
- * by the host's way of finding machines.
+ * `answers` is null until the other machines have been probed. `byMethod` decides for a directory that knows no
+ * cluster, by the host's way of finding machines.
  */
 export function decideRole(
   disk: DiskState,

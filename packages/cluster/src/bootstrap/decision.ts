@@ -1,4 +1,4 @@
-/** The inputs and the outcomes of `decide`. */
+/** The inputs and the outcomes of the bootstrap decision. */
 
 import type { StandbyInfo } from '../directory/standby-info.js';
 import type { InitialDirectories } from '../identity/initial-directories.js';
@@ -64,7 +64,7 @@ export interface MemberPlan extends KnownAtStart {
   readonly isFounding?: boolean;
   /** Why the new cluster must come from a backup, if it must not start empty. */
   readonly restoreReason?: string;
-  /** The cluster that it then replaces. */
+  /** The lost cluster that the restored one replaces. */
   readonly lostClusterId?: string;
 }
 

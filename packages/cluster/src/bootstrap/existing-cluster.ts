@@ -1,6 +1,6 @@
 /**
- * The rules for a cluster that another machine knows: which member this machine is, if any. It must never become a member
- * that has run with another data directory. Pure.
+ * The rules for a cluster that another machine knows: which member this machine is, if any. It must never become a
+ * member that has run with another data directory. Pure.
  */
 
 import { initialDirectoriesIn } from '../identity/initial-directories.js';

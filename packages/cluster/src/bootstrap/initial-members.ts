@@ -1,8 +1,8 @@
 /**
  * The identity of a cluster with random ids. All ids follow from the registrations of the initial members, which are
- * random and end with their data directories. So each bootstrap has other ids, a machine that lost its disk is not taken
- * for the one that answered, and one that starts late can verify that a report still has exactly the initial members:
- * only then may it write the first entries of the log itself. Pure.
+ * random and end with their data directories. So each bootstrap has other ids, a machine that lost its disk is not
+ * taken for the one that answered, and one that starts late can verify that a report still has exactly the initial
+ * members: only then may it write the first entries of the log itself. Pure.
  */
 import { bootstrapClusterId, bootstrapMemberId, formatId } from '../records/member-id.js';
 import { type MemberRecord, newMemberRecord } from '../records/member-record.js';

@@ -1,5 +1,5 @@
 /**
- * The rules of `decide` for machines that share no cluster secret. They do not apply to a member that an operator has
+ * The bootstrap rules for machines that share no cluster secret. They do not apply to a member that an operator has
  * named. Pure.
  */
 

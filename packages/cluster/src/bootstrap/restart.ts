@@ -1,7 +1,7 @@
 /**
- * A member that has a log restarts with the identity in it, whatever its configuration says: members are added, removed and moved,
- * while that stays as it was. Other clusters that answer are ignored, except one that an operator has recovered in
- * this one's place: the old members must not form a quorum beside it.
+ * A member that has a log restarts with the identity in it, whatever its configuration says: members are added, removed
+ * and moved, while the configuration stays the same. Other clusters that answer are ignored, except one that an
+ * operator has recovered in this one's place: the old members must not form a quorum beside it.
  */
 
 import { ACTIONS } from '../identity/actions.js';

@@ -21,7 +21,9 @@ const MEMBER = 'member';
 /** `removed-NUMBER-MEMBER`. The newest has the highest number. */
 const ARCHIVE_NAME = /^removed-(\d{6})-([0-9a-f]{16})$/;
 
-/** Whether the directory has never belonged to a cluster. Other files may be in it, and what a start left that failed. */
+/**
+ * Whether the directory has never belonged to a cluster. Other files may be in it, and what a start left that failed.
+ */
 export async function isUnused(path: string, disk: Disk = systemDisk): Promise<boolean> {
   const names = await namesIn(path, disk);
   if (names.some((name) => name === NEXT || name === FORMER || ARCHIVE_NAME.test(name))) return false;
@@ -37,7 +39,9 @@ export async function hasMemberData(path: string): Promise<boolean> {
   return (await namesIn(wal, systemDisk)).includes('identity') || (await namesIn(state, systemDisk)).length > 0;
 }
 
-/** Empty if there is no such directory. Throws DirectoryError if it cannot be listed, since it may still contain data. */
+/**
+ * Empty if there is no such directory. Throws DirectoryError if it cannot be listed, since it may still contain data.
+ */
 export function namesIn(path: string, disk: Disk): Promise<readonly string[]> {
   return disk.list(path).catch((error: Error) => {
     throw new DirectoryError(`cannot use ${path}: ${error.message}`, { cause: error });
@@ -71,7 +75,9 @@ export function copyPath(path: string): string {
   return join(path, BUILDING);
 }
 
-/** Commits the copy by a rename: from now on, it is the member. It must be complete and durable, and the member locked. */
+/**
+ * Commits the copy by a rename: from now on, it is the member. It must be complete and durable, and the member locked.
+ */
 export function commitCopy(path: string): Promise<void> {
   return systemDisk.rename(copyPath(path), join(path, NEXT));
 }

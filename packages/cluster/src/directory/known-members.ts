@@ -1,6 +1,6 @@
 /**
- * A small file with a copy of the list of members. A start needs it if there is no state, which contains the list: because
- * it is damaged, or because the member has joined and has not received the first entries.
+ * A small file with a copy of the list of members. A start needs it if there is no state, which contains the list:
+ * because it is damaged, or because the member has joined and has not received the first entries.
  */
 import { join } from 'node:path';
 import type { ConfState } from '@understudy/raft-core';
@@ -21,9 +21,9 @@ export interface KnownMembers {
   /** The member that wrote this; 0 if unknown. */
   readonly self: number;
   readonly members: readonly KnownMember[];
-  /** The directory ids of the first members, by member id. Kept after they were removed. */
+  /** The directory ids of the initial members, by member id. Kept after they were removed. */
   readonly founders?: Readonly<Record<string, string>>;
-  /** The first members of a new cluster, until they are in the log. */
+  /** The initial members of a new cluster, until they are in the log. */
   readonly bootstrap?: readonly MemberRecord[];
 }
 

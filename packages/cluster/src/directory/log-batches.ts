@@ -1,3 +1,4 @@
+/** Reads a log that no node is running on. */
 import { promisify } from 'node:util';
 import type { Entry } from '@understudy/raft-core';
 import type { WalLevel } from '@understudy/wal-level';

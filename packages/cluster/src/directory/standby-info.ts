@@ -1,7 +1,7 @@
 /**
  * A file in which a standby stores its registration and the last report about its cluster, which has the peers to
- * contact after a restart. A machine that has such a report never founds a cluster. A founder that waits for the others
- * has the file too, without a report. If there is a log, the file has no effect.
+ * contact after a restart. A machine that has such a report never bootstraps a cluster. An initial member that waits
+ * for the others has the file too, without a report. If there is a log, the file has no effect.
  */
 import { join } from 'node:path';
 import { type Disk, systemDisk } from '@understudy/store';

@@ -1,11 +1,11 @@
 /**
  * What a machine does about another, for each result of `compare`. Two rules shape the table: a machine joins only a
- * cluster that its configuration names or that has admitted it at this address, and it never gives up writes that it has
- * acknowledged. `test/identity.test.ts` has the cases. Pure.
+ * cluster that its configuration names or that has admitted it at this address, and it never gives up writes that it
+ * has acknowledged. `test/identity.test.ts` has the cases. Pure.
  */
 import type { Relation } from './compare.js';
 
-export type Action =
+export type IdentityAction =
   /** Exchange entries with it, or forward clients to it. */
   | 'connect'
   | 'ignore'
@@ -27,7 +27,7 @@ export type Situation =
   | 'standby';
 
 // biome-ignore format: the columns are aligned
-export const ACTIONS: Readonly<Record<Relation, Readonly<Record<Situation, Action>>>> = {
+export const ACTIONS: Readonly<Record<Relation, Readonly<Record<Situation, IdentityAction>>>> = {
   same:          { uninvited: 'refuse', invited: 'connect',  restarting: 'connect', running: 'connect', standby: 'connect' },
   original:      { uninvited: 'refuse', invited: 'stand-by', restarting: 'refuse',  running: 'report',  standby: 'report' },
   fork:          { uninvited: 'refuse', invited: 'refuse',   restarting: 'refuse',  running: 'report',  standby: 'report' },

@@ -83,7 +83,7 @@ function whyForked(own: Identity, other: Identity): string | null {
   return voterIds.every((id) => id === own.id || wasVoter(id)) ? null : 'it has voters that were never added here';
 }
 
-/** Ids may follow from flags, so equal ids alone do not show a common past. */
+/** Ids may follow from the configuration, so equal ids alone do not show a common past. */
 function shareDirectory(own: Identity, { members, initialDirectories = {} }: Identity): boolean {
   if (members === undefined) return true;
   const record = members.find(({ id }) => id === own.id);
@@ -105,8 +105,8 @@ function findOlderCopy(known: Identity, other: Identity): Comparison | null {
 function missingBoots({ incarnation: seen }: Identity, { incarnation: shown }: Identity): string | null {
   if (seen === undefined || shown === undefined || shown.bootCount > seen.bootCount) return null;
   // Earlier releases have the id 0.
-  const isSameRun = shown.lifeId === seen.lifeId || shown.lifeId === 0 || seen.lifeId === 0;
-  if (shown.bootCount === seen.bootCount && isSameRun) return null;
+  const isSameIncarnation = shown.lifeId === seen.lifeId || shown.lifeId === 0 || seen.lifeId === 0;
+  if (shown.bootCount === seen.bootCount && isSameIncarnation) return null;
   return `its data directory was opened ${shown.bootCount} times, but another run of it was the ${ordinal(seen.bootCount)}`;
 }
 

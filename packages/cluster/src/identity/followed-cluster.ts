@@ -20,7 +20,10 @@ export function reportsToFollow(own: OwnCluster, reports: readonly ClusterReport
   return recovered.length === 0 || same.some(({ leaderId }) => leaderId !== '') ? same : recovered;
 }
 
-/** A cluster that was recovered from a member that had left is likely a copy for a test, which stale flags still name. */
+/**
+ * A cluster that was recovered from a member that had left is likely a copy for a test, which a stale configuration
+ * still names.
+ */
 export function sharesMember(known: ClusterReport, { members }: ClusterReport): boolean {
   // A standby that has moved knows no members.
   if (known.members.length === 0) return true;

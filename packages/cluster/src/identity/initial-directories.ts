@@ -1,23 +1,23 @@
 /**
- * Tells two bootstraps of a cluster apart. Ids that follow from flags are the same if machines that lost their disks
- * bootstrap the cluster again, but their data directories are new. Within one bootstrap, a member has one directory for
- * ever, and two majorities of the initial members have a machine in common. So two bootstraps always disagree about the
- * directory of an initial member. Pure.
+ * Tells two bootstraps of a cluster apart. Ids that follow from the configuration are the same if machines that lost
+ * their disks bootstrap the cluster again, but their data directories are new. Within one bootstrap, a member has one
+ * directory for ever, and two majorities of the initial members have a machine in common. So two bootstraps always
+ * disagree about the directory of an initial member. Pure.
  */
 
 import { formatId } from '../records/member-id.js';
 import type { MemberRecord } from '../records/member-record.js';
 import type { ClusterReport } from '../records/member-view.js';
 
-/** The directory ids of first members, by member id. Only those whose publication is committed. */
+/** The directory ids of initial members, by member id. Only those whose publication is committed. */
 export type InitialDirectories = NonNullable<ClusterReport['founders']>;
 
-/** They have to fit into a handshake. */
+/** The directories have to fit into a handshake. */
 const MAX_INITIAL_MEMBERS = 32;
 
 export function initialDirectoriesAmong(members: readonly MemberRecord[]): InitialDirectories {
-  const founders = members.filter(({ addedAtMs, directoryId }) => addedAtMs === 0 && directoryId !== '');
-  return Object.fromEntries(founders.map(({ id, directoryId }) => [formatId(id), directoryId]));
+  const published = members.filter(({ addedAtMs, directoryId }) => addedAtMs === 0 && directoryId !== '');
+  return Object.fromEntries(published.map(({ id, directoryId }) => [formatId(id), directoryId]));
 }
 
 /** Earlier releases do not report their initial members; the directories of their present members serve as well. */
@@ -39,8 +39,8 @@ export function mergeInitialDirectories(known: InitialDirectories, learned: Init
   return Object.fromEntries(entries.slice(0, MAX_INITIAL_MEMBERS));
 }
 
-export function hasOtherDirectory(founders: InitialDirectories, memberId: string, directoryId: string): boolean {
-  return (founders[memberId] ?? directoryId) !== directoryId;
+export function hasOtherDirectory(known: InitialDirectories, memberId: string, directoryId: string): boolean {
+  return (known[memberId] ?? directoryId) !== directoryId;
 }
 
 export function areDifferentBootstraps(one: InitialDirectories, other: InitialDirectories): boolean {

@@ -43,7 +43,10 @@ export class SetAsideData {
     this.#disk = disk;
   }
 
-  /** Sets the closed member aside, and resolves with its folder. `removedFrom` is the cluster that has confirmed its removal. */
+  /**
+   * Sets the closed member aside, and resolves with its folder. `removedFrom` is the cluster that has confirmed its
+   * removal.
+   */
   async add(memberId: number, removedFrom: OwnCluster | null): Promise<string> {
     // A member that was recovered from such a folder still has the receipt for its earlier content.
     await this.#disk.remove(join(dataDirectoryOf(this.#dataDir).member, RECEIPT_FILE));

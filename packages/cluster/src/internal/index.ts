@@ -79,13 +79,12 @@ export {
 } from '../identity/initial-directories.js';
 export { type KeptData, SetAsideData } from '../identity/set-aside-data.js';
 export { type Check, SurveyLoop } from '../identity/survey-loop.js';
-export { Alarms } from '../ladder/alarms.js';
 export { type Automation, startAutomation } from '../ladder/automation.js';
 export { roleOf } from '../ladder/cluster-view.js';
 export { CurrentPolicy, definedSettings, faultOfPolicy, settingsAsText } from '../ladder/current-policy.js';
 export type { LoggedDecision, PlanStats } from '../ladder/decision-log.js';
 export { Departures } from '../ladder/departures.js';
-export { type ExecuteActionDeps, executeAction } from '../ladder/execute-action.js';
+export { Alarms, type ExecuteActionDeps, executeAction } from '../ladder/execute-action.js';
 export { countBy, type ExecutorDeps, LadderExecutor } from '../ladder/executor.js';
 export { followOwnMark } from '../ladder/leave-mark.js';
 export { MemberCommands, RefusedChange } from '../ladder/member-commands.js';
@@ -195,9 +194,8 @@ export { deferred } from '../runtime/deferred.js';
 export { ClusterError, DirectoryError } from '../runtime/errors.js';
 export { libraryLogger } from '../runtime/logger.js';
 export { repeat, repeatWithTime, type TickSource } from '../runtime/repeat.js';
-export { searchCluster } from '../standby/cluster-search.js';
+export { findOwnRecord, searchCluster } from '../standby/cluster-search.js';
 export { watchVoter } from '../standby/leader-watch.js';
-export { findOwnRecord } from '../standby/own-record.js';
 export { type ConnectToMember, linkToLeader } from '../standby/registration-link.js';
 export { RegistrationSession } from '../standby/registration-session.js';
 export type { ReportStream } from '../standby/report-exchange.js';
@@ -211,10 +209,9 @@ export {
   ladderRow,
   ladderRowContent,
 } from '../tables/automation-table.js';
-export { clusterReport } from '../tables/cluster-report.js';
 export { applyChange, refuseChange } from '../tables/conf-changes.js';
 export { hasLeft, type KnownMembership } from '../tables/has-left.js';
-export { protocolOf } from '../tables/member-state.js';
+export { clusterReport, protocolOf } from '../tables/member-state.js';
 export { MEMBER_PREFIX, MEMBER_TABLE_END, MemberTable } from '../tables/member-table.js';
 export { STANDBY_PREFIX, STANDBY_TABLE_END, type StandbyOutcome, StandbyTable } from '../tables/standby-table.js';
 export {

@@ -31,7 +31,7 @@ export interface Moment {
 }
 
 export interface ViewParts {
-  readonly tracks: HealthHistory;
+  readonly history: HealthHistory;
   readonly standbys: readonly StandbyView[];
   /** Members whose machines stand by without their data. */
   readonly lost: ReadonlySet<number>;
@@ -43,7 +43,7 @@ export function clusterView(
   member: LocalMember,
   status: RaftNodeStatus,
   policy: Policy,
-  { tracks, standbys, lost, alarms, replicaSet }: ViewParts,
+  { history, standbys, lost, alarms, replicaSet }: ViewParts,
   { nowMs, epochMs }: Moment,
 ): ClusterView {
   const { confState, lastIndex } = status;
@@ -57,10 +57,10 @@ export function clusterView(
   };
   const members = records.map((record): MemberView => {
     const observation = observations.get(record.id) as Observation;
-    // Before the first look a track is as old as the log's.
-    const known = tracks.get(record.id);
-    const isLooked = known !== undefined && tracks.looked;
-    // Field by field: copied together from others, thousands of these would be slow to make and to read.
+    // Before the first observation, the history has only what an earlier leader recorded.
+    const known = history.get(record.id);
+    const isObserved = known !== undefined && history.hasObserved;
+    // No spread syntax: it makes thousands of these objects slow to create and to read.
     return {
       id: record.id,
       name: record.name,
@@ -86,7 +86,7 @@ export function clusterView(
       replaces: record.replaces,
       pinned: state.ladder.isPinned(record),
       lost: lost.has(record.id),
-      track: isLooked ? known : trackMember(known, observation, { lastIndex, ...policy }, nowMs),
+      track: isObserved ? known : trackMember(known, observation, { lastIndex, ...policy }, nowMs),
     };
   });
   return {

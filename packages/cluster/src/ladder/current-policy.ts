@@ -17,7 +17,7 @@ import type { Logger } from '../runtime/logger.js';
 import type { AutomationTable } from '../tables/automation-table.js';
 
 export interface CurrentPolicyDeps {
-  /** It moves to another table when a snapshot is installed. */
+  /** The table is replaced when a snapshot is installed. */
   readonly state: { readonly ladder: AutomationTable };
   readonly config: Pick<MemberSettings, 'snapshotCount' | 'catchUpEntries' | 'policySettings'>;
   readonly logger: Logger;
@@ -65,7 +65,7 @@ export class CurrentPolicy {
     return this.#resolveSet({});
   }
 
-  /** The policy with these words (`name=value`) put over it. */
+  /** The policy that would result from these changes, each written as `name=value`. */
   tried(words: readonly string[]): PolicyPreview {
     const parsed = parsePolicySettings(words, this.settings);
     if (!parsed.ok) return parsed;

@@ -6,7 +6,7 @@ import type { Logger } from '../runtime/logger.js';
  * `dropped`: the cluster had changed since the plan. `refused`: the cluster refused it. `failed`: the outcome is
  * unknown.
  */
-export type Outcome = 'done' | 'dropped' | 'refused' | 'failed';
+export type ActionOutcome = 'done' | 'dropped' | 'refused' | 'failed';
 
 export interface LoggedDecision {
   /** Milliseconds since 1970. */
@@ -14,7 +14,7 @@ export interface LoggedDecision {
   readonly term: number;
   readonly type: Action['type'];
   readonly text: string;
-  readonly outcome: Outcome;
+  readonly outcome: ActionOutcome;
   /** The error, or the reason why it was refused or dropped; empty if it is done. */
   readonly detail: string;
   /** The index of the resulting configuration; 0 if it did not change. */

@@ -16,7 +16,7 @@ import { isInForce } from './leave-mark.js';
 import { RefusedChange } from './member-commands.js';
 
 /** A removed member waits until one that stays confirms its removal. That takes up to so many election timeouts. */
-const TO_CONFIRM = 3;
+const CONFIRMATION_TIMEOUTS = 3;
 
 export interface LeaveRequest extends Pick<LeaveMark, 'stops'> {
   readonly id: number;
@@ -53,7 +53,7 @@ export class Departures<Call extends TimeLimit = TimeLimit> {
     const known = state.ladder.leaveOf(id);
     const check = checkLeave(this.#executor.view(), id, this.#policy.policy, performance.now());
     if (!check.ok) {
-      const isNeeded = performance.now() - this.#removalAtMs < TO_CONFIRM * config.electionTimeoutMs;
+      const isNeeded = performance.now() - this.#removalAtMs < CONFIRMATION_TIMEOUTS * config.electionTimeoutMs;
       if (isNeeded && stops) return 'it is the last voter, and confirms to the others that they have left';
       if (known !== undefined) await this.#set(id, null, call);
       throw new RefusedChange(check.reason, check.text);
@@ -82,7 +82,7 @@ export class Departures<Call extends TimeLimit = TimeLimit> {
   }
 }
 
-const STOP_THE_PLAN: readonly HoldReason[] = [
+const GLOBAL_HOLDS: readonly HoldReason[] = [
   'paused',
   'leadership-unconfirmed',
   'nothing-committed',
@@ -91,7 +91,7 @@ const STOP_THE_PLAN: readonly HoldReason[] = [
 
 /** What stops the whole plan, or else what holds this member, or else what the leader does next. */
 function waitOf({ holds, actions }: Plan, id: number): string {
-  const general = holds.find(({ reason }) => STOP_THE_PLAN.includes(reason));
+  const general = holds.find(({ reason }) => GLOBAL_HOLDS.includes(reason));
   const own = holds.filter(({ memberId }) => memberId === id).map(({ text }) => text);
   return general?.text ?? (own.join('; ') || `the leader is about to ${actions.at(-1)?.text ?? 'remove it'}`);
 }

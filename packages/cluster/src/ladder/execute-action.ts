@@ -3,15 +3,15 @@
  * configuration are still those of the plan, if no operator has given a command since, and if the learners to promote
  * are still in sync. All of this is checked in the turn that proposes.
  */
+
 import { setTimeout } from 'node:timers/promises';
+import type { RaisedAlarm } from '@understudy/membership';
 import { type Action, type CheckResult, quorumSize } from '@understudy/membership';
 import type { PeerProgress } from '@understudy/raft-node';
 import type { LocalMember } from '../member/local-member.js';
 import type { StandbyRegistry } from '../registry/standby-registry.js';
-import type { Alarms } from './alarms.js';
-import type { Outcome } from './decision-log.js';
-import { SYSTEM_ID_AND_CLOCK } from './id-and-clock.js';
-import { ActionDropped, plannedChange } from './planned-change.js';
+import type { ActionOutcome } from './decision-log.js';
+import { ActionDropped, plannedChange, SYSTEM_ID_AND_CLOCK } from './planned-change.js';
 
 export interface ExecuteActionDeps {
   readonly member: LocalMember;
@@ -24,7 +24,7 @@ export interface ExecuteActionDeps {
 }
 
 export interface ActionResult {
-  readonly outcome: Outcome;
+  readonly outcome: ActionOutcome;
   /** The action was dropped without an error: a new plan may be made at once. */
   readonly moved: boolean;
   readonly detail: string;
@@ -45,8 +45,8 @@ export async function executeAction(deps: ExecuteActionDeps, action: Action): Pr
   if (action.type === 'remove' && action.cause === 'left' && !(await othersAnswer(deps.member, action.memberIds))) {
     return notDone('dropped', 'too few of the voters that would be left have just answered');
   }
-  const moved = whatMoved(deps, action);
-  if (moved !== null) return notDone('dropped', moved, true);
+  const outdated = whyOutdated(deps, action);
+  if (outdated !== null) return notDone('dropped', outdated, true);
   try {
     const configIndex = await run(deps, action);
     return { outcome: 'done', moved: false, detail: '', configIndex };
@@ -58,7 +58,7 @@ export async function executeAction(deps: ExecuteActionDeps, action: Action): Pr
   }
 }
 
-function notDone(outcome: Outcome, detail: string, moved = false): ActionResult {
+function notDone(outcome: ActionOutcome, detail: string, moved = false): ActionResult {
   return { outcome, moved, detail, configIndex: 0 };
 }
 
@@ -99,7 +99,7 @@ async function othersAnswer({ node, config, id }: LocalMember, leavingIds: reado
   return false;
 }
 
-function whatMoved({ member, standbys, commands, checkPromote }: ExecuteActionDeps, action: Action): string | null {
+function whyOutdated({ member, standbys, commands, checkPromote }: ExecuteActionDeps, action: Action): string | null {
   const { term, configIndex } = action;
   const { node, state } = member;
   const status = node.status();
@@ -163,4 +163,24 @@ async function setActiveSize(member: LocalMember, size: number): Promise<void> {
   const set = { activeSize: size, activeSizeBy: 'automation' };
   const outcome = await member.changeTable('setPolicy', { version: policyVersion, set, reset: [] });
   if (!outcome.ok) throw new ActionDropped(`the policy has changed since: ${outcome.reason}`);
+}
+
+/** The alarms of the automatic membership that this leader has raised and that are still active. */
+export class Alarms {
+  readonly #raised = new Map<string, RaisedAlarm>();
+
+  get list(): RaisedAlarm[] {
+    return [...this.#raised.values()];
+  }
+
+  set(alarm: RaisedAlarm, raised: boolean): void {
+    const key = `${alarm.alarm} ${alarm.memberId}`;
+    if (raised) this.#raised.set(key, alarm);
+    else this.#raised.delete(key);
+  }
+
+  /** This member no longer leads: its successor makes its own observations. */
+  clear(): void {
+    this.#raised.clear();
+  }
 }

@@ -19,16 +19,15 @@ import type { StandbyRegistry } from '../registry/standby-registry.js';
 import { repeat } from '../runtime/repeat.js';
 import { MAX_TIMER_MS } from '../runtime/waiting.js';
 import type { TableCommandName, TableRequest } from '../tables/table-commands.js';
-import { Alarms } from './alarms.js';
 import { clusterView, observeMembers } from './cluster-view.js';
 import type { CurrentPolicy } from './current-policy.js';
 import { DecisionLog, type LadderObserver } from './decision-log.js';
-import { executeAction } from './execute-action.js';
+import { Alarms, executeAction } from './execute-action.js';
 import { HealthHistory } from './health-history.js';
 import { type ReplicaSet, replicasOf } from './replica-set.js';
 
 /** The number of observations in an election timeout: it limits how late an unreachable member is noticed. */
-const CHECKS_PER_ELECTION_TIMEOUT = 5;
+const OBSERVATIONS_PER_ELECTION_TIMEOUT = 5;
 /** The shortest time until an action that failed is tried again. */
 const RETRY_MS = 1000;
 /** How often a repeated error is logged. */
@@ -60,9 +59,9 @@ export class LadderExecutor<Inspector extends MachineInspector = MachineInspecto
   readonly decisions: DecisionLog;
   readonly inspector: Inspector | null;
   readonly #deps: ExecutorDeps<Inspector>;
-  readonly #tracks: HealthHistory;
+  readonly #history: HealthHistory;
   readonly #alarms = new Alarms();
-  readonly #endLooks: () => void;
+  readonly #stopObserving: () => void;
   #round: NodeJS.Timeout | null = null;
   #roundAtMs = Number.POSITIVE_INFINITY;
   #acting = false;
@@ -73,27 +72,27 @@ export class LadderExecutor<Inspector extends MachineInspector = MachineInspecto
   #replicas: number | undefined;
   /** No action is tried before this time, since the last one failed. */
   #notBeforeMs = 0;
-  #faultToldAtMs = Number.NEGATIVE_INFINITY;
+  #errorLoggedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(deps: ExecutorDeps<Inspector>) {
     const { member } = deps;
     this.#deps = deps;
-    this.#tracks = new HealthHistory(member.config.electionTimeoutMs);
+    this.#history = new HealthHistory(member.config.electionTimeoutMs);
     this.inspector = deps.newInspector?.(() => this.poke()) ?? null;
     this.decisions = new DecisionLog(member.logger, deps.metrics);
     member.state.on('ladder', () => {
-      this.#tracks.restore(member.state.ladder.silences, performance.now());
+      this.#history.restore(member.state.ladder.silences, performance.now());
       this.poke();
     });
     member.state.on('members', () => this.poke());
     member.state.on('standbys', () => this.poke());
     deps.standbys.whenConnected(() => this.poke());
     member.node.on('conf-change', () => this.poke());
-    member.node.on('leader-change', () => this.#checkSafely());
-    this.#tracks.restore(member.state.ladder.silences, performance.now());
-    const intervalMs = member.config.electionTimeoutMs / CHECKS_PER_ELECTION_TIMEOUT;
-    this.#endLooks = repeat(member, intervalMs, () => this.#checkSafely());
-    this.#checkSafely();
+    member.node.on('leader-change', () => this.#observeSafely());
+    this.#history.restore(member.state.ladder.silences, performance.now());
+    const intervalMs = member.config.electionTimeoutMs / OBSERVATIONS_PER_ELECTION_TIMEOUT;
+    this.#stopObserving = repeat(member, intervalMs, () => this.#observeSafely());
+    this.#observeSafely();
   }
 
   /** Called after an event on which a plan may depend. */
@@ -103,7 +102,7 @@ export class LadderExecutor<Inspector extends MachineInspector = MachineInspecto
 
   stop(): void {
     this.#stopped = true;
-    this.#endLooks();
+    this.#stopObserving();
     if (this.#round !== null) clearTimeout(this.#round);
   }
 
@@ -112,7 +111,7 @@ export class LadderExecutor<Inspector extends MachineInspector = MachineInspecto
     const { member, standbys, replicaSet } = this.#deps;
     const nowMs = performance.now();
     const parts = {
-      tracks: this.#tracks,
+      history: this.#history,
       standbys: standbys.views(nowMs),
       lost: standbys.lostMembers(nowMs),
       alarms: this.#alarms.list,
@@ -127,24 +126,24 @@ export class LadderExecutor<Inspector extends MachineInspector = MachineInspecto
     return plan(this.view(policy), policy, performance.now());
   }
 
-  #checkSafely(): void {
+  #observeSafely(): void {
     try {
-      this.#check();
+      this.#observe();
     } catch (error) {
-      this.#fault(error);
+      this.#retryAfter(error);
     }
   }
 
-  #fault(error: unknown): void {
+  #retryAfter(error: unknown): void {
     const nowMs = performance.now();
     this.#notBeforeMs = nowMs + RETRY_MS;
     this.#planAt(this.#notBeforeMs);
-    if (nowMs - this.#faultToldAtMs < ERROR_LOG_INTERVAL_MS) return;
-    this.#faultToldAtMs = nowMs;
+    if (nowMs - this.#errorLoggedAtMs < ERROR_LOG_INTERVAL_MS) return;
+    this.#errorLoggedAtMs = nowMs;
     this.#deps.member.logger.error({ err: error }, 'the membership automation failed: please report this');
   }
 
-  #check(): void {
+  #observe(): void {
     const { member, policy, metrics } = this.#deps;
     if (!member.node.isLeader) {
       if (this.#ledTerm !== 0) {
@@ -159,16 +158,16 @@ export class LadderExecutor<Inspector extends MachineInspector = MachineInspecto
     if (this.#ledTerm !== status.term) {
       this.#ledTerm = status.term;
       this.#notBeforeMs = 0;
-      this.#tracks.restart(nowMs);
+      this.#history.restart(nowMs);
       this.#proposeInitialPolicy();
     }
     const context = { lastIndex: status.lastIndex, ...policy.policy };
-    if (this.#tracks.look(observeMembers(member, status), context, nowMs)) this.poke();
+    if (this.#history.observe(observeMembers(member, status), context, nowMs)) this.poke();
     const replicas = replicasOf(this.#deps.replicaSet)?.count;
     if (replicas !== this.#replicas) this.poke();
     this.#replicas = replicas;
     if (this.inspector !== null && nowMs >= this.inspector.dueAtMs) this.poke();
-    const silences = this.#tracks.news(nowMs);
+    const silences = this.#history.takeRecord(nowMs);
     if (silences === null) return;
     const request = { term: status.term, silences };
     this.#propose('setSilences', request, 'could not record how long members were unreachable');
@@ -195,14 +194,14 @@ export class LadderExecutor<Inspector extends MachineInspector = MachineInspecto
     const delayMs = Math.min(MAX_TIMER_MS, Math.max(0, Math.ceil(atMs - performance.now())));
     this.#round = setTimeout(() => {
       this.#roundAtMs = Number.POSITIVE_INFINITY;
-      this.#runRound().catch((error: unknown) => this.#fault(error));
+      this.#runRound().catch((error: unknown) => this.#retryAfter(error));
     }, delayMs);
   }
 
   async #runRound(): Promise<void> {
     const { member, metrics } = this.#deps;
-    // The next round begins with the end of the actions that run, or with the first look at the members.
-    if (this.#acting || this.#stopped || !member.node.isLeader || !this.#tracks.looked) return;
+    // The next round begins with the end of the actions that run, or with the first observation of the members.
+    if (this.#acting || this.#stopped || !member.node.isLeader || !this.#history.hasObserved) return;
     const { commands } = member.state.ladder;
     this.inspector?.advance(this.view());
     const now = this.plan();
@@ -231,12 +230,12 @@ export class LadderExecutor<Inspector extends MachineInspector = MachineInspecto
     for (const action of actions) {
       if (this.#stopped) return;
       const { term } = action;
-      const { moved, ...carried } = await executeAction(deps, action);
+      const { moved, ...result } = await executeAction(deps, action);
       const alarm = action.type === 'alarm' ? { alarm: action } : {};
-      this.decisions.add({ timeMs: Date.now(), term, type: action.type, text: action.text, ...alarm, ...carried });
+      this.decisions.add({ timeMs: Date.now(), term, type: action.type, text: action.text, ...alarm, ...result });
       // If the size has changed, the other actions would be planned differently.
-      if (carried.outcome === 'done' && action.type !== 'fix-active-size') continue;
-      if (carried.outcome !== 'done' && !moved) this.#notBeforeMs = performance.now() + RETRY_MS;
+      if (result.outcome === 'done' && action.type !== 'fix-active-size') continue;
+      if (result.outcome !== 'done' && !moved) this.#notBeforeMs = performance.now() + RETRY_MS;
       return;
     }
   }

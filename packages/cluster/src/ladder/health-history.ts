@@ -15,10 +15,10 @@ import {
 import type { Silence } from '../records/ladder-requests.js';
 
 /** Ages need no update, but if the leader fails, what it has not written to the log is lost. */
-const TELL_AGAIN_MS = 60_000;
-const TELL_AT_MOST_MS = 2_000;
+const RECORD_INTERVAL_MS = 60_000;
+const MIN_RECORD_GAP_MS = 2_000;
 /**
- * A part of the election timeout: how long a new leader waits for the first answers, which take no longer than a round
+ * A share of the election timeout: how long a new leader waits for the first answers, which take no longer than a round
  * trip.
  */
 const SETTLING = 0.2;
@@ -43,9 +43,9 @@ export class HealthHistory {
   readonly #troubles = new Map<number, MemberFault | 'recovering' | 'slow'>();
   /** The record in the log, on this process's clock. */
   readonly #saved = new Map<number, MemberHealth>();
-  #toldAtMs = Number.NEGATIVE_INFINITY;
+  #recordedAtMs = Number.NEGATIVE_INFINITY;
   #begunAtMs = Number.NEGATIVE_INFINITY;
-  #looked = false;
+  #hasObserved = false;
   #restored: readonly Silence[] = [];
 
   constructor(electionTimeoutMs: number) {
@@ -59,9 +59,9 @@ export class HealthHistory {
   /** This member begins to lead: its earlier observations are outdated, and the members have not had time to answer. */
   restart(nowMs: number): void {
     this.#begunAtMs = nowMs;
-    this.#looked = false;
+    this.#hasObserved = false;
     this.#tracks.clear();
-    this.#toldAtMs = Number.NEGATIVE_INFINITY;
+    this.#recordedAtMs = Number.NEGATIVE_INFINITY;
     for (const [id, track] of this.#saved) this.#tracks.set(id, track);
   }
 
@@ -80,8 +80,8 @@ export class HealthHistory {
    * True after the first observation as the leader: until then, a member without an answer does not count as
    * unreachable.
    */
-  get looked(): boolean {
-    return this.#looked;
+  get hasObserved(): boolean {
+    return this.#hasObserved;
   }
 
   /**
@@ -89,15 +89,15 @@ export class HealthHistory {
    * Does nothing too soon after `restart`; a member that has not answered at the first observation was unreachable from
    * the beginning.
    */
-  look(observations: readonly Observation[], context: TrackContext, nowMs: number): boolean {
+  observe(observations: readonly Observation[], context: TrackContext, nowMs: number): boolean {
     const leadsForMs = nowMs - this.#begunAtMs;
     if (leadsForMs < SETTLING * this.#electionTimeoutMs) return false;
-    const unheardMs = this.#looked || !Number.isFinite(leadsForMs) ? null : leadsForMs;
-    this.#looked = true;
+    const unheardMs = this.#hasObserved || !Number.isFinite(leadsForMs) ? null : leadsForMs;
+    this.#hasObserved = true;
     let changed = observations.length !== this.#tracks.size;
     const seen = new Set(observations.map(({ id }) => id));
     for (const id of this.#tracks.keys()) if (!seen.has(id)) this.#tracks.delete(id);
-    const isFeeding = observations.some(
+    const isSendingSnapshot = observations.some(
       ({ id, snapshot }) => (snapshot?.sentBytes ?? 0) > (this.#tracks.get(id)?.snapshotSentBytes ?? 0),
     );
     for (const observation of observations) {
@@ -111,27 +111,27 @@ export class HealthHistory {
       if (trouble === undefined) this.#troubles.delete(id);
       else this.#troubles.set(id, trouble);
       // Snapshots are sent in turn, and a member that waits for its own has not stalled.
-      const isQueued = isFeeding && observation.answers && observation.replication === 'probe';
+      const isQueued = isSendingSnapshot && observation.answers && observation.replication === 'probe';
       this.#tracks.set(id, isQueued ? { ...after, progressAtMs: nowMs } : after);
     }
     return changed;
   }
 
   /** The record to write to the log now; null if there is none, or if it is too early. */
-  news(nowMs: number): Silence[] | null {
-    if (nowMs - this.#toldAtMs < TELL_AT_MOST_MS) return null;
-    const due = nowMs - this.#toldAtMs >= TELL_AGAIN_MS;
-    let news = [...this.#saved.keys()].some((id) => !this.#tracks.has(id));
+  takeRecord(nowMs: number): Silence[] | null {
+    if (nowMs - this.#recordedAtMs < MIN_RECORD_GAP_MS) return null;
+    const due = nowMs - this.#recordedAtMs >= RECORD_INTERVAL_MS;
+    let hasChanged = [...this.#saved.keys()].some((id) => !this.#tracks.has(id));
     for (const [id, track] of this.#tracks) {
-      news ||= isTrackNews(this.#saved.get(id), track) || (due && track.silentSinceMs !== null);
+      hasChanged ||= isTrackNews(this.#saved.get(id), track) || (due && track.silentSinceMs !== null);
     }
-    if (!news) return null;
-    this.#toldAtMs = nowMs;
-    const worth = [...this.#tracks].filter(([, track]) => track.silentSinceMs !== null || track.falls.length > 0);
-    return worth.map(([id, track]) => ({ id, ...saveTrack(track, nowMs) }));
+    if (!hasChanged) return null;
+    this.#recordedAtMs = nowMs;
+    const withOutages = [...this.#tracks].filter(([, track]) => track.silentSinceMs !== null || track.falls.length > 0);
+    return withOutages.map(([id, track]) => ({ id, ...saveTrack(track, nowMs) }));
   }
 
-  /** Whether more than time has changed; of how long things took, only which side of the limit they are counts. */
+  /** Whether more than time has changed. A duration counts only if it has crossed the election timeout. */
   #differ(before: MemberHealth, after: MemberHealth): boolean {
     const isSlow = ({ lastRoundMs }: MemberHealth): boolean => (lastRoundMs ?? 0) > this.#electionTimeoutMs;
     return (

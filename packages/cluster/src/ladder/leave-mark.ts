@@ -5,7 +5,7 @@ import type { MemberRecord } from '../records/member-record.js';
 import { hasLeft } from '../tables/has-left.js';
 import type { MemberState } from '../tables/member-state.js';
 
-/** Its time is not up, and the member has not restarted since. */
+/** The request has not expired, and the member has not restarted since. */
 export function isInForce(mark: LeaveMark, { life }: MemberRecord, epochMs: number): boolean {
   return epochMs < mark.untilMs && (life?.bootCount ?? 1) <= mark.bootCount;
 }
@@ -21,7 +21,9 @@ export function leavingOf(
   return { waitsUntilMs: nowMs + (mark.sinceMs + mark.untilMs) / 2 - epochMs, stops: mark.stops };
 }
 
-/** Returns a function that says whether this run of the member is asked to leave, or was when it was removed. */
+/**
+ * Returns a function that says whether this incarnation of the member is asked to leave, or was when it was removed.
+ */
 export function followOwnMark(state: MemberState, id: number, bootCount: number): () => boolean {
   let wasAsked = false;
   const isAsked = (): boolean => {

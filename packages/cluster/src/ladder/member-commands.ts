@@ -32,8 +32,8 @@ import { unknownMember } from '../runtime/errors.js';
 import { withTimeout } from '../runtime/waiting.js';
 import type { CurrentPolicy } from './current-policy.js';
 import type { LadderExecutor } from './executor.js';
-import { SYSTEM_ID_AND_CLOCK, unusedId } from './id-and-clock.js';
 import { addition, demotion, type NewMember, promotionToVoter, removal, urlUpdate } from './operator-change.js';
+import { SYSTEM_ID_AND_CLOCK, unusedId } from './planned-change.js';
 
 /** How long a command waits for a change that is under way, unless its caller has less time. */
 const WAIT_MS = 5000;
@@ -185,7 +185,7 @@ export class MemberCommands<Call extends TimeLimit = TimeLimit> {
       const waiting = new AbortController();
       const applied = once(node, 'conf-change', { signal: waiting.signal }).catch(() => undefined);
       try {
-        this.#leftJoint();
+        this.#throwIfJoint();
         return await command();
       } catch (error) {
         const leftMs = untilMs - performance.now();
@@ -202,7 +202,7 @@ export class MemberCommands<Call extends TimeLimit = TimeLimit> {
   }
 
   /** During a joint step the voters are not final, and no check could decide. */
-  #leftJoint(): void {
+  #throwIfJoint(): void {
     if (this.#deps.member.node.status().confState.votersOutgoing.length === 0) return;
     throw new RaftNodeError('conf-change-pending', 'the last change of the voters is not finished yet');
   }

@@ -3,6 +3,7 @@
  * operator's decisions about a place or a machine are kept: a replacement inherits the pin of its voter, and a machine
  * that the operator wants out is marked, so that the automation does not activate it.
  */
+
 import {
   type ActivateAction,
   type ConfigAction,
@@ -12,10 +13,10 @@ import {
 } from '@understudy/membership';
 import { type ConfChange, ConfChangeTransition, ConfChangeType } from '@understudy/raft-core';
 import { type ConfChangeContext, encodeConfChangeContext } from '../records/conf-change-context.js';
-import { formatId } from '../records/member-id.js';
+import { formatId, randomId } from '../records/member-id.js';
 import { type MemberRecord, newMemberRecord } from '../records/member-record.js';
 import type { ClusterTables } from '../tables/conf-changes.js';
-import { type IdAndClock, unusedId } from './id-and-clock.js';
+import type { MemberTable } from '../tables/member-table.js';
 
 type Changes = ConfChange['changes'];
 
@@ -39,8 +40,8 @@ export function plannedChange(action: ConfigAction, tables: ClusterTables, idAnd
 }
 
 /**
- * The mark of a machine that an operator wants out counts for a whole entry. If that is one of two, it becomes a learner
- * in this step, and leaves with the next.
+ * The mark of a machine that an operator wants out counts for a whole entry. If that is one of two, it becomes a
+ * learner in this step, and leaves with the next.
  */
 function remove(
   { memberIds, automatic, cause }: RemoveAction,
@@ -130,4 +131,20 @@ export function recordOf({ members }: ClusterTables, id: number): MemberRecord {
 export class ActionDropped extends Error {
   override readonly name = 'ActionDropped';
   readonly outcome = 'not-applied';
+}
+
+/** Values that make a change unique: ids that were never used, and the time of the change. */
+export interface IdAndClock {
+  readonly newId: () => number;
+  /** Milliseconds since 1970. */
+  readonly epochMs: () => number;
+}
+
+export const SYSTEM_ID_AND_CLOCK: IdAndClock = { newId: randomId, epochMs: () => Date.now() };
+
+/** An id that no member has or had. */
+export function unusedId(members: MemberTable, { newId }: IdAndClock): number {
+  let id = newId();
+  while (members.get(id) !== undefined || members.wasRemoved(id)) id = newId();
+  return id;
 }

@@ -54,7 +54,7 @@ function otherVersion(now: number, wanted: number): PolicyChange {
   return { ok: false, reason: 'other-version', text: `the policy has version ${now}, not ${wanted}` };
 }
 
-/** `whole`: the log has no settings yet, so those of the flags must be written too. */
+/** `whole`: the log has no settings yet, so the configured ones must be written too. */
 function difference(before: PolicySettings, after: PolicySettings, whole: boolean): Pick<SetPolicy, 'set' | 'reset'> {
   const fields = Object.entries(after) as [keyof Policy, unknown][];
   const set = Object.fromEntries(fields.filter(([field, value]) => whole || before[field] !== value));

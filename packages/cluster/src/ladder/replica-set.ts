@@ -11,7 +11,7 @@ export interface ReplicaSet {
    * changes. It is called often, and must not wait.
    */
   wanted(): number | null;
-  /** Reads the number now. Called when the server is stopped; it must end within a few seconds. */
+  /** Reads the number now. Called when the machine is stopped; it must end within a few seconds. */
   refresh?(): Promise<void>;
   /**
    * The machine's ordinal, from 0; null for a machine that is not in the set. `name` is empty until a member has

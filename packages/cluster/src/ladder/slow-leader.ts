@@ -1,10 +1,13 @@
 /**
  * Decides that a leader is too slow to lead: its followers keep committing entries long before its own disk has them.
- * Its lag is compared with the time that the followers take, so a cluster that is slow as a whole keeps its leader. Pure.
+ * Its lag is compared with the time that the followers take, so a cluster that is slow as a whole keeps its leader.
+ * Pure.
  */
 import type { RaftNodeStatus } from '@understudy/raft-node';
 
-/** So many slow periods in a row. A period lasts an election timeout; one without writes is skipped. */
+/**
+ * A handover needs this many slow periods in a row. A period lasts an election timeout; one without writes is skipped.
+ */
 const SLOW_PERIODS = 5;
 /** The least lag that is worth a handover, as a share of the election timeout. */
 const MIN_LAG = 0.2;

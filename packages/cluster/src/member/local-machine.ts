@@ -12,11 +12,14 @@ export interface IdentityOptions extends RestartOptions {
   readonly peerUrls: readonly string[];
   /** The other machines that the configuration names, by peer URLs or client URLs. */
   readonly namedUrls: readonly string[];
-  /** It names them as a cluster to join, not as the initial members of a new one. */
+  /** The configuration names them as a cluster to join, not as the initial members of a new one. */
   readonly mayJoin: boolean;
   /** An orchestrator assigns the addresses, and a name server lists them. */
   readonly hasDynamicAddresses: boolean;
-  /** Set if the host settles conflicts between clusters while they run. With `autoRecover`, it may give up data for that. */
+  /**
+   * Set if the host settles conflicts between clusters while they run. With `autoRecover`, it may give up data for
+   * that.
+   */
   readonly arbiter?: { readonly autoRecover: boolean } | undefined;
   readonly electionTimeoutMs: number;
 }

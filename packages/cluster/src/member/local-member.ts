@@ -1,4 +1,7 @@
-/** A running member, as the automation, the standby registry and the member's own tasks use it. The host implements this. */
+/**
+ * A running member, as the automation, the standby registry and the member's own tasks use it. The host implements
+ * this.
+ */
 
 import type { EventEmitter } from 'node:events';
 import type { PolicyBasis, PolicySettings } from '@understudy/membership';

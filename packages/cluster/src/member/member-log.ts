@@ -1,4 +1,6 @@
-/** Creates the log of a new member, or plans the restart from an existing one. The log has the identity of the member. */
+/**
+ * Creates the log of a new member, or plans the restart from an existing one. The log has the identity of the member.
+ */
 
 import { WalLevel, type WalLevelDeps, type WalLevelOptions } from '@understudy/wal-level';
 import type { MemberPlan } from '../bootstrap/decision.js';

@@ -7,7 +7,7 @@ interface Named {
   readonly name: string;
 }
 
-/** A member has no name until it has caught up. Until then, one that was a standby goes by the name of that. */
+/** A member has no name until it has caught up. Until then, one that was a standby keeps the name that it had then. */
 export function memberName({ standbys, members }: MemberState, { id, name }: Named): string {
   return name || (standbys.formerName(members.get(id)?.registration ?? '') ?? '');
 }
@@ -16,7 +16,7 @@ export function namedMember(state: MemberState, id: number): Named {
   return { id, name: memberName(state, { id, name: state.members.get(id)?.name ?? '' }) };
 }
 
-/** Its name, or else its id. */
+/** The member's name, or else its id. */
 export function nameOf({ id, name }: Named): string {
   return name === '' ? `member ${formatId(id)}` : name;
 }

@@ -47,25 +47,25 @@ export function openMemberTransport(
   { logger, dials, options: { electionTimeoutMs } }: LocalMachine,
   { requiresAuthentication, observers, transportOptions, onRejected }: TransportHost,
   { log, plan, state, node, configIndex }: TransportSource,
-): { readonly transport: WsTransport; readonly incarnation: Incarnation; readonly founding: BootstrapIdentity } {
+): { readonly transport: WsTransport; readonly incarnation: Incarnation; readonly bootstrap: BootstrapIdentity } {
   const { memberId, clusterId, directoryId, bootCount } = log.identity;
   const { connect, lookup, tls } = dials().peer;
   const claim = newIncarnation(log);
   const history = new IncarnationHistory({
     logger,
-    published: (member) => state.members.get(member)?.life ?? null,
-    acknowledged: (member) => acknowledgedTo(node(), member),
+    published: (id) => state.members.get(id)?.life ?? null,
+    acknowledged: (id) => acknowledgedTo(node(), id),
   });
-  const founding = new BootstrapIdentity(
+  const bootstrap = new BootstrapIdentity(
     {
       own: log.identity,
-      hasLeft: (member) => hasLeft(member, state),
+      hasLeft: (id) => hasLeft(id, state),
       onWiped: () => onRejected('other-directory'),
-      onOtherBootstrap: (member) => logger.error({ code: 'other-cluster', member: formatId(member) }, OTHER_BOOTSTRAP),
+      onOtherBootstrap: (id) => logger.error({ code: 'other-cluster', member: formatId(id) }, OTHER_BOOTSTRAP),
     },
     mergeInitialDirectories(plan.founders ?? {}, initialDirectoriesAmong(state.members.list())),
   );
-  const host = { plan, state, witness: history, founding };
+  const member = { plan, state, witness: history, founding: bootstrap };
   const stalledAfterMs = Math.max(5 * electionTimeoutMs, 5000);
   // A dial with TLS takes up to four round trips, and an election timeout has at least five.
   const dialTimeoutMs = Math.max(electionTimeoutMs, 2000);
@@ -73,11 +73,11 @@ export function openMemberTransport(
     {
       identity: { clusterId, memberId, directoryId, bootCount, life: claim },
       configIndex,
-      founding: () => founding.text,
+      founding: () => bootstrap.text,
       admit: (hello) =>
         admit(
           {
-            ...host,
+            ...member,
             configIndex: configIndex(),
             leader: node().leader,
             usersOn: requiresAuthentication(),
@@ -86,7 +86,7 @@ export function openMemberTransport(
         ),
       onGreeted: (hello) => {
         history.greeted(hello);
-        founding.greeted(hello);
+        bootstrap.greeted(hello);
       },
       onParted: (hello) => history.parted(hello),
       ...observers,
@@ -112,5 +112,5 @@ export function openMemberTransport(
       ...(tls === undefined ? {} : { tls }),
     },
   );
-  return { transport, founding, incarnation: { bootCount, lifeId: claim.lifeId } };
+  return { transport, bootstrap, incarnation: { bootCount, lifeId: claim.lifeId } };
 }

@@ -19,7 +19,7 @@ export interface MembershipWatchDeps {
   readonly node: Pick<AnyNode, 'on' | 'setPeerAddresses'>;
   readonly state: Pick<MemberState, 'on' | 'emit' | 'flush' | 'members' | 'confState' | 'durable'>;
   readonly knownFile: Pick<KnownMembersFile, 'keep'>;
-  readonly founding: Pick<BootstrapIdentity, 'founders' | 'learn'>;
+  readonly bootstrap: Pick<BootstrapIdentity, 'founders' | 'learn'>;
   readonly address: Pick<OwnAddress, 'isNew' | 'on'>;
 }
 
@@ -60,12 +60,12 @@ export class MembershipWatch {
   }
 
   #membersChanged(): void {
-    const { plan, state, knownFile, founding } = this.#deps;
+    const { plan, state, knownFile, bootstrap } = this.#deps;
     const members = state.members.list();
     this.#met = [];
     this.#updatePeers();
-    founding.learn(initialDirectoriesAmong(members));
-    knownFile.keep({ ...knownMembers(plan.memberId, members, state.confState), founders: founding.founders });
+    bootstrap.learn(initialDirectoriesAmong(members));
+    knownFile.keep({ ...knownMembers(plan.memberId, members, state.confState), founders: bootstrap.founders });
   }
 
   #updatePeers(): void {

@@ -17,7 +17,7 @@ const RETRY_MS = 1000;
 export interface PublishedDirectory {
   readonly id: string;
   readonly life: Incarnation;
-  /** The version of the oldest release that opens it; default 2. */
+  /** The version of the oldest release that opens the directory; default 2. */
   readonly version?: number;
 }
 
@@ -42,7 +42,7 @@ export class PublishLoop {
     this.poke();
   }
 
-  /** To be called after a change that may let it succeed. */
+  /** To be called after a change that may let the publication succeed. */
   poke(): void {
     if (this.#trying || this.#member.node.leader === 0) return;
     const known = this.#member.state.members.get(this.#member.id);
@@ -97,7 +97,7 @@ export class PublishLoop {
   }
 }
 
-/** Keeps the record of a member up to date, and reports what its own state holds against it. */
+/** Keeps the record of a member up to date, and reports if its own state shows that it was removed or rolled back. */
 export function publishMember(
   member: LocalMember,
   { directoryId, life, log }: ClusterMember,

@@ -15,10 +15,10 @@ import { formatId } from '../records/member-id.js';
 import type { Incarnation } from '../records/member-record.js';
 import type { ClusterReport } from '../records/member-view.js';
 import { libraryLogger } from '../runtime/logger.js';
-import { clusterReport } from '../tables/cluster-report.js';
 import { refuseChange } from '../tables/conf-changes.js';
 import { hasLeft } from '../tables/has-left.js';
 import type { MemberState } from '../tables/member-state.js';
+import { clusterReport } from '../tables/member-state.js';
 import type { StartCheck } from './identity/start-check.js';
 import type { LocalMachine } from './local-machine.js';
 import type { AnyNode } from './local-member.js';
@@ -32,7 +32,7 @@ export interface ClusterMember<State extends MemberState = MemberState, Node ext
   /** See `ClusterReport`. */
   readonly recoveredClusterIds?: readonly string[];
   readonly directoryId: string;
-  /** The incarnation of this run. */
+  /** This name and the next are released. */
   readonly life: Incarnation;
   readonly founding: BootstrapIdentity;
   readonly node: Node;
@@ -88,7 +88,7 @@ export async function startMember<State extends MemberState & StateMachine<Resul
   const { memberId: id, clusterId, formerClusterId, directoryId } = log.identity;
   const folder = dataDirectoryOf(options.dataDir).member;
   const recoveredClusterIds = formerClusterId === 0 ? [] : await readRecoveredClusters(folder, disk);
-  const { transport, incarnation, founding } = openMemberTransport(machine, host, {
+  const { transport, incarnation, bootstrap } = openMemberTransport(machine, host, {
     ...storage,
     node: () => node,
     configIndex: () => membership.configIndex,
@@ -108,7 +108,7 @@ export async function startMember<State extends MemberState & StateMachine<Resul
     disk,
   );
   const membership: MembershipWatch = new MembershipWatch(
-    { plan, node, state, knownFile, founding, address: check.address },
+    { plan, node, state, knownFile, bootstrap, address: check.address },
     options.electionTimeoutMs,
   );
   return {
@@ -117,7 +117,7 @@ export async function startMember<State extends MemberState & StateMachine<Resul
     recoveredClusterIds,
     directoryId,
     life: incarnation,
-    founding,
+    founding: bootstrap,
     node,
     state,
     log,

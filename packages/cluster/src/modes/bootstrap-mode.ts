@@ -1,6 +1,6 @@
 /**
- * The process while `decide` says to wait: it probes the other machines until there is another decision. It has no log
- * and is not ready. Its peer port answers 404, and says that it never had a cluster.
+ * The process while the bootstrap decision is to wait: it probes the other machines until there is another decision. It
+ * has no log and is not ready. Its peer port answers 404, and says that it never had a cluster.
  */
 
 import assert from 'node:assert';

@@ -1,6 +1,6 @@
 /**
- * How a member ends: it is stopped, it fails, or its cluster rejects it. This decides what the machine becomes then, and
- * the host closes what it has built on the member.
+ * How a member ends: it is stopped, it fails, or its cluster rejects it. This decides what the machine becomes then,
+ * and the host closes what it has built on the member.
  */
 
 import { isOnlyVoter } from '../member/identity/own-identity.js';

@@ -75,7 +75,7 @@ export class ModeLoop<Peer extends MemberMode, Standing extends Mode & { readonl
     return this.#wasMember;
   }
 
-  /** Resolves when the first mode is open. If it rejects, nothing is. */
+  /** Resolves when the first mode is open. If it rejects, no mode is open. */
   async start(): Promise<void> {
     await this.#machine.setAside.refresh();
     await this.#open(FROM_DISK);

@@ -1,6 +1,6 @@
 /**
- * The mode of a process: a peer, which keeps the log, or a standby, which forwards clients to the cluster. The process
- * changes between them without a restart; its ports stay bound.
+ * A mode of a process: a member, which keeps the log, or a standby, which forwards to the cluster. The process changes
+ * between them without a restart; its ports stay bound.
  */
 
 import type { MemberPlan } from '../bootstrap/decision.js';
@@ -11,16 +11,16 @@ export type ModeEnd =
   | { readonly kind: 'stopped' }
   /** The outcome of a write or an apply is unknown: the next start continues from what is on disk. */
   | { readonly kind: 'failed'; readonly error: unknown }
-  /** The peer was removed from the cluster. `cluster` is what it knew last; null if it knew nothing. */
+  /** The member was removed from the cluster. `cluster` is what it knew last; null if it knew nothing. */
   | {
       readonly kind: 'removed';
       readonly cluster: ClusterReport | null;
       /** Set if it was not removed, but its data directory has no place in the cluster. */
       readonly reason?: string;
     }
-  /** The peer's data directory is an older copy of itself. It must be opened again as such. */
+  /** The member's data directory is an older copy of itself. It must be opened again as such. */
   | { readonly kind: 'rolled-back'; readonly forgotten: string }
-  /** The peer's state on disk was marked as damaged, or replaced. The member must be opened again. */
+  /** The member's state on disk was marked as damaged, or replaced. The member must be opened again. */
   | { readonly kind: 'damaged' }
   /** A machine that waited to bootstrap has learned that the cluster exists, and the standby file says so. */
   | { readonly kind: 'exists' }

@@ -50,7 +50,10 @@ export async function openStandby(
   }
 }
 
-/** A directory that was moved or copied forgets where its cluster is, unless its configuration says so too. Throws DirectoryError. */
+/**
+ * A directory that was moved or copied forgets where its cluster is, unless its configuration says so too. Throws
+ * DirectoryError.
+ */
 function atThisAddress(cluster: ClusterReport, lastUrls: readonly string[], options: IdentityOptions): ClusterReport {
   const { peerUrls, namedUrls } = options;
   if (lastUrls.length === 0 || shareAddress(lastUrls, peerUrls)) return cluster;

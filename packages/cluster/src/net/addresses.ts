@@ -29,7 +29,7 @@ export async function destinationsOf(url: string, dial: Dial): Promise<Destinati
   return [...new Map(found.map((address) => [address.address, { url, address }])).values()];
 }
 
-/** Its connections to the host of the URL go to that address. Other hosts are looked up as before. */
+/** A dial whose connections to the host of the URL go to that address. Other hosts are looked up as before. */
 export function dialTo({ url, address }: Destination, dial: Dial): Dial {
   if (address === null) return dial;
   const lookup: LookupFunction = (host, options, done) => {

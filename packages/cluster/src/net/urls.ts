@@ -21,7 +21,7 @@ export function withHost(url: string, host: string): string {
   return url.replace(/(?<=:\/\/).*(?=:\d+$)/, host);
 }
 
-/** It stands for all interfaces, and is good for listening only. */
+/** Whether the host stands for all interfaces, so that the URL can be listened on but not dialled. */
 export function isWildcard(url: string): boolean {
   return ['0.0.0.0', '::'].includes(hostOf(url));
 }

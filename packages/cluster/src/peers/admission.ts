@@ -15,7 +15,7 @@ import type { IncarnationHistory } from './incarnation-history.js';
 import { type KnownAtStart, knownPeers } from './known-peers.js';
 
 /** The member that receives the handshake. */
-export interface Host {
+export interface AdmittingMember {
   readonly plan: KnownAtStart;
   readonly state: KnownMembership & Record<'applied' | 'durable', { readonly index: number }>;
   /** The index of the configuration in force. */
@@ -28,41 +28,41 @@ export interface Host {
   readonly usersOn?: boolean;
 }
 
-export function admit(host: Host, hello: PeerHello): Verdict {
-  const { plan, state, witness } = host;
+export function admit(member: AdmittingMember, hello: PeerHello): Verdict {
+  const { plan, state, witness } = member;
   // This comes first: a member from another bootstrap must not be told that it was removed, or it would set its data
   // aside.
-  const objection = host.founding?.objection(hello) ?? null;
+  const objection = member.founding?.objection(hello) ?? null;
   if (objection !== null) return { ok: false, reason: objection };
-  if (hasLeft(hello.memberId, state)) return { ok: false, reason: canConfirmRemoval(host) ? 'removed' : 'busy' };
+  if (hasLeft(hello.memberId, state)) return { ok: false, reason: canConfirmRemoval(member) ? 'removed' : 'busy' };
   const { directoryId = '' } = state.members.get(hello.memberId) ?? {};
   if (directoryId !== '' && directoryId !== hello.directoryId) return { ok: false, reason: 'wiped' };
   const isKnown = knownPeers(plan, state).some(({ id }) => id === hello.memberId);
-  if (!isKnown && !isAhead(hello, host)) return { ok: false, reason: 'unknown-member' };
-  if (mustBeDialled(hello, host)) return { ok: false, reason: 'busy' };
+  if (!isKnown && !isAhead(hello, member)) return { ok: false, reason: 'unknown-member' };
+  if (mustBeDialled(hello, member)) return { ok: false, reason: 'busy' };
   if (!witness.admits(hello)) return { ok: false, reason: 'rolled-back' };
   return isKnown ? { ok: true } : { ok: true, guest: true };
 }
 
 /**
  * Any machine can learn the id of a member that has not started yet, and call with it. So if machines must
- * authenticate, the others dial such a member, and reach the machine that has its URLs. A follower that lags behind may not
- * know that it has started.
+ * authenticate, the others dial such a member, and reach the machine that has its URLs. A follower that lags behind may
+ * not know that it has started.
  */
-function mustBeDialled(hello: PeerHello, host: Host): boolean {
-  if (host.usersOn !== true || hello.dialledBy === 'us' || hello.stream === 'snapshot') return false;
+function mustBeDialled(hello: PeerHello, member: AdmittingMember): boolean {
+  if (member.usersOn !== true || hello.dialledBy === 'us' || hello.stream === 'snapshot') return false;
   // Restored members have users, and none has started: if all of them waited to be the caller, no stream would open.
-  if (host.state.members.get(host.plan.memberId)?.directoryId === '') return false;
-  const isCurrent = host.leader === host.plan.memberId || !isAhead(hello, host);
-  return isCurrent && host.state.members.get(hello.memberId)?.directoryId === '';
+  if (member.state.members.get(member.plan.memberId)?.directoryId === '') return false;
+  const isCurrent = member.leader === member.plan.memberId || !isAhead(hello, member);
+  return isCurrent && member.state.members.get(hello.memberId)?.directoryId === '';
 }
 
 /** The caller then leaves for good. So only a member that stays, and has the removal on disk, may answer `removed`. */
-function canConfirmRemoval({ plan, state, configIndex }: Host): boolean {
+function canConfirmRemoval({ plan, state, configIndex }: AdmittingMember): boolean {
   return !hasLeft(plan.memberId, state) && state.durable.index >= configIndex;
 }
 
-/** Earlier versions send no `configIndex`: a member without a leader assumes that they are ahead. */
-function isAhead({ configIndex }: PeerHello, { leader, state }: Host): boolean {
+/** Earlier releases send no `configIndex`: a member without a leader assumes that they are ahead. */
+function isAhead({ configIndex }: PeerHello, { leader, state }: AdmittingMember): boolean {
   return configIndex === undefined ? leader === 0 : configIndex > state.applied.index;
 }

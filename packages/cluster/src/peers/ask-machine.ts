@@ -8,8 +8,8 @@ import { type Answer, ASK_TIMEOUT_MS, askReferred, survey } from './discovery.js
 export type MemberAnswer = Extract<Answer, { kind: 'member' }>;
 
 /**
- * The answers of the members that the address leads to; if there are none, those that say why. `clientDial` is for client
- * ports, which may have other certificates than peer ports. Never rejects.
+ * The answers of the members that the address leads to; if there are none, those that say why. `clientDial` is for
+ * client ports, which may have other certificates than peer ports. Never rejects.
  */
 export async function askMachine(destination: Destination, peerDial: Dial, clientDial: Dial): Promise<Answer[]> {
   const [answer] = (await survey([destination.url], dialTo(destination, peerDial))) as [Answer];

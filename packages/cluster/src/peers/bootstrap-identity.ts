@@ -18,7 +18,7 @@ export interface BootstrapIdentityDeps {
   readonly own: { readonly memberId: number; readonly directoryId: string };
   /** Whether this member's cluster has removed that one. */
   readonly hasLeft: (memberId: number) => boolean;
-  /** The caller's cluster knows this member with another directory: this one holds the later store. */
+  /** The caller's cluster knows this member with another directory: this one belongs to the later bootstrap. */
   readonly onWiped: () => void;
   /** Called once for each member from another bootstrap. */
   readonly onOtherBootstrap: (memberId: number) => void;
@@ -34,11 +34,12 @@ export class BootstrapIdentity {
   readonly #reported = new Set<number>();
   #directories: InitialDirectories;
 
-  constructor(deps: BootstrapIdentityDeps, founders: InitialDirectories) {
+  constructor(deps: BootstrapIdentityDeps, directories: InitialDirectories) {
     this.#deps = deps;
-    this.#directories = founders;
+    this.#directories = directories;
   }
 
+  /** The initial directories, under the name that reports have for them. */
   get founders(): InitialDirectories {
     return this.#directories;
   }
@@ -48,8 +49,8 @@ export class BootstrapIdentity {
     return JSON.stringify(this.#directories);
   }
 
-  learn(founders: InitialDirectories): void {
-    this.#directories = mergeInitialDirectories(this.#directories, founders);
+  learn(directories: InitialDirectories): void {
+    this.#directories = mergeInitialDirectories(this.#directories, directories);
   }
 
   /** Learns from an admitted peer. It may know initial members that were removed before this member was added. */

@@ -6,14 +6,14 @@ import type { IncomingHttpHeaders } from 'node:http';
 import type { ClusterReport } from '../records/member-view.js';
 
 export type ClusterMemory =
-  /** It never had a cluster. `registration` is empty unless it waits to bootstrap; for `view`, see `bootstrapByDns`. */
+  /** It never had a cluster. `registration` is empty unless it waits to bootstrap; for `view`, see `Wait`. */
   | { readonly kind: 'none'; readonly registration: string; readonly view?: string | undefined }
   /** `peerUrls` are of the members that it knew last. */
   | { readonly kind: 'remembers'; readonly clusterId: string; readonly peerUrls: readonly string[] };
 
 /** Who answers. An address may lead to another machine than the one that was meant. */
-export interface Machine {
-  /** The first that it advertises. */
+export interface Responder {
+  /** The first peer URL that the machine advertises. */
   readonly peerUrl: string;
   /** The machine's member id; absent unless it is a member. */
   readonly memberId?: string | undefined;
@@ -50,22 +50,22 @@ export function memoryHeaders(memory: ClusterMemory): Record<string, string> {
 
 /** Null if the headers do not say it, as those of earlier releases. */
 export function memoryInHeaders(headers: IncomingHttpHeaders): ClusterMemory | null {
-  const [cluster = '', peers = '', founder = ''] = [CLUSTER, PEERS, INITIAL_MEMBER].map((name) =>
+  const [cluster = '', peers = '', registration = ''] = [CLUSTER, PEERS, INITIAL_MEMBER].map((name) =>
     headers[name]?.toString(),
   );
   if (cluster === 'none')
-    return { kind: 'none', registration: ID.test(founder) ? founder : '', view: idIn(headers[VIEW]) };
+    return { kind: 'none', registration: ID.test(registration) ? registration : '', view: idIn(headers[VIEW]) };
   if (!ID.test(cluster)) return null;
   const peerUrls = new URLSearchParams(peers).getAll('url').filter((url) => URL.canParse(url));
   return { kind: 'remembers', clusterId: cluster, peerUrls: peerUrls.slice(0, MAX_PEERS) };
 }
 
-export function machineHeaders({ peerUrl, memberId }: Machine): Record<string, string> {
+export function machineHeaders({ peerUrl, memberId }: Responder): Record<string, string> {
   return { [MACHINE]: peerUrl, ...(memberId && { [MEMBER]: memberId }) };
 }
 
 /** Undefined for an earlier release. */
-export function machineInHeaders(headers: IncomingHttpHeaders): Machine | undefined {
+export function machineInHeaders(headers: IncomingHttpHeaders): Responder | undefined {
   const peerUrl = peerUrlIn(headers[MACHINE]);
   return peerUrl === undefined ? undefined : { peerUrl, memberId: idIn(headers[MEMBER]) };
 }

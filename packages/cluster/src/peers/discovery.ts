@@ -9,7 +9,7 @@ import { type Destination, destinationsOf, dialTo } from '../net/addresses.js';
 import { type Dial, PLAIN_DIAL } from '../net/dial.js';
 import { causeOf, type Fetched, fetchAnswer } from '../net/fetch-json.js';
 import type { ClusterReport, MemberView } from '../records/member-view.js';
-import { type ClusterMemory, type Machine, machineInHeaders, memoryInHeaders } from './cluster-memory.js';
+import { type ClusterMemory, machineInHeaders, memoryInHeaders, type Responder } from './cluster-memory.js';
 import { askForSecret, SECRET_HEADER } from './secret-comparison.js';
 
 export const MEMBERS_PATH = '/members';
@@ -22,7 +22,7 @@ const MAX_ADDRESSES = 16;
 /** What the machine at `url` says about its cluster. */
 export type Answer = {
   readonly url: string;
-  readonly machine?: Machine | undefined;
+  readonly machine?: Responder | undefined;
   /** One of the two machines has a cluster secret, and they share none: see `Dial.secrets`. */
   readonly secretDiffers?: boolean | undefined;
   readonly headers?: IncomingHttpHeaders;
@@ -134,7 +134,7 @@ function answerIn(url: string, { status, headers, json }: Fetched): Answer {
   return { url, kind: 'unsure', cause };
 }
 
-/** Older versions leave out some fields. */
+/** Earlier releases leave out some fields. */
 type AnyReport = Omit<ClusterReport, 'leaderId' | 'appliedIndex'> & Partial<ClusterReport>;
 
 function isReport(report: unknown): report is AnyReport {
@@ -153,7 +153,7 @@ function isMember(member: unknown): member is MemberView {
   );
 }
 
-/** Older versions leave it out. */
+/** Earlier releases leave it out. */
 function isIncarnation(value: unknown): boolean {
   if (value === undefined || value === null) return true;
   return isObject(value) && Number.isSafeInteger(value['bootCount']) && Number.isSafeInteger(value['lifeId']);

@@ -1,4 +1,4 @@
-/** Why a cluster rejects a member, as its own state or another member tells it.  */
+/** Why a cluster rejects a member, according to the member's own state or to a peer. */
 
 import { EventEmitter } from 'node:events';
 import type { Refusal } from '@understudy/transport-ws';
@@ -38,7 +38,9 @@ export function rejectionByState(id: number, own: Incarnation, state: KnownMembe
   return compare({ incarnation: published }, { incarnation: own }).relation === 'older' ? 'rolled-back' : null;
 }
 
-/** The rejections that a member has received. Its parts report them from their start, which is before its mode listens. */
+/**
+ * The rejections that a member has received. Its parts report them from their start, which is before its mode listens.
+ */
 export class Rejections extends EventEmitter<{ rejection: [MemberRejection] }> {
   readonly heard = new Set<MemberRejection>();
 

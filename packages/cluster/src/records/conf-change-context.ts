@@ -7,13 +7,17 @@ const CONTEXT_VERSION = 1;
 export interface ConfChangeContext {
   /** The members that the change adds, or whose role it changes. */
   readonly members: readonly MemberRecord[];
-  /** Set if the change makes a standby a learner. Refused at apply unless the standby is still reserved with this token. */
+  /**
+   * Set if the change makes a standby a learner. Refused at apply unless the standby is still reserved with this token.
+   */
   readonly activation?: ActivationClaim;
   /** Set for a removal by the automation, which limits their number. Milliseconds since 1970, by the leader's clock. */
   readonly automaticAtMs?: number;
   /** An operator removes these machines for good: the automation must not add them again. */
   readonly withdrawn?: boolean;
-  /** They are not wanted any more, so their activations have not failed. From version 4 of the cluster on. */
+  /**
+   * The removed members are no longer needed, so their activations have not failed. From version 4 of the cluster on.
+   */
   readonly unwanted?: boolean;
 }
 

@@ -20,7 +20,7 @@ export interface SetDrain {
 
 /** The request that a member leaves. Times are milliseconds since 1970, by the clock of the leader that took it. */
 export interface LeaveMark {
-  /** It is for this run of the member's process, and not for a later one. */
+  /** The request applies to this incarnation of the member, and not to a later one. */
   readonly bootCount: number;
   readonly sinceMs: number;
   readonly untilMs: number;
@@ -28,13 +28,13 @@ export interface LeaveMark {
   readonly stops: boolean;
 }
 
-/** Has a member leave, or clears the mark. */
+/** Asks a member to leave, or clears the mark. */
 export interface SetLeave {
   readonly id: number;
   readonly mark: LeaveMark | null;
 }
 
-/** How long members have been silent, as measured by the leader of one term. */
+/** How long members have been unreachable, as measured by the leader of one term. */
 export interface SetSilences {
   /** In any other term, the command has no effect. */
   readonly term: number;
@@ -47,7 +47,7 @@ export interface Silence {
   readonly quietForMs: number | null;
   /** Length of its current down-time; null if there is none. */
   readonly silentForMs: number | null;
-  /** For each time that it fell silent: how long ago. The oldest is first. */
+  /** For each time that it became unreachable: how long ago. The oldest is first. */
   readonly fallsAgoMs: readonly number[];
 }
 

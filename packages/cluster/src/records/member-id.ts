@@ -1,6 +1,6 @@
 /**
- * Ids of the first members. Every member computes the same ids from the same flags: 52 bits of SHA-256, never 0.
- * Members that are added later get random ids from the leader.
+ * Ids of the initial members. Every member computes the same ids from the same configuration: 52 bits of SHA-256, never
+ * 0. Members that are added later get random ids from the leader.
  */
 import { createHash, randomBytes } from 'node:crypto';
 

@@ -18,7 +18,7 @@ export interface MemberTriggers {
 export interface ProtocolRange {
   readonly min: number;
   readonly max: number;
-  /** The release of etcd whose API the member supports. Absent if its release did not publish that yet. */
+  /** The version of the host's client API. Absent if its release did not publish that yet. */
   readonly api?: string;
   /** Absent before version 3. It is in this field because earlier releases store the field whole. */
   readonly versions?: MemberVersions;
@@ -26,19 +26,21 @@ export interface ProtocolRange {
 
 /** The versions of the cluster that a member takes part in. */
 export interface MemberVersions {
-  /** That of the oldest release that could open its data directory when it published this. */
+  /** The version of the oldest release that could open the member's directory when it published this. */
   readonly min: number;
-  /** That of its release, or less if the operator holds it back. */
+  /** The version of the member's release, or less if the operator holds it back. */
   readonly max: number;
-  /** When it began to run its release, in milliseconds since 1970; 0 if the cluster was founded with it. */
+  /** When it began to run its release, in milliseconds since 1970; 0 if the cluster was bootstrapped with it. */
   readonly sinceMs: number;
 }
 
-/** One run of a process on its data directory. A member that returns with a lower count has an older copy of its data. */
+/**
+ * One run of a process on its data directory. A member that returns with a lower count has an older copy of its data.
+ */
 export interface Incarnation {
   /** How often the directory was opened, including this time. */
   readonly bootCount: number;
-  /** Random. */
+  /** Random; it distinguishes two incarnations with the same count. */
   readonly lifeId: number;
 }
 
@@ -51,7 +53,7 @@ export interface MemberRecord {
   readonly clientUrls: readonly string[];
   /** The data directory it was first seen with; empty until published. Another one means that it was wiped. */
   readonly directoryId: string;
-  /** The run with the highest count that published itself; null until published. */
+  /** The incarnation with the highest boot count that published itself; null until published. */
   readonly life: Incarnation | null;
   /** Machines of one zone may fail together. Empty if not configured. */
   readonly zone: string;
@@ -59,7 +61,7 @@ export interface MemberRecord {
   readonly protocol: ProtocolRange | null;
   /** Who added the member. */
   readonly origin: 'operator' | 'automation';
-  /** When it was added, milliseconds since 1970 by the clock of the leader that added it; 0 for the first members. */
+  /** When it was added, milliseconds since 1970 by the clock of the leader that added it; 0 for the initial members. */
   readonly addedAtMs: number;
   /** For a learner only: it serves reads and is never promoted. */
   readonly reader: boolean;
@@ -101,7 +103,10 @@ export function newMemberRecord(given: Pick<MemberRecord, 'id' | 'peerUrls'> & P
   return { ...DEFAULTS, ...given };
 }
 
-/** The one with the higher count. With equal counts, `known` stays: the other run is on an older copy of the data. */
+/**
+ * The one with the higher count. With equal counts, `known` stays: the other incarnation is on an older copy of the
+ * data.
+ */
 export function newerIncarnation(known: Incarnation | null, reported: Incarnation | null): Incarnation | null {
   if (known === null || reported === null) return known ?? reported;
   return reported.bootCount > known.bootCount ? reported : known;

@@ -11,7 +11,7 @@ export interface MemberView {
   readonly clientUrls: readonly string[];
   readonly isLearner: boolean;
   readonly directoryId: string;
-  /** The member's last published run; absent in reports of older versions. */
+  /** The member's last published incarnation; absent in reports of earlier releases. */
   readonly life?: Incarnation | null;
   /** The registration of the standby that was activated as this member; empty if it was not a standby. */
   readonly registration: string;
@@ -25,13 +25,13 @@ export interface ClusterReport {
   readonly leaderId: string;
   /** The answering member's applied index. The report with the higher one is newer. */
   readonly appliedIndex: number;
-  /** The directory ids of the first members, by member id: they tell two foundings with the same ids apart. */
+  /** The directory ids of the initial members, by member id: they tell two bootstraps with the same ids apart. */
   readonly founders?: Readonly<Record<string, string>>;
   /** Set if the answering member was the survivor of that cluster, and was made a new cluster by force. */
   readonly formerClusterId?: string;
   /** The ids that the same member's cluster has had since then, one for each recovery. */
   readonly recoveredClusterIds?: readonly string[];
-  /** The revision of the answering member's keys; missing from earlier releases. */
+  /** The host's version of its state. This package does not read it. */
   readonly revision?: number;
 }
 

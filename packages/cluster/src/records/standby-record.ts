@@ -1,4 +1,4 @@
-/** The replicated record of a standby, and the requests that change the register of standbys. */
+/** The replicated record of a standby, and the requests that change the registry of standbys. */
 import type { ProtocolRange } from './member-record.js';
 import { readVersioned, withVersion } from './versioned-json.js';
 
@@ -70,6 +70,6 @@ export function standbyCodec<C extends StandbyCommand>(): {
 } {
   return {
     encode: (command) => withVersion(COMMAND_VERSION, command),
-    decode: (bytes) => readVersioned(bytes, COMMAND_VERSION, 'command of the standby register') as C,
+    decode: (bytes) => readVersioned(bytes, COMMAND_VERSION, 'command of the standby registry') as C,
   };
 }

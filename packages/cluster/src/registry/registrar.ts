@@ -1,6 +1,6 @@
 /**
- * The streams of standbys to this member. The leader writes new ones to the register and sends each its instructions.
- * The register is replicated; the streams and the times of the last reports belong to this leader. A member that does
+ * The streams of standbys to this member. The leader writes new ones to the registry and sends each its instructions.
+ * The registry is replicated; the streams and the times of the last reports belong to this leader. A member that does
  * not lead answers with the leader's address, and ends the stream, unless the standby only watches for a new leader.
  */
 
@@ -14,10 +14,9 @@ import { RegistryWriter } from './registry-writer.js';
 import { type Admission, StandbyAdmission } from './standby-admission.js';
 import { gathered, gatherMs, TurnQueue } from './standby-batches.js';
 import { CLONE_TEXT, StandbyClones } from './standby-clones.js';
-import { instructionFor } from './standby-instruction.js';
 import type { NewReservation, StandbyRegistry } from './standby-registry.js';
 import { keptDataIn, reportOf, sameReport, validateReport } from './standby-report.js';
-import { type InstructionSink, StandbyStream } from './standby-stream.js';
+import { type InstructionSink, instructionFor, StandbyStream } from './standby-stream.js';
 
 const NO_HISTORY = { drained: false, failedActivations: 0, reservation: null } as const;
 
@@ -40,13 +39,13 @@ export class Registrar implements StandbyRegistry {
   readonly #watchers = new Map<StandbyStream, string>();
   /** When each registered standby was last connected, on the clock of `performance.now()`. */
   readonly #heardAtMs = new Map<string, number>();
-  /** A stream whose report it writes is answered after the write. */
+  /** A report that must be written is answered only after the write. */
   readonly #writer: RegistryWriter;
   readonly #pushes = new TurnQueue<StandbyStream>((stream) => this.#push(stream));
   readonly #connectionsChanged: () => void;
   #onConnections: () => void = () => undefined;
   #leadingSinceMs = performance.now();
-  #toldPolicy = '';
+  #sentPolicy = '';
   #wasLeader = false;
 
   constructor(member: LocalMember, policy: () => Policy) {
@@ -61,7 +60,7 @@ export class Registrar implements StandbyRegistry {
       members: () => state.members.list(),
       admission: this.#admission,
       holderOf: (registration) => this.#byRegistration.get(registration),
-      prompt: (stream) => this.#send(stream, { ...stream.told, nextCheckMs: 0 }),
+      prompt: (stream) => this.#send(stream, { ...stream.lastSent, nextCheckMs: 0 }),
     });
     node.on('leader-change', () => this.#leadershipChanged());
     state.on('members', () => this.#pushes.add(this.#byRegistration.values()));
@@ -113,7 +112,7 @@ export class Registrar implements StandbyRegistry {
     );
   }
 
-  /** The standby gets it with its next instruction. */
+  /** The standby gets the verdict with its next instruction. */
   setVerdict(registrationId: number, { state, reasons }: Verdict): void {
     const stream = this.#byRegistration.get(formatId(registrationId));
     if (stream === undefined || state === 'unverified') return;
@@ -124,7 +123,7 @@ export class Registrar implements StandbyRegistry {
     return this.#admission.lostMembers();
   }
 
-  /** Trusts this standby or applicant from now on. Rejects if the register could not be written. */
+  /** Trusts this standby or applicant from now on. Rejects if the registry could not be written. */
   async approve(standby: StandbyView): Promise<void> {
     const report = reportOf(standby);
     const { trust } = this.#admission;
@@ -259,19 +258,22 @@ export class Registrar implements StandbyRegistry {
 
   #policyChanged(): void {
     const policy = JSON.stringify(this.#policy());
-    if (policy === this.#toldPolicy) return;
-    this.#toldPolicy = policy;
+    if (policy === this.#sentPolicy) return;
+    this.#sentPolicy = policy;
     this.#pushes.add(this.#byRegistration.values());
   }
 
-  /** The streams of standbys that are no longer registered, or were reserved, released or approved since they were told. */
+  /**
+   * The streams of standbys that are no longer registered, or were reserved, released or approved since their last
+   * instruction.
+   */
   *#outdated(): Iterable<StandbyStream> {
     for (const [registration, stream] of this.#byRegistration) {
-      const { told } = stream;
+      const { lastSent } = stream;
       const known = this.#member.state.standbys.get(registration);
-      if (told === null) continue;
-      const isApproved = told.untrusted !== undefined && known?.untrusted !== true;
-      if (known === undefined || isApproved || (known.reservation !== null) !== told.reserved) yield stream;
+      if (lastSent === null) continue;
+      const isApproved = lastSent.untrusted !== undefined && known?.untrusted !== true;
+      if (known === undefined || isApproved || (known.reservation !== null) !== lastSent.reserved) yield stream;
     }
   }
 
@@ -298,7 +300,7 @@ export class Registrar implements StandbyRegistry {
   #instruct(stream: StandbyStream, known: StandbyRecord | undefined): void {
     const view = known === undefined ? undefined : this.#view(known, performance.now());
     const instruction = instructionFor(this.#member, this.#policy(), view);
-    stream.told = { reserved: instruction.reserved, untrusted: instruction.untrusted };
+    stream.lastSent = { reserved: instruction.reserved, untrusted: instruction.untrusted };
     stream.sink.send({ ...instruction, unfit: stream.unfit });
   }
 

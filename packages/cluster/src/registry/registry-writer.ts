@@ -1,4 +1,7 @@
-/** Writes the reports of standbys to the register: many together, so that a thousand machines need a few entries of the log. */
+/**
+ * Writes the reports of standbys to the registry: many together, so that a thousand machines need a few entries of the
+ * log.
+ */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { LocalMember } from '../member/local-member.js';
@@ -7,12 +10,12 @@ import type { StandbyAdmission } from './standby-admission.js';
 import { gatherMs } from './standby-batches.js';
 import type { StandbyStream } from './standby-stream.js';
 
-/** Reports that arrive within this time, or a longer one if the register is large, are written together. */
+/** Reports that arrive within this time, or a longer one if the registry is large, are written together. */
 const BATCH_MS = 100;
-const REPORTS_AN_ENTRY = 256;
+const REPORTS_PER_ENTRY = 256;
 
 export class RegistryWriter {
-  /** The streams whose reports are not in the register yet. */
+  /** The streams whose reports are not in the registry yet. */
   readonly unwritten = new Set<StandbyStream>();
   readonly #member: LocalMember;
   readonly #admission: StandbyAdmission;
@@ -31,7 +34,7 @@ export class RegistryWriter {
     if (!this.#isWriting) void this.#writeAll();
   }
 
-  /** Rejects if the command was not applied, or if the register refused it. */
+  /** Rejects if the command was not applied, or if the registry refused it. */
   async propose<Name extends TableCommandName>(name: Name, request: TableRequest<Name>): Promise<void> {
     const outcome = await this.#member.changeTable(name, request);
     if (!outcome.ok) throw new Error(`the standby registry refused it: ${outcome.reason}`);
@@ -58,8 +61,8 @@ export class RegistryWriter {
     // A new leader may not have applied the entry that enabled authentication.
     await node.readBarrier({ timeoutMs: config.electionTimeoutMs });
     const entries: Promise<void>[] = [];
-    for (let at = 0; at < streams.length && node.isLeader; at += REPORTS_AN_ENTRY) {
-      entries.push(this.#writeEntry(streams.slice(at, at + REPORTS_AN_ENTRY)));
+    for (let at = 0; at < streams.length && node.isLeader; at += REPORTS_PER_ENTRY) {
+      entries.push(this.#writeEntry(streams.slice(at, at + REPORTS_PER_ENTRY)));
     }
     await Promise.all(entries);
   }

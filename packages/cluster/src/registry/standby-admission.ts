@@ -1,4 +1,6 @@
-/** Decides what becomes of a machine that reports to the leader: it is a member already, may register, or is refused. */
+/**
+ * Decides what becomes of a machine that reports to the leader: it is a member already, may register, or is refused.
+ */
 
 import type { Policy } from '@understudy/membership';
 import type { LocalMember } from '../member/local-member.js';
@@ -14,11 +16,14 @@ export type Admission =
   | { readonly kind: 'standby'; readonly record: StandbyReportRecord }
   | { readonly kind: 'refused'; readonly text: string };
 
-/** Untrusted machines cannot fill the register: they are refused once it is half full. */
-const OPEN_PLACES = 5000;
-/** A refused machine reports again within the policy's sync interval, or within this if it was never told that. */
+/** Untrusted machines cannot fill the registry: they are refused once it is half full. */
+const UNTRUSTED_LIMIT = 5000;
+/**
+ * A refused machine reports again within the policy's sync interval, or within this if it has never received the
+ * policy.
+ */
 const RETRY_MS = 5000;
-/** What it said is valid for so many intervals. */
+/** The report of a refused machine counts for this many of those intervals. */
 const CLAIM_INTERVALS = 3;
 
 export class StandbyAdmission {
@@ -79,19 +84,23 @@ export class StandbyAdmission {
       return owner === undefined ? { kind: 'standby', record } : refused(this.#claim(owner, report));
     }
     const rival = this.trust.displacedBy(report);
-    if (owner !== undefined) return this.#apply(report, evidence, `${describe(owner)} has its peer URLs`);
+    if (owner !== undefined) return this.#refuseAsApplicant(report, evidence, `${describe(owner)} has its peer URLs`);
     if (rival !== undefined) {
-      return this.#apply(report, evidence, `standby ${rival.registration} has its registration or its peer URLs`);
+      return this.#refuseAsApplicant(
+        report,
+        evidence,
+        `standby ${rival.registration} has its registration or its peer URLs`,
+      );
     }
-    if (standbys.size >= OPEN_PLACES && standbys.get(report.registration) === undefined) {
-      return this.#apply(report, evidence, `${standbys.size} standbys are registered`);
+    if (standbys.size >= UNTRUSTED_LIMIT && standbys.get(report.registration) === undefined) {
+      return this.#refuseAsApplicant(report, evidence, `${standbys.size} standbys are registered`);
     }
     return { kind: 'standby', record: { ...report, untrusted: true } };
   }
 
-  #apply(report: StandbyReportRecord, evidence: Evidence, obstacle: string): Admission {
+  #refuseAsApplicant(report: StandbyReportRecord, evidence: Evidence, obstacle: string): Admission {
     const text = `${obstacle}, and it is not trusted: ${this.trust.explain(report, evidence)}`;
-    if (this.trust.applied({ report, evidence, heardAtMs: performance.now() })) {
+    if (this.trust.addApplicant({ report, evidence, heardAtMs: performance.now() })) {
       this.#member.logger.warn(
         { standby: report.name, peerUrls: report.peerUrls },
         `a machine cannot register: ${text}`,
@@ -100,7 +109,7 @@ export class StandbyAdmission {
     return refused(text);
   }
 
-  /** Returns what the machine is told. */
+  /** Records the claim that `owner` has lost its data. Returns the reason for the refusal. */
   #claim(owner: MemberRecord, { registration, peerUrls }: StandbyReportRecord): string {
     const who = describe(owner);
     if (!sameUrls(owner.peerUrls, peerUrls) || !this.#wiped.claim(owner.id, registration)) {
@@ -118,7 +127,9 @@ export class StandbyAdmission {
   }
 }
 
-/** The standby was activated as this member, or an operator added the member by its peer URLs and it has not started. */
+/**
+ * The standby was activated as this member, or an operator added the member by its peer URLs and it has not started.
+ */
 function isMachineOf({ registration, directoryId, peerUrls }: MemberRecord, report: StandbyReportRecord): boolean {
   const isForIt = registration === '' ? directoryId === '' : registration === report.registration;
   return isForIt && sameUrls(peerUrls, report.peerUrls);

@@ -1,7 +1,7 @@
 /** Work for many standbys at once, spread so that its cost for each does not grow with their number. */
 
 /** Items that are handled in one turn of the event loop. */
-const ITEMS_A_TURN = 64;
+const ITEMS_PER_TURN = 64;
 
 /** Handles each item once, however often it was added, and few in a turn, so that heartbeats never wait. */
 export class TurnQueue<Item> {
@@ -21,7 +21,7 @@ export class TurnQueue<Item> {
   #handleSome(): void {
     let handled = 0;
     for (const item of this.#items) {
-      if (handled === ITEMS_A_TURN) {
+      if (handled === ITEMS_PER_TURN) {
         setImmediate(() => this.#handleSome());
         return;
       }

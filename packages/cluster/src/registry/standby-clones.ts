@@ -54,7 +54,7 @@ export class StandbyClones {
 
   async #answers(holder: StandbyStream): Promise<boolean> {
     // It has only just connected, and waits for its first answer.
-    if (holder.told === null) return true;
+    if (holder.lastSent === null) return true;
     const pending = this.#prompted.get(holder);
     if (pending !== undefined) return pending.promise;
     const answer = deferred<boolean>();

@@ -5,7 +5,7 @@
 import type { StandbyPurpose, StandbyView } from '@understudy/membership';
 
 export interface StandbyRegistry {
-  /** All of them, for the planner. `nowMs` is on the clock of `performance.now()`. */
+  /** All registered standbys, for the planner. `nowMs` is on the clock of `performance.now()`. */
   views(nowMs: number): readonly StandbyView[];
   /**
    * Calls the listener whenever the connection of a standby begins or ends, since the log has no entry for that. One

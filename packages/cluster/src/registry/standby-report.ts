@@ -40,7 +40,7 @@ export function reportOf(standby: StandbyView): StandbyReportRecord {
   return { registration: formatId(standby.registrationId), name, peerUrls, clientUrls, zone, standbyOnly, protocol };
 }
 
-/** Whether the register has it as it is. */
+/** Whether the registered record is up to date. */
 export function sameReport(known: StandbyReportRecord, report: StandbyReportRecord): boolean {
   const { name, peerUrls, clientUrls, zone, standbyOnly, protocol } = report;
   return (

@@ -1,7 +1,10 @@
-/** The stream of one machine to this member, and what the machine has proved on it. */
+/** The stream of one machine to this member: what the machine has proved on it, and the instructions that it gets. */
 
+import { type Policy, type StandbyView, standbyCheckIntervalMs } from '@understudy/membership';
 import type { KeptData } from '../identity/set-aside-data.js';
+import type { LocalMember } from '../member/local-member.js';
 import { newChallenge, provesAny, splitProofs } from '../peers/secret-proof.js';
+import { isLearner } from '../records/member-view.js';
 import type { StandbyInstruction, StandbyReport } from '../records/standby-messages.js';
 import type { StandbyReportRecord } from '../records/standby-record.js';
 import type { Evidence } from './standby-trust.js';
@@ -22,7 +25,7 @@ export class StandbyStream {
   /** The credentials that came with the last report. */
   evidence: Evidence = 'nothing';
   /** The last instruction for a registered standby; null before the first. */
-  told: Pick<StandbyInstruction, 'reserved' | 'untrusted'> | null = null;
+  lastSent: Pick<StandbyInstruction, 'reserved' | 'untrusted'> | null = null;
   readonly #certified: boolean;
   #challenge: Uint8Array | null = null;
 
@@ -47,4 +50,32 @@ export class StandbyStream {
     }
     return null;
   }
+}
+
+/** The cluster as it is now, and when to report next. `standby` is undefined if the machine is not registered. */
+export function instructionFor(member: LocalMember, policy: Policy, standby?: StandbyView): StandbyInstruction {
+  const { state, node, clusterId } = member;
+  return {
+    header: member.header(),
+    clusterId,
+    members: state.members.list().map(({ id, name, peerUrls, clientUrls }) => ({
+      ...{ id, name, peerUrls: [...peerUrls], clientUrls: [...clientUrls] },
+      isLearner: isLearner(state.confState, id),
+    })),
+    leader: node.leader,
+    policy: {
+      activeSize: policy.activeSize === 'auto' ? 0 : policy.activeSize,
+      syncIntervalMs: policy.standbySyncIntervalMs,
+      removeDelayMs: policy.removeDelayMs,
+    },
+    nextCheckMs:
+      standby === undefined
+        ? policy.standbySyncIntervalMs
+        : standbyCheckIntervalMs(standby, state.standbys.size, policy),
+    reserved: standby !== undefined && standby.reservation !== null,
+    configIndex: state.applied.index,
+    untrusted: standby?.untrusted,
+    activation: undefined,
+    removal: undefined,
+  };
 }

@@ -1,8 +1,8 @@
 /**
  * Which machines the cluster trusts with its data. Whatever a machine reports is public: its name, its registration,
- * its URLs. So if the leader has a secret or authentication is enabled, only a verified certificate, a shared secret or an
- * approval makes it trusted. An approval stays with one registration at one set of peer URLs. Earlier trust does so only
- * if the leader has no secret: a secret is checked on each connection.
+ * its URLs. So if the leader has a secret or authentication is enabled, only a verified certificate, a shared secret or
+ * an approval makes it trusted. An approval stays with one registration at one set of peer URLs. Earlier trust does so
+ * only if the leader has no secret: a secret is checked on each connection.
  *
  * An untrusted machine is registered as such, unless it would take the place of a member or of another standby. Then it
  * is an applicant: only this leader knows of it, and an approval is all that it can get.
@@ -31,7 +31,7 @@ export class StandbyTrust {
   readonly #member: TrustingMember;
   /** The applicants by `identityOf`; the one that reported longest ago first. */
   readonly #applicants = new Map<string, Applicant>();
-  /** Applicants that were approved, until the register has them; by `identityOf`. */
+  /** Applicants that were approved, until the registry has them; by `identityOf`. */
   readonly #approved = new Set<string>();
 
   constructor(member: TrustingMember) {
@@ -39,7 +39,7 @@ export class StandbyTrust {
     this.secrets = member.secrets;
   }
 
-  /** Whether it needs neither the register nor an approval. */
+  /** Whether this evidence alone makes a machine trusted, without a record or an approval. */
   isProven(evidence: Evidence): boolean {
     return !this.#member.requiresAuthentication || evidence === 'certificate' || evidence === 'secret';
   }
@@ -56,7 +56,7 @@ export class StandbyTrust {
 
   /**
    * Why a registered standby must not be activated; undefined if it may be. `evidence` is that of its connection, if it
-   * has one, and counts before the register has recorded it.
+   * has one, and counts before the registry has recorded it.
    */
   objection(record: StandbyReportRecord, evidence: Evidence | undefined): string | undefined {
     const isUntrusted = record.untrusted === true || (evidence !== undefined && !this.trusts(record, evidence));
@@ -89,7 +89,7 @@ export class StandbyTrust {
   }
 
   /** Returns true if it is a new applicant. */
-  applied(applicant: Applicant): boolean {
+  addApplicant(applicant: Applicant): boolean {
     const identity = identityOf(applicant.report);
     const isKnown = this.#applicants.delete(identity);
     this.#applicants.set(identity, applicant);
@@ -108,7 +108,7 @@ export class StandbyTrust {
     this.#approved.add(identityOf(report));
   }
 
-  /** The register has this machine now, and decides about it. */
+  /** The registry has this machine now, and decides about it. */
   registered(report: StandbyReportRecord): void {
     this.#applicants.delete(identityOf(report));
     this.#approved.delete(identityOf(report));

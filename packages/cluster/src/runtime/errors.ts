@@ -35,7 +35,9 @@ interface ErrorDetails extends ErrorOptions {
 export class ClusterError extends Error {
   override readonly name = 'ClusterError';
   readonly code: ClusterErrorCode;
-  /** `not-applied`: nothing has changed, so a retry is safe. `unknown`: the call may have taken effect, or still may. */
+  /**
+   * `not-applied`: nothing has changed, so a retry is safe. `unknown`: the call may have taken effect, or still may.
+   */
   readonly outcome: 'not-applied' | 'unknown';
   /** With the code `standby`, the URLs of the voters; otherwise empty. */
   readonly voters: readonly string[];

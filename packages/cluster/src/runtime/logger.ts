@@ -31,7 +31,7 @@ export function libraryLogger(logger: Logger): LibraryLogger {
 }
 
 function printable(level: keyof LibraryLogger, name: string, value: unknown): [name: string, value: unknown] {
-  // As in etcd, only a line of the level `error` has a stack.
+  // Only a line of the level `error` has a stack.
   if (value instanceof Error) return level === 'error' ? ['err', value] : [name, value.message];
   if (typeof value !== 'number') return [name, value];
   if (name === 'state') return [name, ROLES[value] ?? value];

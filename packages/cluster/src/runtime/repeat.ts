@@ -4,7 +4,7 @@
  */
 import type { RaftNodeEvents } from '@understudy/raft-node';
 
-/** What it uses of a member. */
+/** The parts of a member that `repeat` needs. */
 export interface TickSource {
   readonly node: {
     on(event: 'tick', listener: (...args: RaftNodeEvents['tick']) => void): unknown;

@@ -1,13 +1,14 @@
 /**
- * Asks machines for their cluster, by peer URLs or client URLs, and does not wait for unreachable ones if another has
- * answered.
+ * A standby's search for its cluster, and for itself among the members. It asks by peer URLs or client URLs, and does
+ * not wait for unreachable machines if another has answered.
  */
 
 import type { Destination } from '../net/addresses.js';
 import type { Dial } from '../net/dial.js';
+import { sameUrls } from '../net/urls.js';
 import { askMachine, hasCurrentAddresses } from '../peers/ask-machine.js';
 import { type Answer, reportsIn, someDestinations } from '../peers/discovery.js';
-import type { ClusterReport } from '../records/member-view.js';
+import type { ClusterReport, MemberView } from '../records/member-view.js';
 import type { Find } from './standby-loop.js';
 
 /** After a report that names a leader, others may still come for so long: they may be newer. */
@@ -54,4 +55,21 @@ function gather(asked: readonly Promise<ClusterReport[]>[]): Promise<ClusterRepo
     };
     void Promise.all(asked.map((one) => one.then(take))).then(finish);
   });
+}
+
+export interface OwnRegistration {
+  readonly registration: string;
+  readonly peerUrls: readonly string[];
+  /** Its ids as a member before: a member that lags behind may still list one. */
+  readonly formerIds: readonly string[];
+}
+
+/** Null if this machine is not a member. Its record has its registration or, if an operator added it, its peer URLs. */
+export function findOwnRecord({ members }: ClusterReport, own: OwnRegistration): MemberView | null {
+  const candidates = members.filter(({ id, directoryId }) => directoryId === '' && !own.formerIds.includes(id));
+  return (
+    candidates.find(({ registration }) => registration === own.registration) ??
+    candidates.find(({ registration, peerUrls }) => registration === '' && sameUrls(peerUrls, own.peerUrls)) ??
+    null
+  );
 }

@@ -42,7 +42,7 @@ export function watchVoter(connect: ConnectToMember): Watch {
             if (instruction.leader !== 0) onLeader(clusterOf(instruction), instruction.header?.raftTerm ?? 0);
             return null;
           },
-          onSilence: () => close('the voter does not answer'),
+          onTimeout: () => close('the voter does not answer'),
         }).run(stream),
       );
       failures = performance.now() - beganMs > BACKOFF.maxMs ? 1 : failures + 1;

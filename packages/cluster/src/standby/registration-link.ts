@@ -31,8 +31,8 @@ export function linkToLeader(machine: StandbyMachine, connect: ConnectToMember):
 }
 
 /**
- * Runs `exchange` on a stream to one member, and resolves with the reason for its end. Its peer URLs may be on different
- * networks, of which this machine reaches only some. Never rejects.
+ * Runs `exchange` on a stream to one member, and resolves with the reason for its end. Its peer URLs may be on
+ * different networks, of which this machine reaches only some. Never rejects.
  */
 export async function reportTo(
   peerUrls: readonly string[],

@@ -26,15 +26,15 @@ export class RegistrationSession {
   /** Selects the secret for `proof`. A leader of an earlier release checks only that one, so each gets its turn. */
   #refusals = 0;
 
-  /** `onSilence` is called when an answer is overdue; it must close the connection. */
-  constructor(machine: StandbyMachine, owner: LinkOwner, cluster: ClusterReport, onSilence: () => void) {
+  /** `onTimeout` is called when an answer is overdue; it must close the connection. */
+  constructor(machine: StandbyMachine, owner: LinkOwner, cluster: ClusterReport, onTimeout: () => void) {
     this.#machine = machine;
     this.#owner = owner;
     this.#cluster = cluster;
     this.#exchange = new ReportExchange({
       report: () => this.#report(),
       handle: (instruction) => this.#handle(instruction),
-      onSilence,
+      onTimeout,
     });
   }
 

@@ -1,6 +1,6 @@
 /**
- * The rhythm of a stream between a standby and a member: the standby reports, the member answers with the time of the
- * next report, and sends news in between.
+ * The timing of a stream between a standby and a member: the standby reports, the member answers with the time of the
+ * next report, and sends changes in between.
  */
 
 import { formatId } from '../records/member-id.js';
@@ -17,7 +17,7 @@ export interface Reporter {
   /** The reason to end the exchange; null to continue. */
   handle(instruction: StandbyInstruction): string | null;
   /** An answer is overdue; the connection must be closed. */
-  onSilence(): void;
+  onTimeout(): void;
 }
 
 /** A member that has not answered a report after this time counts as failed. */
@@ -37,7 +37,7 @@ export class ReportExchange {
     const report = (): void => {
       // An error in sending also ends the stream, and is handled there.
       stream.send(this.#reporter.report()).catch(() => undefined);
-      this.#timer = setTimeout(() => this.#reporter.onSilence(), ANSWER_TIMEOUT_MS);
+      this.#timer = setTimeout(() => this.#reporter.onTimeout(), ANSWER_TIMEOUT_MS);
     };
     report();
     try {

@@ -23,10 +23,9 @@ import { DEFAULT_ADVICE } from '../runtime/advice.js';
 import { deferred } from '../runtime/deferred.js';
 import type { Logger } from '../runtime/logger.js';
 import { backoffMs } from '../runtime/waiting.js';
+import { findOwnRecord } from './cluster-search.js';
 import { VoterWatches } from './leader-watch.js';
-import { describeFailedSearch, describeOutage, type StandbyAdvice } from './outage.js';
-import { findOwnRecord } from './own-record.js';
-import { WaitLog } from './wait-log.js';
+import { describeFailedSearch, describeOutage, type StandbyAdvice, WaitLog } from './wait-log.js';
 
 export interface StandbyMachine {
   readonly name: string;
@@ -40,7 +39,7 @@ export interface StandbyMachine {
   readonly join: readonly string[];
   /** `join` leads to an orchestrator's present machines, so it is never stale. */
   readonly hasDynamicAddresses?: boolean;
-  /** The cluster's secret, if it has it. */
+  /** The cluster's secret, if this machine has it. */
   readonly secret?: Uint8Array | null;
   /** Replaces `secret` if the machine has several. */
   readonly secrets?: readonly Uint8Array[];
@@ -58,9 +57,12 @@ export interface LinkEnd {
 /** The standby that a link belongs to. */
 export interface LinkOwner {
   readonly registration: string;
-  /** It asks the leader to take it off the register. */
+  /** Asks the leader to delete the registration. */
   readonly leaving?: boolean;
-  /** Called with each cluster that the leader sends; `syncIntervalMs` is the policy's; `untrusted` is why it is not activated. */
+  /**
+   * Called with each cluster that the leader sends; `syncIntervalMs` is the policy's; `untrusted` is why it is not
+   * activated.
+   */
   onCluster(cluster: ClusterReport, syncIntervalMs: number, untrusted?: string): void;
   /** Called if the leader says that another machine has this registration. The connection then ends. */
   onDuplicate?(): void;
@@ -116,11 +118,11 @@ export class StandbyLoop {
   readonly #watches: VoterWatches;
   /** Aborted when a voter names another leader. */
   #round = new AbortController();
-  /** The highest that a voter of the present cluster has named. */
+  /** The highest term that a voter of the present cluster has named. */
   #term = 0;
   #info: StandbyInfo;
-  /** The cluster as it was known before news that has not been verified yet. */
-  #beforeNews: ClusterReport | null = null;
+  /** The cluster as it was known before an announcement of a leader that has not been verified yet. */
+  #beforeAnnouncement: ClusterReport | null = null;
   /** The members that had not published their directories at the last search. */
   #unpublished: readonly string[] = [];
   #foreignUrls: readonly string[] = [];
@@ -146,7 +148,7 @@ export class StandbyLoop {
     this.#info = info;
     this.#waits = new WaitLog(deps.logger);
     this.#watches = new VoterWatches((peerUrls, signal) => {
-      void deps.watch?.(peerUrls, this.registration, (cluster, term) => this.#heard(cluster, term), signal);
+      void deps.watch?.(peerUrls, this.registration, (cluster, term) => this.#leaderAnnounced(cluster, term), signal);
     });
   }
 
@@ -174,7 +176,7 @@ export class StandbyLoop {
     return this.#waits.reason;
   }
 
-  /** Whom it waits for, if no member of its cluster answered the last search; else null. */
+  /** Names the unreachable voters if no member of its cluster answered the last search; else null. */
   get outage(): string | null {
     return this.#outage;
   }
@@ -190,7 +192,7 @@ export class StandbyLoop {
     this.#watches.follow(null);
   }
 
-  /** Has the leader take this machine off the register, and then stops. */
+  /** Asks the leader to delete the registration, and then stops. */
   leave(): void {
     this.#leaving = true;
     this.#round.abort();
@@ -211,10 +213,10 @@ export class StandbyLoop {
     const { signal } = this.#abort;
     let failures = 0;
     while (!signal.aborted) {
-      const hasNews = this.#round.signal.aborted;
+      const hasAnnouncement = this.#round.signal.aborted;
       const round = new AbortController();
       this.#round = round;
-      const cluster = await (hasNews ? this.#checkNews() : this.#sync());
+      const cluster = await (hasAnnouncement ? this.#verifyAnnouncement() : this.#sync());
       const member = cluster === null ? null : this.#ownRecord(cluster);
       if (cluster !== null && member !== null) {
         return { member, cluster };
@@ -222,7 +224,7 @@ export class StandbyLoop {
       const registered = cluster !== null && (await this.#follow(cluster, round.signal));
       failures = registered || round.signal.aborted ? 1 : failures + 1;
       const pauseMs = backoffMs(failures, { baseMs: FIRST_PAUSE_MS, maxMs: this.#syncIntervalMs }, Math.random());
-      // The pause after news is not cut short, so that the standbys do not all dial the new leader at once.
+      // The pause after an announcement is not cut short, so that the standbys do not all dial the new leader at once.
       const pause = { signal: round.signal.aborted ? signal : round.signal };
       await delay(pauseMs, undefined, pause).catch(() => undefined);
     }
@@ -232,7 +234,9 @@ export class StandbyLoop {
   /** Resolves when the connection to the leader has ended: with true if the machine was registered on it. */
   async #follow(cluster: ClusterReport, signal: AbortSignal): Promise<boolean> {
     if (cluster.leaderId === '') {
-      this.#waits.say(`waiting for cluster ${cluster.clusterId} to elect a leader: the members that answer know none`);
+      this.#waits.report(
+        `waiting for cluster ${cluster.clusterId} to elect a leader: the members that answer know none`,
+      );
       return false;
     }
     let isDuplicate = false;
@@ -260,7 +264,7 @@ export class StandbyLoop {
     this.#wasRefused = !registered;
     if (isDuplicate) await this.#renewRegistration(reason);
     else if (registered) this.#deps.logger.info({ reason }, 'the connection to the leader was closed');
-    else this.#waits.say(`waiting to be registered: ${reason}`, { code: 'not-registered' });
+    else this.#waits.report(`waiting to be registered: ${reason}`, { code: 'not-registered' });
     return registered;
   }
 
@@ -291,7 +295,7 @@ export class StandbyLoop {
     this.#registered = true;
     this.#hasRegistered = true;
     this.#olderCopies.registered();
-    this.#waits.over();
+    this.#waits.clear();
     this.#joined.resolve();
   }
 
@@ -304,14 +308,14 @@ export class StandbyLoop {
     else this.#deps.logger.info('this machine is fit to vote now');
   }
 
-  /** A voter names its leader. Only a later term is news, since a voter may lag behind. */
-  #heard(cluster: ClusterReport, term: number): void {
+  /** A voter names its leader. Only a later term counts, since a voter may lag behind. */
+  #leaderAnnounced(cluster: ClusterReport, term: number): void {
     const known = this.#info.cluster;
     if (cluster.clusterId !== known?.clusterId || term <= this.#term) return;
     if (this.#olderCopies.includes(known, cluster)) return;
     this.#term = term;
     if (cluster.leaderId === known.leaderId) return;
-    this.#beforeNews ??= known;
+    this.#beforeAnnouncement ??= known;
     this.#learn(cluster);
     this.#round.abort();
   }
@@ -336,14 +340,14 @@ export class StandbyLoop {
       found = [...found, ...(await this.#deps.find(urls, (cause) => failures.add(cause)))];
     }
     const best = newestReport(this.#ours(found));
-    // News that came meanwhile is newer than these reports.
+    // An announcement that came meanwhile is newer than these reports.
     if (this.#round.signal.aborted) return null;
     this.#noteOthers(found);
     this.#outage = best === null ? describeOutage(known, this.#deps.advice) : null;
     if (best !== null) this.#unpublished = unpublishedIn(best);
     if (best !== null) this.#learn(best);
     else if (found.length === 0 && failures.size > 0)
-      this.#waits.say(describeFailedSearch(this.#outage, [...failures]));
+      this.#waits.report(describeFailedSearch(this.#outage, [...failures]));
     return best;
   }
 
@@ -369,13 +373,13 @@ export class StandbyLoop {
     this.#learn({ ...cluster, founders: initialDirectoriesIn(report) });
   }
 
-  /** The news of a voter does not tell which bootstrap it belongs to. The report of the new leader does. */
-  async #checkNews(): Promise<ClusterReport | null> {
+  /** A voter's announcement does not show which bootstrap it belongs to. The report of the new leader does. */
+  async #verifyAnnouncement(): Promise<ClusterReport | null> {
     const { members = [], leaderId } = this.cluster ?? {};
     const found = await this.#deps.find(members.find(({ id }) => id === leaderId)?.peerUrls ?? []);
     this.#noteOthers(found);
-    const before = this.#beforeNews;
-    this.#beforeNews = null;
+    const before = this.#beforeAnnouncement;
+    this.#beforeAnnouncement = null;
     if (this.#ours(found).length === found.length) return this.cluster;
     if (before !== null) this.#learn(before);
     return null;
@@ -389,9 +393,9 @@ export class StandbyLoop {
     const others = isLed ? [] : found.filter((report) => !ours.includes(report) && relationTo(own, report) !== 'same');
     this.#foreignUrls = others.flatMap(({ members }) => members.flatMap(({ clientUrls }) => clientUrls));
     if (others[0] !== undefined)
-      this.#waits.say(`${describeOther(own, others[0])}; ${this.#deps.advice?.otherCluster ?? DEFAULT_ADVICE.join}`);
+      this.#waits.report(`${describeOther(own, others[0])}; ${this.#deps.advice?.otherCluster ?? DEFAULT_ADVICE.join}`);
     else if (!isLed && found.some((report) => this.#olderCopies.includes(own, report)))
-      this.#waits.say(OLDER_COPY_FOUND);
+      this.#waits.report(OLDER_COPY_FOUND);
   }
 
   #learn(latest: ClusterReport): void {
@@ -410,7 +414,9 @@ export class StandbyLoop {
       .catch((error: unknown) => this.#deps.logger.error({ err: error }, 'could not write the standby file'));
   }
 
-  /** A record with other URLs is that of this machine if it has moved, but not if it runs on a copy that was refused. */
+  /**
+   * A record with other URLs is that of this machine if it has moved, but not if it runs on a copy that was refused.
+   */
   #ownRecord(cluster: ClusterReport): MemberView | null {
     const { peerUrls, formerIds } = this.#machine;
     const member = findOwnRecord(cluster, { registration: this.#info.registration, peerUrls, formerIds });

@@ -14,7 +14,7 @@ const CLUSTER_VERSION = 5;
 
 interface Checkpoint {
   readonly meta: SnapshotMeta;
-  /** Keys and values, in base64. */
+  /** Key and value of each row, in base64. */
   readonly rows: readonly [string, string][];
 }
 

@@ -1,6 +1,6 @@
 /**
  * The replicated table of the ladder, the automation of membership: its policy, the members to be replaced, how long
- * members have been silent, past removals, and the version of the cluster. A host may add rows of its own.
+ * members have been unreachable, past removals, and the version of the cluster. A host may add rows of its own.
  */
 import type { StoreRecord, StoreWrite } from '@understudy/store';
 import type { LeaveMark, SetDrain, SetLeave, SetPolicy, SetSilences, Silence } from '../records/ladder-requests.js';
@@ -8,7 +8,7 @@ import type { MemberRecord } from '../records/member-record.js';
 import { readVersioned, withVersion } from '../records/versioned-json.js';
 import type { MemberTable } from './member-table.js';
 
-/** The first byte of this table's keys in the state database. */
+/** The first byte of each row's key in the state database. */
 export const LADDER_PREFIX = 0x04;
 /** Exclusive. */
 export const LADDER_TABLE_END = 0x05;
@@ -73,7 +73,7 @@ export class AutomationTable {
     return this.#version;
   }
 
-  /** It never falls. */
+  /** A lower version is ignored. */
   raiseVersion(version: number): void {
     this.#version = Math.max(this.#version, version);
     this.#dirty.add('version');
@@ -104,7 +104,7 @@ export class AutomationTable {
     return this.#removals;
   }
 
-  /** Whether an operator made it a voter after `activeSize` was set. */
+  /** Whether an operator made the member a voter after `activeSize` was set. */
   isPinned({ pinnedAtVersion }: MemberRecord): boolean {
     return pinnedAtVersion !== null && pinnedAtVersion >= this.#policy.sizeVersion;
   }

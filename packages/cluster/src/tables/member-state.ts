@@ -2,6 +2,8 @@
 
 import type { ConfState, SnapshotMeta } from '@understudy/raft-core';
 import type { StateMachine } from '@understudy/raft-node';
+import { formatId } from '../records/member-id.js';
+import { type ClusterReport, memberView } from '../records/member-view.js';
 import type { ClusterTables } from './conf-changes.js';
 
 export interface MemberState extends ClusterTables, Pick<StateMachine, 'durable' | 'flush'> {
@@ -23,4 +25,18 @@ const PROTOCOLS = [1, 3, 4, 5, 6] as const;
 /** The peer protocol that a machine must support to become a member of a cluster of this version. */
 export function protocolOf(version: number): number {
   return PROTOCOLS[version - 1] as number;
+}
+
+type KnownState = Pick<MemberState, 'members' | 'confState' | 'applied'>;
+
+/** A member's report about its cluster, for other machines. Null until a configuration is applied. */
+export function clusterReport(clusterId: number, state: KnownState, leader: number): ClusterReport | null {
+  const members = state.members.list();
+  if (members.length === 0) return null;
+  return {
+    clusterId: formatId(clusterId),
+    members: members.map((record) => memberView(record, state.confState)),
+    leaderId: leader === 0 ? '' : formatId(leader),
+    appliedIndex: state.applied.index,
+  };
 }

@@ -6,7 +6,7 @@
 import type { StoreRecord, StoreWrite } from '@understudy/store';
 import { decodeMemberRecord, encodeMemberRecord, type MemberRecord } from '../records/member-record.js';
 
-/** The first byte of the keys of members in the state database. */
+/** The first byte of each member's key in the state database. */
 export const MEMBER_PREFIX = 0x02;
 const REMOVED_PREFIX = 0x03;
 /** Exclusive end of both prefixes. */
@@ -66,7 +66,7 @@ export class MemberTable {
     }
   }
 
-  /** See `copyTables`. */
+  /** An independent table on which changes can be tried. It must not be stored. */
   copy(): MemberTable {
     const copy = new MemberTable();
     for (const [id, record] of this.#members) copy.#members.set(id, record);

@@ -1,5 +1,5 @@
 /**
- * Applies a committed configuration change to the register of standbys, and refuses activations that are no longer
+ * Applies a committed configuration change to the registry of standbys, and refuses activations that are no longer
  * valid. Depends on nothing but the change and the tables, so that every member gets the same result.
  */
 import { type ConfChange, ConfChangeType } from '@understudy/raft-core';

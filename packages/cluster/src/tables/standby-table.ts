@@ -1,5 +1,5 @@
 /**
- * The replicated register of standbys. Changes make no revision and no watch event. It contains no members. The history
+ * The replicated registry of standbys. It contains no members. The history
  * of a machine (an operator removed it; it was activated and never became a voter) outlives its registration and is
  * stored by its peer URLs. The numbers of standbys and of machines are limited.
  */
@@ -16,7 +16,7 @@ import type {
 import { readVersioned, withVersion } from '../records/versioned-json.js';
 import type { MemberTable } from './member-table.js';
 
-/** The first byte of the keys of standbys in the state database. */
+/** The first byte of each standby's key in the state database. */
 export const STANDBY_PREFIX = 0x05;
 const MACHINES_PREFIX = 0x06;
 /** Exclusive. */
@@ -128,7 +128,7 @@ export class StandbyTable {
     return known.standbyOnly ? `standby ${registration} is never to be a member` : null;
   }
 
-  /** Removes these machines from the register. */
+  /** Removes these machines from the registry. */
   becameMembers(members: readonly MemberRecord[]): void {
     for (const { registration, peerUrls } of members) {
       const name = this.#standbys.get(registration)?.name;
@@ -171,7 +171,7 @@ export class StandbyTable {
     if ((this.#machines.get(key)?.name ?? name) !== name) this.#setHistory(key, NO_HISTORY);
   }
 
-  /** See `copyTables`. */
+  /** An independent table on which changes can be tried. It must not be stored. */
   copy(): StandbyTable {
     const copy = new StandbyTable();
     for (const [registration, record] of this.#standbys) copy.#standbys.set(registration, record);
@@ -200,7 +200,7 @@ export class StandbyTable {
 
   /** Loads a row from the database. */
   load({ key, value }: StoreRecord): void {
-    const content = readVersioned(value, ROW_VERSION, 'row of the standby register');
+    const content = readVersioned(value, ROW_VERSION, 'row of the standby registry');
     if (key[0] === MACHINES_PREFIX) {
       for (const [machine, past] of content as [string, MachineHistory][]) this.#machines.set(machine, past);
     } else {
@@ -218,11 +218,11 @@ export class StandbyTable {
 
   #setHistory(key: string, past: MachineHistory): void {
     const known = this.#machines.delete(key);
-    const worth = past.drained || past.failedActivations > 0 || past.voted;
-    if (worth) this.#machines.set(key, past);
+    const hasHistory = past.drained || past.failedActivations > 0 || past.voted;
+    if (hasHistory) this.#machines.set(key, past);
     const [oldest] = this.#machines.keys();
     if (this.#machines.size > MAX_MACHINES && oldest !== undefined) this.#machines.delete(oldest);
-    this.#machinesDirty ||= known || worth;
+    this.#machinesDirty ||= known || hasHistory;
   }
 
   #put(record: StandbyRecord): void {

@@ -10,7 +10,7 @@ const FLEET: readonly Omit<Mutant, 'runs'>[] = [
     edits: [
       {
         file: 'packages/cluster/src/peers/admission.ts',
-        find: 'if (!isKnown && !isAhead(hello, host)) return',
+        find: 'if (!isKnown && !isAhead(hello, member)) return',
         replace: 'if (!isKnown) return',
       },
     ],

@@ -1,6 +1,6 @@
 /**
- * A small synced write to the disk of one folder, which shows whether a disk works that the member has no other use for
- * at the moment. Its file is deleted as soon as it is open, so no start, copy or backup meets it.
+ * A small synced write, which shows whether the disk of a folder works while the member writes nothing else. Its file
+ * is deleted as soon as it is open, so no start, copy or backup sees it.
  */
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -10,7 +10,7 @@ import type { DiskFault } from './faults.js';
 const FILE = 'probe';
 const SECTOR = new Uint8Array(512);
 /** With less free space, the next flush of the state or the next file of the log does not fit. */
-const LEAST_FREE_BYTES = 1024 * 1024;
+const MIN_FREE_BYTES = 1024 * 1024;
 /** Other errors, such as too many open files, say nothing about the disk. */
 const FAULT_BY_CODE: ReadonlyMap<unknown, DiskFault> = new Map([
   ['ENOSPC', 'disk-full'],
@@ -36,7 +36,7 @@ export class DiskProbe {
     try {
       const free = (await this.#disk.freeBytes?.(this.folder)) ?? Number.POSITIVE_INFINITY;
       // Clearing the fault takes more free space than avoiding it, so that it does not flap with every file.
-      const isFull = free < (this.fault === 'disk-full' ? 2 : 1) * LEAST_FREE_BYTES;
+      const isFull = free < (this.fault === 'disk-full' ? 2 : 1) * MIN_FREE_BYTES;
       if (write && !isFull) await this.#write();
       this.fault = isFull ? 'disk-full' : null;
     } catch (error) {

@@ -98,7 +98,7 @@ export class DiskWatch {
       return;
     }
     probing.waitedMs = moved.includes(probing.of) ? 0 : probing.waitedMs + ms;
-    // A disk that was found to hang stays so.
+    // The limit is not raised once it is exceeded, so that the finding does not flap.
     if (moved.length > 0 && probing.waitedMs <= probing.limitMs) probing.limitMs = BUSY_PROBE_LIMITS * this.#limitMs;
   }
 

@@ -9,12 +9,12 @@ export type OwnFault = DiskFault | 'vote-lost';
 const FAULTS = [null, 'disk-stalled', 'disk-full', 'disk-failed', 'vote-lost'] as const;
 
 /** A client's request has timed out by then, so a disk that needs longer for one write is of no use. */
-const LEAST_STALL_MS = 5000;
+const MIN_STALL_MS = 5000;
 const STALL_ELECTION_TIMEOUTS = 5;
 
 /** How long a write may take before the disk counts as hung. */
 export function stallLimitMs(electionTimeoutMs: number): number {
-  return Math.max(LEAST_STALL_MS, STALL_ELECTION_TIMEOUTS * electionTimeoutMs);
+  return Math.max(MIN_STALL_MS, STALL_ELECTION_TIMEOUTS * electionTimeoutMs);
 }
 
 export function faultNumber(fault: OwnFault | null): number {

@@ -1,6 +1,6 @@
 /**
- * A member looks for faults in itself. It logs when one begins and ends, and its node reports it to the leader. A leader
- * that cannot write hands over to a voter that can.
+ * A member looks for faults in itself. It logs when one begins and ends, and its node reports it to the leader. A
+ * leader that cannot write hands over to a voter that can.
  */
 
 import { describeFault } from '@understudy/membership';

@@ -17,14 +17,16 @@ export interface AddressPublisherDeps {
 export class AddressPublisher {
   readonly #deps: AddressPublisherDeps;
   readonly #options: IdentityOptions;
-  /** Members may have exchanged their addresses, and no two records have the same. So each gives its old one up first. */
-  readonly #nowhere: readonly string[];
+  /**
+   * Members may have exchanged their addresses, and no two records have the same. So each gives its old one up first.
+   */
+  readonly #placeholderUrls: readonly string[];
   #isDone = false;
 
   constructor(deps: AddressPublisherDeps, options: IdentityOptions) {
     this.#deps = deps;
     this.#options = options;
-    this.#nowhere = options.peerUrls.map((url) => withHost(url, `moving-${formatId(deps.member.id)}.invalid`));
+    this.#placeholderUrls = options.peerUrls.map((url) => withHost(url, `moving-${formatId(deps.member.id)}.invalid`));
   }
 
   /** The URLs in this member's record if they have to be replaced; else null. */
@@ -39,7 +41,7 @@ export class AddressPublisher {
     }
     if (hasDynamicAddresses) return listed;
     // This also holds for a member that was recovered after its removal, which has no URLs.
-    const hasLeft = listed.every((url) => address.formerUrls.includes(url) || this.#nowhere.includes(url));
+    const hasLeft = listed.every((url) => address.formerUrls.includes(url) || this.#placeholderUrls.includes(url));
     return hasLeft && !this.#isDone ? listed : null;
   }
 
@@ -52,9 +54,9 @@ export class AddressPublisher {
     const isTaken = member.state.members
       .list()
       .some((other) => other.id !== member.id && other.peerUrls.some((url) => peerUrls.includes(url)));
-    if (isTaken && sameUrls(former, this.#nowhere)) return;
+    if (isTaken && sameUrls(former, this.#placeholderUrls)) return;
     try {
-      await updateUrls(isTaken ? this.#nowhere : peerUrls);
+      await updateUrls(isTaken ? this.#placeholderUrls : peerUrls);
       if (!isTaken) logger.info({ former, peerUrls }, 'published the new peer URL of this member');
     } catch (err) {
       logger.debug({ err }, 'could not publish the new peer URL yet');

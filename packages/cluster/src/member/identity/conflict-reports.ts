@@ -12,7 +12,9 @@ const PATIENT_TIMEOUTS = 10;
 const NO_LEADER = 'this member finds no leader among the machines that it knows';
 
 export interface IdentityStatus {
-  /** Set while another leader of this cluster is seen. `isAhead`: the configuration names it, and it has more voters. */
+  /**
+   * Set while another leader of this cluster is seen. `isAhead`: the configuration names it, and it has more voters.
+   */
   secondLeader: { readonly detail: string; readonly isAhead: boolean } | null;
   /** Set while this member's record has an address that it has left. */
   addressChange?: string | undefined;

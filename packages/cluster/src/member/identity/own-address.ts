@@ -61,7 +61,7 @@ export class OwnAddress extends EventEmitter<{ admitted: [] }> {
     this.#here = [...new Set([...this.#here, ...urls])];
   }
 
-  /** A new log has no past. */
+  /** Called for a new log, to which the stored addresses do not apply. */
   forget(): void {
     this.#stored = { present: [], former: [] };
   }

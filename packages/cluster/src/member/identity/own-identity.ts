@@ -1,10 +1,13 @@
 /** The identity of this member, as its own files show it. */
 
-import type { DirectoryIdentity } from '@understudy/wal-level';
+import { promisify } from 'node:util';
+import { type ConfState, decodeConfChange, isConfChange, nextConfState } from '@understudy/raft-core';
+import type { DirectoryIdentity, WalLevel } from '@understudy/wal-level';
 import type { History, Identity } from '../../identity/identity.js';
 import type { InitialDirectories } from '../../identity/initial-directories.js';
 import { formatId } from '../../records/member-id.js';
 import type { KnownMembership } from '../../tables/has-left.js';
+import type { MemberState } from '../../tables/member-state.js';
 
 export interface OwnIdentity extends Identity {
   readonly clusterId: string;
@@ -38,4 +41,33 @@ export function historyOf({ members }: KnownMembership, configIndex: number, ori
     isMember: (id) => members.get(Number.parseInt(id, 16)) !== undefined,
     wasRemoved: (id) => members.wasRemoved(Number.parseInt(id, 16)),
   };
+}
+
+const READ_BYTES = 1024 * 1024;
+
+/**
+ * Whether the member would elect itself once its log is applied: it is a voter at the end of the log, and no other
+ * member is one in the state or in any later entry.
+ */
+export async function votesAlone(log: WalLevel, state: Pick<MemberState, 'applied' | 'confState'>): Promise<boolean> {
+  const hasOtherVoter = ({ voters, votersOutgoing }: ConfState): boolean =>
+    [...voters, ...votersOutgoing].some((id) => id !== log.identity.memberId);
+  let { confState } = state;
+  if (hasOtherVoter(confState)) return false;
+  const end = log.lastIndex() + 1;
+  for (let next = state.applied.index + 1; next < end; ) {
+    const entries = log.entries(next, end, READ_BYTES);
+    if (entries === 'pending') {
+      await promisify(log.fetch).call(log, next, end, READ_BYTES);
+      continue;
+    }
+    if (typeof entries === 'string') return false;
+    for (const entry of entries.filter(isConfChange)) {
+      const outcome = nextConfState(confState, decodeConfChange(entry));
+      if (outcome.ok) confState = outcome.confState;
+      if (hasOtherVoter(confState)) return false;
+    }
+    next += entries.length;
+  }
+  return confState.voters.length === 1;
 }

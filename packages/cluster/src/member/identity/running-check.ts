@@ -1,6 +1,6 @@
 /**
- * The identity check of a running member. It asks the other machines while it has no leader, misses a member, has moved,
- * or is the only voter. It connects to members that have moved, and reports forks and other clusters.
+ * The identity check of a running member. It asks the other machines while it has no leader, misses a member, has
+ * moved, or is the only voter. It connects to members that have moved, and reports forks and other clusters.
  */
 
 import { contactsIn } from '../../bootstrap/existing-cluster.js';
@@ -15,7 +15,7 @@ import type { Dials, IdentityOptions } from '../local-machine.js';
 import { AddressPublisher, type AddressPublisherDeps } from './address-publisher.js';
 import { ConflictReports, type ConflictReportsDeps } from './conflict-reports.js';
 import { historyOf, isOnlyVoter, type OwnIdentity, ownIdentity } from './own-identity.js';
-import { evaluate, type Finding, invites, lookAround } from './sightings.js';
+import { evaluate, type Finding, invites, surveyMachines } from './sightings.js';
 import { standbyUrls } from './start-check.js';
 
 /** The time between two surveys, in election timeouts. A member without a leader asks after each. */
@@ -75,8 +75,10 @@ export class RunningCheck implements Check {
     return node.isLeader && isOnlyVoter(id, state);
   }
 
-  /** Its former host may boot again, or another machine has announced a fork. An orchestrator's old addresses are gone. */
-  get #mayHaveTwin(): boolean {
+  /**
+   * Its former host may boot again, or another machine has announced a fork. An orchestrator's old addresses are gone.
+   */
+  get #mayHaveFork(): boolean {
     return !this.#options.hasDynamicAddresses && (this.#deps.address.formerUrls.length > 0 || this.#caller !== null);
   }
 
@@ -90,7 +92,7 @@ export class RunningCheck implements Check {
     const waited = this.#timeoutsSince(this.#askedAtMs);
     if (this.#isAlone) return waited >= 0.5;
     if (this.#leadsAlone || this.#deps.status.secondLeader !== null) return waited >= TIMEOUTS.onlyVoter;
-    if (this.#mayHaveTwin) return waited >= TIMEOUTS.missingMember;
+    if (this.#mayHaveFork) return waited >= TIMEOUTS.missingMember;
     // Followers need no other member than the leader.
     const isMissing = (other: { id: number }): boolean =>
       other.id !== id && !transport.peerDetails(other.id)?.connected;
@@ -109,7 +111,7 @@ export class RunningCheck implements Check {
     // The other side of a fork may know of no second machine, so it is told where to ask.
     const caller = status.secondLeader === null ? undefined : this.#options.peerUrls[0];
     const announced = { peer: caller === undefined ? peer : { ...peer, caller }, client };
-    const { sightings, ownUrls } = await lookAround(announced, this.#options, basis, await this.#knownUrls());
+    const { sightings, ownUrls } = await surveyMachines(announced, this.#options, basis, await this.#knownUrls());
     this.#askedAtMs = performance.now();
     const own = sightings.length > 0 && this.#leadsAlone ? await this.#withHistory(basis) : basis;
     if (own === null || this.#isStopped) return;
@@ -142,9 +144,9 @@ export class RunningCheck implements Check {
     const peerUrls = members.flatMap((record) => record.peerUrls);
     // A member that has become a standby of an earlier release points to the cluster only on its client port.
     if (this.#isAlone) return [...peerUrls, ...members.flatMap((one) => (one.id === member.id ? [] : one.clientUrls))];
-    const twinUrls = [...address.formerUrls, ...(await this.#callerUrls())];
-    if (!this.#leadsAlone && status.secondLeader === null) return this.#mayHaveTwin ? twinUrls : [];
-    return [...peerUrls, ...standbyUrls(member.state), ...twinUrls];
+    const forkUrls = [...address.formerUrls, ...(await this.#callerUrls())];
+    if (!this.#leadsAlone && status.secondLeader === null) return this.#mayHaveFork ? forkUrls : [];
+    return [...peerUrls, ...standbyUrls(member.state), ...forkUrls];
   }
 
   /** Callers are not authenticated, so one can make this member ask only the host from which it has called. */

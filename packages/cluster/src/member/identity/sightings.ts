@@ -1,6 +1,6 @@
 /** Asks the machines that a member knows of, compares it with each that answers, and looks up the action. */
 
-import { ACTIONS, type Action, type Situation } from '../../identity/actions.js';
+import { ACTIONS, type IdentityAction, type Situation } from '../../identity/actions.js';
 import { type Comparison, compare } from '../../identity/compare.js';
 import { type Identity, identityIn, shareAddress } from '../../identity/identity.js';
 import { askMachine, hasCurrentAddresses, type MemberAnswer } from '../../peers/ask-machine.js';
@@ -23,10 +23,10 @@ export interface Survey {
   readonly ownUrls: readonly string[];
 }
 
-export type Finding = Sighting & Comparison & { readonly action: Action };
+export type Finding = Sighting & Comparison & { readonly action: IdentityAction };
 
 /** Asks at the named URLs and at `knownUrls`, and then wherever the answers list this member. Never rejects. */
-export async function lookAround(
+export async function surveyMachines(
   dials: Dials,
   { peerUrls, namedUrls }: IdentityOptions,
   own: OwnIdentity,

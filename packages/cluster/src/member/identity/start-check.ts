@@ -17,9 +17,8 @@ import { copyRefusal, moveRefusal } from '../../peers/identity-messages.js';
 import type { MemberState } from '../../tables/member-state.js';
 import type { Dials, IdentityOptions, LocalMachine } from '../local-machine.js';
 import { OwnAddress } from './own-address.js';
-import { historyOf, type OwnIdentity, ownIdentity } from './own-identity.js';
-import { evaluate, type Finding, invites, lookAround, type Sighting } from './sightings.js';
-import { votesAlone } from './votes-alone.js';
+import { historyOf, type OwnIdentity, ownIdentity, votesAlone } from './own-identity.js';
+import { evaluate, type Finding, invites, type Sighting, surveyMachines } from './sightings.js';
 
 /** Any standby points to the members, so a few are enough. */
 const MAX_STANDBYS = 3;
@@ -66,7 +65,9 @@ export class StartCheck {
     await this.#check(ownIdentity(identity, known.founders), known, []);
   }
 
-  /** To be called before the member can vote. Resolves with the cluster to stand by for, if any. Throws DirectoryError. */
+  /**
+   * To be called before the member can vote. Resolves with the cluster to stand by for, if any. Throws DirectoryError.
+   */
   async beforeStart(log: WalLevel, state: MemberState, plan: MemberPlan): Promise<Finding | undefined> {
     const { address } = this.#deps;
     const known = knownMembers(plan.memberId, state.members.list(), state.confState);
@@ -88,7 +89,7 @@ export class StartCheck {
   async #check(own: OwnIdentity, known: KnownMembers, moreUrls: readonly string[]): Promise<void> {
     const { dials, address } = this.#deps;
     const urls = [...address.lastUrls, ...known.members.flatMap(({ peerUrls }) => peerUrls), ...moreUrls];
-    const { sightings, ownUrls } = await lookAround(dials, this.#options, own, urls);
+    const { sightings, ownUrls } = await surveyMachines(dials, this.#options, own, urls);
     address.answersAt(ownUrls);
     const situation = this.#situation(own, known, sightings);
     const findings = sightings.map((sighting) => evaluate(own, sighting, situation, this.#options));
