@@ -23,6 +23,8 @@ export interface Layer {
   readonly folders: readonly string[];
   /** Files directly in `src/` that every folder may import. */
   readonly shared: readonly string[];
+  /** Terms of higher layers, which no line of `src/` may contain, not even in a comment. */
+  readonly foreignTerms: readonly RegExp[];
 }
 
 interface LayerRow {
@@ -32,7 +34,15 @@ interface LayerRow {
   readonly pure?: boolean;
   readonly folders?: readonly string[];
   readonly shared?: readonly string[];
+  readonly foreignTerms?: readonly RegExp[];
 }
+
+/** The key-value store, its command lines and Kubernetes. `Object.keys` and the `flags:` of a file are not meant. */
+const SERVER_TERMS = [
+  /etcd|mvcc|(?<!\.)\bkeys\b/i,
+  /\b(understudy)?ctl\b|\bflags?\b(?!: ')|(?<![\w-])--[a-z][a-z-]+/i,
+  /kube|k8s|stateful-?set|\bpods?\b/i,
+];
 
 const ROWS: Readonly<Record<string, LayerRow>> = {
   'packages/raft-core': { pure: true },
@@ -54,10 +64,31 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
   },
   'packages/transport-ws': { imports: ['raft-core', 'raft-node'], testImports: ['testbed'] },
   'packages/cluster': {
-imports: ['membership', 'raft-core', 'raft-node', 'store', 'transport-ws', 'wal-level'], testImports: ['testbed'],
-folders: ['records', 'runtime', 'tables', 'directory', 'net', 'identity', 'peers', 'bootstrap', 'member', 'registry', 'ladder', 'standby', 'modes', 'state', 'channel', 'replica', 'testing', 'internal'],
-},
-'packages/mvcc': {
+    imports: ['membership', 'raft-core', 'raft-node', 'store', 'transport-ws', 'wal-level'],
+    testImports: ['testbed'],
+    folders: [
+      'records',
+      'runtime',
+      'tables',
+      'directory',
+      'net',
+      'identity',
+      'peers',
+      'bootstrap',
+      'member',
+      'registry',
+      'ladder',
+      'standby',
+      'modes',
+      'state',
+      'channel',
+      'replica',
+      'testing',
+      'internal',
+    ],
+    foreignTerms: SERVER_TERMS,
+  },
+  'packages/mvcc': {
     imports: ['store'],
     testImports: ['raft-node'],
     folders: [
@@ -150,7 +181,10 @@ folders: ['records', 'runtime', 'tables', 'directory', 'net', 'identity', 'peers
   },
   'apps/server': {
     imports: [
-      'backup', 'cluster', 'data-dir', 'membership',
+      'backup',
+      'cluster',
+      'data-dir',
+      'membership',
       'mvcc',
       'protocol',
       'raft-core',
@@ -204,6 +238,7 @@ export const LAYERS: readonly Layer[] = Object.entries(ROWS).map(([folder, row])
   pure: row.pure ?? false,
   folders: row.folders ?? [],
   shared: row.shared ?? [],
+  foreignTerms: row.foreignTerms ?? [],
 }));
 
 /** External packages that only one layer may import: all others use that layer's interface. */

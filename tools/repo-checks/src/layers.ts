@@ -20,6 +20,7 @@ export interface Finding {
     | 'owned'
     | 'pure'
     | 'folder-order'
+    | 'foreign-term'
     | 'undeclared'
     | 'unknown-layer';
   readonly text: string;
@@ -103,10 +104,21 @@ class WorkspaceCheck {
         this.add(file, line, 'face', `index.ts only re-exports, by name: ${text}`);
       }
     }
+    if (inSource) this.checkTerms(file, source.text);
     for (const { specifier, line } of findImports(source)) {
       if (specifier.startsWith('.')) this.checkRelative(path, file, line, specifier, inSource);
       else if (isBuiltin(specifier)) this.checkBuiltin(file, line, specifier, inSource);
       else this.checkPackage(file, line, specifier, inSource);
+    }
+  }
+
+  private checkTerms(file: string, text: string): void {
+    const { layer, name } = this.workspace;
+    for (const pattern of layer?.foreignTerms ?? []) {
+      for (const [at, line] of text.split('\n').entries()) {
+        const term = pattern.exec(line)?.[0];
+        if (term !== undefined) this.add(file, at + 1, 'foreign-term', `${name} must know nothing of "${term}"`);
+      }
     }
   }
 

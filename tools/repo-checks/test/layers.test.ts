@@ -14,6 +14,7 @@ const layer = (name: string, rest: Partial<Layer> = {}): Layer => ({
   pure: false,
   folders: [],
   shared: [],
+  foreignTerms: [],
   ...rest,
 });
 
@@ -206,5 +207,38 @@ describe('layers', () => {
       for (const target of imports.get(name) ?? []) visit(target, [...path, name]);
     };
     for (const name of imports.keys()) visit(name, []);
+  });
+});
+
+describe('the cluster package', () => {
+  function rulesFor(path: string, text: string): string[] {
+    manifest('cluster');
+    write(`packages/cluster/${path}`, text);
+    const findings = checkLayers({ root, layers: LAYERS, ownedExternals: {} });
+    return findings.filter(({ file }) => file.startsWith('packages/cluster/')).map(({ rule }) => rule);
+  }
+
+  it.each(['mvcc', 'protocol', 'state-machine', 'data-dir', 'server'])('may not import %s', (name) => {
+    manifest(name);
+    expect(rulesFor('src/a.ts', `import '@understudy/${name}';`)).toContain('arrow');
+  });
+
+  it.each([
+    '// The revision of the keys.',
+    'const isEtcd = true;',
+    '// Ids follow from flags.',
+    "log('start it with --join');",
+    "log('run ctl resume');",
+    "log('run understudyctl recover');",
+    '// As in Kubernetes.',
+    'let statefulSet;',
+    '// Only pod 0 asks.',
+  ])('may have %s in a test, but not in its source', (text) => {
+    expect(rulesFor('test/a.ts', text)).toEqual([]);
+    expect(rulesFor('src/a.ts', text)).toEqual(['foreign-term']);
+  });
+
+  it('may have code that only resembles those terms', () => {
+    expect(rulesFor('src/a.ts', "Object.keys(exactly); left--; open(path, { flags: 'wx' });")).toEqual([]);
   });
 });
