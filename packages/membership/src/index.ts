@@ -72,7 +72,7 @@ export {
   shortenLabels,
 } from './view/cluster-view.js';
 export { describeFault, type MemberFault } from './view/fault.js';
-export type { Inspection, MachineProfile } from './view/inspection.js';
+export { type Inspection, type MachineProfile, machineProfile } from './view/inspection.js';
 export {
   type CatchUpStart,
   type MemberHealth,

@@ -8,6 +8,7 @@ import {
   type Inspection,
   type MachineProfile,
   type MemberView,
+  machineProfile,
   nextCandidates,
   type Policy,
   redundancyProblems,
@@ -60,6 +61,8 @@ const planOf = (members: MemberView[], standbys: StandbyView[] = []) =>
 
 describe('the verdict on a standby', () => {
   const earlier = { inspection: { ...inspected({}, 'inbound 2').inspection, profile: null, isEarlierRelease: true } };
+  const { maxTxnOps: _ops, tokenScheme: _scheme, issuesTokens: _issues, ...general } = PROFILE;
+  const plain = machineProfile(general);
 
   it.each<[string, Partial<StandbyView>, string, MemberView[]?]>([
     ['that equals the voters', inspected(), 'fit'],
@@ -87,6 +90,7 @@ describe('the verdict on a standby', () => {
     ['with higher limits', inspected({ quotaBytes: 4096 * MIB, maxTxnOps: 500 }), 'fit'],
     ['with smaller requests', inspected({ maxRequestBytes: 1000 }), 'fit'],
     ['with rare heartbeats', inspected({ heartbeatIntervalMs: 900, electionTimeoutMs: 9000 }), 'fit'],
+    ['of a service without transactions or tokens', inspected(plain), 'fit', votersWith(plain)],
     ['with other tokens', OTHER_TOKENS, 'unfit setting limits'],
     ['that shares a setting with one voter', OTHER_TOKENS, 'fit', votersWith({}, OTHER_TOKENS)],
     ['that can only verify tokens', inspected({ issuesTokens: false }), 'unfit setting limits'],

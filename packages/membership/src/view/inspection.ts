@@ -32,6 +32,13 @@ export interface MachineProfile {
   readonly certificateFault: string;
 }
 
+/** The profile of a machine whose service has no transactions and no tokens. All such machines agree on those. */
+export function machineProfile(
+  given: Omit<MachineProfile, 'maxTxnOps' | 'tokenScheme' | 'issuesTokens'>,
+): MachineProfile {
+  return { maxTxnOps: Number.MAX_SAFE_INTEGER, tokenScheme: '', issuesTokens: false, ...given };
+}
+
 /** One attempt to open a connection between the machine and a voter. */
 export interface ProbedLink {
   readonly voterId: number;
