@@ -12,7 +12,8 @@ import {
   lockMember as lock,
   lockStandby as lockAsStandby,
   makeDirectory as make,
-  readStandbyInfo as readInfo, replaceMember as replace,
+  readStandbyInfo as readInfo,
+  replaceMember as replace,
   setMemberAside,
   isUnused as unused,
 } from '@understudy/cluster/internal';
@@ -22,10 +23,14 @@ import { ConfigError, withConfigErrors } from './config-error.js';
 export const finishReplacement = withConfigErrors(finish);
 export const hasMemberData = withConfigErrors(hasData);
 export const installCopy = withConfigErrors(install);
+/** Whether the directory has never belonged to a cluster. */
 export const isUnused = withConfigErrors(unused);
 export const lockMember = withConfigErrors(lock);
+/** Resolves with a function to unlock the directory. Throws ConfigError if another process has the lock. */
 export const lockStandby = withConfigErrors(lockAsStandby);
+/** Throws ConfigError if the directory cannot be made. */
 export const makeDirectory = withConfigErrors(make);
+/** Null if there is no standby file. Throws ConfigError if it cannot be read. */
 export const readStandbyInfo = withConfigErrors(readInfo);
 export const replaceMember = withConfigErrors(replace);
 const namesIn = withConfigErrors(list);

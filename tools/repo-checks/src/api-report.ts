@@ -1,8 +1,12 @@
 // The public interface of each package as a text in the repository, so that reviews show every change of it. API
 // Extractor writes it from the published declarations. A package has one report for each public entry.
-import { existsSync, mkdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { Extractor, ExtractorConfig, ExtractorLogLevel } from '@microsoft/api-extractor';
+import { onlyExportsAndBases } from './base-types.js';
+
+/** Other packages re-export from the `/internal` entries of these, which have no report of their own. */
+const INLINED_PACKAGES = ['@understudy/cluster'];
 
 export interface ApiEntry {
   /** `@understudy/store/testing`. */
@@ -40,11 +44,11 @@ export function apiEntries(packageFolder: string): ApiEntry[] {
  */
 export function checkApi({ name, packageFolder, declarations, reportFile }: ApiEntry, write: boolean): string[] {
   if (!existsSync(declarations)) return [`${name} has no declarations: run "npm run build"`];
-  const reportFolder = join(packageFolder, 'api');
+  const reportFolder = join(packageFolder, 'node_modules', '.cache', 'api');
   mkdirSync(reportFolder, { recursive: true });
   const complaints: string[] = [];
   const ignored = { logLevel: ExtractorLogLevel.None };
-  const { succeeded, apiReportChanged } = Extractor.invoke(
+  const { succeeded } = Extractor.invoke(
     ExtractorConfig.prepare({
       configObjectFullPath: undefined,
       packageJsonFullPath: join(packageFolder, 'package.json'),
@@ -52,6 +56,7 @@ export function checkApi({ name, packageFolder, declarations, reportFile }: ApiE
         projectFolder: packageFolder,
         newlineKind: 'lf',
         mainEntryPointFilePath: declarations,
+        bundledPackages: INLINED_PACKAGES,
         compiler: {
           overrideTsconfig: {
             compilerOptions: {
@@ -68,7 +73,8 @@ export function checkApi({ name, packageFolder, declarations, reportFile }: ApiE
           enabled: true,
           reportFileName: reportFile,
           reportFolder,
-          reportTempFolder: join(packageFolder, 'node_modules', '.cache', 'api'),
+          reportTempFolder: reportFolder,
+          includeForgottenExports: true,
         },
         docModel: { enabled: false },
         dtsRollup: { enabled: false },
@@ -81,17 +87,20 @@ export function checkApi({ name, packageFolder, declarations, reportFile }: ApiE
       },
     }),
     {
-      localBuild: write,
+      localBuild: true,
       messageCallback: (message) => {
         message.handled = true;
         if (message.logLevel === ExtractorLogLevel.Error) complaints.push(`${name}: ${message.text}`);
       },
     },
   );
-  if (apiReportChanged && !write) {
-    complaints.push(`the public interface of ${name} has changed: run "npm run api", and look at the difference`);
-  } else if (!succeeded && complaints.length === 0) {
-    complaints.push(`the public interface of ${name} cannot be read`);
-  }
-  return complaints;
+  if (complaints.length > 0) return complaints;
+  if (!succeeded) return [`the public interface of ${name} cannot be read`];
+  const report = onlyExportsAndBases(readFileSync(join(reportFolder, reportFile), 'utf8'));
+  const stored = join(packageFolder, 'api', reportFile);
+  if (existsSync(stored) && readFileSync(stored, 'utf8') === report) return [];
+  if (!write) return [`the public interface of ${name} has changed: run "npm run api", and look at the difference`];
+  mkdirSync(dirname(stored), { recursive: true });
+  writeFileSync(stored, report);
+  return [];
 }

@@ -1,17 +1,35 @@
 // Finds changes between two API reports that break programs although every exported name stays. It compares syntax
 // only, so it does not notice that one named type has replaced another.
 import ts from 'typescript';
+import { basesOf, exportsOf, nameOf } from './base-types.js';
 import { declarationsOf, parseReport } from './released-entries.js';
 
-/** Declarations and their members, by a path such as `Client.close`. Overloads share a path. */
-function declarationsByPath(report: string): Map<string, ts.Node[]> {
+/**
+ * Declarations and their members, by a path such as `Client.close`. Overloads share a path, and so do a type and its
+ * bases, except those in `ignoredBases`.
+ */
+function declarationsByPath(report: string, ignoredBases: readonly string[]): Map<string, ts.Node[]> {
+  const statements = parseReport(report);
+  const declarations = statements.flatMap(declarationsOf);
   const found = new Map<string, ts.Node[]>();
-  const add = (path: string, node: ts.Node): void => {
+  const add = (path: string, node: ts.Node, overridden: readonly string[] = []): void => {
     found.set(path, [...(found.get(path) ?? []), node]);
-    for (const member of membersOf(node)) add(`${path}.${member.name?.getText() ?? '()'}`, member);
+    const members = membersOf(node).filter((member) => !overridden.includes(nameOf(member)));
+    for (const member of members) add(`${path}.${nameOf(member) || '()'}`, member);
+    for (const name of basesOf(node).filter((base) => !ignoredBases.includes(base))) {
+      const base = declarations.find((other) => nameOf(other) === name);
+      if (base !== undefined) add(path, base, [...overridden, ...members.map(nameOf)]);
+    }
   };
-  for (const node of parseReport(report).flatMap(declarationsOf)) add(node.name?.getText() ?? '', node);
+  const exported = exportsOf(statements);
+  for (const node of declarations) if (exported.has(nameOf(node))) add(nameOf(node), node);
   return found;
+}
+
+/** The base types whose members a report does not show. */
+function undeclaredBases(report: string): string[] {
+  const declarations = parseReport(report).flatMap(declarationsOf);
+  return declarations.flatMap(basesOf).filter((base) => !declarations.some((node) => nameOf(node) === base));
 }
 
 /** The type of a variable, field or alias; any other node stands for itself. */
@@ -67,8 +85,9 @@ function* changesOf(before: readonly ts.Node[], after: readonly ts.Node[]): Gene
 
 /** One line for each change; empty if none is found. */
 export function breakingChanges(releasedReport: string, currentReport: string): string[] {
-  const current = declarationsByPath(currentReport);
-  return [...declarationsByPath(releasedReport)].flatMap(([path, before]) => {
+  const ignoredBases = undeclaredBases(releasedReport);
+  const current = declarationsByPath(currentReport, ignoredBases);
+  return [...declarationsByPath(releasedReport, ignoredBases)].flatMap(([path, before]) => {
     const after = current.get(path);
     return (after === undefined ? ['is gone'] : [...changesOf(before, after)]).map((change) => `${path} ${change}`);
   });

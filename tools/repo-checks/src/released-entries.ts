@@ -46,3 +46,8 @@ export function declarationsOf(statement: ts.Statement): readonly ts.NamedDeclar
   if (ts.isVariableStatement(statement)) return statement.declarationList.declarations;
   return 'name' in statement && statement.name !== undefined ? [statement as ts.DeclarationStatement] : [];
 }
+
+export function specifiersOf(statement: ts.Statement): readonly ts.ExportSpecifier[] {
+  const clause = ts.isExportDeclaration(statement) ? statement.exportClause : undefined;
+  return clause !== undefined && ts.isNamedExports(clause) ? clause.elements : [];
+}

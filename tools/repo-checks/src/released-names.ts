@@ -1,12 +1,7 @@
 // A program that imports every name that a release has exported. It does not compile if a name is gone from the
 // declarations, and does not start if a value is gone from the code.
 import ts from 'typescript';
-import { declarationsOf, parseReport, parseSource, type ReleasedEntry } from './released-entries.js';
-
-function specifiersOf(statement: ts.Statement): readonly ts.ExportSpecifier[] {
-  const clause = ts.isExportDeclaration(statement) ? statement.exportClause : undefined;
-  return clause !== undefined && ts.isNamedExports(clause) ? clause.elements : [];
-}
+import { declarationsOf, parseReport, parseSource, type ReleasedEntry, specifiersOf } from './released-entries.js';
 
 /** A name that is both a value and a type is listed as a value. */
 export function releasedNames({ report, source }: Pick<ReleasedEntry, 'report' | 'source'>): {

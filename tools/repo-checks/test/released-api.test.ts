@@ -1,11 +1,15 @@
 import { fileURLToPath } from 'node:url';
 import { lacksReleases } from '@understudy/testbed';
 import { expect, it } from 'vitest';
+import { onlyExportsAndBases } from '../src/base-types.js';
 import { breakingChanges } from '../src/breaking-changes.js';
 import { releasedEntries } from '../src/released-entries.js';
 import { releasedNames } from '../src/released-names.js';
 
 const reportOf = (code: string): string => ['## API Report', '```ts', code, '```'].join('\n');
+/** Only the first declaration of each side is exported. */
+const changes = (before: string, after: string): string[] =>
+  breakingChanges(reportOf(`export ${before}`), reportOf(`export ${after}`));
 
 it.each([
   ['function f(a: A): R;', 'function f(a: A, b?: B): R;', 'f has other parameters'],
@@ -16,8 +20,11 @@ it.each([
   ['interface I { a: A }', 'interface I { a?: A }', 'I no longer guarantees a'],
   ["interface I { k: 'a' }", "interface I { k: 'a' | 'b' }", "I.k gained 'b'"],
   ["type T = { k: 'a' } | { k: 'b' };", "type T = { k: 'a' } | null;", "T lost 'b'"],
+  ['class C extends B {} class B { m(): R; }', 'class C extends B {} class B {}', 'C.m is gone'],
+  ['class C { m(): R; }', 'class C extends B { m(a?: A): R; } class B { m(): R; }', 'C.m has other parameters'],
+  ['interface I {}', 'interface I extends B {} interface B { a: A }', 'I now requires a'],
 ])('a change from %s to %s is breaking', (before, after, finding) => {
-  expect(breakingChanges(reportOf(before), reportOf(after))).toEqual([finding]);
+  expect(changes(before, after)).toEqual([finding]);
 });
 
 it.each([
@@ -25,8 +32,16 @@ it.each([
   ['class C { constructor(); }', 'class C { constructor(a?: A); m(): R; }'],
   ['interface I {}', 'interface I { a?: A } interface J { a: A }'],
   ["type T = 'a' | 'b';", "type T = 'b' | 'a';"],
+  ['class C { m(): R; }', 'class C extends B {} class B extends A {} class A { m(): R; }'],
+  ['interface I extends B {} interface B { a: A }', 'interface I { a: A }'],
+  ['interface I extends B {}', 'interface I extends B {} interface B { a: A }'],
 ])('a change from %s to %s is compatible', (before, after) => {
-  expect(breakingChanges(reportOf(before), reportOf(after))).toEqual([]);
+  expect(changes(before, after)).toEqual([]);
+});
+
+it('a report keeps the base types of its exports, and no other unexported declaration', () => {
+  const kept = 'class A {} class B extends A {} export class C extends B { d: D } class E {} export { E as F };';
+  expect(onlyExportsAndBases(reportOf(`${kept} interface D {}`))).toBe(reportOf(kept));
 });
 
 it('released names are values only if they exist at run time', () => {

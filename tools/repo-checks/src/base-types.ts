@@ -1,0 +1,37 @@
+// An exported type promises the members that it inherits, even if its base type is not exported.
+import ts from 'typescript';
+import { declarationsOf, parseReport, specifiersOf } from './released-entries.js';
+
+/** The names that a class or an interface extends. */
+export function basesOf(node: ts.Node): string[] {
+  if (!ts.isClassDeclaration(node) && !ts.isInterfaceDeclaration(node)) return [];
+  const clause = node.heritageClauses?.find(({ token }) => token === ts.SyntaxKind.ExtendsKeyword);
+  return clause?.types.map(({ expression }) => expression.getText()) ?? [];
+}
+
+export function nameOf({ name }: ts.NamedDeclaration): string {
+  return name?.getText() ?? '';
+}
+
+/** The local names of what a report exports. */
+export function exportsOf(statements: readonly ts.Statement[]): Set<string> {
+  const declared = statements
+    .flatMap(declarationsOf)
+    .filter((node) => ts.getCombinedModifierFlags(node) & ts.ModifierFlags.Export);
+  const listed = statements.flatMap(specifiersOf).map(({ propertyName, name }) => (propertyName ?? name).text);
+  return new Set([...declared.map(nameOf), ...listed]);
+}
+
+/** Removes the declarations that are neither exported nor inherited from. */
+export function onlyExportsAndBases(report: string): string {
+  const statements = parseReport(report);
+  const declarations = statements.flatMap(declarationsOf);
+  const kept = exportsOf(statements);
+  // The loop also visits the names that it adds.
+  for (const name of kept) {
+    for (const base of declarations.filter((node) => nameOf(node) === name).flatMap(basesOf)) kept.add(base);
+  }
+  return statements
+    .filter((statement) => declarationsOf(statement).some((node) => !kept.has(nameOf(node))))
+    .reduce((text, statement) => text.replace(statement.getFullText(), ''), report);
+}
