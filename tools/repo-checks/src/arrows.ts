@@ -56,7 +56,18 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
   'packages/raft-node': {
     imports: ['raft-core'],
     testImports: ['store', 'testbed', 'transport-ws', 'wal-level'],
-    folders: ['contracts', 'wire', 'requests', 'log', 'learners', 'snapshots', 'file-state-machine', 'node', 'testing'],
+    folders: [
+      'contracts',
+      'wire',
+      'requests',
+      'log',
+      'learners',
+      'snapshots',
+      'file-state-machine',
+      'node',
+      'testing',
+      'internal',
+    ],
   },
   'packages/wal-level': {
     imports: ['raft-core', 'raft-node', 'store'],
@@ -111,7 +122,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
   'packages/state-machine': {
     imports: ['cluster', 'mvcc', 'protocol', 'raft-core', 'raft-node', 'store'],
     testImports: ['testbed'],
-    folders: ['records', 'tables', 'commands', 'store', 'database', 'integrity', 'salvage'],
+    folders: ['records', 'tables', 'commands', 'store', 'database', 'integrity', 'salvage', 'internal'],
   },
   'packages/data-dir': {
     imports: ['cluster', 'mvcc', 'raft-core', 'raft-node', 'state-machine', 'store', 'wal-level'],
@@ -125,7 +136,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
   'packages/backup': {
     imports: ['mvcc', 'store', 'text-files'],
     testImports: ['testbed'],
-    folders: ['stores', 'format', 'archive', 'restore', 'making'],
+    folders: ['stores', 'format', 'archive', 'restore', 'making', 'internal'],
     shared: ['backup-error'],
   },
   'packages/rpc-server': {
