@@ -660,15 +660,27 @@ importers:
       '@understudy/client':
         specifier: workspace:*
         version: link:../../packages/client
+      '@understudy/cluster':
+        specifier: workspace:*
+        version: link:../../packages/cluster
       '@understudy/protocol':
         specifier: workspace:*
         version: link:../../packages/protocol
+      '@understudy/raft-node':
+        specifier: workspace:*
+        version: link:../../packages/raft-node
       '@understudy/server':
         specifier: workspace:*
         version: link:../../apps/server
       '@understudy/testbed':
         specifier: workspace:*
         version: link:../testbed
+      '@understudy/transport-ws':
+        specifier: workspace:*
+        version: link:../../packages/transport-ws
+      '@understudy/wal-level':
+        specifier: workspace:*
+        version: link:../../packages/wal-level
       commander:
         specifier: 'catalog:'
         version: 14.0.3

@@ -16,6 +16,7 @@ import { benchGrowth } from './growth.js';
 import { benchIdle } from './idle.js';
 import { benchDeletion, benchLargeState } from './large-state.js';
 import { benchLearnerCopy } from './learner-copy.js';
+import { benchLibrary } from './library/throughput.js';
 import { etcdVersion, machineFacts } from './machine.js';
 import { stolenShare } from './machine-noise.js';
 import { benchMemory } from './memory.js';
@@ -72,8 +73,15 @@ const SCENARIOS = [
   'deletion',
   'scrubber',
   'large-state',
+  'library',
 ] as const;
 type Scenario = (typeof SCENARIOS)[number];
+
+/** The scenarios that compare two sides of our own. */
+const OWN_SIDES: Partial<Record<Scenario, Comparison['sides']>> = {
+  engines: ['level', 'segments'],
+  library: ['cluster', 'raft-node'],
+};
 
 const SCENARIOS_HELP = `
 Scenarios under etcd's Go client, each run on a new cluster (without Go, only puts and engines run, under a Node client):
@@ -103,6 +111,8 @@ Scenarios under a Node client:
   deletion    how long puts wait while half of all keys are deleted, with one voter and with three
   scrubber    the latency of puts during the daily pass of the scrubber, to that without one
   large-state 10 GB: fill, then restart, compact, defragment and feed a learner under 1,000 puts a second; needs 50 GB of disk
+Without a server:
+  library     proposals with @understudy/cluster, to those with bare raft-node; takes --runs and --percent
 
 CPU is the processor time of all members for one operation, unless a line names the leader.`;
 
@@ -224,13 +234,14 @@ const RUN: Readonly<Record<Scenario, (comparison: Comparison) => Promise<void>>>
   deletion: () => benchDeletion(options.deletionKeys),
   scrubber: benchScrubber,
   'large-state': () => benchLargeState(options.largeKeys),
+  library: (comparison) => benchLibrary(comparison, pairs),
 };
 
 const finished = new Map<Scenario, Comparison>();
 for (const scenario of options.only) {
   if (!go && NEED_GO.some((name) => name === scenario)) continue;
   print(`\n${scenario}`);
-  const comparison = scenario === 'engines' ? new Comparison('level', 'segments') : new Comparison();
+  const comparison = new Comparison(...(OWN_SIDES[scenario] ?? []));
   const began = performance.now();
   const stolen = stolenShare();
   try {
@@ -246,8 +257,8 @@ for (const scenario of options.only) {
 }
 
 const compared = [...finished].filter(([scenario]) => COMPARED.some((name) => name === scenario));
-const engines = finished.get('engines');
-for (const comparisons of [compared.map(([, comparison]) => comparison), engines ? [engines] : []]) {
+const own = [...finished].filter(([scenario]) => scenario in OWN_SIDES).map(([, comparison]) => [comparison]);
+for (const comparisons of [compared.map(([, comparison]) => comparison), ...own]) {
   if (comparisons.length > 0) print(`\n${tableOf(comparisons)}`);
 }
 const figures: Figures = Object.fromEntries(
