@@ -11,7 +11,7 @@ import {
   LadderService,
   PlannedAction,
 } from '@understudy/protocol';
-import { REPORT_FRESH_MS } from '@understudy/protocol/internal';
+import { reportedProblems } from '@understudy/protocol/internal';
 
 /** The screen can do without the answers of these calls. */
 const BRIEFLY = { timeoutMs: 1000 };
@@ -34,8 +34,12 @@ export async function leaderState(
     client.call(BackupService.methods.status, {}, BRIEFLY).catch(() => undefined),
     status.problems === undefined ? fromEarlierRelease(client, status) : status,
   ]);
-  const fresh = observed?.reports.filter(({ ageMs }) => ageMs < REPORT_FRESH_MS) ?? [];
-  const reported = fresh.flatMap(({ problems }) => problems?.items ?? []);
+  const reported = reportedProblems({ reports: observed?.reports ?? [], backup: backups?.status }, problemOf);
+  // An earlier release may have neither of the two calls.
+  if (status.problems !== undefined && (observed === undefined || backups === undefined)) {
+    const missing = observed === undefined ? "the members' reports" : 'the status of backups';
+    reported.push(problemOf('status-incomplete', null, `${missing} did not arrive in time`));
+  }
   const problems = { items: rankProblems([...(typed.problems?.items ?? []), ...reported]) };
   return ClusterState.create({
     ...observed,

@@ -2,6 +2,7 @@ import type { Client, ClusterPicture } from '@understudy/client';
 import { problemOf } from '@understudy/membership';
 import {
   AlarmType,
+  BackupStatus,
   ClusterState,
   ClusterStatusResponse,
   Decision,
@@ -78,6 +79,16 @@ it('fills the state from single calls if the leader runs an earlier release', as
   expect(ledReport({ answer, state }, 100, 0).lines.join('\n')).toMatch(
     /n5 +learner.*\n +n6 +standby +needs approval.*NEXT\n +n5 is behind\n +but for the pause: promote n5/s,
   );
+});
+
+it.each([
+  ['Degraded. Backups are failing', 'access denied'],
+  ['Unknown. This status is incomplete', ''],
+])('says "%s" if the observation is late', async (headline, error) => {
+  const answer = ClusterStatusResponse.create({ voters: 1, answeringVoters: 1, quorum: 1, problems: { items: [] } });
+  const client = { call: async () => ({ status: BackupStatus.create({ enabled: true, error }) }) } as unknown as Client;
+  const state = await leaderState(client, answer, undefined);
+  expect(ledReport({ answer, state }, 100, 0).lines[1]).toContain(headline);
 });
 
 it.each([20, 36, 63])('keeps a name of %i characters whole, and its id too', (length) => {

@@ -1,6 +1,6 @@
 /**
- * `npm run generate:flags`: writes the option and setting types and the tables of docs/configuration.md from the flag table.
- * With `--check` it writes nothing, and fails if a file is out of date.
+ * `npm run generate:flags`: writes the option and setting types and the tables of docs/configuration.md from the flag table,
+ * and the conditions of docs/monitoring.md. With `--check` it writes nothing, and fails if a file is out of date.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,13 +10,13 @@ import { FLAG_GROUPS } from '../src/config/flags/flag-groups.js';
 import { DIRECT_FLAGS, FLAGS } from '../src/config/flags/flag-names.js';
 import { OTHER_ETCD_FLAGS, type OtherEtcdFlag } from '../src/config/flags/other-etcd-flags.js';
 import { namingOptions } from '../src/config/option-names.js';
+import { conditionsTable } from './conditions-table.js';
 
 const PAGE = join(import.meta.dirname, '../../../docs/configuration.md');
+const MONITORING = join(import.meta.dirname, '../../../docs/monitoring.md');
 const OPTIONS = join(import.meta.dirname, '../src/config/server-options.ts');
 const SETTINGS = join(import.meta.dirname, '../src/config/flag-settings.ts');
 const HEADER = '// Generated from flags/ by `npm run generate:flags`. Do not edit.';
-const BEGIN = '<!-- flags -->\n';
-const END = '<!-- end of flags -->';
 const WRITTEN_DEFAULT = / \(default: (.*)\)$/;
 const OTHERS = `
 ## Other flags of etcd
@@ -28,7 +28,8 @@ Each may have the values that ask for what the server does anyway. Any other val
 `;
 
 const { check } = parseArgs({ options: { check: { type: 'boolean' } } }).values;
-update(PAGE, flagsPage());
+updateSection(PAGE, 'flags', flagTables());
+updateSection(MONITORING, 'conditions', `\n${conditionsTable()}`);
 update(OPTIONS, optionsSource());
 update(SETTINGS, settingsSource());
 
@@ -42,12 +43,15 @@ function update(path: string, content: string): void {
   }
 }
 
-function flagsPage(): string {
-  const [before = '', rest = ''] = readFileSync(PAGE, 'utf8').split(BEGIN);
-  if (!rest.includes(END)) throw new Error(`${PAGE} needs the markers ${BEGIN.trim()} and ${END}`);
-  const after = rest.slice(rest.indexOf(END));
-  const tables = `${FLAG_GROUPS.map(section).join('')}${OTHERS}${OTHER_ETCD_FLAGS.map(otherRow).join('')}`;
-  return `${before}${BEGIN}${tables}\n${after}`;
+function updateSection(path: string, name: string, content: string): void {
+  const [begin, end] = [`<!-- ${name} -->`, `<!-- end of ${name} -->`];
+  const [before = '', rest = ''] = readFileSync(path, 'utf8').split(begin);
+  if (!rest.includes(end)) throw new Error(`${path} needs the markers ${begin} and ${end}`);
+  update(path, `${before}${begin}\n${content}\n${rest.slice(rest.indexOf(end))}`);
+}
+
+function flagTables(): string {
+  return `${FLAG_GROUPS.map(section).join('')}${OTHERS}${OTHER_ETCD_FLAGS.map(otherRow).join('')}`;
 }
 
 function optionsSource(): string {

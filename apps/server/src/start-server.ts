@@ -7,11 +7,14 @@ import { type Config, completeConfig } from './config/config.js';
 import { withOptionNames } from './config/option-names.js';
 import type { PublicConfig } from './config/public-config.js';
 import { type Environment, systemEnvironment } from './environment.js';
+import { Generations } from './generations/generations.js';
 import type { GenerationOptions } from './generations/options.js';
 import { confineToNamespace, refuseCopy } from './kubernetes/namespace.js';
 import { checkCertificateName } from './kubernetes/pod-certificate.js';
+import type { Attachment, AttachmentHost } from './modes/attachment.js';
 import { Ports } from './modes/ports.js';
 import { Shutdown } from './modes/shutdown.js';
+import { attachPod } from './pod/attach-pod.js';
 import type { ListeningServer, RunningServer } from './running-server.js';
 import { explainFailure, Server } from './server.js';
 import { resolveStart, type StartOptions } from './start-options.js';
@@ -65,8 +68,11 @@ async function openServer(deps: ServerDeps, given: Config): Promise<ListeningSer
     if (pod) await refuseCopy(environment, pod, given.dataDir);
     if (pod && peerTls?.trustedCaFile) await checkCertificateName(logger, pod, peerTls.certFile);
     const config = { ...(await ports.listen()), embedded: generations && { autoRecover: generations.isAutomatic } };
-    const server = new Server({ logger, environment, ports, replicaSet, generations, onMode }, config);
-    await server.start();
+    const attach = async (host: AttachmentHost, discovered: Config): Promise<Attachment[]> => [
+      ...(generations ? [await Generations.attach(host, discovered, generations)] : []),
+      ...(pod ? [attachPod(host, discovered, pod)] : []),
+    ];
+    const server = await Server.start({ logger, environment, ports, replicaSet, attach, onMode }, config);
     return publicFace(server, new Shutdown(server, logger));
   } catch (error) {
     await ports?.close();
@@ -81,7 +87,7 @@ function publicFace(server: Server, shutdown: Shutdown): ListeningServer {
       return server.mode?.memberId ?? 0;
     },
     get mode() {
-      return server.mode === null || server.mode.kind === 'bootstrap' ? null : server.mode.kind;
+      return server.mode?.kind ?? null;
     },
     clientUrls: server.config.listenClientUrls,
     peerUrls: server.config.listenPeerUrls,
@@ -91,7 +97,7 @@ function publicFace(server: Server, shutdown: Shutdown): ListeningServer {
       const { handOverFailure } = shutdown;
       return end.kind === 'stopped' && handOverFailure !== undefined ? { ...end, handOverFailure } : end;
     }),
-    whyNotReady: async () => (shutdown.isLeaving ? 'leaving' : server.whyNotReady()),
+    whyNotReady: async () => (shutdown.isLeaving ? 'leaving' : server.readiness.whyNotReady()),
     leave: (options) => shutdown.leave(options?.timeoutMs),
     stop: () => shutdown.stop(),
     [Symbol.asyncDispose]: () => shutdown.stop(),

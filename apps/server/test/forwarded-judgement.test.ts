@@ -57,6 +57,7 @@ beforeEach(async () => {
     replay,
     config: { electionTimeoutMs: 1000 },
     isLearner: false,
+    findings: { isWithheld: () => false },
   } as unknown as Member;
   const calls = new LeaderCalls(member);
   const table = new ServiceTableBuilder();

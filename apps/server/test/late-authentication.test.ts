@@ -95,6 +95,7 @@ beforeEach(async () => {
   member = {
     ...{ state, readBarrier, header, isLearner: false, replay: { over: true } },
     memory: roomOf(state.mvcc),
+    findings: { isWithheld: () => false },
     config: {
       initialRootPassword: null,
       electionTimeoutMs: 1000,

@@ -5,7 +5,7 @@ import { expect, it, vi } from 'vitest';
 import { Access } from '../src/auth/access.js';
 import { Dispatcher } from '../src/dispatch/dispatcher.js';
 import type { Member } from '../src/member/member.js';
-import { CLOSED_FOR_MIGRATION } from '../src/member/migration-status.js';
+import { CLOSED_FOR_MIGRATION, isClosed } from '../src/member/migration-status.js';
 import { MigrationGate } from '../src/migration/migration-gate.js';
 import { RpcCounts } from '../src/telemetry/rpc-counts.js';
 
@@ -18,12 +18,12 @@ function lateMember(flags = {}): Member {
   const mvcc = { revision: 1, auth: { enabled: false, revision: 1 }, stats: () => ({ leases: 0 }) };
   const state = Object.assign(new EventEmitter(), { mvcc, ladder: { migration: { isClosed: false, record: null } } });
   const metrics = { rpcs: new RpcCounts(() => ({ receivedBytes: 0, sentBytes: 0 })) };
-  return { state, config, metrics, node: new EventEmitter(), replay: { over: true } } as unknown as Member;
+  const findings = { isWithheld: () => false };
+  return { state, config, metrics, findings, node: new EventEmitter(), replay: { over: true } } as unknown as Member;
 }
 
 it('the flag closes a member before it has applied anything', () => {
-  const gates = [true, false].map((awaitMigration) => new MigrationGate(lateMember({ awaitMigration })));
-  expect(gates.map((gate) => gate.refuses(range))).toEqual([true, false]);
+  expect([true, false].map((awaitMigration) => isClosed(lateMember({ awaitMigration })))).toEqual([true, false]);
 });
 
 it.each([

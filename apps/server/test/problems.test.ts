@@ -26,6 +26,10 @@ it('is degraded by a critical problem of an unknown kind, unless the report is o
   expect([conditionAt(0), conditionAt(60_000)]).toEqual(['degraded', 'healthy']);
 });
 
+it.each(['migration-pending', 'auth-pending'] as const)('is not healthy while %s refuses all clients', (code) => {
+  expect(stateWith({ problems: { items: [problemOf(code, null)] } }).condition).toBe('degraded');
+});
+
 it('records an outage of standbys once, after they had time to reconnect, and leaves out drained ones', () => {
   const follow = followStandbys();
   const eventsAt = (nowMs: number, up?: number): string[] => {

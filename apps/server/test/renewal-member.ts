@@ -46,6 +46,7 @@ export class RenewalMember {
       config: { electionTimeoutMs: 1000, maxRequestBytes: 1024, initialRootPassword: null },
       metrics: { counts: { leasesRenewed: 0 }, rpcs: new RpcCounts(() => ({ receivedBytes: 0, sentBytes: 0 })) },
       replay: { over: true },
+      findings: { isWithheld: () => false },
       header: ignore,
       supports: () => true,
       readBarrier: () => this.node.commitBarrier().then(() => this.#applied()),

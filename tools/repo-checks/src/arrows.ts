@@ -233,6 +233,7 @@ const ROWS: Readonly<Record<string, LayerRow>> = {
       'integrity',
       'console',
       'modes',
+      'pod',
       'generations',
       'testing',
     ],

@@ -5,44 +5,20 @@
 
 import { repeat } from '@understudy/cluster/internal';
 import type { AuthState, Caller } from '@understudy/mvcc';
-import {
-  AuthService,
-  AuthUserAddRequest,
-  AuthUserChangePasswordRequest,
-  RpcError,
-  StatusCode,
-} from '@understudy/protocol';
+import { AuthService, AuthUserAddRequest, AuthUserChangePasswordRequest } from '@understudy/protocol';
 import { authChange, commands } from '@understudy/state-machine';
 import { errorForReason } from '../member/errors.js';
+import { awaitsRoot, ROOT } from '../member/health/detectors.js';
 import type { Member } from '../member/member.js';
 import type { AuthDeps } from './auth-service.js';
 import type { PasswordHash } from './password-hash.js';
 
-const ROOT = 'root';
 const RETRY_MS = 1000;
 const { methods } = AuthService;
 
 const CALL = { raw: null, timeoutMs: undefined };
 /** Refused once authentication is enabled, so a delayed step cannot undo what root has changed since. */
 const ANONYMOUS = null;
-
-/** Whether nothing but this setup has changed the users. Each change raises their revision by one, from 1. */
-function isUntouched(auth: AuthState): boolean {
-  return auth.revision === 1 + Number(auth.user(ROOT) !== undefined) + Number(auth.isRoot(ROOT));
-}
-
-/** While this is true, the member serves no client: anybody could do anything. */
-export function awaitsRoot({ config, state }: Member): boolean {
-  if (config.initialRootPassword === null && !config.requireAuth) return false;
-  const { auth } = state.mvcc;
-  return !auth.enabled && (config.requireAuth || isUntouched(auth));
-}
-
-export function awaitedRoot(): RpcError {
-  const text =
-    'understudy: authentication is not enabled yet; a leader enables it, as --initial-root-password-file asks';
-  return new RpcError(StatusCode.UNAVAILABLE, text, { retryable: true, outcome: 'not-applied' });
-}
 
 export class InitialRoot {
   readonly #member: Member;

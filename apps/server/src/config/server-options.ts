@@ -264,11 +264,11 @@ export interface ServerOptions {
    * Default: "never".
    */
   readonly backupRestore?: 'never' | 'always' | 'if-any';
-  /** Where backupRestore reads, if not from backupUrl; nothing is written there. */
+  /** Where backupRestore reads, if not from backupUrl; it is used once, and nothing is written there. */
   readonly backupRestoreUrl?: string;
   /**
-   * The timeline that backupRestore reads; needed if several clusters made backups under the prefix at the same
-   * time. From 1 to 999999.
+   * The timeline that backupRestore reads, once; needed if several clusters made backups under the prefix at the
+   * same time. From 1 to 999999.
    */
   readonly backupRestoreTimeline?: number;
   /**

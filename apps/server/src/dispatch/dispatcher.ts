@@ -3,12 +3,8 @@
  * counts the outcome.
  */
 import {
-  ElectionService,
   etcdErrors,
   isReadOnlyCall,
-  KVService,
-  LeaseService,
-  LockService,
   type MethodDescriptor,
   type MethodPermission,
   ObserverService,
@@ -26,21 +22,29 @@ import {
   type UnaryHandler,
 } from '@understudy/rpc-server';
 import type { Access } from '../auth/access.js';
-import { awaitedRoot, awaitsRoot } from '../auth/initial-root.js';
-import { fromState, isRefusal, isRefusedAsRemoved, STATE_LOST } from '../member/errors.js';
+import { fromState, isRefusal, isRefusedAsRemoved } from '../member/errors.js';
 import type { Member } from '../member/member.js';
+import { isClosed } from '../member/migration-status.js';
 import { MigrationGate } from '../migration/migration-gate.js';
 import { countStream } from './counted-stream.js';
 import { DeferredStream } from './deferred-stream.js';
+import { checkArrival, checkExecution, needsState } from './gates.js';
 import type { LeaderCalls } from './leader-calls.js';
 import { LeaderRequired } from './leader-required.js';
-import { isNodeLocal, isServedByLearner, refusalByLearner } from './learner-methods.js';
-import { type CallForwarder, refusesClients } from './learner-role.js';
 import { withinDeadline } from './within-deadline.js';
 
 const OPEN_TO_ALL: ReadonlySet<MethodPermission> = new Set(['none', 'watch']);
 /** Its request may have the login. */
 const CHECKS_ITS_CALLER = ObserverService.methods.observe.path;
+
+export interface CallForwarder {
+  /** Whether this call is for a voter. */
+  takes(method: MethodDescriptor, request: object, call: Call): boolean;
+  /** Resolves when this member has applied its own removal, or has waited for a while. Never rejects. */
+  untilRemoved?(): Promise<void>;
+  /** A voter for one call; null if none can be reached, and this member is to serve the call itself. Never rejects. */
+  connect(): Promise<RpcTarget | null>;
+}
 
 export class Dispatcher implements RpcTarget {
   readonly #member: Member;
@@ -91,12 +95,10 @@ export class Dispatcher implements RpcTarget {
         return forwarded;
       }
       if (call.requireLeader === true && this.#member.node.leader === 0) throw RpcError.from(etcdErrors.noLeader);
-      this.#checkRole(method, request);
+      checkArrival(this.#member, method, request, call);
       this.#table.checks.get(method)?.(request);
       if (this.#awaitsLog(method) && isReadOnlyCall(method, request)) await this.#member.replay.wait();
-      this.#checkState(method);
-      this.#migration.check(method, call);
-      if (this.#member.isWithheld?.() && changesKeys(method, request)) throw RpcError.from(etcdErrors.noLeader);
+      checkExecution(this.#member, method, request, call);
       const { revision } = this.#access;
       let answer: object;
       try {
@@ -129,9 +131,13 @@ export class Dispatcher implements RpcTarget {
 
   /** A member may learn of a migration through the barrier of a read. Writes are checked when they are applied. */
   #checkGateAgain(method: MethodDescriptor, request: object, call: Call, answer?: object): void {
-    if (!this.#migration.refuses(method) || !isReadOnlyCall(method, request)) return;
-    if (answer !== undefined) closeLists(method.output, answer);
-    this.#migration.check(method, call);
+    if (!isClosed(this.#member) || !isReadOnlyCall(method, request)) return;
+    try {
+      checkExecution(this.#member, method, request, call);
+    } catch (error) {
+      if (answer !== undefined) closeLists(method.output, answer);
+      throw error;
+    }
   }
 
   /** The leader refuses a member's proposals before that member knows of its removal, and begins to forward. */
@@ -155,7 +161,7 @@ export class Dispatcher implements RpcTarget {
       const start = (): StreamHandler =>
         call.requireLeader === true ? this.#leaderRequired.open(counted, open) : open(counted);
       const serve = (): StreamHandler => {
-        this.#checkRole(method, {});
+        checkArrival(this.#member, method, {}, call);
         return this.#admitStream(method, counted, call, start);
       };
       if (this.forwarder?.takes(method, {}, call) !== true) return serve();
@@ -200,34 +206,23 @@ export class Dispatcher implements RpcTarget {
       const opened = this.#member.replay.wait().then(() => this.#admitStream(method, sink, call, start));
       return new DeferredStream(sink, opened);
     }
-    this.#checkState(method);
+    checkExecution(this.#member, method, {}, call);
     if (OPEN_TO_ALL.has(method.permission) || method.path === CHECKS_ITS_CALLER) return start();
     const admitted =
       this.#leaderCalls?.has(method) === true ? this.#leaderCalls.catchUpOnAccess(call) : Promise.resolve();
-    return new DeferredStream(sink, admitted.then(() => this.#access.demand(method, {}, call)).then(start));
+    const opened = admitted
+      .then(() => this.#access.demand(method, {}, call))
+      .then(() => {
+        checkExecution(this.#member, method, {}, call);
+        return start();
+      });
+    return new DeferredStream(sink, opened);
   }
 
   /** The answer could lack writes that this member acknowledged before its restart. */
   #awaitsLog(method: MethodDescriptor): boolean {
-    return method.permission !== 'none' && !isNodeLocal(method) && !this.#member.replay.over;
+    return !this.#member.replay.over && needsState(method);
   }
-
-  /** The empty state that stands in for a damaged one would answer that no key and no user exists. */
-  #checkState(method: MethodDescriptor): void {
-    if (this.#member.isStateLost && method.permission !== 'none' && !isNodeLocal(method))
-      throw RpcError.from(STATE_LOST);
-  }
-
-  #checkRole(method: MethodDescriptor, request: object): void {
-    if (awaitsRoot(this.#member) && !isNodeLocal(method)) throw awaitedRoot();
-    if (!refusesClients(this.#member) || isServedByLearner(method, request, this.#member.isReader)) return;
-    throw RpcError.from(refusalByLearner(method));
-  }
-}
-
-function changesKeys(method: MethodDescriptor, request: object): boolean {
-  const services = [KVService, LeaseService, LockService, ElectionService];
-  return services.some(({ methods }) => Object.values(methods).includes(method)) && !isReadOnlyCall(method, request);
 }
 
 function unimplemented(method: MethodDescriptor): RpcError {

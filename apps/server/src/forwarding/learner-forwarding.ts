@@ -18,9 +18,10 @@ import {
 import type { Call, RpcTarget } from '@understudy/rpc-server';
 import { type ClusterReport, clusterReport, formatId, hasLeft } from '@understudy/state-machine';
 import { peerTimeoutMs } from '../config/peer-timeout.js';
+import type { CallForwarder } from '../dispatch/dispatcher.js';
 import { isNodeLocal } from '../dispatch/learner-methods.js';
-import { type CallForwarder, isMadeByAutomation } from '../dispatch/learner-role.js';
 import { withinDeadline } from '../dispatch/within-deadline.js';
+import { isMadeByAutomation } from '../member/health/detectors.js';
 import type { Member } from '../member/member.js';
 import type { OpenMember } from '../member/open/open-member.js';
 import type { PeerPort } from '../peers/peer-port.js';
@@ -144,8 +145,9 @@ export class LearnerForwarding implements CallForwarder, ClusterSource {
   async isServed(): Promise<boolean> {
     if (!this.forwards || this.#hasOwnState) return false;
     const call = { raw: null, timeoutMs: this.#member.config.electionTimeoutMs };
+    // The health of this service is the voter's readiness, which a full store does not affect.
     const asked = this.connect().then(
-      (voter) => voter?.unary(HealthService.methods.check, { service: '' }, call) ?? {},
+      (voter) => voter?.unary(HealthService.methods.check, { service: MaintenanceService.typeName }, call) ?? {},
     );
     const answer: Partial<HealthCheckResponse> = await withinDeadline(asked, call).catch(() => ({}));
     return answer.status === ServingStatus.SERVING;

@@ -1,15 +1,13 @@
-/** All that the server knows of generations. It turns timers, probes and modes into events for `step`, and executes the effects. */
-import { type ClusterChange, type ModeEnd, planBootstrap, type SurveyLoop } from '@understudy/cluster/internal';
+/** Attaches generations to a server. It turns timers, probes and modes into events for `step`, and executes the effects. */
+import { type Check, type ClusterChange, type ModeEnd, planBootstrap } from '@understudy/cluster/internal';
 import { ConfigError, recoverSurvivor } from '@understudy/data-dir';
 import { formatId, randomId } from '@understudy/state-machine';
 import type { Config } from '../config/config.js';
-import type { Environment } from '../environment.js';
-import type { PeerPort } from '../peers/peer-port.js';
-import type { Logger } from '../telemetry/logger.js';
+import type { Attachment, AttachmentHost, ClusterMode } from '../modes/attachment.js';
 import type { Renewal, Yield } from './decision.js';
 import { LeaderContact } from './leader-contact.js';
 import type { GenerationOptions } from './options.js';
-import { type ClusterMode, clusterIdOf, positionOf } from './position.js';
+import { clusterIdOf, positionOf } from './position.js';
 import { probe } from './probe.js';
 import { readGenerationRecord, writeGenerationRecord } from './record-file.js';
 import { GENERATION_HEADER, MAX_REPORTED } from './report.js';
@@ -29,17 +27,9 @@ import { type Effect, type Occurrence, step } from './step.js';
 
 const TICK_MS = { serving: 500, starting: 50 } as const;
 
-interface GenerationsDeps {
-  readonly logger: Logger;
-  readonly environment: Pick<Environment, 'disk'>;
-  readonly peerPort: Pick<PeerPort, 'dial' | 'moreHeaders'>;
-  readonly surveys: SurveyLoop;
-  /** Null while the machine has no cluster, or changes its mode. */
-  readonly mode: () => ClusterMode | null;
-}
-
-export class Generations {
-  readonly #deps: GenerationsDeps;
+export class Generations implements Attachment, Check {
+  readonly check: Check = this;
+  readonly #deps: AttachmentHost;
   readonly #config: Config;
   readonly #options: GenerationOptions;
   readonly #contact = new LeaderContact();
@@ -49,14 +39,15 @@ export class Generations {
   #writes: Promise<unknown> = Promise.resolve();
   #isStopped = false;
 
-  private constructor(deps: GenerationsDeps, config: Config, options: GenerationOptions, state: State) {
+  private constructor(deps: AttachmentHost, config: Config, options: GenerationOptions, state: State) {
     this.#deps = deps;
     this.#config = config;
     this.#options = options;
     this.#state = state;
+    deps.peerPort.onMembersRequest((caller) => this.#answer(caller));
   }
 
-  static async start(deps: GenerationsDeps, config: Config, options: GenerationOptions): Promise<Generations> {
+  static async attach(deps: AttachmentHost, config: Config, options: GenerationOptions): Promise<Generations> {
     const settings = {
       isAutomatic: options.isAutomatic,
       goneAfterMs: options.goneAfterMs,
@@ -66,16 +57,11 @@ export class Generations {
       names: config.join,
     };
     const record = await readGenerationRecord(config.dataDir, deps.environment.disk);
-    const started = new Generations(deps, config, options, initialState(settings, record, performance.now()));
-    deps.peerPort.moreHeaders = (caller) => started.#answer(caller);
-    deps.surveys.add({
-      get tickMs() {
-        return started.#state.serving === null ? TICK_MS.starting : TICK_MS.serving;
-      },
-      tick: () => started.#tick(),
-      run: () => started.#probe(),
-    });
-    return started;
+    return new Generations(deps, config, options, initialState(settings, record, performance.now()));
+  }
+
+  get tickMs(): number {
+    return this.#state.serving === null ? TICK_MS.starting : TICK_MS.serving;
   }
 
   /** Resolves when nothing is written any more. */
@@ -84,24 +70,24 @@ export class Generations {
     await this.#writes;
   }
 
-  /** Whether clients must not write or renew leases here. */
-  get isWithheld(): boolean {
+  isWithheld(): boolean {
     const mode = this.#mode;
     return isWithheld(this.#state, mode && clusterIdOf(mode), performance.now());
   }
 
-  /** `serverReason` is what the rest of the server waits for. A probe may know the cause of that. */
-  whyNotReady(serverReason: string | null): string | null {
-    return obstacleIn(this.#state.decision) ?? serverReason ?? whyNotReady(this.#state, this.#moment());
+  rootCause(): string | null {
+    return obstacleIn(this.#state.decision);
   }
 
-  /** To be called before a member can publish its present address. */
+  whyUnconfirmed(): string | null {
+    return this.rootCause() ?? whyNotReady(this.#state, this.#moment());
+  }
+
   modeBegins(mode: ClusterMode): void {
     const storedUrl = mode.kind === 'peer' ? mode.member.state.members.get(mode.memberId)?.peerUrls[0] : undefined;
     this.#step({ kind: 'mode-began', storedUrl });
   }
 
-  /** Resolves with what the mode was closed for, once that is durable; with null if it has ended for a reason of its own. */
   async modeEnded(end: ModeEnd, memberId: number): Promise<ClusterChange | null> {
     const change = this.#change;
     this.#change = null;
@@ -154,7 +140,7 @@ export class Generations {
     else mode?.stop();
   }
 
-  #tick(): boolean {
+  tick(): boolean {
     const mode = this.#mode;
     if (mode !== null) void this.#contact.refresh(mode);
     const moment = this.#moment();
@@ -162,7 +148,7 @@ export class Generations {
     return isProbeDue(this.#state, moment);
   }
 
-  async #probe(): Promise<void> {
+  async run(): Promise<void> {
     const moment = this.#moment();
     if (moment.position === null) return;
     this.#step({ kind: 'probe-began' }, moment);

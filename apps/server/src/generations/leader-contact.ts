@@ -4,7 +4,7 @@
  */
 import { hasLeft } from '@understudy/state-machine';
 import type { OpenMember } from '../member/open/open-member.js';
-import type { ClusterMode } from './position.js';
+import type { ClusterMode } from '../modes/attachment.js';
 
 const CONFIRMED_MS = 1500;
 

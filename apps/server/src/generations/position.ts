@@ -1,12 +1,10 @@
 /** Where a running mode stands in its cluster, as the rules for generations need it. */
 import { formatId } from '@understudy/state-machine';
 import { logEndOf } from '../member/log-end.js';
+import type { ClusterMode } from '../modes/attachment.js';
 import type { PeerMode } from '../modes/peer-mode.js';
-import type { StandbyMode } from '../modes/standby-mode.js';
 import type { MemberPosition } from './report.js';
 import type { Position } from './state.js';
-
-export type ClusterMode = PeerMode | StandbyMode;
 
 export function clusterIdOf(mode: ClusterMode): string {
   return mode.kind === 'peer' ? formatId(mode.member.clusterId) : (mode.loop.cluster?.clusterId ?? '');

@@ -4,14 +4,16 @@ import type { FeatureContext } from '../dispatch/feature.js';
 import { announceCorruption } from './announce.js';
 import { integrityRegistry } from './integrity-metrics.js';
 import { serveRecords } from './record-transfer.js';
-import type { RepairHost } from './repair-deps.js';
+import type { RepairDeps, RepairHost } from './repair-deps.js';
 import { RepairPeers } from './repair-peers.js';
 import { RepairSupervisor } from './repair-supervisor.js';
 import { scrub } from './scrub.js';
 import { SetAsideStates } from './set-aside-states.js';
 
-export function installIntegrity(context: FeatureContext & Pick<RepairHost, 'reopen'>): void {
-  const { table, member, leaderCalls: calls, tasks, opened, reopen } = context;
+export type IntegrityContext = Pick<RepairHost, 'reopen'> & Pick<RepairDeps, 'repair'>;
+
+export function installIntegrity(context: FeatureContext & IntegrityContext): void {
+  const { table, member, leaderCalls: calls, tasks, opened, reopen, repair } = context;
   const host: RepairHost = { ...opened, reopen };
   const { integrity } = member.state;
   const setAside = new SetAsideStates(host.states);
@@ -21,6 +23,6 @@ export function installIntegrity(context: FeatureContext & Pick<RepairHost, 'reo
   member.metrics.include(integrityRegistry(member, host));
   announceCorruption(member, host);
   integrity.repairFrom(() => peers.sources());
-  tasks.add(new RepairSupervisor({ member, host, peers, setAside }));
+  tasks.add(new RepairSupervisor({ member, repair, host, peers, setAside }));
   tasks.add({ stop: () => setAside.close() });
 }

@@ -1,4 +1,6 @@
 /** The parts that the steps of a repair share. */
+
+import type { RepairStatus } from '../member/findings.js';
 import type { Member } from '../member/member.js';
 import type { OpenMember } from '../member/open/open-member.js';
 import type { RepairPeers } from './repair-peers.js';
@@ -11,6 +13,8 @@ export interface RepairHost extends Pick<OpenMember, 'log' | 'states' | 'peerIds
 
 export interface RepairDeps {
   readonly member: Member;
+  /** Where the probes and the status read the progress. */
+  readonly repair: RepairStatus;
   readonly host: RepairHost;
   readonly peers: RepairPeers;
   readonly setAside: SetAsideStates;

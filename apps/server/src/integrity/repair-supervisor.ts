@@ -39,7 +39,7 @@ export class RepairSupervisor {
   async #check(): Promise<void> {
     const { member, host, setAside } = this.#deps;
     setAside.closeDiscarded();
-    member.repair.setAside = setAside.names;
+    this.#deps.repair.setAside = setAside.names;
     if (this.#isChecking) return;
     this.#isChecking = true;
     try {
@@ -65,7 +65,7 @@ export class RepairSupervisor {
     const healthy = await peers.survey();
     const corruption = member.isStateLost ? 'lost' : state.integrity.status().corruption;
     if (corruption === null || this.#stopping.signal.aborted) return null;
-    member.repair.hasHealthyPeer = healthy.length > 0;
+    this.#deps.repair.hasHealthyPeer = healthy.length > 0;
     const nowMs = performance.now();
     const isLacking = corruption !== 'lost' && corruption.lacksCopies && healthy.length > 0;
     this.#lackingSinceMs = isLacking ? (this.#lackingSinceMs ?? nowMs) : null;
@@ -128,7 +128,7 @@ export class RepairSupervisor {
   #reset(): void {
     this.#backoff = { attempts: 0, untilMs: 0 };
     this.#lackingSinceMs = null;
-    this.#deps.member.repair.hasHealthyPeer = false;
+    this.#deps.repair.hasHealthyPeer = false;
     this.#waitFor('');
   }
 
@@ -139,7 +139,8 @@ export class RepairSupervisor {
   }
 
   #waitFor(obstacle: string): void {
-    const { repair, logger, state } = this.#deps.member;
+    const { repair, member } = this.#deps;
+    const { logger, state } = member;
     // Only the log names keys: the status is open to users who may not read them.
     const keys = state.integrity.status().corruption?.lackingKeys.map((key) => Buffer.from(key).toString());
     if (obstacle !== '' && obstacle !== repair.obstacle)

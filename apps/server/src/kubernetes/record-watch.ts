@@ -26,8 +26,6 @@ export interface RecordWatchDeps {
   /** Null unless this pod is a leader that a quorum has just answered. */
   readonly failureTolerance: () => number | null;
   readonly survey: (urls: readonly string[]) => Promise<readonly Answer[]>;
-  /** Called after each check. */
-  readonly onChecked: (problem: PodProblem | null) => void;
 }
 
 export class RecordWatch implements Check {
@@ -55,6 +53,11 @@ export class RecordWatch implements Check {
 
   stop(): void {
     this.#isStopped = true;
+  }
+
+  /** What the last check has found. */
+  get problem(): PodProblem | null {
+    return this.#problem;
   }
 
   /** Null if the pod may be ready. */
@@ -147,6 +150,5 @@ export class RecordWatch implements Check {
       this.#deps.logger.error({ code: problem.code }, `not ready: ${problem.detail}`);
     }
     this.#problem = problem;
-    this.#deps.onChecked(problem);
   }
 }

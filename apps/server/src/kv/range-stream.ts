@@ -4,7 +4,6 @@
  */
 import { type RangeCursor, SortOrder, SortTarget } from '@understudy/mvcc';
 import {
-  etcdErrors,
   KVService,
   type RangeRequest,
   RangeResponse,
@@ -17,8 +16,7 @@ import { runStep, runTask, type Task } from '@understudy/protocol/internal';
 import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
 import type { Access } from '../auth/access.js';
 import { AnswerStream } from '../dispatch/answer-stream.js';
-import { isServedByLearner } from '../dispatch/learner-methods.js';
-import { refusesClients } from '../dispatch/learner-role.js';
+import { checkArrival } from '../dispatch/gates.js';
 import { errorForReason } from '../member/errors.js';
 import type { Member } from '../member/member.js';
 import { prepare, readSome, skip } from './range-list.js';
@@ -58,9 +56,7 @@ export function addRangeStream(table: ServiceTableBuilder, member: Member, acces
  */
 async function admit(member: Member, access: Access, request: RangeRequest, call: Call): Promise<ReadBound> {
   refuseUnordered(request);
-  if (refusesClients(member) && !isServedByLearner(range, request, member.isReader)) {
-    throw RpcError.from(etcdErrors.notSupportedForLearner);
-  }
+  checkArrival(member, range, request, call);
   const bound = await readBound(member, request.serializable, call);
   await access.demand(range, request, call);
   member.metrics.counts.ranges += 1;

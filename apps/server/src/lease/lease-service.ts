@@ -18,6 +18,7 @@ import {
 import type { Call, ServiceTableBuilder, TypedStreamHandler } from '@understudy/rpc-server';
 import { commands } from '@understudy/state-machine';
 import type { Access } from '../auth/access.js';
+import { checkExecution } from '../dispatch/gates.js';
 import type { LeaderCalls } from '../dispatch/leader-calls.js';
 import { errorForReason } from '../member/errors.js';
 import { Leadership } from '../member/leadership.js';
@@ -80,7 +81,7 @@ export function addLeaseService(
       unapplied.refresh();
       if (unapplied.mayForbidRenewal(request.id, call.identity?.user)) await access.catchUp(call);
       await access.demand(methods.leaseKeepAlive, request, call);
-      if (member.isWithheld?.()) throw RpcError.from(etcdErrors.noLeader);
+      checkExecution(member, methods.leaseKeepAlive, request, call);
       return renewals.renew(request.id, signal);
     });
   });

@@ -32,12 +32,13 @@ import { ADVICE } from '../config/advice.js';
 import { secretsIn } from '../config/cluster-secret.js';
 import { type Config, completeConfig } from '../config/config.js';
 import type { PublicConfig } from '../config/public-config.js';
-import type { PodProblem } from '../kubernetes/pod-check.js';
 import type { Logger } from '../telemetry/logger.js';
 import { SLOW_READ_INDEX_MS } from '../telemetry/member-counts.js';
 import type { ServerMetrics } from '../telemetry/metrics.js';
 import { publishedProtocol } from './cluster-version.js';
+import { defaultFindings, ReleasedMember } from './compat/released-member.js';
 import { fromRaft } from './errors.js';
+import type { Findings } from './findings.js';
 import { LogReplay } from './log-replay.js';
 import { MemoryBudget, type MemoryBudgetDeps } from './memory-budget.js';
 import { Staleness } from './staleness.js';
@@ -56,19 +57,12 @@ export interface MemberDeps extends MemoryBudgetDeps {
   readonly unreachable: () => string[];
   /** The same as fields. Default: none. */
   readonly peerFaults?: Member['peerFaults'];
-  /** Default: never. */
+  /** Default: none. */
+  readonly findings?: Findings;
+  /** @deprecated Use `findings`. */
   readonly isWithheld?: Member['isWithheld'];
   /** Default: none. */
   readonly keptData?: Member['keptData'];
-}
-
-/** What the repair of the state has last found out. */
-interface RepairView {
-  /** The names of the damaged states that are kept. */
-  setAside: readonly string[];
-  /** What the repair waits for; empty if it makes progress, or if there is nothing to repair. */
-  obstacle: string;
-  hasHealthyPeer: boolean;
 }
 
 /** After a start, how long reads from the own state wait for the log. */
@@ -80,7 +74,7 @@ type ProposalCall = Pick<Call, 'timeoutMs' | 'identity'> & { readonly leaderTerm
 /** Options for proposals that no client made. */
 const NO_CALL = { timeoutMs: undefined } as const;
 
-export class Member implements LocalMember {
+export class Member extends ReleasedMember implements LocalMember {
   readonly advice = ADVICE;
   readonly id: number;
   readonly clusterId: number;
@@ -97,23 +91,16 @@ export class Member implements LocalMember {
   readonly diskFull: () => boolean;
   readonly unreachable: () => string[];
   readonly peerFaults: () => readonly { readonly memberId: number; readonly cause: string }[];
-  /** Whether clients must not write or renew leases here now: see `Withhold`. */
-  readonly isWithheld?: (() => boolean) | undefined;
+  readonly findings: Findings;
   /** The data of former memberships that the cluster may lack. */
   readonly keptData?: (() => KeptData | null) | undefined;
   /** See `Environment`. */
   readonly isUnattended?: boolean | undefined;
-  readonly repair: RepairView = { setAside: [], obstacle: '', hasHealthyPeer: false };
-  /** Set while this only voter sees another leader of its cluster. `isAhead`: the flags name it, and it has more voters. */
-  secondLeader: { readonly detail: string; readonly isAhead: boolean } | null = null;
-  /** Set while this member's record has an address that it has left. */
-  addressChange?: string | undefined;
-  /** Set while its StatefulSet keeps this pod from being ready. */
-  podProblem: PodProblem | null = null;
   /** An alarm about the quota is being raised. */
   #raising: Promise<unknown> | null = null;
 
   constructor(deps: MemberDeps) {
+    super();
     this.id = deps.id;
     this.clusterId = deps.clusterId;
     this.config = completeConfig(deps.config);
@@ -131,7 +118,7 @@ export class Member implements LocalMember {
     this.diskFull = deps.diskFull;
     this.unreachable = deps.unreachable;
     this.peerFaults = deps.peerFaults ?? (() => []);
-    this.isWithheld = deps.isWithheld;
+    this.findings = deps.findings ?? defaultFindings(deps.isWithheld);
     this.keptData = deps.keptData;
     this.isUnattended = deps.isUnattended;
   }

@@ -11,6 +11,7 @@ import {
   MaintenanceService,
   type MethodDescriptor,
   RpcError,
+  type RpcStatus,
   WatchService,
 } from '@understudy/protocol';
 import type { Call, StreamHandler, StreamSink } from '@understudy/rpc-server';
@@ -22,6 +23,19 @@ const GATED: ReadonlySet<string> = new Set(
   [...SERVICES.flatMap(({ methods }) => Object.values(methods)), snapshot, hash, hashKV].map(({ path }) => path),
 );
 
+export function isDataMethod({ path }: MethodDescriptor): boolean {
+  return GATED.has(path);
+}
+
+/**
+ * etcd's Go client tries a write at its next endpoint only after a learner's error. Kubernetes writes by transactions, so
+ * it can have the endpoints of both clusters.
+ */
+export function refusalByMigration({ path }: MethodDescriptor, call: Call): RpcStatus {
+  const isGrpcTxn = path === KVService.methods.txn.path && call.raw !== null && call.native !== true;
+  return isGrpcTxn ? etcdErrors.notSupportedForLearner : CLOSED_FOR_MIGRATION;
+}
+
 export class MigrationGate {
   readonly #member: Closable;
   /** Each function closes a stream that was opened while a migration could still begin. Null before the first. */
@@ -31,23 +45,9 @@ export class MigrationGate {
     this.#member = member;
   }
 
-  refuses({ path }: MethodDescriptor): boolean {
-    return isClosed(this.#member) && GATED.has(path);
-  }
-
-  /** Throws an RpcError if the method is refused now. */
-  check(method: MethodDescriptor, call?: Call): void {
-    if (!this.refuses(method)) return;
-    // etcd's Go client tries a write at its next endpoint only after this very error. Kubernetes writes by transactions, so
-    // it can have the endpoints of both clusters.
-    const isGrpcTxn = method.path === KVService.methods.txn.path && call?.raw !== null && call?.native !== true;
-    throw RpcError.from(isGrpcTxn ? etcdErrors.notSupportedForLearner : CLOSED_FOR_MIGRATION);
-  }
-
-  /** Like `check`; then opens the stream. */
+  /** Opens a stream that the dispatcher has admitted, and ends it if a migration begins. */
   open(method: MethodDescriptor, sink: StreamSink, opener: (sink: StreamSink) => StreamHandler): StreamHandler {
-    this.check(method);
-    if (this.#member.state.mvcc.revision > EMPTY_REVISION || !GATED.has(method.path)) return opener(sink);
+    if (this.#member.state.mvcc.revision > EMPTY_REVISION || !isDataMethod(method)) return opener(sink);
     const ends = this.#ends ?? this.#endWhenClosed();
     const end = (): void => {
       if (!ends.delete(end)) return;

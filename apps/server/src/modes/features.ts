@@ -3,8 +3,7 @@ import { installAuth } from '../auth/install.js';
 import { installBackups } from '../backup/install.js';
 import type { FeatureContext } from '../dispatch/feature.js';
 import { addReflectionService } from '../dispatch/reflection.js';
-import { installIntegrity } from '../integrity/install.js';
-import type { RepairHost } from '../integrity/repair-deps.js';
+import { type IntegrityContext, installIntegrity } from '../integrity/install.js';
 import { installKv } from '../kv/install.js';
 import { installLadder, type LadderContext } from '../ladder/install.js';
 import { installLeases } from '../lease/install.js';
@@ -15,7 +14,7 @@ import type { EventRecorder } from '../status/events/event-recorder.js';
 import { installStatus } from '../status/install.js';
 import { addWatchService } from '../watch/watch-stream.js';
 
-export interface MemberContext extends FeatureContext, LadderContext, Pick<RepairHost, 'reopen'> {
+export interface MemberContext extends FeatureContext, LadderContext, IntegrityContext {
   readonly events: EventRecorder;
 }
 

@@ -27,10 +27,12 @@ import type { Environment } from '../environment.js';
 import type { ForwardingPort } from '../forwarding/forwarding-port.js';
 import { LearnerForwarding } from '../forwarding/learner-forwarding.js';
 import { encodeIdentity } from '../forwarding/member-identity.js';
+import type { IntegrityContext } from '../integrity/install.js';
 import type { RepairHost } from '../integrity/repair-deps.js';
 import type { LeaveCall } from '../ladder/api/departure-service.js';
 import { startLadder } from '../ladder/install.js';
 import type { Ladder } from '../ladder/ladder.js';
+import { type AttachmentFindings, type Findings, idleRepair } from '../member/findings.js';
 import { DiskHeadroom } from '../member/health/disk-headroom.js';
 import { Member } from '../member/member.js';
 import { type OpenMember, peerBackend } from '../member/open/open-member.js';
@@ -39,14 +41,15 @@ import { startUpkeep } from '../member/tasks/upkeep.js';
 import type { PeerPort } from '../peers/peer-port.js';
 import { withCommandEvents } from '../status/events/command-events.js';
 import { EventRecorder } from '../status/events/event-recorder.js';
+import { addHealthService, type HealthSource } from '../status/health-service.js';
 import { type MemberProbes, openProbes } from '../status/member-probes.js';
 import { openMetrics } from '../status/member-stats.js';
+import type { ProcessDetectors } from '../status/readiness.js';
 import { certificateRegistry } from '../telemetry/certificate-metrics.js';
 import type { Logger } from '../telemetry/logger.js';
 import type { ServerMetrics } from '../telemetry/metrics.js';
 import type { Traces } from '../telemetry/traces.js';
 import { FEATURES, type MemberContext } from './features.js';
-import { type ProcessChecks, withProcessChecks } from './process-checks.js';
 
 export interface OpenServices extends MemberProbes {
   readonly member: Member;
@@ -67,7 +70,7 @@ export interface OpenServices extends MemberProbes {
   stop(): void;
 }
 
-export interface ServicesDeps extends ProcessChecks, Pick<RepairHost, 'reopen'> {
+export interface ServicesDeps extends Pick<RepairHost, 'reopen'> {
   readonly opened: OpenMember;
   readonly environment: Environment;
   readonly clientPort: ForwardingPort;
@@ -77,14 +80,15 @@ export interface ServicesDeps extends ProcessChecks, Pick<RepairHost, 'reopen'> 
   readonly traces: Traces | null;
   readonly replicaSet?: ReplicaSet | undefined;
   readonly setAside: SetAsideData;
-  /** See `Member`. */
-  readonly isWithheld?: () => boolean;
+  readonly processDetectors: ProcessDetectors;
+  readonly attached: AttachmentFindings;
+  readonly identity: Findings['identity'];
   /** The cluster has rejected this member. */
   readonly onRejected: (why: MemberRejection) => void;
 }
 
 /** If it throws, no task is left running. */
-export function openServices(deps: ServicesDeps, config: Config): OpenServices {
+export function openServices(deps: ServicesDeps, config: Config): OpenServices & HealthSource {
   const { node, state } = deps.opened;
   // Any number of tasks listen to these two.
   node.setMaxListeners(0);
@@ -98,19 +102,20 @@ export function openServices(deps: ServicesDeps, config: Config): OpenServices {
   }
 }
 
-function assemble(deps: ServicesDeps, config: Config, tasks: Tasks): OpenServices {
-  const { opened, logger, clientPort, peerPort, rollout } = deps;
+function assemble(deps: ServicesDeps, config: Config, tasks: Tasks): OpenServices & HealthSource {
+  const { opened, logger, clientPort, peerPort, processDetectors } = deps;
   const metrics = openMetrics(opened, config, () => backend.grpcBytes);
   metrics.include(certificateRegistry(clientPort, peerPort));
-  const member = newMember(deps, config, metrics, tasks);
-  const context = installFeatures(deps, member, tasks);
+  const repair = idleRepair();
+  const member = newMember({ ...deps, repair }, config, metrics, tasks);
+  const context = installFeatures({ ...deps, repair }, member, tasks);
   const { table, access, leaderCalls, events, ladder, standbys } = context;
   const forwarder = new LearnerForwarding(member, { ...deps, ...opened });
   const { joined } = startUpkeep(context, deps.onRejected);
   opened.setPeerCallHandler((body) => leaderCalls.answer(body));
   const onStandby: typeof standbys.onUpgrade = (request, socket, head) => {
     // Clones of an only voter have the same ids. If several of them added members, their logs would mix.
-    const mayBeClone = member.isWithheld?.() && opened.state.confState.voters.length === 1;
+    const mayBeClone = member.findings.isWithheld() && opened.state.confState.voters.length === 1;
     if (mayBeClone) closeWith(socket, rawHttpResponse('503 Service Unavailable', 'starting'));
     else standbys.onUpgrade(request, socket, head);
   };
@@ -123,8 +128,9 @@ function assemble(deps: ServicesDeps, config: Config, tasks: Tasks): OpenService
   });
 
   // An orchestrator sends clients to ready machines only, and the last voter may leave as soon as this one has its vote.
-  const own = openProbes(member, rollout && (() => forwarder.isServed()));
-  const probes = withProcessChecks(own.probes, deps);
+  const own = openProbes(member, processDetectors, processDetectors.rollout && (() => forwarder.isServed()));
+  const { probes } = own;
+  addHealthService(table, own);
   const dispatcher = new Dispatcher(member, withCommandEvents(table, member, events), access, leaderCalls, forwarder);
   const target = new MeasuredCalls(deps.traces?.around(dispatcher) ?? dispatcher, member);
   const guard = hostGuard(config, clientPort.machineUrls);
@@ -139,7 +145,6 @@ function assemble(deps: ServicesDeps, config: Config, tasks: Tasks): OpenService
     ladder,
     dispatcher,
     backend,
-    probes,
     joined,
     leave: (request, call) => leaderCalls.call(DepartureService.methods.leave, request, call),
     isAskedToLeave: followOwnMark(opened.state, opened.id, opened.life.bootCount),
@@ -150,7 +155,7 @@ function assemble(deps: ServicesDeps, config: Config, tasks: Tasks): OpenService
 }
 
 function newMember(
-  { opened, logger, environment, isWithheld, setAside }: ServicesDeps,
+  { opened, logger, environment, attached, identity, repair, setAside }: ServicesDeps & IntegrityContext,
   config: Config,
   metrics: ServerMetrics,
   tasks: Tasks,
@@ -160,7 +165,7 @@ function newMember(
   const headroom = tasks.add(new DiskHeadroom(parts, () => files.disk.freeBytes?.(files.folder)));
   return new Member({
     ...parts,
-    isWithheld,
+    findings: { ...attached, identity, repair },
     keptData: () => setAside.missingFrom({ clusterId: formatId(clusterId), founders: opened.founding.founders }),
     isUnattended: environment.isUnattended,
     memoryLimit: environment.memoryLimit,
@@ -173,8 +178,8 @@ function newMember(
   });
 }
 
-function installFeatures(deps: ServicesDeps, member: Member, tasks: Tasks): MemberContext {
-  const { opened, environment, reopen } = deps;
+function installFeatures(deps: ServicesDeps & IntegrityContext, member: Member, tasks: Tasks): MemberContext {
+  const { opened, environment, reopen, repair } = deps;
   const basis = {
     ...openAuth(member),
     opened,
@@ -183,7 +188,13 @@ function installFeatures(deps: ServicesDeps, member: Member, tasks: Tasks): Memb
     table: new ServiceTableBuilder(),
     leaderCalls: new LeaderCalls(member),
   };
-  const context: MemberContext = { ...basis, ...startLadder(basis, deps), reopen, events: new EventRecorder(member) };
+  const context: MemberContext = {
+    ...basis,
+    ...startLadder(basis, deps),
+    reopen,
+    repair,
+    events: new EventRecorder(member),
+  };
   for (const install of Object.values(FEATURES)) install(context);
   return context;
 }

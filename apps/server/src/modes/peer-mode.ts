@@ -5,6 +5,7 @@
 
 import { setTimeout } from 'node:timers/promises';
 import {
+  type IdentityStatus,
   type LifecycleHost,
   type LocalMachine,
   MemberLifecycle,
@@ -29,9 +30,7 @@ import { openTraces, type Traces } from '../telemetry/traces.js';
 import { localMachine, type MachineDeps } from './local-machine.js';
 import { type OpenServices, openServices, type ServicesDeps } from './open-services.js';
 
-export interface PeerModeDeps
-  extends MachineDeps,
-    Pick<ServicesDeps, 'replicaSet' | 'rollout' | 'ownCluster' | 'isWithheld'> {}
+export interface PeerModeDeps extends MachineDeps, Pick<ServicesDeps, 'replicaSet' | 'processDetectors' | 'attached'> {}
 
 /**
  * If this machine is not a member, returns what it is instead. Throws if it cannot start; then nothing is left open but
@@ -74,6 +73,9 @@ export class PeerMode implements Mode {
   readonly #config: Config;
   readonly member: OpenMember;
   readonly services: OpenServices;
+  readonly probes: OpenServices['probes'];
+  /** See `HealthSource`. */
+  readonly whyNotServing: () => Promise<string | null>;
   readonly #lifecycle: MemberLifecycle;
   #indexSaved: Promise<void> | undefined;
   readonly joined: Promise<void>;
@@ -85,13 +87,17 @@ export class PeerMode implements Mode {
     this.member = member;
     const reopen = (whileClosed: () => Promise<void>): void =>
       void this.#lifecycle.stop({ kind: 'damaged' }, whileClosed);
-    this.services = openServices({ ...deps, opened: member, onRejected: rejections.report, reopen }, config);
+    const identity: IdentityStatus = { secondLeader: null };
+    const services = openServices({ ...deps, opened: member, identity, onRejected: rejections.report, reopen }, config);
+    this.services = services;
+    this.probes = services.probes;
+    this.whyNotServing = services.whyNotServing;
     this.joined = this.services.joined;
     this.#lifecycle = new MemberLifecycle(deps.machine, {
       member,
       rejections,
       address: deps.address,
-      status: this.services.member,
+      status: identity,
       updateUrls: this.#urlUpdater(),
       onLeaving: () => void this.#stopServing(),
       close: (end, closeMember) => this.#close(end, closeMember),

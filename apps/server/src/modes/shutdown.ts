@@ -2,38 +2,34 @@
 import { setTimeout } from 'node:timers/promises';
 import type { ReplicaSet } from '@understudy/cluster/internal';
 import type { Config } from '../config/config.js';
-import type { StatefulSet } from '../kubernetes/stateful-set.js';
 import type { Logger } from '../telemetry/logger.js';
 import { type LeaveResult, OwnDeparture, type OwnDepartureDeps } from './own-departure.js';
-import { holdForQuorum } from './quorum-hold.js';
 
 interface Stoppable {
   readonly config: Config;
   readonly replicaSet: ReplicaSet | undefined;
-  readonly statefulSet: StatefulSet | null;
+  readonly isSetStopping: boolean;
   readonly membership: ReturnType<OwnDepartureDeps['mode']>;
   readonly isOrchestrated: boolean;
   readonly isStopping: boolean;
   readonly ended: Promise<unknown>;
-  whyNoVoterMayStop(): Promise<string | null>;
+  beforeStop(): Promise<void>;
   stop(): Promise<void>;
 }
 
 export class Shutdown {
   readonly #server: Stoppable;
-  readonly #logger: Logger;
   readonly #departure: OwnDeparture;
   #handOverFailure: string | undefined;
 
   constructor(server: Stoppable, logger: Logger) {
     this.#server = server;
-    this.#logger = logger;
     this.#departure = new OwnDeparture({
       logger,
       config: () => server.config,
       replicaSet: () => server.replicaSet,
       mode: () => server.membership,
-      isSetStopping: () => server.statefulSet?.isStopping === true,
+      isSetStopping: () => server.isSetStopping,
     });
   }
 
@@ -59,22 +55,9 @@ export class Shutdown {
     if (stopDelayMs > 0) await Promise.race([server.ended, setTimeout(stopDelayMs, undefined, { ref: false })]);
     if (server.isOrchestrated && !server.isStopping) {
       const timeoutMs = await this.#departure.timeToLeave();
-      if (timeoutMs === null) await this.#holdForQuorum();
+      if (timeoutMs === null) await server.beforeStop();
       else this.#handOverFailure = await this.#departure.leaveBeforeStop(timeoutMs);
     }
     await server.stop();
-  }
-
-  /** Only a pod can tell its own restart from the end of the whole cluster, in which it would wait for nobody. */
-  async #holdForQuorum(): Promise<void> {
-    const server = this.#server;
-    const set = server.statefulSet;
-    if (set === null || set.isStopping) return;
-    const mode = () => {
-      const { membership } = server;
-      return typeof membership !== 'string' && membership.kind === 'peer' ? membership : null;
-    };
-    const whyNoVoterMayStop = () => server.whyNoVoterMayStop();
-    await holdForQuorum({ logger: this.#logger, set, mode, whyNoVoterMayStop }, server.config);
   }
 }

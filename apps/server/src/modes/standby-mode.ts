@@ -19,12 +19,15 @@ import type { Config } from '../config/config.js';
 import { standbyAnswer } from '../ladder/inspection/answers.js';
 import { connectByRpc } from '../standby/registration-link.js';
 import { standbyFromConfig } from '../standby/standby-machine.js';
-import { standbyProbes } from '../standby/standby-metrics.js';
+import { standbyMetrics } from '../standby/standby-metrics.js';
+import { type ProcessDetectors, Readiness } from '../status/readiness.js';
 import { certificateRegistry } from '../telemetry/certificate-metrics.js';
+import { VERSION_REPORT } from '../version.js';
 import { localMachine, type MachineDeps } from './local-machine.js';
-import { type ProcessChecks, withProcessChecks } from './process-checks.js';
 
-export interface StandbyModeDeps extends MachineDeps, ProcessChecks {}
+export interface StandbyModeDeps extends MachineDeps {
+  readonly processDetectors: ProcessDetectors;
+}
 
 /** `cluster` is what a log or the flags led to; null if nothing is known. Throws if the disk cannot be used. */
 export async function openStandbyMode(
@@ -57,8 +60,15 @@ export class StandbyMode implements Mode {
       () => standbyMemory(loop.cluster),
       standbyAnswer(deps, config, () => loop.cluster),
     );
-    this.probes = standbyProbes(loop, certificateRegistry(deps.clientPort, deps.peerPort));
-    deps.clientPort.standBy(config, loop, withProcessChecks(this.probes, deps));
+    const readiness = new Readiness({ unregistered: () => whyUnregistered(loop) }, deps.processDetectors);
+    this.probes = {
+      version: VERSION_REPORT,
+      live: () => true,
+      notReady: (question) => readiness.health(question),
+      readyChecks: readiness.namedChecks(['ready']),
+      metrics: standbyMetrics(loop, certificateRegistry(deps.clientPort, deps.peerPort)),
+    };
+    deps.clientPort.standBy(config, loop, this.probes);
     deps.logger.info(
       { registration: loop.registration, cluster: loop.cluster?.clusterId, client: config.listenClientUrls },
       'standing by',
@@ -69,4 +79,10 @@ export class StandbyMode implements Mode {
   stop(): void {
     this.loop.stop();
   }
+}
+
+/** A standby is ready if it can send clients to a member and is registered with the leader. */
+function whyUnregistered(loop: StandbyLoop): string | null {
+  if (loop.registered) return null;
+  return loop.waitsFor ?? (loop.cluster === null ? 'no cluster is known yet' : 'not registered with a leader');
 }

@@ -14,7 +14,7 @@ import type { Network } from '../environment.js';
 import { dialTlsOf } from '../net/dial.js';
 import { locatePeers } from '../net/locate-peers.js';
 import { VERSION_REPORT } from '../version.js';
-import { createPeerServer, type PeerPortDeps } from './peer-routes.js';
+import { createPeerServer, type MembersListener, type PeerPortDeps } from './peer-routes.js';
 
 export interface PeerBackend extends EndpointMember {
   readonly version: PeerPortDeps['version'];
@@ -23,7 +23,7 @@ export interface PeerBackend extends EndpointMember {
 }
 
 export class PeerPort extends PeerEndpoint<PeerBackend> {
-  moreHeaders: PeerPortDeps['moreHeaders'];
+  readonly #membersListeners: MembersListener[] = [];
   #servers: readonly Server[] = [];
   #tls: TlsCertificates | null = null;
   #inspect: PeerPortDeps['inspect'] | undefined;
@@ -45,7 +45,7 @@ export class PeerPort extends PeerEndpoint<PeerBackend> {
       createPeerServer(
         {
           endpoint: this,
-          moreHeaders: (caller) => this.moreHeaders?.(caller),
+          membersListeners: this.#membersListeners,
           version: () => this.backend?.version() ?? VERSION_REPORT.body,
           rollout: (...question) => (this.backend?.rollout ?? (() => 'the leader is changing'))(...question),
           inspect: (request) => (this.isStandingBy ? this.#inspect?.(request) : undefined),
@@ -60,6 +60,11 @@ export class PeerPort extends PeerEndpoint<PeerBackend> {
     const bound = await bindUrls(urls, 'listen-peer-urls', createServer, reserve, this.#network.listen);
     this.#servers = bound.servers;
     return bound.urls;
+  }
+
+  /** `listener` is called in every mode, and between two. */
+  onMembersRequest(listener: MembersListener): void {
+    this.#membersListeners.push(listener);
   }
 
   /** Null without TLS. */

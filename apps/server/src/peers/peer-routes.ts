@@ -33,10 +33,12 @@ interface RolloutCaller {
   readonly unconnectedIds: readonly number[];
 }
 
+/** Hears of each GET /members, with the caller's peer URL if it gave one. Returns headers for the answer. */
+export type MembersListener = (caller: string | undefined) => Readonly<Record<string, string>>;
+
 export interface PeerPortDeps {
   readonly endpoint: PeerEndpoint;
-  /** More headers for the answer to GET /members. */
-  readonly moreHeaders?: (caller: string | undefined) => Readonly<Record<string, string>> | undefined;
+  readonly membersListeners: readonly MembersListener[];
   /** The body of GET /version. */
   readonly version: () => object;
   /** Why a rollout must wait, for this machine; null if it need not. */
@@ -62,8 +64,10 @@ function route(deps: PeerPortDeps, request: IncomingMessage, response: ServerRes
   const path = pathOf(request);
   const { endpoint } = deps;
   endpoint.greet(request, response);
-  const more = path === MEMBERS_PATH ? deps.moreHeaders?.(peerUrlIn(request.headers[CALLER_HEADER])) : undefined;
-  for (const [name, value] of Object.entries(more ?? {})) response.setHeader(name, value);
+  for (const listener of path === MEMBERS_PATH ? deps.membersListeners : []) {
+    const headers = listener(peerUrlIn(request.headers[CALLER_HEADER]));
+    for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
+  }
   const query = new URLSearchParams(request.url?.split('?', 2)[1]);
   const ids = (name: string): number[] => query.getAll(name).map((id) => Number.parseInt(id, 16) || 0);
   const inspected = request.method === 'GET' && path === INSPECT_PATH ? deps.inspect({ dial: ids('dial') }) : undefined;

@@ -1,8 +1,9 @@
-/** grpc.health.v1.Health: whether a write or a linearizable read would be served from here now, as /readyz says it. */
+/** grpc.health.v1.Health: whether writes and linearizable reads would be served from here now. */
 import {
   type HealthCheckRequest,
   type HealthCheckResponse,
   HealthService,
+  MaintenanceService,
   RpcError,
   ServingStatus,
   StatusCode,
@@ -14,14 +15,23 @@ import type { ServiceTableBuilder, TypedStreamHandler } from '@understudy/rpc-se
 const CHECK_INTERVAL_MS = 1000;
 const KNOWN: ReadonlySet<string> = new Set(['', ...services.map(({ typeName }) => typeName)]);
 
-/** `notReady` is why not; null: ready. Never rejects. */
-export function addHealthService(table: ServiceTableBuilder, notReady: () => Promise<string | null>): void {
+/** Each gives a reason, or null, and never rejects. */
+export interface HealthSource {
+  /** The member's own checks of /readyz, without those of its process. */
+  whyNotServing(): Promise<string | null>;
+  whyUnhealthy(): Promise<string | null>;
+}
+
+export function addHealthService(table: ServiceTableBuilder, source: HealthSource): void {
   const { check, watch } = HealthService.methods;
-  const status = async (): Promise<ServingStatus> =>
-    (await notReady()) === null ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
+  const status = async (service: string): Promise<ServingStatus> => {
+    // Operators need this service most while writes are refused.
+    const reason = await (service === MaintenanceService.typeName ? source.whyNotServing() : source.whyUnhealthy());
+    return reason === null ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
+  };
   table.add(check, async ({ service }) => {
     if (!KNOWN.has(service)) throw new RpcError(StatusCode.NOT_FOUND, `unknown service ${service.slice(0, 200)}`);
-    return { status: await status() };
+    return { status: await status(service) };
   });
   table.addStream(watch, (sink) => new HealthWatch(sink, status));
 }
@@ -32,11 +42,11 @@ interface Sink {
 
 class HealthWatch implements TypedStreamHandler<HealthCheckRequest> {
   readonly #sink: Sink;
-  readonly #status: () => Promise<ServingStatus>;
+  readonly #status: (service: string) => Promise<ServingStatus>;
   #lastSent: ServingStatus | null = null;
   #timer: NodeJS.Timeout | null = null;
 
-  constructor(sink: Sink, status: () => Promise<ServingStatus>) {
+  constructor(sink: Sink, status: (service: string) => Promise<ServingStatus>) {
     this.#sink = sink;
     this.#status = status;
   }
@@ -46,8 +56,8 @@ class HealthWatch implements TypedStreamHandler<HealthCheckRequest> {
       this.#sink.send({ status: ServingStatus.SERVICE_UNKNOWN });
       return;
     }
-    this.#timer ??= setInterval(() => void this.#check(), CHECK_INTERVAL_MS);
-    void this.#check();
+    this.#timer ??= setInterval(() => void this.#check(service), CHECK_INTERVAL_MS);
+    void this.#check(service);
   }
 
   onDrain(): void {
@@ -63,8 +73,8 @@ class HealthWatch implements TypedStreamHandler<HealthCheckRequest> {
     this.#timer = null;
   }
 
-  async #check(): Promise<void> {
-    const status = await this.#status();
+  async #check(service: string): Promise<void> {
+    const status = await this.#status(service);
     if (status === this.#lastSent || this.#timer === null) return;
     this.#lastSent = status;
     this.#sink.send({ status });

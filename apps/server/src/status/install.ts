@@ -3,16 +3,13 @@ import type { FeatureContext } from '../dispatch/feature.js';
 import type { LadderContext } from '../ladder/install.js';
 import type { EventRecorder } from './events/event-recorder.js';
 import { recordLeaderEvents } from './events/leader-events.js';
-import { addHealthService } from './health-service.js';
 import { addMemberView } from './member-view.js';
 import { addObserver } from './observer.js';
-import { whyNotReady } from './readiness.js';
 import { OwnTimings } from './state/own-timings.js';
 
 export function installStatus(context: FeatureContext & LadderContext & { readonly events: EventRecorder }): void {
   const { table, member, access, ladder, events, opened } = context;
   addMemberView(table, member, access);
-  addHealthService(table, () => whyNotReady(member));
   const timings = new OwnTimings(opened);
   member.metrics.include(timings.registry);
   addObserver(table, { ...context, timings, files: opened.files });

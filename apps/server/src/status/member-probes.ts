@@ -1,11 +1,14 @@
 /** What /livez, /readyz, /health, /version and /metrics say of a member. */
 
 import { diskFault } from '@understudy/cluster/internal';
-import type { ProbeSource } from '@understudy/rpc-server';
+import { type ProbeSource, toRpcError } from '@understudy/rpc-server';
 import { clusterVersion } from '../member/cluster-version.js';
+import { DETECTORS } from '../member/health/detectors.js';
 import type { Member } from '../member/member.js';
 import { versionReport } from '../version.js';
-import { notReady, readyChecks, whyNoReader } from './readiness.js';
+import type { HealthSource } from './health-service.js';
+import { quorumTimeoutMs } from './quorum-timeout.js';
+import { type Detector, type ProcessDetectors, Readiness } from './readiness.js';
 
 export interface MemberProbes {
   readonly probes: ProbeSource;
@@ -15,24 +18,38 @@ export interface MemberProbes {
   failed(): void;
 }
 
-/** What /readyz asks of a member that stops. */
-const STOPPING = { ready: async () => 'stopping' };
+/** etcd's checks, and one of the disk. No condition fails `serializable_read`, which is answered from memory. */
+const CHECKS = ['data_corruption', 'disk_writable', 'serializable_read', 'linearizable_read', 'non_learner'] as const;
 
-export function openProbes(member: Member, isServedByVoter?: () => Promise<boolean>): MemberProbes {
+const MIN_READ_TIMEOUT_MS = 1000;
+
+/** A member that `isServedByVoter` passes the check `linearizable_read`, whatever its own state has. */
+export function openProbes(
+  member: Member,
+  ofProcess: ProcessDetectors,
+  isServedByVoter?: () => Promise<boolean>,
+): MemberProbes & HealthSource {
   const { node, state, metrics } = member;
-  const ready = readyChecks(member, isServedByVoter);
   let stopping = false;
   let live = true;
+  const readiness = new Readiness(
+    { ...detectorsOf(member), stopping: () => (stopping ? 'stopping' : null) },
+    ofProcess,
+  );
+  const ready = {
+    ...readiness.namedChecks(CHECKS),
+    linearizable_read: async () => ((await isServedByVoter?.()) ? null : readiness.check('linearizable_read')),
+  };
   const probes: ProbeSource = {
     get version() {
       return versionReport(clusterVersion(state.members.list()));
     },
     live: () => live,
-    notReady: async (question) => (stopping ? 'stopping' : notReady(member, question)),
+    notReady: (question) => readiness.health(question),
     get readyChecks() {
-      return stopping ? STOPPING : ready;
+      return stopping ? readiness.namedChecks(['ready']) : ready;
     },
-    separateChecks: { reader: async () => (stopping ? 'stopping' : whyNoReader(member)) },
+    separateChecks: { reader: () => readiness.probe('reader') },
     healthAsked: (good) => {
       if (good) metrics.counts.healthSuccesses += 1;
       else metrics.counts.healthFailures += 1;
@@ -45,6 +62,8 @@ export function openProbes(member: Member, isServedByVoter?: () => Promise<boole
   };
   return {
     probes,
+    whyNotServing: () => readiness.check('ready', ...CHECKS),
+    whyUnhealthy: () => readiness.probe('grpc'),
     drain: () => {
       stopping = true;
     },
@@ -52,4 +71,23 @@ export function openProbes(member: Member, isServedByVoter?: () => Promise<boole
       live = false;
     },
   };
+}
+
+function detectorsOf(member: Member): Record<string, Detector> {
+  const timeoutMs = quorumTimeoutMs(member, MIN_READ_TIMEOUT_MS);
+  return {
+    ...Object.fromEntries(Object.entries(DETECTORS).map(([code, detect]) => [code, () => detect(member)])),
+    stale: () => whyFails(() => member.staleness.check()),
+    // A real read, as etcd's /health makes one.
+    'no-quorum': () => whyFails(() => member.readBarrier({ raw: null, timeoutMs }), 'QGET ERROR:'),
+  };
+}
+
+async function whyFails(attempt: () => unknown, prefix = ''): Promise<string | null> {
+  try {
+    await attempt();
+    return null;
+  } catch (error) {
+    return prefix + toRpcError(error).text;
+  }
 }

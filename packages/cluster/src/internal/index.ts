@@ -95,6 +95,7 @@ export { DiskProbe } from '../member/health/disk-probe.js';
 export { diskFault, ownFault } from '../member/health/faults.js';
 export { OwnHealth, type WatchedStorage } from '../member/health/own-health.js';
 export { peerFaults, unconnectedVoters } from '../member/health/peer-faults.js';
+export type { IdentityStatus } from '../member/identity/conflict-reports.js';
 export { OwnAddress } from '../member/identity/own-address.js';
 export { StartCheck } from '../member/identity/start-check.js';
 export type { Dials, IdentityOptions, LocalMachine } from '../member/local-machine.js';

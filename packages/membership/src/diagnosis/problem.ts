@@ -144,6 +144,13 @@ const KINDS = {
     'A cutover was interrupted, so neither etcd nor this cluster accepts writes',
     'Run "ctl migrate cutover" again, or "ctl migrate abort".',
   ],
+  'auth-pending': [
+    'warning',
+    'refuses clients until authentication is enabled',
+    'If this lasts, start the voters with --initial-root-password-file.',
+  ],
+  withheld: ['warning', 'refuses writes until it has ruled out a second cluster', 'If this lasts, read its log.'],
+  'status-incomplete': ['info', 'This status is incomplete', 'Run the command again, or try another endpoint.'],
   'data-set-aside': [
     'info',
     'keeps data that this cluster may lack',

@@ -2,7 +2,10 @@
  * A cluster's state as an operator reads it first: one word, one sentence, and the problems. `ctl status` and the console
  * both print this, so they cannot disagree. It is stricter than the state's `condition`: every warning counts. Pure.
  */
-import type { ClusterProblem, ClusterState, ClusterStatusResponse } from '../gen/index.js';
+import type { BackupStatus, ClusterProblem, ClusterState, ClusterStatusResponse } from '../gen/index.js';
+import { alarmAsProblem } from './compat/alarms.js';
+import { CONDITIONS, outageOf } from './conditions.js';
+import { REPORT_FRESH_MS } from './member-performance.js';
 
 export interface ClusterHealth {
   /** Unavailable: writes fail. Degraded: they work, and something needs attention. */
@@ -12,12 +15,6 @@ export interface ClusterHealth {
   readonly sentence: string;
 }
 
-/** The alarms that stop writes, each with its cause. */
-const BLOCKING = new Map([
-  ['NOSPACE', 'The store is full'],
-  ['CORRUPT', "The members' data differs"],
-]);
-
 export function clusterHealth(state: ClusterState): ClusterHealth {
   const { status, migration } = state;
   if (!state.confirmed || status === undefined) {
@@ -26,11 +23,10 @@ export function clusterHealth(state: ClusterState): ClusterHealth {
       : unavailable('No leader answers: writes fail until one does.');
   }
   const problems = problemsOf(state).filter(({ severity }) => severity !== 'info');
-  const alarm = problems.find(({ code }) => BLOCKING.has(code))?.code;
-  if (alarm !== undefined) return unavailable(`${BLOCKING.get(alarm)} (${alarm}): writes are refused.`);
-  if ((migration?.phase ?? 'open') !== 'open' || problems.some(({ code }) => code === 'migration-pending')) {
-    return unavailable('Clients are refused until the migration from etcd is complete.');
-  }
+  const [outage] = problems.flatMap(({ code }) => outageOf(code) ?? []);
+  if (outage !== undefined) return unavailable(outage);
+  // A migration that makes progress is not listed as a problem.
+  if ((migration?.phase ?? 'open') !== 'open') return unavailable(CONDITIONS.migrating.outage);
   if (status.answeringVoters < status.quorum) return unavailable('Too few voters can store changes: writes fail.');
   return whileServing(status, problems[0]);
 }
@@ -82,13 +78,27 @@ export function problemGroups(state: ClusterState): ProblemGroup[] {
   );
 }
 
-/** A member of an earlier release sends only alarms. */
 function problemsOf({ problems, alarms }: ClusterState): ClusterProblem[] {
-  return (
-    problems?.items ??
-    alarms.map(({ kind: code, memberId, text, advice: remedy }) => {
-      const severity = BLOCKING.has(code) ? 'critical' : 'warning';
-      return { code, severity, memberId, registration: '', machine: '', text, remedy };
-    })
-  );
+  return problems?.items ?? alarms.map(alarmAsProblem);
+}
+
+interface BackupFault {
+  readonly code: `backup-${'missing' | 'unconfigured' | 'late' | 'failing'}`;
+  readonly detail: string;
+}
+
+/** The problems that a state has outside its own list: in the members' fresh reports, and in the status of backups. */
+export function reportedProblems(
+  { reports, backup }: Pick<ClusterState, 'reports' | 'backup'>,
+  describe: (code: BackupFault['code'], machine: null, detail: string) => ClusterProblem,
+): ClusterProblem[] {
+  const reported = reports.flatMap(({ ageMs, problems }) => (ageMs < REPORT_FRESH_MS ? (problems?.items ?? []) : []));
+  const fault = backup && backupFault(backup);
+  return fault ? [...reported, describe(fault.code, null, fault.detail)] : reported;
+}
+
+function backupFault({ problem, error, ageMs }: BackupStatus): BackupFault | null {
+  if (problem === 'backup-missing' || problem === 'backup-unconfigured') return { code: problem, detail: error };
+  if (problem === 'backup-late') return { code: problem, detail: `no good backup for ${Math.round(ageMs / 1000)} s` };
+  return error ? { code: 'backup-failing', detail: error } : null;
 }

@@ -2,7 +2,22 @@
 // Browsers load it too, so it imports only types from `node:*`.
 export { backoffMs } from './backoff.js';
 export { binaryBytes, quotaUsage } from './byte-sizes.js';
-export { type ClusterHealth, clusterHealth, type ProblemGroup, problemGroups } from './cluster-health.js';
+export {
+  type ClusterHealth,
+  clusterHealth,
+  type ProblemGroup,
+  problemGroups,
+  reportedProblems,
+} from './cluster-health.js';
+export {
+  CONDITIONS,
+  type Condition,
+  type ConditionCode,
+  type GatedCalls,
+  listConditions,
+  type Probe,
+  type ReadyCheck,
+} from './conditions.js';
 export { FairQueue } from './fair-queue.js';
 export { GrpcChannel } from './grpc-channel.js';
 export { type GrpcStream, unavailable } from './grpc-stream.js';

@@ -121,7 +121,10 @@ class CorruptionRun {
       const [state, ...more] = StateOnDisk.all(files);
       if (peer === null || peer.member.isCorrupt || state?.corruptRecords !== 0 || more.length > 0) {
         const facts = `${state?.corruptRecords} corrupt records and ${more.length} more states`;
-        return new Violation('repairs-itself', `${name} has ${facts}; it waits for: ${peer?.member.repair.obstacle}`);
+        return new Violation(
+          'repairs-itself',
+          `${name} has ${facts}; it waits for: ${peer?.member.findings.repair.obstacle}`,
+        );
       }
       if (peer.state.mvcc.stats().compacting) return new Violation('compaction-ends', `${name} is still compacting`);
       first ??= state;

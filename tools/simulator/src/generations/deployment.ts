@@ -177,7 +177,7 @@ export class Deployment {
   private checkUnity(): void {
     const holders = this.apps.filter(({ holdsLock }) => holdsLock).map(({ machine }) => machine.name);
     if (holders.length > 1) throw new Violation('one-holder', `${holders} hold the lock`);
-    const serving = leadersAmong(this.machines).filter(({ peer }) => !peer?.member.isWithheld?.());
+    const serving = leadersAmong(this.machines).filter(({ peer }) => !peer?.member.findings.isWithheld());
     if (new Set(serving.map(({ peer }) => peer?.clusterId)).size > 1) {
       throw new Violation('one-generation', `${serving.map(({ name }) => name)} lead different clusters`);
     }

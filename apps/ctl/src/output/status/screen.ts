@@ -52,7 +52,8 @@ function table({ titles, rows }: Table, room: number): string[] {
 
 export function healthLine(state: ClusterState): string {
   const { level, sentence } = clusterHealth(state);
-  return `${level}. ${sentence}`;
+  const gap = state.problems?.items.find(({ code }) => code === 'status-incomplete');
+  return level === 'Healthy' && gap !== undefined ? `Unknown. ${gap.text}.` : `${level}. ${sentence}`;
 }
 
 /** Problems of one kind share a line and a remedy. A critical one begins with its code. */

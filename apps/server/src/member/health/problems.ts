@@ -1,4 +1,4 @@
-/** The problems that a member sees without asking another. Readiness, metrics and every status start from these. */
+/** The problems that a member sees without asking another. Metrics and every status start from these. */
 
 import { type KeptData, namedMember, ownFault } from '@understudy/cluster/internal';
 import { type Problem, problemOf } from '@understudy/membership';
@@ -7,27 +7,36 @@ import { binaryBytes } from '@understudy/protocol/internal';
 import type { ReplicatedState } from '@understudy/state-machine';
 import type { Member } from '../member.js';
 import { migrationProblems } from '../migration-status.js';
+import { DETECTORS } from './detectors.js';
 
 /** The share of the quota at which the alert UnderstudyQuotaNearlyFull fires too. */
 const NEARLY_FULL = 0.8;
 
+/** The conditions that are problems of the same name, without details. */
+const OWN_CONDITIONS = ['disk-stalled', 'disk-failed', 'disk-full', 'withheld'] as const;
+
 /** What this member has found in itself. Its report carries them to every member that is observed. */
 export function ownProblems(member: Member): Problem[] {
   const self = { id: member.id, name: member.config.name };
-  const fault = ownFault(member.node);
-  const problems: Problem[] = [];
+  const { identity, repair } = member.findings;
+  const problems = OWN_CONDITIONS.filter((code) => DETECTORS[code](member) !== null).map((code) =>
+    problemOf(code, self),
+  );
+  // Any other member may only be behind.
+  if (member.node.isLeader && DETECTORS['auth-pending'](member) !== null)
+    problems.push(problemOf('auth-pending', self));
   // A reader needs no vote.
-  if (fault !== null && !(fault === 'vote-lost' && member.isReader)) problems.push(problemOf(fault, self));
-  if (fault !== 'disk-full' && member.diskFull()) problems.push(problemOf('disk-full', self));
+  if (ownFault(member.node) === 'vote-lost' && !member.isReader) problems.push(problemOf('vote-lost', self));
   const shortage = member.isLearner ? member.memory.ownShortage() : null;
   if (shortage !== null) problems.push(problemOf('low-memory', self, shortage));
-  if (member.secondLeader) problems.push(problemOf('second-leader', self, member.secondLeader.detail));
-  if (member.addressChange) problems.push(problemOf('address-changed', self, member.addressChange));
+  if (identity.secondLeader) problems.push(problemOf('second-leader', self, identity.secondLeader.detail));
+  if (identity.addressChange) problems.push(problemOf('address-changed', self, identity.addressChange));
   const kept = member.keptData?.();
   if (kept) problems.push(keptDataProblem(self, kept));
-  if (member.podProblem) problems.push(problemOf(member.podProblem.code, self, member.podProblem.detail));
+  const attached = member.findings.problem();
+  if (attached) problems.push(problemOf(attached.code, self, attached.detail));
   if (member.isCorrupt) {
-    const { obstacle } = member.repair;
+    const { obstacle } = repair;
     const detail = member.state.integrity.status().corruption?.detail ?? 'its whole state is being replaced';
     problems.push(obstacle === '' ? problemOf('repairing', self, detail) : problemOf('repair-blocked', self, obstacle));
   }

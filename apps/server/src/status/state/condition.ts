@@ -1,36 +1,23 @@
 /** Completes a state: all its problems, its condition in a word and in a sentence, and advice without a leader. Pure. */
 
 import { nameOf } from '@understudy/cluster/internal';
-import { type Problem, problemOf, rankProblems, recoveryAdvice } from '@understudy/membership';
-import { type BackupStatus, type ClusterState, ClusterStatusResponse } from '@understudy/protocol';
-import { REPORT_FRESH_MS } from '@understudy/protocol/internal';
+import { problemOf, rankProblems, recoveryAdvice } from '@understudy/membership';
+import { type ClusterState, ClusterStatusResponse } from '@understudy/protocol';
+import { clusterHealth, reportedProblems } from '@understudy/protocol/internal';
 import { problemFields } from './alarms.js';
 
 type Diagnosis = Pick<ClusterState, 'condition' | 'summary' | 'advice'>;
 
 export function diagnosed(known: ClusterState): ClusterState {
-  const state = { ...known, ...problemFields(allProblems(known)) };
+  const problems = rankProblems([...(known.problems?.items ?? []), ...reportedProblems(known, problemOf)]);
+  const state = { ...known, ...problemFields(problems) };
   const status = state.status ?? ClusterStatusResponse.create();
   return { ...state, ...(state.confirmed ? withLeader(state, status) : withoutLeader(state, status)) };
 }
 
-function allProblems({ problems, reports, backup }: ClusterState): Problem[] {
-  return rankProblems([
-    ...(problems?.items ?? []),
-    ...reports.flatMap((report) => (report.ageMs < REPORT_FRESH_MS ? (report.problems?.items ?? []) : [])),
-    ...(backup === undefined ? [] : backupProblems(backup)),
-  ]);
-}
-
-function backupProblems({ problem, error, ageMs }: BackupStatus): Problem[] {
-  if (problem === 'backup-missing' || problem === 'backup-unconfigured') return [problemOf(problem, null, error)];
-  if (problem === 'backup-late') return [problemOf(problem, null, `no good backup for ${Math.round(ageMs / 1000)} s`)];
-  return error ? [problemOf('backup-failing', null, error)] : [];
-}
-
-function withLeader({ alarms, problems }: ClusterState, status: ClusterStatusResponse): Diagnosis {
+function withLeader(state: ClusterState, status: ClusterStatusResponse): Diagnosis {
   const { voters, answeringVoters, quorum, failureTolerance, wantedVoters = 0 } = status;
-  const isAlarming = alarms.length > 0 || problems?.items.some(({ severity }) => severity === 'critical');
+  const isAlarming = state.alarms.length > 0 || clusterHealth(state).isUrgent;
   const isWhole =
     failureTolerance === voters - quorum && answeringVoters === voters && voters >= wantedVoters && !isAlarming;
   return {

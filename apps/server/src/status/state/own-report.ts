@@ -81,12 +81,12 @@ export class OwnReport {
   }
 }
 
-function integrityOf({ state, repair, isCorrupt }: Member): IntegrityReport {
+function integrityOf({ state, findings, isCorrupt }: Member): IntegrityReport {
   const { verifiedAtMs, passProgress } = state.integrity.status();
   return {
     corrupt: isCorrupt,
     verifiedMs: Math.floor(verifiedAtMs ?? 0),
     passPercent: passProgress === null ? undefined : Math.floor(100 * passProgress),
-    setAside: [...repair.setAside],
+    setAside: [...findings.repair.setAside],
   };
 }

@@ -9,8 +9,8 @@ import type { Config } from '../config/config.js';
 import { peerTimeoutMs } from '../config/peer-timeout.js';
 import type { StatefulSet } from '../kubernetes/stateful-set.js';
 import { decideStop, type StopSituation } from '../kubernetes/stop-decision.js';
-import type { Logger } from '../telemetry/logger.js';
-import type { PeerMode } from './peer-mode.js';
+import type { AttachmentHost } from '../modes/attachment.js';
+import type { PeerMode } from '../modes/peer-mode.js';
 
 const POLL_MS = 200;
 const ANSWER_TIMEOUT_MS = 2000;
@@ -19,11 +19,8 @@ const TURN_MS = 750;
 /** In election timeouts: how long an election may take, and how long a connection may be down before the vote moves. */
 const PATIENCE = 5;
 
-export interface QuorumHoldDeps {
-  readonly logger: Logger;
+export interface QuorumHoldDeps extends Pick<AttachmentHost, 'logger' | 'mode'> {
   readonly set: StatefulSet;
-  /** Null unless the process is a member. */
-  readonly mode: () => PeerMode | null;
   /** Asks the leader. Never rejects. */
   readonly whyNoVoterMayStop: () => Promise<string | null>;
 }
@@ -40,7 +37,7 @@ export async function holdForQuorum(deps: QuorumHoldDeps, config: Config): Promi
     const objection = await withTimeout(deps.whyNoVoterMayStop(), peerTimeoutMs(config, ANSWER_TIMEOUT_MS));
     const mode = deps.mode();
     const nowMs = performance.now();
-    if (mode === null) return;
+    if (mode?.kind !== 'peer') return;
     if (hasLeft(mode.memberId, mode.member.state)) {
       // Its vote has moved. The mode ends when another member confirms that.
       await withTimeout(mode.ended, Math.min(patienceMs, untilMs - nowMs));

@@ -1,0 +1,26 @@
+/** The table of conditions, as the manual shows it. */
+import { listConditions, type Probe } from '@understudy/protocol/internal';
+
+const PROBES: Record<Probe, string> = {
+  health: 'health',
+  serializable: 'serializable',
+  grpc: 'gRPC',
+  reader: 'reader',
+};
+
+const HEAD = `| condition | meaning | blocks | check of \`/readyz\` | other probes | [problem](status.md#problems) |
+|---|---|---|---|---|---|
+`;
+
+export function conditionsTable(): string {
+  const quoted = (name: string): string => `\`${name}\``;
+  const rows = listConditions().map(({ code, meaning, blocks, check, probes, problems }) => [
+    quoted(code),
+    meaning,
+    blocks,
+    check && quoted(check),
+    probes.map((probe) => PROBES[probe]).join(', '),
+    problems?.map(quoted).join(', '),
+  ]);
+  return HEAD + rows.map((cells) => `| ${cells.join(' | ')} |\n`).join('');
+}
