@@ -2,16 +2,10 @@
 // earlier release, the state is filled from single calls.
 
 import type { Client } from '@understudy/client';
-import { parseEarlierStatus, problemOf, rankProblems } from '@understudy/membership';
-import {
-  AlarmType,
-  BackupService,
-  ClusterState,
-  type ClusterStatusResponse,
-  LadderService,
-  PlannedAction,
-} from '@understudy/protocol';
+import { problemOf, rankProblems } from '@understudy/membership';
+import { BackupService, ClusterState, type ClusterStatusResponse, LadderService } from '@understudy/protocol';
 import { reportedProblems } from '@understudy/protocol/internal';
+import { fromEarlierRelease } from './compat/earlier-status.js';
 
 /** The screen can do without the answers of these calls. */
 const BRIEFLY = { timeoutMs: 1000 };
@@ -32,7 +26,7 @@ export async function leaderState(
   const [standbys = [], backups, typed] = await Promise.all([
     listStandbys(),
     client.call(BackupService.methods.status, {}, BRIEFLY).catch(() => undefined),
-    status.problems === undefined ? fromEarlierRelease(client, status) : status,
+    status.problems === undefined ? fromEarlierRelease(client, status, BRIEFLY) : status,
   ]);
   const reported = reportedProblems({ reports: observed?.reports ?? [], backup: backups?.status }, problemOf);
   // An earlier release may have neither of the two calls.
@@ -54,23 +48,4 @@ export async function leaderState(
 function isCurrent({ confirmed, status: seen }: ClusterState, status: ClusterStatusResponse): boolean {
   const counters = ['term', 'configIndex', 'policyVersion'] as const;
   return confirmed && seen !== undefined && counters.every((name) => seen[name] >= status[name]);
-}
-
-async function fromEarlierRelease(client: Client, status: ClusterStatusResponse): Promise<ClusterStatusResponse> {
-  const { problems, pausedActions, standbyNames } = parseEarlierStatus(status);
-  const members = status.members.map((each) => ({
-    ...each,
-    name: each.name || (standbyNames.get(each.registration) ?? ''),
-  }));
-  const raised = await client.maintenance.alarms(BRIEFLY).catch(() => undefined);
-  const alarms = (raised?.alarms ?? []).map(({ alarm, memberId }) => {
-    const member = members.find(({ id }) => id === memberId) ?? { id: memberId, name: '' };
-    return problemOf(alarm === AlarmType.CORRUPT ? 'CORRUPT' : 'NOSPACE', member);
-  });
-  return {
-    ...status,
-    members,
-    problems: { items: [...alarms, ...problems] },
-    pausedActions: { items: pausedActions.map((text) => PlannedAction.create({ text })) },
-  };
 }

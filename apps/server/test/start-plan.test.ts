@@ -12,7 +12,7 @@ import {
 import { afterEach, describe, expect, it } from 'vitest';
 import { parseCommandLine } from '../src/config/command-line.js';
 import { type Config, resolveFlags } from '../src/config/config.js';
-import { planRestart, planStart } from '../src/testing/released-plans.js';
+import { planRestart, planStart } from '../src/testing/compat/released-plans.js';
 
 const URLS = { n1: 'http://a:1', n2: 'http://b:1', n3: 'http://c:1' };
 const INITIAL = Object.entries(URLS).map(([name, url]) => `${name}=${url}`);

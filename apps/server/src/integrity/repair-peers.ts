@@ -6,7 +6,7 @@ import { peerTimeoutMs } from '../config/peer-timeout.js';
 import type { LeaderCalls } from '../dispatch/leader-calls.js';
 import type { Member } from '../member/member.js';
 import type { OpenMember } from '../member/open/open-member.js';
-import { isOfEarlierRelease } from '../status/state/member-reports.js';
+import { isOfEarlierRelease } from '../status/compat/earlier-peers.js';
 import { remoteRecords } from './record-transfer.js';
 
 /** The cluster version from which members ask each other for records. */

@@ -1,12 +1,5 @@
 /** understudy.v1.Observer: the stream of the state, the reports of members, what-if, and who the caller is. */
-import {
-  ObserverService,
-  type ReportRequest,
-  type ReportResponse,
-  RpcError,
-  StatusCode,
-  type WhatIfRequest,
-} from '@understudy/protocol';
+import { ObserverService, type ReportRequest, type ReportResponse, type WhatIfRequest } from '@understudy/protocol';
 import type { ServiceTableBuilder } from '@understudy/rpc-server';
 import type { AuthDeps } from '../auth/auth-service.js';
 import { AnswerStream } from '../dispatch/answer-stream.js';
@@ -14,10 +7,11 @@ import type { LeaderCalls } from '../dispatch/leader-calls.js';
 import type { Ladder } from '../ladder/ladder.js';
 import { Leadership } from '../member/leadership.js';
 import { maySeeClients, reportWithoutClients } from './client-visibility.js';
+import { explainMissingWhatIf } from './compat/earlier-peers.js';
 import { Feed } from './feed.js';
 import { serveObserver } from './observe-stream.js';
 import { LeaderState } from './state/leader-state.js';
-import { isOfEarlierRelease, MemberReports } from './state/member-reports.js';
+import { MemberReports } from './state/member-reports.js';
 import { OwnReport, type OwnReportDeps } from './state/own-report.js';
 import { Sampler } from './state/sampler.js';
 import { whatIf } from './what-if/what-if.js';
@@ -54,12 +48,6 @@ export function addObserver(table: ServiceTableBuilder, deps: ObserverDeps): voi
 
   const confirmed = new Leadership(member).before(async (request: WhatIfRequest) => whatIf(deps, request));
   const forecast = leaderCalls.add(methods.whatIf, confirmed);
-  table.add(methods.whatIf, (request, call) => forecast(request, call).catch(explainEarlierRelease));
+  table.add(methods.whatIf, (request, call) => forecast(request, call).catch(explainMissingWhatIf));
   table.add(methods.whoAmI, (_request, call) => whoAmI(deps, call));
-}
-
-function explainEarlierRelease(error: unknown): never {
-  if (!isOfEarlierRelease(error)) throw error;
-  const text = 'understudy: the leader runs an earlier release, which cannot simulate its plan';
-  throw new RpcError(StatusCode.FAILED_PRECONDITION, text, { outcome: 'not-applied' });
 }

@@ -70,6 +70,6 @@ export {
   CommandKind,
   commandKind,
   commandRequest,
-} from './released-commands.js';
-export { planRestart, planStart } from './released-plans.js';
-export { applyChange, knownPeers, openLadder } from './released-signatures.js';
+} from './compat/released-commands.js';
+export { planRestart, planStart } from './compat/released-plans.js';
+export { applyChange, knownPeers, openLadder } from './compat/released-signatures.js';

@@ -1,6 +1,6 @@
 /** `alarms` and `notes` of a state are views of its problems. */
-import { type AlarmKind, type Problem, problemOf } from '@understudy/membership';
-import type { ClusterState, LadderMember } from '@understudy/protocol';
+import type { AlarmKind, Problem } from '@understudy/membership';
+import type { ClusterState } from '@understudy/protocol';
 
 type Alarm = AlarmKind | 'NOSPACE' | 'CORRUPT';
 
@@ -15,7 +15,7 @@ const ALARMS: Readonly<Record<Alarm, true>> = {
   'vote-lost': true,
 };
 
-function isAlarm(code: string): code is Alarm {
+export function isAlarm(code: string): code is Alarm {
   return Object.hasOwn(ALARMS, code);
 }
 
@@ -27,9 +27,4 @@ export function problemFields(items: Problem[]): Pick<ClusterState, 'problems' |
       .map(({ code, memberId, text, remedy }) => ({ kind: code, memberId, text, advice: remedy })),
     notes: items.filter(({ code }) => !isAlarm(code)).map(({ text }) => text),
   };
-}
-
-/** A leader of an earlier release reports the alarms of the automation only with each member. */
-export function memberAlarms(member: LadderMember): Problem[] {
-  return (member.alarms?.split(',') ?? []).filter(isAlarm).map((code) => problemOf(code, member));
 }

@@ -4,27 +4,23 @@
  */
 
 import { memberName } from '@understudy/cluster/internal';
-import { parseEarlierStatus, problemOf, rankProblems } from '@understudy/membership';
 import {
   BackupService,
   ClusterState,
-  type ClusterStatusResponse,
   LadderService,
   type MethodDescriptor,
   ObserverService,
   type PlanHold,
-  PlannedAction,
   type StandbyEntry,
 } from '@understudy/protocol';
 import { withTimeout } from '@understudy/protocol/internal';
 import type { ServiceTable } from '@understudy/rpc-server';
 import type { Access } from '../../auth/access.js';
 import type { LeaderCalls } from '../../dispatch/leader-calls.js';
-import { storeAlarms } from '../../member/health/problems.js';
 import type { Member } from '../../member/member.js';
+import { isOfEarlierRelease, withTypedFields } from '../compat/earlier-peers.js';
 import { quorumTimeoutMs } from '../quorum-timeout.js';
-import { memberAlarms, problemFields } from './alarms.js';
-import { isOfEarlierRelease } from './member-reports.js';
+import { problemFields } from './alarms.js';
 
 export interface LeaderStateDeps {
   readonly member: Member;
@@ -67,7 +63,7 @@ export class LeaderState {
       isLeader ? this.#call(ObserverService.methods.whatIf).catch(() => undefined) : undefined,
       isLeader ? this.#call(BackupService.methods.status) : undefined,
     ]);
-    const { problems, ...status } = this.#typed(answer);
+    const { problems, ...status } = withTypedFields(answer, member.state);
     const members = status.members.map((each) => ({ ...each, name: memberName(member.state, each) }));
     const listed = standbys.sort(byUrgency).slice(0, MAX_STANDBYS);
     const isListed = ({ registration }: PlanHold): boolean =>
@@ -97,7 +93,7 @@ export class LeaderState {
       );
       if (state?.status === undefined) return null;
       if (state.problems !== undefined) return state;
-      const { problems, ...status } = this.#typed(state.status);
+      const { problems, ...status } = withTypedFields(state.status, member.state);
       return { ...state, status, problems };
     } catch (error) {
       if (!isOfEarlierRelease(error)) return null;
@@ -105,19 +101,6 @@ export class LeaderState {
       await member.readBarrier({ raw: null, timeoutMs: this.#answerMs });
       return this.assemble();
     }
-  }
-
-  /** Adds the fields that a leader of an earlier release does not send. */
-  #typed(status: ClusterStatusResponse): ClusterStatusResponse {
-    if (status.problems !== undefined) return status;
-    const { problems, pausedActions } = parseEarlierStatus(status);
-    const alarms = [...storeAlarms(this.#deps.member.state), ...status.members.flatMap(memberAlarms)];
-    const down = status.members.filter(({ started, answers, fault }) => started && !answers && !fault);
-    return {
-      ...status,
-      problems: { items: rankProblems([...alarms, ...problems, ...down.map((one) => problemOf('unreachable', one))]) },
-      pausedActions: { items: pausedActions.map((text) => PlannedAction.create({ text })) },
-    };
   }
 
   #call<I extends object, O extends object>(method: MethodDescriptor<I, O, 'unary'>): Promise<O> {

@@ -3,18 +3,17 @@
  * leader, so without a quorum it also knows who is still there.
  */
 import {
-  etcdErrors,
   type MemberReport,
   type MemberSample,
   type MemberSeries,
   ObserverService,
   type ReportRequest,
   type ReportResponse,
-  RpcError,
 } from '@understudy/protocol';
 import { isLearner } from '@understudy/state-machine';
 import type { LeaderCalls } from '../../dispatch/leader-calls.js';
 import type { Member } from '../../member/member.js';
+import { isOfEarlierRelease } from '../compat/earlier-peers.js';
 import { SAMPLES_KEPT } from './sampler.js';
 
 const MIN_ANSWER_MS = 1000;
@@ -105,11 +104,6 @@ export class MemberReports {
     if (contact.answers) contact.answeredAtMs = performance.now();
     contact.asking = null;
   }
-}
-
-/** The peer has answered that it does not know the method. */
-export function isOfEarlierRelease(error: unknown): boolean {
-  return error instanceof RpcError && error.text === etcdErrors.notCapable.text;
 }
 
 function ageOf(atMs: number): number {

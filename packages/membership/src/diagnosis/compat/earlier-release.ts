@@ -2,7 +2,7 @@
  * The only parser of status texts. Earlier releases send some facts only as sentences, whose wording can no longer
  * change. It must never be given an answer that has typed problems.
  */
-import { type Problem, problemOf } from './problem.js';
+import { type Problem, problemOf } from '../problem.js';
 
 interface EarlierStatus {
   readonly members: readonly { readonly id: number; readonly name: string; readonly registration: string }[];

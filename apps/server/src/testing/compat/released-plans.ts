@@ -9,11 +9,11 @@ import {
   type StoredIdentity,
 } from '@understudy/cluster/internal';
 import { ConfigError, type StandbyInfo } from '@understudy/data-dir';
-import { askUntilDecided, type RetryDeps } from '../bootstrap/decide-start.js';
-import { otherUrls } from '../bootstrap/sources/flags.js';
-import { completeConfig } from '../config/config.js';
-import type { PublicConfig } from '../config/public-config.js';
-import { identityOptions } from '../member/identity-options.js';
+import { askUntilDecided, type RetryDeps } from '../../bootstrap/decide-start.js';
+import { otherUrls } from '../../bootstrap/sources/flags.js';
+import { completeConfig } from '../../config/config.js';
+import type { PublicConfig } from '../../config/public-config.js';
+import { identityOptions } from '../../member/identity-options.js';
 
 export interface StartPlanDeps extends RetryDeps {
   readonly ask: AskMembers;

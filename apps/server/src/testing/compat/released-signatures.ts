@@ -9,9 +9,9 @@ import {
 import { type ConfChange, type ConfState, EMPTY_CONF_STATE } from '@understudy/raft-core';
 import type { PeerAddress } from '@understudy/raft-node';
 import { applyChange as applyToTables, type KnownMembership, type Tables } from '@understudy/state-machine';
-import { assembleLadder, type Ladder } from '../ladder/ladder.js';
-import type { Member } from '../member/member.js';
-import type { LadderMetrics } from '../telemetry/ladder-metrics.js';
+import { assembleLadder, type Ladder } from '../../ladder/ladder.js';
+import type { Member } from '../../member/member.js';
+import type { LadderMetrics } from '../../telemetry/ladder-metrics.js';
 
 /** `confState` is the configuration that the change led to. Without it, a removal takes effect at once. */
 export function applyChange(change: ConfChange, tables: Tables, confState: ConfState = EMPTY_CONF_STATE): void {
