@@ -1,6 +1,8 @@
 /** The whole configuration of a server, resolved and checked. No other code reads options, flags or the environment. */
 import { resolve } from 'node:path';
+import { definedSettings, faultOfPolicy } from '@understudy/cluster/internal';
 import { ConfigError } from '@understudy/data-dir';
+import type { PolicyBasis, PolicySettings } from '@understudy/membership';
 import { parseAuthToken } from './auth-token.js';
 import { backupConfig, restoreSource } from './backup-config.js';
 import { bootstrapFlags, bootstrapPolicy } from './bootstrap-flags.js';
@@ -16,7 +18,6 @@ import { autoCompaction } from './history-flags.js';
 import { initialCluster } from './initial-cluster.js';
 import { logFlags } from './log-flags.js';
 import { podOptions } from './pod-options.js';
-import { checkedPolicy } from './policy-flags.js';
 import type { PublicConfig } from './public-config.js';
 import { checkRootFlags, initialRootPassword } from './root-password.js';
 import type { ServerOptions } from './server-options.js';
@@ -165,4 +166,14 @@ function checkedZone(text: string): string {
     );
   }
   return text;
+}
+
+/**
+ * The membership policy is checked with all other options, so that no data directory is created for a wrong one.
+ * `basis` has the settings of this server on which the policy's defaults and limits depend.
+ */
+function checkedPolicy(given: PolicySettings, basis: PolicyBasis): PolicySettings {
+  const fault = faultOfPolicy(given, basis);
+  if (fault !== null) throw ConfigError.forFlag('policy', fault);
+  return definedSettings(given);
 }

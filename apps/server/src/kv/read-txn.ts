@@ -1,12 +1,11 @@
 /** Transactions that only read. Their ranges may be long: they are read in pieces, all as of the revision of the comparisons. */
 
-import type { OpenTxn, RangeCursor } from '@understudy/mvcc';
+import type { OpenTxn, Outcome, RangeCursor } from '@understudy/mvcc';
 import type { KeyValue, ResponseHeader, ResponseOp, TxnRequest, TxnResponse } from '@understudy/protocol';
 import type { Task } from '@understudy/protocol/internal';
 import { type Streamable, StreamedList } from '@understudy/rpc-server';
 import { errorForReason } from '../member/errors.js';
 import type { Member } from '../member/member.js';
-import { openTxn } from './open-txn.js';
 import { readRange } from './range-list.js';
 import type { ReadBound } from './read-bound.js';
 
@@ -72,5 +71,23 @@ function closeRanges({ responses }: OpenTxn): void {
   for (const { range, txn } of responses) {
     range?.close();
     if (txn !== undefined) closeRanges(txn);
+  }
+}
+
+/**
+ * Makes the comparisons of a transaction that only reads, on this member. They may concern very many keys, and so
+ * are made in steps, all as of one revision. Returns the ranges of the chosen branches, as of the same revision.
+ * Close them all.
+ */
+function* openTxn(member: Pick<Member, 'state'>, request: TxnRequest): Task<Outcome<OpenTxn>> {
+  const { mvcc } = member.state;
+  const begun = mvcc.openComparisons(request);
+  if (!begun.ok) return begun;
+  const { comparisons } = begun;
+  try {
+    while (!comparisons.step()) yield;
+    return mvcc.openTxn(request, comparisons);
+  } finally {
+    comparisons.close();
   }
 }

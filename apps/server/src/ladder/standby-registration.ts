@@ -1,4 +1,4 @@
-/** The register of standbys, on a path of the peer port. There are no users there: see `StandbyTrust`. */
+/** Serves the `Registrar` to standbys over native RPC, on the peer port. There are no users there: see `StandbyTrust`. */
 import { TLSSocket } from 'node:tls';
 import { Registrar } from '@understudy/cluster/internal';
 import type { Policy } from '@understudy/membership';

@@ -1,6 +1,6 @@
 /**
- * Until a migration from etcd opens the cluster, its keys and leases are incomplete, so calls about them are refused, and such streams
- * are ended. Members, users and the ladder work as always.
+ * Until a migration from etcd opens the cluster, its keys and leases are incomplete. This names the calls that are refused
+ * meanwhile, and ends such streams. Members, users and the ladder work as always.
  */
 import {
   ElectionService,

@@ -1,7 +1,4 @@
-/**
- * The process as a member. Once the ports are bound it opens data directory, log, state, transport, node and services,
- * in this order, and closes them in the opposite one.
- */
+/** The process as a member: it serves clients from an opened member, and closes the services when `MemberLifecycle` says so. */
 
 import { setTimeout } from 'node:timers/promises';
 import {
@@ -20,15 +17,18 @@ import {
 } from '@understudy/cluster/internal';
 import { explainDiskFull } from '@understudy/data-dir';
 import { ClusterService } from '@understudy/protocol';
-import { formatId } from '@understudy/state-machine';
+import { formatId, type ReplicatedState } from '@understudy/state-machine';
 import { markWiped, wipedText } from '../bootstrap/wiped-mark.js';
 import type { Config } from '../config/config.js';
 import { LeaderCalls } from '../dispatch/leader-calls.js';
 import { type OpenMember, openMember } from '../member/open/open-member.js';
-import { saveIndexBeforeStop } from '../member/save-index.js';
 import { openTraces, type Traces } from '../telemetry/traces.js';
 import { localMachine, type MachineDeps } from './local-machine.js';
 import { type OpenServices, openServices, type ServicesDeps } from './open-services.js';
+
+/** A stop waits only so long for the index, and begins no save that would take longer. */
+const MAX_SAVE_MS = 2000;
+const MAX_SAVED_RECORDS = 1_000_000;
 
 export interface PeerModeDeps extends MachineDeps, Pick<ServicesDeps, 'replicaSet' | 'processDetectors' | 'attached'> {}
 
@@ -223,4 +223,10 @@ export class PeerMode implements Mode {
     this.#deps.clientPort.release();
     await this.member.ballast.stop();
   }
+}
+
+/** Spares the next start the records that are newer than the saved index. The member still serves meanwhile. */
+async function saveIndexBeforeStop(state: ReplicatedState): Promise<void> {
+  if (state.mvcc.stats().records > MAX_SAVED_RECORDS) return;
+  await Promise.race([state.saveIndex(), setTimeout(MAX_SAVE_MS, undefined, { ref: false })]);
 }

@@ -1,4 +1,6 @@
 /** The peer port and the client port of a process. They stay bound while it changes its mode. */
+
+import { dataDirectoryOf, readKnownMembers } from '@understudy/data-dir';
 import {
   descriptorReserves,
   type HttpRoute,
@@ -7,6 +9,7 @@ import {
   TlsCertificates,
   type TlsFiles,
 } from '@understudy/rpc-server';
+import type { Disk } from '@understudy/store';
 import { secretsIn } from '../config/cluster-secret.js';
 import type { Config } from '../config/config.js';
 import { hostGuard } from '../config/host-names.js';
@@ -14,7 +17,6 @@ import { withServedUrls } from '../config/served-urls.js';
 import { withConsole } from '../console/console-route.js';
 import type { Environment } from '../environment.js';
 import { ForwardingPort } from '../forwarding/forwarding-port.js';
-import { formerPeerUrls } from '../member/open/former-peer-urls.js';
 import { PeerPort } from '../peers/peer-port.js';
 import type { Logger } from '../telemetry/logger.js';
 
@@ -107,4 +109,18 @@ export class Ports {
       return [];
     }
   }
+}
+
+/**
+ * The cluster keeps the peer URL that a member had at first, so a port that the system chose must serve again.
+ * Returns `listenPeerUrls`, with the ports that the cluster knows in place of port 0. Null if that changes nothing.
+ */
+async function formerPeerUrls({ dataDir, listenPeerUrls }: Config, disk: Disk): Promise<string[] | null> {
+  if (!listenPeerUrls.some((url) => url.endsWith(':0'))) return null;
+  // The start explains a directory that cannot be read, when it opens the log.
+  const known = await readKnownMembers(dataDirectoryOf(dataDir).member, disk).catch(() => null);
+  const stored = known?.members.find(({ id }) => id === known.self)?.peerUrls ?? [];
+  const free = stored.filter((url) => !listenPeerUrls.includes(url));
+  const urls = listenPeerUrls.map((url) => free.find((former) => former.replace(/:\d+$/, ':0') === url) ?? url);
+  return urls.join() === listenPeerUrls.join() ? null : urls;
 }

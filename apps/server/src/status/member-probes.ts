@@ -1,4 +1,4 @@
-/** What /livez, /readyz, /health, /version and /metrics say of a member. */
+/** What /livez, /readyz, /health, gRPC health, /version and /metrics say of a member. */
 
 import { diskFault } from '@understudy/cluster/internal';
 import { type ProbeSource, toRpcError } from '@understudy/rpc-server';

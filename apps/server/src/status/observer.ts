@@ -1,7 +1,14 @@
 /** understudy.v1.Observer: the stream of the state, the reports of members, what-if, and who the caller is. */
-import { ObserverService, type ReportRequest, type ReportResponse, type WhatIfRequest } from '@understudy/protocol';
-import type { ServiceTableBuilder } from '@understudy/rpc-server';
-import type { AuthDeps } from '../auth/auth-service.js';
+import {
+  ObserverService,
+  type PermissionType,
+  type ReportRequest,
+  type ReportResponse,
+  type WhatIfRequest,
+  WhoAmIResponse,
+} from '@understudy/protocol';
+import type { Call, ServiceTableBuilder } from '@understudy/rpc-server';
+import { type AuthDeps, EVERYTHING } from '../auth/auth-service.js';
 import { AnswerStream } from '../dispatch/answer-stream.js';
 import type { LeaderCalls } from '../dispatch/leader-calls.js';
 import type { Ladder } from '../ladder/ladder.js';
@@ -15,7 +22,6 @@ import { MemberReports } from './state/member-reports.js';
 import { OwnReport, type OwnReportDeps } from './state/own-report.js';
 import { Sampler } from './state/sampler.js';
 import { whatIf } from './what-if/what-if.js';
-import { whoAmI } from './who-am-i.js';
 
 export interface ObserverDeps extends AuthDeps, OwnReportDeps {
   readonly leaderCalls: LeaderCalls;
@@ -50,4 +56,20 @@ export function addObserver(table: ServiceTableBuilder, deps: ObserverDeps): voi
   const forecast = leaderCalls.add(methods.whatIf, confirmed);
   table.add(methods.whatIf, (request, call) => forecast(request, call).catch(explainMissingWhatIf));
   table.add(methods.whoAmI, (_request, call) => whoAmI(deps, call));
+}
+
+/** The user of a call, its roles, and the keys that these are granted. */
+async function whoAmI({ member, access }: AuthDeps, call: Call): Promise<WhoAmIResponse> {
+  await member.readBarrier(call);
+  // Authentication may have been turned on while it waited.
+  access.check(ObserverService.methods.whoAmI, {}, call);
+  const { auth } = member.state.mvcc;
+  const user = auth.enabled ? (call.identity?.user ?? '') : '';
+  const roles = [...(auth.user(user)?.roles ?? [])];
+  const admin = !auth.enabled || auth.isRoot(user);
+  const granted = roles
+    .flatMap((role) => auth.permissions(role) ?? [])
+    .map(({ permType, key, rangeEnd }) => ({ permType: permType as PermissionType, key, rangeEnd }));
+  const permissions = admin ? [EVERYTHING] : granted;
+  return WhoAmIResponse.create({ header: member.header(), authEnabled: auth.enabled, user, roles, admin, permissions });
 }
