@@ -1,6 +1,5 @@
 export type { StandbyCommand, StandbyRecord, StandbyReportRecord } from '@understudy/cluster/internal';
 export {
-  applyChange,
   bootstrapClusterId,
   bootstrapMemberId,
   type ClusterReport,
@@ -26,7 +25,6 @@ export {
   newMemberRecord,
   randomId,
   readText,
-  refuseChange,
   renameDurably,
   type SetPolicy,
   type Silence,
@@ -57,4 +55,4 @@ export { reassembleState } from './salvage/reassemble.js';
 export { type Losses, type Salvaged, salvageState } from './salvage/salvage.js';
 export { closeStore, nextTurn } from './store/store-calls.js';
 export { LadderTable } from './tables/ladder-table.js';
-export { copyTables, type Tables } from './tables/tables.js';
+export { applyChange, copyTables, refuseChange, type Tables } from './tables/tables.js';
