@@ -5,8 +5,11 @@ import { dirname, join } from 'node:path';
 import { Extractor, ExtractorConfig, ExtractorLogLevel } from '@microsoft/api-extractor';
 import { onlyExportsAndBases } from './base-types.js';
 
-/** Other packages re-export from the `/internal` entries of these, which have no report of their own. */
-const INLINED_PACKAGES = ['@understudy/cluster'];
+/**
+ * Released types are declared in `cluster/internal`, which has no report. The other two re-export some of them, and API
+ * Extractor fails if it reaches one type both through an inlined package and through an imported one.
+ */
+const INLINED_PACKAGES = ['@understudy/cluster', '@understudy/state-machine', '@understudy/data-dir'];
 
 export interface ApiEntry {
   /** `@understudy/store/testing`. */

@@ -22,7 +22,7 @@ export function exportsOf(statements: readonly ts.Statement[]): Set<string> {
   return new Set([...declared.map(nameOf), ...listed]);
 }
 
-/** Removes the declarations that are neither exported nor inherited from. */
+/** Removes the declarations that are neither exported nor inherited from, and the imports that only they use. */
 export function onlyExportsAndBases(report: string): string {
   const statements = parseReport(report);
   const declarations = statements.flatMap(declarationsOf);
@@ -31,7 +31,14 @@ export function onlyExportsAndBases(report: string): string {
   for (const name of kept) {
     for (const base of declarations.filter((node) => nameOf(node) === name).flatMap(basesOf)) kept.add(base);
   }
-  return statements
-    .filter((statement) => declarationsOf(statement).some((node) => !kept.has(nameOf(node))))
-    .reduce((text, statement) => text.replace(statement.getFullText(), ''), report);
+  const hidden = statements.filter((statement) => declarationsOf(statement).some((node) => !kept.has(nameOf(node))));
+  const shown = statements.filter((statement) => !hidden.includes(statement) && !ts.isImportDeclaration(statement));
+  const used = new Set(shown.flatMap(identifiersIn));
+  // A report has one name in each import, and its local name comes last.
+  const unused = statements.filter(ts.isImportDeclaration).filter((one) => !used.has(identifiersIn(one).at(-1) ?? ''));
+  return [...hidden, ...unused].reduce((text, statement) => text.replace(statement.getFullText(), ''), report);
+}
+
+function identifiersIn(node: ts.Node): string[] {
+  return ts.isIdentifier(node) ? [node.text] : node.getChildren().flatMap(identifiersIn);
 }

@@ -41,7 +41,7 @@ it.each([
 
 it('a report keeps the base types of its exports, and no other unexported declaration', () => {
   const kept = 'class A {} class B extends A {} export class C extends B { d: D } class E {} export { E as F };';
-  expect(onlyExportsAndBases(reportOf(`${kept} interface D {}`))).toBe(reportOf(kept));
+  expect(onlyExportsAndBases(reportOf(`${kept} interface D { x: X } import { X } from 'x';`))).toBe(reportOf(kept));
 });
 
 it('released names are values only if they exist at run time', () => {
