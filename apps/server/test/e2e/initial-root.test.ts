@@ -60,7 +60,10 @@ describe('a new cluster with a password for root', () => {
 
   it('refuses a client without a user from the first moment on, and is not ready before root can log in', async () => {
     first.process.start();
-    const early = await waitUntil('an answer', () => post('kv/range', { key: PUT.key, serializable: true }));
+    const early = await waitUntil('an answer of the member', async () => {
+      const answer = await post('kv/range', { key: PUT.key, serializable: true });
+      return answer.message === 'starting' ? null : answer;
+    });
     expect(early.message).toContain('authentication is not enabled yet');
     for (const member of cluster.members.slice(1)) member.process.start();
     await first.process.answers(`${first.clientUrl}/readyz`);
