@@ -251,10 +251,10 @@ delete_all_claims() {
   delete_claims "$all"
 }
 
-# For a cluster that does not descend from the backups: it never writes to another cluster's prefix.
-ask_for_backup_url() {
+# For a cluster that does not descend from the backups: it writes to another cluster's prefix only when told to.
+warn_about_backups() {
   field '.spec.template.spec.containers[0].env[] | select(.name == "UNDERSTUDY_BACKUP_URL")
-    | "warning: the new cluster makes no backups while \(.value) has those of the old one; set backup.url to a new prefix"'
+    | "warning: the new cluster makes no backups while \(.value) has those of the old one; run \"ctl backup reset\" in a pod, or set backup.url to a new prefix"'
 }
 
 restore() {
@@ -268,7 +268,7 @@ restore() {
   }' | kube create --filename=-
   restore_to "data-$name-0"
   start_pods 0
-  if [ -n "$snapshot" ]; then ask_for_backup_url; fi
+  if [ -n "$snapshot" ]; then warn_about_backups; fi
 }
 
 erase() {
@@ -277,7 +277,7 @@ erase() {
     fail 'the new cluster would start from a backup; set backup.restore=never first'
   delete_all_claims
   start_pods
-  ask_for_backup_url
+  warn_about_backups
 }
 
 clean_up() {

@@ -69,7 +69,8 @@ backup:
   existingClaim: ""
   # Whether a new cluster starts from the newest backup: never, always (the pod exits if there is none), or if-any.
   restore: never
-  # Where it reads that backup, as for a staging copy. Nothing is written there. Default: url.
+  # Where it reads that backup, as for a staging copy. Nothing is written there, and it is used once: a later loss restores
+  # from url. Default: url.
   restoreUrl: ""
   # A timeline from "ctl backup list", needed if several clusters wrote there at the same time.
   restoreTimeline: 0

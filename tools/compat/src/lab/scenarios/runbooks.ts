@@ -140,6 +140,8 @@ export const RUNBOOK_SCENARIOS: readonly Scenario[] = [
       await release.install('replicas=1', 'backup.url=file:///backups', 'backup.existingClaim=backups');
       await release.rolledOut();
       await isEmptyAfter(async () => assert.match(await follow(release, 'Start empty', 'understudy'), /no backups/));
+      await release.ctl('backup reset');
+      await release.ctl('backup now');
       await isEmptyAfter(async () => {
         await loseVolumes(release, [0]);
         await release.says(0, /delete configmap understudy-cluster/);
