@@ -1,31 +1,26 @@
-/** Takes a user's call to where it is answered, in whatever role the machine has, and retries it while that is safe. */
+/** Takes a user's call to where it is answered, in whatever role the machine has. */
 
-import { setTimeout } from 'node:timers/promises';
 import { CallChannel } from '../channel/call-channel.js';
-import { toClusterError } from '../channel/to-cluster-error.js';
 import { memberReport } from '../member/start-member.js';
 import type { BootstrapMode } from '../modes/bootstrap-mode.js';
 import type { ClusterReport } from '../records/member-view.js';
 import { ClusterError, invalidArgument } from '../runtime/errors.js';
-import { backoffMs, unlessAborted } from '../runtime/waiting.js';
 import { encodeEntry, USER_COMMAND } from '../state/cluster-state-machine.js';
 import type { ReplicaState } from '../state/contracts.js';
 import type { LeaderRequest } from './leader-requests.js';
 import type { ReplicaMember, ReplicaRequest } from './member-mode.js';
 import { MAX_COMMAND_BYTES } from './open-member.js';
-import { checkedInteger, type ReplicaConfig } from './options.js';
+import type { ReplicaConfig } from './options.js';
 import type { CallOptions } from './replica.js';
+import { type RetriedCall, runCall } from './retried-call.js';
 import type { ReplicaStandby } from './standby-mode.js';
 
-const RETRY = { baseMs: 10, maxMs: 100 };
 /** These may be sent again even if their outcome is unknown. */
 const IDEMPOTENT: readonly ReplicaRequest['kind'][] = ['list', 'explain', 'promote', 'leave'];
 
-export interface CallsDeps<State extends ReplicaState> {
+export interface CallsDeps<State extends ReplicaState> extends Pick<RetriedCall<unknown>, 'endError'> {
   readonly mode: () => ReplicaMember<State> | ReplicaStandby | BootstrapMode | null;
   readonly waitsFor: () => string | null;
-  /** Why no call is accepted any more; null while the replica runs. */
-  readonly endError: () => ClusterError | null;
 }
 
 export class Calls<State extends ReplicaState> {
@@ -40,12 +35,11 @@ export class Calls<State extends ReplicaState> {
     this.#defaultTimeoutMs = 5000 + 2 * config.electionTimeoutMs;
   }
 
-  async propose(command: Uint8Array, options?: CallOptions): Promise<unknown> {
-    if (!(command instanceof Uint8Array)) throw invalidArgument('command', 'must be a Uint8Array');
-    if (command.length > MAX_COMMAND_BYTES)
-      throw new ClusterError('too-large', `the command has ${command.length} bytes, and may have ${MAX_COMMAND_BYTES}`);
+  propose(command: Uint8Array, options?: CallOptions): Promise<unknown> {
+    const refusal = refuseCommand(command);
+    if (refusal !== null) return Promise.reject(refusal);
     const entry = encodeEntry(USER_COMMAND, command);
-    return await this.retry(options, false, (timeoutMs) => {
+    return this.retry(options, false, (timeoutMs) => {
       const mode = this.#deps.mode();
       if (mode?.kind === 'peer' && mode.isCurrent) return mode.member.node.propose(entry, { timeoutMs });
       return this.#toLeader({ kind: 'propose' }, entry, timeoutMs);
@@ -80,32 +74,13 @@ export class Calls<State extends ReplicaState> {
     );
   }
 
-  /** Repeats `attempt` while it fails with `unavailable`, unless it may have taken effect. It gets the time that is left. */
-  async retry<Value>(
+  retry<Value>(
     options: CallOptions | undefined,
     isIdempotent: boolean,
-    attempt: (timeoutMs: number) => Promise<Value>,
+    attempt: RetriedCall<Value>['attempt'],
   ): Promise<Value> {
-    const signal = options?.signal;
-    let leftMs = checkedInteger('timeoutMs', options?.timeoutMs ?? this.#defaultTimeoutMs, 1);
-    const untilMs = performance.now() + leftMs;
-    let outcome: ClusterError['outcome'] = 'not-applied';
-    for (let failures = 1; ; failures += 1) {
-      const ended = this.#deps.endError();
-      if (ended !== null) throw new ClusterError(ended.code, ended.message, { cause: ended.cause, outcome });
-      if (signal?.aborted) throw abortError(signal, outcome);
-      try {
-        return await (signal === undefined ? attempt(leftMs) : abortable(attempt(leftMs), signal));
-      } catch (cause) {
-        const error = toClusterError(cause);
-        if (error.outcome === 'unknown') outcome = 'unknown';
-        const mayRetry = error.code === 'unavailable' && (isIdempotent || outcome === 'not-applied');
-        if (mayRetry) await setTimeout(backoffMs(failures, RETRY));
-        leftMs = Math.ceil(untilMs - performance.now());
-        if (mayRetry && leftMs > RETRY.maxMs) continue;
-        throw error.outcome === outcome ? error : new ClusterError(error.code, error.message, { cause, outcome });
-      }
-    }
+    const timeoutMs = options?.timeoutMs ?? this.#defaultTimeoutMs;
+    return runCall({ timeoutMs, signal: options?.signal, isIdempotent, attempt, endError: this.#deps.endError });
   }
 
   /** Calls that were sent may still be answered. */
@@ -137,20 +112,13 @@ export class Calls<State extends ReplicaState> {
   }
 }
 
+function refuseCommand(command: Uint8Array): ClusterError | null {
+  if (!(command instanceof Uint8Array)) return invalidArgument('command', 'must be a Uint8Array');
+  if (command.length <= MAX_COMMAND_BYTES) return null;
+  return new ClusterError('too-large', `the command has ${command.length} bytes, and may have ${MAX_COMMAND_BYTES}`);
+}
+
 function standbyError({ members }: ClusterReport): ClusterError {
   const voters = members.flatMap(({ isLearner, peerUrls }) => (isLearner ? [] : peerUrls)).sort();
   return new ClusterError('standby', `a standby has no state; read on a voter: ${voters.join(', ')}`, { voters });
-}
-
-async function abortable<Value>(work: Promise<Value>, signal: AbortSignal): Promise<Value> {
-  const done = await unlessAborted(
-    work.then((value) => ({ value })),
-    signal,
-  );
-  if (done === null) throw abortError(signal, 'unknown');
-  return done.value;
-}
-
-function abortError({ reason }: AbortSignal, outcome: ClusterError['outcome']): ClusterError {
-  return new ClusterError('aborted', 'the call was aborted', { cause: reason, outcome });
 }

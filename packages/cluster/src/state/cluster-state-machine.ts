@@ -103,7 +103,7 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
   apply({ index, term, data }: Command<unknown>): unknown {
     const kind = data[data.length - 1] as number;
     // A copy, since the log keeps the entry.
-    const request = Uint8Array.prototype.slice.call(data, 0, -1);
+    const request = new Uint8Array(data.buffer, data.byteOffset, data.length - 1).slice();
     try {
       if (kind !== USER_COMMAND) return this.#changeTable(kind, request, term);
       const result = this.#database.apply({ index, data: request });
