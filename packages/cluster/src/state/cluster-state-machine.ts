@@ -102,8 +102,9 @@ export class ClusterStateMachine<State extends ReplicaState = ReplicaState>
 
   apply({ index, term, data }: Command<unknown>): unknown {
     const kind = data[data.length - 1] as number;
-    // A copy, since the log keeps the entry.
-    const request = new Uint8Array(data.buffer, data.byteOffset, data.length - 1).slice();
+    // A copy, since the log keeps the entry. It comes from Node's pool: the allocator would cost more than the rest.
+    const request = Buffer.allocUnsafe(data.length - 1);
+    request.set(data.subarray(0, -1));
     try {
       if (kind !== USER_COMMAND) return this.#changeTable(kind, request, term);
       const result = this.#database.apply({ index, data: request });

@@ -3,7 +3,7 @@
 export interface LoggedCommand {
   /** The position in the log. It is the same on every member, and grows, with gaps. */
   readonly index: number;
-  /** The bytes that were proposed. `apply` may keep them. */
+  /** The bytes that were proposed. `apply` may keep or change them. Like any `Buffer`, they may be part of a larger `buffer`. */
   readonly data: Uint8Array;
 }
 

@@ -16,30 +16,51 @@ import type { Load, LoadResult } from './member.js';
 
 const PROPOSERS = [1000, 64, 1];
 const WARM_UP_SECONDS = 2;
-const SECONDS = 5;
+/** The speed of a machine drifts within seconds, so both sides stay up and take short turns. */
+const TURN_SECONDS = 0.25;
+const TURNS = 16;
+
+interface Side {
+  readonly name: string;
+  readonly members: readonly ChildProcess[];
+}
 
 /** The sides of `comparison` are keys of `COUNTERS`. */
 export async function benchLibrary(
   comparison: Comparison,
   { runs, scale }: Pick<PairsOptions, 'runs' | 'scale'>,
 ): Promise<void> {
+  const [first = '', second = ''] = comparison.sides;
   for (let pair = 1; pair <= runs; pair += 1) {
-    for (const side of pair % 2 === 1 ? comparison.sides : comparison.sides.toReversed()) {
-      print(`pair ${pair} of ${runs}, ${side}`);
-      await withMembers(side, async (members) => {
-        for (const proposers of PROPOSERS) {
-          await throughput(members, proposers, WARM_UP_SECONDS * scale);
-          const perSecond = await throughput(members, proposers, SECONDS * scale);
-          const name = `proposals, ${shown(proposers)} at a time`;
-          comparison.add(side, { name, unit: '/s', better: 'more' }, perSecond);
-          print(`  ${name}: ${shown(perSecond, '/s')}`);
-        }
-      });
-    }
+    print(`pair ${pair} of ${runs}`);
+    await withMembers(first, (one) =>
+      withMembers(second, async (other) => {
+        for (const proposers of PROPOSERS) await compare(comparison, [one, other], proposers, scale);
+      }),
+    );
   }
 }
 
-async function withMembers(side: string, work: (members: readonly ChildProcess[]) => Promise<void>): Promise<void> {
+async function compare(
+  comparison: Comparison,
+  sides: readonly Side[],
+  proposers: number,
+  scale: number,
+): Promise<void> {
+  for (const { members } of sides) await throughput(members, proposers, WARM_UP_SECONDS * scale);
+  const results = sides.map((side) => ({ side, perSecond: 0 }));
+  for (let turn = 0; turn < TURNS; turn += 1) {
+    for (const result of turn % 2 === 0 ? results : results.toReversed())
+      result.perSecond += (await throughput(result.side.members, proposers, TURN_SECONDS * scale)) / TURNS;
+  }
+  const name = `proposals, ${shown(proposers)} at a time`;
+  for (const { side, perSecond } of results) {
+    comparison.add(side.name, { name, unit: '/s', better: 'more' }, perSecond);
+    print(`  ${side.name}, ${name}: ${shown(perSecond, '/s')}`);
+  }
+}
+
+async function withMembers(side: string, work: (side: Side) => Promise<void>): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), 'understudy-bench-'));
   const peers = (await freePorts(3)).map((port) => `http://127.0.0.1:${port}`);
   const secret = randomUUID();
@@ -51,7 +72,7 @@ async function withMembers(side: string, work: (members: readonly ChildProcess[]
   const exited = Promise.allSettled(members.map((member) => once(member, 'exit')));
   try {
     await Promise.all(members.map(nextMessage));
-    await work(members);
+    await work({ name: side, members });
   } finally {
     for (const member of members) member.kill('SIGKILL');
     await exited;
