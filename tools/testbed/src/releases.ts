@@ -23,7 +23,14 @@ export const RELEASES: readonly Release[] = [
   { version: 2, commit: 'bb635334' },
   { version: 3, commit: '2c68805a' },
   { version: 4, commit: 'c1fa51d8' },
+  { version: 5, commit: 'c6022d32' },
 ];
+
+export function releaseOf(version: number): Release {
+  const release = RELEASES.find((one) => one.version === version);
+  if (release === undefined) throw new RangeError(`no release has version ${version}`);
+  return release;
+}
 
 /** For `skipIf`: true if git or a released commit is missing, as in a shallow clone. */
 export function lacksReleases(): boolean {

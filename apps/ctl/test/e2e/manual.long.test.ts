@@ -1,6 +1,6 @@
 // Runs the commands of the manual's pages of tasks, as they stand there, on machines with a network of their own.
 import { fileURLToPath } from 'node:url';
-import { lacks, lacksReleases, RELEASES, type Release, releasedServer, ServerProcess } from '@understudy/testbed';
+import { lacks, lacksReleases, releasedServer, releaseOf, ServerProcess } from '@understudy/testbed';
 import { describe, expect, it } from 'vitest';
 import { obstacle } from './machines.js';
 import { blocksOf, Operator, read } from './manual.js';
@@ -104,7 +104,7 @@ describe.skipIf(reason !== undefined)(title, { timeout: 600_000 }, () => {
   });
 
   it.skipIf(lacksReleases())('upgrades from the last release, and rolls back', async () => {
-    const former = await releasedServer(RELEASES.at(-1) as Release);
+    const former = await releasedServer(releaseOf(4));
     const operator = await Operator.of(3);
     const next = read('upgrade.md');
     const [upgrade, check, goBack] = [next(), next(), next()];

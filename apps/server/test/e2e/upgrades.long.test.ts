@@ -112,6 +112,35 @@ describe.skipIf(lacksReleases())('a cluster', { timeout: TIMEOUT_MS }, () => {
     },
   );
 
+  it('of the last release goes forward and back with its standbys, which are activated afterwards', async () => {
+    const last = scriptOf(RELEASES.length);
+    mixed = await MixedCluster.start(last);
+    const { cluster, client } = mixed;
+    const voters = [...cluster.members];
+    const join = `--join=${voters.map(({ peerUrl }) => peerUrl).join(',')}`;
+    const standbys = [await cluster.prepareMachine('n4', [join]), await cluster.prepareMachine('n5', [join])];
+    await setPolicy(client, { activeSize: '3', stabilizationTime: '1s' });
+    for (const { process } of standbys) {
+      process.useScript(last);
+      process.start();
+    }
+    await seen('both stand by', async () => (await ladderStatus(client)).standbys === 2);
+    for (const { name } of standbys) await client.ladder.standbyApprove(name);
+    for (const script of [SERVER_BIN, last]) {
+      await mixed.roll(voters, script, 'SIGTERM');
+      for (const { process, clientUrl } of standbys) {
+        await process.end('SIGTERM');
+        process.useScript(script);
+        process.start();
+        await seen('the standby has registered again', async () => (await fetch(`${clientUrl}/readyz`)).ok);
+      }
+      await mixed.useFeatures(cluster.member('n2'));
+    }
+    await setPolicy(client, { activeSize: '5' });
+    await voted(client, ['n1', 'n2', 'n3', 'n4', 'n5']);
+    await check('the last release → this one → back, with two standbys');
+  });
+
   it('keeps its log if all members go from version 2 back to 1, which does not work, and then forward', async () => {
     mixed = await MixedCluster.start(scriptOf(1));
     const { members } = mixed.cluster;

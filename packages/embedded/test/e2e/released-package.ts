@@ -1,11 +1,11 @@
 // This package as an earlier release has it.
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { RELEASES, type Release, releasedServer } from '@understudy/testbed';
+import { releasedServer, releaseOf } from '@understudy/testbed';
 import { ROOT, run } from './installed.js';
 
 /** Resolves with its folder, in which it is built once. */
-export async function releasedPackage(release = RELEASES.at(-1) as Release): Promise<string> {
+export async function releasedPackage(release = releaseOf(4)): Promise<string> {
   const cwd = join(await releasedServer(release), '../../../..');
   const built = join(cwd, 'embedded-built');
   if (!existsSync(built)) {

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { cacheFolder, lacks, lacksReleases, RELEASES, type Release, releasedServer } from '@understudy/testbed';
+import { cacheFolder, lacks, lacksReleases, releasedServer, releaseOf } from '@understudy/testbed';
 import { buildImage } from '../container-image.js';
 import { ROOT } from '../deploy-files.js';
 import { lacksRoot } from '../lacks-root.js';
@@ -45,7 +45,7 @@ export async function buildParts(directory: string, scenarios: readonly string[]
 }
 
 async function buildReleased(directory: string): Promise<Released> {
-  const checkout = join(await releasedServer(RELEASES.at(-1) as Release), '../../../..');
+  const checkout = join(await releasedServer(releaseOf(4)), '../../../..');
   await mkdir(directory);
   return { chart: join(checkout, CHART), image: await buildImage(directory, checkout) };
 }
