@@ -1,5 +1,6 @@
 export type { PolicySettings } from '@understudy/membership';
 export type { ReplicaLogger, ReplicaOptions, ReplicaTls } from './replica/options.js';
+export { type Recovery, recoverReplica } from './replica/recover-replica.js';
 export type {
   CallOptions,
   Explanation,
@@ -9,7 +10,6 @@ export type {
   ReplicaStatus,
   Role,
 } from './replica/replica.js';
-export { type Recovery, recoverReplica } from './replica/recover-replica.js';
 export { startReplica } from './replica/start-replica.js';
 export { ClusterError, type ClusterErrorCode } from './runtime/errors.js';
 export type { DatabaseState, LoggedCommand, MemoryState, ReplicaState, StateFactory } from './state/contracts.js';
