@@ -236,17 +236,22 @@ test('an unrelated cluster starts the next timeline only with a permission for t
   expect(stranger.ledger.location?.timeline).toBe(2);
 });
 
-test('a timeline is an unused seed beside a drill or a recovery, until a cluster has started from it', async () => {
+test('a timeline is an unused seed beside a drill, until a cluster has started from it', async () => {
   const { archive, writer } = await production();
   const seed = { store: archive.store, timeline: 1 };
   const restore = async (id: string) =>
     (await newCluster({ ownerId: id.repeat(16), restoredFrom: 'a'.repeat(16) })).backUp(archive);
   await restore('b');
   await writer.changesNow();
-  await (await newCluster({ clusterId: 'd'.repeat(16) })).backUp(archive);
   await recordSeedUse(archive, seed);
   expect(await findSeedUse(archive, seed)).toEqual({ kind: 'unused' });
   await restore('e');
   expect(await findSeedUse(archive, seed)).toEqual({ kind: 'used' });
   expect(await findSeedUse(archive, { ...seed, timeline: 2 })).toMatchObject({ kind: 'unknown' });
+});
+
+test('a timeline that a recovery has replaced may be a used seed whose record stayed in another prefix', async () => {
+  const { archive } = await production();
+  await (await newCluster({ clusterId: 'd'.repeat(16) })).backUp(archive);
+  expect(await findSeedUse(archive, { store: archive.store, timeline: 1 })).toMatchObject({ kind: 'unknown' });
 });

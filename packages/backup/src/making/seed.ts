@@ -43,13 +43,12 @@ export async function recordSeedUse(own: Archive, seed: Seed): Promise<void> {
   await putMarker(own, recordName(seed, next));
 }
 
-/** A restored cluster that has replaced the seed's timeline. Recovered and cloned ones keep the owner. */
+/** A restored or recovered cluster that has replaced the seed's timeline. */
 async function findSuccessor(own: Archive, seed: Seed): Promise<Timeline | undefined> {
   const catalog = (await readCatalog(own)).filter(({ backups }) => backups.length > 0);
   const source = catalog.find(({ timeline }) => timeline.number === seed.timeline);
   if (source === undefined) return undefined;
-  return catalog.findLast((each) => each.timeline.ownerId !== source.timeline.ownerId && isReplacedBy(source, each))
-    ?.timeline;
+  return catalog.findLast((each) => isReplacedBy(source, each))?.timeline;
 }
 
 function recordName({ store, timeline = 0 }: Seed, firstTimeline: number): string {
