@@ -1,6 +1,6 @@
 import type { Chain } from '@understudy/backup';
 import { expect, test } from 'vitest';
-import { comparisonLines } from '../src/backups/compare-survivor.js';
+import { comparisonLines, refuseShortBump } from '../src/backups/compare-survivor.js';
 
 const survivor = { formerClusterId: 12, revision: 50, lastIndex: 70, knownCommitted: 60 };
 
@@ -16,4 +16,11 @@ test.each([
   ['were continued by a successor', [chain(1, 1), chain(2, 2, 2, 'd')], [/not newer/, /later cluster/]],
 ])('recover reports backups that %s', (_, chains, lines) => {
   expect(comparisonLines(survivor, chains)).toEqual(lines.map((line) => expect.stringMatching(line)));
+});
+
+test('a bump that does not pass the backups is refused, with one that does', () => {
+  const raiseTo = (raised: number) => () => refuseShortBump({ revision: 2 }, raised, [{ lastRevision: 1004 }]);
+  expect(raiseTo(1002)).toThrow('--bump-revision 2002');
+  expect(raiseTo(2004)).not.toThrow();
+  expect(raiseTo(2)).not.toThrow();
 });

@@ -2,6 +2,7 @@
 import type { Chain } from '@understudy/backup';
 import type { Survivor } from '@understudy/data-dir';
 import type { Command } from 'commander';
+import { CtlError, ExitCode } from '../exit-code.js';
 import type { Io } from '../io.js';
 import { hexId } from '../output/byte-text.js';
 import { backupUrlOf, withArchive } from './archive-flags.js';
@@ -9,17 +10,37 @@ import { backupUrlOf, withArchive } from './archive-flags.js';
 type Position = Pick<Survivor, 'formerClusterId' | 'revision' | 'lastIndex' | 'knownCommitted' | 'salvage'>;
 
 /** A store that fails does not prevent a recovery: the disaster may have hit it too. */
-export async function compareWithBackups(command: Command, io: Io, survivor: Position): Promise<string[]> {
+export async function compareWithBackups(
+  command: Command,
+  io: Io,
+  survivor: Position,
+  raisedRevision: number,
+): Promise<string[]> {
   if (!backupUrlOf(command, io)) return [notChecked('if the cluster has any, give --backup-url')];
+  let chains: readonly Chain[];
   try {
-    const { chains } = await withArchive(command, io, (archive, { listBackups }) =>
-      listBackups(archive, io.interrupted),
-    );
-    return comparisonLines(survivor, chains);
+    ({ chains } = await withArchive(command, io, (archive, { listBackups }) => listBackups(archive, io.interrupted)));
   } catch (error) {
     if (io.interrupted.aborted) throw error;
     return [notChecked((error as Error).message)];
   }
+  refuseShortBump(survivor, raisedRevision, chains);
+  return comparisonLines(survivor, chains);
+}
+
+/** An earlier recovery from another directory may have issued the raised revisions already. Throws CtlError. */
+export function refuseShortBump(
+  { revision }: Pick<Position, 'revision'>,
+  raisedRevision: number,
+  chains: readonly Pick<Chain, 'lastRevision'>[],
+): void {
+  const issued = Math.max(0, ...chains.map(({ lastRevision }) => lastRevision));
+  if (raisedRevision === revision || raisedRevision > issued) return;
+  const enough = issued - revision + (raisedRevision - revision);
+  throw new CtlError(
+    ExitCode.error,
+    `the backups reach revision ${issued}, so revisions from ${raisedRevision} on would be issued again. Restore them instead, or use --bump-revision ${enough}; nothing was changed`,
+  );
 }
 
 /** `chains` are oldest first. A cluster may have several timelines, and each is compared. */

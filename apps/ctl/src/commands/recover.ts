@@ -49,8 +49,9 @@ export function addRecoverCommand(program: Command, context: RunContext): void {
         return line(survivorJson(survivor));
       }
       for (const text of survivorLines(survivor)) line(text);
+      const comparison = await compareWithBackups(command, context.io, survivor, raisedRevision);
       line(revisionLine(survivor, raisedRevision, flags));
-      for (const text of await compareWithBackups(command, context.io, survivor)) line(text);
+      for (const text of comparison) line(text);
       if (flags.dryRun === true) return;
       if (flags.yes !== true && !(await confirmed(context.io))) {
         throw new CtlError(ExitCode.error, 'nothing was changed');
